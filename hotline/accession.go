@@ -5,15 +5,16 @@ import (
 	"slices"
 )
 
-// A convention that names a depositary is open: a state joins by its own signature and that of the depositary (SPEC §5.1 rule 13).
+// A convention that names a depositary is open: a state joins by its own signature and that of the
+// depositary (SPEC §5.1 rule 13).
 
 // accedes reports whether c adds a member by accession to the version before.
 func (c *Convention) accedes(before *SignedConvention) bool {
 	return before != nil && slices.ContainsFunc(c.Parties, func(m Member) bool { return m.Acceded && before.Member(m.Party) == nil })
 }
 
-// Deciders lists the parties that may decide on the version after c, and returns how many of them must sign: the share of the voters, or the depositary
-// alone if next is an accession.
+// Deciders lists the parties that may decide on the version after c, and returns how many of them
+// must sign: the share of the voters, or the depositary alone if next is an accession.
 func (c *SignedConvention) Deciders(next *Convention) (list []Party, need int) {
 	if next.accedes(c) {
 		return []Party{c.Depositary}, 1
@@ -22,7 +23,8 @@ func (c *SignedConvention) Deciders(next *Convention) (list []Party, need int) {
 	return list, c.Amend.Of(len(list))
 }
 
-// checkAccession refuses an accession that changes more than the list of members, and a member that loses its vote.
+// checkAccession refuses an accession that changes more than the list of members, and a member that
+// loses its vote.
 func (c *Convention) checkAccession(before *SignedConvention) error {
 	for _, m := range c.Parties {
 		if old := before.Member(m.Party); old != nil && m.Acceded && !old.Acceded {

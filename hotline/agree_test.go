@@ -74,8 +74,8 @@ func agree(t *testing.T, rules cddl, rule string, good []byte, decode func([]byt
 	}
 }
 
-// TestCodeRefusesWhatSpecRefuses: the program refuses every value that the CDDL in SPEC refuses. So an implementation written
-// from SPEC alone agrees with it.
+// TestCodeRefusesWhatSpecRefuses: the program refuses every value that the CDDL in SPEC refuses. So
+// an implementation written from SPEC alone agrees with it.
 func TestCodeRefusesWhatSpecRefuses(t *testing.T) {
 	rules, w := specRules(t), newWorld()
 	for _, r := range Kinds() {
@@ -133,8 +133,8 @@ func proofMessage(claims []byte, size, index uint64, path []any) []byte {
 	return append([]byte{0xd2}, MustMarshal([]any{protected, unprotected, nil, make([]byte, 64)})...)
 }
 
-// TestHandMadeMessagesAreAcceptedWhenGood: the frames of these tests are accepted around good parts. Otherwise the tests
-// above would prove nothing.
+// TestHandMadeMessagesAreAcceptedWhenGood: the frames of these tests are accepted around good
+// parts. Otherwise the tests above would prove nothing.
 func TestHandMadeMessagesAreAcceptedWhenGood(t *testing.T) {
 	w := newWorld()
 	for _, r := range Kinds() {

@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/crypto/tlog"
 )
 
-// Anchor is a recent checkpoint of the log that holds it, with cosignatures of other parties (SPEC §7.13).
+// Anchor is a recent checkpoint of the log that holds it, with cosignatures of other parties (SPEC
+// §7.13).
 type Anchor struct {
 	Party      Party // owner of the log
 	Generation uint64
@@ -30,7 +31,8 @@ const (
 	lineSize  = 64
 )
 
-// ParseAnchor decodes an anchor strictly, so that no two notes mean the same. It verifies no signature.
+// ParseAnchor decodes an anchor strictly, so that no two notes mean the same. It verifies no
+// signature.
 func ParseAnchor(raw []byte) (*Anchor, error) {
 	if len(raw) > MaxAnchor {
 		return nil, Refuse(CodeMalformed, "anchor of %d bytes, at most %d", len(raw), MaxAnchor)
@@ -67,7 +69,8 @@ func ParseAnchor(raw []byte) (*Anchor, error) {
 	return a, nil
 }
 
-// line adds the next line of the note: first the log's signature, then one cosignature of each witness.
+// line adds the next line of the note: first the log's signature, then one cosignature of each
+// witness.
 func (a *Anchor) line(i int, name string, b []byte) error {
 	if i == 0 {
 		if name != a.Checkpoint.Origin || len(b) != lineHash+lineSize {
@@ -95,7 +98,8 @@ func (a *Anchor) line(i int, name string, b []byte) error {
 
 // Own returns the checkpoint with the signature of its log alone.
 func (a *Anchor) Own() []byte {
-	lines := bytes.SplitAfterN(a.Raw, []byte("\n"), 6) // origin, size, root, an empty line, the line of the log
+	// origin, size, root, an empty line, the line of the log
+	lines := bytes.SplitAfterN(a.Raw, []byte("\n"), 6)
 	return bytes.Join(lines[:5], nil)
 }
 
@@ -107,8 +111,8 @@ func (a *Anchor) Signed(log keys.Public) error {
 	return nil
 }
 
-// Cosigned returns the cosignatures by keys of these directories. It skips a line of an unknown key; a bad line of a
-// known key is an error.
+// Cosigned returns the cosignatures by keys of these directories. It skips a line of an unknown
+// key; a bad line of a known key is an error.
 func (a *Anchor) Cosigned(directories func(Party) []*SignedDirectory) ([]tlog.Cosignature, error) {
 	found, _, err := tlog.VerifyCosignatures(a.Raw, a.Checkpoint, a.cosigners(directories))
 	if err != nil {
@@ -117,8 +121,8 @@ func (a *Anchor) Cosigned(directories func(Party) []*SignedDirectory) ([]tlog.Co
 	return found, nil
 }
 
-// ValidCosignatures is Cosigned for an anchor from another party. It skips a line that does not verify: the witness may have
-// shown the sender another directory.
+// ValidCosignatures is Cosigned for an anchor from another party. It skips a line that does not
+// verify: the witness may have shown the sender another directory.
 func (a *Anchor) ValidCosignatures(directories func(Party) []*SignedDirectory) (list []tlog.Cosignature) {
 	for _, w := range a.cosigners(directories) {
 		if found, _, err := tlog.VerifyCosignatures(a.Raw, a.Checkpoint, []tlog.Cosigner{w}); err == nil {

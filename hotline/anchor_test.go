@@ -98,7 +98,8 @@ func TestAnchorHasOneForm(t *testing.T) {
 	}
 }
 
-// Promise: the log's own line and every line of a known witness must verify; a line of an unknown key is ignored.
+// Promise: the log's own line and every line of a known witness must verify; a line of an unknown
+// key is ignored.
 func TestAnchorIsVerified(t *testing.T) {
 	w := newWorld()
 	known := func(p Party) []*SignedDirectory {

@@ -2,8 +2,8 @@ package hotline
 
 import "slices"
 
-// CheckAuthors checks that the authors of a statement were allowed to sign it at a time, by this directory (SPEC §3.5). Verify
-// checks the signatures.
+// CheckAuthors checks that the authors of a statement were allowed to sign it at a time, by this
+// directory (SPEC §3.5). Verify checks the signatures.
 func (d *SignedDirectory) CheckAuthors(st *Statement, t Time) error {
 	h := &st.Header
 	rules := h.Kind.Rules()
@@ -28,7 +28,8 @@ func (d *SignedDirectory) checkOfficers(h *Header, rules *Rules, t Time) error {
 		}
 		roles := rules.Authors[i]
 		if len(h.Authors) < len(rules.Authors) && h.Status == Actual {
-			roles = rules.Authors[len(rules.Authors)-1] // a single author needs the role that releases
+			// a single author needs the role that releases
+			roles = rules.Authors[len(rules.Authors)-1]
 		}
 		switch {
 		case !o.Has(roles...):

@@ -26,8 +26,8 @@ const (
 	MaxBackupState    = 1 << 30
 )
 
-// Backup describes the backup of a party's log. The log key signs it, because the checkpoint proves the entries but not
-// the state beside them.
+// Backup describes the backup of a party's log. The log key signs it, because the checkpoint proves
+// the entries but not the state beside them.
 type Backup struct {
 	Party      Party    `cbor:"1,keyasint"`
 	Generation uint64   `cbor:"2,keyasint"`

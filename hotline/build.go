@@ -11,9 +11,11 @@ import (
 
 // Build names the source of a program. A field is empty if Go did not write it into the program.
 type Build struct {
-	Version string `cbor:"1,keyasint" json:"version"`                    // tag of the source, or Go's name for a commit without a tag
+	// tag of the source, or Go's name for a commit without a tag
+	Version string `cbor:"1,keyasint" json:"version"`
 	Commit  string `cbor:"2,keyasint,omitempty" json:"commit,omitempty"` // at least 12 digits
-	Date    string `cbor:"3,keyasint,omitempty" json:"date,omitempty"`   // day of the commit in UTC, 2026-11-20
+	// day of the commit in UTC, 2026-11-20
+	Date string `cbor:"3,keyasint,omitempty" json:"date,omitempty"`
 }
 
 // development is the version of a program built from files outside a clone.
@@ -28,8 +30,8 @@ func ThisBuild() Build {
 	return buildOf(info)
 }
 
-// buildOf reads commit and date from the settings of a build within a clone. A build by `go install MODULE@VERSION` has none, but the version of an
-// untagged commit holds both.
+// buildOf reads commit and date from the settings of a build within a clone. A build by `go install
+// MODULE@VERSION` has none, but the version of an untagged commit holds both.
 func buildOf(info *debug.BuildInfo) Build {
 	b := Build{Version: info.Main.Version}
 	if b.Version == "" || b.Version == "(devel)" {

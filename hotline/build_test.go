@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// TestBuildNamesItsSource: a program names tag, commit and date of its source, built within a clone, by `go install MODULE@VERSION`, or from bare files.
+// TestBuildNamesItsSource: a program names tag, commit and date of its source, built within a
+// clone, by `go install MODULE@VERSION`, or from bare files.
 func TestBuildNamesItsSource(t *testing.T) {
 	const commit = "0123456789abcdef0123456789abcdef01234567"
 	clone := []debug.BuildSetting{{Key: "vcs.revision", Value: commit}, {Key: "vcs.time", Value: "2026-11-20T23:30:00-02:00"}}

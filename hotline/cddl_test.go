@@ -11,8 +11,8 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// This file parses the subset of CDDL (RFC 8610) in SPEC, and checks encodings against the rules. It shares no code with the
-// package: it has a lenient decoder and uses no Go type.
+// This file parses the subset of CDDL (RFC 8610) in SPEC, and checks encodings against the rules.
+// It shares no code with the package: it has a lenient decoder and uses no Go type.
 
 // cddl is a set of rules by name.
 type cddl map[string]*cddlRule
@@ -24,7 +24,9 @@ type cddlRule struct {
 
 // cddlType is one type: a choice of alternatives, or one of the forms below.
 type cddlType struct {
-	form    byte // '/' choice, 'i' integer, 't' text, 'n' name, '{' map, '[' array, '#' tag, 'r' range, 's' size, 'x' regexp, 'c' cbor
+	// '/' choice, 'i' integer, 't' text, 'n' name, '{' map, '[' array, '#' tag, 'r' range, 's'
+	// size, 'x' regexp, 'c' cbor
+	form    byte
 	list    []*cddlType
 	number  *big.Int
 	text    string
@@ -417,7 +419,8 @@ func (c cddl) matchArray(entries []*cddlEntry, v any, path string) error {
 	return nil
 }
 
-// TestCDDLRefusesWrongValues: the CDDL validator of these tests refuses wrong values, for each form of CDDL in SPEC.
+// TestCDDLRefusesWrongValues: the CDDL validator of these tests refuses wrong values, for each form
+// of CDDL in SPEC.
 func TestCDDLRefusesWrongValues(t *testing.T) {
 	rules := parseCDDL(`
 		small = 1..3 ; a comment

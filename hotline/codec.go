@@ -7,8 +7,9 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// The general codec. Signed, logged and sent data is deterministic CBOR (RFC 8949 §4.2.1) with one encoding for each value
-// (SPEC §2). These options alone accept some second encodings, so unmarshalAny also compares bytes.
+// The general codec. Signed, logged and sent data is deterministic CBOR (RFC 8949 §4.2.1) with one
+// encoding for each value (SPEC §2). These options alone accept some second encodings, so
+// unmarshalAny also compares bytes.
 var (
 	encoder = mustEncMode(cbor.EncOptions{
 		Sort:          cbor.SortBytewiseLexical,
@@ -64,7 +65,8 @@ func Marshal(v any) ([]byte, error) {
 	return encoder.Marshal(v)
 }
 
-// MustMarshal is Marshal for values that this program built. An error there is a fault of the program, so it panics.
+// MustMarshal is Marshal for values that this program built. An error there is a fault of the
+// program, so it panics.
 func MustMarshal(v any) []byte {
 	b, err := Marshal(v)
 	if err != nil {
@@ -83,9 +85,9 @@ func Encodes(v any, b []byte) (same bool) {
 	return err == nil && bytes.Equal(own, b)
 }
 
-// Unmarshal decodes b into v, a pointer to a zero value. It refuses more than max bytes, every encoding but the one of
-// the value, and unknown fields. Byte strings in v can be parts of b, so neither may be changed. The error has
-// CodeMalformed or CodeTooLarge.
+// Unmarshal decodes b into v, a pointer to a zero value. It refuses more than max bytes, every
+// encoding but the one of the value, and unknown fields. Byte strings in v can be parts of b, so
+// neither may be changed. The error has CodeMalformed or CodeTooLarge.
 func Unmarshal(b []byte, v any, max int) error {
 	if len(b) > max {
 		return Refuse(CodeTooLarge, "%d bytes, at most %d are allowed", len(b), max)
@@ -96,7 +98,8 @@ func Unmarshal(b []byte, v any, max int) error {
 	return unmarshalAny(b, v)
 }
 
-// unmarshalAny is Unmarshal by the general codec. It encodes the value again and compares the bytes.
+// unmarshalAny is Unmarshal by the general codec. It encodes the value again and compares the
+// bytes.
 func unmarshalAny(b []byte, v any) error {
 	if err := decoder.Unmarshal(b, v); err != nil {
 		return Refuse(CodeMalformed, "not strict cbor: %v", err)

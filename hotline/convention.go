@@ -9,10 +9,10 @@ import (
 	"example.org/hotline/crypto/seal"
 )
 
-// KindConvention carries one version of the convention (SPEC §5.1). Every party's root key signs version 1, with 32
-// zero bytes in place of the convention's id. The id is the SHA-256 of version 1's payload. A later version needs the
-// signatures of the share in Amend, and of every root key that is new in it. A convention travels as a document, not
-// as a delivered statement.
+// KindConvention carries one version of the convention (SPEC §5.1). Every party's root key signs
+// version 1, with 32 zero bytes in place of the convention's id. The id is the SHA-256 of version
+// 1's payload. A later version needs the signatures of the share in Amend, and of every root key
+// that is new in it. A convention travels as a document, not as a delivered statement.
 var KindConvention = register(Rules{
 	Kind: 17, Name: "convention", Class: ByRoots,
 	ActualOnly: true,
@@ -21,12 +21,15 @@ var KindConvention = register(Rules{
 
 // Convention is the agreement that the parties sign.
 type Convention struct {
-	Version   uint64   `cbor:"1,keyasint" json:"version"`
-	Name      string   `cbor:"2,keyasint" json:"name"`
-	Previous  ID       `cbor:"3,keyasint" json:"previous"` // SHA-256 of the payload of the version before; zero in version 1
-	ValidFrom Time     `cbor:"4,keyasint" json:"valid_from"`
-	Overlap   int64    `cbor:"5,keyasint" json:"overlap"` // ms during which statements may still name the version before
-	Suite     uint64   `cbor:"6,keyasint" json:"suite"`   // numbered set of algorithms and forms; never negotiated
+	Version uint64 `cbor:"1,keyasint" json:"version"`
+	Name    string `cbor:"2,keyasint" json:"name"`
+	// SHA-256 of the payload of the version before; zero in version 1
+	Previous  ID   `cbor:"3,keyasint" json:"previous"`
+	ValidFrom Time `cbor:"4,keyasint" json:"valid_from"`
+	// ms during which statements may still name the version before
+	Overlap int64 `cbor:"5,keyasint" json:"overlap"`
+	// numbered set of algorithms and forms; never negotiated
+	Suite     uint64   `cbor:"6,keyasint" json:"suite"`
 	Parties   []Member `cbor:"7,keyasint" json:"parties"` // sorted by code
 	Amend     Share    `cbor:"8,keyasint" json:"amend"`
 	Terms     Terms    `cbor:"9,keyasint" json:"terms"`
@@ -43,9 +46,12 @@ type Member struct {
 	Root         keys.Public `cbor:"2,keyasint" json:"root"`
 	Observer     bool        `cbor:"3,keyasint,omitempty" json:"observer,omitempty"`
 	Reservations []string    `cbor:"4,keyasint,omitempty" json:"reservations,omitempty"` // sorted
-	Secretariat  bool        `cbor:"5,keyasint,omitempty" json:"secretariat,omitempty"`  // exchanges TEST and EXERCISE statements alone, and has no vote
-	Acceded      bool        `cbor:"6,keyasint,omitempty" json:"acceded,omitempty"`      // joined by accession, and has no vote until an amendment confirms the member
-	Technical    bool        `cbor:"7,keyasint,omitempty" json:"technical,omitempty"`    // gives and takes information alone, in cases that were opened to it
+	// exchanges TEST and EXERCISE statements alone, and has no vote
+	Secretariat bool `cbor:"5,keyasint,omitempty" json:"secretariat,omitempty"`
+	// joined by accession, and has no vote until an amendment confirms the member
+	Acceded bool `cbor:"6,keyasint,omitempty" json:"acceded,omitempty"`
+	// gives and takes information alone, in cases that were opened to it
+	Technical bool `cbor:"7,keyasint,omitempty" json:"technical,omitempty"`
 }
 
 // Share is the part of the members with a vote that must sign an amendment.
@@ -60,8 +66,8 @@ func (s Share) Of(n int) int {
 	return int((uint64(n)*s.Num + s.Den - 1) / s.Den)
 }
 
-// The suites of a convention. Both have the same algorithms: Ed25519 and ES256 signatures, HPKE with X25519+ML-KEM-768,
-// SHA-256 trees (RFC 9864, RFC 9180).
+// The suites of a convention. Both have the same algorithms: Ed25519 and ES256 signatures, HPKE
+// with X25519+ML-KEM-768, SHA-256 trees (RFC 9864, RFC 9180).
 const (
 	Suite1 = 1
 	Suite2 = 2 // adds the kinds and the forms of documents that name this suite
@@ -75,7 +81,8 @@ const (
 	ReserveLineTest       = "line-test"       // the party's pairs run no hourly tests
 )
 
-// Durations holds one duration in milliseconds for each precedence: FLASH, IMMEDIATE, PRIORITY, ROUTINE.
+// Durations holds one duration in milliseconds for each precedence: FLASH, IMMEDIATE, PRIORITY,
+// ROUTINE.
 type Durations [4]int64
 
 // At returns the duration for p.
@@ -83,31 +90,48 @@ func (d Durations) At(p Precedence) int64 { return d[p-1] }
 
 // Terms hold the agreed deadlines, in milliseconds (SPEC §6.4).
 type Terms struct {
-	Profile      string    `cbor:"1,keyasint" json:"profile"`
-	Assess       int64     `cbor:"2,keyasint" json:"assess"`             // detection → assessment
-	Alert        Durations `cbor:"3,keyasint" json:"alert"`              // assessment → alert tendered
-	AlertCap     int64     `cbor:"4,keyasint" json:"alert_cap"`          // detection → alert tendered, at the latest
-	FirstAttempt Durations `cbor:"5,keyasint" json:"first_attempt"`      // commit → first attempt
-	NextPath     Durations `cbor:"6,keyasint" json:"next_path"`          // no receipt → another path
-	NonDelivery  Durations `cbor:"7,keyasint" json:"non_delivery"`       // no receipt → non-delivery recorded
-	Acknowledge  Durations `cbor:"8,keyasint" json:"acknowledge"`        // received → acknowledged by a person
-	Ratify       int64     `cbor:"9,keyasint" json:"ratify"`             // one-officer FLASH → ratification
-	LineTest     int64     `cbor:"10,keyasint" json:"line_test"`         // interval per pair; 0: none
-	LineReply    int64     `cbor:"11,keyasint" json:"line_reply"`        // test received → reply
-	OneOfficer   bool      `cbor:"12,keyasint" json:"one_officer_flash"` // a releaser alone may send an ACTUAL FLASH alert
-	Automatic    bool      `cbor:"13,keyasint" json:"automatic_alert"`   // the group sends an alert that was not released in time
+	Profile string `cbor:"1,keyasint" json:"profile"`
+	Assess  int64  `cbor:"2,keyasint" json:"assess"` // detection → assessment
+	// assessment → alert tendered
+	Alert Durations `cbor:"3,keyasint" json:"alert"`
+	// detection → alert tendered, at the latest
+	AlertCap     int64     `cbor:"4,keyasint" json:"alert_cap"`
+	FirstAttempt Durations `cbor:"5,keyasint" json:"first_attempt"` // commit → first attempt
+	// no receipt → another path
+	NextPath Durations `cbor:"6,keyasint" json:"next_path"`
+	// no receipt → non-delivery recorded
+	NonDelivery Durations `cbor:"7,keyasint" json:"non_delivery"`
+	// received → acknowledged by a person
+	Acknowledge Durations `cbor:"8,keyasint" json:"acknowledge"`
+	// one-officer FLASH → ratification
+	Ratify int64 `cbor:"9,keyasint" json:"ratify"`
+	// interval per pair; 0: none
+	LineTest  int64 `cbor:"10,keyasint" json:"line_test"`
+	LineReply int64 `cbor:"11,keyasint" json:"line_reply"` // test received → reply
+	// a releaser alone may send an ACTUAL FLASH alert
+	OneOfficer bool `cbor:"12,keyasint" json:"one_officer_flash"`
+	// the group sends an alert that was not released in time
+	Automatic bool `cbor:"13,keyasint" json:"automatic_alert"`
 
 	// Optional terms; 0: no such clock or rule.
-	Supplement int64     `cbor:"14,keyasint,omitempty" json:"supplement"` // alert → supplement
-	Progress   Durations `cbor:"15,keyasint,omitzero" json:"progress"`    // alert or report → next report
-	Final      int64     `cbor:"16,keyasint,omitempty" json:"final"`      // alert → final report
-	Reply      Durations `cbor:"17,keyasint,omitzero" json:"reply"`       // inquiry, or interim reply → reply
-	Assist     Durations `cbor:"18,keyasint,omitzero" json:"assist"`      // assistance request, or pending → response
-	Consult    int64     `cbor:"19,keyasint,omitempty" json:"consult"`    // consult, or interim reply → reply
-	Threshold  uint64    `cbor:"20,keyasint,omitempty" json:"threshold"`  // answers of yes that make a case notifiable
-	LineAlarm  uint64    `cbor:"21,keyasint,omitempty" json:"line_alarm"` // failed line tests in a row that alarm both desks
-	WatchTest  int64     `cbor:"22,keyasint,omitempty" json:"watch_test"` // interval between the watch tests of a party
-	Contacts   int64     `cbor:"23,keyasint,omitempty" json:"contacts"`   // contact data confirmed → confirmed again
+	Supplement int64 `cbor:"14,keyasint,omitempty" json:"supplement"` // alert → supplement
+	// alert or report → next report
+	Progress Durations `cbor:"15,keyasint,omitzero" json:"progress"`
+	Final    int64     `cbor:"16,keyasint,omitempty" json:"final"` // alert → final report
+	// inquiry, or interim reply → reply
+	Reply Durations `cbor:"17,keyasint,omitzero" json:"reply"`
+	// assistance request, or pending → response
+	Assist Durations `cbor:"18,keyasint,omitzero" json:"assist"`
+	// consult, or interim reply → reply
+	Consult int64 `cbor:"19,keyasint,omitempty" json:"consult"`
+	// answers of yes that make a case notifiable
+	Threshold uint64 `cbor:"20,keyasint,omitempty" json:"threshold"`
+	// failed line tests in a row that alarm both desks
+	LineAlarm uint64 `cbor:"21,keyasint,omitempty" json:"line_alarm"`
+	// interval between the watch tests of a party
+	WatchTest int64 `cbor:"22,keyasint,omitempty" json:"watch_test"`
+	// contact data confirmed → confirmed again
+	Contacts int64 `cbor:"23,keyasint,omitempty" json:"contacts"`
 }
 
 // maxLineAlarm bounds the failed line tests before an alarm.
@@ -123,8 +147,8 @@ const (
 	day    = 24 * hour
 )
 
-// Instrument returns the decision instrument of the profiles (SPEC §6.11): four questions after IHR Annex 2, and the
-// items that are always notifiable. A convention may have its own.
+// Instrument returns the decision instrument of the profiles (SPEC §6.11): four questions after IHR
+// Annex 2, and the items that are always notifiable. A convention may have its own.
 func Instrument() (questions, always []string) {
 	return []string{
 			"Is the effect on a protected service, or on people, serious?",
@@ -139,8 +163,8 @@ func Instrument() (questions, always []string) {
 		}
 }
 
-// Profile returns the terms of a named profile: crisis (minutes) or standard (hours, as in NIS2). SPEC §6.4 lists
-// the numbers.
+// Profile returns the terms of a named profile: crisis (minutes) or standard (hours, as in NIS2).
+// SPEC §6.4 lists the numbers.
 func Profile(name string) (Terms, bool) {
 	t := Terms{
 		Profile:      name,
@@ -174,8 +198,8 @@ func Profile(name string) (Terms, bool) {
 	return Terms{}, false
 }
 
-// Validate demands durations from one second to 90 days. LineTest and every optional duration may be 0, and Contacts
-// may last 366 days.
+// Validate demands durations from one second to 90 days. LineTest and every optional duration may
+// be 0, and Contacts may last 366 days.
 func (t *Terms) Validate() error {
 	if err := checkText("profile", t.Profile, 32); err != nil {
 		return err
@@ -325,8 +349,8 @@ func (c *Convention) Member(p Party) *Member {
 	return find(c.Parties, func(m *Member) bool { return m.Party == p })
 }
 
-// WitnessesOf lists the members that cosign the checkpoints of p's log, observers first; nil if p is no member
-// (SPEC §7.8).
+// WitnessesOf lists the members that cosign the checkpoints of p's log, observers first; nil if p
+// is no member (SPEC §7.8).
 func (c *Convention) WitnessesOf(p Party) []Party {
 	return c.WitnessesAmong(p, func(Party) bool { return true })
 }
@@ -341,8 +365,8 @@ func (c *Convention) WitnessesAmong(p Party, keepsLog func(Party) bool) []Party 
 	return list[:min(len(list), int(c.Witnesses))]
 }
 
-// Demands reports whether the version after c needs m's own signature: m is new, or its root key or its role changes.
-// c is nil before version 1.
+// Demands reports whether the version after c needs m's own signature: m is new, or its root key or
+// its role changes. c is nil before version 1.
 func (c *SignedConvention) Demands(m Member) bool {
 	if c == nil {
 		return true
@@ -365,7 +389,8 @@ type SignedConvention struct {
 	Raw  []byte
 }
 
-// ParseConvention decodes one version and verifies it against its predecessor, which is nil for version 1. The result is shared: do not change it.
+// ParseConvention decodes one version and verifies it against its predecessor, which is nil for
+// version 1. The result is shared: do not change it.
 func ParseConvention(raw []byte, before *SignedConvention) (*SignedConvention, error) {
 	return provenConventions.prove(raw, before, parseConvention)
 }
@@ -440,8 +465,9 @@ func (c *SignedConvention) follows(before *SignedConvention, h *Header) error {
 	return c.checkAccession(before)
 }
 
-// checkSigners accepts only the root keys of parties that may sign this version. Version 1 needs all members. A later
-// version needs enough parties of the version before, and every member that is new or has a new root key or role.
+// checkSigners accepts only the root keys of parties that may sign this version. Version 1 needs
+// all members. A later version needs enough parties of the version before, and every member that is
+// new or has a new root key or role.
 func (c *SignedConvention) checkSigners(st *Statement, before *SignedConvention) error {
 	roots := map[keys.ID]keys.Public{}
 	owner := map[keys.ID]Party{}
@@ -493,7 +519,8 @@ func (c *SignedConvention) checkSigners(st *Statement, before *SignedConvention)
 	return nil
 }
 
-// ConventionHeader returns the header for a draft of c. The root keys of signers sign it in their order.
+// ConventionHeader returns the header for a draft of c. The root keys of signers sign it in their
+// order.
 func ConventionHeader(c *Convention, id ID, signers []keys.Public, from Party, issued Time) Header {
 	h := Header{Kind: KindConvention, Status: Actual, Precedence: Routine, TLP: TLPClear, From: from,
 		Convention: id, ConventionVersion: c.Version, Issued: issued}
@@ -503,8 +530,8 @@ func ConventionHeader(c *Convention, id ID, signers []keys.Public, from Party, i
 	return h
 }
 
-// OpenSealed opens the sealed body of a statement with a party's sealing key. It also returns the blind, which
-// discloses this one body to others (SPEC §3.6).
+// OpenSealed opens the sealed body of a statement with a party's sealing key. It also returns the
+// blind, which discloses this one body to others (SPEC §3.6).
 func (s *Statement) OpenSealed(key *keys.SealingPrivate) (blind [32]byte, body []byte, err error) {
 	h := &s.Header
 	blind, body, err = seal.OpenBody(s.Payload, BodyContext(h.Convention, h.From, h.Status), h.Commitment, key)
@@ -514,7 +541,8 @@ func (s *Statement) OpenSealed(key *keys.SealingPrivate) (blind [32]byte, body [
 	return blind, body, nil
 }
 
-// Disclose decodes a disclosed body after a check against the sender's signed commitment. It needs no key.
+// Disclose decodes a disclosed body after a check against the sender's signed commitment. It needs
+// no key.
 func (s *Statement) Disclose(blind [32]byte, body []byte) (Body, error) {
 	if !s.Header.Kind.Rules().Sealed {
 		return nil, Refuse(CodeUnreadable, "the body of %s is not sealed", s.Header.Kind)

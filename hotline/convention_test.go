@@ -13,7 +13,8 @@ import (
 // parties is a list of parties to sign with.
 type parties = []*hotlinetest.Party
 
-// TestConventionNeedsEveryParty: all parties and no others sign version 1; a refusal names the missing or extra signature.
+// TestConventionNeedsEveryParty: all parties and no others sign version 1; a refusal names the
+// missing or extra signature.
 func TestConventionNeedsEveryParty(t *testing.T) {
 	w := newWorld()
 	d := hotlinetest.NewParty("XD", "1")
@@ -67,8 +68,8 @@ func TestConventionIDIsItsContent(t *testing.T) {
 	}
 }
 
-// TestAmendmentRules: an amendment needs its share of the parties, new members, members with a new root key, and the chain
-// of versions (SPEC §5.1).
+// TestAmendmentRules: an amendment needs its share of the parties, new members, members with a new
+// root key, and the chain of versions (SPEC §5.1).
 func TestAmendmentRules(t *testing.T) {
 	w := newWorld()
 	d := hotlinetest.NewParty("XD", "1")

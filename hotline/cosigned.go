@@ -7,16 +7,17 @@ import (
 	"example.org/hotline/crypto/tlog"
 )
 
-// Cosigned is a party that cosigned a checkpoint with both its keys (SPEC §7.8). Seconds is the later of the two times by
-// the party's clock, since 1970.
+// Cosigned is a party that cosigned a checkpoint with both its keys (SPEC §7.8). Seconds is the
+// later of the two times by the party's clock, since 1970.
 type Cosigned struct {
 	Party   Party
 	Seconds uint64
 }
 
-// CosignedBy returns the parties that cosigned c in a note, sorted. pages are the directories of the possible witnesses; a
-// party may have several, and both keys must come from one of them. others counts the lines of unknown keys, without the
-// line of c's own log. A bad line of a known key is an error that wraps tlog.ErrCosignature.
+// CosignedBy returns the parties that cosigned c in a note, sorted. pages are the directories of
+// the possible witnesses; a party may have several, and both keys must come from one of them.
+// others counts the lines of unknown keys, without the line of c's own log. A bad line of a known
+// key is an error that wraps tlog.ErrCosignature.
 func CosignedBy(note []byte, c tlog.Checkpoint, pages []*SignedDirectory) (list []Cosigned, others int, err error) {
 	own, _, _ := SplitOrigin(c.Origin)
 	var keys []tlog.Cosigner

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// TestWitnessesOfACheckpointAreParties: a party counts once, and only with both keys of one directory. The log's own party
-// does not count. A forged line is an error.
+// TestWitnessesOfACheckpointAreParties: a party counts once, and only with both keys of one
+// directory. The log's own party does not count. A forged line is an error.
 func TestWitnessesOfACheckpointAreParties(t *testing.T) {
 	a, b, d := hotlinetest.NewParty("XA", "cosigned"), hotlinetest.NewParty("XB", "cosigned"), hotlinetest.NewParty("XC", "cosigned")
 	hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b, d)

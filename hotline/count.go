@@ -5,20 +5,23 @@ import (
 	"slices"
 )
 
-// Count is the result of a question, worked out from signed statements alone (SPEC §6.14). No log holds the result. Its ids are in hexadecimal.
+// Count is the result of a question, worked out from signed statements alone (SPEC §6.14). No log
+// holds the result. Its ids are in hexadecimal.
 type Count struct {
-	Question string        `json:"question"`
-	Case     string        `json:"case"` // PARTY/ID
-	Text     string        `json:"text"`
-	From     Party         `json:"from"` // the asking party
-	Asked    []Party       `json:"asked"`
-	Closes   Time          `json:"closes"`
-	Parties  int           `json:"parties"` // with a vote in the convention version that the question names
-	Needed   int           `json:"needed"`  // parties that the proposal needs
-	For      int           `json:"for"`     // parties with a counted position for the proposal
-	Reached  bool          `json:"reached"` // For is at least Needed
-	Options  []OptionCount `json:"options"`
-	Silent   []Party       `json:"silent"` // addressees that had the question in time and took no position
+	Question string  `json:"question"`
+	Case     string  `json:"case"` // PARTY/ID
+	Text     string  `json:"text"`
+	From     Party   `json:"from"` // the asking party
+	Asked    []Party `json:"asked"`
+	Closes   Time    `json:"closes"`
+	// with a vote in the convention version that the question names
+	Parties int           `json:"parties"`
+	Needed  int           `json:"needed"`  // parties that the proposal needs
+	For     int           `json:"for"`     // parties with a counted position for the proposal
+	Reached bool          `json:"reached"` // For is at least Needed
+	Options []OptionCount `json:"options"`
+	// addressees that had the question in time and took no position
+	Silent []Party `json:"silent"`
 	// Unreached lists the other addressees without a position: nothing proves that the question
 	// reached them in time.
 	Unreached []Party `json:"unreached,omitempty"`
@@ -43,7 +46,8 @@ type Stand struct {
 	Index      uint64     `json:"entry"`
 	State      StandState `json:"state"`
 	Position   *Position  `json:"position,omitempty"` // nil: the body is not shown
-	First      *Sighting  `json:"first,omitempty"`    // the earliest; nil: no other party has signed that it logged the position
+	// the earliest; nil: no other party has signed that it logged the position
+	First *Sighting `json:"first,omitempty"`
 
 	issued Time // of a party without a log: its order
 }
@@ -53,16 +57,20 @@ type StandState string
 
 // The states. Only the first position counts.
 const (
-	StandCounted   StandState = "counted"
-	StandLate      StandState = "late"      // no other party logged the position before the question closed
-	StandChanged   StandState = "changed"   // a later position of the party counts in its place
-	StandRetracted StandState = "retracted" // the party took the position back before the question closed
+	StandCounted StandState = "counted"
+	// no other party logged the position before the question closed
+	StandLate    StandState = "late"
+	StandChanged StandState = "changed" // a later position of the party counts in its place
+	// the party took the position back before the question closed
+	StandRetracted StandState = "retracted"
 	StandUnread    StandState = "not-shown" // the body is not shown, so no option is known
-	StandVoid      StandState = "void"      // the question has no such option, or the party's log holds two statements at this place
-	StandNoVote    StandState = "no-vote"   // the member has no vote
+	// the question has no such option, or the party's log holds two statements at this place
+	StandVoid   StandState = "void"
+	StandNoVote StandState = "no-vote" // the member has no vote
 )
 
-// Sighting is a place in the log of another party that holds a statement. A receipt, or the log itself, is that party's signature for the place.
+// Sighting is a place in the log of another party that holds a statement. A receipt, or the log
+// itself, is that party's signature for the place.
 type Sighting struct {
 	Party      Party  `json:"party"`
 	Generation uint64 `json:"generation"`

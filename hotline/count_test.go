@@ -60,7 +60,8 @@ func (a *assembly) count() *Count {
 	return CountPositions(a.question, a.asks, &a.conv.Convention, a.said)
 }
 
-// Promise: three positions, a dissent and a silence are counted as what they are, and the share is that of all parties.
+// Promise: three positions, a dissent and a silence are counted as what they are, and the share is
+// that of all parties.
 func TestCountOfPositions(t *testing.T) {
 	a := newAssembly()
 	for i, p := range []Party{"XC", "XB", "XD"} {
@@ -78,14 +79,18 @@ func TestCountOfPositions(t *testing.T) {
 	}
 }
 
-// Promise: the last position counts that another party logged before the question closed; each other one is shown with its state.
+// Promise: the last position counts that another party logged before the question closed; each
+// other one is shown with its state.
 func TestOnlyTheLastPositionInTimeCounts(t *testing.T) {
 	a := newAssembly()
 	a.position("XA", 1, 5, at+1)
 	a.position("XA", 2, 7, at+2)
-	a.position("XA", 1, 8, at+1000)                                                                     // at the closing time itself
-	a.position("XA", 1, 9, 0)                                                                           // by the own log alone
-	a.says("XA", KindPosition, someID("another question"), 10, at, &Position{Choice: 1, Confidence: 1}) // of no effect
+	// at the closing time itself
+	a.position("XA", 1, 8, at+1000)
+	// by the own log alone
+	a.position("XA", 1, 9, 0)
+	// of no effect
+	a.says("XA", KindPosition, someID("another question"), 10, at, &Position{Choice: 1, Confidence: 1})
 	a.says("XC", KindPosition, a.question.ID, 1, at, nil)
 	a.position("XD", 3, 1, at)
 	back := a.position("XE", 1, 1, at)

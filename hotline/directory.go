@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/crypto/tlog"
 )
 
-// KindDirectory carries one party's directory (SPEC §5.3). The party's root key signs it, and its numbers only rise.
-// It travels as a document.
+// KindDirectory carries one party's directory (SPEC §5.3). The party's root key signs it, and its
+// numbers only rise. It travels as a document.
 var KindDirectory = register(Rules{
 	Kind: 16, Name: "directory", Class: ByRoots,
 	ActualOnly: true,
@@ -19,31 +19,38 @@ var KindDirectory = register(Rules{
 
 // Directory lists the nodes, group keys and officers of a party.
 type Directory struct {
-	Party      Party              `cbor:"1,keyasint" json:"party"`
-	Number     uint64             `cbor:"2,keyasint" json:"number"`
-	Issued     Time               `cbor:"3,keyasint" json:"issued"`
-	Generation uint64             `cbor:"4,keyasint" json:"generation"` // of the log; 0: the party keeps none (KeepsLog)
-	Nodes      []Node             `cbor:"5,keyasint" json:"nodes"`      // sorted by name
-	Log        keys.Public        `cbor:"6,keyasint,omitzero" json:"log,omitzero"`
-	Service    keys.Public        `cbor:"7,keyasint,omitzero" json:"service,omitzero"`
-	Witness    keys.Public        `cbor:"8,keyasint,omitzero" json:"witness,omitzero"`    // Ed25519
-	WitnessPQ  keys.Public        `cbor:"9,keyasint,omitzero" json:"witness_pq,omitzero"` // ML-DSA-44
-	Sealing    keys.SealingPublic `cbor:"10,keyasint" json:"sealing"`
-	Officers   []Officer          `cbor:"11,keyasint" json:"officers"` // sorted by name
-	UTCOffset  int64              `cbor:"12,keyasint" json:"utc_offset"`
-	Prefixes   []ID               `cbor:"13,keyasint,omitempty" json:"prefixes,omitempty"`  // salted hashes of the party's network prefixes
-	Confirmed  Time               `cbor:"14,keyasint,omitempty" json:"confirmed,omitempty"` // last successful test of every contact point; 0: unknown
-	Closed     *ClosedLog         `cbor:"15,keyasint,omitempty" json:"closed,omitempty"`    // nil in the first generation
-	Possession [][]byte           `cbor:"16,keyasint" json:"possession"`                    // one proof for each of ListedKeys, in their order
-	Post       string             `cbor:"17,keyasint,omitempty" json:"post,omitempty"`      // address for envelopes to a party without a log
+	Party  Party  `cbor:"1,keyasint" json:"party"`
+	Number uint64 `cbor:"2,keyasint" json:"number"`
+	Issued Time   `cbor:"3,keyasint" json:"issued"`
+	// of the log; 0: the party keeps none (KeepsLog)
+	Generation uint64      `cbor:"4,keyasint" json:"generation"`
+	Nodes      []Node      `cbor:"5,keyasint" json:"nodes"` // sorted by name
+	Log        keys.Public `cbor:"6,keyasint,omitzero" json:"log,omitzero"`
+	Service    keys.Public `cbor:"7,keyasint,omitzero" json:"service,omitzero"`
+	Witness    keys.Public `cbor:"8,keyasint,omitzero" json:"witness,omitzero"` // Ed25519
+	// ML-DSA-44
+	WitnessPQ keys.Public        `cbor:"9,keyasint,omitzero" json:"witness_pq,omitzero"`
+	Sealing   keys.SealingPublic `cbor:"10,keyasint" json:"sealing"`
+	Officers  []Officer          `cbor:"11,keyasint" json:"officers"` // sorted by name
+	UTCOffset int64              `cbor:"12,keyasint" json:"utc_offset"`
+	// salted hashes of the party's network prefixes
+	Prefixes []ID `cbor:"13,keyasint,omitempty" json:"prefixes,omitempty"`
+	// last successful test of every contact point; 0: unknown
+	Confirmed Time `cbor:"14,keyasint,omitempty" json:"confirmed,omitempty"`
+	// nil in the first generation
+	Closed *ClosedLog `cbor:"15,keyasint,omitempty" json:"closed,omitempty"`
+	// one proof for each of ListedKeys, in their order
+	Possession [][]byte `cbor:"16,keyasint" json:"possession"`
+	// address for envelopes to a party without a log
+	Post string `cbor:"17,keyasint,omitempty" json:"post,omitempty"`
 }
 
-// KeepsLog reports whether the party has nodes and a log. The officers of any other party read and sign envelopes on their
-// own machines (SPEC §5.5).
+// KeepsLog reports whether the party has nodes and a log. The officers of any other party read and
+// sign envelopes on their own machines (SPEC §5.5).
 func (d *Directory) KeepsLog() bool { return d.Generation > 0 }
 
-// ClosedLog is the last head of the log's previous generation. The root key closed that log when it opened the
-// present one (SPEC §7.5).
+// ClosedLog is the last head of the log's previous generation. The root key closed that log when it
+// opened the present one (SPEC §7.5).
 type ClosedLog struct {
 	_    struct{} `cbor:",toarray"`
 	Size uint64   `json:"size"`
@@ -68,7 +75,8 @@ type Node struct {
 	Key  keys.Public `cbor:"3,keyasint" json:"key"`  // Ed25519, TLS
 }
 
-// Officer is a person with a key. Name is a role name. The person's own name stands only in Person, salted and hashed.
+// Officer is a person with a key. Name is a role name. The person's own name stands only in Person,
+// salted and hashed.
 type Officer struct {
 	Name    string      `cbor:"1,keyasint" json:"name"` // XA-L3
 	Key     keys.Public `cbor:"2,keyasint" json:"key"`
@@ -219,7 +227,8 @@ func (o *Officer) validate(p Party) error {
 	return nil
 }
 
-// KeyUse names one holder of a key: the party, and the node, officer or other place in its directory.
+// KeyUse names one holder of a key: the party, and the node, officer or other place in its
+// directory.
 type KeyUse struct {
 	Party Party
 	Place string
@@ -231,7 +240,8 @@ type ListedKey struct {
 	Place string
 }
 
-// ListedKeys returns the signing keys in the order of their proofs of possession (SPEC §5.3 rule 10).
+// ListedKeys returns the signing keys in the order of their proofs of possession (SPEC §5.3 rule
+// 10).
 func (d *Directory) ListedKeys() []ListedKey {
 	var list []ListedKey
 	if d.KeepsLog() {
@@ -272,8 +282,8 @@ func (d *Directory) checkKeysOnce() error {
 	return Refuse(CodeDocument, "one key stands twice: %s", names[0])
 }
 
-// checkProofs demands a proof of possession of the right length for each key. verifyProofs verifies them later, after
-// the root key's signature.
+// checkProofs demands a proof of possession of the right length for each key. verifyProofs verifies
+// them later, after the root key's signature.
 func (d *Directory) checkProofs() error {
 	listed := d.ListedKeys()
 	if len(d.Possession) != len(listed) {
@@ -287,8 +297,8 @@ func (d *Directory) checkProofs() error {
 	return nil
 }
 
-// verifyProofs checks that the party holds every signing key that it lists. Otherwise a party could list a key copied
-// from another party's directory (SPEC §5.3 rule 10).
+// verifyProofs checks that the party holds every signing key that it lists. Otherwise a party could
+// list a key copied from another party's directory (SPEC §5.3 rule 10).
 func (d *Directory) verifyProofs() error {
 	for i, k := range d.ListedKeys() {
 		if !VerifyPossession(d.Party, k.Key, d.Possession[i]) {
@@ -298,7 +308,8 @@ func (d *Directory) verifyProofs() error {
 	return nil
 }
 
-// Cosigners returns the two witness keys under the name of the witness; none for a party without a log.
+// Cosigners returns the two witness keys under the name of the witness; none for a party without a
+// log.
 func (d *Directory) Cosigners() []tlog.Cosigner {
 	if !d.KeepsLog() {
 		return nil
@@ -353,8 +364,9 @@ func (d *SignedDirectory) Officer(key keys.ID) *Officer {
 // ServiceID returns the id of the service key; zero: the party has none.
 func (d *SignedDirectory) ServiceID() keys.ID { return d.serviceID }
 
-// ParseDirectory decodes a directory, and verifies the root key's signature and the proofs of possession. The ledger
-// decides whether the number and the keys fit the directories before. The result is shared: do not change it.
+// ParseDirectory decodes a directory, and verifies the root key's signature and the proofs of
+// possession. The ledger decides whether the number and the keys fit the directories before. The
+// result is shared: do not change it.
 func ParseDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
 	return provenDirectories.prove(raw, c, parseDirectory)
 }
@@ -367,8 +379,8 @@ func parseDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
 	return st.provenDirectory(c)
 }
 
-// RereadDirectory parses a directory that ParseDirectory accepted before, such as one from a snapshot. It skips the
-// proofs of possession, which take most of the time.
+// RereadDirectory parses a directory that ParseDirectory accepted before, such as one from a
+// snapshot. It skips the proofs of possession, which take most of the time.
 func RereadDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
 	if d := provenDirectories.find(keyOf(raw, c)); d != nil {
 		return d, nil
@@ -445,8 +457,9 @@ func (st *Statement) directory(c *SignedConvention) (*SignedDirectory, error) {
 	return signed, nil
 }
 
-// NewestNaming returns the newest version of the convention that has p as a member: a party that leaves is a member
-// until then (SPEC §5.3). Without such a version it returns the newest; without any version, nil.
+// NewestNaming returns the newest version of the convention that has p as a member: a party that
+// leaves is a member until then (SPEC §5.3). Without such a version it returns the newest; without
+// any version, nil.
 func NewestNaming(p Party, versions []*SignedConvention) *SignedConvention {
 	if len(versions) == 0 {
 		return nil
@@ -459,8 +472,8 @@ func NewestNaming(p Party, versions []*SignedConvention) *SignedConvention {
 	return versions[len(versions)-1]
 }
 
-// ProveDirectory is ParseDirectory under the version that NewestNaming returns. The ledger decides whether the party
-// is still a member.
+// ProveDirectory is ParseDirectory under the version that NewestNaming returns. The ledger decides
+// whether the party is still a member.
 func ProveDirectory(raw []byte, versions []*SignedConvention) (*SignedDirectory, error) {
 	for i := len(versions) - 1; i >= 0; i-- {
 		if d := provenDirectories.find(keyOf(raw, versions[i])); d != nil && NewestNaming(d.Party, versions) == versions[i] {

@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// TestDirectoryIsSignedByItsRootAlone: only the party's root key signs its directory, for this party and this convention.
+// TestDirectoryIsSignedByItsRootAlone: only the party's root key signs its directory, for this
+// party and this convention.
 func TestDirectoryIsSignedByItsRootAlone(t *testing.T) {
 	w := newWorld()
 	directory := w.a.Page(3)
@@ -77,8 +78,9 @@ func TestNoKeyStandsTwice(t *testing.T) {
 	}
 }
 
-// TestDirectoryProvesPossession: no party lists a key of another party, with or without the owner's proof. A proof is valid
-// in every directory of its party, under any number and convention (SPEC §5.3 rule 10).
+// TestDirectoryProvesPossession: no party lists a key of another party, with or without the owner's
+// proof. A proof is valid in every directory of its party, under any number and convention (SPEC
+// §5.3 rule 10).
 func TestDirectoryProvesPossession(t *testing.T) {
 	w := newWorld()
 	directory := func(change func(*Directory)) error {
@@ -122,8 +124,8 @@ func TestDirectoryProvesPossession(t *testing.T) {
 	wantCode(t, "in another directory and convention", err, "")
 }
 
-// TestTheLargestDirectoryFits: as many nodes and officers as may be, each with everything that one can have, with the
-// proofs of all their keys; only the hashes of prefixes are left out.
+// TestTheLargestDirectoryFits: as many nodes and officers as may be, each with everything that one
+// can have, with the proofs of all their keys; only the hashes of prefixes are left out.
 func TestTheLargestDirectoryFits(t *testing.T) {
 	w := newWorld()
 	d := fullDirectory(w)
@@ -222,8 +224,8 @@ func TestDirectoryFinds(t *testing.T) {
 	}
 }
 
-// TestLadderRefusesEmptyRungs: a ladder with an empty rung cannot be signed, so the gap is not discovered at night (SPEC
-// §4.7).
+// TestLadderRefusesEmptyRungs: a ladder with an empty rung cannot be signed, so the gap is not
+// discovered at night (SPEC §4.7).
 func TestLadderRefusesEmptyRungs(t *testing.T) {
 	w := newWorld()
 	for name, change := range map[string]func(*Ladder){

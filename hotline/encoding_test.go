@@ -115,8 +115,8 @@ func secondBodies(st func(body []byte) []byte) []namedBytes {
 	}
 }
 
-// TestSignedContextsAreTheirArrays: the contexts of signatures and page keys are the arrays of SPEC §3.3 and §6.10, as the
-// general encoder writes them.
+// TestSignedContextsAreTheirArrays: the contexts of signatures and page keys are the arrays of SPEC
+// §3.3 and §6.10, as the general encoder writes them.
 func TestSignedContextsAreTheirArrays(t *testing.T) {
 	for _, index := range []uint64{0, 23, 24, 1 << 40} {
 		want := must(MarshalAny([]any{"hotline/page", someID("c"), "XA", uint64(1), index}))

@@ -44,8 +44,8 @@ const (
 	ScopeCase   ScopeClass = 2
 )
 
-// Scope names the parties and the case that an entry concerns, so that a log can be shown in part (SPEC §7.3). Parties
-// are sorted; a common scope has none.
+// Scope names the parties and the case that an entry concerns, so that a log can be shown in part
+// (SPEC §7.3). Parties are sorted; a common scope has none.
 type Scope struct {
 	_       struct{} `cbor:",toarray"`
 	Class   ScopeClass
@@ -65,7 +65,8 @@ type Entry struct {
 	Parts   Parts `cbor:"-"` // set by DecodeEntry
 }
 
-// Parts hold the parsed proofs in the content of an entry. DecodeEntry parses them to check their form.
+// Parts hold the parsed proofs in the content of an entry. DecodeEntry parses them to check their
+// form.
 type Parts struct {
 	Sender  *SenderEntry // of a received entry
 	Tender  *Receipt     // of a received or receipted entry
@@ -82,7 +83,8 @@ const (
 	MarkRevokedSince                   // the author's key was revoked later
 )
 
-// Sequence is the number of a statement towards one addressee: 1, 2, 3 and so on in each generation of the sender's log.
+// Sequence is the number of a statement towards one addressee: 1, 2, 3 and so on in each generation
+// of the sender's log.
 type Sequence struct {
 	_  struct{} `cbor:",toarray"`
 	To Party
@@ -97,8 +99,8 @@ type Genesis struct {
 	Rules      uint64 `cbor:"4,keyasint"`
 }
 
-// Sent is the content of EntrySent. Directory and Convention are the numbers in force in the sender's ledger at this
-// entry: the receiver judges keys and versions by them.
+// Sent is the content of EntrySent. Directory and Convention are the numbers in force in the
+// sender's ledger at this entry: the receiver judges keys and versions by them.
 type Sent struct {
 	Sequences  []Sequence `cbor:"1,keyasint,omitempty"` // in the order of the header's to
 	Directory  uint64     `cbor:"2,keyasint"`
@@ -109,8 +111,8 @@ type Sent struct {
 	Anchor     []byte     `cbor:"7,keyasint,omitempty"` // see ParseAnchor
 }
 
-// Received is the content of EntryReceived. A code means that the statement was verified but rejected; the sequence
-// number is used up all the same.
+// Received is the content of EntryReceived. A code means that the statement was verified but
+// rejected; the sequence number is used up all the same.
 type Received struct {
 	Statement []byte `cbor:"1,keyasint"`
 	Sender    []byte `cbor:"2,keyasint"` // SenderEntry
@@ -124,8 +126,9 @@ type Received struct {
 type Receipted struct {
 	Statement ID     `cbor:"1,keyasint"`
 	Index     uint64 `cbor:"2,keyasint"` // of the own EntrySent
-	Tender    []byte `cbor:"3,keyasint"` // as sent with the statement; needed to rebuild the peer's leaf
-	Receipt   []byte `cbor:"4,keyasint"`
+	// as sent with the statement; needed to rebuild the peer's leaf
+	Tender  []byte `cbor:"3,keyasint"`
+	Receipt []byte `cbor:"4,keyasint"`
 }
 
 // Duty is the class of a task with a deadline (SPEC §6.3).
@@ -164,14 +167,15 @@ const (
 	DutyContacts     Duty = 24 // confirm the contact data in the own directory
 )
 
-// Provisional reports whether the peer owes the duty. This ledger only waits; the peer's ledger decides whether the
-// duty was late.
+// Provisional reports whether the peer owes the duty. This ledger only waits; the peer's ledger
+// decides whether the duty was late.
 func (d Duty) Provisional() bool { return d == DutyAwait || d.AwaitsReport() }
 
 // AwaitsReport reports whether this ledger waits for a report or an answer of the peer.
 func (d Duty) AwaitsReport() bool { return d >= DutyAwaitSupplement && d <= DutyAwaitConsult }
 
-// Recurs reports whether the duty is only the time of the next test of a pair. Such a duty is never overdue.
+// Recurs reports whether the duty is only the time of the next test of a pair. Such a duty is never
+// overdue.
 func (d Duty) Recurs() bool { return d == DutyLineTest || d == DutyWatchTest }
 
 // Owned reports whether a person of this ledger's party owes the duty.
@@ -179,7 +183,8 @@ func (d Duty) Owned() bool {
 	return d <= DutyRatify || d == DutyAcknowledge || d >= DutySupplement && d <= DutyConsult
 }
 
-// Recorded reports whether the duty is owed to another party, which sees whether it was done: a record of lapses can show it (SPEC §4.36).
+// Recorded reports whether the duty is owed to another party, which sees whether it was done: a
+// record of lapses can show it (SPEC §4.36).
 func (d Duty) Recorded() bool { return d == DutyAcknowledge || d >= DutySupplement && d <= DutyConsult }
 
 func (d Duty) String() string {
@@ -195,8 +200,9 @@ func (d Duty) String() string {
 
 // Due is the content of EntryDue. Each clock of a duty fires once.
 type Due struct {
-	Duty     Duty     `cbor:"1,keyasint"`
-	Subject  ID       `cbor:"2,keyasint"`           // the statement that opened the duty; may be zero
+	Duty Duty `cbor:"1,keyasint"`
+	// the statement that opened the duty; may be zero
+	Subject  ID       `cbor:"2,keyasint"`
 	Peer     Party    `cbor:"3,keyasint,omitempty"` // the other party, if the duty concerns one
 	Due      Time     `cbor:"4,keyasint"`           // the deadline, not the time of the entry
 	Clock    uint64   `cbor:"5,keyasint"`           // number of the clock within its case or pair
@@ -204,7 +210,8 @@ type Due struct {
 	Overdue  bool     `cbor:"7,keyasint,omitempty"` // this clock is the duty's deadline
 	Office   string   `cbor:"8,keyasint,omitempty"` // of the rung, fixed when the duty opened
 	Targets  []string `cbor:"9,keyasint,omitempty"`
-	Seat     Seats    `cbor:"10,keyasint,omitempty"` // the seat that owes the duty, or that is awaited; 0: the party as a whole
+	// the seat that owes the duty, or that is awaited; 0: the party as a whole
+	Seat Seats `cbor:"10,keyasint,omitempty"`
 }
 
 // Clock is the content of EntryClock.
@@ -234,8 +241,8 @@ type Document struct {
 	Raw []byte `cbor:"1,keyasint"`
 }
 
-// SenderEntry holds the parts of the sender's leaf that are not in the statement or the tender. The receiver rebuilds
-// the leaf with it. It travels with the statement and is stored.
+// SenderEntry holds the parts of the sender's leaf that are not in the statement or the tender. The
+// receiver rebuilds the leaf with it. It travels with the statement and is stored.
 type SenderEntry struct {
 	_     struct{} `cbor:",toarray"`
 	Time  Time
@@ -299,7 +306,8 @@ func hashEntry(e *Entry, content any) (leaf tlog.Hash, err error) {
 	return leaf, err
 }
 
-// useEntry calls use with the leaf bytes of an entry, or with an error. use must not keep the bytes.
+// useEntry calls use with the leaf bytes of an entry, or with an error. use must not keep the
+// bytes.
 func useEntry(e *Entry, content any, use func([]byte, error)) {
 	var write func(*Wire)
 	if c, ok := content.(Coded); ok { // e has no content: the bytes of c complete it
@@ -323,8 +331,8 @@ func useEntry(e *Entry, content any, use func([]byte, error)) {
 	})
 }
 
-// StatementIn decodes a leaf and the statement in it, and verifies no signature. The error has CodeNotFound if the
-// entry holds no statement.
+// StatementIn decodes a leaf and the statement in it, and verifies no signature. The error has
+// CodeNotFound if the entry holds no statement.
 func StatementIn(leaf []byte) (*Entry, *Statement, error) {
 	e, content, err := DecodeEntry(leaf)
 	if err != nil {
@@ -345,8 +353,8 @@ func StatementIn(leaf []byte) (*Entry, *Statement, error) {
 	return e, st, err
 }
 
-// DecodeEntry decodes a leaf strictly. The second result is a pointer to the content's type. Byte strings of both
-// results can be parts of b, so neither results nor b may be changed.
+// DecodeEntry decodes a leaf strictly. The second result is a pointer to the content's type. Byte
+// strings of both results can be parts of b, so neither results nor b may be changed.
 func DecodeEntry(b []byte) (*Entry, any, error) {
 	if len(b) > MaxEntry {
 		return nil, nil, Refuse(CodeTooLarge, "%d bytes, at most %d are allowed", len(b), MaxEntry)

@@ -3,11 +3,12 @@ package hotline
 // The entries for statements to and from a party without a log (SPEC §5.5).
 const (
 	EntryBrought EntryType = 12 // a statement of such a party
-	EntryHanded  EntryType = 13 // an own statement on its way to such a party, in the place of a receipt
+	// an own statement on its way to such a party, in the place of a receipt
+	EntryHanded EntryType = 13
 )
 
-// Brought is the content of EntryBrought. Directory and Convention are the numbers in force in this ledger at the entry, by
-// which the statement was judged.
+// Brought is the content of EntryBrought. Directory and Convention are the numbers in force in this
+// ledger at the entry, by which the statement was judged.
 type Brought struct {
 	Statement  []byte `cbor:"1,keyasint"`
 	By         string `cbor:"2,keyasint"` // officer or node of this party that took the envelope in
@@ -21,7 +22,8 @@ type Handed struct {
 	Statement ID     `cbor:"1,keyasint"`
 	Index     uint64 `cbor:"2,keyasint"` // of the own EntrySent
 	To        Party  `cbor:"3,keyasint"`
-	By        string `cbor:"4,keyasint"` // officer or node of this party that took the envelope away
+	// officer or node of this party that took the envelope away
+	By string `cbor:"4,keyasint"`
 }
 
 // Validate checks all fields.

@@ -2,11 +2,12 @@ package hotline
 
 import "slices"
 
-// content is the content of an entry. Validate checks the bounds of SPEC §7.2 for this entry alone; the ledger decides
-// whether the log may hold the entry at its place.
+// content is the content of an entry. Validate checks the bounds of SPEC §7.2 for this entry alone;
+// the ledger decides whether the log may hold the entry at its place.
 type content interface{ Validate() error }
 
-// carrier is a content with proofs signed by another party. parts does the work of Validate and returns the parsed proofs.
+// carrier is a content with proofs signed by another party. parts does the work of Validate and
+// returns the parsed proofs.
 type carrier interface{ parts() (Parts, error) }
 
 func (e *Entry) validate() error {

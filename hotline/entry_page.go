@@ -5,7 +5,8 @@ import (
 	"crypto/sha256"
 )
 
-// EntryPage records a page, the alarm to the people on a rung: first the intent, later the outcome (SPEC §6.10).
+// EntryPage records a page, the alarm to the people on a rung: first the intent, later the outcome
+// (SPEC §6.10).
 const EntryPage EntryType = 10
 
 // Bounds of page entries.
@@ -14,7 +15,8 @@ const (
 	maxPageAttempts = maxPageRoutes * MaxChannels
 )
 
-// PageKey is the same in all messages about one due entry. A channel that gets two of them can merge them.
+// PageKey is the same in all messages about one due entry. A channel that gets two of them can
+// merge them.
 type PageKey [16]byte
 
 // PageKeyOf returns the key of the page for the due entry at index (SPEC §6.10).

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/crypto/tlog"
 )
 
-// EntryWitnessed lists the checkpoints of other parties that this party cosigned since the last such entry (SPEC §7.8).
-// It proves that the later entries are younger than these checkpoints.
+// EntryWitnessed lists the checkpoints of other parties that this party cosigned since the last
+// such entry (SPEC §7.8). It proves that the later entries are younger than these checkpoints.
 const EntryWitnessed EntryType = 11
 
 // Witnessed is the content of EntryWitnessed.
@@ -16,7 +16,8 @@ type Witnessed struct {
 	Heads []WitnessedHead `cbor:"1,keyasint"` // by party, each once
 }
 
-// WitnessedHead is one checkpoint: the note with the signature of its own log alone, which proves the head.
+// WitnessedHead is one checkpoint: the note with the signature of its own log alone, which proves
+// the head.
 type WitnessedHead struct {
 	_          struct{} `cbor:",toarray"`
 	Party      Party

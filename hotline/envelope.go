@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// Delivery carries one statement, the sender's entry without the statement, and the tender (SPEC §9.4).
+// Delivery carries one statement, the sender's entry without the statement, and the tender (SPEC
+// §9.4).
 type Delivery struct {
 	Statement []byte `cbor:"1,keyasint"` // at most MaxStatement
 	Sender    []byte `cbor:"2,keyasint"` // SenderEntry, at most MaxReceipt
@@ -33,8 +34,8 @@ func (d *Delivery) Check() error {
 	return nil
 }
 
-// Envelope carries one delivery, receipts, or the statement of a party without a log (SPEC §9.7). Its parts prove
-// themselves: the envelope has no signature.
+// Envelope carries one delivery, receipts, or the statement of a party without a log (SPEC §9.7).
+// Its parts prove themselves: the envelope has no signature.
 type Envelope struct {
 	_      struct{} `cbor:",toarray"`
 	Format string   // envelopeFormat
@@ -53,7 +54,8 @@ type EnvelopeHead struct {
 
 // EnvelopeContent holds a delivery, receipts or a statement, and the documents that judge them.
 type EnvelopeContent struct {
-	Documents [][]byte  `cbor:"1,keyasint,omitempty"` // the convention version, then the directory; at most two
+	// the convention version, then the directory; at most two
+	Documents [][]byte  `cbor:"1,keyasint,omitempty"`
 	Delivery  *Delivery `cbor:"2,keyasint,omitempty"`
 	Receipts  [][]byte  `cbor:"3,keyasint,omitempty"` // at most EnvelopeReceipts
 	Statement []byte    `cbor:"4,keyasint,omitempty"` // of a party without a log (SPEC §5.5)
@@ -72,8 +74,8 @@ const (
 // EnvelopeSuffix ends the name of a file that holds an envelope.
 const EnvelopeSuffix = ".envelope"
 
-// ByLineAlone reports whether a kind of statement never travels in an envelope: the kind tests the line or the watch at its end, or tells of an
-// envelope.
+// ByLineAlone reports whether a kind of statement never travels in an envelope: the kind tests the
+// line or the watch at its end, or tells of an envelope.
 func (k Kind) ByLineAlone() bool {
 	return k == KindLineTest || k == KindLineReply || k == KindWatchTest || k == KindPassedOn
 }
@@ -98,7 +100,8 @@ func SealEnvelope(h EnvelopeHead, c *EnvelopeContent, to keys.SealingPublic) ([]
 // info binds the sealed content to its head.
 func (h *EnvelopeHead) info() []byte { return MustMarshal([]any{domainEnvelope, *h}) }
 
-// ParseEnvelope returns an envelope with its readable head. The carrier could have changed the head: only Open proves it.
+// ParseEnvelope returns an envelope with its readable head. The carrier could have changed the
+// head: only Open proves it.
 func ParseEnvelope(raw []byte) (*Envelope, error) {
 	e := new(Envelope)
 	if err := Unmarshal(raw, e, MaxEnvelope); err != nil {
@@ -113,7 +116,8 @@ func ParseEnvelope(raw []byte) (*Envelope, error) {
 	return e, nil
 }
 
-// EnvelopesIn returns the envelopes among other bytes, such as a mail program leaves around a file. err is the refusal of the last damaged one.
+// EnvelopesIn returns the envelopes among other bytes, such as a mail program leaves around a file.
+// err is the refusal of the last damaged one.
 func EnvelopesIn(b []byte) (list [][]byte, err error) {
 	start := append([]byte{0x83}, MustMarshal(envelopeFormat)...)
 	for i := bytes.Index(b, start); i >= 0; i = bytes.Index(b, start) {
@@ -132,7 +136,8 @@ func EnvelopesIn(b []byte) (list [][]byte, err error) {
 	return list, err
 }
 
-// Open returns the content of an envelope. The refusal has CodeUnreadable for another key or a changed byte.
+// Open returns the content of an envelope. The refusal has CodeUnreadable for another key or a
+// changed byte.
 func (e *Envelope) Open(key *keys.SealingPrivate) (*EnvelopeContent, error) {
 	padded, err := key.Open(e.Head.info(), e.Sealed)
 	if err != nil {
@@ -216,8 +221,8 @@ func (h *EnvelopeHead) FileOf(what string, raw []byte) EnvelopeFile {
 	return EnvelopeFile{Name: strings.Join([]string{string(h.From), "to", string(h.To), h.Precedence.String(), what}, "-") + EnvelopeSuffix, Raw: raw}
 }
 
-// SealReceipts returns envelopes with receipts of one party for another, at most EnvelopeReceipts in each. The same receipts
-// get the same names.
+// SealReceipts returns envelopes with receipts of one party for another, at most EnvelopeReceipts
+// in each. The same receipts get the same names.
 func SealReceipts(from, to *SignedDirectory, convention ID, p Precedence, receipts [][]byte) (files []EnvelopeFile, err error) {
 	h := EnvelopeHead{From: from.Party, To: to.Party, Convention: convention, Precedence: p}
 	for part := range slices.Chunk(receipts, EnvelopeReceipts) {

@@ -28,7 +28,8 @@ func deliveryOf(d *hotlinetest.Delivery) *Delivery {
 	return &Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}
 }
 
-// sealedAnyhow returns an envelope to XB without the checks of SealEnvelope. fill is the padding behind the content.
+// sealedAnyhow returns an envelope to XB without the checks of SealEnvelope. fill is the padding
+// behind the content.
 func sealedAnyhow(x *exchange, h EnvelopeHead, content any, fill func(b []byte) []byte) []byte {
 	info := MustMarshal([]any{"hotline sealed envelope/1", h})
 	return MustMarshal([]any{"hotline-envelope/1", h, must(x.b.Sealing.Public().Seal(info, fill(MustMarshal(content))))})
@@ -93,8 +94,8 @@ func envelopeVectors(x *exchange) *vectorFile {
 		Context: vectorContext{Sealing: hex.EncodeToString(seed[:])}, Vectors: list}
 }
 
-// TestEnvelopeHasItsLimits: the largest delivery with the largest documents fits an envelope, and as many of the largest receipts. An envelope that
-// its addressee would refuse is not made.
+// TestEnvelopeHasItsLimits: the largest delivery with the largest documents fits an envelope, and
+// as many of the largest receipts. An envelope that its addressee would refuse is not made.
 func TestEnvelopeHasItsLimits(t *testing.T) {
 	x := newExchange(t)
 	head := EnvelopeHead{From: "XB", To: "XA", Convention: x.conv.ID, Precedence: Flash}

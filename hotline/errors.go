@@ -5,58 +5,85 @@ import (
 	"fmt"
 )
 
-// Code is the reason of a refusal, on the wire and in entries. A published code keeps its meaning for ever (SPEC §10).
+// Code is the reason of a refusal, on the wire and in entries. A published code keeps its meaning
+// for ever (SPEC §10).
 type Code string
 
 // The codes. After a colon stands the next step for the other side.
 const (
-	CodeMalformed      Code = "malformed"       // not strict CBOR or not the one encoding: fix the encoder
-	CodeTooLarge       Code = "too-large"       // over a limit of SPEC §11: send less
-	CodeUnknownKind    Code = "unknown-kind"    // kind outside the closed set: update one of the two sides
-	CodeVersion        Code = "version"         // unknown protocol version: update one of the two sides
-	CodeBadSignature   Code = "bad-signature"   // a signature does not verify: never resend the same bytes
-	CodeMissingAuthor  Code = "missing-author"  // a required signature is missing: let the officer sign
-	CodeExtraAuthor    Code = "extra-author"    // more signatures than authors, or more authors than the kind allows
-	CodeSameOfficer    Code = "same-officer"    // one officer signed twice, but two officers are needed
-	CodeUnknownKey     Code = "unknown-key"     // no directory of the sender lists the author's key: publish one
-	CodeRole           Code = "role"            // the officer lacks the role that the kind needs
-	CodeExpired        Code = "expired"         // the officer's key is outside its validity
-	CodeRevoked        Code = "revoked"         // the officer's key was revoked before the statement was logged
+	// not strict CBOR or not the one encoding: fix the encoder
+	CodeMalformed Code = "malformed"
+	CodeTooLarge  Code = "too-large" // over a limit of SPEC §11: send less
+	// kind outside the closed set: update one of the two sides
+	CodeUnknownKind Code = "unknown-kind"
+	// unknown protocol version: update one of the two sides
+	CodeVersion Code = "version"
+	// a signature does not verify: never resend the same bytes
+	CodeBadSignature Code = "bad-signature"
+	// a required signature is missing: let the officer sign
+	CodeMissingAuthor Code = "missing-author"
+	// more signatures than authors, or more authors than the kind allows
+	CodeExtraAuthor Code = "extra-author"
+	// one officer signed twice, but two officers are needed
+	CodeSameOfficer Code = "same-officer"
+	// no directory of the sender lists the author's key: publish one
+	CodeUnknownKey Code = "unknown-key"
+	CodeRole       Code = "role"    // the officer lacks the role that the kind needs
+	CodeExpired    Code = "expired" // the officer's key is outside its validity
+	// the officer's key was revoked before the statement was logged
+	CodeRevoked        Code = "revoked"
 	CodeWrongAddressee Code = "wrong-addressee" // the statement is addressed to other parties
-	CodeObserver       Code = "observer"        // the sender or an addressee is an observer: leave it out
-	CodeNoPart         Code = "no-part"         // the sender or an addressee has no part in the kind: leave it out
-	CodeWrongSender    Code = "wrong-sender"    // the sender is another party than the one on this line
-	CodeConvention     Code = "convention"      // the statement names another convention
-	CodeStatus         Code = "status"          // ACTUAL, EXERCISE and TEST do not mix
-	CodeHeader         Code = "header"          // a header field is missing, superfluous or out of range for its kind
-	CodeCase           Code = "case"            // unknown case, or a party outside it
-	CodeReference      Code = "reference"       // the statement in Re is unknown or of the wrong kind
-	CodeAnswers        Code = "answers"         // an assessment's answers do not fit the questions or the verdict
-	CodeNotOwed        Code = "not-owed"        // no open duty needs this statement
-	CodeStale          Code = "stale"           // issued before the window in which ids are remembered
-	CodeDuplicate      Code = "duplicate"       // the sequence number belongs to another id, or the act was done before
-	CodeTender         Code = "tender"          // tender does not prove the statement in the sender's log
-	CodeReceipt        Code = "receipt"         // receipt does not prove the statement in the receiver's log
-	CodeNeed           Code = "need"            // the receiver lacks a directory or convention version: send it, then repeat
-	CodeBusy           Code = "busy"            // a bound is reached: repeat later
-	CodeNotLeader      Code = "not-leader"      // the group has no leader at present: repeat
-	CodeUnknown        Code = "unknown-outcome" // the outcome is unknown: repeat with the same id
-	CodeDenied         Code = "denied"          // this key may not make this request
-	CodeNotFound       Code = "not-found"       // no item has this id
-	CodeDocument       Code = "document"        // a convention or directory breaks the rule in the text
-	CodeOldNumber      Code = "old-number"      // the number of a document goes back or is not the next
-	CodeLadder         Code = "ladder"          // a ladder breaks the rule in the text
-	CodeReserved       Code = "reserved"        // a party's reservation in the convention switched this off
-	CodeUnreadable     Code = "unreadable"      // the addressee cannot open the sealed body
-	CodeNoReceipt      Code = "no-receipt"      // no receipt arrived in time
-	CodeBehind         Code = "behind"          // the party has signed a newer log than this node has: call a technician
-	CodeConflict       Code = "conflict"        // the witness has cosigned another size: prove from the size in its answer
-	CodeInconsistent   Code = "inconsistent"    // the checkpoint does not extend the one that the witness cosigned
-	CodeInternal       Code = "internal"        // fault of this node: see its log
+	// the sender or an addressee is an observer: leave it out
+	CodeObserver Code = "observer"
+	// the sender or an addressee has no part in the kind: leave it out
+	CodeNoPart Code = "no-part"
+	// the sender is another party than the one on this line
+	CodeWrongSender Code = "wrong-sender"
+	CodeConvention  Code = "convention" // the statement names another convention
+	CodeStatus      Code = "status"     // ACTUAL, EXERCISE and TEST do not mix
+	// a header field is missing, superfluous or out of range for its kind
+	CodeHeader Code = "header"
+	CodeCase   Code = "case" // unknown case, or a party outside it
+	// the statement in Re is unknown or of the wrong kind
+	CodeReference Code = "reference"
+	// an assessment's answers do not fit the questions or the verdict
+	CodeAnswers Code = "answers"
+	CodeNotOwed Code = "not-owed" // no open duty needs this statement
+	// issued before the window in which ids are remembered
+	CodeStale Code = "stale"
+	// the sequence number belongs to another id, or the act was done before
+	CodeDuplicate Code = "duplicate"
+	// tender does not prove the statement in the sender's log
+	CodeTender Code = "tender"
+	// receipt does not prove the statement in the receiver's log
+	CodeReceipt Code = "receipt"
+	// the receiver lacks a directory or convention version: send it, then repeat
+	CodeNeed      Code = "need"
+	CodeBusy      Code = "busy"            // a bound is reached: repeat later
+	CodeNotLeader Code = "not-leader"      // the group has no leader at present: repeat
+	CodeUnknown   Code = "unknown-outcome" // the outcome is unknown: repeat with the same id
+	CodeDenied    Code = "denied"          // this key may not make this request
+	CodeNotFound  Code = "not-found"       // no item has this id
+	// a convention or directory breaks the rule in the text
+	CodeDocument Code = "document"
+	// the number of a document goes back or is not the next
+	CodeOldNumber Code = "old-number"
+	CodeLadder    Code = "ladder" // a ladder breaks the rule in the text
+	// a party's reservation in the convention switched this off
+	CodeReserved   Code = "reserved"
+	CodeUnreadable Code = "unreadable" // the addressee cannot open the sealed body
+	CodeNoReceipt  Code = "no-receipt" // no receipt arrived in time
+	// the party has signed a newer log than this node has: call a technician
+	CodeBehind Code = "behind"
+	// the witness has cosigned another size: prove from the size in its answer
+	CodeConflict Code = "conflict"
+	// the checkpoint does not extend the one that the witness cosigned
+	CodeInconsistent Code = "inconsistent"
+	CodeInternal     Code = "internal" // fault of this node: see its log
 )
 
-// wellFormed reports whether c has 1 to 32 of a-z, 0-9 and hyphen. A peer with a later version may send an unknown code,
-// but no code that could rewrite a terminal.
+// wellFormed reports whether c has 1 to 32 of a-z, 0-9 and hyphen. A peer with a later version may
+// send an unknown code, but no code that could rewrite a terminal.
 func (c Code) wellFormed() bool {
 	for _, b := range []byte(c) {
 		if (b < 'a' || b > 'z') && (b < '0' || b > '9') && b != '-' {
@@ -66,7 +93,8 @@ func (c Code) wellFormed() bool {
 	return len(c) >= 1 && len(c) <= 32
 }
 
-// Refusal is the error of one request that fails while everything else goes on. It always has a code.
+// Refusal is the error of one request that fails while everything else goes on. It always has a
+// code.
 type Refusal struct {
 	Code Code
 	Text string

@@ -30,7 +30,8 @@ func someID(name string) ID { return ID(sha256.Sum256([]byte(name))) }
 // postOf names an officer of the fixture for each role.
 var postOf = map[Role]string{Operator: "O1", Releaser: "R1", Liaison: "L1", Authority: "A1", Auditor: "U1", Technician: "T1"}
 
-// header returns a header with the fields that the kind needs, and with full also the optional fields.
+// header returns a header with the fields that the kind needs, and with full also the optional
+// fields.
 func (w *world) header(k Kind, full bool) Header {
 	r := k.Rules()
 	h := w.a.Header(k, at)

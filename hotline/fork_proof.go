@@ -14,11 +14,12 @@ import (
 // forkMagic identifies a fork proof (SPEC §7.11).
 const forkMagic = "hotline fork proof/1"
 
-// ErrNoFork means that a well-formed fork proof proves nothing: one append-only log can have both heads.
+// ErrNoFork means that a well-formed fork proof proves nothing: one append-only log can have both
+// heads.
 var ErrNoFork = errors.New("no fork")
 
-// ForkProof is a file that proves a fork: a party signed two heads that no append-only log can both have (SPEC §7.11).
-// Its reader needs only the convention's id.
+// ForkProof is a file that proves a fork: a party signed two heads that no append-only log can both
+// have (SPEC §7.11). Its reader needs only the convention's id.
 type ForkProof struct {
 	_         struct{} `cbor:",toarray"`
 	Magic     string
@@ -64,7 +65,8 @@ func (h *ProvenHead) Form() string {
 	return "receipt"
 }
 
-// ParseForkProof decodes a fork proof of at most MaxForkProof bytes strictly. Check verifies the proof.
+// ParseForkProof decodes a fork proof of at most MaxForkProof bytes strictly. Check verifies the
+// proof.
 func ParseForkProof(raw []byte) (*ForkProof, error) {
 	p := new(ForkProof)
 	if err := Unmarshal(raw, p, MaxForkProof); err != nil {
@@ -139,8 +141,8 @@ func (h *SignedHead) signedBy(c *headClaim, convention ID, log keys.Public) erro
 	return err
 }
 
-// Check verifies the proof. pin is the convention's id as the reader knows it; with a zero pin the documents in the file
-// decide. The error wraps ErrNoFork, or has a code (SPEC §7.11).
+// Check verifies the proof. pin is the convention's id as the reader knows it; with a zero pin the
+// documents in the file decide. The error wraps ErrNoFork, or has a code (SPEC §7.11).
 func (p *ForkProof) Check(pin ID) (*Fork, error) {
 	older, err := p.Older.claim()
 	if err != nil {
@@ -181,7 +183,8 @@ func (p *ForkProof) Check(pin ID) (*Fork, error) {
 	return f, f.contradict(p.Path)
 }
 
-// readDocuments verifies the documents, from version 1 of the convention to the party's directories.
+// readDocuments verifies the documents, from version 1 of the convention to the party's
+// directories.
 func (f *Fork) readDocuments(list [][]byte, pin ID) (directories []*SignedDirectory, err error) {
 	for i, raw := range list {
 		st, err := Parse(raw)
@@ -238,9 +241,10 @@ func (f *Fork) contradict(path []tlog.Hash) error {
 	return nil
 }
 
-// MakeForkProof returns a checked fork proof of two heads of one log, in any order. It removes the cosignatures of a
-// checkpoint. conventions are the versions from 1 on. directories must include those with the log keys of both heads. path
-// leads from the smaller size to the larger one (tlog.RootsFromConsistency), and is empty for equal sizes.
+// MakeForkProof returns a checked fork proof of two heads of one log, in any order. It removes the
+// cosignatures of a checkpoint. conventions are the versions from 1 on. directories must include
+// those with the log keys of both heads. path leads from the smaller size to the larger one
+// (tlog.RootsFromConsistency), and is empty for equal sizes.
 func MakeForkProof(conventions []*SignedConvention, directories []*SignedDirectory, one, two SignedHead, path []tlog.Hash) ([]byte, error) {
 	if len(conventions) == 0 {
 		return nil, Refuse(CodeNeed, "the convention is not known")
@@ -296,7 +300,8 @@ func chainOf(conventions []*SignedConvention, directories []*SignedDirectory) (l
 	return list, nil
 }
 
-// settle returns the directory with the log key of the head, and removes the cosignatures of a checkpoint.
+// settle returns the directory with the log key of the head, and removes the cosignatures of a
+// checkpoint.
 func (h *SignedHead) settle(convention ID, directories []*SignedDirectory) (*SignedDirectory, *headClaim, error) {
 	forms := []SignedHead{*h}
 	if len(h.Note) > 0 {

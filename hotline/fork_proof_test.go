@@ -148,7 +148,8 @@ func judgeFork(f *vectorFile, raw []byte) error {
 	return err
 }
 
-// Promise: MakeForkProof proves two contradicting heads for every pair of sizes, and no two heads of an honest log.
+// Promise: MakeForkProof proves two contradicting heads for every pair of sizes, and no two heads
+// of an honest log.
 func TestForkProofForEverySize(t *testing.T) {
 	f := newForkWorld()
 	log := f.a.Log
@@ -173,8 +174,8 @@ func TestForkProofForEverySize(t *testing.T) {
 	}
 }
 
-// Promise: a fork proof names the keys and their directories, leaves out cosignatures, and verifies under one convention
-// only.
+// Promise: a fork proof names the keys and their directories, leaves out cosignatures, and verifies
+// under one convention only.
 func TestForkProofNamesItsKeys(t *testing.T) {
 	f := newForkWorld()
 	older := f.note(6, otherRoot(6), f.a.Log)
@@ -236,7 +237,8 @@ func TestNoBitFlipOfForkProofUnseen(t *testing.T) {
 	t.Logf("one of %d of %d bits", step, 8*len(raw))
 }
 
-// FuzzForkProof: an accepted file has one encoding, and a proven fork has the two signatures of the fixture.
+// FuzzForkProof: an accepted file has one encoding, and a proven fork has the two signatures of the
+// fixture.
 func FuzzForkProof(f *testing.F) {
 	w := newForkWorld()
 	one, two := w.note(6, otherRoot(6), w.a.Log), w.note(11, rangeRoot(0, 11), w.later.Log)

@@ -8,8 +8,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Each fuzz test defends the same promise: accepted input has exactly one encoding, and no input stops the process. A
-// document or statement with a valid signature must also be one that the fixture signed.
+// Each fuzz test defends the same promise: accepted input has exactly one encoding, and no input
+// stops the process. A document or statement with a valid signature must also be one that the
+// fixture signed.
 
 func encodesToItself(t *testing.T, in []byte, v any) {
 	t.Helper()

@@ -9,8 +9,8 @@ import (
 	. "example.org/hotline/hotline"
 )
 
-// TestHeaderRulesOfEveryKind: each kind refuses a missing required field and a forbidden field, and accepts an optional
-// field set or unset.
+// TestHeaderRulesOfEveryKind: each kind refuses a missing required field and a forbidden field, and
+// accepts an optional field set or unset.
 func TestHeaderRulesOfEveryKind(t *testing.T) {
 	w := newWorld()
 	set := map[string]func(*Header){
@@ -79,7 +79,8 @@ func TestHeaderRulesOfEveryKind(t *testing.T) {
 		if r.ActualOnly {
 			wantCode(t, r.Name+" as an exercise", try(func(h *Header) { h.Status = Exercise }), CodeStatus)
 		}
-		if r.Class == ByGroup && r.OpensAck && r.Kind != KindAutomaticAlert { // no officer stands behind it
+		if r.Class == ByGroup && r.OpensAck && r.Kind != KindAutomaticAlert {
+			// no officer stands behind it
 			for _, status := range []Status{Actual, Exercise} {
 				wantCode(t, r.Name+" that is "+status.String(), try(func(h *Header) { h.Status = status }), CodeStatus)
 			}
@@ -126,7 +127,8 @@ func wrongFor(r *Rules) map[string]func(*Header) {
 	return wrong
 }
 
-// TestHeaderRanges: each value that is out of range or in a second form has its own code (SPEC §3.2, §3.5).
+// TestHeaderRanges: each value that is out of range or in a second form has its own code (SPEC
+// §3.2, §3.5).
 func TestHeaderRanges(t *testing.T) {
 	w := newWorld()
 	st := w.statement(t, KindAlert, true)

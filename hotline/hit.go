@@ -13,8 +13,8 @@ import (
 	"unicode/utf8"
 )
 
-// Bounds of one Hit. A sensor is not trusted to be brief: a reader that aggregates observations keeps to these, and a node
-// refuses a hit beyond them before it enters the triage queue.
+// Bounds of one Hit. A sensor is not trusted to be brief: a reader that aggregates observations
+// keeps to these, and a node refuses a hit beyond them before it enters the triage queue.
 const (
 	// MaxHitAddresses bounds From and To each; FromTotal and ToTotal say how many there were.
 	MaxHitAddresses = 16
@@ -28,8 +28,8 @@ const (
 	MaxHitText = 200
 	// MaxHitName bounds Source, Sensor and Protocol, in bytes of UTF-8.
 	MaxHitName = 64
-	// MaxHitTotal bounds FromTotal, ToTotal and PortTotal: a reader stops telling values apart there, so a total at the bound
-	// means "this many or more".
+	// MaxHitTotal bounds FromTotal, ToTotal and PortTotal: a reader stops telling values apart
+	// there, so a total at the bound means "this many or more".
 	MaxHitTotal = 4096
 	// HitKeyLength is the length of Key: SHA-256 in lower-case hexadecimal.
 	HitKeyLength = 64
@@ -37,9 +37,10 @@ const (
 	MaxHitCountries = 2 * MaxHitAddresses
 )
 
-// HitDirection tells which side of the party's border the two ends of the traffic are on, by the party's own prefix list
-// alone. It follows the roles that the sensor names (attacker, target), else the sender and the addressee of the packet;
-// Hit.RolesConfirmed separates the two. The codes are signed and keep their meaning for ever.
+// HitDirection tells which side of the party's border the two ends of the traffic are on, by the
+// party's own prefix list alone. It follows the roles that the sensor names (attacker, target),
+// else the sender and the addressee of the packet; Hit.RolesConfirmed separates the two. The codes
+// are signed and keep their meaning for ever.
 type HitDirection uint
 
 const (
@@ -51,8 +52,8 @@ const (
 	HitInternal HitDirection = 3
 	// HitForeign is from outside to outside: a sensor of the party saw traffic between others.
 	HitForeign HitDirection = 4
-	// HitUnconfirmed means that the direction is unknown: no prefixes are configured, or the deciding address is a private
-	// one behind a sensor without a declared place.
+	// HitUnconfirmed means that the direction is unknown: no prefixes are configured, or the
+	// deciding address is a private one behind a sensor without a declared place.
 	HitUnconfirmed HitDirection = 5
 )
 
@@ -70,25 +71,26 @@ type HitEvidence uint
 const (
 	// HitObserved rests on the traffic itself: a rule matched.
 	HitObserved HitEvidence = 1
-	// HitListed rests on an address-reputation list alone: the address is listed, and its activity here is unknown.
+	// HitListed rests on an address-reputation list alone: the address is listed, and its activity
+	// here is unknown.
 	HitListed HitEvidence = 2
 )
 
 // String returns the evidence as one word: "observed" or "listed".
 func (e HitEvidence) String() string { return nameOf(e, "evidence-%d", "observed", "listed") }
 
-// HitNature separates a possible attack from traffic that only looks like one. The codes are signed and keep their meaning
-// for ever.
+// HitNature separates a possible attack from traffic that only looks like one. The codes are signed
+// and keep their meaning for ever.
 type HitNature uint
 
 const (
 	// HitAttack is a possible attack by the addresses in From.
 	HitAttack HitNature = 1
-	// HitReflector is the answer of an abused service to a forged sender. The addresses in From were abused; the attacker
-	// is unknown.
+	// HitReflector is the answer of an abused service to a forged sender. The addresses in From
+	// were abused; the attacker is unknown.
 	HitReflector HitNature = 2
-	// HitInfected is a host under foreign control that calls home, for example to a sinkhole. The addresses in To were not
-	// attacked.
+	// HitInfected is a host under foreign control that calls home, for example to a sinkhole. The
+	// addresses in To were not attacked.
 	HitInfected HitNature = 3
 	// HitExposure is a service that could be abused, found by a scan. No incident has happened.
 	HitExposure HitNature = 4
@@ -96,7 +98,8 @@ const (
 	HitOther HitNature = 5
 )
 
-// hitNatures lists the names of the natures by number. Operators read them, and configurations contain them.
+// hitNatures lists the names of the natures by number. Operators read them, and configurations
+// contain them.
 var hitNatures = []string{"", "attack", "reflector", "infected", "exposure", "other"}
 
 // String returns the nature as one word, such as "attack", and "unstated" for 0.
@@ -119,10 +122,11 @@ func HitNatureByName(word string) (HitNature, bool) {
 // HitParties is the Table of a hint that rests on the networks that parties list as theirs.
 const HitParties = "parties"
 
-// HitHint holds the countries of a hit's addresses by a table. No decision uses it: tables differ for some addresses, and
-// show only the country in which a network is registered.
+// HitHint holds the countries of a hit's addresses by a table. No decision uses it: tables differ
+// for some addresses, and show only the country in which a network is registered.
 type HitHint struct {
-	// Table names the table, with its date if it is a file; "feed" means the feed's own word, and HitParties the parties' lists.
+	// Table names the table, with its date if it is a file; "feed" means the feed's own word, and
+	// HitParties the parties' lists.
 	Table string `cbor:"1,keyasint" json:"table"`
 	// Built is when the table was built, in Unix milliseconds; 0 if it does not say.
 	Built int64 `cbor:"2,keyasint,omitempty" json:"built,omitempty"`
@@ -130,25 +134,27 @@ type HitHint struct {
 	Countries []string `cbor:"3,keyasint" json:"countries"`
 }
 
-// Hit is one aggregated sensor observation. It waits in a party's triage queue, which is working state, and becomes an
-// entry only when an officer adopts it. A hit is a machine's remark and never a finding.
+// Hit is one aggregated sensor observation. It waits in a party's triage queue, which is working
+// state, and becomes an entry only when an officer adopts it. A hit is a machine's remark and never
+// a finding.
 type Hit struct {
-	// Key is the hexadecimal SHA-256 of the event's identity, so that the same material read again gives the same hit and no
-	// second alarm.
+	// Key is the hexadecimal SHA-256 of the event's identity, so that the same material read again
+	// gives the same hit and no second alarm.
 	Key string `cbor:"1,keyasint" json:"key"`
 	// Source is the kind of feed: "suricata".
 	Source string `cbor:"2,keyasint" json:"source"`
 	// Sensor is the sensor's own name, or empty where the feed does not say.
 	Sensor string `cbor:"3,keyasint,omitempty" json:"sensor,omitempty"`
-	// First and Last are the times of the earliest and the latest event, in Unix milliseconds by the sensor's clock.
+	// First and Last are the times of the earliest and the latest event, in Unix milliseconds by
+	// the sensor's clock.
 	First int64 `cbor:"4,keyasint" json:"first"`
 	Last  int64 `cbor:"5,keyasint" json:"last"`
 	// Count is the number of events; several signatures that matched one packet are one event.
 	Count uint64 `cbor:"6,keyasint" json:"count"`
 	// Direction is judged by the party's prefixes.
 	Direction HitDirection `cbor:"7,keyasint" json:"direction"`
-	// RolesConfirmed is true if the sensor named attacker and target. Otherwise From is only the sender of the matching
-	// packet, possibly the victim with an answer.
+	// RolesConfirmed is true if the sensor named attacker and target. Otherwise From is only the
+	// sender of the matching packet, possibly the victim with an answer.
 	RolesConfirmed bool `cbor:"8,keyasint" json:"roles_confirmed"`
 	// From and To are addresses in the form of netip.Addr, each at most once, in the order seen.
 	From      []string `cbor:"9,keyasint" json:"from"`
@@ -157,15 +163,16 @@ type Hit struct {
 	ToTotal   uint     `cbor:"12,keyasint" json:"to_total"`
 	// Protocol is the transport in upper case, such as "TCP".
 	Protocol string `cbor:"13,keyasint" json:"protocol"`
-	// Port is the port at the side of To if all events share one, and 0 if they do not or the protocol has none.
+	// Port is the port at the side of To if all events share one, and 0 if they do not or the
+	// protocol has none.
 	Port uint16 `cbor:"14,keyasint,omitempty" json:"port,omitempty"`
 	// PortTotal is the number of different ports at the side of To.
 	PortTotal uint `cbor:"15,keyasint,omitempty" json:"port_total,omitempty"`
 	// Signatures are the texts of the rules that matched, each at most once, in the order seen.
 	Signatures []string    `cbor:"16,keyasint" json:"signatures"`
 	Evidence   HitEvidence `cbor:"17,keyasint" json:"evidence"`
-	// DestinationKnown is true if the owner of every address in To can be found: the address is public, or private and
-	// declared by the party as its own. It names no owner and no state.
+	// DestinationKnown is true if the owner of every address in To can be found: the address is
+	// public, or private and declared by the party as its own. It names no owner and no state.
 	DestinationKnown bool `cbor:"18,keyasint" json:"destination_known"`
 	// Flows are the sensor's flow numbers, so that the operator finds the packets again.
 	Flows []uint64 `cbor:"19,keyasint,omitempty" json:"flows,omitempty"`
@@ -173,16 +180,18 @@ type Hit struct {
 	Notes []string `cbor:"20,keyasint,omitempty" json:"notes,omitempty"`
 	// Nature is 0 if the sensor or reporter does not state it.
 	Nature HitNature `cbor:"21,keyasint,omitempty" json:"nature,omitempty"`
-	// Territory is the hexadecimal SHA-256 of the prefix list by which Direction was judged; empty if there was none.
+	// Territory is the hexadecimal SHA-256 of the prefix list by which Direction was judged; empty
+	// if there was none.
 	Territory string `cbor:"22,keyasint,omitempty" json:"territory,omitempty"`
 	// Hint holds the countries of the addresses; nil without a table.
 	Hint *HitHint `cbor:"23,keyasint,omitempty" json:"hint,omitempty"`
-	// Reporter is the role name of the person or body that handed the hit in, set by the node; empty for the node's own
-	// sensors.
+	// Reporter is the role name of the person or body that handed the hit in, set by the node;
+	// empty for the node's own sensors.
 	Reporter string `cbor:"24,keyasint,omitempty" json:"reporter,omitempty"`
 }
 
-// SeenFrom returns the parties that list the networks of an inbound hit's sources as theirs; nil if there are none.
+// SeenFrom returns the parties that list the networks of an inbound hit's sources as theirs; nil if
+// there are none.
 func (h *Hit) SeenFrom() (list []Party) {
 	if h.Direction != HitInbound || h.Hint == nil || h.Hint.Table != HitParties {
 		return nil
@@ -317,8 +326,9 @@ func (t *HitHint) validate() error {
 
 func clip(text string) string { return text[:min(len(text), MaxHitName)] }
 
-// hitAddresses checks one end of a hit: from least to MaxHitAddresses canonical addresses, none repeated, and a total that
-// covers them. A report may leave out the addresses concerned, and an exposed service has none.
+// hitAddresses checks one end of a hit: from least to MaxHitAddresses canonical addresses, none
+// repeated, and a total that covers them. A report may leave out the addresses concerned, and an
+// exposed service has none.
 func hitAddresses(side string, list []string, total uint, least int) error {
 	if len(list) < least || len(list) > MaxHitAddresses {
 		return fmt.Errorf("%s has %d addresses, want %d to %d", side, len(list), least, MaxHitAddresses)
@@ -355,7 +365,8 @@ func hitTexts(what string, list []string, bound int) error {
 	return nil
 }
 
-// hitText refuses unprintable characters: sensors quote text of attackers, which could deceive a terminal or break a line.
+// hitText refuses unprintable characters: sensors quote text of attackers, which could deceive a
+// terminal or break a line.
 func hitText(text string, bound int) error {
 	if len(text) > bound {
 		return fmt.Errorf("text of %d bytes exceeds %d", len(text), bound)

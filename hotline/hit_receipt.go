@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// DomainHitReceipt separates the service key's signature of a receipt for hits from its other signatures.
+// DomainHitReceipt separates the service key's signature of a receipt for hits from its other
+// signatures.
 const DomainHitReceipt = "hotline/hit-receipt"
 
 // MaxHitReceipt bounds a receipt for hits, in bytes; MaxHitsAtOnce the hits that one receipt names.
@@ -17,16 +18,17 @@ const (
 	MaxHitsAtOnce = 128
 )
 
-// HitReceipt proves that hits wait in a party's triage queue, committed by a majority of its group. It promises nothing
-// more: a hit is working state until a person adopts it (SPEC §4.1).
+// HitReceipt proves that hits wait in a party's triage queue, committed by a majority of its group.
+// It promises nothing more: a hit is working state until a person adopts it (SPEC §4.1).
 type HitReceipt struct {
-	Party      Party    `cbor:"1,keyasint" json:"party"`
-	Convention ID       `cbor:"2,keyasint" json:"convention"`
-	Node       string   `cbor:"3,keyasint" json:"node"`
-	From       string   `cbor:"4,keyasint" json:"from"`   // role name of the reporter
-	Keys       []string `cbor:"5,keyasint" json:"keys"`   // of the hits as they wait, in their order
-	Digest     [32]byte `cbor:"6,keyasint" json:"digest"` // HitsDigest of the hits as handed in
-	Time       Time     `cbor:"7,keyasint" json:"time"`   // of the node's clock
+	Party      Party  `cbor:"1,keyasint" json:"party"`
+	Convention ID     `cbor:"2,keyasint" json:"convention"`
+	Node       string `cbor:"3,keyasint" json:"node"`
+	From       string `cbor:"4,keyasint" json:"from"` // role name of the reporter
+	// of the hits as they wait, in their order
+	Keys   []string `cbor:"5,keyasint" json:"keys"`
+	Digest [32]byte `cbor:"6,keyasint" json:"digest"` // HitsDigest of the hits as handed in
+	Time   Time     `cbor:"7,keyasint" json:"time"`   // of the node's clock
 }
 
 type signedHitReceipt struct {
@@ -50,8 +52,8 @@ func SignHitReceipt(r *HitReceipt, service keys.Signer) ([]byte, error) {
 	return Marshal(signedHitReceipt{*r, sig})
 }
 
-// OpenHitReceipt decodes a receipt for hits and verifies the service key's signature. The error has CodeMalformed,
-// CodeTooLarge or CodeBadSignature.
+// OpenHitReceipt decodes a receipt for hits and verifies the service key's signature. The error has
+// CodeMalformed, CodeTooLarge or CodeBadSignature.
 func OpenHitReceipt(raw []byte, service keys.Public) (*HitReceipt, error) {
 	var s signedHitReceipt
 	if err := Unmarshal(raw, &s, MaxHitReceipt); err != nil {

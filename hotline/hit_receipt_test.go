@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// TestHitReceiptBindsEveryField: the service key's signature covers every field of a receipt for hits, and no other key's
-// signature is accepted.
+// TestHitReceiptBindsEveryField: the service key's signature covers every field of a receipt for
+// hits, and no other key's signature is accepted.
 func TestHitReceiptBindsEveryField(t *testing.T) {
 	key, err := keys.FromSeed(keys.Ed25519, [keys.SeedSize]byte{1})
 	if err != nil {

@@ -14,7 +14,8 @@ func soundHit() Hit {
 	}
 }
 
-// TestHitValidateHoldsEveryBound defends the triage queue: a hit beyond any bound is refused, and the error names the rule.
+// TestHitValidateHoldsEveryBound defends the triage queue: a hit beyond any bound is refused, and
+// the error names the rule.
 func TestHitValidateHoldsEveryBound(t *testing.T) {
 	sound := soundHit()
 	if err := sound.Validate(); err != nil {
@@ -66,8 +67,8 @@ func TestHitValidateHoldsEveryBound(t *testing.T) {
 	}
 }
 
-// TestHitCodesHaveWords defends the operator's screen: every code of the closed sets reads as a word, an unknown one as
-// itself.
+// TestHitCodesHaveWords defends the operator's screen: every code of the closed sets reads as a
+// word, an unknown one as itself.
 func TestHitCodesHaveWords(t *testing.T) {
 	got := []string{
 		HitOutbound.String(), HitInbound.String(), HitInternal.String(), HitForeign.String(), HitUnconfirmed.String(),

@@ -6,7 +6,8 @@ import (
 	"slices"
 )
 
-// Kind is the number of a statement's kind. The set is closed, and a number keeps its meaning for ever (SPEC §4).
+// Kind is the number of a statement's kind. The set is closed, and a number keeps its meaning for
+// ever (SPEC §4).
 type Kind uint64
 
 // Class tells the signers of a statement: officers, the group, or root keys.
@@ -30,15 +31,16 @@ const (
 	Authority  Role = "authority"
 	Auditor    Role = "auditor"
 	Technician Role = "technician"
-	// Reporter may only hand in hits. It is for a body within the party, such as a response team or a carrier.
+	// Reporter may only hand in hits. It is for a body within the party, such as a response team or
+	// a carrier.
 	Reporter Role = "reporter"
 )
 
 // Roles lists all roles, in the order of SPEC §5.3.
 var Roles = []Role{Operator, Releaser, Liaison, Authority, Auditor, Technician, Reporter}
 
-// Rules describe one kind to everything but the ledger. The kind_*.go files hold one value per kind, and the
-// table of SPEC §4 is generated from these values.
+// Rules describe one kind to everything but the ledger. The kind_*.go files hold one value per
+// kind, and the table of SPEC §4 is generated from these values.
 type Rules struct {
 	Kind  Kind
 	Name  string
@@ -46,21 +48,23 @@ type Rules struct {
 	Suite uint64 // the least suite of a convention that has the kind; 0: Suite1
 	Act   Act    // that sender and addressees need (SPEC §5.1)
 
-	// Authors lists, for a kind ByOfficers, the roles of author 1, author 2 and so on. Each author needs one of
-	// the roles in that place.
+	// Authors lists, for a kind ByOfficers, the roles of author 1, author 2 and so on. Each author
+	// needs one of the roles in that place.
 	Authors [][]Role
 	// OneOfficer reports whether one author is enough where Authors lists two; nil: never.
 	OneOfficer func(*Header) bool
 
 	Opens     bool // a statement without a case opens one, named by the statement's id
 	Delivered bool // goes to addressees, with sequence, tender and receipt
-	Sealed    bool // the body is sealed to addressees and sender; otherwise the payload is the open body
+	// the body is sealed to addressees and sender; otherwise the payload is the open body
+	Sealed    bool
 	OpensAck  bool // opens the receiver's duty to acknowledge
 	Undeliver bool // starts the clock of non-delivery
 	Rejects   bool // the receiver answers an unacceptable statement with a signed reject
 
-	SameRole   bool // all authors need one role in common
-	ActualOnly bool // without a case: for changes of officers, terms and ladder, which cannot be exercised
+	SameRole bool // all authors need one role in common
+	// without a case: for changes of officers, terms and ladder, which cannot be exercised
+	ActualOnly bool
 	TestOnly   bool // no officer signs it, so it must not alarm people as an ACTUAL statement does
 	MaxSize    int  // of the whole statement; 0: MaxStatement
 
@@ -74,7 +78,8 @@ type Rules struct {
 	Assessed Presence
 	Answers  Presence // and the always-notifiable item
 	Seats    Presence // register permits them to officers' kinds that open the duty to acknowledge
-	// Dispositions lists the allowed values of a field that must then be set; nil: the field must not be set.
+	// Dispositions lists the allowed values of a field that must then be set; nil: the field must
+	// not be set.
 	Dispositions []Disposition
 
 	Check     func(*Header) error       // further rules for the header; nil: none
@@ -95,7 +100,8 @@ const (
 	Must
 )
 
-// table holds every kind by number. Package variables fill it before main begins; it never changes after.
+// table holds every kind by number. Package variables fill it before main begins; it never changes
+// after.
 var table = map[Kind]*Rules{}
 
 func register(r Rules) Kind {

@@ -8,8 +8,8 @@ import (
 
 // The kinds from a detection to the alert that follows from it.
 
-// KindDetection sets T0: an operator adopts a sensor's hit or enters an own observation (SPEC §4.1).
-// It is sealed to the party itself and stays in the party's own ledger.
+// KindDetection sets T0: an operator adopts a sensor's hit or enters an own observation (SPEC
+// §4.1). It is sealed to the party itself and stays in the party's own ledger.
 var KindDetection = register(Rules{
 	Kind: 1, Name: "detection", Class: ByOfficers, Act: ActAlert,
 	Authors: [][]Role{{Operator}},
@@ -39,9 +39,9 @@ func (d *Detection) Validate() error {
 	return nil
 }
 
-// KindAssessment answers the decision questions with NOTIFIABLE or BELOW-THRESHOLD (SPEC §4.2). It stays in the
-// party's own ledger. Its body is sealed to the parties in Notify all the same, because an automatic alert
-// carries the whole assessment to them.
+// KindAssessment answers the decision questions with NOTIFIABLE or BELOW-THRESHOLD (SPEC §4.2). It
+// stays in the party's own ledger. Its body is sealed to the parties in Notify all the same,
+// because an automatic alert carries the whole assessment to them.
 var KindAssessment = register(Rules{
 	Kind: 2, Name: "assessment", Class: ByOfficers, Act: ActAlert,
 	Authors: [][]Role{{Operator}},
@@ -64,7 +64,8 @@ func checkVerdict(h *Header) error {
 	return nil
 }
 
-// Assessment holds the facts for the alert. The answers stand in the header, because the ledger decides on them.
+// Assessment holds the facts for the alert. The answers stand in the header, because the ledger
+// decides on them.
 type Assessment struct {
 	Facts Facts  `cbor:"1,keyasint" json:"facts"`
 	Note  string `cbor:"2,keyasint,omitempty" json:"note,omitempty"`
@@ -78,8 +79,9 @@ func (a *Assessment) Validate() error {
 	return a.Facts.Validate()
 }
 
-// KindAlert is the obligatory first notice: coded facts and at most 200 words (SPEC §4.3). An ACTUAL alert needs
-// two officers. One releaser is enough for a FLASH alert if the terms allow it; an authority ratifies it later.
+// KindAlert is the obligatory first notice: coded facts and at most 200 words (SPEC §4.3). An
+// ACTUAL alert needs two officers. One releaser is enough for a FLASH alert if the terms allow it;
+// an authority ratifies it later.
 var KindAlert = register(Rules{
 	Kind: 3, Name: "alert", Class: ByOfficers, Act: ActAlert,
 	Authors:    [][]Role{{Operator, Releaser}, {Releaser}},
@@ -110,8 +112,8 @@ func (a *Alert) Validate() error {
 	return a.Facts.Validate()
 }
 
-// KindRatification confirms an ACTUAL FLASH alert that one officer released alone (SPEC §4.4). An authority
-// signs it. It goes to the alert's addressees.
+// KindRatification confirms an ACTUAL FLASH alert that one officer released alone (SPEC §4.4). An
+// authority signs it. It goes to the alert's addressees.
 var KindRatification = register(Rules{
 	Kind: 4, Name: "ratification", Class: ByOfficers, Act: ActAlert,
 	Authors:   [][]Role{{Authority}},
@@ -120,8 +122,9 @@ var KindRatification = register(Rules{
 	Body: func() Body { return new(Note) },
 })
 
-// KindAutomaticAlert goes out when an officer has signed NOTIFIABLE and no alert was released in time
-// (SPEC §4.8). It carries the officer's signed assessment and nothing else, and is visibly not an officer's word.
+// KindAutomaticAlert goes out when an officer has signed NOTIFIABLE and no alert was released in
+// time (SPEC §4.8). It carries the officer's signed assessment and nothing else, and is visibly not
+// an officer's word.
 var KindAutomaticAlert = register(Rules{
 	Kind: 8, Name: "automatic-alert", Class: ByGroup, Act: ActAlert,
 	Delivered: true, OpensAck: true, Undeliver: true, Rejects: true,
@@ -129,8 +132,8 @@ var KindAutomaticAlert = register(Rules{
 	Body: func() Body { return new(AutomaticAlert) }, CheckBody: checkAutomaticAlert,
 })
 
-// checkAutomaticAlert prevents the group from saying more than the officer signed. The ledgers of both sides
-// know the officer's key and verify the signature.
+// checkAutomaticAlert prevents the group from saying more than the officer signed. The ledgers of
+// both sides know the officer's key and verify the signature.
 func checkAutomaticAlert(h *Header, body Body) error {
 	st, err := body.(*AutomaticAlert).Open()
 	if err != nil {
@@ -153,8 +156,8 @@ type AutomaticAlert struct {
 	Assessment []byte `cbor:"1,keyasint" json:"assessment"`
 }
 
-// Open parses the embedded statement. It refuses everything but a NOTIFIABLE assessment with all signatures,
-// and verifies no signature.
+// Open parses the embedded statement. It refuses everything but a NOTIFIABLE assessment with all
+// signatures, and verifies no signature.
 func (a *AutomaticAlert) Open() (*Statement, error) {
 	s, err := Parse(a.Assessment)
 	if err != nil {
@@ -172,7 +175,8 @@ func (a *AutomaticAlert) Validate() error {
 	return err
 }
 
-// Facts are the coded facts of an event. The codes are signed; each reader renders them in an own language.
+// Facts are the coded facts of an event. The codes are signed; each reader renders them in an own
+// language.
 type Facts struct {
 	Nature     uint8    `cbor:"1,keyasint" json:"nature"`
 	Category   uint8    `cbor:"2,keyasint" json:"category"`
@@ -181,9 +185,10 @@ type Facts struct {
 	Actor      uint8    `cbor:"5,keyasint" json:"actor"`
 	State      uint8    `cbor:"6,keyasint" json:"state"`
 	Indicators []string `cbor:"7,keyasint,omitempty" json:"indicators,omitempty"`
-	Networks   []string `cbor:"8,keyasint,omitempty" json:"networks,omitempty"` // origin networks, CIDR
-	Measures   string   `cbor:"9,keyasint,omitempty" json:"measures,omitempty"`
-	Help       string   `cbor:"10,keyasint,omitempty" json:"help,omitempty"`
+	// origin networks, CIDR
+	Networks []string `cbor:"8,keyasint,omitempty" json:"networks,omitempty"`
+	Measures string   `cbor:"9,keyasint,omitempty" json:"measures,omitempty"`
+	Help     string   `cbor:"10,keyasint,omitempty" json:"help,omitempty"`
 }
 
 // The highest code of each field; FactCodes has the words.
@@ -196,8 +201,8 @@ const (
 	maxState    = 3
 )
 
-// FactCodes lists the English word of each code, by number from 1. Commands and documents use these words;
-// package codebook has the texts for people.
+// FactCodes lists the English word of each code, by number from 1. Commands and documents use these
+// words; package codebook has the texts for people.
 var FactCodes = map[string][]string{
 	"nature":   {"attack", "accident", "not-assessed"},
 	"category": {"terrorist-use", "cybercrime", "critical-information-infrastructure", "critical-infrastructure", "other"},

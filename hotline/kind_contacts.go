@@ -2,7 +2,8 @@ package hotline
 
 import "unicode/utf8"
 
-// KindContacts tells other parties how to reach the party by voice when its line is dead (SPEC §4.40). It is sealed, and no person acknowledges it.
+// KindContacts tells other parties how to reach the party by voice when its line is dead (SPEC
+// §4.40). It is sealed, and no person acknowledges it.
 var KindContacts = register(Rules{
 	Kind: 40, Name: "contacts", Class: ByOfficers, Suite: Suite2,
 	Authors:   [][]Role{{Liaison, Authority, Technician}},
@@ -10,19 +11,22 @@ var KindContacts = register(Rules{
 	Body: func() Body { return new(Contacts) },
 })
 
-// Contacts lists contact points in the order in which to call. The newest list of a party replaces the lists before.
+// Contacts lists contact points in the order in which to call. The newest list of a party replaces
+// the lists before.
 type Contacts struct {
 	Points []ContactPoint `cbor:"1,keyasint" json:"points"`
 }
 
 // ContactPoint is one office with its number.
 type ContactPoint struct {
-	Office    string   `cbor:"1,keyasint" json:"office"` // never a person's name
-	Number    string   `cbor:"2,keyasint" json:"number"`
-	Hours     string   `cbor:"3,keyasint,omitempty" json:"hours,omitempty"`        // "": always
-	Languages []string `cbor:"4,keyasint,omitempty" json:"spoken,omitempty"`       // BCP 47 tags, the best spoken first
-	Tried     Time     `cbor:"5,keyasint,omitempty" json:"last_reached,omitempty"` // last successful try; 0: never
-	Seat      Seats    `cbor:"6,keyasint,omitempty" json:"seat,omitempty"`         // 0: both
+	Office string `cbor:"1,keyasint" json:"office"` // never a person's name
+	Number string `cbor:"2,keyasint" json:"number"`
+	Hours  string `cbor:"3,keyasint,omitempty" json:"hours,omitempty"` // "": always
+	// BCP 47 tags, the best spoken first
+	Languages []string `cbor:"4,keyasint,omitempty" json:"spoken,omitempty"`
+	// last successful try; 0: never
+	Tried Time  `cbor:"5,keyasint,omitempty" json:"last_reached,omitempty"`
+	Seat  Seats `cbor:"6,keyasint,omitempty" json:"seat,omitempty"` // 0: both
 }
 
 // Validate checks the number of points and each point.

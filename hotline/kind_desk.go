@@ -5,7 +5,8 @@ import (
 	"unicode/utf8"
 )
 
-// The kinds by which an officer acknowledges, explains or passes on the work, and the bodies that hold only text.
+// The kinds by which an officer acknowledges, explains or passes on the work, and the bodies that
+// hold only text.
 
 // KindText is free text in the officer's own language (SPEC §4.5).
 var KindText = register(Rules{
@@ -16,8 +17,8 @@ var KindText = register(Rules{
 	Body: func() Body { return new(Note) },
 })
 
-// KindAcknowledgement is a liaison officer's own signature over the id of one statement (SPEC §4.6). It proves
-// that this person has the statement, and never means agreement or admission.
+// KindAcknowledgement is a liaison officer's own signature over the id of one statement (SPEC
+// §4.6). It proves that this person has the statement, and never means agreement or admission.
 var KindAcknowledgement = register(Rules{
 	Kind: 6, Name: "acknowledgement", Class: ByOfficers,
 	Authors:   [][]Role{{Liaison}},
@@ -26,8 +27,9 @@ var KindAcknowledgement = register(Rules{
 	Body: func() Body { return new(Note) },
 })
 
-// KindHandover passes the desk from its first author to the second: two liaisons or two operators (SPEC §4.31).
-// With a case, it passes that case to the seat of the second author. It stays in the party's own ledger.
+// KindHandover passes the desk from its first author to the second: two liaisons or two operators
+// (SPEC §4.31). With a case, it passes that case to the seat of the second author. It stays in the
+// party's own ledger.
 var KindHandover = register(Rules{
 	Kind: 31, Name: "handover", Class: ByOfficers,
 	Authors: [][]Role{{Operator, Liaison}, {Operator, Liaison}}, SameRole: true,
@@ -41,8 +43,8 @@ var KindHandover = register(Rules{
 	Body: func() Body { return new(Note) },
 })
 
-// KindLateReason explains an overdue duty (SPEC §4.32). An operator signs it; it stays in the party's own ledger.
-// Cause names the entry that says overdue; no statement takes that entry back.
+// KindLateReason explains an overdue duty (SPEC §4.32). An operator signs it; it stays in the
+// party's own ledger. Cause names the entry that says overdue; no statement takes that entry back.
 var KindLateReason = register(Rules{
 	Kind: 32, Name: "late-reason", Class: ByOfficers,
 	Authors: [][]Role{{Operator}},
@@ -54,8 +56,8 @@ var KindLateReason = register(Rules{
 // LateReasons lists the reasons for a duty done late or not at all (SPEC §10.3).
 var LateReasons = []Code{"facts-unclear", "staff", "technical", "legal", "overload", "oversight", "other"}
 
-// KindSuspension suspends or resumes a party's part in a case or towards one party (SPEC §4.34). An authority
-// signs it. It stops no clock, so it cannot silence the record.
+// KindSuspension suspends or resumes a party's part in a case or towards one party (SPEC §4.34). An
+// authority signs it. It stops no clock, so it cannot silence the record.
 var KindSuspension = register(Rules{
 	Kind: 34, Name: "suspension", Class: ByOfficers,
 	Authors:   [][]Role{{Authority}},
@@ -105,8 +107,8 @@ func checkTexts(language string, fields ...field) error {
 	return checkLanguage(language)
 }
 
-// checkLanguage accepts nothing, or the form of a BCP 47 tag: subtags of 1 to 8 letters and digits, 35 bytes in
-// all. It does not check that the language exists.
+// checkLanguage accepts nothing, or the form of a BCP 47 tag: subtags of 1 to 8 letters and digits,
+// 35 bytes in all. It does not check that the language exists.
 func checkLanguage(tag string) error {
 	if tag == "" {
 		return nil
@@ -124,8 +126,8 @@ func checkLanguage(tag string) error {
 	return nil
 }
 
-// checkText refuses text over max bytes, invalid UTF-8, and control characters that could rewrite a terminal:
-// everything below U+0020 but tab and newline, DEL, C1, and the bidirectional controls.
+// checkText refuses text over max bytes, invalid UTF-8, and control characters that could rewrite a
+// terminal: everything below U+0020 but tab and newline, DEL, C1, and the bidirectional controls.
 func checkText(field, s string, max int) error {
 	if len(s) > max {
 		return Refuse(CodeTooLarge, "%s of %d bytes, at most %d", field, len(s), max)

@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// KindLadder sets the party's own ladder (SPEC §4.7, §6.5). An authority signs it; it stays in the party's own ledger.
+// KindLadder sets the party's own ladder (SPEC §4.7, §6.5). An authority signs it; it stays in the
+// party's own ledger.
 var KindLadder = register(Rules{
 	Kind: 7, Name: "ladder", Class: ByOfficers,
 	Authors:    [][]Role{{Authority}},
@@ -15,19 +16,23 @@ var KindLadder = register(Rules{
 	Body: func() Body { return new(Ladder) },
 })
 
-// Ladder lists the people to wake while a duty is not done. Rungs stand at fractions of the duty's term, so one
-// ladder serves every precedence.
+// Ladder lists the people to wake while a duty is not done. Rungs stand at fractions of the duty's
+// term, so one ladder serves every precedence.
 //
-// The rotas are written out in UTC for a bounded time: the program that signs a ladder works out daylight saving,
-// and no program that applies it does.
+// The rotas are written out in UTC for a bounded time: the program that signs a ladder works out
+// daylight saving, and no program that applies it does.
 type Ladder struct {
-	Number    uint64  `cbor:"1,keyasint" json:"number"`
-	Owing     []Rung  `cbor:"2,keyasint" json:"owing"`              // assess, alert, ratify
-	Receiving []Rung  `cbor:"3,keyasint" json:"receiving"`          // acknowledge, and wait for the other side's acknowledgement
-	From      Time    `cbor:"4,keyasint,omitempty" json:"from"`     // of the rotas, a whole minute; 0 without rotas
-	Until     Time    `cbor:"5,keyasint,omitempty" json:"until"`    // of the rotas, a whole minute; 0 without rotas
-	Rotas     []Rota  `cbor:"6,keyasint,omitempty" json:"rotas"`    // sorted by name
-	Contacts  []Reach `cbor:"7,keyasint,omitempty" json:"contacts"` // sorted by officer; none: each daemon uses its own order
+	Number uint64 `cbor:"1,keyasint" json:"number"`
+	Owing  []Rung `cbor:"2,keyasint" json:"owing"` // assess, alert, ratify
+	// acknowledge, and wait for the other side's acknowledgement
+	Receiving []Rung `cbor:"3,keyasint" json:"receiving"`
+	// of the rotas, a whole minute; 0 without rotas
+	From Time `cbor:"4,keyasint,omitempty" json:"from"`
+	// of the rotas, a whole minute; 0 without rotas
+	Until Time   `cbor:"5,keyasint,omitempty" json:"until"`
+	Rotas []Rota `cbor:"6,keyasint,omitempty" json:"rotas"` // sorted by name
+	// sorted by officer; none: each daemon uses its own order
+	Contacts []Reach `cbor:"7,keyasint,omitempty" json:"contacts"`
 }
 
 // Rung is one step of a ladder.
@@ -35,15 +40,18 @@ type Rung struct {
 	_        struct{} `cbor:",toarray"`
 	Permille uint64   `json:"permille"` // of the term; 1000 is the deadline itself
 	Office   string   `json:"office"`   // desk, deputy, second-site, director, voice, authority
-	Targets  []string `json:"targets"`  // people to wake: role names of officers, and names of rotas
-	Repeat   uint64   `json:"repeat"`   // interval of repeated pages until the next rung, in permille of the term; 0: one page
+	// people to wake: role names of officers, and names of rotas
+	Targets []string `json:"targets"`
+	// interval of repeated pages until the next rung, in permille of the term; 0: one page
+	Repeat uint64 `json:"repeat"`
 }
 
 // Rota lists the officers that take turns at one post.
 type Rota struct {
-	_       struct{} `cbor:",toarray"`
-	Name    string   `json:"name"`
-	Zone    string   `json:"zone"`    // IANA name of the zone in which the rota was written; only people read it
+	_    struct{} `cbor:",toarray"`
+	Name string   `json:"name"`
+	// IANA name of the zone in which the rota was written; only people read it
+	Zone    string   `json:"zone"`
 	People  []string `json:"people"`  // role names of officers
 	Watches []Watch  `json:"watches"` // without a gap from the ladder's From to its Until
 }
@@ -55,8 +63,8 @@ type Watch struct {
 	People  uint64   `json:"people"` // bit i stands for person i of the rota; never 0
 }
 
-// Reach lists the channels that wake an officer, the first to try first. A daemon's configuration has the address
-// behind each channel's name; the ladder has none.
+// Reach lists the channels that wake an officer, the first to try first. A daemon's configuration
+// has the address behind each channel's name; the ladder has none.
 type Reach struct {
 	_        struct{} `cbor:",toarray"`
 	Officer  string   `json:"officer"`
@@ -74,8 +82,8 @@ const MinRepeat = 10
 
 const minuteTime = Time(60_000)
 
-// Validate demands rising rungs with people on each, a rung at the deadline on both sides, and rotas without a gap.
-// If one officer on a rung has channels, all officers on the rungs need some.
+// Validate demands rising rungs with people on each, a rung at the deadline on both sides, and
+// rotas without a gap. If one officer on a rung has channels, all officers on the rungs need some.
 func (l *Ladder) Validate() error {
 	if l.Number == 0 {
 		return Refuse(CodeLadder, "a ladder's number begins at 1")
@@ -161,7 +169,8 @@ func (l *Ladder) checkRotas() error {
 	return nil
 }
 
-// check returns an error unless the watches together last exactly this number of minutes, each with at least one officer.
+// check returns an error unless the watches together last exactly this number of minutes, each with
+// at least one officer.
 func (r *Rota) check(minutes uint64) error {
 	if err := checkText("zone", r.Zone, MaxZoneName); err != nil || r.Zone == "" {
 		return fmt.Errorf("the name of its time zone must have 1 to %d bytes", MaxZoneName)
@@ -233,7 +242,8 @@ func (l *Ladder) Channels(officer string) []string {
 	return l.Contacts[i].Channels
 }
 
-// People returns every officer that the targets of a rung can mean at any time, in their order, each once.
+// People returns every officer that the targets of a rung can mean at any time, in their order,
+// each once.
 func (l *Ladder) People(targets []string) []string {
 	var list []string
 	for _, name := range targets {
@@ -246,8 +256,9 @@ func (l *Ladder) People(targets []string) []string {
 	return list
 }
 
-// OnCall returns the officers that the targets of a rung mean at t. Outside the ladder's time a rota means all of its
-// officers, so that a ladder past its time wakes too many people and never none. An unknown rota means no officer.
+// OnCall returns the officers that the targets of a rung mean at t. Outside the ladder's time a
+// rota means all of its officers, so that a ladder past its time wakes too many people and never
+// none. An unknown rota means no officer.
 func (l *Ladder) OnCall(targets []string, t Time) []string {
 	var list []string
 	for _, name := range targets {
@@ -291,8 +302,8 @@ func appendNew(list []string, names ...string) []string {
 	return list
 }
 
-// validPlainName accepts names of rotas and channels such as desk-east: 2 to 32 of a-z, 0-9 and hyphen, a letter
-// first. No role name passes.
+// validPlainName accepts names of rotas and channels such as desk-east: 2 to 32 of a-z, 0-9 and
+// hyphen, a letter first. No role name passes.
 func validPlainName(s string) bool {
 	return len(s) >= 2 && len(s) <= MaxRoleName && s[0] >= 'a' && s[0] <= 'z' && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }

@@ -4,8 +4,8 @@ import "slices"
 
 // The kinds that a group signs by itself: about deliveries, and about the line.
 
-// KindEscalation tells the sender that the receiver missed its own deadline to acknowledge, and names the rung of
-// the receiver's ladder that was reached (SPEC §4.9).
+// KindEscalation tells the sender that the receiver missed its own deadline to acknowledge, and
+// names the rung of the receiver's ladder that was reached (SPEC §4.9).
 var KindEscalation = register(Rules{
 	Kind: 9, Name: "escalation", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true,
@@ -30,8 +30,9 @@ func (e *Escalation) Validate() error {
 	return checkText("office", e.Office, MaxRoleName)
 }
 
-// KindNonDelivery is the sender's signed claim that no receipt came in time (SPEC §4.10). It cannot be delivered,
-// so it stays in the party's own ledger. The node asks the operator to use the other channel.
+// KindNonDelivery is the sender's signed claim that no receipt came in time (SPEC §4.10). It cannot
+// be delivered, so it stays in the party's own ledger. The node asks the operator to use the other
+// channel.
 var KindNonDelivery = register(Rules{
 	Kind: 10, Name: "non-delivery", Class: ByGroup,
 	Case: May, Re: Must, Cause: Must, Reason: Must,
@@ -52,7 +53,8 @@ func (n *NonDelivery) Validate() error {
 	return nil
 }
 
-// KindReject refuses a verified statement with a stable code (SPEC §4.13). A reject itself is never rejected.
+// KindReject refuses a verified statement with a stable code (SPEC §4.13). A reject itself is never
+// rejected.
 var KindReject = register(Rules{
 	Kind: 13, Name: "reject", Class: ByGroup,
 	Delivered: true, Undeliver: true, Case: May, Re: Must, Cause: Must, Reason: Must,
@@ -73,15 +75,16 @@ func (r *Reject) Validate() error {
 	return checkText("text", r.Text, 500)
 }
 
-// KindUnreadable reports that the sealed body of an accepted statement does not open, or breaks a rule of its
-// kind (SPEC §4.14).
+// KindUnreadable reports that the sealed body of an accepted statement does not open, or breaks a
+// rule of its kind (SPEC §4.14).
 var KindUnreadable = register(Rules{
 	Kind: 14, Name: "unreadable", Class: ByGroup,
 	Delivered: true, Undeliver: true, Case: May, Re: Must, Cause: Must, Reason: Must,
 	Body: func() Body { return new(Service) },
 })
 
-// KindService informs the other side's technicians about the line itself: maintenance, degradation (SPEC §4.15).
+// KindService informs the other side's technicians about the line itself: maintenance, degradation
+// (SPEC §4.15).
 var KindService = register(Rules{
 	Kind: 15, Name: "service", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true, Reason: May, Re: May,
@@ -96,7 +99,8 @@ type Service struct {
 // Validate checks the text.
 func (s *Service) Validate() error { return checkText("text", s.Text, 2000) }
 
-// KindLineTest tests a quiet line from signature to receipt (SPEC §4.11). The two parties test in turns.
+// KindLineTest tests a quiet line from signature to receipt (SPEC §4.11). The two parties test in
+// turns.
 var KindLineTest = register(Rules{
 	Kind: 11, Name: "line-test", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true, Cause: Must,
@@ -110,8 +114,8 @@ var KindLineReply = register(Rules{
 	Body: func() Body { return new(LineTest) },
 })
 
-// KindWatchTest asks the officer on watch to acknowledge by name, because a line test proves nothing about
-// people (SPEC §4.35).
+// KindWatchTest asks the officer on watch to acknowledge by name, because a line test proves
+// nothing about people (SPEC §4.35).
 var KindWatchTest = register(Rules{
 	Kind: 35, Name: "watch-test", Class: ByGroup,
 	Delivered: true, OpensAck: true, Undeliver: true, Rejects: true, Cause: Must,
@@ -125,7 +129,8 @@ var KindWatchTest = register(Rules{
 	Body: func() Body { return new(LineTest) },
 })
 
-// LineTest holds the number of the test within its pair, and the node that made the test or the reply.
+// LineTest holds the number of the test within its pair, and the node that made the test or the
+// reply.
 type LineTest struct {
 	Serial uint64 `cbor:"1,keyasint" json:"serial"`
 	Node   string `cbor:"2,keyasint" json:"node"`
@@ -154,10 +159,13 @@ var KindPassedOn = register(Rules{
 
 // PassedOn is the claim of a party that it passed an envelope on.
 type PassedOn struct {
-	To        Party `cbor:"1,keyasint" json:"to"`                         // addressee of the envelope
-	Statement ID    `cbor:"2,keyasint" json:"statement"`                  // by the word of the envelope's sender
-	Envelope  ID    `cbor:"3,keyasint" json:"envelope"`                   // SHA-256 of the envelope
-	Code      Code  `cbor:"4,keyasint,omitempty" json:"answer,omitempty"` // the addressee's answer; CodeNoReceipt: none; empty: an envelope came back
+	// addressee of the envelope
+	To Party `cbor:"1,keyasint" json:"to"`
+	// by the word of the envelope's sender
+	Statement ID `cbor:"2,keyasint" json:"statement"`
+	Envelope  ID `cbor:"3,keyasint" json:"envelope"` // SHA-256 of the envelope
+	// the addressee's answer; CodeNoReceipt: none; empty: an envelope came back
+	Code Code `cbor:"4,keyasint,omitempty" json:"answer,omitempty"`
 }
 
 // Validate checks the addressee and the code.

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// KindNetworks tells other parties the networks of the party, so that an attack out of them leads to the right party (SPEC §4.41). It is sealed, and no
-// person acknowledges it.
+// KindNetworks tells other parties the networks of the party, so that an attack out of them leads
+// to the right party (SPEC §4.41). It is sealed, and no person acknowledges it.
 var KindNetworks = register(Rules{
 	Kind: 41, Name: "networks", Class: ByOfficers, Suite: Suite2,
 	Authors:   [][]Role{{Operator, Liaison, Authority, Technician}},
@@ -14,7 +14,8 @@ var KindNetworks = register(Rules{
 	Body: func() Body { return new(Networks) },
 })
 
-// Networks holds a part of a party's list of networks. The newest list with all of its parts replaces the lists before.
+// Networks holds a part of a party's list of networks. The newest list with all of its parts
+// replaces the lists before.
 type Networks struct {
 	List     ID          `cbor:"1,keyasint" json:"list"`  // SHA-256 of the texts of all parts
 	Part     uint64      `cbor:"2,keyasint" json:"part"`  // from 1

@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// KindPicture tells other parties how much the sensors of a party saw in a week (SPEC §4.42). It is sealed, and no person acknowledges it.
+// KindPicture tells other parties how much the sensors of a party saw in a week (SPEC §4.42). It is
+// sealed, and no person acknowledges it.
 var KindPicture = register(Rules{
 	Kind: 42, Name: "picture", Class: ByOfficers, Act: ActInform, Suite: Suite2,
 	Authors:   [][]Role{{Releaser, Authority}},
@@ -13,7 +14,8 @@ var KindPicture = register(Rules{
 	Body: func() Body { return new(Picture) },
 })
 
-// Picture counts the attacks and other events that a party saw in one week. The newest picture of a party and week replaces the pictures before.
+// Picture counts the attacks and other events that a party saw in one week. The newest picture of a
+// party and week replaces the pictures before.
 type Picture struct {
 	Week Time        `cbor:"1,keyasint" json:"week"` // Monday, 00:00 UTC
 	Seen []SeenCount `cbor:"2,keyasint" json:"seen"`
@@ -27,7 +29,8 @@ type SeenCount struct {
 	Count  uint64    `json:"count"`  // at least LeastSeen
 }
 
-// week is the length of a week, and firstMonday the begin of the first one after 1970, in milliseconds.
+// week is the length of a week, and firstMonday the begin of the first one after 1970, in
+// milliseconds.
 const (
 	week        = 7 * day
 	firstMonday = 4 * day
@@ -62,8 +65,8 @@ func compareSeen(a, b SeenCount) int {
 	return cmp.Or(cmp.Compare(a.Nature, b.Nature), cmp.Compare(a.Sector, b.Sector))
 }
 
-// PictureOf adds up counts for a week. A sum below LeastSeen could point at a single victim: in a sector it is added to sector 0 of its nature, and there
-// it is left out.
+// PictureOf adds up counts for a week. A sum below LeastSeen could point at a single victim: in a
+// sector it is added to sector 0 of its nature, and there it is left out.
 func PictureOf(week Time, list []SeenCount) *Picture {
 	p := &Picture{Week: week, Seen: []SeenCount{}}
 	sums := map[SeenCount]uint64{}

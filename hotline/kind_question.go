@@ -2,8 +2,9 @@ package hotline
 
 import "slices"
 
-// The kinds by which parties say together what none of them can say alone: a question, the positions of the parties on it, and evidence. No kind holds
-// an outcome; Count works it out from the positions.
+// The kinds by which parties say together what none of them can say alone: a question, the
+// positions of the parties on it, and evidence. No kind holds an outcome; Count works it out from
+// the positions.
 
 // KindQuestion asks parties for a position (SPEC §4.36). An authority signs it.
 var KindQuestion = register(Rules{
@@ -35,7 +36,8 @@ var KindEvidence = register(Rules{
 // RepeatedLapses is the matter of a question with a record.
 const RepeatedLapses = 2
 
-// Question holds the text and its possible answers. The first option is the proposal, and Share is the share of the parties that it needs.
+// Question holds the text and its possible answers. The first option is the proposal, and Share is
+// the share of the parties that it needs.
 type Question struct {
 	Matter    uint8    `cbor:"1,keyasint" json:"matter"`
 	Language  string   `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
@@ -83,7 +85,8 @@ func (q *Question) Validate() error {
 	return checkTexts(q.Language, field{"text", q.Text})
 }
 
-// Record lists the duties of the party concerned that were due in a period, as the log of the asking party shows them.
+// Record lists the duties of the party concerned that were due in a period, as the log of the
+// asking party shows them.
 type Record struct {
 	From   Time       `cbor:"1,keyasint" json:"from"`
 	Until  Time       `cbor:"2,keyasint" json:"until"`
@@ -100,7 +103,8 @@ type Recorded struct {
 	Reason  Code     `json:"reason"` // for lateness; "": none is known
 }
 
-// LateBy returns how late the duty was done, in milliseconds. It returns 0 for a duty done in time, and for one not done.
+// LateBy returns how late the duty was done, in milliseconds. It returns 0 for a duty done in time,
+// and for one not done.
 func (r *Recorded) LateBy() int64 { return max(0, int64(r.Done-r.Due)) }
 
 func (r *Record) validate() error {
@@ -171,7 +175,8 @@ func (e *Evidence) Validate() error {
 	return checkTexts(e.Language, field{"text", e.Text})
 }
 
-// File names a file. With Sealed, the file follows the statement; without, the file stays with its author.
+// File names a file. With Sealed, the file follows the statement; without, the file stays with its
+// author.
 type File struct {
 	Name   string      `cbor:"1,keyasint" json:"name"`
 	Hash   ID          `cbor:"2,keyasint" json:"hash"` // SHA-256

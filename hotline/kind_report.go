@@ -7,7 +7,8 @@ import "slices"
 // notActual lets one officer release an exercise or a test of a kind that otherwise needs two.
 func notActual(h *Header) bool { return h.Status != Actual }
 
-// KindSupplement is the second of the staged reports: course, impact and outlook of the event (SPEC §4.18).
+// KindSupplement is the second of the staged reports: course, impact and outlook of the event (SPEC
+// §4.18).
 var KindSupplement = register(Rules{
 	Kind: 18, Name: "supplement", Class: ByOfficers, Act: ActAlert,
 	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: notActual,
@@ -21,9 +22,11 @@ type Supplement struct {
 	Facts    Facts  `cbor:"1,keyasint" json:"facts"`
 	Language string `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
 	Text     string `cbor:"3,keyasint,omitempty" json:"text,omitempty"`
-	Began    Time   `cbor:"4,keyasint,omitempty" json:"began,omitempty"` // of the event, not of its detection
-	Impact   string `cbor:"5,keyasint,omitempty" json:"impact,omitempty"`
-	Outlook  string `cbor:"6,keyasint,omitempty" json:"outlook,omitempty"` // assumed cause and foreseeable development
+	// of the event, not of its detection
+	Began  Time   `cbor:"4,keyasint,omitempty" json:"began,omitempty"`
+	Impact string `cbor:"5,keyasint,omitempty" json:"impact,omitempty"`
+	// assumed cause and foreseeable development
+	Outlook string `cbor:"6,keyasint,omitempty" json:"outlook,omitempty"`
 }
 
 // Validate checks the facts, the time and the texts.
@@ -37,7 +40,8 @@ func (s *Supplement) Validate() error {
 	return s.Facts.Validate()
 }
 
-// KindProgress reports the state of a case: periodically while a FLASH case is open, or on request (SPEC §4.19).
+// KindProgress reports the state of a case: periodically while a FLASH case is open, or on request
+// (SPEC §4.19).
 var KindProgress = register(Rules{
 	Kind: 19, Name: "progress", Class: ByOfficers, Act: ActAlert,
 	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: notActual,
@@ -98,8 +102,9 @@ func (f *Final) Validate() error {
 	return f.Facts.Validate()
 }
 
-// KindRetract takes back an own statement, which stays in every log (SPEC §4.21). Only the originator retracts
-// a statement, towards all of its addressees. The addressees acknowledge the retraction.
+// KindRetract takes back an own statement, which stays in every log (SPEC §4.21). Only the
+// originator retracts a statement, towards all of its addressees. The addressees acknowledge the
+// retraction.
 var KindRetract = register(Rules{
 	Kind: 21, Name: "retract", Class: ByOfficers,
 	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: notActual,
@@ -119,8 +124,8 @@ func checkReason(h *Header, known []Code) error {
 	return nil
 }
 
-// KindDispute objects to a statement of another party (SPEC §4.33). An authority signs it. It changes no clock;
-// its retraction ends it.
+// KindDispute objects to a statement of another party (SPEC §4.33). An authority signs it. It
+// changes no clock; its retraction ends it.
 var KindDispute = register(Rules{
 	Kind: 33, Name: "dispute", Class: ByOfficers, Act: ActAsk,
 	Authors:   [][]Role{{Authority}},
@@ -156,8 +161,8 @@ func (i *Information) Validate() error {
 	return i.Facts.Validate()
 }
 
-// KindAdvanceNotice announces an activity that could be mistaken for an attack: a scan, a takedown, an exercise
-// (SPEC §4.23).
+// KindAdvanceNotice announces an activity that could be mistaken for an attack: a scan, a takedown,
+// an exercise (SPEC §4.23).
 var KindAdvanceNotice = register(Rules{
 	Kind: 23, Name: "advance-notice", Class: ByOfficers, Act: ActAlert,
 	Authors: [][]Role{{Operator}},
@@ -192,8 +197,8 @@ func (a *AdvanceNotice) Validate() error {
 	return checkTexts(a.Language, field{"text", a.Text})
 }
 
-// KindThirdPartyReport reports an observation that concerns others: from the territory of one against another
-// (SPEC §4.26).
+// KindThirdPartyReport reports an observation that concerns others: from the territory of one
+// against another (SPEC §4.26).
 var KindThirdPartyReport = register(Rules{
 	Kind: 26, Name: "third-party-report", Class: ByOfficers, Act: ActInform,
 	Authors: [][]Role{{Operator}},
@@ -204,8 +209,10 @@ var KindThirdPartyReport = register(Rules{
 
 // ThirdPartyReport holds the observation and the states concerned.
 type ThirdPartyReport struct {
-	Facts     Facts   `cbor:"1,keyasint" json:"facts"`     // Relation is the relation to the territory of Concerned
-	Concerned []Party `cbor:"2,keyasint" json:"concerned"` // sorted, no doubles; need not be parties of the convention
+	// Relation is the relation to the territory of Concerned
+	Facts Facts `cbor:"1,keyasint" json:"facts"`
+	// sorted, no doubles; need not be parties of the convention
+	Concerned []Party `cbor:"2,keyasint" json:"concerned"`
 	Language  string  `cbor:"3,keyasint,omitempty" json:"language,omitempty"`
 	Text      string  `cbor:"4,keyasint,omitempty" json:"text,omitempty"`
 }

@@ -2,7 +2,8 @@ package hotline
 
 // The kinds that ask another party for something, and their answers.
 
-// KindInquiry asks another party to explain or to confirm (SPEC §4.24). It opens that party's duty to reply.
+// KindInquiry asks another party to explain or to confirm (SPEC §4.24). It opens that party's duty
+// to reply.
 var KindInquiry = register(Rules{
 	Kind: 24, Name: "inquiry", Class: ByOfficers, Act: ActAsk,
 	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: notActual,
@@ -66,7 +67,8 @@ var KindConsult = register(Rules{
 type Consult struct {
 	Language string `cbor:"1,keyasint,omitempty" json:"language,omitempty"`
 	Subject  string `cbor:"2,keyasint" json:"subject"`
-	Means    string `cbor:"3,keyasint,omitempty" json:"means,omitempty"` // voice line, place of a meeting
+	// voice line, place of a meeting
+	Means    string `cbor:"3,keyasint,omitempty" json:"means,omitempty"`
 	Proposed Time   `cbor:"4,keyasint,omitempty" json:"proposed,omitempty"`
 }
 
@@ -87,8 +89,8 @@ var KindAssistanceRequest = register(Rules{
 	Body: func() Body { return new(AssistanceRequest) },
 })
 
-// KindAssistanceResponse answers an assistance request: APPROVED, DENIED or PENDING, with the reason as text
-// (SPEC §4.28).
+// KindAssistanceResponse answers an assistance request: APPROVED, DENIED or PENDING, with the
+// reason as text (SPEC §4.28).
 var KindAssistanceResponse = register(Rules{
 	Kind: 28, Name: "assistance-response", Class: ByOfficers, Act: ActAsk,
 	Authors:   [][]Role{{Operator, Authority}},
@@ -111,10 +113,12 @@ var AssistanceForms = []string{"technical", "legal", "financial", "training"}
 
 // AssistanceRequest holds the wanted forms of help, with a text.
 type AssistanceRequest struct {
-	Forms    []uint16 `cbor:"1,keyasint" json:"forms"` // of AssistanceForms, sorted, without doubles
+	// of AssistanceForms, sorted, without doubles
+	Forms    []uint16 `cbor:"1,keyasint" json:"forms"`
 	Language string   `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
 	Text     string   `cbor:"3,keyasint" json:"text"`
-	Wanted   Time     `cbor:"4,keyasint,omitempty" json:"wanted,omitempty"` // help after this time is too late
+	// help after this time is too late
+	Wanted Time `cbor:"4,keyasint,omitempty" json:"wanted,omitempty"`
 }
 
 // Validate checks the forms, the time and the text, and refuses an empty text.

@@ -8,7 +8,8 @@ import (
 	. "example.org/hotline/hotline"
 )
 
-// TestLadderRefusesAnEmptyWatch: a ladder that could wake no officer, or an unknown one, cannot be signed (SPEC §4.7).
+// TestLadderRefusesAnEmptyWatch: a ladder that could wake no officer, or an unknown one, cannot be
+// signed (SPEC §4.7).
 func TestLadderRefusesAnEmptyWatch(t *testing.T) {
 	w := newWorld()
 	for name, c := range map[string]struct {
@@ -53,8 +54,9 @@ func TestLadderRefusesAnEmptyWatch(t *testing.T) {
 	}
 }
 
-// TestOnCallFollowsTheWatches: at each minute the officers of the watch are on call, and outside the ladder's time all
-// officers of the rota: an outdated ladder wakes too many, never none (SPEC §6.5).
+// TestOnCallFollowsTheWatches: at each minute the officers of the watch are on call, and outside
+// the ladder's time all officers of the rota: an outdated ladder wakes too many, never none (SPEC
+// §6.5).
 func TestOnCallFollowsTheWatches(t *testing.T) {
 	w := newWorld()
 	l := w.a.Watches(1, at)

@@ -2,44 +2,50 @@ package hotline
 
 import "time"
 
-// This file holds every bound of the protocol and the program, in the groups of SPEC §11. Sizes are in bytes.
+// This file holds every bound of the protocol and the program, in the groups of SPEC §11. Sizes are
+// in bytes.
 
 // Bounds of the protocol, equal for all parties.
 const (
-	MaxStatement     = 40 << 10             // a COSE_Sign with its signatures
-	MaxDocument      = MaxStatement         // a convention or a directory: both are statements
-	MaxEntry         = 60 << 10             // one leaf; a C2SP entry bundle carries at most 65535
-	MaxAssessment    = MaxStatement - 1<<10 // an assessment: an automatic alert embeds the whole statement
-	MaxReceipt       = 4 << 10              // a tender or a receipt
-	MaxOwnCheckpoint = 512                  // a checkpoint with the signature of its log alone
-	MaxAnchor        = 1 << 10              // a checkpoint with the signature of its log and MaxAnchorLines cosignatures
-	MaxFrame         = 56 << 10             // one message of a link, padding included
-	MaxNesting       = 8
-	MaxArrayItems    = 1024
-	MaxMapPairs      = 64
-	MaxAuthors       = MaxParties // a convention has one signature per party
-	MaxAddressees    = 24         // each takes about 1.2 KiB in a sealed body
-	MaxOfficers      = 128        // per directory
-	MaxNodes         = 5
-	MaxParties       = 193      // the signatures of a convention fit seal.MaxSignatures and, with 4 KiB of texts, MaxDocument
-	MaxText          = 16 << 10 // free text in a body
-	MaxAlertWords    = 200      // ACP 121: FLASH and IMMEDIATE at most 200 words
-	MaxRungs         = 16
-	MaxTargets       = 16
-	MaxRotas         = 16
-	MaxWatches       = MaxArrayItems // of one rota
-	MaxChannels      = 8             // of one officer in a ladder
-	MaxZoneName      = 64
-	MaxIndicators    = 64
-	MaxNetworks      = 64
-	MaxRoleName      = 32
-	MaxOptions       = 8               // of a question
-	MaxRecorded      = 128             // duties in the record of a question: the question fits MaxStatement with 24 addressees
-	MaxContactPoints = 4               // of a party: the places on an outage card
-	MaxContactText   = 40              // characters of an office, a number or the hours
-	MaxSpoken        = 6               // languages of a contact point
-	MaxNetworkParts  = 64              // statements of one list of networks: each holds about 900
-	LeastSeen        = 5               // least events in a count of a picture: a smaller count could point at a single victim
+	MaxStatement = 40 << 10     // a COSE_Sign with its signatures
+	MaxDocument  = MaxStatement // a convention or a directory: both are statements
+	MaxEntry     = 60 << 10     // one leaf; a C2SP entry bundle carries at most 65535
+	// an assessment: an automatic alert embeds the whole statement
+	MaxAssessment    = MaxStatement - 1<<10
+	MaxReceipt       = 4 << 10 // a tender or a receipt
+	MaxOwnCheckpoint = 512     // a checkpoint with the signature of its log alone
+	// a checkpoint with the signature of its log and MaxAnchorLines cosignatures
+	MaxAnchor     = 1 << 10
+	MaxFrame      = 56 << 10 // one message of a link, padding included
+	MaxNesting    = 8
+	MaxArrayItems = 1024
+	MaxMapPairs   = 64
+	MaxAuthors    = MaxParties // a convention has one signature per party
+	MaxAddressees = 24         // each takes about 1.2 KiB in a sealed body
+	MaxOfficers   = 128        // per directory
+	MaxNodes      = 5
+	// the signatures of a convention fit seal.MaxSignatures and, with 4 KiB of texts, MaxDocument
+	MaxParties    = 193
+	MaxText       = 16 << 10 // free text in a body
+	MaxAlertWords = 200      // ACP 121: FLASH and IMMEDIATE at most 200 words
+	MaxRungs      = 16
+	MaxTargets    = 16
+	MaxRotas      = 16
+	MaxWatches    = MaxArrayItems // of one rota
+	MaxChannels   = 8             // of one officer in a ladder
+	MaxZoneName   = 64
+	MaxIndicators = 64
+	MaxNetworks   = 64
+	MaxRoleName   = 32
+	MaxOptions    = 8 // of a question
+	// duties in the record of a question: the question fits MaxStatement with 24 addressees
+	MaxRecorded      = 128
+	MaxContactPoints = 4  // of a party: the places on an outage card
+	MaxContactText   = 40 // characters of an office, a number or the hours
+	MaxSpoken        = 6  // languages of a contact point
+	MaxNetworkParts  = 64 // statements of one list of networks: each holds about 900
+	// least events in a count of a picture: a smaller count could point at a single victim
+	LeastSeen        = 5
 	MaxSeen          = 10_000_000      // events in a count of a picture
 	MaxName          = 200             // an option of a question, and the name of a file
 	MaxFile          = 1 << 30         // a file that evidence names
@@ -48,77 +54,94 @@ const (
 	MaxPost          = 200             // address for envelopes to a party without a log
 	MaxForkProof     = 4 << 20         // a fork proof (SPEC §7.11)
 	MaxForkDocuments = 256             // convention versions and directories of a fork proof
-	MaxAnchorLines   = 3               // cosignatures: at least two are by parties other than the addressee
-	MaxEnvelope      = 194 << 10       // an envelope (SPEC §9.7)
-	EnvelopeReceipts = 24              // receipts in one envelope
-	MaxSequenceGap   = 4096            // from a receiver's watermark to the highest sequence number that it accepts; above: busy
+	// cosignatures: at least two are by parties other than the addressee
+	MaxAnchorLines   = 3
+	MaxEnvelope      = 194 << 10 // an envelope (SPEC §9.7)
+	EnvelopeReceipts = 24        // receipts in one envelope
+	// from a receiver's watermark to the highest sequence number that it accepts; above: busy
+	MaxSequenceGap = 4096
 )
 
 // Rules of time (SPEC §6.1).
 const (
-	LastTime        = 253_402_300_799_999  // the end of the year 9999 in Unix milliseconds; sums of later times could overflow
-	MaxClockStep    = 30 * time.Second     // longest lead of committed time over the last time backed by a majority
-	MaxClockSkew    = 2 * time.Second      // between the readings of a majority
-	SkewMark        = 5 * time.Minute      // a larger gap between issued time and entry time marks the statement
+	// the end of the year 9999 in Unix milliseconds; sums of later times could overflow
+	LastTime = 253_402_300_799_999
+	// longest lead of committed time over the last time backed by a majority
+	MaxClockStep = 30 * time.Second
+	MaxClockSkew = 2 * time.Second // between the readings of a majority
+	// a larger gap between issued time and entry time marks the statement
+	SkewMark        = 5 * time.Minute
 	SubmitWindow    = 24 * time.Hour       // a ledger refuses own statements issued earlier
 	MaxRotaSpan     = 366 * 24 * time.Hour // time covered by the rotas of a ladder
 	MinRepeatPause  = 10 * time.Second     // between repeated pages of a rung
 	WitnessInterval = time.Hour            // between entries that list cosigned checkpoints
 	AnchorPause     = 5 * time.Second      // between the times of two anchors in one log
-	AnchorRefresh   = 10 * time.Second     // between cosignatures of new checkpoints while statements come
-	DirectoryMemory = 64                   // newest directories of one party in the state, for statements in flight
-	DirectoryBurst  = 2 * DirectoryMemory  // directories of another party accepted at once
-	DirectoryPace   = 10 * time.Minute     // after a burst: pause before the next directory
-	AmendmentLead   = 14 * 24 * time.Hour  // from the draft of an amendment to its usual valid-from
+	// between cosignatures of new checkpoints while statements come
+	AnchorRefresh = 10 * time.Second
+	// newest directories of one party in the state, for statements in flight
+	DirectoryMemory = 64
+	DirectoryBurst  = 2 * DirectoryMemory // directories of another party accepted at once
+	DirectoryPace   = 10 * time.Minute    // after a burst: pause before the next directory
+	AmendmentLead   = 14 * 24 * time.Hour // from the draft of an amendment to its usual valid-from
 )
 
 // Working state of one group.
 const (
-	MaxTriage       = 1024  // waiting sensor hits
-	MaxTriageOfOne  = 128   // waiting hits of one reporter
-	MaxSettledHits  = 1024  // keys of adopted and dismissed hits; the oldest is forgotten first
-	MaxDrafts       = 256   // statements that wait for a second signature
-	MaxDraftsOfOne  = 64    // drafts of one first author
-	MaxOutbox       = 8192  // statements per peer without a receipt; FlashReserve places are for FLASH alone
-	MaxAwaiting     = 65536 // statements per peer without a receipt or without an acknowledgement
-	FlashReserve    = 1024
-	MaxOpenCases    = 65536
-	MaxCasesOfOne   = 2048                // open cases of one peer
-	MaxInCase       = 4096                // statements of one peer in one case
-	MaxUnanswered   = 4096                // statements of one peer without an acknowledgement; FlashReserve places are for FLASH alone
-	AnswerPlaces    = 2048                // places of MaxOutbox for the group's answers to the peer
-	MaxGroupAnswers = 1024                // rejects and line replies to one peer that wait for a place in its outbox
-	MaxLate         = 4096                // overdue duties of one case or line that a late reason can name
-	SettledMemory   = 30 * 24 * time.Hour // time until a closed case is forgotten
-	MaxOwnCommand   = MaxStatement + MaxReceipt + 8<<10
+	MaxTriage      = 1024 // waiting sensor hits
+	MaxTriageOfOne = 128  // waiting hits of one reporter
+	MaxSettledHits = 1024 // keys of adopted and dismissed hits; the oldest is forgotten first
+	MaxDrafts      = 256  // statements that wait for a second signature
+	MaxDraftsOfOne = 64   // drafts of one first author
+	// statements per peer without a receipt; FlashReserve places are for FLASH alone
+	MaxOutbox     = 8192
+	MaxAwaiting   = 65536 // statements per peer without a receipt or without an acknowledgement
+	FlashReserve  = 1024
+	MaxOpenCases  = 65536
+	MaxCasesOfOne = 2048 // open cases of one peer
+	MaxInCase     = 4096 // statements of one peer in one case
+	// statements of one peer without an acknowledgement; FlashReserve places are for FLASH alone
+	MaxUnanswered = 4096
+	AnswerPlaces  = 2048 // places of MaxOutbox for the group's answers to the peer
+	// rejects and line replies to one peer that wait for a place in its outbox
+	MaxGroupAnswers = 1024
+	// overdue duties of one case or line that a late reason can name
+	MaxLate       = 4096
+	SettledMemory = 30 * 24 * time.Hour // time until a closed case is forgotten
+	MaxOwnCommand = MaxStatement + MaxReceipt + 8<<10
 )
 
 // Link (between parties) and desk.
 const (
-	LinkRate           = 200              // frames per second and peer, before a signature is checked
-	DocumentRate       = 2                // documents per second and node within LinkRate
-	DocumentBurst      = 256              // documents at once: a new member needs every directory and version
-	PassedOnBurst      = 64               // records of passed-on envelopes that a node makes at once for one sender
-	PassedOnPause      = 10 * time.Minute // after a burst: pause before the next record
-	LinkBurst          = 1000
-	LinkStreams        = 256 // per connection
-	LinkInFlight       = 64  // deliveries to one peer at a time; FLASH has FlashInFlight more
-	FlashInFlight      = 16  // for FLASH alone
-	LinkKeepAlive      = 10 * time.Second
-	LinkIdle           = 35 * time.Second // silence of a peer after which its connection ends
-	LinkExchange       = 10 * time.Second // one question and its answer
-	LinkRedialMax      = 15 * time.Second
-	DeskStreams        = 64
-	DeskExchange       = 30 * time.Second
-	MaxDeskMessage     = 256 << 10
-	MaxWatchers        = 64
-	MaxDeskInbox       = 100 // items in one answer
-	MaxDeskDuties      = 200 // in one status, most urgent first
-	MinIDDigits        = 8   // hexadecimal digits in the shortest beginning of an id that names a statement
-	DeskHandshake      = 5 * time.Second
-	DeskIdle           = 20 * time.Second // silence of a machine or node after which its connection ends
-	DeskKeepAlive      = 5 * time.Second
-	DeskDeaf           = 2 * time.Second        // time without an acknowledged packet after which a client tries the next node
+	// frames per second and peer, before a signature is checked
+	LinkRate     = 200
+	DocumentRate = 2 // documents per second and node within LinkRate
+	// documents at once: a new member needs every directory and version
+	DocumentBurst = 256
+	// records of passed-on envelopes that a node makes at once for one sender
+	PassedOnBurst  = 64
+	PassedOnPause  = 10 * time.Minute // after a burst: pause before the next record
+	LinkBurst      = 1000
+	LinkStreams    = 256 // per connection
+	LinkInFlight   = 64  // deliveries to one peer at a time; FLASH has FlashInFlight more
+	FlashInFlight  = 16  // for FLASH alone
+	LinkKeepAlive  = 10 * time.Second
+	LinkIdle       = 35 * time.Second // silence of a peer after which its connection ends
+	LinkExchange   = 10 * time.Second // one question and its answer
+	LinkRedialMax  = 15 * time.Second
+	DeskStreams    = 64
+	DeskExchange   = 30 * time.Second
+	MaxDeskMessage = 256 << 10
+	MaxWatchers    = 64
+	MaxDeskInbox   = 100 // items in one answer
+	MaxDeskDuties  = 200 // in one status, most urgent first
+	// hexadecimal digits in the shortest beginning of an id that names a statement
+	MinIDDigits   = 8
+	DeskHandshake = 5 * time.Second
+	// silence of a machine or node after which its connection ends
+	DeskIdle      = 20 * time.Second
+	DeskKeepAlive = 5 * time.Second
+	// time without an acknowledged packet after which a client tries the next node
+	DeskDeaf           = 2 * time.Second
 	DeskRetry          = 500 * time.Millisecond // between rounds while the group has no leader
 	MaxDeskConnections = 256
 	ExportChunk        = 128 << 10
@@ -128,15 +151,18 @@ const (
 
 // Sealed files beside the log (SPEC §9.9), for each node.
 const (
-	FileRate    = 2 << 20             // bytes a second from other parties to a node, and as many in the other direction
-	FilesOfOne  = 4 << 30             // bytes of sealed files in the statements of one party
-	FileSpare   = 2 << 30             // free bytes that remain on the disk beside a file
-	FilePieces  = 8                   // requests of a node for pieces of one file at a time
-	FileMemory  = 90 * 24 * time.Hour // from the entry of the statement until the file is removed
-	FileYield   = time.Minute         // from a FLASH or IMMEDIATE statement without a receipt until files move again
-	FileOrphan  = 24 * time.Hour      // until a file without a statement or a draft is removed
-	DeskPiece   = 128 << 10           // of a sealed file, in one message of the desk or of the group
-	MaxFileTags = 4096                // files of the newest statements in a node's list
+	// bytes a second from other parties to a node, and as many in the other direction
+	FileRate   = 2 << 20
+	FilesOfOne = 4 << 30             // bytes of sealed files in the statements of one party
+	FileSpare  = 2 << 30             // free bytes that remain on the disk beside a file
+	FilePieces = 8                   // requests of a node for pieces of one file at a time
+	FileMemory = 90 * 24 * time.Hour // from the entry of the statement until the file is removed
+	// from a FLASH or IMMEDIATE statement without a receipt until files move again
+	FileYield  = time.Minute
+	FileOrphan = 24 * time.Hour // until a file without a statement or a draft is removed
+	// of a sealed file, in one message of the desk or of the group
+	DeskPiece   = 128 << 10
+	MaxFileTags = 4096 // files of the newest statements in a node's list
 )
 
 // Record service (SPEC §7.9).
@@ -145,8 +171,9 @@ const (
 	RecordBurst          = 400
 	MaxRecordConnections = 64
 	MaxRecordHeader      = 4 << 10
-	RecordExchange       = 10 * time.Second     // one request and its answer
-	RecordIdle           = 30 * time.Second     // a connection without requests
-	RecordFresh          = 2 * time.Second      // age at which the service looks for a newer checkpoint
-	RecordKept           = 365 * 24 * time.Hour // life of a tile in a cache; tiles never change
+	RecordExchange       = 10 * time.Second // one request and its answer
+	RecordIdle           = 30 * time.Second // a connection without requests
+	// age at which the service looks for a newer checkpoint
+	RecordFresh = 2 * time.Second
+	RecordKept  = 365 * 24 * time.Hour // life of a tile in a cache; tiles never change
 )

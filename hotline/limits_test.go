@@ -32,8 +32,8 @@ func TestLimitsFitEachOther(t *testing.T) {
 	}
 }
 
-// TestLargestConventionFits: MaxParties parties with all optional fields and 4 KiB of texts fit into one convention, and all can sign it. So do half as
-// many with the longest texts.
+// TestLargestConventionFits: MaxParties parties with all optional fields and 4 KiB of texts fit
+// into one convention, and all can sign it. So do half as many with the longest texts.
 func TestLargestConventionFits(t *testing.T) {
 	largeConvention(MaxParties/2, 500, 200)
 	c := largeConvention(MaxParties, 100, 40)
@@ -41,7 +41,8 @@ func TestLargestConventionFits(t *testing.T) {
 	wantCode(t, "one party more", c.Validate(), CodeDocument)
 }
 
-// largeConvention returns a convention that all its parties have signed, with the most texts, of these lengths.
+// largeConvention returns a convention that all its parties have signed, with the most texts, of
+// these lengths.
 func largeConvention(parties, question, always int) *Convention {
 	list := manyParties(parties)
 	c := hotlinetest.Draft(hotlinetest.Terms("crisis"), list...)
@@ -59,8 +60,8 @@ func largeConvention(parties, question, always int) *Convention {
 	return c
 }
 
-// TestScopeHoldsACaseWithAllAddressees: a scope has room for the opener and the most addressees of a statement, and for no
-// more.
+// TestScopeHoldsACaseWithAllAddressees: a scope has room for the opener and the most addressees of
+// a statement, and for no more.
 func TestScopeHoldsACaseWithAllAddressees(t *testing.T) {
 	var codes []Party
 	for i := range MaxAddressees + 2 {
@@ -83,7 +84,8 @@ func manyParties(n int) (list parties) {
 	return list
 }
 
-// TestEntryHoldsTheCheckpointOfEveryParty: an observer that witnesses the logs of all parties can list their checkpoints in one entry.
+// TestEntryHoldsTheCheckpointOfEveryParty: an observer that witnesses the logs of all parties can
+// list their checkpoints in one entry.
 func TestEntryHoldsTheCheckpointOfEveryParty(t *testing.T) {
 	w, log := new(Witnessed), hotlinetest.NewParty("XA", "1").Log
 	for i := range MaxParties {

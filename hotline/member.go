@@ -5,37 +5,44 @@ type MemberType uint8
 
 // The member types, in the order of the table in SPEC §5.1.
 const (
-	FullParty       MemberType = iota
-	AccededParty               // joined by accession: no vote until an amendment confirms the member
-	ObserverMember             // witnesses and audits
-	SecretariatBody            // tries the lines and leads exercises
-	TechnicalBody              // a response team or a forum of teams: gives and takes information in cases that were opened to it
+	FullParty MemberType = iota
+	// joined by accession: no vote until an amendment confirms the member
+	AccededParty
+	ObserverMember  // witnesses and audits
+	SecretariatBody // tries the lines and leads exercises
+	// a response team or a forum of teams: gives and takes information in cases that were opened to
+	// it
+	TechnicalBody
 )
 
 func (t MemberType) String() string {
 	return [...]string{"party", "party that acceded", "observer", "secretariat", "technical community"}[t]
 }
 
-// Act is something that the convention lets a member do. For a statement, the sender and each addressee need the act.
+// Act is something that the convention lets a member do. For a statement, the sender and each
+// addressee need the act.
 type Act uint8
 
-// The acts, in the order of the table in SPEC §5.1. Each kind of statement belongs to one of the first four.
+// The acts, in the order of the table in SPEC §5.1. Each kind of statement belongs to one of the
+// first four.
 const (
-	ActSpeak    Act = iota // exchange statements that keep line and case in order
-	ActAlert               // alerts, and the reports that follow them
-	ActAsk                 // requests, questions, their answers, and free words
-	ActInform              // information, reports on others, evidence
-	ActActual              // exchange ACTUAL statements; TEST and EXERCISE need no more than ActSpeak
-	ActOpenCase            // send the statement that opens a case
-	ActVote                // decide on amendments, and count among the parties of a question
-	ActWitness             // cosign logs, and audit
+	ActSpeak  Act = iota // exchange statements that keep line and case in order
+	ActAlert             // alerts, and the reports that follow them
+	ActAsk               // requests, questions, their answers, and free words
+	ActInform            // information, reports on others, evidence
+	// exchange ACTUAL statements; TEST and EXERCISE need no more than ActSpeak
+	ActActual
+	ActOpenCase // send the statement that opens a case
+	ActVote     // decide on amendments, and count among the parties of a question
+	ActWitness  // cosign logs, and audit
 )
 
 func (a Act) String() string {
 	return [...]string{"speak", "alert", "ask", "inform", "ACTUAL", "open cases", "vote", "witness"}[a]
 }
 
-// allowed holds the acts of each member type. It is the table of SPEC §5.1; no other place decides on them.
+// allowed holds the acts of each member type. It is the table of SPEC §5.1; no other place decides
+// on them.
 var allowed = [...][]Act{
 	FullParty:       {ActSpeak, ActAlert, ActAsk, ActInform, ActActual, ActOpenCase, ActVote, ActWitness},
 	AccededParty:    {ActSpeak, ActAlert, ActAsk, ActInform, ActActual, ActOpenCase, ActWitness},
@@ -75,8 +82,8 @@ func (c *Convention) May(p Party, a Act) bool {
 	return m != nil && m.Type().May(a)
 }
 
-// Excludes returns the code of the rule that keeps the member p out of a statement, as sender or as addressee. It returns "" if no rule does, and for a
-// party that is no member.
+// Excludes returns the code of the rule that keeps the member p out of a statement, as sender or as
+// addressee. It returns "" if no rule does, and for a party that is no member.
 func (c *Convention) Excludes(p Party, h *Header) Code {
 	m := c.Member(p)
 	if m == nil {
@@ -105,7 +112,8 @@ func (c *Convention) Speakers() []Party { return c.allowed(0, ActSpeak, true) }
 // Voters lists the members that vote on amendments, in order.
 func (c *Convention) Voters() []Party { return c.allowed(0, ActVote, true) }
 
-// allowed lists the members that may do a, or the others. The list starts at index at and wraps around.
+// allowed lists the members that may do a, or the others. The list starts at index at and wraps
+// around.
 func (c *Convention) allowed(at int, a Act, may bool) (list []Party) {
 	for i := range c.Parties {
 		if m := &c.Parties[(at+i)%len(c.Parties)]; m.Type().May(a) == may {

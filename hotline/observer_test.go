@@ -26,8 +26,8 @@ func (w *world) amended(observers []Party, members ...*hotlinetest.Party) *Conve
 	return c
 }
 
-// TestSecretariatHasNoVote: a secretariat signs the convention when it joins, has no vote, and stays a secretariat (SPEC §5.1 rule 12). The same holds for
-// the technical community (rule 14).
+// TestSecretariatHasNoVote: a secretariat signs the convention when it joins, has no vote, and
+// stays a secretariat (SPEC §5.1 rule 12). The same holds for the technical community (rule 14).
 func TestSecretariatHasNoVote(t *testing.T) {
 	t.Run("secretariat", func(t *testing.T) { keepsType(t, func(m *Member) *bool { return &m.Secretariat }) })
 	t.Run("technical", func(t *testing.T) { keepsType(t, func(m *Member) *bool { return &m.Technical }) })
@@ -67,8 +67,8 @@ func keepsType(t *testing.T, is func(*Member) *bool) {
 	wantCode(t, "suite 1", err, CodeDocument)
 }
 
-// TestObserverHasNoVote: an observer signs the convention when it joins and when its own key or role changes. No other
-// amendment counts or needs its signature (SPEC §5.1).
+// TestObserverHasNoVote: an observer signs the convention when it joins and when its own key or
+// role changes. No other amendment counts or needs its signature (SPEC §5.1).
 func TestObserverHasNoVote(t *testing.T) {
 	w := observed()
 	d, newC := hotlinetest.NewParty("XD", "1"), hotlinetest.NewParty("XC", "second root")
@@ -100,7 +100,8 @@ func TestObserverHasNoVote(t *testing.T) {
 	}
 }
 
-// TestObserverBounds: a convention needs two parties that are no observers, and an observer has no reservations.
+// TestObserverBounds: a convention needs two parties that are no observers, and an observer has no
+// reservations.
 func TestObserverBounds(t *testing.T) {
 	w := newWorld()
 	wantCode(t, "one of three", w.amended([]Party{"XC"}, w.a, w.b, w.c).Validate(), "")
@@ -113,8 +114,8 @@ func TestObserverBounds(t *testing.T) {
 	}
 }
 
-// TestObserversWitnessFirst: a log asks observers before parties, at most as many as the convention allows, and never
-// itself (SPEC §7.8).
+// TestObserversWitnessFirst: a log asks observers before parties, at most as many as the convention
+// allows, and never itself (SPEC §7.8).
 func TestObserversWitnessFirst(t *testing.T) {
 	c := &Convention{Parties: []Member{{Party: "XA"}, {Party: "XB", Observer: true}, {Party: "XC"}, {Party: "XD", Observer: true}, {Party: "XE"}}}
 	for _, v := range []struct {

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// Promise: no count of a picture stands for fewer than LeastSeen events. Small sectors are added up, and a small rest is left out.
+// Promise: no count of a picture stands for fewer than LeastSeen events. Small sectors are added
+// up, and a small rest is left out.
 func TestPictureHidesSingleVictims(t *testing.T) {
 	monday := LastWeek(1_767_225_600_000) // Thursday, 2026-01-01
 	if monday != 1_766_361_600_000 {

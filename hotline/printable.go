@@ -7,8 +7,9 @@ import (
 	"unicode/utf8"
 )
 
-// Printable returns a text of others as a terminal and a page may show it. A character that could move, hide or turn the text around it
-// becomes visible, as ⟨U+202E⟩, and so does a byte that is no UTF-8, as ⟨FF⟩. Line breaks stay.
+// Printable returns a text of others as a terminal and a page may show it. A character that could
+// move, hide or turn the text around it becomes visible, as ⟨U+202E⟩, and so does a byte that is no
+// UTF-8, as ⟨FF⟩. Line breaks stay.
 func Printable(text string) string {
 	if !strings.ContainsFunc(text, hides) && utf8.ValidString(text) {
 		return text
@@ -38,7 +39,8 @@ func Strings[S ~string](codes []S) []string {
 	return list
 }
 
-// hides reports whether a character is a control, turns the direction of text, separates lines or paragraphs, or cannot be seen.
+// hides reports whether a character is a control, turns the direction of text, separates lines or
+// paragraphs, or cannot be seen.
 func hides(r rune) bool {
 	if r >= ' ' && r < 0x7f || r == '\n' {
 		return false
@@ -46,8 +48,8 @@ func hides(r rune) bool {
 	return !unicode.IsGraphic(r) || unicode.Is(unicode.Bidi_Control, r) || unicode.Is(unicode.Other_Default_Ignorable_Code_Point, r)
 }
 
-// ErrorLine returns an error as the one line that a program ends with. Whatever the error repeats of a file, a command line or another
-// party is printable in the line.
+// ErrorLine returns an error as the one line that a program ends with. Whatever the error repeats
+// of a file, a command line or another party is printable in the line.
 func ErrorLine(program, text string) string {
 	return program + ": " + Printable(strings.Join(strings.Fields(text), " ")) + "\n"
 }

@@ -7,7 +7,8 @@ import (
 	"unicode/utf8"
 )
 
-// TestErrorsRepeatNothingThatMovesTheCursor: an error is one line of visible text, whatever bytes it repeats.
+// TestErrorsRepeatNothingThatMovesTheCursor: an error is one line of visible text, whatever bytes
+// it repeats.
 func TestErrorsRepeatNothingThatMovesTheCursor(t *testing.T) {
 	for text, want := range map[string]string{
 		"two\nlines\tand \x1b[2Ja clear":      "two lines and ⟨U+001B⟩[2Ja clear",
@@ -22,7 +23,8 @@ func TestErrorsRepeatNothingThatMovesTheCursor(t *testing.T) {
 	}
 }
 
-// FuzzPrintable: a result of Printable is UTF-8, has no control characters but line breaks, and passes Printable unchanged.
+// FuzzPrintable: a result of Printable is UTF-8, has no control characters but line breaks, and
+// passes Printable unchanged.
 func FuzzPrintable(f *testing.F) {
 	f.Add("a\x1b[1m\u202e\xff\n\u00ad")
 	f.Fuzz(func(t *testing.T, text string) {

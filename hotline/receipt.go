@@ -9,9 +9,10 @@ import (
 	"example.org/hotline/crypto/tlog"
 )
 
-// Claims are the protected content of a tender or receipt: a COSE Receipt (RFC 9942) for the entry at Index in the tree
-// of size Index+1 (SPEC §8). The log key in force at that entry signs them. RFC 9942 signs only the root, and one proof
-// verifies under several sizes. So the claims name the index and the time.
+// Claims are the protected content of a tender or receipt: a COSE Receipt (RFC 9942) for the entry
+// at Index in the tree of size Index+1 (SPEC §8). The log key in force at that entry signs them.
+// RFC 9942 signs only the root, and one proof verifies under several sizes. So the claims name the
+// index and the time.
 type Claims struct {
 	Party      Party  `cbor:"1,keyasint"` // owner of the log
 	Generation uint64 `cbor:"2,keyasint"`
@@ -39,11 +40,12 @@ type Receipt struct {
 	proof *seal.Receipt
 }
 
-// receiptAAD returns the external additional data of a receipt's signature: [domain, protocol, convention] (SPEC §3.3).
+// receiptAAD returns the external additional data of a receipt's signature: [domain, protocol,
+// convention] (SPEC §3.3).
 func receiptAAD(convention ID) []byte { return signedUnder(3, DomainReceipt, convention).b }
 
-// SignReceipt returns the tender or receipt with these claims. Log signatures are deterministic, so equal arguments give
-// equal bytes.
+// SignReceipt returns the tender or receipt with these claims. Log signatures are deterministic, so
+// equal arguments give equal bytes.
 func SignReceipt(c Claims, convention ID, root tlog.Hash, path []tlog.Hash, log keys.Signer) ([]byte, error) {
 	claims, err := Marshal(&c)
 	if err != nil {
@@ -78,8 +80,8 @@ func ParseReceipt(raw []byte) (*Receipt, error) {
 	return r, nil
 }
 
-// Verify checks that the leaf is the entry at Index under log's signature, and returns the root of the tree of size
-// Index+1.
+// Verify checks that the leaf is the entry at Index under log's signature, and returns the root of
+// the tree of size Index+1.
 func (r *Receipt) Verify(leaf tlog.Hash, convention ID, log keys.Public) (tlog.Hash, error) {
 	root, err := r.Root(leaf)
 	if err != nil {
@@ -88,7 +90,8 @@ func (r *Receipt) Verify(leaf tlog.Hash, convention ID, log keys.Public) (tlog.H
 	return root, r.VerifyRoot(root, convention, log)
 }
 
-// Root computes the root of the tree of size Index+1 from the leaf and the proof. VerifyRoot checks its signature.
+// Root computes the root of the tree of size Index+1 from the leaf and the proof. VerifyRoot checks
+// its signature.
 func (r *Receipt) Root(leaf tlog.Hash) (tlog.Hash, error) {
 	root, err := tlog.RootFromInclusion(r.proof.Proof.Size, r.Index, leaf, r.proof.Proof.Path)
 	if err != nil {
@@ -105,8 +108,8 @@ func (r *Receipt) VerifyRoot(root tlog.Hash, convention ID, log keys.Public) err
 	return nil
 }
 
-// VerifyTender checks that the sender's log holds the statement in this entry (SPEC §8.2). log is the sender's log key
-// in the directory in force at that entry.
+// VerifyTender checks that the sender's log holds the statement in this entry (SPEC §8.2). log is
+// the sender's log key in the directory in force at that entry.
 func VerifyTender(t *Receipt, st *Statement, s *SenderEntry, convention ID, log keys.Public) error {
 	leaf, err := TenderedLeaf(t, st, s)
 	if err != nil {
@@ -118,7 +121,8 @@ func VerifyTender(t *Receipt, st *Statement, s *SenderEntry, convention ID, log 
 	return nil
 }
 
-// TenderedLeaf checks a tender except its proof and signature, and returns the sender's leaf. Use Verify for the rest.
+// TenderedLeaf checks a tender except its proof and signature, and returns the sender's leaf. Use
+// Verify for the rest.
 func TenderedLeaf(t *Receipt, st *Statement, s *SenderEntry) (leaf tlog.Hash, err error) {
 	switch {
 	case t.Of != nil:
@@ -143,8 +147,8 @@ func TenderedLeaf(t *Receipt, st *Statement, s *SenderEntry) (leaf tlog.Hash, er
 	return s.Leaf(st.Raw)
 }
 
-// covers reports whether the scope includes the statement's case, sender and addressees. With a smaller scope a sender
-// could leave the entry out of a part of its log (SPEC §7.3).
+// covers reports whether the scope includes the statement's case, sender and addressees. With a
+// smaller scope a sender could leave the entry out of a part of its log (SPEC §7.3).
 func (s *Scope) covers(st *Statement) bool {
 	h, in := &st.Header, st.InCase()
 	if in == nil && s.Class != ScopePair || in != nil && (s.Case == nil || *s.Case != *in) {
@@ -158,14 +162,15 @@ func (s *Scope) covers(st *Statement) bool {
 	return slices.Contains(s.Parties, h.From)
 }
 
-// ReceivedEntry returns the receiver's leaf for a delivered statement. The receiver logs it; the sender checks the
-// receipt with it. self is the receiver.
+// ReceivedEntry returns the receiver's leaf for a delivered statement. The receiver logs it; the
+// sender checks the receipt with it. self is the receiver.
 func ReceivedEntry(self Party, st *Statement, senderEntry, tender []byte, at Time, salt [16]byte, code Code, marks Marks, voters uint64) ([]byte, error) {
 	return EncodeEntry(EntryReceived, at, salt, ReceivedScope(self, st), Outside, &Received{
 		Statement: st.Raw, Sender: senderEntry, Tender: tender, Code: code, Marks: marks, Voters: voters})
 }
 
-// ReceivedScope returns the scope of a received statement: the two parties, and the statement's case if it has one.
+// ReceivedScope returns the scope of a received statement: the two parties, and the statement's
+// case if it has one.
 func ReceivedScope(self Party, st *Statement) Scope {
 	if in := st.InCase(); in != nil {
 		return CaseScope(*in, self, st.Header.From)
@@ -173,9 +178,9 @@ func ReceivedScope(self Party, st *Statement) Scope {
 	return PairScope(self, st.Header.From)
 }
 
-// VerifyReceipt checks the receipt of party from for an own statement: the party's log holds exactly these bytes under
-// this sequence number (SPEC §8.3). index and generation belong to the own entry; senderEntry and tender were sent with
-// the statement.
+// VerifyReceipt checks the receipt of party from for an own statement: the party's log holds
+// exactly these bytes under this sequence number (SPEC §8.3). index and generation belong to the
+// own entry; senderEntry and tender were sent with the statement.
 func VerifyReceipt(r *Receipt, from Party, st *Statement, index, generation uint64, senderEntry, tender []byte, convention ID, log keys.Public) error {
 	s, err := ParseSenderEntry(senderEntry)
 	if err != nil {
@@ -189,8 +194,8 @@ func VerifyReceipt(r *Receipt, from Party, st *Statement, index, generation uint
 	return err
 }
 
-// ReceiptedLeaf checks a receipt except its proof and signature, and returns the receiver's leaf. The arguments are those
-// of VerifyReceipt; s is the decoded senderEntry.
+// ReceiptedLeaf checks a receipt except its proof and signature, and returns the receiver's leaf.
+// The arguments are those of VerifyReceipt; s is the decoded senderEntry.
 func ReceiptedLeaf(r *Receipt, from Party, st *Statement, index, generation uint64, s *SenderEntry, senderEntry, tender []byte) (leaf tlog.Hash, err error) {
 	want := Of{Party: st.Header.From, Generation: generation, Index: index, Sequence: s.Sent.SequenceFor(from)}
 	switch {

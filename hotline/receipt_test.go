@@ -50,8 +50,8 @@ func (x *exchange) verifyReceipt(raw []byte) error {
 	return VerifyReceipt(r, "XB", x.st, x.sent.Index, 1, x.sent.Sender, x.sent.Tender, x.conv.ID, x.b.Log.Public())
 }
 
-// TestTenderAndReceiptProveOnePlace: tender and receipt verify against the leaf that the other side rebuilds. Signing again
-// gives the same bytes.
+// TestTenderAndReceiptProveOnePlace: tender and receipt verify against the leaf that the other side
+// rebuilds. Signing again gives the same bytes.
 func TestTenderAndReceiptProveOnePlace(t *testing.T) {
 	x, again := newExchange(t), newExchange(t)
 	if err := x.verifyTender(x.sent.Tender, x.st, x.sent.Sender); err != nil {
@@ -70,7 +70,8 @@ func TestTenderAndReceiptProveOnePlace(t *testing.T) {
 	}
 }
 
-// TestNoBitFlipOfReceiptUnseen: every flipped bit of a tender, a receipt or the sender's entry is refused.
+// TestNoBitFlipOfReceiptUnseen: every flipped bit of a tender, a receipt or the sender's entry is
+// refused.
 func TestNoBitFlipOfReceiptUnseen(t *testing.T) {
 	x := newExchange(t)
 	for name, v := range map[string]struct {
@@ -100,7 +101,8 @@ func TestNoBitFlipOfReceiptUnseen(t *testing.T) {
 // TestEveryFieldOfTenderIsBound: even the sender cannot sign a tender that contradicts its entry.
 func TestEveryFieldOfTenderIsBound(t *testing.T) {
 	x := newExchange(t)
-	// Each change makes a fresh log that logs and signs the changed value, so that only the rule under test can refuse it.
+	// Each change makes a fresh log that logs and signs the changed value, so that only the rule
+	// under test can refuse it.
 	for name, v := range map[string]struct {
 		sent   func(*Sent, *Scope)
 		claims func(*Claims)
@@ -185,7 +187,8 @@ func TestEveryFieldOfReceiptIsBound(t *testing.T) {
 	wantCode(t, "for another tender", VerifyReceipt(good, "XB", x.st, x.sent.Index, 1, x.sent.Sender, []byte("x"), x.conv.ID, x.b.Log.Public()), CodeReceipt)
 }
 
-// logged logs the exchange's statement at XB, as accepted or as rejected with a code, and signs these claims.
+// logged logs the exchange's statement at XB, as accepted or as rejected with a code, and signs
+// these claims.
 func (x *exchange) logged(c Claims, code Code) []byte {
 	truth := must(ParseReceipt(x.receipt))
 	j := hotlinetest.NewJournal(x.b, at)
@@ -200,8 +203,8 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// TestReceiptIsAlwaysInTheTreeThatEndsWithIt: the size is always index+1, because RFC 9942 signs only the root and one path
-// can fit several sizes.
+// TestReceiptIsAlwaysInTheTreeThatEndsWithIt: the size is always index+1, because RFC 9942 signs
+// only the root and one path can fit several sizes.
 func TestReceiptIsAlwaysInTheTreeThatEndsWithIt(t *testing.T) {
 	x := newExchange(t)
 	good := must(ParseReceipt(x.receipt))
@@ -245,8 +248,8 @@ func TestReceiptClaimsAreInRange(t *testing.T) {
 	}
 }
 
-// TestSenderEntryIsTheEntryWithoutItsStatement: the sender's entry and the statement rebuild the leaf, and the entry holds
-// no second copy of the statement.
+// TestSenderEntryIsTheEntryWithoutItsStatement: the sender's entry and the statement rebuild the
+// leaf, and the entry holds no second copy of the statement.
 func TestSenderEntryIsTheEntryWithoutItsStatement(t *testing.T) {
 	x := newExchange(t)
 	s := must(ParseSenderEntry(x.sent.Sender))

@@ -2,8 +2,8 @@ package hotline
 
 import "fmt"
 
-// Seats is a set of seats: the points of contact of a party for diplomatic and for technical matters (SPEC §6.15). 0 means
-// the party as a whole.
+// Seats is a set of seats: the points of contact of a party for diplomatic and for technical
+// matters (SPEC §6.15). 0 means the party as a whole.
 type Seats uint8
 
 // The two seats.
@@ -48,7 +48,8 @@ func (s Seats) Each() []Seats {
 	return []Seats{s}
 }
 
-// AsOne returns the holder of a case that is passed to these seats: a single seat, or 0 for the party as a whole.
+// AsOne returns the holder of a case that is passed to these seats: a single seat, or 0 for the
+// party as a whole.
 func (s Seats) AsOne() Seats {
 	if s == BothSeats {
 		return 0
@@ -56,7 +57,8 @@ func (s Seats) AsOne() Seats {
 	return s
 }
 
-// Among returns the seats of a set to which the officer belongs. An officer without a seat belongs to both.
+// Among returns the seats of a set to which the officer belongs. An officer without a seat belongs
+// to both.
 func (o *Officer) Among(seats Seats) Seats {
 	if o.Seat == 0 {
 		return seats
@@ -67,8 +69,8 @@ func (o *Officer) Among(seats Seats) Seats {
 // Serves reports whether the officer belongs to all of these seats.
 func (o *Officer) Serves(seats Seats) bool { return o.Among(seats) == seats }
 
-// VacantSeats returns the seats without a liaison in force at t. Every officer of the party acts for a vacant seat (SPEC §6.15). An observer
-// acknowledges nothing and has no vacant seat.
+// VacantSeats returns the seats without a liaison in force at t. Every officer of the party acts
+// for a vacant seat (SPEC §6.15). An observer acknowledges nothing and has no vacant seat.
 func (d *Directory) VacantSeats(t Time) Seats {
 	if d.speaker() == nil {
 		return 0
@@ -82,12 +84,14 @@ func (d *Directory) VacantSeats(t Time) Seats {
 	return left
 }
 
-// checkSeats refuses an author of an acknowledgement, a ladder or a handover that acts at t for a seat of other officers.
+// checkSeats refuses an author of an acknowledgement, a ladder or a handover that acts at t for a
+// seat of other officers.
 func (d *Directory) checkSeats(h *Header, last *Officer, t Time) error {
 	switch {
 	case h.Kind.Rules().OpensAck: // names the seats of its addressees
 		return nil
-	case h.Kind == KindHandover && h.Seats == BothSeats: // returns a case to the party as a whole, for which every officer acts
+	case h.Kind == KindHandover && h.Seats == BothSeats:
+		// returns a case to the party as a whole, for which every officer acts
 		return nil
 	case last.Serves(h.Seats), last.Serves(h.Seats &^ d.VacantSeats(t)):
 		return nil

@@ -8,14 +8,16 @@ import (
 	"weak"
 )
 
-// A verified document is shared by all ledgers and readers in one process. The verdict follows from the exact bytes of the document and of the version of
-// the convention before it, so a second verification would only repeat the first. A document is forgotten with its last reader.
+// A verified document is shared by all ledgers and readers in one process. The verdict follows from
+// the exact bytes of the document and of the version of the convention before it, so a second
+// verification would only repeat the first. A document is forgotten with its last reader.
 var (
 	provenConventions documents[SignedConvention]
 	provenDirectories documents[SignedDirectory]
 )
 
-// documentKey names a document, and the version of the convention under which it was verified (zero for the first version).
+// documentKey names a document, and the version of the convention under which it was verified (zero
+// for the first version).
 type documentKey struct{ document, under ID }
 
 func keyOf(raw []byte, under *SignedConvention) documentKey {
@@ -62,7 +64,8 @@ func (s *documents[T]) add(k documentKey, d *T) {
 	runtime.AddCleanup(d, s.forget, k)
 }
 
-// forget removes a document that nothing holds any more. Meanwhile the same document may have been added again.
+// forget removes a document that nothing holds any more. Meanwhile the same document may have been
+// added again.
 func (s *documents[T]) forget(k documentKey) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

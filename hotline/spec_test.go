@@ -43,8 +43,8 @@ func specRules(t testing.TB) cddl {
 	return parseCDDL(all.String())
 }
 
-// TestEveryKindMatchesSpec: each kind has the CDDL of SPEC, with the fewest fields and with every optional field. A kind
-// without CDDL fails.
+// TestEveryKindMatchesSpec: each kind has the CDDL of SPEC, with the fewest fields and with every
+// optional field. A kind without CDDL fails.
 func TestEveryKindMatchesSpec(t *testing.T) {
 	rules, w := specRules(t), newWorld()
 	for _, r := range Kinds() {
@@ -70,7 +70,8 @@ func TestEveryKindMatchesSpec(t *testing.T) {
 			}
 			if full {
 				sample := body(w, r.Kind, true)
-				if d, ok := sample.(*Directory); ok { // only a party without a log has an address for envelopes
+				if d, ok := sample.(*Directory); ok {
+					// only a party without a log has an address for envelopes
 					d.Post = "x"
 				}
 				noZero(t, name, reflect.ValueOf(sample))
@@ -82,8 +83,8 @@ func TestEveryKindMatchesSpec(t *testing.T) {
 	}
 }
 
-// noZero fails for a field that a full sample leaves unset. So a new field must be added to the samples, where it is
-// compared with SPEC.
+// noZero fails for a field that a full sample leaves unset. So a new field must be added to the
+// samples, where it is compared with SPEC.
 func noZero(t *testing.T, path string, v reflect.Value) {
 	t.Helper()
 	switch v.Kind() {
@@ -109,8 +110,8 @@ func noZero(t *testing.T, path string, v reflect.Value) {
 	}
 }
 
-// united returns the last struct of a list and fills its unset fields from the others: fields that exclude each other are
-// set in different structs.
+// united returns the last struct of a list and fills its unset fields from the others: fields that
+// exclude each other are set in different structs.
 func united(list reflect.Value) reflect.Value {
 	all := reflect.New(list.Type().Elem()).Elem()
 	all.Set(list.Index(list.Len() - 1))
@@ -161,8 +162,8 @@ func contents(t testing.TB, w *world) map[EntryType][]any {
 
 var scopes = []Scope{Common(), PairScope("XB", "XA"), CaseScope(CaseID{Party: "XA", ID: someID("case")}, "XA", "XB", "XC")}
 
-// TestEveryEntryMatchesSpec: each type of entry in each scope, the sender's entry, the tender and the receipt have the CDDL
-// of SPEC.
+// TestEveryEntryMatchesSpec: each type of entry in each scope, the sender's entry, the tender and
+// the receipt have the CDDL of SPEC.
 func TestEveryEntryMatchesSpec(t *testing.T) {
 	rules, w := specRules(t), newWorld()
 	samples := contents(t, w)
@@ -211,7 +212,8 @@ func TestEveryEntryMatchesSpec(t *testing.T) {
 
 var marker = regexp.MustCompile(`(?s)(<!-- generated: (\w+) -->\n).*?(<!-- end -->)`)
 
-// TestGeneratedTables: the tables of SPEC §4, §5.1 and §11 agree with the code. Run with -update to write them.
+// TestGeneratedTables: the tables of SPEC §4, §5.1 and §11 agree with the code. Run with -update to
+// write them.
 func TestGeneratedTables(t *testing.T) {
 	old := readSpec(t)
 	tables := map[string]string{"kinds": kindsTable(), "limits": limitsTable(t), "members": membersTable()}

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/crypto/seal"
 )
 
-// Protocol is the version of everything in SPEC. Every signature covers it, so a signature of one version never verifies
-// in another.
+// Protocol is the version of everything in SPEC. Every signature covers it, so a signature of one
+// version never verifies in another.
 const Protocol = 1
 
 // Domains of signatures and ids (SPEC §3.3). A signature of one domain never verifies in another.
@@ -22,8 +22,9 @@ const (
 	DomainBody      = "hotline/body"
 )
 
-// HeaderLabel is the private COSE label of the Hotline header in the protected header. The header lists it in crit, so a
-// verifier that does not know the label must refuse the statement (RFC 9052 §3.1).
+// HeaderLabel is the private COSE label of the Hotline header in the protected header. The header
+// lists it in crit, so a verifier that does not know the label must refuse the statement (RFC 9052
+// §3.1).
 const HeaderLabel = -70001
 
 // Party is the code of a state or observer: two to eight of A-Z and 0-9, a letter first.
@@ -45,7 +46,8 @@ func (p Party) Valid() bool {
 // Time is Unix milliseconds.
 type Time int64
 
-// ID names a statement: the SHA-256 of the CBOR array [domain, protected, payload], without the signatures (SPEC §3.4).
+// ID names a statement: the SHA-256 of the CBOR array [domain, protected, payload], without the
+// signatures (SPEC §3.4).
 type ID [32]byte
 
 func (id ID) String() string { return hex.EncodeToString(id[:]) }
@@ -68,8 +70,8 @@ func (c CaseID) String() string { return string(c.Party) + "/" + c.ID.Short() }
 // Key returns the full name of the case, for sorting and for maps.
 func (c CaseID) Key() string { return string(c.Party) + "/" + c.ID.String() }
 
-// Status separates exercises and tests from reality. The header and the external AAD hold it, so a statement never
-// verifies under another status.
+// Status separates exercises and tests from reality. The header and the external AAD hold it, so a
+// statement never verifies under another status.
 type Status uint8
 
 // The three statuses (SPEC §3.2).
@@ -81,7 +83,8 @@ const (
 
 func (s Status) String() string { return nameOf(s, "status(%d)", "ACTUAL", "EXERCISE", "TEST") }
 
-// nameOf returns the name of a number by a list that begins with the name of 1, and the text unknown for a number without a name.
+// nameOf returns the name of a number by a list that begins with the name of 1, and the text
+// unknown for a number without a name.
 func nameOf[N ~uint | ~uint8](n N, unknown string, names ...string) string {
 	if n > 0 && uint(n) <= uint(len(names)) {
 		return names[n-1]
@@ -171,8 +174,8 @@ func (d Disposition) String() string {
 // Concludes reports whether the request needs no further answer.
 func (d Disposition) Concludes() bool { return d != Interim && d != Pending }
 
-// PeerHead is the newest cosigned checkpoint of another party that the author knew. It proves that the statement is
-// younger than the checkpoint.
+// PeerHead is the newest cosigned checkpoint of another party that the author knew. It proves that
+// the statement is younger than the checkpoint.
 type PeerHead struct {
 	_      struct{} `cbor:",toarray"`
 	Origin string
@@ -180,36 +183,43 @@ type PeerHead struct {
 	Root   [32]byte
 }
 
-// Header is the signed part of a statement that the nodes of both parties read. Ledgers decide on nothing else
-// (SPEC §3.2).
+// Header is the signed part of a statement that the nodes of both parties read. Ledgers decide on
+// nothing else (SPEC §3.2).
 type Header struct {
-	Kind              Kind       `cbor:"1,keyasint"`
-	Status            Status     `cbor:"2,keyasint"`
-	Precedence        Precedence `cbor:"3,keyasint"`
-	TLP               TLP        `cbor:"4,keyasint"`
-	From              Party      `cbor:"5,keyasint"`
-	To                []Party    `cbor:"6,keyasint,omitempty"` // sorted, without doubles
-	Authors           []keys.ID  `cbor:"7,keyasint"`           // one signature each, in this order
-	Convention        ID         `cbor:"8,keyasint"`           // zero only in version 1 of the convention itself
-	ConventionVersion uint64     `cbor:"9,keyasint"`
-	Directory         uint64     `cbor:"10,keyasint"`           // number of the sender's directory that the author used
-	Case              *CaseID    `cbor:"11,keyasint,omitempty"` // absent in an opening statement
-	Re                *ID        `cbor:"12,keyasint,omitempty"` // in reply to
-	Supersedes        *ID        `cbor:"13,keyasint,omitempty"`
-	Cause             uint64     `cbor:"14,keyasint,omitempty"` // 1 + index of the own entry that caused a group's statement
-	Issued            Time       `cbor:"15,keyasint"`
-	Detected          Time       `cbor:"16,keyasint,omitempty"`
-	Assessed          Time       `cbor:"17,keyasint,omitempty"`
-	Peer              *PeerHead  `cbor:"18,keyasint,omitempty"`
-	Commitment        [32]byte   `cbor:"19,keyasint,omitzero"` // H(blind || body) of a sealed body
-	Verdict           Verdict    `cbor:"20,keyasint,omitempty"`
-	Notify            []Party    `cbor:"21,keyasint,omitempty"` // parties that an assessment wants notified; sorted
-	Reason            Code       `cbor:"22,keyasint,omitempty"`
+	Kind       Kind       `cbor:"1,keyasint"`
+	Status     Status     `cbor:"2,keyasint"`
+	Precedence Precedence `cbor:"3,keyasint"`
+	TLP        TLP        `cbor:"4,keyasint"`
+	From       Party      `cbor:"5,keyasint"`
+	To         []Party    `cbor:"6,keyasint,omitempty"` // sorted, without doubles
+	Authors    []keys.ID  `cbor:"7,keyasint"`           // one signature each, in this order
+	// zero only in version 1 of the convention itself
+	Convention        ID     `cbor:"8,keyasint"`
+	ConventionVersion uint64 `cbor:"9,keyasint"`
+	// number of the sender's directory that the author used
+	Directory  uint64  `cbor:"10,keyasint"`
+	Case       *CaseID `cbor:"11,keyasint,omitempty"` // absent in an opening statement
+	Re         *ID     `cbor:"12,keyasint,omitempty"` // in reply to
+	Supersedes *ID     `cbor:"13,keyasint,omitempty"`
+	// 1 + index of the own entry that caused a group's statement
+	Cause      uint64    `cbor:"14,keyasint,omitempty"`
+	Issued     Time      `cbor:"15,keyasint"`
+	Detected   Time      `cbor:"16,keyasint,omitempty"`
+	Assessed   Time      `cbor:"17,keyasint,omitempty"`
+	Peer       *PeerHead `cbor:"18,keyasint,omitempty"`
+	Commitment [32]byte  `cbor:"19,keyasint,omitzero"` // H(blind || body) of a sealed body
+	Verdict    Verdict   `cbor:"20,keyasint,omitempty"`
+	// parties that an assessment wants notified; sorted
+	Notify []Party `cbor:"21,keyasint,omitempty"`
+	Reason Code    `cbor:"22,keyasint,omitempty"`
 
 	Disposition Disposition `cbor:"23,keyasint,omitempty"`
-	Answers     []bool      `cbor:"24,keyasint,omitempty"`                        // to the questions of the convention version in the header, in order
-	Always      uint64      `cbor:"25,keyasint,omitempty"`                        // 1 + index of the always-notifiable item that applies
-	Seats       Seats       `cbor:"26,keyasint,omitempty" json:"seats,omitempty"` // addressed, or for which the last author acts (SPEC §6.15)
+	// to the questions of the convention version in the header, in order
+	Answers []bool `cbor:"24,keyasint,omitempty"`
+	// 1 + index of the always-notifiable item that applies
+	Always uint64 `cbor:"25,keyasint,omitempty"`
+	// addressed, or for which the last author acts (SPEC §6.15)
+	Seats Seats `cbor:"26,keyasint,omitempty" json:"seats,omitempty"`
 }
 
 type protected struct {
@@ -227,8 +237,8 @@ type Statement struct {
 	message *seal.Message
 }
 
-// AAD returns the external additional data of a statement's signatures: [domain, protocol, convention, status]
-// (SPEC §3.3).
+// AAD returns the external additional data of a statement's signatures: [domain, protocol,
+// convention, status] (SPEC §3.3).
 func AAD(convention ID, status Status) []byte {
 	w := signedUnder(4, DomainStatement, convention)
 	number(&status, w)
@@ -245,13 +255,14 @@ func signedUnder(n uint64, domain string, convention ID) *Wire {
 	return w
 }
 
-// BodyContext returns the context of a sealed body. The body opens under no other convention, sender or status.
+// BodyContext returns the context of a sealed body. The body opens under no other convention,
+// sender or status.
 func BodyContext(convention ID, from Party, status Status) []byte {
 	return MustMarshal([]any{DomainBody, uint64(Protocol), convention, from, status})
 }
 
-// Sign builds a statement and signs it. The signers must be the first of h.Authors, in order. With fewer signers than
-// authors the result is a draft.
+// Sign builds a statement and signs it. The signers must be the first of h.Authors, in order. With
+// fewer signers than authors the result is a draft.
 func Sign(h Header, payload []byte, signers ...keys.Signer) ([]byte, error) {
 	if err := h.check(); err != nil {
 		return nil, err
@@ -297,7 +308,8 @@ func Countersign(raw []byte, s keys.Signer) ([]byte, error) {
 	return signed, st.Header.Kind.Rules().checkSize(len(signed))
 }
 
-// Parse decodes a statement or a draft strictly, and verifies no signature. Every error has a code (SPEC §3.5).
+// Parse decodes a statement or a draft strictly, and verifies no signature. Every error has a code
+// (SPEC §3.5).
 func Parse(raw []byte) (*Statement, error) {
 	if len(raw) > MaxStatement {
 		return nil, Refuse(CodeTooLarge, "statement of %d bytes, at most %d", len(raw), MaxStatement)
@@ -341,8 +353,8 @@ func (s *Statement) InCase() *CaseID {
 // Complete reports whether every author has signed.
 func (s *Statement) Complete() bool { return s.Signed == len(s.Header.Authors) }
 
-// Verify checks the signatures with the public keys that lookup returns. A draft verifies with the signatures that it
-// has: use Complete to demand all of them.
+// Verify checks the signatures with the public keys that lookup returns. A draft verifies with the
+// signatures that it has: use Complete to demand all of them.
 func (s *Statement) Verify(lookup func(keys.ID) (keys.Public, bool)) error {
 	pubs := make([]keys.Public, 0, s.Signed)
 	for i, id := range s.Header.Authors[:s.Signed] {
@@ -409,8 +421,8 @@ func (h *Header) check() error {
 	return r.checkHeader(h)
 }
 
-// validOrigin accepts hotline/<party>/<generation>, the origin of a party's log, with a decimal generation from 1 and
-// without leading zeros (SPEC §7.5).
+// validOrigin accepts hotline/<party>/<generation>, the origin of a party's log, with a decimal
+// generation from 1 and without leading zeros (SPEC §7.5).
 func validOrigin(s string) bool {
 	rest, ok := strings.CutPrefix(s, "hotline/")
 	party, generation, found := strings.Cut(rest, "/")

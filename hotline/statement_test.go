@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// resign replaces the header of a statement and keeps its payload and signatures, like an attacker without the keys.
+// resign replaces the header of a statement and keeps its payload and signatures, like an attacker
+// without the keys.
 func resign(st *Statement, h Header) []byte {
 	return reframe(st, MustMarshal(h), signaturesOf(st.Raw))
 }
@@ -30,7 +31,8 @@ func signaturesOf(raw []byte) []any {
 	return v.([]any)[3].([]any)
 }
 
-// TestExerciseNeverVerifiesAsActual: a signed statement with a changed status does not verify (SPEC §3.3).
+// TestExerciseNeverVerifiesAsActual: a signed statement with a changed status does not verify (SPEC
+// §3.3).
 func TestExerciseNeverVerifiesAsActual(t *testing.T) {
 	w := newWorld()
 	for _, from := range []Status{Actual, Exercise, Test} {
@@ -53,7 +55,8 @@ func TestExerciseNeverVerifiesAsActual(t *testing.T) {
 	}
 }
 
-// TestExerciseBodyNeverOpensAsActual: a sealed body opens only under its own status, convention and sender (SPEC §3.6).
+// TestExerciseBodyNeverOpensAsActual: a sealed body opens only under its own status, convention and
+// sender (SPEC §3.6).
 func TestExerciseBodyNeverOpensAsActual(t *testing.T) {
 	w := newWorld()
 	st := w.a.Alert(at, w.assessment(), []Party{"XB"}, hotlinetest.Status(Exercise))
@@ -201,8 +204,8 @@ func TestIDIsOfContentAlone(t *testing.T) {
 	}
 }
 
-// TestDraftGrowsInOrder: only its authors sign a draft, in their order and once each; the last signature changes no other
-// byte.
+// TestDraftGrowsInOrder: only its authors sign a draft, in their order and once each; the last
+// signature changes no other byte.
 func TestDraftGrowsInOrder(t *testing.T) {
 	w := newWorld()
 	h := w.header(KindAlert, true)
@@ -236,8 +239,9 @@ func TestDraftGrowsInOrder(t *testing.T) {
 	wantCode(t, "a third signature", err, CodeExtraAuthor)
 }
 
-// TestCopiedSealingKeyIsHarmless: a party may list the sealing key of another, because nothing proves or forbids it (SPEC
-// §5.3). A body can still go to both, and the owner can read it (SPEC §3.6).
+// TestCopiedSealingKeyIsHarmless: a party may list the sealing key of another, because nothing
+// proves or forbids it (SPEC §5.3). A body can still go to both, and the owner can read it (SPEC
+// §3.6).
 func TestCopiedSealingKeyIsHarmless(t *testing.T) {
 	for name, squat := range map[string]func(w *world){
 		"of an addressee before it": func(w *world) { w.b.Sealing = w.c.Sealing },
@@ -255,7 +259,8 @@ func TestCopiedSealingKeyIsHarmless(t *testing.T) {
 	}
 }
 
-// TestDisclosureShowsOneBody: the blind discloses the body to others without a key, and no other body fits (SPEC §3.6).
+// TestDisclosureShowsOneBody: the blind discloses the body to others without a key, and no other
+// body fits (SPEC §3.6).
 func TestDisclosureShowsOneBody(t *testing.T) {
 	w := newWorld()
 	st := w.a.Alert(at, w.assessment(), []Party{"XB"})
@@ -280,7 +285,8 @@ func TestDisclosureShowsOneBody(t *testing.T) {
 	wantCode(t, "a sealed body read as open", err, CodeUnreadable)
 }
 
-// TestAutomaticAlertSaysWhatTheOfficerSigned: the group cannot change the embedded assessment (SPEC §4.8).
+// TestAutomaticAlertSaysWhatTheOfficerSigned: the group cannot change the embedded assessment (SPEC
+// §4.8).
 func TestAutomaticAlertSaysWhatTheOfficerSigned(t *testing.T) {
 	w := newWorld()
 	detection := w.a.Detection(at)
@@ -311,8 +317,8 @@ func TestAutomaticAlertSaysWhatTheOfficerSigned(t *testing.T) {
 	wantCode(t, "not a statement", try([]byte("x"), nil), CodeMalformed)
 }
 
-// TestLargestAssessmentFitsAnAutomaticAlert: the group can carry every assessment that an officer can sign; a larger one
-// cannot be signed.
+// TestLargestAssessmentFitsAnAutomaticAlert: the group can carry every assessment that an officer
+// can sign; a larger one cannot be signed.
 func TestLargestAssessmentFitsAnAutomaticAlert(t *testing.T) {
 	list := manyParties(MaxAddressees + 1)
 	a := list[0]
@@ -376,8 +382,8 @@ func TestSignRefusesWhatParseRefuses(t *testing.T) {
 	wantCode(t, "bytes over the limit", err, CodeTooLarge)
 }
 
-// TestSignatureBindsConventionAndStatusOutsideTheHeader: a signature of the same header under another status, convention or
-// protocol does not verify (SPEC §3.3).
+// TestSignatureBindsConventionAndStatusOutsideTheHeader: a signature of the same header under
+// another status, convention or protocol does not verify (SPEC §3.3).
 func TestSignatureBindsConventionAndStatusOutsideTheHeader(t *testing.T) {
 	w := newWorld()
 	st := w.a.LineTest(at, "XB", 1, 2)

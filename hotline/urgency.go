@@ -9,8 +9,8 @@ type Urgency struct {
 	Since      Time       // when it began to wait
 }
 
-// Compare sorts the more urgent first: ACTUAL before the rest, then the higher precedence, then the newest. Every list that
-// waits for a person has this order.
+// Compare sorts the more urgent first: ACTUAL before the rest, then the higher precedence, then the
+// newest. Every list that waits for a person has this order.
 func (u Urgency) Compare(v Urgency) int {
 	return cmp.Or(cmp.Compare(u.place(), v.place()), cmp.Compare(v.Since, u.Since))
 }
@@ -27,9 +27,9 @@ func (u Urgency) place() int {
 	return p
 }
 
-// UsualPrecedence returns the precedence of a statement about another one if its author names none. An alert wakes people;
-// its follow-ups can wait until they have time. A retraction is as urgent as the statement that it takes back, because
-// people act on that statement.
+// UsualPrecedence returns the precedence of a statement about another one if its author names none.
+// An alert wakes people; its follow-ups can wait until they have time. A retraction is as urgent as
+// the statement that it takes back, because people act on that statement.
 func UsualPrecedence(k Kind, named Precedence) Precedence {
 	switch k {
 	case KindSupplement, KindReply, KindAssistanceResponse, KindDispute:

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestWaitingListIsOrderedByUrgency: a new FLASH comes before every older statement, even an overdue one, and no exercise
-// comes before an ACTUAL statement.
+// TestWaitingListIsOrderedByUrgency: a new FLASH comes before every older statement, even an
+// overdue one, and no exercise comes before an ACTUAL statement.
 func TestWaitingListIsOrderedByUrgency(t *testing.T) {
 	want := []Urgency{
 		{Actual, Flash, 9}, {Actual, Flash, 2}, {Actual, Immediate, 9}, {Actual, Routine, 9}, {Actual, 0, 9},
@@ -24,8 +24,8 @@ func TestWaitingListIsOrderedByUrgency(t *testing.T) {
 	}
 }
 
-// TestFollowUpsWakeNoPersonAtNight: a follow-up of a FLASH alert is FLASH only if its author says so, and is never more
-// urgent than its subject.
+// TestFollowUpsWakeNoPersonAtNight: a follow-up of a FLASH alert is FLASH only if its author says
+// so, and is never more urgent than its subject.
 func TestFollowUpsWakeNoPersonAtNight(t *testing.T) {
 	for k, want := range map[Kind][2]Precedence{ // after FLASH, after ROUTINE
 		KindSupplement: {Priority, Routine}, KindProgress: {Routine, Routine}, KindFinal: {Routine, Routine}, KindReply: {Priority, Routine},

@@ -78,8 +78,8 @@ func hashes(list []string) []tlog.Hash {
 	return out
 }
 
-// witness is a key that cosigns checkpoints in the forms of C2SP tlog-cosignature: Ed25519 over the text, ML-DSA-44 over
-// the binary form. Unlike the program, it can also cosign wrongly.
+// witness is a key that cosigns checkpoints in the forms of C2SP tlog-cosignature: Ed25519 over the
+// text, ML-DSA-44 over the binary form. Unlike the program, it can also cosign wrongly.
 type witness struct {
 	name   string
 	origin tlog.Checkpoint
@@ -150,7 +150,8 @@ func logVectors(t *testing.T, x *exchange) map[string]*vectorFile {
 	}
 }
 
-// checkpointVectors returns checkpoints with a valid signature of the log key, so each bad one has only its named fault.
+// checkpointVectors returns checkpoints with a valid signature of the log key, so each bad one has
+// only its named fault.
 func checkpointVectors(t *testing.T, x *exchange, c tlog.Checkpoint) []vector {
 	t.Helper()
 	key := x.a.Log
@@ -383,8 +384,8 @@ func consistencyVectors() (list []vector) {
 	)
 }
 
-// proofVectors returns tenders or receipts with a wrong form, or with a wrong part that no signature covers. code is the
-// code of a proof that does not verify.
+// proofVectors returns tenders or receipts with a wrong form, or with a wrong part that no
+// signature covers. code is the code of a proof that does not verify.
 func proofVectors(of vector, code Code) []vector {
 	raw := unhex(of.Bytes)
 	with := func(change func(parts []any)) []byte {

@@ -12,8 +12,9 @@ import (
 	. "example.org/hotline/hotline"
 )
 
-// A bad vector is a good one with one change. The tables below list the good vector, the place, the new value and the class
-// of the failure. Each change is made in the decoded value, so the bytes have no other fault.
+// A bad vector is a good one with one change. The tables below list the good vector, the place, the
+// new value and the class of the failure. Each change is made in the decoded value, so the bytes
+// have no other fault.
 
 // mutation is one change of a good vector.
 type mutation struct {
@@ -92,8 +93,8 @@ func mutated(raw []byte, m *mutation) []byte {
 	return anyway(change(v, m.path, m.put))
 }
 
-// inHeader changes the header of a statement, inPayload its payload. Both keep the signatures: the fault must be found
-// before the signatures are verified.
+// inHeader changes the header of a statement, inPayload its payload. Both keep the signatures: the
+// fault must be found before the signatures are verified.
 func inHeader(raw []byte, m *mutation) []byte {
 	return inMessage(raw, func(parts []any) {
 		v, err := lenient(parts[0].([]byte))
@@ -136,7 +137,8 @@ func mutate(good []vector, table []mutation, apply func([]byte, *mutation) []byt
 // frames returns vectors with faults in the bytes themselves, for any form.
 func frames(of vector) []vector {
 	raw := unhex(of.Bytes)
-	head := slices.IndexFunc(raw, func(b byte) bool { return b>>5 == 4 || b>>5 == 5 }) // after the tag, if there is one
+	// after the tag, if there is one
+	head := slices.IndexFunc(raw, func(b byte) bool { return b>>5 == 4 || b>>5 == 5 })
 	long := slices.Concat(raw[:head], []byte{raw[head]&0xe0 | 24, raw[head] & 31}, raw[head+1:])
 	open := append(slices.Concat(raw[:head], []byte{raw[head] | 31}, raw[head+1:]), 0xff)
 	list := []vector{

@@ -18,9 +18,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// The vectors tell other implementations which input to accept, and which to refuse with which code. The tests make them
-// from fixed seeds. -update writes the files; without it the files must be equal to the made vectors. Then the tests read the
-// files back and judge them alone.
+// The vectors tell other implementations which input to accept, and which to refuse with which
+// code. The tests make them from fixed seeds. -update writes the files; without it the files must
+// be equal to the made vectors. Then the tests read the files back and judge them alone.
 
 // vectorFile is one file of testdata/vectors.
 type vectorFile struct {
@@ -99,7 +99,8 @@ func TestVectors(t *testing.T) {
 	}
 }
 
-// differsInOneThing: every bad vector names its good one, and has an own name that tells the difference.
+// differsInOneThing: every bad vector names its good one, and has an own name that tells the
+// difference.
 func differsInOneThing(t *testing.T, file string, list []vector) {
 	t.Helper()
 	good, names := map[string]vector{}, map[string]bool{}
@@ -248,7 +249,8 @@ func makeVectors(t *testing.T) map[string]*vectorFile {
 		"receipts":    {About: "Receipts of XB for the statement in context (SPEC §8.3).", Form: "receipt", Context: receipt, Vectors: receiptVectors(x)},
 	})
 	maps.Copy(files, observedVectors())
-	files["fork-proofs"] = forkVectors(t) // the last ones, so that the random values of the others stay the same
+	// the last ones, so that the random values of the others stay the same
+	files["fork-proofs"] = forkVectors(t)
 	files["envelopes"] = envelopeVectors(x)
 	files["directories-without-log"] = withoutLogVectors()
 	return files

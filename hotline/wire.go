@@ -13,14 +13,16 @@ import (
 
 //go:generate go run ./cborgen Entry Scope CaseID SenderEntry Sequence Sent Received Receipted Due Claims Of protected Header PeerHead Delivery
 
-// A node or an auditor spends most of its time on a log with decoding and encoding a few types. These types have a
-// Written method, which is faster than the general codec of codec.go (83 instead of 96 microseconds an entry).
-// Command cborgen generates the methods from the cbor tags. A Written method accepts and writes the same bytes as the
-// general codec; fuzz tests beside each type compare the two. A value has one encoding, because a Wire refuses a head that
-// is not in its shortest form, a key out of order, and an optional field that is present and empty.
+// A node or an auditor spends most of its time on a log with decoding and encoding a few types.
+// These types have a Written method, which is faster than the general codec of codec.go (83 instead
+// of 96 microseconds an entry). Command cborgen generates the methods from the cbor tags. A Written
+// method accepts and writes the same bytes as the general codec; fuzz tests beside each type
+// compare the two. A value has one encoding, because a Wire refuses a head that is not in its
+// shortest form, a key out of order, and an optional field that is present and empty.
 
-// Coded is a value with a Written method. The method reads the value from w, or writes it to w. Unmarshal calls the
-// method on a zero value; the byte strings of the value are then parts of the input.
+// Coded is a value with a Written method. The method reads the value from w, or writes it to w.
+// Unmarshal calls the method on a zero value; the byte strings of the value are then parts of the
+// input.
 type Coded interface{ Written(w *Wire) }
 
 // CBOR major types (RFC 8949 §3.1), and the simple values in use.
@@ -221,7 +223,8 @@ func salt(v *[16]byte, w *Wire)       { w.fixed(v[:]) }
 // Written is the method of Coded.
 func (id *ID) Written(w *Wire) { w.fixed(id[:]) }
 
-// rest reads or writes the last item of a value, encoded. Its reader must decode the item, and refuse bytes that follow it.
+// rest reads or writes the last item of a value, encoded. Its reader must decode the item, and
+// refuse bytes that follow it.
 func rest(v *cbor.RawMessage, w *Wire) {
 	if w.writing {
 		w.b = append(w.b, *v...)
@@ -259,7 +262,8 @@ func list[T any](v *[]T, w *Wire, item func(*T, *Wire)) {
 	}
 }
 
-// Fields reads or writes the pairs of a map. Its methods and functions are called in the order of the encoded keys.
+// Fields reads or writes the pairs of a map. Its methods and functions are called in the order of
+// the encoded keys.
 type Fields struct {
 	w     *Wire
 	pairs uint64 // written so far, or still to be read
@@ -290,8 +294,8 @@ func (f *Fields) End() {
 	}
 }
 
-// may writes the key of an optional field if the field is present, or reads the key if it comes next. It reports whether
-// the field is present.
+// may writes the key of an optional field if the field is present, or reads the key if it comes
+// next. It reports whether the field is present.
 func (f *Fields) may(key int64, present bool) bool {
 	var space [9]byte
 	name := seal.AppendHead(space[:0], majorUint, uint64(key))
@@ -408,7 +412,8 @@ func MayPart[T any, P interface {
 	}
 }
 
-// MayAny reads or writes a value of any type by the general codec. The value is absent if it is nil.
+// MayAny reads or writes a value of any type by the general codec. The value is absent if it is
+// nil.
 func MayAny[T any](f *Fields, key int64, v **T) {
 	if f.may(key, *v != nil) {
 		if !f.w.writing {
@@ -418,7 +423,8 @@ func MayAny[T any](f *Fields, key int64, v **T) {
 	}
 }
 
-// MayAnyList reads or writes a list of any type by the general codec. The list is absent if it is empty.
+// MayAnyList reads or writes a list of any type by the general codec. The list is absent if it is
+// empty.
 func MayAnyList[T any](f *Fields, key int64, v *[]T) {
 	if f.may(key, len(*v) > 0) {
 		anything(v, f.w)

@@ -12,7 +12,8 @@ import (
 	. "example.org/hotline/hotline"
 )
 
-// codedTypes are the types with a generated Written method, except the entry: agreeOn compares it by DecodeEntry.
+// codedTypes are the types with a generated Written method, except the entry: agreeOn compares it
+// by DecodeEntry.
 var codedTypes = []func() any{
 	func() any { return new(Sent) },
 	func() any { return new(Received) },
@@ -29,7 +30,8 @@ var codedTypes = []func() any{
 	func() any { return new(PeerHead) },
 }
 
-// decodeAny decodes an entry as DecodeEntry does, but by the general codec alone and without the checks of the content.
+// decodeAny decodes an entry as DecodeEntry does, but by the general codec alone and without the
+// checks of the content.
 func decodeAny(raw []byte) (*Entry, any, error) {
 	var e Entry
 	if len(raw) > MaxEntry {
@@ -50,8 +52,8 @@ func decodeAny(raw []byte) (*Entry, any, error) {
 	return &e, content, nil
 }
 
-// agreeOn decodes b as each coded type, by the Written method and by the general codec. It fails if the two differ in the
-// refusal's code, in the value, or in the value's encoding.
+// agreeOn decodes b as each coded type, by the Written method and by the general codec. It fails if
+// the two differ in the refusal's code, in the value, or in the value's encoding.
 func agreeOn(t *testing.T, b []byte) {
 	t.Helper()
 	for _, make := range codedTypes {
@@ -85,7 +87,8 @@ func agreeOn(t *testing.T, b []byte) {
 	}
 }
 
-// validEntry reports whether the checks of an entry accept its outer parts. It tries them with a good content.
+// validEntry reports whether the checks of an entry accept its outer parts. It tries them with a
+// good content.
 func validEntry(time Time, scope Scope, cause Cause) bool {
 	b, err := EncodeEntry(EntryRules, time, [16]byte{}, scope, cause, &RulesVersion{Version: 1})
 	if err != nil {
@@ -165,8 +168,8 @@ func vectorBytes(t testing.TB) (list [][]byte) {
 	return list
 }
 
-// TestCodedTypesAgreeWithTheGeneralCodec: a generated method and the general codec accept the same bytes, also after
-// changes to a good encoding.
+// TestCodedTypesAgreeWithTheGeneralCodec: a generated method and the general codec accept the same
+// bytes, also after changes to a good encoding.
 func TestCodedTypesAgreeWithTheGeneralCodec(t *testing.T) {
 	for _, good := range vectorBytes(t) {
 		agreeOn(t, good)

@@ -45,7 +45,8 @@ func withoutLogVectors() *vectorFile {
 		})...)}
 }
 
-// TestWithoutLogNeedsSuite2: nodes of the released version never meet a directory without a log, and an observer always keeps a log (SPEC §5.5 rule 1).
+// TestWithoutLogNeedsSuite2: nodes of the released version never meet a directory without a log,
+// and an observer always keeps a log (SPEC §5.5 rule 1).
 func TestWithoutLogNeedsSuite2(t *testing.T) {
 	a, b, d := hotlinetest.NewParty("XA", "1"), hotlinetest.NewParty("XB", "1"), hotlinetest.NewParty("XD", "1")
 	d.OfficersOnly = true

@@ -14,14 +14,17 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// BenchSections are the parts of a bench by name, in the order in which they run. The floor is always measured.
+// BenchSections are the parts of a bench by name, in the order in which they run. The floor is
+// always measured.
 var BenchSections = []string{"idle", "load", "failover", "audit", "single", "restart", "age"}
 
 // BenchOptions choose the measurements. A zero number means the default.
 type BenchOptions struct {
-	// Dir holds the networks; it must be empty or not exist. Measurements of the disk concern the disk under Dir.
+	// Dir holds the networks; it must be empty or not exist. Measurements of the disk concern the
+	// disk under Dir.
 	Dir string
-	// Repeats is the number of values of each figure, default 3. The report holds their median, least and greatest value.
+	// Repeats is the number of values of each figure, default 3. The report holds their median,
+	// least and greatest value.
 	Repeats int
 	// Only names the sections to run, of BenchSections; empty: all but age.
 	Only []string
@@ -30,9 +33,11 @@ type BenchOptions struct {
 	// Programs is the directory with hotline and hotlined for the section age; empty: they are
 	// built.
 	Programs string
-	// Quick replaces every count by a small one, so that the whole bench takes some seconds. Its figures mean nothing.
+	// Quick replaces every count by a small one, so that the whole bench takes some seconds. Its
+	// figures mean nothing.
 	Quick bool
-	// Program runs a node, as in Options; with EchoRole or BareRole as its last argument it runs RunEcho or RunBare.
+	// Program runs a node, as in Options; with EchoRole or BareRole as its last argument it runs
+	// RunEcho or RunBare.
 	Program []string
 	// Tell receives a line about each step; nil: no lines.
 	Tell func(string)
@@ -40,23 +45,26 @@ type BenchOptions struct {
 
 // BenchReport is the result of one run of the bench on one machine.
 type BenchReport struct {
-	Began     time.Time `json:"began"`
-	Seconds   float64   `json:"seconds"` // length of the run
-	Go        string    `json:"go"`      // version
-	System    string    `json:"system"`  // operating system and architecture
-	Cores     int       `json:"cores"`   // available to the programs
-	Load      float64   `json:"load"`    // average of the minute before the run, caused by other work; -1: unknown
-	Repeats   int       `json:"repeats"`
-	Quick     bool      `json:"quick"`
-	Statement int       `json:"statement_bytes"` // size of one statement with signature and sealing; 0: none was sent
-	// Figures are in the order of measurement, the floor first. A figure with a floor names the floor's parts.
+	Began   time.Time `json:"began"`
+	Seconds float64   `json:"seconds"` // length of the run
+	Go      string    `json:"go"`      // version
+	System  string    `json:"system"`  // operating system and architecture
+	Cores   int       `json:"cores"`   // available to the programs
+	// average of the minute before the run, caused by other work; -1: unknown
+	Load    float64 `json:"load"`
+	Repeats int     `json:"repeats"`
+	Quick   bool    `json:"quick"`
+	// size of one statement with signature and sealing; 0: none was sent
+	Statement int `json:"statement_bytes"`
+	// Figures are in the order of measurement, the floor first. A figure with a floor names the
+	// floor's parts.
 	Figures []BenchFigure `json:"figures"`
 	// Notes name the limits of the figures.
 	Notes []string `json:"notes"`
 }
 
-// BenchFigure is one measured value with its spread. Median, Min and Max are over the repeats; for failover they are over single measurements, since
-// one repeat gives no value by itself.
+// BenchFigure is one measured value with its spread. Median, Min and Max are over the repeats; for
+// failover they are over single measurements, since one repeat gives no value by itself.
 type BenchFigure struct {
 	Name    string  `json:"name"`
 	Unit    string  `json:"unit"` // us, ms, MiB, bytes, entries, 1/s, or % of one core
@@ -64,8 +72,9 @@ type BenchFigure struct {
 	Min     float64 `json:"min"`
 	Max     float64 `json:"max"`
 	Samples int     `json:"samples"` // single measurements behind one value of the figure
-	// Floor is the least possible value on the same machine in the same run, in the same unit; On names its parts. Ratio is median over floor, or
-	// floor over median if more is better. All are absent without a floor.
+	// Floor is the least possible value on the same machine in the same run, in the same unit; On
+	// names its parts. Ratio is median over floor, or floor over median if more is better. All are
+	// absent without a floor.
 	Floor float64 `json:"floor,omitempty"`
 	On    string  `json:"on,omitempty"`
 	Ratio float64 `json:"ratio,omitempty"`
@@ -86,16 +95,18 @@ type BenchPromise struct {
 type benchCounts struct {
 	syncs, signatures, trips int           // of the floor
 	idle                     time.Duration // time of watching idle nodes
-	alone, crowd             int           // statements with 1 outstanding, and with benchOutstanding
-	small, large             uint64        // entries of a restarted log
-	failovers                int
-	aged                     []uint64 // entries of old logs
+	// statements with 1 outstanding, and with benchOutstanding
+	alone, crowd int
+	small, large uint64 // entries of a restarted log
+	failovers    int
+	aged         []uint64 // entries of old logs
 }
 
 // benchOutstanding is the number of outstanding statements in the second part of the load.
 const benchOutstanding = 256
 
-// Statements without an acknowledgement stay in the sender's outbox, so the counts stay below hotline.MaxOutbox less hotline.FlashReserve.
+// Statements without an acknowledgement stay in the sender's outbox, so the counts stay below
+// hotline.MaxOutbox less hotline.FlashReserve.
 var (
 	fullCounts = benchCounts{syncs: 1500, signatures: 4000, trips: 4000, idle: 10 * time.Second, alone: 200, crowd: 1536, small: 1000, large: 100_000, failovers: 30,
 		aged: []uint64{600_000, 6_000_000}}
@@ -112,8 +123,8 @@ type bench struct {
 	bare   float64            // median of the bare run with one outstanding, us; 0: not measured
 }
 
-// Bench measures the floor of this machine, then networks of real processes. An error means that a figure could not be taken; a broken promise is no
-// error.
+// Bench measures the floor of this machine, then networks of real processes. An error means that a
+// figure could not be taken; a broken promise is no error.
 func Bench(ctx context.Context, opt BenchOptions) (*BenchReport, error) {
 	if opt.Repeats <= 0 {
 		opt.Repeats = 3
@@ -212,7 +223,8 @@ func quantile(values []float64, q float64) float64 {
 func micros(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e3 }
 func millis(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e6 }
 
-// network starts a network of two parties with the settings of the shipped configuration, except for the rate of peers.
+// network starts a network of two parties with the settings of the shipped configuration, except
+// for the rate of peers.
 func (b *bench) network(ctx context.Context, name string, nodes int) (*Network, error) {
 	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, name), Parties: 2, Nodes: nodes, Terms: quietTerms(), Program: b.opt.Program})
 	if err != nil {
@@ -229,7 +241,8 @@ func (b *bench) network(ctx context.Context, name string, nodes int) (*Network, 
 	return w, nil
 }
 
-// ship gives a node the group settings of the shipped configuration, and the highest rate for peers.
+// ship gives a node the group settings of the shipped configuration, and the highest rate for
+// peers.
 func (n *Node) ship() error {
 	c, err := config.Load(n.config)
 	if err != nil {

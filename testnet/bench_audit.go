@@ -60,8 +60,8 @@ func (b *bench) measureAudit(ctx context.Context, w *Network) error {
 	return nil
 }
 
-// signaturesIn counts the signatures that an auditor of a log must verify: the author's of each sent statement, the author's and the tender of each
-// received one, and each receipt.
+// signaturesIn counts the signatures that an auditor of a log must verify: the author's of each
+// sent statement, the author's and the tender of each received one, and each receipt.
 func signaturesIn(entries [][]byte) (n int, err error) {
 	for i, raw := range entries {
 		e, _, err := hotline.DecodeEntry(raw)

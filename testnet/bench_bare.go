@@ -22,9 +22,10 @@ import (
 	"example.org/hotline/hotline/replica"
 )
 
-// The bare run measures the time of a statement without the ledger: an officer's request, three commits in groups of three processes, the exchange
-// between the groups, and the officer's answer, with messages of realistic size. No process signs, verifies or decides, and only Raft writes files.
-// The difference to a real network is the cost of the ledger.
+// The bare run measures the time of a statement without the ledger: an officer's request, three
+// commits in groups of three processes, the exchange between the groups, and the officer's answer,
+// with messages of realistic size. No process signs, verifies or decides, and only Raft writes
+// files. The difference to a real network is the cost of the ledger.
 
 // BareRole is the argument with which the program of BenchOptions runs RunBare instead of a node.
 const BareRole = "bare"
@@ -32,7 +33,8 @@ const BareRole = "bare"
 // bareName is the beginning of the figures' names.
 const bareName = "3+3 processes, Raft and QUIC alone, "
 
-// Sizes of messages of the bare run, in bytes: a sealed and signed text, and each proof beside it (the sender's entry, the tender, the receipt).
+// Sizes of messages of the bare run, in bytes: a sealed and signed text, and each proof beside it
+// (the sender's entry, the tender, the receipt).
 const (
 	bareStatement = 3200
 	bareProof     = 600
@@ -40,15 +42,17 @@ const (
 
 // Kinds of message, by their first byte.
 const (
-	bareSubmit  byte = 'S' // answered with one byte at the commit of the statement, and one more at the commit of its receipt
+	// answered with one byte at the commit of the statement, and one more at the commit of its
+	// receipt
+	bareSubmit  byte = 'S'
 	bareDeliver byte = 'D' // answered with a receipt
 )
 
 // bareTiming makes a change of leader unlikely, because a change would fail the run.
 var bareTiming = replica.Timing{Heartbeat: 2 * time.Second, Election: 2 * time.Second, Lease: 2 * time.Second}
 
-// bareOrders is the first message on a process's standard input. The process reports when it leads. The leader of the senders then reads the address
-// of the receivers' leader.
+// bareOrders is the first message on a process's standard input. The process reports when it leads.
+// The leader of the senders then reads the address of the receivers' leader.
 type bareOrders struct {
 	ID      string
 	Dir     string
@@ -61,7 +65,8 @@ type bareNode struct {
 	cert      tls.Certificate
 	group     chan *quic.Conn // accepted connections of members
 	member    atomic.Pointer[replica.Member]
-	far       atomic.Pointer[quic.Conn] // the leader of the other group, if this one leads the senders
+	// the leader of the other group, if this one leads the senders
+	far atomic.Pointer[quic.Conn]
 }
 
 // anyCaller accepts every key, since the bare run has no directories.
@@ -107,7 +112,8 @@ func (n *bareNode) run(ctx context.Context, addr string, wg *sync.WaitGroup) (er
 	}
 	member, err := replica.Open(replica.Config{ID: orders.ID, Address: addr, Dir: orders.Dir, Network: n, Machine: bareMachine{},
 		Timing: bareTiming, Bootstrap: orders.Members, Logger: slog.New(slog.DiscardHandler), Stop: func(err error) {
-			fmt.Fprintln(os.Stderr, "bare:", err) // the process must stop; the request gets no answer
+			// the process must stop; the request gets no answer
+			fmt.Fprintln(os.Stderr, "bare:", err)
 			os.Exit(1)
 		}})
 	if err != nil {
@@ -150,7 +156,8 @@ func sayLeads(ctx context.Context, member *replica.Member) {
 	}
 }
 
-// dial connects to another process. No process proves its identity: this network carries no secrets. Members give their names as the TLS server name.
+// dial connects to another process. No process proves its identity: this network carries no
+// secrets. Members give their names as the TLS server name.
 func (n *bareNode) dial(ctx context.Context, addr, alpn, name string) (*quic.Conn, error) {
 	udp, err := net.ResolveUDPAddr("udp", addr)
 	if err != nil {
@@ -208,7 +215,8 @@ func (n *bareNode) serve(ctx context.Context, conn *quic.Conn, wg *sync.WaitGrou
 }
 
 func (n *bareNode) answer(ctx context.Context, s *quic.Stream) error {
-	msg, err := io.ReadAll(io.LimitReader(s, 2+bareStatement+2*bareProof)) // one byte more than a message, to read the end of the stream too
+	// one byte more than a message, to read the end of the stream too
+	msg, err := io.ReadAll(io.LimitReader(s, 2+bareStatement+2*bareProof))
 	if err != nil || len(msg) == 0 {
 		return errors.Join(err, io.ErrUnexpectedEOF)
 	}
@@ -239,7 +247,8 @@ func (n *bareNode) deliver(ctx context.Context, s *quic.Stream, msg []byte) erro
 	if err != nil {
 		return err
 	}
-	if _, err := n.member.Load().Propose(ctx, append(receipt, make([]byte, bareProof)...)); err != nil { // with its tender
+	if _, err := n.member.Load().Propose(ctx, append(receipt, make([]byte, bareProof)...)); err != nil {
+		// with its tender
 		return err
 	}
 	if _, err := s.Write([]byte{bareSubmit}); err != nil {
@@ -340,7 +349,8 @@ func (g *bareGroups) close() error {
 	return err
 }
 
-// pass sends one statement to the senders' leader, and returns the times until its commit and until the commit of its receipt.
+// pass sends one statement to the senders' leader, and returns the times until its commit and until
+// the commit of its receipt.
 func (g *bareGroups) pass(ctx context.Context) (p passage, err error) {
 	msg := make([]byte, 1+bareStatement)
 	msg[0] = bareSubmit

@@ -26,7 +26,8 @@ const floorALPN = "hotline-floor/1"
 // EchoRole is the argument with which the program of BenchOptions runs RunEcho instead of a node.
 const EchoRole = "echo"
 
-// restingTrip names a round trip between two processes that sleep for restingPause before each message.
+// restingTrip names a round trip between two processes that sleep for restingPause before each
+// message.
 const (
 	restingTrip  = "QUIC round trip of two processes at rest"
 	restingPause = time.Millisecond
@@ -69,7 +70,8 @@ func echo(ctx context.Context, ln *quic.Listener) {
 	}
 }
 
-// RunEcho runs the answering side of round trips in a process of its own. It writes its address to standard output, and ends with its standard input.
+// RunEcho runs the answering side of round trips in a process of its own. It writes its address to
+// standard output, and ends with its standard input.
 func RunEcho(addr string) error {
 	ln, err := listenEcho(addr)
 	if err != nil {
@@ -109,8 +111,8 @@ func (b *bench) restingTrips(ctx context.Context, n int) (list []float64, err er
 	return list, errors.Join(err, h.end())
 }
 
-// helper is a process of this program for one role. It listens on a loopback port, writes its address to standard output, and ends with its standard
-// input.
+// helper is a process of this program for one role. It listens on a loopback port, writes its
+// address to standard output, and ends with its standard input.
 type helper struct {
 	addr string
 	in   io.WriteCloser

@@ -11,8 +11,9 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// After the leader's death the bench submits the same statement again every failoverHedge, and gives each request up after failoverPatience. The
-// first answer shows the time of the next commit. A request sent to the dead leader waits much longer; the first failoverAsked rounds measure this
+// After the leader's death the bench submits the same statement again every failoverHedge, and
+// gives each request up after failoverPatience. The first answer shows the time of the next commit.
+// A request sent to the dead leader waits much longer; the first failoverAsked rounds measure this
 // wait. The ledger knows a statement by its id, so repeated requests do no harm.
 const (
 	failoverHedge    = 50 * time.Millisecond
@@ -47,9 +48,10 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 	return nil
 }
 
-// failOver kills the leader, waits until a statement is committed, and starts the killed node again. It returns the time to the first answer and the
-// new leader. With both it also returns the time to the answer of the request made at the moment of the kill. No request uses a connection to the
-// killed node, because it would wait for that connection's end.
+// failOver kills the leader, waits until a statement is committed, and starts the killed node
+// again. It returns the time to the first answer and the new leader. With both it also returns the
+// time to the answer of the request made at the moment of the kill. No request uses a connection to
+// the killed node, because it would wait for that connection's end.
 func (w *Network) failOver(ctx context.Context, leader *Node, both bool) (first, own time.Duration, next *Node, err error) {
 	st, desk, err := w.survivorDesk(ctx, leader)
 	if err != nil {
@@ -132,7 +134,8 @@ func (h *hedge) run(ctx context.Context, both bool) (first, own time.Duration, e
 	return first, own, err
 }
 
-// caughtUp waits until the node knows another node as leader and has all entries of the node that survivor asks. It returns the leader.
+// caughtUp waits until the node knows another node as leader and has all entries of the node that
+// survivor asks. It returns the leader.
 func (n *Node) caughtUp(ctx context.Context, survivor *Officer) (leader *Node, err error) {
 	err = until(ctx, "node "+n.Name+" has caught up", func() error {
 		theirs, err := survivor.Status(ctx)

@@ -20,7 +20,8 @@ import (
 // floorBytes is the size of a written, signed or sent message of the floor: a small statement.
 const floorBytes = 600
 
-// measureFloor measures the costs that no design on this machine can avoid. Every value of a repeat is the median of its single measurements.
+// measureFloor measures the costs that no design on this machine can avoid. Every value of a repeat
+// is the median of its single measurements.
 func (b *bench) measureFloor(ctx context.Context) error {
 	b.tell("the floor of this machine")
 	own, err := usageOf(os.Getpid())
@@ -121,8 +122,8 @@ func (b *bench) signs(ctx context.Context, n int) ([]float64, error) {
 	})
 }
 
-// aSignature returns a signature with its message and key. The standard library makes and verifies it: the project's faster verification must not
-// lower the floor.
+// aSignature returns a signature with its message and key. The standard library makes and verifies
+// it: the project's faster verification must not lower the floor.
 func aSignature() (key ed25519.PublicKey, msg, sig []byte, err error) {
 	key, private, err := ed25519.GenerateKey(nil)
 	if err != nil {
@@ -166,7 +167,8 @@ func verifyRate(n int) (float64, error) {
 	return float64(workers*n) / time.Since(began).Seconds(), err
 }
 
-// processStart returns the time for a node's program to start, and to end again because its configuration is missing.
+// processStart returns the time for a node's program to start, and to end again because its
+// configuration is missing.
 func (b *bench) processStart(ctx context.Context) (float64, error) {
 	args := append(b.opt.Program[1:len(b.opt.Program):len(b.opt.Program)], filepath.Join(b.opt.Dir, "no such file"))
 	began := time.Now()
@@ -215,17 +217,21 @@ func (b *bench) udpTrips(ctx context.Context, n int) ([]float64, error) {
 	})
 }
 
-// serial counts the consecutive steps on the way of one statement, from the officer's request to the committed receipt.
+// serial counts the consecutive steps on the way of one statement, from the officer's request to
+// the committed receipt.
 type serial struct{ syncs, signs, verifies, trips int }
 
-// The steps of one statement. Signatures made: tender and receipt. Verified: the statement by either side, the tender by the receiver, the receipt by
-// the sender. Round trips: the officer's, the one between the parties, and in groups one for each of the three commits.
+// The steps of one statement. Signatures made: tender and receipt. Verified: the statement by
+// either side, the tender by the receiver, the receipt by the sender. Round trips: the officer's,
+// the one between the parties, and in groups one for each of the three commits.
 //
-// floorOfGroups counts four syncs, as the promise does: the statement, its reception, and leader and follower of the receipt. In fact six syncs
-// follow each other, since Raft's leader writes before it sends; the ratio shows this cost.
+// floorOfGroups counts four syncs, as the promise does: the statement, its reception, and leader
+// and follower of the receipt. In fact six syncs follow each other, since Raft's leader writes
+// before it sends; the ratio shows this cost.
 //
-// These round trips are between two goroutines of one busy process. Nodes are processes that sleep until a message comes: restingTrip measures their
-// round trip, and addLoad reports the way with resting trips beside the promise.
+// These round trips are between two goroutines of one busy process. Nodes are processes that sleep
+// until a message comes: restingTrip measures their round trip, and addLoad reports the way with
+// resting trips beside the promise.
 var (
 	floorOfGroups  = serial{syncs: 4, signs: 2, verifies: 4, trips: 5}
 	floorOfSingles = serial{syncs: 3, signs: 2, verifies: 4, trips: 2}
@@ -236,7 +242,8 @@ func (b *bench) signatures(s serial) float64 {
 	return float64(s.signs)*b.floor["Ed25519 sign"] + float64(s.verifies)*b.floor["Ed25519 verify"]
 }
 
-// serially returns the time of a statement's steps with this kind of round trip, and the steps in words.
+// serially returns the time of a statement's steps with this kind of round trip, and the steps in
+// words.
 func (b *bench) serially(s serial, trip string) (on string, us float64) {
 	return fmt.Sprintf("%d syncs, %d signatures made, %d verified, %d times %s", s.syncs, s.signs, s.verifies, s.trips, trip),
 		float64(s.syncs)*b.floor["append and fdatasync"] + b.signatures(s) + float64(s.trips)*b.floor[trip]

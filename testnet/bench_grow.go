@@ -22,9 +22,11 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// growth writes a long log into the data directory of a stopped node. It uses the store and the Raft member of a node in this process, since
-// 50,000 requests by officers would take too long. The log is that of a quiet party with one node: its authority sets a ladder every growthStep, and
-// each ladder needs a clock entry before it. No duty stays open, so a short and a long log end in the same state.
+// growth writes a long log into the data directory of a stopped node. It uses the store and the
+// Raft member of a node in this process, since 50,000 requests by officers would take too long. The
+// log is that of a quiet party with one node: its authority sets a ladder every growthStep, and
+// each ladder needs a clock entry before it. No duty stays open, so a short and a long log end in
+// the same state.
 type growth struct {
 	node   *Node
 	author *Officer
@@ -35,7 +37,8 @@ type growth struct {
 	at     hotline.Time
 }
 
-// growthStep is long enough that even the shorter log has more entries than the ledger remembers of one day (hotline.SubmitWindow).
+// growthStep is long enough that even the shorter log has more entries than the ledger remembers of
+// one day (hotline.SubmitWindow).
 const growthStep = 3 * time.Minute
 
 // apply applies a command without Raft.
@@ -87,7 +90,8 @@ func (n *Node) grow(ctx context.Context, documents *ceremony.Documents, size uin
 	if err := g.found(documents); err != nil {
 		return nil, nil, err
 	}
-	// The newest entries go through Raft, so that the Raft log behind the snapshot is as long as a node's.
+	// The newest entries go through Raft, so that the Raft log behind the snapshot is as long as a
+	// node's.
 	kept := config.Default().Group.SnapshotEvery
 	for g.size()+2*kept < size {
 		c, err := g.next()
@@ -107,7 +111,8 @@ func (n *Node) grow(ctx context.Context, documents *ceremony.Documents, size uin
 			return nil, nil, err
 		}
 	}
-	if _, err := g.store.Snapshot(); err != nil { // syncs: a node would have synced these entries one by one
+	if _, err := g.store.Snapshot(); err != nil {
+		// syncs: a node would have synced these entries one by one
 		return nil, nil, err
 	}
 	for range snapshots {

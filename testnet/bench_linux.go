@@ -20,8 +20,9 @@ type usage struct {
 	dirtied   int64         // bytes of dirtied pages that the disk must write
 }
 
-// usageOf returns the counts of a process. Processor time comes from its threads, because the kernel counts threads in nanoseconds and whole
-// processes in hundredths of a second. A Go program keeps its threads, so the sum is complete.
+// usageOf returns the counts of a process. Processor time comes from its threads, because the
+// kernel counts threads in nanoseconds and whole processes in hundredths of a second. A Go program
+// keeps its threads, so the sum is complete.
 func usageOf(pid int) (u usage, err error) {
 	dir := filepath.Join("/proc", strconv.Itoa(pid))
 	threads, err := filepath.Glob(filepath.Join(dir, "task", "*", "schedstat"))

@@ -13,7 +13,8 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// benchPosts lists the officers that send texts, each over its own connection: one connection carries only hotline.DeskStreams requests at a time.
+// benchPosts lists the officers that send texts, each over its own connection: one connection
+// carries only hotline.DeskStreams requests at a time.
 var benchPosts = []string{"O1", "R1", "L1", "L2", "A1", "T1"}
 
 // benchLoad sends statements from one party to another and follows them until they are settled.
@@ -125,7 +126,8 @@ func (l *benchLoad) texts(n int) (list []*hotline.Statement, err error) {
 // passage holds the times of one statement, in microseconds.
 type passage struct{ accepted, settled float64 }
 
-// missedWait is the time after which the officer asks for the state of a statement: a watch may lose events under load.
+// missedWait is the time after which the officer asks for the state of a statement: a watch may
+// lose events under load.
 const missedWait = 3 * time.Second
 
 // errMissed means that a statement is settled at an unknown time.
@@ -156,16 +158,16 @@ func (l *benchLoad) pass(ctx context.Context, o *Officer, st *hotline.Statement)
 	return p, fmt.Errorf("statement %s has no receipt after %v", st.ID.Short(), waitLimit)
 }
 
-// run sends the statements of list, with the given number outstanding. It returns the times of each statement with a known settlement, and the total
-// time.
+// run sends the statements of list, with the given number outstanding. It returns the times of each
+// statement with a known settlement, and the total time.
 func (l *benchLoad) run(ctx context.Context, list []*hotline.Statement, outstanding int) (passed []passage, took time.Duration, err error) {
 	return passAll(ctx, len(list), outstanding, func(ctx context.Context, i int) (passage, error) {
 		return l.pass(ctx, l.desks[i%len(l.desks)], list[i])
 	})
 }
 
-// passAll calls pass count times, with the given number of calls at a time, and returns the results and the total time. A call that returns errMissed
-// has no result; one in ten may do so.
+// passAll calls pass count times, with the given number of calls at a time, and returns the results
+// and the total time. A call that returns errMissed has no result; one in ten may do so.
 func passAll(ctx context.Context, count, outstanding int, pass func(ctx context.Context, i int) (passage, error)) (passed []passage, took time.Duration, err error) {
 	var mu sync.Mutex
 	began := time.Now()
@@ -189,7 +191,8 @@ func passAll(ctx context.Context, count, outstanding int, pass func(ctx context.
 // acknowledgers is the number of acknowledgements submitted at a time.
 const acknowledgers = 32
 
-// acknowledge lets the other side's officers acknowledge the texts, and waits until neither side has an open duty.
+// acknowledge lets the other side's officers acknowledge the texts, and waits until neither side
+// has an open duty.
 func (l *benchLoad) acknowledge(ctx context.Context, list []*hotline.Statement) error {
 	err := atOnce(ctx, len(list), acknowledgers, func(ctx context.Context, i int) error {
 		_, _, err := l.answers[i%len(l.answers)].Acknowledge(ctx, list[i])
@@ -218,7 +221,8 @@ func (l *benchLoad) quiet(ctx context.Context) error {
 	return nil
 }
 
-// passing reports whether the duty ends with its statement. Duties about the line and the contact data last as long as the two parties are connected.
+// passing reports whether the duty ends with its statement. Duties about the line and the contact
+// data last as long as the two parties are connected.
 func passing(d desk.DutyView) bool {
 	switch d.Class {
 	case hotline.DutyLineTest, hotline.DutyLineAnswered, hotline.DutyLineHeard, hotline.DutyWatchTest, hotline.DutyContacts:

@@ -10,8 +10,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// restarts holds the values for one length of log. edge is the time to read the hashes at the edge of the tree, up to 255 tiles at each level, so it
-// does not grow in proportion to the log. A start does other work at the same time, so edge is reported separately and not subtracted.
+// restarts holds the values for one length of log. edge is the time to read the hashes at the edge
+// of the tree, up to 255 tiles at each level, so it does not grow in proportion to the log. A start
+// does other work at the same time, so edge is reported separately and not subtracted.
 type restarts struct{ snapshot, edge, up, ready, memory []float64 }
 
 // measureRestart starts a node on a short log and on a long one.
@@ -54,7 +55,8 @@ func (b *bench) measureRestart(ctx context.Context) error {
 	return nil
 }
 
-// restart writes a log of size entries and starts a node on it, first without measuring and then once for each repeat.
+// restart writes a log of size entries and starts a node on it, first without measuring and then
+// once for each repeat.
 func (b *bench) restart(ctx context.Context, size uint64) (r *restarts, err error) {
 	b.tell("a log of %d entries", size)
 	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, fmt.Sprintf("log-%d", size)), Parties: 2, Nodes: 1, Terms: quietTerms(), Program: b.opt.Program})
@@ -112,14 +114,16 @@ func (n *Node) readEdge() (time.Duration, error) {
 	return took, store.Close()
 }
 
-// quietTerms returns terms under which the log of a quiet party holds only its officers' statements.
+// quietTerms returns terms under which the log of a quiet party holds only its officers'
+// statements.
 func quietTerms() hotline.Terms {
 	terms, _ := hotline.Profile("crisis")
 	terms.LineTest = 0
 	return terms
 }
 
-// redate replaces the documents of a network that has not started by documents that began before ago, and writes the new configuration.
+// redate replaces the documents of a network that has not started by documents that began before
+// ago, and writes the new configuration.
 func (w *Network) redate(before time.Duration) error {
 	if err := w.signDocuments(w.Documents.Convention().Convention, now()-hotline.Time(before.Milliseconds())); err != nil {
 		return err
@@ -140,8 +144,8 @@ func (w *Network) redate(before time.Duration) error {
 // answerPause is the pause between two requests to a node that has just started.
 const answerPause = 5 * time.Millisecond
 
-// answers waits until the node leads with a log of at least size entries. With indexed it also waits until the node finds the newest statement,
-// because the first start builds the index.
+// answers waits until the node leads with a log of at least size entries. With indexed it also
+// waits until the node finds the newest statement, because the first start builds the index.
 func (n *Node) answers(ctx context.Context, size uint64, newest hotline.ID, indexed bool) error {
 	o := n.party.Officer("A1").at(n)
 	defer o.close()

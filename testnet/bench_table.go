@@ -7,7 +7,8 @@ import (
 	"text/tabwriter"
 )
 
-// WriteTable writes the report for people: one line for each figure, and then the floors of the ratios.
+// WriteTable writes the report for people: one line for each figure, and then the floors of the
+// ratios.
 func (r *BenchReport) WriteTable(out io.Writer) error {
 	fmt.Fprintf(out, "%s, %s, %d cores, load %.1f when it began, %d repeats, %.0f s", r.System, r.Go, r.Cores, r.Load, r.Repeats, r.Seconds)
 	if r.Statement > 0 {

@@ -13,7 +13,8 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// benchFigures lists the names that comparisons of two runs need. The names of a load count for all four loads.
+// benchFigures lists the names that comparisons of two runs need. The names of a load count for all
+// four loads.
 var benchFigures = []string{
 	"floor: memory", "floor: append and fdatasync", "floor: Ed25519 sign", "floor: Ed25519 verify", "floor: UDP round trip",
 	"floor: QUIC round trip", "floor: QUIC round trip of two processes at rest", "floor: Ed25519 verify on all cores", "floor: start of a process",
@@ -83,8 +84,8 @@ type benched struct {
 	Notes []string `json:"notes"`
 }
 
-// TestBenchTakesEveryFigure: every figure is measured, and each ratio uses its own floor. The values do not matter, since the counts are tiny and the
-// machine has other work.
+// TestBenchTakesEveryFigure: every figure is measured, and each ratio uses its own floor. The
+// values do not matter, since the counts are tiny and the machine has other work.
 func TestBenchTakesEveryFigure(t *testing.T) {
 	t.Parallel() // mostly waits for other programs
 	if runtime.GOOS != "linux" {
@@ -133,7 +134,8 @@ func checkFigures(t *testing.T, r *benched) {
 			t.Errorf("figure %q is told twice, or nobody expects it", f.Name)
 		}
 		delete(missing, f.Name)
-		inMemory := strings.HasSuffix(f.Name, "dirtied a statement") && f.Median == 0 // in a directory in memory no disk is written
+		// in a directory in memory no disk is written
+		inMemory := strings.HasSuffix(f.Name, "dirtied a statement") && f.Median == 0
 		if (f.Min <= 0 || f.Median < f.Min || f.Max < f.Median || f.Samples < 1 || f.Unit == "") && !inMemory {
 			t.Errorf("%+v was not measured", f)
 		}
@@ -151,14 +153,17 @@ func checkFigures(t *testing.T, r *benched) {
 	for name := range missing {
 		t.Errorf("no figure %q", name)
 	}
-	if promises != 10 { // latency, throughput, idle memory and processor time, audit and its memory, failover, three of the long log
+	if promises != 10 {
+		// latency, throughput, idle memory and processor time, audit and its memory, failover,
+		// three of the long log
 		t.Errorf("%d promises are held against figures, want 10", promises)
 	}
 }
 
 func near(a, b float64) bool { return a >= 0.999*b && a <= 1.001*b }
 
-// TestBenchSections: a partial run measures only the named sections, and an unknown name is refused before any measurement.
+// TestBenchSections: a partial run measures only the named sections, and an unknown name is refused
+// before any measurement.
 func TestBenchSections(t *testing.T) {
 	if _, err := testnet.Bench(t.Context(), testnet.BenchOptions{Dir: t.TempDir(), Only: []string{"speed"}}); err == nil || !strings.Contains(err.Error(), `"speed" is no section`) {
 		t.Errorf("a section that is none: %v", err)

@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// dutyClock identifies one moment at which a duty wakes officers: a rung of its ladder, or its deadline.
+// dutyClock identifies one moment at which a duty wakes officers: a rung of its ladder, or its
+// deadline.
 type dutyClock struct {
 	duty     hotline.Duty
 	subject  hotline.ID
@@ -20,8 +21,9 @@ func (k dutyClock) String() string {
 	return fmt.Sprintf("the clock at %d permille of the duty to %s %s (%s), due at %d", k.permille, k.duty, k.subject.Short(), k.peer, k.due)
 }
 
-// CheckDuties returns an error for each clock of a duty that did not fire, fired with another due time, fired twice, or fired for a duty that was
-// never opened or already done. Reports and answers of a case with a retraction are not judged.
+// CheckDuties returns an error for each clock of a duty that did not fire, fired with another due
+// time, fired twice, or fired for a duty that was never opened or already done. Reports and answers
+// of a case with a retraction are not judged.
 func (l Logs) CheckDuties() error {
 	var errs []error
 	for party, log := range l {
@@ -75,7 +77,8 @@ func (o *Owed) clocks(end hotline.Time) (list []dutyClock) {
 	return list
 }
 
-// judges reports whether Duties derives duties of this class and case. It leaves out duties without an opening statement, such as tests of the line.
+// judges reports whether Duties derives duties of this class and case. It leaves out duties without
+// an opening statement, such as tests of the line.
 func (d *DutyBook) judges(class hotline.Duty, in *hotline.CaseID) bool {
 	staged := class >= hotline.DutySupplement && class <= hotline.DutyAwaitConsult
 	return class >= hotline.DutyAssess && class <= hotline.DutyAwait || staged && (in == nil || !d.retracted[*in])

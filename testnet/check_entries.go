@@ -32,8 +32,9 @@ type numbered struct {
 	n        uint64
 }
 
-// CheckOnce returns an error unless each statement is in its addressee's log once. It also reports a sequence number that arrived twice or with
-// another statement than in the sender's log, a number that the sender used twice, and a receipted statement that the addressee lacks.
+// CheckOnce returns an error unless each statement is in its addressee's log once. It also reports
+// a sequence number that arrived twice or with another statement than in the sender's log, a number
+// that the sender used twice, and a receipted statement that the addressee lacks.
 func (l Logs) CheckOnce() error {
 	sent, got := map[numbered]hotline.ID{}, map[numbered]hotline.ID{}
 	counted := l.each(func(party hotline.Party, e *Logged) error {
@@ -73,8 +74,9 @@ func (l Logs) CheckOnce() error {
 	}))
 }
 
-// CheckReceipts returns an error for each logged receipt that does not fit its signer's log: the named entry must exist, hold the same statement with
-// the same tender, and have the signed time. The auditor checks signature and tree.
+// CheckReceipts returns an error for each logged receipt that does not fit its signer's log: the
+// named entry must exist, hold the same statement with the same tender, and have the signed time.
+// The auditor checks signature and tree.
 func (l Logs) CheckReceipts() error {
 	type answer struct {
 		party, by hotline.Party
@@ -119,7 +121,8 @@ func fits(r *hotline.Receipted, receipt *hotline.Receipt, log []Logged) error {
 	return nil
 }
 
-// CheckTime returns an error for each entry with a committed time before that of the entry before it.
+// CheckTime returns an error for each entry with a committed time before that of the entry before
+// it.
 func (l Logs) CheckTime() error {
 	last := map[hotline.Party]hotline.Time{}
 	return l.each(func(party hotline.Party, e *Logged) error {
@@ -131,16 +134,18 @@ func (l Logs) CheckTime() error {
 	})
 }
 
-// CheckTimers returns an error for each clock that fired twice, or before its due time by the committed time of its own log. The auditor finds
-// missing clocks, since it makes every decision again.
+// CheckTimers returns an error for each clock that fired twice, or before its due time by the
+// committed time of its own log. The auditor finds missing clocks, since it makes every decision
+// again.
 func (l Logs) CheckTimers() error {
 	type clock struct {
 		party   hotline.Party
 		duty    hotline.Duty
 		subject hotline.ID
 		peer    hotline.Party
-		opened  hotline.Time // line tests have no subject, so their opening time tells their clocks apart
-		number  uint64
+		// line tests have no subject, so their opening time tells their clocks apart
+		opened hotline.Time
+		number uint64
 	}
 	fired, overdue := map[clock]uint64{}, map[clock]uint64{}
 	return l.each(func(party hotline.Party, e *Logged) error {

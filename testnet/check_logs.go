@@ -48,8 +48,9 @@ func ReadLog(entries [][]byte) ([]Logged, error) {
 	return list, nil
 }
 
-// logs exports the log of every node into dir, checks that the nodes of a party agree, audits all logs, and returns the longest log of each party.
-// All exports must be of one moment: otherwise a statement sent after the peer's export would seem lost.
+// logs exports the log of every node into dir, checks that the nodes of a party agree, audits all
+// logs, and returns the longest log of each party. All exports must be of one moment: otherwise a
+// statement sent after the peer's export would seem lost.
 func (w *Network) logs(ctx context.Context, dir string) (Logs, error) {
 	defer os.RemoveAll(dir)
 	ctx, cancel := context.WithTimeoutCause(ctx, waitLimit, errors.New("the logs grow without an end"))
@@ -79,7 +80,8 @@ func (w *Network) exportAll(ctx context.Context, dir string) (all Logs, dirs []s
 		for _, n := range p.Nodes {
 			at := filepath.Join(dir, n.Name)
 			var entries [][]byte
-			err := until(ctx, "the log of "+n.Name+" is exported", func() (err error) { // on a busy machine a node may not answer in time
+			err := until(ctx, "the log of "+n.Name+" is exported", func() (err error) {
+				// on a busy machine a node may not answer in time
 				entries, err = n.export(ctx, at)
 				return err
 			})
@@ -129,7 +131,8 @@ func (n *Node) export(ctx context.Context, dir string) ([][]byte, error) {
 	return n.party.exportBy(ctx, auditor, dir)
 }
 
-// audit audits exports. A broken rule or proof is an error; a lapse is not, since officers may stay silent.
+// audit audits exports. A broken rule or proof is an error; a lapse is not, since officers may stay
+// silent.
 func (w *Network) audit(ctx context.Context, dirs []string) error {
 	found, err := audit.Replay(ctx, dirs, audit.Options{Convention: w.Documents.Convention().ID, TempDir: w.Dir})
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// TestCheckersFindWhatIsWrong: each checker finds its fault in changed logs of the story, and none in the true logs. All trials of promises depend on
-// the checkers.
+// TestCheckersFindWhatIsWrong: each checker finds its fault in changed logs of the story, and none
+// in the true logs. All trials of promises depend on the checkers.
 func TestCheckersFindWhatIsWrong(t *testing.T) {
 	t.Parallel() // mostly waits for clocks
 	long.Test(t, "runs a story")

@@ -9,8 +9,9 @@ import (
 // DemoProfile is the name of the story's terms.
 const DemoProfile = "demo"
 
-// DemoTerms returns terms of seconds instead of hours, so that a person can watch every clock. No duration is below 2 s. Two terms lapse in the story
-// and are short: the acknowledgement of a FLASH alert, and the release of an IMMEDIATE alert. Every other term is many times longer than a slow
+// DemoTerms returns terms of seconds instead of hours, so that a person can watch every clock. No
+// duration is below 2 s. Two terms lapse in the story and are short: the acknowledgement of a FLASH
+// alert, and the release of an IMMEDIATE alert. Every other term is many times longer than a slow
 // machine needs.
 func DemoTerms() hotline.Terms {
 	ms := func(d time.Duration) int64 { return d.Milliseconds() }
@@ -48,9 +49,10 @@ func DemoQuestions() []string {
 // VictimTerritory is the second party's territory, if it has a sensor.
 var VictimTerritory = []string{"203.0.113.0/24"}
 
-// SampleTerritory is the first party's territory in the sample feed, FeedTerritory its territory in the feed of recorded traffic for tests of
-// sensors. By default a network has both, so either feed works without another flag. FeedTerritory is an assumption for tests and says nothing about
-// the holders of these addresses.
+// SampleTerritory is the first party's territory in the sample feed, FeedTerritory its territory in
+// the feed of recorded traffic for tests of sensors. By default a network has both, so either feed
+// works without another flag. FeedTerritory is an assumption for tests and says nothing about the
+// holders of these addresses.
 var (
 	SampleTerritory = []string{"198.51.100.0/24", "2001:db8:a::/48"}
 	FeedTerritory   = []string{"8.42.77.0/24", "92.63.194.0/24", "54.235.163.0/24"}

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// day is the state of one run: three parties exchange the same statements with and without a departure, so any further observation comes from the
-// departure.
+// day is the state of one run: three parties exchange the same statements with and without a
+// departure, so any further observation comes from the departure.
 type day struct {
 	w          *Network
 	departure  string
@@ -69,8 +69,8 @@ func (d *day) write(ctx context.Context, from, to *Party, precedence hotline.Pre
 	return st, d.receipted(ctx, st, to)
 }
 
-// greetings sends a text between XB and each other party, in both directions, so that XB signs proofs for both at the beginning and the end of the
-// day.
+// greetings sends a text between XB and each other party, in both directions, so that XB signs
+// proofs for both at the beginning and the end of the day.
 func (d *day) greetings(ctx context.Context) error {
 	for _, line := range [][2]*Party{{d.xa, d.xb}, {d.xb, d.xa}, {d.xc, d.xb}, {d.xb, d.xc}} {
 		if _, err := d.write(ctx, line[0], line[1], hotline.Routine); err != nil {
@@ -138,7 +138,8 @@ func (d *day) inquiry(ctx context.Context) error {
 	return d.receipted(ctx, reply, d.xa)
 }
 
-// passage cuts the line between XA and XC, so that a text of XA and its receipt pass through XB. Then XB's log goes on.
+// passage cuts the line between XA and XC, so that a text of XA and its receipt pass through XB.
+// Then XB's log goes on.
 func (d *day) passage(ctx context.Context) error {
 	a, c := d.xa.Nodes[0], d.xc.Nodes[0]
 	d.w.Cut(a, c)
@@ -157,7 +158,8 @@ func (d *day) passage(ctx context.Context) error {
 	return err
 }
 
-// paper lets XD acknowledge a text of XA on a machine without network, and then write a text of its own. Files carry the first two statements.
+// paper lets XD acknowledge a text of XA on a machine without network, and then write a text of its
+// own. Files carry the first two statements.
 func (d *day) paper(ctx context.Context) error {
 	code, stick := d.w.Offline.Code, filepath.Join(d.w.Dir, "stick")
 	text := Letter{Kind: hotline.KindText, Precedence: hotline.Priority, To: []hotline.Party{code}, Body: &hotline.Note{Text: "Is this yours?"}}
@@ -225,8 +227,8 @@ func forged(of, by *Officer, l Letter) (*hotline.Statement, error) {
 	return hotline.Parse(append(raw[:len(raw)-len(signature)], signature...))
 }
 
-// late sends a FLASH text from XA that no officer of XB acknowledges in time. Another officer tries in the name of XB-L1, and XB-L1's own signature
-// comes after the term.
+// late sends a FLASH text from XA that no officer of XB acknowledges in time. Another officer tries
+// in the name of XB-L1, and XB-L1's own signature comes after the term.
 func (d *day) late(ctx context.Context) error {
 	st, err := d.write(ctx, d.xa, d.xb, hotline.Flash)
 	if err != nil {
@@ -254,7 +256,8 @@ func (d *day) late(ctx context.Context) error {
 	return d.receipted(ctx, ack, d.xa)
 }
 
-// submit submits a statement that an honest node must refuse with this code, and that a node with the named departure must accept.
+// submit submits a statement that an honest node must refuse with this code, and that a node with
+// the named departure must accept.
 func (d *day) submit(ctx context.Context, o *Officer, st *hotline.Statement, departure string, code hotline.Code) error {
 	_, err := o.Submit(ctx, st, "")
 	switch {
@@ -266,7 +269,8 @@ func (d *day) submit(ctx context.Context, o *Officer, st *hotline.Statement, dep
 	return nil
 }
 
-// revocation publishes a directory that revokes the key of XB-L2, and then submits a text signed with this key.
+// revocation publishes a directory that revokes the key of XB-L2, and then submits a text signed
+// with this key.
 func (d *day) revocation(ctx context.Context) error {
 	l, at := d.xb.Officer("L2"), time.Now()
 	draft, old := d.xb.directory(2), d.w.Documents.Directory(d.xb.Code)

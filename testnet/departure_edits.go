@@ -3,8 +3,9 @@ package testnet
 // departureVariable chooses the departure of one process. Only the edited sources read it.
 const departureVariable = "HOTLINE_DEPARTURE"
 
-// departureEdits turn the daemon into one that departs from the protocol in the way that departureVariable names. Without the variable the daemon
-// works as its sources say. Each edited place only asks; the added files hold the other behaviour.
+// departureEdits turn the daemon into one that departs from the protocol in the way that
+// departureVariable names. Without the variable the daemon works as its sources say. Each edited
+// place only asks; the added files hold the other behaviour.
 var departureEdits = []edit{
 	{"hotline/ledger/departure.go", "", departingLedger},
 	{"hotline/node/departure.go", "", departingNode},
@@ -73,7 +74,8 @@ func (r *run) departing(st *hotline.Statement, sent *hotline.Sent) uint64 {
 }
 `
 
-// departingNode is added to package node. The second log is the first with its first own detection dated as the entry before it.
+// departingNode is added to package node. The second log is the first with its first own detection
+// dated as the entry before it.
 const departingNode = `package node
 
 import (

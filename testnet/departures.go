@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-// Departure is one way in which a party breaks the protocol, with its officers and its node, and the auditor's expected observations. XB departs, or XD,
-// which keeps no log; XA and XC are honest.
+// Departure is one way in which a party breaks the protocol, with its officers and its node, and
+// the auditor's expected observations. XB departs, or XD, which keeps no log; XA and XC are honest.
 type Departure struct {
 	Name string
 	By   hotline.Party // "": XB
@@ -72,8 +72,8 @@ type DepartureRun struct {
 	Tell    func(string, ...any) // takes a line for each observation; must not be nil
 }
 
-// BuildDeparting builds the daemon with all departures into dir and returns its path. It needs the go command and the sources of this module, and
-// does not change them.
+// BuildDeparting builds the daemon with all departures into dir and returns its path. It needs the
+// go command and the sources of this module, and does not change them.
 func BuildDeparting(ctx context.Context, dir string) (string, error) {
 	if err := buildModified(ctx, dir, departureEdits, "hotlined"); err != nil {
 		return "", err
@@ -90,7 +90,8 @@ func (d *Departure) Party() hotline.Party { return cmp.Or(d.By, departing) }
 // ackTerm is the term to acknowledge a FLASH statement on this day.
 const ackTerm = 2 * time.Second
 
-// departureTerms returns terms in which only the acknowledgement of a FLASH statement can become overdue.
+// departureTerms returns terms in which only the acknowledgement of a FLASH statement can become
+// overdue.
 func departureTerms() hotline.Terms {
 	t := faultTerms()
 	t.Profile, t.LineTest = "departures", (10 * time.Minute).Milliseconds()
@@ -99,8 +100,8 @@ func departureTerms() hotline.Terms {
 	return t
 }
 
-// Try plays the day with the departure and audits the exports. It returns an error if the observations differ from the expected ones or accuse an
-// honest party.
+// Try plays the day with the departure and audits the exports. It returns an error if the
+// observations differ from the expected ones or accuse an honest party.
 func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
 	w, err := New(Options{Dir: r.Dir, Parties: 3, Nodes: 1, Terms: departureTerms(), Suite: hotline.Suite2, Offline: true, Relay: true, Age: 2 * time.Hour})
 	if err != nil {

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Owed is one duty, derived from the statements of a log by SPEC §6.3. The derivation shares no code with the ledger, so that both cannot have the
-// same mistake.
+// Owed is one duty, derived from the statements of a log by SPEC §6.3. The derivation shares no
+// code with the ledger, so that both cannot have the same mistake.
 type Owed struct {
 	Class    hotline.Duty
 	Subject  hotline.ID
@@ -54,7 +54,8 @@ type naming struct {
 func Duties(party hotline.Party, log []Logged) (*DutyBook, error) {
 	b := &DutyBook{self: party, known: map[hotline.ID]*hotline.Header{}, acknowledged: map[copyOf]bool{}, cases: map[hotline.CaseID]*affair{},
 		retracted: map[hotline.CaseID]bool{},
-		owing:     []uint64{500, 750, 1000, 1500}, receiving: []uint64{0, 300, 500, 1000, 2000, 3000}} // the program's default ladder
+		// the program's default ladder
+		owing: []uint64{500, 750, 1000, 1500}, receiving: []uint64{0, 300, 500, 1000, 2000, 3000}}
 	for i := range log {
 		b.End = log[i].Entry.Time
 		if err := b.enter(&log[i]); err != nil {
@@ -228,8 +229,8 @@ func (b *DutyBook) alerted(st *hotline.Statement, in *hotline.CaseID) {
 	}
 }
 
-// staged returns the class, the rungs and the other party of a duty, for this party's side. The class number of a waiting party's duty is six higher
-// than that of the owed duty.
+// staged returns the class, the rungs and the other party of a duty, for this party's side. The
+// class number of a waiting party's duty is six higher than that of the owed duty.
 func (b *DutyBook) staged(owed hotline.Duty, teller, told hotline.Party) (hotline.Duty, []uint64, hotline.Party) {
 	if teller == b.self {
 		return owed, b.owing, told
@@ -310,7 +311,8 @@ func (b *DutyBook) request(h *hotline.Header) (hotline.Duty, int64) {
 	return 0, 0
 }
 
-// answered follows an answer to a request. away is the difference between the class numbers of the waiting party's duty and the asked party's.
+// answered follows an answer to a request. away is the difference between the class numbers of the
+// waiting party's duty and the asked party's.
 func (b *DutyBook) answered(st *hotline.Statement, in *hotline.CaseID, peer hotline.Party, request *hotline.Header, away hotline.Duty, rungs []uint64) {
 	h, k := &st.Header, b.cases[*in]
 	owed, term := b.request(request)

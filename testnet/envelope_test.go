@@ -13,8 +13,9 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// Promise: with the line cut in both directions, a FLASH and its acknowledgement cross on a memory stick, by the commands of the manual and through any
-// node. Both logs replay without a broken rule.
+// Promise: with the line cut in both directions, a FLASH and its acknowledgement cross on a memory
+// stick, by the commands of the manual and through any node. Both logs replay without a broken
+// rule.
 func TestEnvelopesCrossACutLine(t *testing.T) {
 	t.Parallel() // mostly waits for elections
 	long.Test(t, "starts six processes and waits for elections")

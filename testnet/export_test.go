@@ -8,7 +8,8 @@ import (
 // FreePorts is freePorts for tests that start daemons by themselves.
 var FreePorts = freePorts
 
-// Wearing is no promise but a test of faults: one node ends unasked in each round, and the run waits for it.
+// Wearing is no promise but a test of faults: one node ends unasked in each round, and the run
+// waits for it.
 var Wearing = Fault{Name: "wearing", run: rounds(func(ctx context.Context, x *field, _ int) error {
 	n := x.xb.Nodes[0]
 	if err := n.signal(syscall.SIGKILL); err != nil {

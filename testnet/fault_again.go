@@ -17,9 +17,10 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// askAgain delivers every statement with a logged receipt of XB again to every node of XB, as a node of XA would, and compares the new receipts with
-// the logged ones. XA's nodes stop first, because two processes with one key would replace each other's connections. askAgain returns the number of
-// new receipts.
+// askAgain delivers every statement with a logged receipt of XB again to every node of XB, as a
+// node of XA would, and compares the new receipts with the logged ones. XA's nodes stop first,
+// because two processes with one key would replace each other's connections. askAgain returns the
+// number of new receipts.
 func (x *field) askAgain(ctx context.Context, l Logs) (int, error) {
 	for _, n := range x.xa.Nodes {
 		if err := n.Stop(); err != nil {
@@ -50,7 +51,8 @@ func (x *field) askAgain(ctx context.Context, l Logs) (int, error) {
 	return asked, nil
 }
 
-// knock delivers one statement again to n, over the given path of the line, and compares the receipt.
+// knock delivers one statement again to n, over the given path of the line, and compares the
+// receipt.
 func (x *field) knock(ctx context.Context, line *link.Line, path int, n *Node, log []Logged, r *hotline.Receipted) error {
 	own := log[r.Index]
 	sent := own.Content.(*hotline.Sent)
@@ -72,7 +74,8 @@ func (x *field) knock(ctx context.Context, line *link.Line, path int, n *Node, l
 	return err
 }
 
-// knocker plays one node of a party on the line. It sends hellos and deliveries, and refuses all deliveries to it.
+// knocker plays one node of a party on the line. It sends hellos and deliveries, and refuses all
+// deliveries to it.
 type knocker struct {
 	w         *Network
 	party     *Party

@@ -123,7 +123,8 @@ func (d *disk) ioctl(request, argument uint32) error {
 	return nil
 }
 
-// cutPower ends the file system without another write, not even to its journal: bytes that were not synced are lost.
+// cutPower ends the file system without another write, not even to its journal: bytes that were not
+// synced are lost.
 func (d *disk) cutPower() error { return d.ioctl(ext4Shutdown, shutdownNoFlush) }
 
 // stall blocks every write until resume.

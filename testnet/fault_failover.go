@@ -2,8 +2,8 @@ package testnet
 
 import "context"
 
-// tryFailover kills XA's leader and submits a statement at another node at the same moment. The group has the default timing of a configuration, and
-// there is no relay between the nodes.
+// tryFailover kills XA's leader and submits a statement at another node at the same moment. The
+// group has the default timing of a configuration, and there is no relay between the nodes.
 func tryFailover(ctx context.Context, x *field) error {
 	err := rounds(func(ctx context.Context, x *field, _ int) error {
 		leader, err := x.xa.Leader(ctx, nil)

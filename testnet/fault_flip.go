@@ -18,7 +18,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// Sizes of XB's log before bits are flipped: more than one full tile and several snapshots, so that every kind of file exists.
+// Sizes of XB's log before bits are flipped: more than one full tile and several snapshots, so that
+// every kind of file exists.
 const (
 	flipTexts    = 320
 	flipSnapshot = 64 // commands
@@ -36,8 +37,9 @@ type flips struct {
 	came    map[string]map[string]int
 }
 
-// tryFlip flips one bit in a file of a stopped node of XB, another bit in each round, and starts the node. The other nodes continue and their log
-// grows. Before the next round the node gets its old files back.
+// tryFlip flips one bit in a file of a stopped node of XB, another bit in each round, and starts
+// the node. The other nodes continue and their log grows. Before the next round the node gets its
+// old files back.
 func tryFlip(ctx context.Context, x *field) error {
 	if err := x.w.begin(ctx); err != nil {
 		return err
@@ -132,7 +134,8 @@ func (f *flips) round(ctx context.Context, n *Node) error {
 	if err := n.Kill(); err != nil {
 		return err
 	}
-	// The other nodes must have all entries that the damaged node helped to commit, before the damaged node gets its old files back.
+	// The other nodes must have all entries that the damaged node helped to commit, before the
+	// damaged node gets its old files back.
 	if err := f.othersAgree(ctx, n); err != nil {
 		return err
 	}
@@ -145,7 +148,8 @@ func (f *flips) round(ctx context.Context, n *Node) error {
 	return until(ctx, n.Name+" has caught up", func() error { return f.level(ctx, f.xb.Nodes...) })
 }
 
-// damage flips one bit of a byte that is not zero, since unwritten bytes are never read. Each kind of file is equally likely.
+// damage flips one bit of a byte that is not zero, since unwritten bytes are never read. Each kind
+// of file is equally likely.
 func (f *flips) damage(dir string) (p flip, err error) {
 	kinds := map[string][]string{}
 	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
@@ -190,8 +194,8 @@ func kindOf(path string) string {
 	return strings.Join(parts[:min(2, len(parts))], "/")
 }
 
-// see starts a damaged node and returns its behaviour: it ends with a reason, or it runs and serves only true data. If it runs, only its log output
-// tells a repaired flip from one in unread bytes.
+// see starts a damaged node and returns its behaviour: it ends with a reason, or it runs and serves
+// only true data. If it runs, only its log output tells a repaired flip from one in unread bytes.
 func (f *flips) see(ctx context.Context, n *Node, logged int64) (string, error) {
 	if err := n.Start(ctx); err != nil {
 		said, err := n.since(logged)
@@ -250,14 +254,15 @@ func (f *flips) othersAgree(ctx context.Context, but *Node) error {
 	return until(ctx, "the others have one log", func() error { return f.level(ctx, f.xb.others(but)...) })
 }
 
-// serves requests the whole log and some receipts from a damaged node and compares them with the true ones. A refusal is allowed, since it serves no
-// false data.
+// serves requests the whole log and some receipts from a damaged node and compares them with the
+// true ones. A refusal is allowed, since it serves no false data.
 func (f *flips) serves(ctx context.Context, n *Node) error {
 	dir := filepath.Join(f.w.Dir, "damaged")
 	defer os.RemoveAll(dir)
 	var entries [][]byte
 	var err error
-	again := until(ctx, n.Name+" exports its log", func() error { // a follower may learn of a commit later than its peers, and then rightly answers busy
+	again := until(ctx, n.Name+" exports its log", func() error {
+		// a follower may learn of a commit later than its peers, and then rightly answers busy
 		if entries, err = n.export(ctx, dir); hotline.CodeOf(err) == hotline.CodeBusy {
 			return err
 		}

@@ -8,9 +8,10 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// The kills have two ways to hit the moment, in turn. In even rounds the test cuts the direction of the next message before it submits the statement,
-// so that the kill certainly falls between the two commits. In odd rounds nothing is cut, and the kill follows the event of the commit: by chance it
-// comes before, during or just after the next message.
+// The kills have two ways to hit the moment, in turn. In even rounds the test cuts the direction of
+// the next message before it submits the statement, so that the kill certainly falls between the
+// two commits. In odd rounds nothing is cut, and the kill follows the event of the commit: by
+// chance it comes before, during or just after the next message.
 
 // killSender kills XA's leader after it commits an alert and before the delivery.
 func killSender(ctx context.Context, x *field, round int) error {
@@ -22,7 +23,8 @@ func killReceiver(ctx context.Context, x *field, round int) error {
 	return x.killBetween(ctx, x.xb, x.xa, round, desk.EventReceived)
 }
 
-// killBetween kills the leader of a party after the commit that the event tells of, and before the next message to the other party.
+// killBetween kills the leader of a party after the commit that the event tells of, and before the
+// next message to the other party.
 func (x *field) killBetween(ctx context.Context, from, to *Party, round int, on desk.EventType) error {
 	leader, err := from.Leader(ctx, nil)
 	if err != nil {
@@ -47,8 +49,8 @@ func (x *field) cutBetween(from, to *Party) {
 	}
 }
 
-// strike submits a statement and kills victim when the node ear reports the event on about the statement. Then it mends the cut line, starts the node
-// again, and waits until all nodes are well.
+// strike submits a statement and kills victim when the node ear reports the event on about the
+// statement. Then it mends the cut line, starts the node again, and waits until all nodes are well.
 func (x *field) strike(ctx context.Context, victim, ear *Node, on desk.EventType, st *hotline.Statement) error {
 	w, end, err := x.hear(ctx, ear)
 	if err != nil {

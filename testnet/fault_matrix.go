@@ -13,8 +13,9 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// Each round plays one case from detection to replay. At one step a fault hits one node of the party that acts. The fault begins just before the
-// step, or after the event of the step before if the step follows by itself. It ends after a while, and the case continues in the meantime.
+// Each round plays one case from detection to replay. At one step a fault hits one node of the
+// party that acts. The fault begins just before the step, or after the event of the step before if
+// the step follows by itself. It ends after a while, and the case continues in the meantime.
 
 // step is one act or event of a case, with its cause and the party whose node the fault hits.
 type step struct {
@@ -74,10 +75,12 @@ func (x *field) isolate(n *Node, says bool) {
 	}
 }
 
-// fullMatrix is the number of combinations: every step with every blow, to the leader and to another node.
+// fullMatrix is the number of combinations: every step with every blow, to the leader and to
+// another node.
 var fullMatrix = len(steps) * len(blows) * 2
 
-// tryMatrix plays one case in each round, each with another combination of the matrix, in random order.
+// tryMatrix plays one case in each round, each with another combination of the matrix, in random
+// order.
 func tryMatrix(ctx context.Context, x *field, round int) error {
 	if round%fullMatrix == 0 {
 		x.order = x.chance.Perm(fullMatrix)
@@ -116,7 +119,8 @@ type walk struct {
 	assessment, alert, ack *hotline.Statement
 }
 
-// Bounds of the length of a fault. The longest is longer than an election and shorter than the idle time of a connection.
+// Bounds of the length of a fault. The longest is longer than an election and shorter than the idle
+// time of a connection.
 const (
 	blowMin = 500 * time.Millisecond
 	blowMax = 4 * time.Second

@@ -11,8 +11,9 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// tryPower repeatedly cuts the power of all three nodes of a party at once, for each party in turn. Their common disk loses every unsynced byte, and
-// all nodes die. The moments are, in turn: after an alert's receipt is committed, after its reception is committed, after its acceptance, and some
+// tryPower repeatedly cuts the power of all three nodes of a party at once, for each party in turn.
+// Their common disk loses every unsynced byte, and all nodes die. The moments are, in turn: after
+// an alert's receipt is committed, after its reception is committed, after its acceptance, and some
 // milliseconds after its submission.
 func tryPower(ctx context.Context, x *field) error {
 	disks := map[*Party]*disk{}
@@ -35,8 +36,8 @@ func (x *field) blackout(ctx context.Context, p *Party, d *disk, moment int) err
 	if err != nil {
 		return err
 	}
-	// The event comes from the party that keeps its power: a node of XA reports the receipt, when XB can no longer deny the alert, and a node of XB
-	// the reception.
+	// The event comes from the party that keeps its power: a node of XA reports the receipt, when
+	// XB can no longer deny the alert, and a node of XB the reception.
 	ear, on := x.xa.Nodes[0], desk.EventSettled
 	if moment == 1 {
 		ear, on = x.xb.Nodes[0], desk.EventReceived

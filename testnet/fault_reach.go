@@ -13,14 +13,17 @@ import (
 
 // Bounds of tryReach.
 const (
-	reachWithin = 2 * time.Second       // bound for 99 of 100 FLASH alerts, from submission to the committed receipt
-	reachBefore = 3 * time.Second       // XB's leader dies at most this long before the submission, or
+	// bound for 99 of 100 FLASH alerts, from submission to the committed receipt
+	reachWithin = 2 * time.Second
+	// XB's leader dies at most this long before the submission, or
+	reachBefore = 3 * time.Second
 	reachDuring = 10 * time.Millisecond // this long after it: a delivery takes a few milliseconds
 	reachJudged = 50                    // with fewer rounds the 99th percentile is not judged
 )
 
-// tryReach kills XB's leader around the moment at which XA submits a FLASH alert, and measures the time until XA's log holds the receipt. In even
-// rounds the leader dies before the submission, in odd rounds during the delivery.
+// tryReach kills XB's leader around the moment at which XA submits a FLASH alert, and measures the
+// time until XA's log holds the receipt. In even rounds the leader dies before the submission, in
+// odd rounds during the delivery.
 func tryReach(ctx context.Context, x *field) error {
 	var before, during []time.Duration
 	err := rounds(func(ctx context.Context, x *field, round int) error {
@@ -44,8 +47,8 @@ func tryReach(ctx context.Context, x *field) error {
 	return nil
 }
 
-// reach submits a FLASH alert, and kills XB's leader the given time after the submission (before it, if negative). It returns the time from the
-// submission to the committed receipt.
+// reach submits a FLASH alert, and kills XB's leader the given time after the submission (before
+// it, if negative). It returns the time from the submission to the committed receipt.
 func (x *field) reach(ctx context.Context, kill time.Duration) (took time.Duration, err error) {
 	leader, err := x.xb.Leader(ctx, nil)
 	if err != nil {

@@ -11,10 +11,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// replacedWithin bounds the time from the stall of a leader's disk to the next commit under another leader.
+// replacedWithin bounds the time from the stall of a leader's disk to the next commit under another
+// leader.
 const replacedWithin = 5 * time.Second
 
-// tryStall blocks the disk of XA's leader and submits a statement at another node. Each node has a disk of its own.
+// tryStall blocks the disk of XA's leader and submits a statement at another node. Each node has a
+// disk of its own.
 func tryStall(ctx context.Context, x *field) error {
 	disks := map[*Node]*disk{}
 	for _, n := range x.xa.Nodes {
@@ -81,7 +83,8 @@ func (x *field) commitBeside(ctx context.Context, n *Node) error {
 	return nil
 }
 
-// mayEnd allows the running process to end without failing the network. The returned channel is closed when the process has ended.
+// mayEnd allows the running process to end without failing the network. The returned channel is
+// closed when the process has ended.
 func (n *Node) mayEnd() <-chan struct{} {
 	n.mu.Lock()
 	defer n.mu.Unlock()

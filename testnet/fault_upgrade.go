@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// releasedCommit is the newest released version. Its sources come from the history of this repository.
+// releasedCommit is the newest released version. Its sources come from the history of this
+// repository.
 const releasedCommit = "fc86785"
 
 // needsReleased returns an error unless the sources of the released version are here.
@@ -28,7 +29,8 @@ func needsReleased() error {
 	return nil
 }
 
-// buildReleased builds the testnet of the released version, which runs nodes of that version, and returns its path.
+// buildReleased builds the testnet of the released version, which runs nodes of that version, and
+// returns its path.
 func buildReleased(ctx context.Context, dir string) (string, error) {
 	root, err := sources(ctx)
 	if err != nil {
@@ -51,7 +53,8 @@ func buildReleased(ctx context.Context, dir string) (string, error) {
 	return program, nil
 }
 
-// tryUpgrade has XA begin with the released version. Under traffic each node gets this version, the leader last, and then the released one again.
+// tryUpgrade has XA begin with the released version. Under traffic each node gets this version, the
+// leader last, and then the released one again.
 func tryUpgrade(ctx context.Context, x *field) error {
 	released, err := buildReleased(ctx, filepath.Join(x.Dir, "released"))
 	if err != nil {
@@ -90,7 +93,8 @@ func (n *Node) writeReleasedConfig() error {
 		"group": map[string]any{"heartbeat": c.Group.Heartbeat.String(), "election": c.Group.Election.String()}})
 }
 
-// change restarts each node of XA with a program, the leader last, and waits after each until all is well.
+// change restarts each node of XA with a program, the leader last, and waits after each until all
+// is well.
 func (x *field) change(ctx context.Context, program []string) error {
 	leader, err := x.xa.Leader(ctx, nil)
 	if err != nil {

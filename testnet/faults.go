@@ -43,8 +43,8 @@ var Faults = []Fault{
 
 // FaultRun holds the settings of one trial.
 type FaultRun struct {
-	// Dir holds all files of the network; it must be empty or not exist. After a broken promise the log of each node ends with the stacks of its
-	// goroutines.
+	// Dir holds all files of the network; it must be empty or not exist. After a broken promise the
+	// log of each node ends with the stacks of its goroutines.
 	Dir    string
 	Rounds int
 	Seed   uint64               // seed of the random choices
@@ -53,8 +53,9 @@ type FaultRun struct {
 	Program []string
 }
 
-// Try starts two parties of three nodes, tests one promise, and then checks the logs of all nodes for the rules that hold after every fault. A
-// process that ends unasked is an error, unless the trial expects it.
+// Try starts two parties of three nodes, tests one promise, and then checks the logs of all nodes
+// for the rules that hold after every fault. A process that ends unasked is an error, unless the
+// trial expects it.
 func (f *Fault) Try(ctx context.Context, r FaultRun) (err error) {
 	if f.Needs != nil {
 		if err := f.Needs(); err != nil {
@@ -68,7 +69,8 @@ func (f *Fault) Try(ctx context.Context, r FaultRun) (err error) {
 	x := &field{FaultRun: r, w: w, xa: w.Parties[0], xb: w.Parties[1], chance: rand.New(rand.NewPCG(r.Seed, uint64(r.Rounds)))}
 	defer func() {
 		if err != nil {
-			err = fmt.Errorf("%s\n%s, seed %d: %w", w.Tails(), f.Name, r.Seed, err) // the cause comes last, because long outputs are cut at the beginning
+			// the cause comes last, because long outputs are cut at the beginning
+			err = fmt.Errorf("%s\n%s, seed %d: %w", w.Tails(), f.Name, r.Seed, err)
 			err = errors.Join(err, w.quit())
 		}
 		err = errors.Join(err, w.Close(), x.leave())
@@ -85,7 +87,8 @@ func asConfigured(c *config.Config) {
 // flashTerm is the term to acknowledge a FLASH alert.
 const flashTerm = 4 * time.Second
 
-// faultTerms returns terms in which only a FLASH alert becomes overdue within seconds. The next-path waits are those of the crisis profile.
+// faultTerms returns terms in which only a FLASH alert becomes overdue within seconds. The
+// next-path waits are those of the crisis profile.
 func faultTerms() hotline.Terms {
 	t := DemoTerms()
 	crisis, _ := hotline.Profile("crisis")
@@ -120,7 +123,8 @@ func (x *field) leave() error {
 	return errors.Join(errs...)
 }
 
-// rounds returns a trial that repeats one round on a running network and checks the logs at the end.
+// rounds returns a trial that repeats one round on a running network and checks the logs at the
+// end.
 func rounds(round func(context.Context, *field, int) error) func(context.Context, *field) error {
 	return func(ctx context.Context, x *field) error {
 		return x.w.whileUp(ctx, func(ctx context.Context) error {
@@ -137,12 +141,14 @@ func rounds(round func(context.Context, *field, int) error) func(context.Context
 	}
 }
 
-// wellWithin is the promised time from the end of a fault until the group has a leader and every outstanding statement has its receipt. A machine
-// with other work may need longer: the result shows it, and only waitLimit fails the trial.
+// wellWithin is the promised time from the end of a fault until the group has a leader and every
+// outstanding statement has its receipt. A machine with other work may need longer: the result
+// shows it, and only waitLimit fails the trial.
 const wellWithin = 10 * time.Second
 
-// well waits until every node of both parties knows a leader, all voters and its lines, has the same log as the others, and no statement waits for a
-// receipt. This is more than the promise: a returning node must catch up first.
+// well waits until every node of both parties knows a leader, all voters and its lines, has the
+// same log as the others, and no statement waits for a receipt. This is more than the promise: a
+// returning node must catch up first.
 func (x *field) well(ctx context.Context) error {
 	begin := time.Now()
 	for _, p := range x.w.Parties {
@@ -162,7 +168,8 @@ func (x *field) restart(ctx context.Context, n *Node) error {
 	return x.well(ctx)
 }
 
-// even returns an error unless all nodes of a party have the same log and no statement waits for a receipt.
+// even returns an error unless all nodes of a party have the same log and no statement waits for a
+// receipt.
 func (w *Network) even(ctx context.Context, p *Party) error {
 	return level(ctx, p.Nodes, func(s *desk.StatusView) error {
 		if err := w.missing(p, s); err != nil {
@@ -198,7 +205,8 @@ func level(ctx context.Context, nodes []*Node, fits func(*desk.StatusView) error
 	return nil
 }
 
-// askLimit bounds one request to one node, since a node that has just started may not answer the first.
+// askLimit bounds one request to one node, since a node that has just started may not answer the
+// first.
 const askLimit = 3 * time.Second
 
 // status returns the state of one node.
@@ -210,7 +218,8 @@ func (n *Node) status(ctx context.Context) (*desk.StatusView, error) {
 	return auditor.Status(ctx)
 }
 
-// until repeats ask until it returns no error, at most for waitLimit. It asks, because some changes, such as an opened line, cause no event.
+// until repeats ask until it returns no error, at most for waitLimit. It asks, because some
+// changes, such as an opened line, cause no event.
 func until(ctx context.Context, what string, ask func() error) error {
 	return untilAsked(ctx, 50*time.Millisecond, what, ask)
 }
@@ -230,7 +239,8 @@ func untilAsked(ctx context.Context, pause time.Duration, what string, ask func(
 	}
 }
 
-// insist submits a statement again and again until its outcome is known. Repeating the same bytes does no harm.
+// insist submits a statement again and again until its outcome is known. Repeating the same bytes
+// does no harm.
 func (o *Officer) insist(ctx context.Context, st *hotline.Statement) (refused error) {
 	err := until(ctx, "the outcome of statement "+st.ID.Short()+" is known", func() error {
 		_, err := o.Submit(ctx, st, "")
@@ -244,7 +254,8 @@ func (o *Officer) insist(ctx context.Context, st *hotline.Statement) (refused er
 	return errors.Join(refused, err)
 }
 
-// whileSubmitted submits a statement of XA in the background, calls f meanwhile, and waits for both.
+// whileSubmitted submits a statement of XA in the background, calls f meanwhile, and waits for
+// both.
 func (x *field) whileSubmitted(ctx context.Context, st *hotline.Statement, f func() error) error {
 	submitted := make(chan error, 1)
 	go func() { submitted <- x.xa.Officer("O1").insist(ctx, st) }()
@@ -252,7 +263,8 @@ func (x *field) whileSubmitted(ctx context.Context, st *hotline.Statement, f fun
 	return errors.Join(<-submitted, err)
 }
 
-// alert submits a detection and an assessment, and returns an alert from XA to XB that two officers have signed and that is not submitted.
+// alert submits a detection and an assessment, and returns an alert from XA to XB that two officers
+// have signed and that is not submitted.
 func (x *field) alert(ctx context.Context, p hotline.Precedence) (*hotline.Statement, error) {
 	o, at := x.xa.Officer("O1"), now()
 	detection, err := o.Sign(Letter{Kind: hotline.KindDetection, Precedence: p, Detected: at, Body: &hotline.Detection{Text: "Told by telephone."}})
@@ -363,8 +375,8 @@ func (x *field) reckon(ctx context.Context) error {
 	return nil
 }
 
-// counted returns an error unless each tendered alert is in XB's log once, with one receipt in XA's log, and each alert without a timely answer has
-// one overdue entry.
+// counted returns an error unless each tendered alert is in XB's log once, with one receipt in XA's
+// log, and each alert without a timely answer has one overdue entry.
 func (x *field) counted(l Logs) error {
 	received, receipted, overdue := map[hotline.ID]int{}, map[hotline.ID]int{}, map[hotline.ID]int{}
 	answered, flash := map[hotline.ID]bool{}, map[hotline.ID]bool{}
@@ -434,7 +446,8 @@ func spread(list []time.Duration) string {
 	return fmt.Sprintf("median %v, 99th percentile %v, maximum %v", percentile(list, 500), percentile(list, 990), percentile(list, 1000))
 }
 
-// percentile returns the value below which the given thousandths of a list lie, rounded to milliseconds. The list must not be empty.
+// percentile returns the value below which the given thousandths of a list lie, rounded to
+// milliseconds. The list must not be empty.
 func percentile(list []time.Duration, permille int) time.Duration {
 	s := slices.Sorted(slices.Values(list))
 	return s[min(len(s)-1, len(s)*permille/1000)].Round(time.Millisecond)

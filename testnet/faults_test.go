@@ -12,8 +12,9 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// TestFaults tests every promise of testnet.Faults against real processes. HOTLINE_FAULT_ROUNDS sets the rounds of each; "full" means a full run.
-// HOTLINE_FAULT_SEED repeats the random choices of a run. With HOTLINE_FAULTS_REQUIRED a missing requirement of the machine fails the test.
+// TestFaults tests every promise of testnet.Faults against real processes. HOTLINE_FAULT_ROUNDS
+// sets the rounds of each; "full" means a full run. HOTLINE_FAULT_SEED repeats the random choices
+// of a run. With HOTLINE_FAULTS_REQUIRED a missing requirement of the machine fails the test.
 func TestFaults(t *testing.T) {
 	long.Test(t, "starts six processes for each promise and waits for elections")
 	for _, f := range testnet.Faults {

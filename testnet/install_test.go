@@ -17,11 +17,12 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// installLimit ends a hanging build or network. The builds use the flags of ops/deploy/package, and so its compiled packages.
+// installLimit ends a hanging build or network. The builds use the flags of ops/deploy/package, and
+// so its compiled packages.
 const installLimit = 10 * time.Minute
 
-// Promise: `go install MODULE/cmd/NAME@VERSION` works wherever the module path resolves, so go.mod holds no directive that Go refuses there. Here a
-// module proxy on loopback serves the path.
+// Promise: `go install MODULE/cmd/NAME@VERSION` works wherever the module path resolves, so go.mod
+// holds no directive that Go refuses there. Here a module proxy on loopback serves the path.
 func TestInstallFromModuleProxy(t *testing.T) {
 	t.Parallel() // mostly waits for other programs
 	long.Test(t, "compiles the programs anew")
@@ -32,7 +33,8 @@ func TestInstallFromModuleProxy(t *testing.T) {
 	bin := t.TempDir()
 	command(t, t.TempDir(), []string{
 		"GOBIN=" + bin, "GOMODCACHE=" + filepath.Join(t.TempDir(), "modules"), "GOFLAGS=-modcacherw -trimpath", "CGO_ENABLED=0",
-		"GOPROXY=" + proxy.URL + ",file://" + filepath.ToSlash(filepath.Join(cache, "cache", "download")), "GOSUMDB=off", // the dependencies come from this machine, which has verified them
+		// the dependencies come from this machine, which has verified them
+		"GOPROXY=" + proxy.URL + ",file://" + filepath.ToSlash(filepath.Join(cache, "cache", "download")), "GOSUMDB=off",
 	}, "go", "install", modulePath+"/cmd/hotline@"+version, modulePath+"/cmd/hotlined@"+version)
 	for _, program := range []string{"hotline", "hotlined"} {
 		if out := command(t, bin, nil, filepath.Join(bin, program), "--version"); !strings.HasPrefix(out, program+" "+version+",") {
@@ -41,7 +43,8 @@ func TestInstallFromModuleProxy(t *testing.T) {
 	}
 }
 
-// moduleProxy returns a directory with the newest commit as a version of the module, in the form of a module proxy.
+// moduleProxy returns a directory with the newest commit as a version of the module, in the form of
+// a module proxy.
 func moduleProxy(t *testing.T, version string) string {
 	dir, clone := t.TempDir(), t.TempDir()
 	command(t, "..", nil, "git", "clone", "--quiet", ".", clone)
@@ -66,8 +69,8 @@ func moduleProxy(t *testing.T, version string) string {
 	return dir
 }
 
-// Promise: a clone of a bare repository over a file: URL installs, and the installed programs play the story of a warning in a directory without the
-// source.
+// Promise: a clone of a bare repository over a file: URL installs, and the installed programs play
+// the story of a warning in a directory without the source.
 func TestInstallFromClone(t *testing.T) {
 	t.Parallel() // mostly waits for other programs
 	long.Test(t, "compiles the programs anew and runs a network of processes")

@@ -72,7 +72,8 @@ func (l *life) scripted(name string) *Officer {
 		l.fail(err)
 		return o
 	}
-	o.key, o.documents, o.client = s.Key.(*keys.Private), s.Documents, s.Client // setup made a key file
+	// setup made a key file
+	o.key, o.documents, o.client = s.Key.(*keys.Private), s.Documents, s.Client
 	return o
 }
 

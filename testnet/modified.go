@@ -52,7 +52,8 @@ func sources(ctx context.Context) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-// overlay writes the edited files and the list for go build -overlay to dir. An edit that no longer fits is an error with its name.
+// overlay writes the edited files and the list for go build -overlay to dir. An edit that no longer
+// fits is an error with its name.
 func overlay(root, dir string, edits []edit) (string, error) {
 	texts := map[string]string{}
 	for _, e := range edits {

@@ -20,7 +20,8 @@ func TestEditsFitTheSources(t *testing.T) {
 	}
 }
 
-// TestEditThatDoesNotFitIsNamed: the error has the file and the text of the edit, and no program is built without the edit.
+// TestEditThatDoesNotFitIsNamed: the error has the file and the text of the edit, and no program is
+// built without the edit.
 func TestEditThatDoesNotFitIsNamed(t *testing.T) {
 	root := t.TempDir()
 	if err := os.WriteFile(filepath.Join(root, "a.go"), []byte("one two two"), 0o600); err != nil {

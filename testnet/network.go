@@ -1,9 +1,11 @@
-// Package testnet runs networks of parties for demonstrations and tests. Every node is a process of its own on loopback, with keys, documents and
-// configuration as in real use. Every officer acts through the desk protocol with their own key, and no code here reaches into a node.
+// Package testnet runs networks of parties for demonstrations and tests. Every node is a process of
+// its own on loopback, with keys, documents and configuration as in real use. Every officer acts
+// through the desk protocol with their own key, and no code here reaches into a node.
 //
-// Start with New, which makes a Network, and Network.Start, which runs its nodes. Network.Run plays the story of a warning (story.go). Bench measures
-// networks, Faults test the promises under faults, and Departures show parties that break the protocol. The checkers of Logs (check_*.go) judge the
-// exported logs.
+// Start with New, which makes a Network, and Network.Start, which runs its nodes. Network.Run plays
+// the story of a warning (story.go). Bench measures networks, Faults test the promises under
+// faults, and Departures show parties that break the protocol. The checkers of Logs (check_*.go)
+// judge the exported logs.
 package testnet
 
 import (
@@ -36,14 +38,16 @@ import (
 // MaxParties bounds a network: codes are XA to XZ, and every node is a process.
 const MaxParties = 26
 
-// Passphrase opens every key file of a network. It guards nothing: the keys are made for one network that only this machine reaches.
+// Passphrase opens every key file of a network. It guards nothing: the keys are made for one
+// network that only this machine reaches.
 const Passphrase = "only for a test network"
 
 // Options holds the settings of a new network.
 type Options struct {
 	// Dir is the directory of the network. It must be empty or not exist.
 	Dir string
-	// Parties is the number of parties, 2 to MaxParties; Nodes is the number of nodes of each: 1, 3 or 5.
+	// Parties is the number of parties, 2 to MaxParties; Nodes is the number of nodes of each: 1, 3
+	// or 5.
 	Parties, Nodes int
 	// Terms holds the terms of the convention.
 	Terms hotline.Terms
@@ -51,14 +55,17 @@ type Options struct {
 	Suite uint64
 	// Territory is the first party's list of networks, in CIDR notation.
 	Territory []string
-	// Sensor gives the second party VictimTerritory, the networks of the others, and a sensor whose file its first node follows: see Network.Feed.
+	// Sensor gives the second party VictimTerritory, the networks of the others, and a sensor whose
+	// file its first node follows: see Network.Feed.
 	Sensor bool
-	// Program runs one node. It is called with the path of a configuration file after these arguments, and must call RunNode. Empty: this executable
-	// with the argument "node".
+	// Program runs one node. It is called with the path of a configuration file after these
+	// arguments, and must call RunNode. Empty: this executable with the argument "node".
 	Program []string
-	// Offline adds a party without nodes: its officers work on machines without a network (Network.Offline).
+	// Offline adds a party without nodes: its officers work on machines without a network
+	// (Network.Offline).
 	Offline bool
-	// Relay puts a relay of this process before every node, so that a test can cut lines between nodes: see Network.Cut.
+	// Relay puts a relay of this process before every node, so that a test can cut lines between
+	// nodes: see Network.Cut.
 	Relay bool
 	// Tune changes the configuration of each node before it is written; nil: no change.
 	Tune func(*config.Config)
@@ -103,8 +110,8 @@ var posts = []struct {
 	{"R1", hotline.Releaser}, {"T1", hotline.Technician}, {"U1", hotline.Auditor},
 }
 
-// New returns a network with keys, a convention signed by every party, a directory for each, and the configuration of every node. It starts no
-// process.
+// New returns a network with keys, a convention signed by every party, a directory for each, and
+// the configuration of every node. It starts no process.
 func New(opt Options) (*Network, error) {
 	if opt.Parties < 2 || opt.Parties > MaxParties {
 		return nil, fmt.Errorf("%d parties: choose 2 to %d", opt.Parties, MaxParties)
@@ -136,7 +143,8 @@ func New(opt Options) (*Network, error) {
 	return w, nil
 }
 
-// nodeProgram returns the program that runs a node: the given one, or else this executable with the argument "node".
+// nodeProgram returns the program that runs a node: the given one, or else this executable with the
+// argument "node".
 func nodeProgram(given []string) ([]string, error) {
 	if len(given) > 0 {
 		return given, nil
@@ -194,8 +202,9 @@ func emptyDir(dir string) (string, error) {
 	return dir, err
 }
 
-// Nodes use ports below the range that systems give to other sockets (32768 and up on Linux, 49152 and up elsewhere), because a restarted node must
-// find its port free. Each process takes ports from a block of its own, so simultaneous networks do not compete for the same ports.
+// Nodes use ports below the range that systems give to other sockets (32768 and up on Linux, 49152
+// and up elsewhere), because a restarted node must find its port free. Each process takes ports
+// from a block of its own, so simultaneous networks do not compete for the same ports.
 const (
 	portsFrom  = 20000
 	portBlocks = 40
@@ -204,8 +213,8 @@ const (
 
 var portsTaken atomic.Uint32
 
-// freePorts returns n unused UDP ports on loopback. If another program takes a port before the node starts, the node reports the port and the network
-// does not start.
+// freePorts returns n unused UDP ports on loopback. If another program takes a port before the node
+// starts, the node reports the port and the network does not start.
 func freePorts(n int) ([]string, error) {
 	var list []string
 	var last error
@@ -214,7 +223,8 @@ func freePorts(n int) ([]string, error) {
 			return list, nil
 		}
 		port := portsFrom + os.Getpid()%portBlocks*portBlock + int(portsTaken.Add(1)%portBlock)
-		c, err := net.ListenUDP("udp", &net.UDPAddr{Port: port}) // on every address, since a port taken on any address is taken here too
+		// on every address, since a port taken on any address is taken here too
+		c, err := net.ListenUDP("udp", &net.UDPAddr{Port: port})
 		if err != nil {
 			last = err
 			continue
@@ -266,7 +276,8 @@ func (w *Network) makeParty(p *Party, addrs []string) error {
 	return nil
 }
 
-// backdated is the default age of documents and officers' keys, so that a clock slightly in the past does no harm.
+// backdated is the default age of documents and officers' keys, so that a clock slightly in the
+// past does no harm.
 const backdated = time.Minute
 
 // members returns every party of the convention.
@@ -277,7 +288,8 @@ func (w *Network) members() []*Party {
 	return append(slices.Clone(w.Parties), w.Offline)
 }
 
-// sign lets every party sign the convention and its own directory, both valid from at, and writes the settings of nodes and officers.
+// sign lets every party sign the convention and its own directory, both valid from at, and writes
+// the settings of nodes and officers.
 func (w *Network) sign(terms hotline.Terms, suite uint64, at hotline.Time) error {
 	c := hotline.Convention{Name: "Convention on early warning, test network", Overlap: time.Hour.Milliseconds(),
 		Amend: hotline.Share{Num: 2, Den: 3}, Terms: terms, Suite: suite, Witnesses: 7, Questions: DemoQuestions(), Always: []string{"health", "nuclear"}}
@@ -295,7 +307,8 @@ func (w *Network) sign(terms hotline.Terms, suite uint64, at hotline.Time) error
 	return nil
 }
 
-// signDocuments replaces the documents of the network by a convention, which every party signs, and the first directory of each party. All are valid from at.
+// signDocuments replaces the documents of the network by a convention, which every party signs, and
+// the first directory of each party. All are valid from at.
 func (w *Network) signDocuments(c hotline.Convention, at hotline.Time) error {
 	c.ValidFrom = at
 	draft, err := ceremony.DraftConvention(c, nil, nil, at)
@@ -339,10 +352,12 @@ func (p *Party) directory(number uint64) *ceremony.Page {
 	return draft
 }
 
-// archive returns the directory in which the officers of a party without a log keep their statements.
+// archive returns the directory in which the officers of a party without a log keep their
+// statements.
 func (p *Party) archive() string { return filepath.Join(p.dir, "archive") }
 
-// signDirectory lets the party sign a draft with the time at, and adds the directory to the documents.
+// signDirectory lets the party sign a draft with the time at, and adds the directory to the
+// documents.
 func (w *Network) signDirectory(p *Party, draft *ceremony.Page, at hotline.Time) ([]byte, error) {
 	d, err := ceremony.DraftDirectory(draft, at)
 	if err != nil {
@@ -402,8 +417,9 @@ func (w *Network) settle(p *Party) error {
 	return nil
 }
 
-// patience is the group's heartbeat and election time, and diskPatience the longest write to disk. Both are longer than the default, because all nodes
-// share the cores and the disk of one machine, and a slow leader should keep its place.
+// patience is the group's heartbeat and election time, and diskPatience the longest write to disk.
+// Both are longer than the default, because all nodes share the cores and the disk of one machine,
+// and a slow leader should keep its place.
 const (
 	patience     = time.Second
 	diskPatience = time.Minute
@@ -467,7 +483,8 @@ func (w *Network) Party(code hotline.Party) *Party {
 	return nil
 }
 
-// Officer returns the officer with a post, the part of the role name after the party's code, such as "L1"; or nil.
+// Officer returns the officer with a post, the part of the role name after the party's code, such
+// as "L1"; or nil.
 func (p *Party) Officer(post string) *Officer {
 	for _, o := range p.Officers {
 		if o.Name == string(p.Code)+"-"+post {
@@ -485,7 +502,8 @@ func (w *Network) nodes() (list []*Node) {
 	return list
 }
 
-// atOnce calls f with each number below n, with at most places calls at a time. After the first error ctx ends.
+// atOnce calls f with each number below n, with at most places calls at a time. After the first
+// error ctx ends.
 func atOnce(ctx context.Context, n, places int, f func(ctx context.Context, i int) error) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(places)
@@ -511,8 +529,9 @@ func (w *Network) fail(err error) {
 	}
 }
 
-// whileUp runs f until f ends, or until a process of the network ends unasked. In that case ctx ends, and the error begins with the process's reason.
-// Otherwise f would wait for the dead node and only report that the node does not answer.
+// whileUp runs f until f ends, or until a process of the network ends unasked. In that case ctx
+// ends, and the error begins with the process's reason. Otherwise f would wait for the dead node
+// and only report that the node does not answer.
 func (w *Network) whileUp(ctx context.Context, f func(ctx context.Context) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)

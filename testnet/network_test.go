@@ -21,7 +21,8 @@ import (
 // limit ends a hanging test. It is far longer than any step on a busy machine.
 const limit = 3 * time.Minute
 
-// TestNewRefusesWhatCannotBe: New refuses an impossible number of parties or nodes, and a directory with other files.
+// TestNewRefusesWhatCannotBe: New refuses an impossible number of parties or nodes, and a directory
+// with other files.
 func TestNewRefusesWhatCannotBe(t *testing.T) {
 	full := t.TempDir()
 	if err := os.WriteFile(filepath.Join(full, "mine"), nil, 0o600); err != nil {
@@ -41,7 +42,8 @@ func TestNewRefusesWhatCannotBe(t *testing.T) {
 	}
 }
 
-// TestNodeThatDiesIsReported: if a process ends unasked, the story ends with the end of the process's log.
+// TestNodeThatDiesIsReported: if a process ends unasked, the story ends with the end of the
+// process's log.
 func TestNodeThatDiesIsReported(t *testing.T) {
 	w := up(t, 2, 1)
 	n := w.Party("XB").Nodes[0]
@@ -54,7 +56,8 @@ func TestNodeThatDiesIsReported(t *testing.T) {
 	}
 }
 
-// TestTailBeginsWithThePanic: the shown end of a log has the reason of a panic, however long its stack is.
+// TestTailBeginsWithThePanic: the shown end of a log has the reason of a panic, however long its
+// stack is.
 func TestTailBeginsWithThePanic(t *testing.T) {
 	n := testnet.Node{Log: filepath.Join(t.TempDir(), "log.txt")}
 	want := "panic: log not found\n" + strings.Repeat("\tthe stack\n", 40) + "exit"
@@ -66,8 +69,8 @@ func TestTailBeginsWithThePanic(t *testing.T) {
 	}
 }
 
-// TestGroupGoesOnWithoutALostNode: a node can be killed, restarted, frozen and thawed, and its group notices each time. The trials of faults depend
-// on this.
+// TestGroupGoesOnWithoutALostNode: a node can be killed, restarted, frozen and thawed, and its
+// group notices each time. The trials of faults depend on this.
 func TestGroupGoesOnWithoutALostNode(t *testing.T) {
 	t.Parallel() // mostly waits for clocks
 	long.Test(t, "starts six processes and waits for elections")
@@ -160,7 +163,8 @@ func TestNoNodeOutlivesItsTestnet(t *testing.T) {
 		}
 		defer lock.Close()
 		free := make(chan error, 1)
-		go func() { free <- syscall.Flock(int(lock.Fd()), syscall.LOCK_EX) }() // ends when the node ends
+		// ends when the node ends
+		go func() { free <- syscall.Flock(int(lock.Fd()), syscall.LOCK_EX) }()
 		select {
 		case err := <-free:
 			if err != nil {

@@ -17,8 +17,8 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// Officer is one officer of a party with key and documents, as on their own machine. Every act goes through the desk protocol to any node of the
-// officer's group.
+// Officer is one officer of a party with key and documents, as on their own machine. Every act goes
+// through the desk protocol to any node of the officer's group.
 type Officer struct {
 	Name  string // role name, XA-L1
 	Role  hotline.Role
@@ -33,7 +33,8 @@ type Officer struct {
 	client *desk.Client
 }
 
-// desk returns the connection to the group, opened on first use. If its node ends, desk.Client connects to another.
+// desk returns the connection to the group, opened on first use. If its node ends, desk.Client
+// connects to another.
 func (o *Officer) desk(ctx context.Context) (*desk.Client, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -134,7 +135,8 @@ func (o *Officer) Show(ctx context.Context, id hotline.ID) (*desk.ShowView, *hot
 	return r.Show, st, nil
 }
 
-// Letter is the content of an officer's statement. The rest of the header follows from author and time.
+// Letter is the content of an officer's statement. The rest of the header follows from author and
+// time.
 type Letter struct {
 	Kind       hotline.Kind
 	Precedence hotline.Precedence
@@ -153,7 +155,8 @@ type Letter struct {
 	Issued      hotline.Time // 0: now
 }
 
-// Sign makes the ACTUAL statement of a letter, seals its body to every reader, and signs it. With a second signer the result is a draft.
+// Sign makes the ACTUAL statement of a letter, seals its body to every reader, and signs it. With a
+// second signer the result is a draft.
 func (o *Officer) Sign(l Letter) (*hotline.Statement, error) {
 	at := cmp.Or(l.Issued, now())
 	convention, directory := o.documents.Convention(), o.documents.Directory(o.Party.Code)
@@ -198,7 +201,8 @@ func (o *Officer) seal(h *hotline.Header, body []byte) ([]byte, error) {
 	return payload, err
 }
 
-// Submit submits a statement that every author has signed. adopts is the key of the sensor hit that a detection takes over, or "".
+// Submit submits a statement that every author has signed. adopts is the key of the sensor hit that
+// a detection takes over, or "".
 func (o *Officer) Submit(ctx context.Context, st *hotline.Statement, adopts string) (*desk.SubmitView, error) {
 	r, err := o.Ask(ctx, &desk.Request{Submit: &desk.SubmitRequest{Statement: st.Raw, Adopts: adopts}})
 	if err != nil {
@@ -279,7 +283,8 @@ func (o *Officer) Acknowledge(ctx context.Context, st *hotline.Statement) (*hotl
 		Case: st.InCase(), Re: &st.ID, Body: &hotline.Note{}})
 }
 
-// Watch holds every event that one officer has received since its beginning. It is for networks that run for minutes.
+// Watch holds every event that one officer has received since its beginning. It is for networks
+// that run for minutes.
 type Watch struct {
 	officer *Officer
 	cancel  context.CancelFunc
@@ -293,7 +298,8 @@ type Watch struct {
 // watchPause is the pause before a watch connects again after its connection has ended.
 const watchPause = 200 * time.Millisecond
 
-// Watch starts to receive events. If its node ends, the watch connects again and misses the events in between. Close ends it.
+// Watch starts to receive events. If its node ends, the watch connects again and misses the events
+// in between. Close ends it.
 func (o *Officer) Watch(ctx context.Context) (*Watch, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	w := &Watch{officer: o, cancel: cancel, done: make(chan struct{}), grown: make(chan struct{})}
@@ -324,7 +330,8 @@ func (w *Watch) hear(r *desk.Reply) error {
 	return nil
 }
 
-// after returns the first matching event from index i on, or the next index and a channel that closes at the next event.
+// after returns the first matching event from index i on, or the next index and a channel that
+// closes at the next event.
 func (w *Watch) after(i int, fits func(*desk.Event) bool) (*desk.Event, int, <-chan struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -340,7 +347,8 @@ func (w *Watch) after(i int, fits func(*desk.Event) bool) (*desk.Event, int, <-c
 // waitLimit bounds every wait for an event. It is several times the longest clock in the story.
 const waitLimit = 60 * time.Second
 
-// Wait returns the first matching event since the watch began. If none comes within waitLimit, the error names the awaited event.
+// Wait returns the first matching event since the watch began. If none comes within waitLimit, the
+// error names the awaited event.
 func (w *Watch) Wait(ctx context.Context, what string, fits func(*desk.Event) bool) (*desk.Event, error) {
 	limit := time.NewTimer(waitLimit)
 	defer limit.Stop()
@@ -374,7 +382,8 @@ func (w *Network) begin(ctx context.Context) error {
 	return w.Ready(ctx)
 }
 
-// Ready waits until every party has a leader, all its voters, and the directories of and lines to all others.
+// Ready waits until every party has a leader, all its voters, and the directories of and lines to
+// all others.
 func (w *Network) Ready(ctx context.Context) error {
 	for _, p := range w.Parties {
 		err := until(ctx, string(p.Code)+" is ready", func() error {
@@ -391,7 +400,8 @@ func (w *Network) Ready(ctx context.Context) error {
 	return nil
 }
 
-// Leader waits until another node than but reports a leader other than but (nil: any), and returns the leader.
+// Leader waits until another node than but reports a leader other than but (nil: any), and returns
+// the leader.
 func (p *Party) Leader(ctx context.Context, but *Node) (*Node, error) {
 	var leader *Node
 	err := until(ctx, string(p.Code)+" has a new leader", func() error {

@@ -21,7 +21,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Partner is a party of one node with which the people of a new party practise. It takes part in their ceremony, and acknowledges every statement.
+// Partner is a party of one node with which the people of a new party practise. It takes part in
+// their ceremony, and acknowledges every statement.
 type Partner struct {
 	// Dir is the directory of the partner's folder. It must exist.
 	Dir string
@@ -71,7 +72,8 @@ func (p *Partner) code() (string, error) {
 	return "XZ", nil
 }
 
-// prepare continues the partner's ceremony each time the new party has done its next step, until the partner's folder is complete.
+// prepare continues the partner's ceremony each time the new party has done its next step, until
+// the partner's folder is complete.
 func (p *Partner) prepare(ctx context.Context, party setup.Ceremony) error {
 	for told := false; ; told = true {
 		c := party // a run keeps its state in the folder alone

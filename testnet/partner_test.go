@@ -25,7 +25,8 @@ func (novices) Agree(string) (bool, error)              { return true, nil }
 func (novices) Secret(string, bool) ([]byte, error)     { return []byte("secret"), nil }
 func (n novices) Tell(format string, args ...any)       { n.t.Logf(format, args...) }
 
-// Promise: the people of a new party practise with a partner that follows their steps and acknowledges their first TEST.
+// Promise: the people of a new party practise with a partner that follows their steps and
+// acknowledges their first TEST.
 func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 	t.Parallel() // mostly waits for other programs
 	long.Test(t, "builds and runs a whole daemon")

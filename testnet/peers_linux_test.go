@@ -32,11 +32,12 @@ import (
 // mostMemory bounds the resident memory of a node with an open line to every other party, in KiB.
 const mostMemory = 128 << 10
 
-// manyOffers is the number of documents that the node offers to others before the test reads its memory. The offers leave most of the garbage.
+// manyOffers is the number of documents that the node offers to others before the test reads its
+// memory. The offers leave most of the garbage.
 const manyOffers = 5_000
 
-// Promise: a node of the largest convention holds open lines to all 192 other parties in at most 128 MiB. The node is a real process; the other nodes
-// answer only hellos.
+// Promise: a node of the largest convention holds open lines to all 192 other parties in at most
+// 128 MiB. The node is a real process; the other nodes answer only hellos.
 func TestNodeHoldsEveryLineInItsMemory(t *testing.T) {
 	long.Test(t, "opens 384 connections to one node")
 	dir := t.TempDir()
@@ -69,7 +70,8 @@ func TestNodeHoldsEveryLineInItsMemory(t *testing.T) {
 	}
 }
 
-// largestConvention makes as many parties as a convention can have, each with one node at a socket on loopback, and writes their documents.
+// largestConvention makes as many parties as a convention can have, each with one node at a socket
+// on loopback, and writes their documents.
 func largestConvention(t *testing.T, dir string) (parties []*hotlinetest.Party, nodes []hotline.Node, sockets []net.PacketConn, documents string) {
 	t.Helper()
 	for i := range hotline.MaxParties {
@@ -128,7 +130,8 @@ func awaitLines(t *testing.T, p *hotlinetest.Party, n hotline.Node, lines int) {
 	}
 }
 
-// runNode starts the one node of a party as a process at the address of a socket, and returns its number.
+// runNode starts the one node of a party as a process at the address of a socket, and returns its
+// number.
 func runNode(t *testing.T, dir, documents string, p *hotlinetest.Party, n hotline.Node, socket net.PacketConn) int {
 	t.Helper()
 	put := func(name string, b []byte, err error) {

@@ -202,8 +202,9 @@ func (n *Node) PID() int {
 	return n.running.cmd.Process.Pid
 }
 
-// Stop asks the node to end and waits for it; the node hands leadership over and closes its files. A node that does not end within stopLimit is
-// killed, with an error. A stopped node gives no error.
+// Stop asks the node to end and waits for it; the node hands leadership over and closes its files.
+// A node that does not end within stopLimit is killed, with an error. A stopped node gives no
+// error.
 func (n *Node) Stop() error {
 	return n.end(func(p *process) error {
 		_ = p.cmd.Process.Signal(syscall.SIGCONT) // it may be frozen
@@ -270,8 +271,8 @@ func (n *Node) signal(s syscall.Signal) error {
 	return n.running.cmd.Process.Signal(s)
 }
 
-// spawner starts all processes from one thread that lives as long as the network. Linux kills a child when the thread that started it ends, and the
-// threads of a Go program may end at any time.
+// spawner starts all processes from one thread that lives as long as the network. Linux kills a
+// child when the thread that started it ends, and the threads of a Go program may end at any time.
 type spawner struct {
 	work chan func()
 	done chan struct{}
@@ -304,8 +305,9 @@ func (s *spawner) close() {
 	<-s.done
 }
 
-// RunNode runs the node with the configuration file at path until a signal, or until the end of standard input, which comes when the parent process
-// has ended. It does the work of hotlined run without systemd and metrics.
+// RunNode runs the node with the configuration file at path until a signal, or until the end of
+// standard input, which comes when the parent process has ended. It does the work of hotlined run
+// without systemd and metrics.
 func RunNode(path string) error {
 	cfg, err := config.Load(path)
 	if err != nil {

@@ -7,7 +7,8 @@ import (
 	"runtime/pprof"
 )
 
-// ProfileEnv is an environment variable with the name of a directory. Each node of a test network writes a profile of its processor time there.
+// ProfileEnv is an environment variable with the name of a directory. Each node of a test network
+// writes a profile of its processor time there.
 const ProfileEnv = "HOTLINE_PROFILE"
 
 // profile begins the profile of a node, if ProfileEnv is set. end writes its last part.

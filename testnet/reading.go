@@ -26,8 +26,9 @@ func (o *Officer) Signers(st *hotline.Statement) string {
 	return strings.Join(names, " and ")
 }
 
-// Read returns a warning as the officer's own group shows it: the signers, and each field of the body. The officer's machine has compared the body
-// with the sender's commitment. For an automatic alert Read returns the facts of the embedded assessment.
+// Read returns a warning as the officer's own group shows it: the signers, and each field of the
+// body. The officer's machine has compared the body with the sender's commitment. For an automatic
+// alert Read returns the facts of the embedded assessment.
 func (o *Officer) Read(view *desk.ShowView, st *hotline.Statement) (string, error) {
 	sealed := st.SealedPart()
 	if sealed == nil || len(view.Blind) != len([32]byte{}) {
@@ -47,7 +48,8 @@ func (o *Officer) Read(view *desk.ShowView, st *hotline.Statement) (string, erro
 	return strings.Join(said, "; "), nil
 }
 
-// stage returns an own statement as the group shows it, and its progress towards the first addressee.
+// stage returns an own statement as the group shows it, and its progress towards the first
+// addressee.
 func (o *Officer) stage(ctx context.Context, id hotline.ID) (*desk.ShowView, string, error) {
 	view, _, err := o.Show(ctx, id)
 	if err != nil {

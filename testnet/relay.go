@@ -8,8 +8,9 @@ import (
 	"sync"
 )
 
-// relays pass datagrams between the nodes of a network. The directory names the relay's address instead of the node's. A node sends from the port on
-// which it listens, so a relay knows the sending node and can drop its datagrams to another node, in one direction alone.
+// relays pass datagrams between the nodes of a network. The directory names the relay's address
+// instead of the node's. A node sends from the port on which it listens, so a relay knows the
+// sending node and can drop its datagrams to another node, in one direction alone.
 type relays struct {
 	mu    sync.RWMutex
 	nodes map[netip.AddrPort]*Node // by the address that a node sends from
@@ -150,7 +151,8 @@ func (x *relay) outward(f *net.UDPConn, to netip.AddrPort) {
 	}
 }
 
-// Cut drops all datagrams from one node to another until Mend; the other direction stays open. The network must have relays.
+// Cut drops all datagrams from one node to another until Mend; the other direction stays open. The
+// network must have relays.
 func (w *Network) Cut(from, to *Node) {
 	w.relays.mu.Lock()
 	defer w.relays.mu.Unlock()

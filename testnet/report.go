@@ -14,21 +14,24 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// Report is the result of the story. All fields except Nodes, Hits and Steps come from the exported logs. Times are Unix milliseconds; 0 or absent:
-// not in the logs. Ids are 64 hexadecimal digits.
+// Report is the result of the story. All fields except Nodes, Hits and Steps come from the exported
+// logs. Times are Unix milliseconds; 0 or absent: not in the logs. Ids are 64 hexadecimal digits.
 type Report struct {
-	// Dir holds keys, documents, logs and exports of the network. A run with --once and without --keep removes it.
+	// Dir holds keys, documents, logs and exports of the network. A run with --once and without
+	// --keep removes it.
 	Dir string `json:"dir"`
 	// Convention is the id of the convention that all parties signed, Terms the name of its terms.
 	Convention string      `json:"convention"`
 	Terms      string      `json:"terms"`
 	Parties    []PartyLine `json:"parties"`
 	Nodes      []NodeLine  `json:"nodes"`
-	// Hits holds the sensor hits that left the first party's territory, the strongest evidence first.
+	// Hits holds the sensor hits that left the first party's territory, the strongest evidence
+	// first.
 	Hits []HitLine `json:"hits"`
 	// Steps holds the printed steps of the story.
 	Steps []Step `json:"steps"`
-	// Statements has one line for each statement and addressee, and one for each that stays in its own ledger, in order of tendering.
+	// Statements has one line for each statement and addressee, and one for each that stays in its
+	// own ledger, in order of tendering.
 	Statements []StatementLine `json:"statements"`
 	// Rungs lists the climbed rungs with people to wake, in the order of their due times.
 	Rungs []RungLine `json:"rungs"`
@@ -36,7 +39,8 @@ type Report struct {
 	Observations []ObservationLine `json:"observations"`
 	// NotJudged lists facts that the exports do not show.
 	NotJudged []string `json:"not_judged"`
-	// Exit is the exit code that hotline-audit gives for these exports: 0 nothing to observe, 1 lapses only, 3 a rule or proof broken.
+	// Exit is the exit code that hotline-audit gives for these exports: 0 nothing to observe, 1
+	// lapses only, 3 a rule or proof broken.
 	Exit int `json:"audit_exit"`
 	// Elapsed is the length of the story in milliseconds.
 	Elapsed int64 `json:"elapsed"`
@@ -77,16 +81,18 @@ type Step struct {
 
 // StatementLine is the progress of one statement towards one addressee.
 type StatementLine struct {
-	ID           string        `json:"id"`
-	Kind         string        `json:"kind"`
-	From         hotline.Party `json:"from"`
-	To           hotline.Party `json:"to,omitempty"`           // absent: the statement stays in the ledger of From
-	Tendered     hotline.Time  `json:"tendered"`               // logged by From
-	Received     hotline.Time  `json:"received,omitempty"`     // logged by To
-	Acknowledged hotline.Time  `json:"acknowledged,omitempty"` // an officer of To signed the acknowledgement, logged by To
-	Entry        uint64        `json:"entry"`                  // in the log of From
-	Precedence   string        `json:"precedence"`
-	Case         string        `json:"case,omitempty"`
+	ID   string        `json:"id"`
+	Kind string        `json:"kind"`
+	From hotline.Party `json:"from"`
+	// absent: the statement stays in the ledger of From
+	To       hotline.Party `json:"to,omitempty"`
+	Tendered hotline.Time  `json:"tendered"`           // logged by From
+	Received hotline.Time  `json:"received,omitempty"` // logged by To
+	// an officer of To signed the acknowledgement, logged by To
+	Acknowledged hotline.Time `json:"acknowledged,omitempty"`
+	Entry        uint64       `json:"entry"` // in the log of From
+	Precedence   string       `json:"precedence"`
+	Case         string       `json:"case,omitempty"`
 }
 
 // RungLine is one climbed rung of a duty's ladder.
@@ -112,7 +118,8 @@ type ObservationLine struct {
 	Text  string        `json:"text"`
 }
 
-// Export writes a full export of the party's log to the new directory dir and returns its entries. The node of the party's auditor gives the log.
+// Export writes a full export of the party's log to the new directory dir and returns its entries.
+// The node of the party's auditor gives the log.
 func (p *Party) Export(ctx context.Context, dir string) ([][]byte, error) {
 	return p.exportBy(ctx, p.Officer("U1"), dir)
 }
@@ -237,7 +244,8 @@ func (r *Report) read(logs Logs) error {
 	return nil
 }
 
-// linesOf returns one line for each addressee of an own statement, and one for a statement without addressees.
+// linesOf returns one line for each addressee of an own statement, and one for a statement without
+// addressees.
 func linesOf(party hotline.Party, e *Logged) (list []StatementLine) {
 	st, h := e.Statement, &e.Statement.Header
 	line := StatementLine{ID: st.ID.String(), Kind: h.Kind.String(), From: party, Tendered: e.Entry.Time, Entry: e.Index, Precedence: h.Precedence.String()}

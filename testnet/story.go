@@ -22,7 +22,8 @@ var sampleFeed []byte
 
 // Story holds the settings of the story.
 type Story struct {
-	// Detections is the path of a Suricata EVE file for the first party's sensor; empty: the bundled sample.
+	// Detections is the path of a Suricata EVE file for the first party's sensor; empty: the
+	// bundled sample.
 	Detections string
 	// Begin is the zero of the steps' times.
 	Begin time.Time
@@ -30,7 +31,8 @@ type Story struct {
 	Tell func(Step)
 }
 
-// story is the state of one run of a Story: XA warns XB, and the other parties only test their lines.
+// story is the state of one run of a Story: XA warns XB, and the other parties only test their
+// lines.
 type story struct {
 	Story
 	w              *Network
@@ -41,9 +43,10 @@ type story struct {
 	report         *Report
 }
 
-// Run plays the story on a ready network: a warning with a timely answer, one without an answer, one that no officer releases, a line test, and an
-// audit of all logs. It waits only for events at the desks. It fails if any fact differs from the story, including the auditor's observations, or if
-// a process ends.
+// Run plays the story on a ready network: a warning with a timely answer, one without an answer,
+// one that no officer releases, a line test, and an audit of all logs. It waits only for events at
+// the desks. It fails if any fact differs from the story, including the auditor's observations, or
+// if a process ends.
 func (w *Network) Run(ctx context.Context, how Story) (report *Report, err error) {
 	err = w.whileUp(ctx, func(ctx context.Context) (err error) {
 		report, err = w.tell(ctx, how)
@@ -189,10 +192,12 @@ func (s *story) feed() (io.ReadCloser, error) {
 	return os.Open(s.Detections)
 }
 
-// maxTriage bounds the hits that the story puts into triage, since a person reads them. Hits that left the territory come first.
+// maxTriage bounds the hits that the story puts into triage, since a person reads them. Hits that
+// left the territory come first.
 const maxTriage = 256
 
-// sense reads the feed and puts its hits into triage. It returns the hits that left the territory, the strongest evidence first.
+// sense reads the feed and puts its hits into triage. It returns the hits that left the territory,
+// the strongest evidence first.
 func (s *story) sense(ctx context.Context) ([]hotline.Hit, error) {
 	in, err := s.feed()
 	if err != nil {

@@ -123,8 +123,9 @@ type report struct {
 	Exit int `json:"audit_exit"`
 }
 
-// TestStoryLeavesExactlyItsLapses defends the first command of a newcomer: three parties of real processes warn each other, and the auditor observes
-// only the two lapses of the story, each in the log of the party at fault.
+// TestStoryLeavesExactlyItsLapses defends the first command of a newcomer: three parties of real
+// processes warn each other, and the auditor observes only the two lapses of the story, each in the
+// log of the party at fault.
 func TestStoryLeavesExactlyItsLapses(t *testing.T) {
 	t.Parallel() // mostly waits for clocks
 	long.Test(t, "starts nine processes for half a minute")
@@ -157,7 +158,8 @@ func TestStoryLeavesExactlyItsLapses(t *testing.T) {
 	}
 }
 
-// checkReading fails unless the receiver's officer reads the facts of the automatic alert in the story.
+// checkReading fails unless the receiver's officer reads the facts of the automatic alert in the
+// story.
 func checkReading(t *testing.T, r *report) {
 	t.Helper()
 	for _, s := range r.Steps {
@@ -189,7 +191,8 @@ func checkStatements(t *testing.T, r *report) {
 		if len(s.ID) != 64 || s.Tendered == 0 {
 			t.Errorf("statement %+v has no id or was not tendered", s)
 		}
-		if s.To != "" && s.Received < s.Tendered && !(line && s.Received == 0) { // a line test may be undelivered when the logs are exported
+		if s.To != "" && s.Received < s.Tendered && !(line && s.Received == 0) {
+			// a line test may be undelivered when the logs are exported
 			t.Errorf("%s of %s was received at %d, tendered at %d", s.Kind, s.From, s.Received, s.Tendered)
 		}
 		owes := s.Kind == "alert" || s.Kind == "automatic-alert" || s.Kind == "inquiry"
@@ -207,8 +210,8 @@ func checkStatements(t *testing.T, r *report) {
 	}
 }
 
-// TestRecordedFeedLeadsToItsConclusions: a real sensor's recorded feed leads through the whole network to the conclusions that are stored beside it.
-// Two parties of one node are enough.
+// TestRecordedFeedLeadsToItsConclusions: a real sensor's recorded feed leads through the whole
+// network to the conclusions that are stored beside it. Two parties of one node are enough.
 func TestRecordedFeedLeadsToItsConclusions(t *testing.T) {
 	t.Parallel() // mostly waits for clocks
 	const feed = "../../shared/data/detections/suricata-eve.ndjson"

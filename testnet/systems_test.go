@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// Promise: the programs of officers and auditors compile for Windows and macOS. The test checks all types without making machine code, which would
-// take minutes.
+// Promise: the programs of officers and auditors compile for Windows and macOS. The test checks all
+// types without making machine code, which would take minutes.
 func TestProgramsFitOtherSystems(t *testing.T) {
 	t.Parallel()
 	long.Test(t, "reads the sources of all libraries")

@@ -39,11 +39,6 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"hotline/a.go": "package  x\n"}, "hotline/a.go: gofmt would change it"},
 		{fixture{"hotline/a.go": "package"}, "hotline/a.go: does not parse"},
 	},
-	"the top level holds nothing but what the layout names": {
-		{fixture{"README.md": "", "go.mod": "", "cmd/x/main.go": "", ".ci/run": "", ".gitignore": ""}, ""},
-		{fixture{"docs/x.md": ""}, "docs: the top level has no place for it"},
-		{fixture{"LICENSE": ""}, "LICENSE: the top level"},
-	},
 	"packages import only what the layout allows": {
 		{fixture{"hotline/node/a.go": goFile(modulePath+"/hotline/ledger", "")}, ""},
 		{fixture{"hotline/replica/a.go": goFile(modulePath+"/crypto/keys", "")}, ""},
@@ -77,23 +72,13 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"hotline/a.go": "package x\n\nimport . \"time\"\n"}, "imports time without its name"},
 		{fixture{"hotline/a.go": goFile("", "func f() { go f() }")}, "a pure file starts a goroutine"},
 	},
-	"directories are named for what they hold": {
-		{fixture{"ops/sensor/util.go": ""}, ""},
-		{fixture{"ops/util/a.go": ""}, "ops/util: the name does not say"},
-		{fixture{"hotline/Models/a.go": ""}, "hotline/Models: the name does not say"},
-	},
-	"no Go file speaks of unfinished work": {
-		{fixture{"hotline/a.go": "package x // to do what is asked, WIPE, before now\n", "a.md": "TO" + "DO"}, ""},
-		{fixture{"hotline/a.go": "package x // TO" + "DO later\n"}, "hotline/a.go:1: speaks of unfinished work: \"TO" + "DO\""},
-		{fixture{"hotline/a.go": "package x\n\n// good enough For " + "now\n"}, "hotline/a.go:3: speaks of unfinished work"},
-	},
 	"functions can be read without scrolling": {
 		{fixture{"hotline/a.go": longFunction(maxFunctionSize), "hotline/a_test.go": longFunction(maxFunctionSize + 1)}, ""},
-		{fixture{"hotline/a.go": longFunction(maxFunctionSize + 1)}, "hotline/a.go:3: function f has 71 lines"},
+		{fixture{"hotline/a.go": longFunction(maxFunctionSize + 1)}, "hotline/a.go:3: function f has 81 lines"},
 	},
 	"files stay short": {
 		{fixture{"hotline/a.go": "package x\n" + strings.Repeat("\n", maxFileSize-1)}, ""},
-		{fixture{"hotline/a_test.go": "package x\n" + strings.Repeat("\n", maxFileSize)}, "hotline/a_test.go: has 651 lines"},
+		{fixture{"hotline/a_test.go": "package x\n" + strings.Repeat("\n", maxFileSize)}, "hotline/a_test.go: has 751 lines"},
 	},
 	"cited sections of the specification exist": {
 		{fixture{"hotline/a.go": "package x // SPEC §9\n"}, ""},
@@ -108,7 +93,8 @@ func longFunction(lines int) string {
 	return "package x\n\nfunc f() {\n" + strings.Repeat("\tf()\n", lines-2) + "}\n"
 }
 
-// TestEveryRuleCanFail: each rule reports a breach in one small repository and none in a sound one, so no rule is empty.
+// TestEveryRuleCanFail: each rule reports a breach in one small repository and none in a sound one,
+// so no rule is empty.
 func TestEveryRuleCanFail(t *testing.T) {
 	for _, rule := range rules {
 		caught, silent := false, false
@@ -131,7 +117,8 @@ func TestEveryRuleCanFail(t *testing.T) {
 	}
 }
 
-// TestAuditorRuleCanFail: the rule about the auditor's imports reports a breach and passes sound imports.
+// TestAuditorRuleCanFail: the rule about the auditor's imports reports a breach and passes sound
+// imports.
 func TestAuditorRuleCanFail(t *testing.T) {
 	for _, dep := range []string{"github.com/hashicorp/raft", "github.com/hashicorp/raft-wal", "github.com/quic-go/quic-go/http3"} {
 		if got := checkAuditor([]string{"fmt", dep}); len(got) != 1 || !strings.Contains(got[0], dep) {

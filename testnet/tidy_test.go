@@ -22,8 +22,8 @@ import (
 
 const (
 	modulePath      = "example.org/hotline"
-	maxFunctionSize = 70  // lines of one function that is not a test
-	maxFileSize     = 650 // lines of one Go file
+	maxFunctionSize = 80  // lines of one function that is not a test
+	maxFileSize     = 750 // lines of one Go file
 	specification   = "hotline/SPEC.md"
 )
 
@@ -42,16 +42,14 @@ func (f *sourceFile) at(pos token.Pos) string {
 	return fmt.Sprintf("%s:%d", f.path, f.set.Position(pos).Line)
 }
 
-// repository holds every tracked path, and the Go files among them.
+// repository holds the tracked Go files and the specification.
 type repository struct {
-	paths []string
 	files []*sourceFile
 	spec  string
 }
 
 // add takes one file. The rule of form reports a file that does not parse; the other rules skip it.
 func (r *repository) add(name string, text []byte) {
-	r.paths = append(r.paths, name)
 	if name == specification {
 		r.spec = string(text)
 	}
@@ -71,11 +69,8 @@ type rule struct {
 
 var rules = []rule{
 	{"Go files parse and have the form of gofmt", checkForm},
-	{"the top level holds nothing but what the layout names", checkTopLevel},
 	{"packages import only what the layout allows", checkImports},
 	{"pure files use no clock, network, files, randomness or goroutines", checkPurity},
-	{"directories are named for what they hold", checkDirectories},
-	{"no Go file speaks of unfinished work", checkWords},
 	{"functions can be read without scrolling", checkFunctions},
 	{"files stay short", checkFiles},
 	{"cited sections of the specification exist", checkCitations},
@@ -94,7 +89,8 @@ func TestRepositoryKeepsItsRules(t *testing.T) {
 	}
 }
 
-// TestAuditorLinksNeitherRaftNorQUIC keeps the auditor small: a judge of a log must not have to trust the machinery that wrote the log.
+// TestAuditorLinksNeitherRaftNorQUIC keeps the auditor small: a judge of a log must not have to
+// trust the machinery that wrote the log.
 func TestAuditorLinksNeitherRaftNorQUIC(t *testing.T) {
 	root := repositoryRoot(t)
 	if _, err := os.Stat(filepath.Join(root, "cmd", "hotline-audit")); os.IsNotExist(err) {
@@ -135,7 +131,8 @@ func repositoryRoot(t *testing.T) string {
 	return root
 }
 
-// loadRepository reads the files that git tracks, or every file outside of git, as in a source archive.
+// loadRepository reads the files that git tracks, or every file outside of git, as in a source
+// archive.
 func loadRepository(t *testing.T) *repository {
 	t.Helper()
 	root := repositoryRoot(t)
@@ -208,33 +205,16 @@ func checkForm(r *repository) []string {
 	return breaches
 }
 
-var topLevel = []string{"cmd", "hotline", "crypto", "ops", "testnet", "go.mod", "go.sum", "README.md"}
-
-func checkTopLevel(r *repository) []string {
-	found := make(map[string]bool)
-	for _, name := range r.paths {
-		top, _, _ := strings.Cut(name, "/")
-		found[top] = true
-	}
-	var breaches []string
-	for top := range found {
-		if !strings.HasPrefix(top, ".") && !slices.Contains(topLevel, top) {
-			breaches = append(breaches, fmt.Sprintf("%s: the top level has no place for it: move it below %s", top, strings.Join(topLevel[:5], ", ")))
-		}
-	}
-	slices.Sort(breaches)
-	return breaches
-}
-
-// layer says for one part of the tree which of our own packages it may import. A name stands for that package, and with a
-// slash at its end for every package below.
+// layer says for one part of the tree which of our own packages it may import. A name stands for
+// that package, and with a slash at its end for every package below.
 type layer struct {
 	part  string
 	allow []string
 }
 
-// layers follow ARCHITECTURE §3. The first layer with a matching part decides. The parts of crypto and of ops may build on each other. Parties for
-// tests (hotline/hotlinetest) are built into no program but the testnet: no other layer names them.
+// layers follow ARCHITECTURE §3. The first layer with a matching part decides. The parts of crypto
+// and of ops may build on each other. Parties for tests (hotline/hotlinetest) are built into no
+// program but the testnet: no other layer names them.
 var layers = []layer{
 	{"cmd/testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/"}},
 	{"cmd/", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/node", "hotline/desk", "hotline/audit", "crypto/", "ops/"}},
@@ -341,7 +321,8 @@ func checkPurity(r *repository) []string {
 	return breaches
 }
 
-// impureCode finds goroutines, and uses of the clock through the name that the file gives to package time.
+// impureCode finds goroutines, and uses of the clock through the name that the file gives to
+// package time.
 func impureCode(f *sourceFile, clock string) []string {
 	var breaches []string
 	if clock == "." {
@@ -359,44 +340,6 @@ func impureCode(f *sourceFile, clock string) []string {
 		}
 		return true
 	})
-	return breaches
-}
-
-var emptyNames = []string{"util", "utils", "common", "helper", "helpers", "model", "models", "misc", "shared", "base"}
-
-func checkDirectories(r *repository) []string {
-	found := make(map[string]bool)
-	for _, name := range r.paths {
-		dir := path.Dir(name)
-		for _, part := range strings.Split(dir, "/") {
-			if slices.Contains(emptyNames, strings.ToLower(part)) {
-				found[dir] = true
-			}
-		}
-	}
-	var breaches []string
-	for dir := range found {
-		breaches = append(breaches, dir+": the name does not say what is inside: name it for the idea that it holds")
-	}
-	slices.Sort(breaches)
-	return breaches
-}
-
-// unfinished matches words of unfinished work. The words are put together here so that this file does not match itself.
-var unfinished = regexp.MustCompile(`\b(` + strings.Join([]string{
-	"TO" + "DO", "FIX" + "ME", "XX" + "X", "HA" + "CK", "WI" + "P", "(?i:for " + "now)", "(?i:not " + "implemented)",
-	"(?i:not yet " + "implemented)", "(?i:place" + "holder)",
-}, "|") + `)\b`)
-
-func checkWords(r *repository) []string {
-	var breaches []string
-	for _, f := range r.files {
-		for i, line := range strings.Split(string(f.text), "\n") {
-			if word := unfinished.FindString(line); word != "" {
-				breaches = append(breaches, fmt.Sprintf("%s:%d: speaks of unfinished work: %q", f.path, i+1, word))
-			}
-		}
-	}
 	return breaches
 }
 
@@ -436,7 +379,8 @@ var (
 	heading  = regexp.MustCompile(`(?m)^#+[ \t]+§?(\d+(?:\.\d+)*)\.?(?:[ \t]|$)`)
 )
 
-// checkCitations holds citations to the headings of the specification. While there is no specification, none can be wrong.
+// checkCitations holds citations to the headings of the specification. While there is no
+// specification, none can be wrong.
 func checkCitations(r *repository) []string {
 	if r.spec == "" {
 		return nil

@@ -20,8 +20,9 @@ import (
 // sessionBlocks matches the fenced blocks of the tutorial.
 var sessionBlocks = regexp.MustCompile("(?ms)^```sh session\n(.*?)^```$")
 
-// Promise: the commands of the tutorial work unchanged. Two parties make their keys and a convention, an alert is released, received and
-// acknowledged, and the audit of the logs gives no observation.
+// Promise: the commands of the tutorial work unchanged. Two parties make their keys and a
+// convention, an alert is released, received and acknowledged, and the audit of the logs gives no
+// observation.
 func TestTutorial(t *testing.T) {
 	t.Parallel() // mostly waits for other programs
 	long.Test(t, "builds and runs whole daemons")
@@ -70,7 +71,8 @@ func TestTutorial(t *testing.T) {
 	}
 }
 
-// endDaemons ends the daemons that setup has started below a directory, and waits for their end. Each has a session of its own.
+// endDaemons ends the daemons that setup has started below a directory, and waits for their end.
+// Each has a session of its own.
 func endDaemons(t *testing.T, below string) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(below, "session", "X?", "X?-1", "hotlined.pid"))

@@ -11,8 +11,8 @@ import (
 
 const verifierDir = "../hotline/testdata/verifier"
 
-// verifierProgram returns the program that runs the other verifier. If the verifier cannot run, the result is "", or the test fails if
-// HOTLINE_VERIFIER_REQUIRED is set.
+// verifierProgram returns the program that runs the other verifier. If the verifier cannot run, the
+// result is "", or the test fails if HOTLINE_VERIFIER_REQUIRED is set.
 func verifierProgram(t *testing.T) string {
 	t.Helper()
 	node, err := exec.LookPath("node")
@@ -29,8 +29,9 @@ func verifierProgram(t *testing.T) string {
 	return node
 }
 
-// otherVerifier checks the exports of a run with the verifier that shares no code with this program. Every tree, checkpoint, signature, tender and
-// receipt must be valid, and the lapses must equal the auditor's.
+// otherVerifier checks the exports of a run with the verifier that shares no code with this
+// program. Every tree, checkpoint, signature, tender and receipt must be valid, and the lapses must
+// equal the auditor's.
 func otherVerifier(t *testing.T, r *report) {
 	t.Helper()
 	node := verifierProgram(t)

@@ -16,7 +16,8 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// Attack writes alerts of the second party's sensor: traffic from eight addresses of 198.51.100.0/24 into VictimTerritory, as many as one hit needs.
+// Attack writes alerts of the second party's sensor: traffic from eight addresses of
+// 198.51.100.0/24 into VictimTerritory, as many as one hit needs.
 func (w *Network) Attack() error {
 	f, err := os.OpenFile(w.Feed(), os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {
@@ -61,7 +62,8 @@ func (o *Officer) act(ctx context.Context, kind hotline.Kind, about string, a of
 	return m, sent, err
 }
 
-// victim plays an attack from XA's networks that XB sees first. XB asks, XA adopts the inquiry, and XA's duty begins.
+// victim plays an attack from XA's networks that XB sees first. XB asks, XA adopts the inquiry, and
+// XA's duty begins.
 func (s *story) victim(ctx context.Context) error {
 	if !s.w.sensor {
 		return nil

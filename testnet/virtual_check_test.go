@@ -11,12 +11,14 @@ import (
 )
 
 const (
-	// promptly bounds the delay of a clock after its time, and soon the delay after a new leader began to act.
+	// promptly bounds the delay of a clock after its time, and soon the delay after a new leader
+	// began to act.
 	promptly hotline.Time = 2000
 	soon     hotline.Time = 1000
 )
 
-// checkPrompt returns an error for each clock committed later than promptly after its time, or than soon after a new leader began.
+// checkPrompt returns an error for each clock committed later than promptly after its time, or than
+// soon after a new leader began.
 func checkPrompt(logs testnet.Logs, outages map[hotline.Party][]outage) error {
 	var errs []error
 	for party, log := range logs {
@@ -36,8 +38,9 @@ func checkPrompt(logs testnet.Logs, outages map[hotline.Party][]outage) error {
 	return errors.Join(errs...)
 }
 
-// checkPages returns an error if an officer was woken about a duty that was done already. A watching desk receives both events in the order of its
-// node's log; the leader's log output may be slightly behind.
+// checkPages returns an error if an officer was woken about a duty that was done already. A
+// watching desk receives both events in the order of its node's log; the leader's log output may be
+// slightly behind.
 func checkPages(list []heard) error {
 	type place struct {
 		matter
@@ -70,7 +73,8 @@ type verdict struct {
 	due     hotline.Time
 }
 
-// verdicts derives the late duties of a party from the statements of its log, without the ledger's code.
+// verdicts derives the late duties of a party from the statements of its log, without the ledger's
+// code.
 func verdicts(party hotline.Party, log []testnet.Logged) (map[verdict]hotline.Time, error) {
 	b, err := testnet.Duties(party, log)
 	if err != nil {
@@ -88,8 +92,8 @@ func verdicts(party hotline.Party, log []testnet.Logged) (map[verdict]hotline.Ti
 // open holds the duties that each party's own nodes show as open and overdue.
 type open map[hotline.Party]map[verdict]bool
 
-// checkVerdicts compares three verdicts about every duty: the auditor's, the one of the party's own ledger, and the one derived from the statements
-// alone.
+// checkVerdicts compares three verdicts about every duty: the auditor's, the one of the party's own
+// ledger, and the one derived from the statements alone.
 func checkVerdicts(logs testnet.Logs, found []audit.Observation, shown open) error {
 	var errs []error
 	for party, log := range logs {
@@ -135,14 +139,16 @@ func checkVerdicts(logs testnet.Logs, found []audit.Observation, shown open) err
 
 // answerOf holds the signed answers of one addressee to a statement, from the sender's log.
 type answerOf struct {
-	received     hotline.Time // by the addressee's receipt
-	acknowledged hotline.Time // time in the addressee's log, from the tender; 0: no acknowledgement came
-	escalated    bool         // the addressee's group reported that no person acknowledged in time
+	received hotline.Time // by the addressee's receipt
+	// time in the addressee's log, from the tender; 0: no acknowledgement came
+	acknowledged hotline.Time
+	escalated    bool // the addressee's group reported that no person acknowledged in time
 	precedence   hotline.Precedence
 }
 
-// checkPairs compares the addressee's signatures in the sender's log with the addressee's own log: both must agree if an officer acknowledged in
-// time. The sender's view is provisional. It may be newer or older than the addressee's signatures, but must not contradict them.
+// checkPairs compares the addressee's signatures in the sender's log with the addressee's own log:
+// both must agree if an officer acknowledged in time. The sender's view is provisional. It may be
+// newer or older than the addressee's signatures, but must not contradict them.
 func checkPairs(logs testnet.Logs, terms hotline.Terms) error {
 	var errs []error
 	late := map[hotline.Party]map[verdict]hotline.Time{}
@@ -167,7 +173,8 @@ func checkPairs(logs testnet.Logs, terms hotline.Terms) error {
 			if a.acknowledged > 0 {
 				says = a.acknowledged >= due
 			}
-			if says != isLate && (says || due < log[len(log)-1].Entry.Time-day) { // an escalation may not have arrived yet
+			if says != isLate && (says || due < log[len(log)-1].Entry.Time-day) {
+				// an escalation may not have arrived yet
 				errs = append(errs, fmt.Errorf("%s of %s at %s: by what the sender holds it was acknowledged late: %v; by the addressee's log: %v",
 					k.id.Short(), party, k.at, says, isLate))
 			}

@@ -6,13 +6,15 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// The virtual network has faults at random times from the seed. A line between two parties is cut for hours. A node stops in good order, as for an
-// update, or is lost without notice: the leader, a follower, or a majority.
+// The virtual network has faults at random times from the seed. A line between two parties is cut
+// for hours. A node stops in good order, as for an update, or is lost without notice: the leader, a
+// follower, or a majority.
 
 const (
 	cutEvery   = 30 * time.Hour // in the whole network
 	faultEvery = 18 * time.Hour
-	// wary is the time around the beginning and end of a fault in which no time is skipped, so that the other nodes notice the change.
+	// wary is the time around the beginning and end of a fault in which no time is skipped, so that
+	// the other nodes notice the change.
 	wary = 45 * time.Second
 )
 

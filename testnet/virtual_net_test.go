@@ -9,14 +9,15 @@ import (
 	"github.com/quic-go/quic-go/testutils/simnet"
 )
 
-// latency is the travel time of a packet. packetQueue bounds the undelivered packets to one address; further ones are lost.
+// latency is the travel time of a packet. packetQueue bounds the undelivered packets to one
+// address; further ones are lost.
 const (
 	latency     = 15 * time.Millisecond
 	packetQueue = 4096
 )
 
-// packets carries the nodes' packets in memory and on virtual time. Addresses are 10.0.PARTY.NODE. A test can cut the line between two parties, and
-// silence a single address.
+// packets carries the nodes' packets in memory and on virtual time. Addresses are 10.0.PARTY.NODE.
+// A test can cut the line between two parties, and silence a single address.
 type packets struct {
 	mu    sync.Mutex
 	hosts map[string]*host
@@ -108,7 +109,8 @@ func (n *packets) severed(a, b byte) bool {
 	return n.cut[between(a, b)]
 }
 
-// quiet waits for a moment without undelivered packets, for at most a second: while a clock is set forward, no other node may read it.
+// quiet waits for a moment without undelivered packets, for at most a second: while a clock is set
+// forward, no other node may read it.
 func (n *packets) quiet() bool {
 	for range 500 {
 		synctest.Wait()

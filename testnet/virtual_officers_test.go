@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// The officers of the virtual network detect, decide, write, answer and sleep at random times from the seed.
+// The officers of the virtual network detect, decide, write, answer and sleep at random times from
+// the seed.
 
 const day = 24 * hotline.Time(time.Hour/time.Millisecond)
 
@@ -24,8 +25,8 @@ func (w *world) roll(n int64) int64 {
 // chance returns true with a probability in percent.
 func (w *world) chance(percent int64) bool { return w.roll(100) < percent }
 
-// later plans an officer's act for a duty with a term in milliseconds: mostly in time, sometimes late, sometimes never. The officers of some parties
-// sleep in the first six hours of a day.
+// later plans an officer's act for a duty with a term in milliseconds: mostly in time, sometimes
+// late, sometimes never. The officers of some parties sleep in the first six hours of a day.
 func (p *party) later(term int64, do func()) {
 	var delay int64
 	if term == 0 {
@@ -49,7 +50,8 @@ func (p *party) plan(at hotline.Time, do func()) {
 	p.w.at(at, do)
 }
 
-// hand submits a statement and then calls then. If the group is down, the officer tries again after a while.
+// hand submits a statement and then calls then. If the group is down, the officer tries again after
+// a while.
 func (p *party) hand(made func() *hotline.Statement, then func(*hotline.Statement)) {
 	st := made()
 	_, err := p.ask(&desk.Request{Submit: &desk.SubmitRequest{Statement: st.Raw}})
@@ -59,7 +61,8 @@ func (p *party) hand(made func() *hotline.Statement, then func(*hotline.Statemen
 		then(st)
 	case errors.Is(err, errGroupDown):
 		p.plan(p.w.now()+hotline.Time((10*time.Minute).Milliseconds()), func() { p.hand(made, then) })
-	case hotline.CodeOf(err) == hotline.CodeNotOwed: // another officer, or the group itself, has done it
+	case hotline.CodeOf(err) == hotline.CodeNotOwed:
+		// another officer, or the group itself, has done it
 		p.w.history.note(p.w.now(), "%s: %s is not owed any more: %v", p.Code, st.Header.Kind, err)
 	default:
 		p.w.t.Errorf("%s hands in %s: %v", p.Code, st.Header.Kind, err)
@@ -123,7 +126,8 @@ func (p *party) assess(detection *hotline.Statement) {
 	})
 }
 
-// alert alerts the named parties, sometimes not all of them; after the deadline the group alerts the others.
+// alert alerts the named parties, sometimes not all of them; after the deadline the group alerts
+// the others.
 func (p *party) alert(assessment *hotline.Statement, to []hotline.Party) {
 	if len(to) > 1 && p.w.chance(20) {
 		to = to[:1]

@@ -62,7 +62,8 @@ func (e *evidence) pick(t *testing.T, fits func(*hotline.Due) bool) (int, *testn
 
 func acknowledging(d *hotline.Due) bool { return d.Duty == hotline.DutyAcknowledge && d.Permille > 0 }
 
-// planted tests each check: it plants one fault in the evidence of a sound run, and the check must find it.
+// planted tests each check: it plants one fault in the evidence of a sound run, and the check must
+// find it.
 func planted(t *testing.T, sound *evidence) {
 	for _, c := range []struct {
 		name, check, want string

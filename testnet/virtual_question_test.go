@@ -17,15 +17,17 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// assembly is a question to a network of five parties, with the disclosed bodies of the question and its positions.
+// assembly is a question to a network of five parties, with the disclosed bodies of the question
+// and its positions.
 type assembly struct {
 	*world
 	question *hotline.Statement
 	bodies   []string
 }
 
-// Promise: among five running parties, the lapses of XA lead to a question with the record of the lapses. Three parties agree, XA dissents and XE is
-// silent. Two programs without common code count the same from nothing but the dossier and the id of the convention, which proves its root keys.
+// Promise: among five running parties, the lapses of XA lead to a question with the record of the
+// lapses. Three parties agree, XA dissents and XE is silent. Two programs without common code count
+// the same from nothing but the dossier and the id of the convention, which proves its root keys.
 func TestFivePartiesAnswerAQuestion(t *testing.T) {
 	t.Parallel()
 	long.Test(t, "runs five daemons over six virtual hours")
@@ -71,7 +73,8 @@ func (w *world) wait(d time.Duration) {
 	}
 }
 
-// lapses lets XA acknowledge one text of XB late and another not at all, and returns the record by the log of XB.
+// lapses lets XA acknowledge one text of XB late and another not at all, and returns the record by
+// the log of XB.
 func (a *assembly) lapses() *hotline.Record {
 	xa, xb, begin := a.party("XA"), a.party("XB"), a.now()
 	for _, late := range []bool{true, false} {
@@ -153,7 +156,8 @@ func countOf(t *testing.T, dossier string, convention hotline.ID) *hotline.Count
 	return counts[0]
 }
 
-// otherCount returns the count of the verifier that shares no code with this program; nil if it cannot run.
+// otherCount returns the count of the verifier that shares no code with this program; nil if it
+// cannot run.
 func otherCount(t *testing.T, dossier string, convention hotline.ID) *hotline.Count {
 	t.Helper()
 	program := verifierProgram(t)

@@ -16,16 +16,20 @@ const (
 	quietParties = 9 // one more than the witnesses of a log and its owner
 	quietHours   = 4
 	hour         = day / 24
-	// Every quietPace all nodes' clocks are set forward over all but quietAwake. In the remaining time every node does the work of the skipped time.
+	// Every quietPace all nodes' clocks are set forward over all but quietAwake. In the remaining
+	// time every node does the work of the skipped time.
 	quietPace  = hotline.Time(10 * 60_000)
 	quietAwake = 20 * time.Second
 )
 
-// Promise: an idle network becomes quiet. Idle parties that witness each other log at most one witnessed entry an hour each, with the clock entry
-// for its time, no more entries than hours, and soon none at all. A witnessed entry causes no new checkpoint, since other witnesses would record it.
+// Promise: an idle network becomes quiet. Idle parties that witness each other log at most one
+// witnessed entry an hour each, with the clock entry for its time, no more entries than hours, and
+// soon none at all. A witnessed entry causes no new checkpoint, since other witnesses would record
+// it.
 //
-// Idle means that no deadline is open and that the terms have no tests of lines and watches, which would make entries for each pair and hour. Links,
-// hellos, checkpoints and the cosignatures of 7 witnesses for each log continue.
+// Idle means that no deadline is open and that the terms have no tests of lines and watches, which
+// would make entries for each pair and hour. Links, hellos, checkpoints and the cosignatures of 7
+// witnesses for each log continue.
 func TestIdleNetworkFallsSilent(t *testing.T) {
 	t.Parallel()
 	dir := fastDir(t)

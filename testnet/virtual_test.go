@@ -20,9 +20,10 @@ var (
 	virtualSeed = flag.Uint64("virtual.seed", 1, "seed of its plan")
 )
 
-// Promise: in a network of five parties with late and sleeping officers, cut lines, and lost leaders and majorities, every clock of every duty fires
-// once. No clock fires before its time, nor later than 2 s after it or 1 s after a new leader began. No officer is paged about a duty that is done.
-// The verdicts of the auditor, of the party and of the other side agree.
+// Promise: in a network of five parties with late and sleeping officers, cut lines, and lost
+// leaders and majorities, every clock of every duty fires once. No clock fires before its time, nor
+// later than 2 s after it or 1 s after a new leader began. No officer is paged about a duty that is
+// done. The verdicts of the auditor, of the party and of the other side agree.
 func TestObligationsOverDays(t *testing.T) {
 	t.Parallel()
 	days := *virtualDays
@@ -49,7 +50,8 @@ func TestObligationsOverDays(t *testing.T) {
 	w.judge(t, logs, dirs, shown)
 }
 
-// fastDir returns a directory in memory if the machine has one. These tests cut no power, and every entry is synced.
+// fastDir returns a directory in memory if the machine has one. These tests cut no power, and every
+// entry is synced.
 func fastDir(t *testing.T) string {
 	if info, err := os.Stat("/dev/shm"); err != nil || !info.IsDir() {
 		return t.TempDir()
@@ -130,7 +132,8 @@ func (w *world) judge(t *testing.T, logs testnet.Logs, dirs []string, shown open
 	planted(t, e)
 }
 
-// tell logs the number of events of each kind: a run without late duties and faults would prove nothing.
+// tell logs the number of events of each kind: a run without late duties and faults would prove
+// nothing.
 func (w *world) tell(t *testing.T, logs testnet.Logs, observed int) {
 	count := map[string]int{}
 	for _, log := range logs {

@@ -22,8 +22,9 @@ const (
 	longWork = 12 * time.Minute
 )
 
-// Promise: with open links, signatures of other parties alone prove the time of a logged notification to within 15 s in the median (SPEC §7.10,
-// §7.13). This holds after long work without other entries, and even from the sender's log alone.
+// Promise: with open links, signatures of other parties alone prove the time of a logged
+// notification to within 15 s in the median (SPEC §7.10, §7.13). This holds after long work without
+// other entries, and even from the sender's log alone.
 func TestNotificationsHaveANarrowProvableInterval(t *testing.T) {
 	t.Parallel()
 	dir := fastDir(t)
@@ -62,7 +63,8 @@ func TestNotificationsHaveANarrowProvableInterval(t *testing.T) {
 	}
 }
 
-// notifies lets the officers of a party detect an event and warn another party after long work, twice.
+// notifies lets the officers of a party detect an event and warn another party after long work,
+// twice.
 func (p *party) notifies(to hotline.Party) {
 	random := rand.New(rand.NewPCG(uint64(p.code), 1))
 	work := func() { time.Sleep(longWork + time.Duration(random.Int64N(int64(30*time.Second)))) }
@@ -77,7 +79,8 @@ func (p *party) notifies(to hotline.Party) {
 	time.Sleep(wary)
 }
 
-// widths audits the exports in dirs, and returns the widths of the provable intervals of their alerts.
+// widths audits the exports in dirs, and returns the widths of the provable intervals of their
+// alerts.
 func (w *world) widths(t *testing.T, logs testnet.Logs, dirs []string) (list []time.Duration) {
 	t.Helper()
 	r, err := audit.Replay(context.Background(), dirs, audit.Options{Convention: w.parties[0].Convention.ID, TempDir: t.TempDir()})

@@ -27,8 +27,9 @@ import (
 	"example.org/hotline/testnet"
 )
 
-// world is a network of parties in one bubble of virtual time: unmodified daemons with Raft and QUIC, with packets in memory and files in a
-// directory. The nodes' clocks run with the bubble's clock. Over hours without a deadline or an act all clocks are set forward together, as if every
+// world is a network of parties in one bubble of virtual time: unmodified daemons with Raft and
+// QUIC, with packets in memory and files in a directory. The nodes' clocks run with the bubble's
+// clock. Over hours without a deadline or an act all clocks are set forward together, as if every
 // machine had been suspended, so a month takes only the time of its events.
 type world struct {
 	t         *testing.T
@@ -66,7 +67,8 @@ type party struct {
 	failing bool // one of its nodes has a fault now
 }
 
-// outage is a time without a leader. From is its beginning, To the time at which a new leader began to act; 0: none has.
+// outage is a time without a leader. From is its beginning, To the time at which a new leader began
+// to act; 0: none has.
 type outage struct{ From, To hotline.Time }
 
 // seat is the place of one node; the node may be stopped.
@@ -79,8 +81,8 @@ type seat struct {
 
 var virtualPassphrase = []byte("only for a virtual network")
 
-// virtualTerms returns the crisis terms with a final report due within days, so that a month has many of them, and with few tests of lines and
-// watches.
+// virtualTerms returns the crisis terms with a final report due within days, so that a month has
+// many of them, and with few tests of lines and watches.
 func virtualTerms() hotline.Terms {
 	t := hotlinetest.Terms("crisis")
 	t.LineTest, t.WatchTest = (12 * time.Hour).Milliseconds(), (24 * time.Hour).Milliseconds()
@@ -88,7 +90,8 @@ func virtualTerms() hotline.Terms {
 	return t
 }
 
-// makeWorld returns a world with one party for each number of nodes in sizes. The parties do not witness each other. It must run inside the bubble.
+// makeWorld returns a world with one party for each number of nodes in sizes. The parties do not
+// witness each other. It must run inside the bubble.
 func makeWorld(t *testing.T, dir string, seed uint64, sizes ...int) *world {
 	return makeWorldOf(t, dir, seed, virtualTerms(), false, sizes...)
 }
@@ -269,7 +272,8 @@ func (p *party) ask(r *desk.Request) (last *desk.Reply, err error) {
 			cancel()
 			switch hotline.CodeOf(err) {
 			case "", hotline.CodeNotLeader, hotline.CodeUnknown, hotline.CodeInternal, hotline.CodeBusy:
-			case hotline.CodeBehind, hotline.CodeNotFound: // of a node that still reads its log after a start
+			case hotline.CodeBehind, hotline.CodeNotFound:
+				// of a node that still reads its log after a start
 			default:
 				return nil, err
 			}
@@ -325,9 +329,11 @@ func (w *world) run(end hotline.Time) {
 }
 
 const (
-	// settle is the time for a group to finish the consequences of a clock or an act before time is skipped.
+	// settle is the time for a group to finish the consequences of a clock or an act before time is
+	// skipped.
 	settle = 3 * time.Second
-	// approach is the time between the end of a skip and the next event: nodes check their clocks every second.
+	// approach is the time between the end of a skip and the next event: nodes check their clocks
+	// every second.
 	approach = 1200 * time.Millisecond
 )
 
@@ -372,7 +378,8 @@ func (w *world) party(code hotline.Party) *party {
 	return w.parties[i]
 }
 
-// nextClock returns the time of the earliest clock that has not fired, over all groups with a leader.
+// nextClock returns the time of the earliest clock that has not fired, over all groups with a
+// leader.
 func (w *world) nextClock() hotline.Time {
 	next := w.end + w.end
 	for _, p := range w.parties {
@@ -387,7 +394,8 @@ func (w *world) nextClock() hotline.Time {
 	return next
 }
 
-// export exports the log of every node, and returns the longest log of each party with its directory.
+// export exports the log of every node, and returns the longest log of each party with its
+// directory.
 func (w *world) export() (testnet.Logs, []string) {
 	logs, dirs := testnet.Logs{}, []string{}
 	for _, p := range w.parties {

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: the command makes and checks a dossier, with the exit code of its content; a missing or superfluous argument is a usage error of one line
-// that makes nothing.
+// Promise: the command makes and checks a dossier, with the exit code of its content; a missing or
+// superfluous argument is a usage error of one line that makes nothing.
 func TestDossierCommand(t *testing.T) {
 	var id string
 	dir, convention := journal(t, func(j *hotlinetest.Journal) {
@@ -28,7 +28,8 @@ func TestDossierCommand(t *testing.T) {
 		out  string
 		err  string
 	}{
-		{[]string{"dossier", "XA/" + id[:12], "--out", out, dir}, audit.ExitProtocol, "1 entries with their proofs", ""}, // its log has no voters
+		// its log has no voters
+		{[]string{"dossier", "XA/" + id[:12], "--out", out, dir}, audit.ExitProtocol, "1 entries with their proofs", ""},
 		{[]string{"dossier", "--check", out, "--convention", convention.String()}, audit.ExitProtocol, "is whole", ""},
 		{[]string{"dossier", id, "--out", out, dir}, audit.ExitUnusable, "", "exists already"},
 		{[]string{"dossier", id, "--out", no}, audit.ExitUnusable, "", "at least one export"},
@@ -50,7 +51,8 @@ func TestDossierCommand(t *testing.T) {
 	}
 	t.Chdir(out)
 	ran := 0
-	for line := range strings.Lines(readme(t, out)) { // the commands in its README.txt work unchanged
+	for line := range strings.Lines(readme(t, out)) {
+		// the commands in its README.txt work unchanged
 		if args, ok := strings.CutPrefix(strings.TrimSpace(line), "hotline-audit "); ok {
 			ran++
 			if code, _, stderr := call(strings.Fields(args)...); code != audit.ExitProtocol || stderr != "" {

@@ -32,7 +32,8 @@ func (o *outside) put(name string, b []byte) {
 	}
 }
 
-// proven returns a text from XA to XB with its proof: entry 1 of 2, under a checkpoint that all other parties have cosigned.
+// proven returns a text from XA to XB with its proof: entry 1 of 2, under a checkpoint that all
+// other parties have cosigned.
 func proven(t *testing.T, codes ...hotline.Party) *outside {
 	t.Helper()
 	return provenUnder(t, hotline.PairScope("XA", "XB"), codes...)
@@ -86,8 +87,9 @@ func provenUnder(t *testing.T, scope hotline.Scope, codes ...hotline.Party) *out
 	return o
 }
 
-// Promise: an outsider with a proof, the entry or its leaf hash, and the documents learns the statement's place, its witnesses, and their
-// independence. A proof of another entry, a forged one, and missing documents end with 2.
+// Promise: an outsider with a proof, the entry or its leaf hash, and the documents learns the
+// statement's place, its witnesses, and their independence. A proof of another entry, a forged one,
+// and missing documents end with 2.
 func TestInclusionForAnOutsider(t *testing.T) {
 	three, two := proven(t, "XA", "XB", "XC"), proven(t, "XA", "XB")
 	for _, c := range []struct {
@@ -130,8 +132,8 @@ func TestInclusionForAnOutsider(t *testing.T) {
 	}
 }
 
-// Promise: the sender's signature covers the parties that a statement concerns. If a log files the statement under other parties, its addressee still
-// does not count as an independent witness.
+// Promise: the sender's signature covers the parties that a statement concerns. If a log files the
+// statement under other parties, its addressee still does not count as an independent witness.
 func TestInclusionUnderAnotherScope(t *testing.T) {
 	for _, scope := range []hotline.Scope{hotline.Common(), hotline.PairScope("XA", "XC")} {
 		o := provenUnder(t, scope, "XA", "XB", "XC", "XD")

@@ -41,7 +41,8 @@ func writeEverything(out io.Writer, r *audit.Report) error {
 		{"cross", r.WriteCrossJSON},
 		{"stats", figures.WriteJSON},
 	} {
-		fmt.Fprintf(w, "%s%q: ", map[bool]string{true: "{\n", false: ","}[i == 0], part.name) // an error stays in w until Flush
+		// an error stays in w until Flush
+		fmt.Fprintf(w, "%s%q: ", map[bool]string{true: "{\n", false: ","}[i == 0], part.name)
 		if err := part.write(w); err != nil {
 			return err
 		}

@@ -30,7 +30,8 @@ func (in *inputs) flags(c *cobra.Command) {
 	f.IntVar(&in.workers, "workers", 0, "goroutines that verify signatures (default: one for each processor)")
 }
 
-// pinned reads the value of --convention. Without the flag the id is zero, so no auditor can demand the zero id.
+// pinned reads the value of --convention. Without the flag the id is zero, so no auditor can demand
+// the zero id.
 func pinned(text string) (id hotline.ID, err error) {
 	if text == "" {
 		return id, nil

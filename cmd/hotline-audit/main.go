@@ -1,5 +1,6 @@
-// Command hotline-audit verifies and replays exported logs on the auditor's own machine, without network and key. The work is in package
-// hotline/audit. Start with command, which lists the subcommands, and with inputs.judge, which audits the exports.
+// Command hotline-audit verifies and replays exported logs on the auditor's own machine, without
+// network and key. The work is in package hotline/audit. Start with command, which lists the
+// subcommands, and with inputs.judge, which audits the exports.
 package main
 
 import (

@@ -15,7 +15,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// journal returns the directory of a full export of XA's log, with its documents, and the convention's id.
+// journal returns the directory of a full export of XA's log, with its documents, and the
+// convention's id.
 func journal(t *testing.T, more func(j *hotlinetest.Journal)) (dir string, convention hotline.ID) {
 	t.Helper()
 	a, b := hotlinetest.NewParty("XA", "cmd"), hotlinetest.NewParty("XB", "cmd")
@@ -54,7 +55,8 @@ func call(args ...string) (code int, stdout, stderr string) {
 	return code, out.String(), errs.String()
 }
 
-// Promise: a clean log, a broken rule and unusable input have different exit codes, and every error is one line.
+// Promise: a clean log, a broken rule and unusable input have different exit codes, and every error
+// is one line.
 func TestExitCodes(t *testing.T) {
 	good, id := journal(t, nil)
 	bad, _ := journal(t, func(j *hotlinetest.Journal) {
@@ -103,8 +105,9 @@ func TestJSON(t *testing.T) {
 	}
 }
 
-// Promise: a fork between two exports is written to a file. The file and the convention's id alone show the proof. A file without a proof ends with
-// exit code 2 and one line, and the other files are still shown.
+// Promise: a fork between two exports is written to a file. The file and the convention's id alone
+// show the proof. A file without a proof ends with exit code 2 and one line, and the other files
+// are still shown.
 func TestProofOfAFork(t *testing.T) {
 	detection := func(at hotline.Time) func(*hotlinetest.Journal) {
 		return func(j *hotlinetest.Journal) { j.Send(j.Party.Text(at, "XB", "words"), at) }
@@ -140,7 +143,8 @@ func TestProofOfAFork(t *testing.T) {
 	}
 }
 
-// TestErrorsArePrintable: control characters in a name are escaped in an error, so they cannot move the terminal's cursor.
+// TestErrorsArePrintable: control characters in a name are escaped in an error, so they cannot move
+// the terminal's cursor.
 func TestErrorsArePrintable(t *testing.T) {
 	for _, args := range [][]string{{"replay", "--from\x1b[2J", "x"}, {"proof", "a\x1b[2J\xff"}, {"\x1b[2J"}, {"replay", "a\x1b[2J\xff"}} {
 		if code, _, stderr := call(args...); code != audit.ExitUnusable || !utf8.ValidString(stderr) || strings.Contains(stderr, "\x1b") || strings.Count(stderr, "\n") != 1 {

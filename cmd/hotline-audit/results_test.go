@@ -18,7 +18,8 @@ func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"hotline-audit": main})
 }
 
-// TestResults runs the scripts in testdata: an auditor's commands, their output, and the exit codes. XA is a sound log, bad a log with a broken rule.
+// TestResults runs the scripts in testdata: an auditor's commands, their output, and the exit
+// codes. XA is a sound log, bad a log with a broken rule.
 func TestResults(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata",
@@ -34,7 +35,8 @@ func TestResults(t *testing.T) {
 	})
 }
 
-// exits CODE COMMAND... runs a command and fails unless its exit code is CODE. Standard error must have one line for code 2, and be empty otherwise.
+// exits CODE COMMAND... runs a command and fails unless its exit code is CODE. Standard error must
+// have one line for code 2, and be empty otherwise.
 func exits(ts *testscript.TestScript, _ bool, args []string) {
 	if len(args) < 2 {
 		ts.Fatalf("usage: exits CODE COMMAND...")

@@ -121,7 +121,8 @@ func (f *reviewing) annex() ([]audit.Article, error) {
 	return list, nil
 }
 
-// parseAnnex reads articles. Each duty stands in one article at most, so that nothing is counted twice.
+// parseAnnex reads articles. Each duty stands in one article at most, so that nothing is counted
+// twice.
 func parseAnnex(text []byte) (list []audit.Article, err error) {
 	var in struct {
 		Article []struct {

@@ -33,7 +33,8 @@ func TestScriptsOfTheStory(t *testing.T) {
 	})
 }
 
-// Promise: verdicts --json and cross --json print one JSON object: the report with the duties or the gaps; json prints all of them as one.
+// Promise: verdicts --json and cross --json print one JSON object: the report with the duties or
+// the gaps; json prints all of them as one.
 func TestJSONOfDutiesAndSides(t *testing.T) {
 	story := t.TempDir()
 	tell(t, story)
@@ -160,8 +161,9 @@ func (p *party) write(dir string, entries [][]byte) {
 	}
 }
 
-// tell writes the logs XA and XB of one story to dir: a late alert, acknowledged in time. Beside them lie XB-bare, in which XB left out a receipted
-// statement, XB-short, which ends before XB's first statement, and pair exports.
+// tell writes the logs XA and XB of one story to dir: a late alert, acknowledged in time. Beside
+// them lie XB-bare, in which XB left out a receipted statement, XB-short, which ends before XB's
+// first statement, and pair exports.
 func tell(t *testing.T, dir string) (incident hotline.CaseID) {
 	now := hotlinetest.Epoch
 	a := &party{Party: hotlinetest.NewParty("XA", "script"), t: t, now: &now, state: ledger.New()}

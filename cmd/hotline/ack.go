@@ -92,8 +92,8 @@ func (s *session) acknowledgedLine(r *officer.Review, ids []hotline.ID) string {
 	return s.book().Say("review-done", "party", string(r.From), "count", strconv.Itoa(len(ids)))
 }
 
-// acknowledge signs and sends the acknowledgement of a statement, and names the statement. With ask, the officer first reads the statement
-// and confirms.
+// acknowledge signs and sends the acknowledgement of a statement, and names the statement. With
+// ask, the officer first reads the statement and confirms.
 func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note, seats hotline.Seats, ask bool) error {
 	v, st, body, err := s.Read(ctx, id)
 	if err != nil && (ask || st == nil) { // a person can have a statement without its body

@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// Promise: one key in the watch makes an inquiry of another party a detection, and nothing is signed before Enter.
+// Promise: one key in the watch makes an inquiry of another party a detection, and nothing is
+// signed before Enter.
 func TestWatchAdoptsAnInquiry(t *testing.T) {
 	var st *hotline.Statement
 	var view *desk.ShowView
@@ -57,7 +58,8 @@ func TestWatchAdoptsAnInquiry(t *testing.T) {
 	}
 }
 
-// Promise: where two parties list the network of an attack as theirs, the operator chooses, and no party is asked by default.
+// Promise: where two parties list the network of an attack as theirs, the operator chooses, and no
+// party is asked by default.
 func TestOperatorChoosesBetweenTwoClaims(t *testing.T) {
 	hit := hotline.Hit{Key: strings.Repeat("ab", 32), Source: "suricata", First: 1, Last: 2, Count: 100, Direction: hotline.HitInbound, From: []string{"203.0.113.7"}, FromTotal: 1,
 		To: []string{}, Protocol: "TCP", Signatures: []string{"scan"}, Evidence: hotline.HitObserved,

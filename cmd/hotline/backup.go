@@ -50,7 +50,8 @@ func newBackupCmd(a *app) *cobra.Command {
 			if len(kept) > 0 {
 				fmt.Fprintf(w, "files that follow evidence: %d in %s\n", len(kept), filepath.Join(args[0], "files"))
 			}
-			if err != nil { // a technician sees no files, and a node of the released version has none
+			if err != nil {
+				// a technician sees no files, and a node of the released version has none
 				fmt.Fprintln(w, "files that follow evidence are not in it: an authority can add them with --files")
 			} else if len(left) > 0 {
 				fmt.Fprintf(w, "files that follow evidence and are not in it: %d; --files adds each that has arrived in full\n", len(left))

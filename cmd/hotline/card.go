@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/ops/card"
 )
 
-// newCardCmd prints the cards that hang beside the telephone. It needs no node: people read a card when the node is dead.
+// newCardCmd prints the cards that hang beside the telephone. It needs no node: people read a card
+// when the node is dead.
 func newCardCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "card [duty | PARTY]",

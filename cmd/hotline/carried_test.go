@@ -15,7 +15,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// automatic makes an automatic alert of XA, the assessment in it, and the view that a node of XB sends to an officer.
+// automatic makes an automatic alert of XA, the assessment in it, and the view that a node of XB
+// sends to an officer.
 func automatic(t *testing.T, a *hotlinetest.Party) (alert, assessment *hotline.Statement, view *desk.ShowView) {
 	t.Helper()
 	at := hotlinetest.Epoch
@@ -34,8 +35,9 @@ func automatic(t *testing.T, a *hotlinetest.Party) (alert, assessment *hotline.S
 		Scope: hotline.Common(), Body: body, Blind: blind[:]}
 }
 
-// Promise: an officer reads an automatic alert as an alert: the facts in their own language, the note of the assessment, and that no officer released
-// the alert. The renderings in testdata/render show each language; -update writes them.
+// Promise: an officer reads an automatic alert as an alert: the facts in their own language, the
+// note of the assessment, and that no officer released the alert. The renderings in testdata/render
+// show each language; -update writes them.
 func TestAutomaticAlertIsReadAsAnAlert(t *testing.T) {
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)
@@ -49,8 +51,8 @@ func TestAutomaticAlertIsReadAsAnAlert(t *testing.T) {
 	}
 }
 
-// Promise: --json shows the facts of an automatic alert under the names that they have in an alert, beside the fields of before, and says
-// which signed assessment they come from.
+// Promise: --json shows the facts of an automatic alert under the names that they have in an alert,
+// beside the fields of before, and says which signed assessment they come from.
 func TestAutomaticAlertInJSONHasFacts(t *testing.T) {
 	s, a, _ := readerAt(t, codebook.English)
 	s.json = true
@@ -74,7 +76,8 @@ func TestAutomaticAlertInJSONHasFacts(t *testing.T) {
 	}
 }
 
-// Promise: an officer whose role does not read bodies sees why the facts of an automatic alert are missing.
+// Promise: an officer whose role does not read bodies sees why the facts of an automatic alert are
+// missing.
 func TestAutomaticAlertSaysWhyFactsAreMissing(t *testing.T) {
 	s, a, _ := readerAt(t, codebook.English)
 	alert, _, view := automatic(t, a)
@@ -87,8 +90,8 @@ func TestAutomaticAlertSaysWhyFactsAreMissing(t *testing.T) {
 	}
 }
 
-// Promise: an officer can show a third person the facts of an automatic alert: the disclosed file holds the assessment that the sender's
-// officer signed.
+// Promise: an officer can show a third person the facts of an automatic alert: the disclosed file
+// holds the assessment that the sender's officer signed.
 func TestAutomaticAlertIsDisclosed(t *testing.T) {
 	s, a, _ := readerAt(t, codebook.English)
 	alert, assessment, view := automatic(t, a)
@@ -106,8 +109,8 @@ func TestAutomaticAlertIsDisclosed(t *testing.T) {
 	}
 }
 
-// Promise: hotline watch prints below an automatic alert its facts, the officer and the note of the assessment, and that no officer released the
-// alert.
+// Promise: hotline watch prints below an automatic alert its facts, the officer and the note of the
+// assessment, and that no officer released the alert.
 func TestWatchTellsTheFactsOfAnAutomaticAlert(t *testing.T) {
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)

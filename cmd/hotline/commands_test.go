@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// TestPrintedCommandsAreThere: the program knows every command that help, cards, errors, hints and documents name, with its flags and arguments.
+// TestPrintedCommandsAreThere: the program knows every command that help, cards, errors, hints and
+// documents name, with its flags and arguments.
 func TestPrintedCommandsAreThere(t *testing.T) {
 	list, err := hotlinetest.PrintedCommands("../..", "hotline")
 	if err != nil {
@@ -30,7 +31,8 @@ func TestPrintedCommandsAreThere(t *testing.T) {
 	}
 }
 
-// follow CARD HOME VERB NAME=VALUE... types the first command of a card that begins with the verb, with each name replaced.
+// follow CARD HOME VERB NAME=VALUE... types the first command of a card that begins with the verb,
+// with each name replaced.
 func follow(ts *testscript.TestScript, neg bool, args []string) {
 	if len(args) < 3 {
 		ts.Fatalf("usage: follow CARD HOME VERB NAME=VALUE...")

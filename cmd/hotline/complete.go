@@ -14,7 +14,8 @@ import (
 // completionTime bounds the requests for one completion: a shell waits for them.
 const completionTime = 2 * time.Second
 
-// completeAnswers completes the flags of a form with the answers that the documents on this machine allow.
+// completeAnswers completes the flags of a form with the answers that the documents on this machine
+// allow.
 func (a *app) completeAnswers(cmd *cobra.Command, f *officer.Form) {
 	for _, field := range f.Fields() {
 		a.complete(cmd, field.Name, func(s *officer.Session) (list []cobra.Completion) {
@@ -35,7 +36,8 @@ func (a *app) completeAnswers(cmd *cobra.Command, f *officer.Form) {
 	}
 }
 
-// complete completes a flag from the documents on this machine. Without them there is no completion.
+// complete completes a flag from the documents on this machine. Without them there is no
+// completion.
 func (a *app) complete(cmd *cobra.Command, flag string, choices func(*officer.Session) []cobra.Completion) {
 	err := cmd.RegisterFlagCompletionFunc(flag, func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		s, err := officer.Local(a.home, a.now)
@@ -49,7 +51,8 @@ func (a *app) complete(cmd *cobra.Command, flag string, choices func(*officer.Se
 	}
 }
 
-// completeID completes the first argument of a command with ids from the group. It asks for no passphrase: while the key is locked there is no completion.
+// completeID completes the first argument of a command with ids from the group. It asks for no
+// passphrase: while the key is locked there is no completion.
 func (a *app) completeID(ids func(context.Context, *officer.Session) ([]cobra.Completion, error)) cobra.CompletionFunc {
 	return func(_ *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) > 0 {

@@ -42,7 +42,8 @@ func newConsoleCmd(a *app) *cobra.Command {
 		ctx, stop := commandContext(cmd)
 		defer stop()
 		warn := func(err error) { fmt.Fprint(a.err, hotline.ErrorLine("hotline", officer.Explain(err).Error())) }
-		o := officer.Options{Home: a.home, Ask: a.secret, Now: a.now, Warn: warn, Later: true} // without Keep: the key stays in this process
+		// without Keep: the key stays in this process
+		o := officer.Options{Home: a.home, Ask: a.secret, Now: a.now, Warn: warn, Later: true}
 		if f := cmd.Flags().Lookup("passphrase"); f != nil && f.Changed {
 			o.Passphrase = a.passphrase
 		}
@@ -71,7 +72,8 @@ func newConsoleCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// openBrowser asks the desktop to show a file. Without a desktop nothing happens: the officer opens the file by hand.
+// openBrowser asks the desktop to show a file. Without a desktop nothing happens: the officer opens
+// the file by hand.
 func openBrowser(path string) {
 	var cmd *exec.Cmd
 	switch {

@@ -50,8 +50,8 @@ type scene struct {
 	ctx     context.Context // ends with the script
 }
 
-// TestDesk runs the scripts in testdata/desk against two parties of one node each, every node a process: the commands of officers, their output, and
-// the effect on the other side.
+// TestDesk runs the scripts in testdata/desk against two parties of one node each, every node a
+// process: the commands of officers, their output, and the effect on the other side.
 func TestDesk(t *testing.T) {
 	terms, _ := hotline.Profile("crisis")
 	runScenes(t, "desk", terms)
@@ -60,7 +60,8 @@ func TestDesk(t *testing.T) {
 // TestExampleDrill runs the shipped example of an exercise, with each officer at their own machine.
 func TestExampleDrill(t *testing.T) {
 	terms := testnet.DemoTerms()
-	terms.Acknowledge[hotline.Flash-1] = (6 * time.Second).Milliseconds() // the last warning is left until this is over
+	// the last warning is left until this is over
+	terms.Acknowledge[hotline.Flash-1] = (6 * time.Second).Milliseconds()
 	runScenes(t, "drill", terms)
 }
 
@@ -93,7 +94,8 @@ func runScenes(t *testing.T, dir string, terms hotline.Terms) {
 	})
 }
 
-// begin starts the network and watches both sides from the first moment, so that no event is missed.
+// begin starts the network and watches both sides from the first moment, so that no event is
+// missed.
 func (s *scene) begin(env *testscript.Env) error {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
@@ -253,8 +255,8 @@ func sessionAt(t *testing.T, host desk.Host, further ...hotline.Party) *session 
 	return s
 }
 
-// TestUnknownOutcomeIsAskedAgainWithTheSameID: a submission with an unknown outcome is exit code 4 and stays on this machine's disk, and retry
-// submits the very same bytes.
+// TestUnknownOutcomeIsAskedAgainWithTheSameID: a submission with an unknown outcome is exit code 4
+// and stays on this machine's disk, and retry submits the very same bytes.
 func TestUnknownOutcomeIsAskedAgainWithTheSameID(t *testing.T) {
 	var mu sync.Mutex
 	var got [][]byte
@@ -316,8 +318,9 @@ func (s *session) unsettled(t *testing.T) []os.DirEntry {
 	return list
 }
 
-// TestOnlyTheLedgerSettlesWhatMayBeDone: a statement that may stand in the ledger stays on this machine's disk until the ledger answers, and the exit
-// code is 4. The same command again submits the same statement.
+// TestOnlyTheLedgerSettlesWhatMayBeDone: a statement that may stand in the ledger stays on this
+// machine's disk until the ledger answers, and the exit code is 4. The same command again submits
+// the same statement.
 func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {
 	var say atomic.Value // answer of the node to a submission
 	ctx, giveUp := context.WithCancel(t.Context())
@@ -368,7 +371,8 @@ func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {
 	}
 	told("the same verb", send(t.Context()))
 	say.Store(hotline.Code(""))
-	if err := os.WriteFile(filepath.Join(s.home, "unsettled", ".new-1"), nil, 0o600); err != nil { // of a process that ended while it wrote
+	if err := os.WriteFile(filepath.Join(s.home, "unsettled", ".new-1"), nil, 0o600); err != nil {
+		// of a process that ended while it wrote
 		t.Fatal(err)
 	}
 	if err := send(t.Context()); err != nil {
@@ -379,7 +383,8 @@ func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {
 	}
 }
 
-// TestUnreachedRetryForgetsNothing: a retry that reaches no node leaves every submission in its place.
+// TestUnreachedRetryForgetsNothing: a retry that reaches no node leaves every submission in its
+// place.
 func TestUnreachedRetryForgetsNothing(t *testing.T) {
 	ctx, giveUp := context.WithCancel(t.Context())
 	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
@@ -396,7 +401,8 @@ func TestUnreachedRetryForgetsNothing(t *testing.T) {
 	}
 }
 
-// TestRetryTellsItsCodeOnce: an outcome that is unknown after a retry is reported in the words of the first time.
+// TestRetryTellsItsCodeOnce: an outcome that is unknown after a retry is reported in the words of
+// the first time.
 func TestRetryTellsItsCodeOnce(t *testing.T) {
 	var giveUp atomic.Value
 	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
@@ -418,7 +424,8 @@ func TestRetryTellsItsCodeOnce(t *testing.T) {
 	}
 }
 
-// TestUnknownGoesBeforeOtherFailures: of several failures the exit code says the one after which something may have been done.
+// TestUnknownGoesBeforeOtherFailures: of several failures the exit code says the one after which
+// something may have been done.
 func TestUnknownGoesBeforeOtherFailures(t *testing.T) {
 	err := errors.Join(hotline.Refuse(hotline.CodeUnknown, "not known"), fmt.Errorf("%w: gone", desk.ErrUnreachable))
 	if f := officer.Explain(err); f.Effect != officer.Unknown {
@@ -449,7 +456,8 @@ func exampleDrill(t *testing.T) *drill.Script {
 	return x
 }
 
-// TestDrillStepIsEnteredOnce: a step that was entered and that the node does not show yet is not signed again.
+// TestDrillStepIsEnteredOnce: a step that was entered and that the node does not show yet is not
+// signed again.
 func TestDrillStepIsEnteredOnce(t *testing.T) {
 	x := exampleDrill(t)
 	var mu sync.Mutex
@@ -487,8 +495,9 @@ func TestDrillStepIsEnteredOnce(t *testing.T) {
 	}
 }
 
-// TestDrillPlaysNoStepWithoutLeave: a step that has become due is not played when the window is over, or when the announcement that
-// the others had consented to does not hold any more (SPEC §6.13 rules 2 and 3). It is the second step, of a run that began in time.
+// TestDrillPlaysNoStepWithoutLeave: a step that has become due is not played when the window is
+// over, or when the announcement that the others had consented to does not hold any more (SPEC
+// §6.13 rules 2 and 3). It is the second step, of a run that began in time.
 func TestDrillPlaysNoStepWithoutLeave(t *testing.T) {
 	x := exampleDrill(t)
 	submitted := make(chan struct{}, 2)
@@ -557,8 +566,9 @@ func TestRefusedSubmissionIsForgotten(t *testing.T) {
 	}
 }
 
-// TestComposedStatementsAreWhatTheySay: the header names the documents in force, the body is sealed to sender and addressees alone, the signature
-// verifies, and the header holds the newest head of the addressee's log.
+// TestComposedStatementsAreWhatTheySay: the header names the documents in force, the body is sealed
+// to sender and addressees alone, the signature verifies, and the header holds the newest head of
+// the addressee's log.
 func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 	head := &hotline.PeerHead{Origin: "hotline/XB/1", Size: 77}
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
@@ -595,7 +605,8 @@ func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 	}
 }
 
-// TestDocumentsOfTheGroupAreVerified: a group that sends a directory which does not fit is not believed, and nothing is kept.
+// TestDocumentsOfTheGroupAreVerified: a group that sends a directory which does not fit is not
+// believed, and nothing is kept.
 func TestDocumentsOfTheGroupAreVerified(t *testing.T) {
 	b := hotlinetest.NewParty("XB", "seat")
 	convene(hotlinetest.NewParty("XA", "seat"), b)
@@ -612,7 +623,8 @@ func TestDocumentsOfTheGroupAreVerified(t *testing.T) {
 	}
 }
 
-// TestNodeThatShowsAnotherStatementIsNotBelieved: an officer acknowledges the named statement, not another one.
+// TestNodeThatShowsAnotherStatementIsNotBelieved: an officer acknowledges the named statement, not
+// another one.
 func TestNodeThatShowsAnotherStatementIsNotBelieved(t *testing.T) {
 	a := hotlinetest.NewParty("XA", "seat")
 	convene(a, hotlinetest.NewParty("XB", "seat"))

@@ -19,7 +19,8 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// hitsAtOnce bounds the hits of one request: the group commits them one by one and must be done within the time of one.
+// hitsAtOnce bounds the hits of one request: the group commits them one by one and must be done
+// within the time of one.
 const hitsAtOnce = 64
 
 // newDetectCmd enters a detection in the officer's own words, or the hits of a sensor's feed.
@@ -166,7 +167,8 @@ func (s *session) feed(ctx context.Context, path string, how *feeding) error {
 	return errors.Join(sendErr, err)
 }
 
-// unread refuses a feed that holds no event and more broken lines than sound ones: it is damaged, or of another kind.
+// unread refuses a feed that holds no event and more broken lines than sound ones: it is damaged,
+// or of another kind.
 func unread(r *sensor.Report, kind string) error {
 	if r.Events > 0 || r.Broken <= r.Skipped {
 		return nil
@@ -262,7 +264,8 @@ type signedReceipt struct {
 	Raw []byte `json:"raw"`
 }
 
-// queue puts hits into triage, in requests that fit a message. It returns the number of queued hits and the group's receipts.
+// queue puts hits into triage, in requests that fit a message. It returns the number of queued hits
+// and the group's receipts.
 func (s *session) queue(ctx context.Context, list []hotline.Hit) (taken int, receipts []signedReceipt, err error) {
 	for taken < len(list) {
 		n, size := 0, 0

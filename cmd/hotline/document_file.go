@@ -16,11 +16,12 @@ import (
 
 // documentView is one document, or the draft of one.
 type documentView struct {
-	File    string         `json:"file"`
-	Kind    string         `json:"kind"`
-	Draft   bool           `json:"draft"`
-	Hash    string         `json:"hash"`
-	Signed  []string       `json:"signed,omitempty"`  // parties with a signature; verify checks the signatures
+	File  string `json:"file"`
+	Kind  string `json:"kind"`
+	Draft bool   `json:"draft"`
+	Hash  string `json:"hash"`
+	// parties with a signature; verify checks the signatures
+	Signed  []string       `json:"signed,omitempty"`
 	Missing []string       `json:"missing,omitempty"` // parties that have not signed
 	Content map[string]any `json:"content"`
 	text    []byte
@@ -124,7 +125,8 @@ func newConventionVerifyCmd(a *app) *cobra.Command {
 		if ceremony.IsDraft(raw) {
 			return verifyDraft(args[0])
 		}
-		if _, _, err := ceremony.InspectConvention(raw); err != nil { // a directory is a document too
+		if _, _, err := ceremony.InspectConvention(raw); err != nil {
+			// a directory is a document too
 			return fmt.Errorf("%s: %w", args[0], err)
 		}
 		earlier, err := ceremony.LoadChain(*before, id)

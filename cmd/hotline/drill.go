@@ -18,7 +18,8 @@ import (
 
 // Codes of failures that only exercises have.
 const (
-	codeConsent  hotline.Code = "consent"  // the exercise is not announced, or a party has not acknowledged the announcement
+	// the exercise is not announced, or a party has not acknowledged the announcement
+	codeConsent  hotline.Code = "consent"
 	codeNotMet   hotline.Code = "not-met"  // an expectation was not met in time
 	codeUnusable hotline.Code = "unusable" // the script or the case cannot be judged
 )

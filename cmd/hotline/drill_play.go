@@ -25,7 +25,8 @@ type player struct {
 	passed map[string]bool // steps of other officers that were named to the player
 	played map[string]bool // entered steps; the record may show them later
 
-	consent func(context.Context) error // refuses when consent or window has ended (SPEC §6.13 rule 3)
+	// refuses when consent or window has ended (SPEC §6.13 rule 3)
+	consent func(context.Context) error
 }
 
 func newPlayer(s *session, x *drill.Script, n *notice, yes bool) *player {
@@ -36,7 +37,8 @@ func newPlayer(s *session, x *drill.Script, n *notice, yes bool) *player {
 		}}
 }
 
-// play runs until every expectation is decided and no own step is left, or the window is over. Then it evaluates.
+// play runs until every expectation is decided and no own step is left, or the window is over. Then
+// it evaluates.
 func (s *session) play(ctx context.Context, x *drill.Script, n *notice, yes bool) error {
 	p := newPlayer(s, x, n, yes)
 	heard, stop := s.hear(ctx)
@@ -86,13 +88,15 @@ func (s *session) hear(ctx context.Context) (heard <-chan struct{}, stop func())
 	}
 }
 
-// next plays the first own step that is due. It returns the wait until the next one, and whether the exercise is over.
+// next plays the first own step that is due. It returns the wait until the next one, and whether
+// the exercise is over.
 func (p *player) next(ctx context.Context) (wait time.Duration, over bool, err error) {
 	now, wait := p.Time(), lookAgain
 	if now >= p.notice.until {
 		return 0, true, nil
 	}
-	left, patience := false, hotline.Time(0) // a step may wait in vain for another party's statement until patience
+	// a step may wait in vain for another party's statement until patience
+	left, patience := false, hotline.Time(0)
 	for i := range p.script.Steps {
 		x := &p.script.Steps[i]
 		if x.Party != p.Party() || p.known.Find(p.script, x) != nil || !p.mine(x) {
@@ -147,7 +151,8 @@ func (p *player) say(format string, args ...any) {
 	fmt.Fprintf(p.err, "%s %s  %s  %s\n", sh.Sign(hotline.Exercise), sh.Status(hotline.Exercise), officer.Clock(p.Time()), officer.OneLine(fmt.Sprintf(format, args...)))
 }
 
-// due returns the time of a step. A step is ready once the exercise has begun here and the statement that it refers to has arrived.
+// due returns the time of a step. A step is ready once the exercise has begun here and the
+// statement that it refers to has arrived.
 func (p *player) due(x *drill.Step, now hotline.Time) (at hotline.Time, ready bool) {
 	if x.Do == drill.Detect {
 		return now, true

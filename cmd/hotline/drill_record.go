@@ -17,7 +17,8 @@ type notice struct {
 	from, until hotline.Time
 }
 
-// consented finds the announcement of a script. It refuses unless every other party has acknowledged the announcement and the window is open.
+// consented finds the announcement of a script. It refuses unless every other party has
+// acknowledged the announcement and the window is open.
 func (s *session) consented(ctx context.Context, x *drill.Script) (*notice, error) {
 	if !slices.Contains(x.Parties(), s.Party()) {
 		return nil, officer.Refuse(hotline.CodeWrongSender, "give another script: hotline drill check FILE names the parties", "%s takes no part in the exercise %s", s.Party(), x.Name)
@@ -84,9 +85,10 @@ func (s *session) mayBegin(x *drill.Script, it *desk.InboxItem, n *notice) error
 // record gathers the statements of one exercise from the own ledger.
 type record struct {
 	*session
-	script *drill.Script   // nil: only the case counts
-	in     *hotline.CaseID // nil: the exercise has not begun here; the mark of the script will name the case
-	since  uint64          // the exercise has no entry before this one
+	script *drill.Script // nil: only the case counts
+	// nil: the exercise has not begun here; the mark of the script will name the case
+	in    *hotline.CaseID
+	since uint64 // the exercise has no entry before this one
 
 	walked uint64 // the newest entry that was read
 	known  drill.Record
@@ -200,7 +202,8 @@ func (o *record) take(ctx context.Context, id hotline.ID) error {
 	return nil
 }
 
-// times records the times of detection, adoption and assessment, from entries of the own ledger or from a received header.
+// times records the times of detection, adoption and assessment, from entries of the own ledger or
+// from a received header.
 func (o *record) times(h *hotline.Header, it *desk.InboxItem) {
 	r := &o.known
 	if r.T0 == 0 {

@@ -34,7 +34,8 @@ func envelopeFile(t *testing.T) string {
 	return path
 }
 
-// Promise: where the own group takes no envelope, the officer reads the next move for the group, and is not sent to the author of the envelope.
+// Promise: where the own group takes no envelope, the officer reads the next move for the group,
+// and is not sent to the author of the envelope.
 func TestReadingNamesTheFaultOfTheOwnGroup(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(context.Context, *desk.Request, func(*desk.Reply) error) error {
 		return hotline.Refuse(hotline.CodeBehind, "this log was set back")
@@ -46,7 +47,8 @@ func TestReadingNamesTheFaultOfTheOwnGroup(t *testing.T) {
 	}
 }
 
-// Promise: receipts are sealed to the newest key of a sender, also when its directory came in an envelope: the documents are taken up in between.
+// Promise: receipts are sealed to the newest key of a sender, also when its directory came in an
+// envelope: the documents are taken up in between.
 func TestReceiptsFollowTheDocumentsOfAnEnvelope(t *testing.T) {
 	var asked []string
 	s := sessionAt(t, hostFunc(func(_ context.Context, r *desk.Request, reply func(*desk.Reply) error) error {

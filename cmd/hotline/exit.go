@@ -21,10 +21,12 @@ const (
 
 var exitCodes = map[officer.Effect]int{officer.Refused: exitRefused, officer.Invalid: exitUsage, officer.Unreachable: exitUnreachable, officer.Unknown: exitUnknown}
 
-// failureOf returns the failure of a command and the exit code. The flag of a wrong answer is named, and the help text of the command.
+// failureOf returns the failure of a command and the exit code. The flag of a wrong answer is
+// named, and the help text of the command.
 func failureOf(cmd *cobra.Command, err error) (*officer.Failure, int) {
 	f := *officer.ExplainFile(err)
-	if text := err.Error(); strings.HasPrefix(text, "unknown command") || strings.HasPrefix(text, "required flag") { // errors of cobra have no type
+	if text := err.Error(); strings.HasPrefix(text, "unknown command") || strings.HasPrefix(text, "required flag") {
+		// errors of cobra have no type
 		f = officer.Failure{Effect: officer.Invalid, Code: officer.CodeUsage, Text: text}
 	}
 	if f.Effect == officer.Invalid && f.Next == "" {

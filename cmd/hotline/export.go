@@ -74,8 +74,9 @@ func newExportCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// export fetches the log into a temporary directory beside dir, checks the log, and writes it to dir: whole, or the part that write makes
-// of the whole. by names the witnesses that have cosigned the log.
+// export fetches the log into a temporary directory beside dir, checks the log, and writes it to
+// dir: whole, or the part that write makes of the whole. by names the witnesses that have cosigned
+// the log.
 func (s *session) export(ctx context.Context, dir string, previous *previousLog,
 	write func(full, dir string) error,
 ) (c tlog.Checkpoint, by *desk.CosignedView, err error) {
@@ -153,7 +154,8 @@ func (s *session) ownCheckpoint(note []byte) (tlog.Checkpoint, error) {
 	return tlog.ParseCheckpoint(note, tlog.Origin(string(own.Party), own.Generation), own.Log)
 }
 
-// checkCosigned checks that the cosigned checkpoint is of this log, and returns its witnesses; nil: none yet.
+// checkCosigned checks that the cosigned checkpoint is of this log, and returns its witnesses; nil:
+// none yet.
 func (s *session) checkCosigned(tiles *tlog.ArchiveWriter, note []byte) (*desk.CosignedView, error) {
 	if note == nil {
 		return nil, nil

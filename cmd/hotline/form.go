@@ -71,7 +71,8 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 	var given officer.Answers
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		given = answers(cmd)
-		for _, name := range []string{"attached", "named"} { // a script's empty variable must not leave the evidence without its file
+		for _, name := range []string{"attached", "named"} {
+			// a script's empty variable must not leave the evidence without its file
 			if list, set := given[name]; set && list[0] == "" {
 				return usage("--%s names no file", name)
 			}
@@ -201,7 +202,8 @@ func assumesState(f *officer.Form, given officer.Answers, err error) bool {
 	return false
 }
 
-// lacks reports whether a form was refused for an answer that was not given: a person at a terminal is asked for it.
+// lacks reports whether a form was refused for an answer that was not given: a person at a terminal
+// is asked for it.
 func lacks(err error, given officer.Answers) bool {
 	var f *officer.Failure
 	if !errors.As(err, &f) {

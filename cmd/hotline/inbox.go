@@ -65,7 +65,8 @@ func newInboxCmd(a *app) *cobra.Command {
 		var lines []string
 		switch {
 		case before != 0 || s.json:
-		case by.kinds != nil || by.party+by.since != "": // the officer wants these alone, and each of them
+		case by.kinds != nil || by.party+by.since != "":
+			// the officer wants these alone, and each of them
 			items, err = s.UrgentFirst(ctx, items, 0)
 		default:
 			items = nil

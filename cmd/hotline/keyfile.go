@@ -153,7 +153,8 @@ func newKeyPassphraseCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// required marks flags without which a verb means nothing. That a name is misspelt here is a fault of the program.
+// required marks flags without which a verb means nothing. That a name is misspelt here is a fault
+// of the program.
 func required(cmd *cobra.Command, names ...string) {
 	for _, name := range names {
 		if err := cmd.MarkFlagRequired(name); err != nil {
@@ -164,7 +165,8 @@ func required(cmd *cobra.Command, names ...string) {
 
 // loadRoot opens a root key, in a file or in a token, with the passphrase of --passphrase.
 func (a *app) loadRoot(place string) (keys.Signer, error) {
-	if _, err := os.Stat(place); err != nil && !token.IsAddress(place) { // before the question for a passphrase
+	if _, err := os.Stat(place); err != nil && !token.IsAddress(place) {
+		// before the question for a passphrase
 		return nil, err
 	}
 	pass, err := a.oldPassphrase()

@@ -43,7 +43,8 @@ hotline status warns two weeks before.`
 	return cmd
 }
 
-// ladderSetting returns the own directory and the terms in force, by which a ladder's file is judged. Without settings it returns neither.
+// ladderSetting returns the own directory and the terms in force, by which a ladder's file is
+// judged. Without settings it returns neither.
 func (a *app) ladderSetting(t hotline.Time, seat string) (in ladder.Setting, err error) {
 	in.Now, in.Seat = t, hotline.SeatsByName(seat)
 	if _, err := os.Stat(filepath.Join(a.home, officer.SettingsFile)); errors.Is(err, fs.ErrNotExist) {

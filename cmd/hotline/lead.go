@@ -18,7 +18,8 @@ import (
 // mostOffered limits the lines of a list that are shown at once.
 const mostOffered = 15
 
-// lead asks for the answers that a form lacks, shows the whole statement, and signs and sends it once the officer agrees.
+// lead asks for the answers that a form lacks, shows the whole statement, and signs and sends it
+// once the officer agrees.
 func (s *session) lead(ctx context.Context, f *officer.Form, about string, given officer.Answers) error {
 	p := s.sheet(s.err)
 	if f.About != "" && about == "" {
@@ -67,8 +68,9 @@ func (s *session) lead(ctx context.Context, f *officer.Form, about string, given
 	}
 }
 
-// answerAll asks until the form makes a statement. With more, the officer also gets the questions that need no answer.
-// options holds the answers of the command line; given holds these and the typed ones.
+// answerAll asks until the form makes a statement. With more, the officer also gets the questions
+// that need no answer. options holds the answers of the command line; given holds these and the
+// typed ones.
 func (s *session) answerAll(ctx context.Context, p *officer.Sheet, f *officer.Form, about string,
 	options, given officer.Answers, more bool) (*officer.Unsigned, *hotline.Hit, error) {
 	asked, refused := map[string]bool{}, ""
@@ -123,7 +125,8 @@ func (s *session) prepare(ctx context.Context, g *officer.Guide, about string,
 	return u, m.Hit, err
 }
 
-// wanted reports whether a question is put to every officer: it needs an answer, or holds the officer's own words, or opens an exchange.
+// wanted reports whether a question is put to every officer: it needs an answer, or holds the
+// officer's own words, or opens an exchange.
 func wanted(g *officer.Guide, q *officer.Question) bool {
 	return q.Must || q.Name == "text" || q.Name == "note" || q.Name == "precedence" && g.Subject == nil || q.Name == "case" && g.Kind == hotline.KindHandover
 }
@@ -165,7 +168,8 @@ func (a *app) answer(question string) (string, error) {
 	return a.line(question, officer.Refuse(officer.CodeStopped, "nothing was signed", "the input ended at a question"))
 }
 
-// prompt returns the beginning of the line on which the officer answers: the proposed answer, which an empty line takes.
+// prompt returns the beginning of the line on which the officer answers: the proposed answer, which
+// an empty line takes.
 func prompt(p *officer.Sheet, q *officer.Question) string {
 	text := ""
 	if q.Many && len(q.Choices) > 1 {
@@ -185,7 +189,8 @@ func choiceText(p *officer.Sheet, c officer.Choice) string {
 	return p.Text(c.Text)
 }
 
-// read returns the answers in a typed line, or the part that is none. An empty line takes the proposed answers.
+// read returns the answers in a typed line, or the part that is none. An empty line takes the
+// proposed answers.
 func read(q *officer.Question, line string) (list []string, wrong string) {
 	if line == "" {
 		return q.Usual, ""
@@ -251,7 +256,8 @@ func nextWithout(f *officer.Form) string {
 	return "hotline inbox lists the statements"
 }
 
-// chooseSubject asks which statement, case or hit a form is about. "" means none, where a form may go without.
+// chooseSubject asks which statement, case or hit a form is about. "" means none, where a form may
+// go without.
 func (s *session) chooseSubject(ctx context.Context, p *officer.Sheet, f *officer.Form) (string, error) {
 	var ids, lines []string
 	if f.Kind == hotline.KindDetection {
@@ -299,8 +305,8 @@ func (s *session) chooseSubject(ctx context.Context, p *officer.Sheet, f *office
 	}
 }
 
-// pick shows lines with numbers under a title, and returns the place of the chosen one; an empty answer chooses the first. For another answer it returns
-// -1 and the answer.
+// pick shows lines with numbers under a title, and returns the place of the chosen one; an empty
+// answer chooses the first. For another answer it returns -1 and the answer.
 func (s *session) pick(p *officer.Sheet, title, hint string, lines []string) (int, string, error) {
 	fmt.Fprintln(p, title)
 	typed := "+"

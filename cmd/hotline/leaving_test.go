@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// TestWhoWillLeaveIsAPartyUntilThen: officers can write to a party that will leave until the version without the party is in force.
+// TestWhoWillLeaveIsAPartyUntilThen: officers can write to a party that will leave until the
+// version without the party is in force.
 func TestWhoWillLeaveIsAPartyUntilThen(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
 		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})

@@ -66,7 +66,8 @@ func newAgentCmd(a *app) *cobra.Command {
 	}
 }
 
-// keepKey starts an agent that holds the key, and returns once the agent does. The agent outlives this command.
+// keepKey starts an agent that holds the key, and returns once the agent does. The agent outlives
+// this command.
 func (a *app) keepKey(passphrase []byte) error {
 	program, err := os.Executable()
 	if err != nil {

@@ -1,8 +1,8 @@
-// Command hotline is the command line for people. Parties and officers make keys and sign documents with it, offline; officers work at the
-// desk of their own group with it (package officer).
+// Command hotline is the command line for people. Parties and officers make keys and sign documents
+// with it, offline; officers work at the desk of their own group with it (package officer).
 //
-// Every command has --json. Exit codes: 0 done, 1 refused (standard error has the rule and the next move),
-// 2 usage, 3 no node reached, 4 outcome unknown, 130 broken off at a question.
+// Every command has --json. Exit codes: 0 done, 1 refused (standard error has the rule and the next
+// move), 2 usage, 3 no node reached, 4 outcome unknown, 130 broken off at a question.
 package main
 
 import (
@@ -24,7 +24,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// app holds the surroundings and the global options of a command. Commands read no other clock and no other terminal: tests replace the fields.
+// app holds the surroundings and the global options of a command. Commands read no other clock and
+// no other terminal: tests replace the fields.
 type app struct {
 	brought [][]byte // documents that the command imports: officer.Options.Brought
 
@@ -95,9 +96,11 @@ func newRoot() *cobra.Command {
 	flags := root.PersistentFlags()
 	flags.BoolVar(&a.json, "json", false, "print one JSON value instead of text")
 	flags.StringVar(&a.home, "home", defaultHome(), "directory of this officer's settings and documents")
-	flags.Lookup("home").DefValue = "$HOTLINE_HOME, or hotline in the user's configuration directory" // one help text on every machine
+	// one help text on every machine
+	flags.Lookup("home").DefValue = "$HOTLINE_HOME, or hotline in the user's configuration directory"
 	flags.StringVar(&a.lang, "lang", cmp.Or(os.Getenv(languageVariable), string(codebook.English)), "language in which codes are shown: "+languageList()+"; hotline codebook says whether a native legal reader has confirmed it")
-	flags.Lookup("lang").DefValue = "$" + languageVariable + ", or en" // one help text on every machine
+	// one help text on every machine
+	flags.Lookup("lang").DefValue = "$" + languageVariable + ", or en"
 	root.PersistentPreRunE = func(*cobra.Command, []string) error { return a.checkLanguage() }
 	flags.StringVar(&a.passphrase, "passphrase", "prompt", "where the passphrase comes from: prompt, file:PATH or credential:NAME")
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return usage("%v", err) })
@@ -109,7 +112,8 @@ func newRoot() *cobra.Command {
 	return root
 }
 
-// checkArguments turns the errors of argument checks into usage errors, and an unknown verb below a group of verbs too.
+// checkArguments turns the errors of argument checks into usage errors, and an unknown verb below a
+// group of verbs too.
 func checkArguments(cmd *cobra.Command) {
 	refuseSecondValues(cmd)
 	if check := cmd.Args; check != nil {
@@ -135,7 +139,8 @@ func newGroupCmd(use, short string, verbs ...*cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// defaultHome returns $HOTLINE_HOME, or hotline in the user's configuration directory, or else .hotline in the working directory.
+// defaultHome returns $HOTLINE_HOME, or hotline in the user's configuration directory, or else
+// .hotline in the working directory.
 func defaultHome() string {
 	if dir := os.Getenv("HOTLINE_HOME"); dir != "" {
 		return dir
@@ -168,7 +173,8 @@ var (
 	errEmpty  = errors.New("the passphrase is empty")
 )
 
-// newPassphrase returns a passphrase for keys that are made. At a terminal it is asked for twice, under label.
+// newPassphrase returns a passphrase for keys that are made. At a terminal it is asked for twice,
+// under label.
 func (a *app) newPassphrase(source, label string) ([]byte, error) {
 	return keys.Passphrase(source, func(string) ([]byte, error) {
 		first, err := a.secret("new " + label)

@@ -22,7 +22,8 @@ func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"hotline": main})
 }
 
-// TestCeremony runs the scripts in testdata: commands without a network, their output and exit codes.
+// TestCeremony runs the scripts in testdata: commands without a network, their output and exit
+// codes.
 func TestCeremony(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata",
@@ -35,7 +36,8 @@ func TestCeremony(t *testing.T) {
 	})
 }
 
-// exits CODE COMMAND... runs a command whose exit code must be CODE, with one line on standard error unless it is 0.
+// exits CODE COMMAND... runs a command whose exit code must be CODE, with one line on standard
+// error unless it is 0.
 func exits(ts *testscript.TestScript, _ bool, args []string) {
 	if len(args) < 2 {
 		ts.Fatalf("usage: exits CODE COMMAND...")
@@ -57,7 +59,8 @@ func exits(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
-// forge HOW IN OUT makes a bad copy of a signed document: without its last signature (strip), or with its first one twice (double).
+// forge HOW IN OUT makes a bad copy of a signed document: without its last signature (strip), or
+// with its first one twice (double).
 func forge(ts *testscript.TestScript, _ bool, args []string) {
 	if len(args) != 3 {
 		ts.Fatalf("usage: forge HOW IN OUT")
@@ -99,7 +102,8 @@ func TestEveryVerbIsDescribed(t *testing.T) {
 	walk(newRoot())
 }
 
-// TestFailureIsOneLine: people and scripts get one line for any error, with the code first and the next move last.
+// TestFailureIsOneLine: people and scripts get one line for any error, with the code first and the
+// next move last.
 func TestFailureIsOneLine(t *testing.T) {
 	err := errors.Join(errors.New("first\nsecond"), fmt.Errorf("a.cbor: %w", hotline.Refuse(hotline.CodeNeed, "version 2 is\tmissing")))
 	var b strings.Builder

@@ -102,7 +102,8 @@ func (c *clerk) check(t *testing.T) {
 // toAll announces an exercise to every party.
 var toAll = officer.Answers{"to": {officer.Everybody}, "activity": {"exercise"}, "begins": {"2026-03-01T12:00:00Z"}, "until": {"2026-03-01T13:00:00Z"}, "text": {"A drill."}}
 
-// Promise: where the group takes only a part of an act, hotline retry sends the rest, and no party is told twice.
+// Promise: where the group takes only a part of an act, hotline retry sends the rest, and no party
+// is told twice.
 func TestRetryFinishesAnAct(t *testing.T) {
 	c := &clerk{busy: 2}
 	s := sessionAt(t, c, sixty()...)
@@ -116,8 +117,8 @@ func TestRetryFinishesAnAct(t *testing.T) {
 	c.check(t)
 }
 
-// Promise: where an act stops midway, the same command goes on where the act stopped and says so. No party is told twice, and one release sends all
-// drafts of the act.
+// Promise: where an act stops midway, the same command goes on where the act stopped and says so.
+// No party is told twice, and one release sends all drafts of the act.
 func TestSameCommandGoesOn(t *testing.T) {
 	for name, given := range map[string]officer.Answers{
 		"advance-notice": toAll,
@@ -156,7 +157,8 @@ func TestSameCommandGoesOn(t *testing.T) {
 	}
 }
 
-// Promise: one judgement names every party of the convention once, with as many assessments as it takes, and so the group can warn all of them.
+// Promise: one judgement names every party of the convention once, with as many assessments as it
+// takes, and so the group can warn all of them.
 func TestOneJudgementNamesEveryParty(t *testing.T) {
 	c := new(clerk)
 	s := sessionAt(t, c, sixty()...)

@@ -32,7 +32,8 @@ var byHand = map[string]bool{
 // offline lists the moves for files that people pass on: the act is that of the signers.
 const offline = "fileMoves"
 
-// Promise: every refusal names the next move, and each command in it is understood as printed. A word in capitals stands for the officer's own value.
+// Promise: every refusal names the next move, and each command in it is understood as printed. A
+// word in capitals stands for the officer's own value.
 func TestEachRefusalNamesACommandThatExists(t *testing.T) {
 	moves, used := nextMoves(t), map[string]bool{}
 	if len(moves) < 80 {
@@ -57,7 +58,8 @@ func TestEachRefusalNamesACommandThatExists(t *testing.T) {
 	}
 }
 
-// commandsIn returns the command lines that a text names, without the program's name: verbs, options, and values in capitals.
+// commandsIn returns the command lines that a text names, without the program's name: verbs,
+// options, and values in capitals.
 func commandsIn(root *cobra.Command, text string) (lines []string) {
 	for _, rest := range strings.Split(text, "hotline ")[1:] {
 		cmd, line := root, []string{}
@@ -82,7 +84,8 @@ func commandsIn(root *cobra.Command, text string) (lines []string) {
 	return lines
 }
 
-// nextMoves returns every text that the sources of the commands and of package officer print as a next move, each with its file or table.
+// nextMoves returns every text that the sources of the commands and of package officer print as a
+// next move, each with its file or table.
 func nextMoves(t *testing.T) map[string]string {
 	t.Helper()
 	moves := map[string]string{}
@@ -134,7 +137,8 @@ type found struct{ text, table string }
 // movesAt returns the next moves that one node of a source file holds.
 func movesAt(n ast.Node, texts map[string]string) (list []found) {
 	add := func(e ast.Expr, table string) {
-		if text := textOf(e, texts); text != "" && text != "ID" { // a variable: its own place is found
+		if text := textOf(e, texts); text != "" && text != "ID" {
+			// a variable: its own place is found
 			list = append(list, found{text, table})
 		}
 	}

@@ -32,8 +32,8 @@ func (l shelf) Handle(_ context.Context, _ desk.Officer, req *desk.Request, send
 	return send(&desk.Reply{Inbox: inbox})
 }
 
-// Promise: a list of networks that takes several statements arrives whole. An incomplete list, an older part that arrives after a newer list, and the list of
-// a party that has left change nothing.
+// Promise: a list of networks that takes several statements arrives whole. An incomplete list, an
+// older part that arrives after a newer list, and the list of a party that has left change nothing.
 func TestLongListOfNetworksArrivesWhole(t *testing.T) {
 	c := &clerk{}
 	from := sessionAt(t, c)

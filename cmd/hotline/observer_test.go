@@ -39,7 +39,8 @@ func observedSeat(t *testing.T, l codebook.Language, observers ...hotline.Party)
 		&officer.Session{Settings: &officer.Settings{Party: "XB", Officer: "XB-L1"}, Documents: docs, Now: now}}
 }
 
-// TestObserverIsShownAsOne: an officer sees the observers, and whether an independent witness exists, before they count on either.
+// TestObserverIsShownAsOne: an officer sees the observers, and whether an independent witness
+// exists, before they count on either.
 func TestObserverIsShownAsOne(t *testing.T) {
 	for _, v := range []struct {
 		observers []hotline.Party
@@ -67,8 +68,9 @@ func TestObserverIsShownAsOne(t *testing.T) {
 	}
 }
 
-// TestNothingIsComposedForAnObserver: a statement for an observer is refused on the officer's own machine with the code of a ledger, before its body
-// is sealed; and no card covers a dead line to an observer.
+// TestNothingIsComposedForAnObserver: a statement for an observer is refused on the officer's own
+// machine with the code of a ledger, before its body is sealed; and no card covers a dead line to
+// an observer.
 func TestNothingIsComposedForAnObserver(t *testing.T) {
 	s := observedSeat(t, codebook.English, "XC")
 	s.Self = s.Directory().OfficerByName("XB-L1")
@@ -86,8 +88,9 @@ func TestNothingIsComposedForAnObserver(t *testing.T) {
 	}
 }
 
-// TestWhatIsSaidLikeAStatementGoesToWhoCanBeTold: a retraction, ratification or report goes to those addressees of the statement that can still be
-// addressed. If none is left, it goes to all, and is refused with the reason.
+// TestWhatIsSaidLikeAStatementGoesToWhoCanBeTold: a retraction, ratification or report goes to
+// those addressees of the statement that can still be addressed. If none is left, it goes to all,
+// and is refused with the reason.
 func TestWhatIsSaidLikeAStatementGoesToWhoCanBeTold(t *testing.T) {
 	s := observedSeat(t, codebook.English, "XC")
 	for _, v := range []struct{ said, want []hotline.Party }{

@@ -16,7 +16,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// readerOf returns the function that reads a value of an option as files are read; nil: the value stays as given.
+// readerOf returns the function that reads a value of an option as files are read; nil: the value
+// stays as given.
 func readerOf(option string) func(string) (string, error) {
 	switch option {
 	case "to", "notify":
@@ -55,7 +56,8 @@ func readerOf(option string) func(string) (string, error) {
 	return nil
 }
 
-// readOptions gives every set option the form that the command expects. --text - reads in. notes gets a line for each time without a zone.
+// readOptions gives every set option the form that the command expects. --text - reads in. notes
+// gets a line for each time without a zone.
 func readOptions(cmd *cobra.Command, in io.Reader, notes io.Writer) error {
 	var all []error
 	cmd.Flags().Visit(func(f *pflag.Flag) {

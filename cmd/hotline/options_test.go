@@ -8,7 +8,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// Promise: an option takes a value as people type and paste it, and as a file takes it. A note names the zone of a time without one.
+// Promise: an option takes a value as people type and paste it, and as a file takes it. A note
+// names the zone of a time without one.
 func TestOptionsReadValuesAsPeopleTypeThem(t *testing.T) {
 	for _, c := range []struct{ option, given, want, note string }{
 		{"to", "xb", "XB", ""},

@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// newPictureCmd makes the group of commands about the shared picture. Alone it shows the own counts, and sends nothing.
+// newPictureCmd makes the group of commands about the shared picture. Alone it shows the own
+// counts, and sends nothing.
 func newPictureCmd(a *app) *cobra.Command {
 	var week string
 	cmd := newGroupCmd("picture", "Count the events that your party saw in a week, and share the counts with all parties", newPictureSendCmd(a, &week), newPictureShowCmd(a, &week))

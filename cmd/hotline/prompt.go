@@ -18,7 +18,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// askTerminal reads a passphrase from the terminal that started the program, without showing it. Input and output may be pipes.
+// askTerminal reads a passphrase from the terminal that started the program, without showing it.
+// Input and output may be pipes.
 func askTerminal(label string) ([]byte, error) {
 	tty, err := os.OpenFile("/dev/tty", os.O_RDWR, 0)
 	if err != nil {
@@ -38,8 +39,9 @@ func askTerminal(label string) ([]byte, error) {
 	return pass, nil
 }
 
-// atQuestion returns the answer that read reads from a terminal. An interrupt runs tidy and ends the program: nothing can end a read from a
-// terminal, and the context of a command ends only its network requests.
+// atQuestion returns the answer that read reads from a terminal. An interrupt runs tidy and ends
+// the program: nothing can end a read from a terminal, and the context of a command ends only its
+// network requests.
 func atQuestion(tidy func(), read func() ([]byte, error)) ([]byte, error) {
 	broken, over := make(chan os.Signal, 1), make(chan struct{})
 	signal.Notify(broken, syscall.SIGINT, syscall.SIGTERM)
@@ -141,7 +143,8 @@ func (a *app) readLine(question string) (string, error) {
 	}
 }
 
-// asks reports whether a person can answer questions: input and errors are a terminal, and no program reads the output as JSON.
+// asks reports whether a person can answer questions: input and errors are a terminal, and no
+// program reads the output as JSON.
 func (a *app) asks() bool {
 	for _, stream := range []any{a.in, a.err} {
 		if f, ok := stream.(*os.File); !ok || !term.IsTerminal(int(f.Fd())) {

@@ -44,7 +44,8 @@ func echoes(t *testing.T, tty *os.File) bool {
 	return state.Lflag&unix.ECHO != 0
 }
 
-// Promise: after an interrupt at the question for a passphrase, the terminal shows typed characters again, and no file was made.
+// Promise: after an interrupt at the question for a passphrase, the terminal shows typed characters
+// again, and no file was made.
 func TestInterruptAtAPromptPutsTheTerminalBack(t *testing.T) {
 	self, err := os.Executable()
 	if err != nil {

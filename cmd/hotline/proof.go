@@ -58,7 +58,8 @@ type provenEntry struct {
 	by   []hotline.Cosigned
 }
 
-// proof gets the proof of a statement and verifies it, waiting for a cosigned checkpoint if it is told to.
+// proof gets the proof of a statement and verifies it, waiting for a cosigned checkpoint if it is
+// told to.
 func (s *session) proof(ctx context.Context, id string, wait bool) (*provenEntry, error) {
 	for {
 		v, err := s.LogProof(ctx, id)
@@ -76,8 +77,8 @@ func (s *session) proof(ctx context.Context, id string, wait bool) (*provenEntry
 	}
 }
 
-// verifyProof believes the node in nothing: the entry holds the statement that was asked for, and the proof leads from it to a
-// checkpoint of the own log.
+// verifyProof believes the node in nothing: the entry holds the statement that was asked for, and
+// the proof leads from it to a checkpoint of the own log.
 func (s *session) verifyProof(id string, v *desk.ProofView) (*provenEntry, error) {
 	wrong := func(err error) error { return fmt.Errorf("%w: %w", desk.ErrAnswer, err) }
 	_, st, err := hotline.StatementIn(v.Entry)
@@ -101,13 +102,15 @@ func (s *session) verifyProof(id string, v *desk.ProofView) (*provenEntry, error
 	return x, nil
 }
 
-// cosignedBy returns the witnesses that have cosigned a checkpoint of the own log, by the local documents.
+// cosignedBy returns the witnesses that have cosigned a checkpoint of the own log, by the local
+// documents.
 func (s *session) cosignedBy(note []byte, c tlog.Checkpoint) ([]hotline.Cosigned, error) {
 	list, _, err := hotline.CosignedBy(note, c, s.Documents.AllDirectories())
 	return list, err
 }
 
-// handOut writes the proof, and the entry if a file is named for it. Words for people go to standard error where the proof goes to standard output.
+// handOut writes the proof, and the entry if a file is named for it. Words for people go to
+// standard error where the proof goes to standard output.
 func (s *session) handOut(x *provenEntry, f *proofFile) error {
 	v := x.view
 	for _, file := range []struct {

@@ -40,8 +40,8 @@ func readerAt(t *testing.T, l codebook.Language) (*session, *hotlinetest.Party, 
 		&officer.Session{Settings: &officer.Settings{Party: "XB", Officer: "XB-L1"}, Documents: docs, Now: now}}, a, b
 }
 
-// TestAlertInSixLanguages defends the promise that an officer reads another party's alert without a translation. testdata/render holds the rendering
-// of each language; -update writes them.
+// TestAlertInSixLanguages defends the promise that an officer reads another party's alert without a
+// translation. testdata/render holds the rendering of each language; -update writes them.
 func TestAlertInSixLanguages(t *testing.T) {
 	at := hotlinetest.Epoch
 	for _, l := range codebook.Languages {
@@ -89,14 +89,17 @@ func compare(t *testing.T, name, got string) {
 	}
 }
 
-// TestEveryKindIsRendered: every field of every kind's body is shown in every language, without names from the program.
+// TestEveryKindIsRendered: every field of every kind's body is shown in every language, without
+// names from the program.
 func TestEveryKindIsRendered(t *testing.T) {
 	raw := regexp.MustCompile(`\b(label|say|fixed|kind|status)\.[a-z]|[{}]|\[\]|map\[`)
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)
 		for _, r := range hotline.Kinds() {
 			if r.Class == hotline.ByRoots || r.Kind == hotline.KindAutomaticAlert {
-				continue // documents have commands of their own; TestAutomaticAlertIsReadAsAnAlert covers automatic alerts
+				// documents have commands of their own; TestAutomaticAlertIsReadAsAnAlert covers
+				// automatic alerts
+				continue
 			}
 			body := r.Body()
 			fill(t, reflect.ValueOf(body).Elem())
@@ -180,8 +183,8 @@ func fill(t *testing.T, v reflect.Value) {
 	}
 }
 
-// TestTextsOfTheBookAreUsedAsTheyAre: the book has every text that this program asks for, with the same slots, and no label, sentence or fixed text
-// without a use.
+// TestTextsOfTheBookAreUsedAsTheyAre: the book has every text that this program asks for, with the
+// same slots, and no label, sentence or fixed text without a use.
 func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 	english := codebook.Open(codebook.English)
 	literals := map[string]bool{"procedure": true} // stands in the reports of auditors
@@ -267,7 +270,8 @@ func bodyLabels(typ reflect.Type, into map[string]bool) {
 	}
 }
 
-// TestColumns: wide characters take two columns of a terminal, combining ones and isolates none, and a line is never cut inside one.
+// TestColumns: wide characters take two columns of a terminal, combining ones and isolates none,
+// and a line is never cut inside one.
 func TestColumns(t *testing.T) {
 	for text, want := range map[string]int{"": 0, "FLASH": 5, "特提": 4, "е\u0301": 1, "\u2068XA\u2069": 2, "тревога": 7, "，": 2} {
 		if got := officer.Width(text); got != want {

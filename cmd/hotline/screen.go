@@ -41,7 +41,8 @@ const (
 	backAgain   = escape + "[?1049l"
 )
 
-// screen shows a watch on a whole terminal, and takes keys. Only its reader runs in another goroutine.
+// screen shows a watch on a whole terminal, and takes keys. Only its reader runs in another
+// goroutine.
 type screen struct {
 	*watch
 	out  *os.File
@@ -98,7 +99,8 @@ func openScreen(ctx context.Context, w *watch, out *os.File) (*screen, error) {
 	return s, nil
 }
 
-// firstKey returns the first key of a read. The rest is dropped, so that a pasted text signs nothing.
+// firstKey returns the first key of a read. The rest is dropped, so that a pasted text signs
+// nothing.
 func firstKey(typed string) string {
 	if strings.HasPrefix(typed, escape) {
 		return typed
@@ -111,7 +113,8 @@ func firstKey(typed string) string {
 
 func (s *screen) close() {
 	s.stop()
-	if s.tty.SetReadDeadline(time.Unix(1, 0)) == nil { // else the end of the program ends the reader
+	if s.tty.SetReadDeadline(time.Unix(1, 0)) == nil {
+		// else the end of the program ends the reader
 		s.wait.Wait()
 	}
 	_ = s.tty.Close()
@@ -125,7 +128,8 @@ func (s *screen) add(line string) {
 	s.newest = slices.Clone(s.newest[max(0, len(s.newest)-newestLines):])
 }
 
-// news adds a line for one event, with the officer's own time. The line of an acknowledgement names its officer.
+// news adds a line for one event, with the officer's own time. The line of an acknowledgement names
+// its officer.
 func (s *screen) news(ctx context.Context, e *desk.Event) {
 	p := officer.NewSheet(s.out, s.book())
 	p.Zone = time.Local
@@ -142,7 +146,8 @@ func (s *screen) news(ctx context.Context, e *desk.Event) {
 	s.add(line)
 }
 
-// choose shows the most urgent statement, unless the officer is reading another one that still waits.
+// choose shows the most urgent statement, unless the officer is reading another one that still
+// waits.
 func (s *screen) choose(ctx context.Context) {
 	if s.panel == panelSign && s.review == nil && s.duty(s.chosen.duty.Subject) < 0 {
 		s.panel, s.mine = panelAlarm, nil // another officer was faster
@@ -340,7 +345,8 @@ func (s *screen) turn(ctx context.Context, key string) {
 	s.from = max(0, min(s.from, len(s.pages)-page))
 }
 
-// story returns the chosen statement with all that is provable of it, and the other statements of its case.
+// story returns the chosen statement with all that is provable of it, and the other statements of
+// its case.
 func (s *screen) story(ctx context.Context) []string {
 	var out strings.Builder
 	p := s.paper(&out)
@@ -388,7 +394,8 @@ func (s *screen) room() int {
 	return width - 1
 }
 
-// draw shows the panel on the whole terminal. It clears no line before the new one is there, so nothing flickers.
+// draw shows the panel on the whole terminal. It clears no line before the new one is there, so
+// nothing flickers.
 func (s *screen) draw() {
 	width, height := s.size()
 	lines := s.frame(width-1, height)
@@ -417,7 +424,8 @@ func (s *screen) frame(width, height int) []string {
 	if s.drift != 0 {
 		head = append(head, officer.Wrap(b.Text("console.clock-wrong", "span", officer.Span(time.Duration(max(s.drift, -s.drift))*time.Millisecond)), width)...)
 	}
-	if s.panel != panelAlarm && len(s.open) > 0 && (s.chosen == nil || s.chosen.duty.Subject != s.open[0].Subject) { // it came while the officer reads or signs
+	if s.panel != panelAlarm && len(s.open) > 0 && (s.chosen == nil || s.chosen.duty.Subject != s.open[0].Subject) {
+		// it came while the officer reads or signs
 		d := &s.open[0]
 		head = append(head, p.Paint(d.Status, p.Short(s.sign()+"  "+b.Text("console.waits", "precedence", b.Precedence(d.Precedence), "party", string(d.Peer)), 0)))
 	}
@@ -459,7 +467,8 @@ func (s *screen) frame(width, height int) []string {
 	return append(append(head, lines...), "", p.Short(help, 0))
 }
 
-// agreement returns the sentence that the officer signs with an acknowledgement, and its limit; of a detection, the sentence and the hit.
+// agreement returns the sentence that the officer signs with an acknowledgement, and its limit; of
+// a detection, the sentence and the hit.
 func (s *screen) agreement(width int) []string {
 	b := s.book()
 	if s.review != nil {
@@ -500,7 +509,8 @@ func (s *screen) alarm(p *officer.Sheet, width, room int) []string {
 	return append(lines, newest[max(0, len(newest)-room+len(lines)):]...)
 }
 
-// words returns the content of the chosen statement: its kind, its coded facts as a sentence, and the author's own words.
+// words returns the content of the chosen statement: its kind, its coded facts as a sentence, and
+// the author's own words.
 func (s *screen) words(p *officer.Sheet, width int) []string {
 	c := s.chosen
 	if c.st == nil {
@@ -512,7 +522,8 @@ func (s *screen) words(p *officer.Sheet, width int) []string {
 	}
 	if text := officer.TextOf(c.body); text != "" {
 		lines = append(lines, "")
-		for _, line := range officer.Wrap(text, width-2) { // the first column is for lines of this program
+		for _, line := range officer.Wrap(text, width-2) {
+			// the first column is for lines of this program
 			lines = append(lines, "  "+p.Isolate(line))
 		}
 	}

@@ -54,7 +54,8 @@ func (s *session) deliver(ctx context.Context, m *officer.Message) error {
 	return s.showSent(sent)
 }
 
-// agreeToRepeat names an earlier report of the same event before a statement leaves. With asks, the officer signs only after another yes.
+// agreeToRepeat names an earlier report of the same event before a statement leaves. With asks, the
+// officer signs only after another yes.
 func (s *session) agreeToRepeat(ctx context.Context, h *hotline.Header, body hotline.Body, hit *hotline.Hit, asks bool) error {
 	first := s.Reported(ctx, h, body)
 	if first == nil {
@@ -101,7 +102,8 @@ func (s *session) showSent(x *officer.Sent) error {
 	})
 }
 
-// placeOf returns the place of a sent statement as an object. A draft has the next signer, and a statement of a party without a log has its files.
+// placeOf returns the place of a sent statement as an object. A draft has the next signer, and a
+// statement of a party without a log has its files.
 func placeOf(x *officer.Sent) map[string]any {
 	if x.Place == nil {
 		return map[string]any{"draft": x.Statement.ID.String(), "waits_for": x.WaitsFor.Name}

@@ -92,7 +92,8 @@ func commandContext(cmd *cobra.Command) (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 }
 
-// absoluteSource returns the source of a passphrase with an absolute path, for settings that are read elsewhere.
+// absoluteSource returns the source of a passphrase with an absolute path, for settings that are
+// read elsewhere.
 func absoluteSource(source string) (string, error) {
 	file, ok := strings.CutPrefix(source, "file:")
 	if !ok {
@@ -117,7 +118,8 @@ func (p *people) Tell(format string, args ...any) {
 	fmt.Fprintln(w, p.fit(fmt.Sprintf(format, args...)))
 }
 
-// fit breaks a text between words to the width of the terminal, and keeps the indentation of each line. A command stays whole, to be copied.
+// fit breaks a text between words to the width of the terminal, and keeps the indentation of each
+// line. A command stays whole, to be copied.
 func (p *people) fit(text string) string {
 	columns := p.sheet(p.out).Columns
 	if columns == 0 {
@@ -190,7 +192,8 @@ func (p *people) Agree(text string) (bool, error) {
 	}
 }
 
-// Secret returns a passphrase from --passphrase, or asks for it. A new one is asked for until it was typed twice alike.
+// Secret returns a passphrase from --passphrase, or asks for it. A new one is asked for until it
+// was typed twice alike.
 func (p *people) Secret(label string, fresh bool) ([]byte, error) {
 	if !fresh {
 		return keys.Passphrase(p.passphrase, func(string) ([]byte, error) { return p.secret(label) })

@@ -20,7 +20,8 @@ import (
 
 var everyStatus = []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test}
 
-// renderings are all places in which this program shows a status to a person, each on a sheet of its own.
+// renderings are all places in which this program shows a status to a person, each on a sheet of
+// its own.
 func renderings(t *testing.T, s *session, a *hotlinetest.Party, status hotline.Status) map[string]func(*officer.Sheet) {
 	t.Helper()
 	h := a.Header(hotline.KindText, hotlinetest.Epoch, hotlinetest.To("XB"), hotlinetest.Status(status))
@@ -46,8 +47,9 @@ func renderings(t *testing.T, s *session, a *hotlinetest.Party, status hotline.S
 	}
 }
 
-// TestStatusIsUnmistakable: in every language, each shown status has its own word, sign and colour, and none of another status. An exercise never
-// looks real, nor a real warning like an exercise, with colours and without.
+// TestStatusIsUnmistakable: in every language, each shown status has its own word, sign and colour,
+// and none of another status. An exercise never looks real, nor a real warning like an exercise,
+// with colours and without.
 func TestStatusIsUnmistakable(t *testing.T) {
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)
@@ -85,7 +87,8 @@ func checkStatus(t *testing.T, where, text string, b *codebook.Book, status hotl
 	}
 }
 
-// TestPagesBearTheirStatus: a page says its status by word, sign and colour, for people and for machines.
+// TestPagesBearTheirStatus: a page says its status by word, sign and colour, for people and for
+// machines.
 func TestPagesBearTheirStatus(t *testing.T) {
 	english := codebook.Open(codebook.English)
 	for _, status := range everyStatus {
@@ -104,7 +107,8 @@ func TestPagesBearTheirStatus(t *testing.T) {
 	}
 }
 
-// TestExercisesSaySo: scripts and evaluations have the mark of an exercise in every language, with colours and without.
+// TestExercisesSaySo: scripts and evaluations have the mark of an exercise in every language, with
+// colours and without.
 func TestExercisesSaySo(t *testing.T) {
 	script, err := loadScript("../../ops/deploy/drill.example.toml")
 	if err != nil {
@@ -126,7 +130,8 @@ func TestExercisesSaySo(t *testing.T) {
 	}
 }
 
-// Promise: in every language the watch fits its terminal, and the status, the time left and the sender's party always show.
+// Promise: in every language the watch fits its terminal, and the status, the time left and the
+// sender's party always show.
 func TestWatchFitsTheTerminal(t *testing.T) {
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)
@@ -163,8 +168,8 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 	}
 }
 
-// TestExerciseNeverHidesWhatIsActual: while an ACTUAL statement waits, the watch counts down to it and rings for it, however many of an
-// exercise are due before.
+// TestExerciseNeverHidesWhatIsActual: while an ACTUAL statement waits, the watch counts down to it
+// and rings for it, however many of an exercise are due before.
 func TestExerciseNeverHidesWhatIsActual(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
 		duty := func(status hotline.Status, n byte, after hotline.Time) desk.DutyView {
@@ -187,8 +192,8 @@ func TestExerciseNeverHidesWhatIsActual(t *testing.T) {
 	}
 }
 
-// TestTextOfOthersBeginsNoLine: on a terminal, a text of another party stays behind its label, so that no line of it looks like a line of this
-// program.
+// TestTextOfOthersBeginsNoLine: on a terminal, a text of another party stays behind its label, so
+// that no line of it looks like a line of this program.
 func TestTextOfOthersBeginsNoLine(t *testing.T) {
 	for _, l := range codebook.Languages {
 		s, _, _ := readerAt(t, l)

@@ -109,8 +109,9 @@ func (s *sitting) press(text, keys string) {
 	}
 }
 
-// Promise: officers who read only their terminal adopt, judge, warn, acknowledge and hand over. They type the passphrase once, and no id; from the ring
-// to the acknowledgement they type at most five keys.
+// Promise: officers who read only their terminal adopt, judge, warn, acknowledge and hand over.
+// They type the passphrase once, and no id; from the ring to the acknowledgement they type at most
+// five keys.
 func TestOfficersAtTheirTerminals(t *testing.T) {
 	long.Test(t, "a network of processes")
 	terms, _ := hotline.Profile("crisis")

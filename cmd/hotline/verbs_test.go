@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// TestVerbsRefuseBadCommandLinesBeforeTheyAskAnybody: exit code 2 and one line, without settings, network or key.
+// TestVerbsRefuseBadCommandLinesBeforeTheyAskAnybody: exit code 2 and one line, without settings,
+// network or key.
 func TestVerbsRefuseBadCommandLinesBeforeTheyAskAnybody(t *testing.T) {
 	for line, want := range map[string]string{
 		"detect": "give either --text", "detect --from suricata": "give either --text", "detect --from zeek x": "no feed that is known",

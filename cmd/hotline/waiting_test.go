@@ -14,8 +14,9 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// queue is a node with three texts that wait for an acknowledgement: an overdue one, a new FLASH, and a FLASH of an exercise. It tells
-// the duties by their deadline and the statements by their place in the log.
+// queue is a node with three texts that wait for an acknowledgement: an overdue one, a new FLASH,
+// and a FLASH of an exercise. It tells the duties by their deadline and the statements by their
+// place in the log.
 func queue(t *testing.T) (s *session, overdue, flash, exercise *hotline.Statement) {
 	t.Helper()
 	a, b := hotlinetest.NewParty("XA", "seat"), hotlinetest.NewParty("XB", "seat")
@@ -49,7 +50,8 @@ func queue(t *testing.T) (s *session, overdue, flash, exercise *hotline.Statemen
 	return s, overdue, flash, exercise
 }
 
-// TestWatchNamesWhatIsMostUrgent: while a new FLASH rings, the watch names the FLASH, not an older statement that is overdue.
+// TestWatchNamesWhatIsMostUrgent: while a new FLASH rings, the watch names the FLASH, not an older
+// statement that is overdue.
 func TestWatchNamesWhatIsMostUrgent(t *testing.T) {
 	s, overdue, flash, _ := queue(t)
 	w := &watch{session: s}
@@ -59,7 +61,8 @@ func TestWatchNamesWhatIsMostUrgent(t *testing.T) {
 	}
 }
 
-// TestInboxBeginsWithWhatIsMostUrgent: statements that wait for a person stand first, even if they are older than the rest of the list.
+// TestInboxBeginsWithWhatIsMostUrgent: statements that wait for a person stand first, even if they
+// are older than the rest of the list.
 func TestInboxBeginsWithWhatIsMostUrgent(t *testing.T) {
 	s, overdue, flash, exercise := queue(t)
 	page := []desk.InboxItem{{ID: hotline.ID{9}}, {ID: exercise.ID}, {ID: hotline.ID{8}}}
@@ -77,7 +80,8 @@ func TestInboxBeginsWithWhatIsMostUrgent(t *testing.T) {
 	}
 }
 
-// TestAckWithoutIDAsksAboutTheMostUrgent: the officer reads the most urgent statement and says yes before the signature.
+// TestAckWithoutIDAsksAboutTheMostUrgent: the officer reads the most urgent statement and says yes
+// before the signature.
 func TestAckWithoutIDAsksAboutTheMostUrgent(t *testing.T) {
 	s, _, flash, _ := queue(t)
 	open, err := s.Waiting(t.Context())
@@ -113,7 +117,8 @@ func TestVerbThatDidNothingFails(t *testing.T) {
 	for feed, want := range map[string]string{
 		strings.Repeat("<no json>\n", 206): "206 of 206 lines cannot be read as suricata; line 1: ",
 		"":                                 "",
-		"{\"event_type\":\"stats\",\"timestamp\":\"2026-12-01T12:00:00.000000+0000\"}\n{\"event_ty": "", // the sensor still writes the last line
+		// the sensor still writes the last line
+		"{\"event_type\":\"stats\",\"timestamp\":\"2026-12-01T12:00:00.000000+0000\"}\n{\"event_ty": "",
 	} {
 		s.in = strings.NewReader(feed)
 		err := s.feed(t.Context(), "-", &feeding{from: "suricata"})
@@ -137,7 +142,8 @@ func TestVerbThatDidNothingFails(t *testing.T) {
 	}
 }
 
-// Promise: on a terminal, a statement has the officer's local time beside each time in UTC. Piped output has UTC alone, as programs read it.
+// Promise: on a terminal, a statement has the officer's local time beside each time in UTC. Piped
+// output has UTC alone, as programs read it.
 func TestShownTimesAreLocalToo(t *testing.T) {
 	s, _, flash, _ := queue(t)
 	v, st, err := s.Find(t.Context(), flash.ID.String())

@@ -63,7 +63,8 @@ type watch struct {
 	lost  error // why no stream of events is open; nil: one is
 }
 
-// run shows events until ctx ends. It goes on when every node is lost: a desk that rings is worth more than an exit code.
+// run shows events until ctx ends. It goes on when every node is lost: a desk that rings is worth
+// more than an exit code.
 func (w *watch) run(ctx context.Context) error {
 	events, broken := make(chan *desk.Event), make(chan error)
 	ctx, cancel := context.WithCancel(ctx)
@@ -118,7 +119,8 @@ func pass[V any](ctx context.Context, to chan<- V, v V) {
 	}
 }
 
-// event prints one event, and asks for the open acknowledgements again if the event may have changed them.
+// event prints one event, and asks for the open acknowledgements again if the event may have
+// changed them.
 func (w *watch) event(ctx context.Context, e *desk.Event) {
 	w.lost = nil
 	folded := w.folded(e)
@@ -160,7 +162,8 @@ func (w *watch) folded(e *desk.Event) bool {
 	})
 }
 
-// isRoutine reports whether an event is a step of a line test or the end of a duty, which ask nothing of a person.
+// isRoutine reports whether an event is a step of a line test or the end of a duty, which ask
+// nothing of a person.
 func isRoutine(e *desk.Event) bool {
 	return e.Kind == hotline.KindLineTest || e.Kind == hotline.KindLineReply || e.Type == desk.EventSettled || e.Type == desk.EventStop
 }
@@ -182,7 +185,8 @@ func (w *watch) look(ctx context.Context) {
 	}
 }
 
-// facts prints the facts of a received warning below its event. It prints nothing for an officer whose role does not read bodies.
+// facts prints the facts of a received warning below its event. It prints nothing for an officer
+// whose role does not read bodies.
 func (w *watch) facts(ctx context.Context, e *desk.Event) {
 	if w.json || w.screen != nil || e.Type != desk.EventReceived || !e.Kind.Rules().OpensAck {
 		return
@@ -193,7 +197,8 @@ func (w *watch) facts(ctx context.Context, e *desk.Event) {
 	}
 }
 
-// remind rings once a minute while an acknowledgement is open, and on a screen while the line is lost.
+// remind rings once a minute while an acknowledgement is open, and on a screen while the line is
+// lost.
 func (w *watch) remind() {
 	silent := w.screen != nil && w.lost != nil // no alarm can arrive
 	if len(w.open) == 0 && !silent || w.Now().Sub(w.rang) < ringEvery {

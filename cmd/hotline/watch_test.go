@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// TestWatchRings: the bell rings for a page and once a minute while an acknowledgement is open, and stops when it is done; a
-// program that reads JSON gets one event a line and no bell.
+// TestWatchRings: the bell rings for a page and once a minute while an acknowledgement is open, and
+// stops when it is done; a program that reads JSON gets one event a line and no bell.
 func TestWatchRings(t *testing.T) {
 	var mu sync.Mutex
 	open := true
@@ -70,8 +70,8 @@ func TestWatchRings(t *testing.T) {
 	}
 }
 
-// Promise: a node that is cut off from its group gives no watch, since it hears of no alarm. The officer learns the cause, and the watch begins as soon as
-// a node has a leader.
+// Promise: a node that is cut off from its group gives no watch, since it hears of no alarm. The
+// officer learns the cause, and the watch begins as soon as a node has a leader.
 func TestWatchNeedsAGroup(t *testing.T) {
 	t.Parallel()
 	var led atomic.Bool

@@ -6,8 +6,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// TestPrintedCommandsAreThere: this program knows every command of its own that help, errors, hints or documents show, with the shown flags and
-// arguments.
+// TestPrintedCommandsAreThere: this program knows every command of its own that help, errors, hints
+// or documents show, with the shown flags and arguments.
 func TestPrintedCommandsAreThere(t *testing.T) {
 	list, err := hotlinetest.PrintedCommands("../..", "hotlined")
 	if err != nil || len(list) < 5 {

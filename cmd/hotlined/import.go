@@ -23,11 +23,12 @@ import (
 
 // imported is the outcome of one document.
 type imported struct {
-	File     string         `json:"file"`
-	Document string         `json:"document,omitempty"`
-	Outcome  string         `json:"outcome"` // published, known already, not imported, not confirmed or refused
-	Why      string         `json:"why,omitempty"`
-	Preview  *ready.Preview `json:"preview,omitempty"`
+	File     string `json:"file"`
+	Document string `json:"document,omitempty"`
+	// published, known already, not imported, not confirmed or refused
+	Outcome string         `json:"outcome"`
+	Why     string         `json:"why,omitempty"`
+	Preview *ready.Preview `json:"preview,omitempty"`
 }
 
 const (
@@ -98,7 +99,8 @@ func importAll(ctx context.Context, cfg *config.Config, route string, paths []st
 			return results, &failure{exitStopped, err}
 		}
 		r.File = f.Path
-		r.Document, _ = ceremony.DocumentName(f.Statement.Raw) // the node has refused any other kind
+		// the node has refused any other kind
+		r.Document, _ = ceremony.DocumentName(f.Statement.Raw)
 		results = append(results, r)
 	}
 	return results, nil
@@ -146,7 +148,8 @@ func serveImport(n *node.Node) http.HandlerFunc {
 			ctx, cancel := context.WithTimeout(req.Context(), importPatience)
 			defer cancel()
 			err = untilDecided(ctx, func(ctx context.Context) error { return n.Import(ctx, raw, lockOut) })
-			if hotline.CodeOf(err) == hotline.CodeOldNumber { // an attempt without an answer may have succeeded
+			if hotline.CodeOf(err) == hotline.CodeOldNumber {
+				// an attempt without an answer may have succeeded
 				if _, now := n.Preview(ctx, raw); errors.Is(now, node.ErrKnown) {
 					err = nil
 				}

@@ -1,5 +1,6 @@
-// Hotlined is the daemon of one node of a party. It reads its configuration (package ops/config) and runs one node (package hotline/node). Start with
-// run; check verifies the configuration, documents and keys without starting a node.
+// Hotlined is the daemon of one node of a party. It reads its configuration (package ops/config)
+// and runs one node (package hotline/node). Start with run; check verifies the configuration,
+// documents and keys without starting a node.
 package main
 
 import (
@@ -67,7 +68,8 @@ func newRoot() *cobra.Command {
 			"Exit codes: 0 stopped as asked; 1 the process had to stop, the log says why; 2 configuration, documents or keys are not fit to start with.",
 		SilenceUsage: true, SilenceErrors: true,
 	}
-	// The flag of cobra itself comes with text/template, for which the linker keeps every exported method: 4 MB of a node's memory.
+	// The flag of cobra itself comes with text/template, for which the linker keeps every exported
+	// method: 4 MB of a node's memory.
 	asked := root.Flags().BoolP("version", "v", false, "version for hotlined")
 	root.RunE = func(c *cobra.Command, _ []string) error {
 		if !*asked {
@@ -134,7 +136,8 @@ func check(out io.Writer, path string) error {
 	return printNode(out, cfg, docs, channels)
 }
 
-// printNode prints the convention, the sealed files, the sensors and the page channels of a checked node.
+// printNode prints the convention, the sealed files, the sensors and the page channels of a checked
+// node.
 func printNode(out io.Writer, cfg *config.Config, docs *ceremony.Documents, channels *page.Pager) error {
 	c := docs.Conventions[len(docs.Conventions)-1]
 	fmt.Fprintf(out, "convention %s version %d, %d parties", c.ID, c.Version, len(c.Speakers()))
@@ -186,7 +189,8 @@ func printFiles(out io.Writer, cfg *config.Config) error {
 	return nil
 }
 
-// mark marks the data directory of the configured node by a function of package node, and prints the effect.
+// mark marks the data directory of the configured node by a function of package node, and prints
+// the effect.
 func mark(out io.Writer, path string, by func(*config.Config) error, effect string) error {
 	cfg, _, err := packaged.load(path)
 	if err != nil {
@@ -262,8 +266,8 @@ func run(path string) error {
 // lastWords bounds the wait for the log before the process ends.
 const lastWords = time.Second
 
-// stopAtOnce logs the reason and ends the process without cleaning up. The cause may be a stalled disk, which would block a clean stop, and the log
-// too, while the group waits for the node's end.
+// stopAtOnce logs the reason and ends the process without cleaning up. The cause may be a stalled
+// disk, which would block a clean stop, and the log too, while the group waits for the node's end.
 func stopAtOnce(log *slog.Logger, why error, exit func(code int)) {
 	time.AfterFunc(lastWords, func() { exit(exitStopped) })
 	log.Error("the process must stop", "why", why)

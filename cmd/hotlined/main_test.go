@@ -49,8 +49,8 @@ func prepared(t *testing.T) string {
 	return filepath.Join(filepath.Dir(w.Party("XA").Nodes[0].Log), "hotlined.toml")
 }
 
-// Promise: check confirms that configuration, documents and keys fit together, and starts no node. A misspelt key ends with exit code 2 and the
-// probable key.
+// Promise: check confirms that configuration, documents and keys fit together, and starts no node.
+// A misspelt key ends with exit code 2 and the probable key.
 func TestCheckNamesTheSlip(t *testing.T) {
 	path := prepared(t)
 	out, err := daemonCommand("check", "--config", path).CombinedOutput()
@@ -79,7 +79,8 @@ func TestCheckNamesTheSlip(t *testing.T) {
 	}
 }
 
-// Promise: restore accepts only one of its flags at a time, names the fault of a backup, and confirms only for a waiting node.
+// Promise: restore accepts only one of its flags at a time, names the fault of a backup, and
+// confirms only for a waiting node.
 func TestRestoreNamesWhatIsWrong(t *testing.T) {
 	path := prepared(t)
 	for _, c := range []struct {
@@ -107,7 +108,8 @@ func TestVersionNamesTheProtocol(t *testing.T) {
 	}
 }
 
-// Promise: a running daemon serves its health and metrics on loopback, and stops cleanly on a signal.
+// Promise: a running daemon serves its health and metrics on loopback, and stops cleanly on a
+// signal.
 func TestRunServesHealthAndStopsCleanly(t *testing.T) {
 	path := prepared(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -182,7 +184,8 @@ func get(t *testing.T, url string) (string, int) {
 // Promise: a process that must stop ends even if its log is blocked: a stalled disk may block both.
 func TestProcessThatMustStopEnds(t *testing.T) {
 	jam := &hotlinetest.JammedLog{Free: make(chan struct{})}
-	codes := make(chan int, 2) // stopAtOnce may call exit twice here, since exit does not end the test
+	// stopAtOnce may call exit twice here, since exit does not end the test
+	codes := make(chan int, 2)
 	var stopping sync.WaitGroup
 	defer stopping.Wait()
 	defer close(jam.Free)
@@ -192,7 +195,8 @@ func TestProcessThatMustStopEnds(t *testing.T) {
 	}
 }
 
-// TestErrorsArePrintable: control characters in a name are escaped in an error, so they cannot move the terminal's cursor.
+// TestErrorsArePrintable: control characters in a name are escaped in an error, so they cannot move
+// the terminal's cursor.
 func TestErrorsArePrintable(t *testing.T) {
 	out, err := daemonCommand("check", "--config", "a\x1b[2J\u202e\xff").CombinedOutput()
 	if want := "a⟨U+001B⟩[2J⟨U+202E⟩⟨FF⟩"; err == nil || !strings.Contains(string(out), want) || strings.Count(string(out), "\n") != 1 {

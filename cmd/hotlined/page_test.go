@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// Promise: check lists the channels that wake people, warns if there is none, and names a channel with an unreadable secret.
+// Promise: check lists the channels that wake people, warns if there is none, and names a channel
+// with an unreadable secret.
 func TestCheckNamesThePageChannels(t *testing.T) {
 	path := prepared(t)
 	text, err := os.ReadFile(path)

@@ -54,7 +54,8 @@ func readiness(ctx context.Context, path string) (*ready.Report, error) {
 	}
 	f := ready.NotRunning.Finding(fmt.Sprintf("%s cannot be asked: %v", cfg.Node, err))
 	f.About = []string{cfg.Node}
-	if r, _ := recovery.In(cfg.Data); r.Unfinished() { // the node's start names an unreadable record
+	if r, _ := recovery.In(cfg.Data); r.Unfinished() {
+		// the node's start names an unreadable record
 		f = ready.Recovering.Finding(r.State())
 	}
 	return &ready.Report{Party: hotline.Party(cfg.Party), Node: cfg.Node, Findings: []ready.Finding{f}}, nil

@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// Promise: check tells the newest lines of each sensor, and a sensor without a file is no error of the configuration.
+// Promise: check tells the newest lines of each sensor, and a sensor without a file is no error of
+// the configuration.
 func TestCheckTellsTheLinesOfSensors(t *testing.T) {
 	path := prepared(t)
 	text, err := os.ReadFile(path)

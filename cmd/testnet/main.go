@@ -1,8 +1,9 @@
-// Command testnet runs a network of parties on this machine and plays the story of a warning in it (up). It also measures networks (bench), breaks
-// them (faults) and lets one party depart from the protocol (departures). The work is in package testnet.
+// Command testnet runs a network of parties on this machine and plays the story of a warning in it
+// (up). It also measures networks (bench), breaks them (faults) and lets one party depart from the
+// protocol (departures). The work is in package testnet.
 //
-// Every node is a process of its own: this program runs itself again as a node. So no other program must be built, and every node has the version of
-// the testnet.
+// Every node is a process of its own: this program runs itself again as a node. So no other program
+// must be built, and every node has the version of the testnet.
 package main
 
 import (
@@ -206,7 +207,8 @@ func tell(out io.Writer, s testnet.Step) {
 	fmt.Fprintf(out, "%6.2f s  %-4s %s\n               fact:   %s\n               proves: %s\n", float64(s.At)/1000, party, s.Did, s.Fact, s.Proves)
 }
 
-// commands prints commands to try while the network is up. Their case is PRIORITY, which leaves a person two minutes for each step.
+// commands prints commands to try while the network is up. Their case is PRIORITY, which leaves a
+// person two minutes for each step.
 func commands(out io.Writer, w *testnet.Network, r *testnet.Report) {
 	a, b := w.Parties[0], w.Parties[1]
 	hit := "--text 'what was seen'"
@@ -237,8 +239,9 @@ func commands(out io.Writer, w *testnet.Network, r *testnet.Report) {
 	fmt.Fprint(out, strings.ReplaceAll(text.String(), "\n  hotline", "\n  "+beforeProgram()+"hotline"))
 }
 
-// beforeProgram returns the text that a shell needs before the name of a program beside this one: none if the shell finds the program itself, else its
-// directory. Within the source directory, Go builds and runs the program.
+// beforeProgram returns the text that a shell needs before the name of a program beside this one:
+// none if the shell finds the program itself, else its directory. Within the source directory, Go
+// builds and runs the program.
 func beforeProgram() string {
 	if self, err := os.Executable(); err == nil {
 		dir := filepath.Dir(self)

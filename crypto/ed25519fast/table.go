@@ -26,8 +26,8 @@ var twiceD = func() *field.Element {
 	return d.Add(d, d)
 }()
 
-// add adds q to p, or subtracts q: -q has y+x and y-x exchanged, and the other sign of 2dxy. The formulas are those of
-// RFC 8032 section 5.1.4 for a second point with z = 1.
+// add adds q to p, or subtracts q: -q has y+x and y-x exchanged, and the other sign of 2dxy. The
+// formulas are those of RFC 8032 section 5.1.4 for a second point with z = 1.
 func (p *extended) add(q *affine, subtract bool) {
 	var a, b, c, d, e, f, g, h field.Element
 	right, left := &q.minus, &q.plus
@@ -126,8 +126,8 @@ func (b *builder) complete() *table {
 	return b.table
 }
 
-// flatten converts a row to affine points with one inversion instead of 128: it inverts the product of all z, and divides the
-// later z off one by one.
+// flatten converts a row to affine points with one inversion instead of 128: it inverts the product
+// of all z, and divides the later z off one by one.
 func flatten(to *[128]affine, row *[128]extended) {
 	var before [128]field.Element // product of the z of all earlier points
 	var all field.Element
@@ -145,8 +145,9 @@ func flatten(to *[128]affine, row *[128]extended) {
 	}
 }
 
-// addTo adds k·P to p. k is below 2^253 and little-endian. A byte above 128 becomes a negative digit and a carry, so every
-// digit is from -127 to 128; the last byte is below 32 and leaves no carry.
+// addTo adds k·P to p. k is below 2^253 and little-endian. A byte above 128 becomes a negative
+// digit and a carry, so every digit is from -127 to 128; the last byte is below 32 and leaves no
+// carry.
 func (t *table) addTo(p *extended, k []byte) {
 	carry := 0
 	for i := range t {

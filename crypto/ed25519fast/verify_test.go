@@ -12,8 +12,8 @@ import (
 	"filippo.io/edwards25519"
 )
 
-// smallOrder lists the canonical encodings of the eight points of order 1, 2, 4 and 8, then non-canonical encodings of some
-// of them.
+// smallOrder lists the canonical encodings of the eight points of order 1, 2, 4 and 8, then
+// non-canonical encodings of some of them.
 var smallOrder = []string{
 	"0100000000000000000000000000000000000000000000000000000000000000",
 	"ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
@@ -51,8 +51,9 @@ func tableOf(raw []byte) *table {
 	return b.complete()
 }
 
-// Promise: a table gives the verdict of crypto/ed25519 for good and damaged signatures. A hostile signer can add a point of
-// small order to the key; an equation with the cofactor would accept all of these signatures.
+// Promise: a table gives the verdict of crypto/ed25519 for good and damaged signatures. A hostile
+// signer can add a point of small order to the key; an equation with the cofactor would accept all
+// of these signatures.
 func TestTableAgreesWithTheLibrary(t *testing.T) {
 	chance := mathrand.New(mathrand.NewPCG(1, 2))
 	good, torsion := 0, 0
@@ -115,8 +116,8 @@ func withTorsion(t *testing.T, private ed25519.PrivateKey, msg []byte, text stri
 	return raw, append(R, new(edwards25519.Scalar).MultiplyAdd(k, a, r).Bytes()...)
 }
 
-// Promise: a table gives the verdict of crypto/ed25519 for keys and R of small order, in any encoding, and for an s that is
-// not reduced.
+// Promise: a table gives the verdict of crypto/ed25519 for keys and R of small order, in any
+// encoding, and for an s that is not reduced.
 func TestTableOfSmallOrder(t *testing.T) {
 	order, err := hex.DecodeString("edd3f55c1a631258d69cf7a2def9de1400000000000000000000000000000010")
 	if err != nil {
@@ -165,8 +166,8 @@ func TestTableMultipliesEveryScalar(t *testing.T) {
 	}
 }
 
-// Promise: a key gets a table after enough good signatures, and bad signatures do not count. The cache stays in its bounds. A
-// damaged table refuses no good signature.
+// Promise: a key gets a table after enough good signatures, and bad signatures do not count. The
+// cache stays in its bounds. A damaged table refuses no good signature.
 func TestCacheIsBounded(t *testing.T) {
 	var key string
 	for range maxTables + 3 {
@@ -258,7 +259,8 @@ func FuzzVerify(f *testing.F) {
 	})
 }
 
-// BenchmarkVerify measures one verification by the library and by a table, and the making of a table.
+// BenchmarkVerify measures one verification by the library and by a table, and the making of a
+// table.
 func BenchmarkVerify(b *testing.B) {
 	public, private, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {

@@ -6,14 +6,15 @@ import (
 	"filippo.io/edwards25519"
 )
 
-// checkEdwards accepts the canonical encoding (RFC 8032 section 5.1.3) of a point, except points of order 1, 2, 4 and 8.
-// The key is public, so the time may depend on it.
+// checkEdwards accepts the canonical encoding (RFC 8032 section 5.1.3) of a point, except points of
+// order 1, 2, 4 and 8. The key is public, so the time may depend on it.
 func checkEdwards(raw []byte) error {
 	p, err := new(edwards25519.Point).SetBytes(raw)
 	if err != nil {
 		return errors.New("not a point of the curve")
 	}
-	// SetBytes also accepts a y that is not reduced, and a sign for x = 0. The points with x = 0 have order 1 and 2.
+	// SetBytes also accepts a y that is not reduced, and a sign for x = 0. The points with x = 0
+	// have order 1 and 2.
 	if !reduced(raw) {
 		return errors.New("y is not reduced")
 	}

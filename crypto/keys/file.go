@@ -12,8 +12,8 @@ import (
 	"golang.org/x/crypto/chacha20poly1305"
 )
 
-// Purposes of key files. A key is loaded only for the purpose in its file, so that an officer's key never signs as a log.
-// Other purposes are allowed: 1 to MaxPurpose characters of a-z, 0-9 and "-".
+// Purposes of key files. A key is loaded only for the purpose in its file, so that an officer's key
+// never signs as a log. Other purposes are allowed: 1 to MaxPurpose characters of a-z, 0-9 and "-".
 const (
 	PurposeRoot      = "root"
 	PurposeOfficer   = "officer"
@@ -39,7 +39,8 @@ const (
 var (
 	// ErrFile means that bytes are not a key file.
 	ErrFile = errors.New("not a valid key file")
-	// ErrDecrypt means that a key file does not open: the passphrase is wrong or the file was altered. The two look the same.
+	// ErrDecrypt means that a key file does not open: the passphrase is wrong or the file was
+	// altered. The two look the same.
 	ErrDecrypt = errors.New("wrong passphrase, or the key file was altered")
 	// ErrPurpose means that a key file has another purpose.
 	ErrPurpose = errors.New("key is for another purpose")
@@ -76,8 +77,8 @@ const (
 // recommended option of RFC 9106 section 4).
 func DefaultCost() Cost { return Cost{MemoryKiB: 64 << 10, Passes: 3, Lanes: 4} }
 
-// TestnetCost is the smallest cost: 64 KiB, one pass, one lane. Little more than the file mode protects such a file, so use
-// it only for tests and for networks with worthless keys.
+// TestnetCost is the smallest cost: 64 KiB, one pass, one lane. Little more than the file mode
+// protects such a file, so use it only for tests and for networks with worthless keys.
 func TestnetCost() Cost { return Cost{MemoryKiB: 64, Passes: 1, Lanes: 1} }
 
 // check also demands Argon2's lower bound of 8 KiB a lane, so that one cost means one computation.
@@ -116,9 +117,10 @@ type container struct {
 	Ciphertext []byte
 }
 
-// Encrypt returns a key file: a PEM block with a CBOR array. The array holds the header (format, purpose, public key, Argon2id
-// parameters, salt, nonce) and the seed under XChaCha20-Poly1305, with the header as associated data. Two files of one key differ.
-// The error wraps ErrPurpose, ErrCost or ErrPassphraseSource.
+// Encrypt returns a key file: a PEM block with a CBOR array. The array holds the header (format,
+// purpose, public key, Argon2id parameters, salt, nonce) and the seed under XChaCha20-Poly1305,
+// with the header as associated data. Two files of one key differ. The error wraps ErrPurpose,
+// ErrCost or ErrPassphraseSource.
 func (k *Private) Encrypt(purpose string, passphrase []byte, cost Cost) ([]byte, error) {
 	if k.signer == nil {
 		return nil, fmt.Errorf("%w: zero key", ErrKey)
@@ -180,8 +182,8 @@ func fileCipher(passphrase []byte, h header) (sealOpener, error) {
 	return aead, nil
 }
 
-// Decrypt opens a key file. The error wraps ErrFile for other bytes, ErrCost for a cost out of bounds, and ErrDecrypt for a
-// wrong passphrase or an altered file.
+// Decrypt opens a key file. The error wraps ErrFile for other bytes, ErrCost for a cost out of
+// bounds, and ErrDecrypt for a wrong passphrase or an altered file.
 func Decrypt(file, passphrase []byte) (Key, error) {
 	h, c, err := parseFile(file)
 	if err != nil {
@@ -240,8 +242,8 @@ func Inspect(file []byte) (purpose string, public []byte, err error) {
 	return h.Purpose, h.Public, nil
 }
 
-// parseFile accepts only results of Encrypt: one PEM block without headers, no bytes around it, one encoding at each level,
-// and every length and cost in bounds.
+// parseFile accepts only results of Encrypt: one PEM block without headers, no bytes around it, one
+// encoding at each level, and every length and cost in bounds.
 func parseFile(file []byte) (header, container, error) {
 	var h header
 	var c container

@@ -312,7 +312,8 @@ func TestLoadChecksPurpose(t *testing.T) {
 	}
 }
 
-// Promise: Decrypt returns an error for any bad file, and each key it opens has exactly one file form.
+// Promise: Decrypt returns an error for any bad file, and each key it opens has exactly one file
+// form.
 func FuzzDecrypt(f *testing.F) {
 	k, err := FromSeed(Ed25519, seedOf(1))
 	if err != nil {

@@ -1,6 +1,7 @@
 package keys
 
-// crockford is Crockford's base 32 alphabet. It has no I, L, O and U, so that no letter is mistaken for a digit.
+// crockford is Crockford's base 32 alphabet. It has no I, L, O and U, so that no letter is mistaken
+// for a digit.
 const crockford = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 
 const (
@@ -9,15 +10,17 @@ const (
 	fingerprintGroup = 5
 )
 
-// Fingerprint returns two lines of four groups of five characters, for two people to compare over a telephone:
+// Fingerprint returns two lines of four groups of five characters, for two people to compare over a
+// telephone:
 //
 //	3ZKKP E2G57 5JWQ6 JYKE7
 //	RNVDQ TNW7B K1BK0 KZXG0
 //
-// The characters are Crockford's base 32. The first 19 of a line carry 95 bits of the ID, most significant first, so the
-// two lines hold its first 190 bits. The last character is a check: it detects one wrong character in the line, two
-// exchanged characters, and exchanged lines. People compare all 40 characters; a wrong check character shows the line with
-// the mistake. The zero value has no fingerprint.
+// The characters are Crockford's base 32. The first 19 of a line carry 95 bits of the ID, most
+// significant first, so the two lines hold its first 190 bits. The last character is a check: it
+// detects one wrong character in the line, two exchanged characters, and exchanged lines. People
+// compare all 40 characters; a wrong check character shows the line with the mistake. The zero
+// value has no fingerprint.
 func (p Public) Fingerprint() string {
 	if p.IsZero() {
 		return ""
@@ -64,9 +67,10 @@ func fiveBits(id ID, bit int) byte {
 	return byte(word>>(11-bit%8)) & 31
 }
 
-// checkSymbol returns the symbol c that makes the weighted sum of a line equal to line+1 in the field of 32 elements
-// (x⁵+x²+1). Symbol i has the weight aⁱ for a generator a (i from 1), and c has the weight 1. All weights differ and none
-// is zero, so one changed symbol or two exchanged symbols always change the sum.
+// checkSymbol returns the symbol c that makes the weighted sum of a line equal to line+1 in the
+// field of 32 elements (x⁵+x²+1). Symbol i has the weight aⁱ for a generator a (i from 1), and c
+// has the weight 1. All weights differ and none is zero, so one changed symbol or two exchanged
+// symbols always change the sum.
 func checkSymbol(symbols []byte, line int) byte {
 	sum := byte(line + 1)
 	weight := byte(2)

@@ -12,7 +12,8 @@ import (
 
 // Windows ignores the mode of a file: an access list names the readers.
 
-// ownerOnly is the access list of a private file: its owner, the system, and the administrators, since no list keeps administrators out.
+// ownerOnly is the access list of a private file: its owner, the system, and the administrators,
+// since no list keeps administrators out.
 const ownerOnly = "D:P(A;;FA;;;OW)(A;;FA;;;SY)(A;;FA;;;BA)"
 
 // makePrivate keeps other users out of a file.
@@ -63,7 +64,8 @@ func checkPrivate(path string, _ fs.FileInfo) error {
 	return nil
 }
 
-// trusted reports whether an entry of an access list is for the owner, the system or the administrators.
+// trusted reports whether an entry of an access list is for the owner, the system or the
+// administrators.
 func trusted(who *windows.SID) bool {
 	return who.IsWellKnown(windows.WinCreatorOwnerRightsSid) || who.IsWellKnown(windows.WinLocalSystemSid) || who.IsWellKnown(windows.WinBuiltinAdministratorsSid)
 }
@@ -72,7 +74,8 @@ func openTo(path, who string) error {
 	return fmt.Errorf("%s is open to %s: run icacls %q /inheritance:r /grant:r \"%%USERNAME%%:F\"", path, who, path)
 }
 
-// SyncPath writes a file from memory to the disk. A directory needs no sync: the journal of the file system keeps its entries.
+// SyncPath writes a file from memory to the disk. A directory needs no sync: the journal of the
+// file system keeps its entries.
 func SyncPath(path string) error {
 	info, err := os.Stat(path)
 	if err != nil || info.IsDir() {

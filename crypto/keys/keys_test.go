@@ -356,7 +356,8 @@ func TestGenerate(t *testing.T) {
 	}
 }
 
-// Promise: only the private key opens content sealed to its public key, only with the same info, and no altered bit passes.
+// Promise: only the private key opens content sealed to its public key, only with the same info,
+// and no altered bit passes.
 func TestSealing(t *testing.T) {
 	k, err := GenerateSealing()
 	if err != nil {
@@ -419,7 +420,8 @@ func TestSealingEncoding(t *testing.T) {
 	if back, err := ParseSealingPublic(enc); err != nil || back != p {
 		t.Errorf("round trip: %v", err)
 	}
-	notReduced := bytes.Repeat([]byte{0xff}, len(p.Raw())) // coefficients above q (FIPS 203 section 7.2)
+	// coefficients above q (FIPS 203 section 7.2)
+	notReduced := bytes.Repeat([]byte{0xff}, len(p.Raw()))
 	for _, raw := range [][]byte{nil, p.Raw()[1:], notReduced} {
 		if _, err := NewSealingPublic(raw); !errors.Is(err, ErrKey) {
 			t.Errorf("%d raw bytes accepted: %v", len(raw), err)

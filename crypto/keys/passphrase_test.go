@@ -37,8 +37,8 @@ func TestPassphraseSources(t *testing.T) {
 	}
 }
 
-// Promise: a passphrase is refused if others could have read it, if it is empty or too long, or if its source is
-// unclear.
+// Promise: a passphrase is refused if others could have read it, if it is empty or too long, or if
+// its source is unclear.
 func TestPassphraseRefused(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("CREDENTIALS_DIRECTORY", dir)
@@ -84,8 +84,9 @@ func TestPassphraseRefused(t *testing.T) {
 	}
 }
 
-// Promise: a key opens with the same words, whichever editor saved them and whichever keyboard typed them; and keys that an earlier
-// release locked with the bytes of such a file open with that file.
+// Promise: a key opens with the same words, whichever editor saved them and whichever keyboard
+// typed them; and keys that an earlier release locked with the bytes of such a file open with that
+// file.
 func TestSameWordsOpenTheKey(t *testing.T) {
 	key, err := Generate(Ed25519)
 	if err != nil {

@@ -20,15 +20,17 @@ import (
 // SeedSize is the length in bytes of the secret that a private key is made from.
 const SeedSize = 32
 
-// Signer signs with one private key, which is in memory (Private), in a token or in another process. Sign returns a
-// signature that Public.Verify accepts; an ES256 signer must return the low s. Implementations are safe for concurrent use.
+// Signer signs with one private key, which is in memory (Private), in a token or in another
+// process. Sign returns a signature that Public.Verify accepts; an ES256 signer must return the low
+// s. Implementations are safe for concurrent use.
 type Signer interface {
 	Public() Public
 	Sign(msg []byte) ([]byte, error)
 }
 
-// Private is a private signing key in memory. Equal messages get equal signatures with every algorithm. A Private is
-// immutable and safe for concurrent use; nil and the zero value are no keys.
+// Private is a private signing key in memory. Equal messages get equal signatures with every
+// algorithm. A Private is immutable and safe for concurrent use; nil and the zero value are no
+// keys.
 type Private struct {
 	seed   [SeedSize]byte
 	public Public
@@ -42,9 +44,10 @@ func Generate(alg Algorithm) (*Private, error) {
 	return FromSeed(alg, seed)
 }
 
-// FromSeed returns the key of a seed: the seed of RFC 8032 for Ed25519 and of FIPS 204 for ML-DSA-44. For ES256 the scalar
-// is HKDF-SHA-256 of the seed (info "hotline ES256 key from seed", 48 bytes), reduced modulo n-1 and increased by one (FIPS
-// 186-5 appendix A.2.1), so every seed is a key.
+// FromSeed returns the key of a seed: the seed of RFC 8032 for Ed25519 and of FIPS 204 for
+// ML-DSA-44. For ES256 the scalar is HKDF-SHA-256 of the seed (info "hotline ES256 key from seed",
+// 48 bytes), reduced modulo n-1 and increased by one (FIPS 186-5 appendix A.2.1), so every seed is
+// a key.
 func FromSeed(alg Algorithm, seed [SeedSize]byte) (*Private, error) {
 	k := &Private{seed: seed}
 	var raw []byte
@@ -132,8 +135,8 @@ func (k *Private) Sign(msg []byte) ([]byte, error) {
 	return nil, fmt.Errorf("%w: zero key", ErrKey)
 }
 
-// signES256 signs with RFC 6979, which the library uses without a source of randomness, and returns r || s with the lower
-// of s and n-s.
+// signES256 signs with RFC 6979, which the library uses without a source of randomness, and returns
+// r || s with the lower of s and n-s.
 func signES256(key *ecdsa.PrivateKey, msg []byte) ([]byte, error) {
 	digest := sha256.Sum256(msg)
 	der, err := key.Sign(nil, digest[:], crypto.SHA256)

@@ -40,7 +40,8 @@ const (
 const MaxPublicBytes = 6 + mldsa44KeySize
 
 var (
-	// ErrKey means that bytes are not a valid public or private key, or that a key is the zero value.
+	// ErrKey means that bytes are not a valid public or private key, or that a key is the zero
+	// value.
 	ErrKey = errors.New("invalid key")
 	// ErrSignature means that a signature is malformed or does not belong to this message and key.
 	ErrSignature = errors.New("signature does not verify")
@@ -87,7 +88,8 @@ func (a Algorithm) rawSize() int {
 	return 0
 }
 
-// prefix returns the bytes before the raw key in the deterministic CBOR array [alg, bstr] (RFC 8949 section 4.2.1).
+// prefix returns the bytes before the raw key in the deterministic CBOR array [alg, bstr] (RFC 8949
+// section 4.2.1).
 func (a Algorithm) prefix() string {
 	switch a {
 	case Ed25519:
@@ -107,18 +109,20 @@ type ID [sha256.Size]byte
 // String returns the 64 hexadecimal digits of the ID.
 func (id ID) String() string { return hex.EncodeToString(id[:]) }
 
-// Public is a public signing key. Two values are == if and only if algorithm and key are equal. The zero value is no key:
-// it verifies nothing and has no encoding.
+// Public is a public signing key. Two values are == if and only if algorithm and key are equal. The
+// zero value is no key: it verifies nothing and has no encoding.
 type Public struct {
 	alg Algorithm
 	raw string
 }
 
-// NewPublic checks a raw public key and returns it. The raw form is 32 bytes for Ed25519 (RFC 8032 section 5.1.2), the
-// 33-byte compressed point for ES256 (SEC 1 section 2.3.3) and 1312 bytes for ML-DSA-44 (FIPS 204 section 4).
+// NewPublic checks a raw public key and returns it. The raw form is 32 bytes for Ed25519 (RFC 8032
+// section 5.1.2), the 33-byte compressed point for ES256 (SEC 1 section 2.3.3) and 1312 bytes for
+// ML-DSA-44 (FIPS 204 section 4).
 //
-// It refuses a wrong length, a point that is not on the curve or not in its canonical form, and Ed25519 points of small
-// order, which can verify a signature for every message. The error wraps ErrKey.
+// It refuses a wrong length, a point that is not on the curve or not in its canonical form, and
+// Ed25519 points of small order, which can verify a signature for every message. The error wraps
+// ErrKey.
 func NewPublic(alg Algorithm, raw []byte) (Public, error) {
 	if !alg.Valid() {
 		return Public{}, fmt.Errorf("%w: %d", ErrAlgorithm, int64(alg))
@@ -141,7 +145,8 @@ func NewPublic(alg Algorithm, raw []byte) (Public, error) {
 	return Public{alg: alg, raw: string(raw)}, nil
 }
 
-// ParsePublic decodes the deterministic CBOR array [alg, bstr], the only encoding of a key. The error wraps ErrKey.
+// ParsePublic decodes the deterministic CBOR array [alg, bstr], the only encoding of a key. The
+// error wraps ErrKey.
 func ParsePublic(b []byte) (Public, error) {
 	for _, alg := range [...]Algorithm{Ed25519, ES256, MLDSA44} {
 		p := alg.prefix()
@@ -185,8 +190,8 @@ func (p Public) String() string {
 	return p.alg.String() + ":" + p.ID().String()
 }
 
-// MarshalCBOR returns Bytes, so that the key is an array [alg, bstr] inside a document. It refuses the zero value with
-// ErrKey.
+// MarshalCBOR returns Bytes, so that the key is an array [alg, bstr] inside a document. It refuses
+// the zero value with ErrKey.
 func (p Public) MarshalCBOR() ([]byte, error) {
 	if p.IsZero() {
 		return nil, fmt.Errorf("%w: cannot encode a zero key", ErrKey)
@@ -204,9 +209,10 @@ func (p *Public) UnmarshalCBOR(b []byte) error {
 	return nil
 }
 
-// Verify checks a signature of msg. The error wraps ErrSignature, or ErrKey for the zero key. A signature has the form of
-// RFC 8032 for Ed25519, of FIPS 204 for ML-DSA-44, and r || s in 64 bytes for ES256 (RFC 9053 section 2.1). For ES256, s
-// must be in the lower half of the group's order, so that a signature has one encoding.
+// Verify checks a signature of msg. The error wraps ErrSignature, or ErrKey for the zero key. A
+// signature has the form of RFC 8032 for Ed25519, of FIPS 204 for ML-DSA-44, and r || s in 64 bytes
+// for ES256 (RFC 9053 section 2.1). For ES256, s must be in the lower half of the group's order, so
+// that a signature has one encoding.
 func (p Public) Verify(msg, sig []byte) error {
 	if p.IsZero() {
 		return fmt.Errorf("%w: zero key", ErrKey)

@@ -30,7 +30,8 @@ const (
 // ErrOpen means that sealed bytes belong to another key or another info, or were altered.
 var ErrOpen = errors.New("sealed content does not open: it is for another key or context, or was altered")
 
-// SealingPublic is the public key that seals content to its owner. It is comparable; the zero value is no key.
+// SealingPublic is the public key that seals content to its owner. It is comparable; the zero value
+// is no key.
 type SealingPublic struct{ raw string }
 
 // NewSealingPublic checks the 1216 raw bytes of a public key (the
@@ -45,8 +46,8 @@ func NewSealingPublic(raw []byte) (SealingPublic, error) {
 	return SealingPublic{raw: string(raw)}, nil
 }
 
-// ParseSealingPublic decodes the deterministic CBOR array [kem id, bstr], the only encoding of a sealing key. The error
-// wraps ErrKey.
+// ParseSealingPublic decodes the deterministic CBOR array [kem id, bstr], the only encoding of a
+// sealing key. The error wraps ErrKey.
 func ParseSealingPublic(b []byte) (SealingPublic, error) {
 	n := len(sealingPrefix)
 	if len(b) != n+sealingKeySize || string(b[:n]) != sealingPrefix {
@@ -107,9 +108,10 @@ func (p *SealingPublic) UnmarshalCBOR(b []byte) error {
 	return nil
 }
 
-// Seal encrypts plaintext to the key with HPKE in base mode (RFC 9180 section 6.1: HKDF-SHA256, AES-256-GCM). It returns
-// the encapsulated key and the ciphertext, SealOverhead bytes more than the plaintext. info is not sent; Open needs the
-// same info. Base mode does not authenticate the sender.
+// Seal encrypts plaintext to the key with HPKE in base mode (RFC 9180 section 6.1: HKDF-SHA256,
+// AES-256-GCM). It returns the encapsulated key and the ciphertext, SealOverhead bytes more than
+// the plaintext. info is not sent; Open needs the same info. Base mode does not authenticate the
+// sender.
 func (p SealingPublic) Seal(info, plaintext []byte) ([]byte, error) {
 	if p.IsZero() {
 		return nil, fmt.Errorf("%w: zero sealing key", ErrKey)
@@ -125,8 +127,8 @@ func (p SealingPublic) Seal(info, plaintext []byte) ([]byte, error) {
 	return sealed, nil
 }
 
-// SealingPrivate opens content sealed to its public key. It is immutable and safe for concurrent use; nil and the zero
-// value are no keys.
+// SealingPrivate opens content sealed to its public key. It is immutable and safe for concurrent
+// use; nil and the zero value are no keys.
 type SealingPrivate struct {
 	seed   [SeedSize]byte
 	public SealingPublic

@@ -10,8 +10,9 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// plainPassphrase returns the words of a passphrase in one form, whichever editor or keyboard they came from: UTF-8, composed letters
-// (Unicode NFC), no mark of the encoding and no line ends around them. New key files are locked with this form.
+// plainPassphrase returns the words of a passphrase in one form, whichever editor or keyboard they
+// came from: UTF-8, composed letters (Unicode NFC), no mark of the encoding and no line ends around
+// them. New key files are locked with this form.
 func plainPassphrase(pass []byte) []byte {
 	pass = bytes.TrimPrefix(pass, []byte("\xef\xbb\xbf"))
 	for mark, order := range map[string]binary.ByteOrder{"\xff\xfe": binary.LittleEndian, "\xfe\xff": binary.BigEndian} {
@@ -34,9 +35,10 @@ func plainPassphrase(pass []byte) []byte {
 	return norm.NFC.Bytes(pass)
 }
 
-// spellings returns the forms of a passphrase with which a key file may be locked: first the bytes themselves, as earlier releases took
-// them; then the plain form, the one with separate accents, the one without blanks around the words, and the one that a file with the line
-// ends of Windows had.
+// spellings returns the forms of a passphrase with which a key file may be locked: first the bytes
+// themselves, as earlier releases took them; then the plain form, the one with separate accents,
+// the one without blanks around the words, and the one that a file with the line ends of Windows
+// had.
 func spellings(pass []byte) [][]byte {
 	plain := plainPassphrase(pass)
 	list := [][]byte{pass}

@@ -12,9 +12,9 @@ import (
 // Write is Create with mode 0600.
 func Write(path string, data []byte) error { return Create(path, data, 0o600) }
 
-// Create makes a file, and returns when the file and its directory entry are on disk. The file is complete as soon as it
-// exists, even if the process ends early. Create never replaces a file: the error for an existing one satisfies
-// errors.Is(err, fs.ErrExist).
+// Create makes a file, and returns when the file and its directory entry are on disk. The file is
+// complete as soon as it exists, even if the process ends early. Create never replaces a file: the
+// error for an existing one satisfies errors.Is(err, fs.ErrExist).
 func Create(path string, data []byte, mode fs.FileMode) error {
 	if _, err := os.Lstat(path); err == nil {
 		return &fs.PathError{Op: "create", Path: path, Err: fs.ErrExist}
@@ -22,7 +22,8 @@ func Create(path string, data []byte, mode fs.FileMode) error {
 	return write("create", path, data, mode, func(whole string) error { return name(whole, path, data, mode) })
 }
 
-// Replace is Create for a file that may exist. Readers, and a crash, find either the old or the new file whole.
+// Replace is Create for a file that may exist. Readers, and a crash, find either the old or the new
+// file whole.
 func Replace(path string, data []byte, mode fs.FileMode) error {
 	return write("replace", path, data, mode, func(whole string) error { return os.Rename(whole, path) })
 }
@@ -53,8 +54,8 @@ func write(verb, path string, data []byte, mode fs.FileMode, named func(whole st
 	return nil
 }
 
-// name gives a complete file its name, and fails if the name is taken. A medium without hard links, such as a USB stick,
-// gets a second copy instead.
+// name gives a complete file its name, and fails if the name is taken. A medium without hard links,
+// such as a USB stick, gets a second copy instead.
 func name(whole, path string, data []byte, mode fs.FileMode) error {
 	err := os.Link(whole, path)
 	if err == nil || errors.Is(err, fs.ErrExist) {
@@ -74,8 +75,8 @@ func name(whole, path string, data []byte, mode fs.FileMode) error {
 // SyncDir syncs a directory, so that its entries survive a power failure.
 func SyncDir(dir string) error { return SyncPath(dir) }
 
-// Load reads and decrypts a signing key. It refuses a file for another purpose with ErrPurpose before it tries the
-// passphrase, and a sealing key with ErrKey.
+// Load reads and decrypts a signing key. It refuses a file for another purpose with ErrPurpose
+// before it tries the passphrase, and a sealing key with ErrKey.
 func Load(path, purpose string, passphrase []byte) (*Private, error) {
 	key, err := load(path, purpose, passphrase)
 	if err != nil {

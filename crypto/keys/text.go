@@ -6,8 +6,9 @@ import (
 	"log/slog"
 )
 
-// Keys and IDs have one text form in JSON and configuration: the lower-case hexadecimal of their bytes. A zero key has
-// none, so give its field the option omitzero. Logs show algorithm and ID instead.
+// Keys and IDs have one text form in JSON and configuration: the lower-case hexadecimal of their
+// bytes. A zero key has none, so give its field the option omitzero. Logs show algorithm and ID
+// instead.
 
 // MarshalText returns the 64 hexadecimal digits of the ID.
 func (id ID) MarshalText() ([]byte, error) { return hexText(id[:]), nil }

@@ -19,9 +19,9 @@ import (
 // ErrPeer means that a TLS peer is refused.
 var ErrPeer = errors.New("peer is refused")
 
-// Certificate returns a self-signed certificate with the key of a signer. Names, serial number and dates are the same for every
-// key, so the certificate says nothing about its owner. Peers pin the key and ignore all other fields. An ML-DSA-44 key has no
-// certificate (ErrAlgorithm).
+// Certificate returns a self-signed certificate with the key of a signer. Names, serial number and
+// dates are the same for every key, so the certificate says nothing about its owner. Peers pin the
+// key and ignore all other fields. An ML-DSA-44 key has no certificate (ErrAlgorithm).
 func Certificate(s Signer) (tls.Certificate, error) {
 	public, err := s.Public().standard()
 	if err != nil {
@@ -32,8 +32,9 @@ func Certificate(s Signer) (tls.Certificate, error) {
 		SerialNumber: big.NewInt(1),
 		Subject:      pkix.Name{CommonName: "hotline"},
 		NotBefore:    time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC),
-		NotAfter:     time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC), // RFC 5280 section 4.1.2.5: no end
-		KeyUsage:     x509.KeyUsageDigitalSignature,
+		// RFC 5280 section 4.1.2.5: no end
+		NotAfter: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC),
+		KeyUsage: x509.KeyUsageDigitalSignature,
 	}
 	der, err := x509.CreateCertificate(nil, template, template, public, key)
 	if err != nil {
@@ -60,7 +61,8 @@ func (p Public) standard() (crypto.PublicKey, error) {
 	return nil, fmt.Errorf("%w: no TLS certificate for %s, use Ed25519 or ES256", ErrAlgorithm, p.alg)
 }
 
-// tlsSigner is a Signer in the form of crypto/tls, which hands whole messages to a crypto.MessageSigner.
+// tlsSigner is a Signer in the form of crypto/tls, which hands whole messages to a
+// crypto.MessageSigner.
 type tlsSigner struct {
 	signer Signer
 	public crypto.PublicKey
@@ -73,7 +75,8 @@ func (t tlsSigner) Sign(io.Reader, []byte, crypto.SignerOpts) ([]byte, error) {
 	return nil, fmt.Errorf("%w: this key signs no digest", ErrAlgorithm)
 }
 
-// SignMessage returns the signature of a message in the form of TLS: ES256 in DER (RFC 8446 section 4.2.3).
+// SignMessage returns the signature of a message in the form of TLS: ES256 in DER (RFC 8446 section
+// 4.2.3).
 func (t tlsSigner) SignMessage(_ io.Reader, msg []byte, opts crypto.SignerOpts) ([]byte, error) {
 	ecdsa := t.signer.Public().alg == ES256
 	if ecdsa != (opts.HashFunc() == crypto.SHA256) {
@@ -89,8 +92,8 @@ func (t tlsSigner) SignMessage(_ io.Reader, msg []byte, opts crypto.SignerOpts) 
 	return asn1.Marshal(struct{ R, S *big.Int }{new(big.Int).SetBytes(sig[:32]), new(big.Int).SetBytes(sig[32:])})
 }
 
-// PeerKey returns the public key of the peer's one certificate. The peer proves that it holds the private key only at the
-// end of the handshake.
+// PeerKey returns the public key of the peer's one certificate. The peer proves that it holds the
+// private key only at the end of the handshake.
 func PeerKey(cs tls.ConnectionState) (Public, error) {
 	if len(cs.PeerCertificates) != 1 {
 		return Public{}, fmt.Errorf("%w: it showed %d certificates, want 1", ErrPeer, len(cs.PeerCertificates))
@@ -98,12 +101,14 @@ func PeerKey(cs tls.ConnectionState) (Public, error) {
 	return publicFromCertificate(cs.PeerCertificates[0])
 }
 
-// ServerTLS returns the settings of a server: TLS 1.3, and a certificate from the client. allow decides on the client's key
-// and the negotiated protocol (cs.NegotiatedProtocol is always one of alpn). Sessions are never resumed and early data is
-// never accepted, so a key that is no longer allowed cannot return.
+// ServerTLS returns the settings of a server: TLS 1.3, and a certificate from the client. allow
+// decides on the client's key and the negotiated protocol (cs.NegotiatedProtocol is always one of
+// alpn). Sessions are never resumed and early data is never accepted, so a key that is no longer
+// allowed cannot return.
 //
-// allow runs before the peer has proved that it holds the key. So allow may refuse the peer, but must not record it as
-// present: use PeerKey after the handshake for that. Many goroutines call allow at once.
+// allow runs before the peer has proved that it holds the key. So allow may refuse the peer, but
+// must not record it as present: use PeerKey after the handshake for that. Many goroutines call
+// allow at once.
 func ServerTLS(cert tls.Certificate, alpn []string, allow func(cs tls.ConnectionState, peer Public) error) *tls.Config {
 	alpn = slices.Clone(alpn)
 	cfg := baseTLS(cert, alpn)
@@ -122,9 +127,9 @@ func ClientTLS(cert tls.Certificate, alpn string, allow func(peer Public) error)
 	return ClientTLSFor(cert, []string{alpn}, allow)
 }
 
-// ClientTLSFor returns the settings of a client: TLS 1.3, with a certificate. The server chooses one of the protocols.
-// allow decides on the server's key. A server that negotiates no protocol or another one is refused. No name is checked,
-// because the key identifies the server.
+// ClientTLSFor returns the settings of a client: TLS 1.3, with a certificate. The server chooses
+// one of the protocols. allow decides on the server's key. A server that negotiates no protocol or
+// another one is refused. No name is checked, because the key identifies the server.
 func ClientTLSFor(cert tls.Certificate, alpn []string, allow func(peer Public) error) *tls.Config {
 	alpn = slices.Clone(alpn)
 	cfg := baseTLS(cert, alpn)

@@ -105,7 +105,8 @@ func (t *tokenKey) Sign(msg []byte) ([]byte, error) {
 	return t.key.Sign(msg)
 }
 
-// Promise: a key in a token or in another process opens a connection as a key in memory does. Once the key is taken away, no connection opens.
+// Promise: a key in a token or in another process opens a connection as a key in memory does. Once
+// the key is taken away, no connection opens.
 func TestTLSWithKeyElsewhere(t *testing.T) {
 	server := mustKey(t, Ed25519, 1)
 	for _, alg := range []Algorithm{Ed25519, ES256} {

@@ -47,7 +47,8 @@ var (
 	ErrUnreadable = errors.New("body cannot be read")
 	// ErrCommitment means that a decrypted body does not match the commitment in the signed header.
 	ErrCommitment = errors.New("body does not match its commitment")
-	// ErrRecipients means that the list of addressees is empty or too long, or holds a bad party or a zero key.
+	// ErrRecipients means that the list of addressees is empty or too long, or holds a bad party or
+	// a zero key.
 	ErrRecipients = errors.New("invalid list of addressees")
 )
 
@@ -63,9 +64,9 @@ type Addressee struct {
 	Key   keys.ID
 }
 
-// Commitment returns the SHA-256 of blind || body for the header of a statement. With the blind, a party can show the body to
-// others, and can show no other body for the same statement. The blind is 32 random bytes: without it, others could test
-// guesses of a body against the commitment.
+// Commitment returns the SHA-256 of blind || body for the header of a statement. With the blind, a
+// party can show the body to others, and can show no other body for the same statement. The blind
+// is 32 random bytes: without it, others could test guesses of a body against the commitment.
 func Commitment(blind [32]byte, body []byte) [32]byte {
 	h := sha256.New()
 	h.Write(blind[:])
@@ -75,20 +76,22 @@ func Commitment(blind [32]byte, body []byte) [32]byte {
 	return c
 }
 
-// SealBody encrypts body under a fresh key, and this key to each recipient. It returns the deterministic CBOR map
+// SealBody encrypts body under a fresh key, and this key to each recipient. It returns the
+// deterministic CBOR map
 //
 //	{1: ciphertext, 2: [[party, key id, sealed key], …]}
 //
-// and the commitment to the body. The plaintext is a fresh blind of 32 bytes, the body, one byte 0x80, and zeros up to the
-// size class. The cipher is AES-256-GCM with a zero nonce, which is safe for a key with a single use. Each sealed key and
-// the ciphertext are bound to context, which is not sent, and the ciphertext is bound to the whole list of addressees.
+// and the commitment to the body. The plaintext is a fresh blind of 32 bytes, the body, one byte
+// 0x80, and zeros up to the size class. The cipher is AES-256-GCM with a zero nonce, which is safe
+// for a key with a single use. Each sealed key and the ciphertext are bound to context, which is
+// not sent, and the ciphertext is bound to the whole list of addressees.
 //
-// The length of the ciphertext shows only the size class: 512 bytes, 1, 2, 4 KiB, then each further 4 KiB up to 48 KiB, 15
-// classes, less than four bits.
+// The length of the ciphertext shows only the size class: 512 bytes, 1, 2, 4 KiB, then each further
+// 4 KiB up to 48 KiB, 15 classes, less than four bits.
 //
-// A body has at most MaxBody bytes (ErrTooLarge). There are 1 to MaxRecipients recipients; a party is valid UTF-8 of 1 to
-// MaxParty bytes (ErrRecipients). Two recipients may have the same key: a party that lists another party's key must not
-// prevent a body to both.
+// A body has at most MaxBody bytes (ErrTooLarge). There are 1 to MaxRecipients recipients; a party
+// is valid UTF-8 of 1 to MaxParty bytes (ErrRecipients). Two recipients may have the same key: a
+// party that lists another party's key must not prevent a body to both.
 func SealBody(body, context []byte, to []Recipient) (payload []byte, commitment [32]byte, err error) {
 	if len(body) > MaxBody {
 		return nil, commitment, fmt.Errorf("%w: body of %d bytes, at most %d", ErrTooLarge, len(body), MaxBody)
@@ -169,7 +172,8 @@ func keyInfo(context, party []byte) []byte {
 	return append(AppendHead(b, majorText, uint64(len(party))), party...)
 }
 
-// bodyAAD returns the associated data of the ciphertext: [domain, context, list] with the encoded list of addressees.
+// bodyAAD returns the associated data of the ciphertext: [domain, context, list] with the encoded
+// list of addressees.
 func bodyAAD(context, list []byte) []byte {
 	b := make([]byte, 0, 64+len(context)+len(list))
 	b = appendBytes(appendText(AppendHead(b, majorArray, 3), domainBody), context)
@@ -242,8 +246,8 @@ func (r *reader) addressee(e *addresseeEntry) error {
 	return nil
 }
 
-// Recipients returns the addressees of a payload, in order. Only OpenBody proves that the list is unaltered. The error wraps
-// ErrMalformed or ErrTooLarge.
+// Recipients returns the addressees of a payload, in order. Only OpenBody proves that the list is
+// unaltered. The error wraps ErrMalformed or ErrTooLarge.
 func Recipients(payload []byte) ([]Addressee, error) {
 	body, err := parseBody(payload)
 	if err != nil {
@@ -256,10 +260,10 @@ func Recipients(payload []byte) ([]Addressee, error) {
 	return out, nil
 }
 
-// OpenBody decrypts a payload with one of its addressees' keys, and checks the body against the commitment in the signed
-// header. It uses the first entry for the key. Blind and body together can be shown to others. The error wraps
-// ErrNotAddressee if the payload has no entry for the key, else ErrUnreadable or ErrCommitment: the sender made a bad body,
-// or it was altered on the way.
+// OpenBody decrypts a payload with one of its addressees' keys, and checks the body against the
+// commitment in the signed header. It uses the first entry for the key. Blind and body together can
+// be shown to others. The error wraps ErrNotAddressee if the payload has no entry for the key, else
+// ErrUnreadable or ErrCommitment: the sender made a bad body, or it was altered on the way.
 func OpenBody(payload, context []byte, commitment [32]byte, key *keys.SealingPrivate) (blind [32]byte, body []byte, err error) {
 	parsed, err := parseBody(payload)
 	if err != nil {

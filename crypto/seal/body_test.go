@@ -125,7 +125,8 @@ func TestBodyRefused(t *testing.T) {
 	}
 }
 
-// Promise: each addressee refuses a payload with a flipped bit, also in the entry of another addressee.
+// Promise: each addressee refuses a payload with a flipped bit, also in the entry of another
+// addressee.
 func TestBodyBitFlips(t *testing.T) {
 	a, b := mustSealing(t, 1), mustSealing(t, 2)
 	payload, commitment := mustSeal(t, []byte("text"), a, b)
@@ -290,7 +291,8 @@ func TestSealBodyRefuses(t *testing.T) {
 	}
 }
 
-// Promise: a party that lists another party's sealing key does not prevent a body to both, and the owner can read it.
+// Promise: a party that lists another party's sealing key does not prevent a body to both, and the
+// owner can read it.
 func TestBodyUnderOneKeyTwice(t *testing.T) {
 	a, b := mustSealing(t, 1), mustSealing(t, 2)
 	payload, commitment, err := SealBody([]byte("text"), testContext, []Recipient{{"XA", a.Public()}, {"XB", b.Public()}, {"XC", b.Public()}})

@@ -8,10 +8,10 @@ import (
 	"unicode/utf8"
 )
 
-// This file decodes the CBOR of this package: the deterministic encoding of RFC 8949 section 4.2.1 with 64-bit signed
-// integers, byte and text strings, arrays, maps, false, true and null. There are no tags (except the COSE tag that opens a
-// message), no floating point numbers, no undefined and no other simple values. It allocates nothing, because every
-// statement passes through it.
+// This file decodes the CBOR of this package: the deterministic encoding of RFC 8949 section 4.2.1
+// with 64-bit signed integers, byte and text strings, arrays, maps, false, true and null. There are
+// no tags (except the COSE tag that opens a message), no floating point numbers, no undefined and
+// no other simple values. It allocates nothing, because every statement passes through it.
 
 // Bounds of an opaque map.
 const (
@@ -42,7 +42,8 @@ const (
 
 func malformed(what string) error { return fmt.Errorf("%w: %s", ErrMalformed, what) }
 
-// reader takes items from the front of b. Each method refuses an item that is not in its shortest form.
+// reader takes items from the front of b. Each method refuses an item that is not in its shortest
+// form.
 type reader struct{ b []byte }
 
 // head reads the head of an item: its major type and argument.
@@ -143,8 +144,8 @@ func (r *reader) end() error {
 	return nil
 }
 
-// checkMap accepts one deterministic map within the bounds above that is not empty. COSE allows two encodings for an empty
-// header map (RFC 9052 section 3), so none is accepted.
+// checkMap accepts one deterministic map within the bounds above that is not empty. COSE allows two
+// encodings for an empty header map (RFC 9052 section 3), so none is accepted.
 func checkMap(b []byte, what string) error {
 	r := reader{b}
 	if len(b) == 0 || b[0]>>5 != majorMap || b[0] == majorMap<<5 {
@@ -201,8 +202,8 @@ func (r *reader) skipArray(n uint64, depth int) error {
 	return nil
 }
 
-// skipMap demands keys in ascending bytewise order (RFC 8949 section 4.2.1), so no key is repeated. Keys are integers or
-// text.
+// skipMap demands keys in ascending bytewise order (RFC 8949 section 4.2.1), so no key is repeated.
+// Keys are integers or text.
 func (r *reader) skipMap(n uint64, depth int) error {
 	if depth == 0 || n > MaxPairs {
 		return malformed("too deep or too many pairs")
@@ -228,7 +229,8 @@ func (r *reader) skipMap(n uint64, depth int) error {
 	return nil
 }
 
-// AppendHead appends the shortest head of an item: its major type and its argument (RFC 8949 section 4.2.1).
+// AppendHead appends the shortest head of an item: its major type and its argument (RFC 8949
+// section 4.2.1).
 func AppendHead(b []byte, major byte, arg uint64) []byte {
 	m := major << 5
 	switch {

@@ -181,7 +181,8 @@ func TestCheckMapAcceptsDeterministicValues(t *testing.T) {
 	})
 }
 
-// Promise: a strict decoder accepts every map that the reader accepts, and encodes it to the same bytes.
+// Promise: a strict decoder accepts every map that the reader accepts, and encodes it to the same
+// bytes.
 func FuzzCheckMap(f *testing.F) {
 	f.Add([]byte{0xa1, 1, 1})
 	f.Add(testHeader)

@@ -7,7 +7,8 @@ import (
 	"filippo.io/age"
 )
 
-// Files are sealed in the format age-encryption.org/v1, so that any program for this format opens them with the key.
+// Files are sealed in the format age-encryption.org/v1, so that any program for this format opens
+// them with the key.
 
 // NewFileKey returns a key for one file.
 func NewFileKey() (string, error) {
@@ -34,7 +35,8 @@ func SealFile(dst io.Writer, src io.Reader, key string) error {
 	return w.Close()
 }
 
-// OpenFile returns a reader of the file in a sealed file. Reading fails at the first changed or missing byte. The error wraps ErrUnreadable.
+// OpenFile returns a reader of the file in a sealed file. Reading fails at the first changed or
+// missing byte. The error wraps ErrUnreadable.
 func OpenFile(src io.Reader, key string) (io.Reader, error) {
 	id, err := age.ParseHybridIdentity(key)
 	if err != nil {

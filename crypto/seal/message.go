@@ -21,13 +21,15 @@ const (
 )
 
 var (
-	// ErrSigners means that the keys do not fit the signatures: a wrong number or algorithm, a zero key, or one key twice.
+	// ErrSigners means that the keys do not fit the signatures: a wrong number or algorithm, a zero
+	// key, or one key twice.
 	ErrSigners = errors.New("signers do not fit the signatures")
 	// ErrTooLarge means that an input is longer than its limit.
 	ErrTooLarge = errors.New("larger than the limit")
 )
 
-// Message is a parsed COSE_Sign message. Its slices are parts of the parsed bytes, so neither may be changed.
+// Message is a parsed COSE_Sign message. Its slices are parts of the parsed bytes, so neither may
+// be changed.
 type Message struct {
 	Raw        []byte // the whole message as received
 	Protected  []byte // the encoded header map
@@ -35,16 +37,17 @@ type Message struct {
 	Signatures []Signature
 }
 
-// Signature is one signature of a message, with the algorithm in its protected header. The message does not name the key.
+// Signature is one signature of a message, with the algorithm in its protected header. The message
+// does not name the key.
 type Signature struct {
 	Algorithm keys.Algorithm
 	Bytes     []byte
 }
 
-// Sign returns a COSE_Sign message (RFC 9052 section 4.1, tag 98) over protected, payload and aad, with one signature of each
-// signer in order. protected is the encoded body header, a deterministic map that is not empty; aad (external_aad) is not
-// sent. There are 1 to MaxSignatures signers with different keys. Sign verifies each signature of a signer that is not a
-// keys.Private.
+// Sign returns a COSE_Sign message (RFC 9052 section 4.1, tag 98) over protected, payload and aad,
+// with one signature of each signer in order. protected is the encoded body header, a deterministic
+// map that is not empty; aad (external_aad) is not sent. There are 1 to MaxSignatures signers with
+// different keys. Sign verifies each signature of a signer that is not a keys.Private.
 func Sign(protected, payload, aad []byte, signers ...keys.Signer) ([]byte, error) {
 	if err := checkMap(protected, "protected header"); err != nil {
 		return nil, err
@@ -70,9 +73,10 @@ func Sign(protected, payload, aad []byte, signers ...keys.Signer) ([]byte, error
 	return encodeMessage(protected, payload, signatures), nil
 }
 
-// AddSignature adds a signature over the same content and aad to a message. The message does not name its keys, so
-// AddSignature cannot verify the present signatures. It refuses a repeated signature with ErrSigners; a second signature by
-// the same key is a repetition only if its algorithm is deterministic.
+// AddSignature adds a signature over the same content and aad to a message. The message does not
+// name its keys, so AddSignature cannot verify the present signatures. It refuses a repeated
+// signature with ErrSigners; a second signature by the same key is a repetition only if its
+// algorithm is deterministic.
 func AddSignature(raw, aad []byte, s keys.Signer) ([]byte, error) {
 	m, err := Parse(raw, len(raw))
 	if err != nil {
@@ -133,10 +137,11 @@ func encodeMessage(protected, payload []byte, signatures []Signature) []byte {
 	return b
 }
 
-// Parse decodes a message of at most maxBytes, and verifies no signature. It accepts only results of Sign: tag 98, an array
-// of four, empty unprotected maps, a deterministic header map that is not empty, a payload, 1 to MaxSignatures signatures
-// with the protected header {1: alg} for a known algorithm and the algorithm's length, every length in its shortest form,
-// and no byte after the end. So a message has one encoding. The error wraps ErrMalformed or ErrTooLarge.
+// Parse decodes a message of at most maxBytes, and verifies no signature. It accepts only results
+// of Sign: tag 98, an array of four, empty unprotected maps, a deterministic header map that is not
+// empty, a payload, 1 to MaxSignatures signatures with the protected header {1: alg} for a known
+// algorithm and the algorithm's length, every length in its shortest form, and no byte after the
+// end. So a message has one encoding. The error wraps ErrMalformed or ErrTooLarge.
 func Parse(raw []byte, maxBytes int) (*Message, error) {
 	if len(raw) > maxBytes {
 		return nil, fmt.Errorf("%w: message of %d bytes, at most %d", ErrTooLarge, len(raw), maxBytes)
@@ -205,9 +210,9 @@ func (r *reader) signatureBytes(alg keys.Algorithm) ([]byte, error) {
 	return sig, err
 }
 
-// Verify checks that the message has exactly the signatures of these signers over this aad, in this order. Take the keys
-// and their algorithms from a directory, never from the message. The error wraps ErrSigners, or keys.ErrSignature for the
-// first bad signature.
+// Verify checks that the message has exactly the signatures of these signers over this aad, in this
+// order. Take the keys and their algorithms from a directory, never from the message. The error
+// wraps ErrSigners, or keys.ErrSignature for the first bad signature.
 func (m *Message) Verify(aad []byte, signers ...keys.Public) error {
 	if len(signers) != len(m.Signatures) {
 		return fmt.Errorf("%w: %d signatures, want exactly %d", ErrSigners, len(m.Signatures), len(signers))
@@ -215,7 +220,8 @@ func (m *Message) Verify(aad []byte, signers ...keys.Public) error {
 	return m.verify(aad, signers)
 }
 
-// VerifyPartial is Verify for a draft: its n signatures must be those of the first n authors, with n from 1 to all.
+// VerifyPartial is Verify for a draft: its n signatures must be those of the first n authors, with
+// n from 1 to all.
 func (m *Message) VerifyPartial(aad []byte, authors ...keys.Public) error {
 	if len(m.Signatures) > len(authors) {
 		return fmt.Errorf("%w: %d signatures, want at most %d", ErrSigners, len(m.Signatures), len(authors))
@@ -260,8 +266,8 @@ func checkDistinct(signers []keys.Public) error {
 	return nil
 }
 
-// ID returns the SHA-256 of the deterministic CBOR array [domain, protected, payload] (text, bytes, bytes). The signatures
-// are not part of it.
+// ID returns the SHA-256 of the deterministic CBOR array [domain, protected, payload] (text, bytes,
+// bytes). The signatures are not part of it.
 func ID(domain string, protected, payload []byte) [32]byte {
 	var space [64]byte
 	h := sha256.New()
@@ -275,7 +281,8 @@ func ID(domain string, protected, payload []byte) [32]byte {
 	return id
 }
 
-// algorithmString returns the encoded byte string that holds {1: alg}, as in a message and in a Sig_structure.
+// algorithmString returns the encoded byte string that holds {1: alg}, as in a message and in a
+// Sig_structure.
 func algorithmString(alg keys.Algorithm) string {
 	switch alg {
 	case keys.Ed25519:
@@ -315,11 +322,12 @@ func newSigStructure(context string, protected, aad, payload []byte) sigStructur
 	return sigStructure{sigBuffers.Get().(*[]byte), context, protected, aad, payload}
 }
 
-// release returns the buffer. Call it only after a verification: a foreign signer could keep the bytes.
+// release returns the buffer. Call it only after a verification: a foreign signer could keep the
+// bytes.
 func (t *sigStructure) release() { sigBuffers.Put(t.buf) }
 
-// bytes returns [context, protected, sign_protected, aad, payload]. An empty signProtected leaves out sign_protected, as
-// COSE_Sign1 demands. The result is valid until the next call.
+// bytes returns [context, protected, sign_protected, aad, payload]. An empty signProtected leaves
+// out sign_protected, as COSE_Sign1 demands. The result is valid until the next call.
 func (t *sigStructure) bytes(signProtected string) []byte {
 	n := uint64(5)
 	if signProtected == "" {

@@ -157,8 +157,8 @@ func TestMessageCut(t *testing.T) {
 	}
 }
 
-// Promise: the set of signers is exact: none missing, added, exchanged, repeated or of another algorithm; and the aad is
-// the signed one.
+// Promise: the set of signers is exact: none missing, added, exchanged, repeated or of another
+// algorithm; and the aad is the signed one.
 func TestMessageExactSigners(t *testing.T) {
 	ks := []*keys.Private{mustKey(t, keys.Ed25519, 1), mustKey(t, keys.Ed25519, 2)}
 	raw, p := mustSign(t, ks...)
@@ -397,7 +397,8 @@ func mustEncode(t testing.TB, v any) []byte {
 	return b
 }
 
-// Promise: go-cose signs in our profile with the same bytes. An unprotected header, which go-cose accepts, is refused.
+// Promise: go-cose signs in our profile with the same bytes. An unprotected header, which go-cose
+// accepts, is refused.
 func TestMessageFromGoCOSE(t *testing.T) {
 	ks := allKeys(t)
 	ours, public := mustSign(t, ks...)

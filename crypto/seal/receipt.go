@@ -27,18 +27,18 @@ const (
 	MaxPath = 63
 )
 
-// InclusionProof proves that a leaf is at Index in the tree of Size leaves (RFC 9162 section 2.1.3). Path is empty for a
-// tree of one leaf.
+// InclusionProof proves that a leaf is at Index in the tree of Size leaves (RFC 9162 section
+// 2.1.3). Path is empty for a tree of one leaf.
 type InclusionProof struct {
 	Size, Index uint64
 	Path        [][32]byte
 }
 
-// Receipt is a parsed COSE Receipt (RFC 9942). Raw, Claims and Signature are parts of the parsed bytes and may not be
-// changed.
+// Receipt is a parsed COSE Receipt (RFC 9942). Raw, Claims and Signature are parts of the parsed
+// bytes and may not be changed.
 //
-// The signature covers Claims and the root, but not Proof, and one path can fit several sizes. So compute the root from the
-// leaf and Proof, and compare Proof.Size and Proof.Index with the claims.
+// The signature covers Claims and the root, but not Proof, and one path can fit several sizes. So
+// compute the root from the leaf and Proof, and compare Proof.Size and Proof.Index with the claims.
 type Receipt struct {
 	Raw       []byte
 	Claims    []byte // the encoded claims map
@@ -60,17 +60,18 @@ func (p InclusionProof) check() error {
 	return nil
 }
 
-// pathLength counts the levels below the point where the paths of the leaf and the last leaf join, and above it one hash
-// for each complete subtree to the left.
+// pathLength counts the levels below the point where the paths of the leaf and the last leaf join,
+// and above it one hash for each complete subtree to the left.
 func pathLength(index, size uint64) int {
 	inner := bits.Len64(index ^ (size - 1))
 	return inner + bits.OnesCount64(index>>inner)
 }
 
-// SignReceipt returns a COSE Receipt: a COSE_Sign1 (tag 18) with the protected header {1: alg, 395: 1, ClaimsLabel:
-// claims}, the proof in the unprotected header {396: {-1: [bstr .cbor [size, index, path]]}}, and a detached payload, the
-// root of the tree of proof.Size leaves. claims is an encoded deterministic map that is not empty. With a deterministic
-// signer, equal arguments give equal bytes.
+// SignReceipt returns a COSE Receipt: a COSE_Sign1 (tag 18) with the protected header {1: alg, 395:
+// 1, ClaimsLabel: claims}, the proof in the unprotected header {396: {-1: [bstr .cbor [size, index,
+// path]]}}, and a detached payload, the root of the tree of proof.Size leaves. claims is an encoded
+// deterministic map that is not empty. With a deterministic signer, equal arguments give equal
+// bytes.
 func SignReceipt(claims []byte, root [32]byte, proof InclusionProof, aad []byte, s keys.Signer) ([]byte, error) {
 	if err := checkMap(claims, "claims"); err != nil {
 		return nil, err
@@ -128,9 +129,10 @@ func encodeProof(p InclusionProof) []byte {
 	return b
 }
 
-// ParseReceipt decodes a receipt of at most maxBytes, and verifies nothing. It accepts only results of SignReceipt: the
-// same labels in the same order, one inclusion proof with a path of the right length, no payload, every length in its
-// shortest form, and no byte after the end. The error wraps ErrMalformed or ErrTooLarge.
+// ParseReceipt decodes a receipt of at most maxBytes, and verifies nothing. It accepts only results
+// of SignReceipt: the same labels in the same order, one inclusion proof with a path of the right
+// length, no payload, every length in its shortest form, and no byte after the end. The error wraps
+// ErrMalformed or ErrTooLarge.
 func ParseReceipt(raw []byte, maxBytes int) (*Receipt, error) {
 	if len(raw) > maxBytes {
 		return nil, fmt.Errorf("%w: receipt of %d bytes, at most %d", ErrTooLarge, len(raw), maxBytes)
@@ -241,8 +243,8 @@ func parseProof(b []byte) (InclusionProof, error) {
 	return p, p.check()
 }
 
-// Verify checks the signature over the claims, root and aad. Compute root from the leaf and Proof. The error wraps
-// ErrSigners if the key has another algorithm, else keys.ErrSignature.
+// Verify checks the signature over the claims, root and aad. Compute root from the leaf and Proof.
+// The error wraps ErrSigners if the key has another algorithm, else keys.ErrSignature.
 func (receipt *Receipt) Verify(root [32]byte, aad []byte, key keys.Public) error {
 	if key.Algorithm() != receipt.Algorithm || key.IsZero() {
 		return fmt.Errorf("%w: the receipt is signed with %s, the key is %s", ErrSigners, receipt.Algorithm, key.Algorithm())

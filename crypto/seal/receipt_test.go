@@ -78,7 +78,8 @@ func mustReceipt(t testing.TB, k *keys.Private) (raw []byte, root [32]byte) {
 	return raw, root
 }
 
-// checkReceipt does the work of a caller: parse, compare the proof with the claims, compute the root, verify.
+// checkReceipt does the work of a caller: parse, compare the proof with the claims, compute the
+// root, verify.
 func checkReceipt(raw []byte, root [32]byte, aad []byte, key keys.Public) error {
 	r, err := ParseReceipt(raw, testMax)
 	if err != nil {
@@ -350,7 +351,8 @@ func TestPathLength(t *testing.T) {
 	}
 }
 
-// Promise: ParseReceipt returns an error for any bad bytes, and an accepted receipt has one encoding.
+// Promise: ParseReceipt returns an error for any bad bytes, and an accepted receipt has one
+// encoding.
 func FuzzParseReceipt(f *testing.F) {
 	for _, k := range allKeys(f) {
 		raw, _ := mustReceipt(f, k)

@@ -10,9 +10,9 @@ import (
 	"path"
 )
 
-// Archive reads a log exported as a C2SP tlog-tiles directory. The directory may come from an adversary: it must have
-// exactly the files that the size needs, all regular and complete. Memory holds one entry, and one tile for each level. An
-// Archive is not safe for concurrent use.
+// Archive reads a log exported as a C2SP tlog-tiles directory. The directory may come from an
+// adversary: it must have exactly the files that the size needs, all regular and complete. Memory
+// holds one entry, and one tile for each level. An Archive is not safe for concurrent use.
 type Archive struct {
 	fsys fs.FS
 	size uint64
@@ -22,8 +22,8 @@ type Archive struct {
 // dirBatch is the number of names read from a directory at a time.
 const dirBatch = 256
 
-// OpenArchive checks that tile/ has exactly the files of a log of this size, all regular. It ignores other files, such as the
-// checkpoint. Entries and Root check the content.
+// OpenArchive checks that tile/ has exactly the files of a log of this size, all regular. It
+// ignores other files, such as the checkpoint. Entries and Root check the content.
 func OpenArchive(fsys fs.FS, size uint64) (*Archive, error) {
 	if size >= MaxSize {
 		return nil, fmt.Errorf("open archive: size %d is not below %d", size, uint64(MaxSize))
@@ -77,8 +77,8 @@ func (a *Archive) firstMissing(missing uint64) error {
 	return corrupt(tileDir, "the files changed while they were counted")
 }
 
-// countFiles counts the files below dir, and refuses a file that does not belong to this log. Directories have no more
-// levels than the paths of this log.
+// countFiles counts the files below dir, and refuses a file that does not belong to this log.
+// Directories have no more levels than the paths of this log.
 func (a *Archive) countFiles(dir string) (uint64, error) {
 	info, err := fs.Lstat(a.fsys, dir)
 	switch {
@@ -138,8 +138,9 @@ func (a *Archive) countEntry(p string, e fs.DirEntry) (uint64, error) {
 // Size returns the size given to OpenArchive.
 func (a *Archive) Size() uint64 { return a.size }
 
-// Root computes the root from the entries, and compares every hash tile on the way. ErrCorrupt names a changed file. Root
-// reads the whole archive, unless Entries(0, Size) did so before. Compare the root with a checkpoint.
+// Root computes the root from the entries, and compares every hash tile on the way. ErrCorrupt
+// names a changed file. Root reads the whole archive, unless Entries(0, Size) did so before.
+// Compare the root with a checkpoint.
 func (a *Archive) Root() (Hash, error) {
 	if a.root == nil {
 		for _, err := range a.Entries(0, a.size) {
@@ -151,10 +152,10 @@ func (a *Archive) Root() (Hash, error) {
 	return *a.root, nil
 }
 
-// Entries reads the entries from..to-1 in order, and checks each against its hash tile of level 0. From index 0 it also
-// computes the tree, and compares each tile above as soon as the tile is complete, and the partial tiles at Size. So trust
-// the entries only after the last one, when Root agrees with a checkpoint. It stops after the first error. Each entry is a
-// fresh slice.
+// Entries reads the entries from..to-1 in order, and checks each against its hash tile of level 0.
+// From index 0 it also computes the tree, and compares each tile above as soon as the tile is
+// complete, and the partial tiles at Size. So trust the entries only after the last one, when Root
+// agrees with a checkpoint. It stops after the first error. Each entry is a fresh slice.
 func (a *Archive) Entries(from, to uint64) iter.Seq2[[]byte, error] {
 	return func(yield func([]byte, error) bool) {
 		for leaf, err := range a.Leaves(from, to) {
@@ -261,7 +262,8 @@ func (a *Archive) streamBundle(e *edge, from, to uint64, yield func(Leaf, error)
 	return nil
 }
 
-// compareTile compares a tile file with the computed hashes. It skips level 0, which streamBundle compares.
+// compareTile compares a tile file with the computed hashes. It skips level 0, which streamBundle
+// compares.
 func (a *Archive) compareTile(level int, n uint64, hashes []Hash) error {
 	if level == 0 {
 		return nil

@@ -210,7 +210,8 @@ func TestArchiveRefusesOtherFiles(t *testing.T) {
 	}
 }
 
-// Promise: an archive with a pipe in place of a directory is refused. Opening the pipe would never return.
+// Promise: an archive with a pipe in place of a directory is refused. Opening the pipe would never
+// return.
 func TestArchiveRefusesAPipe(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -7,7 +7,8 @@ import (
 	"io"
 )
 
-// bundleReader reads the entries of a bundle one at a time, or with records the records of an edge file.
+// bundleReader reads the entries of a bundle one at a time, or with records the records of an edge
+// file.
 type bundleReader struct {
 	r       *bufio.Reader
 	records bool
@@ -17,8 +18,8 @@ func newBundleReader(r io.Reader, records bool) *bundleReader {
 	return &bundleReader{r: bufio.NewReaderSize(r, 1<<16), records: records}
 }
 
-// next returns the next entry in a fresh slice, and the unchecked leaf hash of a record. The error is io.EOF at the end, and
-// io.ErrUnexpectedEOF within an entry.
+// next returns the next entry in a fresh slice, and the unchecked leaf hash of a record. The error
+// is io.EOF at the end, and io.ErrUnexpectedEOF within an entry.
 func (b *bundleReader) next() (entry []byte, leaf Hash, err error) {
 	n, err := b.length()
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// MaxCheckpoint is the longest checkpoint that ParseCheckpoint reads, in bytes. C2SP signed-note demands room for at least 16
-// signatures, each up to nearly 5 kB.
+// MaxCheckpoint is the longest checkpoint that ParseCheckpoint reads, in bytes. C2SP signed-note
+// demands room for at least 16 signatures, each up to nearly 5 kB.
 const MaxCheckpoint = 128 << 10
 
 // maxOrigin bounds the origin line in bytes.
@@ -24,8 +24,8 @@ const maxOrigin = 255
 // noteEd25519 is the signature type identifier byte of Ed25519 in C2SP signed-note.
 const noteEd25519 = 0x01
 
-// ErrCheckpoint means that a checkpoint cannot be trusted: it does not have the form of C2SP tlog-checkpoint, has another
-// origin, or has no valid signature of the key.
+// ErrCheckpoint means that a checkpoint cannot be trusted: it does not have the form of C2SP
+// tlog-checkpoint, has another origin, or has no valid signature of the key.
 var ErrCheckpoint = errors.New("checkpoint refused")
 
 // Checkpoint is the head of a log, C2SP tlog-checkpoint
@@ -46,14 +46,15 @@ func (c Checkpoint) Text() string {
 	return c.Origin + "\n" + strconv.FormatUint(c.Size, 10) + "\n" + base64.StdEncoding.EncodeToString(c.Root[:]) + "\n"
 }
 
-// Validate demands an origin of 1 to 255 bytes of printable ASCII without space and plus, a size below MaxSize, and the
-// empty root for size 0.
+// Validate demands an origin of 1 to 255 bytes of printable ASCII without space and plus, a size
+// below MaxSize, and the empty root for size 0.
 func (c Checkpoint) Validate() error {
 	if c.Origin == "" || len(c.Origin) > maxOrigin {
 		return fmt.Errorf("%w: origin of %d bytes, want 1 to %d", ErrCheckpoint, len(c.Origin), maxOrigin)
 	}
 	for i := range len(c.Origin) {
-		// signed-note forbids space and plus in a key name. With ASCII alone no two origins look the same.
+		// signed-note forbids space and plus in a key name. With ASCII alone no two origins look
+		// the same.
 		if b := c.Origin[i]; b <= ' ' || b > '~' || b == '+' {
 			return fmt.Errorf("%w: byte %#02x in origin", ErrCheckpoint, b)
 		}
@@ -67,8 +68,8 @@ func (c Checkpoint) Validate() error {
 	return nil
 }
 
-// SignCheckpoint returns c as a signed note with one Ed25519 signature under the origin as key name. Equal arguments give
-// equal bytes. It verifies the signature before it returns.
+// SignCheckpoint returns c as a signed note with one Ed25519 signature under the origin as key
+// name. Equal arguments give equal bytes. It verifies the signature before it returns.
 func SignCheckpoint(c Checkpoint, s keys.Signer) ([]byte, error) {
 	if err := c.Validate(); err != nil {
 		return nil, fmt.Errorf("sign: %w", err)
@@ -85,10 +86,10 @@ func SignCheckpoint(c Checkpoint, s keys.Signer) ([]byte, error) {
 	return b, nil
 }
 
-// ParseCheckpoint decodes a checkpoint of this origin and verifies the signature of this Ed25519 key. The text must be the
-// result of Text: no extension lines, no leading zeros, no other form of the root. The signature must be in canonical
-// base64. Signatures of other keys are ignored, as signed-note demands. Every error wraps ErrCheckpoint, unless the key
-// cannot be used.
+// ParseCheckpoint decodes a checkpoint of this origin and verifies the signature of this Ed25519
+// key. The text must be the result of Text: no extension lines, no leading zeros, no other form of
+// the root. The signature must be in canonical base64. Signatures of other keys are ignored, as
+// signed-note demands. Every error wraps ErrCheckpoint, unless the key cannot be used.
 func ParseCheckpoint(b []byte, origin string, key keys.Public) (Checkpoint, error) {
 	k, err := newNoteKey(origin, key)
 	if err != nil {

@@ -27,8 +27,9 @@ const stampSize = 8
 // ErrCosignature means that a cosignature cannot be trusted.
 var ErrCosignature = errors.New("cosignature refused")
 
-// Cosigner is one key of a witness, with the key name in its lines. The Ed25519 form does not sign the name, so a key must
-// belong to one witness and have no other use. The key hash in a line binds name, form and key.
+// Cosigner is one key of a witness, with the key name in its lines. The Ed25519 form does not sign
+// the name, so a key must belong to one witness and have no other use. The key hash in a line binds
+// name, form and key.
 type Cosigner struct {
 	Name string
 	Key  keys.Public
@@ -43,9 +44,10 @@ type Cosignature struct {
 // WitnessName returns the key name of a party's cosignatures (SPEC §7.5).
 func WitnessName(party string) string { return "hotline/" + party + "/witness" }
 
-// Cosign returns a signature line with its newline (C2SP tlog-cosignature). The witness says with it that c extends every
-// checkpoint of that log that it cosigned before. The form is cosignature/v1 for Ed25519, and subtree/v1 over [0, size) for
-// ML-DSA-44. seconds must not be 0, which would mean no time. Cosign verifies the signature before it returns.
+// Cosign returns a signature line with its newline (C2SP tlog-cosignature). The witness says with
+// it that c extends every checkpoint of that log that it cosigned before. The form is
+// cosignature/v1 for Ed25519, and subtree/v1 over [0, size) for ML-DSA-44. seconds must not be 0,
+// which would mean no time. Cosign verifies the signature before it returns.
 func Cosign(c Checkpoint, name string, seconds uint64, s keys.Signer) ([]byte, error) {
 	if err := c.Validate(); err != nil {
 		return nil, fmt.Errorf("cosign: %w", err)
@@ -81,7 +83,8 @@ func (w Cosigner) hash() (uint32, error) {
 	default:
 		return 0, fmt.Errorf("%w: a witness key is Ed25519 or ML-DSA-44, not %v", keys.ErrAlgorithm, w.Key.Algorithm())
 	}
-	if err := (Checkpoint{Origin: w.Name, Size: 1}).Validate(); err != nil { // a key name keeps the same bounds
+	if err := (Checkpoint{Origin: w.Name, Size: 1}).Validate(); err != nil {
+		// a key name keeps the same bounds
 		return 0, fmt.Errorf("%w: name %q", ErrCosignature, w.Name)
 	}
 	sum := sha256.Sum256(append([]byte(w.Name+"\n"), append([]byte{form}, w.Key.Raw()...)...))
@@ -100,11 +103,12 @@ func (w Cosigner) message(c Checkpoint, seconds uint64) []byte {
 	return append(b, c.Root[:]...)
 }
 
-// VerifyCosignatures verifies the lines of these cosigners in a note of c, and returns each cosigner at most once, in the
-// order of the list; only the first line of a key counts. others is the number of lines of unknown keys, without those of
-// c's own log. A line with the hash of given keys that verifies under none of them is an error, because only a forger makes
-// one. A failure under one of several such keys proves nothing: a hash has four bytes, so two keys with one hash are found
-// in an hour. Use ParseCheckpoint to verify the log's own signature.
+// VerifyCosignatures verifies the lines of these cosigners in a note of c, and returns each
+// cosigner at most once, in the order of the list; only the first line of a key counts. others is
+// the number of lines of unknown keys, without those of c's own log. A line with the hash of given
+// keys that verifies under none of them is an error, because only a forger makes one. A failure
+// under one of several such keys proves nothing: a hash has four bytes, so two keys with one hash
+// are found in an hour. Use ParseCheckpoint to verify the log's own signature.
 func VerifyCosignatures(b []byte, c Checkpoint, list []Cosigner) (found []Cosignature, others int, err error) {
 	text, lines, err := SplitNote(b)
 	if err != nil {
@@ -165,7 +169,8 @@ func (w Cosigner) verify(c Checkpoint, line note.Signature) (seconds uint64, err
 	return seconds, nil
 }
 
-// SplitNote returns the text and the lines of a signed note, and verifies nothing. Every error wraps ErrCheckpoint.
+// SplitNote returns the text and the lines of a signed note, and verifies nothing. Every error
+// wraps ErrCheckpoint.
 func SplitNote(b []byte) (text string, lines []note.Signature, err error) {
 	if len(b) > MaxCheckpoint {
 		return "", nil, fmt.Errorf("%w: %d bytes, at most %d are read", ErrCheckpoint, len(b), MaxCheckpoint)
@@ -179,7 +184,8 @@ func SplitNote(b []byte) (text string, lines []note.Signature, err error) {
 	return unverified.Note.Text, unverified.Note.UnverifiedSigs, nil
 }
 
-// ClaimedCheckpoint decodes the checkpoint in a note, and verifies nothing. Every error wraps ErrCheckpoint.
+// ClaimedCheckpoint decodes the checkpoint in a note, and verifies nothing. Every error wraps
+// ErrCheckpoint.
 func ClaimedCheckpoint(b []byte) (Checkpoint, error) {
 	text, _, err := SplitNote(b)
 	if err != nil {
@@ -188,8 +194,8 @@ func ClaimedCheckpoint(b []byte) (Checkpoint, error) {
 	return parseText(text)
 }
 
-// Extension is the body of add-checkpoint of C2SP tlog-witness (https://c2sp.org/tlog-witness): a checkpoint, and the proof
-// that its log extends the size that the witness cosigned last.
+// Extension is the body of add-checkpoint of C2SP tlog-witness (https://c2sp.org/tlog-witness): a
+// checkpoint, and the proof that its log extends the size that the witness cosigned last.
 type Extension struct {
 	Old   uint64
 	Proof []Hash
@@ -208,8 +214,8 @@ func (x *Extension) Encode() []byte {
 	return b.Bytes()
 }
 
-// ParseExtension decodes a body strictly, so that no two bodies mean the same. It does not check the note. Every error wraps
-// ErrCheckpoint.
+// ParseExtension decodes a body strictly, so that no two bodies mean the same. It does not check
+// the note. Every error wraps ErrCheckpoint.
 func ParseExtension(b []byte) (*Extension, error) {
 	head, rest, ok := bytes.Cut(b, []byte("\n\n"))
 	lines := strings.Split(string(head), "\n")
@@ -231,8 +237,8 @@ func ParseExtension(b []byte) (*Extension, error) {
 	return x, nil
 }
 
-// Extends checks that c extends the tree of size Old with this root. For size 0 every root is accepted, and the proof must
-// be empty. Every error wraps ErrProof.
+// Extends checks that c extends the tree of size Old with this root. For size 0 every root is
+// accepted, and the proof must be empty. Every error wraps ErrProof.
 func (x *Extension) Extends(root Hash, c Checkpoint) error {
 	if x.Old == 0 {
 		root = emptyRoot()

@@ -63,8 +63,8 @@ func otherVerifier(t testing.TB, w Cosigner) note.Verifier {
 	return v
 }
 
-// Another implementation of C2SP tlog-cosignature verifies our cosignatures, in both forms, with the same key hashes and
-// time.
+// Another implementation of C2SP tlog-cosignature verifies our cosignatures, in both forms, with
+// the same key hashes and time.
 func TestCosignatureIsReadByOtherImplementation(t *testing.T) {
 	t.Parallel()
 	c, log, b := testCheckpoint(t)
@@ -141,7 +141,8 @@ func TestCosignaturesAreCountedByKeyAndName(t *testing.T) {
 			t.Error("a key counts under another name", found, err)
 		}
 	}
-	// The Ed25519 form does not sign the name, but the key hash does not fit the other name; the ML-DSA-44 form signs it.
+	// The Ed25519 form does not sign the name, but the key hash does not fit the other name; the
+	// ML-DSA-44 form signs it.
 	for i, w := range xb {
 		renamed := Cosigner{WitnessName("XD"), w.Key}
 		hash, _ := renamed.hash()
@@ -158,7 +159,8 @@ func TestCosignaturesAreCountedByKeyAndName(t *testing.T) {
 	}
 }
 
-// A key hash has only four bytes. An attacker with a second key of the same hash does not invalidate the line of the first.
+// A key hash has only four bytes. An attacker with a second key of the same hash does not
+// invalidate the line of the first.
 func TestTwoKeysOfOneHash(t *testing.T) {
 	t.Parallel()
 	c, _, b := testCheckpoint(t)
@@ -285,7 +287,8 @@ func TestExtension(t *testing.T) {
 	}
 }
 
-// No bytes make the parsers of cosignatures and extensions panic, and a parsed extension encodes to the same bytes.
+// No bytes make the parsers of cosignatures and extensions panic, and a parsed extension encodes to
+// the same bytes.
 func FuzzCosigned(f *testing.F) {
 	c, _, b := testCheckpoint(f)
 	list, lines := witness(f, "XB", c)

@@ -80,13 +80,14 @@ func crashTruncate(t *testing.T, dir string, n, target int) bool {
 	return err == nil
 }
 
-// disk models the effect of a power failure on files: a change that was not synced may be complete, torn or missing, in any
-// combination.
+// disk models the effect of a power failure on files: a change that was not synced may be complete,
+// torn or missing, in any combination.
 type disk struct {
 	dir     string
-	content map[string]int64   // length of the synced part, by file with unsynced content
-	names   map[string]*[]byte // content before a rename or removal, until the directory is synced; nil: absent
-	dying   int                // changes left until the power fails; -1: never
+	content map[string]int64 // length of the synced part, by file with unsynced content
+	// content before a rename or removal, until the directory is synced; nil: absent
+	names map[string]*[]byte
+	dying int // changes left until the power fails; -1: never
 }
 
 func (d *disk) step(op, p string) error {
@@ -306,7 +307,8 @@ func TestNothingOfRemovedHistorySurvives(t *testing.T) {
 	}
 }
 
-// Entries survive Sync even if their bundle becomes full while Sync runs and never reaches the disk.
+// Entries survive Sync even if their bundle becomes full while Sync runs and never reaches the
+// disk.
 func TestSyncBesideCompletionOfItsBundle(t *testing.T) {
 	t.Parallel()
 	ref := newReference(t, 520)
@@ -336,8 +338,9 @@ func TestSyncBesideCompletionOfItsBundle(t *testing.T) {
 	checkPrefix(t, s, ref, int(s.Size()))
 }
 
-// Promise: Open syncs the changes of a process that ended before its own sync: names in the log's directories, a shorter
-// edge file, removed edge files. Otherwise a power failure could bring old data back beside new entries.
+// Promise: Open syncs the changes of a process that ended before its own sync: names in the log's
+// directories, a shorter edge file, removed edge files. Otherwise a power failure could bring old
+// data back beside new entries.
 func TestOpenSyncsWhatACrashLeft(t *testing.T) {
 	t.Parallel()
 	for _, target := range []int{0, 300, 512, 590} {

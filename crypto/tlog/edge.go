@@ -16,23 +16,25 @@ const (
 	maxLevels  = 7 // tile levels of a tree smaller than MaxSize: 50 bits, 8 each
 )
 
-// ErrCorrupt means that a file of a log has the wrong content. The text names the file, and the entry if there is one. The
-// process must not go on with this log: restore the directory, or fetch the history from another node.
+// ErrCorrupt means that a file of a log has the wrong content. The text names the file, and the
+// entry if there is one. The process must not go on with this log: restore the directory, or fetch
+// the history from another node.
 var ErrCorrupt = errors.New("log file is corrupt")
 
 func corrupt(path, format string, args ...any) error {
 	return fmt.Errorf("%w: %s: %s", ErrCorrupt, path, fmt.Sprintf(format, args...))
 }
 
-// edge is the right border of a tree's tiles: the hashes of the partial tile of each level. It determines size and root. A
-// hash in a tile never changes, and a fresh slice replaces a full tile, so readers can use a copy of an edge while the
-// original grows.
+// edge is the right border of a tree's tiles: the hashes of the partial tile of each level. It
+// determines size and root. A hash in a tile never changes, and a fresh slice replaces a full tile,
+// so readers can use a copy of an edge while the original grows.
 type edge struct {
 	size  uint64
 	tiles [maxLevels][]Hash
 }
 
-// add appends a leaf, and calls full for each tile that becomes full, lowest level first. full must not change the hashes.
+// add appends a leaf, and calls full for each tile that becomes full, lowest level first. full must
+// not change the hashes.
 func (e *edge) add(leaf Hash, full func(level int, n uint64, hashes []Hash) error) error {
 	h := leaf
 	e.size++
@@ -78,7 +80,8 @@ func (e *edge) root() Hash {
 	return acc
 }
 
-// subtreeRoot returns the root of the perfect subtree over hashes. Their number is a power of two, at most tileWidth.
+// subtreeRoot returns the root of the perfect subtree over hashes. Their number is a power of two,
+// at most tileWidth.
 func subtreeRoot(hashes []Hash) Hash {
 	if len(hashes) == 1 {
 		return hashes[0]
@@ -104,14 +107,16 @@ func widthAt(size uint64, level int) int {
 	return int(size >> (tileHeight * level) % tileWidth)
 }
 
-// The mark file edge/mark holds the durable size of the log. Sync and Truncate replace the whole file:
+// The mark file edge/mark holds the durable size of the log. Sync and Truncate replace the whole
+// file:
 //
 //	magic     "hotline log mark 1\n"
 //	size      uint64, big-endian
 //	hashes    for each level 0..6 the hashes of its partial tile at that size
 //	checksum  SHA-256 of all bytes before it
 //
-// Everything below this size must be intact. Above it, Open cuts the log back to the first entry that a crash damaged.
+// Everything below this size must be intact. Above it, Open cuts the log back to the first entry
+// that a crash damaged.
 const markMagic = "hotline log mark 1\n"
 
 const maxMark = len(markMagic) + 8 + maxLevels*tileBytes + sha256.Size
@@ -172,8 +177,8 @@ func parseHashes(b []byte) []Hash {
 	return hashes
 }
 
-// appendRecord appends a record of the file edge/<N> (N decimal). The file holds the entries of bundle N while the bundle
-// grows, at most 256 records, each:
+// appendRecord appends a record of the file edge/<N> (N decimal). The file holds the entries of
+// bundle N while the bundle grows, at most 256 records, each:
 //
 //	length  uint16, big-endian
 //	entry   length bytes

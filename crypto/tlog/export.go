@@ -2,10 +2,10 @@ package tlog
 
 import "fmt"
 
-// Export writes the log of this size as a complete C2SP tlog-tiles directory with partial tiles. It calls w once for each
-// file, with a path that uses slashes; data is valid during the call only. The caller writes the checkpoint. Export
-// computes the tree again from the entries, and returns ErrCorrupt if a tile on disk differs. Memory holds one bundle at a
-// time.
+// Export writes the log of this size as a complete C2SP tlog-tiles directory with partial tiles. It
+// calls w once for each file, with a path that uses slashes; data is valid during the call only.
+// The caller writes the checkpoint. Export computes the tree again from the entries, and returns
+// ErrCorrupt if a tile on disk differs. Memory holds one bundle at a time.
 func (s *Store) Export(w func(path string, data []byte) error, size uint64) error {
 	v := s.view.Load()
 	if size > v.edge.size {
@@ -48,9 +48,10 @@ func (s *Store) Export(w func(path string, data []byte) error, size uint64) erro
 	return nil
 }
 
-// Scrub reads again all files with the entries from..to-1, in whole bundles, and returns the number of bytes of entries. It
-// computes leaf hashes from the entries and tile hashes up to the root in memory, and checks the mark. ErrCorrupt names the
-// place. Scrub can run beside Append and Sync, but not beside Truncate. Call it for parts of the log to spread the load.
+// Scrub reads again all files with the entries from..to-1, in whole bundles, and returns the number
+// of bytes of entries. It computes leaf hashes from the entries and tile hashes up to the root in
+// memory, and checks the mark. ErrCorrupt names the place. Scrub can run beside Append and Sync,
+// but not beside Truncate. Call it for parts of the log to spread the load.
 func (s *Store) Scrub(from, to uint64) (read int64, err error) {
 	mark, err := s.readMark()
 	if err != nil {

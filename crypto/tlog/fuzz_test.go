@@ -42,7 +42,8 @@ func FuzzEdge(f *testing.F) {
 	})
 }
 
-// No bytes in an archive make it panic, and an accepted archive is exactly the export of its entries.
+// No bytes in an archive make it panic, and an accepted archive is exactly the export of its
+// entries.
 func FuzzOpenArchive(f *testing.F) {
 	for _, size := range []int{1, 2, 40, 255} {
 		files := exportOf(f, openStore(f, storeOf(f, size)), uint64(size))

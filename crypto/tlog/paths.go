@@ -16,7 +16,8 @@ const (
 	entriesLevel = -1
 )
 
-// tilePath returns the path of a tile or bundle in C2SP tlog-tiles. width is tileWidth for a full one.
+// tilePath returns the path of a tile or bundle in C2SP tlog-tiles. width is tileWidth for a full
+// one.
 func tilePath(level int, n uint64, width int) string {
 	name := fmt.Sprintf("%03d", n%1000)
 	for n >= 1000 {

@@ -24,8 +24,8 @@ const (
 	proofHeader = "c2sp.org/tlog-proof@v1"
 )
 
-// Proof proves offline that an entry is in a log, and names the witnesses that have seen the log with this entry (C2SP
-// tlog-proof, https://c2sp.org/tlog-proof).
+// Proof proves offline that an entry is in a log, and names the witnesses that have seen the log
+// with this entry (C2SP tlog-proof, https://c2sp.org/tlog-proof).
 type Proof struct {
 	Extra      []byte // not signed; nil: none
 	Index      uint64
@@ -33,8 +33,8 @@ type Proof struct {
 	Checkpoint []byte // with its cosignatures
 }
 
-// Encode returns the file: the header, the extra data if there is any, the index in decimal, one line for each hash, an
-// empty line, and the checkpoint.
+// Encode returns the file: the header, the extra data if there is any, the index in decimal, one
+// line for each hash, an empty line, and the checkpoint.
 func (p *Proof) Encode() []byte {
 	b := bytes.NewBufferString(proofHeader + "\n")
 	if len(p.Extra) > 0 {
@@ -49,8 +49,8 @@ func (p *Proof) Encode() []byte {
 	return b.Bytes()
 }
 
-// ParseProof decodes a tlog-proof strictly, so that no two files mean the same. Verify checks the path and the checkpoint.
-// Every error wraps ErrProof.
+// ParseProof decodes a tlog-proof strictly, so that no two files mean the same. Verify checks the
+// path and the checkpoint. Every error wraps ErrProof.
 func ParseProof(b []byte) (*Proof, error) {
 	if len(b) > MaxProof {
 		return nil, fmt.Errorf("%w: a file of %d bytes, at most %d are read", ErrProof, len(b), MaxProof)
@@ -112,9 +112,9 @@ func (p *Proof) parseExtra(lines *[]string) (err error) {
 	return nil
 }
 
-// Verify checks that the checkpoint belongs to the log of this origin and Ed25519 key, and that the entry with this leaf
-// hash is at Index in its tree. It returns the checkpoint; VerifyCosignatures returns the witnesses. Errors wrap
-// ErrCheckpoint or ErrProof.
+// Verify checks that the checkpoint belongs to the log of this origin and Ed25519 key, and that the
+// entry with this leaf hash is at Index in its tree. It returns the checkpoint; VerifyCosignatures
+// returns the witnesses. Errors wrap ErrCheckpoint or ErrProof.
 func (p *Proof) Verify(leaf Hash, origin string, key keys.Public) (Checkpoint, error) {
 	c, err := ParseCheckpoint(p.Checkpoint, origin, key)
 	if err != nil {

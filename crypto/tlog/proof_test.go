@@ -76,7 +76,8 @@ func TestProofAgainstOtherImplementation(t *testing.T) {
 	}
 }
 
-// A proof is refused if it has another form, or does not lead from the entry to a checkpoint of the log.
+// A proof is refused if it has another form, or does not lead from the entry to a checkpoint of the
+// log.
 func TestProofRefusals(t *testing.T) {
 	t.Parallel()
 	proofs, leaves, c, _ := proofsOf(t, 7)

@@ -12,9 +12,9 @@ import (
 	sumdb "golang.org/x/mod/sumdb/tlog"
 )
 
-// Entry reads the entry at index from disk and checks its hash: against memory for the growing bundle and the last
-// maxBundles, else against the hash tile and the tiles above, up to the root in memory. ErrCorrupt names file and index. An
-// index outside the log fails only this request.
+// Entry reads the entry at index from disk and checks its hash: against memory for the growing
+// bundle and the last maxBundles, else against the hash tile and the tiles above, up to the root in
+// memory. ErrCorrupt names file and index. An index outside the log fails only this request.
 func (s *Store) Entry(index uint64) ([]byte, error) {
 	v := s.view.Load()
 	if leaves, offsets := v.places(index / tileWidth); index < v.edge.size && leaves != nil {
@@ -30,8 +30,8 @@ func (s *Store) Entry(index uint64) ([]byte, error) {
 	return found, nil
 }
 
-// places returns the leaf hashes and record offsets of a bundle if memory has them: for the growing bundle and the last
-// maxBundles.
+// places returns the leaf hashes and record offsets of a bundle if memory has them: for the growing
+// bundle and the last maxBundles.
 func (v *view) places(n uint64) (leaves []Hash, offsets []int64) {
 	if n == tilesAt(v.edge.size, 0) {
 		return v.edge.tiles[0], v.offsets
@@ -44,8 +44,8 @@ func (v *view) places(n uint64) (leaves []Hash, offsets []int64) {
 	return nil, nil
 }
 
-// readOne reads the entry with the record offsets[0] to offsets[1] of its edge file. The entry may have moved to a bundle
-// since, where the hashes after the records are missing.
+// readOne reads the entry with the record offsets[0] to offsets[1] of its edge file. The entry may
+// have moved to a bundle since, where the hashes after the records are missing.
 func (s *Store) readOne(v *view, index uint64, want Hash, offsets []int64) ([]byte, error) {
 	start, end := offsets[0], offsets[1]
 	if index/tileWidth == tilesAt(v.edge.size, 0) {
@@ -76,7 +76,8 @@ func (s *Store) readOne(v *view, index uint64, want Hash, offsets []int64) ([]by
 	return entry, nil
 }
 
-// entryIn returns the entry in a record of an edge file, or in its part of a bundle. It returns nil unless the entry has the leaf hash want.
+// entryIn returns the entry in a record of an edge file, or in its part of a bundle. It returns nil
+// unless the entry has the leaf hash want.
 func entryIn(b []byte, want Hash, record bool) []byte {
 	entry, leaf := b[2:], want
 	if record {
@@ -88,8 +89,8 @@ func entryIn(b []byte, want Hash, record bool) []byte {
 	return entry
 }
 
-// Entries reads the entries from..to-1 in order, with the checks of Entry. Each entry is a fresh slice. It stops after the
-// first error.
+// Entries reads the entries from..to-1 in order, with the checks of Entry. Each entry is a fresh
+// slice. It stops after the first error.
 func (s *Store) Entries(from, to uint64) iter.Seq2[[]byte, error] {
 	return func(yield func([]byte, error) bool) {
 		v := s.view.Load()
@@ -121,8 +122,8 @@ func (s *Store) Entries(from, to uint64) iter.Seq2[[]byte, error] {
 // errStop ends a scan without an error.
 var errStop = errors.New("stop")
 
-// scanBundle calls fn with the entries lo..hi-1 of bundle n, after a check against the tree of v. If hi is the end of a
-// full bundle, the file must end there.
+// scanBundle calls fn with the entries lo..hi-1 of bundle n, after a check against the tree of v.
+// If hi is the end of a full bundle, the file must end there.
 func (s *Store) scanBundle(v *view, n uint64, lo, hi int, fn func(index uint64, entry []byte) error) error {
 	want, err := s.loadTile(v, 0, n)
 	if err != nil {
@@ -174,8 +175,8 @@ func (s *Store) scanBundle(v *view, n uint64, lo, hi int, fn func(index uint64, 
 	return nil
 }
 
-// openBundle opens the file with the entries of bundle n: the edge file if the bundle was growing in v and is not complete
-// yet.
+// openBundle opens the file with the entries of bundle n: the edge file if the bundle was growing
+// in v and is not complete yet.
 func (s *Store) openBundle(v *view, n uint64) (f *os.File, name string, records bool, err error) {
 	if n == tilesAt(v.edge.size, 0) {
 		f, err = os.Open(s.path(edgePath(n)))
@@ -191,7 +192,8 @@ func (s *Store) openBundle(v *view, n uint64) (f *os.File, name string, records 
 	return f, name, false, err
 }
 
-// readError adds the place to an error of a bundleReader. An early end means corruption; any other error comes from the disk.
+// readError adds the place to an error of a bundleReader. An early end means corruption; any other
+// error comes from the disk.
 func readError(name string, index uint64, err error) error {
 	if err == io.EOF || err == io.ErrUnexpectedEOF {
 		return corrupt(name, "ends before or within entry %d", index)
@@ -199,8 +201,9 @@ func readError(name string, index uint64, err error) error {
 	return fmt.Errorf("read entry %d from %s: %w", index, name, err)
 }
 
-// loadTile returns the hashes of a tile of the tree of v: a partial tile from memory, a full one from disk. It checks a
-// full tile against its parent, and the parent first, so that an error names the damaged tile.
+// loadTile returns the hashes of a tile of the tree of v: a partial tile from memory, a full one
+// from disk. It checks a full tile against its parent, and the parent first, so that an error names
+// the damaged tile.
 func (s *Store) loadTile(v *view, level int, n uint64) ([]Hash, error) {
 	if n >= tilesAt(v.edge.size, level) {
 		if n > tilesAt(v.edge.size, level) {
@@ -290,7 +293,8 @@ func (s *Store) RootAt(size uint64) (Hash, error) {
 	return Hash(h), err
 }
 
-// Inclusion returns the inclusion path of the entry at index in the tree of this size (RFC 9162 §2.1.3.1).
+// Inclusion returns the inclusion path of the entry at index in the tree of this size (RFC 9162
+// §2.1.3.1).
 func (s *Store) Inclusion(index, size uint64) ([]Hash, error) {
 	v := s.view.Load()
 	if size > v.edge.size || index >= size {
@@ -300,8 +304,8 @@ func (s *Store) Inclusion(index, size uint64) ([]Hash, error) {
 	return plainHashes(p), err
 }
 
-// Consistency returns the proof that the tree of newSize extends the tree of oldSize (RFC 9162 §2.1.4.1). The proof is
-// empty for old size 0 and for equal sizes, as VerifyConsistency expects.
+// Consistency returns the proof that the tree of newSize extends the tree of oldSize (RFC 9162
+// §2.1.4.1). The proof is empty for old size 0 and for equal sizes, as VerifyConsistency expects.
 func (s *Store) Consistency(oldSize, newSize uint64) ([]Hash, error) {
 	v := s.view.Load()
 	if newSize > v.edge.size || oldSize > newSize {

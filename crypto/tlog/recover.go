@@ -12,10 +12,10 @@ import (
 
 // Open opens the log in dir. It creates an empty log if dir is missing or empty.
 //
-// Open checks the edge of the log below the mark: the tiles under the partial tiles, and the entries of the growing bundle.
-// Damage there is ErrCorrupt and names the file. Entries above the mark may be damaged after a crash: Open checks all of
-// them, and cuts the log back to the first damage. Use Scrub to check the rest of the log. Afterwards the whole log is
-// durable.
+// Open checks the edge of the log below the mark: the tiles under the partial tiles, and the
+// entries of the growing bundle. Damage there is ErrCorrupt and names the file. Entries above the
+// mark may be damaged after a crash: Open checks all of them, and cuts the log back to the first
+// damage. Use Scrub to check the rest of the log. Afterwards the whole log is durable.
 func Open(dir string) (*Store, error) { return open(dir, nil) }
 
 // errLocked is the error of a second process on one log.
@@ -67,8 +67,8 @@ func (s *Store) settle() error {
 	if err := s.Sync(); err != nil {
 		return err
 	}
-	// An earlier process may have ended before it could sync its changes: new directories, a shorter edge file, removed
-	// edge files.
+	// An earlier process may have ended before it could sync its changes: new directories, a
+	// shorter edge file, removed edge files.
 	for _, p := range []string{edgePath(tilesAt(s.next.edge.size, 0)), edgeDir, ".", ".."} {
 		if err := s.syncPath(p); err != nil {
 			return err
@@ -134,8 +134,8 @@ func (s *Store) checkMark(mark *edge) error {
 	return nil
 }
 
-// rollForward starts at the last full bundle below the mark, and adds each further bundle and the edge file up to the first
-// damage.
+// rollForward starts at the last full bundle below the mark, and adds each further bundle and the
+// edge file up to the first damage.
 func (s *Store) rollForward(mark *edge) error {
 	promised := mark.tiles[0]
 	s.next.edge = *mark
@@ -159,8 +159,8 @@ func (s *Store) rollForward(mark *edge) error {
 	}
 }
 
-// wholeBundle reads bundle n and its hash tile. The error explains a damaged bundle, or one that does not begin with the
-// promised leaves.
+// wholeBundle reads bundle n and its hash tile. The error explains a damaged bundle, or one that
+// does not begin with the promised leaves.
 func (s *Store) wholeBundle(n uint64, promised []Hash) ([]Hash, error) {
 	tile, err := s.readTile(0, n)
 	if err != nil {
@@ -191,8 +191,8 @@ func (s *Store) wholeBundle(n uint64, promised []Hash) ([]Hash, error) {
 	return tile, nil
 }
 
-// takeLeaves adds leaves and writes the tiles that become full. With bundled, the bundle and its tile of level 0 exist
-// already.
+// takeLeaves adds leaves and writes the tiles that become full. With bundled, the bundle and its
+// tile of level 0 exist already.
 func (s *Store) takeLeaves(leaves []Hash, bundled bool) error {
 	for _, leaf := range leaves {
 		err := s.next.edge.add(leaf, func(level int, n uint64, hashes []Hash) error {
@@ -208,8 +208,8 @@ func (s *Store) takeLeaves(leaves []Hash, bundled bool) error {
 	return nil
 }
 
-// takeEdge adds the entries of edge file n. It returns true if the file is the growing one, and false if it was full and
-// became a bundle. unbundled is the error of wholeBundle for n.
+// takeEdge adds the entries of edge file n. It returns true if the file is the growing one, and
+// false if it was full and became a bundle. unbundled is the error of wholeBundle for n.
 func (s *Store) takeEdge(n uint64, promised []Hash, unbundled error) (bool, error) {
 	f, err := os.OpenFile(s.path(edgePath(n)), os.O_RDWR, 0)
 	if errors.Is(err, os.ErrNotExist) {
@@ -242,8 +242,8 @@ func (s *Store) takeEdge(n uint64, promised []Hash, unbundled error) (bool, erro
 	return false, f.Close()
 }
 
-// cutEdge shortens the growing edge file to size bytes, and syncs it. Without the sync an old record could return after a
-// new one when the power fails.
+// cutEdge shortens the growing edge file to size bytes, and syncs it. Without the sync an old
+// record could return after a new one when the power fails.
 func (s *Store) cutEdge(n uint64, size int64) error {
 	info, err := s.file.Stat()
 	if err != nil || info.Size() == size {
@@ -258,8 +258,8 @@ func (s *Store) cutEdge(n uint64, size int64) error {
 	return s.file.Sync()
 }
 
-// scanEdge reads the whole records of an edge file, at most one bundle. It stops without an error at the first torn or
-// damaged record.
+// scanEdge reads the whole records of an edge file, at most one bundle. It stops without an error
+// at the first torn or damaged record.
 func scanEdge(r io.Reader) (leaves []Hash, offsets []int64, err error) {
 	offsets = append(make([]int64, 0, tileWidth+1), 0)
 	b := newBundleReader(r, true)
@@ -277,9 +277,9 @@ func scanEdge(r io.Reader) (leaves []Hash, offsets []int64, err error) {
 	return leaves, offsets, nil
 }
 
-// removeBeyond removes every tile, bundle and edge file beyond a log of this size, durably. Otherwise a file of another
-// history could become part of the log when it grows again. An edge file with promised entries stays until their bundle is
-// durable.
+// removeBeyond removes every tile, bundle and edge file beyond a log of this size, durably.
+// Otherwise a file of another history could become part of the log when it grows again. An edge
+// file with promised entries stays until their bundle is durable.
 func (s *Store) removeBeyond(size uint64) error {
 	err := fs.WalkDir(os.DirFS(s.dir), tileDir, func(p string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {

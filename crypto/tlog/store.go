@@ -13,29 +13,32 @@ import (
 	"sync/atomic"
 )
 
-// maxWrite bounds the memory of one write to the edge, in bytes. A longer Append makes several writes.
+// maxWrite bounds the memory of one write to the edge, in bytes. A longer Append makes several
+// writes.
 const maxWrite = 1 << 20
 
-// maxHeld bounds the entries of the growing bundle in memory, in bytes. A larger bundle is built from the edge file.
+// maxHeld bounds the entries of the growing bundle in memory, in bytes. A larger bundle is built
+// from the edge file.
 const maxHeld = 2 << 20
 
-// maxBundles is the number of complete bundles with offsets in memory: a tender, a receipt or a check behind the commit needs its entry again soon.
+// maxBundles is the number of complete bundles with offsets in memory: a tender, a receipt or a
+// check behind the commit needs its entry again soon.
 const maxBundles = 64
 
 // ErrClosed is the error of Append, Sync and Truncate after Close. Reads may succeed or fail then.
 var ErrClosed = errors.New("log store is closed")
 
-// Store is a log on disk. Full tiles and entry bundles have the paths of C2SP tlog-tiles, tile/<L>/<N> and
-// tile/entries/<N>, and never change. The growing bundle is one append-only file, edge/<N> (see appendRecord), so an append
-// is one write. edge/mark holds the durable size.
+// Store is a log on disk. Full tiles and entry bundles have the paths of C2SP tlog-tiles,
+// tile/<L>/<N> and tile/entries/<N>, and never change. The growing bundle is one append-only file,
+// edge/<N> (see appendRecord), so an append is one write. edge/mark holds the durable size.
 //
-// A Store belongs to one process: Open locks edge/. One goroutine may append, beside any readers and one Sync. Readers see
-// a consistent tree while it grows. A reader beside Truncate may fail, but never gets wrong data. Memory is bounded: the
-// partial tiles, 8 KiB for each of at most seven levels; the offsets of the edge and of maxBundles bundles, 10 KiB each;
-// and maxHeld of entries.
+// A Store belongs to one process: Open locks edge/. One goroutine may append, beside any readers
+// and one Sync. Readers see a consistent tree while it grows. A reader beside Truncate may fail,
+// but never gets wrong data. Memory is bounded: the partial tiles, 8 KiB for each of at most seven
+// levels; the offsets of the edge and of maxBundles bundles, 10 KiB each; and maxHeld of entries.
 //
-// After a failed write or sync the state of the files is unknown. Append, Sync and Truncate then return this first error
-// for ever: stop the process. Open cuts the log back to its undamaged part.
+// After a failed write or sync the state of the files is unknown. Append, Sync and Truncate then
+// return this first error for ever: stop the process. Open cuts the log back to its undamaged part.
 type Store struct {
 	dir  string
 	lock *os.File
@@ -56,7 +59,8 @@ type Store struct {
 	failed   error      // first error that left the files in an unknown state, or ErrClosed
 }
 
-// view is one consistent state of the log. Its slices only grow beyond its own length, so readers need no lock.
+// view is one consistent state of the log. Its slices only grow beyond its own length, so readers
+// need no lock.
 type view struct {
 	edge     edge
 	frontier Frontier
@@ -65,7 +69,8 @@ type view struct {
 	file     *os.File // edge file of the growing bundle; closed when the bundle is complete
 }
 
-// bundle holds the leaf hashes of a complete bundle, and the offsets of its records in the edge file.
+// bundle holds the leaf hashes of a complete bundle, and the offsets of its records in the edge
+// file.
 type bundle struct {
 	n       uint64
 	leaves  []Hash
@@ -81,8 +86,9 @@ func (s *Store) Root() Hash { return s.view.Load().frontier.Root() }
 // Frontier returns the right edge of the tree of Size entries, from memory.
 func (s *Store) Frontier() Frontier { return s.view.Load().frontier.Clone() }
 
-// Append adds entries at the end, in order, without a sync. An entry longer than MaxEntry fails the call before anything is
-// written. After any other error the process must stop (see Store). Only one goroutine may append.
+// Append adds entries at the end, in order, without a sync. An entry longer than MaxEntry fails the
+// call before anything is written. After any other error the process must stop (see Store). Only
+// one goroutine may append.
 func (s *Store) Append(entries ...[]byte) error {
 	for _, e := range entries {
 		if len(e) > MaxEntry {
@@ -107,7 +113,8 @@ func (s *Store) Append(entries ...[]byte) error {
 	return nil
 }
 
-// appendChunk writes as many entries as fit in one write and in the growing bundle, and returns their number.
+// appendChunk writes as many entries as fit in one write and in the growing bundle, and returns
+// their number.
 func (s *Store) appendChunk(entries [][]byte) (int, error) {
 	buf, leaves := s.buf[:0], s.leaves[:0]
 	start := s.next.offsets[len(s.next.offsets)-1]
@@ -145,8 +152,8 @@ func (s *Store) appendChunk(entries [][]byte) (int, error) {
 	}
 	s.publish()
 	if len(leaves) == room && n*tileWidth >= s.promised {
-		// No entry of the old edge file was promised, so the file need not wait until its bundle is durable. Readers find
-		// the bundle through the new view.
+		// No entry of the old edge file was promised, so the file need not wait until its bundle is
+		// durable. Readers find the bundle through the new view.
 		if err := s.remove(edgePath(n)); err != nil {
 			return 0, err
 		}
@@ -216,8 +223,9 @@ func (s *Store) writeTile(level int, n uint64, hashes []Hash) error {
 	})
 }
 
-// writeBundle writes the full bundle n, from memory or else from the edge file, and then removes the edge file. On a quiet
-// line memory holds entries for days, so writeBundle checks their sum first.
+// writeBundle writes the full bundle n, from memory or else from the edge file, and then removes
+// the edge file. On a quiet line memory holds entries for days, so writeBundle checks their sum
+// first.
 func (s *Store) writeBundle(n uint64) error {
 	if s.held != nil && crc32.Checksum(s.held, castagnoli) == s.sum {
 		return s.replace(tilePath(entriesLevel, n, tileWidth), edgeDir+"/tile.tmp", false, func(w io.Writer) error {
@@ -245,8 +253,8 @@ func (s *Store) writeBundle(n uint64) error {
 	})
 }
 
-// replace writes a file under a temporary name and renames it, so the file is whole or missing. With durable it also syncs
-// the file and its directory.
+// replace writes a file under a temporary name and renames it, so the file is whole or missing.
+// With durable it also syncs the file and its directory.
 func (s *Store) replace(path, tmp string, durable bool, write func(io.Writer) error) error {
 	if err := s.step("write", path); err != nil {
 		return err
@@ -309,8 +317,8 @@ func (s *Store) fail(err error) error {
 	return s.failed
 }
 
-// Close releases the files without a sync. Entries since the last Sync survive the end of the process, but not a power
-// failure. Stop all readers first.
+// Close releases the files without a sync. Entries since the last Sync survive the end of the
+// process, but not a power failure. Stop all readers first.
 func (s *Store) Close() error {
 	s.smu.Lock()
 	defer s.smu.Unlock()

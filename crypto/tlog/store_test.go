@@ -448,11 +448,13 @@ func TestOpenRefusesMissingMark(t *testing.T) {
 	}
 }
 
-// Promise: a full bundle is the same file, to the byte, whether memory still holds its entries, and still as they came, the log was
-// opened again or cut in between, or the entries are more than memory may hold.
+// Promise: a full bundle is the same file, to the byte, whether memory still holds its entries, and
+// still as they came, the log was opened again or cut in between, or the entries are more than
+// memory may hold.
 func TestBundlesOfMemoryAndOfTheEdgeAreTheSame(t *testing.T) {
 	t.Parallel()
-	large := func(i int) []byte { return append(make([]byte, 9000), testEntry(i)...) } // 256 of them are more than maxHeld
+	// 256 of them are more than maxHeld
+	large := func(i int) []byte { return append(make([]byte, 9000), testEntry(i)...) }
 	for name, entry := range map[string]func(int) []byte{"small": testEntry, "large": large} {
 		var want []byte
 		for i := range tileWidth {

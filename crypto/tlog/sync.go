@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// Sync makes all entries of earlier calls of Append durable: files, directories and the mark. It can run beside Append.
-// After an error the process must stop (see Store).
+// Sync makes all entries of earlier calls of Append durable: files, directories and the mark. It
+// can run beside Append. After an error the process must stop (see Store).
 func (s *Store) Sync() error {
 	s.smu.Lock()
 	defer s.smu.Unlock()
@@ -59,7 +59,8 @@ func (s *Store) syncTo(v *view) error {
 	return s.writeMark(&v.edge)
 }
 
-// syncTiles syncs the new full tiles of a level for a log that grew, and all directories above them.
+// syncTiles syncs the new full tiles of a level for a log that grew, and all directories above
+// them.
 func (s *Store) syncTiles(level int, from, to uint64) error {
 	last := ""
 	for n := tilesAt(from, max(level, 0)); n < tilesAt(to, max(level, 0)); n++ {
@@ -119,11 +120,13 @@ func (s *Store) removeEdges(chosen func(n uint64) bool) error {
 	return s.syncPath(edgeDir)
 }
 
-// Truncate cuts the log back to size, durably. size must not be above Size. Append and Sync wait; readers may fail.
+// Truncate cuts the log back to size, durably. size must not be above Size. Append and Sync wait;
+// readers may fail.
 //
-// A crash at any point leaves a log that Open accepts, of the old size, the new size, or one between. So Truncate first
-// lowers the mark, then makes the edge file from the bundle that becomes partial, then removes the tiles and bundles
-// beyond. After an error the process must stop (see Store).
+// A crash at any point leaves a log that Open accepts, of the old size, the new size, or one
+// between. So Truncate first lowers the mark, then makes the edge file from the bundle that becomes
+// partial, then removes the tiles and bundles beyond. After an error the process must stop (see
+// Store).
 func (s *Store) Truncate(size uint64) error {
 	s.smu.Lock()
 	defer s.smu.Unlock()
@@ -139,7 +142,8 @@ func (s *Store) Truncate(size uint64) error {
 	if size == v.edge.size {
 		return nil
 	}
-	// Read before the first change, so that a corrupt tile fails here and leaves the files unchanged.
+	// Read before the first change, so that a corrupt tile fails here and leaves the files
+	// unchanged.
 	e, err := s.edgeAt(v, size)
 	if err != nil {
 		return fmt.Errorf("truncate log to %d: %w", size, err)
@@ -181,7 +185,8 @@ func (s *Store) truncate(v *view, e edge) error {
 	return s.removeBeyond(e.size)
 }
 
-// edgeFromBundle writes the edge file n with the first w entries of bundle n. This bundle grows from now on.
+// edgeFromBundle writes the edge file n with the first w entries of bundle n. This bundle grows
+// from now on.
 func (s *Store) edgeFromBundle(v *view, n uint64, w int, offsets *[]int64) error {
 	err := s.replace(edgePath(n), edgeDir+"/edge.tmp", true, func(out io.Writer) error {
 		return s.scanBundle(v, n, 0, w, func(_ uint64, entry []byte) error {

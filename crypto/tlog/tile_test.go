@@ -65,7 +65,8 @@ func TestHashTilesProveEveryEntry(t *testing.T) {
 	}
 }
 
-// HashTile returns only hash tiles of the tree, by their path in tlog-tiles, and never a damaged one.
+// HashTile returns only hash tiles of the tree, by their path in tlog-tiles, and never a damaged
+// one.
 func TestHashTileRefusals(t *testing.T) {
 	t.Parallel()
 	dir := storeOf(t, 600)

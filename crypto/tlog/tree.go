@@ -1,9 +1,12 @@
 // Package tlog is the append-only Merkle log of a party: the tree of RFC 6962 over opaque entries.
 //
-//   - Frontier and the Verify functions are pure. The ledger and the checks of other parties need nothing else.
-//   - Store keeps a log on disk in the layout of C2SP tlog-tiles (https://c2sp.org/tlog-tiles). Start with Open.
+//   - Frontier and the Verify functions are pure. The ledger and the checks of other parties need
+//     nothing else.
+//   - Store keeps a log on disk in the layout of C2SP tlog-tiles (https://c2sp.org/tlog-tiles).
+//     Start with Open.
 //   - Archive reads an exported log that an adversary may have altered.
-//   - Checkpoint is the signed head of a log (C2SP tlog-checkpoint), and Proof proves an entry offline (C2SP tlog-proof).
+//   - Checkpoint is the signed head of a log (C2SP tlog-checkpoint), and Proof proves an entry
+//     offline (C2SP tlog-proof).
 //
 // The package uses no clock, network or random number.
 package tlog
@@ -50,12 +53,13 @@ func nodeHash(left, right Hash) Hash {
 // emptyRoot returns the root of the tree without leaves, RFC 6962 §2.1.
 func emptyRoot() Hash { return sha256.Sum256(nil) }
 
-// Frontier is the compact right edge of a tree. It is enough to append a leaf, to compute the root, and to prove the newest
-// leaf. The zero Frontier is the empty tree. A Frontier is a pure value and not safe for concurrent use.
+// Frontier is the compact right edge of a tree. It is enough to append a leaf, to compute the root,
+// and to prove the newest leaf. The zero Frontier is the empty tree. A Frontier is a pure value and
+// not safe for concurrent use.
 //
-// Validate checks the canonical form: no Nodes for Size 0. Otherwise Nodes holds the roots of the perfect subtrees of the
-// first Size-1 leaves, the leftmost and largest first, one for each bit set in Size-1, and last the hash of the newest
-// leaf. So equal trees have equal Frontiers.
+// Validate checks the canonical form: no Nodes for Size 0. Otherwise Nodes holds the roots of the
+// perfect subtrees of the first Size-1 leaves, the leftmost and largest first, one for each bit set
+// in Size-1, and last the hash of the newest leaf. So equal trees have equal Frontiers.
 type Frontier struct {
 	Size  uint64
 	Nodes []Hash
@@ -67,7 +71,8 @@ func (f Frontier) Clone() Frontier {
 	return f
 }
 
-// Validate checks the canonical form. It does not check the hashes: compare Root with a trusted root for that.
+// Validate checks the canonical form. It does not check the hashes: compare Root with a trusted
+// root for that.
 func (f Frontier) Validate() error {
 	if f.Size >= MaxSize {
 		return fmt.Errorf("frontier: size %d is not below %d", f.Size, uint64(MaxSize))
@@ -85,8 +90,8 @@ func frontierLen(size uint64) int {
 	return bits.OnesCount64(size-1) + 1
 }
 
-// Append adds the hash of one leaf. It panics on a Frontier that is full or not canonical: that is a fault of the program,
-// since a Frontier from outside must pass Validate first.
+// Append adds the hash of one leaf. It panics on a Frontier that is full or not canonical: that is
+// a fault of the program, since a Frontier from outside must pass Validate first.
 func (f *Frontier) Append(leaf Hash) {
 	if err := f.Validate(); err != nil {
 		panic("tlog: append: " + err.Error())
@@ -120,8 +125,8 @@ func (f Frontier) Root() Hash {
 	return h
 }
 
-// LastProof returns the inclusion path of leaf Size-1 in the tree of size Size, nearest sibling first (RFC 9162 §2.1.3.1).
-// It is nil for sizes 0 and 1.
+// LastProof returns the inclusion path of leaf Size-1 in the tree of size Size, nearest sibling
+// first (RFC 9162 §2.1.3.1). It is nil for sizes 0 and 1.
 func (f Frontier) LastProof() []Hash {
 	if len(f.Nodes) < 2 {
 		return nil
@@ -135,8 +140,9 @@ func (f Frontier) LastProof() []Hash {
 	return path
 }
 
-// RootFromInclusion computes the root from the leaf at index and its inclusion path in the tree of this size, RFC 9162
-// §2.1.3.2. It fails if size or index is out of range, or if the path has the wrong length.
+// RootFromInclusion computes the root from the leaf at index and its inclusion path in the tree of
+// this size, RFC 9162 §2.1.3.2. It fails if size or index is out of range, or if the path has the
+// wrong length.
 func RootFromInclusion(size, index uint64, leaf Hash, path []Hash) (Hash, error) {
 	if size >= MaxSize || index >= size {
 		return Hash{}, fmt.Errorf("%w: index %d in a tree of size %d", ErrProof, index, size)
@@ -162,8 +168,8 @@ func RootFromInclusion(size, index uint64, leaf Hash, path []Hash) (Hash, error)
 	return r, nil
 }
 
-// inclusionLen returns the length of an inclusion path: one sibling for each level below the point where the paths of the
-// leaf and the last leaf part, and one for each right turn above it.
+// inclusionLen returns the length of an inclusion path: one sibling for each level below the point
+// where the paths of the leaf and the last leaf part, and one for each right turn above it.
 func inclusionLen(size, index uint64) int {
 	inner := bits.Len64(index ^ (size - 1))
 	return inner + bits.OnesCount64(index>>inner)
@@ -182,9 +188,10 @@ func VerifyInclusion(size, index uint64, leaf Hash, path []Hash, root Hash) erro
 	return nil
 }
 
-// VerifyConsistency checks that the tree of newSize and newRoot extends the tree of oldSize and oldRoot, RFC 9162 §2.1.4.2.
-// The RFC leaves two cases open: equal sizes need equal roots and an empty proof; old size 0 needs the root of the empty
-// tree as oldRoot and an empty proof. The error wraps ErrProof.
+// VerifyConsistency checks that the tree of newSize and newRoot extends the tree of oldSize and
+// oldRoot, RFC 9162 §2.1.4.2. The RFC leaves two cases open: equal sizes need equal roots and an
+// empty proof; old size 0 needs the root of the empty tree as oldRoot and an empty proof. The error
+// wraps ErrProof.
 func VerifyConsistency(oldSize, newSize uint64, oldRoot, newRoot Hash, proof []Hash) error {
 	if newSize >= MaxSize || oldSize > newSize {
 		return fmt.Errorf("%w: consistency from size %d to %d", ErrProof, oldSize, newSize)
@@ -214,10 +221,11 @@ func VerifyConsistency(oldSize, newSize uint64, oldRoot, newRoot Hash, proof []H
 	return nil
 }
 
-// RootsFromConsistency computes both roots from a consistency proof, RFC 9162 §2.1.4.2, for 0 < oldSize < newSize. path is
-// that of SUBPROOF(oldSize, newSize leaves, false) of §2.1.4.1: unlike the proof of VerifyConsistency, it always begins
-// with the root of the last perfect subtree of the older tree. If newer is the known root of a tree, older is proven to be
-// the root of its first oldSize leaves. The error wraps ErrProof.
+// RootsFromConsistency computes both roots from a consistency proof, RFC 9162 §2.1.4.2, for 0 <
+// oldSize < newSize. path is that of SUBPROOF(oldSize, newSize leaves, false) of §2.1.4.1: unlike
+// the proof of VerifyConsistency, it always begins with the root of the last perfect subtree of the
+// older tree. If newer is the known root of a tree, older is proven to be the root of its first
+// oldSize leaves. The error wraps ErrProof.
 func RootsFromConsistency(oldSize, newSize uint64, path []Hash) (older, newer Hash, err error) {
 	if oldSize == 0 || oldSize >= newSize || newSize >= MaxSize {
 		return older, newer, fmt.Errorf("%w: consistency from size %d to %d", ErrProof, oldSize, newSize)
@@ -244,13 +252,14 @@ func RootsFromConsistency(oldSize, newSize uint64, path []Hash) (older, newer Ha
 	return older, newer, nil
 }
 
-// ConsistencyRanges returns the leaves under each node in the path of RootsFromConsistency, as ranges from..to-1, for 0 <
-// oldSize < newSize; nil for other sizes.
+// ConsistencyRanges returns the leaves under each node in the path of RootsFromConsistency, as
+// ranges from..to-1, for 0 < oldSize < newSize; nil for other sizes.
 func ConsistencyRanges(oldSize, newSize uint64) (list [][2]uint64) {
 	if oldSize == 0 || oldSize >= newSize {
 		return nil
 	}
-	// SUBPROOF descends from the root to the end of the older tree and collects the siblings. The path lists them from below.
+	// SUBPROOF descends from the root to the end of the older tree and collects the siblings. The
+	// path lists them from below.
 	from, to := uint64(0), newSize
 	for oldSize != to {
 		middle := from + 1<<(bits.Len64(to-from-1)-1)
@@ -265,8 +274,8 @@ func ConsistencyRanges(oldSize, newSize uint64) (list [][2]uint64) {
 	return list
 }
 
-// InclusionRanges returns the leaves under each node in the path of VerifyInclusion, as ranges from..to-1, from the sibling
-// of the leaf up; nil if the tree has no such entry.
+// InclusionRanges returns the leaves under each node in the path of VerifyInclusion, as ranges
+// from..to-1, from the sibling of the leaf up; nil if the tree has no such entry.
 func InclusionRanges(index, size uint64) (list [][2]uint64) {
 	if index >= size {
 		return nil

@@ -14,7 +14,8 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(tokentest.Main(m)) }
 
-// Promise: a key made in a token signs statements and opens TLS with both algorithms, also after the token was opened again.
+// Promise: a key made in a token signs statements and opens TLS with both algorithms, also after
+// the token was opened again.
 func TestTokenSigns(t *testing.T) {
 	module := tokentest.New(t)
 	for _, alg := range []keys.Algorithm{keys.Ed25519, keys.ES256} {

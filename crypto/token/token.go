@@ -1,7 +1,9 @@
-// Package token holds signing keys in hardware: smart cards, sticks and modules with PKCS#11. Such a key never leaves its token; the token signs.
+// Package token holds signing keys in hardware: smart cards, sticks and modules with PKCS#11. Such
+// a key never leaves its token; the token signs.
 //
-// Start with Open, which returns a Key: a keys.Signer. Create makes a new one. An Address names a key, as people write it in settings and options.
-// PKCS#11 modules are C libraries, so only a build with the tag pkcs11 and cgo opens tokens. Every other build explains that.
+// Start with Open, which returns a Key: a keys.Signer. Create makes a new one. An Address names a
+// key, as people write it in settings and options. PKCS#11 modules are C libraries, so only a build
+// with the tag pkcs11 and cgo opens tokens. Every other build explains that.
 package token
 
 import (
@@ -27,13 +29,15 @@ var (
 	errTooLarge = errors.New("the token cannot sign a message of this size")
 )
 
-// Caused reports whether an address, a token or its PIN caused an error. The text of such an error ends with the next move.
+// Caused reports whether an address, a token or its PIN caused an error. The text of such an error
+// ends with the next move.
 func Caused(err error) bool {
 	causes := []error{ErrAddress, ErrGone, ErrPIN, ErrNoKey, ErrExists, ErrBuild, errTooLarge}
 	return slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
 }
 
-// Address names a key in a token: the attributes token, object and module-path of a PKCS#11 URI (RFC 7512).
+// Address names a key in a token: the attributes token, object and module-path of a PKCS#11 URI
+// (RFC 7512).
 type Address struct {
 	Token  string // label of the token
 	Object string // label of the public key, or else of the private key
@@ -43,7 +47,8 @@ type Address struct {
 // IsAddress reports whether a text names a key in a token, not a file.
 func IsAddress(text string) bool { return strings.HasPrefix(text, Scheme) }
 
-// ParseAddress reads pkcs11:token=LABEL;object=LABEL?module-path=FILE. It refuses every other attribute: ignoring one could choose another key.
+// ParseAddress reads pkcs11:token=LABEL;object=LABEL?module-path=FILE. It refuses every other
+// attribute: ignoring one could choose another key.
 func ParseAddress(text string) (a Address, err error) {
 	rest, ok := strings.CutPrefix(text, Scheme)
 	path, query, _ := strings.Cut(rest, "?")

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// Promise: the address of a key is read and written in one form; an unknown attribute is refused, since it could choose another key.
+// Promise: the address of a key is read and written in one form; an unknown attribute is refused,
+// since it could choose another key.
 func TestAddress(t *testing.T) {
 	for text, want := range map[string]Address{
 		"pkcs11:token=XA;object=root?module-path=/usr/lib/x.so":        {"XA", "root", "/usr/lib/x.so"},

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: both verifiers judge the same anchors alike. The cases are a valid anchor in the logs of sender and receiver, a forged cosignature, a
-// wrong form, a size beyond the log, and another tree.
+// Promise: both verifiers judge the same anchors alike. The cases are a valid anchor in the logs of
+// sender and receiver, a forged cosignature, a wrong form, a size beyond the log, and another tree.
 func TestTheOtherVerifierJudgesAnchors(t *testing.T) {
 	t.Parallel()
 	node := verifier(t)

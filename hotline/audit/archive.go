@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file holds the statements of a party without a log against the archive that the party shows (SPEC §5.5 rule 9).
+// This file holds the statements of a party without a log against the archive that the party shows
+// (SPEC §5.5 rule 9).
 
 // maxArchived bounds the file of one archived statement.
 const maxArchived = 1 << 20
@@ -23,7 +24,8 @@ type shownArchive struct {
 	ended bool // a log holds a statement that was issued after the newest time
 }
 
-// openArchives reads the archives of parties without a log. The officers of a party may use several.
+// openArchives reads the archives of parties without a log. The officers of a party may use
+// several.
 func openArchives(dirs map[hotline.Party][]string) (map[hotline.Party]*shownArchive, error) {
 	all := map[hotline.Party]*shownArchive{}
 	for p, list := range dirs {
@@ -74,7 +76,8 @@ func (a *shownArchive) read(path string) error {
 	return nil
 }
 
-// missing observes a statement of a party without a log that its archive lacks. An archive that ends before the time of the statement shows nothing.
+// missing observes a statement of a party without a log that its archive lacks. An archive that
+// ends before the time of the statement shows nothing.
 func (j *judged) missing(it *item) {
 	st := it.facts.st
 	if _, ok := it.content.(*hotline.Brought); !ok || st == nil {

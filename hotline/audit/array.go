@@ -15,7 +15,8 @@ const (
 	maxBlocks    = 16
 )
 
-// array is a temporary file of records of equal length, each found by its number. It is safe for concurrent use.
+// array is a temporary file of records of equal length, each found by its number. It is safe for
+// concurrent use.
 type array[T any] struct {
 	dir    string
 	name   string
@@ -75,7 +76,8 @@ func (a *array[T]) change(index uint64, set func(*T)) error {
 	return nil
 }
 
-// block returns the block with a record, and puts it first. If there are too many blocks, the one used longest ago is written to the file.
+// block returns the block with a record, and puts it first. If there are too many blocks, the one
+// used longest ago is written to the file.
 func (a *array[T]) block(index uint64) (*block[T], error) {
 	if index >= a.size {
 		return nil, fmt.Errorf("record %d of %d is not there", index, a.size)

@@ -1,8 +1,10 @@
-// Package audit reads exported logs and judges them. It checks every signature and tree, makes every decision again with package ledger, and compares
-// the signed proofs of each log with the other logs. Replay returns the Report; start there. log.go judges one log, cross.go one log against another,
-// docket.go follows duties, report.go and the files *_write.go print.
+// Package audit reads exported logs and judges them. It checks every signature and tree, makes
+// every decision again with package ledger, and compares the signed proofs of each log with the
+// other logs. Replay returns the Report; start there. log.go judges one log, cross.go one log
+// against another, docket.go follows duties, report.go and the files *_write.go print.
 //
-// Memory does not grow with the logs: entries pass through, and temporary files (spool, array, sorter) hold the facts of each entry.
+// Memory does not grow with the logs: entries pass through, and temporary files (spool, array,
+// sorter) hold the facts of each entry.
 package audit
 
 import (
@@ -20,19 +22,22 @@ import (
 
 // Options are the settings of an audit. The zero value is good.
 type Options struct {
-	// Convention is the id of the convention of all logs, from a source that the auditor trusts. With a zero id the logs name the convention
-	// themselves, and the report says so.
+	// Convention is the id of the convention of all logs, from a source that the auditor trusts.
+	// With a zero id the logs name the convention themselves, and the report says so.
 	Convention hotline.ID
-	// Cross adds Report.Exchanges and Report.Gaps: each statement and receipt is looked up in the log of the other side.
+	// Cross adds Report.Exchanges and Report.Gaps: each statement and receipt is looked up in the
+	// log of the other side.
 	Cross bool
 	// Workers is the number of goroutines that verify signatures; 0: one for each processor.
 	Workers int
-	// TempDir holds the temporary files, some 100 bytes a leaf and the chronology; "": the system's directory.
+	// TempDir holds the temporary files, some 100 bytes a leaf and the chronology; "": the system's
+	// directory.
 	TempDir string
-	// Proofs is the directory for proofs of forks, created if missing; "": none are written. Each file proves one fork to a reader without any export
-	// (SPEC §7.11).
+	// Proofs is the directory for proofs of forks, created if missing; "": none are written. Each
+	// file proves one fork to a reader without any export (SPEC §7.11).
 	Proofs string
-	// Archives holds, for parties without a log, the directories of the archives that they show (SPEC §5.5 rule 9).
+	// Archives holds, for parties without a log, the directories of the archives that they show
+	// (SPEC §5.5 rule 9).
 	Archives map[hotline.Party][]string
 	// Progress runs on the caller's goroutine after every ProgressEvery leaves, and at the end.
 	Progress func(done, total uint64)
@@ -44,14 +49,15 @@ const ProgressEvery = 256
 // MaxLogs bounds the exports of one audit.
 const MaxLogs = 512
 
-// Bounds of the memory of an auditing process, for TuneMemory. Garbage may reach gcPercent of the live memory before a collection, as long as the
-// whole stays below memoryLimit.
+// Bounds of the memory of an auditing process, for TuneMemory. Garbage may reach gcPercent of the
+// live memory before a collection, as long as the whole stays below memoryLimit.
 const (
 	gcPercent   = 400
 	memoryLimit = 112 << 20
 )
 
-// TuneMemory sets the garbage collector of this process for an audit, which allocates much and keeps little. restore sets the old values back.
+// TuneMemory sets the garbage collector of this process for an audit, which allocates much and
+// keeps little. restore sets the old values back.
 func TuneMemory() (restore func()) {
 	percent, limit := debug.SetGCPercent(gcPercent), debug.SetMemoryLimit(memoryLimit)
 	return func() {
@@ -60,8 +66,8 @@ func TuneMemory() (restore func()) {
 	}
 }
 
-// Replay audits the exports in dirs. An error wraps ErrUnusable if an export cannot be judged; any other error is a fault of this machine, or comes
-// from ctx. The caller closes the report.
+// Replay audits the exports in dirs. An error wraps ErrUnusable if an export cannot be judged; any
+// other error is a fault of this machine, or comes from ctx. The caller closes the report.
 func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
 	open, err := openAll(dirs)
 	if err != nil {
@@ -76,7 +82,8 @@ func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
 			return nil, fmt.Errorf("directory for proofs: %w", err)
 		}
 	}
-	slices.SortStableFunc(open, func(x, y *export) int { // the report does not depend on the order of dirs
+	slices.SortStableFunc(open, func(x, y *export) int {
+		// the report does not depend on the order of dirs
 		a, b := &x.head, &y.head
 		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.With, b.With))
 	})

@@ -25,7 +25,8 @@ func prompt(t testing.TB, codes ...hotline.Party) *world {
 	return w
 }
 
-// Promise: an honest story without lapses gives no observation, from any of its logs, and every entry is decided again.
+// Promise: an honest story without lapses gives no observation, from any of its logs, and every
+// entry is decided again.
 func TestPromptStoryHasNothingToObserve(t *testing.T) {
 	t.Parallel()
 	w := prompt(t, "XA", "XB")

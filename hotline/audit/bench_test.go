@@ -37,8 +37,8 @@ func (w *world) exchange() {
 	w.pass(1000)
 }
 
-// longLog returns the export of a log with at least size entries, all from messages with receipts, and the number of signatures that an auditor of
-// the log verifies.
+// longLog returns the export of a log with at least size entries, all from messages with receipts,
+// and the number of signatures that an auditor of the log verifies.
 func longLog(b *testing.B, size int) (dir string, entries, signatures int) {
 	w := newWorld(b, terms(), "XA", "XB")
 	a := w.at("XA")
@@ -86,8 +86,8 @@ func floor(b *testing.B) float64 {
 	return float64(each*runtime.GOMAXPROCS(0)) / time.Since(began).Seconds()
 }
 
-// BenchmarkReplay prints the entries and signatures a second in a replay of 100,000 entries, beside the machine's plain rate of verifying, measured
-// before and after the replay.
+// BenchmarkReplay prints the entries and signatures a second in a replay of 100,000 entries, beside
+// the machine's plain rate of verifying, measured before and after the replay.
 func BenchmarkReplay(b *testing.B) {
 	defer TuneMemory()()
 	dir, entries, signatures := longLog(b, 100_000)
@@ -135,7 +135,8 @@ func BenchmarkPage(b *testing.B) {
 	b.ReportMetric(replay.Seconds(), "s/audit")
 }
 
-// BenchmarkMillion prints the peak memory of hotline-audit over 1,000,000 entries. The log alone takes minutes to make.
+// BenchmarkMillion prints the peak memory of hotline-audit over 1,000,000 entries. The log alone
+// takes minutes to make.
 func BenchmarkMillion(b *testing.B) {
 	dir, entries, _ := longLog(b, 1_000_000)
 	program := filepath.Join(b.TempDir(), "hotline-audit")
@@ -154,8 +155,8 @@ func BenchmarkMillion(b *testing.B) {
 	}
 }
 
-// peakOf runs a program to its end and returns its peak memory in KiB, read while the program runs: after its end the system adds the memory of its
-// parent.
+// peakOf runs a program to its end and returns its peak memory in KiB, read while the program runs:
+// after its end the system adds the memory of its parent.
 func peakOf(b *testing.B, cmd *exec.Cmd) (peak int) {
 	cmd.Stderr = os.Stderr
 	if err := cmd.Start(); err != nil {

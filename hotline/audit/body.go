@@ -16,7 +16,8 @@ import (
 // Field is one named value of a body, in English.
 type Field struct{ Name, Value string }
 
-// Fields returns the content of a body in the order of the specification: codes as words, texts unchanged.
+// Fields returns the content of a body in the order of the specification: codes as words, texts
+// unchanged.
 func Fields(b hotline.Body) []Field {
 	return fieldsOf(codebook.Open(codebook.English), b)
 }
@@ -122,8 +123,9 @@ func (p people) meet(content any) {
 	}
 }
 
-// statements calls take for each statement of an export outside the common scope. For an automatic alert it also passes the embedded assessment, with
-// the alert as carrier. It adds the officers of all directories in the export.
+// statements calls take for each statement of an export outside the common scope. For an automatic
+// alert it also passes the embedded assessment, with the alert as carrier. It adds the officers of
+// all directories in the export.
 func (p people) statements(x *export, take func(st, carrier *hotline.Statement)) error {
 	return x.src.each(func(l leaf) error {
 		if l.raw == nil {
@@ -161,7 +163,8 @@ func (p people) signers(st *hotline.Statement) string {
 	return strings.Join(names, ", ")
 }
 
-// sheetOf returns the text of a statement's body for people: the statement and its signers, then one line for each field.
+// sheetOf returns the text of a statement's body for people: the statement and its signers, then
+// one line for each field.
 func (p people) sheetOf(st *hotline.Statement, says hotline.Body) string {
 	h := &st.Header
 	var b strings.Builder

@@ -14,9 +14,10 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// A bundle is the file of a pair or a case export, a row of records. A record is a uint32 with the length, the most significant byte first, and that
-// many bytes of deterministic CBOR (SPEC §2). The first record is the header. Then one record for each leaf follows, in order: the whole entry or the
-// hash of the leaf. No byte follows the last record (SPEC §7.6).
+// A bundle is the file of a pair or a case export, a row of records. A record is a uint32 with the
+// length, the most significant byte first, and that many bytes of deterministic CBOR (SPEC §2). The
+// first record is the header. Then one record for each leaf follows, in order: the whole entry or
+// the hash of the leaf. No byte follows the last record (SPEC §7.6).
 const (
 	pairMagic    = "hotline pair bundle/1"
 	caseMagic    = "hotline case bundle/1"
@@ -24,7 +25,8 @@ const (
 	bundleBuffer = 1 << 16
 )
 
-// bundleHeader returns the head of the export as the first record. It must equal the bundle's own first record.
+// bundleHeader returns the head of the export as the first record. It must equal the bundle's own
+// first record.
 func bundleHeader(h Head) []byte {
 	parts := []any{pairMagic, h.Party, h.With, h.Generation, h.Size}
 	if h.Kind == Case {
@@ -76,7 +78,8 @@ func newBundleReader(r io.Reader) *bundleReader {
 	return &bundleReader{r: bufio.NewReaderSize(r, bundleBuffer)}
 }
 
-// next returns the bytes of one record, valid until the next call. It returns io.EOF at the end, and io.ErrUnexpectedEOF within a record.
+// next returns the bytes of one record, valid until the next call. It returns io.EOF at the end,
+// and io.ErrUnexpectedEOF within a record.
 func (b *bundleReader) next() ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(b.r, head[:]); err != nil {
@@ -179,11 +182,12 @@ func (b *bundle) entry(index uint64, offset int64) ([]byte, error) {
 
 func (b *bundle) close() { b.f.Close() }
 
-// filter reports whether a part of an export shows an entry. It is called once for each shown entry, in order.
+// filter reports whether a part of an export shows an entry. It is called once for each shown
+// entry, in order.
 type filter func(*hotline.Entry, any) bool
 
-// writePart writes a part of x to the new directory outDir, under the head h. Entries for which shows returns false, and entries that x hides, appear
-// as their hashes.
+// writePart writes a part of x to the new directory outDir, under the head h. Entries for which
+// shows returns false, and entries that x hides, appear as their hashes.
 func writePart(x *export, outDir string, h Head, shows filter) error {
 	return whole("export", outDir, func(tmp string) error {
 		if err := writeBundle(filepath.Join(tmp, h.leaves()), x, h, shows); err != nil {
@@ -215,8 +219,8 @@ func writeBundle(name string, x *export, h Head, shows filter) (err error) {
 	return w.Flush()
 }
 
-// proven reads an export once, passes each leaf to look, with its entry if the export shows it, and compares the leaves with the checkpoint. An audit
-// checks the checkpoint's signature.
+// proven reads an export once, passes each leaf to look, with its entry if the export shows it, and
+// compares the leaves with the checkpoint. An audit checks the checkpoint's signature.
 func (x *export) proven(look func(l leaf, e *hotline.Entry, content any) error) error {
 	var tree tlog.Frontier
 	err := x.src.each(func(l leaf) error {

@@ -9,9 +9,10 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// WriteCase writes the case export of case id (SPEC §7.6) from the export in dir to the new directory outDir: all common entries, all entries of the
-// case, and rejects of its statements outside the case. Hidden entries stay hidden. An export without any entry of the case is refused. WriteCase reads
-// the export twice and holds the ids of the case's statements in memory.
+// WriteCase writes the case export of case id (SPEC §7.6) from the export in dir to the new
+// directory outDir: all common entries, all entries of the case, and rejects of its statements
+// outside the case. Hidden entries stay hidden. An export without any entry of the case is refused.
+// WriteCase reads the export twice and holds the ids of the case's statements in memory.
 func WriteCase(dir, outDir string, id hotline.CaseID) error {
 	x, err := openExport(dir)
 	if err != nil {
@@ -32,7 +33,8 @@ func WriteCase(dir, outDir string, id hotline.CaseID) error {
 	return x.writeCase(outDir, id)
 }
 
-// writeCase is WriteCase in one reading, also for an export without any entry of the case. It refuses a case export of another case.
+// writeCase is WriteCase in one reading, also for an export without any entry of the case. It
+// refuses a case export of another case.
 func (x *export) writeCase(outDir string, id hotline.CaseID) error {
 	h := x.head
 	if h.Case != "" && h.Case != id.Key() {
@@ -90,8 +92,9 @@ func parseCase(s string) (id hotline.CaseID, err error) {
 	return id, nil
 }
 
-// FindCase returns the case whose name begins with name, if the exports in dirs hold exactly one. name is the beginning of an id, or of PARTY/ID,
-// with at least hotline.MinIDDigits digits of the id. FindCase reads each export once.
+// FindCase returns the case whose name begins with name, if the exports in dirs hold exactly one.
+// name is the beginning of an id, or of PARTY/ID, with at least hotline.MinIDDigits digits of the
+// id. FindCase reads each export once.
 func FindCase(dirs []string, name string) (hotline.CaseID, error) {
 	party, digits, ok := strings.Cut(name, "/")
 	if !ok {

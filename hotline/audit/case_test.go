@@ -36,8 +36,8 @@ func caseExport(t testing.TB, from string, id hotline.CaseID) string {
 	return dir
 }
 
-// Promise: a replay of every case of an honest story gives no difference, from the full log and from a pair export. The lapses are those of the full
-// log in the case.
+// Promise: a replay of every case of an honest story gives no difference, from the full log and
+// from a pair export. The lapses are those of the full log in the case.
 func TestCaseExportsOfThreeParties(t *testing.T) {
 	t.Parallel()
 	sweep(t)
@@ -136,8 +136,8 @@ func TestCaseExportsCrossCheck(t *testing.T) {
 	}
 }
 
-// Promise: a case export that hides a deadline of the case is observed, and so is one that hides a statement or a receipt that another party's log
-// proves.
+// Promise: a case export that hides a deadline of the case is observed, and so is one that hides a
+// statement or a receipt that another party's log proves.
 func TestHiddenEntryOfACaseIsObserved(t *testing.T) {
 	t.Parallel()
 	sweep(t)
@@ -177,7 +177,8 @@ func TestHiddenEntryOfACaseIsObserved(t *testing.T) {
 	}
 }
 
-// Promise: a reject outside the case, from a party that may not use the case, is shown, and ends the delivery in the case.
+// Promise: a reject outside the case, from a party that may not use the case, is shown, and ends
+// the delivery in the case.
 func TestRejectOutsideOfItsCaseIsShown(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -225,8 +226,8 @@ func TestRejectOutsideOfItsCaseIsShown(t *testing.T) {
 	}
 }
 
-// Promise: gaps in the sequence numbers, from other cases and from the lines, are no fault in a case export, however large. A number that goes back
-// is one.
+// Promise: gaps in the sequence numbers, from other cases and from the lines, are no fault in a
+// case export, however large. A number that goes back is one.
 func TestCaseExportTakesSequencesAsGiven(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -246,7 +247,8 @@ func TestCaseExportTakesSequencesAsGiven(t *testing.T) {
 	wantCodes(t, audited(t, caseOf(t, a.exportOf(entries), alert)), "decision-differs@XA")
 }
 
-// Promise: WriteCase refuses a name that is no case of the export, and writes nothing. An entry of another case in a case export is a difference.
+// Promise: WriteCase refuses a name that is no case of the export, and writes nothing. An entry of
+// another case in a case export is a difference.
 func TestCaseExportRefuses(t *testing.T) {
 	t.Parallel()
 	w, st := short(t, "one")
@@ -284,7 +286,8 @@ func TestCaseExportRefuses(t *testing.T) {
 	wantCodes(t, audited(t, out), "decision-differs@XA")
 }
 
-// Promise: a case is found by the beginning of its id, with or without its party; a name that fits two cases, or none, is refused.
+// Promise: a case is found by the beginning of its id, with or without its party; a name that fits
+// two cases, or none, is refused.
 func TestFindCase(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")

@@ -9,13 +9,15 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// chain holds the documents of a log that root keys prove: convention, directories, log keys. It is separate from the ledger's state, so that
-// signatures can still be judged after a replay has stopped.
+// chain holds the documents of a log that root keys prove: convention, directories, log keys. It is
+// separate from the ledger's state, so that signatures can still be judged after a replay has
+// stopped.
 type chain struct {
 	self        hotline.Party
 	conventions []*hotline.SignedConvention
 	directories map[hotline.Party][]*hotline.SignedDirectory // by number
-	// closings holds the closing heads of generations, at most two of one: the second contradicts the first.
+	// closings holds the closing heads of generations, at most two of one: the second contradicts
+	// the first.
 	closings     map[logKey][]closing
 	moreClosings uint64 // number of closings left out
 }
@@ -97,8 +99,8 @@ func (c *chain) key(p hotline.Party) func(keys.ID) (keys.Public, bool) {
 	}
 }
 
-// verify checks the signatures of one entry against the proven documents alone, without the ledger's decisions. CodeNeed means that the log lacks a
-// directory that the entry names.
+// verify checks the signatures of one entry against the proven documents alone, without the
+// ledger's decisions. CodeNeed means that the log lacks a directory that the entry names.
 func (c *chain) verify(x *examiner, it *item) error {
 	switch content := it.content.(type) {
 	case *hotline.Sent:
@@ -158,8 +160,9 @@ func (c *chain) verifyReceived(x *examiner, content *hotline.Received) error {
 	return c.signed(st)
 }
 
-// anchored verifies the anchor in an entry of a party: a checkpoint of that party's own log from before the entry (SPEC §7.13). It returns the
-// cosignatures by keys in the log's directories, and none for an entry without an anchor. The anchor must name the party's own log, since otherwise
+// anchored verifies the anchor in an entry of a party: a checkpoint of that party's own log from
+// before the entry (SPEC §7.13). It returns the cosignatures by keys in the log's directories, and
+// none for an entry without an anchor. The anchor must name the party's own log, since otherwise
 // one party's key could vouch for another party's log.
 func (c *chain) anchored(raw []byte, party hotline.Party, generation, index uint64, log keys.Public) ([]tlog.Cosignature, error) {
 	if len(raw) == 0 {

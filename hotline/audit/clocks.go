@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Signatures prove the order of two facts. If the later fact has the earlier time, they do not prove which clock was wrong, so one observation names
-// both parties (SPEC §10.2 rule 10).
+// Signatures prove the order of two facts. If the later fact has the earlier time, they do not
+// prove which clock was wrong, so one observation names both parties (SPEC §10.2 rule 10).
 
 // fact is an entry with the time that its party signed.
 type fact struct {
@@ -19,7 +19,8 @@ type fact struct {
 	time  hotline.Time
 }
 
-// tooEarly reports whether the later fact has a time before the earlier fact's, by more than clocks may differ.
+// tooEarly reports whether the later fact has a time before the earlier fact's, by more than clocks
+// may differ.
 func tooEarly(later, earlier hotline.Time) bool { return later+skewMark < earlier }
 
 var skewMark = hotline.Time(hotline.SkewMark.Milliseconds())
@@ -27,7 +28,8 @@ var skewMark = hotline.Time(hotline.SkewMark.Milliseconds())
 // oneIsFalse ends the text of an observation about two parties.
 const oneIsFalse = "one of these two times is false, and nothing here shows which"
 
-// contradicts adds an observation if an entry has a time far before an earlier entry of another log. The text is the same from either log.
+// contradicts adds an observation if an entry has a time far before an earlier entry of another
+// log. The text is the same from either log.
 func (j *judged) contradicts(id hotline.ID, later, earlier fact) {
 	if tooEarly(later.time, earlier.time) {
 		j.disagree(TimeContradiction, later.party, later.entry, earlier.party, fmt.Sprintf("statement %s: entry %d of %s, at %s, follows entry %d of %s, at %s, and bears a time %s before it: %s",
@@ -35,7 +37,8 @@ func (j *judged) contradicts(id hotline.ID, later, earlier fact) {
 	}
 }
 
-// keepWord keeps the latest entry of another log that an own entry proves, if a cosigned checkpoint covers the own entry.
+// keepWord keeps the latest entry of another log that an own entry proves, if a cosigned checkpoint
+// covers the own entry.
 func (j *judged) keepWord(own uint64, f fact) {
 	if own >= j.log.Cosigned || f.time <= j.words[f.party].time {
 		return
@@ -46,8 +49,9 @@ func (j *judged) keepWord(own uint64, f fact) {
 	j.words[f.party] = f
 }
 
-// againstOwnWord observes a witness that cosigned this log with a time before word. Word is the witness's own entry, and this log already held its proof.
-// index is the last entry under the cosignature, and k its mark. The cosignature contradicts k only if k is later than word, too.
+// againstOwnWord observes a witness that cosigned this log with a time before word. Word is the
+// witness's own entry, and this log already held its proof. index is the last entry under the
+// cosignature, and k its mark. The cosignature contradicts k only if k is later than word, too.
 func (j *judged) againstOwnWord(word fact, index uint64, k mark, s cosignature) bool {
 	end := s.time + wholeSecond
 	if !tooEarly(end, word.time) {
@@ -61,8 +65,8 @@ func (j *judged) againstOwnWord(word fact, index uint64, k mark, s cosignature) 
 	return true
 }
 
-// earlyCosignature is a cosignature in an anchor with a time before the last entry under it. tellEarly judges it after every entry of the log is
-// read.
+// earlyCosignature is a cosignature in an anchor with a time before the last entry under it.
+// tellEarly judges it after every entry of the log is read.
 type earlyCosignature struct {
 	index uint64 // of the last entry
 	cosignature
@@ -73,7 +77,8 @@ func early(k mark, s cosignature) bool {
 	return k.shown && !k.unproven && tooEarly(s.time+wholeSecond, k.time)
 }
 
-// keepEarly keeps an early cosignature once. Beyond the bound it returns false, and the observation then names both the log and the witness.
+// keepEarly keeps an early cosignature once. Beyond the bound it returns false, and the observation
+// then names both the log and the witness.
 func (j *judged) keepEarly(e earlyCosignature) bool {
 	if j.earlies == nil {
 		j.earlies = map[earlyCosignature]bool{}
@@ -122,7 +127,8 @@ func (c *crossing) tellEarly() error {
 	return nil
 }
 
-// wordIn returns the entry of another log that a proof proves. A zero fact means: no entry, or no proven time.
+// wordIn returns the entry of another log that a proof proves. A zero fact means: no entry, or no
+// proven time.
 func (c *crossing) wordIn(p *proof) (f fact, err error) {
 	if p.ofEntry() && !p.Unproven {
 		return fact{p.Party, p.Index, p.Time}, nil
@@ -142,7 +148,8 @@ func (c *crossing) wordIn(p *proof) (f fact, err error) {
 	return f, nil
 }
 
-// tellOneEarly judges an early cosignature by the entries of other logs that stand under it in log n.
+// tellOneEarly judges an early cosignature by the entries of other logs that stand under it in log
+// n.
 func (c *crossing) tellOneEarly(n int, words map[hotline.Party]fact, e earlyCosignature) error {
 	j := c.logs[n]
 	k, err := j.marks.at(e.index)
@@ -153,7 +160,8 @@ func (c *crossing) tellOneEarly(n int, words map[hotline.Party]fact, e earlyCosi
 	return c.weave.seen(n, e.index, e.by, e.time+wholeSecond)
 }
 
-// disagree keeps an observation of two clocks until forks are told: a peer with a wrong clock causes one observation for each of its statements.
+// disagree keeps an observation of two clocks until forks are told: a peer with a wrong clock
+// causes one observation for each of its statements.
 func (j *judged) disagree(code Code, party hotline.Party, entry uint64, other hotline.Party, text string) {
 	o := observe(code, party, entry, text)
 	if other != party {

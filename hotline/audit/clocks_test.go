@@ -18,7 +18,8 @@ func (w *world) by(offset hotline.Time, act func()) {
 	w.now -= offset
 }
 
-// wantEach fails unless the report has exactly these observations, each of class protocol and with both parties in its text.
+// wantEach fails unless the report has exactly these observations, each of class protocol and with
+// both parties in its text.
 func wantEach(t *testing.T, r *Report, want ...string) {
 	t.Helper()
 	wantFound(t, r, want...)
@@ -32,8 +33,9 @@ func wantEach(t *testing.T, r *Report, want ...string) {
 	}
 }
 
-// Promise: a witness that cosigns with a far too early time accuses no party alone, neither by a cosigned checkpoint nor by an anchor: the witness is
-// named beside the log, and beside each interval that it bounds.
+// Promise: a witness that cosigns with a far too early time accuses no party alone, neither by a
+// cosigned checkpoint nor by an anchor: the witness is named beside the log, and beside each
+// interval that it bounds.
 func TestEarlyCosignatureNamesItsWitnessToo(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -75,8 +77,9 @@ func TestIntervalThatContradictsItselfNamesBothSigners(t *testing.T) {
 	}
 }
 
-// Promise: a witness that cosigns with a time before its own earlier signature, held by the log, is named alone. Its cosignature bounds no entry, and
-// contradicts the log only as far as the witness's earlier signature does. Signatures that the log got later do not count.
+// Promise: a witness that cosigns with a time before its own earlier signature, held by the log, is
+// named alone. Its cosignature bounds no entry, and contradicts the log only as far as the
+// witness's earlier signature does. Signatures that the log got later do not count.
 func TestWitnessThatContradictsItselfIsNamedAlone(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -108,7 +111,8 @@ func TestWitnessThatContradictsItselfIsNamedAlone(t *testing.T) {
 	wantFound(t, audited(t, with(t, a.export(), early())), "time-contradiction@XC", "time-contradiction@XA|XC")
 }
 
-// Promise: a party with a fast clock accuses no other party that names a head of its log in a statement or as a witness.
+// Promise: a party with a fast clock accuses no other party that names a head of its log in a
+// statement or as a witness.
 func TestFastClockIsNamedBesideWhoNamesItsHead(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -125,7 +129,8 @@ func TestFastClockIsNamedBesideWhoNamesItsHead(t *testing.T) {
 	wantEach(t, audited(t, b.export(), c.export()), "back-dated@XC|XB")
 }
 
-// Promise: a contradiction between tender and receipt is one observation of both parties, the same from either log.
+// Promise: a contradiction between tender and receipt is one observation of both parties, the same
+// from either log.
 func TestTenderAndReceiptNameBothClocks(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -151,7 +156,8 @@ func TestTenderAndReceiptNameBothClocks(t *testing.T) {
 	wantEach(t, audited(t, a.export(), b.export()), "time-contradiction@XA|XB")
 }
 
-// Promise: a party that signs with a wrong clock is always named, and no other party is named without it.
+// Promise: a party that signs with a wrong clock is always named, and no other party is named
+// without it.
 func TestWrongClockIsAlwaysNamed(t *testing.T) {
 	t.Parallel()
 	sweep(t)
@@ -236,7 +242,8 @@ func TestForkIsToldBesideManyContradictions(t *testing.T) {
 	}
 }
 
-// Promise: wherever an observation names one of two parties, it names both: in the text, the table, the page and the figures.
+// Promise: wherever an observation names one of two parties, it names both: in the text, the table,
+// the page and the figures.
 func TestBothPartiesAreShownEverywhere(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -294,7 +301,8 @@ func TestManyContradictionsOfOneHideNoOther(t *testing.T) {
 	}
 }
 
-// Promise: a witness in an anchor that contradicts its own earlier signature is named alone, by every log that holds the anchor.
+// Promise: a witness in an anchor that contradicts its own earlier signature is named alone, by
+// every log that holds the anchor.
 func TestWitnessOfAnAnchorThatContradictsItselfIsNamedAlone(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

@@ -10,7 +10,8 @@ import (
 // maxClosings bounds the closing heads of one log.
 const maxClosings = 1 << 12
 
-// closing is the head at which a party's root key closed a generation of its log, by a directory of the next generation (SPEC §7.5).
+// closing is the head at which a party's root key closed a generation of its log, by a directory of
+// the next generation (SPEC §7.5).
 type closing struct {
 	size      uint64
 	root      tlog.Hash
@@ -18,7 +19,8 @@ type closing struct {
 	holder    hotline.Party
 }
 
-// close keeps the closing heads of directories: the first of each generation, and the first other head of the same generation.
+// close keeps the closing heads of directories: the first of each generation, and the first other
+// head of the same generation.
 func (c *chain) close(d *hotline.SignedDirectory) {
 	if d.Closed == nil {
 		return

@@ -21,7 +21,8 @@ func rootOf(entries [][]byte) hotline.ID {
 	return hotline.ID(tree.Root())
 }
 
-// closes returns the command with a directory that opens the second generation of a party's log and closes the first at a head.
+// closes returns the command with a directory that opens the second generation of a party's log and
+// closes the first at a head.
 func closes(p *peer, size int, root hotline.ID) *ledger.Command {
 	return renewed(p, func(d *hotline.Directory) {
 		d.Generation, d.Closed = 2, &hotline.ClosedLog{Size: uint64(size), Root: root}
@@ -34,8 +35,8 @@ func notJudged(r *Report, words string) bool {
 	return slices.ContainsFunc(r.NotJudged, func(s string) bool { return strings.Contains(s, words) })
 }
 
-// Promise: a party that closes a generation of its log at its last head is not accused, whichever parts of the log are given. The report says when no
-// part was given.
+// Promise: a party that closes a generation of its log at its last head is not accused, whichever
+// parts of the log are given. The report says when no part was given.
 func TestClosingAtTheLastHeadAccusesNobody(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -76,8 +77,9 @@ func TestLostRangeIsNamed(t *testing.T) {
 	}
 }
 
-// Promise: if a party's root key closes its log at another head than the log key signed, only this party is named. The evidence is its old log,
-// signatures in other logs, or a directory with another closing head.
+// Promise: if a party's root key closes its log at another head than the log key signed, only this
+// party is named. The evidence is its old log, signatures in other logs, or a directory with
+// another closing head.
 func TestClosingThatTheOldLogContradictsIsObserved(t *testing.T) {
 	t.Parallel()
 	sweep(t)

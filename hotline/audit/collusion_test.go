@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// In these tests one party, or two together, break the protocol so that the auditor accuses a third party.
+// In these tests one party, or two together, break the protocol so that the auditor accuses a third
+// party.
 
 // placed returns the place of a statement as the last of these entries.
 func placed(st *hotline.Statement, entries [][]byte) *ledger.Result {
@@ -53,7 +54,8 @@ func accomplice(t *testing.T) string {
 	return a.export()
 }
 
-// Promise: a receipt before its own statement is observed, and the audit of all other entries continues.
+// Promise: a receipt before its own statement is observed, and the audit of all other entries
+// continues.
 func TestReceiptBeforeItsStatementIsObserved(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")

@@ -10,9 +10,10 @@ import (
 
 // proof is a place in another party's log, with that party's signature, found in this log.
 type proof struct {
-	Kind       proofKind
-	Own        uint64       // own entry that holds the signature
-	OwnTime    hotline.Time // of the own entry; of a head in a statement: time of the sender's entry
+	Kind proofKind
+	Own  uint64 // own entry that holds the signature
+	// of the own entry; of a head in a statement: time of the sender's entry
+	OwnTime    hotline.Time
 	Statement  hotline.ID
 	Party      hotline.Party // owner of the other log
 	Generation uint64
@@ -23,24 +24,31 @@ type proof struct {
 	Leaf, Root tlog.Hash    // Leaf is zero in a head and in an anchor
 	// OwnUnproven and Unproven mean that no majority of clocks backed OwnTime, or Time.
 	OwnUnproven, Unproven bool
-	By                    hotline.Party // of a head in a statement: its sender; of an anchor: the witness
-	Stated                uint64        // of a receipt: the own entry of the statement; of a head in a statement and of an anchor: the sender's entry
-	Tendered              tlog.Hash     // of a receipt: root of the tender under it
-	What                  hotline.Kind  // of a receipt: kind of the statement
-	Rejected              hotline.Code  // of a received statement: the code of its reject
-	Seats                 hotline.Seats // of an acknowledgement
+	// of a head in a statement: its sender; of an anchor: the witness
+	By hotline.Party
+	// of a receipt: the own entry of the statement; of a head in a statement and of an anchor: the
+	// sender's entry
+	Stated   uint64
+	Tendered tlog.Hash     // of a receipt: root of the tender under it
+	What     hotline.Kind  // of a receipt: kind of the statement
+	Rejected hotline.Code  // of a received statement: the code of its reject
+	Seats    hotline.Seats // of an acknowledgement
 }
 
 type proofKind uint8
 
 const (
-	tenderProof  proofKind = 1 // a received statement with its tender, or an own tender for a tree that differs from the own log
+	// a received statement with its tender, or an own tender for a tree that differs from the own
+	// log
+	tenderProof  proofKind = 1
 	receiptProof proofKind = 2 // a receipt of an own statement
 	headProof    proofKind = 3 // a checkpoint that the author of a statement knew
-	witnessProof proofKind = 4 // a checkpoint that this party cosigned, with the signature of its log
+	// a checkpoint that this party cosigned, with the signature of its log
+	witnessProof proofKind = 4
 	anchorProof  proofKind = 5 // a cosignature in an anchor, of this log or of the sender's log
-	answerProof  proofKind = 6 // the own acknowledgement of a statement of this party; it names no place
-	shownEntry   proofKind = 7 // an entry that the export of this log shows; never kept
+	// the own acknowledgement of a statement of this party; it names no place
+	answerProof proofKind = 6
+	shownEntry  proofKind = 7 // an entry that the export of this log shows; never kept
 )
 
 func (p *proof) log() logKey { return logKey{p.Party, p.Generation} }
@@ -48,10 +56,12 @@ func (p *proof) log() logKey { return logKey{p.Party, p.Generation} }
 // isHead reports whether the proof is a checkpoint, either named in a statement or cosigned.
 func (p *proof) isHead() bool { return p.Kind == headProof || p.Kind == witnessProof }
 
-// ofEntry reports whether the proof covers one entry with its leaf and time. A head and an anchor cover only a tree.
+// ofEntry reports whether the proof covers one entry with its leaf and time. A head and an anchor
+// cover only a tree.
 func (p *proof) ofEntry() bool { return p.Kind == tenderProof || p.Kind == receiptProof }
 
-// keepProofs keeps the proofs that a verified entry holds about another log, and compares the two times.
+// keepProofs keeps the proofs that a verified entry holds about another log, and compares the two
+// times.
 func (j *judged) keepProofs(it *item) error {
 	f := &it.facts
 	if f.place == nil {
@@ -67,7 +77,8 @@ func (j *judged) keepProofs(it *item) error {
 		return j.keepWitnessed(it, c)
 	case *hotline.Sent:
 		if f.st == nil || f.st.Header.From != j.x.head.Party {
-			return nil // another party signed this content, so the entry proves neither time nor head
+			// another party signed this content, so the entry proves neither time nor head
+			return nil
 		}
 	}
 	if err := j.keepHead(it); err != nil {
@@ -121,8 +132,9 @@ func (j *judged) proofOf(it *item) proof {
 	return p
 }
 
-// keepOwnTender keeps a tender for the own statement if the tender belongs to another tree than this log's, and a log key of the own party signed it. Any
-// log key counts, since the key may have changed. Without such a signature the tender proves nothing.
+// keepOwnTender keeps a tender for the own statement if the tender belongs to another tree than
+// this log's, and a log key of the own party signed it. Any log key counts, since the key may have
+// changed. Without such a signature the tender proves nothing.
 func (j *judged) keepOwnTender(it *item) error {
 	f, t, self := &it.facts, it.entry.Parts.Tender, j.x.head.Party
 	if t.Party != self || t.Generation != j.x.head.Generation || t.Index != f.proof.Of.Index || f.tendered == (tlog.Hash{}) {
@@ -140,7 +152,8 @@ func (j *judged) keepOwnTender(it *item) error {
 		Generation: t.Generation, Index: t.Index, Time: t.Time, Leaf: k.leaf, Root: f.tendered, Case: caseKey(f.own.InCase())})
 }
 
-// keepAnswer keeps an own acknowledgement for the comparison with the log of the statement's sender.
+// keepAnswer keeps an own acknowledgement for the comparison with the log of the statement's
+// sender.
 func (j *judged) keepAnswer(it *item) error {
 	st := it.facts.st
 	if _, ok := it.content.(*hotline.Sent); !ok || st == nil || st.Header.Kind != hotline.KindAcknowledgement {
@@ -159,14 +172,16 @@ func unproven(m hotline.Marks) bool { return m&hotline.MarkTimeUnproven != 0 }
 
 // crossing compares the proofs of all logs with the logs.
 type crossing struct {
-	logs    []*judged
-	report  *Report
-	list    listing           // observations of logs that were not given
-	missed  map[missed]uint64 // signatures of places that could not be judged
-	forks   map[forkKey]*forkFound
-	weave   *weave
-	unseen  *sorter[unseenPlace] // signed places of logs, or parts of logs, that were not given
-	heads   *sorter[unseenPlace] // heads in statements that their log cannot have had, and signatures that may prove the contrary
+	logs   []*judged
+	report *Report
+	list   listing           // observations of logs that were not given
+	missed map[missed]uint64 // signatures of places that could not be judged
+	forks  map[forkKey]*forkFound
+	weave  *weave
+	unseen *sorter[unseenPlace] // signed places of logs, or parts of logs, that were not given
+	// heads in statements that their log cannot have had, and signatures that may prove the
+	// contrary
+	heads   *sorter[unseenPlace]
 	closed  map[logKey]*closed
 	forked  map[logKey]uint64 // lowest place at which two trees of a log differ
 	order   order
@@ -192,7 +207,8 @@ func (c *crossing) close() {
 type missed struct {
 	party      hotline.Party
 	generation uint64
-	holder     hotline.Party // "": the places lie beyond the end of the export, whichever log claims them
+	// "": the places lie beyond the end of the export, whichever log claims them
+	holder hotline.Party
 }
 
 // tell adds the limit that n such places set.
@@ -234,7 +250,9 @@ func (c *crossing) check() error {
 		return err
 	}
 	c.tellOrder()
-	if err := c.tellForks(); err != nil { // forks come first: other parties can cause many of the later observations, which must not hide a fork
+	if err := c.tellForks(); err != nil {
+		// forks come first: other parties can cause many of the later observations, which must not
+		// hide a fork
 		return err
 	}
 	if err := c.tellClosings(); err != nil {
@@ -296,7 +314,8 @@ func (c *crossing) proof(holder int, p *proof) error {
 	return nil
 }
 
-// answered passes an acknowledgement to the sender's log, in case that log ends before the acknowledgement.
+// answered passes an acknowledgement to the sender's log, in case that log ends before the
+// acknowledgement.
 func (c *crossing) answered(by hotline.Party, p *proof) {
 	for _, of := range c.logs {
 		if of.x.head.Party == p.Party {

@@ -48,7 +48,8 @@ func (a *assembly) words(exports ...string) string {
 	return b.String()
 }
 
-// Promise: a party that changes its position, signs two at one place of its log, or leaves one out of its log is shown by its own signatures.
+// Promise: a party that changes its position, signs two at one place of its log, or leaves one out
+// of its log is shown by its own signatures.
 func TestSignaturesShowEachPosition(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

@@ -17,8 +17,9 @@ const (
 	disclosureFormat = 1
 )
 
-// Disclosure is the file that shows one sealed body to a third person (SPEC §3.6): the signed statement, the body, and the blind that proves the body
-// to fit the commitment in the header. Reading it needs no key. It proves only the content of this one statement.
+// Disclosure is the file that shows one sealed body to a third person (SPEC §3.6): the signed
+// statement, the body, and the blind that proves the body to fit the commitment in the header.
+// Reading it needs no key. It proves only the content of this one statement.
 type Disclosure struct {
 	Format    uint64 `json:"format"`
 	Statement []byte `json:"statement"`
@@ -26,7 +27,8 @@ type Disclosure struct {
 	Body      []byte `json:"body"`
 }
 
-// Disclose returns the disclosure of a statement. The caller must have checked that blind and body fit its commitment.
+// Disclose returns the disclosure of a statement. The caller must have checked that blind and body
+// fit its commitment.
 func Disclose(statement, blind, body []byte) *Disclosure {
 	return &Disclosure{Format: disclosureFormat, Statement: statement, Blind: blind, Body: body}
 }
@@ -34,8 +36,8 @@ func Disclose(statement, blind, body []byte) *Disclosure {
 // Encode returns the file.
 func (d *Disclosure) Encode() []byte { return indented(d) }
 
-// ParseDisclosure reads the file of a disclosed body and returns the statement and its body. It checks the commitment, not the statement's
-// signatures. The errors have the codes of SPEC §10.1.
+// ParseDisclosure reads the file of a disclosed body and returns the statement and its body. It
+// checks the commitment, not the statement's signatures. The errors have the codes of SPEC §10.1.
 func ParseDisclosure(b []byte) (d *Disclosure, st *hotline.Statement, says hotline.Body, err error) {
 	d = &Disclosure{}
 	in := json.NewDecoder(bytes.NewReader(b))

@@ -9,15 +9,16 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// docket follows the duties of one log, from the entry that opens a duty to the entry that ends it (SPEC §6.3). Memory holds only the open duties;
-// ended duties go to rows.
+// docket follows the duties of one log, from the entry that opens a duty to the entry that ends it
+// (SPEC §6.3). Memory holds only the open duties; ended duties go to rows.
 type docket struct {
 	head *Head
 	rows *docketRows
 	open map[lapse]*Verdict
 }
 
-// docketRows holds the rows of all logs, and the notifications a second time: an audit counts them at its end, and settles duties only for a reader.
+// docketRows holds the rows of all logs, and the notifications a second time: an audit counts them
+// at its end, and settles duties only for a reader.
 type docketRows struct{ all, notifications *sorter[docketRow] }
 
 func newDocketRows(dir string) *docketRows {
@@ -33,13 +34,15 @@ type docketRow struct {
 type tells uint8
 
 const (
-	tellsDuty         tells = 0
-	tellsReason       tells = 1 // Log gives Reason in ReasonEntry for the duty that entry Said calls overdue
+	tellsDuty tells = 0
+	// Log gives Reason in ReasonEntry for the duty that entry Said calls overdue
+	tellsReason       tells = 1
 	tellsNotification tells = 2 // Notification is the alert that the subject names
 )
 
-// key returns the beginning of the opening statement's id. A duty, the other side's view of the duty, its reason and its notification share this number.
-// For a clock without a statement the key is the opening entry.
+// key returns the beginning of the opening statement's id. A duty, the other side's view of the
+// duty, its reason and its notification share this number. For a clock without a statement the key
+// is the opening entry.
 func (d *docketRow) key() uint64 {
 	if d.Subject.IsZero() {
 		return d.OpenedBy
@@ -53,7 +56,8 @@ func newDocket(h *Head, rows *docketRows) *docket {
 	return &docket{head: h, rows: rows, open: map[lapse]*Verdict{}}
 }
 
-// take follows one entry with the changes of duties that it causes. verified means that the entry's signatures are valid.
+// take follows one entry with the changes of duties that it causes. verified means that the entry's
+// signatures are valid.
 func (d *docket) take(it *item, verified bool, changes []ledger.DutyChange) error {
 	if due, ok := it.content.(*hotline.Due); ok && due.Overdue {
 		if err := d.overdue(it, due); err != nil {
@@ -96,7 +100,8 @@ func (d *docket) statement(it *item, st *hotline.Statement) error {
 	return d.rows.all.add(&row)
 }
 
-// overdue keeps the entry that calls a duty overdue. In a partial export the opening entry may be hidden.
+// overdue keeps the entry that calls a duty overdue. In a partial export the opening entry may be
+// hidden.
 func (d *docket) overdue(it *item, due *hotline.Due) error {
 	v := d.open[lapse{due.Duty, due.Subject, due.Peer, due.Seat}]
 	if v != nil {
@@ -167,8 +172,8 @@ func (d *docket) outcome(it *item, t *ledger.DutyChange) Outcome {
 	return InTime
 }
 
-// mayHide reports whether this export may hide the entry that ends a duty of this class: a partial export hides alerts to third parties, and
-// assessments that name third parties (SPEC §7.6).
+// mayHide reports whether this export may hide the entry that ends a duty of this class: a partial
+// export hides alerts to third parties, and assessments that name third parties (SPEC §7.6).
 func (d *docket) mayHide(class hotline.Duty) bool {
 	return d.head.With != "" && (class == hotline.DutyAssess || class == hotline.DutyAlert)
 }
@@ -196,7 +201,8 @@ func (d *docket) end(stopped bool) error {
 
 func (d *docket) keep(v *Verdict) error { return d.rows.all.add(&docketRow{Verdict: *v}) }
 
-// verdicts returns the duties in the rows of one key, each once with its reason and the other side's view, and the alerts by id.
+// verdicts returns the duties in the rows of one key, each once with its reason and the other
+// side's view, and the alerts by id.
 func verdicts(rows []*docketRow) (list []*Verdict, alerts map[hotline.ID]*Notification) {
 	duties, reasons := map[dutyKey][]*Verdict{}, map[saidKey]*docketRow{}
 	alerts = map[hotline.ID]*Notification{}
@@ -259,7 +265,8 @@ func sameDuty(a, b *Verdict) bool {
 	return a.Class == b.Class && a.Log == b.Log && a.Generation == b.Generation && (a.OpenedBy == b.OpenedBy || a.OpenedBy == 0 || b.OpenedBy == 0)
 }
 
-// shows returns the rank of the outcome among several exports of one log: the highest rank tells the most.
+// shows returns the rank of the outcome among several exports of one log: the highest rank tells
+// the most.
 func (v *Verdict) shows() int {
 	n := map[Outcome]int{Hidden: 0, Unjudged: 1, Running: 2, NotDone: 3}
 	if k, ok := n[v.Outcome]; ok {
@@ -268,7 +275,8 @@ func (v *Verdict) shows() int {
 	return len(n)
 }
 
-// joins adds the waiting party's view of a duty to the duty itself. It returns false if no other log holds the duty.
+// joins adds the waiting party's view of a duty to the duty itself. It returns false if no other
+// log holds the duty.
 func joins(v *Verdict, same []*Verdict) bool {
 	if roleOf(v.Class) != Provisional {
 		return false
@@ -325,7 +333,8 @@ func (r *Report) settle() error {
 	return r.findFloods(waits)
 }
 
-// prove adds the provable intervals of the entry that did a duty, and of the notification that the duty demands or follows.
+// prove adds the provable intervals of the entry that did a duty, and of the notification that the
+// duty demands or follows.
 func (r *Report) prove(v *Verdict, alerts map[hotline.ID]*Notification) (err error) {
 	if v.Entry != 0 {
 		if v.Provable, err = r.provable(v.Log, v.Generation, v.Entry); err != nil {

@@ -18,7 +18,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Dossier is the summary of a folder about one case: the case, the counts of its contents, and the outcome of the audit.
+// Dossier is the summary of a folder about one case: the case, the counts of its contents, and the
+// outcome of the audit.
 type Dossier struct {
 	Case       string `json:"case"` // PARTY/ID
 	Convention string `json:"convention"`
@@ -27,7 +28,8 @@ type Dossier struct {
 	Statements int    `json:"statements"` // of the case
 	Disclosed  int    `json:"disclosed"`  // shown sealed bodies
 	Sealed     int    `json:"sealed"`     // sealed bodies that stay sealed
-	// Reworded holds the names of texts in a checked dossier that another version of this program worded, separated by blanks.
+	// Reworded holds the names of texts in a checked dossier that another version of this program
+	// worded, separated by blanks.
 	Reworded string `json:"reworded,omitempty"`
 	// Outdated reports that a checked dossier holds a count of a question by the rules of an
 	// earlier release, and that today's rules give another (SPEC §7.12 rule 5).
@@ -46,9 +48,11 @@ const (
 	dirForks       = "forks"
 )
 
-// WriteDossier writes the dossier of a case (SPEC §7.12) to the new directory out, from full, pair or case exports and files of disclosed bodies. The
-// directory appears only when it is complete. Options.Proofs is ignored: the dossier has its own directory for proofs of forks. An error wraps
-// ErrUnusable if the input cannot be judged, or if a disclosed body belongs to no statement of the case.
+// WriteDossier writes the dossier of a case (SPEC §7.12) to the new directory out, from full, pair
+// or case exports and files of disclosed bodies. The directory appears only when it is complete.
+// Options.Proofs is ignored: the dossier has its own directory for proofs of forks. An error wraps
+// ErrUnusable if the input cannot be judged, or if a disclosed body belongs to no statement of the
+// case.
 func WriteDossier(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string, opt Options) (*Dossier, error) {
 	d, err := writeDossier(ctx, out, id, dirs, disclosed, opt)
 	if err != nil {
@@ -67,7 +71,8 @@ func writeDossier(ctx context.Context, out string, id hotline.CaseID, dirs, disc
 	return d, err
 }
 
-// dossier is the state of WriteDossier: the exports, the report on them, and the statements of the case.
+// dossier is the state of WriteDossier: the exports, the report on them, and the statements of the
+// case.
 type dossier struct {
 	dir        string
 	id         hotline.CaseID
@@ -206,8 +211,8 @@ func hashFile(h hash.Hash, root *os.Root, name string) error {
 	return err
 }
 
-// collect finds the statements of the case, including assessments embedded in automatic alerts: a receiver's export holds the sender's assessment
-// only there.
+// collect finds the statements of the case, including assessments embedded in automatic alerts: a
+// receiver's export holds the sender's assessment only there.
 func (d *dossier) collect() error {
 	seen := map[hotline.ID]bool{}
 	for _, x := range d.exports {
@@ -236,7 +241,8 @@ func (d *dossier) disclose(files []string) error {
 		if i < 0 {
 			return unusable(name, "", "statement %s is none of case %s by these exports", st.ID.Short(), d.id)
 		}
-		given.Statement = d.statements[i].Raw // the logged bytes: the id does not cover the signatures
+		// the logged bytes: the id does not cover the signatures
+		given.Statement = d.statements[i].Raw
 		d.disclosed[st.ID], d.shown[st.ID] = given, says
 	}
 	return nil
@@ -268,7 +274,8 @@ func (d *dossier) bodies() error {
 	return nil
 }
 
-// files returns the paths of the regular files below a directory, sorted, without the manifest. Any other type of file is refused.
+// files returns the paths of the regular files below a directory, sorted, without the manifest. Any
+// other type of file is refused.
 func files(root *os.Root) (list []string, err error) {
 	err = fs.WalkDir(root.FS(), ".", func(name string, e fs.DirEntry, err error) error {
 		switch {

@@ -23,8 +23,9 @@ import (
 // maxManifest bounds the manifest of a checked dossier, in bytes.
 const maxManifest = 64 << 20
 
-// CheckDossier verifies the dossier in dir (SPEC §7.12). The dossier must hold exactly the files of its manifest, unchanged, and its facts must
-// follow from its own exports and disclosed bodies. An error wraps ErrUnusable and names the first file with other facts. Another version of this
+// CheckDossier verifies the dossier in dir (SPEC §7.12). The dossier must hold exactly the files of
+// its manifest, unchanged, and its facts must follow from its own exports and disclosed bodies. An
+// error wraps ErrUnusable and names the first file with other facts. Another version of this
 // program may have worded the texts for people differently: Dossier.Reworded lists them.
 func CheckDossier(ctx context.Context, dir string, opt Options) (sum *Dossier, err error) {
 	root, err := os.OpenRoot(dir)
@@ -70,8 +71,9 @@ func CheckDossier(ctx context.Context, dir string, opt Options) (sum *Dossier, e
 	return &d.sum, err
 }
 
-// otherTexts compares the manifests of a stored dossier and of one newly made from its exports and bodies. It returns the texts with the same facts
-// in other words, or an error that names the first file with other facts.
+// otherTexts compares the manifests of a stored dossier and of one newly made from its exports and
+// bodies. It returns the texts with the same facts in other words, or an error that names the first
+// file with other facts.
 func otherTexts(dir, again string, stored, now map[string]string) (reworded string, err error) {
 	for _, name := range slices.Sorted(maps.Keys(now)) {
 		if stored[name] == "" {
@@ -108,7 +110,8 @@ func sums(manifest string) map[string]string {
 	return list
 }
 
-// laterFields are fields of chronology.json and verdicts.json that a dossier of an earlier release lacks.
+// laterFields are fields of chronology.json and verdicts.json that a dossier of an earlier release
+// lacks.
 var laterFields = []string{"carries"}
 
 // sameFacts compares two files of facts row by row. Texts for people may differ.
@@ -152,7 +155,8 @@ func sameFacts(stored, made string) error {
 	}
 }
 
-// factRows yields the objects of a file that writeArray wrote: the case, then each element of the list.
+// factRows yields the objects of a file that writeArray wrote: the case, then each element of the
+// list.
 func factRows(name string) iter.Seq2[map[string]any, error] {
 	return func(yield func(map[string]any, error) bool) {
 		f, err := os.Open(name)
@@ -195,7 +199,8 @@ func factRows(name string) iter.Seq2[map[string]any, error] {
 	}
 }
 
-// inputsOf returns the case, the exports and the disclosed bodies in a dossier, from which it can be made again.
+// inputsOf returns the case, the exports and the disclosed bodies in a dossier, from which it can
+// be made again.
 func inputsOf(dir string, root *os.Root) (id hotline.CaseID, exports, bodies []string, err error) {
 	list, err := fs.ReadDir(root.FS(), dirExports)
 	if err != nil || len(list) == 0 || len(list) > MaxLogs {
@@ -219,7 +224,8 @@ func inputsOf(dir string, root *os.Root) (id hotline.CaseID, exports, bodies []s
 	return id, exports, bodies, err
 }
 
-// Inputs returns the exports in a list of directories, and the files of disclosed bodies. A dossier stands for its own exports and bodies.
+// Inputs returns the exports in a list of directories, and the files of disclosed bodies. A dossier
+// stands for its own exports and bodies.
 func Inputs(dirs []string) (exports, bodies []string, err error) {
 	for _, dir := range dirs {
 		if _, err := os.Stat(filepath.Join(dir, FileManifest)); err != nil {

@@ -41,7 +41,8 @@ func dossierOf(t testing.TB, id hotline.CaseID, dirs []string, disclosed ...stri
 	return out, sum
 }
 
-// toldCase returns a case of two parties with lapses, its exports, a disclosed body, and the alert with this body.
+// toldCase returns a case of two parties with lapses, its exports, a disclosed body, and the alert
+// with this body.
 func toldCase(t testing.TB) (id hotline.CaseID, dirs []string, shown string, alert *hotline.Statement) {
 	w := late(t)
 	a, b := w.at("XA"), w.at("XB")
@@ -49,8 +50,9 @@ func toldCase(t testing.TB) (id hotline.CaseID, dirs []string, shown string, ale
 	return *alert.InCase(), []string{a.export(), b.export()}, b.disclosureOf(alert), alert
 }
 
-// Promise: a dossier holds its promised parts, lists the bodies that stay sealed, and passes its own check. Every reader who makes it again gets the
-// same bytes, from the exports in any order or from the dossier's own exports.
+// Promise: a dossier holds its promised parts, lists the bodies that stay sealed, and passes its
+// own check. Every reader who makes it again gets the same bytes, from the exports in any order or
+// from the dossier's own exports.
 func TestDossierIsWholeAndTheSame(t *testing.T) {
 	t.Parallel()
 	id, dirs, shown, st := toldCase(t)
@@ -86,7 +88,8 @@ func TestDossierIsWholeAndTheSame(t *testing.T) {
 	}
 }
 
-// Promise: a dossier tells its progress from the first reading of the given exports on, and a person can stop it there.
+// Promise: a dossier tells its progress from the first reading of the given exports on, and a
+// person can stop it there.
 func TestDossierTellsProgressAndStops(t *testing.T) {
 	t.Parallel()
 	id, dirs, _, _ := toldCase(t)
@@ -111,8 +114,8 @@ func TestDossierTellsProgressAndStops(t *testing.T) {
 	}
 }
 
-// Promise: each entry of the case has a proof that every reader can check, under a checkpoint that the log signed, cosigned if a cosigned one covers
-// the entry.
+// Promise: each entry of the case has a proof that every reader can check, under a checkpoint that
+// the log signed, cosigned if a cosigned one covers the entry.
 func TestDossierProvesEachEntry(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -150,7 +153,8 @@ func TestDossierProvesEachEntry(t *testing.T) {
 	}
 }
 
-// Promise: a dossier written under a relative name in the current directory has the same bytes as one written elsewhere.
+// Promise: a dossier written under a relative name in the current directory has the same bytes as
+// one written elsewhere.
 func TestDossierUnderAPlainName(t *testing.T) {
 	w := late(t)
 	a := w.at("XA")
@@ -171,7 +175,8 @@ func TestDossierUnderAPlainName(t *testing.T) {
 	}
 }
 
-// Promise: a dossier from a pair export hides the entries that the pair export hides. Several exports of one log stay apart in the dossier.
+// Promise: a dossier from a pair export hides the entries that the pair export hides. Several
+// exports of one log stay apart in the dossier.
 func TestDossierOfPartialExports(t *testing.T) {
 	t.Parallel()
 	w := three(t)
@@ -192,7 +197,8 @@ func TestDossierOfPartialExports(t *testing.T) {
 	}
 }
 
-// Promise: a disclosed body that does not fit its statement, or belongs to another case, is refused with its file name, and no files remain.
+// Promise: a disclosed body that does not fit its statement, or belongs to another case, is refused
+// with its file name, and no files remain.
 func TestDossierRefusesBodies(t *testing.T) {
 	t.Parallel()
 	id, dirs, shown, st := toldCase(t)
@@ -247,8 +253,8 @@ func fitting(t *testing.T, dir string) {
 	}
 }
 
-// Promise: the check finds every change to any file of a dossier. If the manifest was changed too, other facts are refused, and other wording is
-// reported.
+// Promise: the check finds every change to any file of a dossier. If the manifest was changed too,
+// other facts are refused, and other wording is reported.
 func TestChangedDossierIsFound(t *testing.T) {
 	t.Parallel()
 	sweep(t)
@@ -345,7 +351,8 @@ func checkReadme(t *testing.T, out string, want int) {
 	}
 }
 
-// Promise: a dossier with two histories of one log shows both, proves the fork, and passes its check.
+// Promise: a dossier with two histories of one log shows both, proves the fork, and passes its
+// check.
 func TestDossierOfAFork(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -369,7 +376,8 @@ func TestDossierOfAFork(t *testing.T) {
 	}
 }
 
-// Promise: a dossier with the wording of another program version passes its check. A changed fact in its chronology or verdicts does not.
+// Promise: a dossier with the wording of another program version passes its check. A changed fact
+// in its chronology or verdicts does not.
 func TestStoredDossierOutlivesItsWording(t *testing.T) {
 	t.Parallel()
 	id, dirs, shown, _ := toldCase(t)
@@ -401,8 +409,9 @@ func TestStoredDossierOutlivesItsWording(t *testing.T) {
 	}
 }
 
-// Promise: a dossier shows the facts of an automatic alert, the officer who signed them, and that no officer released the alert. This holds even if
-// only the receiver gave an export. The check and the other verifier accept the dossier.
+// Promise: a dossier shows the facts of an automatic alert, the officer who signed them, and that
+// no officer released the alert. This holds even if only the receiver gave an export. The check and
+// the other verifier accept the dossier.
 func TestDossierShowsAnAutomaticAlert(t *testing.T) {
 	t.Parallel()
 	w := late(t)

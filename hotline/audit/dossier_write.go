@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// The texts of a dossier follow only from the exports and bodies in it, so that a check can make them again (SPEC §7.12).
+// The texts of a dossier follow only from the exports and bodies in it, so that a check can make
+// them again (SPEC §7.12).
 
 // ProvableEvent is a line of the chronology with its provable interval.
 type ProvableEvent struct {
@@ -150,7 +151,8 @@ func (d *dossier) writeBodies(w io.Writer) error {
 	return b.Flush()
 }
 
-// readme writes README.txt: the content of the dossier, and the commands that check it. Readers run them in the dossier's directory.
+// readme writes README.txt: the content of the dossier, and the commands that check it. Readers run
+// them in the dossier's directory.
 func (d *dossier) readme() error {
 	var b strings.Builder
 	fmt.Fprintf(&b, readmeHead, d.sum.Case, d.sum.Convention, hotline.Protocol)

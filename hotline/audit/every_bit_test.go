@@ -18,11 +18,12 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// bitStride is the distance between the bits that a default run changes. It is a prime, so every position in a byte occurs.
+// bitStride is the distance between the bits that a default run changes. It is a prime, so every
+// position in a byte occurs.
 const bitStride = 211
 
-// strideOfBits returns 1 if HOTLINE_EVERY_BIT is set, so that every bit is changed. With TMPDIR on a file system in memory that takes some minutes on
-// two processors.
+// strideOfBits returns 1 if HOTLINE_EVERY_BIT is set, so that every bit is changed. With TMPDIR on
+// a file system in memory that takes some minutes on two processors.
 func strideOfBits() int {
 	if os.Getenv("HOTLINE_EVERY_BIT") != "" {
 		return 1
@@ -30,8 +31,8 @@ func strideOfBits() int {
 	return bitStride
 }
 
-// slim returns a world in which each party has one node and one officer and has logged one line test with its receipt: the smallest log with every
-// kind of proof.
+// slim returns a world in which each party has one node and one officer and has logged one line
+// test with its receipt: the smallest log with every kind of proof.
 func slim(t testing.TB) *world {
 	t.Helper()
 	w := &world{t: t, now: hotlinetest.Epoch + 24*60*minute, parties: map[hotline.Party]*peer{}}
@@ -63,8 +64,9 @@ func slim(t testing.TB) *world {
 	return w
 }
 
-// Promise: every changed bit in a file of an export is refused with the export's name, or observed. In the file cosigned a changed bit may make a
-// witness's key unknown; then the report no longer counts that witness. A default run changes one bit of bitStride.
+// Promise: every changed bit in a file of an export is refused with the export's name, or observed.
+// In the file cosigned a changed bit may make a witness's key unknown; then the report no longer
+// counts that witness. A default run changes one bit of bitStride.
 func TestEveryChangedBitIsNoticed(t *testing.T) {
 	t.Parallel()
 	sweep(t)
@@ -88,7 +90,8 @@ type bitPlace struct {
 	bit  int
 }
 
-// changeBits changes the bits of an export one after the other, in one copy of the directory for each processor.
+// changeBits changes the bits of an export one after the other, in one copy of the directory for
+// each processor.
 func changeBits(t *testing.T, dir string, witnesses int) {
 	t.Helper()
 	good := map[string][]byte{}

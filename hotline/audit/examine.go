@@ -24,8 +24,10 @@ type item struct {
 	facts   facts
 }
 
-// facts holds the findings about one entry that do not depend on the ledger's state. Workers verify signatures ahead: a key's id is its hash, so a
-// signature can be verified before the state confirms the key. The state is asked later, in order, and gives the same result as a sequential run.
+// facts holds the findings about one entry that do not depend on the ledger's state. Workers verify
+// signatures ahead: a key's id is its hash, so a signature can be verified before the state
+// confirms the key. The state is asked later, in order, and gives the same result as a sequential
+// run.
 type facts struct {
 	st       *hotline.Statement // of a sent or received entry
 	sender   *hotline.SenderEntry
@@ -34,8 +36,9 @@ type facts struct {
 	sentTime hotline.Time       // of a receipted entry: time of the tender
 	own      *hotline.Statement // of a receipted entry: the statement
 	log      keys.Public        // log key under which the proof verifies
-	tendered tlog.Hash          // of a receipted entry: root of the tree in which the tender puts the own entry
-	verified bool               // every signature verifies, under keys found by content and log
+	// of a receipted entry: root of the tree in which the tender puts the own entry
+	tendered tlog.Hash
+	verified bool // every signature verifies, under keys found by content and log
 }
 
 // place is one leaf in another party's log, as that party signed it.
@@ -98,7 +101,8 @@ func (r *ring) find(id keys.ID) (keys.Public, bool) {
 	return k, ok
 }
 
-// logKeys returns the log keys of p in the order in which they were read. The slice is never changed.
+// logKeys returns the log keys of p in the order in which they were read. The slice is never
+// changed.
 func (r *ring) logKeys(p hotline.Party) []numberedKey {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -170,7 +174,8 @@ type examiner struct {
 	again      func(index uint64) ([]byte, error) // reads an own entry that left the cache
 }
 
-// isType reports whether an entry may be of type t. An entry is an array, and its first element is the type, one byte.
+// isType reports whether an entry may be of type t. An entry is an array, and its first element is
+// the type, one byte.
 func isType(raw []byte, t hotline.EntryType) bool {
 	return len(raw) > 1 && raw[1] == byte(t)
 }
@@ -202,7 +207,8 @@ func (x *examiner) own(index uint64) (*own, error) {
 	return o, o.decode().bad
 }
 
-// ownBefore returns own for the ledger, limited to entries before entry: workers may have read later entries already.
+// ownBefore returns own for the ledger, limited to entries before entry: workers may have read
+// later entries already.
 func (x *examiner) ownBefore(entry uint64) func(index uint64) (*ledger.Own, error) {
 	return func(index uint64) (*ledger.Own, error) {
 		if index >= entry {
@@ -216,7 +222,8 @@ func (x *examiner) ownBefore(entry uint64) func(index uint64) (*ledger.Own, erro
 	}
 }
 
-// examine sets the facts of an item. It reports no failure: the state verifies the item again, in order, and reports it.
+// examine sets the facts of an item. It reports no failure: the state verifies the item again, in
+// order, and reports it.
 func (x *examiner) examine(it *item) {
 	if it.raw == nil {
 		return
@@ -245,7 +252,8 @@ func (x *examiner) examine(it *item) {
 	}
 }
 
-// signed verifies a statement's signatures. It leaves automatic alerts, which carry a second statement, and entries with an anchor to the state.
+// signed verifies a statement's signatures. It leaves automatic alerts, which carry a second
+// statement, and entries with an anchor to the state.
 func (x *examiner) signed(st *hotline.Statement) bool {
 	return st != nil && st.Header.Kind != hotline.KindAutomaticAlert && st.Verify(x.ring.find) == nil
 }
@@ -273,7 +281,8 @@ func (x *examiner) receipted(f *facts, index uint64, e *hotline.Entry, c *hotlin
 		return
 	}
 	f.sentTime, f.own = o.entry.Time, o.st
-	f.tendered, _ = e.Parts.Tender.Root(tlog.LeafHash(o.raw)) // zero is the root of no tree: such a tender covers nothing
+	// zero is the root of no tree: such a tender covers nothing
+	f.tendered, _ = e.Parts.Tender.Root(tlog.LeafHash(o.raw))
 	r, s := f.proof, hotline.SenderEntryOf(o.entry, o.content.(*hotline.Sent))
 	leaf, err := hotline.ReceiptedLeaf(r, r.Party, o.st, r.Of.Index, x.generation, s, hotline.MustMarshal(s), c.Tender)
 	if err != nil {
@@ -282,8 +291,9 @@ func (x *examiner) receipted(f *facts, index uint64, e *hotline.Entry, c *hotlin
 	f.verified = x.proven(f, leaf, x.ring.logKeys(r.Party), 0)
 }
 
-// proven reports whether one of the log keys in list signed the proof for this leaf, and keeps that key in f.log. It tries only keys of the directory
-// with this number; 0 means all directories, the newest first.
+// proven reports whether one of the log keys in list signed the proof for this leaf, and keeps that
+// key in f.log. It tries only keys of the directory with this number; 0 means all directories, the
+// newest first.
 func (x *examiner) proven(f *facts, leaf tlog.Hash, list []numberedKey, number uint64) bool {
 	root, err := f.proof.Root(leaf)
 	if err != nil {

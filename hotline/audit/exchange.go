@@ -12,11 +12,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Both logs hold each statement between two parties: the sender's log with the receipt, the receiver's log with the tender. Receipt and tender are
-// signed by the other side and name a place in its log (SPEC §8). So each log proves entries that the other log must hold (SPEC §10.6).
+// Both logs hold each statement between two parties: the sender's log with the receipt, the
+// receiver's log with the tender. Receipt and tender are signed by the other side and name a place
+// in its log (SPEC §8). So each log proves entries that the other log must hold (SPEC §10.6).
 
-// Exchange counts the statements from one party to another, by both logs. A field named Found counts the entries that the other log holds at the
-// signed place.
+// Exchange counts the statements from one party to another, by both logs. A field named Found
+// counts the entries that the other log holds at the signed place.
 type Exchange struct {
 	From hotline.Party `json:"from"`
 	To   hotline.Party `json:"to"`
@@ -45,15 +46,17 @@ type Exchange struct {
 type Gap struct {
 	From      hotline.Party `json:"from"` // of the statement
 	To        hotline.Party `json:"to"`
-	Statement string        `json:"statement"`      // id, in hexadecimal
-	Kind      string        `json:"kind,omitempty"` // of the statement; absent if neither log shows the statement
-	What      GapWhat       `json:"what"`
-	State     GapState      `json:"state"`
+	Statement string        `json:"statement"` // id, in hexadecimal
+	// of the statement; absent if neither log shows the statement
+	Kind  string   `json:"kind,omitempty"`
+	What  GapWhat  `json:"what"`
+	State GapState `json:"state"`
 	// Holder shows the statement in Entry of this generation of its log.
 	Holder     hotline.Party `json:"holder"`
 	Generation uint64        `json:"generation"`
 	Entry      uint64        `json:"entry"`
-	// Missing is the side that does not show the entry. Place is the index that Missing has signed for the entry; 0: no signature.
+	// Missing is the side that does not show the entry. Place is the index that Missing has signed
+	// for the entry; 0: no signature.
 	Missing           hotline.Party `json:"missing"`
 	MissingGeneration uint64        `json:"missing_generation,omitempty"`
 	Place             uint64        `json:"place,omitempty"`
@@ -78,13 +81,17 @@ type GapState string
 
 // The states. Only the first is an observation.
 const (
-	LeftOut GapState = "left-out"      // the other side signed this place, but shows another entry there, or hides an entry that its export must show
+	// the other side signed this place, but shows another entry there, or hides an entry that its
+	// export must show
+	LeftOut GapState = "left-out"
 	NotYet  GapState = "not-yet-shown" // the other side's export ends before the place
-	Unshown GapState = "not-shown"     // the other side's export shows a hash there, or is not for these two parties
-	NoProof GapState = "no-proof"      // no signature of the other side proves the entry
+	// the other side's export shows a hash there, or is not for these two parties
+	Unshown GapState = "not-shown"
+	NoProof GapState = "no-proof" // no signature of the other side proves the entry
 )
 
-// Gaps yields the gaps between two sides by direction and entry, if Options.Cross was set. It may be called until Close.
+// Gaps yields the gaps between two sides by direction and entry, if Options.Cross was set. It may
+// be called until Close.
 func (r *Report) Gaps() iter.Seq2[Gap, error] {
 	return r.gaps.all()
 }
@@ -150,7 +157,8 @@ func (j *judged) keepSides(it *item, verified bool) error {
 	return j.sides.add(&s)
 }
 
-// exchanged holds the two sides of one statement to one addressee; nil: no given log shows that side.
+// exchanged holds the two sides of one statement to one addressee; nil: no given log shows that
+// side.
 type exchanged struct {
 	sent, received, receipted *side
 	kind                      hotline.Kind
@@ -191,7 +199,8 @@ func (c *crossing) exchange(sides *sorter[side]) error {
 	return nil
 }
 
-// pairUp puts the sides of each statement together. Of two exports of one log the first that shows an entry counts.
+// pairUp puts the sides of each statement together. Of two exports of one log the first that shows
+// an entry counts.
 func pairUp(rows []*side) (order []exchangeKey, both map[exchangeKey]*exchanged) {
 	both = map[exchangeKey]*exchanged{}
 	for _, s := range rows {
@@ -304,8 +313,8 @@ func (x *meeting) receipt(key exchangeKey, e *exchanged, way *Exchange) error {
 	return nil
 }
 
-// look returns the reason why a party's exports do not show a place that the party signed, and the code of the observation. Both are "" if an export
-// shows the entry.
+// look returns the reason why a party's exports do not show a place that the party signed, and the
+// code of the observation. Both are "" if an export shows the entry.
 func (x *meeting) look(p, other hotline.Party, inCase string, at signed) (best GapState, code Code, err error) {
 	rank := []GapState{Unshown, NotYet, "", LeftOut}
 	best = Unshown // if only another generation was given
@@ -325,7 +334,8 @@ func (x *meeting) look(p, other hotline.Party, inCase string, at signed) (best G
 	return best, code, nil
 }
 
-// place is look for one export. An entry that the export must show to the other party and hides counts as left out (SPEC §7.6).
+// place is look for one export. An entry that the export must show to the other party and hides
+// counts as left out (SPEC §7.6).
 func (j *judged) place(other hotline.Party, inCase string, at signed) (GapState, Code, error) {
 	if at.Index >= j.marks.size {
 		return NotYet, "", nil
@@ -344,7 +354,8 @@ func (j *judged) place(other hotline.Party, inCase string, at signed) (GapState,
 	return Unshown, "", nil
 }
 
-// reach returns the reason why the log of a party does not show an entry of another log, without a signature of the party.
+// reach returns the reason why the log of a party does not show an entry of another log, without a
+// signature of the party.
 func (x *meeting) reach(p, other hotline.Party, s *side) GapState {
 	state := Unshown
 	for _, j := range x.logs {

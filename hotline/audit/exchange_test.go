@@ -33,7 +33,8 @@ func crossed(t testing.TB, dirs ...string) (*Report, []Gap) {
 	return r, gaps
 }
 
-// talk returns a world with an alert from XA to XB and its acknowledgement, a text back, and a text that XA rejects.
+// talk returns a world with an alert from XA to XB and its acknowledgement, a text back, and a text
+// that XA rejects.
 func talk(t testing.TB) (w *world, a, b *peer) {
 	w = newWorld(t, terms(), "XA", "XB")
 	a, b = w.at("XA"), w.at("XB")
@@ -46,7 +47,8 @@ func talk(t testing.TB) (w *world, a, b *peer) {
 	return w, a, b
 }
 
-// Promise: of two honest logs, each holds every statement, receipt and acknowledgement of the other, without a difference.
+// Promise: of two honest logs, each holds every statement, receipt and acknowledgement of the
+// other, without a difference.
 func TestCrossOfHonestLogs(t *testing.T) {
 	t.Parallel()
 	_, a, b := talk(t)
@@ -70,8 +72,9 @@ func TestCrossOfHonestLogs(t *testing.T) {
 	}
 }
 
-// Promise: an entry that one side left out is named, with the other side's entry that holds the signature. A place beyond the end of an export is not
-// yet shown, and a missing entry without a signature is not called left out.
+// Promise: an entry that one side left out is named, with the other side's entry that holds the
+// signature. A place beyond the end of an export is not yet shown, and a missing entry without a
+// signature is not called left out.
 func TestCrossNamesWhatOneSideLeftOut(t *testing.T) {
 	t.Parallel()
 	type gap struct {
@@ -92,7 +95,8 @@ func TestCrossNamesWhatOneSideLeftOut(t *testing.T) {
 		}, []gap{{"XA", "XB", GapStatement, LeftOut, ReceiptNotInLog}}},
 		"the export hides what it must show": {func(w *world, a, b *peer) []string {
 			for id, r := range b.results {
-				if r.Content.(*hotline.Sent).Sequences[0].N == 2 { // the text, after the acknowledgement
+				if r.Content.(*hotline.Sent).Sequences[0].N == 2 {
+					// the text, after the acknowledgement
 					return []string{a.export(), hideEntry(t, b.export(), "XA", b.results[id].Index)}
 				}
 			}
@@ -172,7 +176,8 @@ func without(t testing.TB, p *peer, of hotline.EntryType, kind string) [][]byte 
 	return nil
 }
 
-// Promise: an export for another party does not show the statements between these two, and none of them is called missing.
+// Promise: an export for another party does not show the statements between these two, and none of
+// them is called missing.
 func TestCrossOfAnExportForAnother(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, hotlinetest.Terms("crisis"), "XA", "XB", "XC")

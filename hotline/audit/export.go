@@ -34,12 +34,12 @@ const (
 	maxHead       = 4 << 10
 )
 
-// ErrUnusable is wrapped by every error about an export that cannot be judged: a file is missing, damaged, or not proven by the checkpoint. The text
-// names the file.
+// ErrUnusable is wrapped by every error about an export that cannot be judged: a file is missing,
+// damaged, or not proven by the checkpoint. The text names the file.
 var ErrUnusable = errors.New("unusable export")
 
-// unusable returns an error that wraps ErrUnusable. Its text may quote untrusted names and appears on terminals, so it has one line and no control
-// characters.
+// unusable returns an error that wraps ErrUnusable. Its text may quote untrusted names and appears
+// on terminals, so it has one line and no control characters.
 func unusable(dir, file, format string, args ...any) error {
 	text := hotline.Printable(filepath.Join(dir, file) + ": " + fmt.Sprintf(format, args...))
 	return fmt.Errorf("%w: %s", ErrUnusable, strings.ReplaceAll(text, "\n", "⟨U+000A⟩"))
@@ -55,7 +55,8 @@ const (
 	Case Kind = "case"
 )
 
-// Head is the content of export.json, the directory's claims about itself. The audit compares every claim with the entries and the checkpoint.
+// Head is the content of export.json, the directory's claims about itself. The audit compares every
+// claim with the entries and the checkpoint.
 type Head struct {
 	Format     int           `json:"format"`
 	Kind       Kind          `json:"kind"`
@@ -63,8 +64,10 @@ type Head struct {
 	Generation uint64        `json:"generation"`
 	Convention string        `json:"convention"` // id, 64 hexadecimal digits
 	Size       uint64        `json:"size"`
-	With       hotline.Party `json:"with,omitempty"` // the other party of a pair export, or of a case export made from one
-	Case       string        `json:"case,omitempty"` // of a case export: PARTY/ID, 64 hexadecimal digits
+	// the other party of a pair export, or of a case export made from one
+	With hotline.Party `json:"with,omitempty"`
+	// of a case export: PARTY/ID, 64 hexadecimal digits
+	Case string `json:"case,omitempty"`
 }
 
 // leaves returns the name of the file or directory with the leaves.
@@ -94,7 +97,8 @@ func (h *Head) part() *ledger.Part {
 	return part
 }
 
-// mustShow reports whether the export must show an entry between its party and another one in a case; "" is an entry without a case.
+// mustShow reports whether the export must show an entry between its party and another one in a
+// case; "" is an entry without a case.
 func (h *Head) mustShow(with hotline.Party, inCase string) bool {
 	return (h.With == "" || h.With == with) && (h.Case == "" || h.Case == inCase)
 }
@@ -154,10 +158,12 @@ type Source interface {
 	Export(w func(path string, data []byte) error, size uint64) error
 }
 
-// WriteFull writes a full export of the log to the new directory dir: the tiles up to the checkpoint's size, the unchanged checkpoint, and
-// export.json. The directory appears only when it is complete, and only its owner can read the files.
+// WriteFull writes a full export of the log to the new directory dir: the tiles up to the
+// checkpoint's size, the unchanged checkpoint, and export.json. The directory appears only when it
+// is complete, and only its owner can read the files.
 //
-// The caller must make sure that checkpoint and cosigned belong to src. cosigned is the same or an earlier checkpoint with cosignatures, or nil.
+// The caller must make sure that checkpoint and cosigned belong to src. cosigned is the same or an
+// earlier checkpoint with cosignatures, or nil.
 func WriteFull(dir string, src Source, checkpoint, cosigned []byte) error {
 	c, err := tlog.ClaimedCheckpoint(checkpoint)
 	if err != nil {
@@ -228,7 +234,8 @@ func writeFile(dir, name string, data []byte) error {
 	return os.WriteFile(full, data, 0o600)
 }
 
-// whole creates dir by filling a temporary directory beside it and renaming the result. product is its name in errors.
+// whole creates dir by filling a temporary directory beside it and renaming the result. product is
+// its name in errors.
 func whole(product, dir string, fill func(tmp string) error) (err error) {
 	dir = filepath.Clean(dir)
 	if _, err := os.Lstat(dir); err == nil {
@@ -265,7 +272,8 @@ type export struct {
 	src        source
 }
 
-// openExport opens an export and checks that its files and their claims fit together. The replay checks the entries and the checkpoint's signature.
+// openExport opens an export and checks that its files and their claims fit together. The replay
+// checks the entries and the checkpoint's signature.
 func openExport(dir string) (*export, error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
@@ -303,7 +311,8 @@ func (all exports) close() {
 	}
 }
 
-// show reports whether one of the exports reaches the entry and must show it, as a teller asks (shown).
+// show reports whether one of the exports reaches the entry and must show it, as a teller asks
+// (shown).
 func (all exports) show(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool {
 	return slices.ContainsFunc(all, func(x *export) bool {
 		return x.head.Party == p && x.head.Generation == generation && index < x.head.Size && x.head.mustShow(with, inCase)

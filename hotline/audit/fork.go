@@ -15,10 +15,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// forkKey names two exports by number: the log that holds the signatures, and the log that they contradict.
+// forkKey names two exports by number: the log that holds the signatures, and the log that they
+// contradict.
 type forkKey struct{ holder, of int }
 
-// forkFound is the signature at the lowest place where two trees differ, and the number of such signatures.
+// forkFound is the signature at the lowest place where two trees differ, and the number of such
+// signatures.
 type forkFound struct {
 	least proof
 	count uint64
@@ -150,8 +152,9 @@ func anchorIn(e *hotline.Entry, content any) []byte {
 	return nil
 }
 
-// prove writes the proof that a party signed a head of this size beside the tree of its export (SPEC §7.11), and returns the file's name. The name is
-// empty if no proofs are written, or if no proof is possible; then the report names the reason. by is the log that holds the head.
+// prove writes the proof that a party signed a head of this size beside the tree of its export
+// (SPEC §7.11), and returns the file's name. The name is empty if no proofs are written, or if no
+// proof is possible; then the report names the reason. by is the log that holds the head.
 func (c *crossing) prove(of, by *judged, head hotline.SignedHead, size uint64) (name string, err error) {
 	if c.proofs == "" {
 		return "", nil
@@ -163,7 +166,8 @@ func (c *crossing) prove(of, by *judged, head hotline.SignedHead, size uint64) (
 	return c.proveHeads(of.x.head.log(), size, of, by, hotline.SignedHead{Note: of.x.checkpoint}, head, path)
 }
 
-// proveHeads writes the proof of two heads of one log; size is that of the smaller head. one and two are the logs that hold the heads.
+// proveHeads writes the proof of two heads of one log; size is that of the smaller head. one and
+// two are the logs that hold the heads.
 func (c *crossing) proveHeads(log logKey, size uint64, one, two *judged, a, b hotline.SignedHead, path []tlog.Hash) (name string, err error) {
 	directories := one.chain.directories[log.Party]
 	if two != one {
@@ -184,7 +188,8 @@ func (c *crossing) proveHeads(log logKey, size uint64, one, two *judged, a, b ho
 	return name, saveProof(filepath.Join(c.proofs, name), raw)
 }
 
-// path returns the consistency path from a smaller size to the tree of the export, or nil for the same size.
+// path returns the consistency path from a smaller size to the tree of the export, or nil for the
+// same size.
 func (j *judged) path(size uint64) (path []tlog.Hash, err error) {
 	for _, r := range tlog.ConsistencyRanges(size, j.marks.size) {
 		var tree tlog.Frontier

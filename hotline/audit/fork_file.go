@@ -10,15 +10,17 @@ import (
 
 // ForkProof is the content of a fork proof, for a reader without any export (SPEC §7.11).
 type ForkProof struct {
-	File       string        `json:"file"`
-	Convention string        `json:"convention"` // id, in hexadecimal
-	Pinned     bool          `json:"pinned"`     // the reader gave the id; otherwise the id comes from the file
-	Version    uint64        `json:"version"`    // newest version of the convention in the file
-	Party      hotline.Party `json:"party"`      // signer of both heads
+	File       string `json:"file"`
+	Convention string `json:"convention"` // id, in hexadecimal
+	// the reader gave the id; otherwise the id comes from the file
+	Pinned     bool          `json:"pinned"`
+	Version    uint64        `json:"version"` // newest version of the convention in the file
+	Party      hotline.Party `json:"party"`   // signer of both heads
 	Generation uint64        `json:"generation"`
 	Older      ForkedHead    `json:"older"`
 	Newer      ForkedHead    `json:"newer"`
-	// Held is the root, in hexadecimal, of the first leaves of the newer tree, as many as the older head covers.
+	// Held is the root, in hexadecimal, of the first leaves of the newer tree, as many as the older
+	// head covers.
 	Held string `json:"held"`
 }
 
@@ -34,8 +36,9 @@ type ForkedHead struct {
 	Time      hotline.Time `json:"time,omitempty"` // Unix milliseconds
 }
 
-// ReadForkProof checks the proof in a file. pin is the convention's id from a source that the reader trusts; with a zero pin the file's own id
-// counts. The error names the file and the reason why the file proves nothing.
+// ReadForkProof checks the proof in a file. pin is the convention's id from a source that the
+// reader trusts; with a zero pin the file's own id counts. The error names the file and the reason
+// why the file proves nothing.
 func ReadForkProof(name string, pin hotline.ID) (*ForkProof, error) {
 	raw, err := readSmall(name, hotline.MaxForkProof)
 	if err != nil {

@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// proven audits exports and fails unless they show one fork of a party with a proof. It checks the proof file with only the convention's id.
+// proven audits exports and fails unless they show one fork of a party with a proof. It checks the
+// proof file with only the convention's id.
 func proven(t *testing.T, w *world, of hotline.Party, exports ...string) *ForkProof {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "proofs")
@@ -51,8 +52,8 @@ func proven(t *testing.T, w *world, of hotline.Party, exports ...string) *ForkPr
 	return p
 }
 
-// Promise: the receiver's tender proves to every reader that a sender which shows another statement has forked its log. A pair export suffices on
-// either side.
+// Promise: the receiver's tender proves to every reader that a sender which shows another statement
+// has forked its log. A pair export suffices on either side.
 func TestTenderProvesAForkToAnybody(t *testing.T) {
 	t.Parallel()
 	honest, _ := short(t, "one")
@@ -72,7 +73,8 @@ func TestTenderProvesAForkToAnybody(t *testing.T) {
 	}
 }
 
-// Promise: a receipt proves to every reader that a receiver whose log lacks the receipted statement has forked its log.
+// Promise: a receipt proves to every reader that a receiver whose log lacks the receipted statement
+// has forked its log.
 func TestReceiptProvesAForkToAnybody(t *testing.T) {
 	t.Parallel()
 	honest, _ := short(t, "one")
@@ -87,8 +89,8 @@ func TestReceiptProvesAForkToAnybody(t *testing.T) {
 	}
 }
 
-// Promise: checkpoints prove to every reader a log that was rewritten after a witness had recorded its checkpoint, and two different exports of one
-// log.
+// Promise: checkpoints prove to every reader a log that was rewritten after a witness had recorded
+// its checkpoint, and two different exports of one log.
 func TestCheckpointsProveAForkToAnybody(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -106,7 +108,8 @@ func TestCheckpointsProveAForkToAnybody(t *testing.T) {
 	proven(t, w, "XA", a.export(), pairOf(t, a.exportOf(long), "XB"))
 }
 
-// Promise: a proof holds if two log keys signed the two heads, the second key from a later directory.
+// Promise: a proof holds if two log keys signed the two heads, the second key from a later
+// directory.
 func TestForkIsProvenAcrossAChangeOfKeys(t *testing.T) {
 	t.Parallel()
 	honest, _ := short(t, "one")

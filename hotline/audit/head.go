@@ -8,8 +8,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// A statement may name a head of another party's log. Only the statement's sender has signed it there, not the log's own key (SPEC §3.2). So heads
-// are judged last, when all signatures of the log's own key are known.
+// A statement may name a head of another party's log. Only the statement's sender has signed it
+// there, not the log's own key (SPEC §3.2). So heads are judged last, when all signatures of the
+// log's own key are known.
 
 // keepHead keeps the head that a statement names.
 func (j *judged) keepHead(it *item) error {
@@ -32,7 +33,8 @@ func (j *judged) keepHead(it *item) error {
 	return j.proofs.add(&p)
 }
 
-// compareHeads orders impossible heads by log, size and root. The signature of the log's own key comes before statements that name the head.
+// compareHeads orders impossible heads by log, size and root. The signature of the log's own key
+// comes before statements that name the head.
 func compareHeads(a, b *unseenPlace) int {
 	word := func(p *unseenPlace) int {
 		if p.Kind == headProof {
@@ -64,8 +66,9 @@ func (c *crossing) head(holder, n int, p *proof, k mark) error {
 	return nil
 }
 
-// beyond keeps a place after the end of an export. Usually such a place is only not shown. If the log itself holds the statement that names the
-// place, the head is false: when the statement was logged, the log had only the entries before it.
+// beyond keeps a place after the end of an export. Usually such a place is only not shown. If the
+// log itself holds the statement that names the place, the head is false: when the statement was
+// logged, the log had only the entries before it.
 func (c *crossing) beyond(holder int, p *proof) error {
 	c.missed[missed{party: p.Party}]++
 	self := &c.logs[holder].x.head
@@ -109,8 +112,8 @@ func (c *crossing) tellHeads() error {
 	return nil
 }
 
-// tookBack observes a statement that names a tree of its own log, but has a place within that tree. The log had signed the tree before the statement
-// existed, so the tree cannot hold the statement.
+// tookBack observes a statement that names a tree of its own log, but has a place within that tree.
+// The log had signed the tree before the statement existed, so the tree cannot hold the statement.
 func (c *crossing) tookBack(signed, p *unseenPlace) {
 	c.forked[p.log()] = min(p.Own, p.Index)
 	c.logs[p.Holder].observe(observe(Fork, p.Party, p.Own, fmt.Sprintf("%s signed a tree of size %d (%s), and shows here, before its end, statement %s, which names it: these are two histories",

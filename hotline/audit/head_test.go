@@ -15,8 +15,9 @@ func naming(p *peer, size uint64, root tlog.Hash) *hotline.Statement {
 	return p.Text(p.w.now, "XB", "words", func(h *hotline.Header) { h.Peer = &hotline.PeerHead{Origin: "hotline/XB/1", Size: size, Root: root} })
 }
 
-// Promise: if a statement names a false head of the receiver's log, with another root or too many entries, its sender is named at the sender's entry,
-// and not the receiver. The result is the same from either log, from both, and for every end of the receiver's export.
+// Promise: if a statement names a false head of the receiver's log, with another root or too many
+// entries, its sender is named at the sender's entry, and not the receiver. The result is the same
+// from either log, from both, and for every end of the receiver's export.
 func TestFalseHeadIsToldOfItsSender(t *testing.T) {
 	t.Parallel()
 	for name, beyond := range map[string]int{"another root": 0, "the entry itself": 1, "beyond the end": 1000} {
@@ -37,7 +38,8 @@ func TestFalseHeadIsToldOfItsSender(t *testing.T) {
 	}
 }
 
-// Promise: a head beyond the end of its log's export accuses no party, as long as the log does not hold the statement that names the head.
+// Promise: a head beyond the end of its log's export accuses no party, as long as the log does not
+// hold the statement that names the head.
 func TestHeadBeyondACutExportIsNotShown(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -53,7 +55,8 @@ func TestHeadBeyondACutExportIsNotShown(t *testing.T) {
 	wantFound(t, audited(t, a.export(), b.export()))
 }
 
-// Promise: a party that names a signed head is not accused when the signer shows another log, or a shorter one: the signer is.
+// Promise: a party that names a signed head is not accused when the signer shows another log, or a
+// shorter one: the signer is.
 func TestForkedLogDoesNotAccuseWhoNamedItsHead(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -95,7 +98,8 @@ func TestForkedLogDoesNotAccuseWhoNamedItsHead(t *testing.T) {
 	}
 }
 
-// Promise: if a log holds another party's statement as an own one, that party is accused of neither a false time nor a false head.
+// Promise: if a log holds another party's statement as an own one, that party is accused of neither
+// a false time nor a false head.
 func TestStatementOfAnotherInTheOwnPlaceAccusesNobodyElse(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -105,7 +109,8 @@ func TestStatementOfAnotherInTheOwnPlaceAccusesNobodyElse(t *testing.T) {
 	st := b.submit(b.Text(w.now, "XC", "words", func(h *hotline.Header) {
 		h.Peer = &hotline.PeerHead{Origin: "hotline/XC/1", Size: c.state.Size(), Root: c.state.Root()}
 	}))
-	entries := a.forge(a.entries, a.Text(w.now, "XB", "zero").Raw, hotline.Sequence{To: "XB", N: 7}) // stops the replay here
+	// stops the replay here
+	entries := a.forge(a.entries, a.Text(w.now, "XB", "zero").Raw, hotline.Sequence{To: "XB", N: 7})
 	at := len(entries)
 	entries = a.forge(entries, st.Raw, hotline.Sequence{To: "XC", N: 1})
 	entries[at] = reenter(t, entries[at], func(e *hotline.Entry, _ any) { e.Time = w.now - 59*minute })
@@ -123,8 +128,8 @@ func TestStatementOfAnotherInTheOwnPlaceAccusesNobodyElse(t *testing.T) {
 	}
 }
 
-// Promise: a back-dated statement is observed at the sender's entry, by every log that holds the statement. The observation also names the owner of
-// the head that contradicts the time.
+// Promise: a back-dated statement is observed at the sender's entry, by every log that holds the
+// statement. The observation also names the owner of the head that contradicts the time.
 func TestBackDatedStatementIsToldAtItsEntry(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")

@@ -17,7 +17,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// FuzzBundle: on any bytes the reader of bundles neither panics nor reads more than a record's bound, and accepted bytes have one form.
+// FuzzBundle: on any bytes the reader of bundles neither panics nor reads more than a record's
+// bound, and accepted bytes have one form.
 func FuzzBundle(f *testing.F) {
 	w := newWorld(f, terms(), "XA", "XB")
 	alert := w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
@@ -107,7 +108,8 @@ func unusableWith(t *testing.T, text string, opt Options, dirs ...string) {
 	}
 }
 
-// Promise: a control character or line break in a file name reaches no terminal, so the name cannot overwrite the program's output.
+// Promise: a control character or line break in a file name reaches no terminal, so the name cannot
+// overwrite the program's output.
 func TestHostileFileNamesAreShownHarmless(t *testing.T) {
 	t.Parallel()
 	const name = "x\x1b[2J\nnothing to observe"
@@ -264,7 +266,8 @@ func mustRead(t testing.TB, dir, name string) []byte {
 	return b
 }
 
-// Promise: a cancelled audit ends soon with the error of its context, and no temporary files remain.
+// Promise: a cancelled audit ends soon with the error of its context, and no temporary files
+// remain.
 func TestCancelledAuditEnds(t *testing.T) {
 	t.Parallel()
 	dir := busy(t, 300).at("XA").export()

@@ -10,18 +10,22 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Inclusion is the content of a tlog-proof (SPEC §7.9): an entry stands in a party's log, and witnesses have cosigned the log with the entry.
+// Inclusion is the content of a tlog-proof (SPEC §7.9): an entry stands in a party's log, and
+// witnesses have cosigned the log with the entry.
 type Inclusion struct {
 	Party      hotline.Party `json:"party"`
 	Generation uint64        `json:"generation"`
 	Index      uint64        `json:"index"`
 	Size       uint64        `json:"size"` // of the log under the checkpoint
 	Leaf       hotline.ID    `json:"leaf"`
-	Statement  *Shown        `json:"statement,omitempty"` // absent: the entry was not given, or holds no statement
-	Witnesses  []Witness     `json:"witnesses"`           // by party; Independent is set only if the entry was given
-	Others     int           `json:"others"`              // number of cosignatures without a key in the documents
-	Parties    int           `json:"parties"`             // of the newest convention
-	shown      bool          // the entry was given
+	// absent: the entry was not given, or holds no statement
+	Statement *Shown `json:"statement,omitempty"`
+	// by party; Independent is set only if the entry was given
+	Witnesses []Witness `json:"witnesses"`
+	// number of cosignatures without a key in the documents
+	Others  int  `json:"others"`
+	Parties int  `json:"parties"` // of the newest convention
+	shown   bool // the entry was given
 }
 
 // Shown is the statement in a given entry. Its signatures were not verified.
@@ -33,8 +37,9 @@ type Shown struct {
 	Time hotline.Time    `json:"time"` // of the entry, by the log
 }
 
-// CheckInclusion verifies a tlog-proof for an entry or, with a nil entry, for its leaf hash. The caller must have verified the documents: the newest
-// convention, and directories of the log's party and of its witnesses. Every error names the reason why the proof fails.
+// CheckInclusion verifies a tlog-proof for an entry or, with a nil entry, for its leaf hash. The
+// caller must have verified the documents: the newest convention, and directories of the log's
+// party and of its witnesses. Every error names the reason why the proof fails.
 func CheckInclusion(file, entry []byte, leaf hotline.ID, c *hotline.SignedConvention, pages []*hotline.SignedDirectory) (*Inclusion, error) {
 	p, err := tlog.ParseProof(file)
 	if err != nil {
@@ -103,7 +108,8 @@ func (x *Inclusion) show(entry []byte) ([]hotline.Party, error) {
 	return concerns(e, st), nil
 }
 
-// concerns returns the parties that have a part in an entry (SPEC §7.8 rule 8). st is the entry's statement, or nil.
+// concerns returns the parties that have a part in an entry (SPEC §7.8 rule 8). st is the entry's
+// statement, or nil.
 func concerns(e *hotline.Entry, st *hotline.Statement) []hotline.Party {
 	if st == nil {
 		return e.Scope.Parties

@@ -8,12 +8,15 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// The provable interval of an entry (SPEC §7.10) is the time of its arrival in the log by signatures of other parties alone. The bounds are gathered
-// while the logs are compared, and lie in one file per log.
+// The provable interval of an entry (SPEC §7.10) is the time of its arrival in the log by
+// signatures of other parties alone. The bounds are gathered while the logs are compared, and lie
+// in one file per log.
 
-// Interval is the provable interval of an entry. Times are Unix milliseconds by the clock of the party beside each; 0: no signature bounds this end.
+// Interval is the provable interval of an entry. Times are Unix milliseconds by the clock of the
+// party beside each; 0: no signature bounds this end.
 type Interval struct {
-	After    hotline.Time  `json:"after,omitempty"`     // the entry, or one before it, holds a signature of this time
+	// the entry, or one before it, holds a signature of this time
+	After    hotline.Time  `json:"after,omitempty"`
 	AfterBy  hotline.Party `json:"after_by,omitempty"`  // signer
 	Before   hotline.Time  `json:"before,omitempty"`    // a signature of this time covers the entry
 	BeforeBy hotline.Party `json:"before_by,omitempty"` // signer
@@ -22,7 +25,8 @@ type Interval struct {
 // Bounded reports whether both ends are bounded.
 func (i Interval) Bounded() bool { return i.After != 0 && i.Before != 0 }
 
-// Width returns the length of the interval. ok is false if an end is unbounded, or if the two ends contradict each other.
+// Width returns the length of the interval. ok is false if an end is unbounded, or if the two ends
+// contradict each other.
 func (i Interval) Width() (d time.Duration, ok bool) {
 	if !i.Bounded() || i.After > i.Before {
 		return 0, false
@@ -30,7 +34,8 @@ func (i Interval) Width() (d time.Duration, ok bool) {
 	return milliseconds(i.Before - i.After), true
 }
 
-// Contradiction returns the time by which the two signers' clocks contradict each other. ok is false if they do not.
+// Contradiction returns the time by which the two signers' clocks contradict each other. ok is
+// false if they do not.
 func (i Interval) Contradiction() (d time.Duration, ok bool) {
 	if !i.Bounded() || i.After <= i.Before {
 		return 0, false
@@ -53,8 +58,9 @@ func (i Interval) within(o Interval) Interval {
 
 var errNoPlace = errors.New("no provable interval")
 
-// Interval returns the provable interval of an entry, shown or hidden. It may be called until Close. The error means that the exports lack the entry,
-// that they show two histories of its log, or that a temporary file cannot be read.
+// Interval returns the provable interval of an entry, shown or hidden. It may be called until
+// Close. The error means that the exports lack the entry, that they show two histories of its log,
+// or that a temporary file cannot be read.
 func (r *Report) Interval(party hotline.Party, generation, entry uint64) (Interval, error) {
 	var found Interval
 	key := logKey{party, generation}

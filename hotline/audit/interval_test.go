@@ -24,8 +24,8 @@ func wantInterval(t *testing.T, r *Report, p hotline.Party, entry uint64, want I
 	}
 }
 
-// exchange returns a world in which XB has receipted and answered a text of XA, each step one second after the one before, and the indexes of the
-// entries.
+// exchange returns a world in which XB has receipted and answered a text of XA, each step one
+// second after the one before, and the indexes of the entries.
 func exchange(t *testing.T) (w *world, sent, received, receipted, answer uint64) {
 	w = newWorld(t, terms(), "XA", "XB", "XC")
 	a, b := w.at("XA"), w.at("XB")
@@ -52,7 +52,8 @@ func newestOf(t *testing.T, p *peer, kind hotline.EntryType) uint64 {
 	return 0
 }
 
-// Promise: each end of an interval is the tightest signature of another party in the material; an end without a signature is unbounded.
+// Promise: each end of an interval is the tightest signature of another party in the material; an
+// end without a signature is unbounded.
 func TestIntervalIsTheTightestThatOthersSigned(t *testing.T) {
 	t.Parallel()
 	w, sent, received, receipted, answer := exchange(t)
@@ -82,7 +83,8 @@ func TestIntervalIsTheTightestThatOthersSigned(t *testing.T) {
 	}
 }
 
-// Promise: a pair export bounds shown and hidden entries as the full export does, as far as both hold the same signatures.
+// Promise: a pair export bounds shown and hidden entries as the full export does, as far as both
+// hold the same signatures.
 func TestIntervalOfAPairExport(t *testing.T) {
 	t.Parallel()
 	w, sent, _, receipted, answer := exchange(t)
@@ -106,7 +108,8 @@ func TestIntervalOfAPairExport(t *testing.T) {
 	wantInterval(t, full, "XA", answer, Interval{After: w.now - 2*second, AfterBy: "XB", Before: w.now, BeforeBy: "XC"})
 }
 
-// Promise: cosignatures, checkpoints in a witness's log and heads in statements also bound an entry.
+// Promise: cosignatures, checkpoints in a witness's log and heads in statements also bound an
+// entry.
 func TestIntervalByWitnesses(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -144,7 +147,8 @@ func TestIntervalByWitnesses(t *testing.T) {
 func (p *peer) anchor(witnesses ...hotline.Party) []byte {
 	p.w.t.Helper()
 	lines := bytes.SplitAfter(p.cosignedBy(len(p.entries), witnesses...), []byte("\n"))
-	note := bytes.Join(lines[:5], nil) // with the line of the log; each witness has one of Ed25519 first
+	// with the line of the log; each witness has one of Ed25519 first
+	note := bytes.Join(lines[:5], nil)
 	for i := range witnesses {
 		note = append(note, lines[5+2*i]...)
 	}
@@ -159,7 +163,8 @@ func (p *peer) anchored(to hotline.Party, anchor []byte) *hotline.Statement {
 	return st
 }
 
-// Promise: an anchor gives a statement a lower bound by a third party, in the sender's log and, without that log, in the receiver's.
+// Promise: an anchor gives a statement a lower bound by a third party, in the sender's log and,
+// without that log, in the receiver's.
 func TestIntervalByAnAnchor(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -186,8 +191,9 @@ func TestIntervalByAnAnchor(t *testing.T) {
 	wantInterval(t, audited(t, a.pair("XB")), "XA", sent, Interval{After: t0, AfterBy: "XB", Before: t0 + 3*second, BeforeBy: "XB"})
 }
 
-// Promise: an anchor is compared with its log. An anchor of a tree that the log never had proves two histories. A cosignature far before the last
-// entry under it contradicts the clock. An anchor without a valid signature is observed.
+// Promise: an anchor is compared with its log. An anchor of a tree that the log never had proves
+// two histories. A cosignature far before the last entry under it contradicts the clock. An anchor
+// without a valid signature is observed.
 func TestAnchorIsHeldAgainstTheLog(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -220,7 +226,8 @@ func TestAnchorIsHeldAgainstTheLog(t *testing.T) {
 	wantFound(t, audited(t, a.exportOf(append(slices.Clone(a.entries[:last]), forged))), "signature-invalid@XA")
 }
 
-// Promise: if two clocks contradict each other, the interval gives their difference and has no width.
+// Promise: if two clocks contradict each other, the interval gives their difference and has no
+// width.
 func TestIntervalOfContradictingClocks(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -264,7 +271,8 @@ func TestUnprovenTimeBoundsNothing(t *testing.T) {
 	wantInterval(t, r, "XB", newestOf(t, b, hotline.EntryReceived), Interval{After: w.now, AfterBy: "XA", Before: w.now, BeforeBy: "XA"})
 }
 
-// Promise: the same holds after a difference. The backed times are then unknown, so no entry without a mark counts.
+// Promise: the same holds after a difference. The backed times are then unknown, so no entry
+// without a mark counts.
 func TestUnprovenTimeBoundsNothingAfterADifference(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -289,7 +297,8 @@ func TestUnprovenTimeBoundsNothingAfterADifference(t *testing.T) {
 	}
 }
 
-// Promise: a witness that recorded a checkpoint while no clock could be read is not accused, and bounds nothing.
+// Promise: a witness that recorded a checkpoint while no clock could be read is not accused, and
+// bounds nothing.
 func TestUnprovenTimeOfAWitnessBoundsNothing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -306,7 +315,8 @@ func TestUnprovenTimeOfAWitnessBoundsNothing(t *testing.T) {
 	}
 }
 
-// Promise: a last entry with a later time than a cosignature over it is an observation, unless the two lie within the allowed skew.
+// Promise: a last entry with a later time than a cosignature over it is an observation, unless the
+// two lie within the allowed skew.
 func TestCosignatureBeforeTheEntry(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")

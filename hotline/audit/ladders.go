@@ -11,36 +11,42 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Rung is one climbed rung, by the log of the party that owns the ladder. The results of pages are that party's word about its own channels.
+// Rung is one climbed rung, by the log of the party that owns the ladder. The results of pages are
+// that party's word about its own channels.
 type Rung struct {
 	Time       hotline.Time  `json:"time"` // of the entry, Unix milliseconds
 	Party      hotline.Party `json:"party"`
 	Generation uint64        `json:"generation"`
 	Entry      uint64        `json:"entry"`
 	Duty       string        `json:"duty"`
-	Subject    string        `json:"subject,omitempty"` // the statement that opened the duty, in hexadecimal
-	Peer       hotline.Party `json:"peer,omitempty"`
-	Case       string        `json:"case,omitempty"`
-	Status     string        `json:"status,omitempty"`
-	Permille   uint64        `json:"permille"` // of the term
-	Overdue    bool          `json:"overdue,omitempty"`
-	Office     string        `json:"office"`
-	Whom       string        `json:"whom"` // officers by role name
-	// Page holds the end of the pages for this rung and the answer of each channel; "": the log shows no end.
+	// the statement that opened the duty, in hexadecimal
+	Subject  string        `json:"subject,omitempty"`
+	Peer     hotline.Party `json:"peer,omitempty"`
+	Case     string        `json:"case,omitempty"`
+	Status   string        `json:"status,omitempty"`
+	Permille uint64        `json:"permille"` // of the term
+	Overdue  bool          `json:"overdue,omitempty"`
+	Office   string        `json:"office"`
+	Whom     string        `json:"whom"` // officers by role name
+	// Page holds the end of the pages for this rung and the answer of each channel; "": the log
+	// shows no end.
 	Page string `json:"page,omitempty"`
 }
 
 // LineTest is one test of the line, by the log of the party that sent it.
 type LineTest struct {
-	From     hotline.Party `json:"from"`
-	To       hotline.Party `json:"to"`
-	Status   string        `json:"status"`
-	Sent     hotline.Time  `json:"sent"`               // Unix milliseconds
-	Answered hotline.Time  `json:"answered,omitempty"` // time of the reply in the log; 0: no reply in time
-	Missed   bool          `json:"missed,omitempty"`   // no reply came in time; if Answered is 0 too, the log ends before
+	From   hotline.Party `json:"from"`
+	To     hotline.Party `json:"to"`
+	Status string        `json:"status"`
+	Sent   hotline.Time  `json:"sent"` // Unix milliseconds
+	// time of the reply in the log; 0: no reply in time
+	Answered hotline.Time `json:"answered,omitempty"`
+	// no reply came in time; if Answered is 0 too, the log ends before
+	Missed bool `json:"missed,omitempty"`
 }
 
-// Bounds of the open rungs and tests of a teller. Beyond a bound the oldest half is written as it stands.
+// Bounds of the open rungs and tests of a teller. Beyond a bound the oldest half is written as it
+// stands.
 const (
 	maxOpenClimbs = 1 << 12
 	maxOpenTests  = 1 << 12
@@ -52,7 +58,8 @@ func (r *Report) Ladders() iter.Seq2[Rung, error] {
 	return inTurn(r.rungs)
 }
 
-// LineTests yields the line tests, log by log; tests of a party without an export are missing. It may be called until Close.
+// LineTests yields the line tests, log by log; tests of a party without an export are missing. It
+// may be called until Close.
 func (r *Report) LineTests() iter.Seq2[LineTest, error] {
 	return inTurn(r.tests)
 }

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// line returns a world with half a day of line tests between XA and XB. XB is down for four of the hours, and its statements from that time arrive
-// late.
+// line returns a world with half a day of line tests between XA and XB. XB is down for four of the
+// hours, and its statements from that time arrive late.
 func line(t testing.TB) *world {
 	terms := hotlinetest.Terms("crisis")
 	terms.WatchTest = 0
@@ -35,7 +35,8 @@ func line(t testing.TB) *world {
 	return w
 }
 
-// asked runs the due clocks, submits the statements that the ledger requires, and returns the statements to send.
+// asked runs the due clocks, submits the statements that the ledger requires, and returns the
+// statements to send.
 func (p *peer) asked() (list []*hotline.Statement) {
 	p.w.t.Helper()
 	p.do(&ledger.Command{Type: ledger.Tick})
@@ -59,7 +60,8 @@ func all[T any](t testing.TB, seq iter.Seq2[T, error]) (list []T) {
 	return list
 }
 
-// Promise: each line test is listed with its answer. Without an answer within its term a test is missed, even if the answer comes later.
+// Promise: each line test is listed with its answer. Without an answer within its term a test is
+// missed, even if the answer comes later.
 func TestLineTestsAreToldWithTheirAnswers(t *testing.T) {
 	t.Parallel()
 	w := line(t)

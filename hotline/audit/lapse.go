@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// lapseCodes holds the duties that a party owes by its own log. If a party only waited for a duty, it has no lapse.
+// lapseCodes holds the duties that a party owes by its own log. If a party only waited for a duty,
+// it has no lapse.
 var lapseCodes = map[hotline.Duty]Code{
 	hotline.DutyAssess:      AssessOverdue,
 	hotline.DutyAlert:       AlertOverdue,
@@ -22,7 +23,8 @@ var lapseCodes = map[hotline.Duty]Code{
 	hotline.DutyConsult:     ConsultOverdue,
 }
 
-// lapsed observes passed deadlines, and adds the time at which the duty was done and the signed reason.
+// lapsed observes passed deadlines, and adds the time at which the duty was done and the signed
+// reason.
 func (j *judged) lapsed(it *item, verified bool) {
 	if due, ok := it.content.(*hotline.Due); ok && due.Overdue {
 		j.overdues.note(due, it.index, caseKey(it.entry.Scope.Case))
@@ -65,7 +67,8 @@ func (j *judged) lapsed(it *item, verified bool) {
 	}
 }
 
-// explained adds the party's signed reason to the observation of a lapse. due is the entry that calls the duty overdue. Only the first reason counts.
+// explained adds the party's signed reason to the observation of a lapse. due is the entry that
+// calls the duty overdue. Only the first reason counts.
 func (j *judged) explained(due uint64, reason hotline.Code, index uint64) {
 	for i := range j.observations {
 		if o := &j.observations[i]; o.Entry == due && o.Due != 0 && !j.reasoned[due] {

@@ -9,8 +9,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Promise: every late duty in a long case is one lapse of the party that owed it, with the time at which it was done. Waiting is no lapse. A signed
-// reason appears beside the lapse and does not remove it.
+// Promise: every late duty in a long case is one lapse of the party that owed it, with the time at
+// which it was done. Waiting is no lapse. A signed reason appears beside the lapse and does not
+// remove it.
 func TestReportsAndAnswersThatAreLate(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, hotlinetest.Terms("crisis"), "XA", "XB")
@@ -116,7 +117,8 @@ func TestUnsignedReasonExplainsNothing(t *testing.T) {
 	}
 }
 
-// Promise: the first signed reason for a lapse counts, as in the ledger. A log cannot replace it, and cannot lengthen the report with more reasons.
+// Promise: the first signed reason for a lapse counts, as in the ledger. A log cannot replace it,
+// and cannot lengthen the report with more reasons.
 func TestFirstReasonStands(t *testing.T) {
 	t.Parallel()
 	w := late(t)

@@ -6,7 +6,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// limit is a question about one party that the material leaves open. Report.NotJudged has the exact words for an examiner.
+// limit is a question about one party that the material leaves open. Report.NotJudged has the exact
+// words for an examiner.
 type limit struct {
 	question question
 	party    hotline.Party

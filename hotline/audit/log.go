@@ -29,10 +29,12 @@ type judged struct {
 	archives  map[hotline.Party]*shownArchive // of parties without a log
 	log       Log
 
-	cosignatures []cosignature             // of the cosigned checkpoint
-	words        map[hotline.Party]fact    // by party: the latest entry of its log that an entry of this log proves under a cosignature
-	earlies      map[earlyCosignature]bool // cosignatures in anchors with a time before that of the last entry under them
-	latest       fact                      // the shown entry with the latest proven time
+	cosignatures []cosignature // of the cosigned checkpoint
+	// by party: the latest entry of its log that an entry of this log proves under a cosignature
+	words map[hotline.Party]fact
+	// cosignatures in anchors with a time before that of the last entry under them
+	earlies map[earlyCosignature]bool
+	latest  fact // the shown entry with the latest proven time
 
 	observations []Observation
 	clocks       []Observation // observations of contradicting times, not told yet
@@ -82,7 +84,8 @@ func newJudged(x *export, tmp string, rows *docketRows, others shown) *judged {
 	return j
 }
 
-// again reads an own entry a second time and returns an error if its bytes differ from the first reading.
+// again reads an own entry a second time and returns an error if its bytes differ from the first
+// reading.
 func (j *judged) again(index uint64) ([]byte, error) {
 	k, err := j.marks.at(index)
 	if err != nil {
@@ -123,8 +126,8 @@ func (j *judged) read(ctx context.Context, workers int, progress func()) error {
 	return err
 }
 
-// checkHead verifies the chain from the convention's root keys over the own directory and the log key to the checkpoint, and compares its root with
-// the entries.
+// checkHead verifies the chain from the convention's root keys over the own directory and the log
+// key to the checkpoint, and compares its root with the entries.
 func (j *judged) checkHead() error {
 	x := j.x
 	d := j.chain.newest(x.head.Party)
@@ -216,7 +219,8 @@ func (j *judged) noteConcerned(it *item) {
 	}
 }
 
-// addDocument adds a document to the chain. The replay refuses a document that does not prove itself; a stopped replay leaves this check to the chain.
+// addDocument adds a document to the chain. The replay refuses a document that does not prove
+// itself; a stopped replay leaves this check to the chain.
 func (j *judged) addDocument(index uint64, d *hotline.Document) {
 	clear(j.known)
 	if err := j.chain.add(d.Raw); err != nil && j.stopped {
@@ -224,7 +228,8 @@ func (j *judged) addDocument(index uint64, d *hotline.Document) {
 	}
 }
 
-// gather keeps the facts of a verified entry for the comparison with other logs and archives, and for the counts of questions.
+// gather keeps the facts of a verified entry for the comparison with other logs and archives, and
+// for the counts of questions.
 func (j *judged) gather(it *item) error {
 	if err := j.number(it); err != nil {
 		return err
@@ -234,7 +239,8 @@ func (j *judged) gather(it *item) error {
 	return j.keepProofs(it)
 }
 
-// toldBefore reports whether another export of this log, read before, shows the entry in the same history (SPEC §10.5 rule 6).
+// toldBefore reports whether another export of this log, read before, shows the entry in the same
+// history (SPEC §10.5 rule 6).
 func (j *judged) toldBefore(index uint64, k mark) (bool, error) {
 	for _, e := range j.earlier {
 		if index >= e.marks.size {
@@ -247,9 +253,9 @@ func (j *judged) toldBefore(index uint64, k mark) (bool, error) {
 	return false, nil
 }
 
-// unproven reports whether no majority of clocks backed the time of an entry. The entry's mark says so; an entry without marks is unproven if its
-// time is the last permitted one (SPEC §6.1). After a difference the last permitted time is unknown, and every time without a mark counts as
-// unproven.
+// unproven reports whether no majority of clocks backed the time of an entry. The entry's mark says
+// so; an entry without marks is unproven if its time is the last permitted one (SPEC §6.1). After a
+// difference the last permitted time is unknown, and every time without a mark counts as unproven.
 func (j *judged) unproven(it *item) bool {
 	switch c := it.content.(type) {
 	case *hotline.Sent:
@@ -313,7 +319,8 @@ func (j *judged) genesis(it *item) error {
 	return nil
 }
 
-// decide makes the entry's decision again, or after a difference only checks its signatures. It returns true if the signatures are valid.
+// decide makes the entry's decision again, or after a difference only checks its signatures. It
+// returns true if the signatures are valid.
 func (j *judged) decide(it *item) bool {
 	if j.stopped {
 		j.unjudged++
@@ -380,7 +387,8 @@ func (j *judged) holds(f *facts) bool {
 	return true
 }
 
-// jumps observes a gap in the sequence numbers of a pair export: an own statement is missing that the export must show.
+// jumps observes a gap in the sequence numbers of a pair export: an own statement is missing that
+// the export must show.
 func (j *judged) jumps(it *item) bool {
 	sent, ok := it.content.(*hotline.Sent)
 	if !ok || j.x.head.Kind != Pair {
@@ -399,7 +407,8 @@ func (j *judged) jumps(it *item) bool {
 	return true
 }
 
-// number keeps the statement of each sequence number. Only parties of a convention get a file, so a log cannot cause any number of files.
+// number keeps the statement of each sequence number. Only parties of a convention get a file, so a
+// log cannot cause any number of files.
 func (j *judged) number(it *item) error {
 	sent, ok := it.content.(*hotline.Sent)
 	if !ok || it.facts.st == nil {
@@ -445,7 +454,8 @@ func (j *judged) stop(index uint64) {
 	}
 }
 
-// observe adds an observation to the list. Each class has its own bound, so many lapses do not hide a fork.
+// observe adds an observation to the list. Each class has its own bound, so many lapses do not hide
+// a fork.
 func (j *judged) observe(o Observation) {
 	if !j.list.takes(&o) {
 		j.more[o.Class]++

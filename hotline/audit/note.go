@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// checkWitnesses verifies the cosigned checkpoint of the export, and sets the witnesses of the log (SPEC §7.8). Any log key of the party counts: the
-// key may have changed since.
+// checkWitnesses verifies the cosigned checkpoint of the export, and sets the witnesses of the log
+// (SPEC §7.8). Any log key of the party counts: the key may have changed since.
 func (j *judged) checkWitnesses() error {
 	x := j.x
 	if x.cosigned == nil {
@@ -41,7 +41,8 @@ func (j *judged) checkWitnesses() error {
 	if err != nil {
 		return unusable(x.dir, FileCosigned, "%v", err)
 	}
-	found, _, err := tlog.VerifyCosignatures(x.cosigned, c, cosigners(directories)) // the time counts even with one of the witness's two keys
+	// the time counts even with one of the witness's two keys
+	found, _, err := tlog.VerifyCosignatures(x.cosigned, c, cosigners(directories))
 	if err != nil {
 		return unusable(x.dir, FileCosigned, "%v", err)
 	}
@@ -54,7 +55,8 @@ func (j *judged) checkWitnesses() error {
 	return j.tellWitnesses()
 }
 
-// directories returns the directories of the other parties in the log, the newest of each first: a witness may have new keys since it cosigned.
+// directories returns the directories of the other parties in the log, the newest of each first: a
+// witness may have new keys since it cosigned.
 func (j *judged) directories() (list []*hotline.SignedDirectory) {
 	for p, directories := range j.chain.directories {
 		if p != j.x.head.Party {
@@ -66,7 +68,8 @@ func (j *judged) directories() (list []*hotline.SignedDirectory) {
 	return list
 }
 
-// countWitnesses adds the witnesses of the log. A party counts once, and only if both keys of one of its directories have signed.
+// countWitnesses adds the witnesses of the log. A party counts once, and only if both keys of one
+// of its directories have signed.
 func (j *judged) countWitnesses(list []hotline.Cosigned) {
 	for _, c := range list {
 		j.log.Witnesses = append(j.log.Witnesses, Witness{Party: c.Party, Seconds: c.Seconds,
@@ -94,7 +97,8 @@ func (j *judged) parties() []hotline.Member {
 	return nil
 }
 
-// observes reports whether a party is an observer by the newest convention in the log. An observer is independent of every pair (SPEC §7.8).
+// observes reports whether a party is an observer by the newest convention in the log. An observer
+// is independent of every pair (SPEC §7.8).
 func (j *judged) observes(p hotline.Party) bool {
 	return slices.ContainsFunc(j.parties(), func(m hotline.Member) bool { return m.Party == p && !m.Type().May(hotline.ActSpeak) })
 }

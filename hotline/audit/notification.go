@@ -8,23 +8,27 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// A notification is an alert in the log of the party that tendered it. A narrow provable interval (SPEC §7.10) makes its time more certain.
+// A notification is an alert in the log of the party that tendered it. A narrow provable interval
+// (SPEC §7.10) makes its time more certain.
 
 // Notification is an alert or an automatic alert.
 type Notification struct {
 	Party      hotline.Party `json:"party"`
 	Generation uint64        `json:"generation"`
 	Entry      uint64        `json:"entry"`
-	Time       hotline.Time  `json:"time"`               // of the entry, by the log of Party
-	Provable   *Interval     `json:"provable,omitempty"` // absent: that log was not given up to this entry
+	Time       hotline.Time  `json:"time"` // of the entry, by the log of Party
+	// absent: that log was not given up to this entry
+	Provable *Interval `json:"provable,omitempty"`
 }
 
 // Widths counts the provable intervals of notifications by their width.
 type Widths struct {
-	Notifications uint64       `json:"notifications"`
-	Unbounded     uint64       `json:"unbounded"`        // no signature bounds one end, or both
-	Contradicting uint64       `json:"contradicting"`    // the signatures at the two ends contradict each other
-	Median        hotline.Time `json:"median,omitempty"` // of all others, in milliseconds; of an even number the lower middle one
+	Notifications uint64 `json:"notifications"`
+	Unbounded     uint64 `json:"unbounded"` // no signature bounds one end, or both
+	// the signatures at the two ends contradict each other
+	Contradicting uint64 `json:"contradicting"`
+	// of all others, in milliseconds; of an even number the lower middle one
+	Median hotline.Time `json:"median,omitempty"`
 }
 
 // Bounded returns the number of intervals with a width.
@@ -99,7 +103,8 @@ func (r *Report) proveAll(alerts map[hotline.ID]*Notification) (err error) {
 	return nil
 }
 
-// provable returns the interval of an entry, or nil if its log was not given up to that entry or has two histories.
+// provable returns the interval of an entry, or nil if its log was not given up to that entry or
+// has two histories.
 func (r *Report) provable(party hotline.Party, generation, entry uint64) (*Interval, error) {
 	i, err := r.Interval(party, generation, entry)
 	if errors.Is(err, errNoPlace) {

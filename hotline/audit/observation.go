@@ -106,13 +106,15 @@ var codeInfo = func() map[Code]CodeInfo {
 type Observation struct {
 	Class   Class         `json:"class"`
 	Code    Code          `json:"code"`
-	Section string        `json:"section"`          // of the specification
-	Party   hotline.Party `json:"party"`            // owner of the log
-	Other   hotline.Party `json:"other,omitempty"`  // set if one of two parties broke the rule and the logs do not show which (SPEC §10.2 rule 10)
-	Entry   uint64        `json:"entry"`            // index in the log of Party
-	Status  string        `json:"status,omitempty"` // of a lapse: status of the duty
-	Text    string        `json:"text"`             // for people
-	// Of a lapse, in Unix milliseconds: the deadline, and the time at which the duty was done. Done is 0 if the log does not show it.
+	Section string        `json:"section"` // of the specification
+	Party   hotline.Party `json:"party"`   // owner of the log
+	// set if one of two parties broke the rule and the logs do not show which (SPEC §10.2 rule 10)
+	Other  hotline.Party `json:"other,omitempty"`
+	Entry  uint64        `json:"entry"`            // index in the log of Party
+	Status string        `json:"status,omitempty"` // of a lapse: status of the duty
+	Text   string        `json:"text"`             // for people
+	// Of a lapse, in Unix milliseconds: the deadline, and the time at which the duty was done. Done
+	// is 0 if the log does not show it.
 	Due  hotline.Time `json:"due,omitempty"`
 	Done hotline.Time `json:"done,omitempty"`
 	// Proof is the name of the file, in Options.Proofs, that proves a fork to others.
@@ -128,7 +130,8 @@ type about struct {
 	party, other hotline.Party
 }
 
-// listing chooses the observations to list: a bounded number of each class, and the first of each kind in any case (SPEC §10.2 rule 11).
+// listing chooses the observations to list: a bounded number of each class, and the first of each
+// kind in any case (SPEC §10.2 rule 11).
 type listing struct {
 	count map[Class]int
 	named map[about]bool
@@ -150,7 +153,8 @@ func (l *listing) takes(o *Observation) bool {
 	return true
 }
 
-// chosen returns at most limit observations, in the order of the list. The first of each kind has priority, then class protocol.
+// chosen returns at most limit observations, in the order of the list. The first of each kind has
+// priority, then class protocol.
 func chosen(list []Observation, limit int) []Observation {
 	rank, named := make([]int, len(list)), map[about]bool{}
 	for i := range list {

@@ -25,8 +25,9 @@ func once(t testing.TB, r *Report) (list []string) {
 	return list
 }
 
-// Promise: from several exports of one log, each entry is reported once, and each statement to each addressee with all the evidence of the exports.
-// No figure is multiplied, and no receipt seems missing that another export shows.
+// Promise: from several exports of one log, each entry is reported once, and each statement to each
+// addressee with all the evidence of the exports. No figure is multiplied, and no receipt seems
+// missing that another export shows.
 func TestSeveralExportsOfOneLogTellOnce(t *testing.T) {
 	t.Parallel()
 	sweep(t)

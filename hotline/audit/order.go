@@ -2,15 +2,19 @@ package audit
 
 import "fmt"
 
-// An entry with a signature of another log is younger than every entry in the signed tree. Suppose that tree holds a signature by the entry's own
-// party for a place after the end of its export. Then the entry is younger than that signature, but has a place before the signed one: the party has
-// two histories (SPEC §10.2 rule 5).
+// An entry with a signature of another log is younger than every entry in the signed tree. Suppose
+// that tree holds a signature by the entry's own party for a place after the end of its export.
+// Then the entry is younger than that signature, but has a place before the signed one: the party
+// has two histories (SPEC §10.2 rule 5).
 
 // order holds the evidence about pairs of logs.
 type order struct {
-	known  map[forkKey]*proof         // the entry of holder that knows the longest tree of the log of
-	placed map[placedKey]*unseenPlace // the first signature in holder for a place behind the end of a log
-	newest map[logKey]*unseenPlace    // the entry with the latest time in the exports of a log, or nil
+	// the entry of holder that knows the longest tree of the log of
+	known map[forkKey]*proof
+	// the first signature in holder for a place behind the end of a log
+	placed map[placedKey]*unseenPlace
+	// the entry with the latest time in the exports of a log, or nil
+	newest map[logKey]*unseenPlace
 }
 
 type placedKey struct {
@@ -72,8 +76,8 @@ func (c *crossing) newestShown(log logKey) *unseenPlace {
 	return newest
 }
 
-// heldTooEarly observes a party that held a tree of another log well before the time of an earlier entry in that tree. unseenPlaces judges the places
-// with a proven time.
+// heldTooEarly observes a party that held a tree of another log well before the time of an earlier
+// entry in that tree. unseenPlaces judges the places with a proven time.
 func (c *crossing) heldTooEarly(holder int, p *proof) {
 	newest, by := c.newestShown(p.log()), c.logs[holder]
 	if newest == nil || p.Kind == headProof || p.ofEntry() && !p.Unproven {

@@ -13,8 +13,9 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// Bounds of the HTML page, which shows a report to people without this program (SPEC §10.5): one file without scripts and outside resources. The page
-// gives the number of the parts beyond a bound.
+// Bounds of the HTML page, which shows a report to people without this program (SPEC §10.5): one
+// file without scripts and outside resources. The page gives the number of the parts beyond a
+// bound.
 const (
 	maxPageBroken    = 500  // observations of broken rules and proofs
 	maxPageGroups    = 200  // rows of one table of the summary
@@ -66,7 +67,8 @@ type sheet struct {
 // Deprecated: use WritePage.
 func (r *Report) WriteHTML(w io.Writer) error { return r.WritePage(w, codebook.English) }
 
-// WritePage writes the report as one HTML page in a language. It builds the page in memory first, so after an error nothing is written.
+// WritePage writes the report as one HTML page in a language. It builds the page in memory first,
+// so after an error nothing is written.
 func (r *Report) WritePage(w io.Writer, language codebook.Language) error {
 	words := pageBook{codebook.Open(language)}
 	p := &sheet{Report: r, Language: language, Direction: language.Direction(), Notices: words.book.Notice(), words: words}
@@ -110,7 +112,8 @@ func (w pageBook) write(out io.Writer, source string, data any) error {
 	return err
 }
 
-// fillBroken lists the broken rules and proofs. Late duties stand in the summary and in their cases.
+// fillBroken lists the broken rules and proofs. Late duties stand in the summary and in their
+// cases.
 func (p *sheet) fillBroken() {
 	var all []Observation
 	for i := range p.Observations {
@@ -140,7 +143,8 @@ func (p *sheet) fillRungs() error {
 // pageMark is the sign, word and colour class of a status.
 type pageMark struct{ Sign, Word, Class string }
 
-// statusPart is the part of a list with one status. Each part has its own table, so that no exercise appears among real events.
+// statusPart is the part of a list with one status. Each part has its own table, so that no
+// exercise appears among real events.
 type statusPart[T any] struct {
 	Status string
 	List   []*T

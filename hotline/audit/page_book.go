@@ -50,7 +50,8 @@ func (w pageBook) question(q openQuestion) template.HTML {
 	return w.say(q.Text, "party", q.Party, "log", q.Log, "duty", w.plain("duty", q.Duty), "count", q.Count)
 }
 
-// say renders a text of the codebook's group audit, with its slots as Book.Text takes them. A value may be of any type.
+// say renders a text of the codebook's group audit, with its slots as Book.Text takes them. A value
+// may be of any type.
 func (w pageBook) say(name string, slots ...any) template.HTML {
 	return w.text("audit", name, slots...)
 }
@@ -75,7 +76,8 @@ func (w pageBook) word(group string, code any) template.HTML {
 // bidi replaces the isolates of the codebook, which are for terminals, by elements.
 var bidi = strings.NewReplacer("\u2068", "<bdi>", "\u2069", "</bdi>")
 
-// markup returns a text of the codebook as HTML. Its values must be printable, so that all isolates are the codebook's own.
+// markup returns a text of the codebook as HTML. Its values must be printable, so that all isolates
+// are the codebook's own.
 func markup(text string) template.HTML {
 	return template.HTML(bidi.Replace(template.HTMLEscapeString(text))) //nolint:gosec // the text is escaped
 }

@@ -15,8 +15,8 @@ const (
 	maxLanes      = 8 // parties with a column of their own
 )
 
-// pageCase is the story of one case: a row for each act in the order of time, a column for each party. Receipts and acknowledgements stand in the row
-// of their statement.
+// pageCase is the story of one case: a row for each act in the order of time, a column for each
+// party. Receipts and acknowledgements stand in the row of their statement.
 type pageCase struct {
 	Number    int
 	Name      string // PARTY/id
@@ -142,7 +142,8 @@ func (p *sheet) knownCases() (list []*pageCase, beyond uint64, err error) {
 }
 
 var (
-	// answers are the kinds of statement without a row of their own: the row of another statement, or of a late duty, tells of them.
+	// answers are the kinds of statement without a row of their own: the row of another statement,
+	// or of a late duty, tells of them.
 	answers = []string{hotline.KindAcknowledgement.String(), hotline.KindReject.String(), hotline.KindEscalation.String(), hotline.KindNonDelivery.String()}
 	// ownActs are the kinds of statement that stay in the own log.
 	ownActs = []string{hotline.KindDetection.String(), hotline.KindAssessment.String(), hotline.KindRatification.String()}

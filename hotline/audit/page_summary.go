@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// The summary of a page answers four questions: who warned whom, who was late, by how much, and what cannot be said. Its rows are counts, so it stays
-// short however long the logs are.
+// The summary of a page answers four questions: who warned whom, who was late, by how much, and
+// what cannot be said. Its rows are counts, so it stays short however long the logs are.
 
 // warnings counts the alerts of one status from one party to another.
 type warnings struct {
@@ -45,9 +45,10 @@ type openQuestion struct {
 
 // The questions about lateness.
 const (
-	oneSided = "one-sided" // only the waiting party's log calls the duty overdue, and no log of the debtor tells of it
-	disputed = "disputed"  // the two logs differ
-	ownWord  = "own-word"  // no signature of another party confirms that the duty was done in time
+	// only the waiting party's log calls the duty overdue, and no log of the debtor tells of it
+	oneSided = "one-sided"
+	disputed = "disputed" // the two logs differ
+	ownWord  = "own-word" // no signature of another party confirms that the duty was done in time
 )
 
 // summary gathers the rows of the summary.
@@ -223,7 +224,9 @@ func (p *sheet) Limits() (list []pageLimit) {
 type lineOutage struct {
 	From, To      hotline.Party
 	Tests, Missed uint64
-	Since, Length hotline.Time // longest time of unanswered tests: its first test, and the time until the next answered or the last test
+	// longest time of unanswered tests: its first test, and the time until the next answered or the
+	// last test
+	Since, Length hotline.Time
 
 	since hotline.Time
 }

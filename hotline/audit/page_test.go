@@ -21,7 +21,8 @@ import (
 
 var update = flags.Bool("update", false, "write the golden page anew")
 
-// pageOf returns the English page of a report, and checks the promises of every page in every language.
+// pageOf returns the English page of a report, and checks the promises of every page in every
+// language.
 func pageOf(t testing.TB, r *Report) string {
 	t.Helper()
 	pages := map[codebook.Language]string{}
@@ -36,8 +37,9 @@ func pageOf(t testing.TB, r *Report) string {
 	return pages[codebook.English]
 }
 
-// checkPage fails unless a page is well-formed, without scripts or outside resources, with unique ids, working references, a header for each table
-// column, a name for each table and region, and no English words in another script outside the marked ones.
+// checkPage fails unless a page is well-formed, without scripts or outside resources, with unique
+// ids, working references, a header for each table column, a name for each table and region, and no
+// English words in another script outside the marked ones.
 func checkPage(t testing.TB, l codebook.Language, s string) {
 	t.Helper()
 	if found := regexp.MustCompile(`(?i)<script|javascript:|https?://|\bsrc=|@import|url\(|<link|<iframe|<object|<img| on[a-z]+=`).FindString(s); found != "" {
@@ -117,7 +119,8 @@ func checkPage(t testing.TB, l codebook.Language, s string) {
 	}
 }
 
-// named replaces ids and hashes by names in the order of their appearance, because sealing makes new ids in each run.
+// named replaces ids and hashes by names in the order of their appearance, because sealing makes
+// new ids in each run.
 func named(s string) string {
 	names := map[string]string{}
 	return regexp.MustCompile(`\b(?:[0-9a-f]{64}|[0-9a-f]{12})\b`).ReplaceAllStringFunc(s, func(id string) string {
@@ -128,7 +131,8 @@ func named(s string) string {
 	})
 }
 
-// Promise: the page of a small story equals the golden file except for its ids, and the same material gives the same bytes.
+// Promise: the page of a small story equals the golden file except for its ids, and the same
+// material gives the same bytes.
 func TestGoldenPage(t *testing.T) {
 	t.Parallel()
 	w := mixed(t)
@@ -158,7 +162,8 @@ func golden(t *testing.T, file, got string) {
 	}
 }
 
-// Promise: a page shows any part of the material: one log alone, a pair export, tests of the line, nothing at all.
+// Promise: a page shows any part of the material: one log alone, a pair export, tests of the line,
+// nothing at all.
 func TestPagesOfEveryKindOfMaterial(t *testing.T) {
 	t.Parallel()
 	w, l, none := mixed(t), line(t), newWorld(t, terms(), "XA", "XB")
@@ -181,7 +186,8 @@ func TestPagesOfEveryKindOfMaterial(t *testing.T) {
 	}
 }
 
-// Promise: on a page an exercise never looks real. Each case and table with a status has the sign, word and class of that status alone.
+// Promise: on a page an exercise never looks real. Each case and table with a status has the sign,
+// word and class of that status alone.
 func TestPageMarksEachStatus(t *testing.T) {
 	t.Parallel()
 	for _, status := range []hotline.Status{hotline.Actual, hotline.Exercise} {
@@ -214,7 +220,8 @@ var hostile = []string{
 	strings.Repeat("W", 5000), strings.Repeat("é", maxPageText+5), "line\u2028line\u2029", "\U000e0041tag", "http://x.example/",
 }
 
-// Promise: texts from parties stay text on a page. They cannot run, hide, reverse other text or load anything.
+// Promise: texts from parties stay text on a page. They cannot run, hide, reverse other text or
+// load anything.
 func TestHostileTextIsText(t *testing.T) {
 	t.Parallel()
 	for i, bad := range hostile {
@@ -343,7 +350,8 @@ func TestPageIsBounded(t *testing.T) {
 	}
 }
 
-// Promise: if one party causes many observations, a page still shows the first of each kind for every party, and broken rules before lapses.
+// Promise: if one party causes many observations, a page still shows the first of each kind for
+// every party, and broken rules before lapses.
 func TestPageHidesNoObservationBehindMany(t *testing.T) {
 	t.Parallel()
 	r := &Report{dir: t.TempDir()}
@@ -359,8 +367,9 @@ func TestPageHidesNoObservationBehindMany(t *testing.T) {
 	}
 }
 
-// Promise: the summary calls a party late only by that party's own log. If only the waiting party's log is given, lateness is a question that stays
-// open, and so is an act in time that no other party's signature confirms.
+// Promise: the summary calls a party late only by that party's own log. If only the waiting party's
+// log is given, lateness is a question that stays open, and so is an act in time that no other
+// party's signature confirms.
 func TestSummarySaysNoMoreThanSignaturesShow(t *testing.T) {
 	t.Parallel()
 	w := mixed(t)

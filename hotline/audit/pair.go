@@ -7,9 +7,11 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// WritePair writes the pair export for party with (SPEC §7.6) from the full export in fullDir to the new directory outDir. The pair export shows all
-// common entries and the entries of the pair. Of each case that concerns with, it shows the entries with the scope of with or of the own party alone.
-// Every other leaf is a hash. WritePair reads the full export twice and holds the names of those cases in memory.
+// WritePair writes the pair export for party with (SPEC §7.6) from the full export in fullDir to
+// the new directory outDir. The pair export shows all common entries and the entries of the pair.
+// Of each case that concerns with, it shows the entries with the scope of with or of the own party
+// alone. Every other leaf is a hash. WritePair reads the full export twice and holds the names of
+// those cases in memory.
 func WritePair(fullDir, outDir string, with hotline.Party) error {
 	x, err := openExport(fullDir)
 	if err != nil {

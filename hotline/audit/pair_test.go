@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// three returns a story in which cases concern two or three parties, in every way that a pair export must be able to hide.
+// three returns a story in which cases concern two or three parties, in every way that a pair
+// export must be able to hide.
 func three(t testing.TB) *world {
 	tm := hotlinetest.Terms("crisis") // with line tests
 	w := newWorld(t, tm, "XA", "XB", "XC")
@@ -22,7 +23,8 @@ func three(t testing.TB) *world {
 	w.everybody(40 * minute)
 	c.acknowledge(both)
 
-	// Both parties are named, and each gets its own alert. The hidden alert is the last one, and late.
+	// Both parties are named, and each gets its own alert. The hidden alert is the last one, and
+	// late.
 	d := a.submit(a.Detection(w.now))
 	as := a.submit(a.Assessment(w.now, d, []hotline.Party{"XB", "XC"}))
 	toB := a.submit(a.Alert(w.now, as, []hotline.Party{"XB"}))
@@ -125,7 +127,8 @@ func (w *world) carry() {
 	}
 }
 
-// Promise: a replay of every pair export of an honest story gives no difference, and the lapses of the full log in the same entries.
+// Promise: a replay of every pair export of an honest story gives no difference, and the lapses of
+// the full log in the same entries.
 func TestPairExportsOfThreeParties(t *testing.T) {
 	t.Parallel()
 	w := three(t)
@@ -174,7 +177,8 @@ func TestPairExportsCrossCheck(t *testing.T) {
 	}
 }
 
-// Promise: a pair export that hides a deadline towards the other party is observed, since the rules demand the deadline before the next entry.
+// Promise: a pair export that hides a deadline towards the other party is observed, since the rules
+// demand the deadline before the next entry.
 func TestHiddenDeadlineOfAPairIsObserved(t *testing.T) {
 	t.Parallel()
 	sweep(t)

@@ -33,8 +33,9 @@ func (d *delays) add(group uint64, time hotline.Time) error {
 	return d.all.add(&delay{group, time})
 }
 
-// percentiles calls found for each group, in order. It leaves out a group with fewer delays than least. values holds the percentiles by nearest rank: the smallest delay that
-// the given percentage of the group does not exceed.
+// percentiles calls found for each group, in order. It leaves out a group with fewer delays than
+// least. values holds the percentiles by nearest rank: the smallest delay that the given percentage
+// of the group does not exceed.
 func (d *delays) percentiles(least uint64, percents []uint64, found func(group uint64, values []hotline.Time)) error {
 	place := uint64(0) // in the group
 	var values []hotline.Time

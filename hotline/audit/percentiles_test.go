@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: percentiles are exact by nearest rank even if memory cannot hold all delays. Groups that are too small have none.
+// Promise: percentiles are exact by nearest rank even if memory cannot hold all delays. Groups that
+// are too small have none.
 func TestPercentilesAreExact(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -19,8 +19,8 @@ type batch struct {
 	done  chan struct{} // closed after the last item is examined
 }
 
-// run reads a source, examines its leaves on several workers, and passes them to take in order, on the caller's goroutine. It returns after all its
-// goroutines have ended.
+// run reads a source, examines its leaves on several workers, and passes them to take in order, on
+// the caller's goroutine. It returns after all its goroutines have ended.
 func run(ctx context.Context, src source, x *examiner, workers int, take func(*item) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	work := make(chan *batch)

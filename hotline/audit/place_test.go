@@ -11,10 +11,11 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// These tests compare a party's signature for a place of its log with that log, for every kind of place.
+// These tests compare a party's signature for a place of its log with that log, for every kind of
+// place.
 
-// promised lets a party sign a receipt for a statement without logging it. The receipt names a generation and a place so many entries after the end
-// of the party's log.
+// promised lets a party sign a receipt for a statement without logging it. The receipt names a
+// generation and a place so many entries after the end of the party's log.
 func promised(p *peer, st *hotline.Statement, index uint64, sender, tender []byte, generation uint64, places int, marks hotline.Marks) (receipt []byte) {
 	p.w.t.Helper()
 	s, err := hotline.ParseSenderEntry(sender)
@@ -39,8 +40,9 @@ func promised(p *peer, st *hotline.Statement, index uint64, sender, tender []byt
 	return receipt
 }
 
-// fromGeneration returns exports of XA and XB in which the holder has a signature of the other party for a place in a given generation: XA a receipt,
-// XB a tender. With stopped, the replay of the holder's log has ended before that entry.
+// fromGeneration returns exports of XA and XB in which the holder has a signature of the other
+// party for a place in a given generation: XA a receipt, XB a tender. With stopped, the replay of
+// the holder's log has ended before that entry.
 func fromGeneration(t *testing.T, holder hotline.Party, generation uint64, stopped bool) (own, other string) {
 	w := newWorld(t, terms(), "XA", "XB")
 	a, b := w.at("XA"), w.at("XB")
@@ -76,8 +78,8 @@ func fromGeneration(t *testing.T, holder hotline.Party, generation uint64, stopp
 	return p.exportOf(append(entries, raw)), q.export()
 }
 
-// Promise: a receipt or tender is invalid if no directory of its party opens the named generation. The auditor does not accept it as a place in a log
-// that was not given.
+// Promise: a receipt or tender is invalid if no directory of its party opens the named generation.
+// The auditor does not accept it as a place in a log that was not given.
 func TestPlaceInNoGenerationIsNone(t *testing.T) {
 	t.Parallel()
 	for holder, code := range map[hotline.Party]string{"XA": "receipt-invalid@XA", "XB": "tender-invalid@XB"} {
@@ -104,7 +106,8 @@ func TestTheOtherVerifierJudgesGenerations(t *testing.T) {
 	}
 }
 
-// behind returns a world in which XA holds a receipt of XB for a place far after the end of XB's log, so that no export reaches it.
+// behind returns a world in which XA holds a receipt of XB for a place far after the end of XB's
+// log, so that no export reaches it.
 func behind(t *testing.T, marks hotline.Marks) (w *world, place uint64) {
 	w = newWorld(t, terms(), "XA", "XB")
 	a, b := w.at("XA"), w.at("XB")
@@ -115,8 +118,8 @@ func behind(t *testing.T, marks hotline.Marks) (w *world, place uint64) {
 	return w, uint64(len(b.entries)) + 1000
 }
 
-// Promise: if a party signs for a place after the end of its export and shows an entry well later than that signature, it is named: time never goes
-// back in a log.
+// Promise: if a party signs for a place after the end of its export and shows an entry well later
+// than that signature, it is named: time never goes back in a log.
 func TestLaterEntryBeforeAPlaceBehindTheEndIsObserved(t *testing.T) {
 	t.Parallel()
 	for wait, want := range map[hotline.Time][]string{5 * minute: {}, 60 * minute: {"time-contradiction@XB"}} {
@@ -141,7 +144,8 @@ func TestLaterEntryBeforeAPlaceBehindTheEndIsObserved(t *testing.T) {
 	}
 }
 
-// Promise: if the signed time of the place is marked unproven, the time of the signature's holder counts instead, and both parties are named.
+// Promise: if the signed time of the place is marked unproven, the time of the signature's holder
+// counts instead, and both parties are named.
 func TestUnprovenPlaceBehindTheEndIsObserved(t *testing.T) {
 	t.Parallel()
 	for wait, want := range map[hotline.Time][]string{5 * minute: {}, 60 * minute: {"time-contradiction@XA|XB"}} {
@@ -155,8 +159,8 @@ func TestUnprovenPlaceBehindTheEndIsObserved(t *testing.T) {
 	}
 }
 
-// Promise: a cosigned tree is also compared with a log that ends before the tree does, from an entry of the witness's log or a cosignature in an
-// anchor.
+// Promise: a cosigned tree is also compared with a log that ends before the tree does, from an
+// entry of the witness's log or a cosignature in an anchor.
 func TestCosignedTreeBehindTheEndIsObserved(t *testing.T) {
 	t.Parallel()
 	for wait, want := range map[hotline.Time][]string{5 * minute: {}, 60 * minute: {"time-contradiction@XC|XB", "time-contradiction@XB|XC"}} {
@@ -171,7 +175,8 @@ func TestCosignedTreeBehindTheEndIsObserved(t *testing.T) {
 		again.pass(wait)
 		rolled.submit(rolled.Detection(again.now))
 		for i, dir := range []string{c.export(), a.export()} {
-			got := slices.DeleteFunc(found(audited(t, dir, rolled.export())), func(s string) bool { return s == "time-contradiction@XB" }) // by the tender, of XB alone
+			// by the tender, of XB alone
+			got := slices.DeleteFunc(found(audited(t, dir, rolled.export())), func(s string) bool { return s == "time-contradiction@XB" })
 			if len(want) == 0 && len(got) > 0 || len(want) > 0 && !slices.Equal(got, want[i:i+1]) {
 				t.Errorf("%v, %d: observed %v, want %v", wait, i, got, want)
 			}
@@ -179,8 +184,9 @@ func TestCosignedTreeBehindTheEndIsObserved(t *testing.T) {
 	}
 }
 
-// Promise: a party that signed for a place after the end of its export is also named if it shows an entry with a later signature of the other log.
-// That entry is younger than the party's signature, but has a place before the signed one.
+// Promise: a party that signed for a place after the end of its export is also named if it shows an
+// entry with a later signature of the other log. That entry is younger than the party's signature,
+// but has a place before the signed one.
 func TestAnswerBeforeAPlaceBehindTheEndIsAFork(t *testing.T) {
 	t.Parallel()
 	w, _ := behind(t, 0)
@@ -223,7 +229,8 @@ func TestCutExportsOfAnHonestWorldContradictNothing(t *testing.T) {
 			exports = append(exports, p.exportOf(p.entries[:10+random.IntN(len(p.entries)-10)]))
 		}
 		for _, o := range audited(t, exports...).Observations {
-			if o.Class == Protocol && o.Code != DeadlineOmitted && o.Code != DecisionDiffers { // the end may cut a command in two
+			if o.Class == Protocol && o.Code != DeadlineOmitted && o.Code != DecisionDiffers {
+				// the end may cut a command in two
 				t.Errorf("observed %+v", o)
 			}
 		}

@@ -18,7 +18,8 @@ type tail struct {
 	note []byte
 }
 
-// trees returns the cosigned checkpoint of an export, if any, and its checkpoint. An audit has verified both.
+// trees returns the cosigned checkpoint of an export, if any, and its checkpoint. An audit has
+// verified both.
 func (x *export) trees() (list []tail, err error) {
 	if x.cosigned != nil {
 		c, err := tlog.ClaimedCheckpoint(x.cosigned)
@@ -30,8 +31,9 @@ func (x *export) trees() (list []tail, err error) {
 	return append(list, tail{x.claimed.Size, x.claimed.Root, x.checkpoint}), nil
 }
 
-// proofsOf calls put for each shown entry that want accepts, with its proof of inclusion (SPEC §7.9). The proof is under the cosigned checkpoint if
-// that covers the entry, otherwise under the newest checkpoint. proofsOf reads the export twice, and holds about 50 hashes for each entry.
+// proofsOf calls put for each shown entry that want accepts, with its proof of inclusion (SPEC
+// §7.9). The proof is under the cosigned checkpoint if that covers the entry, otherwise under the
+// newest checkpoint. proofsOf reads the export twice, and holds about 50 hashes for each entry.
 func (x *export) proofsOf(want func(*hotline.Entry) bool, put func(index uint64, raw []byte, p *tlog.Proof) error) error {
 	trees, err := x.trees()
 	if err != nil {

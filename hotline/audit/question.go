@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// maxVoices bounds the statements about questions that one log keeps in memory, with their receipts. Beyond it the report says that some are missing.
+// maxVoices bounds the statements about questions that one log keeps in memory, with their
+// receipts. Beyond it the report says that some are missing.
 const maxVoices = 1 << 16
 
 // voice is a statement that bears on a count, in one entry, with its place in the sender's log.
@@ -93,8 +94,8 @@ func decidedCount(question *hotline.Statement, asks *hotline.Question, c *hotlin
 	return n
 }
 
-// questions returns the counts of the questions with a shown body, by closing time, and the other questions. Only entries and receipts with valid
-// signatures count (SPEC §6.14).
+// questions returns the counts of the questions with a shown body, by closing time, and the other
+// questions. Only entries and receipts with valid signatures count (SPEC §6.14).
 func (r *Report) questions(shown map[hotline.ID]hotline.Body, count countFunc) (counts []*hotline.Count, unread []*hotline.Statement) {
 	said := map[hotline.ID]*hotline.Said{}
 	var order []hotline.ID
@@ -131,8 +132,9 @@ func (r *Report) questions(shown map[hotline.ID]hotline.Body, count countFunc) (
 	return counts, unread
 }
 
-// Questions returns the counts of the questions in the exports, by closing time. files hold disclosed bodies, as `hotline show --disclose` writes
-// them. unread lists the questions without a disclosed body: nothing can be counted there.
+// Questions returns the counts of the questions in the exports, by closing time. files hold
+// disclosed bodies, as `hotline show --disclose` writes them. unread lists the questions without a
+// disclosed body: nothing can be counted there.
 func (r *Report) Questions(files []string) (counts []*hotline.Count, unread []*hotline.Statement, err error) {
 	given := map[hotline.ID]hotline.Body{}
 	for _, name := range files {

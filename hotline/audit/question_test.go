@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// assembly is five parties: XA lapses twice, XB asks about it, XB, XC and XD agree, XA dissents after another position, and XE is silent.
+// assembly is five parties: XA lapses twice, XB asks about it, XB, XC and XD agree, XA dissents
+// after another position, and XE is silent.
 type assembly struct {
 	*world
 	question *hotline.Statement
@@ -80,8 +81,9 @@ func (a *assembly) position(p hotline.Party, choice uint8) {
 	a.bodies = append(a.bodies, by.disclosureOf(st))
 }
 
-// Promise: from a dossier alone, every reader counts the same positions, the same dissent and the same silence, and sees every change of a position
-// with the signatures for it. The record of the lapses stands in the question.
+// Promise: from a dossier alone, every reader counts the same positions, the same dissent and the
+// same silence, and sees every change of a position with the signatures for it. The record of the
+// lapses stands in the question.
 func TestDossierCountsPositions(t *testing.T) {
 	t.Parallel()
 	a := newAssembly(t)
@@ -152,8 +154,8 @@ func TestTheOtherVerifierCountsPositions(t *testing.T) {
 	}
 }
 
-// Promise: the party that opened a case opens it to a further party with one statement to all. The further party can then speak in the case, and its log
-// shows nothing from before (SPEC §6.14).
+// Promise: the party that opened a case opens it to a further party with one statement to all. The
+// further party can then speak in the case, and its log shows nothing from before (SPEC §6.14).
 func TestCaseOpensToAFurtherParty(t *testing.T) {
 	t.Parallel()
 	a := &assembly{world: newSuite2(t, "XA", "XB", "XC")}

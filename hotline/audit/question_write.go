@@ -85,7 +85,8 @@ func namesOf(list []hotline.Party) string {
 	return strings.Join(hotline.Strings(list), ", ")
 }
 
-// WriteQuestionsJSON prints counts as one JSON object, with the ids of the questions that cannot be counted.
+// WriteQuestionsJSON prints counts as one JSON object, with the ids of the questions that cannot be
+// counted.
 func WriteQuestionsJSON(w io.Writer, counts []*hotline.Count, unread []*hotline.Statement) error {
 	out := struct {
 		Questions []*hotline.Count `json:"questions"`

@@ -6,8 +6,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Record returns the ACTUAL duties of a party that were due in a period, for a question about its lapses (SPEC §4.36). A record has a bound: if there are
-// more duties, the period begins later.
+// Record returns the ACTUAL duties of a party that were due in a period, for a question about its
+// lapses (SPEC §4.36). A record has a bound: if there are more duties, the period begins later.
 func (r *Report) Record(p hotline.Party, from, until hotline.Time) (*hotline.Record, error) {
 	list := &hotline.Record{From: from, Until: until, Duties: []hotline.Recorded{}}
 	for v, err := range r.Verdicts() {

@@ -18,13 +18,14 @@ type tendering struct {
 	Own           uint64 // entry of the holder
 }
 
-// compareTenderings sorts the tenders of one statement by one log together, even from several holders: a sender may tender one place to one addressee
-// and another place to another.
+// compareTenderings sorts the tenders of one statement by one log together, even from several
+// holders: a sender may tender one place to one addressee and another place to another.
 func compareTenderings(a, b *tendering) int {
 	return cmp.Or(bytes.Compare(a.Statement[:], b.Statement[:]), cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation))
 }
 
-// repetition holds the first two tenders of one statement from different places of a log, and the number of such tenders.
+// repetition holds the first two tenders of one statement from different places of a log, and the
+// number of such tenders.
 type repetition struct {
 	one, two tendering
 	count    uint64

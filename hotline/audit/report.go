@@ -9,22 +9,29 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Report holds the findings of an audit. Chronology, statements and other parts that grow with the logs are in temporary files until Close.
+// Report holds the findings of an audit. Chronology, statements and other parts that grow with the
+// logs are in temporary files until Close.
 //
-// A report shows whether agreed procedure was followed. It attributes nothing and is no legal determination.
+// A report shows whether agreed procedure was followed. It attributes nothing and is no legal
+// determination.
 type Report struct {
-	Convention   string        `json:"convention"`   // id, in hexadecimal
-	Pinned       bool          `json:"pinned"`       // the auditor gave the id; otherwise it comes from the logs
+	Convention string `json:"convention"` // id, in hexadecimal
+	// the auditor gave the id; otherwise it comes from the logs
+	Pinned       bool          `json:"pinned"`
 	Logs         []Log         `json:"logs"`         // sorted by party and generation
 	Observations []Observation `json:"observations"` // sorted by party, entry and code
-	// MoreProtocol and MoreTerms count the observations that are not listed because of MaxObservations.
-	MoreProtocol uint64     `json:"more_protocol,omitempty"`
-	MoreTerms    uint64     `json:"more_terms,omitempty"`
-	Views        []View     `json:"views,omitempty"`     // duties that the logs of both sides judge differently
-	Exchanges    []Exchange `json:"exchanges,omitempty"` // by direction between two parties, if Options.Cross was set
-	Floods       []Flood    `json:"floods,omitempty"`    // oldest first; set by the first use of Verdicts
-	Provable     Widths     `json:"provable"`            // of the notifications
-	NotJudged    []string   `json:"not_judged"`          // limits of the material
+	// MoreProtocol and MoreTerms count the observations that are not listed because of
+	// MaxObservations.
+	MoreProtocol uint64 `json:"more_protocol,omitempty"`
+	MoreTerms    uint64 `json:"more_terms,omitempty"`
+	// duties that the logs of both sides judge differently
+	Views []View `json:"views,omitempty"`
+	// by direction between two parties, if Options.Cross was set
+	Exchanges []Exchange `json:"exchanges,omitempty"`
+	// oldest first; set by the first use of Verdicts
+	Floods    []Flood  `json:"floods,omitempty"`
+	Provable  Widths   `json:"provable"`   // of the notifications
+	NotJudged []string `json:"not_judged"` // limits of the material
 
 	limits     []limit // of the texts in NotJudged
 	events     []*spool[Event]
@@ -42,7 +49,8 @@ type Report struct {
 	conventions []*hotline.SignedConvention // the longest list of versions in one log
 }
 
-// MaxObservations bounds the listed observations of one class for one log. The first of each kind is always listed (SPEC §10.2 rule 11).
+// MaxObservations bounds the listed observations of one class for one log. The first of each kind
+// is always listed (SPEC §10.2 rule 11).
 const MaxObservations = 1000
 
 // Log describes one export and the result of its replay.
@@ -57,9 +65,10 @@ type Log struct {
 	Shown      uint64        `json:"shown"`   // entries that the export shows
 	Decided    uint64        `json:"decided"` // entries with the same result in the replay
 	Root       string        `json:"root"`    // of the checkpoint, in hexadecimal
-	First      hotline.Time  `json:"first"`   // of the first and the last entry shown, Unix milliseconds
-	Last       hotline.Time  `json:"last"`
-	Rungs      []RungCount   `json:"rungs"` // rungs climbed, sorted by duty and office
+	// of the first and the last entry shown, Unix milliseconds
+	First hotline.Time `json:"first"`
+	Last  hotline.Time `json:"last"`
+	Rungs []RungCount  `json:"rungs"` // rungs climbed, sorted by duty and office
 	// Witnesses have cosigned the log, up to Cosigned entries.
 	Witnesses []Witness `json:"witnesses,omitempty"`
 	Cosigned  uint64    `json:"cosigned,omitempty"`
@@ -67,10 +76,12 @@ type Log struct {
 
 // Witness is a party that has cosigned a log with both its keys.
 type Witness struct {
-	Party       hotline.Party `json:"party"`
-	Seconds     uint64        `json:"seconds"`     // time of the cosignature by the witness's clock, since 1970: the cosigned entries existed by then
-	Independent bool          `json:"independent"` // no party to the shown entries
-	Observer    bool          `json:"observer,omitempty"`
+	Party hotline.Party `json:"party"`
+	// time of the cosignature by the witness's clock, since 1970: the cosigned entries existed by
+	// then
+	Seconds     uint64 `json:"seconds"`
+	Independent bool   `json:"independent"` // no party to the shown entries
+	Observer    bool   `json:"observer,omitempty"`
 }
 
 // RungCount is the number of times that a rung was climbed.
@@ -92,11 +103,14 @@ type Event struct {
 	Peer       hotline.Party `json:"peer,omitempty"`
 	Statement  string        `json:"statement,omitempty"` // id, in hexadecimal
 	Case       string        `json:"case,omitempty"`
-	Status     string        `json:"status,omitempty"`  // of the statement or duty; absent without one, or if it is not shown
-	Text       string        `json:"text"`              // for people
-	Routine    bool          `json:"routine,omitempty"` // line tests, clocks, members: left out of texts by default
+	// of the statement or duty; absent without one, or if it is not shown
+	Status string `json:"status,omitempty"`
+	Text   string `json:"text"` // for people
+	// line tests, clocks, members: left out of texts by default
+	Routine bool `json:"routine,omitempty"`
 
-	// Passage is the word of a third party that it passed an envelope on; nil: the event tells of no other.
+	// Passage is the word of a third party that it passed an envelope on; nil: the event tells of
+	// no other.
 	Passage *Passage `json:"passage,omitempty"`
 
 	Verdict hotline.Verdict `json:"-"` // of an assessment
@@ -109,7 +123,8 @@ type Passage struct {
 	Signed    hotline.Time  `json:"signed"` // by the clock of the third party
 }
 
-// Statement is the progress of one statement towards one addressee. Times are Unix milliseconds, each from the log of the acting party; 0: not shown.
+// Statement is the progress of one statement towards one addressee. Times are Unix milliseconds,
+// each from the log of the acting party; 0: not shown.
 type Statement struct {
 	ID           string        `json:"id"`
 	Kind         string        `json:"kind"`
@@ -127,13 +142,14 @@ type Statement struct {
 	Rejected     hotline.Code  `json:"rejected,omitempty"`
 }
 
-// Chronology yields the events of all logs in the order of their times. It may be called until Close.
+// Chronology yields the events of all logs in the order of their times. It may be called until
+// Close.
 func (r *Report) Chronology() iter.Seq2[Event, error] {
 	return merge(read(r.events), func(a, b *Event) int { return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Party, b.Party)) })
 }
 
-// Statements yields the statements between parties, log by log. Finished statements come first, in the order of their end, and then the open ones. It
-// may be called until Close.
+// Statements yields the statements between parties, log by log. Finished statements come first, in
+// the order of their end, and then the open ones. It may be called until Close.
 func (r *Report) Statements() iter.Seq2[Statement, error] {
 	return inTurn(r.statements)
 }
@@ -190,12 +206,14 @@ func (r *Report) ExitCode() int {
 	return code
 }
 
-// sort puts logs and observations into an order that does not depend on the order of the directories.
+// sort puts logs and observations into an order that does not depend on the order of the
+// directories.
 func (r *Report) sort() {
 	slices.SortStableFunc(r.Logs, func(a, b Log) int {
 		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation))
 	})
-	slices.SortStableFunc(r.Observations, func(a, b Observation) int { // other and text decide too, since two logs may show the same observation
+	slices.SortStableFunc(r.Observations, func(a, b Observation) int {
+		// other and text decide too, since two logs may show the same observation
 		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Entry, b.Entry), cmp.Compare(a.Code, b.Code), cmp.Compare(a.Other, b.Other), cmp.Compare(a.Text, b.Text))
 	})
 	r.Observations = slices.CompactFunc(r.Observations, func(a, b Observation) bool { return a == b })

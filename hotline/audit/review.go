@@ -14,8 +14,8 @@ type Article struct {
 	Duties []hotline.Duty
 }
 
-// ReviewDuties lists the duties that a review counts, in the order of SPEC §6.3: the duties of people, replies to line tests, and the confirmation of
-// contact data.
+// ReviewDuties lists the duties that a review counts, in the order of SPEC §6.3: the duties of
+// people, replies to line tests, and the confirmation of contact data.
 var ReviewDuties = func() (list []hotline.Duty) {
 	for d := hotline.DutyAssess; d <= hotline.DutyContacts; d++ {
 		if d.Owned() || d == hotline.DutyLineReply || d == hotline.DutyContacts {
@@ -33,24 +33,27 @@ func Articles() (list []Article) {
 	return list
 }
 
-// Review counts the duties with a deadline in a period, by article, party and direction. A review holds no text, and names no case, statement, person
-// or node (SPEC §10.7).
+// Review counts the duties with a deadline in a period, by article, party and direction. A review
+// holds no text, and names no case, statement, person or node (SPEC §10.7).
 type Review struct {
-	Convention string          `json:"convention"` // id, in hexadecimal
-	Pinned     bool            `json:"pinned"`     // the auditor gave the id; otherwise it comes from the logs
-	From       string          `json:"from"`       // first UTC day of the period
-	To         string          `json:"to"`         // first UTC day after the period
-	Parties    []Coverage      `json:"parties"`
-	Articles   []ArticleReview `json:"articles"`
-	More       uint64          `json:"more,omitempty"` // duties that are not counted because there are more than MaxDirections counts
+	Convention string `json:"convention"` // id, in hexadecimal
+	// the auditor gave the id; otherwise it comes from the logs
+	Pinned   bool            `json:"pinned"`
+	From     string          `json:"from"` // first UTC day of the period
+	To       string          `json:"to"`   // first UTC day after the period
+	Parties  []Coverage      `json:"parties"`
+	Articles []ArticleReview `json:"articles"`
+	// duties that are not counted because there are more than MaxDirections counts
+	More uint64 `json:"more,omitempty"`
 }
 
 // Coverage tells which part of a party's log the exports show for the period.
 type Coverage struct {
 	Party hotline.Party   `json:"party"`
 	Shown Extent          `json:"shown"`
-	With  []hotline.Party `json:"with,omitempty"`  // other parties of the pair exports
-	Until string          `json:"until,omitempty"` // UTC day of the last shown entry, if the log ends before the period does
+	With  []hotline.Party `json:"with,omitempty"` // other parties of the pair exports
+	// UTC day of the last shown entry, if the log ends before the period does
+	Until string `json:"until,omitempty"`
 	// SoFar reports that the part holds every entry from the start of the period to Until.
 	SoFar bool `json:"so_far,omitempty"`
 }
@@ -60,8 +63,10 @@ type Extent string
 
 // The extents.
 const (
-	ShownWhole   Extent = "whole"   // every entry of the period
-	ShownPart    Extent = "part"    // some entries: pair or case exports, or a log that ends early, begins late or was not judged to its end
+	ShownWhole Extent = "whole" // every entry of the period
+	// some entries: pair or case exports, or a log that ends early, begins late or was not judged
+	// to its end
+	ShownPart    Extent = "part"
 	ShownNothing Extent = "nothing" // no log of the party was given
 )
 
@@ -70,7 +75,8 @@ type ArticleReview struct {
 	Name   string        `json:"name"`
 	Duties []string      `json:"duties"`
 	Counts []ReviewCount `json:"counts"`
-	// Parties without a count: Idle ones have a log that shows every entry of the period, so nothing was due. Of Unseen ones the exports do not show it.
+	// Parties without a count: Idle ones have a log that shows every entry of the period, so
+	// nothing was due. Of Unseen ones the exports do not show it.
 	Idle   []hotline.Party `json:"idle,omitempty"`
 	Unseen []hotline.Party `json:"unseen,omitempty"`
 }
@@ -78,29 +84,36 @@ type ArticleReview struct {
 // ReviewCount counts the duties of one class and status that a party owed to another one. Owed is
 // the sum of InTime, Late, NotDone, Running, Cancelled and NotShown.
 type ReviewCount struct {
-	Duty      string        `json:"duty"`
-	Status    string        `json:"status,omitempty"`
-	Party     hotline.Party `json:"party"`
-	Peer      hotline.Party `json:"peer,omitempty"` // absent: the duty names no single party
-	Log       hotline.Party `json:"log"`            // owner of the log that shows the duties
-	Owed      uint64        `json:"owed"`
-	InTime    uint64        `json:"in_time"`
-	Late      uint64        `json:"late"`      // overdue, and then done, withdrawn, lifted or no longer shown
-	NotDone   uint64        `json:"not_done"`  // overdue, and still open at the end of the log
-	Running   uint64        `json:"running"`   // the log ends before the deadline
-	Cancelled uint64        `json:"cancelled"` // withdrawn or no longer owed before the deadline
-	NotShown  uint64        `json:"not_shown"` // the exports do not show the outcome
-	Differs   uint64        `json:"differs"`   // of Owed: only the log of the other side calls the duty late
+	Duty   string        `json:"duty"`
+	Status string        `json:"status,omitempty"`
+	Party  hotline.Party `json:"party"`
+	Peer   hotline.Party `json:"peer,omitempty"` // absent: the duty names no single party
+	Log    hotline.Party `json:"log"`            // owner of the log that shows the duties
+	Owed   uint64        `json:"owed"`
+	InTime uint64        `json:"in_time"`
+	// overdue, and then done, withdrawn, lifted or no longer shown
+	Late      uint64 `json:"late"`
+	NotDone   uint64 `json:"not_done"`  // overdue, and still open at the end of the log
+	Running   uint64 `json:"running"`   // the log ends before the deadline
+	Cancelled uint64 `json:"cancelled"` // withdrawn or no longer owed before the deadline
+	NotShown  uint64 `json:"not_shown"` // the exports do not show the outcome
+	// of Owed: only the log of the other side calls the duty late
+	Differs uint64 `json:"differs"`
 
-	OnTimePermille *uint64 `json:"on_time_permille,omitempty"` // share of InTime in InTime, Late and NotDone
-	// Delays beyond the deadline in milliseconds, of the duties that were done late: the median by nearest rank, and the longest.
-	MedianDelay  hotline.Time            `json:"median_delay,omitempty"`
-	LongestDelay hotline.Time            `json:"longest_delay,omitempty"`
-	Reasons      map[hotline.Code]uint64 `json:"reasons,omitempty"`   // signed reasons for missed deadlines
-	NoReason     uint64                  `json:"no_reason,omitempty"` // missed deadlines without one; absent if the log does not show it
+	// share of InTime in InTime, Late and NotDone
+	OnTimePermille *uint64 `json:"on_time_permille,omitempty"`
+	// Delays beyond the deadline in milliseconds, of the duties that were done late: the median by
+	// nearest rank, and the longest.
+	MedianDelay  hotline.Time `json:"median_delay,omitempty"`
+	LongestDelay hotline.Time `json:"longest_delay,omitempty"`
+	// signed reasons for missed deadlines
+	Reasons map[hotline.Code]uint64 `json:"reasons,omitempty"`
+	// missed deadlines without one; absent if the log does not show it
+	NoReason uint64 `json:"no_reason,omitempty"`
 }
 
-// MaxDirections bounds the counts of a review: enough for three duties between every two of 193 parties.
+// MaxDirections bounds the counts of a review: enough for three duties between every two of 193
+// parties.
 const MaxDirections = 1 << 17
 
 // reviewKey is a direction of one duty.
@@ -118,8 +131,8 @@ type reviewing struct {
 	whole  map[hotline.Party]bool // the exports show every entry of the party in the period
 }
 
-// Review counts the duties with a deadline at from or later, and before until. A last article without a name counts the duties of ReviewDuties that no
-// article names.
+// Review counts the duties with a deadline at from or later, and before until. A last article
+// without a name counts the duties of ReviewDuties that no article names.
 func (r *Report) Review(articles []Article, from, until hotline.Time) (*Review, error) {
 	s := &Review{Convention: r.Convention, Pinned: r.Pinned, From: day(from), To: day(until), Parties: r.coverage(from, until), Articles: []ArticleReview{}}
 	c := &reviewing{keys: groups[reviewKey]{most: MaxDirections}, delays: newDelays(r.dir), whole: map[hotline.Party]bool{}}
@@ -235,7 +248,8 @@ func (c *reviewing) article(a Article, parties []Coverage) ArticleReview {
 	return out
 }
 
-// coverage returns the parties that the convention names in a period, each with the shown part of its log.
+// coverage returns the parties that the convention names in a period, each with the shown part of
+// its log.
 func (r *Report) coverage(from, until hotline.Time) (list []Coverage) {
 	var parties []hotline.Party
 	for i, c := range r.conventions {

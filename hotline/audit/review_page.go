@@ -39,7 +39,8 @@ func (a *ArticleReview) plain() bool { return len(a.Duties) == 1 && a.Name == a.
 // Mixed reports whether the rows of an article need a column for the duty.
 func (a ArticleReview) Mixed() bool { return !a.plain() }
 
-// ByStatus returns the rows of an article, with a table for each status. If there are too many rows for a page, those with a late duty come first.
+// ByStatus returns the rows of an article, with a table for each status. If there are too many rows
+// for a page, those with a late duty come first.
 func (a ArticleReview) ByStatus() []statusPart[ReviewCount] {
 	rows := a.Counts
 	if a.Left() > 0 {

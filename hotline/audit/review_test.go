@@ -14,8 +14,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// conference returns the exports of XA and XB for a review: XA assesses late with a signed reason, XB acknowledges late, and XC, without an export, never
-// acknowledges. An exercise follows. Both logs reach over the end of the day.
+// conference returns the exports of XA and XB for a review: XA assesses late with a signed reason,
+// XB acknowledges late, and XC, without an export, never acknowledges. An exercise follows. Both
+// logs reach over the end of the day.
 func conference(t *testing.T) (dirs []string, w *world) {
 	w = newWorld(t, terms(), "XA", "XB", "XC")
 	a, b := w.at("XA"), w.at("XB")
@@ -50,8 +51,8 @@ func reviewOf(t *testing.T, from, until hotline.Time, dirs ...string) *Review {
 	return s
 }
 
-// Promise: a review counts each duty once, under the party that owed it, with its delay and its signed reason. Duties that the exports do not show are never
-// called done, late or absent.
+// Promise: a review counts each duty once, under the party that owed it, with its delay and its
+// signed reason. Duties that the exports do not show are never called done, late or absent.
 func TestReviewCountsDuties(t *testing.T) {
 	t.Parallel()
 	dirs, w := conference(t)
@@ -74,7 +75,8 @@ func TestReviewCountsDuties(t *testing.T) {
 	}
 }
 
-// Promise: two periods in a row count each duty once: a duty belongs to the period that holds its deadline.
+// Promise: two periods in a row count each duty once: a duty belongs to the period that holds its
+// deadline.
 func TestReviewsInARowCountEachDutyOnce(t *testing.T) {
 	t.Parallel()
 	dirs, w := conference(t)

@@ -80,7 +80,8 @@ func (c *Coverage) words() string {
 	return text
 }
 
-// debtor returns the party that owes the duties, with the log behind the row if another party keeps this log.
+// debtor returns the party that owes the duties, with the log behind the row if another party keeps
+// this log.
 func (g *ReviewCount) debtor() string {
 	if g.Log == g.Party {
 		return string(g.Party)
@@ -146,8 +147,9 @@ type reviewLine struct {
 	shown string // yes, or no if the exports do not show the duties of the party
 }
 
-// WriteCSV writes the review as CSV, as Report.WriteCSV does. A party without a duty has one line for each article, with 0 duties if its log shows so, and
-// with empty cells if the exports do not show its duties.
+// WriteCSV writes the review as CSV, as Report.WriteCSV does. A party without a duty has one line
+// for each article, with 0 duties if its log shows so, and with empty cells if the exports do not
+// show its duties.
 func (s *Review) WriteCSV(w io.Writer) error {
 	out := csv.NewWriter(w)
 	out.UseCRLF = true

@@ -17,8 +17,9 @@ type said struct {
 	body hotline.Body
 }
 
-// Disclose adds disclosed bodies (SPEC §3.6) to the page that WriteHTML writes. dirs are the report's exports, and files come from `hotline show
-// --disclose`. A body of a case outside these exports is refused with its file name.
+// Disclose adds disclosed bodies (SPEC §3.6) to the page that WriteHTML writes. dirs are the
+// report's exports, and files come from `hotline show --disclose`. A body of a case outside these
+// exports is refused with its file name.
 func (r *Report) Disclose(dirs, files []string) error {
 	if len(files) == 0 {
 		return nil

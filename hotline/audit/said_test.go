@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: the page shows the disclosed facts of an automatic alert with the officer who signed them, and says that no officer released the alert. A
-// body from another log is refused.
+// Promise: the page shows the disclosed facts of an automatic alert with the officer who signed
+// them, and says that no officer released the alert. A body from another log is refused.
 func TestPageShowsAnAutomaticAlert(t *testing.T) {
 	t.Parallel()
 	w := late(t)

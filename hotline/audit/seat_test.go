@@ -8,8 +8,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: an auditor judges the duty of each seat by itself. One seat acknowledges in time, and the other one's lapse stands under its own name, with the
-// sender's view beside it. A statement counts as acknowledged when both seats have answered.
+// Promise: an auditor judges the duty of each seat by itself. One seat acknowledges in time, and
+// the other one's lapse stands under its own name, with the sender's view beside it. A statement
+// counts as acknowledged when both seats have answered.
 func TestEachSeatIsJudged(t *testing.T) {
 	t.Parallel()
 	w := newSuite2(t, "XA", "XB")

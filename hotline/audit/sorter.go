@@ -7,8 +7,9 @@ import (
 	"slices"
 )
 
-// Bounds of a sorter: maxHeld values are in memory, the rest in sorted temporary files. maxRuns files of one level are merged into one file of the
-// next level. So at most maxRuns files of a level are open, and each value is copied once for each level.
+// Bounds of a sorter: maxHeld values are in memory, the rest in sorted temporary files. maxRuns
+// files of one level are merged into one file of the next level. So at most maxRuns files of a
+// level are open, and each value is copied once for each level.
 const (
 	maxHeld      = 1 << 12
 	maxRuns      = 16

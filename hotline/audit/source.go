@@ -10,9 +10,11 @@ import (
 
 // source yields the entries of an export, in order and by index.
 type source interface {
-	// each calls fn with every leaf in order until fn fails. A hidden entry has a leaf hash and no raw bytes.
+	// each calls fn with every leaf in order until fn fails. A hidden entry has a leaf hash and no
+	// raw bytes.
 	each(fn func(leaf leaf) error) error
-	// entry reads one shown entry again. It is safe for concurrent use. The caller compares the leaf hash with the first reading.
+	// entry reads one shown entry again. It is safe for concurrent use. The caller compares the
+	// leaf hash with the first reading.
 	entry(index uint64, offset int64) ([]byte, error)
 	close()
 }

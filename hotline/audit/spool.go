@@ -11,7 +11,8 @@ import (
 	"reflect"
 )
 
-// spool is a temporary file of values that is written once and then read in order. It is created with the first value.
+// spool is a temporary file of values that is written once and then read in order. It is created
+// with the first value.
 type spool[T any] struct {
 	dir, name string
 	buffer    int // bytes, for writing and for reading
@@ -98,8 +99,9 @@ func (s *spool[T]) fill(values iter.Seq2[T, error]) error {
 	return s.finish()
 }
 
-// record writes a value to a temporary file, or reads one: the parts of a struct in order, numbers as varints, text after its length. All fields must be
-// exported. The general CBOR codec would cost a replay 15 % more processor time.
+// record writes a value to a temporary file, or reads one: the parts of a struct in order, numbers
+// as varints, text after its length. All fields must be exported. The general CBOR codec would cost
+// a replay 15 % more processor time.
 type record struct {
 	w   *bufio.Writer // nil: the value is read
 	r   *bufio.Reader

@@ -9,8 +9,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Statistics holds figures about all exports: parties, kinds, counts, delays. It holds no text, and names no case, statement, person, node or place
-// in a log, so parties may publish it (SPEC §10.5). Figures of different statuses are never added up.
+// Statistics holds figures about all exports: parties, kinds, counts, delays. It holds no text, and
+// names no case, statement, person, node or place in a log, so parties may publish it (SPEC §10.5).
+// Figures of different statuses are never added up.
 type Statistics struct {
 	From         string             `json:"from"` // UTC days of the first and the last shown entry
 	To           string             `json:"to"`
@@ -19,14 +20,20 @@ type Statistics struct {
 	Statements   []StatementCount   `json:"statements"`
 	Duties       []DutyCount        `json:"duties"`
 	Lines        []LineCount        `json:"lines"`
-	More         uint64             `json:"more,omitempty"` // number of events left out above: groups beyond MaxGroups, and observations beyond MaxObservations
+	// number of events left out above: groups beyond MaxGroups, and observations beyond
+	// MaxObservations
+	More uint64 `json:"more,omitempty"`
 }
 
 // Bounds of published figures.
 const (
 	MaxGroups = 1 << 13 // groups of one table; a group has one party, kind, status and precedence
-	MinSample = 5       // least number of done duties with a published delay and share: fewer would reveal a single delay
-	MinTail   = 20      // least number of done duties with a published 95th percentile: fewer would reveal the slowest one
+	// least number of done duties with a published delay and share: fewer would reveal a single
+	// delay
+	MinSample = 5
+	// least number of done duties with a published 95th percentile: fewer would reveal the slowest
+	// one
+	MinTail = 20
 )
 
 // LogCount tells how many entries a log has, and how many of them the export shows.
@@ -40,7 +47,8 @@ type LogCount struct {
 	Witnesses  int           `json:"witnesses"` // independent ones
 }
 
-// ObservationCount is the number of observations with one code about one party, or about one of two parties.
+// ObservationCount is the number of observations with one code about one party, or about one of two
+// parties.
 type ObservationCount struct {
 	Party  hotline.Party `json:"party"`
 	Other  hotline.Party `json:"other,omitempty"`
@@ -73,17 +81,21 @@ type DutyCount struct {
 	Late       uint64        `json:"late"`
 	NotDone    uint64        `json:"not_done"`
 	Running    uint64        `json:"running"`
-	Other      uint64        `json:"other"`             // not overdue, and withdrawn, lifted, not shown or not judged
-	Figures    *Figures      `json:"figures,omitempty"` // absent if fewer than MinSample duties were done
+	// not overdue, and withdrawn, lifted, not shown or not judged
+	Other uint64 `json:"other"`
+	// absent if fewer than MinSample duties were done
+	Figures *Figures `json:"figures,omitempty"`
 }
 
 // Figures hold the times from the opening of duties until they were done.
 type Figures struct {
-	Done           uint64 `json:"done"`             // number of duties in these figures
-	OnTimePermille uint64 `json:"on_time_permille"` // share of duties done in time among all done or overdue ones
+	Done uint64 `json:"done"` // number of duties in these figures
+	// share of duties done in time among all done or overdue ones
+	OnTimePermille uint64 `json:"on_time_permille"`
 	// Delays in milliseconds, exact by nearest rank.
-	Median       hotline.Time  `json:"median"`
-	Percentile95 *hotline.Time `json:"percentile_95,omitempty"` // absent if fewer than MinTail duties were done
+	Median hotline.Time `json:"median"`
+	// absent if fewer than MinTail duties were done
+	Percentile95 *hotline.Time `json:"percentile_95,omitempty"`
 }
 
 // LineCount counts the line tests of one direction, by the log of the tests' sender.
@@ -95,13 +107,15 @@ type LineCount struct {
 	Answered  uint64        `json:"answered"`
 	Missed    uint64        `json:"missed"`
 	MostInRow uint64        `json:"most_missed_in_a_row"`
-	// Availability is the permille of answered tests among the answered and missed ones; absent without any.
+	// Availability is the permille of answered tests among the answered and missed ones; absent
+	// without any.
 	Availability *uint64 `json:"availability_permille,omitempty"`
 
 	row uint64
 }
 
-// Statistics counts the events of the report. Delays are sorted in temporary files, so memory does not grow with the logs.
+// Statistics counts the events of the report. Delays are sorted in temporary files, so memory does
+// not grow with the logs.
 func (r *Report) Statistics() (s *Statistics, err error) {
 	s = &Statistics{Logs: []LogCount{}, Observations: r.countObservations(), More: r.MoreProtocol + r.MoreTerms}
 	var first, last hotline.Time

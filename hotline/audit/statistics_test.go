@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// mixed returns a story with every kind of fact that figures separate: a late ACTUAL alert, an exercise, a text, pages, and line tests.
+// mixed returns a story with every kind of fact that figures separate: a late ACTUAL alert, an
+// exercise, a text, pages, and line tests.
 func mixed(t testing.TB) *world {
 	w := newWorld(t, terms(), "XA", "XB")
 	w.wakes = true
@@ -42,7 +43,8 @@ func mixed(t testing.TB) *world {
 	return w
 }
 
-// Promise: figures are separate for each status. Groups with enough done duties have exact delays, smaller groups only counts.
+// Promise: figures are separate for each status. Groups with enough done duties have exact delays,
+// smaller groups only counts.
 func TestFiguresCountWhatWasDone(t *testing.T) {
 	t.Parallel()
 	w := mixed(t)
@@ -94,7 +96,8 @@ func TestFiguresOfTheLine(t *testing.T) {
 	}
 }
 
-// Promise: figures are fit for publication. Neither the text nor the JSON holds any word, id, person, node, case or time of the material.
+// Promise: figures are fit for publication. Neither the text nor the JSON holds any word, id,
+// person, node, case or time of the material.
 func TestFiguresHoldNoContent(t *testing.T) {
 	t.Parallel()
 	w := mixed(t)

@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: every line of a report about a statement or duty has the sign and word of its status alone, so an exercise never looks real.
+// Promise: every line of a report about a statement or duty has the sign and word of its status
+// alone, so an exercise never looks real.
 func TestReportsMarkEachStatus(t *testing.T) {
 	t.Parallel()
 	all := []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test}

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// late returns a story in which every duty is done too late: the assessment after two hours, an automatic alert, a late acknowledgement and a late
-// ratification.
+// late returns a story in which every duty is done too late: the assessment after two hours, an
+// automatic alert, a late acknowledgement and a late ratification.
 func late(t testing.TB) *world {
 	w := newWorld(t, terms(), "XA", "XB")
 	a, b := w.at("XA"), w.at("XB")
@@ -69,8 +69,8 @@ func sentOf(t testing.TB, p *peer, kind hotline.Kind) *hotline.Statement {
 	return nil
 }
 
-// Promise: each lapse of an honest story is one observation of class terms, about the party that owed the duty, with the time at which it was done.
-// There is none of class protocol.
+// Promise: each lapse of an honest story is one observation of class terms, about the party that
+// owed the duty, with the time at which it was done. There is none of class protocol.
 func TestLapsesAreTermsObservationsOfTheOwner(t *testing.T) {
 	t.Parallel()
 	w := late(t)
@@ -95,7 +95,8 @@ func TestLapsesAreTermsObservationsOfTheOwner(t *testing.T) {
 	}
 }
 
-// Promise: a duty that a party only waited for appears as provisional, and is no lapse of that party.
+// Promise: a duty that a party only waited for appears as provisional, and is no lapse of that
+// party.
 func TestWaitingIsNoLapse(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -130,7 +131,8 @@ func TestWaitingIsNoLapse(t *testing.T) {
 	wantFound(t, audited(t, w.at("XB").export(), a.export()), "acknowledge-overdue@XB")
 }
 
-// Promise: if the sender's log lacks a receipt, the report takes the reception from the receiver's log.
+// Promise: if the sender's log lacks a receipt, the report takes the reception from the receiver's
+// log.
 func TestReceiverShowsWhatTheSenderDoesNotKnow(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -145,8 +147,9 @@ func TestReceiverShowsWhatTheSenderDoesNotKnow(t *testing.T) {
 	}
 }
 
-// Promise: an additional export never removes a statement from the report. If the sender's export ends before the statement, the receiver's log shows
-// it. A statement in both logs is reported once.
+// Promise: an additional export never removes a statement from the report. If the sender's export
+// ends before the statement, the receiver's log shows it. A statement in both logs is reported
+// once.
 func TestEarlierExportOfTheSenderHidesNothing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -179,8 +182,9 @@ func TestEarlierExportOfTheSenderHidesNothing(t *testing.T) {
 	}
 }
 
-// Promise: a statement that the receiver rejects is reported as rejected and not as received, even if the sender's log ends before the tender, at the
-// tender, or at the reject. The sender's log alone shows no rejection.
+// Promise: a statement that the receiver rejects is reported as rejected and not as received, even
+// if the sender's log ends before the tender, at the tender, or at the reject. The sender's log
+// alone shows no rejection.
 func TestRejectIsToldWhereTheSendersLogEndsWithTheTender(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -226,7 +230,8 @@ func TestRejectIsToldWhereTheSendersLogEndsWithTheTender(t *testing.T) {
 	}
 }
 
-// Promise: a rejected statement is reported as rejected, together with the reject, and no rule counts as broken.
+// Promise: a rejected statement is reported as rejected, together with the reject, and no rule
+// counts as broken.
 func TestRejectIsTold(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")

@@ -16,8 +16,9 @@ import (
 // Tables lists the tables of WriteCSV.
 var Tables = []string{"statements", "chronology", "verdicts", "observations"}
 
-// WriteCSV writes one of Tables as CSV (RFC 4180) with a header line. Times are UTC, RFC 3339 with milliseconds; a value that the material does not
-// show is empty. A cell that a spreadsheet could read as a formula begins with an apostrophe.
+// WriteCSV writes one of Tables as CSV (RFC 4180) with a header line. Times are UTC, RFC 3339 with
+// milliseconds; a value that the material does not show is empty. A cell that a spreadsheet could
+// read as a formula begins with an apostrophe.
 func (r *Report) WriteCSV(w io.Writer, what string) error {
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
@@ -71,9 +72,11 @@ func rows[T any](out *csv.Writer, head string, all iter.Seq2[T, error], cells fu
 // formula lists the first characters of formulas in spreadsheets, with their full-width forms.
 const formula = "=+-@＝＋－＠"
 
-// plainCell keeps a spreadsheet from reading a cell, or a part of it, as a formula. An apostrophe stands before a cell that begins with a sign, also behind blanks, with a
-// tab or line end, or with an apostrophe, since spreadsheets take one away. Where lists are separated by semicolons, a spreadsheet splits this table at semicolons, tabs
-// and line ends within a text: there the apostrophe stands before the sign.
+// plainCell keeps a spreadsheet from reading a cell, or a part of it, as a formula. An apostrophe
+// stands before a cell that begins with a sign, also behind blanks, with a tab or line end, or with
+// an apostrophe, since spreadsheets take one away. Where lists are separated by semicolons, a
+// spreadsheet splits this table at semicolons, tabs and line ends within a text: there the
+// apostrophe stands before the sign.
 func plainCell(s string) string {
 	if !strings.ContainsAny(s, formula+"'\t\r\n") {
 		return s

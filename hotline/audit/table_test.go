@@ -13,7 +13,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: each table is valid CSV (RFC 4180) with one line for each value, and times in UTC with milliseconds.
+// Promise: each table is valid CSV (RFC 4180) with one line for each value, and times in UTC with
+// milliseconds.
 func TestTablesAreCSV(t *testing.T) {
 	t.Parallel()
 	w := mixed(t)
@@ -28,7 +29,8 @@ func TestTablesAreCSV(t *testing.T) {
 		if n := strings.Count(out.String(), "\n"); n != strings.Count(out.String(), "\r\n") || n != want[what]+1 || n < 3 {
 			t.Errorf("%s: %d lines, want %d that end with CR LF", what, n, want[what]+1)
 		}
-		lines, err := csv.NewReader(&out).ReadAll() // fails unless all lines have the same number of cells
+		// fails unless all lines have the same number of cells
+		lines, err := csv.NewReader(&out).ReadAll()
 		if err != nil {
 			t.Fatal(err)
 		}

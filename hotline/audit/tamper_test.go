@@ -49,7 +49,8 @@ func wantCodes(t testing.TB, r *Report, want ...string) {
 	}
 }
 
-// Promise: if a sender shows another statement than the tendered one, the receiver's log proves it by the tender, the sequence number and the tree.
+// Promise: if a sender shows another statement than the tendered one, the receiver's log proves it
+// by the tender, the sequence number and the tree.
 func TestRewrittenStatementIsProvenByTheTender(t *testing.T) {
 	t.Parallel()
 	honest, _ := short(t, "one")
@@ -61,8 +62,8 @@ func TestRewrittenStatementIsProvenByTheTender(t *testing.T) {
 	wantCodes(t, audited(t, dir, honest.at("XB").export()), "tender-not-in-log@XA", "sequence-reused@XA", "fork@XA")
 }
 
-// Promise: if a sender rewrites an entry before its statement, its own log proves it: the tender beside the receipt is its signature for another
-// tree.
+// Promise: if a sender rewrites an entry before its statement, its own log proves it: the tender
+// beside the receipt is its signature for another tree.
 func TestRewrittenEntryIsProvenByTheOwnTender(t *testing.T) {
 	t.Parallel()
 	w, st := short(t, "one")
@@ -111,7 +112,8 @@ func TestForkIsToldBesideManyLapses(t *testing.T) {
 	}
 }
 
-// Promise: tenders and receipts under an old log key do not accuse a party that changed its key within a generation.
+// Promise: tenders and receipts under an old log key do not accuse a party that changed its key
+// within a generation.
 func TestRenewedLogKeyIsNoFork(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -171,7 +173,8 @@ func last(t testing.TB, entries [][]byte, want hotline.EntryType) int {
 	return 0
 }
 
-// Promise: the receipt in the other side's log proves a back-dated entry, even if the whole tree was signed again.
+// Promise: the receipt in the other side's log proves a back-dated entry, even if the whole tree
+// was signed again.
 func TestBackDatedEntryIsProvenByTheReceipt(t *testing.T) {
 	t.Parallel()
 	w, _ := short(t, "one")
@@ -252,7 +255,8 @@ func TestRevokedKeyIsObserved(t *testing.T) {
 	}
 }
 
-// Promise: an unknown key, a false signature and a draft are observed, and later entries are still verified.
+// Promise: an unknown key, a false signature and a draft are observed, and later entries are still
+// verified.
 func TestSignaturesAreJudgedAfterADifferenceToo(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -275,7 +279,8 @@ func TestSignaturesAreJudgedAfterADifferenceToo(t *testing.T) {
 	}
 }
 
-// Promise: after a difference, tenders of received statements are still verified and compared with the other log.
+// Promise: after a difference, tenders of received statements are still verified and compared with
+// the other log.
 func TestTendersAreJudgedAfterADifferenceToo(t *testing.T) {
 	t.Parallel()
 	w, _ := short(t, "one")
@@ -307,8 +312,8 @@ func TestDamagedProofsAreObserved(t *testing.T) {
 
 func flipLast(b []byte) { b[len(b)-1] ^= 1 }
 
-// Promise: a statement with a false head is observed: the peer's log never had that checkpoint, or the checkpoint is younger than the statement's own
-// entry.
+// Promise: a statement with a false head is observed: the peer's log never had that checkpoint, or
+// the checkpoint is younger than the statement's own entry.
 func TestPeerHeadsAreChecked(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -398,8 +403,8 @@ func hideIn(t testing.TB, dir string, index uint64) string {
 	return dir
 }
 
-// Promise: a valid checkpoint of another party in an anchor accuses no other party. An anchor of another log than the sender's breaks a rule at its
-// own entry, before a difference and after it.
+// Promise: a valid checkpoint of another party in an anchor accuses no other party. An anchor of
+// another log than the sender's breaks a rule at its own entry, before a difference and after it.
 func TestAnchorOfAnotherLogAccusesNobody(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")

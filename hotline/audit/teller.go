@@ -30,7 +30,8 @@ type teller struct {
 	lines      lines
 }
 
-// shown reports whether an export reaches an entry of a party's log and must show the entry to the party with in a case.
+// shown reports whether an export reaches an entry of a party's log and must show the entry to the
+// party with in a case.
 type shown func(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool
 
 // rowKey is a statement and its addressee.
@@ -53,8 +54,9 @@ func newTeller(c *chain, h *Head, tmp string, others shown) *teller {
 		lines:  lines{open: map[hotline.ID]*openTest{}, tests: newSpool[LineTest](tmp, "tests")}}
 }
 
-// tell writes the event of one entry. verified means that the entry's signatures are valid; otherwise the event attributes no act to another party.
-// told means that another export of the log has given the event already; then only the progress of statements is updated.
+// tell writes the event of one entry. verified means that the entry's signatures are valid;
+// otherwise the event attributes no act to another party. told means that another export of the log
+// has given the event already; then only the progress of statements is updated.
 func (t *teller) tell(it *item, status hotline.Status, verified, told bool) error {
 	e := t.event(it, status)
 	if !verified && e.Type != "" && signs(it.content) {
@@ -149,7 +151,8 @@ func title(st *hotline.Statement) string {
 	return text
 }
 
-// forSeats returns the seats that a statement names, as the end of a sentence; "": the party as a whole.
+// forSeats returns the seats that a statement names, as the end of a sentence; "": the party as a
+// whole.
 func forSeats(h *hotline.Header) string {
 	switch {
 	case h.Seats == 0:
@@ -243,7 +246,8 @@ func (t *teller) received(e *Event, it *item, c *hotline.Received) {
 	}
 }
 
-// brought tells of a statement of a party without a log. The officer's machine gives the time of issue, this log that of the arrival.
+// brought tells of a statement of a party without a log. The officer's machine gives the time of
+// issue, this log that of the arrival.
 func (t *teller) brought(e *Event, it *item, c *hotline.Brought) {
 	e.Type = "brought"
 	st := it.facts.st
@@ -313,7 +317,8 @@ func (t *teller) due(e *Event, d *hotline.Due) {
 	}
 }
 
-// standing writes the event of a duty without a statement, about the line or the contact data. It returns false for other duties.
+// standing writes the event of a duty without a statement, about the line or the contact data. It
+// returns false for other duties.
 func (t *teller) standing(e *Event, d *hotline.Due) bool {
 	due := stamp(d.Due)
 	switch d.Duty {

@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// page writes the event of a page. The answers of its channels are the claim of the log's own party, which no other party can confirm.
+// page writes the event of a page. The answers of its channels are the claim of the log's own
+// party, which no other party can confirm.
 func (t *teller) page(e *Event, x *hotline.Page) {
 	e.Type = "page"
 	alarm := fmt.Sprintf("the rung of entry %d", x.Due)

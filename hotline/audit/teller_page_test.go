@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// wake acts as a leader with two channels: the first refuses the page, the second takes it, sometimes only after the duty is done.
+// wake acts as a leader with two channels: the first refuses the page, the second takes it,
+// sometimes only after the duty is done.
 func (p *peer) wake() {
 	p.w.t.Helper()
 	for _, x := range p.state.Pagings(p.w.now) {
@@ -29,7 +30,8 @@ func (p *peer) wake() {
 	}
 }
 
-// Promise: an auditor reads in plain words the people and channels of each page and the result, and a log with pages replays without an observation.
+// Promise: an auditor reads in plain words the people and channels of each page and the result, and
+// a log with pages replays without an observation.
 func TestPagesAreToldAndReplayed(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -50,7 +52,8 @@ func TestPagesAreToldAndReplayed(t *testing.T) {
 	}
 }
 
-// Promise: the end of a page without a recorded intention breaks the rules, like every entry that no decision makes.
+// Promise: the end of a page without a recorded intention breaks the rules, like every entry that
+// no decision makes.
 func TestForgedPageIsObserved(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")

@@ -31,8 +31,8 @@ type toldKey struct {
 	generation, index uint64
 }
 
-// bringTogether merges the facts about each statement and addressee from several exports of one log, since each may show facts that the others hide
-// (SPEC §10.5 rule 6).
+// bringTogether merges the facts about each statement and addressee from several exports of one
+// log, since each may show facts that the others hide (SPEC §10.5 rule 6).
 func (r *Report) bringTogether(logs []*judged) error {
 	if !slices.ContainsFunc(logs, func(j *judged) bool { return len(j.earlier) > 0 }) {
 		return nil

@@ -9,8 +9,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// track follows statements from the tender to the acknowledgement. The sender's log decides, since it holds the receiver's signatures for the later
-// times. The receiver's log counts only if the sender's log was not given. An act of another party counts only with a verified signature.
+// track follows statements from the tender to the acknowledgement. The sender's log decides, since
+// it holds the receiver's signatures for the later times. The receiver's log counts only if the
+// sender's log was not given. An act of another party counts only with a verified signature.
 func (t *teller) track(it *item, verified bool) error {
 	if _, own := it.content.(*hotline.Sent); !own && !verified {
 		return nil
@@ -99,7 +100,8 @@ func newRow(st *hotline.Statement, to hotline.Party, sequence, generation, index
 		Generation: generation, TenderedAs: index, Case: caseKey(st.InCase())}}
 }
 
-// acknowledge notes an acknowledgement for some seats. The statement is acknowledged at the time of the last one.
+// acknowledge notes an acknowledgement for some seats. The statement is acknowledged at the time of
+// the last one.
 func (w *row) acknowledge(by hotline.Seats, at hotline.Time) {
 	if w.seats &^= by; w.seats == 0 {
 		w.Acknowledged = at
@@ -157,8 +159,8 @@ func (t *teller) end() error {
 	return errors.Join(t.ladder.tell(len(t.ladder.open)), t.lines.tell(len(t.lines.open)), t.rows.finish(), t.ladder.rungs.finish(), t.lines.tests.finish(), t.events.finish())
 }
 
-// statuses holds the status of the newest statements and due entries, at most 2 maxOpenRows of them, because later entries refer to them without
-// their status.
+// statuses holds the status of the newest statements and due entries, at most 2 maxOpenRows of
+// them, because later entries refer to them without their status.
 type statuses struct {
 	statements, older map[hotline.ID]hotline.Status
 	dues, earlier     map[uint64]hotline.Status
@@ -191,7 +193,8 @@ func (s *statuses) of(it *item) hotline.Status {
 	return 0
 }
 
-// reached completes a statement from the receiver's log, if the sender's log shows no answer. rejected is the code of the receiver's reject, or "".
+// reached completes a statement from the receiver's log, if the sender's log shows no answer.
+// rejected is the code of the receiver's reject, or "".
 func (t *teller) reached(id hotline.ID, to hotline.Party, at hotline.Time, rejected hotline.Code) {
 	if w := t.open[rowKey{id, to}]; w != nil && w.Received == 0 {
 		w.Received, w.Rejected = at, rejected

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// unseenPlace is a signed place that no export reaches, with the number of the log that holds the signature. It can be compared only with other
-// signatures.
+// unseenPlace is a signed place that no export reaches, with the number of the log that holds the
+// signature. It can be compared only with other signatures.
 type unseenPlace struct {
 	Holder uint64
 	proof
@@ -19,7 +19,8 @@ func compareUnseen(a, b *unseenPlace) int {
 		cmp.Compare(a.Holder, b.Holder), cmp.Compare(a.Own, b.Own))
 }
 
-// unsee keeps a signed place. It ignores a head in a statement: only the statement's sender has signed it, so it proves nothing about the log.
+// unsee keeps a signed place. It ignores a head in a statement: only the statement's sender has
+// signed it, so it proves nothing about the log.
 func (c *crossing) unsee(holder int, p *proof) error {
 	if p.Kind == headProof {
 		return nil
@@ -45,8 +46,8 @@ func (f *unseenFound) note(a, b *unseenPlace) {
 	}
 }
 
-// unseenPlaces compares the signed places that no export reaches with each other and with earlier shown entries. Each size has one tree (SPEC §7.5),
-// and time never goes back (SPEC §6.1).
+// unseenPlaces compares the signed places that no export reaches with each other and with earlier
+// shown entries. Each size has one tree (SPEC §7.5), and time never goes back (SPEC §6.1).
 func (c *crossing) unseenPlaces() error {
 	var log unseenLog
 	for p, err := range c.unseen.all() {
@@ -135,8 +136,9 @@ func (c *crossing) signature(p *unseenPlace) string {
 	return fmt.Sprintf("%s is in entry %d of %s", what, p.Own, c.logs[p.Holder].x.head.Party)
 }
 
-// entitled observes a peer that logged and tendered a statement under an officer's key that was not in force (SPEC §3.5). Both ledgers judge the key
-// by the peer's directory and the time of the peer's entry, so an honest peer would have refused the statement.
+// entitled observes a peer that logged and tendered a statement under an officer's key that was not
+// in force (SPEC §3.5). Both ledgers judge the key by the peer's directory and the time of the
+// peer's entry, so an honest peer would have refused the statement.
 func (j *judged) entitled(it *item, c *hotline.Received) {
 	if j.stopped || c.Code != hotline.CodeRevoked && c.Code != hotline.CodeExpired {
 		return
@@ -160,8 +162,8 @@ func (j *judged) author(f *facts) string {
 	return "an officer"
 }
 
-// opens keeps an own case that a statement names but the log never opens. The replay observes the consequences. A pair export may hide the opening
-// entry, so it is not judged.
+// opens keeps an own case that a statement names but the log never opens. The replay observes the
+// consequences. A pair export may hide the opening entry, so it is not judged.
 func (j *judged) opens(it *item) {
 	st := it.facts.st
 	if st == nil || st.Header.Case == nil || st.Header.Case.Party != j.x.head.Party || j.x.head.Kind != Full || j.stopped {
@@ -175,7 +177,8 @@ func (j *judged) opens(it *item) {
 	}
 }
 
-// named observes a party that receipted a statement in its own case although its log never opens the case.
+// named observes a party that receipted a statement in its own case although its log never opens
+// the case.
 func (c *crossing) named(of *judged, self hotline.Party, p *proof) {
 	if p.Kind == receiptProof && of.unopened.Party != "" && p.Case == of.unopened.Key() {
 		of.observe(observe(OpeningNotInLog, p.Party, p.Index, fmt.Sprintf("%s signed that it received %s %s in case %s, which it opened; no entry before opens that case (the signature is in entry %d of %s)",

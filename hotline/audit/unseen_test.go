@@ -15,7 +15,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// sentTo returns a world in which XB has logged a number of detections and then a text that a third party holds.
+// sentTo returns a world in which XB has logged a number of detections and then a text that a third
+// party holds.
 func sentTo(t testing.TB, wait hotline.Time, to hotline.Party, detections int) *world {
 	w := newWorld(t, terms(), "XA", "XB", "XC")
 	w.pass(wait)
@@ -27,7 +28,8 @@ func sentTo(t testing.TB, wait hotline.Time, to hotline.Party, detections int) *
 	return w
 }
 
-// Promise: if a party shows two logs to two others, their logs alone prove the fork: the party signed two trees of one size.
+// Promise: if a party shows two logs to two others, their logs alone prove the fork: the party
+// signed two trees of one size.
 func TestTwoLogsAreProvenWithoutEither(t *testing.T) {
 	t.Parallel()
 	one, two := sentTo(t, minute, "XA", 1), sentTo(t, minute, "XC", 1)
@@ -50,7 +52,8 @@ func TestTwoLogsAreProvenWithoutEither(t *testing.T) {
 	}
 }
 
-// Promise: a party's own signatures for earlier entries prove a back-dated entry, without the party's log.
+// Promise: a party's own signatures for earlier entries prove a back-dated entry, without the
+// party's log.
 func TestTimeThatGoesBackIsProvenWithoutTheLog(t *testing.T) {
 	t.Parallel()
 	late, early := sentTo(t, 60*minute, "XA", 0), sentTo(t, minute, "XC", 1)
@@ -60,10 +63,12 @@ func TestTimeThatGoesBackIsProvenWithoutTheLog(t *testing.T) {
 		t.Errorf("observed %+v", o)
 	}
 	near := sentTo(t, 5*minute, "XA", 0)
-	wantFound(t, audited(t, near.at("XA").export(), early.at("XC").export())) // within the permitted difference of clocks
+	// within the permitted difference of clocks
+	wantFound(t, audited(t, near.at("XA").export(), early.at("XC").export()))
 }
 
-// Promise: signatures in many honest logs do not contradict each other, even if the logs are given one at a time.
+// Promise: signatures in many honest logs do not contradict each other, even if the logs are given
+// one at a time.
 func TestUnseenPlacesOfAnHonestWorldContradictNothing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -89,8 +94,9 @@ func TestUnseenPlacesOfAnHonestWorldContradictNothing(t *testing.T) {
 	}
 }
 
-// Promise: a checkpoint in an anchor covers a tree and no single entry. Beside the tender for the last entry of the same tree it accuses no party. A
-// checkpoint of another tree proves a fork, and the text names its place.
+// Promise: a checkpoint in an anchor covers a tree and no single entry. Beside the tender for the
+// last entry of the same tree it accuses no party. A checkpoint of another tree proves a fork, and
+// the text names its place.
 func TestAnchorBesideATenderOfItsSize(t *testing.T) {
 	t.Parallel()
 	for name, fork := range map[string]bool{"the same tree": false, "another tree": true} {
@@ -118,7 +124,8 @@ func TestAnchorBesideATenderOfItsSize(t *testing.T) {
 	}
 }
 
-// Promise: values come in order from memory and from files. Equal values keep the order of adding, and each call yields the same.
+// Promise: values come in order from memory and from files. Equal values keep the order of adding,
+// and each call yields the same.
 func TestSorterIsStable(t *testing.T) {
 	t.Parallel()
 	s := newSorter(t.TempDir(), "values", func(a, b *delay) int { return cmp.Compare(a.Group, b.Group) })
@@ -157,7 +164,8 @@ func (p *peer) slip(st *hotline.Statement, n uint64, to ...hotline.Party) {
 	p.results[st.ID] = &ledger.Result{ID: st.ID, Index: tree.Size - 1, Root: tree.Root(), Path: tree.LastProof()}
 }
 
-// Promise: if a sender tenders a statement under a revoked key, the log of the party that rejects it proves the fault.
+// Promise: if a sender tenders a statement under a revoked key, the log of the party that rejects
+// it proves the fault.
 func TestRevokedKeyIsProvenByTheTender(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -190,8 +198,9 @@ func (p *peer) asks(to ...hotline.Party) *hotline.Statement {
 	return p.By(p.Header(hotline.KindInquiry, p.w.now, hotlinetest.To(to...)), &hotline.Inquiry{Questions: []string{"Until when?"}}, "O1", "R1")
 }
 
-// Promise: if a party tenders one statement from two places of its log, the receiver's log names it, from a full or a partial export. The receiver
-// logged both tenders and rejected one, and is not accused.
+// Promise: if a party tenders one statement from two places of its log, the receiver's log names
+// it, from a full or a partial export. The receiver logged both tenders and rejected one, and is
+// not accused.
 func TestOneStatementInTwoPlacesIsProvenByTheTenders(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -232,7 +241,8 @@ func TestOneStatementInTwoPlacesIsProvenByTwoAddressees(t *testing.T) {
 	wantCodes(t, audited(t, b.export(), c.export()), "statement-repeated@XA")
 }
 
-// Promise: if a party leaves the detection of its case out of its log, its receipts for later statements of the case prove it.
+// Promise: if a party leaves the detection of its case out of its log, its receipts for later
+// statements of the case prove it.
 func TestLeftOutDetectionIsProvenByTheReceipts(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")

@@ -44,8 +44,9 @@ func wantVerdicts(t testing.TB, list []Verdict, want ...string) {
 
 func owed(v *Verdict) bool { return v.Role == Owed }
 
-// Promise: every duty is reported once, under the party that owed it, with its deadline, its end and the other side's view. A late duty has its
-// signed reason. An open duty is running or not done at the end of the log.
+// Promise: every duty is reported once, under the party that owed it, with its deadline, its end
+// and the other side's view. A late duty has its signed reason. An open duty is running or not done
+// at the end of the log.
 func TestVerdictsOfOneCase(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, hotlinetest.Terms("crisis"), "XA", "XB")
@@ -94,7 +95,8 @@ func TestVerdictsOfOneCase(t *testing.T) {
 	wantVerdicts(t, alone, "XA: provisional supplement not-done", "XA: provisional report-final running")
 }
 
-// Promise: if two honest logs judge a duty differently, it is reported once, by the log of the party that owed it, with the other view beside it.
+// Promise: if two honest logs judge a duty differently, it is reported once, by the log of the
+// party that owed it, with the other view beside it.
 func TestVerdictBesideAnotherView(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, hotlinetest.Terms("crisis"), "XA", "XB")
@@ -148,7 +150,8 @@ func TestVerdictsOfAnExerciseThatIsRetracted(t *testing.T) {
 	}
 }
 
-// Promise: a duty that a retraction ends after its deadline was overdue, and is never reported as done late.
+// Promise: a duty that a retraction ends after its deadline was overdue, and is never reported as
+// done late.
 func TestWhatIsRetractedLateIsNotToldAsDone(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -170,8 +173,9 @@ func TestWhatIsRetractedLateIsNotToldAsDone(t *testing.T) {
 	}
 }
 
-// Promise: after an alert to one party and its retraction, the other named parties may stay without an alert only after a new assessment. All of them
-// see it, and it withdraws the duty before or after its deadline. Every export shows an overdue duty.
+// Promise: after an alert to one party and its retraction, the other named parties may stay without
+// an alert only after a new assessment. All of them see it, and it withdraws the duty before or
+// after its deadline. Every export shows an overdue duty.
 func TestWhoWasNamedAndNeverToldSeesTheAssessmentAnew(t *testing.T) {
 	t.Parallel()
 	for wait, lapses := range map[hotline.Time][]string{minute: nil, 61 * minute: {"alert-overdue@XA"}} {
@@ -202,8 +206,9 @@ func TestWhoWasNamedAndNeverToldSeesTheAssessmentAnew(t *testing.T) {
 	}
 }
 
-// Promise: when a party becomes an observer, duties towards it are lifted, and every full or partial log gives the reason. A duty of that party stays
-// overdue if its deadline had passed before.
+// Promise: when a party becomes an observer, duties towards it are lifted, and every full or
+// partial log gives the reason. A duty of that party stays overdue if its deadline had passed
+// before.
 func TestVerdictsTowardsOneThatObservesNow(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, hotlinetest.Terms("crisis"), "XA", "XB", "XC")
@@ -224,7 +229,8 @@ func TestVerdictsTowardsOneThatObservesNow(t *testing.T) {
 	for _, p := range []*peer{a, b, c} {
 		p.tick()
 	}
-	a.do(&ledger.Command{Type: ledger.Document, Document: a.SignDirectory(a.Page(2))}) // a common entry, so that every export shows the new time
+	// a common entry, so that every export shows the new time
+	a.do(&ledger.Command{Type: ledger.Document, Document: a.SignDirectory(a.Page(2))})
 	towards := func(v *Verdict) bool { return v.Peer == "XC" && v.Role == Owed }
 	for _, dirs := range [][]string{{a.export(), b.export(), c.export()}, {a.export()}, {a.pair("XC")}} {
 		list := verdictsOf(t, audited(t, dirs...), towards)
@@ -242,13 +248,14 @@ func TestVerdictsTowardsOneThatObservesNow(t *testing.T) {
 	}
 }
 
-// Promise: a duty that demands or follows an alert has that alert with its provable interval. The report has the median width of all alerts'
-// intervals and the number of unbounded ones.
+// Promise: a duty that demands or follows an alert has that alert with its provable interval. The
+// report has the median width of all alerts' intervals and the number of unbounded ones.
 func TestVerdictsWithTheirNotification(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
 	a, b := w.at("XA"), w.at("XB")
-	first := w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"}) // the log of XA holds no signature of XB before this alert
+	// the log of XA holds no signature of XB before this alert
+	first := w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
 	a.send(first, "XB")
 	w.pass(3 * minute)
 	second := w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
@@ -275,7 +282,8 @@ func TestVerdictsWithTheirNotification(t *testing.T) {
 	}
 }
 
-// Promise: a pair export gives the same duties as the full export and names its limits. Beside the full export of the same log no duty appears twice.
+// Promise: a pair export gives the same duties as the full export and names its limits. Beside the
+// full export of the same log no duty appears twice.
 func TestVerdictsOfPairExports(t *testing.T) {
 	t.Parallel()
 	w := three(t)
@@ -313,7 +321,8 @@ func TestVerdictsOfPairExports(t *testing.T) {
 	}
 }
 
-// Promise: after a difference the outcome of a duty is not judged: the report calls it neither done nor missed.
+// Promise: after a difference the outcome of a duty is not judged: the report calls it neither done
+// nor missed.
 func TestVerdictsAfterADifference(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// WriteVerdicts writes the duties that keep accepts, for people; a nil keep accepts all. Without how.All, clocks of the line without a fault are left
-// out.
+// WriteVerdicts writes the duties that keep accepts, for people; a nil keep accepts all. Without
+// how.All, clocks of the line without a fault are left out.
 func (r *Report) WriteVerdicts(w io.Writer, how Text, keep func(*Verdict) bool) error {
 	list := newVerdictList(w, how)
 	for v, err := range filtered(r.withFloods(), keep) {
@@ -165,7 +165,8 @@ func (r *Report) writeWidths(b *bufio.Writer) {
 	fmt.Fprintln(b)
 }
 
-// WriteVerdictsJSON writes one JSON object: the fields of Report, then the array verdicts of the duties that keep accepts; a nil keep accepts all.
+// WriteVerdictsJSON writes one JSON object: the fields of Report, then the array verdicts of the
+// duties that keep accepts; a nil keep accepts all.
 func (r *Report) WriteVerdictsJSON(w io.Writer, keep func(*Verdict) bool) error {
 	return r.writeObject(w, func(b *bufio.Writer) error { return writeArray(b, "verdicts", filtered(r.withFloods(), keep)) })
 }
@@ -202,5 +203,6 @@ func filtered[T any](all iter.Seq2[T, error], keep func(*T) bool) iter.Seq2[T, e
 	}
 }
 
-// Concerns reports whether a party owed the duty or waited for it, or the duty is a clock towards that party.
+// Concerns reports whether a party owed the duty or waited for it, or the duty is a clock towards
+// that party.
 func (v *Verdict) Concerns(p hotline.Party) bool { return v.Party == p || v.Peer == p }

@@ -24,12 +24,13 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// The verifier in testdata/verifier shares no code with this package: it was written in another language, with other libraries, from SPEC. Both must
-// judge alike.
+// The verifier in testdata/verifier shares no code with this package: it was written in another
+// language, with other libraries, from SPEC. Both must judge alike.
 
 const verifierDir = "../testdata/verifier"
 
-// otherVerifier is a running process of the verifier, which judges one export at a time. The end of the tests closes its input and ends the process.
+// otherVerifier is a running process of the verifier, which judges one export at a time. The end of
+// the tests closes its input and ends the process.
 type otherVerifier struct {
 	sync.Mutex
 	ask   *json.Encoder
@@ -56,7 +57,8 @@ var startVerifier = sync.OnceValues(func() (*otherVerifier, error) {
 	return &otherVerifier{ask: json.NewEncoder(in), reply: json.NewDecoder(out)}, cmd.Start()
 })
 
-// verifier returns the other verifier. It skips the test if the other verifier cannot run, unless the environment requires it.
+// verifier returns the other verifier. It skips the test if the other verifier cannot run, unless
+// the environment requires it.
 func verifier(t *testing.T) *otherVerifier {
 	t.Helper()
 	long.Test(t, "the other verifier is slow")
@@ -100,7 +102,8 @@ func lapsesOf(list []Observation) map[uint64]Code {
 	return m
 }
 
-// judge returns the other verifier's judgement of an export. The zero convention stands for the one in the log.
+// judge returns the other verifier's judgement of an export. The zero convention stands for the one
+// in the log.
 func (v *otherVerifier) judge(t *testing.T, dir string, convention hotline.ID) *seen {
 	t.Helper()
 	return v.judgeWith(t, dir, convention, nil)
@@ -132,7 +135,8 @@ func (v *otherVerifier) judgeWith(t *testing.T, dir string, convention hotline.I
 	return s
 }
 
-// bothJudge fails unless both verifiers give the same exit code, root, lapses and first broken rule for an export.
+// bothJudge fails unless both verifiers give the same exit code, root, lapses and first broken rule
+// for an export.
 func bothJudge(t *testing.T, other *otherVerifier, dir string) *seen {
 	t.Helper()
 	theirs := other.judge(t, dir, hotline.ID{})
@@ -162,7 +166,8 @@ func bothJudge(t *testing.T, other *otherVerifier, dir string) *seen {
 	return theirs
 }
 
-// Promise: both verifiers find the same root and lapses in an honest log, and every proof in it is valid for both.
+// Promise: both verifiers find the same root and lapses in an honest log, and every proof in it is
+// valid for both.
 func TestTheOtherVerifierAgreesOnHonestExports(t *testing.T) {
 	t.Parallel()
 	node := verifier(t)
@@ -421,8 +426,9 @@ func TestTheOtherVerifierFindsForgeries(t *testing.T) {
 	}
 }
 
-// Promise: if a sender signed another tree than the shown one, in a tender beside a receipt or in an anchor, both report the same code at the same
-// place. If the tender is not the receipted one, the receipt is invalid.
+// Promise: if a sender signed another tree than the shown one, in a tender beside a receipt or in
+// an anchor, both report the same code at the same place. If the tender is not the receipted one,
+// the receipt is invalid.
 func TestTheOtherVerifierFindsForksInOneLog(t *testing.T) {
 	t.Parallel()
 	node := verifier(t)
@@ -436,7 +442,8 @@ func TestTheOtherVerifierFindsForksInOneLog(t *testing.T) {
 		entries[1] = reenter(t, entries[1], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 })
 		return entries
 	}
-	tender := a.exportOf(rewrite(a.entries)) // contradicts two statements; the lower place is reported
+	// contradicts two statements; the lower place is reported
+	tender := a.exportOf(rewrite(a.entries))
 	entries := slices.Clone(a.entries)
 	i := last(t, entries, hotline.EntryReceipted)
 	entries[i] = reenter(t, entries[i], func(_ *hotline.Entry, c any) {
@@ -512,7 +519,8 @@ func TestTheOtherVerifierHoldsClosingsToWhatWasSigned(t *testing.T) {
 	}
 }
 
-// shifted returns an Ed25519 signature with a point of order 2 added to R. It is valid only by the equation with the cofactor.
+// shifted returns an Ed25519 signature with a point of order 2 added to R. It is valid only by the
+// equation with the cofactor.
 func shifted(t *testing.T, seed [32]byte, msg []byte) []byte {
 	t.Helper()
 	scalar := func(parts ...[]byte) *edwards25519.Scalar {
@@ -540,7 +548,8 @@ func shifted(t *testing.T, seed [32]byte, msg []byte) []byte {
 	return append(point.Bytes(), edwards25519.NewScalar().MultiplyAdd(k, secret, nonce).Bytes()...)
 }
 
-// Promise: each signature is valid for both verifiers or for neither, since both use the same equation of RFC 8032 (SPEC §3.1).
+// Promise: each signature is valid for both verifiers or for neither, since both use the same
+// equation of RFC 8032 (SPEC §3.1).
 func TestBothVerifiersKnowOneEquation(t *testing.T) {
 	t.Parallel()
 	node := verifier(t)

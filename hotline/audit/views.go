@@ -6,8 +6,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// The ledger of the party that owes a duty judges it; the waiting party's ledger keeps a provisional view (SPEC §6.3). Two honest ledgers may differ
-// if an act was done in time and delivered late. The auditor reports each difference for the reader to judge.
+// The ledger of the party that owes a duty judges it; the waiting party's ledger keeps a
+// provisional view (SPEC §6.3). Two honest ledgers may differ if an act was done in time and
+// delivered late. The auditor reports each difference for the reader to judge.
 
 // View is a duty that the waiting party's log calls overdue and the debtor's log does not.
 type View struct {
@@ -64,7 +65,8 @@ func (o *overdues) note(due *hotline.Due, entry uint64, inCase string) {
 	}
 }
 
-// views compares each duty awaited in vain with the debtor's log, if that log was given, was judged to its end, and reaches beyond the deadline.
+// views compares each duty awaited in vain with the debtor's log, if that log was given, was judged
+// to its end, and reaches beyond the deadline.
 func (c *crossing) views() {
 	for _, j := range c.logs {
 		for _, w := range j.overdues.waited {
@@ -81,7 +83,8 @@ func (c *crossing) views() {
 	}
 }
 
-// judgedPast reports whether a log of the party that owes the duty, as shown to the waiting party, was judged beyond the deadline.
+// judgedPast reports whether a log of the party that owes the duty, as shown to the waiting party,
+// was judged beyond the deadline.
 func (c *crossing) judgedPast(w waited, by hotline.Party) bool {
 	past := false
 	for _, j := range c.logs {

@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: a receipt committed without a majority of clocks has the last permitted time, and contradicts no other time.
+// Promise: a receipt committed without a majority of clocks has the last permitted time, and
+// contradicts no other time.
 func TestUnprovenTimeOfAReceiptContradictsNothing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, hotlinetest.Terms("crisis"), "XA", "XB")
@@ -24,8 +25,9 @@ func TestUnprovenTimeOfAReceiptContradictsNothing(t *testing.T) {
 	wantFound(t, audited(t, a.export(), b.export()))
 }
 
-// Promise: if only the waiting party's log calls a duty overdue, the report gives a difference of views and no lapse. There is no difference if the
-// other log also calls the duty overdue, or ends before the deadline.
+// Promise: if only the waiting party's log calls a duty overdue, the report gives a difference of
+// views and no lapse. There is no difference if the other log also calls the duty overdue, or ends
+// before the deadline.
 func TestTwoViewsOfOneDuty(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

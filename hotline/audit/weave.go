@@ -9,8 +9,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// weave holds two times for every leaf of every log: the latest time before which the leaf cannot have existed, and the earliest time by which it did
-// (SPEC §7.10). Only signatures of other parties count.
+// weave holds two times for every leaf of every log: the latest time before which the leaf cannot
+// have existed, and the earliest time by which it did (SPEC §7.10). Only signatures of other
+// parties count.
 type weave struct {
 	logs   map[logKey][]*array[bounds] // by log, one for each export, in the order given
 	tables []*array[bounds]            // by number of the export
@@ -81,8 +82,9 @@ func (w *weave) close() {
 	}
 }
 
-// knowledge records the earliest possible time of the entry that holds a tender, a receipt or an anchor: the time of the signature in it. A receipt
-// also covers the own statement, if the tender under it belongs to this log.
+// knowledge records the earliest possible time of the entry that holds a tender, a receipt or an
+// anchor: the time of the signature in it. A receipt also covers the own statement, if the tender
+// under it belongs to this log.
 func (c *crossing) knowledge(holder int, p *proof) error {
 	by := p.Party
 	if p.Kind == anchorProof {
@@ -104,7 +106,8 @@ func (c *crossing) knowledge(holder int, p *proof) error {
 	return c.weave.seen(holder, p.Stated, p.Party, p.Time)
 }
 
-// sighting records the time by which log n had reached the place of a true proof. k is the mark of the last covered leaf.
+// sighting records the time by which log n had reached the place of a true proof. k is the mark of
+// the last covered leaf.
 func (c *crossing) sighting(holder, n int, p *proof, k mark) error {
 	of, self := c.logs[n].x.head.Party, c.logs[holder].x.head.Party
 	if p.isHead() && k.shown && !k.unproven && of != self {
@@ -162,10 +165,12 @@ type cosignature struct {
 // maxSeconds is the last second with a time in milliseconds. A later cosignature bounds nothing.
 const maxSeconds = math.MaxInt64/1000 - 1
 
-// wholeSecond is the time from the beginning of a cosignature's second to its end. A sighting counts up to the end (SPEC §7.10 rule 4).
+// wholeSecond is the time from the beginning of a cosignature's second to its end. A sighting
+// counts up to the end (SPEC §7.10 rule 4).
 const wholeSecond hotline.Time = 999
 
-// cosignatures returns the found cosignatures, each once, with the parties of their witnesses. Cosignatures later than maxSeconds are left out.
+// cosignatures returns the found cosignatures, each once, with the parties of their witnesses.
+// Cosignatures later than maxSeconds are left out.
 func (c *chain) cosignatures(found []tlog.Cosignature) (list []cosignature) {
 	for p := range c.directories {
 		for _, line := range found {
@@ -177,7 +182,8 @@ func (c *chain) cosignatures(found []tlog.Cosignature) (list []cosignature) {
 	return list
 }
 
-// cosignedBefore observes a cosignature that is older than the last entry under it by more than clocks may differ.
+// cosignedBefore observes a cosignature that is older than the last entry under it by more than
+// clocks may differ.
 func (j *judged) cosignedBefore(index uint64, k mark, s cosignature) {
 	end := s.time + wholeSecond
 	if early(k, s) {
@@ -206,7 +212,9 @@ func (j *judged) keepAnchor(it *item) error {
 	}
 	found, err := j.chain.anchored(sent.Anchor, from, generation, index, d.Log)
 	if err != nil {
-		return nil // the anchor is of another log or of a later checkpoint, which is observed elsewhere, or its directories are not proven here: it bounds nothing
+		// the anchor is of another log or of a later checkpoint, which is observed elsewhere, or
+		// its directories are not proven here: it bounds nothing
+		return nil
 	}
 	a, err := hotline.ParseAnchor(sent.Anchor)
 	if err != nil {
@@ -216,7 +224,8 @@ func (j *judged) keepAnchor(it *item) error {
 	for _, s := range j.chain.cosignatures(found) {
 		p.By, p.Time = s.by, s.time
 		if !p.OwnUnproven && tooEarly(p.OwnTime, p.Time) {
-			// Only the sender is named: its ledger must leave out such an anchor (SPEC §7.13 rule 3), so the witness's time does not matter.
+			// Only the sender is named: its ledger must leave out such an anchor (SPEC §7.13 rule
+			// 3), so the witness's time does not matter.
 			j.disagree(BackDated, from, index, "", fmt.Sprintf("statement %s was logged at %s, but stands on a cosignature of %s of %s, which a ledger that keeps the rules leaves out",
 				f.st.ID.Short(), stamp(p.OwnTime), s.by, stamp(p.Time)))
 		}
@@ -235,7 +244,8 @@ func (c *crossing) anchor(holder, n int, p *proof, k mark) error {
 	return nil
 }
 
-// bounds holds the latest knowledge and the earliest sighting of one leaf, and the numbers of their signers. Zero is unbounded.
+// bounds holds the latest knowledge and the earliest sighting of one leaf, and the numbers of their
+// signers. Zero is unbounded.
 type bounds struct {
 	after, before     hotline.Time
 	afterBy, beforeBy uint32

@@ -49,8 +49,9 @@ func (p *peer) witness(of hotline.Party, note []byte) {
 	p.do(&ledger.Command{Type: ledger.Witness, Witnessed: &hotline.Witnessed{Heads: []hotline.WitnessedHead{{Party: of, Checkpoint: note}}}})
 }
 
-// Promise: a witness counts once, and only with both its keys. A third party is independent, the other side of a pair export is not. With only two
-// parties the report says that there is no independent witness.
+// Promise: a witness counts once, and only with both its keys. A third party is independent, the
+// other side of a pair export is not. With only two parties the report says that there is no
+// independent witness.
 func TestWitnessesAreCounted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -87,8 +88,9 @@ func TestWitnessesAreCounted(t *testing.T) {
 	}
 }
 
-// Promise: the log of an observer holds only common and witnessed entries, and gives no observation. It can prove a fork of a log that it witnessed,
-// and its cosignature is independent of every pair.
+// Promise: the log of an observer holds only common and witnessed entries, and gives no
+// observation. It can prove a fork of a log that it witnessed, and its cosignature is independent
+// of every pair.
 func TestObserverWitnessesForTwoParties(t *testing.T) {
 	t.Parallel()
 	w := newObserved(t, terms(), []hotline.Party{"XC"}, "XA", "XB", "XC")
@@ -123,7 +125,8 @@ func TestObserverWitnessesForTwoParties(t *testing.T) {
 	wantFound(t, audited(t, a.exportOf(rewritten), c.export()), "fork@XA")
 }
 
-// Promise: a cosigned checkpoint that is not the log's, or bears a forged line, makes the export unusable.
+// Promise: a cosigned checkpoint that is not the log's, or bears a forged line, makes the export
+// unusable.
 func TestForgedCosignedCheckpointIsUnusable(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -143,7 +146,8 @@ func TestForgedCosignedCheckpointIsUnusable(t *testing.T) {
 	unusableWith(t, "two histories", Options{}, with(t, a.export(), other))
 }
 
-// Promise: a log that was rewritten after another party had recorded its checkpoint is a fork, proven by that record.
+// Promise: a log that was rewritten after another party had recorded its checkpoint is a fork,
+// proven by that record.
 func TestWitnessedEntryProvesAFork(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -164,7 +168,8 @@ func renewed(p *peer, change func(*hotline.Directory)) *ledger.Command {
 	return &ledger.Command{Type: ledger.Document, Document: p.SignDirectory(page)}
 }
 
-// Promise: a cosigned checkpoint stays valid after the log has changed its key, because the checkpoint has the key of its time.
+// Promise: a cosigned checkpoint stays valid after the log has changed its key, because the
+// checkpoint has the key of its time.
 func TestCosignedUnderTheKeyBefore(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -186,8 +191,8 @@ func TestCosignedUnderTheKeyBefore(t *testing.T) {
 	unusableWith(t, FileCosigned, Options{}, with(t, a.export(), foreign))
 }
 
-// Promise: a witness that changed its keys after cosigning still counts, if both keys come from one directory. One key from each of two directories
-// is not enough.
+// Promise: a witness that changed its keys after cosigning still counts, if both keys come from one
+// directory. One key from each of two directories is not enough.
 func TestCosignedWithTheWitnessKeysBefore(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")

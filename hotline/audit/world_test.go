@@ -25,7 +25,8 @@ func sweep(t *testing.T) {
 
 const minute = hotline.Time(60_000)
 
-// world is a few parties with ledgers in memory. The test moves the time and delivers the statements.
+// world is a few parties with ledgers in memory. The test moves the time and delivers the
+// statements.
 type world struct {
 	t       testing.TB
 	now     hotline.Time
@@ -208,7 +209,8 @@ func (p *peer) prove(r *ledger.Result, c hotline.Claims) []byte {
 	return b
 }
 
-// deliver delivers a statement to a peer and returns the receipt, nil if the peer rejected it. The sender has not logged the receipt yet.
+// deliver delivers a statement to a peer and returns the receipt, nil if the peer rejected it. The
+// sender has not logged the receipt yet.
 func (p *peer) deliver(st *hotline.Statement, to hotline.Party) (receipt, tender []byte) {
 	p.w.t.Helper()
 	q := p.w.at(to)
@@ -332,7 +334,8 @@ func audited(t testing.TB, dirs ...string) *Report {
 	return r
 }
 
-// found returns the observations as code@party, or code@party|other if they name two possible parties.
+// found returns the observations as code@party, or code@party|other if they name two possible
+// parties.
 func found(r *Report) []string {
 	list := []string{}
 	for _, o := range r.Observations {

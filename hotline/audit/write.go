@@ -175,7 +175,8 @@ func writeStatement(b *bufio.Writer, s *Statement, how Text) {
 	fmt.Fprintln(b)
 }
 
-// WriteJSON writes one JSON object: the fields of Report, then the arrays statements (of Statement) and chronology (of Event).
+// WriteJSON writes one JSON object: the fields of Report, then the arrays statements (of Statement)
+// and chronology (of Event).
 func (r *Report) WriteJSON(w io.Writer) error {
 	return r.writeObject(w,
 		func(b *bufio.Writer) error { return writeArray(b, "statements", r.Statements()) },

@@ -1,5 +1,6 @@
-// Command cborgen writes wire_gen.go in the package of the current directory: a Written method for each type named on the command line, made from the
-// type's cbor tags. A Written method reads and writes a value faster than the general codec (wire.go of package hotline). Start with generate.
+// Command cborgen writes wire_gen.go in the package of the current directory: a Written method for
+// each type named on the command line, made from the type's cbor tags. A Written method reads and
+// writes a value faster than the general codec (wire.go of package hotline). Start with generate.
 package main
 
 import (
@@ -31,8 +32,9 @@ func main() {
 type generator struct {
 	pkg   *types.Package
 	names []string
-	home  bool   // the package is hotline itself, with access to the unexported functions of wire.go
-	from  string // package qualifier of the exported functions
+	// the package is hotline itself, with access to the unexported functions of wire.go
+	home bool
+	from string // package qualifier of the exported functions
 }
 
 func generate(names []string) error {
@@ -59,8 +61,8 @@ func generate(names []string) error {
 	return os.WriteFile(output, text, 0o644)
 }
 
-// load returns the types of the package in the current directory. The package does not compile without its generated file, so
-// load ignores type errors.
+// load returns the types of the package in the current directory. The package does not compile
+// without its generated file, so load ignores type errors.
 func load() (*types.Package, error) {
 	if build.Default.GOROOT == "" {
 		return nil, errors.New("GOROOT is not set: start cborgen with go generate")

@@ -1,9 +1,11 @@
-// Package codebook renders the codes of the protocol, and its fixed texts, in the six official languages of the United Nations (SPEC §10.4). Codes
-// are signed, renderings are not, so an officer reads another party's alert without a translation.
+// Package codebook renders the codes of the protocol, and its fixed texts, in the six official
+// languages of the United Nations (SPEC §10.4). Codes are signed, renderings are not, so an officer
+// reads another party's alert without a translation.
 //
-// Start with Open, which returns the Book of a language. Book.Word, Book.Fixed and Book.Say render codes, fixed texts and sentences; MarkOf returns
-// the sign and colour of a status. The texts are in text/LANGUAGE.toml, one line for each code, and are part of the program. A code without a text in
-// some language, or with other slots there, fails this package's test.
+// Start with Open, which returns the Book of a language. Book.Word, Book.Fixed and Book.Say render
+// codes, fixed texts and sentences; MarkOf returns the sign and colour of a status. The texts are
+// in text/LANGUAGE.toml, one line for each code, and are part of the program. A code without a text
+// in some language, or with other slots there, fails this package's test.
 package codebook
 
 import (
@@ -44,7 +46,8 @@ func ParseLanguage(tag string) (Language, bool) {
 	return l, slices.Contains(Languages, l)
 }
 
-// Direction returns the direction in which the language is written, as the dir attribute of HTML: ltr or rtl.
+// Direction returns the direction in which the language is written, as the dir attribute of HTML:
+// ltr or rtl.
 func (l Language) Direction() string {
 	if l == Arabic {
 		return "rtl"
@@ -70,7 +73,8 @@ var books = func() map[Language]func() *Book {
 	return m
 }()
 
-// Open returns the book of one of Languages. It panics for another language and for an unreadable file: both are faults of the program.
+// Open returns the book of one of Languages. It panics for another language and for an unreadable
+// file: both are faults of the program.
 func Open(l Language) *Book {
 	open, ok := books[l]
 	if !ok {
@@ -126,8 +130,9 @@ func (b *Book) Language() Language { return b.language }
 // Keys returns the keys of all texts, sorted.
 func (b *Book) Keys() []Key { return slices.Sorted(maps.Keys(b.texts)) }
 
-// Digest returns the SHA-256, in hexadecimal, of every key and text in the order of Keys, with a zero byte after each. After a review by a native
-// legal reader, the digest is entered as reviewed in the book's file.
+// Digest returns the SHA-256, in hexadecimal, of every key and text in the order of Keys, with a
+// zero byte after each. After a review by a native legal reader, the digest is entered as reviewed
+// in the book's file.
 func (b *Book) Digest() string {
 	h := sha256.New()
 	for _, k := range b.Keys() {
@@ -136,11 +141,12 @@ func (b *Book) Digest() string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// Reviewed reports whether a native legal reader has confirmed these texts. A changed, added or removed text ends the review.
+// Reviewed reports whether a native legal reader has confirmed these texts. A changed, added or
+// removed text ends the review.
 func (b *Book) Reviewed() bool { return b.reviewed == b.Digest() }
 
-// Notice returns the remark for every rendering from a book without review: one line in its language, and the same in English. A reviewed book has
-// none.
+// Notice returns the remark for every rendering from a book without review: one line in its
+// language, and the same in English. A reviewed book has none.
 func (b *Book) Notice() []string {
 	if b.Reviewed() {
 		return nil
@@ -152,8 +158,9 @@ func (b *Book) Notice() []string {
 	return lines
 }
 
-// Text renders one text. args hold names of slots and their values by turns, as Text("say.by", "time", "2026-01-31"). Isolate wraps each value. A
-// missing key is rendered as the key, and a slot without a value as it stands: a desk at night shows all it has.
+// Text renders one text. args hold names of slots and their values by turns, as Text("say.by",
+// "time", "2026-01-31"). Isolate wraps each value. A missing key is rendered as the key, and a slot
+// without a value as it stands: a desk at night shows all it has.
 func (b *Book) Text(k Key, args ...string) string {
 	text, ok := b.texts[k]
 	if !ok {
@@ -185,14 +192,15 @@ func (b *Book) value(name string, args []string) string {
 	return "{" + name + "}"
 }
 
-// The isolates of Unicode UAX #9. No text of the protocol may hold them (SPEC §1), so text between them cannot turn the text around it.
+// The isolates of Unicode UAX #9. No text of the protocol may hold them (SPEC §1), so text between
+// them cannot turn the text around it.
 const (
 	isolate    = "\u2068" // FSI: the following text has a direction of its own
 	endIsolate = "\u2069" // PDI
 )
 
-// Isolate wraps each line of an outside value for a terminal, so that the value disturbs no text around it: in a right-to-left book every value, in
-// other books only right-to-left values.
+// Isolate wraps each line of an outside value for a terminal, so that the value disturbs no text
+// around it: in a right-to-left book every value, in other books only right-to-left values.
 func (b *Book) Isolate(s string) string {
 	if s == "" || b.language != Arabic && !strings.ContainsFunc(s, rightToLeft) {
 		return s
@@ -216,7 +224,8 @@ func (b *Book) List(texts []string) string {
 	return strings.Join(texts, ", ")
 }
 
-// rightToLeft reports whether r lies in a block of a right-to-left script (Unicode 16, DerivedBidiClass: the defaults R and AL).
+// rightToLeft reports whether r lies in a block of a right-to-left script (Unicode 16,
+// DerivedBidiClass: the defaults R and AL).
 func rightToLeft(r rune) bool {
 	return r >= 0x0590 && r <= 0x08ff || r >= 0xfb1d && r <= 0xfdff || r >= 0xfe70 && r <= 0xfeff ||
 		r >= 0x10800 && r <= 0x10fff || r >= 0x1e800 && r <= 0x1efff

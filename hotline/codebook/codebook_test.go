@@ -18,8 +18,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// coded returns the keys that the tables of the protocol and of the desk need, each with its source. Constants of other packages are read from their
-// source code, so that a new code without a text fails this test.
+// coded returns the keys that the tables of the protocol and of the desk need, each with its
+// source. Constants of other packages are read from their source code, so that a new code without a
+// text fails this test.
 func coded(t *testing.T) map[Key]string {
 	t.Helper()
 	want := map[Key]string{}
@@ -198,7 +199,8 @@ func markNames(t *testing.T) []string {
 	return list
 }
 
-// free lists the groups with keys that only this program defines: the English book holds their list.
+// free lists the groups with keys that only this program defines: the English book holds their
+// list.
 var free = []Group{"label", "fixed", "say", "unit", "audit", "card", "console", "terminal", "write", "failure", "next"}
 
 // Promise: every code has a text in every language, and every text has a code.
@@ -247,7 +249,8 @@ func TestEveryFieldOfABodyHasALabel(t *testing.T) {
 	}
 }
 
-// fields returns the names of a body's fields that people read: each fact by itself, and no language, which stands beside its text.
+// fields returns the names of a body's fields that people read: each fact by itself, and no
+// language, which stands beside its text.
 func fields(typ reflect.Type) []string {
 	if typ.Kind() == reflect.Pointer {
 		typ = typ.Elem()
@@ -270,7 +273,8 @@ func fields(typ reflect.Type) []string {
 
 var slot = regexp.MustCompile(`\{[a-z]+\}`)
 
-// TestTextsAgree: every language has the same slots and its own script, and no text holds a character that could rewrite a terminal.
+// TestTextsAgree: every language has the same slots and its own script, and no text holds a
+// character that could rewrite a terminal.
 func TestTextsAgree(t *testing.T) {
 	english := Open(English)
 	for _, l := range Languages {
@@ -293,7 +297,8 @@ func TestTextsAgree(t *testing.T) {
 	}
 }
 
-// Promise: a text is right for one thing and for many. No word follows the number in a slot that would change with the number: "waiting drafts: 1".
+// Promise: a text is right for one thing and for many. No word follows the number in a slot that
+// would change with the number: "waiting drafts: 1".
 func TestNumbersBendNoWord(t *testing.T) {
 	counted := regexp.MustCompile(`\{(count|hits|drafts|size|questions|sources|lost|outbox)\} (?:de )?(\p{L}{4,})`)
 	always := map[Key]string{"say.parts": "two or more", "say.network-count": "nine or more", "say.proven": "the checkpoint of a whole log", "say.file-saved": "bytes with their unit"}
@@ -315,8 +320,8 @@ func slots(text string) []string {
 	return list
 }
 
-// unsafeRune returns the first control or format character (bidirectional controls included), digit other than 0 to 9, or brace outside a slot; 0 for
-// none.
+// unsafeRune returns the first control or format character (bidirectional controls included), digit
+// other than 0 to 9, or brace outside a slot; 0 for none.
 func unsafeRune(text string) rune {
 	for _, r := range slot.ReplaceAllString(text, "") {
 		if unicode.In(r, unicode.Cc, unicode.Cf, unicode.Zl, unicode.Zp, unicode.Co) || unicode.IsDigit(r) && r > '9' || r == '{' || r == '}' || r == unicode.ReplacementChar {
@@ -393,7 +398,8 @@ func TestTextFillsSlots(t *testing.T) {
 	}
 }
 
-// TestEverySlotOfEveryTextIsFilled: in every language a text shows all its values, and each isolate is closed.
+// TestEverySlotOfEveryTextIsFilled: in every language a text shows all its values, and each isolate
+// is closed.
 func TestEverySlotOfEveryTextIsFilled(t *testing.T) {
 	for _, l := range Languages {
 		b := Open(l)
@@ -416,7 +422,8 @@ func TestEverySlotOfEveryTextIsFilled(t *testing.T) {
 	}
 }
 
-// TestValuesAreIsolated: an identifier in an Arabic line, or Arabic words in another line, do not change the order of the text around them.
+// TestValuesAreIsolated: an identifier in an Arabic line, or Arabic words in another line, do not
+// change the order of the text around them.
 func TestValuesAreIsolated(t *testing.T) {
 	const arabic = "نص"
 	for _, c := range []struct {
@@ -445,7 +452,8 @@ func TestListsReadAsTheLanguageDoes(t *testing.T) {
 	}
 }
 
-// Promise: a changed text ends the review of its book. A rendering without review says so in its own language and in English.
+// Promise: a changed text ends the review of its book. A rendering without review says so in its
+// own language and in English.
 func TestReviewEndsWithTheTextsThatWereReviewed(t *testing.T) {
 	for _, l := range Languages {
 		b := &Book{language: l, texts: maps.Clone(Open(l).texts)}
@@ -477,7 +485,8 @@ func TestFilesAreStrict(t *testing.T) {
 	}
 }
 
-// Promise: the program and the specification state the same limits of a receipt and of an acknowledgement.
+// Promise: the program and the specification state the same limits of a receipt and of an
+// acknowledgement.
 func TestFixedTextsAreThoseOfTheSpecification(t *testing.T) {
 	spec, err := os.ReadFile("../SPEC.md")
 	if err != nil {

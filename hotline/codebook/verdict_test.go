@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// verdicts lists the beginnings of words that would judge a party, in each language. This program shows positions and lapses, and judges no party.
+// verdicts lists the beginnings of words that would judge a party, in each language. This program
+// shows positions and lapses, and judges no party.
 var verdicts = map[Language][]string{
 	English: {"guilt", "breach", "violat", "culprit", "perpetrat", "convict", "unlawful", "illegal", "wrongdoing", "attribution is proven", "proven attribution", "to blame"},
 	French:  {"coupable", "culpabilité", "infraction", "violation", "violé", "illicite", "illégal", "responsable de l'attaque", "imputation prouvée", "attribution prouvée"},
@@ -17,7 +18,8 @@ var verdicts = map[Language][]string{
 	Arabic:  {"مذنب", "إدانة", "مدان", "انتهاك", "غير قانوني", "غير مشروع", "ثبت الإسناد"},
 }
 
-// Promise: no text of the program calls a party guilty, finds a breach, or says that an attribution is proven.
+// Promise: no text of the program calls a party guilty, finds a breach, or says that an attribution
+// is proven.
 func TestNoTextJudgesAParty(t *testing.T) {
 	for _, l := range Languages {
 		if len(verdicts[l]) < 7 {

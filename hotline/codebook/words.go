@@ -32,7 +32,8 @@ const (
 	Seats         Group = "seat" // of a party (SPEC §6.15)
 )
 
-// Word renders a code of a group. A code without a text, such as one of a later version, is rendered as the code.
+// Word renders a code of a group. A code without a text, such as one of a later version, is
+// rendered as the code.
 func (b *Book) Word(g Group, code string) string {
 	if text, ok := b.texts[key(g, code)]; ok {
 		return text
@@ -56,7 +57,8 @@ func Sentence(text string) string {
 	return string(unicode.ToUpper(first)) + text[n:]
 }
 
-// key returns the key of a code's text: the code in lower case, with a hyphen for every run of other characters than letters and digits.
+// key returns the key of a code's text: the code in lower case, with a hyphen for every run of
+// other characters than letters and digits.
 func key(g Group, code string) Key {
 	return Key(string(g) + "." + strings.Map(func(r rune) rune {
 		switch {
@@ -78,7 +80,8 @@ func (b *Book) Status(s hotline.Status) string { return b.Word("status", s.Strin
 // Precedence renders a precedence.
 func (b *Book) Precedence(p hotline.Precedence) string { return b.Word("precedence", p.String()) }
 
-// TLP renders the TLP label of a statement, which limits its readers. The label is the same in every language (TLP 2.0).
+// TLP renders the TLP label of a statement, which limits its readers. The label is the same in
+// every language (TLP 2.0).
 func (b *Book) TLP(t hotline.TLP) string { return b.Word("tlp", t.String()) }
 
 // Verdict renders the outcome of an assessment.
@@ -105,7 +108,8 @@ func (b *Book) Fact(field string, n int) string {
 // Label returns the name of a field for display before its value.
 func (b *Book) Label(name string) string { return b.Text(key("label", name)) }
 
-// Fixed returns an unchanging text, such as the meaning and the limits of a receipt or an acknowledgement.
+// Fixed returns an unchanging text, such as the meaning and the limits of a receipt or an
+// acknowledgement.
 func (b *Book) Fixed(name string) string { return b.Text(key("fixed", name)) }
 
 // Say renders a sentence with its slots, as Text does.
@@ -134,7 +138,8 @@ func (b *Book) Length(d time.Duration) string {
 	return strings.Join(parts, " ")
 }
 
-// Mark makes a status visible beside its word: a sign of three ASCII characters and a colour by its CSS name, the same in every language.
+// Mark makes a status visible beside its word: a sign of three ASCII characters and a colour by its
+// CSS name, the same in every language.
 type Mark struct{ Sign, Colour string }
 
 // sgr holds the terminal codes of the colours (ECMA-48 SGR).
@@ -145,7 +150,8 @@ func (m Mark) Paint(text string) string {
 	return strings.Replace(text, m.Sign, sgr[m.Colour]+m.Sign+"\x1b[0m", 1)
 }
 
-// MarkOf returns the mark of a status. An unknown status looks like ACTUAL, which no reader may overlook.
+// MarkOf returns the mark of a status. An unknown status looks like ACTUAL, which no reader may
+// overlook.
 func MarkOf(s hotline.Status) Mark {
 	switch s {
 	case hotline.Exercise:

@@ -17,11 +17,13 @@ import (
 // errSent means that a node got the whole request and did not answer: the outcome is unknown.
 var errSent = errors.New("the request was sent")
 
-// Do sends a request with one reply, within hotline.DeskExchange and ctx. If a node fails or has no leader, Do asks the next one, as long as
-// repeating the request does no harm: statements, drafts and hits have ids, so a group takes each once.
+// Do sends a request with one reply, within hotline.DeskExchange and ctx. If a node fails or has no
+// leader, Do asks the next one, as long as repeating the request does no harm: statements, drafts
+// and hits have ids, so a group takes each once.
 //
-// A refusal is returned with its reply as a *hotline.Refusal with the code. An error that wraps ErrUnreachable means that no node got the request. A
-// Refusal of CodeUnknown means that the request may have taken effect: repeat it with the same id.
+// A refusal is returned with its reply as a *hotline.Refusal with the code. An error that wraps
+// ErrUnreachable means that no node got the request. A Refusal of CodeUnknown means that the
+// request may have taken effect: repeat it with the same id.
 func (c *Client) Do(ctx context.Context, req *Request) (*Reply, error) {
 	if c.local != nil {
 		return c.local.do(ctx, req)
@@ -41,7 +43,8 @@ func (c *Client) Do(ctx context.Context, req *Request) (*Reply, error) {
 				return reply, nil
 			}
 			again = code == hotline.CodeNotLeader || (code == hotline.CodeUnknown && req.effect() != writesOnce) ||
-				code == hotline.CodeInternal && !req.Changes() && left > 0 // such as an entry that this node alone cannot read
+				// such as an entry that this node alone cannot read
+				code == hotline.CodeInternal && !req.Changes() && left > 0
 			sent = sent || code == hotline.CodeUnknown
 			err = &hotline.Refusal{Code: code, Text: reply.Text}
 		}
@@ -78,7 +81,8 @@ func outcome(req *Request, err error, sent bool) error {
 	return fmt.Errorf("%w: %s", ErrUnreachable, oneLine(err))
 }
 
-// Decided reports whether an error is a refusal by the ledger: then no try has taken effect. Other refusals come from one node or pass with time.
+// Decided reports whether an error is a refusal by the ledger: then no try has taken effect. Other
+// refusals come from one node or pass with time.
 func Decided(err error) bool {
 	var r *hotline.Refusal
 	if !errors.As(err, &r) {
@@ -116,11 +120,12 @@ func (c *Client) once(ctx context.Context, req *Request, failed *quic.Conn) (*Re
 	return reply, conn, nil
 }
 
-// Stream sends a request with many replies and calls fn for each, in order. A refusal is returned as a *hotline.Refusal and not passed to fn. An
-// error of fn ends the stream and is returned.
+// Stream sends a request with many replies and calls fn for each, in order. A refusal is returned
+// as a *hotline.Refusal and not passed to fn. An error of fn ends the stream and is returned.
 //
-// A node that gives no first reply within the time of one attempt is left for the next node. A later failure is returned, wrapping ErrUnreachable,
-// and the caller may start again. Each further reply has the same time, except in a watch, which has no limit.
+// A node that gives no first reply within the time of one attempt is left for the next node. A
+// later failure is returned, wrapping ErrUnreachable, and the caller may start again. Each further
+// reply has the same time, except in a watch, which has no limit.
 func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error) error {
 	if c.local != nil {
 		return c.local.stream(ctx, req, fn)
@@ -219,11 +224,12 @@ func ask(ctx context.Context, conn *quic.Conn, req *Request, fn func(*Reply) err
 	}
 }
 
-// deafLeast is the shortest time after which a node counts as deaf: QUIC resends the packets of a request two or three times within it.
+// deafLeast is the shortest time after which a node counts as deaf: QUIC resends the packets of a
+// request two or three times within it.
 const deafLeast = 500 * time.Millisecond
 
-// deafAfter returns the longest time in which a node may acknowledge no packet of a request. For a repeatable request it is only a few round trips,
-// since the next node can be asked.
+// deafAfter returns the longest time in which a node may acknowledge no packet of a request. For a
+// repeatable request it is only a few round trips, since the next node can be asked.
 func deafAfter(req *Request, roundTrip time.Duration) time.Duration {
 	if req.effect() == writesOnce {
 		return hotline.DeskDeaf
@@ -231,12 +237,12 @@ func deafAfter(req *Request, roundTrip time.Duration) time.Duration {
 	return min(max(deafLeast, 8*roundTrip), hotline.DeskDeaf)
 }
 
-// looks is the number of looks in a row that find no new packet before a node counts as deaf. After a pause of this machine the first look alone would
-// come too early.
+// looks is the number of looks in a row that find no new packet before a node counts as deaf. After
+// a pause of this machine the first look alone would come too early.
 const looks = 4
 
-// pauseOf returns the longest time without a packet after the first one. A watch asks for a packet every beat, and an alarm must not wait for a silent
-// node.
+// pauseOf returns the longest time without a packet after the first one. A watch asks for a packet
+// every beat, and an alarm must not wait for a silent node.
 func pauseOf(req *Request, within time.Duration) time.Duration {
 	if req.Watch != nil {
 		return beat + within
@@ -244,8 +250,9 @@ func pauseOf(req *Request, within time.Duration) time.Duration {
 	return hotline.DeskKeepAlive + hotline.DeskDeaf
 }
 
-// endIfDeaf closes a connection on which no packet arrives within a time, or later in a pause. A live node acknowledges packets at once, even if its
-// answer takes long. Without endIfDeaf, a request to a dead node would wait for the connection's idle time. stop ends the check.
+// endIfDeaf closes a connection on which no packet arrives within a time, or later in a pause. A
+// live node acknowledges packets at once, even if its answer takes long. Without endIfDeaf, a
+// request to a dead node would wait for the connection's idle time. stop ends the check.
 func endIfDeaf(conn *quic.Conn, within, pause time.Duration) (stop func()) {
 	var mu sync.Mutex // guards heard, quiet, stopped and timer
 	heard, quiet, stopped := conn.ConnectionStats().PacketsReceived, looks-1, false

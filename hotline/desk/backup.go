@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Backup fetches a backup and writes it to the new directory dir, complete and synced, or not at all. The party's log key must have signed it.
-// documents are further files to write, by name.
+// Backup fetches a backup and writes it to the new directory dir, complete and synced, or not at
+// all. The party's log key must have signed it. documents are further files to write, by name.
 func (c *Client) Backup(ctx context.Context, dir string, log keys.Public, documents map[string][]byte) (*hotline.Backup, error) {
 	return c.BackupAfter(ctx, dir, log, documents, func(*tlog.ArchiveWriter) error { return nil })
 }
@@ -65,7 +65,8 @@ func (c *Client) BackupAfter(ctx context.Context, dir string, log keys.Public, d
 	return b, keys.SyncPath(filepath.Dir(dir))
 }
 
-// Build returns the version of the program of the node that answers, or nil if the node is too old to tell.
+// Build returns the version of the program of the node that answers, or nil if the node is too old
+// to tell.
 func (c *Client) Build(ctx context.Context) (*hotline.Build, error) {
 	r, err := c.Do(ctx, &Request{Build: &BuildRequest{}})
 	if hotline.CodeOf(err) == hotline.CodeMalformed {

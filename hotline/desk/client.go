@@ -20,7 +20,8 @@ import (
 // ErrUnreachable means that no node of the group got the request.
 var ErrUnreachable = errors.New("no node of the group can be reached")
 
-// ErrNoAnswer means that a node got a request that changes nothing, and no full answer came in time. It is an ErrUnreachable too.
+// ErrNoAnswer means that a node got a request that changes nothing, and no full answer came in
+// time. It is an ErrUnreachable too.
 var ErrNoAnswer error = noAnswer{}
 
 type noAnswer struct{}
@@ -35,7 +36,8 @@ var ErrAnswer = errors.New("the node's answer is not a proper reply")
 const (
 	// stagger is the time between the dials of two nodes, while the first has not answered.
 	stagger = 400 * time.Millisecond
-	// attempt bounds one request to one node. A node answers within hotline.GroupExchange if its group can answer.
+	// attempt bounds one request to one node. A node answers within hotline.GroupExchange if its
+	// group can answer.
 	attempt = hotline.GroupExchange + 2*time.Second
 	// beat is the time without a packet after which a client asks its node for one.
 	beat = 500 * time.Millisecond
@@ -48,8 +50,9 @@ type Node struct {
 	Key  keys.Public // of its TLS certificate
 }
 
-// Client sends requests to any node of a group. It keeps one connection. When the connection ends, it dials the nodes again, beginning with the one
-// that answered last. Client is safe for concurrent use.
+// Client sends requests to any node of a group. It keeps one connection. When the connection ends,
+// it dials the nodes again, beginning with the one that answered last. Client is safe for
+// concurrent use.
 type Client struct {
 	local *local // answers in this process; nil: a node does
 	cert  tls.Certificate
@@ -77,9 +80,11 @@ func openSocket() (*socket, error) {
 	return &socket{udp, Transport(udp)}, nil
 }
 
-// Transport returns QUIC on a socket. It switches off quic-go's warning about small socket buffers, which would disturb the officer's screen.
+// Transport returns QUIC on a socket. It switches off quic-go's warning about small socket buffers,
+// which would disturb the officer's screen.
 func Transport(socket net.PacketConn) *quic.Transport {
-	_ = os.Setenv("QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING", "true") // fails only for a malformed name
+	// fails only for a malformed name
+	_ = os.Setenv("QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING", "true")
 	return &quic.Transport{Conn: socket}
 }
 
@@ -95,8 +100,9 @@ func Dial(ctx context.Context, key *keys.Private, nodes []Node) (*Client, error)
 	return Connect(ctx, key, nodes)
 }
 
-// Connect connects to the first of nodes that answers and accepts this key. The error wraps ErrUnreachable, or is a Refusal of CodeDenied if a
-// node knows no officer with this key. The caller must close the Client.
+// Connect connects to the first of nodes that answers and accepts this key. The error wraps
+// ErrUnreachable, or is a Refusal of CodeDenied if a node knows no officer with this key. The
+// caller must close the Client.
 func Connect(ctx context.Context, key keys.Signer, nodes []Node) (*Client, error) {
 	c, err := NewClient(key, nodes)
 	if err != nil {
@@ -132,7 +138,8 @@ func (c *Client) Node() string {
 	return c.at.Name
 }
 
-// Use takes the nodes of a newer directory. A connection to a node that is none of them ends with its requests.
+// Use takes the nodes of a newer directory. A connection to a node that is none of them ends with
+// its requests.
 func (c *Client) Use(nodes []Node) {
 	c.mu.Lock()
 	known := len(nodes) == 0 || slices.Contains(nodes, c.at)
@@ -152,7 +159,8 @@ func (c *Client) size() int {
 	return len(c.nodes)
 }
 
-// Leave ends the connection with all its requests. The next request goes to another node, if there is one.
+// Leave ends the connection with all its requests. The next request goes to another node, if there
+// is one.
 func (c *Client) Leave() {
 	c.mu.Lock()
 	conn := c.conn
@@ -176,7 +184,8 @@ func (c *Client) Close() {
 	}
 }
 
-// connect returns the open connection, or dials the nodes. It never returns failed, a connection that the caller found broken.
+// connect returns the open connection, or dials the nodes. It never returns failed, a connection
+// that the caller found broken.
 func (c *Client) connect(ctx context.Context, failed *quic.Conn) (*quic.Conn, string, error) {
 	c.dialing.Lock()
 	defer c.dialing.Unlock()
@@ -205,7 +214,8 @@ func (c *Client) connect(ctx context.Context, failed *quic.Conn) (*quic.Conn, st
 	return conn, at.Name, nil
 }
 
-// reopen opens a new socket, since the old one may have failed: an officer's machine sleeps and changes its network.
+// reopen opens a new socket, since the old one may have failed: an officer's machine sleeps and
+// changes its network.
 func (c *Client) reopen() (*socket, error) {
 	so, err := openSocket()
 	if err != nil {
@@ -231,7 +241,8 @@ type dialled struct {
 	err  error
 }
 
-// race dials the nodes in order, each after stagger or after the failure of the one before, and returns the first connection.
+// race dials the nodes in order, each after stagger or after the failure of the one before, and
+// returns the first connection.
 func (c *Client) race(ctx context.Context, so *socket, nodes []Node) (*quic.Conn, Node, error) {
 	ctx, cancel := context.WithTimeout(ctx, hotline.DeskHandshake)
 	results := make(chan dialled, len(nodes))
@@ -303,8 +314,8 @@ func unreachable(errs []error) error {
 	return fmt.Errorf("%w: %s", ErrUnreachable, oneLine(err))
 }
 
-// denied reports whether the node ended the handshake or the connection because of our key. In TLS 1.3 the refusal may come after our own handshake
-// is complete.
+// denied reports whether the node ended the handshake or the connection because of our key. In TLS
+// 1.3 the refusal may come after our own handshake is complete.
 func denied(err error) bool {
 	var transport *quic.TransportError
 	var app *quic.ApplicationError

@@ -182,10 +182,13 @@ func sampleHit(key string) hotline.Hit {
 		Signatures: []string{"rule"}, Evidence: hotline.HitObserved}
 }
 
-// Promise: each role may send exactly the requests of this table, and no denied request reaches the node.
+// Promise: each role may send exactly the requests of this table, and no denied request reaches the
+// node.
 func TestEachRoleMayAskWhatTheTableSays(t *testing.T) {
 	t.Parallel()
-	want := map[string]string{ // request → posts: A1 authority, C1 reporter, L1 liaison, O1 operator, R1 releaser, T1 technician, U1 auditor
+	want := map[string]string{
+		// request → posts: A1 authority, C1 reporter, L1 liaison, O1 operator, R1 releaser, T1
+		// technician, U1 auditor
 		"status": "A1 L1 O1 R1 T1 U1", "documents": "A1 L1 O1 R1 T1 U1", "inbox": "A1 L1 O1 R1 T1 U1",
 		"show": "A1 L1 O1 R1 T1 U1", "proof": "A1 L1 O1 R1 T1 U1", "watch": "A1 L1 O1 R1 T1 U1", "ladder": "A1 L1 O1 R1 T1 U1",
 		"build": "A1 L1 O1 R1 T1 U1", "ready": "A1 L1 O1 R1 T1 U1", "duties": "A1 L1 O1 R1 T1 U1",
@@ -223,7 +226,8 @@ func TestEachRoleMayAskWhatTheTableSays(t *testing.T) {
 	}
 }
 
-// Promise: auditor and technician never get a body, even if the node puts one into the answer. Other roles do.
+// Promise: auditor and technician never get a body, even if the node puts one into the answer.
+// Other roles do.
 func TestBodiesAreOnlyForThoseWhoMayRead(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")
@@ -247,7 +251,8 @@ func TestBodiesAreOnlyForThoseWhoMayRead(t *testing.T) {
 	}
 }
 
-// Promise: a node answers an unknown key only with denied, and the client sends no request to a node with another key than in the directory.
+// Promise: a node answers an unknown key only with denied, and the client sends no request to a
+// node with another key than in the directory.
 func TestOnlyPinnedKeysTalk(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")
@@ -278,7 +283,8 @@ func TestOnlyPinnedKeysTalk(t *testing.T) {
 	}
 }
 
-// Promise: when a node stops, the client asks the next one. This includes submitted statements, since the ledger knows each by its id.
+// Promise: when a node stops, the client asks the next one. This includes submitted statements,
+// since the ledger knows each by its id.
 func TestClientGoesToTheNextNode(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")
@@ -314,7 +320,8 @@ func TestClientLeavesADeafNode(t *testing.T) {
 	p := hotlinetest.NewParty("XA", "desk")
 	nodes := []*node{startNode(t, p, "XA-1", new(fakeHost)), startNode(t, p, "XA-2", new(fakeHost))}
 	c := dial(t, p.Officer("O1"), nodes...)
-	if _, err := c.Do(t.Context(), &Request{Status: &StatusRequest{}}); err != nil { // completes the handshake on both sides
+	if _, err := c.Do(t.Context(), &Request{Status: &StatusRequest{}}); err != nil {
+		// completes the handshake on both sides
 		t.Fatal(err)
 	}
 	first := c.Node()
@@ -326,7 +333,8 @@ func TestClientLeavesADeafNode(t *testing.T) {
 	}
 }
 
-// Promise: a watch does not hang on a node that has fallen silent. The stream ends without an event, and the next one begins at another node.
+// Promise: a watch does not hang on a node that has fallen silent. The stream ends without an
+// event, and the next one begins at another node.
 func TestWatchLeavesADeafNode(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")
@@ -356,7 +364,8 @@ func TestWatchLeavesADeafNode(t *testing.T) {
 	}
 }
 
-// Promise: after its socket has failed, a client opens a new one and continues. Sockets fail when a machine sleeps and wakes in another network.
+// Promise: after its socket has failed, a client opens a new one and continues. Sockets fail when a
+// machine sleeps and wakes in another network.
 func TestClientTakesAnotherSocket(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")
@@ -393,7 +402,8 @@ func TestSlowAnswerIsAwaited(t *testing.T) {
 	}
 }
 
-// Promise: an officer hears the truth about a slow node: it was reached. A program that knows only ErrUnreachable still understands the error.
+// Promise: an officer hears the truth about a slow node: it was reached. A program that knows only
+// ErrUnreachable still understands the error.
 func TestSlowNodeIsNoLostNetwork(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")
@@ -409,7 +419,8 @@ func TestSlowNodeIsNoLostNetwork(t *testing.T) {
 	}
 }
 
-// Promise: the fault of one node, such as a damaged file, hides no list from an officer: the next node is asked.
+// Promise: the fault of one node, such as a damaged file, hides no list from an officer: the next
+// node is asked.
 func TestFaultOfOneNodeHidesNoList(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")
@@ -422,7 +433,8 @@ func TestFaultOfOneNodeHidesNoList(t *testing.T) {
 	}
 }
 
-// Promise: if a live node never answers, the client asks the next one, also for a request with many replies.
+// Promise: if a live node never answers, the client asks the next one, also for a request with many
+// replies.
 func TestStreamLeavesASilentNode(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")
@@ -465,7 +477,8 @@ func TestBusyBehindAnUnknownOutcomeIsUnknown(t *testing.T) {
 func TestDialPassesADeadNode(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")
-	silent, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)}) // receives datagrams and answers none
+	// receives datagrams and answers none
+	silent, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -501,8 +514,8 @@ func TestNoLeaderIsAskedAgain(t *testing.T) {
 	}
 }
 
-// Promise: if a node stops after taking a request that must not be repeated, the outcome is unknown. The client reports no refusal and does not
-// repeat the request.
+// Promise: if a node stops after taking a request that must not be repeated, the outcome is
+// unknown. The client reports no refusal and does not repeat the request.
 func TestOutcomeOfAnUnansweredChangeIsUnknown(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")
@@ -525,7 +538,8 @@ func TestOutcomeOfAnUnansweredChangeIsUnknown(t *testing.T) {
 	}
 }
 
-// Promise: a refusal by the host arrives with its code and text. Any other error arrives as internal, without its text.
+// Promise: a refusal by the host arrives with its code and text. Any other error arrives as
+// internal, without its text.
 func TestErrorsOfTheHost(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")
@@ -600,7 +614,8 @@ func TestAnswerOverTheBound(t *testing.T) {
 	}
 }
 
-// Promise: an officer's machine works with a node of an older version, which knows no request for its build.
+// Promise: an officer's machine works with a node of an older version, which knows no request for
+// its build.
 func TestOlderNodeNamesNoBuild(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")

@@ -78,7 +78,8 @@ func hostile(t *testing.T) map[string]struct {
 	}
 }
 
-// Promise: invalid bytes on a stream are refused with a code and never reach the host. The next valid request on the same connection works.
+// Promise: invalid bytes on a stream are refused with a code and never reach the host. The next
+// valid request on the same connection works.
 func TestHostileFramesAreRefusedAndTheNextRequestWorks(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")

@@ -13,7 +13,8 @@ type local struct {
 	host Host
 }
 
-// Local returns a client with a host in this process. The rights of the officer are those of a client of a node. The caller must close the Client.
+// Local returns a client with a host in this process. The rights of the officer are those of a
+// client of a node. The caller must close the Client.
 func Local(who Officer, host Host) *Client { return &Client{local: &local{who, host}} }
 
 // stream passes a request to the host, within the bounds and the rights of a request to a node.

@@ -63,7 +63,8 @@ func frame(v any) ([]byte, error) {
 	return append(binary.BigEndian.AppendUint32(make([]byte, 0, prefixSize+len(b)), uint32(len(b))), b...), nil
 }
 
-// decodeRequest returns the request in b and the right that it needs. Unknown fields and broken bounds are refused.
+// decodeRequest returns the request in b and the right that it needs. Unknown fields and broken
+// bounds are refused.
 func decodeRequest(b []byte) (*Request, *right, error) {
 	if otherVersion(b) {
 		return nil, nil, hotline.Refuse(hotline.CodeVersion, "this node speaks version %d", hotline.Protocol)
@@ -183,8 +184,9 @@ func hexadecimal(s string, low, high int) bool {
 	return len(s) >= low && len(s) <= high && strings.Trim(s, "0123456789abcdef") == ""
 }
 
-// otherVersion reports whether b begins with a protocol version other than hotline.Protocol. Deterministic CBOR puts key 1, the version, first, and
-// writes a small version as one byte. So a later version gets the right refusal even if its fields are unknown here.
+// otherVersion reports whether b begins with a protocol version other than hotline.Protocol.
+// Deterministic CBOR puts key 1, the version, first, and writes a small version as one byte. So a
+// later version gets the right refusal even if its fields are unknown here.
 func otherVersion(b []byte) bool {
 	const mapOf, mapEnd, uintEnd = 0xa0, 0xb8, 0x18
 	return len(b) > 2 && b[0] >= mapOf && b[0] < mapEnd && b[1] == 1 && b[2] < uintEnd && b[2] != hotline.Protocol

@@ -22,31 +22,34 @@ type Request struct {
 	Dismiss   *DismissRequest   `cbor:"10,keyasint,omitempty"`
 	Inbox     *InboxRequest     `cbor:"11,keyasint,omitempty"` // Reply.Inbox
 	Show      *ShowRequest      `cbor:"12,keyasint,omitempty"` // Reply.Show
-	Watch     *WatchRequest     `cbor:"13,keyasint,omitempty"` // stream of Reply.Event, until the client leaves
-	Export    *ExportRequest    `cbor:"14,keyasint,omitempty"` // stream of Reply.Export
-	Ladder    *LadderRequest    `cbor:"15,keyasint,omitempty"` // Reply.Ladder
-	Backup    *BackupRequest    `cbor:"16,keyasint,omitempty"` // stream of Reply.Backup
-	Proof     *ProofRequest     `cbor:"17,keyasint,omitempty"` // Reply.Proof
-	Build     *BuildRequest     `cbor:"18,keyasint,omitempty"` // Reply.Build
-	Outgoing  *OutgoingRequest  `cbor:"19,keyasint,omitempty"` // stream of Reply.Outgoing
-	Incoming  *IncomingRequest  `cbor:"20,keyasint,omitempty"` // Reply.Incoming
-	Withdraw  *WithdrawRequest  `cbor:"21,keyasint,omitempty"`
-	Keep      *KeepRequest      `cbor:"22,keyasint,omitempty"` // Reply.Keep
-	Piece     *PieceRequest     `cbor:"23,keyasint,omitempty"` // Reply.Piece
-	Files     *FilesRequest     `cbor:"24,keyasint,omitempty"` // stream of Reply.File
-	Ready     *ReadyRequest     `cbor:"25,keyasint,omitempty"` // Reply.Ready
-	Suspend   *SuspendRequest   `cbor:"32,keyasint,omitempty"`
-	Duties    *DutiesRequest    `cbor:"26,keyasint,omitempty"` // stream of Reply.Duties
+	// stream of Reply.Event, until the client leaves
+	Watch    *WatchRequest    `cbor:"13,keyasint,omitempty"`
+	Export   *ExportRequest   `cbor:"14,keyasint,omitempty"` // stream of Reply.Export
+	Ladder   *LadderRequest   `cbor:"15,keyasint,omitempty"` // Reply.Ladder
+	Backup   *BackupRequest   `cbor:"16,keyasint,omitempty"` // stream of Reply.Backup
+	Proof    *ProofRequest    `cbor:"17,keyasint,omitempty"` // Reply.Proof
+	Build    *BuildRequest    `cbor:"18,keyasint,omitempty"` // Reply.Build
+	Outgoing *OutgoingRequest `cbor:"19,keyasint,omitempty"` // stream of Reply.Outgoing
+	Incoming *IncomingRequest `cbor:"20,keyasint,omitempty"` // Reply.Incoming
+	Withdraw *WithdrawRequest `cbor:"21,keyasint,omitempty"`
+	Keep     *KeepRequest     `cbor:"22,keyasint,omitempty"` // Reply.Keep
+	Piece    *PieceRequest    `cbor:"23,keyasint,omitempty"` // Reply.Piece
+	Files    *FilesRequest    `cbor:"24,keyasint,omitempty"` // stream of Reply.File
+	Ready    *ReadyRequest    `cbor:"25,keyasint,omitempty"` // Reply.Ready
+	Suspend  *SuspendRequest  `cbor:"32,keyasint,omitempty"`
+	Duties   *DutiesRequest   `cbor:"26,keyasint,omitempty"` // stream of Reply.Duties
 }
 
 // StatusRequest requests the state of the node, the group, its lines and its duties.
 type StatusRequest struct{}
 
-// DocumentsRequest requests the documents that the client lacks: in order, every convention version after Convention, then the newest directory of
-// every party, if its number is above the number in Have.
+// DocumentsRequest requests the documents that the client lacks: in order, every convention version
+// after Convention, then the newest directory of every party, if its number is above the number in
+// Have.
 type DocumentsRequest struct {
-	Convention uint64      `cbor:"1,keyasint"`
-	Have       []Directory `cbor:"2,keyasint,omitempty"` // sorted by party; at most hotline.MaxParties
+	Convention uint64 `cbor:"1,keyasint"`
+	// sorted by party; at most hotline.MaxParties
+	Have []Directory `cbor:"2,keyasint,omitempty"`
 }
 
 // Directory is the number of a party's directory.
@@ -69,10 +72,12 @@ type SuspendRequest struct {
 	Officer string `cbor:"1,keyasint"` // role name
 }
 
-// SubmitRequest gives a statement with all signatures to the group. Until the outcome is known, the client may repeat it with the same bytes.
+// SubmitRequest gives a statement with all signatures to the group. Until the outcome is known, the
+// client may repeat it with the same bytes.
 type SubmitRequest struct {
-	Statement []byte `cbor:"1,keyasint"`           // at most hotline.MaxStatement
-	Adopts    string `cbor:"2,keyasint,omitempty"` // key of the hit that this detection takes out of triage
+	Statement []byte `cbor:"1,keyasint"` // at most hotline.MaxStatement
+	// key of the hit that this detection takes out of triage
+	Adopts string `cbor:"2,keyasint,omitempty"`
 }
 
 // DraftRequest keeps a statement in the group until all its authors have signed.
@@ -90,7 +95,8 @@ type WithdrawRequest struct {
 
 // HitsRequest puts sensor hits into the triage queue.
 type HitsRequest struct {
-	Hits []hotline.Hit `cbor:"1,keyasint"` // 1 to hotline.MaxHitsAtOnce that fit hotline.MaxDeskMessage
+	// 1 to hotline.MaxHitsAtOnce that fit hotline.MaxDeskMessage
+	Hits []hotline.Hit `cbor:"1,keyasint"`
 }
 
 // TriageRequest requests the waiting hits, oldest first.
@@ -105,7 +111,8 @@ type DismissRequest struct {
 type InboxRequest struct {
 	Limit  uint64 `cbor:"1,keyasint"`           // 1 to hotline.MaxDeskInbox
 	Before uint64 `cbor:"2,keyasint,omitempty"` // only entries below this index; 0: from the newest
-	// Kinds chooses kinds of statement; empty: all. Since leaves out earlier entries. A node of a release without suite 2 refuses both fields.
+	// Kinds chooses kinds of statement; empty: all. Since leaves out earlier entries. A node of a
+	// release without suite 2 refuses both fields.
 	Kinds []hotline.Kind `cbor:"3,keyasint,omitempty"`
 	Since hotline.Time   `cbor:"4,keyasint,omitempty"`
 	// NoLineTests leaves out line tests and their replies, InCases all statements outside a case.
@@ -114,8 +121,8 @@ type InboxRequest struct {
 	InCases     bool `cbor:"6,keyasint,omitempty"`
 }
 
-// ShowRequest requests one statement. ID is the beginning of its id, 8 to 64 lower-case hexadecimal digits. The host answers CodeNotFound if no id
-// begins so, and CodeReference if several ids do.
+// ShowRequest requests one statement. ID is the beginning of its id, 8 to 64 lower-case hexadecimal
+// digits. The host answers CodeNotFound if no id begins so, and CodeReference if several ids do.
 type ShowRequest struct {
 	ID string `cbor:"1,keyasint"`
 }
@@ -123,18 +130,21 @@ type ShowRequest struct {
 // WatchRequest requests all events from now on. The first event is EventBegin.
 type WatchRequest struct{}
 
-// ExportRequest requests the entries of the log from index From up to the size in the last chunk's checkpoint.
+// ExportRequest requests the entries of the log from index From up to the size in the last chunk's
+// checkpoint.
 type ExportRequest struct {
 	From uint64 `cbor:"1,keyasint"`
 }
 
-// BackupRequest requests a backup of the node at one moment: the entries, the state, and then the signed manifest and checkpoint.
+// BackupRequest requests a backup of the node at one moment: the entries, the state, and then the
+// signed manifest and checkpoint.
 type BackupRequest struct {
 	// From leaves out earlier entries. An older node refuses the field with CodeMalformed.
 	From uint64 `cbor:"1,keyasint,omitempty"`
 }
 
-// ProofRequest requests the proof that a statement is in the party's log under a cosigned checkpoint. ID is as in ShowRequest.
+// ProofRequest requests the proof that a statement is in the party's log under a cosigned
+// checkpoint. ID is as in ShowRequest.
 type ProofRequest struct {
 	ID string `cbor:"1,keyasint"`
 }
@@ -144,17 +154,20 @@ type LadderRequest struct {
 	Seat hotline.Seats `cbor:"1,keyasint,omitempty"` // 0: the ladder of the party
 }
 
-// BuildRequest requests the version of the node's program. An older node refuses the request with CodeMalformed.
+// BuildRequest requests the version of the node's program. An older node refuses the request with
+// CodeMalformed.
 type BuildRequest struct{}
 
-// OutgoingRequest requests the statements that wait for a party's receipt and may travel in an envelope, most urgent first, each with an envelope for
-// the party. An older node refuses OutgoingRequest and IncomingRequest with CodeMalformed.
+// OutgoingRequest requests the statements that wait for a party's receipt and may travel in an
+// envelope, most urgent first, each with an envelope for the party. An older node refuses
+// OutgoingRequest and IncomingRequest with CodeMalformed.
 type OutgoingRequest struct {
-	To   hotline.Party `cbor:"1,keyasint"`
-	ID   string        `cbor:"2,keyasint,omitempty"` // only this statement, receipted or not; as in ShowRequest
-	List bool          `cbor:"3,keyasint,omitempty"` // without envelopes
-	// Left means that the envelope with statement ID is on its way to a party without a log. The group records the departure in place of a receipt, and
-	// sends no reply of its own (SPEC §5.5).
+	To hotline.Party `cbor:"1,keyasint"`
+	// only this statement, receipted or not; as in ShowRequest
+	ID   string `cbor:"2,keyasint,omitempty"`
+	List bool   `cbor:"3,keyasint,omitempty"` // without envelopes
+	// Left means that the envelope with statement ID is on its way to a party without a log. The
+	// group records the departure in place of a receipt, and sends no reply of its own (SPEC §5.5).
 	Left bool `cbor:"4,keyasint,omitempty"`
 }
 
@@ -163,7 +176,8 @@ type IncomingRequest struct {
 	Envelope []byte `cbor:"1,keyasint"` // at most hotline.MaxEnvelope
 }
 
-// KeepRequest gives the group a piece of a sealed file. The client goes on at the number of bytes in the answer (SPEC §9.9).
+// KeepRequest gives the group a piece of a sealed file. The client goes on at the number of bytes
+// in the answer (SPEC §9.9).
 type KeepRequest struct {
 	Name  hotline.ID `cbor:"1,keyasint"` // SHA-256 of the sealed file
 	Size  uint64     `cbor:"2,keyasint"`
@@ -173,40 +187,43 @@ type KeepRequest struct {
 
 // PieceRequest requests the bytes of a sealed file from From on.
 type PieceRequest struct {
-	Name   hotline.ID `cbor:"1,keyasint"`
-	From   uint64     `cbor:"2,keyasint"`
-	Verify bool       `cbor:"3,keyasint,omitempty"` // the asker got bytes with another hash: the node first reads its file again
+	Name hotline.ID `cbor:"1,keyasint"`
+	From uint64     `cbor:"2,keyasint"`
+	// the asker got bytes with another hash: the node first reads its file again
+	Verify bool `cbor:"3,keyasint,omitempty"`
 }
 
 // FilesRequest requests the sealed files that statements name, newest first.
 type FilesRequest struct{}
 
-// Reply is one answer of a node. An empty Code means success. In a stream, a reply with a code is the last one.
+// Reply is one answer of a node. An empty Code means success. In a stream, a reply with a code is
+// the last one.
 type Reply struct {
-	Version   uint64          `cbor:"1,keyasint"` // set by Serve
-	Code      hotline.Code    `cbor:"2,keyasint,omitempty"`
-	Text      string          `cbor:"3,keyasint,omitempty"` // for people
-	Status    *StatusView     `cbor:"4,keyasint,omitempty"`
-	Documents *DocumentsView  `cbor:"5,keyasint,omitempty"`
-	Submit    *SubmitView     `cbor:"6,keyasint,omitempty"`
-	Draft     *DraftView      `cbor:"7,keyasint,omitempty"`
-	Hits      *HitsView       `cbor:"8,keyasint,omitempty"` // beside a code: the number of hits taken before the refusal
-	Triage    *TriageView     `cbor:"9,keyasint,omitempty"`
-	Inbox     *InboxView      `cbor:"10,keyasint,omitempty"`
-	Show      *ShowView       `cbor:"11,keyasint,omitempty"`
-	Event     *Event          `cbor:"12,keyasint,omitempty"`
-	Export    *ExportChunk    `cbor:"13,keyasint,omitempty"`
-	Ladder    *hotline.Ladder `cbor:"14,keyasint,omitempty"`
-	Backup    *BackupChunk    `cbor:"15,keyasint,omitempty"`
-	Proof     *ProofView      `cbor:"16,keyasint,omitempty"`
-	Build     *hotline.Build  `cbor:"17,keyasint,omitempty"`
-	Outgoing  *OutgoingView   `cbor:"18,keyasint,omitempty"`
-	Incoming  *IncomingView   `cbor:"19,keyasint,omitempty"`
-	Keep      *KeepView       `cbor:"20,keyasint,omitempty"`
-	Piece     *PieceView      `cbor:"21,keyasint,omitempty"`
-	File      *FileView       `cbor:"22,keyasint,omitempty"`
-	Ready     *ready.Report   `cbor:"23,keyasint,omitempty"`
-	Duties    *DutiesView     `cbor:"24,keyasint,omitempty"`
+	Version   uint64         `cbor:"1,keyasint"` // set by Serve
+	Code      hotline.Code   `cbor:"2,keyasint,omitempty"`
+	Text      string         `cbor:"3,keyasint,omitempty"` // for people
+	Status    *StatusView    `cbor:"4,keyasint,omitempty"`
+	Documents *DocumentsView `cbor:"5,keyasint,omitempty"`
+	Submit    *SubmitView    `cbor:"6,keyasint,omitempty"`
+	Draft     *DraftView     `cbor:"7,keyasint,omitempty"`
+	// beside a code: the number of hits taken before the refusal
+	Hits     *HitsView       `cbor:"8,keyasint,omitempty"`
+	Triage   *TriageView     `cbor:"9,keyasint,omitempty"`
+	Inbox    *InboxView      `cbor:"10,keyasint,omitempty"`
+	Show     *ShowView       `cbor:"11,keyasint,omitempty"`
+	Event    *Event          `cbor:"12,keyasint,omitempty"`
+	Export   *ExportChunk    `cbor:"13,keyasint,omitempty"`
+	Ladder   *hotline.Ladder `cbor:"14,keyasint,omitempty"`
+	Backup   *BackupChunk    `cbor:"15,keyasint,omitempty"`
+	Proof    *ProofView      `cbor:"16,keyasint,omitempty"`
+	Build    *hotline.Build  `cbor:"17,keyasint,omitempty"`
+	Outgoing *OutgoingView   `cbor:"18,keyasint,omitempty"`
+	Incoming *IncomingView   `cbor:"19,keyasint,omitempty"`
+	Keep     *KeepView       `cbor:"20,keyasint,omitempty"`
+	Piece    *PieceView      `cbor:"21,keyasint,omitempty"`
+	File     *FileView       `cbor:"22,keyasint,omitempty"`
+	Ready    *ready.Report   `cbor:"23,keyasint,omitempty"`
+	Duties   *DutiesView     `cbor:"24,keyasint,omitempty"`
 }
 
 // KeepView is the number of bytes that a majority of the group's nodes holds.
@@ -231,7 +248,8 @@ type FileView struct {
 	Total     uint64        `cbor:"8,keyasint" json:"total"`  // bytes of the sealed file
 	Held      uint64        `cbor:"9,keyasint" json:"held"`
 	Whole     bool          `cbor:"10,keyasint" json:"whole"`
-	Draft     bool          `cbor:"11,keyasint,omitempty" json:"draft,omitempty"` // the statement waits for a signature
+	// the statement waits for a signature
+	Draft bool `cbor:"11,keyasint,omitempty" json:"draft,omitempty"`
 }
 
 // OutgoingView is an own statement with an envelope for one addressee.
@@ -244,7 +262,8 @@ type OutgoingView struct {
 // IncomingView is the outcome of one envelope.
 type IncomingView struct {
 	From hotline.Party `cbor:"1,keyasint" json:"from"`
-	// Statement is the delivered statement of From; Receipt is this group's receipt, absent for a rejected statement.
+	// Statement is the delivered statement of From; Receipt is this group's receipt, absent for a
+	// rejected statement.
 	Statement *EnvelopeItem `cbor:"2,keyasint,omitempty" json:"statement,omitempty"`
 	Receipt   []byte        `cbor:"3,keyasint,omitempty" json:"-"`
 	// Receipted holds the own statements that From has receipted.
@@ -257,9 +276,11 @@ type EnvelopeItem struct {
 	Kind       hotline.Kind       `cbor:"2,keyasint,omitempty" json:"kind,omitempty"`
 	Status     hotline.Status     `cbor:"3,keyasint,omitempty" json:"status,omitempty"`
 	Precedence hotline.Precedence `cbor:"4,keyasint,omitempty" json:"precedence,omitempty"`
-	Known      bool               `cbor:"5,keyasint,omitempty" json:"known,omitempty"` // the log held it before
-	Code       hotline.Code       `cbor:"6,keyasint,omitempty" json:"code,omitempty"`  // of a rejected statement, or of a refused receipt
-	Text       string             `cbor:"7,keyasint,omitempty" json:"text,omitempty"`
+	// the log held it before
+	Known bool `cbor:"5,keyasint,omitempty" json:"known,omitempty"`
+	// of a rejected statement, or of a refused receipt
+	Code hotline.Code `cbor:"6,keyasint,omitempty" json:"code,omitempty"`
+	Text string       `cbor:"7,keyasint,omitempty" json:"text,omitempty"`
 }
 
 // DocumentsView carries raw documents, as many as fit one message.
@@ -273,29 +294,33 @@ type SubmitView struct {
 	Index     uint64             `cbor:"2,keyasint" json:"index"`
 	Time      hotline.Time       `cbor:"3,keyasint" json:"time"` // committed
 	Sequences []hotline.Sequence `cbor:"4,keyasint,omitempty" json:"sequences,omitempty"`
-	Existing  bool               `cbor:"5,keyasint,omitempty" json:"existing,omitempty"` // the ledger held the statement before this request
+	// the ledger held the statement before this request
+	Existing bool `cbor:"5,keyasint,omitempty" json:"existing,omitempty"`
 }
 
-// DraftView is one statement that waits for its next author. The group opens Body, so that the second officer sees the text before signing; officers
-// without the right to read bodies get none.
+// DraftView is one statement that waits for its next author. The group opens Body, so that the
+// second officer sees the text before signing; officers without the right to read bodies get none.
 type DraftView struct {
 	ID    hotline.ID   `cbor:"1,keyasint" json:"id"`
 	Raw   []byte       `cbor:"2,keyasint" json:"raw"`
 	Since hotline.Time `cbor:"3,keyasint" json:"since"`
 	Body  []byte       `cbor:"4,keyasint,omitempty" json:"body,omitempty"`
-	Blind []byte       `cbor:"5,keyasint,omitempty" json:"blind,omitempty"` // 32 bytes: with Blind, Body fits the commitment in the header
+	// 32 bytes: with Blind, Body fits the commitment in the header
+	Blind []byte `cbor:"5,keyasint,omitempty" json:"blind,omitempty"`
 }
 
 // HitsView is the number of hits that the group took, in the order of the request.
 type HitsView struct {
-	Taken   uint64 `cbor:"1,keyasint" json:"taken"`
-	Receipt []byte `cbor:"2,keyasint,omitempty" json:"receipt,omitempty"` // hotline.HitReceipt for the taken hits, signed by the service key
+	Taken uint64 `cbor:"1,keyasint" json:"taken"`
+	// hotline.HitReceipt for the taken hits, signed by the service key
+	Receipt []byte `cbor:"2,keyasint,omitempty" json:"receipt,omitempty"`
 }
 
 // TriageView carries hits, as many as fit one message.
 type TriageView struct {
 	Hits []hotline.Hit `cbor:"1,keyasint" json:"hits"`
-	Lost uint64        `cbor:"2,keyasint,omitempty" json:"lost,omitempty"` // hits refused by a full queue since the group began
+	// hits refused by a full queue since the group began
+	Lost uint64 `cbor:"2,keyasint,omitempty" json:"lost,omitempty"`
 }
 
 // Direction is the way in which a statement entered the ledger.
@@ -324,7 +349,8 @@ const (
 // InboxView is one page of the list of statements, newest first.
 type InboxView struct {
 	Items []InboxItem `cbor:"1,keyasint" json:"items"`
-	More  bool        `cbor:"2,keyasint,omitempty" json:"more,omitempty"` // older items exist: request them with Before set to the last Index
+	// older items exist: request them with Before set to the last Index
+	More bool `cbor:"2,keyasint,omitempty" json:"more,omitempty"`
 	// Before takes the place of the last Index in the next request. Only an answer to a request
 	// that chooses has it, because a long part of a log may hold no such statement.
 	Before uint64 `cbor:"3,keyasint,omitempty" json:"-"`
@@ -343,11 +369,14 @@ type InboxItem struct {
 	Precedence hotline.Precedence `cbor:"9,keyasint" json:"precedence"`
 	Status     hotline.Status     `cbor:"10,keyasint" json:"status"`
 	Direction  Direction          `cbor:"11,keyasint" json:"direction"`
-	Code       hotline.Code       `cbor:"12,keyasint,omitempty" json:"code,omitempty"` // of a rejection here
-	Ack        *AckView           `cbor:"13,keyasint,omitempty" json:"ack,omitempty"`  // for a received statement that a person must acknowledge
-	Addressees []AddresseeView    `cbor:"14,keyasint,omitempty" json:"addressees,omitempty"`
-	Verdict    hotline.Verdict    `cbor:"15,keyasint,omitempty" json:"verdict,omitempty"`
-	Seats      hotline.Seats      `cbor:"16,keyasint,omitempty" json:"seats,omitempty"` // in the header; absent: the party as a whole
+	// of a rejection here
+	Code hotline.Code `cbor:"12,keyasint,omitempty" json:"code,omitempty"`
+	// for a received statement that a person must acknowledge
+	Ack        *AckView        `cbor:"13,keyasint,omitempty" json:"ack,omitempty"`
+	Addressees []AddresseeView `cbor:"14,keyasint,omitempty" json:"addressees,omitempty"`
+	Verdict    hotline.Verdict `cbor:"15,keyasint,omitempty" json:"verdict,omitempty"`
+	// in the header; absent: the party as a whole
+	Seats hotline.Seats `cbor:"16,keyasint,omitempty" json:"seats,omitempty"`
 	// Retracted is never sent. The desk sets it from the retractions in the log.
 	Retracted *Retraction `cbor:"-" json:"retracted,omitempty"`
 }
@@ -361,10 +390,12 @@ type Retraction struct {
 
 // AckView is the duty to acknowledge a received statement.
 type AckView struct {
-	Deadline     hotline.Time `cbor:"1,keyasint,omitempty" json:"deadline,omitempty"` // 0 after the ledger has dropped the duty
+	// 0 after the ledger has dropped the duty
+	Deadline     hotline.Time `cbor:"1,keyasint,omitempty" json:"deadline,omitempty"`
 	Overdue      bool         `cbor:"2,keyasint,omitempty" json:"overdue,omitempty"`
 	Acknowledged bool         `cbor:"3,keyasint,omitempty" json:"acknowledged,omitempty"`
-	// Seats are the addressed seats of this party that still have to acknowledge; absent: the party as a whole.
+	// Seats are the addressed seats of this party that still have to acknowledge; absent: the party
+	// as a whole.
 	Seats hotline.Seats `cbor:"4,keyasint,omitempty" json:"seats,omitempty"`
 }
 
@@ -373,37 +404,45 @@ type AddresseeView struct {
 	Party    hotline.Party `cbor:"1,keyasint" json:"party"`
 	Stage    Stage         `cbor:"2,keyasint" json:"stage"`
 	Sequence uint64        `cbor:"3,keyasint,omitempty" json:"sequence,omitempty"`
-	// Awaited are the addressed seats without an acknowledgement so far; absent: none, or the party as a whole.
+	// Awaited are the addressed seats without an acknowledgement so far; absent: none, or the party
+	// as a whole.
 	Awaited hotline.Seats `cbor:"4,keyasint,omitempty" json:"awaited,omitempty"`
 }
 
 // ShowView is one statement with all records of the group about it.
 type ShowView struct {
-	Item   InboxItem       `cbor:"1,keyasint" json:"item"`
-	Raw    []byte          `cbor:"2,keyasint" json:"raw"`
-	Scope  hotline.Scope   `cbor:"3,keyasint" json:"scope"`
-	Marks  hotline.Marks   `cbor:"4,keyasint,omitempty" json:"marks,omitempty"`
-	Tender *hotline.Claims `cbor:"5,keyasint,omitempty" json:"tender,omitempty"` // place in the log of the sender, which may be this party
-	// Receipts holds the claims of every addressee's receipt for a sent statement, and of our own receipt for a received one.
+	Item  InboxItem     `cbor:"1,keyasint" json:"item"`
+	Raw   []byte        `cbor:"2,keyasint" json:"raw"`
+	Scope hotline.Scope `cbor:"3,keyasint" json:"scope"`
+	Marks hotline.Marks `cbor:"4,keyasint,omitempty" json:"marks,omitempty"`
+	// place in the log of the sender, which may be this party
+	Tender *hotline.Claims `cbor:"5,keyasint,omitempty" json:"tender,omitempty"`
+	// Receipts holds the claims of every addressee's receipt for a sent statement, and of our own
+	// receipt for a received one.
 	Receipts []hotline.Claims `cbor:"6,keyasint,omitempty" json:"receipts,omitempty"`
-	// Body and Blind are set if the body is sealed, the group can open it, and the officer may read bodies. Raw holds an unsealed body.
+	// Body and Blind are set if the body is sealed, the group can open it, and the officer may read
+	// bodies. Raw holds an unsealed body.
 	Body  []byte `cbor:"7,keyasint,omitempty" json:"body,omitempty"`
 	Blind []byte `cbor:"8,keyasint,omitempty" json:"blind,omitempty"` // 32 bytes
 	// Unreadable is the reason for a missing sealed body.
 	Unreadable string `cbor:"9,keyasint,omitempty" json:"unreadable,omitempty"`
-	// Case is the progress of the statement's case; absent without a case, and after the ledger has dropped it.
+	// Case is the progress of the statement's case; absent without a case, and after the ledger has
+	// dropped it.
 	Case *CaseView `cbor:"10,keyasint,omitempty" json:"case,omitempty"`
-	// Late holds own overdue duties of the case or of the line, the newest last, at most hotline.MaxDeskDuties.
+	// Late holds own overdue duties of the case or of the line, the newest last, at most
+	// hotline.MaxDeskDuties.
 	Late []LateView `cbor:"11,keyasint,omitempty" json:"late,omitempty"`
-	// Handed holds an entry for each party without a log for which an envelope has left. Brought names the officer or the node that took in the envelope
-	// with a statement of such a party.
+	// Handed holds an entry for each party without a log for which an envelope has left. Brought
+	// names the officer or the node that took in the envelope with a statement of such a party.
 	Handed  []HandedView `cbor:"12,keyasint,omitempty" json:"handed,omitempty"`
 	Brought string       `cbor:"13,keyasint,omitempty" json:"brought,omitempty"`
-	// PassedOn holds the signed claims of parties that passed the own statement on in an envelope, under a convention of suite 2.
+	// PassedOn holds the signed claims of parties that passed the own statement on in an envelope,
+	// under a convention of suite 2.
 	PassedOn []PassedOnView `cbor:"14,keyasint,omitempty" json:"passed_on,omitempty"`
 }
 
-// HandedView is the own record that an envelope has left for a party without a log. Nothing shows its arrival.
+// HandedView is the own record that an envelope has left for a party without a log. Nothing shows
+// its arrival.
 type HandedView struct {
 	Party hotline.Party `cbor:"1,keyasint" json:"party"`
 	At    hotline.Time  `cbor:"2,keyasint" json:"at"`
@@ -412,22 +451,28 @@ type HandedView struct {
 
 // PassedOnView is the claim of a party that it passed an envelope on (SPEC §4.39).
 type PassedOnView struct {
-	By     hotline.Party `cbor:"1,keyasint" json:"by"`
-	To     hotline.Party `cbor:"2,keyasint" json:"to"`
-	Time   hotline.Time  `cbor:"3,keyasint" json:"time"`                       // issued, by the clock of that party
-	Answer hotline.Code  `cbor:"4,keyasint,omitempty" json:"answer,omitempty"` // empty: an envelope came back
-	ID     hotline.ID    `cbor:"5,keyasint" json:"id"`                         // the statement with the claim
+	By hotline.Party `cbor:"1,keyasint" json:"by"`
+	To hotline.Party `cbor:"2,keyasint" json:"to"`
+	// issued, by the clock of that party
+	Time hotline.Time `cbor:"3,keyasint" json:"time"`
+	// empty: an envelope came back
+	Answer hotline.Code `cbor:"4,keyasint,omitempty" json:"answer,omitempty"`
+	// the statement with the claim
+	ID hotline.ID `cbor:"5,keyasint" json:"id"`
 }
 
 // CaseView is the progress of a case, with the times of its stages.
 type CaseView struct {
-	ID       hotline.CaseID `cbor:"1,keyasint" json:"id"`
-	Stage    Stage          `cbor:"2,keyasint" json:"stage"`
-	Detected hotline.Time   `cbor:"3,keyasint,omitempty" json:"detected,omitempty"` // T0, of an own detection
-	Opened   hotline.Time   `cbor:"4,keyasint" json:"opened"`                       // committed; for an own detection, the time of its adoption
-	Assessed hotline.Time   `cbor:"5,keyasint,omitempty" json:"assessed,omitempty"` // committed
-	Lives    []LifeView     `cbor:"6,keyasint,omitempty" json:"lives,omitempty"`
-	Seat     hotline.Seats  `cbor:"7,keyasint,omitempty" json:"seat,omitempty"` // own seat that has the case; absent: the party as a whole
+	ID    hotline.CaseID `cbor:"1,keyasint" json:"id"`
+	Stage Stage          `cbor:"2,keyasint" json:"stage"`
+	// T0, of an own detection
+	Detected hotline.Time `cbor:"3,keyasint,omitempty" json:"detected,omitempty"`
+	// committed; for an own detection, the time of its adoption
+	Opened   hotline.Time `cbor:"4,keyasint" json:"opened"`
+	Assessed hotline.Time `cbor:"5,keyasint,omitempty" json:"assessed,omitempty"` // committed
+	Lives    []LifeView   `cbor:"6,keyasint,omitempty" json:"lives,omitempty"`
+	// own seat that has the case; absent: the party as a whole
+	Seat hotline.Seats `cbor:"7,keyasint,omitempty" json:"seat,omitempty"`
 }
 
 // LifeView is the progress of a case between the warning party and one warned party (SPEC §6.9).
@@ -435,7 +480,8 @@ type LifeView struct {
 	Teller hotline.Party `cbor:"1,keyasint" json:"teller"`
 	Told   hotline.Party `cbor:"2,keyasint" json:"told"`
 	Stage  Stage         `cbor:"3,keyasint" json:"stage"`
-	Marks  []string      `cbor:"4,keyasint,omitempty" json:"marks,omitempty"` // further facts beside the stage: UNDELIVERED, INQUIRY-OPEN …
+	// further facts beside the stage: UNDELIVERED, INQUIRY-OPEN …
+	Marks []string `cbor:"4,keyasint,omitempty" json:"marks,omitempty"`
 }
 
 // LateView is an own duty that is or was overdue.
@@ -444,10 +490,13 @@ type LateView struct {
 	Subject hotline.ID    `cbor:"2,keyasint" json:"subject"`
 	Peer    hotline.Party `cbor:"3,keyasint,omitempty" json:"peer,omitempty"`
 	Due     hotline.Time  `cbor:"4,keyasint" json:"due"`
-	Entry   uint64        `cbor:"5,keyasint" json:"entry"`                      // index of the overdue entry: a late reason names the index
-	Done    hotline.Time  `cbor:"6,keyasint,omitempty" json:"done,omitempty"`   // 0: not yet
-	Reason  hotline.Code  `cbor:"7,keyasint,omitempty" json:"reason,omitempty"` // absent: not explained
-	Seat    hotline.Seats `cbor:"8,keyasint,omitempty" json:"seat,omitempty"`   // that owed the duty; absent: the party as a whole
+	// index of the overdue entry: a late reason names the index
+	Entry uint64       `cbor:"5,keyasint" json:"entry"`
+	Done  hotline.Time `cbor:"6,keyasint,omitempty" json:"done,omitempty"` // 0: not yet
+	// absent: not explained
+	Reason hotline.Code `cbor:"7,keyasint,omitempty" json:"reason,omitempty"`
+	// that owed the duty; absent: the party as a whole
+	Seat hotline.Seats `cbor:"8,keyasint,omitempty" json:"seat,omitempty"`
 }
 
 // PostView is the officer at the desk of a role, by the last handover.
@@ -459,37 +508,54 @@ type PostView struct {
 
 // StatusView is the state of one node and of its group.
 type StatusView struct {
-	Party             hotline.Party `cbor:"1,keyasint" json:"party"`
-	Node              string        `cbor:"2,keyasint" json:"node"`
-	Role              string        `cbor:"3,keyasint" json:"role"`                          // leader, follower, candidate or learner
-	Leader            string        `cbor:"4,keyasint,omitempty" json:"leader,omitempty"`    // absent while the group has no leader
-	Generation        uint64        `cbor:"5,keyasint" json:"generation"`                    // of the log
-	Size              uint64        `cbor:"6,keyasint" json:"size"`                          // entries
-	Root              hotline.ID    `cbor:"7,keyasint" json:"root"`                          // of the tree of Size
-	Time              hotline.Time  `cbor:"8,keyasint" json:"time"`                          // committed time of the newest entry
-	Clock             hotline.Time  `cbor:"9,keyasint" json:"clock"`                         // of this node
-	Convention        hotline.ID    `cbor:"10,keyasint" json:"convention"`                   // id
-	ConventionVersion uint64        `cbor:"11,keyasint" json:"convention_version"`           // in force
-	Directory         uint64        `cbor:"12,keyasint" json:"directory"`                    // number of the party's own directory in force
-	Voters            []string      `cbor:"13,keyasint" json:"voters"`                       // sorted
-	Learners          []string      `cbor:"14,keyasint,omitempty" json:"learners,omitempty"` // members without a vote
-	Triage            uint64        `cbor:"15,keyasint" json:"triage"`                       // waiting hits
-	Drafts            uint64        `cbor:"16,keyasint" json:"drafts"`
-	Peers             []PeerView    `cbor:"17,keyasint,omitempty" json:"peers,omitempty"` // sorted by party
+	Party hotline.Party `cbor:"1,keyasint" json:"party"`
+	Node  string        `cbor:"2,keyasint" json:"node"`
+	// leader, follower, candidate or learner
+	Role string `cbor:"3,keyasint" json:"role"`
+	// absent while the group has no leader
+	Leader string `cbor:"4,keyasint,omitempty" json:"leader,omitempty"`
+	// of the log
+	Generation uint64 `cbor:"5,keyasint" json:"generation"`
+	// entries
+	Size uint64 `cbor:"6,keyasint" json:"size"`
+	// of the tree of Size
+	Root hotline.ID `cbor:"7,keyasint" json:"root"`
+	// committed time of the newest entry
+	Time hotline.Time `cbor:"8,keyasint" json:"time"`
+	// of this node
+	Clock      hotline.Time `cbor:"9,keyasint" json:"clock"`
+	Convention hotline.ID   `cbor:"10,keyasint" json:"convention"` // id
+	// in force
+	ConventionVersion uint64 `cbor:"11,keyasint" json:"convention_version"`
+	// number of the party's own directory in force
+	Directory uint64 `cbor:"12,keyasint" json:"directory"`
+	// sorted
+	Voters []string `cbor:"13,keyasint" json:"voters"`
+	// members without a vote
+	Learners []string `cbor:"14,keyasint,omitempty" json:"learners,omitempty"`
+	// waiting hits
+	Triage uint64 `cbor:"15,keyasint" json:"triage"`
+	Drafts uint64 `cbor:"16,keyasint" json:"drafts"`
+	// sorted by party
+	Peers []PeerView `cbor:"17,keyasint,omitempty" json:"peers,omitempty"`
 	// Duties holds the open duties that SetDuties chooses, at most hotline.MaxDeskDuties.
 	// MoreDuties is the number of the other open duties.
 	Duties     []DutyView `cbor:"18,keyasint,omitempty" json:"duties,omitempty"`
 	MoreDuties uint64     `cbor:"19,keyasint,omitempty" json:"more_duties,omitempty"`
 	// Alarms holds a sentence for each finding of package ready. A sound party has none.
-	Alarms []string   `cbor:"20,keyasint,omitempty" json:"alarms,omitempty"`
-	Ladder uint64     `cbor:"21,keyasint,omitempty" json:"ladder,omitempty"` // number of the ladder in force; 0: the default ladder made from the directory
-	Posts  []PostView `cbor:"22,keyasint,omitempty" json:"posts,omitempty"`  // officers at the desks, by the recorded handovers
+	Alarms []string `cbor:"20,keyasint,omitempty" json:"alarms,omitempty"`
+	// number of the ladder in force; 0: the default ladder made from the directory
+	Ladder uint64 `cbor:"21,keyasint,omitempty" json:"ladder,omitempty"`
+	// officers at the desks, by the recorded handovers
+	Posts []PostView `cbor:"22,keyasint,omitempty" json:"posts,omitempty"`
 	// Observer is set while this party is an observer (SPEC §5.1).
 	Observer bool `cbor:"23,keyasint,omitempty" json:"observer,omitempty"`
 	// Cosigned holds the witnesses of the party's log; absent before the first cosignature.
 	Cosigned *CosignedView `cbor:"24,keyasint,omitempty" json:"cosigned,omitempty"`
-	Parties  uint64        `cbor:"25,keyasint,omitempty" json:"parties,omitempty"` // parties of the convention in force: with only two there is no independent witness
-	// Build is the version of the node's program. The client adds it from Reply.Build: a client of an older version would refuse a new field here.
+	// parties of the convention in force: with only two there is no independent witness
+	Parties uint64 `cbor:"25,keyasint,omitempty" json:"parties,omitempty"`
+	// Build is the version of the node's program. The client adds it from Reply.Build: a client of
+	// an older version would refuse a new field here.
 	Build *hotline.Build `cbor:"-" json:"build,omitempty"`
 	// Findings and Programs come from Reply.Ready in the same way.
 	Findings []ready.Finding `cbor:"-" json:"findings,omitempty"`
@@ -508,9 +574,11 @@ type CosignedView struct {
 
 // WitnessView is a party that has cosigned a checkpoint with both its keys.
 type WitnessView struct {
-	Party    hotline.Party `cbor:"1,keyasint" json:"party"`
-	At       hotline.Time  `cbor:"2,keyasint" json:"at"`                           // by its own clock, to the second
-	Observer bool          `cbor:"3,keyasint,omitempty" json:"observer,omitempty"` // an observer, and so independent of every pair (SPEC §7.8)
+	Party hotline.Party `cbor:"1,keyasint" json:"party"`
+	// by its own clock, to the second
+	At hotline.Time `cbor:"2,keyasint" json:"at"`
+	// an observer, and so independent of every pair (SPEC §7.8)
+	Observer bool `cbor:"3,keyasint,omitempty" json:"observer,omitempty"`
 }
 
 // LinkState is the current state of the line to a peer.
@@ -526,22 +594,35 @@ const (
 
 // PeerView is the line to one other party.
 type PeerView struct {
-	Party     hotline.Party     `cbor:"1,keyasint" json:"party"`
-	Link      LinkState         `cbor:"2,keyasint" json:"link"`
-	Outbox    uint64            `cbor:"3,keyasint" json:"outbox"`                     // statements without receipt
-	Tested    hotline.Time      `cbor:"4,keyasint,omitempty" json:"tested,omitempty"` // last answered line test
-	Missed    uint64            `cbor:"5,keyasint,omitempty" json:"missed,omitempty"` // line tests without a reply, in a row
-	Directory uint64            `cbor:"6,keyasint,omitempty" json:"directory,omitempty"`
-	Head      *hotline.PeerHead `cbor:"7,keyasint,omitempty" json:"head,omitempty"`          // newest cosigned head of the peer's log that this node knows
-	Asked     hotline.Time      `cbor:"8,keyasint,omitempty" json:"asked,omitempty"`         // newest own line test
-	RoundTrip uint64            `cbor:"9,keyasint,omitempty" json:"round_trip_ms,omitempty"` // of Tested, from test to reply through both ledgers, ms
-	Heard     hotline.Time      `cbor:"10,keyasint,omitempty" json:"heard,omitempty"`        // newest line test of the peer
-	Rings     []hotline.Duty    `cbor:"11,keyasint,omitempty" json:"rings,omitempty"`        // alarms of the line: line-answered, line-heard
-	Here      ManView           `cbor:"12,keyasint,omitzero" json:"here,omitzero"`           // last acknowledgement here of a peer's TEST
-	There     ManView           `cbor:"13,keyasint,omitzero" json:"there,omitzero"`          // last acknowledgement there of our TEST
-	Confirmed hotline.Time      `cbor:"14,keyasint,omitempty" json:"confirmed,omitempty"`    // last check of the contact data, by the peer's directory
-	Nodes     []NodeView        `cbor:"15,keyasint,omitempty" json:"nodes,omitempty"`        // in the order of the peer's directory, as this node sees them
-	Observer  bool              `cbor:"16,keyasint,omitempty" json:"observer,omitempty"`     // an observer (SPEC §5.1)
+	Party hotline.Party `cbor:"1,keyasint" json:"party"`
+	Link  LinkState     `cbor:"2,keyasint" json:"link"`
+	// statements without receipt
+	Outbox uint64 `cbor:"3,keyasint" json:"outbox"`
+	// last answered line test
+	Tested hotline.Time `cbor:"4,keyasint,omitempty" json:"tested,omitempty"`
+	// line tests without a reply, in a row
+	Missed    uint64 `cbor:"5,keyasint,omitempty" json:"missed,omitempty"`
+	Directory uint64 `cbor:"6,keyasint,omitempty" json:"directory,omitempty"`
+	// newest cosigned head of the peer's log that this node knows
+	Head *hotline.PeerHead `cbor:"7,keyasint,omitempty" json:"head,omitempty"`
+	// newest own line test
+	Asked hotline.Time `cbor:"8,keyasint,omitempty" json:"asked,omitempty"`
+	// of Tested, from test to reply through both ledgers, ms
+	RoundTrip uint64 `cbor:"9,keyasint,omitempty" json:"round_trip_ms,omitempty"`
+	// newest line test of the peer
+	Heard hotline.Time `cbor:"10,keyasint,omitempty" json:"heard,omitempty"`
+	// alarms of the line: line-answered, line-heard
+	Rings []hotline.Duty `cbor:"11,keyasint,omitempty" json:"rings,omitempty"`
+	// last acknowledgement here of a peer's TEST
+	Here ManView `cbor:"12,keyasint,omitzero" json:"here,omitzero"`
+	// last acknowledgement there of our TEST
+	There ManView `cbor:"13,keyasint,omitzero" json:"there,omitzero"`
+	// last check of the contact data, by the peer's directory
+	Confirmed hotline.Time `cbor:"14,keyasint,omitempty" json:"confirmed,omitempty"`
+	// in the order of the peer's directory, as this node sees them
+	Nodes []NodeView `cbor:"15,keyasint,omitempty" json:"nodes,omitempty"`
+	// an observer (SPEC §5.1)
+	Observer bool `cbor:"16,keyasint,omitempty" json:"observer,omitempty"`
 }
 
 // ManView is the last acknowledgement of a TEST by a person.
@@ -552,16 +633,23 @@ type ManView struct {
 
 // NodeView is the path from the answering node to one node of a peer.
 type NodeView struct {
-	Node    string       `cbor:"1,keyasint" json:"node"`
-	Link    LinkState    `cbor:"2,keyasint" json:"link"`
-	Since   hotline.Time `cbor:"3,keyasint" json:"since"`                        // last change between open and closed
-	RTT     uint64       `cbor:"4,keyasint,omitempty" json:"rtt_us,omitempty"`   // smoothed round trip of packets, microseconds
-	Ahead   int64        `cbor:"5,keyasint,omitempty" json:"ahead_ms,omitempty"` // lead of the peer node's clock over this node's clock, ms
-	Greeted hotline.Time `cbor:"6,keyasint,omitempty" json:"greeted,omitempty"`  // time of the newest answer to a hello, which gave Ahead; 0: never
-	Taken   uint64       `cbor:"7,keyasint,omitempty" json:"taken,omitempty"`    // line tests that the node took from this node while this node led
-	TakenAt hotline.Time `cbor:"8,keyasint,omitempty" json:"taken_at,omitempty"` // time of the newest one
-	Failed  uint64       `cbor:"9,keyasint,omitempty" json:"failed,omitempty"`   // failed attempts
-	Error   string       `cbor:"10,keyasint,omitempty" json:"error,omitempty"`   // reason for the state down
+	Node string    `cbor:"1,keyasint" json:"node"`
+	Link LinkState `cbor:"2,keyasint" json:"link"`
+	// last change between open and closed
+	Since hotline.Time `cbor:"3,keyasint" json:"since"`
+	// smoothed round trip of packets, microseconds
+	RTT uint64 `cbor:"4,keyasint,omitempty" json:"rtt_us,omitempty"`
+	// lead of the peer node's clock over this node's clock, ms
+	Ahead int64 `cbor:"5,keyasint,omitempty" json:"ahead_ms,omitempty"`
+	// time of the newest answer to a hello, which gave Ahead; 0: never
+	Greeted hotline.Time `cbor:"6,keyasint,omitempty" json:"greeted,omitempty"`
+	// line tests that the node took from this node while this node led
+	Taken uint64 `cbor:"7,keyasint,omitempty" json:"taken,omitempty"`
+	// time of the newest one
+	TakenAt hotline.Time `cbor:"8,keyasint,omitempty" json:"taken_at,omitempty"`
+	Failed  uint64       `cbor:"9,keyasint,omitempty" json:"failed,omitempty"` // failed attempts
+	// reason for the state down
+	Error string `cbor:"10,keyasint,omitempty" json:"error,omitempty"`
 }
 
 // EventType is the kind of change in the log or on the link.
@@ -569,16 +657,19 @@ type EventType string
 
 // The events of a watch.
 const (
-	EventBegin     EventType = "begin"     // the watch has begun: Index is the log's size, Time the committed time
-	EventReceived  EventType = "received"  // a peer's statement was accepted
-	EventAccepted  EventType = "accepted"  // the ledger has taken an own statement
-	EventSettled   EventType = "settled"   // a peer's receipt is committed
-	EventPage      EventType = "page"      // the officers on a rung are woken
-	EventStop      EventType = "stop"      // the duty is done: its pages end
-	EventDue       EventType = "due"       // a time of a duty has passed; Overdue is set at the deadline
+	// the watch has begun: Index is the log's size, Time the committed time
+	EventBegin    EventType = "begin"
+	EventReceived EventType = "received" // a peer's statement was accepted
+	EventAccepted EventType = "accepted" // the ledger has taken an own statement
+	EventSettled  EventType = "settled"  // a peer's receipt is committed
+	EventPage     EventType = "page"     // the officers on a rung are woken
+	EventStop     EventType = "stop"     // the duty is done: its pages end
+	// a time of a duty has passed; Overdue is set at the deadline
+	EventDue       EventType = "due"
 	EventWake      EventType = "wake"      // a new hit or draft waits; Text names it
 	EventPublished EventType = "published" // a document is in force
-	EventLost      EventType = "lost"      // the client was too slow and missed Index events: request status and inbox again
+	// the client was too slow and missed Index events: request status and inbox again
+	EventLost EventType = "lost"
 )
 
 // Event is one change, with facts from the header of its statement.
@@ -600,33 +691,45 @@ type Event struct {
 	Overdue    bool               `cbor:"15,keyasint,omitempty" json:"overdue,omitempty"`
 	Office     string             `cbor:"16,keyasint,omitempty" json:"office,omitempty"`
 	Targets    []string           `cbor:"17,keyasint,omitempty" json:"targets,omitempty"`
-	Text       string             `cbor:"18,keyasint,omitempty" json:"text,omitempty"` // key of a hit, "draft", name of a document
-	Seat       hotline.Seats      `cbor:"19,keyasint,omitempty" json:"seat,omitempty"` // of the duty; absent: the party as a whole
+	// key of a hit, "draft", name of a document
+	Text string `cbor:"18,keyasint,omitempty" json:"text,omitempty"`
+	// of the duty; absent: the party as a whole
+	Seat hotline.Seats `cbor:"19,keyasint,omitempty" json:"seat,omitempty"`
 }
 
-// ExportChunk holds entries of the log, about hotline.ExportChunk bytes. The last chunk has a signed checkpoint of exactly Size.
+// ExportChunk holds entries of the log, about hotline.ExportChunk bytes. The last chunk has a
+// signed checkpoint of exactly Size.
 type ExportChunk struct {
-	From       uint64   `cbor:"1,keyasint" json:"from"` // index of Entries[0]
-	Entries    [][]byte `cbor:"2,keyasint,omitempty" json:"entries,omitempty"`
-	Size       uint64   `cbor:"3,keyasint" json:"size"`                           // size of the exported tree, the same in every chunk
-	Checkpoint []byte   `cbor:"4,keyasint,omitempty" json:"checkpoint,omitempty"` // only in the last chunk
-	Cosigned   []byte   `cbor:"5,keyasint,omitempty" json:"cosigned,omitempty"`   // only in the last chunk: the newest cosigned checkpoint, of at most Size
+	From    uint64   `cbor:"1,keyasint" json:"from"` // index of Entries[0]
+	Entries [][]byte `cbor:"2,keyasint,omitempty" json:"entries,omitempty"`
+	// size of the exported tree, the same in every chunk
+	Size uint64 `cbor:"3,keyasint" json:"size"`
+	// only in the last chunk
+	Checkpoint []byte `cbor:"4,keyasint,omitempty" json:"checkpoint,omitempty"`
+	// only in the last chunk: the newest cosigned checkpoint, of at most Size
+	Cosigned []byte `cbor:"5,keyasint,omitempty" json:"cosigned,omitempty"`
 }
 
 // ProofView is the proof of a statement's entry for an outsider (SPEC §7.9).
 type ProofView struct {
-	Index    uint64 `cbor:"1,keyasint" json:"index"`
-	Entry    []byte `cbor:"2,keyasint" json:"entry"`                        // the leaf; its bodies stay sealed
-	Cosigned uint64 `cbor:"3,keyasint,omitempty" json:"cosigned,omitempty"` // entries under the newest cosigned checkpoint; 0: no such checkpoint
-	Proof    []byte `cbor:"4,keyasint,omitempty" json:"proof,omitempty"`    // C2SP tlog-proof; absent while Cosigned does not cover Index
+	Index uint64 `cbor:"1,keyasint" json:"index"`
+	// the leaf; its bodies stay sealed
+	Entry []byte `cbor:"2,keyasint" json:"entry"`
+	// entries under the newest cosigned checkpoint; 0: no such checkpoint
+	Cosigned uint64 `cbor:"3,keyasint,omitempty" json:"cosigned,omitempty"`
+	// C2SP tlog-proof; absent while Cosigned does not cover Index
+	Proof []byte `cbor:"4,keyasint,omitempty" json:"proof,omitempty"`
 }
 
-// BackupChunk holds a part of a backup: first the entries, then the state, and in the last chunk the manifest and a checkpoint of exactly Size.
+// BackupChunk holds a part of a backup: first the entries, then the state, and in the last chunk
+// the manifest and a checkpoint of exactly Size.
 type BackupChunk struct {
-	From       uint64   `cbor:"1,keyasint" json:"from"` // index of Entries[0]
-	Entries    [][]byte `cbor:"2,keyasint,omitempty" json:"entries,omitempty"`
-	Size       uint64   `cbor:"3,keyasint" json:"size"` // entries of the backup, the same in every chunk
-	State      []byte   `cbor:"4,keyasint,omitempty" json:"state,omitempty"`
-	Manifest   []byte   `cbor:"5,keyasint,omitempty" json:"manifest,omitempty"` // hotline.Backup, signed
-	Checkpoint []byte   `cbor:"6,keyasint,omitempty" json:"checkpoint,omitempty"`
+	From    uint64   `cbor:"1,keyasint" json:"from"` // index of Entries[0]
+	Entries [][]byte `cbor:"2,keyasint,omitempty" json:"entries,omitempty"`
+	// entries of the backup, the same in every chunk
+	Size  uint64 `cbor:"3,keyasint" json:"size"`
+	State []byte `cbor:"4,keyasint,omitempty" json:"state,omitempty"`
+	// hotline.Backup, signed
+	Manifest   []byte `cbor:"5,keyasint,omitempty" json:"manifest,omitempty"`
+	Checkpoint []byte `cbor:"6,keyasint,omitempty" json:"checkpoint,omitempty"`
 }

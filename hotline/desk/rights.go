@@ -21,13 +21,14 @@ func (o *Officer) Has(roles ...hotline.Role) bool {
 	return slices.ContainsFunc(o.Roles, func(r hotline.Role) bool { return slices.Contains(roles, r) })
 }
 
-// MayRead reports whether the officer may read the bodies of statements. An auditor judges procedure and a technician runs the machines; neither
-// needs the content (SPEC §12).
+// MayRead reports whether the officer may read the bodies of statements. An auditor judges
+// procedure and a technician runs the machines; neither needs the content (SPEC §12).
 func (o *Officer) MayRead() bool {
 	return o.Has(hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority)
 }
 
-// right is one line of the table of SPEC §12: the roles that may send a request, and the effect of the request.
+// right is one line of the table of SPEC §12: the roles that may send a request, and the effect of
+// the request.
 type right struct {
 	name   string // of the field in Request, in small letters
 	roles  []hotline.Role
@@ -62,10 +63,12 @@ var everybody = slices.DeleteFunc(slices.Clone(hotline.Roles), func(r hotline.Ro
 // drafting lists the roles that may sign as one of two authors.
 var drafting = []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority}
 
-// carrying lists the roles that may hand envelopes out and in. An envelope shows its carrier no body.
+// carrying lists the roles that may hand envelopes out and in. An envelope shows its carrier no
+// body.
 var carrying = []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority, hotline.Technician}
 
-// rights is the table of SPEC §12. The rules of each kind and the ledger also check the content and the signers of a statement.
+// rights is the table of SPEC §12. The rules of each kind and the ledger also check the content and
+// the signers of a statement.
 var rights = []right{
 	{"status", everybody, reads},
 	{"documents", everybody, streams},
@@ -131,7 +134,8 @@ func (r *right) allow(who *Officer) error {
 	return hotline.Refuse(hotline.CodeDenied, "%s is for %v; %s has %v", r.name, r.roles, who.Name, who.Roles)
 }
 
-// redact returns the reply without the parts that the officer may not read, even if the Host has put them there.
+// redact returns the reply without the parts that the officer may not read, even if the Host has
+// put them there.
 func redact(who *Officer, r *Reply) *Reply {
 	if who.MayRead() || (r.Show == nil && r.Draft == nil) {
 		return r

@@ -27,11 +27,14 @@ const (
 	StreamGone quic.StreamErrorCode = 2 // the client left, or the node ends
 )
 
-// Host answers the requests that pass Serve. Many goroutines call it, at most hotline.DeskStreams for one connection.
+// Host answers the requests that pass Serve. Many goroutines call it, at most hotline.DeskStreams
+// for one connection.
 //
-// Handle calls send once for a request with one reply, and any number of times for a stream; it must not call send after returning. A returned
-// Refusal is sent as the last reply. Any other error is a fault of this node: the client gets CodeInternal without the text, and Handle must log the
-// error itself. ctx ends when the client leaves, when the node ends, or after hotline.DeskExchange for a request with one reply.
+// Handle calls send once for a request with one reply, and any number of times for a stream; it
+// must not call send after returning. A returned Refusal is sent as the last reply. Any other error
+// is a fault of this node: the client gets CodeInternal without the text, and Handle must log the
+// error itself. ctx ends when the client leaves, when the node ends, or after hotline.DeskExchange
+// for a request with one reply.
 //
 // send fails if the client has left or does not read; Handle should then return.
 type Host interface {
@@ -41,8 +44,9 @@ type Host interface {
 // QUICConfig returns the QUIC configuration of both sides, without 0-RTT.
 func QUICConfig() *quic.Config {
 	return &quic.Config{
-		InitialPacketSize:              1200, // fits every path (RFC 9000 §14)
-		DisablePathMTUDiscovery:        true, // larger packets would be lost if a path narrows later
+		InitialPacketSize: 1200, // fits every path (RFC 9000 §14)
+		// larger packets would be lost if a path narrows later
+		DisablePathMTUDiscovery:        true,
 		HandshakeIdleTimeout:           hotline.DeskHandshake,
 		MaxIdleTimeout:                 hotline.DeskIdle,
 		KeepAlivePeriod:                hotline.DeskKeepAlive,
@@ -55,11 +59,13 @@ func QUICConfig() *quic.Config {
 	}
 }
 
-// Serve answers the streams of one connection until the connection or ctx ends. It returns after the last request and closes the connection. who is
-// the officer with the connection's key (keys.PeerKey after the handshake). The caller must end ctx when the key loses its officer.
+// Serve answers the streams of one connection until the connection or ctx ends. It returns after
+// the last request and closes the connection. who is the officer with the connection's key
+// (keys.PeerKey after the handshake). The caller must end ctx when the key loses its officer.
 //
-// A bad request is refused on its own stream and does not delay the next one. At most hotline.DeskStreams are open at a time: QUICConfig sets this
-// bound, and Serve also checks it, since a shared listener may use other settings.
+// A bad request is refused on its own stream and does not delay the next one. At most
+// hotline.DeskStreams are open at a time: QUICConfig sets this bound, and Serve also checks it,
+// since a shared listener may use other settings.
 func Serve(ctx context.Context, conn *quic.Conn, who Officer, host Host) {
 	ctx, cancel := context.WithCancel(ctx)
 	stop := context.AfterFunc(ctx, func() { _ = conn.CloseWithError(CloseEnd, "") })
@@ -100,7 +106,8 @@ type exchange struct {
 func (x *exchange) serve(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// Without events, only the end of the client's reading side shows that a watching client has left.
+	// Without events, only the end of the client's reading side shows that a watching client has
+	// left.
 	defer context.AfterFunc(x.s.Context(), cancel)()
 	err := x.answer(ctx)
 	if err != nil && !errors.Is(err, errCut) {
@@ -115,7 +122,8 @@ func (x *exchange) serve(ctx context.Context) {
 	_ = x.s.Close() // fails only for a stream that has ended
 }
 
-// answer reads the request and passes it to the host. Any error except errCut must be sent to the client.
+// answer reads the request and passes it to the host. Any error except errCut must be sent to the
+// client.
 func (x *exchange) answer(ctx context.Context) error {
 	req, right, err := x.request()
 	if err != nil {
@@ -164,8 +172,8 @@ func (x *exchange) request() (*Request, *right, error) {
 	return decodeRequest(b)
 }
 
-// send writes one reply. An error that wraps errCut means that the client has left or does not read. Any other error means a reply over a bound, a
-// fault of this node.
+// send writes one reply. An error that wraps errCut means that the client has left or does not
+// read. Any other error means a reply over a bound, a fault of this node.
 func (x *exchange) send(r *Reply) error {
 	out := *r
 	out.Version = hotline.Protocol
@@ -189,7 +197,8 @@ func (x *exchange) send(r *Reply) error {
 func refusal(err error) *Reply {
 	var r *hotline.Refusal
 	if !errors.As(err, &r) {
-		if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) { // the time is over, or this node ends
+		if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
+			// the time is over, or this node ends
 			return &Reply{Code: hotline.CodeUnknown, Text: "no outcome here: ask again with the same id"}
 		}
 		return &Reply{Code: hotline.CodeInternal, Text: "a fault of this node: see its log"}

@@ -27,8 +27,10 @@ type DutyView struct {
 	Opened     hotline.Time       `cbor:"7,keyasint" json:"opened"`
 	Deadline   hotline.Time       `cbor:"8,keyasint" json:"deadline"`
 	Overdue    bool               `cbor:"9,keyasint,omitempty" json:"overdue,omitempty"`
-	Next       *RungView          `cbor:"10,keyasint,omitempty" json:"next,omitempty"` // absent after the last rung
-	Seat       hotline.Seats      `cbor:"11,keyasint,omitempty" json:"seat,omitempty"` // owes the duty or is awaited; absent: the party as a whole
+	// absent after the last rung
+	Next *RungView `cbor:"10,keyasint,omitempty" json:"next,omitempty"`
+	// owes the duty or is awaited; absent: the party as a whole
+	Seat hotline.Seats `cbor:"11,keyasint,omitempty" json:"seat,omitempty"`
 }
 
 // RungView is the next rung of a duty's ladder.
@@ -49,7 +51,8 @@ type DutiesRequest struct {
 // DutiesView holds rows of duties, as many as fit one message.
 type DutiesView struct {
 	Rows []DutyRow `cbor:"1,keyasint,omitempty" json:"rows"`
-	More uint64    `cbor:"2,keyasint,omitempty" json:"more,omitempty"` // duties in no row of the answer
+	// duties in no row of the answer
+	More uint64 `cbor:"2,keyasint,omitempty" json:"more,omitempty"`
 }
 
 // DutyRow is one duty, or many that share class, peer, seat, status and precedence.

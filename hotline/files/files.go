@@ -1,5 +1,6 @@
-// Package files keeps sealed files in a directory, beside the log (SPEC §9.9). A file grows from its beginning until it is whole, and its name is the
-// SHA-256 of its content. The package opens no file's seal, and decides nothing.
+// Package files keeps sealed files in a directory, beside the log (SPEC §9.9). A file grows from
+// its beginning until it is whole, and its name is the SHA-256 of its content. The package opens no
+// file's seal, and decides nothing.
 package files
 
 import (
@@ -37,7 +38,8 @@ func Open(dir string) *Folder { return &Folder{dir: dir} }
 
 func (f *Folder) path(name hotline.ID) string { return filepath.Join(f.dir, name.String()) }
 
-// Held returns the number of bytes here, and whether the file is whole. A file that an operator has removed is not here.
+// Held returns the number of bytes here, and whether the file is whole. A file that an operator has
+// removed is not here.
 func (f *Folder) Held(name hotline.ID) (size uint64, whole bool) {
 	for _, ending := range []string{"", partial} {
 		if about, err := os.Stat(f.path(name) + ending); err == nil {
@@ -53,8 +55,8 @@ func (f *Folder) Removed(name hotline.ID) bool {
 	return err == nil
 }
 
-// HasRoom reports whether the disk keeps hotline.FileSpare free bytes beside a file of this size: the log on the same disk must never stop for a file. An
-// unknown disk has room.
+// HasRoom reports whether the disk keeps hotline.FileSpare free bytes beside a file of this size:
+// the log on the same disk must never stop for a file. An unknown disk has room.
 func (f *Folder) HasRoom(size uint64) bool {
 	free, disk := Space(filepath.Dir(f.dir))
 	return disk == 0 || free >= size+hotline.FileSpare
@@ -63,8 +65,9 @@ func (f *Folder) HasRoom(size uint64) bool {
 // ErrOther means that a whole file has another hash than its name. The file is dropped.
 var ErrOther = hotline.Refuse(hotline.CodeMalformed, "the sealed file differs from its hash: it was dropped, and can be sent again")
 
-// Add writes a piece that begins at offset, and returns the number of bytes that are here now. It passes over bytes that are here already, and over a
-// piece behind a gap. With the last piece it checks the hash.
+// Add writes a piece that begins at offset, and returns the number of bytes that are here now. It
+// passes over bytes that are here already, and over a piece behind a gap. With the last piece it
+// checks the hash.
 func (f *Folder) Add(name hotline.ID, size, offset uint64, piece []byte) (held uint64, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -112,7 +115,8 @@ func hasHash(file *os.File, name hotline.ID) (bool, error) {
 	return hotline.ID(h.Sum(nil)) == name, err
 }
 
-// Verify reads a whole file again. A damaged file gets another name, and can come again. The error names the file.
+// Verify reads a whole file again. A damaged file gets another name, and can come again. The error
+// names the file.
 func (f *Folder) Verify(name hotline.ID) error {
 	path := f.path(name)
 	file, err := os.Open(path)

@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: a file is whole only with exactly the bytes of its name, in any cut of pieces, repeated ones and ones behind a gap included.
+// Promise: a file is whole only with exactly the bytes of its name, in any cut of pieces, repeated
+// ones and ones behind a gap included.
 func TestFileGrowsToItsHash(t *testing.T) {
 	f, content := Open(t.TempDir()+"/files"), []byte("0123456789")
 	name := hotline.ID(sha256.Sum256(content))
@@ -40,7 +41,8 @@ func TestFileGrowsToItsHash(t *testing.T) {
 	}
 }
 
-// Promise: a file with other bytes than its name is dropped and can come again, and no piece makes it longer than it is.
+// Promise: a file with other bytes than its name is dropped and can come again, and no piece makes
+// it longer than it is.
 func TestOtherBytesAreDropped(t *testing.T) {
 	f, content := Open(t.TempDir()), []byte("evidence")
 	name := hotline.ID(sha256.Sum256(content))
@@ -70,7 +72,8 @@ func TestOperatorRemovesAFile(t *testing.T) {
 	}
 }
 
-// Promise: a file that has decayed on the disk counts as missing, so that it comes again. Its bytes stay for a technician.
+// Promise: a file that has decayed on the disk counts as missing, so that it comes again. Its bytes
+// stay for a technician.
 func TestDamagedFileComesAgain(t *testing.T) {
 	f, content := Open(t.TempDir()), []byte("evidence")
 	name := hotline.ID(sha256.Sum256(content))

@@ -20,11 +20,13 @@ import (
 type PrintedCommand struct {
 	Place string // file and line
 	Line  string // without the program
-	Whole bool   // true: a line to type unchanged; false: a sentence that names the command, perhaps without its arguments
+	// true: a line to type unchanged; false: a sentence that names the command, perhaps without its
+	// arguments
+	Whole bool
 }
 
-// PrintedCommands returns the command lines of a program in the documents and Go sources below dir. It finds lines of their own, commands in back
-// quotes, and commands after "see", "run" or "with".
+// PrintedCommands returns the command lines of a program in the documents and Go sources below dir.
+// It finds lines of their own, commands in back quotes, and commands after "see", "run" or "with".
 func PrintedCommands(dir, program string) (list []PrintedCommand, err error) {
 	find := newFinder(program)
 	err = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
@@ -67,8 +69,8 @@ func newFinder(program string) *finder {
 	}
 }
 
-// inText finds command lines in a text that begins at a line of a file. In Markdown a line of its own is a command only in a code block; in
-// any other text it is set in.
+// inText finds command lines in a text that begins at a line of a file. In Markdown a line of its
+// own is a command only in a code block; in any other text it is set in.
 func (f *finder) inText(path string, first int, text string, markdown bool) (list []PrintedCommand) {
 	fenced := false
 	for i, line := range strings.Split(text, "\n") {
@@ -94,7 +96,8 @@ func (f *finder) inText(path string, first int, text string, markdown bool) (lis
 	return list
 }
 
-// inGo returns the command lines in the strings of a Go file, with %s for each part that the program fills in.
+// inGo returns the command lines in the strings of a Go file, with %s for each part that the
+// program fills in.
 func (f *finder) inGo(path string, source []byte) (list []PrintedCommand, err error) {
 	set := token.NewFileSet()
 	file, err := parser.ParseFile(set, path, source, parser.SkipObjectResolution)
@@ -139,8 +142,8 @@ func textOf(e ast.Expr) (string, bool) {
 	return "", false
 }
 
-// Try parses the command with a new command tree and runs its checks: the subcommand, the flags, the number of arguments, and the subcommand's own
-// first checks. The command itself does not run.
+// Try parses the command with a new command tree and runs its checks: the subcommand, the flags,
+// the number of arguments, and the subcommand's own first checks. The command itself does not run.
 func (p *PrintedCommand) Try(root *cobra.Command) error {
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
@@ -184,11 +187,13 @@ func (p *PrintedCommand) Try(root *cobra.Command) error {
 // named matches the words for an id or a key in printed commands, and shell variables for them.
 var named = regexp.MustCompile(`^(\$?(ID|CASE|ALERT|DRAFT|KEY|HIT|STATEMENT|REQUEST|QUESTION)|%s|%[sv])$`)
 
-// format matches the name of a file format that begins with the program's name: hotline pair bundle/1.
+// format matches the name of a file format that begins with the program's name: hotline pair
+// bundle/1.
 var format = regexp.MustCompile(`^[a-z ]+/[0-9]+$`)
 
-// commandWords splits a command line as a shell does, up to the end of the command, and replaces words like ID by an id. open is true if an ellipsis
-// or a backslash shows that the command continues.
+// commandWords splits a command line as a shell does, up to the end of the command, and replaces
+// words like ID by an id. open is true if an ellipsis or a backslash shows that the command
+// continues.
 func commandWords(line string) (words []string, open bool) {
 	for _, w := range shellWords.FindAllString(line, -1) {
 		switch {
@@ -202,7 +207,8 @@ func commandWords(line string) (words []string, open bool) {
 		}
 		end := strings.HasSuffix(w, ";") || strings.HasSuffix(w, ")")
 		w = strings.TrimRight(strings.NewReplacer("'", "", `"`, "").Replace(w), ";)")
-		w, _, _ = strings.Cut(strings.TrimSuffix(w, "..."), "|") // the first of several alternatives
+		// the first of several alternatives
+		w, _, _ = strings.Cut(strings.TrimSuffix(w, "..."), "|")
 		if named.MatchString(w) {
 			w = strings.Repeat("0a", 32)
 		}

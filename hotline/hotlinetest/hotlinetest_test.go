@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// TestFixtureMakesWhatVerifies: the code under test accepts every product of this package, so a refusal in another package's test has its cause
-// there.
+// TestFixtureMakesWhatVerifies: the code under test accepts every product of this package, so a
+// refusal in another package's test has its cause there.
 func TestFixtureMakesWhatVerifies(t *testing.T) {
 	a, b, c := hotlinetest.NewParty("XA", "1"), hotlinetest.NewParty("XB", "1"), hotlinetest.NewParty("XC", "1")
 	conv := hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b, c)

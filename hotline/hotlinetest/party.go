@@ -1,8 +1,10 @@
-// Package hotlinetest makes parties, conventions, directories, statements, tenders and receipts for tests. Start with NewParty. Every key comes from
-// a seed, so the same names give the same keys, ids of documents and fingerprints. Sealed bodies differ from run to run, unless the test fixes the
-// global randomness (testing/cryptotest).
+// Package hotlinetest makes parties, conventions, directories, statements, tenders and receipts for
+// tests. Start with NewParty. Every key comes from a seed, so the same names give the same keys,
+// ids of documents and fingerprints. Sealed bodies differ from run to run, unless the test fixes
+// the global randomness (testing/cryptotest).
 //
-// No function here checks the test's input: a function that cannot do its work panics, since the test is at fault. Only tests import this package.
+// No function here checks the test's input: a function that cannot do its work panics, since the
+// test is at fault. Only tests import this package.
 package hotlinetest
 
 import (
@@ -22,7 +24,8 @@ const (
 	Expiry hotline.Time = Epoch + 5*365*24*3600*1000
 )
 
-// Posts lists the officers of every party: the role name without the party's code, the algorithm of the key, and the role.
+// Posts lists the officers of every party: the role name without the party's code, the algorithm of
+// the key, and the role.
 var Posts = []struct {
 	Name      string
 	Algorithm keys.Algorithm
@@ -70,7 +73,8 @@ type held struct {
 	proofs  map[keys.ID][]byte
 }
 
-// proof returns the party's proof of possession of a key, nil for a key that the party does not hold.
+// proof returns the party's proof of possession of a key, nil for a key that the party does not
+// hold.
 func (p *Party) proof(id keys.ID) []byte {
 	p.held.Lock()
 	defer p.held.Unlock()
@@ -80,7 +84,8 @@ func (p *Party) proof(id keys.ID) []byte {
 	return p.held.proofs[id]
 }
 
-// NewParty returns a party with three nodes and one officer for each of Posts. The same code and seed give the same keys.
+// NewParty returns a party with three nodes and one officer for each of Posts. The same code and
+// seed give the same keys.
 func NewParty(code hotline.Party, seed string) *Party {
 	p := &Party{Code: code, Number: 1, seed: seed, Officers: map[string]*keys.Private{}, Nodes: map[string]*keys.Private{},
 		held: &held{private: map[keys.ID]*keys.Private{}, proofs: map[keys.ID][]byte{}}}
@@ -133,7 +138,8 @@ func (p *Party) Officer(post string) *keys.Private {
 	return k
 }
 
-// Keys returns the public key with an id, from the party's officers, service and root. It is the lookup for Statement.Verify.
+// Keys returns the public key with an id, from the party's officers, service and root. It is the
+// lookup for Statement.Verify.
 func (p *Party) Keys(id keys.ID) (keys.Public, bool) {
 	for _, k := range p.Officers {
 		if k.Public().ID() == id {
@@ -187,7 +193,8 @@ func Draft(terms hotline.Terms, parties ...*Party) *hotline.Convention {
 	return c
 }
 
-// Convention returns version 1 of a convention of these parties, signed by all. From then on the parties can seal to each other.
+// Convention returns version 1 of a convention of these parties, signed by all. From then on the
+// parties can seal to each other.
 func Convention(terms hotline.Terms, parties ...*Party) *hotline.SignedConvention {
 	return Observed(terms, nil, parties...)
 }
@@ -201,7 +208,8 @@ func Observed(terms hotline.Terms, observers []hotline.Party, parties ...*Party)
 	return Amend(nil, c, parties...)
 }
 
-// SignConvention signs a version with the root keys of signers, in order, as the successor of before (nil for version 1). It verifies nothing.
+// SignConvention signs a version with the root keys of signers, in order, as the successor of
+// before (nil for version 1). It verifies nothing.
 func SignConvention(before *hotline.SignedConvention, c *hotline.Convention, signers ...*Party) []byte {
 	var id hotline.ID
 	if before != nil {
@@ -216,7 +224,8 @@ func SignConvention(before *hotline.SignedConvention, c *hotline.Convention, sig
 	return must(hotline.Sign(h, hotline.MustMarshal(c), private...))
 }
 
-// Amend signs and verifies version c, the successor of before (nil for version 1), and sets it as the convention of all signers.
+// Amend signs and verifies version c, the successor of before (nil for version 1), and sets it as
+// the convention of all signers.
 func Amend(before *hotline.SignedConvention, c *hotline.Convention, signers ...*Party) *hotline.SignedConvention {
 	signed := must(hotline.ParseConvention(SignConvention(before, c, signers...), before))
 	for _, p := range signers {
@@ -267,8 +276,8 @@ func (p *Party) officers() (list []hotline.Officer) {
 	return list
 }
 
-// Possession returns the proofs for the keys in d: the party's own proof for a key that it holds, a copy of the owner's proof for a peer's key, and
-// zeros for any other key.
+// Possession returns the proofs for the keys in d: the party's own proof for a key that it holds, a
+// copy of the owner's proof for a peer's key, and zeros for any other key.
 func (p *Party) Possession(d *hotline.Directory) [][]byte {
 	var list [][]byte
 	for _, k := range d.ListedKeys() {
@@ -286,7 +295,8 @@ func (p *Party) Possession(d *hotline.Directory) [][]byte {
 	return list
 }
 
-// SignDirectory signs a page with the root key under the party's convention, with new proofs of Possession. It verifies nothing.
+// SignDirectory signs a page with the root key under the party's convention, with new proofs of
+// Possession. It verifies nothing.
 func (p *Party) SignDirectory(d *hotline.Directory) []byte {
 	proved := *d
 	proved.Possession = p.Possession(d)

@@ -48,7 +48,8 @@ func Answers(list ...bool) Option { return func(h *hotline.Header) { h.Answers =
 // Disposes sets the disposition.
 func Disposes(d hotline.Disposition) Option { return func(h *hotline.Header) { h.Disposition = d } }
 
-// Cause sets the cause of a group's statement: 1 + index of the own entry that requires the statement.
+// Cause sets the cause of a group's statement: 1 + index of the own entry that requires the
+// statement.
 func Cause(c uint64) Option { return func(h *hotline.Header) { h.Cause = c } }
 
 // Reason sets the reason.
@@ -60,7 +61,8 @@ func sorted(parties []hotline.Party) []hotline.Party {
 	return list
 }
 
-// Header returns the header of a statement of p, without the fields that depend on its kind. Make sets the authors.
+// Header returns the header of a statement of p, without the fields that depend on its kind. Make
+// sets the authors.
 func (p *Party) Header(kind hotline.Kind, issued hotline.Time, options ...Option) hotline.Header {
 	h := hotline.Header{Kind: kind, Status: hotline.Actual, Precedence: hotline.Immediate, TLP: hotline.TLPAmber,
 		From: p.Code, Convention: p.Convention.ID, ConventionVersion: p.Convention.Version, Directory: p.Number, Issued: issued}
@@ -70,7 +72,8 @@ func (p *Party) Header(kind hotline.Kind, issued hotline.Time, options ...Option
 	return h
 }
 
-// Seal seals body to the sender, the addressees and the parties to notify. It sets the header's commitment and returns the payload.
+// Seal seals body to the sender, the addressees and the parties to notify. It sets the header's
+// commitment and returns the payload.
 func (p *Party) Seal(h *hotline.Header, body []byte) []byte {
 	to := []seal.Recipient{{Party: string(p.Code), Key: p.Sealing.Public()}}
 	readers := append(slices.Clone(h.To), h.Notify...)
@@ -86,7 +89,8 @@ func (p *Party) Seal(h *hotline.Header, body []byte) []byte {
 	return payload
 }
 
-// Make returns a statement signed by the given signers as its authors, sealed if its kind demands it.
+// Make returns a statement signed by the given signers as its authors, sealed if its kind demands
+// it.
 func (p *Party) Make(h hotline.Header, body hotline.Body, signers ...keys.Signer) *hotline.Statement {
 	h.Authors = nil
 	for _, s := range signers {
@@ -126,13 +130,15 @@ func Facts() hotline.Facts {
 	return hotline.Facts{Nature: 1, Category: 4, Relation: 1, Actor: 1, State: 1}
 }
 
-// Detection returns a detection signed by O1. The time of detection is issued, unless an option sets another.
+// Detection returns a detection signed by O1. The time of detection is issued, unless an option
+// sets another.
 func (p *Party) Detection(issued hotline.Time, options ...Option) *hotline.Statement {
 	h := p.Header(hotline.KindDetection, issued, append([]Option{Detected(issued)}, options...)...)
 	return p.By(h, &hotline.Detection{Text: "Outbound connections to a control network"}, "O1")
 }
 
-// Assessment returns an assessment signed by O1: NOTIFIABLE with parties in notify, otherwise BELOW-THRESHOLD.
+// Assessment returns an assessment signed by O1: NOTIFIABLE with parties in notify, otherwise
+// BELOW-THRESHOLD.
 func (p *Party) Assessment(issued hotline.Time, detection *hotline.Statement, notify []hotline.Party, options ...Option) *hotline.Statement {
 	verdict := hotline.BelowThreshold
 	if len(notify) > 0 {
@@ -144,7 +150,8 @@ func (p *Party) Assessment(issued hotline.Time, detection *hotline.Statement, no
 	return p.By(h, &hotline.Assessment{Facts: Facts()}, "O1")
 }
 
-// Alert returns an alert signed by O1 and R1. re is an assessment, or a detection for an alert without assessment.
+// Alert returns an alert signed by O1 and R1. re is an assessment, or a detection for an alert
+// without assessment.
 func (p *Party) Alert(issued hotline.Time, re *hotline.Statement, to []hotline.Party, options ...Option) *hotline.Statement {
 	return p.By(p.alertHeader(issued, re, to, options...), AlertBody(), "O1", "R1")
 }
@@ -196,8 +203,9 @@ func (p *Party) Rungs(number uint64) *hotline.Ladder {
 	}
 }
 
-// Watches returns Rungs with a rota on the receiving side's first rung, and channels for every officer. The rota begins in the minute of from and
-// lasts two hours: L1 has the first hour, L2 the second, and both have the first quarter of the second hour.
+// Watches returns Rungs with a rota on the receiving side's first rung, and channels for every
+// officer. The rota begins in the minute of from and lasts two hours: L1 has the first hour, L2 the
+// second, and both have the first quarter of the second hour.
 func (p *Party) Watches(number uint64, from hotline.Time) *hotline.Ladder {
 	l := p.Rungs(number)
 	l.From = from - from%60_000
@@ -217,7 +225,8 @@ func (p *Party) Ladder(issued hotline.Time, number uint64, options ...Option) *h
 	return p.By(p.Header(hotline.KindLadder, issued, options...), p.Rungs(number), "A1")
 }
 
-// AutomaticAlert returns an alert of the group with an assessment in it, to the parties that the assessment notifies.
+// AutomaticAlert returns an alert of the group with an assessment in it, to the parties that the
+// assessment notifies.
 func (p *Party) AutomaticAlert(issued hotline.Time, assessment *hotline.Statement, cause uint64, options ...Option) *hotline.Statement {
 	all := append([]Option{about(assessment), To(assessment.Header.Notify...), Cause(cause)}, options...)
 	return p.ByGroup(p.Header(hotline.KindAutomaticAlert, issued, all...), &hotline.AutomaticAlert{Assessment: assessment.Raw})

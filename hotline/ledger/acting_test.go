@@ -13,8 +13,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// act runs one line of a story. Every line may have these words: "unverified" skips State.Verify; "quiet" prints refusals only; "readings=none" or
-// "readings=XA-1:+1s,XA-2:-3s" sets the clock readings of the nodes; "clock=+2s" sets the error of the leader's clock.
+// act runs one line of a story. Every line may have these words: "unverified" skips State.Verify;
+// "quiet" prints refusals only; "readings=none" or "readings=XA-1:+1s,XA-2:-3s" sets the clock
+// readings of the nodes; "clock=+2s" sets the error of the leader's clock.
 func (s *story) act(m *member, verb string, a args) {
 	w := s.w
 	if verbs[verb] != nil {
@@ -183,7 +184,8 @@ func (s *story) do(m *member, a args, c *ledger.Command) *ledger.Result {
 	return r
 }
 
-// says makes a statement. The ledger takes it, unless the line says "kept". The log of a rogue records it unchecked.
+// says makes a statement. The ledger takes it, unless the line says "kept". The log of a rogue
+// records it unchecked.
 func (s *story) says(m *member, verb string, a args) {
 	w := s.w
 	st := w.made(m, verb, a)
@@ -221,8 +223,8 @@ func (s *story) log(m *member, st *hotline.Statement, a args) {
 	s.w.log(m, st, at, sent, scope, generation)
 }
 
-// again writes a statement into the log of a rogue once more, under the next sequence, and gives the
-// tender of this second place a name: again q1 tender=q1b seq=9 generation=2.
+// again writes a statement into the log of a rogue once more, under the next sequence, and gives
+// the tender of this second place a name: again q1 tender=q1b seq=9 generation=2.
 func (s *story) again(m *member, a args) {
 	st := s.w.st(a.word(0))
 	first := m.tenders[st.ID]
@@ -230,8 +232,9 @@ func (s *story) again(m *member, a args) {
 	m.again[a.pairs["tender"]], m.tenders[st.ID] = m.tenders[st.ID], first
 }
 
-// receive gives a statement to its addressee with its tender and sender's entry. tender=w2 and sender=w2 take those of another statement; place=q1b
-// takes both from the second record of the statement.
+// receive gives a statement to its addressee with its tender and sender's entry. tender=w2 and
+// sender=w2 take those of another statement; place=q1b takes both from the second record of the
+// statement.
 func (s *story) receive(m *member, a args) {
 	st := s.w.st(a.word(0))
 	from := s.w.members[st.Header.From]
@@ -304,8 +307,8 @@ func (s *story) document(name string) []byte {
 	return raw
 }
 
-// directory makes the next directory of a party and names it; no ledger learns of it yet: directory 2 revoke=O1@09:30 without=O2 renew=O1:O9 steal=O1:XB-O1
-// generation=2 seat=L1:diplomatic.
+// directory makes the next directory of a party and names it; no ledger learns of it yet: directory
+// 2 revoke=O1@09:30 without=O2 renew=O1:O9 steal=O1:XB-O1 generation=2 seat=L1:diplomatic.
 func (s *story) directory(m *member, a args) {
 	n, _ := strconv.ParseUint(a.word(0), 10, 64)
 	if v, ok := a.pairs["log"]; ok {
@@ -337,7 +340,8 @@ func (s *story) directory(m *member, a args) {
 	for _, name := range list(a.pairs["person"]) {
 		d.OfficerByName(m.Name(name)).Person = hotline.ID{7}
 	}
-	if name, post, ok := strings.Cut(a.pairs["renew"], ":"); ok { // a fresh key, which others may steal under the name of post
+	if name, post, ok := strings.Cut(a.pairs["renew"], ":"); ok {
+		// a fresh key, which others may steal under the name of post
 		m.Officers[m.Name(post)] = m.Key(keys.Ed25519, post)
 		d.OfficerByName(m.Name(name)).Key = m.Officer(post).Public()
 	}
@@ -366,7 +370,8 @@ func (s *story) directory(m *member, a args) {
 	}
 }
 
-// amend makes the next version of the convention; no ledger learns of it yet: amend valid=+1h acknowledge=5 overlap=60 by=XA,XB.
+// amend makes the next version of the convention; no ledger learns of it yet: amend valid=+1h
+// acknowledge=5 overlap=60 by=XA,XB.
 func (s *story) amend(a args) {
 	w := s.w
 	c := w.convention.Convention

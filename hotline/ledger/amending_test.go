@@ -11,8 +11,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// TestAmendmentsDecideAlike is TestInvariants with a convention that is amended again and again: terms end and begin, a party only observes for a
-// while, and clocks that an amendment ended are passed over.
+// TestAmendmentsDecideAlike is TestInvariants with a convention that is amended again and again:
+// terms end and begin, a party only observes for a while, and clocks that an amendment ended are
+// passed over.
 func TestAmendmentsDecideAlike(t *testing.T) {
 	play(t, "15", func(g *game) {
 		for range rapid.IntRange(10, 50).Draw(g.T, "steps") {
@@ -63,8 +64,9 @@ func (g *game) amend() {
 	}
 }
 
-// Promise: committed time does not go back behind a clock that an amendment ended without an entry, even if the command that passed the clock was
-// refused and the next command has no readings (SPEC §6.1 rules 2 and 3).
+// Promise: committed time does not go back behind a clock that an amendment ended without an entry,
+// even if the command that passed the clock was refused and the next command has no readings (SPEC
+// §6.1 rules 2 and 3).
 func TestTimeStaysAheadOfPassedClocks(t *testing.T) {
 	w, a, b := pairWorld(t, func(c *hotline.Convention) { c.Terms.Contacts, c.Terms.LineAlarm = 0, 0 })
 	c := w.convention.Convention
@@ -76,7 +78,8 @@ func TestTimeStaysAheadOfPassedClocks(t *testing.T) {
 		w.members[p].Convention = w.convention
 		w.must(w.members[p], &ledger.Command{Type: ledger.Document, Document: w.convention.Raw})
 	}
-	w.now += hotline.Time(a.state.Conventions()[0].Terms.LineTest) // the last line tests are due, and end
+	// the last line tests are due, and end
+	w.now += hotline.Time(a.state.Conventions()[0].Terms.LineTest)
 	w.must(a, &ledger.Command{Type: ledger.Tick})
 	i := slices.IndexFunc(a.state.OpenDuties(), func(d *ledger.Duty) bool { return d.Class == hotline.DutyWatchTest })
 	ended := a.state.OpenDuties()[i].Deadline

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// An anchor stands beside an own statement. It holds the cosignatures that witnesses gave to this log shortly before (SPEC §7.13). No statement waits
-// for an anchor.
+// An anchor stands beside an own statement. It holds the cosignatures that witnesses gave to this
+// log shortly before (SPEC §7.13). No statement waits for an anchor.
 
 // anchor returns the anchor of the command if it fits this log, or nil.
 func (r *run) anchor() []byte {
@@ -35,7 +35,8 @@ func (s *State) NextAnchor() hotline.Time {
 	return s.anchored + hotline.Time(hotline.AnchorPause.Milliseconds())
 }
 
-// AtWork reports whether a case has an open duty or a draft waits at t: the next statement may need a fresh anchor.
+// AtWork reports whether a case has an open duty or a draft waits at t: the next statement may need
+// a fresh anchor.
 func (s *State) AtWork(t hotline.Time) bool {
 	if slices.ContainsFunc(s.working.Drafts, func(d DraftItem) bool { return d.Since >= t-window }) {
 		return true
@@ -48,7 +49,8 @@ func (s *State) AtWork(t hotline.Time) bool {
 	return false
 }
 
-// VerifyAnchor checks an anchor of the own log: one of its log keys signed it, and the line of each known witness verifies.
+// VerifyAnchor checks an anchor of the own log: one of its log keys signed it, and the line of each
+// known witness verifies.
 func (j *Judge) VerifyAnchor(a *hotline.Anchor) error { return j.s.verifyAnchor(a) }
 
 func (s *State) verifyAnchor(a *hotline.Anchor) error {
@@ -59,8 +61,9 @@ func (s *State) verifyAnchor(a *hotline.Anchor) error {
 	return err
 }
 
-// verifyPeerAnchor checks the anchor in a sender's entry. The anchor is part of the tender, so the refusal has the code of a tender. The lines of
-// witnesses are not checked here: a witness must not stop a statement (SPEC §7.13).
+// verifyPeerAnchor checks the anchor in a sender's entry. The anchor is part of the tender, so the
+// refusal has the code of a tender. The lines of witnesses are not checked here: a witness must not
+// stop a statement (SPEC §7.13).
 func verifyPeerAnchor(sender *hotline.SenderEntry, tender *hotline.Receipt, log keys.Public) error {
 	a, err := hotline.ParseAnchor(sender.Sent.Anchor)
 	if err != nil {

@@ -76,8 +76,8 @@ func (w *world) logged(m *member, anchor []byte) bool {
 	return len(got) > 0
 }
 
-// Promise: an entry bears the anchor of its command if that keeps the rules of the log, and a command with any other is done
-// all the same (SPEC §7.13 rule 3).
+// Promise: an entry bears the anchor of its command if that keeps the rules of the log, and a
+// command with any other is done all the same (SPEC §7.13 rule 3).
 func TestAnchorThatBreaksARuleIsLeftOut(t *testing.T) {
 	w, a := anchorWorld(t)
 	b := w.members["XB"]
@@ -113,7 +113,8 @@ func TestAnchorThatBreaksARuleIsLeftOut(t *testing.T) {
 	}
 }
 
-// Promise: a leader's proposal and a committed entry are verified with every line of a known witness.
+// Promise: a leader's proposal and a committed entry are verified with every line of a known
+// witness.
 func TestAnchorOfTheOwnLogIsVerified(t *testing.T) {
 	w, a := anchorWorld(t)
 	now := uint64(w.now / 1000)
@@ -138,8 +139,8 @@ func TestAnchorOfTheOwnLogIsVerified(t *testing.T) {
 	}
 }
 
-// Promise: a receiver refuses a statement with a false anchor, accepts an anchor of an unknown witness, and keeps the anchor beside the statement
-// (SPEC §7.13 rule 5).
+// Promise: a receiver refuses a statement with a false anchor, accepts an anchor of an unknown
+// witness, and keeps the anchor beside the statement (SPEC §7.13 rule 5).
 func TestReceiverVerifiesTheAnchor(t *testing.T) {
 	w, a := anchorWorld(t)
 	b := w.members["XB"]
@@ -158,7 +159,8 @@ func TestReceiverVerifiesTheAnchor(t *testing.T) {
 		"another party's log":   {w.anchorOf(b, anchored{seconds: now, witnesses: []hotline.Party{"XC"}}), hotline.CodeTender},
 		"beyond its entry":      {w.anchorOf(a, anchored{size: uint64(len(a.entries)) + 20, seconds: now, witnesses: both}), hotline.CodeTender},
 		"another key":           {w.anchorOf(a, anchored{log: b, seconds: now, witnesses: both}), hotline.CodeTender},
-		"lines of another head": {w.anchorOf(a, anchored{foreign: true, seconds: now, witnesses: both}), ""}, // they count for nothing
+		// they count for nothing
+		"lines of another head": {w.anchorOf(a, anchored{foreign: true, seconds: now, witnesses: both}), ""},
 		"no anchor":             {[]byte("no anchor"), hotline.CodeMalformed},
 	} {
 		c := w.delivered(a, v.anchor)
@@ -173,8 +175,8 @@ func TestReceiverVerifiesTheAnchor(t *testing.T) {
 	}
 }
 
-// Promise: a witness cannot stop a statement by publishing, to its addressee alone, a second key with the hash of its cosigning key. The directory
-// with that key may be there or not.
+// Promise: a witness cannot stop a statement by publishing, to its addressee alone, a second key
+// with the hash of its cosigning key. The directory with that key may be there or not.
 func TestNoWitnessStandsInTheWayOfAStatement(t *testing.T) {
 	for _, first := range []bool{true, false} {
 		w, a := anchorWorld(t)
@@ -200,7 +202,8 @@ func TestNoWitnessStandsInTheWayOfAStatement(t *testing.T) {
 	}
 }
 
-// delivered is a text of m behind the entries that m has logged and an entry with this anchor, unchecked.
+// delivered is a text of m behind the entries that m has logged and an entry with this anchor,
+// unchecked.
 func (w *world) delivered(m *member, anchor []byte) *ledger.Command {
 	w.t.Helper()
 	st := m.Text(w.now, "XB", "Please call.")

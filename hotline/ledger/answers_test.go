@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// unwell is a peer of XA that gives no receipts: its outbox here is full, and each of its statements in this case is rejected.
+// unwell is a peer of XA that gives no receipts: its outbox here is full, and each of its
+// statements in this case is rejected.
 func (w *world) unwell(t *testing.T, a, b *member) (in hotlinetest.Option) {
 	t.Helper()
 	inquiry := w.made(b, "inquiry", args{pairs: map[string]string{"to": "XA", "as": "q"}})
@@ -23,7 +24,8 @@ func (w *world) unwell(t *testing.T, a, b *member) (in hotlinetest.Option) {
 	return hotlinetest.In(hotlinetest.CaseOf(inquiry))
 }
 
-// Promise: while a peer gives no receipts, the group composes no statement that finds no room. When there is room, all of them go out, oldest first.
+// Promise: while a peer gives no receipts, the group composes no statement that finds no room. When
+// there is room, all of them go out, oldest first.
 func TestNoStatementWithoutRoomIsComposed(t *testing.T) {
 	w, a, b := pairWorld(t, func(c *hotline.Convention) { c.Terms.LineTest, c.Terms.WatchTest = 0, 0 })
 	in := w.unwell(t, a, b)
@@ -61,8 +63,9 @@ func TestNoStatementWithoutRoomIsComposed(t *testing.T) {
 	}
 }
 
-// Promise: a peer that gives no receipts can fill only a part of its outbox with answers of the group. The rest stays free for the duties towards it
-// and others, and the answers go out when there is room again.
+// Promise: a peer that gives no receipts can fill only a part of its outbox with answers of the
+// group. The rest stays free for the duties towards it and others, and the answers go out when
+// there is room again.
 func TestAnswersLeaveRoomForDuties(t *testing.T) {
 	w, a, b := pairWorld(t, func(c *hotline.Convention) { c.Terms.LineTest, c.Terms.WatchTest = 0, 0 })
 	inquiry := w.made(b, "inquiry", args{pairs: map[string]string{"to": "XA", "as": "q"}})
@@ -71,7 +74,8 @@ func TestAnswersLeaveRoomForDuties(t *testing.T) {
 	a.state.FillKnown(hotlinetest.CaseOf(inquiry), "XB")
 	w.twins = 1000 // as above
 	for i, kind := range []hotline.Kind{hotline.KindReject, hotline.KindLineReply, hotline.KindEscalation, hotline.KindUnreadable} {
-		a.state.FillOutboxWith("XB", kind, (i+1)*hotline.AnswerPlaces/4-i/3) // in the end all places but one
+		// in the end all places but one
+		a.state.FillOutboxWith("XB", kind, (i+1)*hotline.AnswerPlaces/4-i/3)
 	}
 	var wrong []*ledger.Result
 	for i := range 3 {
@@ -106,8 +110,9 @@ func TestAnswersLeaveRoomForDuties(t *testing.T) {
 	wantCode(t, "unreadable, with room again", w.submit(a, unreadable).Code, "")
 }
 
-// Promise: the answers that wait for a peer without receipts are bounded, also after a restart. A statement that needs one more is refused as busy,
-// leaves no trace and may come again. A statement that needs no answer is accepted.
+// Promise: the answers that wait for a peer without receipts are bounded, also after a restart. A
+// statement that needs one more is refused as busy, leaves no trace and may come again. A statement
+// that needs no answer is accepted.
 func TestAnswersThatWaitForAPeerAreBounded(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	in := w.unwell(t, a, b)
@@ -168,8 +173,8 @@ func (w *world) lineTest(m *member) *hotline.Statement {
 	}
 }
 
-// Promise: a line test without room is dropped when the next one is due. If a leader has composed it meanwhile, the ledger still accepts it for a
-// while, as earlier logs did. Then it is forgotten.
+// Promise: a line test without room is dropped when the next one is due. If a leader has composed
+// it meanwhile, the ledger still accepts it for a while, as earlier logs did. Then it is forgotten.
 func TestAnOvertakenLineTestIsNotMade(t *testing.T) {
 	w, a, _ := pairWorld(t, func(c *hotline.Convention) { c.Terms.WatchTest, c.Terms.LineAlarm, c.Terms.Contacts = 0, 0, 0 })
 	w.twins = 50 // as above
@@ -214,7 +219,8 @@ func TestAnOvertakenLineTestIsNotMade(t *testing.T) {
 		w.now = max(w.now, next)
 		w.must(a, &ledger.Command{Type: ledger.Tick})
 	}
-	if answered, waiting := a.state.Answered(); answered != 0 || waiting > 30 { // of two peers, each every two hours
+	if answered, waiting := a.state.Answered(); answered != 0 || waiting > 30 {
+		// of two peers, each every two hours
 		t.Errorf("%d that were answered are remembered, %d wait to be forgotten", answered, waiting)
 	}
 	restored(t, a.state)

@@ -19,15 +19,17 @@ type run struct {
 	unproven bool         // no majority backed the leader's time: t is the last permitted time
 	clock    bool         // a clock entry must stand before the first entry
 	res      *Result
-	newest   hotline.Entry      // last entry made, without content
-	content  any                // its content
-	replays  bool               // a replay: entries go to made, unencoded and without salt
-	made     []made             // entries made by a replay
-	given    []hotline.Sequence // sequences in the replayed entry: a projection cannot count them for hidden parties
+	newest   hotline.Entry // last entry made, without content
+	content  any           // its content
+	replays  bool          // a replay: entries go to made, unencoded and without salt
+	made     []made        // entries made by a replay
+	// sequences in the replayed entry: a projection cannot count them for hidden parties
+	given []hotline.Sequence
 }
 
-// Apply decides one command and returns its entries and effects. All changes of the state come through here. A refusal changes nothing, but the
-// deadlines before the command still fire: a late or refused command cannot hide an overdue duty (SPEC §6.1).
+// Apply decides one command and returns its entries and effects. All changes of the state come
+// through here. A refusal changes nothing, but the deadlines before the command still fire: a late
+// or refused command cannot hide an overdue duty (SPEC §6.1).
 //
 // Apply does not check signatures: call Verify first, before a proposal and in a replay.
 func (s *State) Apply(c *Command) *Result {
@@ -99,8 +101,9 @@ func (r *run) refuseIf(err error) {
 	}
 }
 
-// setTime sets the committed time of the command (SPEC §6.1). Committed time never goes back, and passes the last time backed by a majority by at
-// most MaxClockStep. A larger step needs clock readings of a majority; without them the command gets the last permitted time.
+// setTime sets the committed time of the command (SPEC §6.1). Committed time never goes back, and
+// passes the last time backed by a majority by at most MaxClockStep. A larger step needs clock
+// readings of a majority; without them the command gets the last permitted time.
 func (r *run) setTime() {
 	s := r.s
 	r.t = max(r.c.Time, s.time, s.passed)
@@ -131,7 +134,8 @@ func (s *State) readingsBack(readings []hotline.Reading, t hotline.Time) bool {
 	return len(agree) > len(s.voters)/2
 }
 
-// AtLimit reports whether t is the last permitted time without readings. A command with this time may have been decided later.
+// AtLimit reports whether t is the last permitted time without readings. A command with this time
+// may have been decided later.
 func (s *State) AtLimit(t hotline.Time) bool {
 	return t == s.backed+hotline.Time(hotline.MaxClockStep.Milliseconds())
 }
@@ -141,7 +145,8 @@ func (s *State) NeedsReadings(t hotline.Time) bool {
 	return max(t, s.passed) > s.backed+hotline.Time(hotline.MaxClockStep.Milliseconds())
 }
 
-// add appends an entry and returns its index. It puts the clock entry first if the command needed readings.
+// add appends an entry and returns its index. It puts the clock entry first if the command needed
+// readings.
 func (r *run) add(t hotline.EntryType, scope hotline.Scope, cause hotline.Cause, content any) uint64 {
 	r.writeReadings()
 	return r.append(t, scope, cause, content)
@@ -156,8 +161,8 @@ func (r *run) writeReadings() {
 	}
 }
 
-// passWithoutEntry notes a change at t that makes no entry. Later commands may not go back behind t, even without readings. So the readings that
-// permit t are written down.
+// passWithoutEntry notes a change at t that makes no entry. Later commands may not go back behind
+// t, even without readings. So the readings that permit t are written down.
 func (r *run) passWithoutEntry(t hotline.Time) {
 	if r.s.NeedsReadings(t) {
 		r.writeReadings()
@@ -180,8 +185,9 @@ func (r *run) append(t hotline.EntryType, scope hotline.Scope, cause hotline.Cau
 	r.newest.Salt = r.salt(index)
 	b, err := hotline.EncodeEntry(t, r.t, r.newest.Salt, scope, cause, content)
 	if err != nil {
-		// Every content is bounded before it reaches append (checkOutbox does so for statements). An entry without an encoding is a fault of this
-		// program, and a log without the entry would be wrong.
+		// Every content is bounded before it reaches append (checkOutbox does so for statements).
+		// An entry without an encoding is a fault of this program, and a log without the entry
+		// would be wrong.
 		panic("ledger: entry cannot be made: " + err.Error())
 	}
 	if r.s.tree != nil {
@@ -191,7 +197,8 @@ func (r *run) append(t hotline.EntryType, scope hotline.Scope, cause hotline.Cau
 	return index
 }
 
-// salt returns an HMAC under the command's seed, which no entry shows. So a leaf hash reveals nothing about its leaf.
+// salt returns an HMAC under the command's seed, which no entry shows. So a leaf hash reveals
+// nothing about its leaf.
 func (r *run) salt(index uint64) (salt [16]byte) {
 	m := hmac.New(sha256.New, r.c.Seed)
 	var b [8]byte
@@ -201,7 +208,8 @@ func (r *run) salt(index uint64) (salt [16]byte) {
 	return salt
 }
 
-// placed puts the newest entry into the result, with the root and path of the tree at exactly this size. A tender or receipt needs them.
+// placed puts the newest entry into the result, with the root and path of the tree at exactly this
+// size. A tender or receipt needs them.
 func (r *run) placed(id hotline.ID, index uint64) {
 	entry := r.newest
 	r.res.ID, r.res.Index, r.res.Placed = id, index, true

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Ask is a request to the group to sign a statement. Apply cannot sign: the leader builds the statement and submits it with the entry as its cause.
-// Apply accepts the first one (SPEC §6.8).
+// Ask is a request to the group to sign a statement. Apply cannot sign: the leader builds the
+// statement and submits it with the entry as its cause. Apply accepts the first one (SPEC §6.8).
 type Ask struct {
 	Kind       hotline.Kind
 	Cause      uint64 // index of the entry that made the request
@@ -21,12 +21,13 @@ type Ask struct {
 	Precedence hotline.Precedence
 	Due        hotline.Time
 	Office     string
-	Seat       hotline.Seats `cbor:",omitempty"` // for an escalation: the seat that is late; 0: the party as a whole
-	Reason     hotline.Code
-	Sequence   uint64
-	Source     uint64       // for an automatic alert: index of the assessment's entry
-	Answered   uint64       // 1 + index of the statement
-	Until      hotline.Time // an answered or overtaken ask is remembered until then; 0: it is open
+	// for an escalation: the seat that is late; 0: the party as a whole
+	Seat     hotline.Seats `cbor:",omitempty"`
+	Reason   hotline.Code
+	Sequence uint64
+	Source   uint64       // for an automatic alert: index of the assessment's entry
+	Answered uint64       // 1 + index of the statement
+	Until    hotline.Time // an answered or overtaken ask is remembered until then; 0: it is open
 }
 
 type askKey struct {
@@ -56,8 +57,8 @@ func (a *Ask) clone() *Ask {
 	return &c
 }
 
-// overtaken closes the ask for the last test of a kind when the next test is due. A leader may be about to submit the old test, so the ask is
-// remembered for a while, like an answered one.
+// overtaken closes the ask for the last test of a kind when the next test is due. A leader may be
+// about to submit the old test, so the ask is remembered for a while, like an answered one.
 func (r *run) overtaken(next *Ask) {
 	s := r.s
 	for key, a := range s.openAsks {
@@ -107,13 +108,15 @@ func (s *State) dropAsksAbout(kind hotline.Kind, re hotline.ID) {
 	s.dropAsks(func(a *Ask) bool { return a.Kind == kind && a.Re == re })
 }
 
-// answers reports whether the ask follows at once from a statement of the peer, which alone decides the number of such asks.
+// answers reports whether the ask follows at once from a statement of the peer, which alone decides
+// the number of such asks.
 func (a *Ask) answers() bool {
 	return a.Kind == hotline.KindReject || a.Kind == hotline.KindLineReply
 }
 
-// checkAnswers refuses a statement that needs an answer of the group while too many answers to its sender wait: the sender gives no receipts. Nothing
-// is recorded. This is admission, which a replay does not repeat (SPEC §6.8).
+// checkAnswers refuses a statement that needs an answer of the group while too many answers to its
+// sender wait: the sender gives no receipts. Nothing is recorded. This is admission, which a replay
+// does not repeat (SPEC §6.8).
 func (r *run) checkAnswers(h *hotline.Header, reject error) error {
 	if r.replays || !h.Kind.Rules().Rejects || reject == nil && h.Kind != hotline.KindLineTest {
 		return nil
@@ -124,8 +127,8 @@ func (r *run) checkAnswers(h *hotline.Header, reject error) error {
 	return nil
 }
 
-// Asks returns copies of the asks to compose at t, by cause. Each peer gets as many as its outbox has room for, oldest first; the others stay open. A
-// new leader takes them up.
+// Asks returns copies of the asks to compose at t, by cause. Each peer gets as many as its outbox
+// has room for, oldest first; the others stay open. A new leader takes them up.
 func (s *State) Asks(t hotline.Time) []*Ask {
 	room := map[roomKey]int{}
 	var now []*Ask
@@ -137,7 +140,8 @@ func (s *State) Asks(t hotline.Time) []*Ask {
 	return now
 }
 
-// Ask returns the open ask of an entry for a kind at t. nil: it was answered, is no longer owed, or has no room now.
+// Ask returns the open ask of an entry for a kind at t. nil: it was answered, is no longer owed, or
+// has no room now.
 func (s *State) Ask(cause uint64, kind hotline.Kind, t hotline.Time) *Ask {
 	a := s.openAsks[askKey{cause, kind}]
 	if a != nil {
@@ -149,8 +153,9 @@ func (s *State) Ask(cause uint64, kind hotline.Kind, t hotline.Time) *Ask {
 	return a
 }
 
-// ready returns a copy of an ask with its addressees at t. nil: no addressee is left, or Apply would refuse the statement because this party or an
-// addressee has left or only observes (SPEC §6.8).
+// ready returns a copy of an ask with its addressees at t. nil: no addressee is left, or Apply
+// would refuse the statement because this party or an addressee has left or only observes (SPEC
+// §6.8).
 func (s *State) ready(a *Ask, t hotline.Time) *Ask {
 	now := a.clone()
 	now.To = s.addressees(a, t)
@@ -168,7 +173,8 @@ type roomKey struct {
 	answers bool
 }
 
-// reserveRoom reports whether Apply would find room for an ask after those before it. room holds the places left.
+// reserveRoom reports whether Apply would find room for an ask after those before it. room holds
+// the places left.
 func (s *State) reserveRoom(room map[roomKey]int, a *Ask) bool {
 	if a.Kind == hotline.KindAutomaticAlert {
 		return true
@@ -204,8 +210,9 @@ func (s *State) roomOf(key roomKey) int {
 	return pair.room(key.limit)
 }
 
-// addressees returns the addressees of an ask at t. An automatic alert names every party without an alert. It goes to those that take part at t: a
-// party that has left does not stop it, and a party that came back gets it (SPEC §4.8, §6.8).
+// addressees returns the addressees of an ask at t. An automatic alert names every party without an
+// alert. It goes to those that take part at t: a party that has left does not stop it, and a party
+// that came back gets it (SPEC §4.8, §6.8).
 func (s *State) addressees(a *Ask, t hotline.Time) []hotline.Party {
 	if a.Kind == hotline.KindAutomaticAlert {
 		return s.takingPart(a.To, t)
@@ -213,7 +220,8 @@ func (s *State) addressees(a *Ask, t hotline.Time) []hotline.Party {
 	return a.To
 }
 
-// takingPart returns the parties of a list that take part at t; none if this party does not (SPEC §6.3 rule 12).
+// takingPart returns the parties of a list that take part at t; none if this party does not (SPEC
+// §6.3 rule 12).
 func (s *State) takingPart(list []hotline.Party, t hotline.Time) []hotline.Party {
 	if !s.takesPart(s.self, t) {
 		return nil
@@ -221,8 +229,9 @@ func (s *State) takingPart(list []hotline.Party, t hotline.Time) []hotline.Party
 	return slices.DeleteFunc(slices.Clone(list), func(p hotline.Party) bool { return !s.takesPart(p, t) })
 }
 
-// askAutomaticAlert asks for an automatic alert after the deadline to alert has passed: an officer has signed that the case is NOTIFIABLE. Without
-// the term, or with a reservation against it, only the missed deadline is recorded.
+// askAutomaticAlert asks for an automatic alert after the deadline to alert has passed: an officer
+// has signed that the case is NOTIFIABLE. Without the term, or with a reservation against it, only
+// the missed deadline is recorded.
 func (r *run) askAutomaticAlert(d *Duty, index uint64) {
 	s := r.s
 	k := s.caseOf(d.Case)
@@ -296,8 +305,9 @@ func (r *run) answered(a *Ask, st *hotline.Statement, index uint64) {
 	}
 }
 
-// ownUnreadable takes a notice that the body of a peer's statement does not open. Only the leader can find this out, so there is no ask. The notice
-// must name an accepted statement of its addressee.
+// ownUnreadable takes a notice that the body of a peer's statement does not open. Only the leader
+// can find this out, so there is no ask. The notice must name an accepted statement of its
+// addressee.
 func (r *run) ownUnreadable(st *hotline.Statement) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	key := askKey{h.Cause - 1, h.Kind}
@@ -319,7 +329,8 @@ func (r *run) ownUnreadable(st *hotline.Statement) (func(uint64), error) {
 		return nil, hotline.Refuse(hotline.CodeReference, "entry %d holds no accepted statement of %s", h.Cause-1, h.To[0])
 	}
 	return func(at uint64) {
-		s.closedAsks = slices.DeleteFunc(s.closedAsks, func(k askKey) bool { return k == key }) // an expired notice about the same entry
+		// an expired notice about the same entry
+		s.closedAsks = slices.DeleteFunc(s.closedAsks, func(k askKey) bool { return k == key })
 		s.addAsk(&Ask{Kind: h.Kind, Cause: h.Cause - 1, To: h.To, Answered: at + 1, Until: r.t + window})
 		s.closedAsks = append(s.closedAsks, key)
 	}, nil

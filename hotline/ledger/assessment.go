@@ -6,8 +6,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file holds assessments and the duties to alert that follow (SPEC §4.2, §6.3 duty 2). An assessment names at most MaxAddressees parties. Under
-// suite 2 a case may have several NOTIFIABLE assessments at a time, each for further parties and with a duty to alert of its own.
+// This file holds assessments and the duties to alert that follow (SPEC §4.2, §6.3 duty 2). An
+// assessment names at most MaxAddressees parties. Under suite 2 a case may have several NOTIFIABLE
+// assessments at a time, each for further parties and with a duty to alert of its own.
 
 // Naming is a NOTIFIABLE assessment with an open duty to alert, beside the newest assessment.
 type Naming struct {
@@ -45,9 +46,11 @@ func (c *Case) alertDuty(assessment hotline.ID) *Duty {
 	return find(c.Duties, hotline.DutyAlert, assessment, "")
 }
 
-// assessment discharges the duty to assess. NOTIFIABLE opens the duty to alert, with a deadline no later than AlertCap after the adoption of the
-// detection. A new assessment is possible below the threshold, and after every alert was retracted. If parties still wait for an alert then, it can
-// only be BELOW-THRESHOLD, which ends the duty to alert in the sight of every party (SPEC §6.9). Under suite 2 it may also name further parties.
+// assessment discharges the duty to assess. NOTIFIABLE opens the duty to alert, with a deadline no
+// later than AlertCap after the adoption of the detection. A new assessment is possible below the
+// threshold, and after every alert was retracted. If parties still wait for an alert then, it can
+// only be BELOW-THRESHOLD, which ends the duty to alert in the sight of every party (SPEC §6.9).
+// Under suite 2 it may also name further parties.
 func (r *run) assessment(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	switch {
@@ -109,13 +112,15 @@ func (s *State) mayAssess(k *Case, h *hotline.Header) error {
 	return nil
 }
 
-// mayNameFurther reports whether an assessment may name further parties at any time: suite 2 permits it.
+// mayNameFurther reports whether an assessment may name further parties at any time: suite 2
+// permits it.
 func (s *State) mayNameFurther(k *Case, h *hotline.Header) bool {
 	return h.Verdict == hotline.Notifiable && k.Stage != Opened && h.ConventionVersion <= uint64(len(s.conventions)) &&
 		s.conventions[h.ConventionVersion-1].Suite >= hotline.Suite2
 }
 
-// namedBefore returns the parties of an assessment that have an alert in the case or wait for one. In a part of a log, only the shown parties decide.
+// namedBefore returns the parties of an assessment that have an alert in the case or wait for one.
+// In a part of a log, only the shown parties decide.
 func (s *State) namedBefore(k *Case, h *hotline.Header) (list []hotline.Party) {
 	for _, p := range h.Notify {
 		waits := slices.ContainsFunc(k.naming(), func(n Naming) bool { return slices.Contains(n.Untold, p) && k.alertDuty(n.Assessment) != nil })
@@ -126,7 +131,8 @@ func (s *State) namedBefore(k *Case, h *hotline.Header) (list []hotline.Party) {
 	return list
 }
 
-// namesFurther reports whether an assessment only names parties that have no alert in the case and wait for none, and may do so.
+// namesFurther reports whether an assessment only names parties that have no alert in the case and
+// wait for none, and may do so.
 func (s *State) namesFurther(k *Case, h *hotline.Header) bool {
 	return s.mayNameFurther(k, h) && len(s.namedBefore(k, h)) == 0
 }
@@ -141,8 +147,9 @@ func (r *run) assessedBelow(k *Case) {
 	k.Stage, k.Untold, k.Earlier = BelowThreshold, nil, nil
 }
 
-// checkVerdict holds a verdict to the decision instrument of the convention version that the officer answered (SPEC §6.11). An officer may say
-// NOTIFIABLE where the instrument leaves it open, but never BELOW-THRESHOLD where it says notifiable. A refusal does no harm: the officer answers
+// checkVerdict holds a verdict to the decision instrument of the convention version that the
+// officer answered (SPEC §6.11). An officer may say NOTIFIABLE where the instrument leaves it open,
+// but never BELOW-THRESHOLD where it says notifiable. A refusal does no harm: the officer answers
 // again while the clock runs on.
 func (s *State) checkVerdict(h *hotline.Header) error {
 	c := s.conventions[h.ConventionVersion-1]
@@ -165,7 +172,8 @@ func (s *State) checkVerdict(h *hotline.Header) error {
 	return nil
 }
 
-// markTold removes parties from the lists of those without an alert, and ends each duty to alert that is done.
+// markTold removes parties from the lists of those without an alert, and ends each duty to alert
+// that is done.
 func (r *run) markTold(k *Case, to []hotline.Party) {
 	k.Stage = Tendered
 	for i, n := range k.naming() {
@@ -176,8 +184,8 @@ func (r *run) markTold(k *Case, to []hotline.Party) {
 	k.Earlier = slices.DeleteFunc(k.Earlier, func(n Naming) bool { return k.alertDuty(n.Assessment) == nil })
 }
 
-// told ends the duty to alert after an assessment if no party is left to tell. After the deadline, a party that no longer takes part does not keep the
-// duty open (SPEC §6.3).
+// told ends the duty to alert after an assessment if no party is left to tell. After the deadline,
+// a party that no longer takes part does not keep the duty open (SPEC §6.3).
 func (r *run) told(k *Case, n Naming) {
 	left := n.Untold
 	if d := k.alertDuty(n.Assessment); d != nil && d.Overdue {
@@ -191,7 +199,8 @@ func (r *run) told(k *Case, n Naming) {
 	r.s.dropAsksAbout(hotline.KindAutomaticAlert, n.Assessment)
 }
 
-// narrowAutomaticAlert removes alerted parties from an automatic alert that is still to be composed.
+// narrowAutomaticAlert removes alerted parties from an automatic alert that is still to be
+// composed.
 func (r *run) narrowAutomaticAlert(n Naming) {
 	for _, a := range r.s.openAsks { // at most one matches: an assessment has one deadline
 		if a.Kind == hotline.KindAutomaticAlert && a.Re == n.Assessment && !slices.Equal(a.To, n.Untold) {

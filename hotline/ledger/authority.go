@@ -18,8 +18,8 @@ func revokedSince(st *hotline.Statement, newest *hotline.SignedDirectory) bool {
 	return false
 }
 
-// checkVersion accepts a statement's version of the convention if it was in force where and when the statement was logged, or is the one before
-// during the overlap.
+// checkVersion accepts a statement's version of the convention if it was in force where and when
+// the statement was logged, or is the one before during the overlap.
 func (s *State) checkVersion(v, inForce uint64, t hotline.Time) error {
 	if inForce == 0 || inForce > uint64(len(s.conventions)) {
 		return hotline.Refuse(hotline.CodeConvention, "version %d of the convention is unknown here", inForce)
@@ -31,10 +31,12 @@ func (s *State) checkVersion(v, inForce uint64, t hotline.Time) error {
 	return hotline.Refuse(hotline.CodeConvention, "the statement was drafted under version %d of the convention, but version %d is in force: draft it again", v, inForce)
 }
 
-// Verify checks every signature and proof in a command against the known documents. It changes nothing. The leader calls it before a proposal, the
-// other nodes after the commit, an auditor always. own returns the own statement behind a receipt.
+// Verify checks every signature and proof in a command against the known documents. It changes
+// nothing. The leader calls it before a proposal, the other nodes after the commit, an auditor
+// always. own returns the own statement behind a receipt.
 //
-// A failure leads to no signed reject: the sender is not proven. The caller answers with the code and counts the failure.
+// A failure leads to no signed reject: the sender is not proven. The caller answers with the code
+// and counts the failure.
 func (s *State) Verify(c *Command, own func(index uint64) (*Own, error)) error {
 	switch c.Type {
 	case Submit, Draft:
@@ -172,7 +174,8 @@ func (s *State) verifyReceipt(c *Command, own func(uint64) (*Own, error)) error 
 	if err != nil {
 		return hotline.Refuse(hotline.CodeReceipt, "own entry %d: %v", rc.Of.Index, err)
 	}
-	// A receipt is signed with the log key in force at its entry but names no directory. So try each remembered log key of its generation.
+	// A receipt is signed with the log key in force at its entry but names no directory. So try
+	// each remembered log key of its generation.
 	var last error = hotline.Refuse(hotline.CodeReceipt, "no known directory of %s opens generation %d of its log: fetch its newest directory", rc.Party, rc.Generation)
 	list := s.directories[rc.Party]
 	for i := len(list) - 1; i >= 0; i-- {

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// A backup leaves the group in the hands of a technician, who may not read the triage queue or the drafts (SPEC §12). So both are sealed in its
-// state.
+// A backup leaves the group in the hands of a technician, who may not read the triage queue or the
+// drafts (SPEC §12). So both are sealed in its state.
 
 // waiting is the sealed part of a backup.
 type waiting struct {
@@ -33,8 +33,9 @@ func (s *State) Backup(seal func([]byte) ([]byte, error)) ([]byte, error) {
 	return snapEncoder.Marshal(im)
 }
 
-// OpenBackup returns the snapshot in a backup's state. If open returns no bytes, the triage queue and the drafts are empty. A state from an earlier
-// program has no sealed part and comes back unchanged.
+// OpenBackup returns the snapshot in a backup's state. If open returns no bytes, the triage queue
+// and the drafts are empty. A state from an earlier program has no sealed part and comes back
+// unchanged.
 func OpenBackup(state []byte, open func([]byte) ([]byte, error)) ([]byte, error) {
 	im, err := decodeSnapshot(state)
 	if err != nil || len(im.Sealed) == 0 {

@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Promise: the state of a backup that an earlier program wrote opens unchanged, and a sealed one restores only once it was opened.
+// Promise: the state of a backup that an earlier program wrote opens unchanged, and a sealed one
+// restores only once it was opened.
 func TestStateOfABackupOpens(t *testing.T) {
 	w, a := anchorWorld(t)
 	w.must(a, &ledger.Command{Type: ledger.Hit, Hit: hit("1")})

@@ -64,7 +64,8 @@ func TestOutboxKeepsPlacesForFlash(t *testing.T) {
 	}
 }
 
-// Promise: cases and the statements of one case are bounded on both sides. More are refused or rejected as busy, and the reject can be made.
+// Promise: cases and the statements of one case are bounded on both sides. More are refused or
+// rejected as busy, and the reject can be made.
 func TestCasesAreBounded(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	d := b.Detection(w.now)
@@ -106,8 +107,8 @@ func (w *world) warning(m *member, p hotline.Precedence) *hotline.Statement {
 	return alert
 }
 
-// Promise: a peer is answered busy if it opens more cases, or sends more statements, than officers can handle. Alerts of another peer still arrive,
-// and so do FLASH statements of the flooding one.
+// Promise: a peer is answered busy if it opens more cases, or sends more statements, than officers
+// can handle. Alerts of another peer still arrive, and so do FLASH statements of the flooding one.
 func TestAFloodingPeerHoldsUpNoOther(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	c := w.members["XC"]
@@ -222,7 +223,8 @@ func TestDirectoryMemoryIsBounded(t *testing.T) {
 	w.check()
 }
 
-// Promise: a root key that signs directories without end fills no log and keeps out no directory of another party.
+// Promise: a root key that signs directories without end fills no log and keeps out no directory of
+// another party.
 func TestAFloodOfPagesIsPaced(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	w.twins = 64 // a snapshot decodes every directory again
@@ -254,7 +256,8 @@ func TestAFloodOfPagesIsPaced(t *testing.T) {
 	w.check()
 }
 
-// Promise: a refused command makes no ledger forget anything, because a replay never sees the command. Settled cases are forgotten in the end.
+// Promise: a refused command makes no ledger forget anything, because a replay never sees the
+// command. Settled cases are forgotten in the end.
 func TestForgettingFollowsTheEntries(t *testing.T) {
 	w, a, b := pairWorld(t, func(c *hotline.Convention) { c.Terms.LineTest = 0; withoutReports(&c.Terms) })
 	d := b.Detection(w.now)
@@ -313,7 +316,8 @@ func signersOf(m *member, posts ...string) []keys.Signer {
 	return list
 }
 
-// Promise: a peer that fills a case keeps this party neither from acknowledging or answering in it, nor from alerting others in it.
+// Promise: a peer that fills a case keeps this party neither from acknowledging or answering in it,
+// nor from alerting others in it.
 func TestAFullCaseIsStillAnsweredIn(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	inquiry := w.made(b, "inquiry", args{pairs: map[string]string{"to": "XA", "as": "q"}})
@@ -329,7 +333,8 @@ func TestAFullCaseIsStillAnsweredIn(t *testing.T) {
 	wantCode(t, "acknowledgement", w.submit(a, a.Acknowledgement(w.now, inquiry)).Code, "")
 }
 
-// Promise: a peer that fills a case silences no third party: its acknowledgements, reports and retractions arrive.
+// Promise: a peer that fills a case silences no third party: its acknowledgements, reports and
+// retractions arrive.
 func TestAFullCaseIsFullForOneAlone(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	c := w.members["XC"]
@@ -375,7 +380,8 @@ func TestTimesEnd(t *testing.T) {
 	}
 }
 
-// Promise: a forgotten case wakes no officer, on a node that kept running as on one restored from a snapshot.
+// Promise: a forgotten case wakes no officer, on a node that kept running as on one restored from a
+// snapshot.
 func TestPagesGoWithTheirCase(t *testing.T) {
 	w, a, b := pairWorld(t, func(c *hotline.Convention) {
 		c.Terms.LineTest, c.Terms.WatchTest, c.Terms.LineAlarm, c.Terms.Contacts = 0, 0, 0, 0
@@ -440,8 +446,8 @@ func TestAFullOutboxHoldsUpNoAutomaticAlert(t *testing.T) {
 	}
 }
 
-// Promise: answered asks are forgotten when their time is over, oldest first, in a restored state as in a running one. No command goes through all of
-// them.
+// Promise: answered asks are forgotten when their time is over, oldest first, in a restored state
+// as in a running one. No command goes through all of them.
 func TestAnsweredAsksAreForgotten(t *testing.T) {
 	w, a, b := pairWorld(t, func(c *hotline.Convention) {
 		c.Terms.LineTest, c.Terms.WatchTest, c.Terms.LineAlarm, c.Terms.Contacts = 0, 0, 0, 0

@@ -4,16 +4,18 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file holds the decisions about parties without a log (SPEC §5.5). Envelopes bring and take their statements.
+// This file holds the decisions about parties without a log (SPEC §5.5). Envelopes bring and take
+// their statements.
 
-// KeepsLog reports whether a party has nodes and a log, by its newest directory. A party without a directory here counts as one that has.
+// KeepsLog reports whether a party has nodes and a log, by its newest directory. A party without a
+// directory here counts as one that has.
 func (s *State) KeepsLog(p hotline.Party) bool {
 	d := s.Directory(p)
 	return d == nil || d.KeepsLog()
 }
 
-// bring takes a statement of a party without a log. There is no sequence and no tender, so the id decides whether the statement is new. A refusal makes
-// no entry: the same envelope may come again.
+// bring takes a statement of a party without a log. There is no sequence and no tender, so the id
+// decides whether the statement is new. A refusal makes no entry: the same envelope may come again.
 func (r *run) bring() error {
 	s := r.s
 	st, err := r.c.ParseStatement()
@@ -42,7 +44,8 @@ func (r *run) bring() error {
 		return err
 	}
 	b := &hotline.Brought{Statement: st.Raw, By: r.c.By, Directory: judgedBy.Sent.Directory, Convention: judgedBy.Sent.Convention,
-		Marks: r.marks(max(h.Issued, r.t), r.t)} // the way takes hours: only a time to come is skewed
+		// the way takes hours: only a time to come is skewed
+		Marks: r.marks(max(h.Issued, r.t), r.t)}
 	if err := b.Validate(); err != nil {
 		return err
 	}
@@ -55,7 +58,8 @@ func (r *run) bring() error {
 	return nil
 }
 
-// checkBrought checks that a statement is complete, is for this party, and is of a party without a log.
+// checkBrought checks that a statement is complete, is for this party, and is of a party without a
+// log.
 func (s *State) checkBrought(st *hotline.Statement) error {
 	h := &st.Header
 	d := s.Directory(h.From)
@@ -68,7 +72,8 @@ func (s *State) checkBrought(st *hotline.Statement) error {
 	return s.checkLine(st)
 }
 
-// hand records that an own statement has left for a party without a log. The entry stands in the place of the receipt.
+// hand records that an own statement has left for a party without a log. The entry stands in the
+// place of the receipt.
 func (r *run) hand() error {
 	s, x := r.s, r.c.Handed
 	if x == nil {

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// check holds the promises for every log: a replay of the whole log, and of the part shown to another party, makes the same entries and the same
-// state.
+// check holds the promises for every log: a replay of the whole log, and of the part shown to
+// another party, makes the same entries and the same state.
 func (w *world) check() {
 	w.t.Helper()
 	for _, code := range w.order {
@@ -24,8 +24,9 @@ func (w *world) check() {
 			w.t.Errorf("%s: replay: %v", code, err)
 			continue
 		}
-		// A command without an entry may have dropped memory that the replay still has, or passed over a clock that an amendment ended: the replay
-		// never saw the command. So both take a tick at a time beyond every command.
+		// A command without an entry may have dropped memory that the replay still has, or passed
+		// over a clock that an amendment ended: the replay never saw the command. So both take a
+		// tick at a time beyond every command.
 		live := restored(w.t, m.state)
 		for _, s := range []*ledger.State{live, r.State()} {
 			c := &ledger.Command{Type: ledger.Tick, Time: max(s.Time(), w.now) + 2*3600_000}

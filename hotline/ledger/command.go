@@ -36,9 +36,10 @@ const (
 
 // Command is a proposal of the leader. It holds all input of Apply, also the time and randomness.
 type Command struct {
-	Type     CommandType       `cbor:"1,keyasint"`
-	Time     hotline.Time      `cbor:"2,keyasint"`           // the leader's clock
-	Seed     []byte            `cbor:"3,keyasint,omitempty"` // for salts: 32 random bytes that no entry shows
+	Type CommandType  `cbor:"1,keyasint"`
+	Time hotline.Time `cbor:"2,keyasint"` // the leader's clock
+	// for salts: 32 random bytes that no entry shows
+	Seed     []byte            `cbor:"3,keyasint,omitempty"`
 	Readings []hotline.Reading `cbor:"4,keyasint,omitempty"`
 
 	Genesis   *hotline.Genesis `cbor:"5,keyasint,omitempty"`
@@ -50,23 +51,27 @@ type Command struct {
 	Rules     uint64           `cbor:"11,keyasint,omitempty"`
 	Document  []byte           `cbor:"12,keyasint,omitempty"`
 	Hit       *hotline.Hit     `cbor:"13,keyasint,omitempty"`
-	Key       string           `cbor:"14,keyasint,omitempty"` // of a hit to dismiss, or adopted by the submitted detection; the id of a draft to dismiss
-	Page      *hotline.Page    `cbor:"15,keyasint,omitempty"`
+	// of a hit to dismiss, or adopted by the submitted detection; the id of a draft to dismiss
+	Key  string        `cbor:"14,keyasint,omitempty"`
+	Page *hotline.Page `cbor:"15,keyasint,omitempty"`
 
-	Peer      hotline.Party      `cbor:"16,keyasint,omitempty"` // the party of the checkpoint
-	Extension []byte             `cbor:"17,keyasint,omitempty"` // the checkpoint with its proof: tlog.Extension
+	Peer hotline.Party `cbor:"16,keyasint,omitempty"` // the party of the checkpoint
+	// the checkpoint with its proof: tlog.Extension
+	Extension []byte             `cbor:"17,keyasint,omitempty"`
 	Witnessed *hotline.Witnessed `cbor:"18,keyasint,omitempty"`
 
 	Anchor []byte `cbor:"19,keyasint,omitempty"` // of an own statement: hotline.Anchor
 
-	By     string          `cbor:"20,keyasint,omitempty"` // officer or node that took the envelope of a brought statement in; officer that withdraws a draft
+	// officer or node that took the envelope of a brought statement in; officer that withdraws a
+	// draft
+	By     string          `cbor:"20,keyasint,omitempty"`
 	Handed *hotline.Handed `cbor:"21,keyasint,omitempty"`
 
 	parts parts
 }
 
-// parts holds the parsed parts of a command, so that Verify and Apply parse each once. The encoding leaves them out. Only one goroutine may use a
-// command at a time.
+// parts holds the parsed parts of a command, so that Verify and Apply parse each once. The encoding
+// leaves them out. Only one goroutine may use a command at a time.
 type parts struct {
 	statement *hotline.Statement
 	sender    *hotline.SenderEntry
@@ -137,7 +142,8 @@ type Result struct {
 	Entries [][]byte
 	Effects []Effect
 
-	// For a statement: its place in this log. Existing: it was there before this command. Reject: the code of a rejected statement of a peer.
+	// For a statement: its place in this log. Existing: it was there before this command. Reject:
+	// the code of a rejected statement of a peer.
 	ID       hotline.ID
 	Index    uint64
 	Placed   bool
@@ -145,8 +151,8 @@ type Result struct {
 
 	Reject hotline.Code
 
-	// For a statement placed by this command: the data for its tender or receipt. Entry has no content; Content is a *hotline.Sent or
-	// *hotline.Received.
+	// For a statement placed by this command: the data for its tender or receipt. Entry has no
+	// content; Content is a *hotline.Sent or *hotline.Received.
 	Entry   *hotline.Entry
 	Content any
 	Root    tlog.Hash
@@ -160,7 +166,8 @@ type Result struct {
 // EffectType is the kind of an effect.
 type EffectType uint8
 
-// The effects. A new leader derives open effects from the state again, so an effect may happen twice, and the node must make the second one harmless.
+// The effects. A new leader derives open effects from the state again, so an effect may happen
+// twice, and the node must make the second one harmless.
 const (
 	Deliver   EffectType = 1  // send an own statement to a peer
 	Settled   EffectType = 2  // a peer's receipt is committed: nothing more to send
@@ -185,13 +192,15 @@ type Effect struct {
 	Precedence hotline.Precedence
 	Status     hotline.Status
 	Time       hotline.Time
-	Deadline   hotline.Time `cbor:"-"` // of the page's duty, 0 if unknown; a snapshot holds the duty itself
-	Case       *hotline.CaseID
-	Duty       hotline.Duty
-	Seat       hotline.Seats `cbor:",omitempty"` // that owes the duty or is awaited; 0: the party as a whole
-	Overdue    bool          // the deadline has passed
-	Office     string
-	Targets    []string
-	Ask        *Ask
-	Text       string
+	// of the page's duty, 0 if unknown; a snapshot holds the duty itself
+	Deadline hotline.Time `cbor:"-"`
+	Case     *hotline.CaseID
+	Duty     hotline.Duty
+	// that owes the duty or is awaited; 0: the party as a whole
+	Seat    hotline.Seats `cbor:",omitempty"`
+	Overdue bool          // the deadline has passed
+	Office  string
+	Targets []string
+	Ask     *Ask
+	Text    string
 }

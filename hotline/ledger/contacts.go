@@ -21,8 +21,9 @@ func (s *State) PartyDuties() []*Duty { return slices.Clone(s.partyDuties.Duties
 // Deprecated: use PartyDuties.
 func (s *State) House() []*Duty { return s.PartyDuties() }
 
-// confirmContacts opens the duty to try every contact point again. It runs from the last check in the own directory, or without one from the start of
-// the term. It is never overdue before the term is in force, and has no reminder that lies before its opening.
+// confirmContacts opens the duty to try every contact point again. It runs from the last check in
+// the own directory, or without one from the start of the term. It is never overdue before the term
+// is in force, and has no reminder that lies before its opening.
 func (r *run) confirmContacts() {
 	s := r.s
 	knows := func(c *hotline.SignedConvention) bool { return c.Terms.Contacts != 0 && !c.Observes(s.self) }
@@ -49,5 +50,6 @@ func (r *run) confirmContacts() {
 	s.open(&Duty{Class: hotline.DutyContacts, Status: hotline.Actual, Precedence: hotline.Routine, Opened: from, Deadline: from + term}, rungs)
 }
 
-// contactRepeat is the pause between alarms in permille of the term: 9 days with the terms of the profiles.
+// contactRepeat is the pause between alarms in permille of the term: 9 days with the terms of the
+// profiles.
 const contactRepeat = 50

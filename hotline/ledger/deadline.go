@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Duty is an obligation of this party, or its wait for a peer, with clocks. One statement opens a duty and another closes it. Its term and ladder are
-// frozen when it opens (SPEC §6.3).
+// Duty is an obligation of this party, or its wait for a peer, with clocks. One statement opens a
+// duty and another closes it. Its term and ladder are frozen when it opens (SPEC §6.3).
 type Duty struct {
 	Class      hotline.Duty
 	Subject    hotline.ID // the statement that opened it
@@ -21,10 +21,11 @@ type Duty struct {
 	Deadline   hotline.Time
 	Overdue    bool
 	Clocks     []Rung
-	Next       int           // the first clock that has not fired
-	Paged      uint64        // 1 + index of the due entry with the newest page; 0: no page is open
-	Seat       hotline.Seats `cbor:",omitempty"` // the seat that owes the acknowledgement, or that is awaited; 0: the party as a whole
-	done       bool
+	Next       int    // the first clock that has not fired
+	Paged      uint64 // 1 + index of the due entry with the newest page; 0: no page is open
+	// the seat that owes the acknowledgement, or that is awaited; 0: the party as a whole
+	Seat hotline.Seats `cbor:",omitempty"`
+	done bool
 }
 
 // Rung is one clock of a duty.
@@ -38,7 +39,8 @@ type Rung struct {
 	Repeat   hotline.Time // pause between repeated pages; 0: no repetition
 }
 
-// clockRef is a clock in the heap. owner is the key of its case, "~PARTY" for a pair, or "~" for the whole party; the last two sort behind cases.
+// clockRef is a clock in the heap. owner is the key of its case, "~PARTY" for a pair, or "~" for
+// the whole party; the last two sort behind cases.
 type clockRef struct {
 	due    hotline.Time
 	owner  string
@@ -68,7 +70,8 @@ func (h *clockHeap) Pop() any {
 	return x
 }
 
-// NextDeadline returns the earliest clock that has not fired. The leader proposes a tick when its own clock reaches that time.
+// NextDeadline returns the earliest clock that has not fired. The leader proposes a tick when its
+// own clock reaches that time.
 func (s *State) NextDeadline() (hotline.Time, bool) {
 	for s.heap.Len() > 0 {
 		top := s.heap[0]
@@ -80,7 +83,8 @@ func (s *State) NextDeadline() (hotline.Time, bool) {
 	return 0, false
 }
 
-// live reports whether the clock is the next of an open duty: clocks fire in order. Others are dropped at the top of the heap.
+// live reports whether the clock is the next of an open duty: clocks fire in order. Others are
+// dropped at the top of the heap.
 func (c *clockRef) live() bool {
 	return !c.duty.done && c.duty.Next < len(c.duty.Clocks) && c.duty.Clocks[c.duty.Next].Number == c.number
 }
@@ -120,8 +124,9 @@ func (s *State) open(d *Duty, rungs []hotline.Rung) {
 	s.noteChange(d, DutyOpened)
 }
 
-// addClocks adds a clock for each rung due after a time. It leaves out rungs before the moment of opening, so a new duty has no reminder in the past. Only
-// the deadline may lie in the past (an alert limited by AlertCap), and then fires at once.
+// addClocks adds a clock for each rung due after a time. It leaves out rungs before the moment of
+// opening, so a new duty has no reminder in the past. Only the deadline may lie in the past (an
+// alert limited by AlertCap), and then fires at once.
 func (s *State) addClocks(d *Duty, rungs []hotline.Rung, after hotline.Time) {
 	o := s.ownerOf(d)
 	term := d.Deadline - d.Opened
@@ -155,7 +160,8 @@ func (s *State) watch(d *Duty, key string) {
 // drop ends a duty without a result: none of its clocks fires any more.
 func (s *State) drop(d *Duty) { s.end(d, DutyDropped) }
 
-// cancel drops an obsolete duty and its open asks. No later statement may touch its case, so the case is queued again for expiry.
+// cancel drops an obsolete duty and its open asks. No later statement may touch its case, so the
+// case is queued again for expiry.
 func (s *State) cancel(d *Duty) {
 	s.cancelAs(d, DutyDropped)
 	if d.Case != nil {
@@ -225,8 +231,9 @@ func (s *State) OpenDuties() []*Duty {
 	return append(list, s.partyDuties.Duties...)
 }
 
-// fire makes a due entry for every clock up to r.t, in the order of due time, case and clock number, and carries out the consequences. After an
-// outage every due entry is made, but only the highest rung of a duty pages.
+// fire makes a due entry for every clock up to r.t, in the order of due time, case and clock
+// number, and carries out the consequences. After an outage every due entry is made, but only the
+// highest rung of a duty pages.
 func (r *run) fire() {
 	s := r.s
 	pages := map[*Duty]int{}
@@ -249,7 +256,8 @@ func (r *run) fired(d *Duty, pages map[*Duty]int) {
 	c := d.Clocks[d.Next]
 	d.Next++
 	deadline := c.Permille == hotline.Deadline && !d.Class.Recurs()
-	overdue := deadline && !(d.Class.Provisional() && !r.s.KeepsLog(d.Peer)) // nothing shows when an envelope reached that party
+	// nothing shows when an envelope reached that party
+	overdue := deadline && !(d.Class.Provisional() && !r.s.KeepsLog(d.Peer))
 	d.Overdue = d.Overdue || overdue
 	last := deadline && awaitsPeer(d) && r.s.lacksCounterpart(d, c.Due)
 	if last { // the missing answer can no longer come
@@ -284,7 +292,8 @@ func (r *run) fired(d *Duty, pages map[*Duty]int) {
 	}
 }
 
-// dutyScope returns the scope of entries about a duty: this party, the peer and the case, if there are any.
+// dutyScope returns the scope of entries about a duty: this party, the peer and the case, if there
+// are any.
 func (s *State) dutyScope(d *Duty) hotline.Scope {
 	parties := []hotline.Party{s.self}
 	if d.Peer != "" {
@@ -349,8 +358,9 @@ func oneClock(office string, targets []string) []hotline.Rung {
 	return []hotline.Rung{{Permille: hotline.Deadline, Office: office, Targets: targets}}
 }
 
-// defaultLadder returns the ladder in force until an authority sets one: fixed rungs (SPEC §6.5) with the officers of each role in the directory. For a
-// seat it has the officers of that seat, or those of the party for a role that no officer of the seat has.
+// defaultLadder returns the ladder in force until an authority sets one: fixed rungs (SPEC §6.5)
+// with the officers of each role in the directory. For a seat it has the officers of that seat, or
+// those of the party for a role that no officer of the seat has.
 func defaultLadder(d *hotline.SignedDirectory, seat hotline.Seats) *hotline.Ladder {
 	if d == nil {
 		return &hotline.Ladder{}

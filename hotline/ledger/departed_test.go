@@ -9,8 +9,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Promise: a party that has left sends no new statement that needs an acknowledgement. Its earlier statements, and those that end a duty, are
-// accepted until the overlap is over. A later version that names the party again lifts the limits.
+// Promise: a party that has left sends no new statement that needs an acknowledgement. Its earlier
+// statements, and those that end a duty, are accepted until the overlap is over. A later version
+// that names the party again lifts the limits.
 func TestAPartyThatLeftSendsNothingNew(t *testing.T) {
 	const hour = 3600_000
 	w, a, _ := pairWorld(t, nil)

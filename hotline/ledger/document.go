@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// document takes a version of the convention or a directory. Root keys prove documents, so they have no sequence and no tender, and Apply verifies
-// them here (SPEC §5).
+// document takes a version of the convention or a directory. Root keys prove documents, so they
+// have no sequence and no tender, and Apply verifies them here (SPEC §5).
 func (r *run) document() error {
 	kind, err := hotline.KindIn(r.c.Document)
 	if err != nil {
@@ -56,7 +56,8 @@ func (r *run) conventionVersion() error {
 	return nil
 }
 
-// directory takes the next number of a party, or a number missing here that statements on their way still name. It never replaces one.
+// directory takes the next number of a party, or a number missing here that statements on their way
+// still name. It never replaces one.
 func (r *run) directory() error {
 	s := r.s
 	d, err := hotline.ProveDirectory(r.c.Document, s.conventions)
@@ -115,8 +116,9 @@ func (s *State) TakesDirectory(d *hotline.SignedDirectory, t hotline.Time) error
 	return s.checkKeyUse(&d.Directory)
 }
 
-// checkClosedLog checks the last head of a closed generation in a directory against the directory in force and against the heads proven here. So a
-// root key that closes its log cannot cut off entries for which others hold a signature (SPEC §7.5).
+// checkClosedLog checks the last head of a closed generation in a directory against the directory
+// in force and against the heads proven here. So a root key that closes its log cannot cut off
+// entries for which others hold a signature (SPEC §7.5).
 func (s *State) checkClosedLog(before, d *hotline.SignedDirectory) error {
 	if before == nil || d.Number < before.Number || d.Closed == nil {
 		return nil
@@ -137,7 +139,8 @@ func (s *State) checkClosedLog(before, d *hotline.SignedDirectory) error {
 	return nil
 }
 
-// checkKeyUse refuses a key that already has another role, place or party. Earlier directories of the party may have it in the same place.
+// checkKeyUse refuses a key that already has another role, place or party. Earlier directories of
+// the party may have it in the same place.
 func (s *State) checkKeyUse(d *hotline.Directory) error {
 	var taken []string
 	for id, uses := range d.Uses() {
@@ -170,7 +173,8 @@ func (s *State) addDirectory(d *hotline.SignedDirectory) {
 			s.seatDefaults = seatLadders{defaultLadder(d, hotline.Diplomatic), defaultLadder(d, hotline.Technical)}
 		}
 	}
-	// A key is remembered while a directory holds it. So memory stays bounded, and a restored state knows the same keys.
+	// A key is remembered while a directory holds it. So memory stays bounded, and a restored state
+	// knows the same keys.
 	for _, kept := range list[drop:] {
 		for id, uses := range kept.Uses() {
 			s.keyUses[id] = uses[0]

@@ -2,13 +2,15 @@ package ledger
 
 import "example.org/hotline/hotline"
 
-// DutyChange is a change of one duty by one entry (SPEC §6.3). The duty belongs to the state: read it, do not change it.
+// DutyChange is a change of one duty by one entry (SPEC §6.3). The duty belongs to the state: read
+// it, do not change it.
 type DutyChange struct {
 	Duty  *Duty
 	What  TurnType
 	Entry uint64       // the entry that made the change
 	Time  hotline.Time // committed time of that entry
-	// Unseen marks a wait for a party without a log: nothing shows when a statement arrived there, so the wait has no verdict (SPEC §5.5).
+	// Unseen marks a wait for a party without a log: nothing shows when a statement arrived there,
+	// so the wait has no verdict (SPEC §5.5).
 	Unseen bool
 }
 
@@ -18,16 +20,19 @@ type TurnType uint8
 // The changes. A duty is dropped if
 //   - its only clock has fired,
 //   - the line proved to be alive,
-//   - the convention no longer knows the duty, or the party on its other side takes no part any more,
+//   - the convention no longer knows the duty, or the party on its other side takes no part any
+//     more,
 //   - a hidden entry may have discharged it (in a projection).
 const (
 	DutyOpened     TurnType = 1
 	DutyDischarged TurnType = 2
 	DutyDropped    TurnType = 3
-	DutyWithdrawn  TurnType = 4 // the statement behind the duty was retracted, or a new assessment replaced it
+	// the statement behind the duty was retracted, or a new assessment replaced it
+	DutyWithdrawn TurnType = 4
 )
 
-// DutyChanges returns the changes of duties by the last entry, in order. They are valid until the next entry.
+// DutyChanges returns the changes of duties by the last entry, in order. They are valid until the
+// next entry.
 func (r *Replay) DutyChanges() []DutyChange { return r.changes }
 
 // noteChange notes a change for a replay.

@@ -8,10 +8,11 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file decides which officers a rung wakes (SPEC §6.5). The due times and the officers of each rung are fixed when a duty opens, so no duty
-// needs a ladder that was replaced since.
+// This file decides which officers a rung wakes (SPEC §6.5). The due times and the officers of each
+// rung are fixed when a duty opens, so no duty needs a ladder that was replaced since.
 
-// newClock returns the frozen clock of a rung of a duty. A rung of a duty opened after its deadline is not repeated.
+// newClock returns the frozen clock of a rung of a duty. A rung of a duty opened after its deadline
+// is not repeated.
 func (s *State) newClock(d *Duty, rung hotline.Rung, due hotline.Time, number uint64) Rung {
 	c := Rung{Due: due, Number: number, Permille: rung.Permille, Office: rung.Office}
 	if c.Targets = s.ladderFor(d).OnCall(rung.Targets, due); !slices.Equal(c.Targets, rung.Targets) {
@@ -25,9 +26,10 @@ func (s *State) newClock(d *Duty, rung hotline.Rung, due hotline.Time, number ui
 
 var minRepeat = hotline.Time(hotline.MinRepeatPause.Milliseconds())
 
-// Repeats returns the pages to repeat after one time and up to another: for each open duty the newest one of its highest rung, until ten times its
-// term. They make no due entry and follow the rotas of the ladder in force, so they wake the officers on watch now. The result holds at most limit
-// pages, the most urgent first, and more is the number of the others.
+// Repeats returns the pages to repeat after one time and up to another: for each open duty the
+// newest one of its highest rung, until ten times its term. They make no due entry and follow the
+// rotas of the ladder in force, so they wake the officers on watch now. The result holds at most
+// limit pages, the most urgent first, and more is the number of the others.
 func (s *State) Repeats(after, until hotline.Time, limit int) (pages []Effect, more int) {
 	again := func(duties []*Duty) {
 		for _, d := range duties {

@@ -6,8 +6,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// recents remembers ids until a time, so that memory stays bounded (SPEC §6.6). A caller passes its own time: an id past its time is unknown, even if
-// it is not dropped yet. So no answer depends on the moment of the drop (SPEC §7.3).
+// recents remembers ids until a time, so that memory stays bounded (SPEC §6.6). A caller passes its
+// own time: an id past its time is unknown, even if it is not dropped yet. So no answer depends on
+// the moment of the drop (SPEC §7.3).
 type recents struct {
 	at    map[hotline.ID]place
 	queue []recent // by expiry
@@ -53,7 +54,9 @@ func (r *recents) forget(t hotline.Time) {
 		delete(r.at, r.queue[n].ID)
 		n++
 	}
-	r.queue = r.queue[n:] // append moves the rest when it needs room; moving with each entry would cost too much: a busy day has 100,000 ids
+	// append moves the rest when it needs room; moving with each entry would cost too much: a busy
+	// day has 100,000 ids
+	r.queue = r.queue[n:]
 }
 
 // expiringCase is a case that may be forgotten at a time, if it has not changed until then.
@@ -70,8 +73,9 @@ func (s *State) touch(c *Case, t hotline.Time) {
 	s.expiring = append(s.expiring, expiringCase{c.ID.Key(), t + settledMemory})
 }
 
-// forget drops expired memory; t is the time of the newest entry. The time of the command would be wrong: a refused command makes no entry and must
-// not cause a loss. Decisions use their own time, which is never earlier, so a drop changes none of them; only the bounds on memory notice. A
+// forget drops expired memory; t is the time of the newest entry. The time of the command would be
+// wrong: a refused command makes no entry and must not cause a loss. Decisions use their own time,
+// which is never earlier, so a drop changes none of them; only the bounds on memory notice. A
 // projection drops no case: it does not see the duties towards third parties that keep the case.
 func (s *State) forget(t hotline.Time) {
 	s.ownRecent.forget(t)
@@ -81,7 +85,8 @@ func (s *State) forget(t hotline.Time) {
 		p.forgetLate(t)
 	}
 	n := 0
-	for ; n < len(s.closedAsks); n++ { // a queue, because a peer can cause thousands of asks and every command runs this loop
+	for ; n < len(s.closedAsks); n++ {
+		// a queue, because a peer can cause thousands of asks and every command runs this loop
 		if a := s.asks[s.closedAsks[n]]; a != nil && a.Until != 0 {
 			if a.Until >= t {
 				break
@@ -102,13 +107,14 @@ func (s *State) forget(t hotline.Time) {
 	s.expiring = s.expiring[n:] // as in recents
 }
 
-// keptByDuty reports whether a duty keeps the case in memory. A wait for the peer does so up to its last rung: a peer that never ends a case must not
-// fill the memory.
+// keptByDuty reports whether a duty keeps the case in memory. A wait for the peer does so up to its
+// last rung: a peer that never ends a case must not fill the memory.
 func (c *Case) keptByDuty() bool {
 	return slices.ContainsFunc(c.Duties, func(d *Duty) bool { return !d.waitsInVain() })
 }
 
-// waitsInVain reports whether the duty waits for a report or an answer of the peer and has no clock left.
+// waitsInVain reports whether the duty waits for a report or an answer of the peer and has no clock
+// left.
 func (d *Duty) waitsInVain() bool {
 	return d.Class.AwaitsReport() && d.Next == len(d.Clocks)
 }
@@ -132,15 +138,16 @@ func (p *Pair) inTransit(c *Case) bool {
 	return false
 }
 
-// caseExpired reports whether a case is forgotten at t: it is settled and has not changed for SettledMemory. In a projection between parties, the
-// replayed entry shows whether hidden statements kept the case.
+// caseExpired reports whether a case is forgotten at t: it is settled and has not changed for
+// SettledMemory. In a projection between parties, the replayed entry shows whether hidden
+// statements kept the case.
 func (s *State) caseExpired(c *Case, t hotline.Time) bool {
 	open := slices.ContainsFunc(c.Duties, func(d *Duty) bool { return !d.waitsInVain() && !s.mayBeDone(d, t) })
 	return !open && c.Touched+settledMemory < t && !s.inTransit(c) && (!s.part.ofParties() || s.caseGone)
 }
 
-// pairSettled reports whether the part of a case between this party and p is forgotten at t: nothing is open, and the last event is older than
-// SettledMemory.
+// pairSettled reports whether the part of a case between this party and p is forgotten at t:
+// nothing is open, and the last event is older than SettledMemory.
 func (s *State) pairSettled(c *Case, p hotline.Party, t hotline.Time) bool {
 	last := hotline.Time(0)
 	for i := range c.Known {
@@ -160,13 +167,15 @@ func (s *State) pairSettled(c *Case, p hotline.Party, t hotline.Time) bool {
 	return last+settledMemory < t && (s.pairs[p] == nil || !s.pairs[p].inTransit(c))
 }
 
-// pairExpired is pairSettled for a case that another party opened. That party may open a forgotten case anew, and only the records of all its parties
-// would show whether it was forgotten. So the part between two parties expires regardless of the others, with the same result.
+// pairExpired is pairSettled for a case that another party opened. That party may open a forgotten
+// case anew, and only the records of all its parties would show whether it was forgotten. So the
+// part between two parties expires regardless of the others, with the same result.
 func (s *State) pairExpired(c *Case, p hotline.Party, t hotline.Time) bool {
 	return c.ID.Party != s.self && s.pairSettled(c, p, t)
 }
 
-// withoutPair returns the statements of a case without those between self and p. A statement that also went to others stays, for them.
+// withoutPair returns the statements of a case without those between self and p. A statement that
+// also went to others stays, for them.
 func withoutPair(known []Known, self, p hotline.Party) []Known {
 	left := make([]Known, 0, len(known))
 	for _, x := range known {
@@ -181,7 +190,8 @@ func withoutPair(known []Known, self, p hotline.Party) []Known {
 	return left
 }
 
-// dropPairDuties drops the duties between this party and p that waited in vain, with their pages, and the overdue ones.
+// dropPairDuties drops the duties between this party and p that waited in vain, with their pages,
+// and the overdue ones.
 func (s *State) dropPairDuties(c *Case, p hotline.Party) {
 	c.Late = slices.DeleteFunc(c.Late, func(l Late) bool { return l.Peer == p })
 	c.Duties = slices.DeleteFunc(c.Duties, func(d *Duty) bool {

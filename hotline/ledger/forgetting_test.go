@@ -10,8 +10,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// TestPartsForgetAsTheLog holds SPEC §7.3 rule 4 around the day and the month of memory. Three parties speak in each other's cases, nearly all of it
-// is settled, and then enough time passes to forget a part. Each pair and each case decides as the whole log.
+// TestPartsForgetAsTheLog holds SPEC §7.3 rule 4 around the day and the month of memory. Three
+// parties speak in each other's cases, nearly all of it is settled, and then enough time passes to
+// forget a part. Each pair and each case decides as the whole log.
 func TestPartsForgetAsTheLog(t *testing.T) {
 	play(t, "20", func(g *game) {
 		g.w.observe, g.w.twins = nil, 40 // a case that is opened anew numbers its clocks anew

@@ -49,7 +49,8 @@ func prepared(t tester) (snap []byte, commands [][]byte) {
 	return snap, commands
 }
 
-// FuzzApply: Apply answers every command that decodes, without a panic. Its entries and the snapshot of its state can be read back.
+// FuzzApply: Apply answers every command that decodes, without a panic. Its entries and the
+// snapshot of its state can be read back.
 func FuzzApply(f *testing.F) {
 	snap, commands := prepared(f)
 	for _, c := range commands {
@@ -124,7 +125,8 @@ var everything = ledger.Command{Type: ledger.Tick, Time: -1, Seed: []byte("s"), 
 	Extension: []byte("e"), Witnessed: &hotline.Witnessed{Heads: []hotline.WitnessedHead{{Party: "XB"}}}, Anchor: []byte("a"),
 	By: "XA-L1", Handed: &hotline.Handed{Statement: hotline.ID{1}, Index: 1, To: "XD", By: "XA-O1"}}
 
-// FuzzCommand: Command.Written accepts, refuses and writes the same bytes as the general codec does by the field tags.
+// FuzzCommand: Command.Written accepts, refuses and writes the same bytes as the general codec does
+// by the field tags.
 func FuzzCommand(f *testing.F) {
 	for v, i := reflect.ValueOf(everything), 0; i < v.NumField(); i++ {
 		if field := v.Type().Field(i); field.IsExported() && v.Field(i).IsZero() {

@@ -62,8 +62,8 @@ func (r *run) peerDispute(st *hotline.Statement, k *Case) error {
 	return hotline.Refuse(hotline.CodeReference, "statement %s was not sent by %s in this case", h.Re.Short(), r.s.self)
 }
 
-// suspension suspends or resumes a party's part in a case or on a line. An own one must change something. A peer's may repeat the last one, because
-// two of them may arrive in the other order.
+// suspension suspends or resumes a party's part in a case or on a line. An own one must change
+// something. A peer's may repeat the last one, because two of them may arrive in the other order.
 func (r *run) suspension(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	suspends := h.Disposition == hotline.Suspended
@@ -94,7 +94,8 @@ func (r *run) suspension(st *hotline.Statement, k *Case) (func(uint64), error) {
 	}, nil
 }
 
-// lastSuspension returns the newest suspension or resumption of a party towards another in the case, or nil.
+// lastSuspension returns the newest suspension or resumption of a party towards another in the
+// case, or nil.
 func (c *Case) lastSuspension(by, towards hotline.Party) *Known {
 	if c == nil {
 		return nil

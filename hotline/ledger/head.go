@@ -2,7 +2,8 @@ package ledger
 
 import "example.org/hotline/hotline"
 
-// Head is the newest proven head of a peer's log: the tree behind a tender or receipt in an own entry.
+// Head is the newest proven head of a peer's log: the tree behind a tender or receipt in an own
+// entry.
 type Head struct {
 	Generation uint64
 	Size       uint64 // 0: no head is proven

@@ -7,8 +7,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Judge checks signatures and proofs in committed entries against the documents known at one moment. It shares nothing with the changing state:
-// several goroutines may use it while Apply runs.
+// Judge checks signatures and proofs in committed entries against the documents known at one
+// moment. It shares nothing with the changing state: several goroutines may use it while Apply
+// runs.
 type Judge struct{ s *State }
 
 // Judge returns a judge with the documents known now.
@@ -26,9 +27,10 @@ func (j *Judge) Verify(c *Command, own func(index uint64) (*Own, error)) error {
 	return j.s.Verify(c, own)
 }
 
-// Entry verifies an entry of the own log as Verify did before the proposal; own is the argument of Verify. judged is false if the entry's directory
-// is no longer remembered: Apply checked the authors against that directory, but its keys are gone. An error means that the group committed an entry
-// that its leader never verified: stop the process.
+// Entry verifies an entry of the own log as Verify did before the proposal; own is the argument of
+// Verify. judged is false if the entry's directory is no longer remembered: Apply checked the
+// authors against that directory, but its keys are gone. An error means that the group committed an
+// entry that its leader never verified: stop the process.
 func (j *Judge) Entry(raw []byte, own func(index uint64) (*Own, error)) (judged bool, err error) {
 	e, content, err := hotline.DecodeEntry(raw)
 	if err != nil {
@@ -37,7 +39,8 @@ func (j *Judge) Entry(raw []byte, own func(index uint64) (*Own, error)) (judged 
 	switch content.(type) {
 	case *hotline.Sent, *hotline.Received, *hotline.Receipted, *hotline.Witnessed, *hotline.Brought:
 	default:
-		return true, nil // Apply verifies documents by their root keys; other entries have no signature
+		// Apply verifies documents by their root keys; other entries have no signature
+		return true, nil
 	}
 	c, _ := recall(e, content)
 	if err = j.s.Verify(c, own); err != nil && j.forgotten(content) {

@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Promise: an entry that a leader verified before its proposal verifies after the commit, and an entry without a valid signature is found there.
+// Promise: an entry that a leader verified before its proposal verifies after the commit, and an
+// entry without a valid signature is found there.
 func TestJudgeFindsUnsignedEntries(t *testing.T) {
 	_, a := history(t)
 	j := a.state.Judge()

@@ -14,8 +14,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// TestPartsDecideAsTheLogWhenOneLeaves holds SPEC §6.3 rules 12 and 13 in random runs: one of three parties leaves or becomes an observer, and
-// perhaps takes part again. Each pair and each case decides as the whole log. Towards a party that has left nothing becomes overdue and no ask is in
+// TestPartsDecideAsTheLogWhenOneLeaves holds SPEC §6.3 rules 12 and 13 in random runs: one of three
+// parties leaves or becomes an observer, and perhaps takes part again. Each pair and each case
+// decides as the whole log. Towards a party that has left nothing becomes overdue and no ask is in
 // vain, and no duty without a counterpart is left without a clock.
 func TestPartsDecideAsTheLogWhenOneLeaves(t *testing.T) {
 	play(t, "20", func(g *game) {

@@ -53,7 +53,8 @@ func (l *Life) Marks() []string {
 	return list
 }
 
-// Life returns the progress of the case from teller to told; one of them is this party. Only the statements of the case count.
+// Life returns the progress of the case from teller to told; one of them is this party. Only the
+// statements of the case count.
 func (s *State) Life(k *Case, teller, told hotline.Party) Life {
 	l := Life{Inquiry: k.hasOpenRequest(teller, told) || k.hasOpenRequest(told, teller),
 		Disputed: k.hasTold(told, teller, hotline.KindDispute) || k.hasTold(teller, told, hotline.KindDispute)}
@@ -84,8 +85,8 @@ func (s *State) Life(k *Case, teller, told hotline.Party) Life {
 	return l
 }
 
-// lifeStage returns the stage after an alert. The case is closed when an officer of the alerted party has acknowledged the final report and no
-// request is open.
+// lifeStage returns the stage after an alert. The case is closed when an officer of the alerted
+// party has acknowledged the final report and no request is open.
 func (s *State) lifeStage(k *Case, alert *Known, told hotline.Party, inquiry bool) LifeStage {
 	teller := alert.From
 	if final := k.newestStatement(teller, told, hotline.KindFinal); final != nil {
@@ -114,7 +115,8 @@ func (s *State) lifeStage(k *Case, alert *Known, told hotline.Party, inquiry boo
 	return LifeTendered
 }
 
-// acknowledgedBy reports whether p has acknowledged a statement of the case, with each addressed seat.
+// acknowledgedBy reports whether p has acknowledged a statement of the case, with each addressed
+// seat.
 func (c *Case) acknowledgedBy(p hotline.Party, id hotline.ID) bool {
 	acknowledged, by := false, hotline.Seats(0)
 	for i := range c.Known {

@@ -14,11 +14,13 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// parties is the number of parties in TestAnHourOfManyParties: up to hotline.MaxParties, which takes a minute of processor time.
+// parties is the number of parties in TestAnHourOfManyParties: up to hotline.MaxParties, which
+// takes a minute of processor time.
 var parties = flag.Int("parties", 25, "number of parties that test their lines for an hour")
 
-// Promise: many parties test all their lines within an hour and exchange 100 alerts of 24 addressees, and no duty is late. Every statement, tender and
-// receipt is signed and verified as between nodes; time is virtual, and no network lies between the ledgers.
+// Promise: many parties test all their lines within an hour and exchange 100 alerts of 24
+// addressees, and no duty is late. Every statement, tender and receipt is signed and verified as
+// between nodes; time is virtual, and no network lies between the ledgers.
 func TestAnHourOfManyParties(t *testing.T) {
 	long.Test(t, "signs and verifies thousands of statements")
 	var codes []hotline.Party
@@ -26,9 +28,11 @@ func TestAnHourOfManyParties(t *testing.T) {
 		codes = append(codes, hotline.Party(fmt.Sprintf("X%03d", i)))
 	}
 	begin := time.Now()
-	w := newParties(t, setup{parties: codes, at: 1_767_261_600_000 + 30*60_000}) // the next line tests are half an hour away
+	// the next line tests are half an hour away
+	w := newParties(t, setup{parties: codes, at: 1_767_261_600_000 + 30*60_000})
 	w.twins = 1 << 30
-	for _, m := range w.members { // the fewest keys: every ledger verifies the proof of each key in every directory
+	for _, m := range w.members {
+		// the fewest keys: every ledger verifies the proof of each key in every directory
 		page := m.Page(1)
 		page.Nodes = page.Nodes[:1]
 		page.Officers = slices.DeleteFunc(page.Officers, func(o hotline.Officer) bool {
@@ -86,7 +90,8 @@ func (w *world) each(act func(m *member)) {
 	wg.Wait()
 }
 
-// exchange lets every member make and submit statements, carries them to their addressees, and the receipts back. It returns the statements.
+// exchange lets every member make and submit statements, carries them to their addressees, and the
+// receipts back. It returns the statements.
 func (w *world) exchange(made func(m *member) []*hotline.Statement) (all []*hotline.Statement) {
 	var mu sync.Mutex
 	sent, waiting := map[hotline.Party][]*hotline.Statement{}, map[hotline.Party][]*hotline.Statement{}
@@ -121,7 +126,8 @@ func (w *world) exchange(made func(m *member) []*hotline.Statement) (all []*hotl
 	return all
 }
 
-// settle commits the time everywhere, and exchanges the statements of the groups until none is asked for. It returns their number.
+// settle commits the time everywhere, and exchanges the statements of the groups until none is
+// asked for. It returns their number.
 func (w *world) settle() (statements int) {
 	for {
 		sent := w.exchange(func(m *member) (list []*hotline.Statement) {
@@ -138,8 +144,8 @@ func (w *world) settle() (statements int) {
 	}
 }
 
-// warn lets the parties in turn detect, assess and alert a case, to the parties behind them, and every addressee acknowledge. It returns the number of
-// acknowledgements.
+// warn lets the parties in turn detect, assess and alert a case, to the parties behind them, and
+// every addressee acknowledge. It returns the number of acknowledgements.
 func (w *world) warn(alerts int) int {
 	sent := w.exchange(func(m *member) (list []*hotline.Statement) {
 		place := slices.Index(w.order, m.Code)

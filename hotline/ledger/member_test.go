@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: a secretariat tries the lines and leads exercises, but no ACTUAL statement goes to a secretariat or comes from one.
+// Promise: a secretariat tries the lines and leads exercises, but no ACTUAL statement goes to a
+// secretariat or comes from one.
 func TestSecretariatOnlyDrills(t *testing.T) {
 	w, a, _ := pairWorld(t, func(c *hotline.Convention) {
 		c.Suite = hotline.Suite2
@@ -32,7 +33,8 @@ func TestSecretariatOnlyDrills(t *testing.T) {
 	}
 }
 
-// Promise: a technical body gives and takes information in a case that a party opened to it. It gets no alert, is asked nothing, and opens no case.
+// Promise: a technical body gives and takes information in a case that a party opened to it. It
+// gets no alert, is asked nothing, and opens no case.
 func TestTechnicalBodyInforms(t *testing.T) {
 	w, a, _ := pairWorld(t, func(c *hotline.Convention) {
 		c.Suite = hotline.Suite2

@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Late is an overdue duty of this party. The mark stays for ever; a signed reason may explain it (SPEC §6.3).
+// Late is an overdue duty of this party. The mark stays for ever; a signed reason may explain it
+// (SPEC §6.3).
 type Late struct {
 	Class   hotline.Duty
 	Subject hotline.ID

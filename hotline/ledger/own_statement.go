@@ -33,8 +33,9 @@ func (r *run) ownStatement(st *hotline.Statement) (func(index uint64), error) {
 	}, nil
 }
 
-// ownByKind checks an own statement by its kind; k is nil without a case. A kind that is not listed follows its rules in package hotline alone: it is
-// delivered, and acknowledged if the rules say so.
+// ownByKind checks an own statement by its kind; k is nil without a case. A kind that is not listed
+// follows its rules in package hotline alone: it is delivered, and acknowledged if the rules say
+// so.
 func (r *run) ownByKind(k *Case, st *hotline.Statement) (func(index uint64), error) {
 	h := &st.Header
 	if h.Case == nil && h.Kind.Rules().Opens && len(r.s.cases) >= hotline.MaxOpenCases {
@@ -88,7 +89,8 @@ func (r *run) detection(st *hotline.Statement) func(uint64) {
 	}
 }
 
-// withdraw ends a duty that no longer needs to be done, and its pages. The duty does not count as done.
+// withdraw ends a duty that no longer needs to be done, and its pages. The duty does not count as
+// done.
 func (r *run) withdraw(d *Duty) {
 	r.s.cancelAs(d, DutyWithdrawn)
 	r.effect(Effect{Type: Stop, ID: d.Subject, Peer: d.Peer, Duty: d.Class, Seat: d.Seat, Case: d.Case, Time: r.t})
@@ -142,8 +144,9 @@ func checkRatifier(d *hotline.SignedDirectory, h *hotline.Header, alert *Known) 
 	return nil
 }
 
-// peerRatification checks a peer's ratification against its alert if the alert is known: it may arrive later. Statements of third parties in the case
-// must not decide, because a projection does not show them.
+// peerRatification checks a peer's ratification against its alert if the alert is known: it may
+// arrive later. Statements of third parties in the case must not decide, because a projection does
+// not show them.
 func peerRatification(d *hotline.SignedDirectory, h *hotline.Header, k *Case) error {
 	if h.Case.Party != h.From {
 		return hotline.Refuse(hotline.CodeReference, "%s cannot have released an alert in a case of %s", h.From, h.Case.Party)
@@ -232,7 +235,8 @@ func (r *run) setLadder(st *hotline.Statement) (func(uint64), error) {
 	}, nil
 }
 
-// ladderPlaces returns the places of the ladders that a statement sets: those of its seats, or that of the party.
+// ladderPlaces returns the places of the ladders that a statement sets: those of its seats, or that
+// of the party.
 func (s *State) ladderPlaces(seats hotline.Seats) (places []**hotline.Ladder) {
 	for _, seat := range seats.Each() {
 		if seat == 0 {

@@ -9,11 +9,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Page channels may fail, and the sending leader may crash. So the record first holds the intent to page with its routes, and later the result (SPEC
-// §6.10). A new leader continues intents without a result, under the same key.
+// Page channels may fail, and the sending leader may crash. So the record first holds the intent to
+// page with its routes, and later the result (SPEC §6.10). A new leader continues intents without a
+// result, under the same key.
 
-// paging is the record of the pages for one due entry. It belongs to its duty while the duty is open on that rung. Without the duty, it stays until
-// its result is recorded.
+// paging is the record of the pages for one due entry. It belongs to its duty while the duty is
+// open on that rung. Without the duty, it stays until its result is recorded.
 type paging struct {
 	Page   Effect // with the time of the rung
 	Key    hotline.PageKey
@@ -93,7 +94,8 @@ func (s *State) startPages(d *Duty, scope hotline.Scope, e Effect) {
 	s.pagings[e.Index] = &paging{Page: e, Key: hotline.PageKeyOf(s.convention, s.self, s.generation, e.Index), Scope: scope, duty: d}
 }
 
-// endPages ends the page of a duty that was done or has reached its next rung. The result of an intent is still to be recorded.
+// endPages ends the page of a duty that was done or has reached its next rung. The result of an
+// intent is still to be recorded.
 func (s *State) endPages(d *Duty) {
 	if d.Paged == 0 {
 		return
@@ -153,8 +155,8 @@ func (r *run) pageIntent(p *paging, x *hotline.Page) error {
 	return nil
 }
 
-// pageTargets returns the officers of an alarm, and whether the alarm is due at t. If a projection hides the duty, repetitions are taken as given,
-// without names.
+// pageTargets returns the officers of an alarm, and whether the alarm is due at t. If a projection
+// hides the duty, repetitions are taken as given, without names.
 func (s *State) pageTargets(p *paging, repeat uint64, t hotline.Time) (targets []string, ok bool) {
 	if repeat == 0 {
 		return p.Page.Targets, true

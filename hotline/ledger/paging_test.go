@@ -33,7 +33,8 @@ func (s *story) intend(m *member, a args) {
 	s.do(m, a, &ledger.Command{Type: ledger.Paged, Page: x})
 }
 
-// woke records the result of a page: woke 8 delivered mail:refused hook:taken; 1/mail:taken means the second route.
+// woke records the result of a page: woke 8 delivered mail:refused hook:taken; 1/mail:taken means
+// the second route.
 func (s *story) woke(m *member, a args) {
 	x := s.pageOf(m, a)
 	x.End, x.Node = endOf[a.word(1)], m.Name("1")
@@ -123,7 +124,8 @@ func TestPageKeyIsOfOneRung(t *testing.T) {
 	}
 }
 
-// Promise: a replay checks page entries by the same rules. A forged result, or an intent without a due page, is a Difference.
+// Promise: a replay checks page entries by the same rules. A forged result, or an intent without a
+// due page, is a Difference.
 func TestPageEntriesReplay(t *testing.T) {
 	var b strings.Builder
 	s := &story{t: t}
@@ -178,8 +180,8 @@ func (g *game) wake(m *member) {
 	}
 }
 
-// Promise: a page shows the deadline of its duty, not the time of its rung. It says overdue whenever the duty is: on a rung behind the deadline, in a
-// repetition, and after a restart.
+// Promise: a page shows the deadline of its duty, not the time of its rung. It says overdue
+// whenever the duty is: on a rung behind the deadline, in a repetition, and after a restart.
 func TestPageCarriesTheDeadlineAndTheTruth(t *testing.T) {
 	s := &story{t: t}
 	for _, line := range []string{"world parties=XA,XB", "XA text to=XB prec=flash as=t1", "XB receive t1"} {

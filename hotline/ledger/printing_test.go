@@ -255,7 +255,8 @@ func (w *world) tellLine(b *strings.Builder, m *member, with hotline.Party) {
 	}
 }
 
-// tellLife prints the progress of a case between two parties, then the times of detection, opening and assessment in this log.
+// tellLife prints the progress of a case between two parties, then the times of detection, opening
+// and assessment in this log.
 func (w *world) tellLife(b *strings.Builder, m *member, a args) {
 	k := m.state.Case(hotlinetest.CaseOf(w.st(a.word(0))))
 	if k == nil {

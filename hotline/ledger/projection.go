@@ -9,8 +9,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// A projection shows the part of a log that concerns two parties, one case, or both (SPEC §7.6). Nearly every decision in it reads visible state. The
-// following depends on hidden entries, and is taken from the log as given.
+// A projection shows the part of a log that concerns two parties, one case, or both (SPEC §7.6).
+// Nearly every decision in it reads visible state. The following depends on hidden entries, and is
+// taken from the log as given.
 //
 // Between two parties:
 //   - the numbers of clocks within a case;
@@ -25,8 +26,10 @@ import (
 
 // Part selects the visible part of a log. Common entries are always visible.
 type Part struct {
-	Parties map[hotline.Party]bool // entries that concern these, with the log's own party; nil: entries of all parties
-	Case    *hotline.CaseID        // entries of this case alone, and of no line; nil: of every case and line
+	// entries that concern these, with the log's own party; nil: entries of all parties
+	Parties map[hotline.Party]bool
+	// entries of this case alone, and of no line; nil: of every case and line
+	Case *hotline.CaseID
 }
 
 // ofParties reports whether entries of other parties are hidden.
@@ -43,8 +46,8 @@ func (s *State) showsDuty(d *Duty) bool {
 	return d.Peer == "" || s.shows(d.Peer) && (d.Case != nil || !s.part.ofCase())
 }
 
-// numberGiven returns the sequence of an own statement to p. next is the lowest free one by the visible entries; hidden entries may have used more,
-// so that the given one counts.
+// numberGiven returns the sequence of an own statement to p. next is the lowest free one by the
+// visible entries; hidden entries may have used more, so that the given one counts.
 func (s *State) numberGiven(p hotline.Party, next, given uint64) uint64 {
 	switch {
 	case !s.shows(p):
@@ -89,8 +92,9 @@ func (r *Replay) elsewhere(s *hotline.Scope) bool {
 	return r.s.part.ofCase() && s.Class != hotline.ScopeCommon && (s.Case == nil || *s.Case != *r.s.part.Case)
 }
 
-// projectReject takes a reject that stands outside the case of its statement. Hidden entries decide whether it was made or accepted, so this is taken
-// as given. The effect of a peer's reject on the case is decided here.
+// projectReject takes a reject that stands outside the case of its statement. Hidden entries decide
+// whether it was made or accepted, so this is taken as given. The effect of a peer's reject on the
+// case is decided here.
 func (r *Replay) projectReject(index uint64, e *hotline.Entry, content any, c *Command) error {
 	st, err := c.ParseStatement()
 	if err != nil || st.Header.Kind != hotline.KindReject {
@@ -127,7 +131,8 @@ func (r *Replay) projectClock(index uint64, e *hotline.Entry, c *hotline.Clock) 
 	return nil
 }
 
-// projectDue fires the clock of a due entry. The projection shows every clock of a visible duty, so none may be left out.
+// projectDue fires the clock of a due entry. The projection shows every clock of a visible duty, so
+// none may be left out.
 func (r *Replay) projectDue(index uint64, e *hotline.Entry, due *hotline.Due) error {
 	run := r.run(&Command{Type: Tick, Time: e.Time})
 	run.setTime()
@@ -179,8 +184,8 @@ func (r *Replay) passClocks(index uint64, t hotline.Time) error {
 	}
 }
 
-// mayBeDone reports whether a hidden statement may have discharged the duty by t: an assessment that names third parties alone, or the last missing
-// alerts to third parties.
+// mayBeDone reports whether a hidden statement may have discharged the duty by t: an assessment
+// that names third parties alone, or the last missing alerts to third parties.
 func (s *State) mayBeDone(d *Duty, t hotline.Time) bool {
 	if !s.part.ofParties() {
 		return false
@@ -205,7 +210,8 @@ func (s *State) toldHidden(k *Case, d *Duty, t hotline.Time) bool {
 	return len(untold) > 0 && !slices.ContainsFunc(left, s.shows)
 }
 
-// owedToHidden reports whether a due entry belongs to a duty towards third parties alone. A hidden statement opened such a duty.
+// owedToHidden reports whether a due entry belongs to a duty towards third parties alone. A hidden
+// statement opened such a duty.
 func (r *Replay) owedToHidden(e *hotline.Entry, due *hotline.Due) bool {
 	if !r.s.part.ofParties() {
 		return false
@@ -217,7 +223,8 @@ func (r *Replay) owedToHidden(e *hotline.Entry, due *hotline.Due) bool {
 	return k == nil || (k.statement(due.Subject) == nil && find(k.Duties, due.Duty, due.Subject, "") == nil)
 }
 
-// assume changes the state as hidden entries must have done before this entry. The returned function undoes the part that holds for this entry alone.
+// assume changes the state as hidden entries must have done before this entry. The returned
+// function undoes the part that holds for this entry alone.
 func (r *Replay) assume(e *hotline.Entry, content any) (forget func()) {
 	forget = func() {}
 	switch x := content.(type) {
@@ -260,8 +267,8 @@ func (r *Replay) assumeBrought(e *hotline.Entry, st *hotline.Statement) (forget 
 	return forget
 }
 
-// assumeElsewhere lets a peer refer, in the case, to an own statement of another case, if the entry shows that there is one. Such a reference changes
-// nothing in the case.
+// assumeElsewhere lets a peer refer, in the case, to an own statement of another case, if the entry
+// shows that there is one. Such a reference changes nothing in the case.
 func (r *Replay) assumeElsewhere(st *hotline.Statement, code hotline.Code, t hotline.Time) (forget func()) {
 	h := &st.Header
 	switch {
@@ -285,8 +292,9 @@ func (r *Replay) assumeElsewhere(st *hotline.Statement, code hotline.Code, t hot
 	return func() { delete(pair.Sent, o.ID) }
 }
 
-// assumeReceived is assume for a peer's statement in a case with hidden entries. If the case may have been forgotten, its part between the two
-// parties has expired, so the decision is the same either way. Only the status, the bound on open cases and the parties of the case may differ.
+// assumeReceived is assume for a peer's statement in a case with hidden entries. If the case may
+// have been forgotten, its part between the two parties has expired, so the decision is the same
+// either way. Only the status, the bound on open cases and the parties of the case may differ.
 func (r *Replay) assumeReceived(e *hotline.Entry, st *hotline.Statement, code hotline.Code) (forget func()) {
 	s, h, in := r.s, &st.Header, st.InCase()
 	s.caseGone = code == hotline.CodeCase || code == hotline.CodeBusy && in.Party == h.From
@@ -313,7 +321,8 @@ func (r *Replay) assumeReceived(e *hotline.Entry, st *hotline.Statement, code ho
 	}
 }
 
-// statusOf returns the status of the case of an accepted statement, or of one rejected for its status.
+// statusOf returns the status of the case of an accepted statement, or of one rejected for its
+// status.
 func statusOf(h *hotline.Header, code hotline.Code) hotline.Status {
 	if code == hotline.CodeStatus {
 		return hotline.Actual + hotline.Exercise - min(h.Status, hotline.Exercise)
@@ -321,8 +330,8 @@ func statusOf(h *hotline.Header, code hotline.Code) hotline.Status {
 	return h.Status
 }
 
-// assumeUsed marks sequences of a peer as used, so that the gap below this one is permitted. An auditor of one case does not see the entries that
-// used them.
+// assumeUsed marks sequences of a peer as used, so that the gap below this one is permitted. An
+// auditor of one case does not see the entries that used them.
 func (r *Replay) assumeUsed(st *hotline.Statement, sender *hotline.SenderEntry) {
 	d := r.s.DirectoryNumber(st.Header.From, sender.Sent.Directory)
 	if d == nil || r.s.startedLate() {
@@ -349,7 +358,8 @@ func (r *Replay) assumeSent(e *hotline.Entry, st *hotline.Statement) {
 		return
 	}
 	if h.Kind == hotline.KindAssessment && (k.Stage == NotifiableCase || k.Stage == Tendered) && !k.hasStandingAlert(s.self) && !s.namesFurther(k, h) {
-		// Every alert was retracted, the last one towards third parties alone. Before that, the alert may have reached the last parties without one.
+		// Every alert was retracted, the last one towards third parties alone. Before that, the
+		// alert may have reached the last parties without one.
 		if d := k.alertDuty(k.Assessment); d != nil && s.toldHidden(k, d, e.Time) {
 			s.cancel(d)
 		}
@@ -366,7 +376,8 @@ func (r *Replay) assumeSent(e *hotline.Entry, st *hotline.Statement) {
 	}
 }
 
-// lacksHidden reports whether a list lacks only third parties of an ask: a hidden alert reached them first.
+// lacksHidden reports whether a list lacks only third parties of an ask: a hidden alert reached
+// them first.
 func (r *Replay) lacksHidden(asked, to []hotline.Party) bool {
 	for _, p := range asked {
 		if r.s.shows(p) && !slices.Contains(to, p) {
@@ -376,8 +387,8 @@ func (r *Replay) lacksHidden(asked, to []hotline.Party) bool {
 	return !slices.ContainsFunc(to, func(p hotline.Party) bool { return !slices.Contains(asked, p) })
 }
 
-// assumeCase opens a case, or adds the sender to it, as a hidden statement must have done: the code shows that the case was found. If the code is
-// CodeStatus, the case has another status.
+// assumeCase opens a case, or adds the sender to it, as a hidden statement must have done: the code
+// shows that the case was found. If the code is CodeStatus, the case has another status.
 func (r *Replay) assumeCase(e *hotline.Entry, st *hotline.Statement, code hotline.Code) {
 	s, h, in := r.s, &st.Header, st.InCase()
 	if k := s.caseOf(in); k != nil {
@@ -385,7 +396,8 @@ func (r *Replay) assumeCase(e *hotline.Entry, st *hotline.Statement, code hotlin
 		return
 	}
 	if in.Party == s.self && h.From == s.self && code == "" {
-		// A projection shows a case from its detection on. So a hidden request opened this case, and the case accepts nothing that needs a detection.
+		// A projection shows a case from its detection on. So a hidden request opened this case,
+		// and the case accepts nothing that needs a detection.
 		s.addCase(&Case{ID: *in, Status: h.Status, Precedence: h.Precedence, Stage: Opened, Opened: e.Time,
 			Touched: e.Time, Parties: []hotline.Party{s.self}})
 		return
@@ -401,7 +413,8 @@ func (r *Replay) assumeCase(e *hotline.Entry, st *hotline.Statement, code hotlin
 		Touched: e.Time, Parties: []hotline.Party{h.From}})
 }
 
-// numberAsGiven takes the number of a clock within a case from the log, because clocks towards third parties are counted as well.
+// numberAsGiven takes the number of a clock within a case from the log, because clocks towards
+// third parties are counted as well.
 func numberAsGiven(want *hotline.Entry, content any, e *hotline.Entry) any {
 	due, ok := content.(*hotline.Due)
 	var given hotline.Due

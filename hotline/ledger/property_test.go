@@ -16,11 +16,13 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// TestInvariants interleaves commands of three parties at random and holds the promises for every log: committed time never falls; a clock fires
-// once, not before its time, and never for a finished duty; sequences are dense; no due clock is passed over; replay, projections and snapshots
-// agree.
+// TestInvariants interleaves commands of three parties at random and holds the promises for every
+// log: committed time never falls; a clock fires once, not before its time, and never for a
+// finished duty; sequences are dense; no due clock is passed over; replay, projections and
+// snapshots agree.
 //
-// An ordinary run is short, a long one (HOTLINE_LONG) longer. Run it with -rapid.checks=2000 before a release.
+// An ordinary run is short, a long one (HOTLINE_LONG) longer. Run it with -rapid.checks=2000 before
+// a release.
 func TestInvariants(t *testing.T) {
 	play(t, "20", func(g *game) {
 		for range rapid.IntRange(10, 50).Draw(g.T, "steps") {
@@ -29,7 +31,8 @@ func TestInvariants(t *testing.T) {
 	})
 }
 
-// play makes random runs and replays the logs of each at its end. checks is their number among the long tests.
+// play makes random runs and replays the logs of each at its end. checks is their number among the
+// long tests.
 func play(t *testing.T, checks string, run func(*game)) {
 	defer setChecks(t, checks)()
 	rapid.Check(t, func(rt *rapid.T) {
@@ -40,7 +43,8 @@ func play(t *testing.T, checks string, run func(*game)) {
 	})
 }
 
-// setChecks sets the number of random runs: n among the long tests, else 10. The function that it returns takes the number back.
+// setChecks sets the number of random runs: n among the long tests, else 10. The function that it
+// returns takes the number back.
 func setChecks(t *testing.T, n string) (restore func()) {
 	checks := flag.Lookup("rapid.checks")
 	if checks.Value.String() != checks.DefValue {

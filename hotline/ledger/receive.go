@@ -8,8 +8,10 @@ import (
 )
 
 // receive takes a peer's statement (SPEC §6.6, §8.2). It ends in one of three ways:
-//   - refused: nothing is recorded, because the statement is not for this party, not provable, or needs a document, or because the ledger is busy;
-//   - rejected: the statement is verified and in sequence but not acceptable; the entry has its code, and a signed reject goes back;
+//   - refused: nothing is recorded, because the statement is not for this party, not provable, or
+//     needs a document, or because the ledger is busy;
+//   - rejected: the statement is verified and in sequence but not acceptable; the entry has its
+//     code, and a signed reject goes back;
 //   - accepted.
 func (r *run) receive() error {
 	s := r.s
@@ -49,7 +51,8 @@ func (r *run) receive() error {
 		Statement: st.Raw, Sender: r.c.Sender, Tender: r.c.Tender, Code: code, Marks: marks, Voters: uint64(len(s.voters))})
 	r.placed(st.ID, index)
 	pair.In.take(generation, n)
-	if t, err := r.c.ParseTender(); err == nil { // Verify refuses an unreadable tender; Apply does not verify
+	if t, err := r.c.ParseTender(); err == nil {
+		// Verify refuses an unreadable tender; Apply does not verify
 		pair.Head.saw(&t.Claims, index)
 	}
 	if reject != nil {
@@ -66,7 +69,8 @@ func (r *run) receive() error {
 	return nil
 }
 
-// checkSender checks the conditions under which a peer's statement may use up its sequence. It returns the generation of the sender's log.
+// checkSender checks the conditions under which a peer's statement may use up its sequence. It
+// returns the generation of the sender's log.
 func (s *State) checkSender(st *hotline.Statement, sender *hotline.SenderEntry) (uint64, error) {
 	h := &st.Header
 	if err := s.checkLine(st); err != nil {
@@ -88,7 +92,8 @@ func (s *State) checkSender(st *hotline.Statement, sender *hotline.SenderEntry) 
 	return d.Generation, nil
 }
 
-// checkLine checks that a statement is complete and for this party, under the convention of this log.
+// checkLine checks that a statement is complete and for this party, under the convention of this
+// log.
 func (s *State) checkLine(st *hotline.Statement) error {
 	h := &st.Header
 	switch {
@@ -108,8 +113,9 @@ func (r *run) need(from hotline.Party, sender *hotline.SenderEntry) {
 	r.res.NeedDirectory, r.res.NeedConvention = r.s.Missing(from, sender)
 }
 
-// Missing returns the documents that the statement behind this sender's entry needs and that are unknown here: a directory number of the sender and a
-// version of the convention. 0: none is missing.
+// Missing returns the documents that the statement behind this sender's entry needs and that are
+// unknown here: a directory number of the sender and a version of the convention. 0: none is
+// missing.
 func (s *State) Missing(from hotline.Party, sender *hotline.SenderEntry) (directory, convention uint64) {
 	if sender.Sent.Convention > uint64(len(s.conventions)) {
 		convention = uint64(len(s.conventions)) + 1
@@ -161,8 +167,9 @@ func (w *Window) take(generation, n uint64) {
 	}
 }
 
-// accept decides about a verified statement. The sender's entry decides whether version and keys were valid: its time, and the documents in force
-// there. So a later change cannot invalidate a statement on its way (SPEC §3.5).
+// accept decides about a verified statement. The sender's entry decides whether version and keys
+// were valid: its time, and the documents in force there. So a later change cannot invalidate a
+// statement on its way (SPEC §3.5).
 func (r *run) accept(st *hotline.Statement, sender *hotline.SenderEntry) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	d := s.DirectoryNumber(h.From, sender.Sent.Directory)
@@ -223,20 +230,23 @@ func (r *run) accept(st *hotline.Statement, sender *hotline.SenderEntry) (func(u
 	}, nil
 }
 
-// accepted reports whether a peer's statement is remembered as accepted. So it is accepted once, even under a second sequence (SPEC §6.6).
+// accepted reports whether a peer's statement is remembered as accepted. So it is accepted once,
+// even under a second sequence (SPEC §6.6).
 func (r *run) accepted(st *hotline.Statement) bool {
 	s, from := r.s, st.Header.From
 	if in := st.InCase(); in != nil {
 		k := s.caseOf(in)
 		return k != nil && !s.caseExpired(k, r.t) && !s.pairExpired(k, from, r.t) && k.statement(st.ID) != nil
 	}
-	// The time of the statement's entry decides, not the state of memory: a projection without the earlier entry reaches the same result.
+	// The time of the statement's entry decides, not the state of memory: a projection without the
+	// earlier entry reaches the same result.
 	pair := s.pair(from)
 	_, seen := pair.Seen.find(st.ID, r.t)
 	return seen || find(pair.Duties, hotline.DutyAcknowledge, st.ID, from) != nil
 }
 
-// peerCase returns the case of a peer's statement. The party that opened a case may open it here; any other party must be in it already.
+// peerCase returns the case of a peer's statement. The party that opened a case may open it here;
+// any other party must be in it already.
 func (s *State) peerCase(st *hotline.Statement, t hotline.Time) (*Case, error) {
 	h := &st.Header
 	in := st.InCase()
@@ -252,7 +262,8 @@ func (s *State) peerCase(st *hotline.Statement, t hotline.Time) (*Case, error) {
 	return s.inCase(in, h, t)
 }
 
-// boundReached reports whether n has reached a bound. A projection does not see all that counts, so there the entry decides.
+// boundReached reports whether n has reached a bound. A projection does not see all that counts, so
+// there the entry decides.
 func (s *State) boundReached(n, bound int) bool {
 	if s.part != nil {
 		return s.atBound
@@ -260,8 +271,8 @@ func (s *State) boundReached(n, bound int) bool {
 	return n >= bound
 }
 
-// checkUnacknowledged refuses a statement if too many of the sender wait for an acknowledgement. So a flood from one party does not use up the
-// attention that others need.
+// checkUnacknowledged refuses a statement if too many of the sender wait for an acknowledgement. So
+// a flood from one party does not use up the attention that others need.
 func (s *State) checkUnacknowledged(h *hotline.Header) error {
 	bound := hotline.MaxUnanswered
 	if h.Precedence != hotline.Flash {
@@ -273,8 +284,8 @@ func (s *State) checkUnacknowledged(h *hotline.Header) error {
 	return nil
 }
 
-// addCase and dropCases are the only functions that change the set of remembered cases. Open duties, their pages and the asks of a case go with it: a
-// forgotten case wakes no officer.
+// addCase and dropCases are the only functions that change the set of remembered cases. Open
+// duties, their pages and the asks of a case go with it: a forgotten case wakes no officer.
 func (s *State) addCase(k *Case) {
 	key := k.ID.Key()
 	s.dropCases(key) // an expired case under the same id
@@ -282,7 +293,8 @@ func (s *State) addCase(k *Case) {
 	s.cases[key] = k
 }
 
-// dropCases goes through the asks once for all cases: a single command may forget all cases of a busy day.
+// dropCases goes through the asks once for all cases: a single command may forget all cases of a
+// busy day.
 func (s *State) dropCases(keys ...string) {
 	var over map[hotline.CaseID]bool
 	for _, key := range keys {
@@ -318,7 +330,8 @@ func (r *run) addPeerStatement(st *hotline.Statement, k *Case, index uint64) {
 	k.addParties(slices.Concat([]hotline.Party{h.From}, h.To)...)
 }
 
-// owesAcknowledgement opens the duty of an officer here to acknowledge, with the terms in force now: one for each addressed seat.
+// owesAcknowledgement opens the duty of an officer here to acknowledge, with the terms in force
+// now: one for each addressed seat.
 func (r *run) owesAcknowledgement(st *hotline.Statement) {
 	s, h := r.s, &st.Header
 	term := hotline.Time(s.Convention(r.t).Terms.Acknowledge.At(h.Precedence))
@@ -328,7 +341,8 @@ func (r *run) owesAcknowledgement(st *hotline.Statement) {
 	}
 }
 
-// peerStatement checks a peer's statement by its kind. It returns the function to call once the entry is made.
+// peerStatement checks a peer's statement by its kind. It returns the function to call once the
+// entry is made.
 func (r *run) peerStatement(st *hotline.Statement, k *Case, d *hotline.SignedDirectory) (func(uint64), error) {
 	h := &st.Header
 	switch h.Kind {
@@ -388,8 +402,8 @@ func (s *State) hasAcknowledged(p hotline.Party, id hotline.ID) bool {
 	return o != nil && o.Acknowledged
 }
 
-// wasSentTo reports whether an own statement is known at t as sent to p, settled or not. A receipt or acknowledgement may arrive before another
-// statement of p about it.
+// wasSentTo reports whether an own statement is known at t as sent to p, settled or not. A receipt
+// or acknowledgement may arrive before another statement of p about it.
 func (s *State) wasSentTo(p hotline.Party, id hotline.ID, k *Case, t hotline.Time) bool {
 	if s.sentTo(p, id) != nil {
 		return true
@@ -407,7 +421,8 @@ func (s *State) wasSentTo(p hotline.Party, id hotline.ID, k *Case, t hotline.Tim
 	return ok
 }
 
-// settled forgets an own statement that is fully answered. Without a case its id is remembered for a while, for late references.
+// settled forgets an own statement that is fully answered. Without a case its id is remembered for
+// a while, for late references.
 func (r *run) settled(p hotline.Party, o *Sent) {
 	pair := r.s.pairs[p]
 	delete(pair.Sent, o.ID)
@@ -416,7 +431,8 @@ func (r *run) settled(p hotline.Party, o *Sent) {
 	}
 }
 
-// checkAutomaticAlert checks that an automatic alert contains an operator's assessment that names this party.
+// checkAutomaticAlert checks that an automatic alert contains an operator's assessment that names
+// this party.
 func (r *run) checkAutomaticAlert(st *hotline.Statement, d *hotline.SignedDirectory) error {
 	inner, err := embedded(st)
 	if err != nil {
@@ -425,7 +441,8 @@ func (r *run) checkAutomaticAlert(st *hotline.Statement, d *hotline.SignedDirect
 	if !slices.Contains(inner.Header.Notify, r.s.self) {
 		return hotline.Refuse(hotline.CodeWrongAddressee, "the embedded assessment does not name %s", r.s.self)
 	}
-	// The author was an operator when the assessment was logged. A newer directory without that operator must not stop the alert.
+	// The author was an operator when the assessment was logged. A newer directory without that
+	// operator must not stop the alert.
 	if !slices.ContainsFunc(r.s.directories[d.Party], func(x *hotline.SignedDirectory) bool {
 		o := x.Officer(inner.Header.Authors[0])
 		return x.Number <= d.Number && o != nil && o.Has(hotline.Operator)
@@ -435,7 +452,8 @@ func (r *run) checkAutomaticAlert(st *hotline.Statement, d *hotline.SignedDirect
 	return nil
 }
 
-// peerAcknowledgement takes a peer's acknowledgement of an own statement. It may arrive before the receipt, which then opens no duty.
+// peerAcknowledgement takes a peer's acknowledgement of an own statement. It may arrive before the
+// receipt, which then opens no duty.
 func (r *run) peerAcknowledgement(st *hotline.Statement, k *Case, d *hotline.SignedDirectory) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	o := s.sentTo(h.From, *h.Re)
@@ -472,7 +490,8 @@ func (r *run) peerAcknowledgement(st *hotline.Statement, k *Case, d *hotline.Sig
 	}, nil
 }
 
-// peerReject takes a peer's reject: the peer verified an own statement but does not accept it. Its delivery ends.
+// peerReject takes a peer's reject: the peer verified an own statement but does not accept it. Its
+// delivery ends.
 func (r *run) peerReject(st *hotline.Statement) (func(uint64), error) {
 	o, err := r.s.rejectedBy(st)
 	if err != nil {
@@ -481,8 +500,8 @@ func (r *run) peerReject(st *hotline.Statement) (func(uint64), error) {
 	return func(uint64) { r.endDelivery(&st.Header, o) }, nil
 }
 
-// rejectedBy returns the delivery that a peer's reject ends, by the sequence in the reject. A reject of another sequence must not end a delivery that
-// is under way.
+// rejectedBy returns the delivery that a peer's reject ends, by the sequence in the reject. A
+// reject of another sequence must not end a delivery that is under way.
 func (s *State) rejectedBy(st *hotline.Statement) (*Sent, error) {
 	h := &st.Header
 	o := s.sentTo(h.From, *h.Re)
@@ -525,8 +544,8 @@ func (r *run) askReject(st *hotline.Statement, n, index uint64, code hotline.Cod
 	}
 	var c *hotline.CaseID
 	if h.Case != nil {
-		// The reject belongs to the case only if the sender may use the case and something between the two parties is remembered in it: a reject adds
-		// no party to a case.
+		// The reject belongs to the case only if the sender may use the case and something between
+		// the two parties is remembered in it: a reject adds no party to a case.
 		if k, err := r.s.inCase(h.Case, h, r.t); err == nil && !r.s.pairSettled(k, h.From, r.t) {
 			c = h.Case
 		}
@@ -535,7 +554,8 @@ func (r *run) askReject(st *hotline.Statement, n, index uint64, code hotline.Cod
 		Status: h.Status, Precedence: h.Precedence, Due: r.t, Reason: code, Sequence: n})
 }
 
-// receipt takes a peer's receipt of an own statement (SPEC §8.3). It ends the delivery and opens the wait for an acknowledgement.
+// receipt takes a peer's receipt of an own statement (SPEC §8.3). It ends the delivery and opens
+// the wait for an acknowledgement.
 func (r *run) receipt() error {
 	s := r.s
 	rc, err := r.c.parseReceipt()
@@ -566,7 +586,8 @@ func lineScope(self, peer hotline.Party, in *hotline.CaseID) hotline.Scope {
 	return hotline.PairScope(self, peer)
 }
 
-// delivered notes the end of the delivery of an own statement, and opens the wait for an acknowledgement with the term for a precedence.
+// delivered notes the end of the delivery of an own statement, and opens the wait for an
+// acknowledgement with the term for a precedence.
 func (r *run) delivered(o *Sent, to hotline.Party, stage TellStage, term hotline.Precedence) {
 	s := r.s
 	o.Receipted = true

@@ -7,10 +7,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Replay decides a stored log again (SPEC §7.4). It turns outside entries back into commands and derived entries into ticks. It takes salts from the
-// log and does not repeat admission (busy, rate, stale).
+// Replay decides a stored log again (SPEC §7.4). It turns outside entries back into commands and
+// derived entries into ticks. It takes salts from the log and does not repeat admission (busy,
+// rate, stale).
 //
-// Feed a whole log entry by entry. Of a projection, feed the visible entries and call Skip for the hidden ones.
+// Feed a whole log entry by entry. Of a projection, feed the visible entries and call Skip for the
+// hidden ones.
 type Replay struct {
 	s        *State
 	pending  []made         // decided, and not yet seen in the log
@@ -44,9 +46,10 @@ func (r *Replay) Effects() []Effect { return r.effects }
 
 // Difference is an entry that contradicts the decisions.
 type Difference struct {
-	Index   uint64
-	Text    string
-	Missing hotline.EntryType // type of the entry that belongs here; 0: none does, or only the content differs
+	Index uint64
+	Text  string
+	// type of the entry that belongs here; 0: none does, or only the content differs
+	Missing hotline.EntryType
 }
 
 func (d *Difference) Error() string { return fmt.Sprintf("entry %d: %s", d.Index, d.Text) }
@@ -60,7 +63,8 @@ func (r *Replay) Skip(index uint64) error {
 	return nil
 }
 
-// Next takes the entry at index. It calls verify with the command behind the entry, before it decides. verify may be nil for derived entries.
+// Next takes the entry at index. It calls verify with the command behind the entry, before it
+// decides. verify may be nil for derived entries.
 func (r *Replay) Next(index uint64, raw []byte, verify func(*Command) error) error {
 	e, content, err := hotline.DecodeEntry(raw)
 	if err != nil {
@@ -89,7 +93,8 @@ func (r *Replay) Feed(index uint64, e *hotline.Entry, content any, verify func(*
 // whole takes an entry of a complete log.
 func (r *Replay) whole(index uint64, e *hotline.Entry, content any, verify func(*Command) error) error {
 	if c, ok := content.(*hotline.Clock); ok {
-		// The clock entry stands before the first entry of its command, or alone if the command made no other.
+		// The clock entry stands before the first entry of its command, or alone if the command
+		// made no other.
 		if err := r.clockAlone(index); err != nil {
 			return err
 		}
@@ -160,7 +165,8 @@ func (r *Replay) apply(c *Command, given []hotline.Sequence) error {
 	return nil
 }
 
-// run begins a run that reuses the memory of the last one: the log has shown all entries of that run.
+// run begins a run that reuses the memory of the last one: the log has shown all entries of that
+// run.
 func (r *Replay) run(c *Command) *run {
 	return &run{s: r.s, c: c, res: &Result{First: r.s.size, Effects: r.effects[:0]}, replays: true, made: r.space[:0]}
 }

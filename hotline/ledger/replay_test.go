@@ -120,8 +120,8 @@ func place(entries [][]byte, i int) uint64 {
 	return uint64(i)
 }
 
-// provesItself reports whether an entry holds receipts or tenders. They prove leaves with their salts, so entries proven elsewhere in the log are
-// left out.
+// provesItself reports whether an entry holds receipts or tenders. They prove leaves with their
+// salts, so entries proven elsewhere in the log are left out.
 func provesItself(content any) bool {
 	_, sent := content.(*hotline.Sent)
 	return !sent
@@ -236,7 +236,8 @@ func TestStateReturnsOpenBusiness(t *testing.T) {
 		t.Errorf("convention %s, ladder %d", s.ConventionID(), s.LadderNumber())
 	}
 	open := s.OpenDuties()
-	if len(open) != 6 { // the ratification's delivery, the text to acknowledge, the three reports, and the contacts
+	if len(open) != 6 {
+		// the ratification's delivery, the text to acknowledge, the three reports, and the contacts
 		t.Errorf("%d duties are open: %v", len(open), open)
 	}
 	if d := s.Duties(nil, "XB"); len(d) != 1 || d[0].Class != hotline.DutyAcknowledge {
@@ -323,7 +324,8 @@ func TestNothingBeforeItsTime(t *testing.T) {
 	}
 }
 
-// Promise: bytes that are no statement, entry, receipt or document are refused with their code, verified or not.
+// Promise: bytes that are no statement, entry, receipt or document are refused with their code,
+// verified or not.
 func TestGarbageIsRefused(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	text := b.Text(w.now, "XA", "words")
@@ -441,7 +443,8 @@ func TestCaseFindsRejectOfAnotherStatusTaken(t *testing.T) {
 	}
 }
 
-// Promise: a receipt names a place in a log of its party that can be demanded: one of a generation which no directory opens is none.
+// Promise: a receipt names a place in a log of its party that can be demanded: one of a generation
+// which no directory opens is none.
 func TestReceiptNeedsItsGeneration(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	text := a.Text(w.now, "XB", "words")

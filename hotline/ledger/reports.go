@@ -6,8 +6,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file holds the reports that follow an alert, and retractions (SPEC §6.9). Each addressee of an alert is owed a supplement, progress reports
-// and a final report, each by a clock of its own. The addressee runs the same clocks, provisionally.
+// This file holds the reports that follow an alert, and retractions (SPEC §6.9). Each addressee of
+// an alert is owed a supplement, progress reports and a final report, each by a clock of its own.
+// The addressee runs the same clocks, provisionally.
 
 // reportDuties holds the duties of one side of the reports.
 type reportDuties struct {
@@ -42,7 +43,8 @@ func (s *State) fromPeer(k *Case, teller hotline.Party) relation {
 	return relation{k, teller, s.self, teller, peerReports()}
 }
 
-// startReports opens the duties to report after an alert. A second alert moves no open clock. A test needs no report.
+// startReports opens the duties to report after an alert. A second alert moves no open clock. A
+// test needs no report.
 func (r *run) startReports(b relation, st *hotline.Statement) {
 	h := &st.Header
 	if h.Status == hotline.Test || b.k.retracted(b.teller, st.ID) || b.k.hasTold(b.teller, b.told, hotline.KindFinal) {
@@ -65,8 +67,8 @@ func (r *run) startReport(b relation, class hotline.Duty, by *hotline.Statement,
 		Opened: r.t, Deadline: r.t + hotline.Time(term)})
 }
 
-// closeReports discharges the duties that a report fulfils. A supplement or progress report starts the time to the next progress report, until the
-// final report.
+// closeReports discharges the duties that a report fulfils. A supplement or progress report starts
+// the time to the next progress report, until the final report.
 func (r *run) closeReports(b relation, st *hotline.Statement) {
 	switch st.Header.Kind {
 	case hotline.KindFinal:
@@ -149,7 +151,8 @@ func (r *run) retraction(st *hotline.Statement, k *Case) (func(uint64), error) {
 	}, nil
 }
 
-// endRetracted ends the duties that a retracted statement opened, on either side. by is the retraction.
+// endRetracted ends the duties that a retracted statement opened, on either side. by is the
+// retraction.
 func (r *run) endRetracted(b relation, what *Known, by *hotline.Statement) {
 	if isAlert(what.Kind) {
 		r.endReportsOfAlert(b, what, by)
@@ -165,8 +168,8 @@ func (r *run) endRetracted(b relation, what *Known, by *hotline.Statement) {
 	}
 }
 
-// endReportsOfAlert ends the reports that followed a retracted alert. If a less urgent alert stands, they go on for that alert, and progress reports
-// follow its term; it may have none.
+// endReportsOfAlert ends the reports that followed a retracted alert. If a less urgent alert
+// stands, they go on for that alert, and progress reports follow its term; it may have none.
 func (r *run) endReportsOfAlert(b relation, what *Known, by *hotline.Statement) {
 	stands := b.k.standingAlert(b.teller, b.told)
 	if stands == nil {
@@ -190,7 +193,8 @@ func (r *run) endReportsOfAlert(b relation, what *Known, by *hotline.Statement) 
 	r.startReport(b, b.progress, by, term)
 }
 
-// peerRetraction takes a peer's retraction. It may arrive before the retracted statement, which then opens only the duty to acknowledge.
+// peerRetraction takes a peer's retraction. It may arrive before the retracted statement, which
+// then opens only the duty to acknowledge.
 func (r *run) peerRetraction(st *hotline.Statement) func(uint64) {
 	return func(uint64) {
 		k := r.s.caseOf(st.InCase())
@@ -208,7 +212,8 @@ func (c *Case) hasStandingAlert(teller hotline.Party) bool {
 	return slices.ContainsFunc(c.Known, func(x Known) bool { return isAlert(x.Kind) && x.From == teller && !back[x.ID] })
 }
 
-// standingAlert returns the most urgent alert from one party to another without a retraction, or nil.
+// standingAlert returns the most urgent alert from one party to another without a retraction, or
+// nil.
 func (c *Case) standingAlert(teller, told hotline.Party) *Known {
 	var found *Known
 	back := c.retractions(teller)
@@ -227,7 +232,8 @@ func (c *Case) hasTold(teller, told hotline.Party, kind hotline.Kind) bool {
 	return c.newestStatement(teller, told, kind) != nil
 }
 
-// newestStatement returns the newest such statement, or nil. A report counts only while its alert stands (SPEC §6.9).
+// newestStatement returns the newest such statement, or nil. A report counts only while its alert
+// stands (SPEC §6.9).
 func (c *Case) newestStatement(teller, told hotline.Party, kind hotline.Kind) *Known {
 	back, since := c.retractions(teller), 0
 	if kind == hotline.KindSupplement || kind == hotline.KindProgress || kind == hotline.KindFinal {
@@ -241,8 +247,8 @@ func (c *Case) newestStatement(teller, told hotline.Party, kind hotline.Kind) *K
 	return nil
 }
 
-// afterLastRetraction returns the place behind the last retraction that left no alert from one party to another; 0: there is none. A retraction may
-// stand before its alert.
+// afterLastRetraction returns the place behind the last retraction that left no alert from one
+// party to another; 0: there is none. A retraction may stand before its alert.
 func (c *Case) afterLastRetraction(teller, told hotline.Party) (since int) {
 	alerts, standing, back := map[hotline.ID]bool{}, map[hotline.ID]bool{}, map[hotline.ID]bool{}
 	for i := range c.Known {
@@ -266,7 +272,8 @@ func (c *Case) afterLastRetraction(teller, told hotline.Party) (since int) {
 	return since
 }
 
-// retractions returns the ids that a party retracted. One pass suffices for all: a peer may have filled the case.
+// retractions returns the ids that a party retracted. One pass suffices for all: a peer may have
+// filled the case.
 func (c *Case) retractions(by hotline.Party) map[hotline.ID]bool {
 	var back map[hotline.ID]bool
 	for i := range c.Known {

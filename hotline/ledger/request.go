@@ -6,7 +6,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// answerRule says how a kind of request is answered: the kind of the answer, the duty of each side, and the term (SPEC §6.3).
+// answerRule says how a kind of request is answered: the kind of the answer, the duty of each side,
+// and the term (SPEC §6.3).
 type answerRule struct {
 	by         hotline.Kind
 	owe, await hotline.Duty
@@ -23,8 +24,8 @@ var answerRules = map[hotline.Kind]*answerRule{
 		func(t *hotline.Terms, _ hotline.Precedence) int64 { return t.Consult }},
 }
 
-// openAnswerDuty opens the duty to answer a request, or its next term after an interim answer; by is the request or that answer. A test has no such
-// duty.
+// openAnswerDuty opens the duty to answer a request, or its next term after an interim answer; by
+// is the request or that answer. A test has no such duty.
 func (r *run) openAnswerDuty(k *Case, kind hotline.Kind, class hotline.Duty, peer hotline.Party, by hotline.ID, p hotline.Precedence) {
 	term := answerRules[kind].term(&r.s.Convention(r.t).Terms, p)
 	if term == 0 || k.Status == hotline.Test {
@@ -35,7 +36,8 @@ func (r *run) openAnswerDuty(k *Case, kind hotline.Kind, class hotline.Duty, pee
 		Opened: r.t, Deadline: r.t + hotline.Time(term)})
 }
 
-// answerDuty returns the open duty to answer a request. Its subject is the request or the newest interim answer.
+// answerDuty returns the open duty to answer a request. Its subject is the request or the newest
+// interim answer.
 func (c *Case) answerDuty(class hotline.Duty, peer hotline.Party, request hotline.ID) *Duty {
 	for _, d := range c.Duties {
 		if d.Class != class || d.Peer != peer {
@@ -102,7 +104,8 @@ func (r *run) answer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	}, nil
 }
 
-// peerAnswer takes a peer's answer to an own request. Answers may arrive in any order: an interim one after the last opens no duty.
+// peerAnswer takes a peer's answer to an own request. Answers may arrive in any order: an interim
+// one after the last opens no duty.
 func (r *run) peerAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	if k == nil {
@@ -123,7 +126,8 @@ func (r *run) peerAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	}, nil
 }
 
-// awaitAnswer opens the wait for an answer when the receipt of an own request arrives. The answer may have come first.
+// awaitAnswer opens the wait for an answer when the receipt of an own request arrives. The answer
+// may have come first.
 func (r *run) awaitAnswer(o *Sent, peer hotline.Party) {
 	k := r.s.caseOf(o.Case)
 	a := answerRules[o.Kind]

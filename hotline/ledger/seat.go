@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file holds the seats of a party (SPEC §6.15): the ladder that a duty climbs, and the passing of a case from one seat to the other.
+// This file holds the seats of a party (SPEC §6.15): the ladder that a duty climbs, and the passing
+// of a case from one seat to the other.
 
 // seatLadders holds the ladders of the diplomatic and the technical seat.
 type seatLadders [hotline.Technical]*hotline.Ladder
@@ -21,8 +22,9 @@ func (l *seatLadders) of(seat hotline.Seats) *hotline.Ladder {
 	return l[seat-1]
 }
 
-// LadderOf returns the ladder in force for a seat: its own, or else the default with the officers of the seat. Without officers of single seats it is
-// the ladder of the party, and so for a seat that the own directory leaves vacant.
+// LadderOf returns the ladder in force for a seat: its own, or else the default with the officers
+// of the seat. Without officers of single seats it is the ladder of the party, and so for a seat
+// that the own directory leaves vacant.
 func (s *State) LadderOf(seat hotline.Seats) *hotline.Ladder {
 	if s.vacantSeats()&seat != 0 {
 		return s.Ladder()
@@ -44,7 +46,8 @@ func (s *State) Ladders() []*hotline.Ladder {
 	return slices.DeleteFunc(append([]*hotline.Ladder{s.Ladder()}, s.seatLadders[:]...), func(l *hotline.Ladder) bool { return l == nil })
 }
 
-// Channels returns the page channels of an officer by the ladders in force, the first to try first; nil: the ladders name none.
+// Channels returns the page channels of an officer by the ladders in force, the first to try first;
+// nil: the ladders name none.
 func (s *State) Channels(officer string) []string {
 	for _, l := range s.Ladders() {
 		if list := l.Channels(officer); list != nil {
@@ -57,7 +60,8 @@ func (s *State) Channels(officer string) []string {
 // ladderFor returns the ladder that a duty climbs.
 func (s *State) ladderFor(d *Duty) *hotline.Ladder { return s.LadderOf(s.seatOf(d)) }
 
-// seatOf returns the seat that owes a duty, or else the seat that has the case; 0: the party as a whole.
+// seatOf returns the seat that owes a duty, or else the seat that has the case; 0: the party as a
+// whole.
 func (s *State) seatOf(d *Duty) hotline.Seats {
 	if d.Class == hotline.DutyAcknowledge && d.Seat != 0 {
 		return d.Seat
@@ -68,7 +72,8 @@ func (s *State) seatOf(d *Duty) hotline.Seats {
 	return 0
 }
 
-// rungsFor returns the rungs of a duty that climbs a ladder. A party that waits for another gets no reminder before the deadline.
+// rungsFor returns the rungs of a duty that climbs a ladder. A party that waits for another gets no
+// reminder before the deadline.
 func (s *State) rungsFor(d *Duty) []hotline.Rung {
 	l := s.ladderFor(d)
 	switch {
@@ -108,8 +113,9 @@ func (r *run) leaveSeats(vacant hotline.Seats) {
 	}
 }
 
-// changeLadder replaces the rungs of a duty after t by those of the ladder that the duty climbs now. Its term and deadline stay. If a rung was reached
-// before, a rung at t wakes the officers of the new ladder at once, in the place of the officers called until then.
+// changeLadder replaces the rungs of a duty after t by those of the ladder that the duty climbs
+// now. Its term and deadline stay. If a rung was reached before, a rung at t wakes the officers of
+// the new ladder at once, in the place of the officers called until then.
 func (s *State) changeLadder(d *Duty, t hotline.Time) {
 	rungs := s.rungsFor(d)
 	if rungs == nil {
@@ -123,7 +129,8 @@ func (s *State) changeLadder(d *Duty, t hotline.Time) {
 	s.queueClocks(d, s.ownerOf(d).key)
 }
 
-// callAnew adds a rung at t with the officers of the highest rung of a ladder that the duty has reached, unless they are called already.
+// callAnew adds a rung at t with the officers of the highest rung of a ladder that the duty has
+// reached, unless they are called already.
 func (s *State) callAnew(d *Duty, rungs []hotline.Rung, t hotline.Time) {
 	last := &d.Clocks[d.Next-1]
 	var reached *hotline.Rung
@@ -158,14 +165,16 @@ func (d *Duty) permille(t hotline.Time) uint64 {
 	return uint64(min(int64(t-d.Opened)*hotline.Deadline/int64(term), hotline.MaxPermille))
 }
 
-// queueClocks puts the coming clocks of a duty into the heap. Clocks that they replace have other numbers, so NextDeadline drops them.
+// queueClocks puts the coming clocks of a duty into the heap. Clocks that they replace have other
+// numbers, so NextDeadline drops them.
 func (s *State) queueClocks(d *Duty, key string) {
 	for _, c := range d.Clocks[d.Next:] {
 		heap.Push(&s.heap, clockRef{due: c.Due, owner: key, number: c.Number, duty: d})
 	}
 }
 
-// findOf returns the open duties of a class that single seats have for a subject and peer, or nil if one of them is missing.
+// findOf returns the open duties of a class that single seats have for a subject and peer, or nil
+// if one of them is missing.
 func findOf(duties []*Duty, class hotline.Duty, subject hotline.ID, peer hotline.Party, seats hotline.Seats) (list []*Duty) {
 	for _, seat := range seats.Each() {
 		i := slices.IndexFunc(duties, func(d *Duty) bool {

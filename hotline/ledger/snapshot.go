@@ -12,8 +12,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// snapshot holds the open state and the size and edge of the tree, but no history (SPEC §7.4). It passes only between nodes of one party, which trust
-// each other. Its form belongs to this version of the program, and the bounds of the state bound its size.
+// snapshot holds the open state and the size and edge of the tree, but no history (SPEC §7.4). It
+// passes only between nodes of one party, which trust each other. Its form belongs to this version
+// of the program, and the bounds of the state bound its size.
 type snapshot struct {
 	Version     uint64
 	Self        hotline.Party
@@ -117,8 +118,8 @@ func imageOf(p *Pair) pairImage {
 	return im
 }
 
-// RestoreState returns the state in a snapshot. It parses and verifies documents again. An error means that the snapshot is damaged: stop the
-// process.
+// RestoreState returns the state in a snapshot. It parses and verifies documents again. An error
+// means that the snapshot is damaged: stop the process.
 func RestoreState(b []byte) (*State, error) {
 	im, err := decodeSnapshot(b)
 	if err != nil {

@@ -1,10 +1,12 @@
 // Package ledger decides: it is the state machine of one party's log (SPEC §6, §7).
 //
-// State.Apply takes a Command and returns log entries and Effects for the node to carry out. Replay decides a stored log again; Judge checks
-// signatures in committed entries. Start with apply.go; own_statement.go and receive.go hold the decisions by kind of statement.
+// State.Apply takes a Command and returns log entries and Effects for the node to carry out. Replay
+// decides a stored log again; Judge checks signatures in committed entries. Start with apply.go;
+// own_statement.go and receive.go hold the decisions by kind of statement.
 //
-// The package uses no clock, network, file, randomness or goroutine, so the leader, its followers and an auditor reach the same result. An entry
-// depends on earlier entries and its own command alone (record state). The working state, such as the triage queue, may refuse a command but never
+// The package uses no clock, network, file, randomness or goroutine, so the leader, its followers
+// and an auditor reach the same result. An entry depends on earlier entries and its own command
+// alone (record state). The working state, such as the triage queue, may refuse a command but never
 // shapes an entry.
 package ledger
 
@@ -122,8 +124,10 @@ type Pair struct {
 	In        Window // sequences of the peer seen here
 	NextClock uint64
 	Sent      map[hotline.ID]*Sent // without receipt, or with a receipt and without acknowledgement
-	Seen      recents              // accepted statements of the peer without a case, for references and against a second acceptance
-	Done      recents              // settled own statements without a case, for late references
+	// accepted statements of the peer without a case, for references and against a second
+	// acceptance
+	Seen      recents
+	Done      recents // settled own statements without a case, for late references
 	Duties    []*Duty
 	Missed    uint64       // line tests without reply, in a row
 	Asked     hotline.Time // newest own line test
@@ -137,7 +141,8 @@ type Pair struct {
 	SuspendedHere, SuspendedThere bool // the whole line, by this party and by the peer
 	Head                          Head // newest proven head of the peer's log
 
-	Paced hotline.Time // end of the time that the peer's directories have used, one DirectoryPace each (SPEC §5.3)
+	// end of the time that the peer's directories have used, one DirectoryPace each (SPEC §5.3)
+	Paced hotline.Time
 }
 
 // Manned is the last time at which an officer of a party acknowledged a TEST.
@@ -168,7 +173,8 @@ func (o *Sent) Urgency() hotline.Urgency {
 	return hotline.Urgency{Status: o.Status, Precedence: o.Precedence, Since: o.Time}
 }
 
-// Window holds the used sequences of one peer: all up to Watermark, and those in Above. A used sequence is not accepted again (SPEC §6.6).
+// Window holds the used sequences of one peer: all up to Watermark, and those in Above. A used
+// sequence is not accepted again (SPEC §6.6).
 type Window struct {
 	Generation uint64
 	Watermark  uint64
@@ -204,20 +210,22 @@ type Case struct {
 	Precedence hotline.Precedence
 	Stage      Stage
 	Detected   hotline.Time // T0 as stated by the operator; 0 without an own detection
-	Opened     hotline.Time // committed time of the first entry here; for an own detection, its adoption
+	// committed time of the first entry here; for an own detection, its adoption
+	Opened     hotline.Time
 	Assessed   hotline.Time // committed time of the newest own assessment
 	Touched    hotline.Time
 	Parties    []hotline.Party // senders and addressees so far: each may use the case
 	Assessment hotline.ID
-	AssessedAt uint64          // index of the assessment's entry
-	Untold     []hotline.Party // parties named by a NOTIFIABLE assessment and still without an alert
-	Earlier    []Naming        `cbor:",omitempty"` // earlier assessments with an open duty to alert
-	NextClock  uint64
-	Known      []Known
-	Told       []Told
-	Duties     []*Duty
-	Late       []Late        // overdue duties of this party
-	Seat       hotline.Seats `cbor:",omitempty"` // own seat with the case; 0: the party as a whole
+	AssessedAt uint64 // index of the assessment's entry
+	// parties named by a NOTIFIABLE assessment and still without an alert
+	Untold    []hotline.Party
+	Earlier   []Naming `cbor:",omitempty"` // earlier assessments with an open duty to alert
+	NextClock uint64
+	Known     []Known
+	Told      []Told
+	Duties    []*Duty
+	Late      []Late        // overdue duties of this party
+	Seat      hotline.Seats `cbor:",omitempty"` // own seat with the case; 0: the party as a whole
 }
 
 // Known is one statement in a case.
@@ -298,7 +306,8 @@ func (s *State) ConventionID() hotline.ID { return s.convention }
 // Conventions returns the known versions, from 1.
 func (s *State) Conventions() []*hotline.SignedConvention { return slices.Clone(s.conventions) }
 
-// Convention returns the version in force at t, or nil while no version is known. Version 1 is in force from the beginning of the log.
+// Convention returns the version in force at t, or nil while no version is known. Version 1 is in
+// force from the beginning of the log.
 func (s *State) Convention(t hotline.Time) *hotline.SignedConvention {
 	var in *hotline.SignedConvention
 	for _, c := range s.conventions {
@@ -390,8 +399,9 @@ func (s *State) Outbox(p hotline.Party) []*Sent {
 	return list
 }
 
-// ForEnvelopes returns the statements that an envelope may carry to p, by sequence. These are the statements in Outbox and, for a party without a log,
-// also the statements that have left before and lack an acknowledgement.
+// ForEnvelopes returns the statements that an envelope may carry to p, by sequence. These are the
+// statements in Outbox and, for a party without a log, also the statements that have left before
+// and lack an acknowledgement.
 func (s *State) ForEnvelopes(p hotline.Party) []*Sent {
 	pair := s.pairs[p]
 	if pair == nil || s.KeepsLog(p) {
@@ -400,7 +410,8 @@ func (s *State) ForEnvelopes(p hotline.Party) []*Sent {
 	return slices.SortedFunc(maps.Values(pair.Sent), func(a, b *Sent) int { return cmp.Compare(a.Sequence, b.Sequence) })
 }
 
-// Key returns a public key from a remembered directory of p, for the check of a signature. Apply decides whether the key was allowed to sign.
+// Key returns a public key from a remembered directory of p, for the check of a signature. Apply
+// decides whether the key was allowed to sign.
 func (s *State) Key(p hotline.Party, id keys.ID) (keys.Public, bool) {
 	list := s.directories[p]
 	for i := len(list) - 1; i >= 0; i-- {

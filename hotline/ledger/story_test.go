@@ -16,11 +16,13 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the outcomes of the stories in testdata")
 
-// TestStories runs testdata/*.txt: lines of a small language, then "----", then their result, then an empty line. The stories defend SPEC §6 and §7
-// line by line. After each story, replay and snapshots must agree.
+// TestStories runs testdata/*.txt: lines of a small language, then "----", then their result, then
+// an empty line. The stories defend SPEC §6 and §7 line by line. After each story, replay and
+// snapshots must agree.
 //
-// Commit a rewrite by -update only with the change of a rule that it shows, or of a refusal text, and read each changed line against SPEC first. A
-// golden result is the verdict of a log, and an old log keeps its verdicts.
+// Commit a rewrite by -update only with the change of a rule that it shows, or of a refusal text,
+// and read each changed line against SPEC first. A golden result is the verdict of a log, and an
+// old log keeps its verdicts.
 func TestStories(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {
@@ -28,7 +30,8 @@ func TestStories(t *testing.T) {
 	}
 	for _, name := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(name), ".txt"), func(t *testing.T) {
-			cryptotest.SetGlobalRandom(t, 1) // ids, and so the order of cases at one instant, are the same in each run
+			// ids, and so the order of cases at one instant, are the same in each run
+			cryptotest.SetGlobalRandom(t, 1)
 			runStory(t, name)
 		})
 	}
@@ -116,8 +119,9 @@ func (s *story) line(words []string) {
 	s.act(m, words[1], parseArgs(words[2:]))
 }
 
-// setupOf reads: world parties=XA,XB rogue=XC without-log=XD voters=3 at=09:00, observers=XC, and switches of the terms: line-test, line-alarm, watch-test,
-// contacts, suite-2, two-officers, no-automatic, reports, instrument, progress=60,120,180,0 (minutes), reserve=XA:line-test.
+// setupOf reads: world parties=XA,XB rogue=XC without-log=XD voters=3 at=09:00, observers=XC, and
+// switches of the terms: line-test, line-alarm, watch-test, contacts, suite-2, two-officers,
+// no-automatic, reports, instrument, progress=60,120,180,0 (minutes), reserve=XA:line-test.
 func setupOf(t tester, a args) setup {
 	at, ok := when("09:00", 0)
 	if v := a.pairs["at"]; v != "" {

@@ -6,15 +6,16 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// submit takes an own statement of an officer or of the group (SPEC §6.7). All checks come first, then the entry, then the consequences. Nothing can
-// fail after the checks.
+// submit takes an own statement of an officer or of the group (SPEC §6.7). All checks come first,
+// then the entry, then the consequences. Nothing can fail after the checks.
 func (r *run) submit() error {
 	s := r.s
 	st, err := r.c.ParseStatement()
 	if err != nil {
 		return err
 	}
-	// This looks at all remembered ids, expired or not: a refusal would make an officer sign a logged statement again.
+	// This looks at all remembered ids, expired or not: a refusal would make an officer sign a
+	// logged statement again.
 	if index, ok := s.ownRecent.find(st.ID, s.time); ok {
 		r.res.Index, r.res.Existing = index, true
 		return nil
@@ -86,8 +87,9 @@ func (r *run) checkSubmit(st *hotline.Statement) error {
 	return r.checkOutbox(h)
 }
 
-// checkTerms refuses a kind or a seat that the convention does not have, and a statement in which the sender or an addressee has no part. The statement's own version
-// of the convention decides: during an overlap the parties can still do earlier duties (SPEC §5.1).
+// checkTerms refuses a kind or a seat that the convention does not have, and a statement in which
+// the sender or an addressee has no part. The statement's own version of the convention decides:
+// during an overlap the parties can still do earlier duties (SPEC §5.1).
 func (s *State) checkTerms(h *hotline.Header) error {
 	if h.ConventionVersion > uint64(len(s.conventions)) {
 		return nil // that version was not in force where the statement was logged
@@ -115,8 +117,9 @@ func (s *State) checkTerms(h *hotline.Header) error {
 	return nil
 }
 
-// checkOutbox refuses a statement if the outbox of an addressee is full; the last places are for FLASH alone. An automatic alert always has room:
-// there is one for each missed deadline, and one addressee without receipts must not keep the alert from the others.
+// checkOutbox refuses a statement if the outbox of an addressee is full; the last places are for
+// FLASH alone. An automatic alert always has room: there is one for each missed deadline, and one
+// addressee without receipts must not keep the alert from the others.
 func (r *run) checkOutbox(h *hotline.Header) error {
 	for _, p := range h.To {
 		pair := r.s.pairs[p]
@@ -141,7 +144,8 @@ func (r *run) checkOutbox(h *hotline.Header) error {
 	return nil
 }
 
-// outboxLimit returns the number of statements without receipt at which a peer's outbox refuses another of this precedence.
+// outboxLimit returns the number of statements without receipt at which a peer's outbox refuses
+// another of this precedence.
 func outboxLimit(p hotline.Precedence) int {
 	if p == hotline.Flash {
 		return hotline.MaxOutbox
@@ -157,13 +161,14 @@ func (p *Pair) room(limit int) int {
 	return min(limit-p.unreceipted(), hotline.MaxAwaiting-len(p.Sent))
 }
 
-// onlyAnswers reports whether the group sends a kind only in response to the addressee, which alone decides their number (SPEC §6.8). No such
-// statement is ever acknowledged.
+// onlyAnswers reports whether the group sends a kind only in response to the addressee, which alone
+// decides their number (SPEC §6.8). No such statement is ever acknowledged.
 func onlyAnswers(k hotline.Kind) bool {
 	return k == hotline.KindReject || k == hotline.KindLineReply || k == hotline.KindEscalation || k == hotline.KindUnreadable
 }
 
-// answerRoom returns how many more such answers the outbox takes. Their own limit keeps room for the duties towards the peer.
+// answerRoom returns how many more such answers the outbox takes. Their own limit keeps room for
+// the duties towards the peer.
 func (p *Pair) answerRoom() int {
 	room := hotline.AnswerPlaces - len(p.Sent)
 	if room > 0 {
@@ -178,7 +183,8 @@ func (p *Pair) answerRoom() int {
 	return room
 }
 
-// unreceipted counts the statements that are still to be delivered. A delivered statement that waits for an officer takes no place.
+// unreceipted counts the statements that are still to be delivered. A delivered statement that
+// waits for an officer takes no place.
 func (p *Pair) unreceipted() (n int) {
 	for _, o := range p.Sent {
 		if !o.Receipted {
@@ -260,7 +266,8 @@ func (s *State) onDuty(role hotline.Role) []string {
 	return names
 }
 
-// officersWith returns the names of officers of a seat (0: of any) with a role and no revocation, at most MaxTargets.
+// officersWith returns the names of officers of a seat (0: of any) with a role and no revocation,
+// at most MaxTargets.
 func officersWith(d *hotline.SignedDirectory, role hotline.Role, seat hotline.Seats) (names []string) {
 	for i := range d.Officers {
 		if o := &d.Officers[i]; o.Has(role) && o.Serves(seat) && o.Revoked == 0 && len(names) < hotline.MaxTargets {
@@ -340,7 +347,8 @@ func (s *State) inCase(id *hotline.CaseID, h *hotline.Header, t hotline.Time) (*
 	return k, nil
 }
 
-// countFrom counts the statements of a party in a case. Each party has a limit of its own: a party that fills a case silences no other.
+// countFrom counts the statements of a party in a case. Each party has a limit of its own: a party
+// that fills a case silences no other.
 func (c *Case) countFrom(p hotline.Party) (n int) {
 	for i := range c.Known {
 		if c.Known[i].From == p {

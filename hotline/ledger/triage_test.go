@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Promise: a dismissed or adopted hit does not ring again when a sensor reads its file again, and the memory for this is bounded.
+// Promise: a dismissed or adopted hit does not ring again when a sensor reads its file again, and
+// the memory for this is bounded.
 func TestSettledHitDoesNotRingAgain(t *testing.T) {
 	w, a, _ := pairWorld(t, nil)
 	put := func(i int) *ledger.Result {
@@ -77,7 +78,8 @@ func TestOneReporterCannotFillTheQueue(t *testing.T) {
 	wantCode(t, "a sensor", put("", 9002), "")
 }
 
-// Promise: a reporter is on no rung, neither by an authority's mistake nor by default in a party without other officers.
+// Promise: a reporter is on no rung, neither by an authority's mistake nor by default in a party
+// without other officers.
 func TestReportersAreNeverWoken(t *testing.T) {
 	w, a, _ := pairWorld(t, nil)
 	d := a.Page(2)

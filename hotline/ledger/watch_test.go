@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// watch reads a log entry by entry, without the code of the ledger, and keeps the clocks that fired and the duties that were done.
+// watch reads a log entry by entry, without the code of the ledger, and keeps the clocks that fired
+// and the duties that were done.
 type watch struct {
 	self  hotline.Party
 	size  uint64
@@ -20,7 +21,8 @@ type watch struct {
 
 	placed map[hotline.ID]uint64     // entry of each statement
 	refers map[hotline.ID]hotline.ID // the request that an answer answers
-	closed map[string]uint64         // entry that last closed a class of duty, by subject of the case or request and peer
+	// entry that last closed a class of duty, by subject of the case or request and peer
+	closed map[string]uint64
 }
 
 // telling holds the parties of a case that still need an alert, and the assessment that named them.
@@ -83,7 +85,8 @@ func (w *watch) did(d hotline.Duty, subject hotline.ID, peer hotline.Party) {
 	w.done[duty(d, subject, peer)] = true
 }
 
-// settled is the time for which the settled part of a case between two parties is remembered (SPEC §6.9).
+// settled is the time for which the settled part of a case between two parties is remembered (SPEC
+// §6.9).
 var settled = hotline.Time(hotline.SettledMemory.Milliseconds())
 
 // due holds SPEC §6.3: a clock fires once, at or after its due time, with its
@@ -98,7 +101,8 @@ func (w *watch) due(t tester, e *hotline.Entry, d *hotline.Due) {
 	switch {
 	case d.Due > e.Time:
 		t.Fatalf("%s: %s fired at %s, due at %s", w.self, name, clock(e.Time), clock(d.Due))
-	case w.fired[id] != 0 && (d.Due == w.fired[id] || e.Time-w.fired[id] <= settled): // later, the case was forgotten and its clocks begin with 1 again
+	case w.fired[id] != 0 && (d.Due == w.fired[id] || e.Time-w.fired[id] <= settled):
+		// later, the case was forgotten and its clocks begin with 1 again
 		t.Fatalf("%s: clock %s fired twice", w.self, id)
 	case w.placed[d.Subject] < w.closed[w.closing(e, d)]:
 		t.Fatalf("%s: %s fired at %s, but entry %d closed it", w.self, name, clock(e.Time), w.closed[w.closing(e, d)])
@@ -194,7 +198,8 @@ func (w *watch) closes(st *hotline.Statement, p hotline.Party, reports, answers 
 	}
 }
 
-// closing returns the place where closes notes the end of a duty: an answer by its request, all others by their case.
+// closing returns the place where closes notes the end of a duty: an answer by its request, all
+// others by their case.
 func (w *watch) closing(e *hotline.Entry, d *hotline.Due) string {
 	switch d.Duty {
 	case hotline.DutyReply, hotline.DutyConsult, hotline.DutyAssist, hotline.DutyAwaitReply, hotline.DutyAwaitConsult, hotline.DutyAwaitAssist:

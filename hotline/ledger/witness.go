@@ -8,11 +8,13 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// A witness must never cosign two histories of one log, also when another node leads. So the group commits a checkpoint before its cosignature
-// leaves. The commit goes to the working state: if each made an entry, two idle logs would write about each other for ever. Once an interval, a
-// witnessed entry records the newest checkpoints (SPEC §7.8).
+// A witness must never cosign two histories of one log, also when another node leads. So the group
+// commits a checkpoint before its cosignature leaves. The commit goes to the working state: if each
+// made an entry, two idle logs would write about each other for ever. Once an interval, a witnessed
+// entry records the newest checkpoints (SPEC §7.8).
 
-// Cosigned is the newest checkpoint of a peer's log that this party has cosigned, or recorded as cosigned.
+// Cosigned is the newest checkpoint of a peer's log that this party has cosigned, or recorded as
+// cosigned.
 type Cosigned struct {
 	Party      hotline.Party
 	Generation uint64
@@ -37,20 +39,21 @@ func (s *State) Cosigned(p hotline.Party) Cosigned {
 	return known
 }
 
-// CallsForCheckpoint reports whether an entry of this type is a reason to have the log cosigned. A witnessed entry is none. A clock entry is none
-// either: the entry behind it counts (SPEC §7.5).
+// CallsForCheckpoint reports whether an entry of this type is a reason to have the log cosigned. A
+// witnessed entry is none. A clock entry is none either: the entry behind it counts (SPEC §7.5).
 func CallsForCheckpoint(t hotline.EntryType) bool {
 	return t != hotline.EntryWitnessed && t != hotline.EntryClock
 }
 
-// CheckpointSize returns the size of the log up to its newest entry that calls for a checkpoint. Witnessed entries do not, or idle logs would wake each
-// other for ever.
+// CheckpointSize returns the size of the log up to its newest entry that calls for a checkpoint.
+// Witnessed entries do not, or idle logs would wake each other for ever.
 func (s *State) CheckpointSize() uint64 { return s.checkpointSize }
 
 // Deprecated: use CheckpointSize.
 func (s *State) Weighty() uint64 { return s.CheckpointSize() }
 
-// ToWitness returns the content of the next witnessed entry. nil: nothing new was cosigned, or the last such entry is too young at t.
+// ToWitness returns the content of the next witnessed entry. nil: nothing new was cosigned, or the
+// last such entry is too young at t.
 func (s *State) ToWitness(t hotline.Time) *hotline.Witnessed {
 	if !s.mayWitness(t) {
 		return nil
@@ -88,7 +91,8 @@ func (c *Command) extension() (x *tlog.Extension, head Cosigned, err error) {
 	return x, Cosigned{Party: c.Peer, Generation: generation, Size: claimed.Size, Root: claimed.Root, Note: x.Note}, nil
 }
 
-// MayCosign returns the reason not to cosign the checkpoint in a cosign command, or nil. Verify checks its signature.
+// MayCosign returns the reason not to cosign the checkpoint in a cosign command, or nil. Verify
+// checks its signature.
 func (s *State) MayCosign(c *Command) (head Cosigned, err error) {
 	x, head, err := c.extension()
 	if err != nil {
@@ -114,8 +118,8 @@ func (s *State) MayCosign(c *Command) (head Cosigned, err error) {
 	return head, nil
 }
 
-// cosign takes a checkpoint before it is cosigned. It checks again against the newest committed one: two checkpoints may both have passed before
-// either was committed, and contradict each other.
+// cosign takes a checkpoint before it is cosigned. It checks again against the newest committed
+// one: two checkpoints may both have passed before either was committed, and contradict each other.
 func (r *run) cosign() error {
 	head, err := r.s.MayCosign(r.c)
 	if err != nil {

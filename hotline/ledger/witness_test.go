@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// checkpointOf returns a checkpoint of a member's log at a size, with the proof that it extends another size. A fork has another first entry.
+// checkpointOf returns a checkpoint of a member's log at a size, with the proof that it extends
+// another size. A fork has another first entry.
 func (w *world) checkpointOf(t testing.TB, of *member, old, size uint64, fork bool) (ledger.Cosigned, []byte) {
 	t.Helper()
 	store, err := tlog.Open(t.TempDir())
@@ -51,7 +52,8 @@ func (s *story) cosign(m *member, a args) {
 	s.do(m, a, &ledger.Command{Type: ledger.Cosign, Peer: of.Code, Extension: body})
 }
 
-// witness records the cosigned checkpoints of a member if its ledger says that it is time. XB witness XA size=7 records one regardless.
+// witness records the cosigned checkpoints of a member if its ledger says that it is time. XB
+// witness XA size=7 records one regardless.
 func (s *story) witness(m *member, a args) {
 	w := m.state.ToWitness(s.w.now)
 	if len(a.words) > 0 {
@@ -66,7 +68,8 @@ func (s *story) witness(m *member, a args) {
 	s.do(m, a, &ledger.Command{Type: ledger.Witness, Witnessed: w})
 }
 
-// tellCosigned prints the cosigned checkpoints of a member, and the size up to which its own log calls for one.
+// tellCosigned prints the cosigned checkpoints of a member, and the size up to which its own log
+// calls for one.
 func (s *story) tellCosigned(m *member) {
 	for _, p := range s.w.order {
 		if c := m.state.Cosigned(p); c.Size > 0 {
@@ -86,8 +89,9 @@ func tellWitnessed(x *hotline.Witnessed) string {
 	return b.String()
 }
 
-// Promise: a checkpoint signed with another key, or of a generation that no directory has opened, is refused before the group commits it. A replay
-// refuses a witnessed entry with such a checkpoint.
+// Promise: a checkpoint signed with another key, or of a generation that no directory has opened,
+// is refused before the group commits it. A replay refuses a witnessed entry with such a
+// checkpoint.
 func TestCheckpointOfAnotherKeyIsNotCosigned(t *testing.T) {
 	w := newWorld(t, setup{parties: []hotline.Party{"XA", "XB", "XC"}, voters: 1, at: 1_767_261_600_000})
 	xa, xb := w.members["XA"], w.members["XB"]

@@ -7,12 +7,14 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Working is the working state: the group replicates it, but no entry depends on it and a replay does not have it.
+// Working is the working state: the group replicates it, but no entry depends on it and a replay
+// does not have it.
 type Working struct {
 	Hits   []hotline.Hit // triage queue, oldest first
 	Drafts []DraftItem   // statements that wait for a signature, oldest first
 	Lost   uint64        // hits refused because the queue was full
-	// Settled holds the keys of adopted and dismissed hits, oldest first: a sensor that reads such a hit again wakes no officer.
+	// Settled holds the keys of adopted and dismissed hits, oldest first: a sensor that reads such
+	// a hit again wakes no officer.
 	Settled []string
 	// Cosigned holds the newest cosigned checkpoint of each peer, by party.
 	Cosigned []Cosigned
@@ -27,7 +29,8 @@ type DraftItem struct {
 	Since hotline.Time
 }
 
-// Expired reports whether a draft is too old at t to be submitted. The queue keeps such a draft until the next one comes.
+// Expired reports whether a draft is too old at t to be submitted. The queue keeps such a draft
+// until the next one comes.
 func (d *DraftItem) Expired(t hotline.Time) bool { return d.Since < t-window }
 
 // Triage returns the hits that wait for an operator, oldest first.
@@ -102,7 +105,8 @@ func (r *run) hit() error {
 	return nil
 }
 
-// withdrawDraft drops the draft that the command names. The officers on watch hear of the withdrawal.
+// withdrawDraft drops the draft that the command names. The officers on watch hear of the
+// withdrawal.
 func (r *run) withdrawDraft() error {
 	i := slices.IndexFunc(r.s.working.Drafts, func(d DraftItem) bool { return d.ID.String() == r.c.Key })
 	if i < 0 {
@@ -139,7 +143,8 @@ func (w *Working) of(reporter string) (n int) {
 	return n
 }
 
-// draft keeps a statement that lacks a signature. A copy with more signatures replaces one with fewer.
+// draft keeps a statement that lacks a signature. A copy with more signatures replaces one with
+// fewer.
 func (r *run) draft() error {
 	st, err := r.c.ParseStatement()
 	if err != nil {
@@ -152,7 +157,8 @@ func (r *run) draft() error {
 	case st.Complete():
 		return hotline.Refuse(hotline.CodeHeader, "every author has signed: submit the statement")
 	}
-	// SPEC §3.1 rule 5. Submission checks the authors again: roles and keys may change while the draft waits.
+	// SPEC §3.1 rule 5. Submission checks the authors again: roles and keys may change while the
+	// draft waits.
 	if d := s.Directory(s.self); d != nil {
 		if err := d.CheckAuthors(st, r.t); err != nil {
 			return err
@@ -166,7 +172,8 @@ func (r *run) draft() error {
 		}
 		return nil
 	}
-	if w.draftsOf(st.Header.Authors[0]) >= hotline.MaxDraftsOfOne { // one officer's machine must not keep the others from releasing
+	if w.draftsOf(st.Header.Authors[0]) >= hotline.MaxDraftsOfOne {
+		// one officer's machine must not keep the others from releasing
 		return hotline.Refuse(hotline.CodeBusy, "%d drafts of this officer wait: release some, or let them expire", hotline.MaxDraftsOfOne)
 	}
 	if len(w.Drafts) >= hotline.MaxDrafts {
@@ -177,7 +184,8 @@ func (r *run) draft() error {
 	return nil
 }
 
-// draftsOf counts the waiting drafts of one first author. It returns 0 while the bound is out of reach.
+// draftsOf counts the waiting drafts of one first author. It returns 0 while the bound is out of
+// reach.
 func (w *Working) draftsOf(author keys.ID) (n int) {
 	if len(w.Drafts) < hotline.MaxDraftsOfOne {
 		return 0

@@ -21,8 +21,8 @@ type tester interface {
 	Fatal(args ...any)
 }
 
-// world holds the ledgers of one or several parties in memory, and the statements between them. Every statement is really signed, and every command
-// is verified before Apply, as a node does.
+// world holds the ledgers of one or several parties in memory, and the statements between them.
+// Every statement is really signed, and every command is verified before Apply, as a node does.
 type world struct {
 	t          tester
 	now        hotline.Time
@@ -33,8 +33,9 @@ type world struct {
 	statements map[string]*hotline.Statement
 	documents  map[string][]byte
 	counts     map[string]int
-	twins      int                                                  // number of commands between comparisons with a restored state; 0: compare after each
-	observe    func(m *member, c *ledger.Command, r *ledger.Result) // of each command applied
+	// number of commands between comparisons with a restored state; 0: compare after each
+	twins   int
+	observe func(m *member, c *ledger.Command, r *ledger.Result) // of each command applied
 }
 
 // member is one party: with a ledger, or (rogue) with a log that records anything the test wants.
@@ -349,7 +350,8 @@ func (w *world) answer(m *member, a *ledger.Ask) *hotline.Statement {
 	return w.draft(m, h, body, []keys.Signer{m.Service}, -1)
 }
 
-// log records a statement in the log of a rogue, which decides nothing. Zero fields of sent get the values of an honest log.
+// log records a statement in the log of a rogue, which decides nothing. Zero fields of sent get the
+// values of an honest log.
 func (w *world) log(m *member, st *hotline.Statement, at hotline.Time, sent hotline.Sent, scope *hotline.Scope, generation uint64) {
 	sent.Statement = st.Raw
 	if sent.Directory == 0 {

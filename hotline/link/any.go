@@ -9,9 +9,10 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// AskAny puts one question to a peer's nodes, beginning with the path-th, and returns the first answer with its path. While a node is silent, the
-// next one is asked as well; after a failure the next one is asked at once. Repeating the question must do no harm. The error joins the errors of all
-// nodes.
+// AskAny puts one question to a peer's nodes, beginning with the path-th, and returns the first
+// answer with its path. While a node is silent, the next one is asked as well; after a failure the
+// next one is asked at once. Repeating the question must do no harm. The error joins the errors of
+// all nodes.
 func (l *Line) AskAny(ctx context.Context, to hotline.Party, path int, flash bool, q *Question) (*Answer, int, error) {
 	n := l.paths(to)
 	if n == 0 {

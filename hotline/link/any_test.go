@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// pairWithDeadNode connects XA with two nodes of XB and then silences the first one: its connection still counts as open.
+// pairWithDeadNode connects XA with two nodes of XB and then silences the first one: its connection
+// still counts as open.
 func pairWithDeadNode(t *testing.T) (a, alive *station) {
 	t.Helper()
 	nets := []*router{{}, {}}
@@ -30,7 +31,8 @@ func pairWithDeadNode(t *testing.T) (a, alive *station) {
 	return a, alive
 }
 
-// Promise: if the first node has just died, the next one receipts a FLASH within half a second. Later statements do not wait at all.
+// Promise: if the first node has just died, the next one receipts a FLASH within half a second.
+// Later statements do not wait at all.
 func TestFlashPassesADeadNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, _ := pairWithDeadNode(t)

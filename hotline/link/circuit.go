@@ -13,14 +13,16 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// circuit is one connection to one node of a peer. Both sides may ask on it, after each has sent a hello.
+// circuit is one connection to one node of a peer. Both sides may ask on it, after each has sent a
+// hello.
 type circuit struct {
 	path    *path
 	conn    *quic.Conn
 	inbound bool
-	ctx     context.Context // ends with the path, with the connection, or when a newer connection replaces this one
-	stop    context.CancelCauseFunc
-	work    sync.WaitGroup // streams being answered
+	// ends with the path, with the connection, or when a newer connection replaces this one
+	ctx  context.Context
+	stop context.CancelCauseFunc
+	work sync.WaitGroup // streams being answered
 
 	// Under line.mu.
 	ready    bool      // our hello was accepted
@@ -44,7 +46,8 @@ func newCircuit(t *path, conn *quic.Conn, inbound bool) *circuit {
 // carries reports whether both sides know envelopes and files.
 func (c *circuit) carries() bool { return c.conn.ConnectionState().TLS.NegotiatedProtocol == ALPN2 }
 
-// run keeps the circuit until the connection ends, and returns the cause after all its goroutines have ended.
+// run keeps the circuit until the connection ends, and returns the cause after all its goroutines
+// have ended.
 func (c *circuit) run() error {
 	gone := context.AfterFunc(c.conn.Context(), func() { c.stop(nil) })
 	defer gone()
@@ -61,8 +64,9 @@ func (c *circuit) run() error {
 	return err
 }
 
-// greetLoop sends a hello at once and then every HelloInterval until the circuit ends. The peer must accept the first hello. An unanswered later
-// hello only changes the state to StateSilent; a refused one ends the circuit.
+// greetLoop sends a hello at once and then every HelloInterval until the circuit ends. The peer
+// must accept the first hello. An unanswered later hello only changes the state to StateSilent; a
+// refused one ends the circuit.
 func (c *circuit) greetLoop() error {
 	greeted := false
 	l := c.path.peer.line
@@ -88,8 +92,8 @@ func (c *circuit) greetLoop() error {
 	return context.Cause(c.ctx)
 }
 
-// greet says hello once, and returns the peer's response time. A Refusal means that the peer, or our own node, refuses the connection. After any
-// other error the peer's decision is unknown.
+// greet says hello once, and returns the peer's response time. A Refusal means that the peer, or
+// our own node, refuses the connection. After any other error the peer's decision is unknown.
 func (c *circuit) greet() (a *Answer, roundTrip time.Duration, err error) {
 	p := c.path.peer
 	l := p.line
@@ -128,8 +132,8 @@ func (c *circuit) greet() (a *Answer, roundTrip time.Duration, err error) {
 	return a, now.Sub(begun), nil
 }
 
-// serve answers the peer's streams until the circuit ends. It leaves streams unaccepted while the peer has too many at work or has spent its bucket:
-// QUIC then holds back this peer alone.
+// serve answers the peer's streams until the circuit ends. It leaves streams unaccepted while the
+// peer has too many at work or has spent its bucket: QUIC then holds back this peer alone.
 func (c *circuit) serve() {
 	p := c.path.peer
 	if !c.awaitHello() {
@@ -156,8 +160,8 @@ func (c *circuit) serve() {
 	}
 }
 
-// awaitHello reads streams one after another until one is an accepted hello. Any other question, or silence for hotline.LinkExchange, closes the
-// connection.
+// awaitHello reads streams one after another until one is an accepted hello. Any other question, or
+// silence for hotline.LinkExchange, closes the connection.
 func (c *circuit) awaitHello() bool {
 	until := time.Now().Add(hotline.LinkExchange)
 	ctx, cancel := context.WithDeadline(c.ctx, until)
@@ -247,7 +251,8 @@ func (c *circuit) read(s *quic.Stream, until time.Time) (*Question, error) {
 	return q, err
 }
 
-// ask passes a question to the host and returns the answer. The context asking ends when the peer stops waiting.
+// ask passes a question to the host and returns the answer. The context asking ends when the peer
+// stops waiting.
 func (c *circuit) ask(asking context.Context, q *Question) *Answer {
 	if q.Hello != nil {
 		// Only later hellos come here. The first is always accepted, so that heads and documents
@@ -289,7 +294,8 @@ func (c *circuit) ask(asking context.Context, q *Question) *Answer {
 	return &Answer{Code: hotline.CodeDenied, Text: "this node witnesses nothing"}
 }
 
-// hello returns the host's answer to a hello, and a refusal if the hello names another node than the connection's key.
+// hello returns the host's answer to a hello, and a refusal if the hello names another node than
+// the connection's key.
 func (c *circuit) hello(h *Hello) *Answer {
 	t := c.path
 	if h.Party != t.peer.party || h.Node != t.node.Name {
@@ -308,7 +314,8 @@ func (c *circuit) hello(h *Hello) *Answer {
 	return a
 }
 
-// reply sends an answer with this node's time. An answer that breaks a bound is a fault of this node: the log gets the error, the peer CodeInternal.
+// reply sends an answer with this node's time. An answer that breaks a bound is a fault of this
+// node: the log gets the error, the peer CodeInternal.
 func (c *circuit) reply(s *quic.Stream, urgent bool, a *Answer) {
 	out := Answer{Code: hotline.CodeInternal}
 	if a != nil {

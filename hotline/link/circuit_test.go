@@ -36,7 +36,8 @@ func TestHelloUnderAnotherNameIsDenied(t *testing.T) {
 	}
 }
 
-// Promise: a newer connection of a node replaces the older one, so a peer has no more connections than nodes.
+// Promise: a newer connection of a node replaces the older one, so a peer has no more connections
+// than nodes.
 func TestNewerConnectionSupersedes(t *testing.T) {
 	a, b := pair(t)
 	older := a.conn(b.node)
@@ -101,7 +102,8 @@ func TestConnectionWithoutHelloIsClosed(t *testing.T) {
 	}
 }
 
-// Promise: a refused hello closes the connection, the status shows the reason, and the line opens as soon as the peer accepts.
+// Promise: a refused hello closes the connection, the status shows the reason, and the line opens
+// as soon as the peer accepts.
 func TestRefusedHelloShowsAndRecovers(t *testing.T) {
 	a := newStation(t, "XA", "XA-1", "127.0.0.1:0", 1)
 	b := newStation(t, "XB", "XB-1", "127.0.0.1:0", 1)

@@ -11,23 +11,28 @@ import (
 
 //go:generate go run ../cborgen Question Answer
 
-// Question is the one message from the asking side of a stream. A question asks exactly one thing (SPEC §9.4).
+// Question is the one message from the asking side of a stream. A question asks exactly one thing
+// (SPEC §9.4).
 type Question struct {
-	Version  uint64            `cbor:"1,keyasint"` // hotline.Protocol; set by EncodeQuestion
-	Hello    *Hello            `cbor:"2,keyasint,omitempty"`
-	Deliver  *hotline.Delivery `cbor:"3,keyasint,omitempty"`
-	Document []byte            `cbor:"4,keyasint,omitempty"` // a convention version or a directory, at most hotline.MaxDocument
-	// Flash asks for the places reserved for FLASH. The receiver can check the claim only after verifying the statement, but a false claim uses up
-	// only the sender's own places.
+	Version uint64            `cbor:"1,keyasint"` // hotline.Protocol; set by EncodeQuestion
+	Hello   *Hello            `cbor:"2,keyasint,omitempty"`
+	Deliver *hotline.Delivery `cbor:"3,keyasint,omitempty"`
+	// a convention version or a directory, at most hotline.MaxDocument
+	Document []byte `cbor:"4,keyasint,omitempty"`
+	// Flash asks for the places reserved for FLASH. The receiver can check the claim only after
+	// verifying the statement, but a false claim uses up only the sender's own places.
 	Flash bool `cbor:"5,keyasint,omitempty"`
 	// Checkpoint asks a witness for cosignatures: the body of add-checkpoint of
 	// C2SP tlog-witness, at most MaxCheckpoint.
 	Checkpoint []byte `cbor:"6,keyasint,omitempty"`
-	// Envelope is for the answerer, or for a party to which the answerer passes the envelope on. Only a connection of ALPN2 carries the question.
+	// Envelope is for the answerer, or for a party to which the answerer passes the envelope on.
+	// Only a connection of ALPN2 carries the question.
 	Envelope []byte `cbor:"7,keyasint,omitempty"` // at most MaxEnvelope
-	// Statement is the id of the statement in the envelope, for the record of the party that passes the envelope on. nil: the party makes no record.
+	// Statement is the id of the statement in the envelope, for the record of the party that passes
+	// the envelope on. nil: the party makes no record.
 	Statement *hotline.ID `cbor:"8,keyasint,omitempty"`
-	// File asks for the next bytes of a sealed file. Only a connection of ALPN2 carries the question.
+	// File asks for the next bytes of a sealed file. Only a connection of ALPN2 carries the
+	// question.
 	File *FilePart `cbor:"9,keyasint,omitempty"`
 }
 
@@ -38,27 +43,33 @@ type FilePart struct {
 	From uint64
 }
 
-// Hello holds the speaker's name and newest heads. It is the first question of each side on each connection, and is repeated every HelloInterval.
+// Hello holds the speaker's name and newest heads. It is the first question of each side on each
+// connection, and is repeated every HelloInterval.
 type Hello struct {
-	Party             hotline.Party `cbor:"1,keyasint"`
-	Node              string        `cbor:"2,keyasint"`
-	Convention        hotline.ID    `cbor:"3,keyasint"`
-	Directory         uint64        `cbor:"4,keyasint"` // number of the speaker's directory in force
-	ConventionVersion uint64        `cbor:"5,keyasint"`
-	// Head is the newest head of the listener's log that the speaker holds. A listener with an older log must not sign.
+	Party      hotline.Party `cbor:"1,keyasint"`
+	Node       string        `cbor:"2,keyasint"`
+	Convention hotline.ID    `cbor:"3,keyasint"`
+	// number of the speaker's directory in force
+	Directory         uint64 `cbor:"4,keyasint"`
+	ConventionVersion uint64 `cbor:"5,keyasint"`
+	// Head is the newest head of the listener's log that the speaker holds. A listener with an
+	// older log must not sign.
 	Head *hotline.PeerHead `cbor:"6,keyasint,omitempty"`
 	// Nonce is chosen at random when the speaker's process starts, so a new value shows a restart.
 	Nonce [16]byte `cbor:"7,keyasint"`
-	// Proof proves Head. Without proof the listener ignores Head: otherwise any peer could stop a party from signing.
+	// Proof proves Head. Without proof the listener ignores Head: otherwise any peer could stop a
+	// party from signing.
 	Proof *HeadProof `cbor:"8,keyasint,omitempty"`
-	// Unsure means that the speaker may not know its group's newest state, or cannot prove its newest Head. The listener then draws no conclusion
-	// from an old or missing Head.
+	// Unsure means that the speaker may not know its group's newest state, or cannot prove its
+	// newest Head. The listener then draws no conclusion from an old or missing Head.
 	Unsure bool `cbor:"9,keyasint,omitempty"`
-	// Checkpoint proves Head instead of Proof: a checkpoint of the listener, signed by the listener's log key and cosigned by the speaker's group.
+	// Checkpoint proves Head instead of Proof: a checkpoint of the listener, signed by the
+	// listener's log key and cosigned by the speaker's group.
 	Checkpoint []byte `cbor:"10,keyasint,omitempty"` // at most hotline.MaxOwnCheckpoint
 }
 
-// HeadProof holds a tender or receipt by the listener, and the hash of its leaf. The listener verifies its own signature with its log key.
+// HeadProof holds a tender or receipt by the listener, and the hash of its leaf. The listener
+// verifies its own signature with its log key.
 type HeadProof struct {
 	Leaf    [32]byte `cbor:"1,keyasint"`
 	Receipt []byte   `cbor:"2,keyasint"` // at most hotline.MaxReceipt
@@ -67,18 +78,24 @@ type HeadProof struct {
 // Delivery is the content of a delivery. Package link does not read its parts.
 type Delivery = hotline.Delivery
 
-// Answer is the one message from the answering side of a stream. The answer is unsigned: only its receipt proves anything. An empty Code means
-// acceptance.
+// Answer is the one message from the answering side of a stream. The answer is unsigned: only its
+// receipt proves anything. An empty Code means acceptance.
 type Answer struct {
-	Code    hotline.Code      `cbor:"1,keyasint,omitempty"` // at most MaxCode of a-z, 0-9 and -
-	Text    string            `cbor:"2,keyasint,omitempty"` // for people; at most MaxAnswerText, printable
-	Receipt []byte            `cbor:"3,keyasint,omitempty"` // at most hotline.MaxReceipt
-	Need    *Need             `cbor:"4,keyasint,omitempty"` // set if and only if Code is hotline.CodeNeed
-	Time    hotline.Time      `cbor:"5,keyasint,omitempty"` // clock of the answering node; informative
-	Head    *hotline.PeerHead `cbor:"6,keyasint,omitempty"` // of a hello: newest head of the asker's log that the answerer holds
-	// Cosignature answers a checkpoint: signature lines of a C2SP signed note, at most MaxCheckpoint.
+	Code hotline.Code `cbor:"1,keyasint,omitempty"` // at most MaxCode of a-z, 0-9 and -
+	// for people; at most MaxAnswerText, printable
+	Text    string `cbor:"2,keyasint,omitempty"`
+	Receipt []byte `cbor:"3,keyasint,omitempty"` // at most hotline.MaxReceipt
+	// set if and only if Code is hotline.CodeNeed
+	Need *Need `cbor:"4,keyasint,omitempty"`
+	// clock of the answering node; informative
+	Time hotline.Time `cbor:"5,keyasint,omitempty"`
+	// of a hello: newest head of the asker's log that the answerer holds
+	Head *hotline.PeerHead `cbor:"6,keyasint,omitempty"`
+	// Cosignature answers a checkpoint: signature lines of a C2SP signed note, at most
+	// MaxCheckpoint.
 	Cosignature []byte `cbor:"7,keyasint,omitempty"`
-	// Leader is the name of the answering party's leading node, which takes deliveries soonest: a hint.
+	// Leader is the name of the answering party's leading node, which takes deliveries soonest: a
+	// hint.
 	Leader string `cbor:"8,keyasint,omitempty"` // at most hotline.MaxRoleName, printable
 	// Envelope answers an envelope: the addressee's receipt, sealed to the sender.
 	Envelope []byte `cbor:"9,keyasint,omitempty"` // at most MaxEnvelope
@@ -86,13 +103,15 @@ type Answer struct {
 	Piece []byte `cbor:"10,keyasint,omitempty"` // at most hotline.MaxPiece
 }
 
-// Need names the newest documents of the asker that the answerer holds. The asker sends the later ones, then the same question again.
+// Need names the newest documents of the asker that the answerer holds. The asker sends the later
+// ones, then the same question again.
 type Need struct {
 	Directory  uint64 `cbor:"1,keyasint"`
 	Convention uint64 `cbor:"2,keyasint"`
 }
 
-// EncodeQuestion returns the frame of q. A broken bound gives CodeMalformed or CodeTooLarge, and is a fault of the caller.
+// EncodeQuestion returns the frame of q. A broken bound gives CodeMalformed or CodeTooLarge, and is
+// a fault of the caller.
 func EncodeQuestion(q *Question) ([]byte, error) {
 	out := *q
 	out.Version = hotline.Protocol
@@ -102,8 +121,9 @@ func EncodeQuestion(q *Question) ([]byte, error) {
 	return encodeFrame(&out)
 }
 
-// DecodeQuestion returns the question in a frame. The refusal's code is CodeTooLarge, CodeMalformed or CodeVersion. Another protocol version is
-// recognized even if the rest of the question is unknown here.
+// DecodeQuestion returns the question in a frame. The refusal's code is CodeTooLarge, CodeMalformed
+// or CodeVersion. Another protocol version is recognized even if the rest of the question is
+// unknown here.
 func DecodeQuestion(frame []byte) (*Question, error) {
 	content, err := unpad(frame)
 	if err != nil {
@@ -122,7 +142,8 @@ func DecodeQuestion(frame []byte) (*Question, error) {
 	return q, nil
 }
 
-// EncodeAnswer returns the frame of a. A long or unprintable text is shortened and cleaned; any other broken bound is an error.
+// EncodeAnswer returns the frame of a. A long or unprintable text is shortened and cleaned; any
+// other broken bound is an error.
 func EncodeAnswer(a *Answer) ([]byte, error) {
 	out := *a
 	out.Text = Sanitize(a.Text)
@@ -148,7 +169,8 @@ func DecodeAnswer(frame []byte) (*Answer, error) {
 	return a, nil
 }
 
-// Sanitize returns a text that is fit for an answer: valid UTF-8, printable characters and plain spaces, at most MaxAnswerText bytes.
+// Sanitize returns a text that is fit for an answer: valid UTF-8, printable characters and plain
+// spaces, at most MaxAnswerText bytes.
 func Sanitize(text string) string {
 	clean := strings.Map(func(r rune) rune {
 		if r == utf8.RuneError {
@@ -249,8 +271,8 @@ func tooLarge(what string, n, max int) error {
 	return hotline.Refuse(hotline.CodeTooLarge, "%s of %d bytes, at most %d", what, n, max)
 }
 
-// otherVersion reports whether content begins with a protocol version other than hotline.Protocol. Deterministic CBOR puts key 1, the version, first,
-// and writes a small version as one byte.
+// otherVersion reports whether content begins with a protocol version other than hotline.Protocol.
+// Deterministic CBOR puts key 1, the version, first, and writes a small version as one byte.
 func otherVersion(content []byte) bool {
 	const mapOf, mapEnd, uintEnd = 0xa0, 0xb8, 0x1c
 	return len(content) > 2 && content[0] >= mapOf && content[0] < mapEnd &&
@@ -265,7 +287,8 @@ func encodeFrame(v any) ([]byte, error) {
 	return pad(content)
 }
 
-// pad returns a frame of the smallest fitting size class: the length of content in four bytes, big endian, then content, then zeros.
+// pad returns a frame of the smallest fitting size class: the length of content in four bytes, big
+// endian, then content, then zeros.
 func pad(content []byte) ([]byte, error) {
 	n := classFor(prefixSize + len(content))
 	if n == 0 {
@@ -277,8 +300,8 @@ func pad(content []byte) ([]byte, error) {
 	return frame, nil
 }
 
-// unpad returns the content of a frame. It refuses a larger size class than necessary and padding other than zeros, so that each content has one
-// frame.
+// unpad returns the content of a frame. It refuses a larger size class than necessary and padding
+// other than zeros, so that each content has one frame.
 func unpad(frame []byte) ([]byte, error) {
 	if len(frame) > hotline.MaxFrame {
 		return nil, tooLarge("frame", len(frame), hotline.MaxFrame)

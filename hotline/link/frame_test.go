@@ -70,7 +70,8 @@ func drawAnswer(t *rapid.T) *Answer {
 	return a
 }
 
-// Promise: every question within its bounds fits a frame of a size class and survives encoding and decoding.
+// Promise: every question within its bounds fits a frame of a size class and survives encoding and
+// decoding.
 func TestQuestionRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		q := drawQuestion(t)
@@ -92,7 +93,8 @@ func TestQuestionRoundTrip(t *testing.T) {
 	})
 }
 
-// Promise: every answer within its bounds fits a frame of a size class and survives encoding and decoding.
+// Promise: every answer within its bounds fits a frame of a size class and survives encoding and
+// decoding.
 func TestAnswerRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		a := drawAnswer(t)
@@ -110,7 +112,8 @@ func TestAnswerRoundTrip(t *testing.T) {
 	})
 }
 
-// Promise: the length of a frame shows only its size class, and each content has the smallest fitting class.
+// Promise: the length of a frame shows only its size class, and each content has the smallest
+// fitting class.
 func TestSizeClasses(t *testing.T) {
 	if sizeClasses[len(sizeClasses)-1] != hotline.MaxFrame {
 		t.Fatal("the last class is not the largest frame")
@@ -171,7 +174,8 @@ func TestOneFramePerContent(t *testing.T) {
 	}
 }
 
-// Promise: after one flipped bit a frame is refused, or decodes to a question with another value. It never decodes to the same question.
+// Promise: after one flipped bit a frame is refused, or decodes to a question with another value.
+// It never decodes to the same question.
 func TestFlippedBitNeverHides(t *testing.T) {
 	q := &Question{Version: hotline.Protocol, Deliver: &Delivery{Statement: []byte("s"), Sender: []byte("e"), Tender: []byte("t")}}
 	frame, err := EncodeQuestion(q)
@@ -191,7 +195,8 @@ func TestFlippedBitNeverHides(t *testing.T) {
 	}
 }
 
-// Promise: encoder and decoder both keep each bound of a question and of an answer, with a code for each.
+// Promise: encoder and decoder both keep each bound of a question and of an answer, with a code for
+// each.
 func TestBoundsOfMessages(t *testing.T) {
 	hello := func(change func(*Hello)) *Question {
 		h := &Hello{Party: "XA", Node: "XA-1", Convention: hotline.ID{1}, Directory: 1, ConventionVersion: 1}
@@ -274,7 +279,8 @@ func TestBoundsOfMessages(t *testing.T) {
 	}
 }
 
-// Promise: the text of a peer's answer reaches no terminal with control characters, and every text can be sent.
+// Promise: the text of a peer's answer reaches no terminal with control characters, and every text
+// can be sent.
 func TestTextIsSanitized(t *testing.T) {
 	for in, want := range map[string]string{
 		"plain":                            "plain",
@@ -324,8 +330,8 @@ func seedFrames(f *testing.F) {
 	f.Add([]byte(strings.Repeat("\x81", 64)))
 }
 
-// checkOneFrame: decoded content encodes to the same bytes. Contents are fuzzed, each in its frame, so that mutations reach the decoder; the raw
-// bytes are also tried as a frame.
+// checkOneFrame: decoded content encodes to the same bytes. Contents are fuzzed, each in its frame,
+// so that mutations reach the decoder; the raw bytes are also tried as a frame.
 func checkOneFrame[T any](t *testing.T, content []byte, decode func([]byte) (*T, error), encode func(*T) ([]byte, error)) {
 	frames := [][]byte{content}
 	if framed, err := pad(content); err == nil {
@@ -362,7 +368,8 @@ type (
 	plainAnswer   Answer
 )
 
-// FuzzMessagesByTags: the generated codec and the general codec accept the same bytes and write the same bytes.
+// FuzzMessagesByTags: the generated codec and the general codec accept the same bytes and write the
+// same bytes.
 func FuzzMessagesByTags(f *testing.F) {
 	seedFrames(f)
 	// The seeds have every field set, so that a field missing in the generated codec shows.

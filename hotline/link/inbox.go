@@ -4,8 +4,9 @@ package link
 
 import "example.org/hotline/hotline"
 
-// Inbox bounds the questions of one peer: by a token bucket, charged for every stream before any signature is checked, and by a number of deliveries
-// at the same time. Both keep a part for FLASH, and the bucket also for hellos. Inbox is not safe for concurrent use.
+// Inbox bounds the questions of one peer: by a token bucket, charged for every stream before any
+// signature is checked, and by a number of deliveries at the same time. Both keep a part for FLASH,
+// and the bucket also for hellos. Inbox is not safe for concurrent use.
 //
 // Inbox lets repeated statements through: the receiver's ledger takes each statement once.
 type Inbox struct {
@@ -21,7 +22,8 @@ type Inbox struct {
 
 const token = 1000
 
-// NewInbox returns an Inbox with a full bucket. rate is streams per second, burst the highest number at once; both are at least 1.
+// NewInbox returns an Inbox with a full bucket. rate is streams per second, burst the highest
+// number at once; both are at least 1.
 func NewInbox(rate, burst int) *Inbox {
 	full := int64(max(burst, 1)) * token
 	return &Inbox{rate: int64(max(rate, 1)), full: full, reserve: full / token / flashTokens * token, level: full}
@@ -30,7 +32,8 @@ func NewInbox(rate, burst int) *Inbox {
 // Arrive counts a stream before it is read. One Charge must follow.
 func (b *Inbox) Arrive() { b.unread++ }
 
-// Charge takes one token for an arrived stream, readable or not, and returns false if the peer has no token left.
+// Charge takes one token for an arrived stream, readable or not, and returns false if the peer has
+// no token left.
 func (b *Inbox) Charge(flash bool, now hotline.Time) bool {
 	b.refill(now)
 	b.unread--
@@ -45,8 +48,9 @@ func (b *Inbox) Charge(flash bool, now hotline.Time) bool {
 	return true
 }
 
-// Pause returns the milliseconds for which the peer's next stream stays unread: 0 while an ordinary token is left, otherwise at most the time of half
-// a token. So a flood on one connection is read at no more than about twice the rate, and half of its streams are answered busy at once.
+// Pause returns the milliseconds for which the peer's next stream stays unread: 0 while an ordinary
+// token is left, otherwise at most the time of half a token. So a flood on one connection is read
+// at no more than about twice the rate, and half of its streams are answered busy at once.
 func (b *Inbox) Pause(now hotline.Time) int64 {
 	b.refill(now)
 	missing := b.reserve + int64(b.unread+1)*token - b.level
@@ -56,8 +60,9 @@ func (b *Inbox) Pause(now hotline.Time) int64 {
 	return min((missing+b.rate-1)/b.rate, max(token/b.rate/2, 1))
 }
 
-// Enter takes a place for one delivery at work, or returns false: hotline.LinkInFlight places are for ordinary deliveries, hotline.FlashInFlight for
-// FLASH. Every successful Enter is followed by one Leave.
+// Enter takes a place for one delivery at work, or returns false: hotline.LinkInFlight places are
+// for ordinary deliveries, hotline.FlashInFlight for FLASH. Every successful Enter is followed by
+// one Leave.
 func (b *Inbox) Enter(flash bool) bool {
 	l, bound := laneOf(flash)
 	if b.working[l] >= bound {

@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: the bucket passes first the burst, then the rate, and keeps a part for FLASH. A clock that steps back adds no tokens.
+// Promise: the bucket passes first the burst, then the rate, and keeps a part for FLASH. A clock
+// that steps back adds no tokens.
 func TestInboxBucket(t *testing.T) {
 	b := NewInbox(200, 1000)
 	now := hotline.Time(50_000)

@@ -17,32 +17,40 @@ const (
 	prefixSize    = 4                  // length of the content, big endian
 )
 
-// sizeClasses are the lengths of frames (SPEC §9.2). They are powers of two, so that an observer of sizes learns only the order of magnitude. The
-// last one is hotline.MaxFrame.
+// sizeClasses are the lengths of frames (SPEC §9.2). They are powers of two, so that an observer of
+// sizes learns only the order of magnitude. The last one is hotline.MaxFrame.
 var sizeClasses = [...]int{512, 1 << 10, 2 << 10, 4 << 10, 8 << 10, 16 << 10, 32 << 10, hotline.MaxFrame}
 
-// Waits before a statement is sent again (SPEC §9.6). Every wait doubles with each try up to its ceiling. A jitter of up to a quarter, computed from
-// the statement's id, shortens the wait.
+// Waits before a statement is sent again (SPEC §9.6). Every wait doubles with each try up to its
+// ceiling. A jitter of up to a quarter, computed from the statement's id, shortens the wait.
 const (
-	SilentFirst = 250 * time.Millisecond // silence of a node after which another node is asked too; doubles for each further node
-	UsualMax    = time.Second            // longest time that counts for the usual time of a receipt
-	RetryFirst  = 500 * time.Millisecond // after a failed exchange; ceiling: the term's next-path wait
-	BusyFirst   = time.Second            // after busy; ceiling: BusyMax, or the next-path wait if shorter
-	BusyMax     = 30 * time.Second
-	RetryMax    = 10 * time.Minute // ceiling after a refusal
-	SettleWait  = 30 * time.Second // time until an uncommitted receipt is requested again
-	PathPenalty = 15 * time.Second // time without tries on a failed path if there is another path; a returning path hurries tries at most once in this time
-	NeedAtOnce  = 3                // immediate repeats after missing documents were sent; later repeats wait as after a refusal
+	// silence of a node after which another node is asked too; doubles for each further node
+	SilentFirst = 250 * time.Millisecond
+	UsualMax    = time.Second // longest time that counts for the usual time of a receipt
+	// after a failed exchange; ceiling: the term's next-path wait
+	RetryFirst = 500 * time.Millisecond
+	// after busy; ceiling: BusyMax, or the next-path wait if shorter
+	BusyFirst  = time.Second
+	BusyMax    = 30 * time.Second
+	RetryMax   = 10 * time.Minute // ceiling after a refusal
+	SettleWait = 30 * time.Second // time until an uncommitted receipt is requested again
+	// time without tries on a failed path if there is another path; a returning path hurries tries
+	// at most once in this time
+	PathPenalty = 15 * time.Second
+	// immediate repeats after missing documents were sent; later repeats wait as after a refusal
+	NeedAtOnce = 3
 )
 
 // Times and bounds of connections (SPEC §9.3).
 const (
-	HelloInterval = 30 * time.Second       // time between hellos; a missing answer shows a silent node
+	// time between hellos; a missing answer shows a silent node
+	HelloInterval = 30 * time.Second
 	redialFirst   = 250 * time.Millisecond // doubles up to hotline.LinkRedialMax
 	MaxPeers      = hotline.MaxParties
 )
 
-// laneShare is the number of deliveries in flight to one peer, by precedence. Each precedence has its own places, so none can starve another.
+// laneShare is the number of deliveries in flight to one peer, by precedence. Each precedence has
+// its own places, so none can starve another.
 var laneShare = [4]int{
 	hotline.FlashInFlight,
 	hotline.LinkInFlight / 2,

@@ -21,17 +21,19 @@ type Peer struct {
 	Nodes []hotline.Node
 }
 
-// Host answers the peers' questions. Many goroutines call its methods, at most as many as the peers' Inboxes allow. Methods with a context must
-// return soon after its end, other methods at once: Close waits for them. A nil answer is sent as CodeInternal.
+// Host answers the peers' questions. Many goroutines call its methods, at most as many as the
+// peers' Inboxes allow. Methods with a context must return soon after its end, other methods at
+// once: Close waits for them. A nil answer is sent as CodeInternal.
 type Host interface {
 	// Deliver answers one statement from a peer's node, unverified.
 	Deliver(ctx context.Context, from hotline.Party, node string, d *Delivery) *Answer
 	// Document answers a convention version or a directory, unverified.
 	Document(ctx context.Context, from hotline.Party, raw []byte) *Answer
-	// Hello answers a peer's hello. party and node are proved by the connection's key, the content of h is not. A code in the answer refuses the
-	// connection.
+	// Hello answers a peer's hello. party and node are proved by the connection's key, the content
+	// of h is not. A code in the answer refuses the connection.
 	Hello(from hotline.Party, node string, h *Hello) *Answer
-	// Greeting returns this node's hello; the Line fills in Party and Node. The connection waits some seconds for the hello.
+	// Greeting returns this node's hello; the Line fills in Party and Node. The connection waits
+	// some seconds for the hello.
 	Greeting(ctx context.Context, to hotline.Party) *Hello
 	// Count counts one of the events below.
 	Count(event string, from hotline.Party)
@@ -42,8 +44,8 @@ type Witness interface {
 	Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *Answer
 }
 
-// Carrier answers a question with an envelope of another party, raw and unverified: the envelope is for this party, or for a third one. The rules of Host
-// hold.
+// Carrier answers a question with an envelope of another party, raw and unverified: the envelope is
+// for this party, or for a third one. The rules of Host hold.
 type Carrier interface {
 	Carry(ctx context.Context, from hotline.Party, q *Question) *Answer
 }
@@ -55,15 +57,16 @@ type Keeper interface {
 
 // Counted events. Of unauthenticated content only these counts remain.
 const (
-	EventUnauthenticated = "unauthenticated" // connection of a node that is in no directory in force
-	EventNoHello         = "no-hello"        // connection without a proper hello
-	EventMalformed       = "malformed"       // frame other than the one encoding of a question
-	EventTooLarge        = "too-large"       // frame or part over its bound
-	EventVersion         = "version"         // question of another protocol version
-	EventFlooded         = "flooded"         // peer's bucket was empty
-	EventCrowded         = "crowded"         // peer has too many deliveries at work
-	EventUnread          = "unread"          // stream cut or late before its end
-	EventBadAnswer       = "bad-answer"      // peer's answer is not in its one encoding
+	// connection of a node that is in no directory in force
+	EventUnauthenticated = "unauthenticated"
+	EventNoHello         = "no-hello"   // connection without a proper hello
+	EventMalformed       = "malformed"  // frame other than the one encoding of a question
+	EventTooLarge        = "too-large"  // frame or part over its bound
+	EventVersion         = "version"    // question of another protocol version
+	EventFlooded         = "flooded"    // peer's bucket was empty
+	EventCrowded         = "crowded"    // peer has too many deliveries at work
+	EventUnread          = "unread"     // stream cut or late before its end
+	EventBadAnswer       = "bad-answer" // peer's answer is not in its one encoding
 )
 
 // Dialer opens an authenticated connection to a node: TLS 1.3, ALPN, pinned to
@@ -90,10 +93,12 @@ type Config struct {
 	// Taking, if set, reports whether this node would receipt a statement now. While it does not,
 	// the peers see its paths as silent. It must not block.
 	Taking func() bool
-	// Changed, if set, is called when a path opens or closes, for Outbox.PathOpened and PathFailed. It must not block.
+	// Changed, if set, is called when a path opens or closes, for Outbox.PathOpened and PathFailed.
+	// It must not block.
 	Changed func(to hotline.Party, path int, up bool)
-	// Greeted, if set, receives each answer to this node's hello, with the round trip. The answer holds the peer's clock and the newest head of our
-	// log that the peer knows. Greeted must not block.
+	// Greeted, if set, receives each answer to this node's hello, with the round trip. The answer
+	// holds the peer's clock and the newest head of our log that the peer knows. Greeted must not
+	// block.
 	Greeted func(to hotline.Party, node string, a *Answer, roundTrip time.Duration)
 }
 
@@ -104,7 +109,8 @@ var (
 	ErrClosed = errors.New("line is closed")
 )
 
-// Line keeps connections to every node of every peer open and runs exchanges on them. It is safe for concurrent use.
+// Line keeps connections to every node of every peer open and runs exchanges on them. It is safe
+// for concurrent use.
 type Line struct {
 	cfg  Config
 	log  *slog.Logger
@@ -133,9 +139,10 @@ func New(cfg Config) *Line {
 	return l
 }
 
-// SetPeers replaces the list of peers, at most MaxPeers; our own party in the list is passed over. Connections to removed nodes, and to nodes with a
-// new key or address, are closed at once. New nodes are dialled; unchanged ones keep their connections. Paths are indexes into Nodes as given here:
-// if they change, the caller also calls Outbox.Configure.
+// SetPeers replaces the list of peers, at most MaxPeers; our own party in the list is passed over.
+// Connections to removed nodes, and to nodes with a new key or address, are closed at once. New
+// nodes are dialled; unchanged ones keep their connections. Paths are indexes into Nodes as given
+// here: if they change, the caller also calls Outbox.Configure.
 func (l *Line) SetPeers(list []Peer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -181,8 +188,9 @@ func (l *Line) setNodes(p *peer, nodes []hotline.Node) {
 	}
 }
 
-// Serve runs an accepted connection from a node whose key the caller has verified, and returns at its end. A node outside the list of peers, or with
-// another key than in its directory, is closed at once.
+// Serve runs an accepted connection from a node whose key the caller has verified, and returns at
+// its end. A node outside the list of peers, or with another key than in its directory, is closed
+// at once.
 func (l *Line) Serve(conn *quic.Conn, from hotline.Party, node string) {
 	l.mu.Lock()
 	t := l.find(from, node)
@@ -205,7 +213,8 @@ func (l *Line) Serve(conn *quic.Conn, from hotline.Party, node string) {
 	}
 }
 
-// shows reports whether the peer of conn has proved to hold key. The caller of Serve has checked this, but the directory may have changed since.
+// shows reports whether the peer of conn has proved to hold key. The caller of Serve has checked
+// this, but the directory may have changed since.
 func shows(conn *quic.Conn, key keys.Public) bool {
 	shown, err := keys.PeerKey(conn.ConnectionState().TLS)
 	return err == nil && shown == key
@@ -225,9 +234,10 @@ func (l *Line) find(party hotline.Party, node string) *path {
 	return nil
 }
 
-// Ask puts one question to the path-th node of a peer and returns the answer. It waits for a place among the exchanges with that node (FLASH has
-// places of its own), and gives up after hotline.LinkExchange. A hotline.Refusal means that the question breaks a bound. After any other error the
-// question's outcome at the peer is unknown.
+// Ask puts one question to the path-th node of a peer and returns the answer. It waits for a place
+// among the exchanges with that node (FLASH has places of its own), and gives up after
+// hotline.LinkExchange. A hotline.Refusal means that the question breaks a bound. After any other
+// error the question's outcome at the peer is unknown.
 func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, q *Question) (*Answer, error) {
 	out := *q
 	out.Flash = flash

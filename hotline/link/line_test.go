@@ -28,7 +28,8 @@ func pair(t testing.TB) (a, b *station) {
 	return a, b
 }
 
-// Promise: a delivery reaches the asked party with its three parts unchanged, and the answer returns with that party's clock.
+// Promise: a delivery reaches the asked party with its three parts unchanged, and the answer
+// returns with that party's clock.
 func TestDeliveryAndAnswer(t *testing.T) {
 	a, b := pair(t)
 	b.onDeliver(func(_ context.Context, from hotline.Party, d *Delivery) *Answer {
@@ -59,7 +60,8 @@ func TestDeliveryAndAnswer(t *testing.T) {
 	}
 }
 
-// Promise: every exchange frees its stream. An unread stream would block this test after hotline.LinkStreams exchanges.
+// Promise: every exchange frees its stream. An unread stream would block this test after
+// hotline.LinkStreams exchanges.
 func TestManyExchangesOnOneConnection(t *testing.T) {
 	a, b := pair(t)
 	b.onDeliver(func(_ context.Context, _ hotline.Party, d *Delivery) *Answer { return &Answer{Receipt: d.Statement} })
@@ -104,8 +106,8 @@ func framed(content string) []byte {
 	return frame
 }
 
-// Promise: a bad frame ends only its own stream, with a code and a counted event. The next good frame passes on the same connection (CVE-2020-26257
-// and CVE-2025-30355 were the opposite).
+// Promise: a bad frame ends only its own stream, with a code and a counted event. The next good
+// frame passes on the same connection (CVE-2020-26257 and CVE-2025-30355 were the opposite).
 func TestBadFramesHurtOnlyThemselves(t *testing.T) {
 	a, b := pair(t)
 	good, err := EncodeQuestion(delivery("good"))
@@ -175,7 +177,8 @@ func TestCutStreamIsCountedAndForgotten(t *testing.T) {
 	mustReceipt(t, a, "XB", "next", "receipt")
 }
 
-// Promise: an answer that cannot be decoded is an error of its exchange and is counted. The connection stays open.
+// Promise: an answer that cannot be decoded is an error of its exchange and is counted. The
+// connection stays open.
 func TestUnreadableAnswer(t *testing.T) {
 	a := newStation(t, "XA", "XA-1", "127.0.0.1:0", 1)
 	b := newStation(t, "XB", "XB-1", "127.0.0.1:0", 1)
@@ -262,7 +265,8 @@ func TestGivenUpQuestionFreesItsPlaces(t *testing.T) {
 	mustReceipt(t, a, "XB", "next", "next")
 }
 
-// Promise: if this node's answer is missing or breaks a bound, the peer receives CodeInternal at once.
+// Promise: if this node's answer is missing or breaks a bound, the peer receives CodeInternal at
+// once.
 func TestOwnFaultyAnswerBecomesInternal(t *testing.T) {
 	a, b := pair(t)
 	b.onDeliver(func(context.Context, hotline.Party, *Delivery) *Answer {
@@ -308,7 +312,8 @@ func TestAcceptedConnectionCarriesQuestionsBothWays(t *testing.T) {
 	mustReceipt(t, b, "XA", "back", "receipt")
 }
 
-// Promise: a party without a directory in force is disconnected at once, in both directions, and cannot connect again.
+// Promise: a party without a directory in force is disconnected at once, in both directions, and
+// cannot connect again.
 func TestRemovedPeerIsClosed(t *testing.T) {
 	a, b := pair(t)
 	conn := a.conn(b.node)
@@ -460,8 +465,8 @@ func TestAskRefusesWhatBreaksABound(t *testing.T) {
 	}
 }
 
-// Promise: the shown reason of a closed path is printable, bounded, and free of the peer's own text. Officers read the reason, and invalid UTF-8
-// would make the whole status unreadable.
+// Promise: the shown reason of a closed path is printable, bounded, and free of the peer's own
+// text. Officers read the reason, and invalid UTF-8 would make the whole status unreadable.
 func TestLastErrorIsFitToBeShown(t *testing.T) {
 	a := newStation(t, "XA", "XA-1", "127.0.0.1:0", 1)
 	path := newPath(newPeer(a.line, "XB"), hotline.Node{Name: "XB-1"})

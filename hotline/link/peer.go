@@ -15,7 +15,8 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// peer is one other party with its connections and bounds. No peer can use up another peer's places.
+// peer is one other party with its connections and bounds. No peer can use up another peer's
+// places.
 type peer struct {
 	line    *Line
 	party   hotline.Party
@@ -68,15 +69,16 @@ func (p *peer) pause(ctx context.Context) {
 	}
 }
 
-// path is one node of a peer, with at most one dialled and one accepted connection. Each connection carries questions in both directions, so one side
-// that can dial is enough.
+// path is one node of a peer, with at most one dialled and one accepted connection. Each connection
+// carries questions in both directions, so one side that can dial is enough.
 type path struct {
 	peer *peer
 	node hotline.Node
 	ctx  context.Context // ends when the node is no longer in the directory, or with the Line
 	stop context.CancelCauseFunc
 
-	// Our questions in flight. Each node has its own places: a silent node takes none from the others.
+	// Our questions in flight. Each node has its own places: a silent node takes none from the
+	// others.
 	ordinary chan struct{}
 	flash    chan struct{}
 
@@ -109,7 +111,8 @@ func (t *path) enter(ctx context.Context, flash bool) (leave func(), err error) 
 	}
 }
 
-// usable returns a connection on which the peer has accepted our hello, or nil. second demands a connection of ALPN2. line.mu is held.
+// usable returns a connection on which the peer has accepted our hello, or nil. second demands a
+// connection of ALPN2. line.mu is held.
 func (t *path) usable(second bool) *quic.Conn {
 	for _, c := range []*circuit{t.dialled, t.accepted} {
 		if c != nil && c.ready && c.conn.Context().Err() == nil && (!second || c.carries()) {
@@ -119,8 +122,9 @@ func (t *path) usable(second bool) *quic.Conn {
 	return nil
 }
 
-// dialLoop keeps a connection to the node open until the path ends. The wait between tries doubles up to hotline.LinkRedialMax, with jitter, and
-// starts again from redialFirst after a connection longer than HelloInterval.
+// dialLoop keeps a connection to the node open until the path ends. The wait between tries doubles
+// up to hotline.LinkRedialMax, with jitter, and starts again from redialFirst after a connection
+// longer than HelloInterval.
 func (t *path) dialLoop() {
 	defer t.stop(nil)
 	wait := redialFirst
@@ -162,7 +166,8 @@ func (t *path) failed(err error) {
 	l.log.Debug("connection ended", "peer", t.peer.party, "node", t.node.Name, "err", err)
 }
 
-// attach makes c the path's connection of its direction and closes an older one: the node has restarted or dialled twice.
+// attach makes c the path's connection of its direction and closes an older one: the node has
+// restarted or dialled twice.
 func (t *path) attach(c *circuit) {
 	l := t.peer.line
 	l.mu.Lock()
@@ -182,7 +187,8 @@ func (t *path) place(c *circuit) **circuit {
 	return &t.dialled
 }
 
-// settle records that c became ready or ended, and calls Changed if the path opened or closed with it.
+// settle records that c became ready or ended, and calls Changed if the path opened or closed with
+// it.
 func (t *path) settle(c *circuit, ready bool) {
 	l := t.peer.line
 	l.mu.Lock()
@@ -214,9 +220,10 @@ type State string
 
 // The states of a path.
 const (
-	StateDown   State = "down"   // no connection
-	StateSilent State = "silent" // a connection, but hellos go unanswered, or the node takes no statements
-	StateUp     State = "up"     // a connection, and hellos are answered
+	StateDown State = "down" // no connection
+	// a connection, but hellos go unanswered, or the node takes no statements
+	StateSilent State = "silent"
+	StateUp     State = "up" // a connection, and hellos are answered
 )
 
 // NodeStatus is the state of the path to one node.

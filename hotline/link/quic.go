@@ -21,9 +21,11 @@ const ALPN2 = "hotline-link/2"
 
 // Codes that close a connection (QUIC application errors, SPEC §9.3).
 const (
-	CloseEnd        quic.ApplicationErrorCode = 0 // the process ends: dial again later
-	CloseRemoved    quic.ApplicationErrorCode = 1 // the directory in force no longer holds this node, key or address
-	CloseNoHello    quic.ApplicationErrorCode = 2 // the first question was no valid hello, or none came in time
+	CloseEnd quic.ApplicationErrorCode = 0 // the process ends: dial again later
+	// the directory in force no longer holds this node, key or address
+	CloseRemoved quic.ApplicationErrorCode = 1
+	// the first question was no valid hello, or none came in time
+	CloseNoHello    quic.ApplicationErrorCode = 2
 	CloseRefused    quic.ApplicationErrorCode = 3 // our hello was refused
 	CloseSuperseded quic.ApplicationErrorCode = 4 // the same node opened a newer connection
 	CloseVersion    quic.ApplicationErrorCode = 5 // the hello is of another protocol version
@@ -44,7 +46,8 @@ const (
 	urgencyFile     = 7 // pieces of files
 )
 
-// setPriority sends FLASH, hellos and the answers to them before all other streams of the connection.
+// setPriority sends FLASH, hellos and the answers to them before all other streams of the
+// connection.
 func setPriority(s *quic.Stream, urgent bool) {
 	if urgent {
 		s.SetPriority(urgencyFlash, true)
@@ -53,12 +56,14 @@ func setPriority(s *quic.Stream, urgent bool) {
 	}
 }
 
-// QUICConfig returns the QUIC configuration for connections between parties, without 0-RTT. A node that serves other protocols on the same socket may
-// raise the bounds of streams and windows, but must keep the idle time.
+// QUICConfig returns the QUIC configuration for connections between parties, without 0-RTT. A node
+// that serves other protocols on the same socket may raise the bounds of streams and windows, but
+// must keep the idle time.
 func QUICConfig() *quic.Config {
 	return &quic.Config{
-		InitialPacketSize:              1200, // fits every path (RFC 9000 §14)
-		DisablePathMTUDiscovery:        true, // larger packets would be lost if a path narrows later
+		InitialPacketSize: 1200, // fits every path (RFC 9000 §14)
+		// larger packets would be lost if a path narrows later
+		DisablePathMTUDiscovery:        true,
 		HandshakeIdleTimeout:           5 * time.Second,
 		MaxIdleTimeout:                 hotline.LinkIdle,
 		KeepAlivePeriod:                hotline.LinkKeepAlive,
@@ -80,8 +85,9 @@ const (
 // errUnread means that a stream ended before a whole frame: no answer is possible.
 var errUnread = errors.New("stream was cut or timed out before its end")
 
-// readFrame returns the bytes of s up to its end, since only a stream read to its end is freed. After hotline.MaxFrame bytes it cuts the stream. It
-// begins with memory for a frame of the usual size.
+// readFrame returns the bytes of s up to its end, since only a stream read to its end is freed.
+// After hotline.MaxFrame bytes it cuts the stream. It begins with memory for a frame of the usual
+// size.
 func readFrame(s *quic.Stream, usual int) ([]byte, error) {
 	var frame bytes.Buffer
 	frame.Grow(usual + bytes.MinRead)
@@ -96,7 +102,8 @@ func readFrame(s *quic.Stream, usual int) ([]byte, error) {
 	return frame.Bytes(), nil
 }
 
-// writeFrame writes the frame of this direction and ends the direction. TryWriteAll queues the whole frame, so its last packet also carries the end.
+// writeFrame writes the frame of this direction and ends the direction. TryWriteAll queues the
+// whole frame, so its last packet also carries the end.
 func writeFrame(s *quic.Stream, frame []byte) error {
 	err := s.TryWriteAll(frame)
 	if errors.Is(err, quic.ErrWouldBlock) {
@@ -109,7 +116,8 @@ func writeFrame(s *quic.Stream, frame []byte) error {
 	return s.Close()
 }
 
-// exchange sends one question on a new stream of conn and returns the answer, within hotline.LinkExchange and ctx.
+// exchange sends one question on a new stream of conn and returns the answer, within
+// hotline.LinkExchange and ctx.
 func exchange(ctx context.Context, conn *quic.Conn, frame []byte, urgent bool) (*Answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, hotline.LinkExchange)
 	defer cancel()
@@ -148,7 +156,8 @@ func exchange(ctx context.Context, conn *quic.Conn, frame []byte, urgent bool) (
 	return a, nil
 }
 
-// explain returns the meaning of a peer's close code. It never repeats the peer's own text, which may hold anything.
+// explain returns the meaning of a peer's close code. It never repeats the peer's own text, which
+// may hold anything.
 func explain(err error) error {
 	var transport *quic.TransportError
 	if errors.As(err, &transport) && transport.Remote {

@@ -17,8 +17,9 @@ type Item struct {
 	ID         hotline.ID
 	Precedence hotline.Precedence
 	Index      uint64 // index of the own entry; only for the caller
-	// Turn, if not 0, selects the path of the first try: path 1 for turn 1, and so on around the paths. Line tests use it to test every node of the
-	// peer, not only its leader (SPEC §6.12). An avoided path is replaced.
+	// Turn, if not 0, selects the path of the first try: path 1 for turn 1, and so on around the
+	// paths. Line tests use it to test every node of the peer, not only its leader (SPEC §6.12). An
+	// avoided path is replaced.
 	Turn uint64
 }
 
@@ -35,23 +36,25 @@ type Outcome uint8
 
 // The outcomes, each with the next step of the Outbox (SPEC §9.6).
 const (
-	// Failed: no readable answer. The next path is tried after RetryFirst, doubling, but no later than the next-path wait after the beginning of this
-	// try.
+	// Failed: no readable answer. The next path is tried after RetryFirst, doubling, but no later
+	// than the next-path wait after the beginning of this try.
 	Failed Outcome = iota + 1
-	// Receipted: a receipt came. The item stays until Settle. Without Settle within SettleWait the receipt is requested again.
+	// Receipted: a receipt came. The item stays until Settle. Without Settle within SettleWait the
+	// receipt is requested again.
 	Receipted
-	// Needed: the peer lacked documents, and the caller has sent them. The same path is tried again at once, up to NeedAtOnce times, and then as
-	// after Refused.
+	// Needed: the peer lacked documents, and the caller has sent them. The same path is tried again
+	// at once, up to NeedAtOnce times, and then as after Refused.
 	Needed
-	// Busy: the peer is at a bound or has no leader. The next try follows after BusyFirst, doubling up to BusyMax or the next-path wait, the shorter
-	// of the two.
+	// Busy: the peer is at a bound or has no leader. The next try follows after BusyFirst, doubling
+	// up to BusyMax or the next-path wait, the shorter of the two.
 	Busy
-	// Refused: any other code. The next try follows after the next-path wait, doubling up to RetryMax: the cause may lie in one node or may be
-	// removed later, so haste does not help.
+	// Refused: any other code. The next try follows after the next-path wait, doubling up to
+	// RetryMax: the cause may lie in one node or may be removed later, so haste does not help.
 	Refused
 )
 
-// OutcomeOf returns the outcome for a result of Line.Ask. Before reporting Needed to the Outbox, the caller must send the missing documents.
+// OutcomeOf returns the outcome for a result of Line.Ask. Before reporting Needed to the Outbox,
+// the caller must send the missing documents.
 func OutcomeOf(a *Answer, err error) Outcome {
 	switch {
 	case err != nil || a == nil:
@@ -75,16 +78,18 @@ type parcel struct {
 	path    int
 	started hotline.Time // beginning of the current round of tries
 	asked   uint64       // paths tried in this round, one bit each
-	due     hotline.Time // in waiting: time of the next try; in flying: time to ask another node or to end the round
-	fails   int
-	needs   int
-	last    Outcome
-	again   bool // the next try goes by the same path
-	in      *queue
-	pos     int
+	// in waiting: time of the next try; in flying: time to ask another node or to end the round
+	due   hotline.Time
+	fails int
+	needs int
+	last  Outcome
+	again bool // the next try goes by the same path
+	in    *queue
+	pos   int
 }
 
-// lane holds the items of one precedence. New and repeated items take turns: neither many new statements nor many refused ones can block the others.
+// lane holds the items of one precedence. New and repeated items take turns: neither many new
+// statements nor many refused ones can block the others.
 type lane struct {
 	share   int
 	fresh   queue // never tried, by sequence
@@ -93,12 +98,14 @@ type lane struct {
 	turn    bool  // the next place is for an item of waiting
 }
 
-// Outbox decides the time and the path of each delivery to one peer. It holds at most hotline.MaxOutbox items, hotline.FlashReserve of them only for
-// FLASH. Items of one precedence go in order of sequence, but an item that must be repeated does not delay the next. Outbox is not safe for
-// concurrent use.
+// Outbox decides the time and the path of each delivery to one peer. It holds at most
+// hotline.MaxOutbox items, hotline.FlashReserve of them only for FLASH. Items of one precedence go
+// in order of sequence, but an item that must be repeated does not delay the next. Outbox is not
+// safe for concurrent use.
 //
-// Tries go in rounds. While the first node of a round is silent, the other nodes are asked as well, each once; the first answer counts. A round
-// without an answer ends after the terms' next-path wait.
+// Tries go in rounds. While the first node of a round is silent, the other nodes are asked as well,
+// each once; the first answer counts. A round without an answer ends after the terms' next-path
+// wait.
 //
 // All times come from the caller's clock. If the clock steps back, the waits move with it.
 type Outbox struct {
@@ -108,9 +115,10 @@ type Outbox struct {
 	nextPath hotline.Durations
 	avoid    []hotline.Time // by path: end of the time in which other paths are preferred
 	calm     []hotline.Time // by path: end of the time in which its return hurries no item
-	first    int            // path for first tries: set by Prefer, else the path of the last receipt
-	usual    hotline.Time   // smoothed time from a try to its receipt, at most UsualMax
-	now      hotline.Time
+	// path for first tries: set by Prefer, else the path of the last receipt
+	first int
+	usual hotline.Time // smoothed time from a try to its receipt, at most UsualMax
+	now   hotline.Time
 }
 
 // NewOutbox returns an empty Outbox under these terms, for a peer with paths nodes (at least 1).
@@ -126,7 +134,8 @@ func NewOutbox(terms hotline.Terms, paths int) *Outbox {
 	return o
 }
 
-// Configure changes the terms and the number of the peer's nodes. Tries in flight keep their old waits.
+// Configure changes the terms and the number of the peer's nodes. Tries in flight keep their old
+// waits.
 func (o *Outbox) Configure(terms hotline.Terms, paths int) {
 	paths = max(paths, 1)
 	o.nextPath = terms.NextPath
@@ -135,8 +144,8 @@ func (o *Outbox) Configure(terms hotline.Terms, paths int) {
 	}
 }
 
-// Add puts an item into the Outbox; an item that is there already changes nothing. A full Outbox gives CodeBusy: the ledger still holds the
-// statement, and the caller adds it later.
+// Add puts an item into the Outbox; an item that is there already changes nothing. A full Outbox
+// gives CodeBusy: the ledger still holds the statement, and the caller adds it later.
 func (o *Outbox) Add(it Item) error {
 	if it.Precedence < hotline.Flash || it.Precedence > hotline.Routine {
 		return hotline.Refuse(hotline.CodeHeader, "precedence %d", it.Precedence)
@@ -157,8 +166,9 @@ func (o *Outbox) Add(it Item) error {
 	return nil
 }
 
-// Next returns the attempts to make now, FLASH first. An item is in flight until Answered or until the terms' next-path wait is over. If its node is
-// silent, Next returns the item again for another node.
+// Next returns the attempts to make now, FLASH first. An item is in flight until Answered or until
+// the terms' next-path wait is over. If its node is silent, Next returns the item again for another
+// node.
 func (o *Outbox) Next(now hotline.Time) []Attempt {
 	o.sync(now)
 	var out []Attempt
@@ -176,7 +186,8 @@ func (o *Outbox) Next(now hotline.Time) []Attempt {
 	return out
 }
 
-// Wake returns the time at which to call Next again, now or later. ok is false if only an answer or a new item can bring work.
+// Wake returns the time at which to call Next again, now or later. ok is false if only an answer or
+// a new item can bring work.
 func (o *Outbox) Wake(now hotline.Time) (at hotline.Time, ok bool) {
 	o.sync(now)
 	earlier := func(t hotline.Time) {
@@ -202,7 +213,8 @@ func (o *Outbox) Wake(now hotline.Time) (at hotline.Time, ok bool) {
 	return max(at, now), ok
 }
 
-// Answered records the outcome of an attempt. For an attempt that was replaced or given up, only a receipt counts.
+// Answered records the outcome of an attempt. For an attempt that was replaced or given up, only a
+// receipt counts.
 func (o *Outbox) Answered(a Attempt, outcome Outcome, now hotline.Time) {
 	o.sync(now)
 	p := o.items[a.ID]
@@ -242,7 +254,8 @@ func (o *Outbox) Answered(a Attempt, outcome Outcome, now hotline.Time) {
 	}
 }
 
-// Prefer sets the path of first tries, unless the path is avoided. The caller prefers the peer's leader.
+// Prefer sets the path of first tries, unless the path is avoided. The caller prefers the peer's
+// leader.
 func (o *Outbox) Prefer(path int, now hotline.Time) {
 	o.sync(now)
 	if path >= 0 && path < len(o.avoid) && o.avoid[path] <= now {
@@ -275,8 +288,8 @@ func (o *Outbox) InFlight() int {
 	return n
 }
 
-// PathFailed records a lost connection to a node, and avoids the path for PathPenalty. Items in flight on the path move to another path: at once at
-// their first failure.
+// PathFailed records a lost connection to a node, and avoids the path for PathPenalty. Items in
+// flight on the path move to another path: at once at their first failure.
 func (o *Outbox) PathFailed(path int, now hotline.Time) {
 	o.sync(now)
 	if path < 0 || path >= len(o.avoid) {
@@ -304,8 +317,8 @@ func (o *Outbox) PathFailed(path int, now hotline.Time) {
 	}
 }
 
-// PathOpened records that a node is reachable again. Failed items are due at once, but only once in PathPenalty: an unstable connection must not
-// cause more tries.
+// PathOpened records that a node is reachable again. Failed items are due at once, but only once in
+// PathPenalty: an unstable connection must not cause more tries.
 func (o *Outbox) PathOpened(path int, now hotline.Time) {
 	o.sync(now)
 	if path < 0 || path >= len(o.avoid) {
@@ -346,8 +359,8 @@ func (o *Outbox) sync(now hotline.Time) {
 	o.now = now
 }
 
-// besides appends to out a try by another node for each item with a silent node. Items without an answer at the end of their round go back to
-// waiting.
+// besides appends to out a try by another node for each item with a silent node. Items without an
+// answer at the end of their round go back to waiting.
 func (o *Outbox) besides(l *lane, out []Attempt) []Attempt {
 	for l.flying.Len() > 0 && l.flying.list[0].due <= o.now {
 		p := l.flying.list[0]
@@ -389,7 +402,8 @@ func (o *Outbox) wait(p *parcel, due hotline.Time) {
 	o.lane(p).waiting.put(p)
 }
 
-// atLatest returns due, or the end of the last round's next-path wait if the wait ends earlier. The terms promise this limit.
+// atLatest returns due, or the end of the last round's next-path wait if the wait ends earlier. The
+// terms promise this limit.
 func (o *Outbox) atLatest(p *parcel, now, due hotline.Time) hotline.Time {
 	return min(due, max(now, p.started+o.term(p)))
 }
@@ -414,8 +428,9 @@ func (o *Outbox) launch(l *lane, p *parcel) Attempt {
 	return o.send(l, p, path)
 }
 
-// send returns a try by a path. If the node stays silent, the next node is asked after SilentFirst or twice the usual time of a receipt, the longer
-// of the two; each further node after twice the wait before.
+// send returns a try by a path. If the node stays silent, the next node is asked after SilentFirst
+// or twice the usual time of a receipt, the longer of the two; each further node after twice the
+// wait before.
 func (o *Outbox) send(l *lane, p *parcel, path int) Attempt {
 	wait := max(millis(SilentFirst), 2*o.usual) << bits.OnesCount64(p.asked)
 	p.path, p.due, p.asked = path, p.started+o.term(p), p.asked|1<<path
@@ -427,7 +442,8 @@ func (o *Outbox) send(l *lane, p *parcel, path int) Attempt {
 	return Attempt{Item: p.Item, Path: p.path, Try: p.try, sent: o.now}
 }
 
-// pathAfter returns the next path in rotation that is not avoided, possibly path itself. If all paths are avoided, it returns the next path.
+// pathAfter returns the next path in rotation that is not avoided, possibly path itself. If all
+// paths are avoided, it returns the next path.
 func (o *Outbox) pathAfter(path int) int {
 	n := len(o.avoid)
 	for i := 1; i <= n; i++ {
@@ -455,8 +471,9 @@ func (l *lane) pick(now hotline.Time) *parcel {
 	return p
 }
 
-// backoff returns the wait before the next try: first, doubled for every failure up to limit, less a jitter of up to a quarter. The jitter depends on
-// the id and the number of failures: two peers do not retry in step, and tests can predict it.
+// backoff returns the wait before the next try: first, doubled for every failure up to limit, less
+// a jitter of up to a quarter. The jitter depends on the id and the number of failures: two peers
+// do not retry in step, and tests can predict it.
 func (p *parcel) backoff(first, limit hotline.Time) hotline.Time {
 	pause := limit
 	if p.fails < 24 {

@@ -36,7 +36,8 @@ func mustAdd(t interface{ Fatal(...any) }, o *Outbox, items ...Item) {
 	}
 }
 
-// Promise: items with a Turn go by every path in order, skip an avoided path, and leave the path of other items unchanged.
+// Promise: items with a Turn go by every path in order, skip an avoided path, and leave the path of
+// other items unchanged.
 func TestTurnsGoRound(t *testing.T) {
 	o := NewOutbox(crisis(t), 3)
 	o.Prefer(2, 0)
@@ -62,7 +63,8 @@ func TestTurnsGoRound(t *testing.T) {
 	}
 }
 
-// Promise: a failed try is repeated soon by another path, with growing waits, but never later than the next-path wait after its beginning.
+// Promise: a failed try is repeated soon by another path, with growing waits, but never later than
+// the next-path wait after its beginning.
 func TestFailureBacksOffWithinTheTerm(t *testing.T) {
 	terms := crisis(t)
 	for p := hotline.Flash; p <= hotline.Routine; p++ {
@@ -92,7 +94,8 @@ func TestFailureBacksOffWithinTheTerm(t *testing.T) {
 	}
 }
 
-// Promise: after each outcome the waits in milliseconds are these, for one FLASH and one ROUTINE item under the crisis terms.
+// Promise: after each outcome the waits in milliseconds are these, for one FLASH and one ROUTINE
+// item under the crisis terms.
 func TestPaceOfOutcomes(t *testing.T) {
 	const golden = `
 FLASH     failed    500 1000 2000 4000 8000 10000 10000 10000
@@ -153,7 +156,8 @@ func TestJitterIsBoundedAndForetellable(t *testing.T) {
 	})
 }
 
-// Promise: FLASH leaves first, each precedence has its own share of places, and within a precedence statements leave in the order of their sequence.
+// Promise: FLASH leaves first, each precedence has its own share of places, and within a precedence
+// statements leave in the order of their sequence.
 func TestLanes(t *testing.T) {
 	o := NewOutbox(crisis(t), 1)
 	n := uint64(0)
@@ -185,7 +189,8 @@ func TestLanes(t *testing.T) {
 	}
 }
 
-// Promise: items that the peer never accepts do not delay others, even ten times as many as there are places.
+// Promise: items that the peer never accepts do not delay others, even ten times as many as there
+// are places.
 func TestPoisonDoesNotBlock(t *testing.T) {
 	o := NewOutbox(crisis(t), 2)
 	const poison = 10 * hotline.FlashInFlight
@@ -242,7 +247,8 @@ func TestNewItemsDoNotStarveOldOnes(t *testing.T) {
 	}
 }
 
-// Promise: the Outbox holds an item once, and a bounded number of items, with a part for FLASH alone.
+// Promise: the Outbox holds an item once, and a bounded number of items, with a part for FLASH
+// alone.
 func TestOutboxIsBounded(t *testing.T) {
 	o := NewOutbox(crisis(t), 1)
 	const ordinary = hotline.MaxOutbox - hotline.FlashReserve
@@ -269,7 +275,8 @@ func TestOutboxIsBounded(t *testing.T) {
 	}
 }
 
-// Promise: after a try was given up, its late receipt still counts, and its late failure does not disturb the newer try.
+// Promise: after a try was given up, its late receipt still counts, and its late failure does not
+// disturb the newer try.
 func TestLateAnswers(t *testing.T) {
 	terms := crisis(t)
 	wait := hotline.Time(terms.NextPath.At(hotline.Flash))
@@ -298,7 +305,8 @@ func TestLateAnswers(t *testing.T) {
 	}
 }
 
-// Promise: when a connection is lost, its statements in flight go by another path at once; when it returns, failed statements are due at once.
+// Promise: when a connection is lost, its statements in flight go by another path at once; when it
+// returns, failed statements are due at once.
 func TestPathsComeAndGo(t *testing.T) {
 	o := NewOutbox(crisis(t), 2)
 	mustAdd(t, o, item(1, hotline.Routine), item(2, hotline.Routine))
@@ -327,7 +335,8 @@ func TestPathsComeAndGo(t *testing.T) {
 	}
 }
 
-// Promise: first tries go by the path of the last receipt. After a receipt, waits begin from the shortest again.
+// Promise: first tries go by the path of the last receipt. After a receipt, waits begin from the
+// shortest again.
 func TestWhatWorkedIsTriedFirst(t *testing.T) {
 	o := NewOutbox(crisis(t), 3)
 	it := item(1, hotline.Routine)
@@ -358,7 +367,8 @@ func TestWhatWorkedIsTriedFirst(t *testing.T) {
 	}
 }
 
-// Promise: first tries go to the peer's leader unless its path has just failed. An impossible path changes nothing.
+// Promise: first tries go to the peer's leader unless its path has just failed. An impossible path
+// changes nothing.
 func TestFirstTriesGoToTheLeader(t *testing.T) {
 	o := NewOutbox(crisis(t), 3)
 	now := hotline.Time(1_000)
@@ -552,14 +562,15 @@ func (m *outboxModel) untilWake(t *rapid.T) {
 	}
 	m.now = at
 	if got := m.send(t); len(got) == 0 {
-		if next, ok := m.o.Wake(m.now); ok && next <= m.now { // the other nodes have been lost since
+		if next, ok := m.o.Wake(m.now); ok && next <= m.now {
+			// the other nodes have been lost since
 			t.Fatal("nothing to do at Wake")
 		}
 	}
 }
 
-// Promises under every order of events: no item is in flight twice to one node, no lane exceeds its share, FLASH goes first, Wake is exact, and in
-// the end every item is offered and settled.
+// Promises under every order of events: no item is in flight twice to one node, no lane exceeds its
+// share, FLASH goes first, Wake is exact, and in the end every item is offered and settled.
 func TestOutboxUnderRandomEvents(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := &outboxModel{terms: crisis(t), paths: rapid.IntRange(1, 5).Draw(t, "paths"), now: 1_000_000,

@@ -6,8 +6,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: while a node is silent, the others are asked soon as well, each once and with growing waits; the first answer counts. An absent party gets
-// no more questions in each next-path wait than it has nodes.
+// Promise: while a node is silent, the others are asked soon as well, each once and with growing
+// waits; the first answer counts. An absent party gets no more questions in each next-path wait
+// than it has nodes.
 func TestSilentNodeIsNotWaitedFor(t *testing.T) {
 	terms := crisis(t)
 	for p := hotline.Flash; p <= hotline.Routine; p++ {
@@ -34,8 +35,8 @@ func TestSilentNodeIsNotWaitedFor(t *testing.T) {
 	}
 }
 
-// Promise: an absent party causes no storm. One FLASH is tried at most once by each path in a next-path wait, and without a connection once in each
-// next-path wait.
+// Promise: an absent party causes no storm. One FLASH is tried at most once by each path in a
+// next-path wait, and without a connection once in each next-path wait.
 func TestAbsentPartyCausesNoStorm(t *testing.T) {
 	const paths = 3
 	terms := crisis(t)
@@ -76,7 +77,8 @@ func TestAbsentPartyCausesNoStorm(t *testing.T) {
 	}
 }
 
-// Promise: a peer that answers slowly is not asked more often, so an overloaded peer gets no more work.
+// Promise: a peer that answers slowly is not asked more often, so an overloaded peer gets no more
+// work.
 func TestSlowPeerIsNotAskedTwice(t *testing.T) {
 	o := NewOutbox(crisis(t), 3)
 	now, tries := hotline.Time(1), 0

@@ -200,7 +200,8 @@ func (s *station) peer(others ...*station) {
 	s.line.SetPeers(list)
 }
 
-// join makes two stations peers and waits until both connections have accepted hellos in both directions.
+// join makes two stations peers and waits until both connections have accepted hellos in both
+// directions.
 func join(t testing.TB, a, b *station) {
 	t.Helper()
 	a.trust(b)

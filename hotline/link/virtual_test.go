@@ -49,7 +49,8 @@ func (s *station) isUp(party hotline.Party) bool {
 	return s.up[party][0]
 }
 
-// Promise: a connection that opens and is refused again and again is dialled with growing waits, even if one side accepts it each time.
+// Promise: a connection that opens and is refused again and again is dialled with growing waits,
+// even if one side accepts it each time.
 func TestFlappingIsPaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &router{}
@@ -87,8 +88,8 @@ func TestQuietConnectionStaysOpen(t *testing.T) {
 	})
 }
 
-// Promise: a dead network is noticed within hotline.LinkIdle of the last packet. The line opens soon after the network returns, even after a long
-// time.
+// Promise: a dead network is noticed within hotline.LinkIdle of the last packet. The line opens
+// soon after the network returns, even after a long time.
 func TestCutNetworkIsNoticedAndHealed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, _, net := virtualPair(t)
@@ -111,7 +112,8 @@ func TestCutNetworkIsNoticedAndHealed(t *testing.T) {
 	})
 }
 
-// Promise: an open path shows no error, even if this side cannot dial the node: people would search for a fault in a working line.
+// Promise: an open path shows no error, even if this side cannot dial the node: people would search
+// for a fault in a working line.
 func TestPathThatIsUpHasNoError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &router{}
@@ -151,8 +153,8 @@ func TestRedialIsPaced(t *testing.T) {
 	})
 }
 
-// Promise: a connected peer that answers nothing is silent, not down. A question to it ends after hotline.LinkExchange, and the line is up as soon as
-// the peer answers again.
+// Promise: a connected peer that answers nothing is silent, not down. A question to it ends after
+// hotline.LinkExchange, and the line is up as soon as the peer answers again.
 func TestStuckPeerIsSilent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b, _ := virtualPair(t)
@@ -244,7 +246,8 @@ func TestBusyHelloKeepsTheConnection(t *testing.T) {
 	})
 }
 
-// Promise: the round trip of a hello excludes the time in which this node makes the hello. Otherwise the peer's clock would seem wrong.
+// Promise: the round trip of a hello excludes the time in which this node makes the hello.
+// Otherwise the peer's clock would seem wrong.
 func TestRoundTripLeavesOutTheGreeting(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, _, _ := virtualPair(t)
@@ -260,7 +263,8 @@ func TestRoundTripLeavesOutTheGreeting(t *testing.T) {
 	})
 }
 
-// polite returns a station of XB and a connection from XA, on which XA has answered XB's hello and sent none of its own.
+// polite returns a station of XB and a connection from XA, on which XA has answered XB's hello and
+// sent none of its own.
 func polite(t *testing.T) (b *station, conn *quic.Conn) {
 	t.Helper()
 	r := &router{}
@@ -286,7 +290,8 @@ func polite(t *testing.T) (b *station, conn *quic.Conn) {
 	return b, conn
 }
 
-// Promise: a connection without a hello from the peer closes after hotline.LinkExchange, even if the peer answers our hello.
+// Promise: a connection without a hello from the peer closes after hotline.LinkExchange, even if
+// the peer answers our hello.
 func TestNoHelloInTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b, conn := polite(t)
@@ -321,7 +326,8 @@ func TestSlowHelloEndsInTime(t *testing.T) {
 	})
 }
 
-// Promise: a flood is read at a bounded multiple of the peer's rate, and streams above the rate are answered busy.
+// Promise: a flood is read at a bounded multiple of the peer's rate, and streams above the rate are
+// answered busy.
 func TestFloodIsSlowed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b, _ := virtualPair(t)
@@ -389,8 +395,8 @@ func sender(ctx context.Context, s *station, to hotline.Party, o *Outbox, change
 	}
 }
 
-// Promise: if a node of the peer is lost in the middle, every outstanding statement arrives by the others and gets its receipt, FLASH within its
-// next-path wait.
+// Promise: if a node of the peer is lost in the middle, every outstanding statement arrives by the
+// others and gets its receipt, FLASH within its next-path wait.
 func TestEverythingArrivesWhenANodeIsLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		nets := []*router{{}, {}}
@@ -435,8 +441,9 @@ func TestEverythingArrivesWhenANodeIsLost(t *testing.T) {
 	})
 }
 
-// Promise: unanswered questions to one node take no place from another node. A FLASH given up on one path leaves by the next at once, even if the
-// next-path wait is shorter than hotline.LinkExchange.
+// Promise: unanswered questions to one node take no place from another node. A FLASH given up on
+// one path leaves by the next at once, even if the next-path wait is shorter than
+// hotline.LinkExchange.
 func TestStuckNodeTakesNoPlaceFromAnother(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &router{}
@@ -494,7 +501,8 @@ func (n *narrow) SendPacket(p simnet.Packet) error {
 	return nil
 }
 
-// Promise: answers to FLASH and to hellos leave first. A narrow line full of routine statements delays no receipt of FLASH and does not look silent.
+// Promise: answers to FLASH and to hellos leave first. A narrow line full of routine statements
+// delays no receipt of FLASH and does not look silent.
 func TestFlashReceiptPassesRoutine(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		thin := newNarrow(t, net.IPv4(10, 0, 0, 1), 64<<10)

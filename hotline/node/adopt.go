@@ -9,8 +9,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// An officer's machine looks for an earlier adoption of a hit before the officer signs. Two officers may still sign for one hit in the same second, and
-// two cases would pass for two attacks. So the leader takes one adoption after the other.
+// An officer's machine looks for an earlier adoption of a hit before the officer signs. Two
+// officers may still sign for one hit in the same second, and two cases would pass for two attacks.
+// So the leader takes one adoption after the other.
 
 // keptAdoptions is the number of adoptions in the leader's memory. The log holds the older ones.
 const keptAdoptions = 64

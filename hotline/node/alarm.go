@@ -7,8 +7,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Step 8 of a notification: the ladder's rungs wake people. Each desk that watches any node gets a page event (watch.go). The leader logs and counts
-// the page, and sends it over the page channels (page.go).
+// Step 8 of a notification: the ladder's rungs wake people. Each desk that watches any node gets a
+// page event (watch.go). The leader logs and counts the page, and sends it over the page channels
+// (page.go).
 
 func (n *Node) alarm(e *ledger.Effect) {
 	n.pages.changed()

@@ -66,7 +66,8 @@ type fault struct {
 	values        string
 }
 
-// seriesIn returns the series that the fault changes. A node shows no figure about itself, so the labels depend on the leader.
+// seriesIn returns the series that the fault changes. A node shows no figure about itself, so the
+// labels depend on the leader.
 func (f fault) seriesIn(figures map[string]string) string {
 	for _, series := range slices.Sorted(maps.Keys(figures)) {
 		if strings.HasPrefix(series, f.series+"{") {
@@ -76,7 +77,8 @@ func (f fault) seriesIn(figures map[string]string) string {
 	return f.series
 }
 
-// day is a day in seconds. Times move on with the clock: ago writes one that stays the same span behind.
+// day is a day in seconds. Times move on with the clock: ago writes one that stays the same span
+// behind.
 const day = 24 * 3600
 
 func ago(seconds float64) string { return values(-seconds, alertStep.Seconds()) }
@@ -111,10 +113,12 @@ var alertFaults = []fault{
 	{"HotlineStatementsRefused", `hotline_refused_total{code="bad-signature",from="XB"}`, values(0, 10)},
 }
 
-// unseen lists figures that a sound node does not show: Prometheus makes up, and a counter by outcome begins with its first event.
+// unseen lists figures that a sound node does not show: Prometheus makes up, and a counter by
+// outcome begins with its first event.
 var unseen = regexp.MustCompile(`^up\{|^hotline_refused_total|^hotline_cosignatures_total`)
 
-// Promise: by the figures of a sound node no alert fires, and by the figures of each fault that the daily table of RUNBOOK names exactly its own.
+// Promise: by the figures of a sound node no alert fires, and by the figures of each fault that the
+// daily table of RUNBOOK names exactly its own.
 func TestAlertsTellEachFault(t *testing.T) {
 	long.Test(t, "promtool plays hours of metrics")
 	promtool := findPromtool(t)
@@ -188,7 +192,8 @@ func testRules(t *testing.T, promtool string, tests []any) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := json.Marshal(map[string]any{"rule_files": []string{rules}, "evaluation_interval": "5m", "tests": tests}) // JSON is YAML
+	// JSON is YAML
+	text, err := json.Marshal(map[string]any{"rule_files": []string{rules}, "evaluation_interval": "5m", "tests": tests})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -217,7 +222,8 @@ func alertTest(alert string, figures map[string]string) map[string]any {
 		"expr": `group by (alertname) (ALERTS{alertstate="firing"})`, "eval_time": "4h", "exp_samples": want}}}
 }
 
-// soundFigures returns the figures of a leader without a fault, as they go on for hours: times move with the clock, and the sensor writes.
+// soundFigures returns the figures of a leader without a fault, as they go on for hours: times move
+// with the clock, and the sensor writes.
 func soundFigures(t *testing.T) map[string]string {
 	terms := hotlinetest.Terms("crisis")
 	terms.Contacts = 0 // the directories here confirm no contact data
@@ -235,7 +241,8 @@ func soundFigures(t *testing.T) map[string]string {
 	w.ready()
 	var figures map[string]string
 	until(t, "a leader without an alarm, with all entries witnessed", func() bool {
-		figures = map[string]string{`up{job="hotlined"}`: values(1, 0)} // another leader shows other series
+		// another leader shows other series
+		figures = map[string]string{`up{job="hotlined"}`: values(1, 0)}
 		list, reached := map[string]float64{}, true
 		for _, s := range scrape(t, a.nodes[a.leader(t)]) {
 			list[s.series] = s.value
@@ -255,7 +262,8 @@ func soundFigures(t *testing.T) map[string]string {
 	if figures["hotline_start_seconds"] == "" {
 		t.Error("a running node shows no hotline_start_seconds")
 	}
-	figures["hotline_scrub_last_pass_seconds"] = ago(0) // the first pass comes a minute after the start
+	// the first pass comes a minute after the start
+	figures["hotline_scrub_last_pass_seconds"] = ago(0)
 	return figures
 }
 

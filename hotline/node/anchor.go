@@ -12,13 +12,15 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// An own statement carries an anchor: the newest checkpoint of the own log that other parties have cosigned (SPEC §7.13). No statement waits for an
-// anchor.
+// An own statement carries an anchor: the newest checkpoint of the own log that other parties have
+// cosigned (SPEC §7.13). No statement waits for an anchor.
 
-// anchorPause is the shortest time between two commands with an anchor. Of several statements at once, only one needs an anchor.
+// anchorPause is the shortest time between two commands with an anchor. Of several statements at
+// once, only one needs an anchor.
 const anchorPause = time.Second
 
-// ed25519Line is the length in bytes of the base64 part of an Ed25519 cosignature line: key hash, time, signature.
+// ed25519Line is the length in bytes of the base64 part of an Ed25519 cosignature line: key hash,
+// time, signature.
 const ed25519Line = 4 + 8 + 64
 
 // stamped is one Ed25519 cosignature line.
@@ -28,8 +30,9 @@ type stamped struct {
 	line    string
 }
 
-// offer makes an anchor from the cosignatures of a round, and keeps a newer one than before. Apply leaves out lines with a time in the future (SPEC
-// §7.13 rule 3): offer drops them first, or they would keep good anchors away.
+// offer makes an anchor from the cosignatures of a round, and keeps a newer one than before. Apply
+// leaves out lines with a time in the future (SPEC §7.13 rule 3): offer drops them first, or they
+// would keep good anchors away.
 func (g *gathered) offer(r *round, now hotline.Time) {
 	latest := now + millis(hotline.SkewMark)
 	var list []stamped
@@ -71,9 +74,10 @@ func ed25519Of(r *round, p hotline.Party, lines []byte) (s stamped, ok bool) {
 	return s, false
 }
 
-// chosen returns the newest lines, sorted by party. It drops lines that are far from the median time: a wrong early time says nothing new, and a
-// wrong late time would keep later anchors away. Of two middle times, the one nearer to this node's clock counts, or one of two witnesses could keep
-// out the other.
+// chosen returns the newest lines, sorted by party. It drops lines that are far from the median
+// time: a wrong early time says nothing new, and a wrong late time would keep later anchors away.
+// Of two middle times, the one nearer to this node's clock counts, or one of two witnesses could
+// keep out the other.
 func chosen(list []stamped, here uint64) []stamped {
 	slices.SortFunc(list, func(a, b stamped) int {
 		if a.seconds != b.seconds {
@@ -93,7 +97,8 @@ func chosen(list []stamped, here uint64) []stamped {
 
 func apart(a, b uint64) uint64 { return max(a, b) - min(a, b) }
 
-// toOffer returns the newest anchor, or nil if the anchor is older than earliest or was offered a moment ago.
+// toOffer returns the newest anchor, or nil if the anchor is older than earliest or was offered a
+// moment ago.
 func (g *gathered) toOffer(earliest hotline.Time) *hotline.Anchor {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -104,7 +109,8 @@ func (g *gathered) toOffer(earliest hotline.Time) *hotline.Anchor {
 	return g.anchor
 }
 
-// anchor returns the anchor for an own statement. It returns nil if no anchor is known, or if the last one in the log is hardly older.
+// anchor returns the anchor for an own statement. It returns nil if no anchor is known, or if the
+// last one in the log is hardly older.
 func (n *Node) anchor() []byte {
 	var earliest hotline.Time
 	n.store.View(func(s *ledger.State) { earliest = s.NextAnchor() })

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: a witness that signs a wrong or impossible time neither keeps out the anchors of the others nor makes them late. Otherwise, the party's
-// next statements would have no lower bound.
+// Promise: a witness that signs a wrong or impossible time neither keeps out the anchors of the
+// others nor makes them late. Otherwise, the party's next statements would have no lower bound.
 func TestWitnessWithAWrongTimeKeepsNoAnchorAway(t *testing.T) {
 	t.Parallel()
 	const now = hotlinetest.Epoch

@@ -9,8 +9,10 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// A party that has lost every disk goes on from a backup: the entries, the open state of exactly their size, and the log key's signature under both.
-// A backup holds no keys. Triage queue and drafts are sealed to the group (SPEC §12), so a person may take a backup without the right to read them.
+// A party that has lost every disk goes on from a backup: the entries, the open state of exactly
+// their size, and the log key's signature under both. A backup holds no keys. Triage queue and
+// drafts are sealed to the group (SPEC §12), so a person may take a backup without the right to
+// read them.
 
 // waitingInfo binds sealed triage queues and drafts to backups.
 var waitingInfo = []byte(hotline.DomainBackup + "/waiting")
@@ -45,7 +47,8 @@ func (n *Node) backup(r *desk.BackupRequest, send func(*desk.Reply) error) error
 	return send(&desk.Reply{Backup: &desk.BackupChunk{From: b.Size, Size: b.Size, Manifest: manifest, Checkpoint: note}})
 }
 
-// captureBackup returns state, size and root of one moment. The root is compared with the files before it is signed.
+// captureBackup returns state, size and root of one moment. The root is compared with the files
+// before it is signed.
 func (n *Node) captureBackup() (b *hotline.Backup, state []byte, err error) {
 	if err := n.maySign(); err != nil {
 		return nil, nil, err

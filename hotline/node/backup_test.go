@@ -83,7 +83,8 @@ func TestRestoredNodeSignsWhenItsPeersHaveAnswered(t *testing.T) {
 	b.stop(t, 0) // so that nothing more is signed towards it
 	var dir string
 	var before *desk.StatusView
-	until(t, "a backup of the whole log", func() bool { // an entry about cosigned heads may come in between
+	until(t, "a backup of the whole log", func() bool {
+		// an entry about cosigned heads may come in between
 		before = a.status(t)
 		dir = w.backUp(a)
 		return a.status(t).Size == before.Size
@@ -109,8 +110,8 @@ func TestRestoredNodeSignsWhenItsPeersHaveAnswered(t *testing.T) {
 	}
 }
 
-// Promise: a node refuses to sign if its backup is older than the heads that its peers hold, even after a person has confirmed without asking the
-// peers.
+// Promise: a node refuses to sign if its backup is older than the heads that its peers hold, even
+// after a person has confirmed without asking the peers.
 func TestRestoredNodeBehindItsPeersRefuses(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -142,8 +143,8 @@ func TestRestoredNodeBehindItsPeersRefuses(t *testing.T) {
 	a.untilBehind(t, true)
 }
 
-// Promise: a restored node does not sign if its log ends before a cosigned checkpoint. No tender and no receipt covers entries that a party logs for
-// itself: only their witnesses know them.
+// Promise: a restored node does not sign if its log ends before a cosigned checkpoint. No tender
+// and no receipt covers entries that a party logs for itself: only their witnesses know them.
 func TestRestoredNodeBehindACosignedCheckpointRefuses(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
@@ -163,7 +164,8 @@ func TestRestoredNodeBehindACosignedCheckpointRefuses(t *testing.T) {
 	a.untilBehind(t, true)
 }
 
-// Promise: two restored parties do not wait for each other: each names the head of the other's log that it holds.
+// Promise: two restored parties do not wait for each other: each names the head of the other's log
+// that it holds.
 func TestRestoredNodesOfTwoPartiesDoNotWaitForEachOther(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -318,7 +320,8 @@ func TestLostGroupIsRestored(t *testing.T) {
 	w.settled("XA", "XB")
 }
 
-// Promise: a technician may read neither triage queue nor drafts, and does not get them by a backup. A restored node has both.
+// Promise: a technician may read neither triage queue nor drafts, and does not get them by a
+// backup. A restored node has both.
 func TestBackupShowsNothingThatWaits(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/hotline/node"
 )
 
-// Promise: small socket buffers are one structured line of the node's log, which names the kernel's settings.
+// Promise: small socket buffers are one structured line of the node's log, which names the kernel's
+// settings.
 func TestSmallSocketBuffersAreOneLogLine(t *testing.T) {
 	socket, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
@@ -36,13 +37,14 @@ func TestSmallSocketBuffersAreOneLogLine(t *testing.T) {
 	}
 }
 
-// Promise: all warnings of the QUIC library about a socket go to the node's log. The library prints one warning in a process, so this test has a
-// process of its own.
+// Promise: all warnings of the QUIC library about a socket go to the node's log. The library prints
+// one warning in a process, so this test has a process of its own.
 func TestQUICPrintsNothing(t *testing.T) {
 	const child = "HOTLINE_TEST_CHILD"
 	if os.Getenv(child) != "" {
 		most := new(atomic.Int64)
-		prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB").startBehind(most) // QUIC cannot set the buffers of these sockets
+		// QUIC cannot set the buffers of these sockets
+		prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB").startBehind(most)
 		return
 	}
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestQUICPrintsNothing$")

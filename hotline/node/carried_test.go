@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: the receiver's officers read the facts of an automatic alert, and find the alert by the id of the assessment in it. The sender finds the
-// assessment itself under this id.
+// Promise: the receiver's officers read the facts of an automatic alert, and find the alert by the
+// id of the assessment in it. The sender finds the assessment itself under this id.
 func TestReceiverReadsAnAutomaticAlert(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// keepTestingChannels tests the channels of this node once a day, on followers too: otherwise a dead channel would show only when the node has to
-// wake people.
+// keepTestingChannels tests the channels of this node once a day, on followers too: otherwise a
+// dead channel would show only when the node has to wake people.
 func (n *Node) keepTestingChannels(ctx context.Context) {
 	last := func(channel string) *store.Number {
 		return store.OpenNumber(filepath.Join(n.cfg.Data, "page-"+channel+".tested"))
@@ -34,7 +34,8 @@ func (n *Node) keepTestingChannels(ctx context.Context) {
 			}
 			n.metrics.pageFailing.WithLabelValues(a.Channel).Set(failing)
 			if failing > 0 {
-				return // no time is saved: a restart tests the channel at once, and the alarm goes on
+				// no time is saved: a restart tests the channel at once, and the alarm goes on
+				return
 			}
 			tested := last(a.Channel)
 			tested.Store(uint64(a.At.UnixMilli()))

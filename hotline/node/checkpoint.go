@@ -18,17 +18,18 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// The leader makes checkpoints and asks other parties to cosign them (SPEC §7.5, §7.8). No statement waits for a checkpoint.
+// The leader makes checkpoints and asks other parties to cosign them (SPEC §7.5, §7.8). No
+// statement waits for a checkpoint.
 
 const (
 	// checkpointPause is the shortest time between two checkpoints.
 	checkpointPause = time.Second
-	// checkpointRetry is the first pause before witnesses are asked again for a missing cosignature. The pause doubles up to checkpointRetryMax until
-	// a new checkpoint is made.
+	// checkpointRetry is the first pause before witnesses are asked again for a missing
+	// cosignature. The pause doubles up to checkpointRetryMax until a new checkpoint is made.
 	checkpointRetry    = 2 * time.Second
 	checkpointRetryMax = 10 * time.Minute
-	// witnessWait bounds the wait for the witnesses in one round. A witness that is away delays neither the other cosignatures nor the next
-	// checkpoint.
+	// witnessWait bounds the wait for the witnesses in one round. A witness that is away delays
+	// neither the other cosignatures nor the next checkpoint.
 	witnessWait = 3 * time.Second
 	// cosignedFile is the name of the file with the newest cosigned checkpoint.
 	cosignedFile = "cosigned"
@@ -64,8 +65,9 @@ func openGathered(data string) (*gathered, error) {
 	return g, nil
 }
 
-// take keeps a newer note, or one with more cosignatures. A newer note with fewer witnesses is held back once: the missing witnesses are asked again
-// soon. After that the newer note counts, so a witness that is away or has left delays no checkpoint for long.
+// take keeps a newer note, or one with more cosignatures. A newer note with fewer witnesses is held
+// back once: the missing witnesses are asked again soon. After that the newer note counts, so a
+// witness that is away or has left delays no checkpoint for long.
 func (g *gathered) take(note []byte, size uint64, count, missing int) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -97,16 +99,19 @@ type round struct {
 
 // asking holds the leader's progress with checkpoints.
 type asking struct {
-	round   *round                   // nil: no checkpoint yet
-	covered uint64                   // size of the log at the last entry that called for a checkpoint and got one
+	round *round // nil: no checkpoint yet
+	// size of the log at the last entry that called for a checkpoint and got one
+	covered uint64
 	old     map[hotline.Party]uint64 // size that each witness has cosigned last, as far as known
 	wait    time.Duration            // pause before missing witnesses are asked again
 	retry   time.Time                // time of that question
-	refresh time.Time                // time at which a busy log has its newest checkpoint cosigned again
+	// time at which a busy log has its newest checkpoint cosigned again
+	refresh time.Time
 }
 
-// keepCheckpoints runs while this node leads. Each change of the log wakes the loop, so a.retry holds the time of the next question: otherwise a log
-// that witnesses much would put off its own witnesses for ever. While no witness is missing, no question is sent and no file is written.
+// keepCheckpoints runs while this node leads. Each change of the log wakes the loop, so a.retry
+// holds the time of the next question: otherwise a log that witnesses much would put off its own
+// witnesses for ever. While no witness is missing, no question is sent and no file is written.
 func (n *Node) keepCheckpoints(ctx context.Context) {
 	a := &asking{old: map[hotline.Party]uint64{}, refresh: time.Now().Add(hotline.AnchorRefresh), wait: checkpointRetry, retry: time.Now().Add(checkpointRetry)}
 	for ctx.Err() == nil {
@@ -146,8 +151,8 @@ func (n *Node) nextRound(a *asking) bool {
 	return true
 }
 
-// askAgain asks the missing witnesses after longer and longer pauses. While the log has work, it also asks all witnesses again, to get a fresh anchor
-// (SPEC §7.13 rule 6).
+// askAgain asks the missing witnesses after longer and longer pauses. While the log has work, it
+// also asks all witnesses again, to get a fresh anchor (SPEC §7.13 rule 6).
 func (n *Node) askAgain(ctx context.Context, a *asking) {
 	now := time.Now()
 	if !now.Before(a.refresh) {
@@ -167,8 +172,8 @@ func (n *Node) askAgain(ctx context.Context, a *asking) {
 	}
 }
 
-// renew asks all witnesses again for a cosignature of the same checkpoint. The first cosignatures are kept: an earlier time proves more about the
-// same tree.
+// renew asks all witnesses again for a cosignature of the same checkpoint. The first cosignatures
+// are kept: an earlier time proves more about the same tree.
 func (n *Node) renew(ctx context.Context, r *round, old map[hotline.Party]uint64) {
 	again := &round{checkpoint: r.checkpoint, note: r.note, lines: map[hotline.Party][]byte{}, over: r.over}
 	n.ask(ctx, again, old)
@@ -197,15 +202,16 @@ func (n *Node) witnesses() []hotline.Party {
 	return list
 }
 
-// ask asks all witnesses that have not cosigned, and counts those that are still missing. old holds the size that each witness has cosigned last, as
-// far as known.
+// ask asks all witnesses that have not cosigned, and counts those that are still missing. old holds
+// the size that each witness has cosigned last, as far as known.
 func (n *Node) ask(ctx context.Context, r *round, old map[hotline.Party]uint64) {
 	ctx, cancel := context.WithTimeout(ctx, witnessWait)
 	defer cancel()
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	list := n.witnesses()
-	maps.DeleteFunc(r.lines, func(p hotline.Party, _ []byte) bool { return !slices.Contains(list, p) }) // no witness any more
+	// no witness any more
+	maps.DeleteFunc(r.lines, func(p hotline.Party, _ []byte) bool { return !slices.Contains(list, p) })
 	for _, p := range list {
 		mu.Lock()
 		from, done := old[p], r.lines[p] != nil || r.over[p]
@@ -242,7 +248,8 @@ func (n *Node) ask(ctx context.Context, r *round, old map[hotline.Party]uint64) 
 	}
 }
 
-// askWitness asks the nodes of one witness until one cosigns. over means that another question about this checkpoint is useless.
+// askWitness asks the nodes of one witness until one cosigns. over means that another question
+// about this checkpoint is useless.
 func (n *Node) askWitness(ctx context.Context, p hotline.Party, r *round, old uint64) (lines []byte, last uint64, over bool) {
 	path := 0 // first node to ask
 	for range len(n.roster.get().nodesOf(p)) + 2 {
@@ -299,8 +306,8 @@ func (n *Node) checkCosigned(p hotline.Party, r *round, lines []byte) error {
 	return err
 }
 
-// cosigned returns the newest cosigned checkpoint that fits a log of this size, or nil. The leader has the newest one. This node's own file dates
-// from its last time as leader.
+// cosigned returns the newest cosigned checkpoint that fits a log of this size, or nil. The leader
+// has the newest one. This node's own file dates from its last time as leader.
 func (n *Node) cosigned(ctx context.Context, size uint64) []byte {
 	ctx, cancel := context.WithTimeout(ctx, gateWait)
 	defer cancel()

@@ -11,21 +11,24 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Committed time may pass the last time that a majority of clocks confirmed by at most hotline.MaxClockStep. A command with a later time carries
-// readings of the clocks.
+// Committed time may pass the last time that a majority of clocks confirmed by at most
+// hotline.MaxClockStep. A command with a later time carries readings of the clocks.
 
 // clocks holds the readings that this node has made as leader.
 type clocks struct {
-	reading chan struct{} // lock with one place for list and at: waiting proposals share the next reading
+	// lock with one place for list and at: waiting proposals share the next reading
+	reading chan struct{}
 	list    []hotline.Reading
-	at      hotline.Time // time of the reading by this node's clock; a clock jump invalidates the readings
+	// time of the reading by this node's clock; a clock jump invalidates the readings
+	at hotline.Time
 
 	unproven atomic.Bool // the last command that needed readings was not confirmed by a majority
 	alone    atomic.Bool // a majority answered, so this node's clock is wrong
 }
 
-// clockWait bounds the reading of clocks: a slower answer proves nothing within the allowed skew. Readings are shared for clockShare, so that a burst
-// of commands on a quiet line reads the clocks once.
+// clockWait bounds the reading of clocks: a slower answer proves nothing within the allowed skew.
+// Readings are shared for clockShare, so that a burst of commands on a quiet line reads the clocks
+// once.
 const (
 	clockWait  = time.Second
 	clockShare = 250 * time.Millisecond
@@ -59,8 +62,8 @@ func (n *Node) readings(ctx context.Context, voters []string) []hotline.Reading 
 	return slices.Clone(n.clocks.list)
 }
 
-// readClocks asks each voter for its time, and stops when a majority agrees with this node: a voter that is away must not delay a warning. Late
-// answers and answers with a wrong nonce do not count.
+// readClocks asks each voter for its time, and stops when a majority agrees with this node: a voter
+// that is away must not delay a warning. Late answers and answers with a wrong nonce do not count.
 func (n *Node) readClocks(ctx context.Context, voters []string) []hotline.Reading {
 	ctx, cancel := context.WithTimeout(ctx, clockWait)
 	defer cancel()
@@ -70,7 +73,8 @@ func (n *Node) readClocks(ctx context.Context, voters []string) []hotline.Readin
 			answers <- &hotline.Reading{Node: v, Time: n.now()}
 			continue
 		}
-		go func() { answers <- n.readClock(ctx, v) }() // received below; ends with ctx at the latest
+		// received below; ends with ctx at the latest
+		go func() { answers <- n.readClock(ctx, v) }()
 	}
 	var list []hotline.Reading
 	for left, agree := len(voters), 0; left > 0; left-- {
@@ -107,8 +111,8 @@ func (n *Node) readClock(ctx context.Context, voter string) *hotline.Reading {
 	return &hotline.Reading{Node: voter, Time: t.Time + (back-sent)/2}
 }
 
-// judgeClock notes whether a majority of clocks confirmed the time of a command. A command without entries proves nothing: for a deadline that did
-// not fire, tick calls timeUnproven.
+// judgeClock notes whether a majority of clocks confirmed the time of a command. A command without
+// entries proves nothing: for a deadline that did not fire, tick calls timeUnproven.
 func (n *Node) judgeClock(c *ledger.Command, r *ledger.Result) {
 	switch {
 	case len(r.Entries) == 0:

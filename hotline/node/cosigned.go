@@ -13,14 +13,16 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// This node's knowledge of the witnesses of its own log, for status, proofs and the public. The leader gathers the cosignatures (checkpoint.go). The
-// other nodes ask the leader, at most once in hotline.RecordFresh.
+// This node's knowledge of the witnesses of its own log, for status, proofs and the public. The
+// leader gathers the cosignatures (checkpoint.go). The other nodes ask the leader, at most once in
+// hotline.RecordFresh.
 
-// cosignedLate is the age of an entry without a cosignature at which status raises an alarm. Witnesses that were away are asked again after
-// checkpointRetryMax at the latest.
+// cosignedLate is the age of an entry without a cosignature at which status raises an alarm.
+// Witnesses that were away are asked again after checkpointRetryMax at the latest.
 const cosignedLate = 3 * checkpointRetryMax
 
-// maxUnwitnessed bounds the entries that are read to find the first one that calls for a checkpoint. Entries that call for none come singly.
+// maxUnwitnessed bounds the entries that are read to find the first one that calls for a
+// checkpoint. Entries that call for none come singly.
 const maxUnwitnessed = 64
 
 // ownHead is a checkpoint of the own log with its cosignatures.
@@ -37,8 +39,9 @@ type ownHeads struct {
 	newest  atomic.Pointer[ownHead]
 }
 
-// newestCosigned returns the newest cosigned checkpoint of the own log, or nil. The result never goes back to an older checkpoint, and its root was
-// compared with this node's files. One caller at a time looks for a newer checkpoint, and the others get the last one.
+// newestCosigned returns the newest cosigned checkpoint of the own log, or nil. The result never
+// goes back to an older checkpoint, and its root was compared with this node's files. One caller at
+// a time looks for a newer checkpoint, and the others get the last one.
 func (n *Node) newestCosigned() *ownHead {
 	k := &n.seen
 	was := k.newest.Load()
@@ -122,7 +125,8 @@ func (n *Node) cosignedAlarm() string {
 	return ""
 }
 
-// prove returns a proof that a statement is in the own log. The documents are enough to verify the proof (SPEC §7.9).
+// prove returns a proof that a statement is in the own log. The documents are enough to verify the
+// proof (SPEC §7.9).
 func (n *Node) prove(r *desk.ProofRequest, send func(*desk.Reply) error) error {
 	i, err := n.find(r.ID)
 	if err != nil {

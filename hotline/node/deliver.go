@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// Steps 5 and 7 of a notification at the sender: the leader offers each statement to its addressee until the receipt is committed. link.Outbox
-// decides the order, the times and the paths.
+// Steps 5 and 7 of a notification at the sender: the leader offers each statement to its addressee
+// until the receipt is committed. link.Outbox decides the order, the times and the paths.
 
 // senders holds one sender for each peer while this node leads.
 type senders struct {
@@ -43,7 +43,8 @@ type sender struct {
 	feeding bool // documents are being sent that the peer needs
 	fed     time.Time
 
-	taken map[[32]byte]bool // documents that the peer has taken in this term; only offerDocuments uses the map
+	// documents that the peer has taken in this term; only offerDocuments uses the map
+	taken map[[32]byte]bool
 }
 
 func newSenders(n *Node) *senders {
@@ -179,13 +180,15 @@ func (x *sender) run() {
 	}
 }
 
-// launch starts the attempts that are due. Both run and each caller that adds a statement call launch, so a new statement does not wait for run.
+// launch starts the attempts that are due. Both run and each caller that adds a statement call
+// launch, so a new statement does not wait for run.
 func (x *sender) launch() {
 	x.mu.Lock()
 	list := x.outbox.Next(x.s.n.now())
 	x.mu.Unlock()
 	for _, a := range list {
-		x.s.wg.Go(func() { hotline.Deep(); x.attempt(a) }) // the outbox bounds the attempts under way
+		// the outbox bounds the attempts under way
+		x.s.wg.Go(func() { hotline.Deep(); x.attempt(a) })
 	}
 }
 
@@ -204,7 +207,8 @@ func (x *sender) attempt(a link.Attempt) {
 	x.poke()
 }
 
-// offer returns the outcome of an attempt, and the name of the peer's leader if the answer holds one.
+// offer returns the outcome of an attempt, and the name of the peer's leader if the answer holds
+// one.
 func (x *sender) offer(a link.Attempt) (out link.Outcome, leader string) {
 	n := x.s.n
 	p, err := n.tenderFor(a.Index)
@@ -238,14 +242,16 @@ func (x *sender) tested(a link.Attempt, out link.Outcome) {
 		return
 	}
 	n, name := x.s.n, ""
-	if nodes := n.roster.get().nodesOf(x.peer); a.Path < len(nodes) { // otherwise the node has just left the directory
+	if nodes := n.roster.get().nodesOf(x.peer); a.Path < len(nodes) {
+		// otherwise the node has just left the directory
 		name = nodes[a.Path].Name
 	}
 	n.metrics.lineTests.WithLabelValues(string(x.peer), name, outcomeName(out)).Inc()
 	n.lines.tested(x.peer, name, out == link.Receipted, n.now())
 }
 
-// receipted verifies and commits a receipt. A receipt that does not prove the tendered statement counts as a refusal.
+// receipted verifies and commits a receipt. A receipt that does not prove the tendered statement
+// counts as a refusal.
 func (x *sender) receipted(a link.Attempt, p *parcel, receipt []byte) link.Outcome {
 	n := x.s.n
 	if rc, err := hotline.ParseReceipt(receipt); err == nil && rc.Party != x.peer {

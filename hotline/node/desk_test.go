@@ -28,7 +28,8 @@ func unknownKind(t *testing.T, p *hotlinetest.Party) []byte {
 	return raw
 }
 
-// Promise: a bad submission from an officer's machine is refused with its own code and enters no log, and the next good statement is taken.
+// Promise: a bad submission from an officer's machine is refused with its own code and enters no
+// log, and the next good statement is taken.
 func TestHostileSubmissionIsRefused(t *testing.T) {
 	t.Parallel()
 	w, _ := meet(t, func(a, _ *party) {
@@ -109,8 +110,8 @@ func TestHostileSubmissionIsRefused(t *testing.T) {
 	p.submit(t, 0, p.Text(now(), "XB", "the next good one"))
 }
 
-// Promise: one officer's machine, however many watches it opens, leaves places for the consoles of the others: a desk that cannot
-// watch does not ring.
+// Promise: one officer's machine, however many watches it opens, leaves places for the consoles of
+// the others: a desk that cannot watch does not ring.
 func TestOneOfficerLeavesPlacesToWatch(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// serveDesk answers an officer until the key expires. A directory that revokes the key ends the connection at once (endpoint.follow).
+// serveDesk answers an officer until the key expires. A directory that revokes the key ends the
+// connection at once (endpoint.follow).
 func (n *Node) serveDesk(conn *quic.Conn, of *hotline.Officer) {
 	o, until := n.officer(of)
 	if o == nil {
@@ -29,10 +30,12 @@ func (n *Node) serveDesk(conn *quic.Conn, of *hotline.Officer) {
 	desk.Serve(ctx, conn, *o, n)
 }
 
-// maxDeskTime bounds a connection, in milliseconds: a key that is valid for centuries would overflow time.Duration.
+// maxDeskTime bounds a connection, in milliseconds: a key that is valid for centuries would
+// overflow time.Duration.
 const maxDeskTime hotline.Time = 365 * 24 * 3600 * 1000
 
-// maxDesksOfOne bounds the connections of one officer's key, so that one key cannot take the places of the others.
+// maxDesksOfOne bounds the connections of one officer's key, so that one key cannot take the places
+// of the others.
 const maxDesksOfOne = 16
 
 // desks counts the open connections of officers.

@@ -18,8 +18,8 @@ func (p *party) publish(t *testing.T, raw []byte) {
 	}
 }
 
-// Promise: a peer that sends documents without end is refused before any signature is verified. Its own statements and those of other peers are still
-// taken.
+// Promise: a peer that sends documents without end is refused before any signature is verified. Its
+// own statements and those of other peers are still taken.
 func TestDocumentsComeAtAPace(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
@@ -44,8 +44,9 @@ func TestDocumentsComeAtAPace(t *testing.T) {
 	w.settled("XB", "XA")
 }
 
-// Promise: documents spread by themselves. A new party knows one other party, and only that party knows the new one: soon all parties have lines to
-// each other. The new party is an observer, without officers that could import documents.
+// Promise: documents spread by themselves. A new party knows one other party, and only that party
+// knows the new one: soon all parties have lines to each other. The new party is an observer,
+// without officers that could import documents.
 func TestDocumentsReachEverybody(t *testing.T) {
 	t.Parallel()
 	w := prepareObserved(t, hotlinetest.Terms("crisis"), 1, []hotline.Party{"XD"}, "XA", "XB", "XC", "XD")
@@ -75,8 +76,9 @@ func TestDocumentsReachEverybody(t *testing.T) {
 	}
 }
 
-// Promise: a new convention and a new directory during an open case lose no statement. Statements logged under the old numbers are judged by the old
-// documents, and later ones by the new documents. A party that lacks a document gets it.
+// Promise: a new convention and a new directory during an open case lose no statement. Statements
+// logged under the old numbers are judged by the old documents, and later ones by the new
+// documents. A party that lacks a document gets it.
 func TestDocumentsChangeWhileStatementsAreInFlight(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -14,14 +14,17 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// Bounds of unfinished QUIC handshakes. Each holds some 28 KB until its end, even if the caller's address is forged.
+// Bounds of unfinished QUIC handshakes. Each holds some 28 KB until its end, even if the caller's
+// address is forged.
 const (
-	// freeHandshakes is the number under way from which a new caller must first prove its address (Retry, RFC 9000 section 8.1.2). The proof costs
-	// the caller a round trip.
+	// freeHandshakes is the number under way from which a new caller must first prove its address
+	// (Retry, RFC 9000 section 8.1.2). The proof costs the caller a round trip.
 	freeHandshakes = 128
-	// maxHandshakes is the highest number under way. Half of them are reserved for known addresses. The largest network opens some 500 at once.
+	// maxHandshakes is the highest number under way. Half of them are reserved for known addresses.
+	// The largest network opens some 500 at once.
 	maxHandshakes = 1024
-	// knownAddresses is the least number of addresses that are remembered; the most is twice as many.
+	// knownAddresses is the least number of addresses that are remembered; the most is twice as
+	// many.
 	knownAddresses = 1024
 )
 
@@ -96,7 +99,8 @@ func (d *door) remember(caller net.Addr) {
 	d.known[addressOf(caller)] = true
 }
 
-// knows reports whether an address is in a directory in force, or belongs to an accepted caller. d.mu is held.
+// knows reports whether an address is in a directory in force, or belongs to an accepted caller.
+// d.mu is held.
 func (d *door) knows(a netip.Addr) bool {
 	if d.known[a] || d.before[a] {
 		return true

@@ -77,8 +77,10 @@ func held() uint64 {
 	return m.HeapAlloc + m.StackInuse
 }
 
-// Promise: first packets of connections that never go on hold a bounded amount of memory, and an officer comes in meanwhile.
-func TestFirstPacketsHoldLittle(t *testing.T) { // not parallel: it measures the memory of the process
+// Promise: first packets of connections that never go on hold a bounded amount of memory, and an
+// officer comes in meanwhile.
+func TestFirstPacketsHoldLittle(t *testing.T) {
+	// not parallel: it measures the memory of the process
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	a := w.parties["XA"]
 	w.startAll(a)
@@ -99,7 +101,8 @@ func TestFirstPacketsHoldLittle(t *testing.T) { // not parallel: it measures the
 			t.Fatal(err)
 		}
 	}
-	// The officer's packets are read after the others: when the officer is in, the node has handled them all.
+	// The officer's packets are read after the others: when the officer is in, the node has handled
+	// them all.
 	a.comesIn(t)
 	grown := int64(held()) - int64(before)
 	t.Logf("%d first packets hold %d KiB", callers, grown>>10)
@@ -121,8 +124,8 @@ func (p *party) comesIn(t *testing.T) {
 	c.Close()
 }
 
-// Promise: strangers that open all the connections they can do not keep out officers and peers at known addresses. A forged known address takes no
-// reserved place.
+// Promise: strangers that open all the connections they can do not keep out officers and peers at
+// known addresses. A forged known address takes no reserved place.
 func TestStrangersLeavePlacesForKnownCallers(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -140,7 +143,8 @@ func TestStrangersLeavePlacesForKnownCallers(t *testing.T) {
 	w.startAll(w.parties["XB"])
 	w.ready()
 	leave()
-	for limit := time.Now().Add(deadline); ; <-time.After(10 * time.Millisecond) { // all places come back, also those of accepted callers
+	for limit := time.Now().Add(deadline); ; <-time.After(10 * time.Millisecond) {
+		// all places come back, also those of accepted callers
 		again, end := a.nodes[0].CrowdDoor(stranger, true)
 		end()
 		if again == strangers {

@@ -110,8 +110,9 @@ func TestRevokedOfficersDeskEnds(t *testing.T) {
 	}
 }
 
-// Promise: an officer that loses a role or time in a new directory has only the rest from then on, even at a desk that was open before. An officer
-// that only gains rights keeps the connection and the answer under way.
+// Promise: an officer that loses a role or time in a new directory has only the rest from then on,
+// even at a desk that was open before. An officer that only gains rights keeps the connection and
+// the answer under way.
 func TestOpenDeskFollowsRolesAndTime(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -165,8 +166,8 @@ func TestOpenDeskFollowsRolesAndTime(t *testing.T) {
 	}
 }
 
-// Promise: a node that restarts from a snapshot follows the documents in the snapshot, not the older ones of its documents folder: a revoked officer
-// stays out.
+// Promise: a node that restarts from a snapshot follows the documents in the snapshot, not the
+// older ones of its documents folder: a revoked officer stays out.
 func TestRestartFromSnapshotKeepsRevokedOfficersOut(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -192,7 +193,8 @@ func TestRestartFromSnapshotKeepsRevokedOfficersOut(t *testing.T) {
 	}
 }
 
-// Promise: a desk that does not read is told the number of events that it lost, and delays no other work.
+// Promise: a desk that does not read is told the number of events that it lost, and delays no other
+// work.
 func TestSlowWatcherIsToldWhatItLost(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -245,7 +247,8 @@ func TestSlowWatcherIsToldWhatItLost(t *testing.T) {
 	<-done
 }
 
-// Promise: a command that no node could read back is never committed. One oversized command would otherwise stop all nodes of the group for ever.
+// Promise: a command that no node could read back is never committed. One oversized command would
+// otherwise stop all nodes of the group for ever.
 func TestOversizedCommandIsRefusedBeforeItIsCommitted(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -281,7 +284,8 @@ func TestReceiptIsTheSameFromEveryNode(t *testing.T) {
 	}
 }
 
-// Promise: repeated statements, known documents and garbage cost the group no commit: a peer cannot fill the Raft log.
+// Promise: repeated statements, known documents and garbage cost the group no commit: a peer cannot
+// fill the Raft log.
 func TestRepetitionAndGarbageAreNotCommitted(t *testing.T) {
 	t.Parallel()
 	w, s := meet(t, nil)

@@ -26,8 +26,9 @@ const closeUnknown quic.ApplicationErrorCode = 0x10
 // acceptQueue bounds the connections from the own group that wait for the replica.
 const acceptQueue = 16
 
-// endpoint owns the node's one UDP socket. ALPN chooses the conversation, the roster lists the keys that may hold it, and the TLS key proves the
-// caller. Names, certificate chains and tickets of TLS do not count (SPEC §9.3).
+// endpoint owns the node's one UDP socket. ALPN chooses the conversation, the roster lists the keys
+// that may hold it, and the TLS key proves the caller. Names, certificate chains and tickets of TLS
+// do not count (SPEC §9.3).
 type endpoint struct {
 	socket    net.PacketConn
 	transport *quic.Transport
@@ -84,7 +85,8 @@ func listen(addr string, open func(*net.UDPAddr) (net.PacketConn, error), tlsKey
 	if err != nil {
 		return nil, errors.Join(err, socket.Close())
 	}
-	// The reset key is derived from the long-term key: after a restart at the same address, peers learn at once that their old connection is dead.
+	// The reset key is derived from the long-term key: after a restart at the same address, peers
+	// learn at once that their old connection is dead.
 	reset := quic.StatelessResetKey(sha256.Sum256(seed))
 	e := &endpoint{socket: socket, cert: cert, roster: r, log: log, count: count, fail: fail, group: make(chan inbound, acceptQueue),
 		open: map[*quic.Conn]peerKey{}, door: door{roster: r, count: count}}
@@ -95,7 +97,8 @@ func listen(addr string, open func(*net.UDPAddr) (net.PacketConn, error), tlsKey
 	return e, nil
 }
 
-// start begins to accept connections. serve is called on a goroutine of its own for each connection of a peer or an officer.
+// start begins to accept connections. serve is called on a goroutine of its own for each connection
+// of a peer or an officer.
 func (e *endpoint) start(serve func(alpn string, conn *quic.Conn, who caller)) error {
 	e.serve = serve
 	allow := func(cs tls.ConnectionState, peer keys.Public) error {
@@ -115,8 +118,9 @@ func (e *endpoint) start(serve func(alpn string, conn *quic.Conn, who caller)) e
 	return nil
 }
 
-// serverQUIC returns one configuration for three conversations: the largest number of streams, and the longest idle time. The side that dials has the
-// idle time of its conversation, and keeps the connection alive.
+// serverQUIC returns one configuration for three conversations: the largest number of streams, and
+// the longest idle time. The side that dials has the idle time of its conversation, and keeps the
+// connection alive.
 func serverQUIC() *quic.Config {
 	c := replica.QUICConfig()
 	l := link.QUICConfig()
@@ -133,7 +137,8 @@ func (e *endpoint) accept() {
 			return // after close
 		}
 		if err != nil {
-			// The process must stop. QUIC gives up a socket at the first read error: this node would be deaf while its deadlines run on.
+			// The process must stop. QUIC gives up a socket at the first read error: this node
+			// would be deaf while its deadlines run on.
 			e.fail(fmt.Errorf("the udp socket on %s has failed: %w", e.socket.LocalAddr(), err))
 			return
 		}
@@ -146,7 +151,8 @@ func (e *endpoint) accept() {
 		}
 		who, _ := e.roster.get().allows(cs.NegotiatedProtocol, key)
 		e.keep(conn, peerKey{cs.NegotiatedProtocol, key, who})
-		// The second look comes after keep: from now on, follow ends the connection when a new roster no longer allows its key.
+		// The second look comes after keep: from now on, follow ends the connection when a new
+		// roster no longer allows its key.
 		now, ok := e.roster.get().allows(cs.NegotiatedProtocol, key)
 		if !ok || who.takes(now) {
 			_ = conn.CloseWithError(closeUnknown, "unknown key")
@@ -169,8 +175,9 @@ func (e *endpoint) keep(conn *quic.Conn, who peerKey) {
 	})
 }
 
-// follow ends the connection of each key that the new roster no longer allows, because a stolen key must not keep an old session. It also ends the
-// connections of officers that have lost a right: they connect again.
+// follow ends the connection of each key that the new roster no longer allows, because a stolen key
+// must not keep an old session. It also ends the connections of officers that have lost a right:
+// they connect again.
 func (e *endpoint) follow(r *roster) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -229,7 +236,8 @@ func (e *endpoint) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error)
 // groupNetwork implements the replica's network on the endpoint.
 type groupNetwork struct{ e *endpoint }
 
-// Dial opens a connection to a node of the own group, at its address in the directory. The address in Raft's configuration may be older.
+// Dial opens a connection to a node of the own group, at its address in the directory. The address
+// in Raft's configuration may be older.
 func (g groupNetwork) Dial(ctx context.Context, member, _ string) (*quic.Conn, error) {
 	n, ok := g.e.roster.get().nodes[member]
 	if !ok {

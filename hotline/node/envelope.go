@@ -11,9 +11,11 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// Envelopes carry deliveries and receipts where no line does (SPEC §9.7). The node judges them as if a line had brought them.
+// Envelopes carry deliveries and receipts where no line does (SPEC §9.7). The node judges them as
+// if a line had brought them.
 
-// outgoing sends the statements that wait for a party's receipt, the most urgent first, each with its envelope.
+// outgoing sends the statements that wait for a party's receipt, the most urgent first, each with
+// its envelope.
 func (n *Node) outgoing(ctx context.Context, who *desk.Officer, r *desk.OutgoingRequest, send func(*desk.Reply) error) error {
 	list, err := n.waitingFor(r)
 	if err != nil {
@@ -36,7 +38,8 @@ func (n *Node) outgoing(ctx context.Context, who *desk.Officer, r *desk.Outgoing
 	return nil
 }
 
-// recordHanded records that an envelope for a party without a log has left. A party with a log proves the arrival itself.
+// recordHanded records that an envelope for a party without a log has left. A party with a log
+// proves the arrival itself.
 func (n *Node) recordHanded(ctx context.Context, to hotline.Party, o *ledger.Sent, by string) error {
 	waits := false
 	n.store.View(func(s *ledger.State) {
@@ -47,7 +50,8 @@ func (n *Node) recordHanded(ctx context.Context, to hotline.Party, o *ledger.Sen
 	}
 	handed := &hotline.Handed{Statement: o.ID, Index: o.Index, To: to, By: by}
 	t := n.askLeader(ctx, &groupRequest{Command: &ledger.Command{Type: ledger.Hand, Handed: handed}})
-	if t.Code == hotline.CodeDuplicate { // another envelope with the same statement left at this moment
+	if t.Code == hotline.CodeDuplicate {
+		// another envelope with the same statement left at this moment
 		return nil
 	}
 	return t.err()
@@ -57,7 +61,8 @@ func itemOf(o *ledger.Sent) desk.EnvelopeItem {
 	return desk.EnvelopeItem{ID: o.ID, Kind: o.Kind, Status: o.Status, Precedence: o.Precedence}
 }
 
-// waitingFor returns the statement that the request names, or all that wait for the party's receipt and may travel in an envelope.
+// waitingFor returns the statement that the request names, or all that wait for the party's receipt
+// and may travel in an envelope.
 func (n *Node) waitingFor(r *desk.OutgoingRequest) (list []ledger.Sent, err error) {
 	known := false
 	n.store.View(func(s *ledger.State) {
@@ -79,7 +84,8 @@ func (n *Node) waitingFor(r *desk.OutgoingRequest) (list []ledger.Sent, err erro
 	return list, nil
 }
 
-// sentTo returns the own statement with an id that begins with these digits. The statement must be addressed to party to.
+// sentTo returns the own statement with an id that begins with these digits. The statement must be
+// addressed to party to.
 func (n *Node) sentTo(to hotline.Party, digits string) (o ledger.Sent, err error) {
 	i, err := n.find(digits)
 	if err != nil {
@@ -96,7 +102,8 @@ func (n *Node) sentTo(to hotline.Party, digits string) (o ledger.Sent, err error
 	return ledger.Sent{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence, Index: i, Time: e.Time}, nil
 }
 
-// envelope seals the own statement at entry i to a party, with or without the documents that the entry names.
+// envelope seals the own statement at entry i to a party, with or without the documents that the
+// entry names.
 func (n *Node) envelope(to hotline.Party, i uint64, documents bool) ([]byte, error) {
 	p, err := n.tenderFor(i)
 	if err != nil {
@@ -128,7 +135,8 @@ func (n *Node) envelope(to hotline.Party, i uint64, documents bool) ([]byte, err
 	return hotline.SealEnvelope(head, content, page.Sealing)
 }
 
-// incoming takes the documents and the content of an envelope that an officer or a gateway has brought. by is the name of the officer or of this node.
+// incoming takes the documents and the content of an envelope that an officer or a gateway has
+// brought. by is the name of the officer or of this node.
 func (n *Node) incoming(ctx context.Context, by string, raw []byte) (*desk.IncomingView, error) {
 	from, c, err := n.openEnvelope(raw)
 	if err != nil {
@@ -148,7 +156,8 @@ func (n *Node) incoming(ctx context.Context, by string, raw []byte) (*desk.Incom
 	return v, err
 }
 
-// takeBrought gives the statement of a party without a log to the group. An error means that the log does not hold the statement.
+// takeBrought gives the statement of a party without a log to the group. An error means that the
+// log does not hold the statement.
 func (n *Node) takeBrought(ctx context.Context, by string, raw []byte) (*desk.EnvelopeItem, error) {
 	c := &ledger.Command{Type: ledger.Bring, Statement: raw, By: by}
 	st, err := c.ParseStatement()
@@ -198,7 +207,8 @@ func (n *Node) expects(h *hotline.EnvelopeHead) (err error) {
 	return err
 }
 
-// takeDocuments gives the group the documents that it lacks. A refused document ends nothing: the delivery is judged without it.
+// takeDocuments gives the group the documents that it lacks. A refused document ends nothing: the
+// delivery is judged without it.
 func (n *Node) takeDocuments(ctx context.Context, from hotline.Party, list [][]byte) {
 	for _, raw := range list {
 		st, err := hotline.Parse(raw)
@@ -215,7 +225,8 @@ func (n *Node) takeDocuments(ctx context.Context, from hotline.Party, list [][]b
 	}
 }
 
-// takeDelivery gives a delivery to the group. An error means that the log does not hold the statement.
+// takeDelivery gives a delivery to the group. An error means that the log does not hold the
+// statement.
 func (n *Node) takeDelivery(ctx context.Context, from hotline.Party, d *hotline.Delivery) (*desk.EnvelopeItem, []byte, error) {
 	st, err := hotline.Parse(d.Statement)
 	if err != nil {
@@ -246,7 +257,8 @@ func needed(from hotline.Party, have *link.Need) error {
 func (n *Node) rejected(ctx context.Context, id hotline.ID, code hotline.Code) bool {
 	wait, cancel := context.WithTimeout(ctx, ownReadWait)
 	defer cancel()
-	_ = n.member.CatchUp(wait) // a node that is behind finds nothing, and the same envelope may come again
+	// a node that is behind finds nothing, and the same envelope may come again
+	_ = n.member.CatchUp(wait)
 	i, ok, _ := n.store.Find(id)
 	if !ok {
 		return false

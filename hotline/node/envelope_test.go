@@ -45,8 +45,9 @@ func (p *party) receiptsTo(t *testing.T, to *party, receipts [][]byte) []hotline
 	return files
 }
 
-// Promise: forty envelopes in any order, some twice and one damaged, bring thirty-nine statements, each once. Their receipts come back by envelope and
-// end the deliveries. The damaged one's statement arrives when the line is back.
+// Promise: forty envelopes in any order, some twice and one damaged, bring thirty-nine statements,
+// each once. Their receipts come back by envelope and end the deliveries. The damaged one's
+// statement arrives when the line is back.
 func TestEnvelopesCarryWhatNoLineCarries(t *testing.T) {
 	t.Parallel()
 	const all = 40
@@ -127,8 +128,8 @@ func TestEnvelopesCarryWhatNoLineCarries(t *testing.T) {
 	}
 }
 
-// Promise: an envelope that an officer hands in brings the directory under which its statement was logged. A peer cannot pass the bound on its documents
-// with envelopes.
+// Promise: an envelope that an officer hands in brings the directory under which its statement was
+// logged. A peer cannot pass the bound on its documents with envelopes.
 func TestEnvelopeBringsItsDocuments(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
@@ -157,8 +158,8 @@ func TestEnvelopeBringsItsDocuments(t *testing.T) {
 	}
 }
 
-// Promise: a verified statement that XB cannot accept is rejected by a signature that an envelope brings back, as on the line. A delivery without proof is
-// refused, and leaves no trace in the log.
+// Promise: a verified statement that XB cannot accept is rejected by a signature that an envelope
+// brings back, as on the line. A delivery without proof is refused, and leaves no trace in the log.
 func TestStatementInAnEnvelopeIsJudgedAsOnTheLine(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

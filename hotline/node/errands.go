@@ -8,8 +8,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// errands holds the statements of the group that the leader has to make. Each peer has its own queue and worker, and the party itself has one more.
-// A peer that causes much work delays only itself.
+// errands holds the statements of the group that the leader has to make. Each peer has its own
+// queue and worker, and the party itself has one more. A peer that causes much work delays only
+// itself.
 type errands struct {
 	n      *Node
 	ctx    context.Context
@@ -28,7 +29,8 @@ type errand struct {
 	kind  hotline.Kind
 }
 
-// errandQueue bounds the tasks that wait for one worker. Tasks without a place come back after askPause.
+// errandQueue bounds the tasks that wait for one worker. Tasks without a place come back after
+// askPause.
 const errandQueue = 1024
 
 func newErrands(ctx context.Context, n *Node) *errands {
@@ -46,7 +48,8 @@ func (x *errands) stop() {
 	x.wg.Wait()
 }
 
-// compose queues a statement of the group. Alerts and reports of non-delivery go into the party's own queue, ahead of the answers to one peer.
+// compose queues a statement of the group. Alerts and reports of non-delivery go into the party's
+// own queue, ahead of the answers to one peer.
 func (x *errands) compose(a *ledger.Ask) {
 	var queue hotline.Party
 	switch a.Kind {
@@ -93,7 +96,8 @@ func (x *errands) work(queue <-chan errand) {
 	}
 }
 
-// askOf returns the open ask of an entry, or nil. An ask waits while its statement would find no room: the result is nil too.
+// askOf returns the open ask of an entry, or nil. An ask waits while its statement would find no
+// room: the result is nil too.
 func (n *Node) askOf(e errand) (a *ledger.Ask) {
 	n.store.View(func(s *ledger.State) { a = s.Ask(e.entry, e.kind, n.now()) })
 	return a

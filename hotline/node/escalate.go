@@ -9,8 +9,9 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// Step 10 of a notification, and all other statements of the group. The ledger decides that a statement is due. The leader builds it, signs it with
-// the service key, and submits it with the number of the entry that asked.
+// Step 10 of a notification, and all other statements of the group. The ledger decides that a
+// statement is due. The leader builds it, signs it with the service key, and submits it with the
+// number of the entry that asked.
 
 func (n *Node) compose(ctx context.Context, e errand) {
 	a := n.askOf(e)
@@ -25,7 +26,8 @@ func (n *Node) compose(ctx context.Context, e errand) {
 	n.submitOwn(ctx, h, body)
 }
 
-// submitOwn signs a statement of the group, and submits the same bytes again until the outcome is known.
+// submitOwn signs a statement of the group, and submits the same bytes again until the outcome is
+// known.
 func (n *Node) submitOwn(ctx context.Context, h hotline.Header, body hotline.Body) {
 	raw, err := n.signOwn(h, body)
 	if err != nil {
@@ -53,7 +55,8 @@ func (n *Node) signOwn(h hotline.Header, body hotline.Body) ([]byte, error) {
 	return hotline.Sign(h, hotline.MustMarshal(body), key.Signing)
 }
 
-// insist proposes a command until its outcome is known, and returns the refusal. The ledger must know the command again.
+// insist proposes a command until its outcome is known, and returns the refusal. The ledger must
+// know the command again.
 func (n *Node) insist(ctx context.Context, c *ledger.Command) error {
 	for {
 		r, err := n.propose(ctx, c)

@@ -22,7 +22,8 @@ func (n *Node) export(ctx context.Context, r *desk.ExportRequest, send func(*des
 	return send(&desk.Reply{Export: &desk.ExportChunk{From: c.Size, Size: c.Size, Checkpoint: note, Cosigned: n.cosigned(ctx, c.Size)}})
 }
 
-// chunks sends the entries of a range in parts that fit one message each. from is the number of the first entry of a part; the last part may be empty.
+// chunks sends the entries of a range in parts that fit one message each. from is the number of the
+// first entry of a part; the last part may be empty.
 func (n *Node) chunks(from, to uint64, send func(from uint64, list [][]byte) error) error {
 	var list [][]byte
 	size := 0

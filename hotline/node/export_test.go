@@ -97,7 +97,8 @@ type Rebuilt struct {
 // Again makes each start restore the snapshot several times more at its end.
 func (r *Rebuilt) Again(snapshots int) { r.again = snapshots }
 
-// Rebuild copies state and entries of this node, which goes on meanwhile. Entries after those of the state are left out.
+// Rebuild copies state and entries of this node, which goes on meanwhile. Entries after those of
+// the state are left out.
 func (n *Node) Rebuild(dir string) (r *Rebuilt, err error) {
 	r = &Rebuilt{dir: dir}
 	write, err := n.store.Snapshot()
@@ -122,8 +123,9 @@ func (n *Node) Rebuild(dir string) (r *Rebuilt, err error) {
 	return r, nil
 }
 
-// Start opens the log as a new process does, passes the missing entries through f, and closes the log. It returns the number of entries before the
-// fetch, and whether the files were complete at the end.
+// Start opens the log as a new process does, passes the missing entries through f, and closes the
+// log. It returns the number of entries before the fetch, and whether the files were complete at
+// the end.
 func (r *Rebuilt) Start(f func(missing [][]byte) [][]byte) (from uint64, whole bool, err error) {
 	m, err := r.open()
 	if err != nil {
@@ -162,8 +164,9 @@ func (r *Rebuilt) Inbox() (missing, read, indexed error) {
 	})
 }
 
-// asked opens the machine with a new index, as after a crash, and asks its node
-// three times: before it fetches the history, before it indexes it, and afterwards. It returns the error of each answer.
+// asked opens the machine with a new index, as after a crash, and asks its node three times: before
+// it fetches the history, before it indexes it, and afterwards. It returns the error of each
+// answer.
 func (r *Rebuilt) asked(f func(n *Node) error) (missing, read, indexed error) {
 	m, err := r.open()
 	if err != nil {
@@ -190,7 +193,8 @@ func (r *Rebuilt) Mark(text string) error {
 // ReceiptFor returns this party's receipt for entry i.
 func (n *Node) ReceiptFor(i uint64) ([]byte, error) { return n.receiptFor(i) }
 
-// TakeReceipt handles a receipt as the answer of a peer to own entry i, and reports whether the delivery to the peer is settled.
+// TakeReceipt handles a receipt as the answer of a peer to own entry i, and reports whether the
+// delivery to the peer is settled.
 func (n *Node) TakeReceipt(peer hotline.Party, id hotline.ID, i uint64, receipt []byte) (bool, error) {
 	p, err := n.tenderFor(i)
 	if err != nil {
@@ -246,7 +250,8 @@ var TellBuffers = tellBuffers
 // RaftIndex is the last entry of the member's Raft log.
 func (n *Node) RaftIndex() uint64 { return n.member.Stats().Last }
 
-// OpenGateway returns a function that lets a gateway of this node look at its directory once, and returns its alarms.
+// OpenGateway returns a function that lets a gateway of this node look at its directory once, and
+// returns its alarms.
 func (n *Node) OpenGateway(c config.Envelopes) (look func(context.Context) []string, err error) {
 	g, err := n.openGateway(c)
 	if err != nil {

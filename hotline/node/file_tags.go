@@ -13,7 +13,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// The log names each sealed file in a statement (SPEC §9.9). A node reads these tags from its log after each start, so it stores nothing beside the files.
+// The log names each sealed file in a statement (SPEC §9.9). A node reads these tags from its log
+// after each start, so it stores nothing beside the files.
 
 // fileTag is a sealed file that a statement or a draft names.
 type fileTag struct {
@@ -26,7 +27,8 @@ type fileTag struct {
 
 func (t *fileTag) name() hotline.ID { return t.file.Sealed.Hash }
 
-// names reports whether a party is author or addressee of the statement. It has a right to the file.
+// names reports whether a party is author or addressee of the statement. It has a right to the
+// file.
 func (t *fileTag) names(p hotline.Party) bool { return t.by == p || slices.Contains(t.to, p) }
 
 // shelf holds the sealed files of this node, and their tags.
@@ -38,10 +40,11 @@ type shelf struct {
 	swept        time.Time
 
 	mu     sync.Mutex
-	tags   []*fileTag                  // of statements, in the order of the log
-	drafts []*fileTag                  // of drafts, oldest first
-	wait   map[hotline.ID]hotline.Time // by file: no question before this time; hotline.LastTime: the file needs none
-	taking map[hotline.Party]bool      // authors of the files under way
+	tags   []*fileTag // of statements, in the order of the log
+	drafts []*fileTag // of drafts, oldest first
+	// by file: no question before this time; hotline.LastTime: the file needs none
+	wait   map[hotline.ID]hotline.Time
+	taking map[hotline.Party]bool // authors of the files under way
 }
 
 func openShelf(dir string, bytesASecond int) *shelf {
@@ -80,7 +83,8 @@ func (s *shelf) update(drafts []*fileTag, oldest hotline.Time) {
 	s.tags = slices.DeleteFunc(s.tags, func(t *fileTag) bool { return t.since < oldest })
 }
 
-// clean drops the tags of the files that an operator has removed, which makes room for others, and forgets all waits: each file is looked for again.
+// clean drops the tags of the files that an operator has removed, which makes room for others, and
+// forgets all waits: each file is looked for again.
 func (s *shelf) clean() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -88,7 +92,8 @@ func (s *shelf) clean() {
 	clear(s.wait)
 }
 
-// kept returns the tags of all files that have room here, drafts last: those of one party have at most hotline.FilesOfOne bytes.
+// kept returns the tags of all files that have room here, drafts last: those of one party have at
+// most hotline.FilesOfOne bytes.
 func (s *shelf) kept() (list []fileTag) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -142,7 +147,8 @@ func (s *shelf) end(by hotline.Party) {
 // sweepPause is the time between two searches for files that no tag names.
 const sweepPause = time.Hour
 
-// readTags reads the new statements and the drafts. It returns false while the files of the log are incomplete.
+// readTags reads the new statements and the drafts. It returns false while the files of the log are
+// incomplete.
 func (n *Node) readTags(ctx context.Context) bool {
 	if n.store.Complete() != nil {
 		return false

@@ -18,10 +18,11 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// Sealed files follow the statements that name them (SPEC §9.9). The leader takes the files of other parties; every node takes the files that another
-// node of the group holds.
+// Sealed files follow the statements that name them (SPEC §9.9). The leader takes the files of
+// other parties; every node takes the files that another node of the group holds.
 
-// keepFiles completes the sealed files of this node until ctx ends. It looks for missing files when the log has grown, or when a file has waited.
+// keepFiles completes the sealed files of this node until ctx ends. It looks for missing files when
+// the log has grown, or when a file has waited.
 func (n *Node) keepFiles(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -34,7 +35,8 @@ func (n *Node) keepFiles(ctx context.Context) {
 	}
 }
 
-// completeFiles begins to take the missing files, and returns the time of the next look. A party that does not answer delays its own files only.
+// completeFiles begins to take the missing files, and returns the time of the next look. A party
+// that does not answer delays its own files only.
 func (n *Node) completeFiles(ctx context.Context, wg *sync.WaitGroup) (next hotline.Time) {
 	if !n.knowsKind(hotline.KindEvidence) {
 		return n.now() + millis(sweepPause)
@@ -55,7 +57,8 @@ func (n *Node) completeFiles(ctx context.Context, wg *sync.WaitGroup) (next hotl
 	return next
 }
 
-// missingFiles returns the files that this node should hold and lacks, by author, and the time at which the next one has waited.
+// missingFiles returns the files that this node should hold and lacks, by author, and the time at
+// which the next one has waited.
 func (n *Node) missingFiles() (missing map[hotline.Party][]fileTag, next hotline.Time) {
 	now := n.now()
 	missing, next = map[hotline.Party][]fileTag{}, now+millis(sweepPause)
@@ -75,9 +78,12 @@ func (n *Node) missingFiles() (missing map[hotline.Party][]fileTag, next hotline
 
 // Times of the transfer of files.
 const (
-	fileTurn     = time.Minute      // after which a large file makes way for smaller ones of its author
-	fileRetry    = time.Minute      // the longest pause after a question that no node answered with a part of the file
-	badFilePause = 10 * time.Minute // after a file with another hash than its name, or without room on the disk
+	// after which a large file makes way for smaller ones of its author
+	fileTurn = time.Minute
+	// the longest pause after a question that no node answered with a part of the file
+	fileRetry = time.Minute
+	// after a file with another hash than its name, or without room on the disk
+	badFilePause = 10 * time.Minute
 )
 
 // takeFiles takes files of one author for fileTurn, the smallest first.
@@ -92,7 +98,8 @@ func (n *Node) takeFiles(ctx context.Context, list []fileTag) {
 	}
 }
 
-// takeFile asks for the missing part of a file until the file is whole, or no node gives more at present. It returns the pause before the next question.
+// takeFile asks for the missing part of a file until the file is whole, or no node gives more at
+// present. It returns the pause before the next question.
 func (n *Node) takeFile(ctx context.Context, t *fileTag) (pause time.Duration) {
 	size, sources := t.file.Sealed.Size, n.sourcesOf(t)
 	before, _ := n.shelf.Held(t.name())
@@ -111,7 +118,9 @@ func (n *Node) takeFile(ctx context.Context, t *fileTag) (pause time.Duration) {
 			if len(sources) == 0 && held > before { // the others are busy for a moment
 				return 0
 			}
-			if len(sources) == 0 { // a file that all have lost costs little: the pause grows with the age of the statement
+			if len(sources) == 0 {
+				// a file that all have lost costs little: the pause grows with the age of the
+				// statement
 				return min(fileRetry, time.Duration(n.now()-t.since)*time.Millisecond/16)
 			}
 			if piece = sources[0](ctx, held); piece == nil {
@@ -129,8 +138,9 @@ func (n *Node) takeFile(ctx context.Context, t *fileTag) (pause time.Duration) {
 // source returns the next bytes of a file from one node, or nil.
 type source func(ctx context.Context, from uint64) []byte
 
-// sourcesOf returns the nodes that may hold a file: the others of the group, and at the leader those of the other parties that the statement names, the
-// author's first. So a party that has lost its own files gets them back.
+// sourcesOf returns the nodes that may hold a file: the others of the group, and at the leader
+// those of the other parties that the statement names, the author's first. So a party that has lost
+// its own files gets them back.
 func (n *Node) sourcesOf(t *fileTag) (list []source) {
 	for _, name := range n.otherNodes() {
 		list = append(list, func(ctx context.Context, from uint64) []byte { return n.pieceOf(ctx, name, t.name(), from) })
@@ -146,8 +156,9 @@ func (n *Node) sourcesOf(t *fileTag) (list []source) {
 	return list
 }
 
-// partyNode returns a node of another party as a source. It asks for one piece first, and then for up to hotline.FilePieces at a time: a long line
-// carries more, and a slow one still answers in time.
+// partyNode returns a node of another party as a source. It asks for one piece first, and then for
+// up to hotline.FilePieces at a time: a long line carries more, and a slow one still answers in
+// time.
 func (n *Node) partyNode(t *fileTag, of hotline.Party, path int) source {
 	atOnce := 1
 	return func(ctx context.Context, from uint64) []byte {
@@ -183,7 +194,8 @@ func (n *Node) piecesFromParty(ctx context.Context, t *fileTag, of hotline.Party
 	return got
 }
 
-// pieceFromParty returns the next bytes of a file from a node of another party, or nil: urgent statements go first.
+// pieceFromParty returns the next bytes of a file from a node of another party, or nil: urgent
+// statements go first.
 func (n *Node) pieceFromParty(ctx context.Context, t *fileTag, of hotline.Party, path int, from uint64) []byte {
 	if n.urgentFor(of) || n.shelf.taken.WaitN(ctx, hotline.MaxPiece) != nil {
 		return nil
@@ -202,8 +214,8 @@ func (n *Node) pieceOf(ctx context.Context, node string, name hotline.ID, from u
 	return n.askNode(ctx, node, &groupRequest{Piece: &filePiece{Name: name, From: from}}).Piece
 }
 
-// urgentFor reports whether a FLASH or IMMEDIATE statement waits for the receipt of a party. After hotline.FileYield a statement holds no file back: the
-// party may refuse it for ever.
+// urgentFor reports whether a FLASH or IMMEDIATE statement waits for the receipt of a party. After
+// hotline.FileYield a statement holds no file back: the party may refuse it for ever.
 func (n *Node) urgentFor(p hotline.Party) (urgent bool) {
 	n.store.View(func(s *ledger.State) {
 		pair := s.Pair(p)
@@ -234,7 +246,8 @@ func (n *Node) Piece(_ context.Context, from hotline.Party, f *link.FilePart) *l
 	return &link.Answer{Piece: piece}
 }
 
-// filePiece is a piece of a sealed file for another node of the group, or a question for the bytes from From on.
+// filePiece is a piece of a sealed file for another node of the group, or a question for the bytes
+// from From on.
 type filePiece struct {
 	Name  hotline.ID `cbor:"1,keyasint"`
 	From  uint64     `cbor:"2,keyasint,omitempty"`
@@ -257,8 +270,8 @@ func (n *Node) filePart(p *filePiece) *groupReply {
 	return &t
 }
 
-// keep stores a piece of an officer's file on every node that answers. The reply holds the number of bytes that a majority of the nodes holds: the officer's
-// machine goes on there.
+// keep stores a piece of an officer's file on every node that answers. The reply holds the number
+// of bytes that a majority of the nodes holds: the officer's machine goes on there.
 func (n *Node) keep(ctx context.Context, r *desk.KeepRequest, send func(*desk.Reply) error) error {
 	if !n.knowsKind(hotline.KindEvidence) {
 		return hotline.Refuse(hotline.CodeUnknownKind, "files need a convention of suite %d", hotline.Suite2)
@@ -355,7 +368,8 @@ func (n *Node) fileBytes() float64 {
 	return float64(c.Bytes)
 }
 
-// scrubFiles reads the sealed files again, at a rate in bytes a second. A damaged one comes again from other nodes.
+// scrubFiles reads the sealed files again, at a rate in bytes a second. A damaged one comes again
+// from other nodes.
 func (n *Node) scrubFiles(ctx context.Context, rate int64) {
 	list, err := n.shelf.List()
 	for _, f := range list {

@@ -15,10 +15,11 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// A peer's checkpoint that contradicts the one cosigned here is kept with its signatures and, where they suffice, as a proof for other parties (SPEC
-// §7.11).
+// A peer's checkpoint that contradicts the one cosigned here is kept with its signatures and, where
+// they suffice, as a proof for other parties (SPEC §7.11).
 
-// forksDir is the folder with each refused checkpoint, the cosigned one that it contradicts, and the proof.
+// forksDir is the folder with each refused checkpoint, the cosigned one that it contradicts, and
+// the proof.
 const forksDir = "forks"
 
 // Endings of the files about one fork.
@@ -40,7 +41,8 @@ func (w *witnessing) kept(ending string) (names []string) {
 	return names
 }
 
-// keepFork writes a checkpoint that contradicts the cosigned one, and the cosigned one, to files. The peer's log key has signed both.
+// keepFork writes a checkpoint that contradicts the cosigned one, and the cosigned one, to files.
+// The peer's log key has signed both.
 func (n *Node) keepFork(from hotline.Party, raw []byte, why string) {
 	n.log.Error("a peer shows a history of its log that contradicts the one cosigned here", "peer", from, "why", why)
 	var known ledger.Cosigned
@@ -79,7 +81,8 @@ func (n *Node) keepFork(from hotline.Party, raw []byte, why string) {
 	}
 }
 
-// forkProof makes a proof from the cosigned checkpoint and the peer's question. The error says why they do not suffice.
+// forkProof makes a proof from the cosigned checkpoint and the peer's question. The error says why
+// they do not suffice.
 func forkProof(conventions []*hotline.SignedConvention, directories []*hotline.SignedDirectory, known *ledger.Cosigned, raw []byte) ([]byte, error) {
 	x, err := tlog.ParseExtension(raw)
 	if err != nil {
@@ -96,7 +99,8 @@ func forkProof(conventions []*hotline.SignedConvention, directories []*hotline.S
 	case c.Size == known.Size:
 		path = nil // two roots of one size need no path
 	case known.Size&(known.Size-1) == 0:
-		// RFC 9162 §2.1.4.1 leaves out the root of the older tree in this case. The peer would have had to show exactly this root.
+		// RFC 9162 §2.1.4.1 leaves out the root of the older tree in this case. The peer would have
+		// had to show exactly this root.
 		return nil, fmt.Errorf("the cosigned size %d is a power of two: for such a size the given path does not show the contradicting root", known.Size)
 	}
 	return hotline.MakeForkProof(conventions, directories, hotline.SignedHead{Note: known.Note}, hotline.SignedHead{Note: x.Note}, path)

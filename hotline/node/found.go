@@ -11,15 +11,17 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// People found a group of several nodes once. A node with an empty data directory cannot tell a new group from a lost disk. If it founded the group
-// again under its old name, it would vote a second time in old terms, and two majorities could exist. So the node starts only after a person has
+// People found a group of several nodes once. A node with an empty data directory cannot tell a new
+// group from a lost disk. If it founded the group again under its old name, it would vote a second
+// time in old terms, and two majorities could exist. So the node starts only after a person has
 // marked the group as new.
 
-// foundMark is the name of the file that marks a new group. The first complete start removes the file. A group of one node needs no person: its first
-// start writes the file.
+// foundMark is the name of the file that marks a new group. The first complete start removes the
+// file. A group of one node needs no person: its first start writes the file.
 const foundMark = "found"
 
-// Found marks the data directory of a node in a new group. It refuses a directory with any other file.
+// Found marks the data directory of a node in a new group. It refuses a directory with any other
+// file.
 func Found(cfg *config.Config) error {
 	if err := os.MkdirAll(cfg.Data, 0o700); err != nil {
 		return fmt.Errorf("data directory: %w", err)
@@ -45,8 +47,9 @@ func begun(cfg *config.Config) (bool, error) {
 	return err == nil, nil
 }
 
-// mayFound reports whether this start may found the group, and refuses a start that would have to but may not. While the mark exists, no start was
-// complete. If the group's log was begun all the same, the log itself shows it.
+// mayFound reports whether this start may found the group, and refuses a start that would have to
+// but may not. While the mark exists, no start was complete. If the group's log was begun all the
+// same, the log itself shows it.
 func mayFound(cfg *config.Config, before bool, nodes int) (bool, error) {
 	_, err := os.Stat(filepath.Join(cfg.Data, foundMark))
 	switch {

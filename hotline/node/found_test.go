@@ -36,14 +36,16 @@ func TestWipedNodeDoesNotFoundItsGroupAgain(t *testing.T) {
 	if !strings.Contains(err.Error(), "under a new name") {
 		t.Errorf("refused with %v", err)
 	}
-	// The start was refused before it wrote any file: if the group is really new, people can follow the advice in the refusal.
+	// The start was refused before it wrote any file: if the group is really new, people can follow
+	// the advice in the refusal.
 	if err := node.Found(p.cfgs[2]); err != nil {
 		t.Errorf("after a refused start the directory cannot be marked as new: %v", err)
 	}
 }
 
-// Promise: a first start that ended before the group was founded, by a loss of power or a full disk, is made good by the next one: a
-// party must not be left with a node that no command ever makes a leader.
+// Promise: a first start that ended before the group was founded, by a loss of power or a full
+// disk, is made good by the next one: a party must not be left with a node that no command ever
+// makes a leader.
 func TestFirstStartThatEndedEarlyFoundsAfterAll(t *testing.T) {
 	t.Parallel()
 	for _, size := range []int{1, 3} {
@@ -52,7 +54,8 @@ func TestFirstStartThatEndedEarlyFoundsAfterAll(t *testing.T) {
 		for _, c := range p.cfgs {
 			log := filepath.Join(c.Data, "raft", "log")
 			n, err := node.Open(c, node.Options{Passphrase: testPassphrase, Logger: slog.New(slog.DiscardHandler),
-				Listen: func(at *net.UDPAddr) (net.PacketConn, error) { // the last that comes before the group's log
+				Listen: func(at *net.UDPAddr) (net.PacketConn, error) {
+					// the last that comes before the group's log
 					if err := errors.Join(os.MkdirAll(filepath.Dir(log), 0o700), os.WriteFile(log, nil, 0o600)); err != nil {
 						t.Error(err)
 					}

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// gate holds back requests until this node is ready as leader. A request waits for gateWait, because a new leader may be about to open the gate.
+// gate holds back requests until this node is ready as leader. A request waits for gateWait,
+// because a new leader may be about to open the gate.
 type gate struct {
 	mu    sync.Mutex
 	ready chan struct{} // closed while the gate is open

@@ -22,16 +22,18 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// A gateway moves envelopes as files where no line goes: a one-way link, or a mail program (SPEC §9.7). The gateway's program takes files from the
-// directory "out" and puts files of others into "in". The node removes a file from "in" when the ledger has its content and the receipt lies in "out".
-// Any other file stays where it is.
+// A gateway moves envelopes as files where no line goes: a one-way link, or a mail program (SPEC
+// §9.7). The gateway's program takes files from the directory "out" and puts files of others into
+// "in". The node removes a file from "in" when the ledger has its content and the receipt lies in
+// "out". Any other file stays where it is.
 
 // Bounds of a gateway.
 const (
-	gatewayPause   = 2 * time.Second // between two looks at the directory
-	gatewayFiles   = 1024            // in "out", and read at one look
-	gatewayAtOnce  = 64              // envelopes taken or mailed at one look
-	gatewayArrival = time.Minute     // a file that cannot be taken may still be incomplete for this time
+	gatewayPause  = 2 * time.Second // between two looks at the directory
+	gatewayFiles  = 1024            // in "out", and read at one look
+	gatewayAtOnce = 64              // envelopes taken or mailed at one look
+	// a file that cannot be taken may still be incomplete for this time
+	gatewayArrival = time.Minute
 )
 
 // gateway is the directory through which envelopes come and go.
@@ -73,7 +75,9 @@ func (n *Node) openGateway(c config.Envelopes) (*gateway, error) {
 			dir: c.Maildir, stay: "mails wait for a person", advice: "open each with a mail program:"})
 	}
 	for _, dir := range []string{in, g.out} {
-		if err := os.MkdirAll(dir, 0o770); err != nil { // without the umask of the packaged service, the gateway's program may be another user of the group
+		if err := os.MkdirAll(dir, 0o770); err != nil {
+			// without the umask of the packaged service, the gateway's program may be another user
+			// of the group
 			return nil, fmt.Errorf("directory of envelopes: %w", err)
 		}
 	}
@@ -89,7 +93,8 @@ func (g *gateway) keep(ctx context.Context) {
 	}
 }
 
-// look takes the envelopes that have come, and writes or mails due envelopes. more reports whether some are left for the next look.
+// look takes the envelopes that have come, and writes or mails due envelopes. more reports whether
+// some are left for the next look.
 func (g *gateway) look(ctx context.Context) (more bool) {
 	var errs []error
 	for _, d := range g.arrivals {
@@ -121,7 +126,8 @@ func (g *gateway) alarms() []string {
 	return []string{g.fault}
 }
 
-// takeFrom takes the envelopes of the next files in a directory, the most urgent first, writes their receipts to "out", and then puts the files away.
+// takeFrom takes the envelopes of the next files in a directory, the most urgent first, writes
+// their receipts to "out", and then puts the files away.
 func (g *gateway) takeFrom(ctx context.Context, d *arrivals) (more bool, err error) {
 	list, more, err := d.read(g.n.opt.Now())
 	slices.SortStableFunc(list, func(a, b *arrival) int { return cmp.Compare(a.precedence(), b.precedence()) })
@@ -224,15 +230,17 @@ func (g *gateway) answer(to hotline.Party, receipts [][]byte) error {
 	return nil
 }
 
-// letter is a statement that waits for a party's receipt, or to be handed over to a party without a log.
+// letter is a statement that waits for a party's receipt, or to be handed over to a party without a
+// log.
 type letter struct {
 	*ledger.Sent
 	outgoing
 	hand bool // the party keeps no log
 }
 
-// writeDue writes or mails an envelope for each statement that has waited long enough for a receipt, the most urgent first. A statement that cannot leave
-// keeps no other back. more reports whether some are left for the next look.
+// writeDue writes or mails an envelope for each statement that has waited long enough for a
+// receipt, the most urgent first. A statement that cannot leave keeps no other back. more reports
+// whether some are left for the next look.
 func (g *gateway) writeDue(ctx context.Context) (more bool, err error) {
 	files, err := os.ReadDir(g.out)
 	if err != nil {
@@ -268,7 +276,8 @@ func (g *gateway) writeDue(ctx context.Context) (more bool, err error) {
 	return more, errors.Join(full, failed, g.mailFaults(), g.recordLeft(ctx, list))
 }
 
-// letters returns the statements for all parties, the most urgent first, and forgets those that wait no longer.
+// letters returns the statements for all parties, the most urgent first, and forgets those that
+// wait no longer.
 func (g *gateway) letters() (list []letter, err error) {
 	written := map[outgoing]hotline.Time{}
 	for _, p := range g.parties() {
@@ -302,7 +311,8 @@ func (g *gateway) isDue(x *letter) bool {
 	return !x.Receipted && now >= due && again
 }
 
-// recordLeft records the envelopes that have left for parties without a log. A group that records nothing now does so at a later look.
+// recordLeft records the envelopes that have left for parties without a log. A group that records
+// nothing now does so at a later look.
 func (g *gateway) recordLeft(ctx context.Context, list []letter) error {
 	for i := range list {
 		x := &list[i]

@@ -52,7 +52,8 @@ func (d inDir) list() (list []droppedFile, err error) {
 			continue
 		}
 		file := droppedFile{key: name, name: name, info: info}
-		if !strings.EqualFold(filepath.Ext(name), hotline.EnvelopeSuffix) { // the program may be about to rename it
+		if !strings.EqualFold(filepath.Ext(name), hotline.EnvelopeSuffix) {
+			// the program may be about to rename it
 			file.misnamed = fmt.Errorf("the name does not end with %s: rename the file", hotline.EnvelopeSuffix)
 		}
 		list = append(list, file)
@@ -131,7 +132,8 @@ func (d *arrivals) due(now time.Time) (list []*arrival, err error) {
 	return list, err
 }
 
-// settle puts a taken file away, and keeps any other one for a later attempt. news reports whether the log must name a file that stays.
+// settle puts a taken file away, and keeps any other one for a later attempt. news reports whether
+// the log must name a file that stays.
 func (d *arrivals) settle(a *arrival, now time.Time) (news bool) {
 	defer func() { a.content = enclosed.Content{} }()
 	if a.err == nil {
@@ -156,7 +158,8 @@ func (d *arrivals) settle(a *arrival, now time.Time) (news bool) {
 // maxReasons bounds the files that an alarm names.
 const maxReasons = 3
 
-// fault returns an error about the files that have waited for longer than an arrival takes. It names the oldest ones.
+// fault returns an error about the files that have waited for longer than an arrival takes. It
+// names the oldest ones.
 func (d *arrivals) fault(now time.Time) error {
 	stay := slices.DeleteFunc(slices.Collect(maps.Values(d.left)), func(a *arrival) bool { return now.Sub(a.since) < gatewayArrival })
 	if len(stay) == 0 {

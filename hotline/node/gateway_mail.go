@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// The gateway's own mail: envelopes for parties without a log go to a mail server, and the answers come from a Maildir (SPEC §5.5).
+// The gateway's own mail: envelopes for parties without a log go to a mail server, and the answers
+// come from a Maildir (SPEC §5.5).
 
 // postOf returns the post of the mail channel that the configuration names, or nil.
 func (n *Node) postOf(c *config.Envelopes) (*page.Post, error) {
@@ -31,7 +32,8 @@ type heldMail struct {
 	why   error
 }
 
-// mail gives a file to the mail server. After a refused address this address gets no mail for a minute, and after a failure of the server no address.
+// mail gives a file to the mail server. After a refused address this address gets no mail for a
+// minute, and after a failure of the server no address.
 func (g *gateway) mail(ctx context.Context, to, subject string, f *hotline.EnvelopeFile) error {
 	err := g.post.Send(ctx, to, subject, coverLetter, f.Name, f.Raw)
 	if err == nil {
@@ -64,7 +66,8 @@ func subjectOf(h *hotline.EnvelopeHead) string {
 	return fmt.Sprintf("%s hotline %s: envelope for %s", h.Precedence, h.From, h.To)
 }
 
-// mailAddress returns the address to which this gateway mails the envelopes of a party without a log, or "".
+// mailAddress returns the address to which this gateway mails the envelopes of a party without a
+// log, or "".
 func (g *gateway) mailAddress(p hotline.Party) (to string) {
 	if g.post == nil {
 		return ""

@@ -55,7 +55,8 @@ func takeMails(c *textproto.Conn, refused string) {
 	}
 }
 
-// Promise: envelopes for one party leave by mail although the mail server refuses the address of another party, and although other files fill the directory.
+// Promise: envelopes for one party leave by mail although the mail server refuses the address of
+// another party, and although other files fill the directory.
 func TestOneRefusedAddressKeepsNoMailBack(t *testing.T) {
 	t.Parallel()
 	w, list := newParties(t, []hotline.Party{"XA", "XD", "XE"})

@@ -42,7 +42,8 @@ func (s *side) files(part string) []string {
 	return list
 }
 
-// carry moves all envelopes from one side to the other, lets that side look, and returns their number.
+// carry moves all envelopes from one side to the other, lets that side look, and returns their
+// number.
 func (s *side) carry(to *side) int {
 	s.t.Helper()
 	files := s.files("out")
@@ -73,8 +74,9 @@ func (p *party) enclose(t *testing.T, d *hotlinetest.Delivery) []byte {
 	return raw
 }
 
-// Promise: through two one-way directories a statement, its acknowledgement and both receipts pass without a person's help. Each envelope
-// is written once, also if the gateway left no room meanwhile, and removed when the ledger has its content.
+// Promise: through two one-way directories a statement, its acknowledgement and both receipts pass
+// without a person's help. Each envelope is written once, also if the gateway left no room
+// meanwhile, and removed when the ledger has its content.
 func TestGatewayExchangesEnvelopes(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -131,8 +133,9 @@ func TestGatewayExchangesEnvelopes(t *testing.T) {
 	}
 }
 
-// Promise: a file that is still arriving raises no alarm. A thousand files that cannot be taken stay in their places, and the status says why. The
-// files beside them are taken at once, and each file itself as soon as it is whole.
+// Promise: a file that is still arriving raises no alarm. A thousand files that cannot be taken
+// stay in their places, and the status says why. The files beside them are taken at once, and each
+// file itself as soon as it is whole.
 func TestGatewayLeavesBadFiles(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -181,7 +184,8 @@ func TestGatewayLeavesBadFiles(t *testing.T) {
 	taken(half)
 }
 
-// Promise: neither files that cannot be taken yet, nor receipts that the gateway leaves lying, keep a new envelope waiting.
+// Promise: neither files that cannot be taken yet, nor receipts that the gateway leaves lying, keep
+// a new envelope waiting.
 func TestGatewayTakesNewEnvelopes(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -10,21 +10,27 @@ import (
 	"example.org/hotline/hotline/replica"
 )
 
-// groupRequest is a request between nodes of the own group, which trust each other. The node that an officer or peer reaches passes the request to the leader:
-// only the leader proposes. Exactly one field is set.
+// groupRequest is a request between nodes of the own group, which trust each other. The node that
+// an officer or peer reaches passes the request to the leader: only the leader proposes. Exactly
+// one field is set.
 type groupRequest struct {
-	Command *ledger.Command `cbor:"1,keyasint,omitempty"` // without time, seed and readings: the leader adds them
+	// without time, seed and readings: the leader adds them
+	Command *ledger.Command `cbor:"1,keyasint,omitempty"`
 	Deliver *link.Delivery  `cbor:"2,keyasint,omitempty"`
-	From    hotline.Party   `cbor:"3,keyasint,omitempty"` // with Deliver: the peer at the other end of the line
-	Clock   []byte          `cbor:"4,keyasint,omitempty"` // nonce
-	History *entryRange     `cbor:"5,keyasint,omitempty"`
+	// with Deliver: the peer at the other end of the line
+	From    hotline.Party `cbor:"3,keyasint,omitempty"`
+	Clock   []byte        `cbor:"4,keyasint,omitempty"` // nonce
+	History *entryRange   `cbor:"5,keyasint,omitempty"`
 
-	Cosigned bool `cbor:"6,keyasint,omitempty"` // asks for the newest cosigned checkpoint of the own log
-	Size     bool `cbor:"7,keyasint,omitempty"` // asks for the number of entries in the leader's state
+	// asks for the newest cosigned checkpoint of the own log
+	Cosigned bool `cbor:"6,keyasint,omitempty"`
+	// asks for the number of entries in the leader's state
+	Size bool `cbor:"7,keyasint,omitempty"`
 
 	Piece *filePiece `cbor:"8,keyasint,omitempty"`
 
-	DirectoryAfter uint64 `cbor:"17,keyasint,omitempty"` // asks for a directory of ours with a higher number
+	// asks for a directory of ours with a higher number
+	DirectoryAfter uint64 `cbor:"17,keyasint,omitempty"`
 
 	Report bool `cbor:"9,keyasint,omitempty"` // asks for the node's ready.Node
 
@@ -80,8 +86,9 @@ func (t *groupReply) err() error {
 	return &hotline.Refusal{Code: t.Code, Text: t.Text}
 }
 
-// askLeader sends an ask to the leader, which may be this node. If the leader gives no answer, a repeatable ask goes to the next leader too: the
-// officer or peer need not ask again because a leader died.
+// askLeader sends an ask to the leader, which may be this node. If the leader gives no answer, a
+// repeatable ask goes to the next leader too: the officer or peer need not ask again because a
+// leader died.
 func (n *Node) askLeader(ctx context.Context, a *groupRequest) *groupReply {
 	var t *groupReply
 	if err := n.member.Here(ctx, func(ctx context.Context) { t = n.answerGroup(ctx, a) }); err == nil && t.Code != hotline.CodeNotLeader {
@@ -130,7 +137,8 @@ func (n *Node) heard(answer []byte, err error) *groupReply {
 	return t
 }
 
-// outcome maps an error of the replica to a code. An unknown outcome is never a refusal: the asker repeats the request with the same id.
+// outcome maps an error of the replica to a code. An unknown outcome is never a refusal: the asker
+// repeats the request with the same id.
 func outcome(err error) error {
 	switch {
 	case err == nil:
@@ -146,7 +154,8 @@ func outcome(err error) error {
 	return err
 }
 
-// transient reports whether the same command may succeed later: the command was not done, or its outcome is unknown.
+// transient reports whether the same command may succeed later: the command was not done, or its
+// outcome is unknown.
 func transient(err error) bool {
 	switch hotline.CodeOf(err) {
 	case hotline.CodeUnknown, hotline.CodeNotLeader, hotline.CodeBusy, hotline.CodeBehind:
@@ -254,8 +263,8 @@ func (n *Node) lead(ctx context.Context, c *ledger.Command) *groupReply {
 	return t
 }
 
-// propose is the only way to change the ledger. It verifies the command and adds the leader's time, with readings of the other clocks if the
-// committed time must step.
+// propose is the only way to change the ledger. It verifies the command and adds the leader's time,
+// with readings of the other clocks if the committed time must step.
 func (n *Node) propose(ctx context.Context, c *ledger.Command) (*ledger.Result, error) {
 	if err := n.maySign(); err != nil {
 		return nil, err
@@ -275,7 +284,8 @@ func (n *Node) propose(ctx context.Context, c *ledger.Command) (*ledger.Result, 
 	if err != nil {
 		return nil, err
 	}
-	// All nodes must be able to read a committed command, for ever: an unreadable one would stop them all.
+	// All nodes must be able to read a committed command, for ever: an unreadable one would stop
+	// them all.
 	same, err := ledger.DecodeCommand(b)
 	if err != nil {
 		return nil, err
@@ -302,7 +312,8 @@ func (n *Node) verify(c *ledger.Command) error {
 	return n.checkDocument(c.Document)
 }
 
-// addPlace adds time and sequences of an earlier own statement from its entry, so that a repeated question gets the same answer.
+// addPlace adds time and sequences of an earlier own statement from its entry, so that a repeated
+// question gets the same answer.
 func (n *Node) addPlace(t *groupReply) {
 	raw, err := n.store.Entry(t.Index)
 	if err != nil {

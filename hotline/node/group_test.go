@@ -33,7 +33,8 @@ func (p *party) statement(t *testing.T, id hotline.ID) (*hotline.Statement, *des
 	return st, re.Show
 }
 
-// Promise: a statement with a body that this party cannot open is receipted, and a signed statement tells the sender that the body cannot be read.
+// Promise: a statement with a body that this party cannot open is receipted, and a signed statement
+// tells the sender that the body cannot be read.
 func TestUnreadableBodyIsToldToTheSender(t *testing.T) {
 	t.Parallel()
 	w, s := meet(t, nil)
@@ -69,8 +70,8 @@ func TestUnreadableBodyIsToldToTheSender(t *testing.T) {
 	s.good(t)
 }
 
-// Promise: an alert without an acknowledgement in time is escalated on both sides: the sender gets the receiver's signed statement and wakes its
-// people.
+// Promise: an alert without an acknowledgement in time is escalated on both sides: the sender gets
+// the receiver's signed statement and wakes its people.
 func TestUnansweredAlertIsEscalatedOnBothSides(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
@@ -96,8 +97,8 @@ func TestUnansweredAlertIsEscalatedOnBothSides(t *testing.T) {
 	wait(t, pagesA, overdue(hotline.DutyAwait))
 }
 
-// Promise: if no officer releases an alert for a notifiable assessment in time, the group sends one by itself. The alert names the group as its
-// author, and is acknowledged like any alert.
+// Promise: if no officer releases an alert for a notifiable assessment in time, the group sends one
+// by itself. The alert names the group as its author, and is acknowledged like any alert.
 func TestAutomaticAlertGoesOutAndIsAcknowledged(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
@@ -122,7 +123,8 @@ func TestAutomaticAlertGoesOutAndIsAcknowledged(t *testing.T) {
 	}
 }
 
-// Promise: a signed statement records that a peer gave no receipt in time, and the warning still goes out as soon as the peer is back.
+// Promise: a signed statement records that a peer gave no receipt in time, and the warning still
+// goes out as soon as the peer is back.
 func TestNonDeliveryIsRecordedAndDeliveryGoesOn(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
@@ -165,7 +167,8 @@ func TestLineIsTestedInBothDirections(t *testing.T) {
 	}
 }
 
-// Promise: a party that has replaced its sealing key does not report statements as unreadable that it has read with the old key.
+// Promise: a party that has replaced its sealing key does not report statements as unreadable that
+// it has read with the old key.
 func TestReplacedSealingKeyMakesNothingUnreadable(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

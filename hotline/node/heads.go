@@ -18,8 +18,9 @@ import (
 	"example.org/hotline/ops/recovery"
 )
 
-// Each tender and each receipt proves a head of this party's log to a peer, and each hello carries the newest one back (SPEC §7.5). If the log
-// of a node does not extend such a head, it has lost entries that the party has signed. The node then signs and writes nothing: otherwise it would
+// Each tender and each receipt proves a head of this party's log to a peer, and each hello carries
+// the newest one back (SPEC §7.5). If the log of a node does not extend such a head, it has lost
+// entries that the party has signed. The node then signs and writes nothing: otherwise it would
 // make a second history.
 
 const restoredFile = recovery.RestoredFile
@@ -55,12 +56,13 @@ func newHeads(data string) (*heads, error) {
 	return h, err
 }
 
-// helloWait bounds the wait of a hello for a complete log. After a restart the wait is as long as an election. A restored peer needs the head now:
-// the next hello would be too late.
+// helloWait bounds the wait of a hello for a complete log. After a restart the wait is as long as
+// an election. A restored peer needs the head now: the next hello would be too late.
 const helloWait = 3 * time.Second
 
-// holdsAll waits until this node holds all entries that its group had at the time of the call, and returns false after helloWait. Only the leader
-// knows their number: the log of a node that was away ends anywhere, and a replay passes through every size.
+// holdsAll waits until this node holds all entries that its group had at the time of the call, and
+// returns false after helloWait. Only the leader knows their number: the log of a node that was
+// away ends anywhere, and a replay passes through every size.
 func (n *Node) holdsAll(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, helloWait)
 	defer cancel()
@@ -74,8 +76,8 @@ func (n *Node) holdsAll(ctx context.Context) bool {
 	return n.store.Await(ctx, max(t.Index, n.store.Size()))
 }
 
-// addPeerHead puts the newest head of the peer's log that this node can prove into a hello. It returns false if this node knows a newer head without a
-// proof.
+// addPeerHead puts the newest head of the peer's log that this node can prove into a hello. It
+// returns false if this node knows a newer head without a proof.
 func (n *Node) addPeerHead(of hotline.Party, h *link.Hello) (sure bool) {
 	var known ledger.Head
 	var cosigned ledger.Cosigned
@@ -145,7 +147,8 @@ func verifyHead(raw []byte, leaf tlog.Hash, convention hotline.ID, log []keys.Pu
 	return root, err
 }
 
-// evidence reads a peer's tender or receipt from an own entry, and rebuilds the leaf of the peer's log that it proves.
+// evidence reads a peer's tender or receipt from an own entry, and rebuilds the leaf of the peer's
+// log that it proves.
 func (n *Node) evidence(entry uint64) (raw []byte, leaf tlog.Hash, err error) {
 	b, err := n.store.Entry(entry)
 	if err != nil {
@@ -189,7 +192,8 @@ func (n *Node) receiversLeaf(c *hotline.Receipted) (leaf tlog.Hash, err error) {
 	return tlog.LeafHash(b), err
 }
 
-// noteHead keeps the head of this party's log in a peer's hello. A head without a proof does not count, or any peer could stop a party.
+// noteHead keeps the head of this party's log in a peer's hello. A head without a proof does not
+// count, or any peer could stop a party.
 func (n *Node) noteHead(from hotline.Party, hello *link.Hello) {
 	var head *provenHead
 	if hello.Head != nil && (hello.Proof != nil || len(hello.Checkpoint) > 0) {
@@ -213,12 +217,12 @@ func (n *Node) noteHead(from hotline.Party, hello *link.Hello) {
 	n.endWaiting()
 }
 
-// behindPatience is the time for which a node must lack a proven head before the daemon's log says so. After a start, hellos arrive while the group's
-// log is still being replayed.
+// behindPatience is the time for which a node must lack a proven head before the daemon's log says
+// so. After a start, hellos arrive while the group's log is still being replayed.
 const behindPatience = 5 * time.Second
 
-// sayMaySign writes to the daemon's log when a complete node has been unable to sign for a while, and when it can sign again. keepHistory calls it
-// all the time.
+// sayMaySign writes to the daemon's log when a complete node has been unable to sign for a while,
+// and when it can sign again. keepHistory calls it all the time.
 func (n *Node) sayMaySign() {
 	err := n.maySign()
 	if n.store.Complete() != nil || hotline.CodeOf(err) == hotline.CodeBusy {
@@ -257,7 +261,8 @@ func (n *Node) provenBy(hello *link.Hello) (*provenHead, error) {
 	return &provenHead{Head: h}, h.Verify(own, n.docs.Conventions[0].ID, n.logKeys())
 }
 
-// endWaiting lets a restored node sign when each party of the convention has said which head it holds, and this node's log extends all of them.
+// endWaiting lets a restored node sign when each party of the convention has said which head it
+// holds, and this node's log extends all of them.
 func (n *Node) endWaiting() {
 	h := n.heads
 	if n.store.Complete() != nil || h.recovery.Unfinished() {
@@ -275,7 +280,8 @@ func (n *Node) endWaiting() {
 	n.log.Info("restored node: every peer has answered, none holds a newer head of this log")
 }
 
-// silentPeers lists the parties of the convention that have not said which head they hold. heads.mu is held.
+// silentPeers lists the parties of the convention that have not said which head they hold. heads.mu
+// is held.
 func (n *Node) silentPeers() (list []hotline.Party) {
 	conventions := n.docs.Conventions
 	n.store.View(func(s *ledger.State) {
@@ -336,7 +342,8 @@ func (n *Node) closedEarly() error {
 	return nil
 }
 
-// current reports whether this node has applied its group's log as far as it knows. Before, as after a start, a missing head proves nothing.
+// current reports whether this node has applied its group's log as far as it knows. Before, as
+// after a start, a missing head proves nothing.
 func (n *Node) current() bool {
 	select {
 	case <-n.ready:
@@ -349,8 +356,8 @@ func (n *Node) current() bool {
 // isBehind reports whether this node's log lacks entries that the party has signed.
 func (n *Node) isBehind() bool { return hotline.CodeOf(n.maySign()) == hotline.CodeBehind }
 
-// maySign returns nil if this node may sign and write. The code of the error is busy after a start, while the log is being replayed: the asker asks
-// again.
+// maySign returns nil if this node may sign and write. The code of the error is busy after a start,
+// while the log is being replayed: the asker asks again.
 func (n *Node) maySign() error {
 	h := n.heads
 	if h.recovery.Unfinished() {
@@ -375,7 +382,8 @@ func (n *Node) maySign() error {
 	return restoredWaits(silent, mute)
 }
 
-// restoredWaits names the parties for which a restored node waits. Those in mute have no nodes, so only a person can end the wait for them.
+// restoredWaits names the parties for which a restored node waits. Those in mute have no nodes, so
+// only a person can end the wait for them.
 func restoredWaits(silent, mute []hotline.Party) error {
 	text := fmt.Sprintf("restored from a backup: nothing is signed before %v have said which head of this log they hold", silent)
 	if len(mute) > 0 {

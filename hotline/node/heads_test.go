@@ -32,7 +32,8 @@ func (p *party) untilBehind(t *testing.T, want bool) {
 			return
 		}
 		select {
-		case <-time.After(20 * time.Millisecond): // the peers' hellos, or a leader, are still to come
+		case <-time.After(20 * time.Millisecond):
+			// the peers' hellos, or a leader, are still to come
 		case <-ctx.Done():
 		}
 	}
@@ -180,7 +181,8 @@ func meetWith(t *testing.T, greet func(*link.Hello)) (*network, *stranger) {
 	return w, s
 }
 
-// Promise: a node that may lack entries of its group does not claim to be complete: a restored peer would believe an old head.
+// Promise: a node that may lack entries of its group does not claim to be complete: a restored peer
+// would believe an old head.
 func TestNodeWithoutItsGroupVouchesForNothing(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -206,8 +208,8 @@ func TestNodeWithoutItsGroupVouchesForNothing(t *testing.T) {
 	until(true)
 }
 
-// Promise: a node that holds a head of a peer's log and cannot prove it does not say that it holds none: the peer, if it was set
-// back, would go on from there.
+// Promise: a node that holds a head of a peer's log and cannot prove it does not say that it holds
+// none: the peer, if it was set back, would go on from there.
 func TestNodeThatCannotProveAHeadVouchesForNothing(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

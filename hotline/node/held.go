@@ -11,10 +11,11 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// Some receiving systems keep a page open until they hear that the page is over: the lasting channels.
+// Some receiving systems keep a page open until they hear that the page is over: the lasting
+// channels.
 
-// takeBack tells lasting channels that a broken-off page is over. After attempts of a former leader, which are unknown, it tells all lasting channels
-// of the page.
+// takeBack tells lasting channels that a broken-off page is over. After attempts of a former
+// leader, which are unknown, it tells all lasting channels of the page.
 func (w *waker) takeBack(ctx context.Context, p *ledger.Paging, attempts []hotline.PageAttempt) {
 	for i := range p.Routes {
 		for _, name := range p.Routes[i].Channels {
@@ -62,7 +63,8 @@ func (w *waker) hold(ctx context.Context, p *ledger.Paging) {
 	}
 }
 
-// holding returns the routes that lasting channels have taken or may have taken, by the attempts of one alarm.
+// holding returns the routes that lasting channels have taken or may have taken, by the attempts of
+// one alarm.
 func (w *waker) holding(p *ledger.Paging, attempts []hotline.PageAttempt) *heldPage {
 	h := &heldPage{repeat: p.Repeat}
 	for _, a := range attempts {

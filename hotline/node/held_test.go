@@ -14,8 +14,9 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// Promise: a page that another system forgets if it is not told again is told again, also when the record says that it was taken at
-// a time that has not come here: the clock was set back, or is that of a former leader.
+// Promise: a page that another system forgets if it is not told again is told again, also when the
+// record says that it was taken at a time that has not come here: the clock was set back, or is
+// that of a former leader.
 func TestPageTakenInTheFutureIsToldAgain(t *testing.T) {
 	t.Parallel()
 	told := make(chan struct{}, 1)
@@ -48,7 +49,8 @@ func TestPageTakenInTheFutureIsToldAgain(t *testing.T) {
 	}
 }
 
-// Promise: a system that took a page and answers too late to its repetition still has it, and is told again that it is open.
+// Promise: a system that took a page and answers too late to its repetition still has it, and is
+// told again that it is open.
 func TestPageTakenOnceStaysTaken(t *testing.T) {
 	for _, c := range []struct{ before, now, want bool }{{false, true, false}, {true, true, true}, {true, false, false}, {false, false, false}} {
 		h := &heldPage{repeat: 1, routes: []heldRoute{{channel: "am", unsure: c.now}}}

@@ -8,13 +8,14 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// A snapshot from another node brings the state without the earlier entries. The node fetches the entries from its group, and signs nothing before
-// they have the root that the group agreed on.
+// A snapshot from another node brings the state without the earlier entries. The node fetches the
+// entries from its group, and signs nothing before they have the root that the group agreed on.
 
 // fetchPause is the time before history is asked for again.
 const fetchPause = 200 * time.Millisecond
 
-// keepHistory fetches the history that a snapshot left out, and writes derived files, until ctx ends.
+// keepHistory fetches the history that a snapshot left out, and writes derived files, until ctx
+// ends.
 func (n *Node) keepHistory(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep.Second(ctx) {
 		n.fetchHistory(ctx)

@@ -20,7 +20,8 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// stranger is a peer with the keys of a party of the convention and a log. The test writes its messages.
+// stranger is a peer with the keys of a party of the convention and a log. The test writes its
+// messages.
 type stranger struct {
 	*hotlinetest.Party
 	mu      sync.Mutex // held while the journal is used
@@ -156,7 +157,8 @@ func (s *stranger) good(t *testing.T) {
 	}
 }
 
-// Promise: a delivery that does not prove a statement for this party is refused with its own code, enters no log, and does not delay the next one.
+// Promise: a delivery that does not prove a statement for this party is refused with its own code,
+// enters no log, and does not delay the next one.
 func TestHostileDeliveryIsRefused(t *testing.T) {
 	t.Parallel()
 	w, s := meet(t, nil)
@@ -204,8 +206,8 @@ func TestHostileDeliveryIsRefused(t *testing.T) {
 	}
 }
 
-// Promise: an officer sees how a statement ended at its addressee, even when the ledger waits for no answer any more: a rejected statement does not
-// show as acknowledged.
+// Promise: an officer sees how a statement ended at its addressee, even when the ledger waits for
+// no answer any more: a rejected statement does not show as acknowledged.
 func TestEndOfAStatementIsToldAsItWas(t *testing.T) {
 	t.Parallel()
 	w, s := meet(t, nil)
@@ -316,8 +318,9 @@ func TestUnacceptableStatementIsRejectedBySignature(t *testing.T) {
 	}
 }
 
-// Promise: a statement that a peer tenders under two sequences gets one answer for each, however often the peer asks: the first a receipt, the second
-// a signed rejection with the second sequence. Later statements are not delayed.
+// Promise: a statement that a peer tenders under two sequences gets one answer for each, however
+// often the peer asks: the first a receipt, the second a signed rejection with the second sequence.
+// Later statements are not delayed.
 func TestOneStatementInTwoPlacesIsTakenOnce(t *testing.T) {
 	t.Parallel()
 	_, s := meet(t, nil)
@@ -382,7 +385,8 @@ func TestMutilatedCopyDoesNotBlockTheGoodOne(t *testing.T) {
 	}
 }
 
-// Promise: a statement signed as an exercise never passes as actual, and one signature does not suffice where two are required.
+// Promise: a statement signed as an exercise never passes as actual, and one signature does not
+// suffice where two are required.
 func TestStatusAndSignaturesCannotBeChanged(t *testing.T) {
 	t.Parallel()
 	_, s := meet(t, nil)

@@ -77,7 +77,8 @@ func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 		a.LockOut = true
 	}
 	t := n.askLeader(ctx, a)
-	if a.LockOut && t.Code == hotline.CodeMalformed { // an older leader has neither check nor override
+	if a.LockOut && t.Code == hotline.CodeMalformed {
+		// an older leader has neither check nor override
 		a.LockOut = false
 		t = n.askLeader(ctx, a)
 	}

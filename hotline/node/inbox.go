@@ -17,7 +17,8 @@ import (
 // inbox lists statements, newest first. It reads only those that the index names. When the asker's
 // time is nearly over, it sends the part that it has.
 func (n *Node) inbox(ctx context.Context, r *desk.InboxRequest, send func(*desk.Reply) error) error {
-	if from, to, behind := n.store.Missing(); behind { // without the newest statements, the list would mislead (SPEC §12 rule 12)
+	if from, to, behind := n.store.Missing(); behind {
+		// without the newest statements, the list would mislead (SPEC §12 rule 12)
 		return hotline.Refuse(hotline.CodeBusy, "this node still fetches history, and has %d of %d entries: ask again, or another node", from, to)
 	}
 	view, began := &desk.InboxView{}, time.Now()
@@ -166,7 +167,8 @@ func (n *Node) acknowledged(i uint64, st *hotline.Statement) bool {
 	return false
 }
 
-// addressees returns the progress of each addressee. The stage is empty if the state waits for no answer from the addressee any more.
+// addressees returns the progress of each addressee. The stage is empty if the state waits for no
+// answer from the addressee any more.
 func addressees(s *ledger.State, st *hotline.Statement, sent *hotline.Sent) []desk.AddresseeView {
 	var list []desk.AddresseeView
 	for _, q := range sent.Sequences {
@@ -210,8 +212,8 @@ func (n *Node) ends(i uint64, st *hotline.Statement, list []desk.AddresseeView, 
 	}
 }
 
-// endIn returns the party and stage if content is a party's last answer to the statement at entry i: a reject, an acknowledgement, or the receipt of
-// a statement that needs no acknowledgement.
+// endIn returns the party and stage if content is a party's last answer to the statement at entry
+// i: a reject, an acknowledgement, or the receipt of a statement that needs no acknowledgement.
 func endIn(content any, i uint64, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
 	switch c := content.(type) {
 	case *hotline.Receipted:
@@ -232,7 +234,8 @@ func endIn(content any, i uint64, st *hotline.Statement) (p hotline.Party, stage
 	return "", ""
 }
 
-// answerIn returns the sender and stage if a peer's accepted statement rejects or acknowledges an own statement.
+// answerIn returns the sender and stage if a peer's accepted statement rejects or acknowledges an
+// own statement.
 func answerIn(raw []byte, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
 	said, err := hotline.Parse(raw)
 	if err != nil || said.Header.Re == nil || *said.Header.Re != st.ID {

@@ -98,8 +98,9 @@ func rebuilt(t *testing.T) (*node.Rebuilt, *hotline.Statement) {
 	return r, alert
 }
 
-// Promise: wrong history does not stay in the files. Entries that a process fetched and could not check before its end are fetched again. Checked
-// entries stay, even if a power cut brings back the file that marks a fetch.
+// Promise: wrong history does not stay in the files. Entries that a process fetched and could not
+// check before its end are fetched again. Checked entries stay, even if a power cut brings back the
+// file that marks a fetch.
 func TestUncheckedHistoryIsFetchedAgain(t *testing.T) {
 	t.Parallel()
 	r, _ := rebuilt(t)
@@ -122,8 +123,9 @@ func TestUncheckedHistoryIsFetchedAgain(t *testing.T) {
 	}
 }
 
-// Promise: an officer is not told that a statement is not there by a node that has not read all of its log: after a crash the
-// index is made again, and the alert that has just come in is the last to be found.
+// Promise: an officer is not told that a statement is not there by a node that has not read all of
+// its log: after a crash the index is made again, and the alert that has just come in is the last
+// to be found.
 func TestNodeThatHasNotReadItsLogDeniesNoStatement(t *testing.T) {
 	t.Parallel()
 	r, alert := rebuilt(t)
@@ -136,8 +138,8 @@ func TestNodeThatHasNotReadItsLogDeniesNoStatement(t *testing.T) {
 	}
 }
 
-// Promise: a node that still fetches history shows no inbox: an officer would take its newest statement for the group's, and
-// the alert that has just come in is not there.
+// Promise: a node that still fetches history shows no inbox: an officer would take its newest
+// statement for the group's, and the alert that has just come in is not there.
 func TestNodeThatFetchesHistoryShowsNoInbox(t *testing.T) {
 	t.Parallel()
 	r, _ := rebuilt(t)

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// keepLeading does the leader's work while this node leads. A new leader derives all open work from the state, and needs no memory of the former
-// leader.
+// keepLeading does the leader's work while this node leads. A new leader derives all open work from
+// the state, and needs no memory of the former leader.
 func (n *Node) keepLeading(ctx context.Context) {
 	changes, stop := n.member.Leadership()
 	defer stop()
@@ -78,7 +78,8 @@ func (n *Node) leadTerm(ctx context.Context) {
 		wg.Wait()
 	}()
 	n.rederive(senders, errands)
-	// Work that may wait for the group has goroutines of its own: it never delays a warning or a deadline.
+	// Work that may wait for the group has goroutines of its own: it never delays a warning or a
+	// deadline.
 	wg.Go(func() { n.keepTime(ctx, tick) })
 	wg.Go(func() { n.keepMembers(ctx) })
 	wg.Go(func() { n.keepPaging(ctx) })
@@ -89,7 +90,8 @@ func (n *Node) leadTerm(ctx context.Context) {
 	n.carryOut(ctx, senders, errands, tick)
 }
 
-// carryOut carries out effects and open asks until ctx ends. After each effect it sends a tick, since the next deadline may have changed.
+// carryOut carries out effects and open asks until ctx ends. After each effect it sends a tick,
+// since the next deadline may have changed.
 func (n *Node) carryOut(ctx context.Context, senders *senders, errands *errands, tick chan<- struct{}) {
 	asks := time.NewTicker(askPause)
 	defer asks.Stop()
@@ -115,12 +117,13 @@ func (n *Node) carryOut(ctx context.Context, senders *senders, errands *errands,
 	}
 }
 
-// askPause is the time after which the leader tries again to make statements of the group, for example after an outbox was full or files were
-// incomplete.
+// askPause is the time after which the leader tries again to make statements of the group, for
+// example after an outbox was full or files were incomplete.
 const askPause = 5 * time.Second
 
-// prepareLedger waits until this node has applied all entries of its predecessors, and writes the missing documents of the documents folder to the ledger.
-// It tries until the term ends: a leader that gave up would lead without acting.
+// prepareLedger waits until this node has applied all entries of its predecessors, and writes the
+// missing documents of the documents folder to the ledger. It tries until the term ends: a leader
+// that gave up would lead without acting.
 func (n *Node) prepareLedger(ctx context.Context) bool {
 	for told := false; ctx.Err() == nil; sleep.For(ctx, retryPause) {
 		err := n.member.Barrier(ctx)
@@ -139,7 +142,8 @@ func (n *Node) prepareLedger(ctx context.Context) bool {
 	return false
 }
 
-// hearEffects empties the queue of effects and opens it for a new term. Open work from an earlier term follows from the state.
+// hearEffects empties the queue of effects and opens it for a new term. Open work from an earlier
+// term follows from the state.
 func (n *Node) hearEffects() {
 	for {
 		select {
@@ -152,8 +156,8 @@ func (n *Node) hearEffects() {
 	}
 }
 
-// keepTime proposes the time when a deadline has passed. changed signals that an earlier deadline may exist. A look every second notices a clock jump
-// or a suspended machine.
+// keepTime proposes the time when a deadline has passed. changed signals that an earlier deadline
+// may exist. A look every second notices a clock jump or a suspended machine.
 func (n *Node) keepTime(ctx context.Context, changed <-chan struct{}) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -197,10 +201,11 @@ func (n *Node) tick(ctx context.Context) {
 	}
 }
 
-// found writes the beginning of a new ledger, and the documents of the documents folder that the ledger lacks. It returns an error if the group could
-// not commit them.
+// found writes the beginning of a new ledger, and the documents of the documents folder that the
+// ledger lacks. It returns an error if the group could not commit them.
 func (n *Node) found(ctx context.Context) error {
-	// A node that may not sign adds no members either: a member that joins a restored node would not wait for the peers, and could lead in its place.
+	// A node that may not sign adds no members either: a member that joins a restored node would
+	// not wait for the peers, and could lead in its place.
 	if err := n.maySign(); err != nil {
 		return err
 	}
@@ -233,7 +238,8 @@ func (n *Node) proposeOnce(ctx context.Context, c *ledger.Command) error {
 	return err
 }
 
-// emit passes effects to the leader's loop and to the desks that watch this node. It runs under Apply and never waits.
+// emit passes effects to the leader's loop and to the desks that watch this node. It runs under
+// Apply and never waits.
 func (n *Node) emit(list []ledger.Effect) {
 	n.watchers.tell(list)
 	published := false
@@ -261,7 +267,8 @@ func (n *Node) emit(list []ledger.Effect) {
 	}
 }
 
-// act starts the work for each effect, and does not wait for the group. An effect may come twice, and each kind of work allows for this.
+// act starts the work for each effect, and does not wait for the group. An effect may come twice,
+// and each kind of work allows for this.
 func (n *Node) act(s *senders, x *errands, list []ledger.Effect) {
 	for i := range list {
 		e := &list[i]
@@ -282,8 +289,9 @@ func (n *Node) act(s *senders, x *errands, list []ledger.Effect) {
 	}
 }
 
-// rederive starts all open work of the state: statements of the group that are due, statements without a receipt, and the highest rung that each open
-// duty has reached. After a change of leader a page may come twice, but is never lost.
+// rederive starts all open work of the state: statements of the group that are due, statements
+// without a receipt, and the highest rung that each open duty has reached. After a change of leader
+// a page may come twice, but is never lost.
 func (n *Node) rederive(s *senders, x *errands) {
 	var open []ledger.Effect
 	n.store.View(func(st *ledger.State) {
@@ -295,7 +303,8 @@ func (n *Node) rederive(s *senders, x *errands) {
 			}
 		}
 	})
-	// This call comes after View: act locks the state again, and a lock taken twice hangs when Apply comes in between.
+	// This call comes after View: act locks the state again, and a lock taken twice hangs when
+	// Apply comes in between.
 	n.act(s, x, append(open, n.undelivered()...))
 	n.takeUpAsks(x)
 	s.published()

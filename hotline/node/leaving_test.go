@@ -45,8 +45,9 @@ func until(t *testing.T, what string, holds func() bool) {
 	}
 }
 
-// Promise: a party that has left wakes no person. Its own group and all other groups refuse statements that could not be acknowledged. At the end of
-// the overlap its line closes, and the other lines go on.
+// Promise: a party that has left wakes no person. Its own group and all other groups refuse
+// statements that could not be acknowledged. At the end of the overlap its line closes, and the
+// other lines go on.
 func TestWhoLeftWakesNobody(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
@@ -89,7 +90,8 @@ func TestWhoLeftWakesNobody(t *testing.T) {
 	}
 }
 
-// Promise: an entry can be proven as soon as the remaining witnesses have cosigned, whether another one has left or is only away.
+// Promise: an entry can be proven as soon as the remaining witnesses have cosigned, whether another
+// one has left or is only away.
 func TestProofsGoOnWithoutAWitness(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC", "XD")

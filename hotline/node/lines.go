@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// The state of the lines to peers (SPEC §6.12). The results of line tests are in the ledger, the same on each node. The state of the paths each node
-// knows from its own connections.
+// The state of the lines to peers (SPEC §6.12). The results of line tests are in the ledger, the
+// same on each node. The state of the paths each node knows from its own connections.
 
 // lineBook holds this node's measurements of the peers' nodes in the directories in force.
 type lineBook struct {
@@ -73,7 +73,8 @@ func (b *lineBook) keep(peers []link.Peer) {
 	b.nodes = nodes
 }
 
-// greeted reads the peer's clock from the answer to a hello. The answer counts for the middle of the round trip.
+// greeted reads the peer's clock from the answer to a hello. The answer counts for the middle of
+// the round trip.
 func (b *lineBook) greeted(p hotline.Party, name string, a *link.Answer, roundTrip time.Duration) {
 	now := b.now()
 	b.note(p, name, func(x *nodeSeen) {
@@ -118,7 +119,8 @@ func (b *lineBook) tested(p hotline.Party, name string, took bool, at hotline.Ti
 	})
 }
 
-// lineTurn returns the number, counted from 1, that chooses the peer's node for a line test. The tests of one party are two intervals apart.
+// lineTurn returns the number, counted from 1, that chooses the peer's node for a line test. The
+// tests of one party are two intervals apart.
 func (n *Node) lineTurn(at hotline.Time) (turn uint64) {
 	n.store.View(func(s *ledger.State) {
 		if c := s.Convention(at); c != nil && c.Terms.LineTest > 0 {
@@ -142,7 +144,8 @@ func (n *Node) nodeViews(p link.PeerStatus) []desk.NodeView {
 	return list
 }
 
-// cut returns at most the first bytes of a text, without a broken letter: text that is no UTF-8 would make the whole answer unreadable.
+// cut returns at most the first bytes of a text, without a broken letter: text that is no UTF-8
+// would make the whole answer unreadable.
 func cut(text string, bytes int) string { return strings.ToValidUTF8(text[:min(len(text), bytes)], "") }
 
 // linePart fills in the ledger's knowledge of a line.

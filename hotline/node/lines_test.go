@@ -41,7 +41,8 @@ func figures(t *testing.T, n *node.Node, name string) map[string]float64 {
 	return list
 }
 
-// Promise: line tests enter the receiver's group by each of its nodes in turn, and status and figures show which node took them.
+// Promise: line tests enter the receiver's group by each of its nodes in turn, and status and
+// figures show which node took them.
 func TestLineTestsEnterByEachNode(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
@@ -66,7 +67,8 @@ func TestLineTestsEnterByEachNode(t *testing.T) {
 	}
 }
 
-// Promise: when line tests fail, the desk is woken for each direction, status and figures show it, and the next success ends it.
+// Promise: when line tests fail, the desk is woken for each direction, status and figures show it,
+// and the next success ends it.
 func TestDeadLineRingsAndStops(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
@@ -98,7 +100,8 @@ func TestDeadLineRingsAndStops(t *testing.T) {
 	}
 }
 
-// Promise: a watch test wakes a person, and both sides record the acknowledgement with the person's name.
+// Promise: a watch test wakes a person, and both sides record the acknowledgement with the person's
+// name.
 func TestWatchTestIsAnsweredByName(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
@@ -117,8 +120,8 @@ func TestWatchTestIsAnsweredByName(t *testing.T) {
 	}
 }
 
-// Promise: contact data that no directory confirmed for the term are an alarm, own and a peer's, and a page; a directory that
-// confirms them ends it for that party alone.
+// Promise: contact data that no directory confirmed for the term are an alarm, own and a peer's,
+// and a page; a directory that confirms them ends it for that party alone.
 func TestStaleContactsAreAnAlarm(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")

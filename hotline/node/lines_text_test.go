@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// Promise: officers can read the status after a peer refuses a hello with any text: a long text is cut between two letters.
+// Promise: officers can read the status after a peer refuses a hello with any text: a long text is
+// cut between two letters.
 func TestReasonOfADeadPathCanBeRead(t *testing.T) {
 	t.Parallel()
 	n := &Node{lines: newLineBook(func() hotline.Time { return 1 })}
@@ -26,7 +27,8 @@ func TestReasonOfADeadPathCanBeRead(t *testing.T) {
 	}
 }
 
-// Promise: a restored node does not wait in silence for a party that has no nodes: the refusal names the party and the command of a person.
+// Promise: a restored node does not wait in silence for a party that has no nodes: the refusal
+// names the party and the command of a person.
 func TestRestoredNodeNamesPartiesThatCannotAnswer(t *testing.T) {
 	silent := []hotline.Party{"XB", "XD"}
 	if err := restoredWaits(silent, silent[1:]); !strings.Contains(err.Error(), "[XD] have no nodes") || !strings.Contains(err.Error(), "--confirm-without-peers") {

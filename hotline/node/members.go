@@ -12,8 +12,9 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// The directory, signed by the root key, lists the nodes of a group. The leader changes the group step by step until it matches: it adds a new node
-// without a vote, promotes a node that has caught up, and removes a node that has left the directory.
+// The directory, signed by the root key, lists the nodes of a group. The leader changes the group
+// step by step until it matches: it adds a new node without a vote, promotes a node that has caught
+// up, and removes a node that has left the directory.
 
 // keepMembers follows the directory, records the voters, and passes leadership to a fitter node.
 func (n *Node) keepMembers(ctx context.Context) {
@@ -33,7 +34,8 @@ func (n *Node) keepMembers(ctx context.Context) {
 // handOverPause stops unfit nodes from passing leadership round without end.
 const handOverPause = 30 * time.Second
 
-// unfit returns the reason for which another node should lead, or "": this node could give no receipts, or its deadlines would not fire.
+// unfit returns the reason for which another node should lead, or "": this node could give no
+// receipts, or its deadlines would not fire.
 func (n *Node) unfit() string {
 	if err := n.store.Complete(); err != nil {
 		return err.Error()
@@ -75,7 +77,8 @@ func (n *Node) otherNodes() (names []string) {
 	return names
 }
 
-// reconcile takes the next step from the present members of the group to the nodes in the directory.
+// reconcile takes the next step from the present members of the group to the nodes in the
+// directory.
 func (n *Node) reconcile(ctx context.Context) {
 	members, err := n.member.Members()
 	if err != nil {
@@ -97,7 +100,8 @@ func (n *Node) reconcile(ctx context.Context) {
 	}
 }
 
-// admit adds a node that is no member, or gives a vote to a member that has caught up. It returns false if neither was possible.
+// admit adds a node that is no member, or gives a vote to a member that has caught up. It returns
+// false if neither was possible.
 func (n *Node) admit(ctx context.Context, members []replica.Server, want []hotline.Node) bool {
 	for _, w := range want {
 		i := slices.IndexFunc(members, func(m replica.Server) bool { return m.ID == w.Name })
@@ -119,8 +123,9 @@ func (n *Node) admit(ctx context.Context, members []replica.Server, want []hotli
 	return false
 }
 
-// dismiss removes a member that has left the directory, even if a new node does not catch up. But a group with only new nodes keeps its old voters
-// until enough new ones vote, and a voter stays while the group would have no majority without it.
+// dismiss removes a member that has left the directory, even if a new node does not catch up. But a
+// group with only new nodes keeps its old voters until enough new ones vote, and a voter stays
+// while the group would have no majority without it.
 func (n *Node) dismiss(ctx context.Context, members []replica.Server, want []hotline.Node) {
 	inDirectory := func(id string) bool {
 		return slices.ContainsFunc(want, func(w hotline.Node) bool { return w.Name == id })

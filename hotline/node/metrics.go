@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// metrics holds the figures for Prometheus. They show no content, but they show when a party is busy: they are served on loopback only.
+// metrics holds the figures for Prometheus. They show no content, but they show when a party is
+// busy: they are served on loopback only.
 type metrics struct {
 	registry *prometheus.Registry
 	unproven prometheus.Counter

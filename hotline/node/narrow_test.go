@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/hotline/node"
 )
 
-// tunnel is a socket on a path that drops larger datagrams and says nothing, as tunnels do. QUIC looks for the path's MTU on it.
+// tunnel is a socket on a path that drops larger datagrams and says nothing, as tunnels do. QUIC
+// looks for the path's MTU on it.
 type tunnel struct {
 	net.PacketConn
 	syscall.Conn
@@ -56,8 +57,8 @@ func (w *network) startBehind(most *atomic.Int64) {
 	}
 }
 
-// Promise: over paths with an MTU of 1300 a group elects its leader, an officer reaches the group, and a statement of many packets reaches the
-// other party.
+// Promise: over paths with an MTU of 1300 a group elects its leader, an officer reaches the group,
+// and a statement of many packets reaches the other party.
 func TestPathOfMTU1300CarriesEveryConversation(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -85,7 +86,8 @@ func TestPathOfMTU1300CarriesEveryConversation(t *testing.T) {
 	wait(t, came, func(e desk.Event) bool { return e.Type == desk.EventReceived && e.ID == st.ID })
 }
 
-// Promise: a path that narrows while its connection is open, as when a route changes to a tunnel, goes on carrying statements.
+// Promise: a path that narrows while its connection is open, as when a route changes to a tunnel,
+// goes on carrying statements.
 func TestPathThatNarrowsGoesOn(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -97,7 +99,8 @@ func TestPathThatNarrowsGoesOn(t *testing.T) {
 	came := b.watch(t, 0)
 	for i := range 6 {
 		if i == 5 {
-			most.Store(ofMTU1300) // the earlier statements gave a search for the path's MTU its time
+			// the earlier statements gave a search for the path's MTU its time
+			most.Store(ofMTU1300)
 		}
 		st := a.Text(now(), "XB", strings.Repeat("words ", hotline.MaxText/8))
 		a.submit(t, 0, st)

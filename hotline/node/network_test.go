@@ -40,8 +40,9 @@ var testPassphrase = []byte("only for tests")
 // deadline ends a test that hangs. Each step takes far less, even on a busy machine.
 const deadline = 3 * time.Minute
 
-// electWithin sets the time without a leader after which a node calls an election. A group of one elects itself at once. A larger group keeps its
-// leader for a second in which a busy machine gives the leader no processor.
+// electWithin sets the time without a leader after which a node calls an election. A group of one
+// elects itself at once. A larger group keeps its leader for a second in which a busy machine gives
+// the leader no processor.
 func electWithin(c *config.Config, nodes int) {
 	c.Group.Heartbeat.Duration = config.MinHeartbeat
 	if nodes > 1 {
@@ -147,8 +148,9 @@ func (w *network) write(name string, raw []byte) {
 
 var portsTaken atomic.Uint32
 
-// freeAddr returns a free UDP port on loopback. The port lies below those that the system gives to other sockets, since a restarted node must find it
-// free again. It comes from a block of this process, since it is used only later.
+// freeAddr returns a free UDP port on loopback. The port lies below those that the system gives to
+// other sockets, since a restarted node must find it free again. It comes from a block of this
+// process, since it is used only later.
 func freeAddr(t *testing.T) string {
 	t.Helper()
 	for range 300 {

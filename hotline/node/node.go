@@ -1,8 +1,8 @@
-// Package node is the daemon of a party, and the only package that acts. It owns socket, clock and keys, and does the work that the ledger decides
-// on.
+// Package node is the daemon of a party, and the only package that acts. It owns socket, clock and
+// keys, and does the work that the ledger decides on.
 //
-// Start at Open. The files follow the way of a notification: sensor, submit, deliver, receive, receipt, alarm, page, escalate (ARCHITECTURE §2).
-// Package store holds the log.
+// Start at Open. The files follow the way of a notification: sensor, submit, deliver, receive,
+// receipt, alarm, page, escalate (ARCHITECTURE §2). Package store holds the log.
 package node
 
 import (
@@ -38,10 +38,12 @@ type Options struct {
 	Logger     *slog.Logger
 	// Now returns the time; nil is the operating system's clock.
 	Now func() time.Time
-	// Listen opens the UDP socket at the configured address; nil opens one of the operating system. The node closes the socket.
+	// Listen opens the UDP socket at the configured address; nil opens one of the operating system.
+	// The node closes the socket.
 	Listen func(*net.UDPAddr) (net.PacketConn, error)
-	// Fatal ends the process with a reason; nil logs and panics. The node calls Fatal when it would otherwise make a wrong record: the disk fails, or
-	// files disagree. Fatal must not wait for the log, because a stalled disk may stall the log too.
+	// Fatal ends the process with a reason; nil logs and panics. The node calls Fatal when it would
+	// otherwise make a wrong record: the disk fails, or files disagree. Fatal must not wait for the
+	// log, because a stalled disk may stall the log too.
 	Fatal func(error)
 
 	scrub    *pace                                         // nil is scrubPace
@@ -98,7 +100,8 @@ type Node struct {
 	senders atomic.Pointer[senders]
 	leading atomic.Bool // effects are queued
 	whole   *gate       // open while this node leads with every entry of its predecessors
-	office  *gate       // open while this node leads with an up-to-date state, and may answer officers and peers
+	// open while this node leads with an up-to-date state, and may answer officers and peers
+	office  *gate
 	effects chan []ledger.Effect
 	resync  chan struct{} // effects were lost: the leader derives its work from the state
 
@@ -110,11 +113,12 @@ type Node struct {
 	err    error // of Close, under once
 }
 
-// effectQueue bounds the batches of effects that wait for the leader's loop. After an overflow the loop derives its work from the state: no work is
-// lost, and Apply never waits.
+// effectQueue bounds the batches of effects that wait for the leader's loop. After an overflow the
+// loop derives its work from the state: no work is lost, and Apply never waits.
 const effectQueue = 1024
 
-// Open starts a node. When Open returns, the node accepts connections and takes part in its group. The group may still elect its leader.
+// Open starts a node. When Open returns, the node accepts connections and takes part in its group.
+// The group may still elect its leader.
 func Open(cfg *config.Config, opt Options) (*Node, error) {
 	if opt.Logger == nil {
 		opt.Logger = slog.Default()
@@ -177,7 +181,8 @@ func (n *Node) open() error {
 	return n.join(founds)
 }
 
-// prepare loads documents, keys, page channels and saved progress. founds reports whether this start may found the group.
+// prepare loads documents, keys, page channels and saved progress. founds reports whether this
+// start may found the group.
 func (n *Node) prepare(before bool) (founds bool, err error) {
 	party := hotline.Party(n.cfg.Party)
 	if n.docs, err = OpenDocuments(n.cfg); err != nil {
@@ -222,7 +227,8 @@ func (n *Node) join(founds bool) (err error) {
 	n.line = link.New(link.Config{Party: party, Node: n.cfg.Node, Host: n, Witness: n, Carrier: n, Keeper: n, Dialer: n.end, Logger: n.log,
 		Rate: n.cfg.Limits.PeerRate, Burst: n.cfg.Limits.PeerBurst, Changed: n.pathChanged, Greeted: n.lines.greeted,
 		Taking: n.takesStatements})
-	// The socket accepts connections before Raft starts: a member that cannot be reached calls elections that it cannot win.
+	// The socket accepts connections before Raft starts: a member that cannot be reached calls
+	// elections that it cannot win.
 	if err := n.end.start(n.serve); err != nil {
 		return err
 	}
@@ -270,7 +276,8 @@ func (n *Node) join(founds bool) (err error) {
 // countEvent counts a fault of a connection.
 func (n *Node) countEvent(event string) { n.metrics.events.WithLabelValues(event, "").Inc() }
 
-// checkSelf compares the node's name and keys with its directory. Other nodes would refuse a wrong key without a clear reason.
+// checkSelf compares the node's name and keys with its directory. Other nodes would refuse a wrong
+// key without a clear reason.
 func (n *Node) checkSelf() error {
 	me, ok := n.roster.get().nodes[n.cfg.Node]
 	switch {
@@ -345,7 +352,8 @@ func (n *Node) serve(alpn string, conn *quic.Conn, who caller) {
 
 func (n *Node) now() hotline.Time { return hotline.Time(n.opt.Now().UnixMilli()) }
 
-// random returns fresh random bytes. crypto/rand returns no error on this platform: it ends the process instead.
+// random returns fresh random bytes. crypto/rand returns no error on this platform: it ends the
+// process instead.
 func (n *Node) random(size int) []byte {
 	b := make([]byte, size)
 	_, _ = rand.Read(b)
@@ -362,7 +370,8 @@ func (n *Node) fatal(err error) {
 	panic("hotline node: " + err.Error())
 }
 
-// Close hands over leadership, ends all connections and closes all files. It waits for all goroutines.
+// Close hands over leadership, ends all connections and closes all files. It waits for all
+// goroutines.
 func (n *Node) Close() error {
 	n.once.Do(func() {
 		n.cancel()

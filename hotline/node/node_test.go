@@ -52,7 +52,8 @@ func TestWarningIsReceiptedAndAcknowledged(t *testing.T) {
 	}
 }
 
-// Promise: an officer finds a submitted statement at once at the same node, even if the node is a follower.
+// Promise: an officer finds a submitted statement at once at the same node, even if the node is a
+// follower.
 func TestOfficerFindsWhatWasSubmitted(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -75,7 +76,8 @@ func TestStatementWaitsForAPlaceInTheOutbox(t *testing.T) {
 	a := w.parties["XA"]
 	seen := a.watch(t, 0)
 	clear := a.nodes[0].Crowd("XB")
-	st := a.Text(now(), "XB", "words") // routine: places reserved for FLASH are not for this statement
+	// routine: places reserved for FLASH are not for this statement
+	st := a.Text(now(), "XB", "words")
 	a.submit(t, 0, st)
 	clear()
 	wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })

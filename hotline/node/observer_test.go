@@ -13,8 +13,9 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// Promise: an observer witnesses the logs of two parties and refuses a fork. No statement or test between the parties reaches it: its log holds only
-// common entries and witnessed heads. No party can send it a statement (SPEC §5.1, §7.8).
+// Promise: an observer witnesses the logs of two parties and refuses a fork. No statement or test
+// between the parties reaches it: its log holds only common entries and witnessed heads. No party
+// can send it a statement (SPEC §5.1, §7.8).
 func TestObserverWitnessesAndHearsNothing(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
@@ -40,13 +41,15 @@ func TestObserverWitnessesAndHearsNothing(t *testing.T) {
 		t.Errorf("a statement to an observer: %v", err)
 	}
 	w.untilTested(t, "XA", "XB")
-	until(t, "the observer records a head of another log", func() bool { // the first record of an hour holds the first cosigned head
+	until(t, "the observer records a head of another log", func() bool {
+		// the first record of an hour holds the first cosigned head
 		ofA, _ := c.witnessedIn(t, "XA")
 		ofB, _ := c.witnessedIn(t, "XB")
 		return len(ofA)+len(ofB) > 0
 	})
 	c.holdsCommonEntriesAlone(t)
-	for end := time.Now().Add(deadline); ; <-time.After(20 * time.Millisecond) { // the status of XA says that its witness is independent
+	for end := time.Now().Add(deadline); ; <-time.After(20 * time.Millisecond) {
+		// the status of XA says that its witness is independent
 		v := a.status(t)
 		if v.Cosigned != nil && slices.ContainsFunc(v.Cosigned.By, func(w desk.WitnessView) bool { return w.Party == "XC" && w.Observer }) {
 			break
@@ -116,7 +119,8 @@ func (p *party) status(t *testing.T) *desk.StatusView {
 	return re.Status
 }
 
-// holdsCommonEntriesAlone checks that no entry of the log concerns a pair or a case, and that witnessed heads are recorded.
+// holdsCommonEntriesAlone checks that no entry of the log concerns a pair or a case, and that
+// witnessed heads are recorded.
 func (p *party) holdsCommonEntriesAlone(t *testing.T) {
 	t.Helper()
 	_, _, size := p.exported(t, 0)

@@ -15,8 +15,9 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// Step 8 of a notification, outside the group: the leader wakes people over the page channels of its node. The ledger says which pages are open
-// (ledger.Pagings), and this file holds only the work under way. No message leaves before its intent is committed.
+// Step 8 of a notification, outside the group: the leader wakes people over the page channels of
+// its node. The ledger says which pages are open (ledger.Pagings), and this file holds only the
+// work under way. No message leaves before its intent is committed.
 
 // Bounds of waking people.
 const (
@@ -57,7 +58,8 @@ func (p *pages) changed() {
 	}
 }
 
-// keepPaging wakes people while this node leads. A node without channels starts no page, and ends the pages of a former leader.
+// keepPaging wakes people while this node leads. A node without channels starts no page, and ends
+// the pages of a former leader.
 func (n *Node) keepPaging(ctx context.Context) {
 	w := &waker{n: n, ended: make(chan ended, pageAtOnce), jobs: map[uint64]*job{}, held: map[uint64]*heldPage{}}
 	defer w.wg.Wait() // ctx has ended
@@ -86,20 +88,23 @@ type waker struct {
 
 // job is one alarm of a page, under way.
 type job struct {
-	ctx     context.Context // ends when the duty is done
-	stop    context.CancelFunc
-	enough  chan struct{} // closed when the next repetition is due: failed attempts are not repeated
-	hasty   bool          // enough is closed
-	waiting int           // duties that the alarm stands for; 0: its own alone
+	ctx  context.Context // ends when the duty is done
+	stop context.CancelFunc
+	// closed when the next repetition is due: failed attempts are not repeated
+	enough  chan struct{}
+	hasty   bool // enough is closed
+	waiting int  // duties that the alarm stands for; 0: its own alone
 }
 
 // ended is the result of a finished job.
 type ended struct {
-	due  uint64
-	held *heldPage // routes that receiving systems keep open; nil: none, or the next look finds them
+	due uint64
+	// routes that receiving systems keep open; nil: none, or the next look finds them
+	held *heldPage
 }
 
-// drop removes a finished job, and keeps its open routes at once: the ledger may forget the page before the next look.
+// drop removes a finished job, and keeps its open routes at once: the ledger may forget the page
+// before the next look.
 func (w *waker) drop(x ended) {
 	w.jobs[x.due].stop()
 	delete(w.jobs, x.due)
@@ -109,7 +114,8 @@ func (w *waker) drop(x ended) {
 	}
 }
 
-// look starts and ends jobs until they match the open pages in the ledger, and returns the number of open pages.
+// look starts and ends jobs until they match the open pages in the ledger, and returns the number
+// of open pages.
 func (w *waker) look(ctx context.Context) int {
 	for done := false; !done; {
 		select {
@@ -182,8 +188,8 @@ func (w *waker) start(ctx context.Context, p *ledger.Paging) bool {
 	return true
 }
 
-// wake does one alarm of a page from its intent to its end. ctx ends with the term. It returns the routes that receiving systems keep open, or nil if
-// there are none or they are unknown.
+// wake does one alarm of a page from its intent to its end. ctx ends with the term. It returns the
+// routes that receiving systems keep open, or nil if there are none or they are unknown.
 func (w *waker) wake(ctx context.Context, j *job, p *ledger.Paging) *heldPage {
 	n := w.n
 	entry := hotline.Page{Due: p.Page.Index, Key: p.Key[:], Repeat: p.Repeat}
@@ -227,7 +233,8 @@ func (n *Node) record(ctx context.Context, x *hotline.Page) bool {
 	switch hotline.CodeOf(err) {
 	case "":
 		return true
-	case hotline.CodeNotOwed, hotline.CodeDuplicate: // the duty is done, or an attempt with an unknown outcome was committed
+	case hotline.CodeNotOwed, hotline.CodeDuplicate:
+		// the duty is done, or an attempt with an unknown outcome was committed
 		return !x.Intent() || n.intends(x)
 	}
 	if ctx.Err() == nil {
@@ -251,8 +258,9 @@ func (n *Node) intends(x *hotline.Page) (ok bool) {
 	return ok
 }
 
-// routes assigns page channels to officers, in the order of the ladder or else of the configuration. If this node has none of an officer's channels,
-// all channels of this node take their place: no officer is left out in silence.
+// routes assigns page channels to officers, in the order of the ladder or else of the
+// configuration. If this node has none of an officer's channels, all channels of this node take
+// their place: no officer is left out in silence.
 func (n *Node) routes(targets []string) []hotline.PageRoute {
 	orders := make([][]string, len(targets))
 	n.store.View(func(s *ledger.State) {
@@ -347,7 +355,8 @@ func (n *Node) tried(a *page.Attempt) {
 	n.log.Warn("an attempt to page failed", "channel", a.Channel, "result", a.Result, "why", a.Err)
 }
 
-// notice returns the message for one route of a page. Each of several routes has its own key, so that no receiving system merges two messages.
+// notice returns the message for one route of a page. Each of several routes has its own key, so
+// that no receiving system merges two messages.
 func (n *Node) notice(p *ledger.Paging, route int) page.Notice {
 	e := &p.Page
 	x := page.Notice{Key: hex.EncodeToString(p.Key[:]), Event: page.Due, Repeat: p.Repeat, Party: hotline.Party(n.cfg.Party), Node: n.cfg.Node,

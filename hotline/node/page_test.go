@@ -33,7 +33,8 @@ type waked struct {
 	Overdue                                                              bool
 }
 
-// bell is the receiving end of a webhook. It keeps its messages, and answers when the function answer returns.
+// bell is the receiving end of a webhook. It keeps its messages, and answers when the function
+// answer returns.
 type bell struct {
 	url    string
 	got    chan waked
@@ -139,8 +140,9 @@ func untilPages(t *testing.T, p *party, i, n int) []*hotline.Page {
 	return nil
 }
 
-// Promise: an alert wakes people under a stable key, after the intent was committed. A failing first channel costs no page, and the log records the
-// outcome. After the acknowledgement the receiving systems hear that the page is over, and no person is woken again.
+// Promise: an alert wakes people under a stable key, after the intent was committed. A failing
+// first channel costs no page, and the log records the outcome. After the acknowledgement the
+// receiving systems hear that the page is over, and no person is woken again.
 func TestPageIsIntendedDeliveredAndOver(t *testing.T) {
 	t.Parallel()
 	dead := newBell(t, func(x waked) int {
@@ -183,8 +185,8 @@ func TestPageIsIntendedDeliveredAndOver(t *testing.T) {
 	}
 }
 
-// Promise: a system that answered too late may have the page, so it hears that the page is over, even if another channel took the page. Otherwise it
-// would call people for a finished duty.
+// Promise: a system that answered too late may have the page, so it hears that the page is over,
+// even if another channel took the page. Otherwise it would call people for a finished duty.
 func TestSystemThatAnsweredTooLateIsToldToo(t *testing.T) {
 	t.Parallel()
 	end := make(chan struct{})
@@ -211,7 +213,8 @@ func TestSystemThatAnsweredTooLateIsToldToo(t *testing.T) {
 // Promise: a channel that hangs holds up neither the next channel nor the ledger nor another page.
 func TestHangingPageChannelHoldsUpNothing(t *testing.T) {
 	t.Parallel()
-	l, err := net.Listen("tcp", "127.0.0.1:0") // connections are taken by the kernel, and never answered
+	// connections are taken by the kernel, and never answered
+	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -237,7 +240,8 @@ func TestHangingPageChannelHoldsUpNothing(t *testing.T) {
 	}
 }
 
-// Promise: if a leader dies before its page was taken, the next leader sends the page under the same key, and the log holds one intent.
+// Promise: if a leader dies before its page was taken, the next leader sends the page under the
+// same key, and the log holds one intent.
 func TestNextLeaderTakesUpThePage(t *testing.T) {
 	t.Parallel()
 	var w *network
@@ -286,8 +290,8 @@ func TestNextLeaderTakesUpThePage(t *testing.T) {
 	}
 }
 
-// Promise: every node tests its channels, a follower too, and a channel that fails is an alarm over the others, in the figures
-// and in the status.
+// Promise: every node tests its channels, a follower too, and a channel that fails is an alarm over
+// the others, in the figures and in the status.
 func TestFailingChannelIsAnAlarm(t *testing.T) {
 	t.Parallel()
 	good := newBell(t, nil)
@@ -329,8 +333,8 @@ func TestFailingChannelIsAnAlarm(t *testing.T) {
 	}
 }
 
-// Promise: if a duty ends before any person was reached, the attempts end and the log records this. A system that may have the page hears that the
-// page is over, and no person is woken any more.
+// Promise: if a duty ends before any person was reached, the attempts end and the log records this.
+// A system that may have the page hears that the page is over, and no person is woken any more.
 func TestBrokenOffPageIsRecordedAndTakenBack(t *testing.T) {
 	t.Parallel()
 	ring := newBell(t, func(x waked) int {
@@ -363,8 +367,8 @@ func brokenOff(r hotline.PageResult) bool {
 	return r == hotline.PageRefused || r == hotline.PageCancelled
 }
 
-// Promise: each officer is woken over the channels in the signed ladder. No receiving system merges two routes. If this node has none of an officer's
-// channels, it uses its own.
+// Promise: each officer is woken over the channels in the signed ladder. No receiving system merges
+// two routes. If this node has none of an officer's channels, it uses its own.
 func TestEachOfficerIsWokenByTheirChannels(t *testing.T) {
 	t.Parallel()
 	east, west := newBell(t, nil), newBell(t, nil)
@@ -396,8 +400,8 @@ func TestEachOfficerIsWokenByTheirChannels(t *testing.T) {
 	}
 }
 
-// Promise: without an acknowledgement, the rung pages again under the same key as a new message. The log records each repetition, and an exercise is
-// marked as one.
+// Promise: without an acknowledgement, the rung pages again under the same key as a new message.
+// The log records each repetition, and an exercise is marked as one.
 func TestRepeatedPageRingsAgain(t *testing.T) {
 	t.Parallel()
 	ring := newBell(t, nil)
@@ -430,7 +434,8 @@ func TestRepeatedPageRingsAgain(t *testing.T) {
 	}
 }
 
-// Promise: a page names the end of the duty's term, not the time of its rung, and each page after the deadline says overdue.
+// Promise: a page names the end of the duty's term, not the time of its rung, and each page after
+// the deadline says overdue.
 func TestPageSaysHowLateItIs(t *testing.T) {
 	t.Parallel()
 	ring := newBell(t, nil)
@@ -464,7 +469,8 @@ func TestPageSaysHowLateItIs(t *testing.T) {
 	}
 }
 
-// Promise: if one officer cannot be reached, the rung still pages all officers again: each repetition ends the attempts of the alarm before it.
+// Promise: if one officer cannot be reached, the rung still pages all officers again: each
+// repetition ends the attempts of the alarm before it.
 func TestDeadRouteHoldsBackNoRepeat(t *testing.T) {
 	t.Parallel()
 	ring := newBell(t, nil)
@@ -496,7 +502,8 @@ func TestDeadRouteHoldsBackNoRepeat(t *testing.T) {
 		if x := ring.next(t, "page"); x.ID != fmt.Sprintf("%s.%d", first.Key, n+1) {
 			t.Errorf("%s rings as repetition %d of %s", x.ID, n+1, first.Key)
 		}
-		for x := dead.next(t, "page"); x.ID != fmt.Sprintf("%s.%d", x.Key, n+1); { // retries of the alarm before it
+		for x := dead.next(t, "page"); x.ID != fmt.Sprintf("%s.%d", x.Key, n+1); {
+			// retries of the alarm before it
 			x = dead.next(t, "page")
 		}
 	}
@@ -510,7 +517,8 @@ func TestDeadRouteHoldsBackNoRepeat(t *testing.T) {
 	}
 }
 
-// Promise: a leader without channels ends the pages of a former leader at once, as failed: no page stays open in the log.
+// Promise: a leader without channels ends the pages of a former leader at once, as failed: no page
+// stays open in the log.
 func TestLeaderWithoutChannelsEndsPages(t *testing.T) {
 	t.Parallel()
 	ring := newBell(t, func(waked) int { return http.StatusServiceUnavailable })
@@ -546,8 +554,8 @@ func (h *heeded) Handle(_ context.Context, r slog.Record) error {
 	return nil
 }
 
-// Promise: a system that has taken a page is told that it is over also when the thing is done in the moment between that and the
-// record of it.
+// Promise: a system that has taken a page is told that it is over also when the thing is done in
+// the moment between that and the record of it.
 func TestPageThatIsDoneWhileItIsTakenIsOver(t *testing.T) {
 	t.Parallel()
 	ring := newBell(t, nil)
@@ -566,7 +574,8 @@ func TestPageThatIsDoneWhileItIsTakenIsOver(t *testing.T) {
 		}})
 	})
 	w.ready()
-	for tested := filepath.Join(b.cfgs[0].Data, "page-ring.tested"); ; pause(t) { // its line in the log is written
+	for tested := filepath.Join(b.cfgs[0].Data, "page-ring.tested"); ; pause(t) {
+		// its line in the log is written
 		if _, err := os.Stat(tested); err == nil || t.Context().Err() != nil {
 			break
 		}

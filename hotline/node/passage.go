@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// A party that passes an envelope on tells the sender by a statement of its group (SPEC §4.39). The answer to the sender never waits for this record.
+// A party that passes an envelope on tells the sender by a statement of its group (SPEC §4.39). The
+// answer to the sender never waits for this record.
 
 // passage is one envelope that this party passed on.
 type passage struct {
@@ -43,7 +44,8 @@ func (p *passages) add(x passage) {
 	}
 }
 
-// keepRecordingPassages gives the group a statement for each passage. A group without a leader records none.
+// keepRecordingPassages gives the group a statement for each passage. A group without a leader
+// records none.
 func (n *Node) keepRecordingPassages(ctx context.Context) {
 	for {
 		select {
@@ -63,7 +65,8 @@ func (n *Node) keepRecordingPassages(ctx context.Context) {
 	}
 }
 
-// passagesOf returns the claims of other parties that they passed on the own statement at entry i, as far as they follow soon.
+// passagesOf returns the claims of other parties that they passed on the own statement at entry i,
+// as far as they follow soon.
 func (n *Node) passagesOf(i uint64, id hotline.ID) (list []desk.PassedOnView) {
 	for _, content := range n.after(i) {
 		c, ok := content.(*hotline.Received)

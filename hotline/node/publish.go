@@ -14,8 +14,8 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// Documents prove themselves, so they travel without sequence and receipt. The leader offers new documents to all peers, and sends more to a peer
-// that asks for them.
+// Documents prove themselves, so they travel without sequence and receipt. The leader offers new
+// documents to all peers, and sends more to a peer that asks for them.
 
 // intake bounds the rate of documents or envelopes from each peer.
 type intake struct {
@@ -39,10 +39,12 @@ func (i *intake) admit(p hotline.Party) bool {
 	return i.by[p].Allow()
 }
 
-// Document takes a document from a peer. The document may belong to any party: only its signature by the root key counts.
+// Document takes a document from a peer. The document may belong to any party: only its signature
+// by the root key counts.
 func (n *Node) Document(ctx context.Context, from hotline.Party, raw []byte) *link.Answer {
 	if !n.intake.admit(from) {
-		n.metrics.refused.WithLabelValues(string(from), string(hotline.CodeBusy)).Inc() // only the metric counts these: a flood must not fill the daemon's log
+		// only the metric counts these: a flood must not fill the daemon's log
+		n.metrics.refused.WithLabelValues(string(from), string(hotline.CodeBusy)).Inc()
 		return &link.Answer{Code: hotline.CodeBusy, Text: "documents come too fast: send this one again later", Time: n.now()}
 	}
 	t := n.askLeader(ctx, &groupRequest{Command: &ledger.Command{Type: ledger.Document, Document: raw}})
@@ -61,8 +63,9 @@ func (n *Node) Document(ctx context.Context, from hotline.Party, raw []byte) *li
 	return a
 }
 
-// checkDocument refuses a document that Apply would refuse, before it costs the group a commit: otherwise each peer could fill the Raft log. A known
-// document is refused without a check of signatures. The check runs without a lock, because a large directory takes a while.
+// checkDocument refuses a document that Apply would refuse, before it costs the group a commit:
+// otherwise each peer could fill the Raft log. A known document is refused without a check of
+// signatures. The check runs without a lock, because a large directory takes a while.
 func (n *Node) checkDocument(raw []byte) (err error) {
 	st, err := hotline.Parse(raw)
 	if err != nil {
@@ -116,7 +119,8 @@ func knownDocument(s *ledger.State, st *hotline.Statement) error {
 	return nil
 }
 
-// documentsAfter returns the later versions of the convention and the later own directories, in the order that a peer can take.
+// documentsAfter returns the later versions of the convention and the later own directories, in the
+// order that a peer can take.
 func (n *Node) documentsAfter(convention, directory uint64) [][]byte {
 	var list [][]byte
 	n.store.View(func(s *ledger.State) {
@@ -137,8 +141,9 @@ func (n *Node) documentsAfter(convention, directory uint64) [][]byte {
 // feedPause is the shortest time between two answers to the needs of one peer.
 const feedPause = 2 * time.Second
 
-// feed sends the documents that the peer lacks. It returns false during another feed, and for feedPause after its end: a peer that always needs all
-// documents gets them at this pace, not with each statement.
+// feed sends the documents that the peer lacks. It returns false during another feed, and for
+// feedPause after its end: a peer that always needs all documents gets them at this pace, not with
+// each statement.
 func (x *sender) feed(ctx context.Context, path int, need *link.Need) bool {
 	x.mu.Lock()
 	hungry := !x.feeding && time.Since(x.fed) >= feedPause
@@ -174,7 +179,8 @@ func reason(a *link.Answer, err error) string {
 // offerRetry is the pause before a refused document is offered again.
 const offerRetry = 30 * time.Second
 
-// offerDocuments offers documents until the peer has taken them from this leader. A new document or an open path starts the next try at once.
+// offerDocuments offers documents until the peer has taken them from this leader. A new document or
+// an open path starts the next try at once.
 func (x *sender) offerDocuments() {
 	retry := time.NewTicker(offerRetry)
 	defer retry.Stop()
@@ -199,8 +205,8 @@ func (x *sender) offerDocuments() {
 	}
 }
 
-// documentsFor returns the documents for a peer (SPEC §5.4): the newest version of the convention, the newest own directory, and the newest directory
-// of each third party.
+// documentsFor returns the documents for a peer (SPEC §5.4): the newest version of the convention,
+// the newest own directory, and the newest directory of each third party.
 func (n *Node) documentsFor(peer hotline.Party) (list [][]byte) {
 	n.store.View(func(s *ledger.State) {
 		versions := s.Conventions()
@@ -218,8 +224,8 @@ func (n *Node) documentsFor(peer hotline.Party) (list [][]byte) {
 	return list
 }
 
-// offerDocument reports whether the peer has taken a document. A peer that lacks an earlier document says so, and gets it. An error means that the
-// peer did not answer.
+// offerDocument reports whether the peer has taken a document. A peer that lacks an earlier
+// document says so, and gets it. An error means that the peer did not answer.
 func (x *sender) offerDocument(raw []byte) (taken bool, err error) {
 	a, path, err := x.s.n.line.AskAny(x.s.ctx, x.peer, 0, false, &link.Question{Document: raw})
 	if err != nil {
@@ -231,7 +237,8 @@ func (x *sender) offerDocument(raw []byte) (taken bool, err error) {
 	return a.Code == "", nil
 }
 
-// Hello answers a peer's greeting. It refuses a peer with another convention, since the peer belongs to another network.
+// Hello answers a peer's greeting. It refuses a peer with another convention, since the peer
+// belongs to another network.
 func (n *Node) Hello(from hotline.Party, _ string, h *link.Hello) *link.Answer {
 	var id hotline.ID
 	n.store.View(func(s *ledger.State) { id = s.ConventionID() })
@@ -247,7 +254,8 @@ func (n *Node) Hello(from hotline.Party, _ string, h *link.Hello) *link.Answer {
 	return &link.Answer{Time: n.now(), Head: held.Head}
 }
 
-// Greeting returns this node's hello for a new connection. Until the ledger holds documents, the hello names those of the documents folder.
+// Greeting returns this node's hello for a new connection. Until the ledger holds documents, the
+// hello names those of the documents folder.
 func (n *Node) Greeting(ctx context.Context, to hotline.Party) *link.Hello {
 	h := &link.Hello{Nonce: n.nonce, ConventionVersion: uint64(len(n.docs.Conventions)), Directory: n.docs.Directory(hotline.Party(n.cfg.Party)).Number}
 	n.store.View(func(s *ledger.State) {
@@ -273,8 +281,8 @@ func (n *Node) Count(event string, from hotline.Party) {
 	n.metrics.events.WithLabelValues(event, string(from)).Inc()
 }
 
-// publishFiles proposes the documents of the documents folder that the ledger lacks. A refused document is logged and left out, so that the node can
-// work.
+// publishFiles proposes the documents of the documents folder that the ledger lacks. A refused
+// document is logged and left out, so that the node can work.
 func (n *Node) publishFiles(ctx context.Context) error {
 	var versions int
 	known := map[hotline.Party]uint64{}

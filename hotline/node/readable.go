@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// recheckSpan is the number of newest entries that a new leader opens again. Its predecessor may have stopped between receiving and opening.
+// recheckSpan is the number of newest entries that a new leader opens again. Its predecessor may
+// have stopped between receiving and opening.
 const recheckSpan = 1024
 
 // keepReading opens the bodies of received statements until ctx ends. It gives way to live traffic.
@@ -60,8 +61,8 @@ func (n *Node) sealedBefore(st *hotline.Statement) bool {
 	return before && !held
 }
 
-// checkReadable opens the body of a received statement. If the body cannot be opened or breaks a rule of its kind, the sender is told: a warning that
-// no person can read has not arrived.
+// checkReadable opens the body of a received statement. If the body cannot be opened or breaks a
+// rule of its kind, the sender is told: a warning that no person can read has not arrived.
 func (n *Node) checkReadable(ctx context.Context, index uint64) {
 	st, err := n.store.Accepted(index)
 	if err != nil {

@@ -10,15 +10,16 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// Steps 6 and 7 of a notification at the receiver: the leader verifies a statement, commits it, and answers with the receipt.
+// Steps 6 and 7 of a notification at the receiver: the leader verifies a statement, commits it, and
+// answers with the receipt.
 
 // Deliver passes a peer's statement to the leader. It implements link.Host.
 func (n *Node) Deliver(ctx context.Context, from hotline.Party, _ string, d *link.Delivery) *link.Answer {
 	return n.take(ctx, from, string(from), d)
 }
 
-// take gives a delivery to the group. Refusals count against way: the party at the other end of the line, or the carrier of an envelope. An envelope does
-// not prove its sender.
+// take gives a delivery to the group. Refusals count against way: the party at the other end of the
+// line, or the carrier of an envelope. An envelope does not prove its sender.
 func (n *Node) take(ctx context.Context, from hotline.Party, way string, d *link.Delivery) *link.Answer {
 	c := received(d)
 	st, err := c.ParseStatement()
@@ -61,8 +62,8 @@ func (n *Node) stillGives(c *ledger.Command) error {
 	return err
 }
 
-// refuseDelivery refuses a statement without an entry, and counts the refusal. Nothing remembers the refused id, or a damaged copy would block the good
-// one.
+// refuseDelivery refuses a statement without an entry, and counts the refusal. Nothing remembers
+// the refused id, or a damaged copy would block the good one.
 func (n *Node) refuseDelivery(way string, err error) *link.Answer {
 	t := refusal(err)
 	level := slog.LevelDebug // a peer that floods must not fill the daemon's log
@@ -75,8 +76,8 @@ func (n *Node) refuseDelivery(way string, err error) *link.Answer {
 	return &link.Answer{Code: t.Code, Text: t.Text, Time: n.now()}
 }
 
-// forPeer removes from an answer all that another party must not learn: that this log was set back (SPEC §7.5 rule 8), and faults of this node. The
-// peer keeps its statement and asks again.
+// forPeer removes from an answer all that another party must not learn: that this log was set back
+// (SPEC §7.5 rule 8), and faults of this node. The peer keeps its statement and asks again.
 func forPeer(t *groupReply) *groupReply {
 	switch t.Code {
 	case hotline.CodeBehind:
@@ -101,7 +102,8 @@ func (n *Node) newestDocuments(from hotline.Party, t *groupReply) *link.Need {
 	return need
 }
 
-// missingDocument names the missing document, also one below the newest: otherwise the sender would send later documents for ever.
+// missingDocument names the missing document, also one below the newest: otherwise the sender would
+// send later documents for ever.
 func (n *Node) missingDocument(from hotline.Party, c *ledger.Command, err error) *groupReply {
 	t := refusal(err)
 	if sender, err := c.ParseSender(); err == nil {
@@ -135,7 +137,8 @@ func (n *Node) receive(ctx context.Context, from hotline.Party, c *ledger.Comman
 	return n.receipted(r.Index)
 }
 
-// receipted answers an accepted statement with its receipt. If the receipt cannot be made now, the sender asks again.
+// receipted answers an accepted statement with its receipt. If the receipt cannot be made now, the
+// sender asks again.
 func (n *Node) receipted(i uint64) *groupReply {
 	receipt, err := n.receiptFor(i)
 	if err != nil {
@@ -145,7 +148,8 @@ func (n *Node) receipted(i uint64) *groupReply {
 	return &groupReply{Receipt: receipt, Index: i}
 }
 
-// localReceipt answers a statement that is in this node's log with the same bytes, without a question to the group. It returns nil for all other statements.
+// localReceipt answers a statement that is in this node's log with the same bytes, without a
+// question to the group. It returns nil for all other statements.
 func (n *Node) localReceipt(id hotline.ID, d *link.Delivery) *groupReply {
 	i, ok, known := n.store.Find(id)
 	if !ok || !known {
@@ -159,7 +163,8 @@ func (n *Node) localReceipt(id hotline.ID, d *link.Delivery) *groupReply {
 	return n.receipted(i)
 }
 
-// repeatReceipt answers a statement that is already in the log with the same receipt. It refuses another statement under the same sequence.
+// repeatReceipt answers a statement that is already in the log with the same receipt. It refuses
+// another statement under the same sequence.
 func (n *Node) repeatReceipt(c *ledger.Command) *groupReply {
 	st, err := c.ParseStatement()
 	if err != nil {
@@ -187,8 +192,8 @@ func (n *Node) repeatReceipt(c *ledger.Command) *groupReply {
 	return n.receipted(i)
 }
 
-// sameSequence reports whether a statement in the log was tendered with the sequence and generation of this command. The index finds only the first
-// entry of an id (SPEC §6.6 rule 4).
+// sameSequence reports whether a statement in the log was tendered with the sequence and generation
+// of this command. The index finds only the first entry of an id (SPEC §6.6 rule 4).
 func (n *Node) sameSequence(rec *hotline.Received, c *ledger.Command) bool {
 	type number struct{ generation, sequence uint64 }
 	numberOf := func(c *ledger.Command) number {

@@ -18,8 +18,8 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// The record service (SPEC §7.9) gives the newest cosigned checkpoint and the hash tiles under it to all askers over HTTP. It is off unless it is
-// configured.
+// The record service (SPEC §7.9) gives the newest cosigned checkpoint and the hash tiles under it
+// to all askers over HTTP. It is off unless it is configured.
 
 // record is the HTTP service. Its goroutines end with close.
 type record struct {
@@ -142,7 +142,8 @@ func (r *record) tile(w http.ResponseWriter, path string) (status int, text stri
 	case errors.Is(err, tlog.ErrNoTile):
 		return http.StatusNotFound, fmt.Sprintf("no such hash tile of the tree of size %d", h.checkpoint.Size)
 	case err != nil:
-		// Only this request fails: a stranger's request does not stop a node. Scrub and the next signature find the damage and stop the process.
+		// Only this request fails: a stranger's request does not stop a node. Scrub and the next
+		// signature find the damage and stop the process.
 		if !r.damaged.Swap(true) {
 			r.n.log.Error("a hash tile cannot be served", "tile", path, "why", err)
 		}

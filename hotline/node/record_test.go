@@ -21,7 +21,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// reader reads a party's record over HTTP as a stranger would. It knows the log's name and key, and uses another implementation of tiles and notes.
+// reader reads a party's record over HTTP as a stranger would. It knows the log's name and key, and
+// uses another implementation of tiles and notes.
 type reader struct {
 	t    *testing.T
 	addr string
@@ -84,7 +85,8 @@ func (r *reader) SaveTiles(_ []sumdb.Tile, _ [][]byte) {}
 
 func (r *reader) ReadTiles(tiles []sumdb.Tile) (list [][]byte, err error) {
 	for _, t := range tiles {
-		path := strings.Replace("/"+t.Path(), "/tile/8/", "/tile/", 1) // C2SP tlog-tiles leaves the height out
+		// C2SP tlog-tiles leaves the height out
+		path := strings.Replace("/"+t.Path(), "/tile/8/", "/tile/", 1)
 		re, b, err := r.get(path)
 		if err != nil {
 			return nil, err
@@ -121,8 +123,9 @@ func (r *reader) until(size int64) sumdb.Tree {
 	return sumdb.Tree{}
 }
 
-// Promise: each node of a group gives checkpoints and tiles to all askers. Each checkpoint has the signatures of the log and a witness, is covered by
-// the tiles, never goes back, and proves the entries while the log grows.
+// Promise: each node of a group gives checkpoints and tiles to all askers. Each checkpoint has the
+// signatures of the log and a witness, is covered by the tiles, never goes back, and proves the
+// entries while the log grows.
 func TestRecordProvesEntriesToAnybody(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -168,8 +171,8 @@ func TestRecordProvesEntriesToAnybody(t *testing.T) {
 	wg.Wait()
 }
 
-// Promise: nothing but checkpoint and hash tiles is served, under no spelling; entries least of all, and nothing that is
-// not under the checkpoint yet.
+// Promise: nothing but checkpoint and hash tiles is served, under no spelling; entries least of
+// all, and nothing that is not under the checkpoint yet.
 func TestRecordServesNothingElse(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -256,8 +259,8 @@ func (r *reader) raw(line string) int {
 	return re.StatusCode
 }
 
-// Promise: strangers with too many requests are told to come later, and strangers with too many connections lose the newest. Officers notice no
-// delay, and the end of the node waits for neither.
+// Promise: strangers with too many requests are told to come later, and strangers with too many
+// connections lose the newest. Officers notice no delay, and the end of the node waits for neither.
 func TestRecordIsBounded(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

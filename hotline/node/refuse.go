@@ -6,10 +6,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// refusalSay is the shortest time, in milliseconds, between two warnings about refused statements of one sender. The metric counts all refusals.
+// refusalSay is the shortest time, in milliseconds, between two warnings about refused statements
+// of one sender. The metric counts all refusals.
 const refusalSay hotline.Time = 1000
 
-// refusals holds the time of the last warning about each sender: a party, or the way of an envelope.
+// refusals holds the time of the last warning about each sender: a party, or the way of an
+// envelope.
 type refusals struct {
 	mu   sync.Mutex
 	said map[string]hotline.Time

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// A statement that gets no receipt over its own line also goes through a party that both sides reach, in an envelope (SPEC §9.8). The receipt comes back
-// the same way.
+// A statement that gets no receipt over its own line also goes through a party that both sides
+// reach, in an envelope (SPEC §9.8). The receipt comes back the same way.
 
 // relayAtOnce bounds the statements that are under way through others.
 const relayAtOnce = 8
@@ -26,7 +26,8 @@ type detour struct {
 	next  hotline.Time
 }
 
-// keepRelaying offers the statements without a receipt to other parties while this node leads. The attempts on the line go on.
+// keepRelaying offers the statements without a receipt to other parties while this node leads. The
+// attempts on the line go on.
 func (n *Node) keepRelaying(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -82,14 +83,15 @@ func (n *Node) lateStatements() (list []lateStatement) {
 	return list
 }
 
-// relayParties bounds the parties that one try asks, and relayWait the time for each: a party that answers nothing keeps no place from other statements.
+// relayParties bounds the parties that one try asks, and relayWait the time for each: a party that
+// answers nothing keeps no place from other statements.
 const (
 	relayParties = 3
 	relayWait    = 3 * time.Second
 )
 
-// relay sends a statement through other parties, one after the other, until one brings the receipt. Each try begins behind the parties of the last, and
-// passes over those without a line.
+// relay sends a statement through other parties, one after the other, until one brings the receipt.
+// Each try begins behind the parties of the last, and passes over those without a line.
 func (n *Node) relay(ctx context.Context, o lateStatement, try int) {
 	raw, err := n.envelope(o.to, o.index, false)
 	if err != nil || len(raw) > link.MaxEnvelope { // a statement of that size waits for its line
@@ -126,7 +128,8 @@ func (n *Node) relay(ctx context.Context, o lateStatement, try int) {
 	}
 }
 
-// recordsPassages reports whether the convention in force has the statement of a party that passed an envelope on.
+// recordsPassages reports whether the convention in force has the statement of a party that passed
+// an envelope on.
 func (n *Node) recordsPassages() bool { return n.knowsKind(hotline.KindPassedOn) }
 
 // knowsKind reports whether the convention in force has a kind.
@@ -157,7 +160,8 @@ func (n *Node) relayed(ctx context.Context, o lateStatement, by hotline.Party, e
 	return true
 }
 
-// Carry takes an envelope for this party, or passes it on from its sender to its addressee. It implements link.Carrier.
+// Carry takes an envelope for this party, or passes it on from its sender to its addressee. It
+// implements link.Carrier.
 func (n *Node) Carry(ctx context.Context, from hotline.Party, q *link.Question) *link.Answer {
 	answer := func(err error) *link.Answer {
 		t := forPeer(refusal(err))
@@ -198,8 +202,9 @@ func (n *Node) Carry(ctx context.Context, from hotline.Party, q *link.Question) 
 	return &link.Answer{Code: a.Code, Text: a.Text, Envelope: a.Envelope}
 }
 
-// flashOfOthers bounds the places for FLASH at other parties that envelopes between others take at a time. The precedence in a head is a claim, and the
-// places are those of this party's own warnings.
+// flashOfOthers bounds the places for FLASH at other parties that envelopes between others take at
+// a time. The precedence in a head is a claim, and the places are those of this party's own
+// warnings.
 const flashOfOthers = hotline.FlashInFlight / 2
 
 // passOn asks the addressee of an envelope between others.
@@ -217,8 +222,9 @@ func (n *Node) passOn(ctx context.Context, h *hotline.EnvelopeHead, raw []byte) 
 	return a, err
 }
 
-// carried takes an envelope with a statement for this party, and returns the receipt in an envelope for the sender. Documents are left
-// out: the bound on the documents of a peer does not count them here. Receipts are refused: each would cost the group a commit.
+// carried takes an envelope with a statement for this party, and returns the receipt in an envelope
+// for the sender. Documents are left out: the bound on the documents of a peer does not count them
+// here. Receipts are refused: each would cost the group a commit.
 func (n *Node) carried(ctx context.Context, raw []byte) ([]byte, error) {
 	from, c, err := n.openEnvelope(raw)
 	if err == nil && c.Delivery == nil {

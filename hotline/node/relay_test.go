@@ -39,7 +39,8 @@ func (s *deafSocket) WriteTo(b []byte, to net.Addr) (int, error) {
 	return s.PacketConn.WriteTo(b, to)
 }
 
-// startWithoutLine starts every party, with a line between XA and XB that cut interrupts in both directions.
+// startWithoutLine starts every party, with a line between XA and XB that cut interrupts in both
+// directions.
 func (w *network) startWithoutLine(cut *atomic.Bool) {
 	w.t.Helper()
 	for _, p := range w.parties {
@@ -55,8 +56,9 @@ func (w *network) startWithoutLine(cut *atomic.Bool) {
 	}
 }
 
-// Promise: while the line between XA and XB is cut, a FLASH, its acknowledgement and the receipts of both pass through XC, within the term's next-path wait
-// and two seconds. XC signs that it passed the envelope on, and logs no word of its content. The test waits for that term twice.
+// Promise: while the line between XA and XB is cut, a FLASH, its acknowledgement and the receipts
+// of both pass through XC, within the term's next-path wait and two seconds. XC signs that it
+// passed the envelope on, and logs no word of its content. The test waits for that term twice.
 func TestStatementsPassThroughAThirdParty(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
@@ -107,7 +109,8 @@ func TestStatementsPassThroughAThirdParty(t *testing.T) {
 	b.submit(t, 0, ack)
 	wait(t, atA, func(e desk.Event) bool { return e.Type == desk.EventReceived && e.ID == ack.ID })
 	wait(t, atB, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == ack.ID })
-	for since, want := range map[hotline.Time]int{0: 1, st.Header.Issued: 1, now() + 3600_000: 0} { // an officer can ask for one kind, from a time on
+	for since, want := range map[hotline.Time]int{0: 1, st.Header.Issued: 1, now() + 3600_000: 0} {
+		// an officer can ask for one kind, from a time on
 		re, err := a.ask(t, 0, &desk.Request{Inbox: &desk.InboxRequest{Limit: 1, Kinds: []hotline.Kind{hotline.KindText}, Since: since}})
 		if err != nil || len(re.Inbox.Items) != want || want == 1 && re.Inbox.Items[0].ID != st.ID {
 			t.Errorf("texts since %d: %+v, %v", since, re, err)
@@ -123,8 +126,9 @@ func TestStatementsPassThroughAThirdParty(t *testing.T) {
 	}
 }
 
-// Promise: a party that swaps, repeats, delays or changes the envelopes that it passes on harms nothing. Only the receipt of the addressee for exactly this
-// statement ends the delivery, and the addressee takes each statement once. An envelope passes through one party alone.
+// Promise: a party that swaps, repeats, delays or changes the envelopes that it passes on harms
+// nothing. Only the receipt of the addressee for exactly this statement ends the delivery, and the
+// addressee takes each statement once. An envelope passes through one party alone.
 func TestLyingRelayHarmsNothing(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
@@ -165,9 +169,11 @@ func TestLyingRelayHarmsNothing(t *testing.T) {
 	changed := slices.Clone(receipt)
 	changed[len(changed)-1] ^= 1
 	a.nodes[0].Relayed(t.Context(), "XB", first.ID, "XC", changed)
-	a.nodes[0].Relayed(t.Context(), "XB", first.ID, "XC", envelope[first.ID]) // its own question in place of an answer
+	// its own question in place of an answer
+	a.nodes[0].Relayed(t.Context(), "XB", first.ID, "XC", envelope[first.ID])
 	waits(first.ID, second.ID)
-	a.nodes[0].Relayed(t.Context(), "XB", second.ID, "XC", receipt) // swapped: a true receipt, but for the other statement
+	// swapped: a true receipt, but for the other statement
+	a.nodes[0].Relayed(t.Context(), "XB", second.ID, "XC", receipt)
 	waits(second.ID)
 	a.nodes[0].Relayed(t.Context(), "XB", first.ID, "XC", receipt) // delayed
 	waits(second.ID)

@@ -8,11 +8,14 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// A rung with a repeat in its ladder pages again until the next rung, or until the duty ends (SPEC §6.5). Repeated pages are effects: no clock fires,
-// and no due entry is made. Each node derives them from its own state for the desks that watch it, and only the leader wakes people. So a new leader
-// goes on in its predecessor's place, and an acknowledgement ends the pages as soon as it is committed.
+// A rung with a repeat in its ladder pages again until the next rung, or until the duty ends (SPEC
+// §6.5). Repeated pages are effects: no clock fires, and no due entry is made. Each node derives
+// them from its own state for the desks that watch it, and only the leader wakes people. So a new
+// leader goes on in its predecessor's place, and an acknowledgement ends the pages as soon as it is
+// committed.
 
-// maxRepeats bounds the pages of one look. Overdue duties and FLASH come first, and the other pages come with their next repetition.
+// maxRepeats bounds the pages of one look. Overdue duties and FLASH come first, and the other pages
+// come with their next repetition.
 const maxRepeats = 256
 
 func (n *Node) keepRepeating(ctx context.Context) {
@@ -27,8 +30,9 @@ func (n *Node) keepRepeating(ctx context.Context) {
 // repeated is the time up to which pages were repeated.
 type repeated hotline.Time
 
-// until moves the time on to now, and returns the old time, after which pages are due. A clock set back by a moment repeats no page twice. A clock
-// set right after it was far ahead must not silence the desks, so a long way back counts as a new start.
+// until moves the time on to now, and returns the old time, after which pages are due. A clock set
+// back by a moment repeats no page twice. A clock set right after it was far ahead must not silence
+// the desks, so a long way back counts as a new start.
 func (r *repeated) until(now hotline.Time) (after hotline.Time, ok bool) {
 	after, ok = hotline.Time(*r), now > hotline.Time(*r)
 	if ok || after-now > millis(hotline.MinRepeatPause) {

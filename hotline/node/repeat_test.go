@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: the desk's rung pages again after each tenth of the term until an acknowledgement (SPEC §6.5). The status warns in time that the ladder's
-// rotas end.
+// Promise: the desk's rung pages again after each tenth of the term until an acknowledgement (SPEC
+// §6.5). The status warns in time that the ladder's rotas end.
 func TestPageRepeatsUntilAcknowledged(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -16,7 +16,8 @@ func reported(key, reporter string) hotline.Hit {
 		Signatures: []string{"scanner"}, Evidence: hotline.HitObserved, Reporter: reporter}
 }
 
-// Promise: a reporter's hit waits in triage under the reporter's own name, replaces no other hit, and gets a receipt with a signature that covers the hit.
+// Promise: a reporter's hit waits in triage under the reporter's own name, replaces no other hit,
+// and gets a receipt with a signature that covers the hit.
 func TestReporterGetsAReceiptAndIsNamed(t *testing.T) {
 	t.Parallel()
 	w, _ := meet(t, nil)
@@ -58,8 +59,8 @@ func TestReporterGetsAReceiptAndIsNamed(t *testing.T) {
 	}
 }
 
-// Promise: only a signed detection takes a hit out of triage, and only one. Another statement would make a warning vanish, and a second detection would
-// open a second case for one attack.
+// Promise: only a signed detection takes a hit out of triage, and only one. Another statement would
+// make a warning vanish, and a second detection would open a second case for one attack.
 func TestOnlyADetectionAdoptsAHit(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -37,7 +37,8 @@ func (p *party) leader(t *testing.T) int {
 	return 0
 }
 
-// Promise: a party that loses its leader goes on: the next leader delivers open statements and gets their receipts and acknowledgements.
+// Promise: a party that loses its leader goes on: the next leader delivers open statements and gets
+// their receipts and acknowledgements.
 func TestAnotherLeaderGoesOn(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -107,7 +108,8 @@ func (s *airSocket) WriteTo(b []byte, to net.Addr) (int, error) {
 	return s.PacketConn.WriteTo(b, to)
 }
 
-// Promise: if the leader dies during an officer's request, the next leader takes the request. The officer's machine need not ask again.
+// Promise: if the leader dies during an officer's request, the next leader takes the request. The
+// officer's machine need not ask again.
 func TestRequestOutlivesItsLeader(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -180,7 +182,8 @@ func TestRestartTellsNothingAgain(t *testing.T) {
 	}
 }
 
-// Promise: a node with files that lack the root of its state signs no head of its log and stops: it could not prove its signatures.
+// Promise: a node with files that lack the root of its state signs no head of its log and stops: it
+// could not prove its signatures.
 func TestNodeWhoseFilesDisagreeSignsNothing(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

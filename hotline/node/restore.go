@@ -19,11 +19,13 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// Restore makes a node's data directory from the backup in dir. It starts no node. It verifies the whole backup before it writes, and an error names
-// the bad file. The data directory must be absent or empty.
+// Restore makes a node's data directory from the backup in dir. It starts no node. It verifies the
+// whole backup before it writes, and an error names the bad file. The data directory must be absent
+// or empty.
 //
-// The node starts a new group of one, and the other nodes of a larger group join with empty directories. The node signs nothing until its peers have
-// said which head of the log they hold (SPEC §7.5), or until ConfirmWithoutPeers was called.
+// The node starts a new group of one, and the other nodes of a larger group join with empty
+// directories. The node signs nothing until its peers have said which head of the log they hold
+// (SPEC §7.5), or until ConfirmWithoutPeers was called.
 func Restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger) (*hotline.Backup, error) {
 	docs, err := ceremony.OpenDocuments(cfg.Documents, cfg.Pin())
 	if err != nil {
@@ -57,7 +59,8 @@ func openBackupFor(cfg *config.Config, docs *ceremony.Documents, dir string, pas
 			b, err = key.Open(waitingInfo, sealed)
 			return err
 		})
-		if errors.Is(err, keys.ErrOpen) { // the key was destroyed or lost: the log is worth more than drafts
+		if errors.Is(err, keys.ErrOpen) {
+			// the key was destroyed or lost: the log is worth more than drafts
 			log.Warn("triage queue and drafts of the backup are left out: no sealing key of this node opens them")
 			return nil, nil
 		}
@@ -87,8 +90,8 @@ func backupCheckpoint(dir string) ([]byte, error) {
 	return ceremony.ReadFile(filepath.Join(dir, hotline.BackupCheckpoint), tlog.MaxCheckpoint)
 }
 
-// ConfirmWithoutPeers lets a restored node sign although its peers cannot be asked. If a peer holds a newer head after all, the node stops signing as soon
-// as it hears of the head.
+// ConfirmWithoutPeers lets a restored node sign although its peers cannot be asked. If a peer holds
+// a newer head after all, the node stops signing as soon as it hears of the head.
 func ConfirmWithoutPeers(cfg *config.Config) error {
 	err := os.Remove(filepath.Join(cfg.Data, restoredFile))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -178,7 +181,8 @@ func (b *openedBackup) openEntries(dir string) (err error) {
 	return nil
 }
 
-// writeTo fills a temporary directory and renames it to data: a data directory exists as a whole or not at all.
+// writeTo fills a temporary directory and renames it to data: a data directory exists as a whole or
+// not at all.
 func (b *openedBackup) writeTo(data string, self replica.Server, log *slog.Logger) (err error) {
 	data = filepath.Clean(data)
 	parent := filepath.Dir(data)

@@ -17,7 +17,8 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// roster lists the keys that may open each conversation. New documents replace the whole roster, so readers never wait.
+// roster lists the keys that may open each conversation. New documents replace the whole roster, so
+// readers never wait.
 type roster struct {
 	byConversation map[string]map[keys.ID]caller
 	nodes          map[string]hotline.Node // of the own party
@@ -35,7 +36,8 @@ type caller struct {
 	officer *hotline.Officer // nil unless the key belongs to an officer
 }
 
-// takes reports whether a newer roster gives an officer less than before: a role is gone, or the key ends sooner.
+// takes reports whether a newer roster gives an officer less than before: a role is gone, or the
+// key ends sooner.
 func (c caller) takes(now caller) bool {
 	if c.officer == nil || now.officer == nil {
 		return false
@@ -45,8 +47,9 @@ func (c caller) takes(now caller) bool {
 }
 
 type rosterBox struct {
-	p      atomic.Pointer[roster]
-	making sync.Mutex // held while a roster is made from the ledger, so that an older one never replaces a newer one
+	p atomic.Pointer[roster]
+	// held while a roster is made from the ledger, so that an older one never replaces a newer one
+	making sync.Mutex
 
 	// Under making.
 	listed *roster        // the roster without guests; nil until the first change
@@ -155,8 +158,8 @@ func (r *roster) standIns(duty hotline.Duty, targets []string, t hotline.Time) [
 	return r.active(t, hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority)
 }
 
-// move takes addresses and keys of the own nodes from a directory that the ledger lacks. Nodes that have left this directory stay: each may still
-// have a vote.
+// move takes addresses and keys of the own nodes from a directory that the ledger lacks. Nodes that
+// have left this directory stay: each may still have a vote.
 func (r *roster) move(nodes []hotline.Node) {
 	for _, n := range nodes {
 		delete(r.byConversation[replica.ALPN], r.nodes[n.Name].Key.ID())
@@ -173,7 +176,8 @@ func (r *roster) allows(alpn string, key keys.Public) (caller, bool) {
 	return c, ok
 }
 
-// nodesOf returns the nodes of a peer. The index of a node is its path (link.Line); a party without a line has no nodes here.
+// nodesOf returns the nodes of a peer. The index of a node is its path (link.Line); a party without
+// a line has no nodes here.
 func (r *roster) nodesOf(p hotline.Party) []hotline.Node {
 	i := slices.IndexFunc(r.peers, func(x link.Peer) bool { return x.Party == p })
 	if i < 0 {
@@ -193,7 +197,8 @@ func directoriesOf(s *ledger.State) []*hotline.SignedDirectory {
 	return list
 }
 
-// closedLines returns the parties without a line at t (SPEC §5.1 rule 11): those that have left, and all others once the own party has left.
+// closedLines returns the parties without a line at t (SPEC §5.1 rule 11): those that have left,
+// and all others once the own party has left.
 func closedLines(s *ledger.State, t hotline.Time) (closed []hotline.Party) {
 	gone := s.LineClosed(s.Self(), t)
 	for _, c := range s.Conventions() {
@@ -206,8 +211,8 @@ func closedLines(s *ledger.State, t hotline.Time) (closed []hotline.Party) {
 	return closed
 }
 
-// keepRoster closes the lines to a party that has left at the end of the overlap. No document announces this moment, so keepRoster looks at the
-// clock.
+// keepRoster closes the lines to a party that has left at the end of the overlap. No document
+// announces this moment, so keepRoster looks at the clock.
 func (n *Node) keepRoster(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep.Second(ctx) {
 		var closed []hotline.Party
@@ -231,7 +236,8 @@ func (n *Node) newRoster() {
 	}
 }
 
-// makeRoster makes a new roster from the ledger. It returns false if the ledger has no own directory yet: the documents folder still counts.
+// makeRoster makes a new roster from the ledger. It returns false if the ledger has no own
+// directory yet: the documents folder still counts.
 func (n *Node) makeRoster() bool {
 	n.roster.making.Lock()
 	defer n.roster.making.Unlock()
@@ -267,8 +273,8 @@ func (n *Node) makeRoster() bool {
 	r := newRoster(hotline.Party(n.cfg.Party), list)
 	r.closed = closed
 	r.suspend(suspended)
-	// If all nodes of a group have moved, they find each other only at the new addresses. The ledger takes the new directory only after they have a
-	// leader.
+	// If all nodes of a group have moved, they find each other only at the new addresses. The
+	// ledger takes the new directory only after they have a leader.
 	if d := n.docs.Directory(hotline.Party(n.cfg.Party)); d.Number > number && d.Generation == generation {
 		r.move(d.Nodes)
 	}

@@ -47,7 +47,8 @@ func (n *Node) checkKeyChange(ctx context.Context, c *ledger.Command) error {
 // nodesWithoutKeys asks each member whether it holds the keys of next, and returns a sentence for
 // each that does not say yes. A member that next removes or replaces need not answer.
 func (n *Node) nodesWithoutKeys(ctx context.Context, old, next *hotline.SignedDirectory) []string {
-	ctx, cancel := context.WithTimeout(ctx, hotline.GroupExchange/2) // each node decrypts five files
+	// each node decrypts five files
+	ctx, cancel := context.WithTimeout(ctx, hotline.GroupExchange/2)
 	defer cancel()
 	want := keysOf(next)
 	request := &groupRequest{Keys: &want}

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// Damage on a disk stays hidden until a file is read. A node reads its whole ledger again in the background, and stops if a file disagrees with the
-// tree in memory.
+// Damage on a disk stays hidden until a file is read. A node reads its whole ledger again in the
+// background, and stops if a file disagrees with the tree in memory.
 
 // pace is the speed of these passes.
 type pace struct {
@@ -19,7 +19,8 @@ type pace struct {
 	rate  int64         // bytes of entries in a second
 }
 
-// scrubPace makes one pass a day. At this rate, a pass over more than 340 GiB takes longer than a day, and the next one follows at once.
+// scrubPace makes one pass a day. At this rate, a pass over more than 340 GiB takes longer than a
+// day, and the next one follows at once.
 var scrubPace = pace{after: time.Minute, every: 24 * time.Hour, rate: 4 << 20}
 
 // scrubSlice is the number of entries that are read at once: one bundle of the log.
@@ -34,7 +35,8 @@ func (n *Node) keepScrubbing(ctx context.Context) {
 	sleep.For(ctx, p.after)
 	for ctx.Err() == nil {
 		due := hotline.Time(n.scrubbed.Load()) + millis(p.every)
-		if wait := due - n.now(); wait > 0 && wait <= millis(p.every) { // a longer wait: the clock was set back
+		if wait := due - n.now(); wait > 0 && wait <= millis(p.every) {
+			// a longer wait: the clock was set back
 			sleep.For(ctx, time.Duration(wait)*time.Millisecond)
 			continue
 		}
@@ -47,7 +49,8 @@ func (n *Node) keepScrubbing(ctx context.Context) {
 	}
 }
 
-// scrubPass reads all entries once, also those that come meanwhile. It returns an error only for a damaged file.
+// scrubPass reads all entries once, also those that come meanwhile. It returns an error only for a
+// damaged file.
 func (n *Node) scrubPass(ctx context.Context, rate int64) error {
 	begun := n.now()
 	var read int64

@@ -71,7 +71,8 @@ func (n *Node) sensorAlarms() (list []string) {
 	return list
 }
 
-// openTables opens the tables of countries and of the parties' networks. A table that cannot be read is absent: hits then come without its hints.
+// openTables opens the tables of countries and of the parties' networks. A table that cannot be
+// read is absent: hits then come without its hints.
 func openTables(t *config.Territory, self hotline.Party) (countries *sensor.Countries, parties *sensor.Parties, err error) {
 	if t.Countries != "" {
 		countries, err = sensor.OpenCountries(t.Countries)
@@ -225,7 +226,8 @@ func (n *Node) countFeed(f *feed, failed error) {
 	f.watch(n.opt.Now(), broken, now.Problem, failed)
 }
 
-// LookAtSensors returns, by name, the content of each sensor's newest lines, for people. An error belongs to the text of its sensor.
+// LookAtSensors returns, by name, the content of each sensor's newest lines, for people. An error
+// belongs to the text of its sensor.
 func LookAtSensors(cfg *config.Config) (map[string]string, error) {
 	territory, err := sensor.NewPrefixes(cfg.Territory.Prefixes)
 	if err != nil {

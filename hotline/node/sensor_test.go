@@ -49,8 +49,8 @@ func (p *party) waiting(t *testing.T, i int) []hotline.Hit {
 	return r.Triage.Hits
 }
 
-// Promise: a sensor's hits wait in triage and wake people, whichever node follows the file. Rotation and restart lose no hit, and a hit that an
-// operator has seen does not ring again.
+// Promise: a sensor's hits wait in triage and wake people, whichever node follows the file.
+// Rotation and restart lose no hit, and a hit that an operator has seen does not ring again.
 func TestSensorFileIsFollowed(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -79,7 +79,8 @@ func TestSensorFileIsFollowed(t *testing.T) {
 	if _, err := p.ask(t, 0, &desk.Request{Dismiss: &desk.DismissRequest{Key: first}}); err != nil {
 		t.Fatal(err)
 	}
-	// The desk hears of the hit before the node that handed it in hears that it is committed, and saves its place.
+	// The desk hears of the hit before the node that handed it in hears that it is committed, and
+	// saves its place.
 	appears(t, filepath.Join(p.cfgs[2].Data, "sensor-border-1.json"))
 	if err := last.Close(); err != nil {
 		t.Fatal(err)
@@ -98,8 +99,8 @@ func TestSensorFileIsFollowed(t *testing.T) {
 	}
 }
 
-// Promise: no file of others stops a node. A sensor without a living file, lines that cannot be read, a damaged table and a damaged document are alarms of
-// the desk with their names.
+// Promise: no file of others stops a node. A sensor without a living file, lines that cannot be
+// read, a damaged table and a damaged document are alarms of the desk with their names.
 func TestBadFilesAreAlarms(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

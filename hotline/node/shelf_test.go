@@ -8,8 +8,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: the files of a party fill no more than its room. A withdrawn draft and a file that an operator has removed make room for others. A file goes to
-// author and addressees of its statement alone.
+// Promise: the files of a party fill no more than its room. A withdrawn draft and a file that an
+// operator has removed make room for others. A file goes to author and addressees of its statement
+// alone.
 func TestFilesHaveTheirRoom(t *testing.T) {
 	dir := t.TempDir()
 	s := openShelf(dir, hotline.FileRate)

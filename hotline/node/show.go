@@ -163,7 +163,8 @@ func (n *Node) show(who *desk.Officer, r *desk.ShowRequest, send func(*desk.Repl
 	return send(&desk.Reply{Show: v})
 }
 
-// caseView returns the progress of a statement's case, or nil if it has no case or the case is forgotten.
+// caseView returns the progress of a statement's case, or nil if it has no case or the case is
+// forgotten.
 func caseView(s *ledger.State, st *hotline.Statement) *desk.CaseView {
 	in := st.InCase()
 	if in == nil {
@@ -187,7 +188,8 @@ func caseView(s *ledger.State, st *hotline.Statement) *desk.CaseView {
 	return v
 }
 
-// lateViews returns the overdue own duties of a statement's case, or about the statement alone if it has no case.
+// lateViews returns the overdue own duties of a statement's case, or about the statement alone if
+// it has no case.
 func lateViews(s *ledger.State, st *hotline.Statement) (views []desk.LateView) {
 	var list []ledger.Late
 	if in := st.InCase(); in != nil {
@@ -237,7 +239,8 @@ func (n *Node) proofs(i uint64, content any, v *desk.ShowView) {
 	}
 }
 
-// handedOver returns, for the own statement at entry i, the officer or node that took the envelope to each party without a log, and the time.
+// handedOver returns, for the own statement at entry i, the officer or node that took the envelope
+// to each party without a log, and the time.
 func (n *Node) handedOver(i uint64, sent *hotline.Sent) (list []desk.HandedView) {
 	want := 0
 	n.store.View(func(s *ledger.State) {
@@ -278,8 +281,9 @@ func (n *Node) after(i uint64) iter.Seq2[*hotline.Entry, any] {
 	}
 }
 
-// receiptsOf returns the peers' receipts of the own statement at entry i among the next entries, and the time of the last one in the log. It does not
-// search the log for receipts that the group still awaits.
+// receiptsOf returns the peers' receipts of the own statement at entry i among the next entries,
+// and the time of the last one in the log. It does not search the log for receipts that the group
+// still awaits.
 func (n *Node) receiptsOf(i uint64, id hotline.ID, sent *hotline.Sent) (list []hotline.Claims, last hotline.Time) {
 	want := 0
 	n.store.View(func(s *ledger.State) {
@@ -305,8 +309,8 @@ func (n *Node) receiptsOf(i uint64, id hotline.ID, sent *hotline.Sent) (list []h
 	return list, last
 }
 
-// neededDetour reports whether an own statement waited so long for a receipt that the group may have sent the statement through third parties. last is
-// the time of the last of its receipts.
+// neededDetour reports whether an own statement waited so long for a receipt that the group may
+// have sent the statement through third parties. last is the time of the last of its receipts.
 func (n *Node) neededDetour(it *desk.InboxItem, receipts int, last hotline.Time) (late bool) {
 	n.store.View(func(s *ledger.State) {
 		c := s.Convention(it.Time)

@@ -71,7 +71,8 @@ func (n *Node) withoutLine(s *ledger.State) (list []desk.PeerView) {
 	return list
 }
 
-// shorten leaves out the paths of the last parties where all of them would not fit one message: an officer must get the rest.
+// shorten leaves out the paths of the last parties where all of them would not fit one message: an
+// officer must get the rest.
 func shorten(v *desk.StatusView) {
 	over := len(hotline.MustMarshal(v)) - (hotline.MaxDeskMessage - statusReserve)
 	for i := len(v.Peers) - 1; i >= 0 && over > 0; i-- {
@@ -83,7 +84,8 @@ func shorten(v *desk.StatusView) {
 // statusReserve is the part of a message around a status, in bytes.
 const statusReserve = 1 << 10
 
-// posts names the officer at the desk of each role, if the own directory in force lists the officer.
+// posts names the officer at the desk of each role, if the own directory in force lists the
+// officer.
 func posts(s *ledger.State) (views []desk.PostView) {
 	d := s.Directory(s.Self())
 	if d == nil {

@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// Promise: the status of a party with the most peers, with every path down and the most duties, fits one message and still names every peer.
+// Promise: the status of a party with the most peers, with every path down and the most duties,
+// fits one message and still names every peer.
 func TestLargestStatusFitsAMessage(t *testing.T) {
 	t.Parallel()
 	n := &Node{lines: newLineBook(func() hotline.Time { return 1 })}

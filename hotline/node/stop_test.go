@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: the reason for a stop reaches Options.Fatal even if the log hangs: a stalled disk may stall the log too.
+// Promise: the reason for a stop reaches Options.Fatal even if the log hangs: a stalled disk may
+// stall the log too.
 func TestStopDoesNotWaitForTheLog(t *testing.T) {
 	t.Parallel()
 	jam := &hotlinetest.JammedLog{Free: make(chan struct{})}

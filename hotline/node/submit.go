@@ -12,10 +12,11 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Steps 1 to 4 and 9 of a notification: requests from officers. Each node takes them and passes changes to the leader. The officer's key never comes
-// here.
+// Steps 1 to 4 and 9 of a notification: requests from officers. Each node takes them and passes
+// changes to the leader. The officer's key never comes here.
 
-// officer returns the officer of a connection with the end of the key's validity, or nil if the key is not in force.
+// officer returns the officer of a connection with the end of the key's validity, or nil if the key
+// is not in force.
 func (n *Node) officer(o *hotline.Officer) (*desk.Officer, hotline.Time) {
 	if t := n.now(); o == nil || t < o.From || t >= o.Until {
 		return nil, 0
@@ -23,7 +24,8 @@ func (n *Node) officer(o *hotline.Officer) (*desk.Officer, hotline.Time) {
 	return &desk.Officer{Name: o.Name, Roles: o.Roles, Key: o.Key.ID()}, o.Until
 }
 
-// Handle answers an officer's request. It implements desk.Host. An officer finds each statement that any node of the group has confirmed before.
+// Handle answers an officer's request. It implements desk.Host. An officer finds each statement
+// that any node of the group has confirmed before.
 func (n *Node) Handle(ctx context.Context, who desk.Officer, r *desk.Request, send func(*desk.Reply) error) error {
 	if r.Changes() {
 		return n.handle(ctx, who, r, send)
@@ -129,14 +131,15 @@ func (n *Node) withdraw(ctx context.Context, who *desk.Officer, id hotline.ID, s
 	return n.command(ctx, &ledger.Command{Type: ledger.Dismiss, Key: id.String(), By: who.Name}, send)
 }
 
-// ownReadWait bounds the wait of an officer's answer until this node has applied the newest entries. A healthy follower needs one
-// question to its leader.
+// ownReadWait bounds the wait of an officer's answer until this node has applied the newest
+// entries. A healthy follower needs one question to its leader.
 const ownReadWait = 2 * time.Second
 
 func (n *Node) submit(ctx context.Context, r *desk.SubmitRequest, send func(*desk.Reply) error) error {
 	c := &ledger.Command{Type: ledger.Submit, Statement: r.Statement, Key: r.Adopts}
 	st, err := c.ParseStatement()
-	if err == nil && r.Adopts != "" && st.Header.Kind != hotline.KindDetection { // the right to submit includes no right to dismiss hits (SPEC §12 rule 11)
+	if err == nil && r.Adopts != "" && st.Header.Kind != hotline.KindDetection {
+		// the right to submit includes no right to dismiss hits (SPEC §12 rule 11)
 		err = hotline.Refuse(hotline.CodeMalformed, "kind %s adopts no hit: only a detection does", st.Header.Kind)
 	}
 	if err == nil && len(st.Header.To) > 0 { // a party that has left may still send some kinds
@@ -150,7 +153,8 @@ func (n *Node) submit(ctx context.Context, r *desk.SubmitRequest, send func(*des
 		n.metrics.refused.WithLabelValues("desk", string(t.Code)).Inc()
 		return err
 	}
-	// The officer can read the confirmed statement at this node at once. If the node is far behind, the answer does not wait longer.
+	// The officer can read the confirmed statement at this node at once. If the node is far behind,
+	// the answer does not wait longer.
 	wctx, cancel := context.WithTimeout(ctx, ownReadWait)
 	defer cancel()
 	if !n.member.IsLeader() {
@@ -161,7 +165,8 @@ func (n *Node) submit(ctx context.Context, r *desk.SubmitRequest, send func(*des
 	return send(&desk.Reply{Submit: v})
 }
 
-// hits puts sensor hits into the triage queue one by one. The answer holds the number taken before a refusal, and a signed receipt for them.
+// hits puts sensor hits into the triage queue one by one. The answer holds the number taken before
+// a refusal, and a signed receipt for them.
 func (n *Node) hits(ctx context.Context, who *desk.Officer, r *desk.HitsRequest, send func(*desk.Reply) error) error {
 	if err := n.maySign(); err != nil {
 		return err
@@ -191,8 +196,8 @@ func (n *Node) hits(ctx context.Context, who *desk.Officer, r *desk.HitsRequest,
 	return send(reply)
 }
 
-// handedIn returns a hit as it waits in triage. A hit from an officer without the right to operate gets the officer's name, and a key that no other
-// hit has (SPEC §12).
+// handedIn returns a hit as it waits in triage. A hit from an officer without the right to operate
+// gets the officer's name, and a key that no other hit has (SPEC §12).
 func handedIn(who *desk.Officer, h hotline.Hit) hotline.Hit {
 	h.Reporter = ""
 	if who.Has(hotline.Operator, hotline.Technician) {

@@ -8,22 +8,25 @@ import (
 	"time"
 )
 
-// mostMemory bounds the memory that Go holds, as long as the live data is less than half of it. A node with hundreds of open lines reaches this bound, and
-// then collects its garbage earlier.
+// mostMemory bounds the memory that Go holds, as long as the live data is less than half of it. A
+// node with hundreds of open lines reaches this bound, and then collects its garbage earlier.
 const mostMemory = 92 << 20
 
-// A node uses one processor while its work fills less than calmShare of one, and all from crowdedShare on. With several, Go wakes a second processor for
-// each goroutine that becomes ready. A delivery is a row of short steps, and each such wake-up takes longer than its step.
+// A node uses one processor while its work fills less than calmShare of one, and all from
+// crowdedShare on. With several, Go wakes a second processor for each goroutine that becomes ready.
+// A delivery is a row of short steps, and each such wake-up takes longer than its step.
 const (
 	calmShare    = 0.5
 	crowdedShare = 0.75
 )
 
-// Tune sets the bound of the memory and the number of processors for the process of an open node, anew after each garbage collection. It first gives back
-// the memory of the start: each key file takes 64 MiB. The environment variables GOMEMLIMIT and GOMAXPROCS have priority.
+// Tune sets the bound of the memory and the number of processors for the process of an open node,
+// anew after each garbage collection. It first gives back the memory of the start: each key file
+// takes 64 MiB. The environment variables GOMEMLIMIT and GOMAXPROCS have priority.
 func Tune() {
 	debug.FreeOSMemory()
-	runtime.AddCleanup(new(*int), tune, thisMoment()) // the next collection finds the new pointer without a user
+	// the next collection finds the new pointer without a user
+	runtime.AddCleanup(new(*int), tune, thisMoment())
 }
 
 // TuneMemory is Tune.
@@ -43,7 +46,8 @@ func thisMoment() moment {
 	return moment{time.Now(), sample[0].Value.Float64() - sample[1].Value.Float64()}
 }
 
-// tune chooses by the work since the last collection and by the live data, and runs again after the next one.
+// tune chooses by the work since the last collection and by the live data, and runs again after the
+// next one.
 func tune(last moment) {
 	now := thisMoment()
 	if os.Getenv("GOMEMLIMIT") == "" {
@@ -57,7 +61,8 @@ func tune(last moment) {
 	runtime.AddCleanup(new(*int), tune, now)
 }
 
-// setProcessors sets the number of processors for a load, in parts of one processor. Between the two bounds the number stays.
+// setProcessors sets the number of processors for a load, in parts of one processor. Between the
+// two bounds the number stays.
 func setProcessors(load float64) {
 	switch {
 	case load < calmShare:

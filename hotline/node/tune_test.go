@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline/node"
 )
 
-// Promise: a calm node uses one processor, and a flood gets all of them until the node is calm again.
+// Promise: a calm node uses one processor, and a flood gets all of them until the node is calm
+// again.
 func TestFloodGetsAllProcessors(t *testing.T) {
 	runtime.SetDefaultGOMAXPROCS() // the environment may ask for another number
 	defer runtime.SetDefaultGOMAXPROCS()

@@ -146,7 +146,8 @@ func (t *turnover) save(ctx context.Context) {
 		return
 	}
 	if err := t.n.member.Snapshot(ctx); err != nil {
-		t.n.log.Debug("no snapshot of the new nodes yet", "why", err) // Raft refuses during a change of members
+		// Raft refuses during a change of members
+		t.n.log.Debug("no snapshot of the new nodes yet", "why", err)
 		return
 	}
 	t.saved = d

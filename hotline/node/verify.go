@@ -9,17 +9,19 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// A node verifies its own proposals before the commit. The proposals of other nodes it verifies after the commit, beside Apply: each statement,
-// tender and receipt in the log. A slow node reads older entries from the files, and a restart goes on at the saved number.
+// A node verifies its own proposals before the commit. The proposals of other nodes it verifies
+// after the commit, beside Apply: each statement, tender and receipt in the log. A slow node reads
+// older entries from the files, and a restart goes on at the saved number.
 
-// Work behind the commit gives way to live traffic: it waits for quietPause without a commit, but at most for quietLatest. So a burst of statements
-// gets its receipts first.
+// Work behind the commit gives way to live traffic: it waits for quietPause without a commit, but
+// at most for quietLatest. So a burst of statements gets its receipts first.
 const (
 	quietPause  = 100 * time.Millisecond
 	quietLatest = 10 * time.Second
 )
 
-// verifiedSave is the time between two saves of the number of verified entries. A restart verifies the later ones again.
+// verifiedSave is the time between two saves of the number of verified entries. A restart verifies
+// the later ones again.
 const verifiedSave = time.Second
 
 // keepVerifying verifies committed entries until ctx ends.
@@ -28,8 +30,8 @@ func (n *Node) keepVerifying(ctx context.Context) {
 	for n.store.Await(ctx, n.verified.Load()+1) {
 		n.awaitQuiet(ctx)
 		if err := n.verifyNext(ctx); err != nil {
-			// The process must stop: the log holds a bad signature. Either the leader did not verify it, or one of the two nodes computes wrongly. A person
-			// has to find out which.
+			// The process must stop: the log holds a bad signature. Either the leader did not
+			// verify it, or one of the two nodes computes wrongly. A person has to find out which.
 			n.fatal(fmt.Errorf("check behind the commit: %w; compare this log with the group's other nodes before anything is signed", err))
 			return
 		}
@@ -75,7 +77,8 @@ func (n *Node) verifyRecent(ctx context.Context, a *store.Applied) error {
 	for ; a != nil && ctx.Err() == nil; a = n.store.Recent(a.End()) {
 		// Each command needs a new judge: the last one may have brought a document.
 		if !a.Verified && n.store.Judge().Verify(a.Command, n.store.Own) != nil {
-			// The entry decides: after many new documents, the state may have forgotten the document of this command.
+			// The entry decides: after many new documents, the state may have forgotten the
+			// document of this command.
 			return n.verifyFiles(ctx, a.Result.First)
 		}
 		n.verified.Store(a.End())

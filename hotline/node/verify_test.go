@@ -74,8 +74,8 @@ func verified(t *testing.T, n *node.Node, size uint64) {
 	}
 }
 
-// Promise: each node verifies the commands of other nodes after the commit. Honest commands pass. If a leader commits a bad signature, the other
-// nodes stop and name the entry and the reason.
+// Promise: each node verifies the commands of other nodes after the commit. Honest commands pass.
+// If a leader commits a bad signature, the other nodes stop and name the entry and the reason.
 func TestNodesCheckBehindTheCommit(t *testing.T) {
 	t.Parallel()
 	for name, forge := range map[string]func(p *party, st *hotline.Statement) *ledger.Command{
@@ -131,7 +131,8 @@ func TestNodesCheckBehindTheCommit(t *testing.T) {
 	}
 }
 
-// Promise: an honest statement stops no node if its directory came while older entries were being verified.
+// Promise: an honest statement stops no node if its directory came while older entries were being
+// verified.
 func TestCheckFollowsTheDocuments(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -171,7 +172,8 @@ func TestCheckFollowsTheDocuments(t *testing.T) {
 	}
 }
 
-// Promise: a restarted node verifies only the entries that were not verified before. Without the saved number it verifies all.
+// Promise: a restarted node verifies only the entries that were not verified before. Without the
+// saved number it verifies all.
 func TestCheckGoesOnWhereItStopped(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// watchers holds the desks that watch this node. Each node applies all commands, so a follower's desks hear the same events as the leader's.
+// watchers holds the desks that watch this node. Each node applies all commands, so a follower's
+// desks hear the same events as the leader's.
 type watchers struct {
 	mu     sync.Mutex
 	all    map[*watcher]bool
@@ -59,7 +60,8 @@ func (w *watchers) close() {
 	w.closed = true
 }
 
-// tell sends effects to all watchers and never waits. A slow desk is told the number of lost events later.
+// tell sends effects to all watchers and never waits. A slow desk is told the number of lost events
+// later.
 func (w *watchers) tell(list []ledger.Effect) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -77,7 +79,8 @@ func (w *watchers) tell(list []ledger.Effect) {
 	}
 }
 
-// give queues an event. The number of lost events comes in their place, before later events. watchers.mu is held.
+// give queues an event. The number of lost events comes in their place, before later events.
+// watchers.mu is held.
 func (x *watcher) give(e desk.Event) {
 	if x.lost > 0 {
 		select {

@@ -24,8 +24,8 @@ func (p *party) shown(t *testing.T, id hotline.ID) *desk.ShowView {
 	return re.Show
 }
 
-// answersByMail lets a gateway write an envelope for d once, also if the group cannot record it at that moment, take the acknowledgement out of a mail, and leave
-// a mail for a person new.
+// answersByMail lets a gateway write an envelope for d once, also if the group cannot record it at
+// that moment, take the acknowledgement out of a mail, and leave a mail for a person new.
 func (p *party) answersByMail(t *testing.T, d *party) {
 	t.Helper()
 	dir := t.TempDir()
@@ -83,8 +83,9 @@ func (p *party) answersByMail(t *testing.T, d *party) {
 	}
 }
 
-// Promise: a party with officers and no nodes takes part. An envelope brings it a statement, and another one brings back the acknowledgement of its
-// officer, which stands in the log once and by name.
+// Promise: a party with officers and no nodes takes part. An envelope brings it a statement, and
+// another one brings back the acknowledgement of its officer, which stands in the log once and by
+// name.
 func TestPartyWithoutLogAnswersByEnvelope(t *testing.T) {
 	t.Parallel()
 	w := prepareWithoutLog(t, hotlinetest.Terms("crisis"), "XA", "XD")

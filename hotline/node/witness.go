@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// This party as a witness of others (SPEC §7.8). The group commits a checkpoint before its cosignature leaves. A checkpoint that contradicts a
-// cosigned one is kept (fork.go).
+// This party as a witness of others (SPEC §7.8). The group commits a checkpoint before its
+// cosignature leaves. A checkpoint that contradicts a cosigned one is kept (fork.go).
 
 // cosignPause is the shortest time between two commits for one log. A peer asks no more often.
 const cosignPause = 500 * time.Millisecond
@@ -63,8 +63,8 @@ func (n *Node) Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *
 	return a
 }
 
-// cosignedHead returns the newest head of a peer's log that was cosigned here, or nil. A statement that names the head is later than the head: this
-// orders the entries of both logs.
+// cosignedHead returns the newest head of a peer's log that was cosigned here, or nil. A statement
+// that names the head is later than the head: this orders the entries of both logs.
 func cosignedHead(s *ledger.State, p hotline.Party) *hotline.PeerHead {
 	c := s.Cosigned(p)
 	if c.Size == 0 {

@@ -85,8 +85,9 @@ func (p *party) witnessedIn(t *testing.T, of hotline.Party) (sizes []uint64, at 
 	return sizes, at
 }
 
-// Promise: of three parties, each has its checkpoints cosigned by both others with both keys after new entries. The witness's log records the heads
-// once an interval, and an idle network falls silent.
+// Promise: of three parties, each has its checkpoints cosigned by both others with both keys after
+// new entries. The witness's log records the heads once an interval, and an idle network falls
+// silent.
 func TestThreePartiesWitnessEachOther(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
@@ -108,7 +109,8 @@ func TestThreePartiesWitnessEachOther(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, p := range re.Status.Peers { // the desk puts this head into its next statement to the party
+	for _, p := range re.Status.Peers {
+		// the desk puts this head into its next statement to the party
 		if p.Head == nil || p.Head.Origin != tlog.Origin(string(p.Party), 1) || p.Head.Size == 0 {
 			t.Errorf("XB names no head of %s: %+v", p.Party, p.Head)
 		}
@@ -120,7 +122,8 @@ func TestThreePartiesWitnessEachOther(t *testing.T) {
 	}
 }
 
-// Promise: a log with a group that is busy with other logs still asks its own witnesses again, so a witness that comes back cosigns.
+// Promise: a log with a group that is busy with other logs still asks its own witnesses again, so a
+// witness that comes back cosigns.
 func TestBusyWitnessAsksItsOwnAgain(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
@@ -130,7 +133,8 @@ func TestBusyWitnessAsksItsOwnAgain(t *testing.T) {
 	w.startAll(a)
 	w.startAll(c)
 	w.untilCosigned("XC", 0, 4, 2, "XA", "XB") // by XA alone: XB is away
-	w.startAll(b)                              // from now on XA and XB test their line, and XC has both logs to cosign
+	// from now on XA and XB test their line, and XC has both logs to cosign
+	w.startAll(b)
 	w.untilTested(t, "XA", "XB")
 	w.untilCosigned("XC", 0, 6, 4, "XA", "XB")
 }
@@ -147,8 +151,9 @@ func TestAbsentWitnessDelaysNothing(t *testing.T) {
 	w.untilCosigned("XA", 0, e.Index+1, 2, "XB", "XC")
 }
 
-// Promise: a restarted witness cosigns no other history than before. It names the size that it has cosigned, keeps the contradicting checkpoint,
-// raises an alarm, and goes on to cosign the known history.
+// Promise: a restarted witness cosigns no other history than before. It names the size that it has
+// cosigned, keeps the contradicting checkpoint, raises an alarm, and goes on to cosign the known
+// history.
 func TestWitnessRefusesAnotherHistory(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
@@ -238,8 +243,9 @@ func (p *party) forkProof(t *testing.T) *hotline.Fork {
 	return f
 }
 
-// Promise: if a log was rewritten and has grown, the consistency path in its own question proves this, and the witness keeps the proof for others. If
-// the cosigned size is a power of two, the path proves nothing, and no proof is kept.
+// Promise: if a log was rewritten and has grown, the consistency path in its own question proves
+// this, and the witness keeps the proof for others. If the cosigned size is a power of two, the
+// path proves nothing, and no proof is kept.
 func TestWitnessKeepsTheProofThatThePathGives(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
@@ -291,8 +297,8 @@ func TestWitnessKeepsTheProofThatThePathGives(t *testing.T) {
 	}
 }
 
-// Promise: a statement of the group names the newest head of its addressee's log that was cosigned here, so the logs are
-// woven together also where no officer speaks.
+// Promise: a statement of the group names the newest head of its addressee's log that was cosigned
+// here, so the logs are woven together also where no officer speaks.
 func TestGroupStatementNamesCosignedHead(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")

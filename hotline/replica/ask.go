@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// retryPause is the wait before the leader is asked again after a failure or refusal. A change of leadership ends the wait.
+// retryPause is the wait before the leader is asked again after a failure or refusal. A change of
+// leadership ends the wait.
 const retryPause = 50 * time.Millisecond
 
 // gates holds one gate per member.
@@ -35,11 +36,12 @@ func (g *gates) of(member string) *gate {
 	return one
 }
 
-// Ask sends a request to the current leader's Serve and returns the answer; on the leader it calls Serve directly. It waits within ctx for a leader,
-// and repeats the request only after a certain non-delivery.
+// Ask sends a request to the current leader's Serve and returns the answer; on the leader it calls
+// Serve directly. It waits within ctx for a leader, and repeats the request only after a certain
+// non-delivery.
 //
-// ErrNoLeader, ErrBusy, ErrTooLarge (of the request) and ErrStopped mean that the request was not delivered. ErrUnknown means that the leader may
-// have served it.
+// ErrNoLeader, ErrBusy, ErrTooLarge (of the request) and ErrStopped mean that the request was not
+// delivered. ErrUnknown means that the leader may have served it.
 func (m *Member) Ask(ctx context.Context, request []byte) ([]byte, error) {
 	for {
 		changed := m.leaderChanged()
@@ -74,8 +76,9 @@ func (m *Member) Ask(ctx context.Context, request []byte) ([]byte, error) {
 // replacedGrace is the time in which a replaced leader may still answer earlier requests.
 const replacedGrace = 200 * time.Millisecond
 
-// whileLeads returns a context that ends soon after another member takes over from leader. Otherwise a request to a dead leader would wait for the
-// end of its connection, much longer than the election of a successor takes. The caller must call done, which waits for the goroutine.
+// whileLeads returns a context that ends soon after another member takes over from leader.
+// Otherwise a request to a dead leader would wait for the end of its connection, much longer than
+// the election of a successor takes. The caller must call done, which waits for the goroutine.
 func (m *Member) whileLeads(ctx context.Context, leader string) (_ context.Context, done func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	if leader == m.cfg.ID {
@@ -111,10 +114,11 @@ func retriable(err error) bool {
 	return errors.Is(err, ErrUnreachable) || errors.Is(err, ErrNotLeader) || errors.Is(err, ErrNotMember)
 }
 
-// AskMember sends a request once to one member's Serve and returns the answer; for this member it calls Serve directly.
+// AskMember sends a request once to one member's Serve and returns the answer; for this member it
+// calls Serve directly.
 //
-// ErrUnreachable, ErrNotMember, ErrBusy, ErrTooLarge (of the request) and ErrStopped mean that the request was not delivered. ErrUnknown means that
-// the member may have served it.
+// ErrUnreachable, ErrNotMember, ErrBusy, ErrTooLarge (of the request) and ErrStopped mean that the
+// request was not delivered. ErrUnknown means that the member may have served it.
 func (m *Member) AskMember(ctx context.Context, member string, request []byte) ([]byte, error) {
 	return m.askOne(ctx, member, kindRequest, request)
 }
@@ -140,8 +144,8 @@ func (m *Member) askOne(ctx context.Context, member string, kind byte, request [
 	return m.exchange(ctx, member, addr, kind, request)
 }
 
-// Here runs f on the leader, in one of the places for the leader's own requests. After ErrNotLeader, ErrBusy, ErrStopped or ctx's error f did not
-// run.
+// Here runs f on the leader, in one of the places for the leader's own requests. After
+// ErrNotLeader, ErrBusy, ErrStopped or ctx's error f did not run.
 func (m *Member) Here(ctx context.Context, f func(ctx context.Context)) error {
 	if m.stopped() {
 		return ErrStopped
@@ -185,13 +189,14 @@ func (m *Member) askSelf(ctx context.Context, kind byte, request []byte) ([]byte
 	defer context.AfterFunc(m.ctx, cancel)()
 	response := m.cfg.Serve(ctx, m.cfg.ID, bytes.Clone(request))
 	if len(response) > MaxResponse {
-		return nil, fmt.Errorf("%w: %w: answer of %d bytes, at most %d", ErrUnknown, ErrTooLarge, len(response), MaxResponse) // the request was served
+		// the request was served
+		return nil, fmt.Errorf("%w: %w: answer of %d bytes, at most %d", ErrUnknown, ErrTooLarge, len(response), MaxResponse)
 	}
 	return response, nil
 }
 
-// exchange sends one request on a new stream and returns the answer. The other member serves only a complete request, so a request without its end
-// was certainly not served.
+// exchange sends one request on a new stream and returns the answer. The other member serves only a
+// complete request, so a request without its end was certainly not served.
 func (m *Member) exchange(ctx context.Context, member, addr string, kind byte, request []byte) ([]byte, error) {
 	s, _, err := m.links.open(ctx, member, addr, kind)
 	if err != nil {

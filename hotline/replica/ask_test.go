@@ -12,7 +12,8 @@ import (
 	"github.com/quic-go/quic-go"
 )
 
-// Promise: Ask reaches the leader from every member, the leader included, and AskMember reaches each member from every other.
+// Promise: Ask reaches the leader from every member, the leader included, and AskMember reaches
+// each member from every other.
 func TestAskReachesLeaderAndMembers(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -35,7 +36,8 @@ func TestAskReachesLeaderAndMembers(t *testing.T) {
 	}
 }
 
-// Promise: Here runs the function on the leader, in a place for the leader's own requests. On another member, or without a free place, nothing runs.
+// Promise: Here runs the function on the leader, in a place for the leader's own requests. On
+// another member, or without a free place, nothing runs.
 func TestHereRunsOnTheLeaderAlone(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -63,7 +65,8 @@ func TestHereRunsOnTheLeaderAlone(t *testing.T) {
 	}
 }
 
-// Promise: requests and answers up to the bound pass, and larger requests are refused before delivery.
+// Promise: requests and answers up to the bound pass, and larger requests are refused before
+// delivery.
 func TestRequestSizes(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -98,7 +101,8 @@ func TestRequestSizes(t *testing.T) {
 	}
 }
 
-// Promise: Ask waits for a leader until its context ends, and then reports that nothing was delivered.
+// Promise: Ask waits for a leader until its context ends, and then reports that nothing was
+// delivered.
 func TestAskWaitsForLeader(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -158,7 +162,8 @@ func TestDeliveredRequestIsNotRepeated(t *testing.T) {
 	}
 }
 
-// Promise: a request to a replaced leader that does not answer ends soon with an unknown outcome, and asking again finds the new leader.
+// Promise: a request to a replaced leader that does not answer ends soon with an unknown outcome,
+// and asking again finds the new leader.
 func TestAskGivesUpOnReplacedLeader(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -218,7 +223,8 @@ func TestBusyMemberRefuses(t *testing.T) {
 	}
 }
 
-// Promise: every stream is freed, for every kind of answer: one connection carries many more requests than it has streams.
+// Promise: every stream is freed, for every kind of answer: one connection carries many more
+// requests than it has streams.
 func TestStreamsDoNotRunOut(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -344,7 +350,8 @@ func TestDeadConnectionIsDialledAgain(t *testing.T) {
 	}
 }
 
-// Promise: invalid streams from a member (unknown kind, no bytes, too many bytes, half a request) are refused without harm.
+// Promise: invalid streams from a member (unknown kind, no bytes, too many bytes, half a request)
+// are refused without harm.
 func TestOddStreamsAreRefused(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -408,7 +415,8 @@ func TestInboundConnectionsAreBounded(t *testing.T) {
 		}
 		conns = append(conns, conn)
 	}
-	// The connection that was accepted first must close. The scheduler decides which of the simultaneous dials that is.
+	// The connection that was accepted first must close. The scheduler decides which of the
+	// simultaneous dials that is.
 	closed := make(chan int, len(conns))
 	for i, c := range conns {
 		stop := context.AfterFunc(c.Context(), func() { closed <- i })
@@ -446,7 +454,8 @@ func TestGate(t *testing.T) {
 	g.leave()
 }
 
-// Promise: proposals beyond the bounds on number and bytes are refused and not proposed, and every place becomes free again.
+// Promise: proposals beyond the bounds on number and bytes are refused and not proposed, and every
+// place becomes free again.
 func TestProposalBounds(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)

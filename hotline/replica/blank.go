@@ -58,7 +58,8 @@ func (t *serialTransport) refuseBlank(rpc raft.RPC) bool {
 	switch m := rpc.Command.(type) {
 	case *raft.AppendEntriesRequest:
 		if leader, _ := r.LeaderWithID(); leader == "" && m.PrevLogEntry == 0 && len(m.Entries) == 0 {
-			rpc.Respond(nil, errBlank) // a heartbeat has no mark, and its answer would prolong a lease
+			// a heartbeat has no mark, and its answer would prolong a lease
+			rpc.Respond(nil, errBlank)
 			return true
 		}
 		//lint:ignore SA1019 no version of Raft in use reads this field

@@ -10,22 +10,26 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A member gives Raft one entry at a time. Commands that arrive in the meantime leave together as the next entry, a bundle. An entry costs the group
-// its disk writes and messages only once for all its commands, so a busy group does less work for each command. A single command never waits for
+// A member gives Raft one entry at a time. Commands that arrive in the meantime leave together as
+// the next entry, a bundle. An entry costs the group its disk writes and messages only once for all
+// its commands, so a busy group does less work for each command. A single command never waits for
 // others to come.
 //
-// With two entries at a time each bundle would be smaller; measurements showed fewer commands a second.
+// With two entries at a time each bundle would be smaller; measurements showed fewer commands a
+// second.
 
 // Bounds of a bundle. A larger command is an entry of its own.
 const (
-	// maxBundle is the number of commands. SnapshotEvery counts entries, so a restart may apply up to maxBundle times as many commands.
+	// maxBundle is the number of commands. SnapshotEvery counts entries, so a restart may apply up
+	// to maxBundle times as many commands.
 	maxBundle = 32
-	// maxBundleBytes is the sum of the commands' sizes. A follower that catches up receives maxAppend entries in one message, which must arrive
-	// within rpcTimeout even over a slow line.
+	// maxBundleBytes is the sum of the commands' sizes. A follower that catches up receives
+	// maxAppend entries in one message, which must arrive within rpcTimeout even over a slow line.
 	maxBundleBytes = 64 << 10
 )
 
-// bundleForm marks an entry as a bundle. It is the first byte of the entry's Extensions; the leader's hash follows.
+// bundleForm marks an entry as a bundle. It is the first byte of the entry's Extensions; the
+// leader's hash follows.
 const bundleForm byte = 2
 
 // errBundle is the cause of Stop after an entry in another version's form.
@@ -85,15 +89,16 @@ func (p *proposal) answer(d decision) {
 	p.release()
 }
 
-// waiting holds the proposals that Raft does not have yet, in order of arrival. MaxProposals bounds it.
+// waiting holds the proposals that Raft does not have yet, in order of arrival. MaxProposals bounds
+// it.
 type waiting struct {
 	mu   sync.Mutex
 	list []*proposal
 	away bool // Raft has an undecided entry
 }
 
-// put adds a proposal. While Raft has an undecided entry, put returns nil. Otherwise it returns the proposals for the next entry, p included, and the
-// caller must send them.
+// put adds a proposal. While Raft has an undecided entry, put returns nil. Otherwise it returns the
+// proposals for the next entry, p included, and the caller must send them.
 func (w *waiting) put(p *proposal) []*proposal {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -116,7 +121,8 @@ func (w *waiting) next() []*proposal {
 	return w.take()
 }
 
-// take removes and returns as many of the oldest proposals as fit one entry, at least one. w.mu is held.
+// take removes and returns as many of the oldest proposals as fit one entry, at least one. w.mu is
+// held.
 func (w *waiting) take() []*proposal {
 	n, size := 1, bundled(w.list[0])
 	for n < min(len(w.list), maxBundle) && size+bundled(w.list[n]) <= maxBundleBytes {
@@ -139,11 +145,12 @@ func (w *waiting) withdraw(p *proposal) bool {
 	return i >= 0
 }
 
-// send gives proposals to Raft as one entry. After each decision it sends the proposals that have arrived in the meantime.
+// send gives proposals to Raft as one entry. After each decision it sends the proposals that have
+// arrived in the meantime.
 func (m *Member) send(list []*proposal) {
 	f := m.raft.ApplyLog(entryOf(list), enqueueWait)
-	// This goroutine has no owner: a wait for Raft's answer cannot be cancelled. Raft answers every entry while it runs, at the latest when
-	// leadership is lost.
+	// This goroutine has no owner: a wait for Raft's answer cannot be cancelled. Raft answers every
+	// entry while it runs, at the latest when leadership is lost.
 	go func() {
 		m.settle(list, f)
 		for list := m.waiting.next(); list != nil; list = m.waiting.next() {

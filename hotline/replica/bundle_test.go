@@ -18,8 +18,8 @@ func proposalsOf(commands ...[]byte) (list []*proposal) {
 	return list
 }
 
-// Promise: many simultaneous proposers each get the result of their own command, every member applies the same commands in the same order, and the
-// log holds fewer entries than commands.
+// Promise: many simultaneous proposers each get the result of their own command, every member
+// applies the same commands in the same order, and the log holds fewer entries than commands.
 func TestManyProposalsShareEntries(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -60,12 +60,14 @@ func TestManyProposalsShareEntries(t *testing.T) {
 	}
 }
 
-// Promise: if a proposer leaves while its command waits, the command is not proposed. A command that Raft has is not withdrawn.
+// Promise: if a proposer leaves while its command waits, the command is not proposed. A command
+// that Raft has is not withdrawn.
 func TestWithdrawnProposalIsNotProposed(t *testing.T) {
 	t.Parallel()
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	m := &Member{ctx: t.Context(), waiting: waiting{away: true}} // as with an entry that is never decided
+	// as with an entry that is never decided
+	m := &Member{ctx: t.Context(), waiting: waiting{away: true}}
 	if _, err := m.await(ended, []byte("left")); !errors.Is(err, ErrBusy) || !errors.Is(err, context.Canceled) || errors.Is(err, ErrUnknown) {
 		t.Fatalf("a proposal that was withdrawn: %v", err)
 	}

@@ -9,11 +9,14 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A follower stands for election after a random wait, from Timing.Heartbeat to twice this time. Under Raft's rules the other followers refuse the
-// candidate until their own wait is over, and two candidates refuse each other. Each refusal costs another wait. So the transport lets a follower agree
-// as soon as the leader must have stepped down, and of two candidates the one with the greater name gives way.
+// A follower stands for election after a random wait, from Timing.Heartbeat to twice this time.
+// Under Raft's rules the other followers refuse the candidate until their own wait is over, and two
+// candidates refuse each other. Each refusal costs another wait. So the transport lets a follower
+// agree as soon as the leader must have stepped down, and of two candidates the one with the
+// greater name gives way.
 
-// standing is the length of an election. Two candidacies that begin within this time count as simultaneous.
+// standing is the length of an election. Two candidacies that begin within this time count as
+// simultaneous.
 const standing = 100 * time.Millisecond
 
 // moment is the time of the last event of a kind, in Unix nanoseconds.
@@ -33,8 +36,8 @@ func (t *serialTransport) RequestVote(id raft.ServerID, at raft.ServerAddress, m
 	return overOpenStream(func() error { return t.NetworkTransport.RequestVote(id, at, m, answer) })
 }
 
-// overOpenStream repeats a request that met the end of its stream. Raft keeps streams from one election to the next, and a restart of the other member
-// ends them.
+// overOpenStream repeats a request that met the end of its stream. Raft keeps streams from one
+// election to the next, and a restart of the other member ends them.
 func overOpenStream(request func() error) (err error) {
 	for range raftPool + 1 {
 		if err = request(); err == nil || !errors.Is(err, io.EOF) && !farEndGone(err) {
@@ -44,7 +47,8 @@ func overOpenStream(request func() error) (err error) {
 	return err
 }
 
-// elect prepares a candidate's request for Raft's main loop. It returns true for a request that it has answered.
+// elect prepares a candidate's request for Raft's main loop. It returns true for a request that it
+// has answered.
 func (t *serialTransport) elect(rpc raft.RPC) bool {
 	r := t.raft()
 	if r == nil {
@@ -59,10 +63,12 @@ func (t *serialTransport) elect(rpc raft.RPC) bool {
 			return true
 		}
 		if lost {
-			m.Addr = t.EncodePeer(id, leader) // Raft refuses each candidate but the known leader; its other rules go by the id
+			// Raft refuses each candidate but the known leader; its other rules go by the id
+			m.Addr = t.EncodePeer(id, leader)
 		}
 	case *raft.RequestVoteRequest:
-		m.LeadershipTransfer = m.LeadershipTransfer || lost // Raft then votes although it knows a leader
+		// Raft then votes although it knows a leader
+		m.LeadershipTransfer = m.LeadershipTransfer || lost
 	}
 	return false
 }

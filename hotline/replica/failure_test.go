@@ -18,7 +18,8 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// mustStop waits for the call of Stop with cause, and checks that n no longer takes part in its group.
+// mustStop waits for the call of Stop with cause, and checks that n no longer takes part in its
+// group.
 func (n *node) mustStop(t *testing.T, ctx context.Context, cause error) {
 	t.Helper()
 	select {
@@ -41,7 +42,8 @@ func without(nodes []*node, one *node) []*node {
 	return slices.DeleteFunc(slices.Clone(nodes), func(n *node) bool { return n == one })
 }
 
-// Promise: a member that must stop calls Stop and reports the lost leadership even if its log is blocked: a stalled disk may block the log too.
+// Promise: a member that must stop calls Stop and reports the lost leadership even if its log is
+// blocked: a stalled disk may block the log too.
 func TestStopDoesNotWaitForTheLog(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -68,7 +70,8 @@ func TestStopDoesNotWaitForTheLog(t *testing.T) {
 	}
 }
 
-// Promise: a leader with a stalled disk stops, and another member takes over. Raft alone would keep the old leader for ever.
+// Promise: a leader with a stalled disk stops, and another member takes over. Raft alone would keep
+// the old leader for ever.
 func TestStalledDiskStopsAndAnotherLeads(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -94,7 +97,8 @@ func TestStalledDiskStopsAndAnotherLeads(t *testing.T) {
 	}
 }
 
-// Promise: if term or vote cannot be written, Raft panics, and the member turns the panic into Stop. The rest of the group continues.
+// Promise: if term or vote cannot be written, Raft panics, and the member turns the panic into
+// Stop. The rest of the group continues.
 func TestFailedStableStoreStops(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -115,7 +119,8 @@ func TestFailedStableStoreStops(t *testing.T) {
 	g.leader(ctx, without(g.nodes, bad)...).mustPropose(t, ctx, "after")
 }
 
-// Promise: after a panic of the Machine the member stops, the proposer gets an unknown outcome, and the undefined state is not saved.
+// Promise: after a panic of the Machine the member stops, the proposer gets an unknown outcome, and
+// the undefined state is not saved.
 func TestPanickingMachineStops(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -167,8 +172,9 @@ func TestFlippedBitInServiceStopsAndIsNotServed(t *testing.T) {
 	}
 }
 
-// Promise: one flipped bit at rest, in the first entry, in the middle, or in the last (which raft-wal alone takes for an unfinished write and drops),
-// is found before the member may vote, and the error names the next step.
+// Promise: one flipped bit at rest, in the first entry, in the middle, or in the last (which
+// raft-wal alone takes for an unfinished write and drops), is found before the member may vote, and
+// the error names the next step.
 func TestFlippedBitAtRestIsFoundAtOpen(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -209,8 +215,8 @@ func TestFlippedBitAtRestIsFoundAtOpen(t *testing.T) {
 	}
 }
 
-// Promise: a flipped bit in the log's metadata does not crash the process. bbolt panics or reads beyond its mapped file, and the member stops with
-// the reason.
+// Promise: a flipped bit in the log's metadata does not crash the process. bbolt panics or reads
+// beyond its mapped file, and the member stops with the reason.
 func TestFlippedBitInMetadataIsContained(t *testing.T) {
 	long.Test(t, "a member starts anew for each flipped bit")
 	t.Parallel()
@@ -225,7 +231,8 @@ func TestFlippedBitInMetadataIsContained(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	use := func(meta []byte) error { // in a copy of the directory: the failed member may still lock its own
+	use := func(meta []byte) error {
+		// in a copy of the directory: the failed member may still lock its own
 		dir := filepath.Join(t.TempDir(), "log")
 		if err := errors.Join(os.CopyFS(dir, os.DirFS(filepath.Join(n.cfg.Dir, logFolder))), os.WriteFile(filepath.Join(dir, "wal-meta.db"), meta, 0o600)); err != nil {
 			t.Fatal(err)
@@ -258,8 +265,8 @@ func TestFlippedBitInMetadataIsContained(t *testing.T) {
 	}
 }
 
-// Promise: a damaged newest snapshot is an error with the next step; the member does not silently use an older one. Unfinished files of a crash are
-// removed.
+// Promise: a damaged newest snapshot is an error with the next step; the member does not silently
+// use an older one. Unfinished files of a crash are removed.
 func TestDamagedSnapshotIsRefusedAtOpen(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -322,7 +329,8 @@ func TestDamagedSnapshotIsRefusedAtOpen(t *testing.T) {
 	}
 }
 
-// Promise: a leader with a damaged newest snapshot stops. Otherwise a new member would wait for it for ever.
+// Promise: a leader with a damaged newest snapshot stops. Otherwise a new member would wait for it
+// for ever.
 func TestLeaderWithDamagedSnapshotStops(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)

@@ -7,7 +7,8 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// gate admits a bounded number of callers at a time, in their order, and bounds the number of waiting ones.
+// gate admits a bounded number of callers at a time, in their order, and bounds the number of
+// waiting ones.
 type gate struct {
 	places  *semaphore.Weighted
 	present atomic.Int64 // inside and waiting
@@ -18,8 +19,8 @@ func newGate(inside, waiting int64) *gate {
 	return &gate{places: semaphore.NewWeighted(inside), limit: inside + waiting}
 }
 
-// enter returns nil when the caller is admitted, and the caller must call leave. It returns ErrBusy at once if too many wait, and ctx's error if ctx
-// ends first.
+// enter returns nil when the caller is admitted, and the caller must call leave. It returns ErrBusy
+// at once if too many wait, and ctx's error if ctx ends first.
 func (g *gate) enter(ctx context.Context) error {
 	if g.present.Add(1) > g.limit {
 		g.present.Add(-1)

@@ -18,8 +18,8 @@ import (
 	"go.uber.org/goleak"
 )
 
-// These tests mostly wait for elections and silent members, so more of them run at a time than there are cores. The flag -parallel changes the
-// number.
+// These tests mostly wait for elections and silent members, so more of them run at a time than
+// there are cores. The flag -parallel changes the number.
 func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "4"); err != nil {
 		panic(err)
@@ -168,7 +168,8 @@ func newGroup(t testing.TB) *group {
 	return &group{t: t, keys: &testKeys{pins: map[string]string{}}, dir: t.TempDir()}
 }
 
-// testTiming has long waits, so that a leader on a busy machine keeps its place during a test. hurry skips the first wait.
+// testTiming has long waits, so that a leader on a busy machine keeps its place during a test.
+// hurry skips the first wait.
 var testTiming = Timing{Heartbeat: 2 * time.Second, Election: 2 * time.Second, Lease: 1500 * time.Millisecond,
 	Commit: 10 * time.Millisecond, Write: 30 * time.Second}
 
@@ -215,7 +216,8 @@ func (g *group) open(n *node) {
 	g.t.Cleanup(func() { _ = m.Close() })
 }
 
-// restart opens a closed node again like a new process: with an empty Machine and a new socket on the same address.
+// restart opens a closed node again like a new process: with an empty Machine and a new socket on
+// the same address.
 func (g *group) restart(n *node) {
 	g.t.Helper()
 	n.net.close()

@@ -11,19 +11,22 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// serialTransport is the transport of Raft. It passes every message, heartbeats included, to Raft's main loop. Raft's own handler of heartbeats runs
-// beside that loop and changes state and term: a disconnected old leader could then write entries under a term that it never led, and two members
+// serialTransport is the transport of Raft. It passes every message, heartbeats included, to Raft's
+// main loop. Raft's own handler of heartbeats runs beside that loop and changes state and term: a
+// disconnected old leader could then write entries under a term that it never led, and two members
 // would hold different entries for one index and one term.
 //
-// While the main loop writes to disk it takes no messages, and a leader without answers steps down. So serialTransport itself answers heartbeats of
-// the member's own term, without a change of state, and passes them to the main loop later.
+// While the main loop writes to disk it takes no messages, and a leader without answers steps down.
+// So serialTransport itself answers heartbeats of the member's own term, without a change of state,
+// and passes them to the main loop later.
 //
-// A leader sends its heartbeats to all followers together, so that an idle member wakes up rarely. Each heartbeat also carries the leader's commit
-// index in the field Leader, which Raft ignores.
+// A leader sends its heartbeats to all followers together, so that an idle member wakes up rarely.
+// Each heartbeat also carries the leader's commit index in the field Leader, which Raft ignores.
 type serialTransport struct {
 	*raft.NetworkTransport
 	messages chan raft.RPC
-	answered chan raft.RPC                 // a message for the main loop that needs no answer any more
+	// a message for the main loop that needs no answer any more
+	answered chan raft.RPC
 	raft     func() *raft.Raft             // nil before Raft has started
 	durable  func(index uint64) error      // waits until this member's disk holds an entry
 	holds    func(index, term uint64) bool // Member.holds
@@ -99,7 +102,8 @@ func (t *serialTransport) hand(rpc raft.RPC) {
 	}
 }
 
-// heartbeat answers a heartbeat of the member's own term, and passes any other one to the main loop.
+// heartbeat answers a heartbeat of the member's own term, and passes any other one to the main
+// loop.
 func (t *serialTransport) heartbeat(rpc raft.RPC) {
 	if t.refuseBlank(rpc) {
 		return
@@ -114,8 +118,8 @@ func (t *serialTransport) heartbeat(rpc raft.RPC) {
 	t.tell(said)
 }
 
-// tell gives the main loop a message of the leader that needs no answer. The message is lost if another one waits: the leader sends its next report
-// soon.
+// tell gives the main loop a message of the leader that needs no answer. The message is lost if
+// another one waits: the leader sends its next report soon.
 func (t *serialTransport) tell(m *raft.AppendEntriesRequest) {
 	select {
 	case t.answered <- raft.RPC{Command: m, RespChan: make(chan raft.RPCResponse, 1)}:
@@ -123,8 +127,8 @@ func (t *serialTransport) tell(m *raft.AppendEntriesRequest) {
 	}
 }
 
-// AppendEntries sends a message of this leader to a follower. A heartbeat waits for its time. The answer to entries counts only when this member's disk
-// holds them too.
+// AppendEntries sends a message of this leader to a follower. A heartbeat waits for its time. The
+// answer to entries counts only when this member's disk holds them too.
 func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress, m *raft.AppendEntriesRequest, answer *raft.AppendEntriesResponse) error {
 	if n := len(m.Entries); n > 0 || m.PrevLogEntry > 0 {
 		//lint:ignore SA1019 no version of Raft in use reads this field
@@ -149,8 +153,9 @@ func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 	return t.NetworkTransport.AppendEntries(id, at, &beat, answer)
 }
 
-// checkSent checks the entries of a message that a follower did not take, and the entry before them. After damage in this leader's memory the member
-// must stop: every follower would refuse the entry, and the leader would keep its place and commit nothing.
+// checkSent checks the entries of a message that a follower did not take, and the entry before
+// them. After damage in this leader's memory the member must stop: every follower would refuse the
+// entry, and the leader would keep its place and commit nothing.
 func (t *serialTransport) checkSent(m *raft.AppendEntriesRequest) error {
 	sent, before := m.Entries, new(raft.Log)
 	if t.log.GetLog(m.PrevLogEntry, before) == nil {
@@ -166,8 +171,9 @@ func (t *serialTransport) checkSent(m *raft.AppendEntriesRequest) error {
 	return nil
 }
 
-// awaitBeat waits for the next multiple of t.beat on the clock, and returns nil if the transport ends first. Raft asks for the next heartbeat at least
-// a fifth of t.beat after the last answer. So an earlier call is late for the last multiple, and does not wait.
+// awaitBeat waits for the next multiple of t.beat on the clock, and returns nil if the transport
+// ends first. Raft asks for the next heartbeat at least a fifth of t.beat after the last answer. So
+// an earlier call is late for the last multiple, and does not wait.
 func (t *serialTransport) awaitBeat() *raft.Raft {
 	now := time.Now()
 	if late := now.Sub(now.Truncate(t.beat)); late >= t.beat/5 {
@@ -182,10 +188,12 @@ func (t *serialTransport) awaitBeat() *raft.Raft {
 	return t.raft()
 }
 
-// commitForm is the first byte of a heartbeat's field Leader if the leader's commit index follows. Earlier versions send the leader's name there.
+// commitForm is the first byte of a heartbeat's field Leader if the leader's commit index follows.
+// Earlier versions send the leader's name there.
 const commitForm = 0
 
-// completeReport turns a heartbeat with a new commit index into Raft's own report of that index, if this member's log has the entry.
+// completeReport turns a heartbeat with a new commit index into Raft's own report of that index, if
+// this member's log has the entry.
 func (t *serialTransport) completeReport(m *raft.AppendEntriesRequest) {
 	//lint:ignore SA1019 no version of Raft in use reads this field
 	commit := m.Leader

@@ -8,8 +8,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Promise: a member writes entries only under a term that it has led. Here an idle old leader gets the heartbeat of a newer one, and then at once a
-// proposal.
+// Promise: a member writes entries only under a term that it has led. Here an idle old leader gets
+// the heartbeat of a newer one, and then at once a proposal.
 func TestOldLeaderWritesNothingUnderANewerTerm(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -32,8 +32,8 @@ func TestOldLeaderWritesNothingUnderANewerTerm(t *testing.T) {
 	}
 }
 
-// Promise: a follower answers heartbeats while it writes to a slow disk, so the leader keeps its place. A heartbeat of a newer term waits for the end
-// of the write.
+// Promise: a follower answers heartbeats while it writes to a slow disk, so the leader keeps its
+// place. A heartbeat of a newer term waits for the end of the write.
 func TestHeartbeatsPassASlowDisk(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -80,7 +80,8 @@ func TestHeartbeatsPassASlowDisk(t *testing.T) {
 	}
 }
 
-// Promise: a leader sends heartbeats to a follower that answers nothing else, so a slow disk of the followers costs no leader its office.
+// Promise: a leader sends heartbeats to a follower that answers nothing else, so a slow disk of the
+// followers costs no leader its office.
 func TestHeartbeatsComeWhenNothingElseIsAnswered(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -110,7 +111,8 @@ func TestHeartbeatsComeWhenNothingElseIsAnswered(t *testing.T) {
 	}
 }
 
-// Promise: a leader answers a command only when its own disk holds the command too, however soon the followers have it.
+// Promise: a leader answers a command only when its own disk holds the command too, however soon
+// the followers have it.
 func TestCommandWaitsForTheLeadersDisk(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -155,7 +157,8 @@ func TestCommandWaitsForTheLeadersDisk(t *testing.T) {
 	}
 }
 
-// Promise: a follower applies an entry soon after its commit, because heartbeats bring the commit index. Here Raft's own reports never come.
+// Promise: a follower applies an entry soon after its commit, because heartbeats bring the commit
+// index. Here Raft's own reports never come.
 func TestHeartbeatsBringTheCommitIndex(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -165,8 +168,8 @@ func TestHeartbeatsBringTheCommitIndex(t *testing.T) {
 	without(g.nodes, l)[0].journal.wait(t, ctx, has("newest"))
 }
 
-// Promise: a hand-over that never ends stops the member with the reason, so that another can lead. Here two hand-overs wait for a slow follower while
-// leadership is lost.
+// Promise: a hand-over that never ends stops the member with the reason, so that another can lead.
+// Here two hand-overs wait for a slow follower while leadership is lost.
 func TestHandOverThatNeverEndsStops(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -188,7 +191,8 @@ func TestHandOverThatNeverEndsStops(t *testing.T) {
 		if err == nil {
 			t.Fatal("leadership went to a follower without the log")
 		}
-		if !errors.Is(err, raft.ErrLeadershipTransferInProgress) { // otherwise the first hand-over is still ending
+		if !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
+			// otherwise the first hand-over is still ending
 			taken++
 		}
 	}

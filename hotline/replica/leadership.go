@@ -7,7 +7,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// followLeadership publishes Raft's changes of leadership until Raft has ended. Raft blocks if notify is not read.
+// followLeadership publishes Raft's changes of leadership until Raft has ended. Raft blocks if
+// notify is not read.
 func (m *Member) followLeadership(notify <-chan bool, moved <-chan raft.Observation) {
 	for {
 		select {
@@ -50,9 +51,10 @@ func (m *Member) leaderChanged() <-chan struct{} {
 	return m.changed
 }
 
-// Leadership returns a channel with the current state, true for leading, and then with every change. A slow reader gets only the newest state; true
-// after true means that leadership was lost and won again. After a failure and after Close the last state is false. The caller must call stop, which
-// does not close the channel.
+// Leadership returns a channel with the current state, true for leading, and then with every
+// change. A slow reader gets only the newest state; true after true means that leadership was lost
+// and won again. After a failure and after Close the last state is false. The caller must call
+// stop, which does not close the channel.
 func (m *Member) Leadership() (changes <-chan bool, stop func()) {
 	ch := make(chan bool, 1)
 	m.mu.Lock()
@@ -66,7 +68,8 @@ func (m *Member) Leadership() (changes <-chan bool, stop func()) {
 	}
 }
 
-// IsLeader reports whether this member believes that it leads. A disconnected member may believe so for up to Timing.Lease; Barrier gives certainty.
+// IsLeader reports whether this member believes that it leads. A disconnected member may believe so
+// for up to Timing.Lease; Barrier gives certainty.
 func (m *Member) IsLeader() bool { return m.ctx.Err() == nil && m.raft.State() == raft.Leader }
 
 // Leader returns the id of the leader that this member knows.

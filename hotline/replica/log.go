@@ -41,14 +41,16 @@ func openDiskLog(dir string, cfg *Config) (diskLog, error) {
 	return w, nil
 }
 
-// Domains of the hashes of entries. They separate these hashes from other uses of SHA-256, and a bundle from a command with the same bytes.
+// Domains of the hashes of entries. They separate these hashes from other uses of SHA-256, and a
+// bundle from a command with the same bytes.
 const (
 	sealDomain   = "hotline/replica/entry/1\x00"
 	bundleDomain = "hotline/replica/bundle/1\x00"
 )
 
-// sealOf returns the Extensions of an entry: its form, and a hash over form, index, term, type and data. The leader computes the hash once. Followers
-// check it before storing the entry, and every member checks it on every read from disk and before Apply.
+// sealOf returns the Extensions of an entry: its form, and a hash over form, index, term, type and
+// data. The leader computes the hash once. Followers check it before storing the entry, and every
+// member checks it on every read from disk and before Apply.
 func sealOf(l *raft.Log) []byte {
 	h := sha256.New()
 	domain, form := sealDomain, []byte(nil)
@@ -83,11 +85,13 @@ func checkSeal(l *raft.Log) error {
 	return nil
 }
 
-// sealedLog is Raft's LogStore and StableStore. It adds a hash to every entry and a time limit to every write.
+// sealedLog is Raft's LogStore and StableStore. It adds a hash to every entry and a time limit to
+// every write.
 //
-// A leader sends a command to its followers while its own disk writes the command: StoreLogs returns before the end of the write, and the transport
-// holds back the followers' answers until then (durable). So a commit takes the time of one write to disk instead of two, and still means that a
-// majority has the command on disk, the leader included.
+// A leader sends a command to its followers while its own disk writes the command: StoreLogs
+// returns before the end of the write, and the transport holds back the followers' answers until
+// then (durable). So a commit takes the time of one write to disk instead of two, and still means
+// that a majority has the command on disk, the leader included.
 type sealedLog struct {
 	disk  diskLog
 	tail  *tailMark
@@ -96,16 +100,18 @@ type sealedLog struct {
 	votes atomic.Bool   // term and vote have been set: a missing one is damage
 	cut   atomic.Bool   // the end of the log was cut off, and no entry was written since
 
-	shared  func() bool   // another member has a vote; nil: none has
-	writing sync.Mutex    // held by the write under way
-	pending atomic.Uint64 // first entry of a write under way behind StoreLogs, or of a failed write; 0: none
+	shared  func() bool // another member has a vote; nil: none has
+	writing sync.Mutex  // held by the write under way
+	// first entry of a write under way behind StoreLogs, or of a failed write; 0: none
+	pending atomic.Uint64
 }
 
 func (s *sealedLog) FirstIndex() (uint64, error) { return s.disk.FirstIndex() }
 func (s *sealedLog) LastIndex() (uint64, error)  { return s.disk.LastIndex() }
 func (s *sealedLog) IsMonotonic() bool           { return s.disk.IsMonotonic() }
 
-// read returns raft.ErrLogNotFound for an entry outside the log, types.ErrClosed after Close, and errCorrupt for every other fault.
+// read returns raft.ErrLogNotFound for an entry outside the log, types.ErrClosed after Close, and
+// errCorrupt for every other fault.
 func (s *sealedLog) read(index uint64, l *raft.Log) (err error) {
 	defer func() {
 		// The decoder below panics on a damaged length.
@@ -113,7 +119,8 @@ func (s *sealedLog) read(index uint64, l *raft.Log) (err error) {
 			err = fmt.Errorf("%w: entry %d cannot be decoded: %v", errCorrupt, index, p)
 		}
 	}()
-	// The newest segment still returns entries that were compacted away. A new member must not get them instead of the snapshot.
+	// The newest segment still returns entries that were compacted away. A new member must not get
+	// them instead of the snapshot.
 	if first, err := s.disk.FirstIndex(); err != nil || index < first || first == 0 {
 		if err == nil {
 			err = raft.ErrLogNotFound // unwrapped, because Raft compares with ==
@@ -128,7 +135,8 @@ func (s *sealedLog) read(index uint64, l *raft.Log) (err error) {
 		return s.missing(index, err)
 	case err != nil:
 		if first, gone := s.disk.FirstIndex(); gone == nil && index < first {
-			return raft.ErrLogNotFound // the read met the closed file of entries that were compacted away meanwhile
+			// the read met the closed file of entries that were compacted away meanwhile
+			return raft.ErrLogNotFound
 		}
 		return fmt.Errorf("%w: entry %d cannot be read: %w", errCorrupt, index, err)
 	case l.Index != index:
@@ -137,7 +145,8 @@ func (s *sealedLog) read(index uint64, l *raft.Log) (err error) {
 	return checkSeal(l)
 }
 
-// missing returns notFound for an entry that was compacted away or never written, and errCorrupt for an entry that should exist.
+// missing returns notFound for an entry that was compacted away or never written, and errCorrupt
+// for an entry that should exist.
 func (s *sealedLog) missing(index uint64, notFound error) error {
 	first, err := s.disk.FirstIndex()
 	if err != nil {
@@ -158,8 +167,9 @@ func (s *sealedLog) missing(index uint64, notFound error) error {
 	return fmt.Errorf("%w: entry %d is missing between %d and %d", errCorrupt, index, first, last)
 }
 
-// GetLog reads an entry, and waits for its write. A compaction empties the cache above, and Raft would take an unwritten entry for a compacted one. A
-// damaged entry is never returned, and stops the process.
+// GetLog reads an entry, and waits for its write. A compaction empties the cache above, and Raft
+// would take an unwritten entry for a compacted one. A damaged entry is never returned, and stops
+// the process.
 func (s *sealedLog) GetLog(index uint64, l *raft.Log) error {
 	if err := s.durable(index); err != nil {
 		return err
@@ -174,8 +184,9 @@ func (s *sealedLog) GetLog(index uint64, l *raft.Log) error {
 
 func (s *sealedLog) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
 
-// StoreLogs seals this member's proposals and checks the leader's entries. A wrong hash from the leader fails this request only. A failed write stops
-// the process: the content of the disk is then unknown until it is read again.
+// StoreLogs seals this member's proposals and checks the leader's entries. A wrong hash from the
+// leader fails this request only. A failed write stops the process: the content of the disk is then
+// unknown until it is read again.
 func (s *sealedLog) StoreLogs(logs []*raft.Log) error {
 	proposed := s.shared != nil && len(logs) > 0
 	for _, l := range logs {
@@ -186,8 +197,8 @@ func (s *sealedLog) StoreLogs(logs []*raft.Log) error {
 		} else if err := checkSeal(l); err != nil {
 			err = fmt.Errorf("refused entry from the leader: %w", err)
 			if s.cut.Load() {
-				// The process must stop: Raft has cut the end of the log for this entry, but still counts the old end. After a restart the log is
-				// consistent.
+				// The process must stop: Raft has cut the end of the log for this entry, but still
+				// counts the old end. After a restart the log is consistent.
 				s.brk.trip(fmt.Errorf("%w; start this node again", err))
 			}
 			return err
@@ -217,7 +228,8 @@ func (s *sealedLog) StoreLogs(logs []*raft.Log) error {
 	return nil
 }
 
-// durable waits until this member's disk holds the entry with the given index. It returns an error if the write failed.
+// durable waits until this member's disk holds the entry with the given index. It returns an error
+// if the write failed.
 func (s *sealedLog) durable(index uint64) error {
 	missing := func() bool { first := s.pending.Load(); return first > 0 && first <= index }
 	if !missing() {
@@ -233,8 +245,8 @@ func (s *sealedLog) durable(index uint64) error {
 
 var errUnwritten = errors.New("this member's disk did not take the entry")
 
-// DeleteRange cuts the beginning of the log (compaction) or its end: the uncommitted entries of a former leader, or all entries below a snapshot from
-// the leader.
+// DeleteRange cuts the beginning of the log (compaction) or its end: the uncommitted entries of a
+// former leader, or all entries below a snapshot from the leader.
 func (s *sealedLog) DeleteRange(low, high uint64) error {
 	return s.write("deleting log entries", func() error {
 		first, err := s.disk.FirstIndex()
@@ -278,8 +290,8 @@ func (s *sealedLog) writeNow(what string, f func() error) error {
 	return err
 }
 
-// contained runs f and returns a panic as an error. A flipped bit in the log's metadata can make bbolt panic or read beyond its mapped file; the
-// member then stops with the reason.
+// contained runs f and returns a panic as an error. A flipped bit in the log's metadata can make
+// bbolt panic or read beyond its mapped file; the member then stops with the reason.
 func contained(f func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
@@ -290,7 +302,8 @@ func contained(f func() error) (err error) {
 	return f()
 }
 
-// stableDomain is the domain of the hash over term and vote. With a flipped bit in either, a member could vote twice in one term.
+// stableDomain is the domain of the hash over term and vote. With a flipped bit in either, a member
+// could vote twice in one term.
 const stableDomain = "hotline/replica/stable/1\x00"
 
 func sealOfStable(key, val []byte) []byte {
@@ -299,7 +312,8 @@ func sealOfStable(key, val []byte) []byte {
 	return sum[:]
 }
 
-// Set stores term and vote. Raft panics after an error, so Set ends the goroutine first; see breaker.abort.
+// Set stores term and vote. Raft panics after an error, so Set ends the goroutine first; see
+// breaker.abort.
 func (s *sealedLog) Set(key, val []byte) error {
 	sealed := append(bytes.Clone(val), sealOfStable(key, val)...)
 	err := s.write("storing term or vote", func() error { return s.disk.Set(key, sealed) })
@@ -314,8 +328,9 @@ func (s *sealedLog) SetUint64(key []byte, val uint64) error {
 	return s.Set(key, binary.BigEndian.AppendUint64(nil, val))
 }
 
-// Raft's keys for term and vote, and keyVotes, which records that all of them have been set. A flipped bit in a key makes its value disappear;
-// without keyVotes the member would seem to have no vote in any term.
+// Raft's keys for term and vote, and keyVotes, which records that all of them have been set. A
+// flipped bit in a key makes its value disappear; without keyVotes the member would seem to have no
+// vote in any term.
 var (
 	keyTerm     = []byte("CurrentTerm")
 	keyVoteTerm = []byte("LastVoteTerm")
@@ -323,7 +338,8 @@ var (
 	keyVotes    = []byte("hotline/votes")
 )
 
-// settleVotes writes the missing vote fields once, before Raft starts. An empty vote in term 0 counts as none.
+// settleVotes writes the missing vote fields once, before Raft starts. An empty vote in term 0
+// counts as none.
 func (s *sealedLog) settleVotes() error {
 	said, err := s.Get(keyVotes)
 	if err != nil {

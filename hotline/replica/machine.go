@@ -14,8 +14,8 @@ import (
 // errMachine is the cause of Stop after a failure of the Machine.
 var errMachine = errors.New("state machine failed")
 
-// machine connects a Machine to Raft. A failure of the Machine leaves an undefined state and stops the process. Until the end of the process machine
-// neither changes nor saves that state.
+// machine connects a Machine to Raft. A failure of the Machine leaves an undefined state and stops
+// the process. Until the end of the process machine neither changes nor saves that state.
 type machine struct {
 	m      Machine
 	brk    *breaker
@@ -35,8 +35,8 @@ func (a *machine) fail(err error) {
 
 func (a *machine) Apply(l *raft.Log) any { return a.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch gives the commands in logs to the Machine and returns the results for each entry. It checks the hash of each entry again, so a damaged
-// entry in any cache cannot reach the state.
+// ApplyBatch gives the commands in logs to the Machine and returns the results for each entry. It
+// checks the hash of each entry again, so a damaged entry in any cache cannot reach the state.
 func (a *machine) ApplyBatch(logs []*raft.Log) []any {
 	answers := make([]any, len(logs))
 	results, counts, err := a.applyLogs(logs)
@@ -96,7 +96,8 @@ func commandsOf(l *raft.Log) ([][]byte, error) {
 		return nil, fmt.Errorf("entry %d: %w: the members run different versions", l.Index, err)
 	}
 	for i := range list {
-		list[i] = bytes.Clone(list[i]) // without a copy, a kept part of one command would keep the whole bundle in memory
+		// without a copy, a kept part of one command would keep the whole bundle in memory
+		list[i] = bytes.Clone(list[i])
 	}
 	return list, nil
 }
@@ -126,8 +127,8 @@ func (a *machine) Snapshot() (raft.FSMSnapshot, error) {
 	return capture(write), nil
 }
 
-// Restore gives the Machine a verified snapshot. After an error the state is half replaced: the process must stop, and Raft must not try an older
-// snapshot.
+// Restore gives the Machine a verified snapshot. After an error the state is half replaced: the
+// process must stop, and Raft must not try an older snapshot.
 func (a *machine) Restore(r io.ReadCloser) error {
 	if b := a.broken.Load(); b != nil {
 		return b

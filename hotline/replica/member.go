@@ -19,16 +19,18 @@ import (
 
 const (
 	logFolder = "log"
-	// maxAppend is the number of entries in one message to a follower, and in one batch for the Machine.
+	// maxAppend is the number of entries in one message to a follower, and in one batch for the
+	// Machine.
 	maxAppend = 64
-	// cachedEntries is the number of newest entries in memory for followers. Each is checked again before Apply.
+	// cachedEntries is the number of newest entries in memory for followers. Each is checked again
+	// before Apply.
 	cachedEntries = maxAppend
 	// rpcTimeout bounds one exchange between Raft members. A snapshot gets more time, by its size.
 	rpcTimeout = 5 * time.Second
 	// snapshotCheck is the time between Raft's checks of SnapshotEvery.
 	snapshotCheck = 30 * time.Second
-	// Close waits at most this long for the hand-over of leadership, then for undecided proposals, then for its goroutines. Raft itself ends a
-	// hand-over after Timing.Election.
+	// Close waits at most this long for the hand-over of leadership, then for undecided proposals,
+	// then for its goroutines. Raft itself ends a hand-over after Timing.Election.
 	handOverWait = 2 * time.Second
 	drainWait    = 2 * time.Second
 	stopWait     = 10 * time.Second
@@ -68,8 +70,9 @@ type Member struct {
 	watchers map[chan bool]struct{}
 	changed  chan struct{} // closed and replaced after every change of leadership
 
-	handedOver time.Time       // beginning of the last hand-over by this member
-	vain       <-chan struct{} // value of changed when a caller of CatchUp last waited for a leader in vain
+	handedOver time.Time // beginning of the last hand-over by this member
+	// value of changed when a caller of CatchUp last waited for a leader in vain
+	vain <-chan struct{}
 
 	started   chan struct{} // closed when start has ended
 	ready     chan struct{} // closed when raft is set
@@ -78,8 +81,9 @@ type Member struct {
 	closeErr  error
 }
 
-// Open starts a member on its directory. It first verifies the log and the newest snapshot; an error gives the next step. The caller must Close the
-// member. Apply, Restore and Serve may be called before Open returns.
+// Open starts a member on its directory. It first verifies the log and the newest snapshot; an
+// error gives the next step. The caller must Close the member. Apply, Restore and Serve may be
+// called before Open returns.
 func Open(cfg Config) (*Member, error) {
 	if err := cfg.complete(); err != nil {
 		return nil, err
@@ -118,7 +122,8 @@ func Open(cfg Config) (*Member, error) {
 	return nil, errors.Join(err, m.shutdown())
 }
 
-// awaitStart runs start on a goroutine of its own: breaker.abort ends the calling goroutine, and a stalled disk must not block Open.
+// awaitStart runs start on a goroutine of its own: breaker.abort ends the calling goroutine, and a
+// stalled disk must not block Open.
 func (m *Member) awaitStart() error {
 	err := errors.New("start was aborted")
 	go func() {
@@ -179,7 +184,8 @@ func (m *Member) start() error {
 	if err := dropSuperseded(log, snapshots); err != nil {
 		return err
 	}
-	// The log syncs the content of its files. The names of the files are in directories, which must also be on disk before this member votes.
+	// The log syncs the content of its files. The names of the files are in directories, which must
+	// also be on disk before this member votes.
 	if err := errors.Join(keys.SyncDir(m.cfg.Dir), keys.SyncDir(filepath.Dir(m.cfg.Dir))); err != nil {
 		return err
 	}
@@ -227,7 +233,8 @@ func (m *Member) raftConfig(logger *raftLogger, notify chan<- bool) *raft.Config
 	c.SnapshotThreshold = m.cfg.SnapshotEvery
 	c.SnapshotInterval = snapshotCheck
 	c.TrailingLogs = m.cfg.Trailing
-	c.ShutdownOnRemove = false // a removed member stays open, without a part in the group, until Close
+	// a removed member stays open, without a part in the group, until Close
+	c.ShutdownOnRemove = false
 	c.PreVoteDisabled = false
 	c.NoLegacyTelemetry = true
 	c.NotifyCh = notify
@@ -271,8 +278,8 @@ func (m *Member) runRaft(fsm raft.FSM, logs raft.LogStore, stable raft.StableSto
 	return nil
 }
 
-// begun reports whether this member has a log, a snapshot or a vote. A first start that ended before it stored the members is repeated; otherwise the
-// member would know no group for ever.
+// begun reports whether this member has a log, a snapshot or a vote. A first start that ended
+// before it stored the members is repeated; otherwise the member would know no group for ever.
 func (m *Member) begun(logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore) (bool, error) {
 	last, err := logs.LastIndex()
 	if err != nil || last > 0 {
@@ -289,8 +296,8 @@ func (m *Member) begun(logs raft.LogStore, stable raft.StableStore, snapshots ra
 	return false, stable.SetUint64(keyTerm, 0)
 }
 
-// dropSuperseded removes a log that ends before the newest snapshot. Such a log remains if the process ended while it installed the leader's
-// snapshot, and later entries would leave a gap.
+// dropSuperseded removes a log that ends before the newest snapshot. Such a log remains if the
+// process ended while it installed the leader's snapshot, and later entries would leave a gap.
 func dropSuperseded(log *sealedLog, snapshots *snapshotStore) error {
 	list, err := snapshots.List()
 	if err != nil || len(list) == 0 {
@@ -326,8 +333,9 @@ func configurationOf(servers []Server) raft.Configuration {
 	return c
 }
 
-// fail ends the member's part in the group, so that another can lead, and calls Stop; during Open it makes Open return err instead. Only the first
-// failure counts. fail never blocks, and so writes no log line: a stalled disk may block the log.
+// fail ends the member's part in the group, so that another can lead, and calls Stop; during Open
+// it makes Open return err instead. Only the first failure counts. fail never blocks, and so writes
+// no log line: a stalled disk may block the log.
 func (m *Member) fail(err error) {
 	m.mu.Lock()
 	if m.failure != nil {
@@ -347,8 +355,9 @@ func (m *Member) fail(err error) {
 // stopped reports whether the member refuses new requests.
 func (m *Member) stopped() bool { return m.closing.Load() || m.ctx.Err() != nil }
 
-// Close hands leadership over if possible, waits for undecided proposals, and stops the member's goroutines. Goroutines of requests that Raft never
-// answers remain. Each wait is bounded, and the error names the part that did not stop. Later calls return the same error.
+// Close hands leadership over if possible, waits for undecided proposals, and stops the member's
+// goroutines. Goroutines of requests that Raft never answers remain. Each wait is bounded, and the
+// error names the part that did not stop. Later calls return the same error.
 func (m *Member) Close() error {
 	m.closeOnce.Do(func() {
 		if m.IsLeader() {
@@ -370,7 +379,8 @@ func (m *Member) Close() error {
 // drain waits until Raft has answered its open requests, or until drainWait is over.
 func (m *Member) drain() {
 	idle := make(chan struct{})
-	go func() { m.undecided.Wait(); close(idle) }() // may remain: at its end Raft leaves some requests unanswered
+	// may remain: at its end Raft leaves some requests unanswered
+	go func() { m.undecided.Wait(); close(idle) }()
 	select {
 	case <-idle:
 	case <-m.ctx.Done():
@@ -378,7 +388,8 @@ func (m *Member) drain() {
 	}
 }
 
-// shutdown ends the parts of the member in the reverse order of start. It also works after an incomplete start.
+// shutdown ends the parts of the member in the reverse order of start. It also works after an
+// incomplete start.
 func (m *Member) shutdown() error {
 	var stopping raft.Future
 	if m.raft != nil {
@@ -425,7 +436,8 @@ func (m *Member) release() error {
 	return err
 }
 
-// endsWithin reports whether wait returns within bound. Otherwise its goroutine remains, and the process must end.
+// endsWithin reports whether wait returns within bound. Otherwise its goroutine remains, and the
+// process must end.
 func endsWithin(bound time.Duration, wait func()) bool {
 	done := make(chan struct{})
 	go func() { defer close(done); wait() }()

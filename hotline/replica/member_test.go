@@ -10,7 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Promise: a group of 1, 3 or 5 elects a leader, and every member applies the same commands in the same order.
+// Promise: a group of 1, 3 or 5 elects a leader, and every member applies the same commands in the
+// same order.
 func TestGroupsElectAndCommit(t *testing.T) {
 	t.Parallel()
 	for _, size := range []int{1, 3, 5} {
@@ -178,7 +179,8 @@ func TestRestartKeepsEverything(t *testing.T) {
 	}
 }
 
-// Promise: a new member restores the snapshot, catches up, and only then gets a vote. It can be removed again, and so can a voter and the leader.
+// Promise: a new member restores the snapshot, catches up, and only then gets a vote. It can be
+// removed again, and so can a voter and the leader.
 func TestMembership(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -268,7 +270,8 @@ func TestPromoteRefusesLagging(t *testing.T) {
 	}
 }
 
-// Promise: a follower with a temporarily slow disk catches up without a restart; leader and follower do not deadlock.
+// Promise: a follower with a temporarily slow disk catches up without a restart; leader and
+// follower do not deadlock.
 func TestSlowFollowerCatchesUp(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -296,8 +299,8 @@ func TestSlowFollowerCatchesUp(t *testing.T) {
 	}
 }
 
-// Promise: a command that may have been committed is reported as unknown, never as refused. This holds if leadership is lost after the write, and if
-// the caller's time ends.
+// Promise: a command that may have been committed is reported as unknown, never as refused. This
+// holds if leadership is lost after the write, and if the caller's time ends.
 func TestAmbiguousProposalIsUnknown(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)

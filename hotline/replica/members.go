@@ -21,7 +21,8 @@ const maxChanges = 16
 // errNoSuccessor means that no other member has a vote.
 var errNoSuccessor = errors.New("no other member could lead")
 
-// Members returns the group's members from the newest configuration in this member's log, which may not be committed yet.
+// Members returns the group's members from the newest configuration in this member's log, which may
+// not be committed yet.
 func (m *Member) Members() ([]Server, error) {
 	f := m.raft.GetConfiguration()
 	if err := f.Error(); err != nil {
@@ -58,8 +59,9 @@ func (m *Member) addressOf(id string) (string, error) {
 	return s.Address, err
 }
 
-// AddNonvoter adds a member without a vote. The new member then receives the log. An existing member gets the address and keeps its vote. Only the
-// leader can add members. The errors are those of Propose.
+// AddNonvoter adds a member without a vote. The new member then receives the log. An existing
+// member gets the address and keeps its vote. Only the leader can add members. The errors are those
+// of Propose.
 func (m *Member) AddNonvoter(ctx context.Context, id, address string) error {
 	if id == "" || address == "" {
 		return errors.New("a new member needs an id and an address")
@@ -81,9 +83,10 @@ func (m *Member) AddNonvoter(ctx context.Context, id, address string) error {
 	})
 }
 
-// Promote gives a non-voter a vote. ErrLagging refuses a member with more than MaxLag missing entries or an error from CaughtUp: a voter without the
-// log would bring the group one failure nearer to a halt. Only the leader can promote. The other errors are those of Propose, ErrNotMember and
-// ErrUnreachable.
+// Promote gives a non-voter a vote. ErrLagging refuses a member with more than MaxLag missing
+// entries or an error from CaughtUp: a voter without the log would bring the group one failure
+// nearer to a halt. Only the leader can promote. The other errors are those of Propose,
+// ErrNotMember and ErrUnreachable.
 func (m *Member) Promote(ctx context.Context, id string) error {
 	return m.change(ctx, func(all []Server) (submission, error) {
 		i := slices.IndexFunc(all, func(s Server) bool { return s.ID == id })
@@ -122,8 +125,9 @@ func (m *Member) caughtUp(ctx context.Context, s Server) error {
 	return nil
 }
 
-// Remove removes a member from the group; for an unknown id it does nothing. The only voter cannot be removed. A leader that removes itself steps
-// down after the commit. The caller should close a removed member and must never use its id again. Only the leader can remove. The other errors are
+// Remove removes a member from the group; for an unknown id it does nothing. The only voter cannot
+// be removed. A leader that removes itself steps down after the commit. The caller should close a
+// removed member and must never use its id again. Only the leader can remove. The other errors are
 // those of Propose.
 func (m *Member) Remove(ctx context.Context, id string) error {
 	return m.change(ctx, func(all []Server) (submission, error) {
@@ -145,8 +149,9 @@ func (m *Member) Remove(ctx context.Context, id string) error {
 // submission gives one change of the members to Raft.
 type submission func(wait time.Duration) raft.Future
 
-// change commits one change of the members. Changes run one after the other, so prepare sees the members before its own change. Raft checks a change
-// too, but a refusal by Raft looks like an unknown outcome.
+// change commits one change of the members. Changes run one after the other, so prepare sees the
+// members before its own change. Raft checks a change too, but a refusal by Raft looks like an
+// unknown outcome.
 func (m *Member) change(ctx context.Context, prepare func(all []Server) (submission, error)) error {
 	if m.stopped() {
 		return ErrStopped
@@ -169,9 +174,11 @@ func (m *Member) change(ctx context.Context, prepare func(all []Server) (submiss
 	return m.decide(ctx, func() {}, submit)
 }
 
-// TransferLeadership hands leadership to a voter that answers, if possible to one with the whole log, and returns when this member no longer leads.
-// Meanwhile proposals are refused with ErrNotLeader, up to rpcTimeout longer if the successor stops answering. If no voter answers, this member keeps
-// its leadership, and the error gives the reason for each voter. Only the leader can do this.
+// TransferLeadership hands leadership to a voter that answers, if possible to one with the whole
+// log, and returns when this member no longer leads. Meanwhile proposals are refused with
+// ErrNotLeader, up to rpcTimeout longer if the successor stops answering. If no voter answers, this
+// member keeps its leadership, and the error gives the reason for each voter. Only the leader can
+// do this.
 func (m *Member) TransferLeadership(ctx context.Context) error {
 	if !m.IsLeader() {
 		return ErrNotLeader
@@ -202,8 +209,9 @@ func (m *Member) handOver(to Server) raft.Future {
 // errHandOver is the cause of Stop when Raft never ends a hand-over.
 var errHandOver = errors.New("handing over leadership never ended")
 
-// noteRefusal stops the member if Raft refuses proposals because of a hand-over that should have ended long ago. Raft can wait for a follower for
-// ever, and then refuses every proposal, even after this member is elected again.
+// noteRefusal stops the member if Raft refuses proposals because of a hand-over that should have
+// ended long ago. Raft can wait for a follower for ever, and then refuses every proposal, even
+// after this member is elected again.
 func (m *Member) noteRefusal(err error) {
 	if !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
 		return
@@ -211,14 +219,16 @@ func (m *Member) noteRefusal(err error) {
 	m.mu.Lock()
 	since := time.Since(m.handedOver)
 	m.mu.Unlock()
-	// The successor needs time for the log and for its election, and each dial and each answer has its own bound.
+	// The successor needs time for the log and for its election, and each dial and each answer has
+	// its own bound.
 	if since > 2*m.cfg.Timing.Election+2*rpcTimeout {
 		m.fail(fmt.Errorf("%w, and this node refuses every command: start this node again", errHandOver))
 	}
 }
 
-// successor returns the first voter that reports the whole log, or else one that answers: Raft sends it the missing entries first. Raft's own choice
-// relies on old reports, perhaps from a voter that is gone.
+// successor returns the first voter that reports the whole log, or else one that answers: Raft
+// sends it the missing entries first. Raft's own choice relies on old reports, perhaps from a voter
+// that is gone.
 func (m *Member) successor(ctx context.Context, voters []Server) (Server, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
@@ -250,7 +260,8 @@ func (m *Member) successor(ctx context.Context, voters []Server) (Server, error)
 	return Server{}, err
 }
 
-// Snapshot takes and verifies a snapshot now, unless no entry was applied since Open. Config.SnapshotEvery sets the regular snapshots.
+// Snapshot takes and verifies a snapshot now, unless no entry was applied since Open.
+// Config.SnapshotEvery sets the regular snapshots.
 func (m *Member) Snapshot(ctx context.Context) error {
 	err := m.decide(ctx, func() {}, func(time.Duration) raft.Future { return m.raft.Snapshot() })
 	if errors.Is(err, raft.ErrNothingNewToSnapshot) {
@@ -259,12 +270,14 @@ func (m *Member) Snapshot(ctx context.Context) error {
 	return err
 }
 
-// applied returns the index of the last entry whose commands the Machine has finished. Raft's own index also counts queued entries. The Machine's
-// index leaves out Raft's own entries, so applied reads the entries in between.
+// applied returns the index of the last entry whose commands the Machine has finished. Raft's own
+// index also counts queued entries. The Machine's index leaves out Raft's own entries, so applied
+// reads the entries in between.
 func (m *Member) applied() uint64 {
 	queued, at := m.raft.AppliedIndex(), m.state.done.Load()
 	if at < queued {
-		restored, _ := strconv.ParseUint(m.raft.Stats()["last_snapshot_index"], 10, 64) // Raft writes this number itself
+		// Raft writes this number itself
+		restored, _ := strconv.ParseUint(m.raft.Stats()["last_snapshot_index"], 10, 64)
 		at = max(at, restored)
 	}
 	for ; at < queued; at++ {
@@ -276,14 +289,16 @@ func (m *Member) applied() uint64 {
 	return at
 }
 
-// Current reports whether this member knows a leader and its Machine has finished every entry in its log. The group may have committed more: while a
-// member catches up, Current is true again and again.
+// Current reports whether this member knows a leader and its Machine has finished every entry in
+// its log. The group may have committed more: while a member catches up, Current is true again and
+// again.
 func (m *Member) Current() bool {
 	_, known := m.Leader()
 	return known && m.applied() >= m.raft.LastIndex()
 }
 
-// Stats returns this member's view of the group: the leader, the members, and the progress of the log.
+// Stats returns this member's view of the group: the leader, the members, and the progress of the
+// log.
 func (m *Member) Stats() Stats {
 	s := Stats{
 		ID: m.cfg.ID, IsLeader: m.IsLeader(),

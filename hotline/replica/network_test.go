@@ -36,7 +36,8 @@ func (k *testKeys) memberOf(cs tls.ConnectionState) (string, error) {
 	return "", errors.New("unknown key")
 }
 
-// testNetwork is a Network over real QUIC on loopback, with self-signed Ed25519 certificates that testKeys knows.
+// testNetwork is a Network over real QUIC on loopback, with self-signed Ed25519 certificates that
+// testKeys knows.
 type testNetwork struct {
 	name   string
 	keys   *testKeys

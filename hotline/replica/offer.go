@@ -10,18 +10,21 @@ import (
 // errLongerLog is the cause of Stop after a snapshot took the place of a log with more entries.
 var errLongerLog = errors.New("the leader's snapshot replaced a longer log, start this node again")
 
-// offer answers a snapshot from the leader. Raft drops the whole log for a snapshot, but still counts the entries behind the snapshot. Entries that this
-// member has confirmed would be gone, and their commit would end the process. So a member with the snapshot's last entry keeps its log, and answers as
-// if it had taken up the snapshot.
+// offer answers a snapshot from the leader. Raft drops the whole log for a snapshot, but still
+// counts the entries behind the snapshot. Entries that this member has confirmed would be gone, and
+// their commit would end the process. So a member with the snapshot's last entry keeps its log, and
+// answers as if it had taken up the snapshot.
 func (t *serialTransport) offer(rpc raft.RPC) {
 	r := t.raft()
 	if r == nil {
-		rpc.Respond(nil, errors.New("this member is starting")) // the leader offers the snapshot again
+		// the leader offers the snapshot again
+		rpc.Respond(nil, errors.New("this member is starting"))
 		return
 	}
 	said := rpc.Command.(*raft.InstallSnapshotRequest)
 	question := &raft.AppendEntriesRequest{RPCHeader: said.RPCHeader, Term: said.Term}
-	if said.LastLogIndex > r.AppliedIndex() { // an applied entry is the leader's, and may no longer be in the log
+	if said.LastLogIndex > r.AppliedIndex() {
+		// an applied entry is the leader's, and may no longer be in the log
 		question.PrevLogEntry, question.PrevLogTerm = said.LastLogIndex, said.LastLogTerm
 	}
 	answer, ok := t.ask(raft.RPC{Command: question})

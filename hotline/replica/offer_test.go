@@ -14,8 +14,8 @@ func patient(n *node) {
 	n.cfg.Timing.Heartbeat, n.cfg.Timing.Election, n.cfg.Timing.Lease = patience, patience, patience/2
 }
 
-// leads lets the scripted member lead a term, in which it sends the lines as entries and commits the first ones. It returns the index and the term
-// before them.
+// leads lets the scripted member lead a term, in which it sends the lines as entries and commits
+// the first ones. It returns the index and the term before them.
 func (s *scripted) leads(t *testing.T, n *node, term uint64, committed int, lines ...string) (before raft.Log) {
 	t.Helper()
 	if _, err := s.heartbeat(n, term); err != nil {
@@ -79,12 +79,14 @@ func (s *scripted) install(n *node, index, term uint64, lines ...string) (raft.I
 	return answer, err
 }
 
-// Promise: a snapshot costs a follower no entry behind it. The follower has confirmed these entries, and a new leader commits them.
+// Promise: a snapshot costs a follower no entry behind it. The follower has confirmed these
+// entries, and a new leader commits them.
 func TestSnapshotCostsNoEntryBehindIt(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
 	n, leader := startScripted(t, ctx, patient)
-	for i, committed := range []int{1, 3} { // the follower has applied less than the snapshot holds, or more
+	for i, committed := range []int{1, 3} {
+		// the follower has applied less than the snapshot holds, or more
 		term := n.raft.CurrentTerm() + 1
 		lines := []string{fmt.Sprint(i, " first"), fmt.Sprint(i, " second"), fmt.Sprint(i, " third"), fmt.Sprint(i, " fourth")}
 		before := leader.leads(t, n, term, committed, lines...)
@@ -99,7 +101,8 @@ func TestSnapshotCostsNoEntryBehindIt(t *testing.T) {
 	}
 }
 
-// Promise: a follower with entries that were never committed takes up the snapshot in their place, and follows the leader after a restart.
+// Promise: a follower with entries that were never committed takes up the snapshot in their place,
+// and follows the leader after a restart.
 func TestSnapshotReplacesUncommittedEntries(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -115,7 +118,8 @@ func TestSnapshotReplacesUncommittedEntries(t *testing.T) {
 	n.closeForRestart(t)
 	<-installed // with an error, or without: the member stopped meanwhile
 	g.restart(n)
-	for _, err := leader.heartbeat(n, old+1); err != nil; _, err = leader.heartbeat(n, old+1) { // connections from before the restart fail first
+	for _, err := leader.heartbeat(n, old+1); err != nil; _, err = leader.heartbeat(n, old+1) {
+		// connections from before the restart fail first
 		if ctx.Err() != nil {
 			t.Fatal(err)
 		}

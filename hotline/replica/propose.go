@@ -12,11 +12,13 @@ import (
 // enqueueWait bounds the time until Raft's main loop takes a request.
 const enqueueWait = 2 * time.Second
 
-// Propose commits a command through the group and returns the result of this member's Machine. Only the leader can propose. The log keeps the
-// command, so the caller must not change it afterwards. Several commands may leave as one entry of the log (bundle.go), in their order.
+// Propose commits a command through the group and returns the result of this member's Machine. Only
+// the leader can propose. The log keeps the command, so the caller must not change it afterwards.
+// Several commands may leave as one entry of the log (bundle.go), in their order.
 //
-// Only ErrUnknown leaves the outcome open; the caller must never treat it as a refusal. After every other error the command was not proposed:
-// ErrNotLeader, ErrBusy (also if ctx ends while the command waits), ErrTooLarge, ErrStopped, or ctx's error if ctx had ended before the call.
+// Only ErrUnknown leaves the outcome open; the caller must never treat it as a refusal. After every
+// other error the command was not proposed: ErrNotLeader, ErrBusy (also if ctx ends while the
+// command waits), ErrTooLarge, ErrStopped, or ctx's error if ctx had ended before the call.
 func (m *Member) Propose(ctx context.Context, command []byte) (any, error) {
 	size := int64(len(command))
 	switch {
@@ -67,7 +69,8 @@ func (m *Member) await(ctx context.Context, command []byte) (any, error) {
 	}
 }
 
-// begin counts one undecided request, or returns false if the member is stopped. After true the caller must call undecided.Done.
+// begin counts one undecided request, or returns false if the member is stopped. After true the
+// caller must call undecided.Done.
 func (m *Member) begin() bool {
 	m.mu.Lock() // Close sets closing under mu: prevents undecided.Add after undecided.Wait
 	defer m.mu.Unlock()
@@ -86,7 +89,8 @@ func (m *Member) unknown(ctx context.Context) error {
 	return fmt.Errorf("%w: %w", ErrUnknown, ErrStopped)
 }
 
-// reserve takes a place for one proposal. The place is taken until Raft has decided, even if the proposer leaves.
+// reserve takes a place for one proposal. The place is taken until Raft has decided, even if the
+// proposer leaves.
 func (m *Member) reserve(size int64) (release func(), err error) {
 	release = func() {
 		m.proposals.Add(-1)
@@ -100,8 +104,8 @@ func (m *Member) reserve(size int64) (release func(), err error) {
 	return release, nil
 }
 
-// Barrier waits until this member's Machine has applied every command that was committed before the call, and proves that this member still leads. It
-// works only on the leader.
+// Barrier waits until this member's Machine has applied every command that was committed before the
+// call, and proves that this member still leads. It works only on the leader.
 func (m *Member) Barrier(ctx context.Context) error {
 	release, err := m.reserve(0)
 	if err != nil {
@@ -117,8 +121,9 @@ func (m *Member) Barrier(ctx context.Context) error {
 	return err
 }
 
-// decide gives a request to Raft and waits for the answer within ctx. A wait for Raft cannot be cancelled, so it has its own goroutine. Raft answers
-// every request while it runs, at the latest when leadership is lost.
+// decide gives a request to Raft and waits for the answer within ctx. A wait for Raft cannot be
+// cancelled, so it has its own goroutine. Raft answers every request while it runs, at the latest
+// when leadership is lost.
 func (m *Member) decide(ctx context.Context, release func(), submit func(wait time.Duration) raft.Future) error {
 	if !m.begin() {
 		release()
@@ -150,8 +155,9 @@ func (m *Member) decide(ctx context.Context, release func(), submit func(wait ti
 	}
 }
 
-// classify returns ErrNotLeader or ErrBusy for a command that was certainly not proposed, and ErrUnknown after any other error: a failed write may
-// have reached the disk, and an entry of a lost leader may survive.
+// classify returns ErrNotLeader or ErrBusy for a command that was certainly not proposed, and
+// ErrUnknown after any other error: a failed write may have reached the disk, and an entry of a
+// lost leader may survive.
 func classify(err error) error {
 	switch {
 	case err == nil:

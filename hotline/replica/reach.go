@@ -10,14 +10,17 @@ import (
 )
 
 const (
-	// maxReaders is the number of CatchUp calls that may ask the leader at a time, maxWaitingReaders the number of waiting ones.
+	// maxReaders is the number of CatchUp calls that may ask the leader at a time,
+	// maxWaitingReaders the number of waiting ones.
 	maxReaders        = 8
 	maxWaitingReaders = 1024
-	// applyPause is the time between two looks at this member's applied index. Raft gives no notice after its own entries.
+	// applyPause is the time between two looks at this member's applied index. Raft gives no notice
+	// after its own entries.
 	applyPause = time.Millisecond
 )
 
-// progressOf returns another member's progress. The errors are those of AskMember, without ErrUnknown.
+// progressOf returns another member's progress. The errors are those of AskMember, without
+// ErrUnknown.
 func (m *Member) progressOf(ctx context.Context, id, address string) (progress, error) {
 	answer, err := m.exchange(ctx, id, address, kindStatus, nil)
 	if errors.Is(err, ErrUnknown) { // this request changes nothing, so it has no unknown outcome
@@ -39,9 +42,10 @@ func (m *Member) Answers(ctx context.Context, id string) error {
 	return err
 }
 
-// CatchUp waits until this member's Machine has finished every command that any member answered before the call. It works on every member.
-// ErrNoLeader means that no leader could be asked, and the Machine may lack commands. In a group without a leader only the first caller waits for a
-// new one.
+// CatchUp waits until this member's Machine has finished every command that any member answered
+// before the call. It works on every member. ErrNoLeader means that no leader could be asked, and
+// the Machine may lack commands. In a group without a leader only the first caller waits for a new
+// one.
 func (m *Member) CatchUp(ctx context.Context) error {
 	if err := m.reading.enter(ctx); err != nil {
 		return fmt.Errorf("%w: %w", ErrNoLeader, err)
@@ -80,8 +84,8 @@ func (m *Member) CatchUp(ctx context.Context) error {
 	}
 }
 
-// followed waits until this member's Machine has finished every entry that the leader had finished. It returns false if the leader does not answer or
-// is replaced.
+// followed waits until this member's Machine has finished every entry that the leader had finished.
+// It returns false if the leader does not answer or is replaced.
 func (m *Member) followed(ctx context.Context, leader string) bool {
 	said := m.status()
 	if leader != m.cfg.ID {
@@ -103,14 +107,16 @@ func (m *Member) followed(ctx context.Context, leader string) bool {
 			return false
 		}
 	}
-	// A new leader has every command that the old one answered only after it has applied an entry of its own term.
+	// A new leader has every command that the old one answered only after it has applied an entry
+	// of its own term.
 	var l raft.Log
 	err := m.log.read(said.applied, &l)
 	return said.term >= m.raft.CurrentTerm() && (errors.Is(err, raft.ErrLogNotFound) || err == nil && l.Term == said.term)
 }
 
-// learn tells Raft the commit index from the leader's answer, like the leader's next report. A member with an entry of a term knows the leader of the
-// term, so another member's answer is never taken for the leader's.
+// learn tells Raft the commit index from the leader's answer, like the leader's next report. A
+// member with an entry of a term knows the leader of the term, so another member's answer is never
+// taken for the leader's.
 func (m *Member) learn(leader string, said progress) {
 	if !m.holds(said.applied, said.term) {
 		return
@@ -122,7 +128,8 @@ func (m *Member) learn(leader string, said progress) {
 		Term: said.term, PrevLogEntry: said.applied, PrevLogTerm: said.term, LeaderCommitIndex: said.applied})
 }
 
-// holds reports whether this member's log holds an entry of a term at an index. Such an entry is the same in the log of each member.
+// holds reports whether this member's log holds an entry of a term at an index. Such an entry is
+// the same in the log of each member.
 func (m *Member) holds(index, term uint64) bool {
 	var l raft.Log
 	return m.log.read(index, &l) == nil && l.Term == term

@@ -32,7 +32,8 @@ func TestFollowerCatchesUpWithWhatWasAnswered(t *testing.T) {
 	}
 }
 
-// Promise: CatchUp does not wait for the leader's next heartbeat or report, which bring the commit index. Here none comes.
+// Promise: CatchUp does not wait for the leader's next heartbeat or report, which bring the commit
+// index. Here none comes.
 func TestCatchUpNeedsNoReport(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -52,7 +53,8 @@ func TestCatchUpNeedsNoReport(t *testing.T) {
 	}
 }
 
-// Promise: in a group without a leader, the first reader waits for its whole time, and later readers fail at once.
+// Promise: in a group without a leader, the first reader waits for its whole time, and later
+// readers fail at once.
 func TestReadersDoNotWaitForALeaderForEver(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)

@@ -29,8 +29,9 @@ func (n *node) closeForRestart(t *testing.T) {
 	n.cfg.Stop = func(err error) { failed <- err }
 }
 
-// finishAll returns after the Machine of leader n has finished every entry in the log. Raft answers a barrier a moment before Raft counts the barrier
-// as applied: one more turn of Raft's main loop, which VerifyLeader takes, ends this moment.
+// finishAll returns after the Machine of leader n has finished every entry in the log. Raft answers
+// a barrier a moment before Raft counts the barrier as applied: one more turn of Raft's main loop,
+// which VerifyLeader takes, ends this moment.
 func (n *node) finishAll(t *testing.T, ctx context.Context) {
 	t.Helper()
 	if err := n.Barrier(ctx); err != nil {
@@ -41,7 +42,8 @@ func (n *node) finishAll(t *testing.T, ctx context.Context) {
 	}
 }
 
-// Promise: a member that ended while installing the leader's snapshot starts again. Its log ends before the snapshot, and would leave a gap.
+// Promise: a member that ended while installing the leader's snapshot starts again. Its log ends
+// before the snapshot, and would leave a gap.
 func TestEndWhileASnapshotIsTakenUp(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -73,7 +75,8 @@ func TestEndWhileASnapshotIsTakenUp(t *testing.T) {
 	f.journal.wait(t, ctx, has("after"))
 }
 
-// Promise: a member does not start with a gap between its snapshot and its log. The error names the next step.
+// Promise: a member does not start with a gap between its snapshot and its log. The error names the
+// next step.
 func TestGapBehindASnapshotIsRefusedAtOpen(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -138,7 +141,8 @@ func TestLostVoteIsNoticed(t *testing.T) {
 	g.leader(ctx)
 }
 
-// Promise: a directory of an earlier version opens, although that version stored no value for an absent vote.
+// Promise: a directory of an earlier version opens, although that version stored no value for an
+// absent vote.
 func TestVotesOfAnEarlierVersionAreKept(t *testing.T) {
 	t.Parallel()
 	s, _, tripped := newSealedLog(t)
@@ -164,7 +168,8 @@ func TestVotesOfAnEarlierVersionAreKept(t *testing.T) {
 	}
 }
 
-// forgetful flips a bit of one entry in the leader's memory after the entry is on disk. The entry is a change of members, which Raft reads only then.
+// forgetful flips a bit of one entry in the leader's memory after the entry is on disk. The entry
+// is a change of members, which Raft reads only then.
 type forgetful struct {
 	*faultyLog
 	member []byte // that the change adds
@@ -180,7 +185,8 @@ func (f *forgetful) StoreLogs(logs []*raft.Log) error {
 	return err
 }
 
-// Promise: a leader with a damaged entry in memory stops. Every follower refuses such an entry, so nothing after it would be committed.
+// Promise: a leader with a damaged entry in memory stops. Every follower refuses such an entry, so
+// nothing after it would be committed.
 func TestEntryDamagedInMemoryStopsTheLeader(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -202,8 +208,8 @@ func TestEntryDamagedInMemoryStopsTheLeader(t *testing.T) {
 	g.leaderOtherThan(ctx, l, rest).mustPropose(t, ctx, "after")
 }
 
-// Promise: if the first start ended before it stored the group's members, the next start repeats it. Otherwise the member would know no group for
-// ever.
+// Promise: if the first start ended before it stored the group's members, the next start repeats
+// it. Otherwise the member would know no group for ever.
 func TestFirstStartThatEndedEarlyBeginsAgain(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -222,7 +228,8 @@ func TestFirstStartThatEndedEarlyBeginsAgain(t *testing.T) {
 	g.leader(ctx).mustPropose(t, ctx, "line")
 }
 
-// Promise: a member without a log that has voted does not repeat its first start: it would forget the term and vote in it again.
+// Promise: a member without a log that has voted does not repeat its first start: it would forget
+// the term and vote in it again.
 func TestMemberThatHasVotedDoesNotBeginAgain(t *testing.T) {
 	t.Parallel()
 	for _, voted := range []uint64{0, 3} {
@@ -272,7 +279,8 @@ func TestSnapshotMetadataIsBound(t *testing.T) {
 	}
 }
 
-// Promise: a leader with an unreadable newest snapshot stops. Otherwise it would send a new member an older snapshot again and again, or none.
+// Promise: a leader with an unreadable newest snapshot stops. Otherwise it would send a new member
+// an older snapshot again and again, or none.
 func TestUnreadableSnapshotIsNotPassedOver(t *testing.T) {
 	t.Parallel()
 	for finished := 1; finished <= retainSnapshots; finished++ {
@@ -385,8 +393,8 @@ func (s *slowWriter) Snapshot() (func(io.Writer) error, error) {
 	}, err
 }
 
-// Promise: an older snapshot that finishes late does not replace the leader's newer one. Otherwise the member would believe in a shorter log, and
-// vote for members without committed entries.
+// Promise: an older snapshot that finishes late does not replace the leader's newer one. Otherwise
+// the member would believe in a shorter log, and vote for members without committed entries.
 func TestOlderSnapshotDoesNotReplaceTheLeaders(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -453,7 +461,8 @@ func TestHandOverPassesASilentMember(t *testing.T) {
 	}
 }
 
-// Promise: if this member's own answer is too large, the outcome is unknown, not refused: the request may have had an effect.
+// Promise: if this member's own answer is too large, the outcome is unknown, not refused: the
+// request may have had an effect.
 func TestOwnAnswerOverTheBoundIsUnknown(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -516,7 +525,8 @@ func TestAppliedIsNeverAhead(t *testing.T) {
 	}
 }
 
-// Promise: the content of a snapshot counts as applied before the next command. Otherwise a member with only a snapshot would never get a vote.
+// Promise: the content of a snapshot counts as applied before the next command. Otherwise a member
+// with only a snapshot would never get a vote.
 func TestSnapshotCountsAsApplied(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -564,8 +574,8 @@ func TestBarrierBehindAFailedMachine(t *testing.T) {
 	}
 }
 
-// Promise: if a follower has cut its log for an entry that proves damaged, it stops and is consistent after a restart. Without the stop Raft would
-// refuse all later entries.
+// Promise: if a follower has cut its log for an entry that proves damaged, it stops and is
+// consistent after a restart. Without the stop Raft would refuse all later entries.
 func TestRefusalBehindACutStops(t *testing.T) {
 	t.Parallel()
 	s, _, tripped := newSealedLog(t)
@@ -614,7 +624,8 @@ func (deafNetwork) Accept(ctx context.Context) (*quic.Conn, string, error) {
 // Promise: after close no new dial begins.
 func TestNoDialBesideClose(t *testing.T) {
 	t.Parallel()
-	p := newLinks(context.WithoutCancel(t.Context()), deafNetwork{}) // a context that has not ended yet
+	// a context that has not ended yet
+	p := newLinks(context.WithoutCancel(t.Context()), deafNetwork{})
 	p.close()
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -628,7 +639,8 @@ func TestUnreadableLogIsAnErrorOfOpen(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t)
 	n := g.prepare("XA-N1")
-	if err := os.MkdirAll(filepath.Join(n.cfg.Dir, logFolder, "wal-meta.db"), 0o700); err != nil { // a directory in the place of a file
+	if err := os.MkdirAll(filepath.Join(n.cfg.Dir, logFolder, "wal-meta.db"), 0o700); err != nil {
+		// a directory in the place of a file
 		t.Fatal(err)
 	}
 	if m, err := Open(n.cfg); err == nil {

@@ -1,8 +1,10 @@
-// Package replica runs one member of a party's Raft group. Start with Open; Propose adds a command, Ask reaches the leader.
+// Package replica runs one member of a party's Raft group. Start with Open; Propose adds a command,
+// Ask reaches the leader.
 //
-// A Member commits a command once a majority of the group has it on disk. Every member gives the committed commands to its Machine in the same order.
-// A Member also takes and verifies snapshots, changes the group's members, and carries requests between them. Commands and requests are opaque bytes.
-// The caller owns the socket and TLS: a Network gives authenticated connections.
+// A Member commits a command once a majority of the group has it on disk. Every member gives the
+// committed commands to its Machine in the same order. A Member also takes and verifies snapshots,
+// changes the group's members, and carries requests between them. Commands and requests are opaque
+// bytes. The caller owns the socket and TLS: a Network gives authenticated connections.
 //
 // DESIGN.md lists the traps of the libraries in use, with the remedy and the test for each.
 package replica
@@ -29,13 +31,16 @@ const (
 	MaxRequest = 1 << 20
 	// MaxResponse is the largest answer that Serve may give, in bytes.
 	MaxResponse = 4 << 20
-	// MaxProposals bounds the undecided proposals of one member, MaxProposalBytes the sum of their sizes.
+	// MaxProposals bounds the undecided proposals of one member, MaxProposalBytes the sum of their
+	// sizes.
 	MaxProposals     = 1024
 	MaxProposalBytes = 32 << 20
-	// MaxServing bounds the requests of another member that this member serves at a time, MaxServeQueue the waiting requests.
+	// MaxServing bounds the requests of another member that this member serves at a time,
+	// MaxServeQueue the waiting requests.
 	MaxServing    = 32
 	MaxServeQueue = 256
-	// MaxAsking bounds the open requests of this member to another member, MaxAskQueue the waiting requests.
+	// MaxAsking bounds the open requests of this member to another member, MaxAskQueue the waiting
+	// requests.
 	MaxAsking   = 32
 	MaxAskQueue = 1024
 	// MaxLag is the number of committed entries that a non-voter may lack at its promotion.
@@ -46,12 +51,13 @@ const (
 
 // Errors of requests. Each tells whether the request may have had an effect.
 var (
-	// ErrNotLeader: this member does not lead or hands leadership over. The command was not proposed.
+	// ErrNotLeader: this member does not lead or hands leadership over. The command was not
+	// proposed.
 	ErrNotLeader = errors.New("not the leader of the group, ask the leader")
 	// ErrNoLeader: no leader could be reached in time. The request was not delivered.
 	ErrNoLeader = errors.New("no leader of the group could be reached, try again")
-	// ErrUnknown: the request may have taken effect, or may do so later. ErrUnknown is no refusal: the caller should repeat the request with the same
-	// id.
+	// ErrUnknown: the request may have taken effect, or may do so later. ErrUnknown is no refusal:
+	// the caller should repeat the request with the same id.
 	ErrUnknown = errors.New("outcome unknown, ask again with the same id")
 	// ErrBusy: a queue is full. The request was neither proposed nor served.
 	ErrBusy = errors.New("too many requests under way, try again later")
@@ -67,11 +73,14 @@ var (
 	ErrStopped = errors.New("member is stopped")
 )
 
-// Network connects this member to the other members. Connections should use the settings of QUICConfig.
+// Network connects this member to the other members. Connections should use the settings of
+// QUICConfig.
 type Network interface {
-	// Dial connects to another member with ALPN, and returns once the other side has proved its name. The caller owns the connection.
+	// Dial connects to another member with ALPN, and returns once the other side has proved its
+	// name. The caller owns the connection.
 	Dial(ctx context.Context, member, addr string) (*quic.Conn, error)
-	// Accept waits within ctx for a connection, and returns the authenticated name of the member too. The caller owns the connection.
+	// Accept waits within ctx for a connection, and returns the authenticated name of the member
+	// too. The caller owns the connection.
 	Accept(ctx context.Context) (conn *quic.Conn, member string, err error)
 }
 
@@ -81,14 +90,18 @@ type Command struct {
 	Data  []byte // the proposed bytes, shared with the log: must not be changed
 }
 
-// Machine holds the state that the log changes. Calls of Apply, Snapshot and Restore never overlap, but may come from several goroutines.
+// Machine holds the state that the log changes. Calls of Apply, Snapshot and Restore never overlap,
+// but may come from several goroutines.
 type Machine interface {
-	// Apply applies committed commands in order, and returns one result for each. A proposer on this member gets the result of its command. Apply must be
-	// deterministic. After a restart Apply begins behind the newest snapshot. A panic leads to Config.Stop.
+	// Apply applies committed commands in order, and returns one result for each. A proposer on
+	// this member gets the result of its command. Apply must be deterministic. After a restart
+	// Apply begins behind the newest snapshot. A panic leads to Config.Stop.
 	Apply(commands []Command) []any
-	// Snapshot captures the state now. The returned function writes the captured state later, while Apply and Restore may run.
+	// Snapshot captures the state now. The returned function writes the captured state later, while
+	// Apply and Restore may run.
 	Snapshot() (func(w io.Writer) error, error)
-	// Restore replaces the whole state by the verified bytes of r. After an error the state is undefined, and the process stops.
+	// Restore replaces the whole state by the verified bytes of r. After an error the state is
+	// undefined, and the process stops.
 	Restore(r io.Reader) error
 }
 
@@ -99,13 +112,19 @@ type Server struct {
 	Voter   bool
 }
 
-// Timing holds the durations of a group. Zero means the default. All members should have the same values.
+// Timing holds the durations of a group. Zero means the default. All members should have the same
+// values.
 type Timing struct {
-	Heartbeat time.Duration // silence of the leader after which a follower stands for election; default 500 ms
+	// silence of the leader after which a follower stands for election; default 500 ms
+	Heartbeat time.Duration
 	Election  time.Duration // of one election round, at least Heartbeat; default 500 ms
-	Lease     time.Duration // time without a majority after which a leader steps down, at most Heartbeat; default three quarters of Heartbeat
-	Commit    time.Duration // an idle leader repeats the commit index after a random time from Commit to twice Commit; default 2 s
-	Write     time.Duration // longest write to disk before the process stops; default 2 s
+	// time without a majority after which a leader steps down, at most Heartbeat; default three
+	// quarters of Heartbeat
+	Lease time.Duration
+	// an idle leader repeats the commit index after a random time from Commit to twice Commit;
+	// default 2 s
+	Commit time.Duration
+	Write  time.Duration // longest write to disk before the process stops; default 2 s
 }
 
 // Config describes one member.
@@ -115,23 +134,25 @@ type Config struct {
 	Dir     string // of this member alone; created if missing
 	Network Network
 	Machine Machine
-	// Serve answers a request from any member, this member included. Several goroutines call Serve. It must return soon after ctx ends. Nil refuses all
-	// requests.
+	// Serve answers a request from any member, this member included. Several goroutines call Serve.
+	// It must return soon after ctx ends. Nil refuses all requests.
 	Serve  func(ctx context.Context, from string, request []byte) []byte
 	Timing Timing
-	// SnapshotEvery is the number of log entries (of up to 32 commands each) between two snapshots; default 1024. Trailing is the number of entries that
-	// stay in the log behind a snapshot; default 10240. After a short absence a member needs only these entries, and no snapshot.
+	// SnapshotEvery is the number of log entries (of up to 32 commands each) between two snapshots;
+	// default 1024. Trailing is the number of entries that stay in the log behind a snapshot;
+	// default 10240. After a short absence a member needs only these entries, and no snapshot.
 	SnapshotEvery uint64
 	Trailing      uint64
 	Logger        *slog.Logger // nil: no log
-	// Stop should end the process without cleaning up. The member calls Stop once, on its own goroutine, after a stalled or failed disk, a corrupt log or
-	// snapshot, or a panic of the Machine. The member takes no further part in the group, so that another member can lead.
+	// Stop should end the process without cleaning up. The member calls Stop once, on its own
+	// goroutine, after a stalled or failed disk, a corrupt log or snapshot, or a panic of the
+	// Machine. The member takes no further part in the group, so that another member can lead.
 	Stop func(error)
-	// CaughtUp returns an error while a reason outside the log makes this member unfit for a vote, such as missing history. Promote then refuses
-	// this member. Nil: always fit.
+	// CaughtUp returns an error while a reason outside the log makes this member unfit for a vote,
+	// such as missing history. Promote then refuses this member. Nil: always fit.
 	CaughtUp func() error
-	// Bootstrap holds the first members of a new group, with the same content on each of them. Open ignores Bootstrap unless Dir is empty. A member that
-	// joins a running group needs nil.
+	// Bootstrap holds the first members of a new group, with the same content on each of them. Open
+	// ignores Bootstrap unless Dir is empty. A member that joins a running group needs nil.
 	Bootstrap []Server
 
 	openLog func(dir string, cfg *Config) (diskLog, error) // replaced in tests, to add faults
@@ -151,8 +172,8 @@ type Stats struct {
 	Members     []Server
 }
 
-// QUICConfig returns the settings of connections inside a group. A connection to a silent member ends after 5 s. The number of streams follows from the
-// bounds above.
+// QUICConfig returns the settings of connections inside a group. A connection to a silent member
+// ends after 5 s. The number of streams follows from the bounds above.
 func QUICConfig() *quic.Config {
 	return &quic.Config{
 		InitialPacketSize:       1200, // fits every path (RFC 9000 §14)
@@ -181,7 +202,8 @@ func orDefault[T comparable](value *T, fallback T) {
 func (c *Config) complete() error {
 	orDefault(&c.Timing.Heartbeat, 500*time.Millisecond)
 	orDefault(&c.Timing.Election, max(c.Timing.Heartbeat, 500*time.Millisecond))
-	orDefault(&c.Timing.Lease, c.Timing.Heartbeat*3/4) // shorter, so that an old leader has stepped down before another is elected
+	// shorter, so that an old leader has stepped down before another is elected
+	orDefault(&c.Timing.Lease, c.Timing.Heartbeat*3/4)
 	orDefault(&c.Timing.Commit, 2*time.Second)
 	orDefault(&c.Timing.Write, 2*time.Second)
 	orDefault(&c.SnapshotEvery, defaultSnapshotEvery)

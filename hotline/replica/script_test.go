@@ -10,7 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// scripted is a Raft member played by the test. It votes for each candidate and accepts each entry, unless the test answers instead.
+// scripted is a Raft member played by the test. It votes for each candidate and accepts each entry,
+// unless the test answers instead.
 type scripted struct {
 	*raft.NetworkTransport
 	id string
@@ -120,7 +121,8 @@ func (s *scripted) heartbeat(to *node, term uint64) (raft.AppendEntriesResponse,
 	return answer, err
 }
 
-// startScripted opens one member of a group of two, which then leads. The test plays the other member.
+// startScripted opens one member of a group of two, which then leads. The test plays the other
+// member.
 func startScripted(t *testing.T, ctx context.Context, adjust ...func(*node)) (*node, *scripted) {
 	t.Helper()
 	_, n, s := newScripted(t, ctx, adjust...)

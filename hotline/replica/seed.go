@@ -11,8 +11,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Seed prepares the directory of a member that starts a new group from a saved state: the member is alone in the group, and its log begins after a
-// snapshot of that state. dir must be absent or empty. Seed must not be used for a member of a running group, because the member would forget its
+// Seed prepares the directory of a member that starts a new group from a saved state: the member is
+// alone in the group, and its log begins after a snapshot of that state. dir must be absent or
+// empty. Seed must not be used for a member of a running group, because the member would forget its
 // votes.
 func Seed(dir string, self Server, state io.Reader, log *slog.Logger) error {
 	list, err := os.ReadDir(dir)

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// Promise: a seeded member leads a group of its own with the saved state, adds commands, and keeps them over a restart. A directory in use cannot be
-// seeded.
+// Promise: a seeded member leads a group of its own with the saved state, adds commands, and keeps
+// them over a restart. A directory in use cannot be seeded.
 func TestSeededMemberGoesOn(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)

@@ -8,8 +8,9 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// segments makes the files of the log. A file system with a journal writes twice for a sync that also records new blocks of the file, or the time of
-// its change. So a segment writes zeros ahead of its entries, and later syncs only data.
+// segments makes the files of the log. A file system with a journal writes twice for a sync that
+// also records new blocks of the file, or the time of its change. So a segment writes zeros ahead
+// of its entries, and later syncs only data.
 type segments struct{ *fs.FS }
 
 // aheadBytes is the number of zeros that a segment writes at a time.

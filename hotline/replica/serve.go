@@ -24,7 +24,8 @@ const (
 const (
 	// transferTimeout bounds reading one request, and writing one answer.
 	transferTimeout = 30 * time.Second
-	// acceptPause is the wait after a failed Accept of the Network. It doubles after each further failure, up to maxAcceptPause.
+	// acceptPause is the wait after a failed Accept of the Network. It doubles after each further
+	// failure, up to maxAcceptPause.
 	acceptPause    = 100 * time.Millisecond
 	maxAcceptPause = 5 * time.Second
 )
@@ -68,7 +69,8 @@ func keepNewest(conns []*quic.Conn) []*quic.Conn {
 	return alive
 }
 
-// serveConn answers the streams of one connection. MaxIncomingStreams of the connection bounds their number.
+// serveConn answers the streams of one connection. MaxIncomingStreams of the connection bounds
+// their number.
 func (m *Member) serveConn(conn *quic.Conn, from string) {
 	stop := context.AfterFunc(m.ctx, func() { _ = conn.CloseWithError(closedByUs, "closing") })
 	defer stop()
@@ -108,7 +110,8 @@ func refuse(s *quic.Stream) {
 	s.CancelWrite(noReason)
 }
 
-// serveRequest answers one request. It takes a place before it reads the body, so that waiting requests use no memory here.
+// serveRequest answers one request. It takes a place before it reads the body, so that waiting
+// requests use no memory here.
 func (m *Member) serveRequest(s *quic.Stream, from string, kind byte) {
 	ctx, cancel := context.WithCancel(s.Context())
 	defer cancel()
@@ -155,7 +158,8 @@ func (m *Member) answer(ctx context.Context, s *quic.Stream, from string, kind b
 	return answerOK, response
 }
 
-// progress holds a member's term and applied index, and the reason against a vote. It is the answer to kindStatus.
+// progress holds a member's term and applied index, and the reason against a vote. It is the answer
+// to kindStatus.
 type progress struct {
 	term    uint64
 	applied uint64

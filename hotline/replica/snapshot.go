@@ -24,7 +24,8 @@ import (
 //	frame    = length (4 bytes, big-endian, at most maxFrame) || data || link
 //	link     = SHA-256(previous link || length || data)
 //
-// The first link is the hash of the metadata (see firstLink), which Raft stores without a check of its own. The last frame has length 0.
+// The first link is the hash of the metadata (see firstLink), which Raft stores without a check of
+// its own. The last frame has length 0.
 const (
 	maxFrame       = 64 << 10
 	snapshotDomain = "hotline/replica/snapshot/1\x00"
@@ -175,8 +176,9 @@ func noEOF(err error) error {
 	return err
 }
 
-// snapshotStore verifies every snapshot after writing it. It stops the process if a finished snapshot can no longer be opened: as leader, this member
-// would keep a new member waiting for ever.
+// snapshotStore verifies every snapshot after writing it. It stops the process if a finished
+// snapshot can no longer be opened: as leader, this member would keep a new member waiting for
+// ever.
 type snapshotStore struct {
 	files *raft.FileSnapshotStore
 	dir   string // of the finished snapshots
@@ -192,8 +194,8 @@ func openSnapshots(dir string, logger *raftLogger, brk *breaker) (*snapshotStore
 	return s, s.checkNewest()
 }
 
-// checkNewest removes the unfinished files of a crash and opens the newest finished snapshot. Raft alone would silently use an older one, and then
-// lack the log entries between the two.
+// checkNewest removes the unfinished files of a crash and opens the newest finished snapshot. Raft
+// alone would silently use an older one, and then lack the log entries between the two.
 func (s *snapshotStore) checkNewest() error {
 	newest, left, err := s.onDisk()
 	if err != nil {
@@ -250,7 +252,8 @@ func (n snapshotName) less(other snapshotName) bool {
 	return n.text < other.text
 }
 
-// verify reads a finished snapshot completely. It returns the hash of the raw bytes even if the frames in them are wrong.
+// verify reads a finished snapshot completely. It returns the hash of the raw bytes even if the
+// frames in them are wrong.
 func (s *snapshotStore) verify(id string) ([]byte, error) {
 	meta, r, err := s.files.Open(id)
 	if err != nil {
@@ -271,8 +274,8 @@ func (s *snapshotStore) verify(id string) ([]byte, error) {
 	return raw.Sum(nil), err
 }
 
-// List returns the snapshots, the newest first. Raft's own list leaves out unreadable ones, and would send a new member an older one for ever; List
-// returns an error instead.
+// List returns the snapshots, the newest first. Raft's own list leaves out unreadable ones, and
+// would send a new member an older one for ever; List returns an error instead.
 func (s *snapshotStore) List() ([]*raft.SnapshotMeta, error) {
 	newest, _, err := s.onDisk()
 	if err != nil {
@@ -301,7 +304,8 @@ func aboutThis(id string, meta *raft.SnapshotMeta, first chain) error {
 	return nil
 }
 
-// Open returns the raw bytes of a snapshot, for a restore here or on another member, after checking the file's checksum and the hash of the metadata.
+// Open returns the raw bytes of a snapshot, for a restore here or on another member, after checking
+// the file's checksum and the hash of the metadata.
 func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	meta, r, err := s.files.Open(id)
 	if errors.Is(err, fs.ErrNotExist) && s.superseded(id) { // replaced between List and Open
@@ -360,8 +364,9 @@ func (v *verifiedSink) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// Close finishes and verifies the snapshot. If the disk returns other bytes than were written, the process stops. A snapshot that arrived damaged
-// from the leader is removed, and only this request fails; the same holds for a snapshot older than another finished one.
+// Close finishes and verifies the snapshot. If the disk returns other bytes than were written, the
+// process stops. A snapshot that arrived damaged from the leader is removed, and only this request
+// fails; the same holds for a snapshot older than another finished one.
 func (v *verifiedSink) Close() error {
 	if v.closed.Swap(true) {
 		return nil
@@ -387,8 +392,10 @@ func (v *verifiedSink) Close() error {
 	return nil
 }
 
-// passed returns an error if a finished snapshot has more entries than snapshot id: this member installed the leader's snapshot while writing its
-// own. Raft would take the older one for its newest and believe in a shorter log, and the member would vote for members without committed entries.
+// passed returns an error if a finished snapshot has more entries than snapshot id: this member
+// installed the leader's snapshot while writing its own. Raft would take the older one for its
+// newest and believe in a shorter log, and the member would vote for members without committed
+// entries.
 func (s *snapshotStore) passed(id string) error {
 	newest, _, err := s.onDisk()
 	if own := parseSnapshotName(id); err == nil && slices.Compare(own.parts[:2], newest.parts[:2]) < 0 {

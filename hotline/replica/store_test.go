@@ -55,7 +55,8 @@ func TestFramesRoundTrip(t *testing.T) {
 	})
 }
 
-// Promise: every flipped bit and every truncation of a snapshot is an error, and the reader returns no wrong byte before it.
+// Promise: every flipped bit and every truncation of a snapshot is an error, and the reader returns
+// no wrong byte before it.
 func TestFramesNoticeDamage(t *testing.T) {
 	t.Parallel()
 	want := bytes.Repeat([]byte("state "), 3)
@@ -125,7 +126,8 @@ func finish(sink raft.SnapshotSink) error {
 	return errors.Join(empty.Persist(sink), sink.Close())
 }
 
-// Promise: a snapshot that arrives damaged from the leader is refused and removed, and this member continues.
+// Promise: a snapshot that arrives damaged from the leader is refused and removed, and this member
+// continues.
 func TestDamagedSnapshotFromLeaderIsRemoved(t *testing.T) {
 	t.Parallel()
 	s, tr := newSnapshots(t)
@@ -164,7 +166,8 @@ func (l lyingSink) Close() error {
 func TestSnapshotIsReadBack(t *testing.T) {
 	t.Parallel()
 	for _, lie := range []bool{false, true} {
-		s, tr := newSnapshots(t) // a new directory: two snapshots in one millisecond would have the same name
+		// a new directory: two snapshots in one millisecond would have the same name
+		s, tr := newSnapshots(t)
 		sink := newSink(t, s, 10)
 		if lie {
 			sink.SnapshotSink = lyingSink{sink.SnapshotSink, s.dir}
@@ -212,7 +215,8 @@ func entries(low, high uint64) (logs []*raft.Log) {
 	return logs
 }
 
-// Promise: the hash of an entry covers index, term, type and data. A follower refuses an entry with a wrong hash and continues.
+// Promise: the hash of an entry covers index, term, type and data. A follower refuses an entry with
+// a wrong hash and continues.
 func TestSealBindsEveryField(t *testing.T) {
 	t.Parallel()
 	s, _, tr := newSealedLog(t)
@@ -248,8 +252,8 @@ func TestSealBindsEveryField(t *testing.T) {
 	}
 }
 
-// Promise: a leader stops if its memory damaged an entry that a follower did not take, or the entry before. Otherwise followers would refuse the first
-// for ever, and cut their logs for the second.
+// Promise: a leader stops if its memory damaged an entry that a follower did not take, or the entry
+// before. Otherwise followers would refuse the first for ever, and cut their logs for the second.
 func TestLeaderChecksRefusedEntries(t *testing.T) {
 	t.Parallel()
 	for damaged := range 3 {
@@ -273,7 +277,8 @@ func TestLeaderChecksRefusedEntries(t *testing.T) {
 	}
 }
 
-// Promise: the files of the log are those of raft-wal, to the byte. So each version reads the log of another one.
+// Promise: the files of the log are those of raft-wal, to the byte. So each version reads the log
+// of another one.
 func TestSegmentsKeepTheirFormat(t *testing.T) {
 	t.Parallel()
 	var files [2][]byte
@@ -358,8 +363,9 @@ func TestReadClassifies(t *testing.T) {
 	}
 }
 
-// Promise: a leader that compacts its log while its disk writes an entry still sends the entry. The compaction empties the cache above this log, and Raft
-// sends a snapshot in place of an entry that this log does not hold.
+// Promise: a leader that compacts its log while its disk writes an entry still sends the entry. The
+// compaction empties the cache above this log, and Raft sends a snapshot in place of an entry that
+// this log does not hold.
 func TestReaderWaitsForTheWriteUnderWay(t *testing.T) {
 	t.Parallel()
 	s, disk, _ := newSealedLog(t)
@@ -370,7 +376,8 @@ func TestReaderWaitsForTheWriteUnderWay(t *testing.T) {
 		t.Fatal(err)
 	}
 	<-disk.stalled
-	time.AfterFunc(50*time.Millisecond, func() { close(written) }) // long after a reader that does not wait
+	// long after a reader that does not wait
+	time.AfterFunc(50*time.Millisecond, func() { close(written) })
 	var l raft.Log
 	if err := s.GetLog(3, &l); err != nil || string(l.Data) != "entry 3" {
 		t.Fatalf("%q, %v", l.Data, err)
@@ -424,7 +431,8 @@ type hole struct{ diskLog }
 
 func (hole) GetLog(uint64, *raft.Log) error { return raft.ErrLogNotFound }
 
-// Promise: damage found while Raft runs ends Raft's goroutine and stops the process once. The caller never gets the entry.
+// Promise: damage found while Raft runs ends Raft's goroutine and stops the process once. The
+// caller never gets the entry.
 func TestDamageEndsTheReader(t *testing.T) {
 	t.Parallel()
 	s, disk, tr := newSealedLog(t)
@@ -549,7 +557,8 @@ func TestMemberWithoutGroupWaits(t *testing.T) {
 	}
 }
 
-// Promise: a process that was suspended during a write does not report a stalled disk when it continues, unless the disk still does not answer.
+// Promise: a process that was suspended during a write does not report a stalled disk when it
+// continues, unless the disk still does not answer.
 func TestStoppedProcessIsNoStalledDisk(t *testing.T) {
 	t.Parallel()
 	over := 0

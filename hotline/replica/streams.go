@@ -22,15 +22,18 @@ const (
 )
 
 const (
-	// maxRaftStreams is the number of Raft's streams on one connection, beside those for requests. Raft keeps raftPool of them for each member and
-	// opens a few more during elections and snapshots.
+	// maxRaftStreams is the number of Raft's streams on one connection, beside those for requests.
+	// Raft keeps raftPool of them for each member and opens a few more during elections and
+	// snapshots.
 	maxRaftStreams = 64
 	raftPool       = 3
-	// maxInbound is the number of accepted connections kept for one member: after a restart its dead connection may still seem open.
+	// maxInbound is the number of accepted connections kept for one member: after a restart its
+	// dead connection may still seem open.
 	maxInbound = 3
 	// dialTimeout bounds one dial with its handshake.
 	dialTimeout = 3 * time.Second
-	// headerTimeout bounds the wait for the first byte of a stream, and the wait until Raft accepts the stream.
+	// headerTimeout bounds the wait for the first byte of a stream, and the wait until Raft accepts
+	// the stream.
 	headerTimeout = 5 * time.Second
 	// closedByUs is the QUIC application error code of an orderly close.
 	closedByUs quic.ApplicationErrorCode = 0
@@ -68,8 +71,8 @@ func newLinks(ctx context.Context, network Network) *links {
 	return &links{network: network, ctx: ctx, peers: make(map[string]*link)}
 }
 
-// open returns a new stream to a member, after writing its first byte. If the connection proves dead, it dials once more. After an error nothing was
-// delivered.
+// open returns a new stream to a member, after writing its first byte. If the connection proves
+// dead, it dials once more. After an error nothing was delivered.
 func (p *links) open(ctx context.Context, member, addr string, kind byte) (*quic.Stream, *quic.Conn, error) {
 	var err error
 	for range 2 {
@@ -181,7 +184,8 @@ func (s *streamConn) Close() error {
 	return err
 }
 
-// Write queues a whole message where the other member has room for it, so that Raft does not wait until the packets have left.
+// Write queues a whole message where the other member has room for it, so that Raft does not wait
+// until the packets have left.
 func (s *streamConn) Write(p []byte) (int, error) {
 	err := s.TryWriteAll(p)
 	if errors.Is(err, quic.ErrWouldBlock) {
@@ -210,8 +214,8 @@ func farEndGone(err error) bool {
 	return errors.As(err, &stream) || errors.As(err, &app) || errors.As(err, &idle) || errors.As(err, &reset)
 }
 
-// raftAddr is the address of a member for Raft's transport: the member's ID. The network address is looked up for each dial, so Raft never holds an
-// outdated one.
+// raftAddr is the address of a member for Raft's transport: the member's ID. The network address is
+// looked up for each dial, so Raft never holds an outdated one.
 type raftAddr string
 
 func (raftAddr) Network() string  { return "quic" }

@@ -10,11 +10,12 @@ import (
 	"path/filepath"
 )
 
-// tailMark stores the length of the log in a separate file. raft-wal takes a damaged last batch for an unfinished write and silently drops it: the
-// member would then vote without entries that it had confirmed.
+// tailMark stores the length of the log in a separate file. raft-wal takes a damaged last batch for
+// an unfinished write and silently drops it: the member would then vote without entries that it had
+// confirmed.
 //
-// The mark is written after each write of the log, without a sync, so on disk it is never newer than the log. Before a deliberate cut of the log's
-// end the mark is synced.
+// The mark is written after each write of the log, without a sync, so on disk it is never newer
+// than the log. Before a deliberate cut of the log's end the mark is synced.
 type tailMark struct {
 	f *os.File
 }
@@ -50,7 +51,8 @@ func (t *tailMark) lower(last uint64) error {
 	return errors.Join(t.set(last), t.f.Sync())
 }
 
-// check returns an error for a log that ends before the mark. An absent mark is no error; a damaged one is, since the same disk holds the log.
+// check returns an error for a log that ends before the mark. An absent mark is no error; a damaged
+// one is, since the same disk holds the log.
 func (t *tailMark) check(last uint64) error {
 	b := make([]byte, tailSize)
 	n, err := t.f.ReadAt(b, 0)

@@ -17,16 +17,18 @@ type breaker struct {
 	trip func(error)
 }
 
-// abort reports err and ends the calling goroutine. After such an error (a lost vote or term, an unreadable committed entry) Raft would panic and end
-// the process before Stop could give the reason. The end of the goroutine runs Raft's deferred clean-up. Open runs Raft's start on a goroutine of its
-// own for the same reason.
+// abort reports err and ends the calling goroutine. After such an error (a lost vote or term, an
+// unreadable committed entry) Raft would panic and end the process before Stop could give the
+// reason. The end of the goroutine runs Raft's deferred clean-up. Open runs Raft's start on a
+// goroutine of its own for the same reason.
 func (b *breaker) abort(err error) {
 	b.trip(err)
 	runtime.Goexit()
 }
 
-// watch runs one write to disk, and trips the breaker if the write takes longer than bound; the write itself cannot be interrupted. Without watch a
-// leader with a stalled disk would lead for ever, since its heartbeats continue.
+// watch runs one write to disk, and trips the breaker if the write takes longer than bound; the
+// write itself cannot be interrupted. Without watch a leader with a stalled disk would lead for
+// ever, since its heartbeats continue.
 func (b *breaker) watch(what string, bound time.Duration, write func() error) error {
 	p := &watchdog{left: watchParts, part: bound / watchParts, over: func() {
 		b.trip(fmt.Errorf("%w: %s took longer than %v, check the disk of this node", errStalled, what, bound))
@@ -39,8 +41,8 @@ func (b *breaker) watch(what string, bound time.Duration, write func() error) er
 // watchParts is the number of parts into which the time of a write is divided.
 const watchParts = 8
 
-// watchdog calls over after watchParts parts of the time, counted one after the other. A suspended process finds only one part over when it
-// continues: its disk had no time to answer.
+// watchdog calls over after watchParts parts of the time, counted one after the other. A suspended
+// process finds only one part over when it continues: its disk had no time to answer.
 type watchdog struct {
 	part time.Duration
 	over func()

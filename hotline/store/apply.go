@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/replica"
 )
 
-// Apply implements replica.Machine: it applies committed commands to the state and writes their entries. Only the Raft member calls it. Apply
-// panics where the process must stop.
+// Apply implements replica.Machine: it applies committed commands to the state and writes their
+// entries. Only the Raft member calls it. Apply panics where the process must stop.
 func (s *Store) Apply(commands []replica.Command) []any {
 	results, effects := s.apply(commands)
 	if len(effects) > 0 {
@@ -32,7 +32,8 @@ func (s *Store) apply(commands []replica.Command) (results []any, effects []ledg
 		if !verified {
 			var err error
 			if c, err = ledger.DecodeCommand(raw.Data); err != nil {
-				// No leader of this version proposes such a command. A state that skips the command would differ from the states of the other nodes.
+				// No leader of this version proposes such a command. A state that skips the command
+				// would differ from the states of the other nodes.
 				panic(fmt.Sprintf("committed command %d cannot be read: %v", raw.Index, err))
 			}
 		}
@@ -59,8 +60,9 @@ func (s *Store) apply(commands []replica.Command) (results []any, effects []ledg
 	return results, effects
 }
 
-// fresh returns the effects that this node must act on. Effects from before the start were acted on: no phone may ring for them again. Open
-// duties follow from the state, and documents are followed again.
+// fresh returns the effects that this node must act on. Effects from before the start were acted
+// on: no phone may ring for them again. Open duties follow from the state, and documents are
+// followed again.
 func (s *Store) fresh(r *ledger.Result) []ledger.Effect {
 	if r.First >= s.before {
 		return r.Effects
@@ -68,11 +70,12 @@ func (s *Store) fresh(r *ledger.Result) []ledger.Effect {
 	return slices.DeleteFunc(r.Effects, func(e ledger.Effect) bool { return e.Type != ledger.Published && e.Type != ledger.Suspended })
 }
 
-// maxBacklog bounds the bytes of entries that wait for history. Beyond this size the process must stop.
+// maxBacklog bounds the bytes of entries that wait for history. Beyond this size the process must
+// stop.
 const maxBacklog = 256 << 20
 
-// write appends entries to the files, or to the backlog while history is fetched. After a start the files may be ahead of the state, which came
-// from a snapshot: they are cut back first. mu is held.
+// write appends entries to the files, or to the backlog while history is fetched. After a start the
+// files may be ahead of the state, which came from a snapshot: they are cut back first. mu is held.
 func (s *Store) write(first uint64, entries [][]byte, placed []row) error {
 	if s.Size() > first && !s.behind {
 		if err := s.files.Truncate(first); err != nil {
@@ -107,7 +110,8 @@ func (s *Store) write(first uint64, entries [][]byte, placed []row) error {
 	return s.index.add(first, uint64(len(entries)), placed)
 }
 
-// Snapshot implements replica.Machine. The files are synced first: after a power cut they hold all entries that the snapshot counts.
+// Snapshot implements replica.Machine. The files are synced first: after a power cut they hold all
+// entries that the snapshot counts.
 func (s *Store) Snapshot() (func(io.Writer) error, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -130,8 +134,8 @@ func (s *Store) Snapshot() (func(io.Writer) error, error) {
 // maxSnapshot bounds a snapshot in bytes: the open state of a party.
 const maxSnapshot = 1 << 30
 
-// Restore implements replica.Machine: it replaces the state by a snapshot, at a start or when the leader sends one. Files that do not reach the
-// snapshot fetch the rest.
+// Restore implements replica.Machine: it replaces the state by a snapshot, at a start or when the
+// leader sends one. Files that do not reach the snapshot fetch the rest.
 func (s *Store) Restore(r io.Reader) error {
 	b, err := io.ReadAll(io.LimitReader(r, maxSnapshot+1))
 	if err != nil {

@@ -10,15 +10,17 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Missing returns the range of entries that the files lack before the backlog, and whether history must be fetched.
+// Missing returns the range of entries that the files lack before the backlog, and whether history
+// must be fetched.
 func (s *Store) Missing() (from, to uint64, behind bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.Size(), s.state.Size() - uint64(len(s.backlog)), s.behind
 }
 
-// fallBehind begins a fetch of history. The root of fetched entries can be checked only at the end: the file fetching says how many entries were
-// checked before, and a later process cuts off the rest. mu is held.
+// fallBehind begins a fetch of history. The root of fetched entries can be checked only at the end:
+// the file fetching says how many entries were checked before, and a later process cuts off the
+// rest. mu is held.
 func (s *Store) fallBehind() error {
 	if s.behind { // a second snapshot has checked no fetched entry
 		return nil
@@ -43,8 +45,9 @@ func (s *Store) catchUp() error {
 	return nil
 }
 
-// Fill appends fetched entries that begin at from. The last part is followed by the backlog and a check of the root that the group agreed on.
-// After an error the process must stop. Wrong history is cut off first, so that the next start fetches it again.
+// Fill appends fetched entries that begin at from. The last part is followed by the backlog and a
+// check of the root that the group agreed on. After an error the process must stop. Wrong history
+// is cut off first, so that the next start fetches it again.
 func (s *Store) Fill(from uint64, entries [][]byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -71,7 +74,8 @@ func (s *Store) Fill(from uint64, entries [][]byte) error {
 	return s.catchUp()
 }
 
-// syncEntries bounds the entries that a start must read again: more are never written between two syncs.
+// syncEntries bounds the entries that a start must read again: more are never written between two
+// syncs.
 const syncEntries = 8192
 
 // Flush syncs the ledger files after each syncEntries entries, and writes the index after each

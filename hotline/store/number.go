@@ -13,7 +13,8 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// Number is the progress of a check, in memory and in a small file. A power cut may lose the last saved numbers: the check then repeats some work.
+// Number is the progress of a check, in memory and in a small file. A power cut may lose the last
+// saved numbers: the check then repeats some work.
 type Number struct {
 	atomic.Uint64
 	path string
@@ -38,14 +39,16 @@ func openNumber(path string) (n *Number, exists bool, err error) {
 	return n, true, nil
 }
 
-// Save writes the number to its file. One goroutine at a time may call Save. After an error the process must stop: the disk fails.
+// Save writes the number to its file. One goroutine at a time may call Save. After an error the
+// process must stop: the disk fails.
 func (n *Number) Save() error { return n.save(false) }
 
 func (n *Number) save(durable bool) error {
 	return Replace(n.path, fmt.Appendf(nil, "%d\n", n.Load()), durable)
 }
 
-// Replace writes a whole file beside the old one and renames it. With durable the new file survives a power cut that follows the return.
+// Replace writes a whole file beside the old one and renames it. With durable the new file survives
+// a power cut that follows the return.
 func Replace(path string, data []byte, durable bool) error {
 	tmp := path + ".tmp"
 	f, err := os.OpenFile(tmp, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)

@@ -22,10 +22,12 @@ func (s *Store) Entry(i uint64) ([]byte, error) {
 	return s.files.Entry(i)
 }
 
-// readBatch is the number of entries that are read or written at once: one bundle of the log. Apply waits for a batch.
+// readBatch is the number of entries that are read or written at once: one bundle of the log. Apply
+// waits for a batch.
 const readBatch = 256
 
-// Committed reads the next entries from the files, with a judge that knows their documents. The list is empty while history is fetched.
+// Committed reads the next entries from the files, with a judge that knows their documents. The
+// list is empty while history is fetched.
 func (s *Store) Committed(from uint64) (j *ledger.Judge, list [][]byte, err error) {
 	s.mu.RLock() // the files must not be cut back meanwhile
 	defer s.mu.RUnlock()
@@ -72,8 +74,8 @@ type Leaf struct {
 	Path    []tlog.Hash
 }
 
-// Leaf reads entry i from the files and computes its root from the bytes read: a node signs only entries that its disk holds. Memory spares the
-// decoding where the bytes are equal.
+// Leaf reads entry i from the files and computes its root from the bytes read: a node signs only
+// entries that its disk holds. Memory spares the decoding where the bytes are equal.
 func (s *Store) Leaf(i uint64) (*Leaf, error) {
 	raw, err := s.Entry(i)
 	if err != nil {

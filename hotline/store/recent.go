@@ -20,7 +20,8 @@ type Applied struct {
 	err  error
 }
 
-// Recent returns the command that made entry i, or nil if the command has left memory. The files hold every entry.
+// Recent returns the command that made entry i, or nil if the command has left memory. The files
+// hold every entry.
 func (s *Store) Recent(i uint64) *Applied { return s.recents.at(i) }
 
 // recents holds the last applied commands without a gap, in the order of their entries.
@@ -30,7 +31,8 @@ type recents struct {
 	bytes int
 }
 
-// maxRecents and maxRecentBytes bound the commands in memory: a second of a busy line. Each garbage collection looks at them all.
+// maxRecents and maxRecentBytes bound the commands in memory: a second of a busy line. Each garbage
+// collection looks at them all.
 const (
 	maxRecents     = 1024
 	maxRecentBytes = 4 << 20
@@ -86,7 +88,8 @@ func (a *Applied) size() int {
 	return n
 }
 
-// placed reports whether entry index holds the statement of the command. A command may make other entries too, as those of clocks.
+// placed reports whether entry index holds the statement of the command. A command may make other
+// entries too, as those of clocks.
 func (a *Applied) placed(index uint64) bool { return a.Result.Placed && a.Result.Index == index }
 
 func (a *Applied) entry(index uint64) []byte { return a.Result.Entries[index-a.Result.First] }
@@ -98,20 +101,23 @@ func (a *Applied) readOwn(index uint64) (*ledger.Own, error) {
 	}
 	a.once.Do(func() {
 		var st *hotline.Statement
-		if st, a.err = a.Command.ParseStatement(); a.err == nil { // the state has parsed the statement
+		if st, a.err = a.Command.ParseStatement(); a.err == nil {
+			// the state has parsed the statement
 			a.own = ledger.OwnOf(st, a.Result.Entry, sent)
 		}
 	})
 	return a.own, a.err
 }
 
-// proposals holds the commands that this node has proposed and not yet applied, by their bytes. Apply neither parses nor verifies them again.
+// proposals holds the commands that this node has proposed and not yet applied, by their bytes.
+// Apply neither parses nor verifies them again.
 type proposals struct {
 	mu  sync.Mutex
 	all map[string]*ledger.Command
 }
 
-// Expect keeps a verified command for Apply. The proposer calls Expect before it proposes raw, and done when its wait ends.
+// Expect keeps a verified command for Apply. The proposer calls Expect before it proposes raw, and
+// done when its wait ends.
 func (s *Store) Expect(raw []byte, c *ledger.Command) (done func()) {
 	return s.proposals.expect(raw, c)
 }

@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Promise: each entry of the newest commands is found in memory. The memory is bounded, and a gap drops the earlier commands.
+// Promise: each entry of the newest commands is found in memory. The memory is bounded, and a gap
+// drops the earlier commands.
 func TestRecentsAreBoundedAndWithoutGaps(t *testing.T) {
 	t.Parallel()
 	var x recents

@@ -1,4 +1,5 @@
-// Package store is the log on this node's disk: the ledger's state, and the files that are derived from it. It decides nothing and sends nothing.
+// Package store is the log on this node's disk: the ledger's state, and the files that are derived
+// from it. It decides nothing and sends nothing.
 //
 // Start at Store. Apply, Snapshot and Restore are called by the group's Raft log (apply.go); a
 // state that is ahead of its files fetches history (history.go). The index finds statements by id
@@ -20,8 +21,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Files reads the ledger files. Its methods take no lock and run beside Apply. While the group's log is replayed after a start, the files may be
-// cut back under a reader: Complete reports this time.
+// Files reads the ledger files. Its methods take no lock and run beside Apply. While the group's
+// log is replayed after a start, the files may be cut back under a reader: Complete reports this
+// time.
 type Files interface {
 	Size() uint64
 	RootAt(size uint64) (tlog.Hash, error)
@@ -31,8 +33,9 @@ type Files interface {
 	Scrub(from, to uint64) (read int64, err error)
 }
 
-// Store holds the ledger's state and its files. The Raft log is the durability: the files are written without a sync, synced before a snapshot
-// names their size, and cut back and written again after a start. All methods may be called by any goroutine.
+// Store holds the ledger's state and its files. The Raft log is the durability: the files are
+// written without a sync, synced before a snapshot names their size, and cut back and written again
+// after a start. All methods may be called by any goroutine.
 type Store struct {
 	Files
 
@@ -60,8 +63,8 @@ type Store struct {
 	judge     atomic.Pointer[ledger.Judge] // with the documents of the state; nil: outdated
 }
 
-// Open opens the log in a data directory. After each change Apply hands the new effects to emit, and Restore calls restored: both must return at
-// once.
+// Open opens the log in a data directory. After each change Apply hands the new effects to emit,
+// and Restore calls restored: both must return at once.
 func Open(dir string, log *slog.Logger, emit func([]ledger.Effect), restored func()) (*Store, error) {
 	files, err := tlog.Open(filepath.Join(dir, "ledger"))
 	if err != nil {
@@ -85,7 +88,8 @@ func (s *Store) Close() error {
 	return errors.Join(s.files.Sync(), s.files.Close(), s.index.close())
 }
 
-// Create writes the ledger files of a new data directory, and checks them against the size and root that they must have.
+// Create writes the ledger files of a new data directory, and checks them against the size and root
+// that they must have.
 func Create(dir string, entries iter.Seq2[[]byte, error], size uint64, root tlog.Hash) (err error) {
 	files, err := tlog.Open(filepath.Join(dir, "ledger"))
 	if err != nil {
@@ -114,22 +118,25 @@ func Create(dir string, entries iter.Seq2[[]byte, error], size uint64, root tlog
 	return files.Sync()
 }
 
-// View calls f with the state under the read lock, which holds up Apply. f must neither change nor keep the state.
+// View calls f with the state under the read lock, which holds up Apply. f must neither change nor
+// keep the state.
 func (s *Store) View(f func(*ledger.State)) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	f(s.state)
 }
 
-// NextDeadline returns the earliest deadline. It takes the write lock, because the state drops obsolete clocks on the way.
+// NextDeadline returns the earliest deadline. It takes the write lock, because the state drops
+// obsolete clocks on the way.
 func (s *Store) NextDeadline() (due hotline.Time, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.state.NextDeadline()
 }
 
-// Complete returns nil if the files hold exactly the entries of the state, and the reason otherwise. A node signs nothing before: after a start,
-// the state follows from the Raft log only once the group has a leader.
+// Complete returns nil if the files hold exactly the entries of the state, and the reason
+// otherwise. A node signs nothing before: after a start, the state follows from the Raft log only
+// once the group has a leader.
 func (s *Store) Complete() error {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -172,7 +179,8 @@ func (s *Store) wake() {
 	s.grown = make(chan struct{})
 }
 
-// Judge returns a judge with the documents of the state. The judge verifies signatures without a lock, beside Apply.
+// Judge returns a judge with the documents of the state. The judge verifies signatures without a
+// lock, beside Apply.
 func (s *Store) Judge() *ledger.Judge {
 	if j := s.judge.Load(); j != nil {
 		return j

@@ -1,6 +1,7 @@
-// Package card makes the cards that hang beside the telephone: the duty card with the steps after an alarm, and for each other party the outage card
-// for a dead line. Cards need no node. Open reads their facts, Deck.Pick returns cards as lines of text, and Deck.WriteSheets writes them as one page to
-// print, in a reader's language.
+// Package card makes the cards that hang beside the telephone: the duty card with the steps after
+// an alarm, and for each other party the outage card for a dead line. Cards need no node. Open
+// reads their facts, Deck.Pick returns cards as lines of text, and Deck.WriteSheets writes them as
+// one page to print, in a reader's language.
 package card
 
 import (

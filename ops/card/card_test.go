@@ -56,8 +56,8 @@ func TestCardsFitOnePage(t *testing.T) {
 	}
 }
 
-// TestOutageCardNamesWhomToCall: numbers stand in the order of the file, with a mark on those without a recent try, and only the officers in force
-// may speak for a party.
+// TestOutageCardNamesWhomToCall: numbers stand in the order of the file, with a mark on those
+// without a recent try, and only the officers in force may speak for a party.
 func TestOutageCardNamesWhomToCall(t *testing.T) {
 	at := func(day int) time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)).UTC().AddDate(0, 0, day) }
 	d := deckOf(t, Contact{Party: "XB", Office: "duty desk", Number: "+00 0 0100", Tried: at(199)}, Contact{Party: "XA", Office: "technician", Number: "+00 0 0001", Tried: at(199)},
@@ -81,7 +81,8 @@ func TestOutageCardNamesWhomToCall(t *testing.T) {
 	}
 }
 
-// TestContactsAreStrict: a wrong entry in the file is refused with its place, not discovered on the telephone.
+// TestContactsAreStrict: a wrong entry in the file is refused with its place, not discovered on the
+// telephone.
 func TestContactsAreStrict(t *testing.T) {
 	good := "[[contact]]\nparty = \"XB\"\noffice = \"desk\"\nnumber = \"+00 0 0100\"\n"
 	for name, c := range map[string]struct{ text, want string }{

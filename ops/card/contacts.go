@@ -18,7 +18,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// ContactsFile is the name of the file of telephone numbers in the home directory. It holds people's numbers and is never published.
+// ContactsFile is the name of the file of telephone numbers in the home directory. It holds
+// people's numbers and is never published.
 const ContactsFile = "contacts.toml"
 
 // receivedFile is the name of the file of the numbers that other parties sent.
@@ -34,8 +35,9 @@ const (
 
 // Contact is one way to reach a party when its daemon does not answer.
 type Contact struct {
-	Party     string        `toml:"party"`
-	Office    string        `toml:"office"`              // duty desk, director: an office, not a person's name
+	Party string `toml:"party"`
+	// duty desk, director: an office, not a person's name
+	Office    string        `toml:"office"`
 	Number    string        `toml:"number"`              // +00 0 0100, or a radio call sign
 	Hours     string        `toml:"hours,omitempty"`     // left out: always
 	Languages []string      `toml:"languages,omitempty"` // spoken there, as en, fr; the best first
@@ -79,7 +81,8 @@ func ParseContacts(text []byte) ([]Contact, error) {
 		if !hotline.Party(c.Party).Valid() || c.Office == "" || c.Number == "" {
 			return nil, fmt.Errorf("contact %d: party, office and number must be there", i+1)
 		}
-		for _, field := range []string{c.Office, c.Number, c.Hours + spoken(c.Languages)} { // hours and languages share a line
+		for _, field := range []string{c.Office, c.Number, c.Hours + spoken(c.Languages)} {
+			// hours and languages share a line
 			if len([]rune(field)) > maxCardField || field != officer.OneLine(field) {
 				return nil, fmt.Errorf("contact %d: %q is over %d characters, or holds one that cannot be printed", i+1, field, maxCardField)
 			}
@@ -110,7 +113,8 @@ func readContacts(home, name string) ([]Contact, error) {
 	return list, nil
 }
 
-// allContacts returns the numbers of the officer's own file, and then those that parties sent and the file lacks.
+// allContacts returns the numbers of the officer's own file, and then those that parties sent and
+// the file lacks.
 func allContacts(home string) ([]Contact, error) {
 	list, err := readContacts(home, ContactsFile)
 	if err != nil {
@@ -132,7 +136,8 @@ func allContacts(home string) ([]Contact, error) {
 	return list, nil
 }
 
-// OwnPoints returns the entries of a party in the officer's own file, as contact points for other parties.
+// OwnPoints returns the entries of a party in the officer's own file, as contact points for other
+// parties.
 func OwnPoints(home string, p hotline.Party) (list []hotline.ContactPoint, err error) {
 	all, err := readContacts(home, ContactsFile)
 	if err != nil {
@@ -154,7 +159,8 @@ func OwnPoints(home string, p hotline.Party) (list []hotline.ContactPoint, err e
 	return list, nil
 }
 
-// Keep writes the numbers that parties sent into the officer's home directory, where Open finds them. It returns them as they will stand on a card.
+// Keep writes the numbers that parties sent into the officer's home directory, where Open finds
+// them. It returns them as they will stand on a card.
 func Keep(home string, found map[hotline.Party]*hotline.Contacts) (list []Contact, err error) {
 	for _, p := range slices.Sorted(maps.Keys(found)) {
 		for _, x := range found[p].Points {

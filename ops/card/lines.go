@@ -157,8 +157,8 @@ type speakers struct {
 // maxNames bounds the names of one role on a card; a directory may name 128.
 const maxNames = 6
 
-// voices returns the officers with the right to speak for a party, by role, from its verified directory.
-// An officer of one seat has the word for the seat behind the name.
+// voices returns the officers with the right to speak for a party, by role, from its verified
+// directory. An officer of one seat has the word for the seat behind the name.
 func (d *Deck) voices(p hotline.Party, word func(hotline.Seats) string) (list []speakers) {
 	directory := d.Docs.Directory(p)
 	for _, role := range []hotline.Role{hotline.Liaison, hotline.Releaser, hotline.Authority} {

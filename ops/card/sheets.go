@@ -54,7 +54,8 @@ type numbered struct {
 // voice holds the officers with one role.
 type voice struct{ Role, Officers string }
 
-// WriteSheets writes cards as one HTML page to print, in the language of a book. Each sheet folds to pocket size.
+// WriteSheets writes cards as one HTML page to print, in the language of a book. Each sheet folds
+// to pocket size.
 func (d *Deck) WriteSheets(w io.Writer, cards []Card, b *codebook.Book) error {
 	view := struct {
 		Language    codebook.Language

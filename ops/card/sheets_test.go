@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// TestSheetsLeadInSixLanguages: in every language, a sheet has at most six steps and every number to call in the order of the file. Text from the file
-// stays text.
+// TestSheetsLeadInSixLanguages: in every language, a sheet has at most six steps and every number
+// to call in the order of the file. Text from the file stays text.
 func TestSheetsLeadInSixLanguages(t *testing.T) {
 	tried := time.UnixMilli(int64(hotlinetest.Epoch)).UTC().AddDate(0, 0, 199)
 	d := deckOf(t, Contact{Party: "XA", Office: "technician <b>", Number: "+00 0 0001", Tried: time.Time{}}, Contact{Party: "XB", Office: "desk", Number: "+00 0 0100", Tried: tried}, Contact{Party: "XB", Office: "director", Number: "+00 0 0101", Tried: tried})

@@ -17,16 +17,19 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// MaxDraft bounds a draft, in bytes: hotline.MaxParties with keys and signatures in hexadecimal are far below it.
+// MaxDraft bounds a draft, in bytes: hotline.MaxParties with keys and signatures in hexadecimal are
+// far below it.
 const MaxDraft = 256 << 10
 
-// ConventionDraft is a version of the convention that the parties have not all signed. Each party reads the text, compares its hash with the others,
-// and adds the signature of its root key, in any order. A changed content voids the signatures. Finish makes the document.
+// ConventionDraft is a version of the convention that the parties have not all signed. Each party
+// reads the text, compares its hash with the others, and adds the signature of its root key, in any
+// order. A changed content voids the signatures. Finish makes the document.
 type ConventionDraft struct {
 	Convention hotline.Convention
 	ID         hotline.ID // of the convention; zero in version 1
 	Issued     hotline.Time
-	Signers    []ConventionSigner // in the order of the document's authors: by party, an old root key before a new one
+	// in the order of the document's authors: by party, an old root key before a new one
+	Signers []ConventionSigner
 }
 
 // ConventionSigner is one root key that must sign.
@@ -36,11 +39,12 @@ type ConventionSigner struct {
 	Signature []byte // empty until this party signs
 }
 
-// DraftConvention returns a complete draft: sorted parties, version number, link to the version before (nil for version 1) and signers. It checks
-// every rule that one version can break.
+// DraftConvention returns a complete draft: sorted parties, version number, link to the version
+// before (nil for version 1) and signers. It checks every rule that one version can break.
 //
-// All parties sign version 1, and signers must be empty. The given parties of the version before sign a later version with their old root keys (no
-// signers: all parties), and so does every new root key. Fewer signers than the version before demands are refused.
+// All parties sign version 1, and signers must be empty. The given parties of the version before
+// sign a later version with their old root keys (no signers: all parties), and so does every new
+// root key. Fewer signers than the version before demands are refused.
 func DraftConvention(c hotline.Convention, before *hotline.SignedConvention, signers []hotline.Party, issued hotline.Time) (*ConventionDraft, error) {
 	d := &ConventionDraft{Convention: c, Issued: issued}
 	c.Parties = slices.Clone(c.Parties)
@@ -96,7 +100,8 @@ func conventionSigners(c *hotline.Convention, before *hotline.SignedConvention, 
 		if slices.Contains(asked[:i], p) {
 			return nil, hotline.Refuse(hotline.CodeSameOfficer, "%s is named twice among the signers", p)
 		}
-		if !slices.ContainsFunc(list, func(s ConventionSigner) bool { return s.Root == old.Root }) { // a party with a new role and an unchanged key signs once
+		if !slices.ContainsFunc(list, func(s ConventionSigner) bool { return s.Root == old.Root }) {
+			// a party with a new role and an unchanged key signs once
 			list = append(list, ConventionSigner{Party: p, Root: old.Root})
 		}
 	}
@@ -126,7 +131,8 @@ func (d *ConventionDraft) header() (hotline.Header, error) {
 	return hotline.ConventionHeader(&d.Convention, d.ID, roots, d.Signers[0].Party, d.Issued), nil
 }
 
-// Hash returns the SHA-256 of the signed content; the hash of version 1 is the convention's id. Parties read the hash to each other.
+// Hash returns the SHA-256 of the signed content; the hash of version 1 is the convention's id.
+// Parties read the hash to each other.
 func (d *ConventionDraft) Hash() (hotline.ID, error) {
 	payload, err := hotline.Marshal(&d.Convention)
 	if err != nil {
@@ -149,8 +155,8 @@ func (d *ConventionDraft) WaitsFor() []string {
 	return parties
 }
 
-// SignConvention verifies the signatures of the draft and adds one by key. A key that is no signer of the draft is refused with extra-author, a key
-// that has signed with same-officer.
+// SignConvention verifies the signatures of the draft and adds one by key. A key that is no signer
+// of the draft is refused with extra-author, a key that has signed with same-officer.
 func SignConvention(d *ConventionDraft, key keys.Signer) error {
 	if err := d.Check(); err != nil {
 		return err
@@ -170,15 +176,16 @@ func SignConvention(d *ConventionDraft, key keys.Signer) error {
 	return nil
 }
 
-// protectedHeader is the protected header of SPEC §3.1. Finish builds the document with hotline.Sign and verifies every signature again, so a
-// difference from package hotline would show.
+// protectedHeader is the protected header of SPEC §3.1. Finish builds the document with
+// hotline.Sign and verifies every signature again, so a difference from package hotline would show.
 type protectedHeader struct {
 	Crit   []int64        `cbor:"2,keyasint"`
 	Header hotline.Header `cbor:"-70001,keyasint"`
 }
 
-// signAlone returns the content with the signature of one key. A COSE signature covers header, content and its own algorithm, but no other signature
-// (RFC 9052 §4.4), so each party can sign alone.
+// signAlone returns the content with the signature of one key. A COSE signature covers header,
+// content and its own algorithm, but no other signature (RFC 9052 §4.4), so each party can sign
+// alone.
 func (d *ConventionDraft) signAlone(key keys.Signer) (*seal.Message, error) {
 	h, err := d.header()
 	if err != nil {
@@ -216,7 +223,8 @@ func (d *ConventionDraft) Check() error {
 	return err
 }
 
-// Finish returns the document with all signatures, verified against the version before (nil for version 1).
+// Finish returns the document with all signatures, verified against the version before (nil for
+// version 1).
 func (d *ConventionDraft) Finish(before *hotline.SignedConvention) (*hotline.SignedConvention, error) {
 	if err := d.Convention.Validate(); err != nil {
 		return nil, err
@@ -243,8 +251,9 @@ func (d *ConventionDraft) Finish(before *hotline.SignedConvention) (*hotline.Sig
 	return hotline.ParseConvention(raw, before)
 }
 
-// InspectConvention returns a signed version without verification, for people to read. The signers are the root keys in this version. strangers
-// counts the other signatures; in a valid document they come from root keys of the version before.
+// InspectConvention returns a signed version without verification, for people to read. The signers
+// are the root keys in this version. strangers counts the other signatures; in a valid document
+// they come from root keys of the version before.
 func InspectConvention(raw []byte) (d *ConventionDraft, strangers int, err error) {
 	st, c, err := inspect[*hotline.Convention](raw, "convention")
 	if err != nil {
@@ -391,8 +400,9 @@ func notNil(list []string) []string {
 	return list
 }
 
-// ParseConventionDraft reads the text of Encode, also after a person has edited it. A missing or unknown key is refused, and so is a fingerprint that
-// does not fit its key. Check verifies the signatures.
+// ParseConventionDraft reads the text of Encode, also after a person has edited it. A missing or
+// unknown key is refused, and so is a fingerprint that does not fit its key. Check verifies the
+// signatures.
 func ParseConventionDraft(text []byte) (*ConventionDraft, error) {
 	t := conventionText{Overlap: missing, Terms: noTerms()}
 	if _, err := strict.Read(text, MaxDraft, &t); err != nil {
@@ -436,7 +446,8 @@ func ParseConventionDraft(text []byte) (*ConventionDraft, error) {
 	return d, c.Validate()
 }
 
-// tidy removes the marks that an editor leaves around texts. A signature covers the texts as they are, so only a draft without signatures is tidied.
+// tidy removes the marks that an editor leaves around texts. A signature covers the texts as they
+// are, so only a draft without signatures is tidied.
 func (t *conventionText) tidy() {
 	t.Name = strict.Bare(t.Name)
 	for _, list := range [][]string{t.Questions, t.Always} {

@@ -18,20 +18,27 @@ import (
 // MaxPage bounds the page file of a party, in bytes.
 const MaxPage = 256 << 10
 
-// Page is the next page of a party's directory as its keeper writes it: keys are names of public key files, and times without an offset are UTC.
+// Page is the next page of a party's directory as its keeper writes it: keys are names of public
+// key files, and times without an offset are UTC.
 type Page struct {
-	Party      string        `toml:"party"`
-	Number     uint64        `toml:"number"`
-	Generation uint64        `toml:"generation"` // of the log; default: 1
-	Closed     string        `toml:"closed"`     // last head of the log that this generation replaces, SIZE:ROOT with the root in hexadecimal; empty in generation 1
-	Issued     time.Time     `toml:"issued"`     // default: the time of the draft
-	UTCOffset  millis        `toml:"utc_offset"` // 2h, -5h30m; default: 0
-	Group      string        `toml:"group"`      // directory with the public files of the group's keys
-	Nodes      []string      `toml:"nodes"`      // public files of the nodes
-	Post       string        `toml:"post"`       // address for envelopes, in the place of nodes: the party keeps no log
-	Officers   []PageOfficer `toml:"officers"`
-	Confirmed  time.Time     `toml:"confirmed"` // last time at which every contact point was tried and found right
-	Prefixes   []string      `toml:"prefixes"`  // salted SHA-256 of network prefixes, in hexadecimal
+	Party      string `toml:"party"`
+	Number     uint64 `toml:"number"`
+	Generation uint64 `toml:"generation"` // of the log; default: 1
+	// last head of the log that this generation replaces, SIZE:ROOT with the root in hexadecimal;
+	// empty in generation 1
+	Closed    string    `toml:"closed"`
+	Issued    time.Time `toml:"issued"`     // default: the time of the draft
+	UTCOffset millis    `toml:"utc_offset"` // 2h, -5h30m; default: 0
+	// directory with the public files of the group's keys
+	Group string   `toml:"group"`
+	Nodes []string `toml:"nodes"` // public files of the nodes
+	// address for envelopes, in the place of nodes: the party keeps no log
+	Post     string        `toml:"post"`
+	Officers []PageOfficer `toml:"officers"`
+	// last time at which every contact point was tried and found right
+	Confirmed time.Time `toml:"confirmed"`
+	// salted SHA-256 of network prefixes, in hexadecimal
+	Prefixes []string `toml:"prefixes"`
 }
 
 // PageOfficer is the entry of one officer in the file from which a party's directory is made.
@@ -57,7 +64,8 @@ func ParseDuties(text string) (roles []string, seat hotline.Seats, err error) {
 // officerTerm is the default validity of an officer's key.
 const officerTerm = 5 * 365 * 24 * time.Hour
 
-// LoadPage reads a page file: strict TOML with the keys of Page. Paths in it are taken from the directory of the file.
+// LoadPage reads a page file: strict TOML with the keys of Page. Paths in it are taken from the
+// directory of the file.
 func LoadPage(path string) (*Page, error) {
 	text, err := ReadFile(path, MaxPage)
 	if err != nil {
@@ -107,8 +115,9 @@ func closedInto(d *hotline.Directory, text string) error {
 	return nil
 }
 
-// DraftDirectory returns the directory of a page, with the keys from the named public files, sorted and checked by every rule that one page can
-// break. now is the default time of issue and the default beginning of officers' validity.
+// DraftDirectory returns the directory of a page, with the keys from the named public files, sorted
+// and checked by every rule that one page can break. now is the default time of issue and the
+// default beginning of officers' validity.
 func DraftDirectory(p *Page, now hotline.Time) (*hotline.Directory, error) {
 	d := &hotline.Directory{Party: hotline.Party(p.Party), Number: p.Number, Generation: max(p.Generation, 1),
 		Issued: cmp.Or(timeOf(p.Issued), now), UTCOffset: int64(p.UTCOffset), Confirmed: timeOf(p.Confirmed)}
@@ -154,7 +163,8 @@ func DraftDirectory(p *Page, now hotline.Time) (*hotline.Directory, error) {
 // proofs holds the proofs of possession, by key.
 type proofs map[keys.Public][]byte
 
-// takeGroup puts the keys of the party's group into d. A party without a log keeps four of them for the day on which it opens one.
+// takeGroup puts the keys of the party's group into d. A party without a log keeps four of them for
+// the day on which it opens one.
 func (p proofs) takeGroup(d *hotline.Directory, dir string) error {
 	group, err := LoadGroup(dir)
 	if err != nil {
@@ -192,7 +202,8 @@ func proofsOf(d *hotline.Directory) proofs {
 	return p
 }
 
-// ListedIn returns the public key of the node or officer with this name in a directory, as its public file holds the key; nil: there is none.
+// ListedIn returns the public key of the node or officer with this name in a directory, as its
+// public file holds the key; nil: there is none.
 func ListedIn(d *hotline.Directory, name string) *PublicKey {
 	proved := proofsOf(d)
 	if n := d.Node(name); n != nil {
@@ -219,7 +230,8 @@ func (p proofs) read(place string, l keyLines) (keys.Public, error) {
 	return k, err
 }
 
-// SetValidity sets From and Until from texts for ParseTime. An empty text leaves the default of DraftDirectory.
+// SetValidity sets From and Until from texts for ParseTime. An empty text leaves the default of
+// DraftDirectory.
 func (o *PageOfficer) SetValidity(from, until string) error {
 	for _, end := range []struct {
 		text   string
@@ -269,8 +281,9 @@ func parseRoles(officer string, names []string) ([]hotline.Role, error) {
 	return list, nil
 }
 
-// Warning returns the fault of a directory that a party may sign all the same, with the next step; "": there is none. A stolen key of the only
-// liaison must be revoked at once, so a seat without a liaison is no reason to refuse (SPEC §6.15 rule 9).
+// Warning returns the fault of a directory that a party may sign all the same, with the next step;
+// "": there is none. A stolen key of the only liaison must be revoked at once, so a seat without a
+// liaison is no reason to refuse (SPEC §6.15 rule 9).
 func Warning(d *hotline.Directory) string {
 	seats := d.VacantSeats(d.Issued)
 	switch seats {
@@ -284,8 +297,10 @@ func Warning(d *hotline.Directory) string {
 		"To keep the seat, give it to a liaison before you sign", seats.InWords(), d.Number, d.Party)
 }
 
-// SignDirectory signs a directory with the party's root key, under the newest convention that names the party, and verifies the result as the party's
-// next page. It refuses an older number or generation, a key that another place uses, and another party's root key. documents stay unchanged.
+// SignDirectory signs a directory with the party's root key, under the newest convention that names
+// the party, and verifies the result as the party's next page. It refuses an older number or
+// generation, a key that another place uses, and another party's root key. documents stay
+// unchanged.
 func SignDirectory(d *hotline.Directory, documents *Documents, root keys.Signer) (*hotline.SignedDirectory, error) {
 	c := hotline.NewestNaming(d.Party, documents.Conventions)
 	if c == nil {
@@ -314,7 +329,8 @@ func SignDirectory(d *hotline.Directory, documents *Documents, root keys.Signer)
 	return check.Directory(d.Party), nil
 }
 
-// directoryText is the text form of a directory: the draft that goes to the machine with the root key.
+// directoryText is the text form of a directory: the draft that goes to the machine with the root
+// key.
 type directoryText struct {
 	Party      string        `toml:"party"`
 	Number     uint64        `toml:"number"`
@@ -364,12 +380,14 @@ const directoryHead = `# Draft of a directory. The keeper of the root key reads 
 
 `
 
-// EncodeDirectory returns a draft as TOML, with every key and its proof of possession. The same directory always gives the same text.
+// EncodeDirectory returns a draft as TOML, with every key and its proof of possession. The same
+// directory always gives the same text.
 func EncodeDirectory(d *hotline.Directory) ([]byte, error) {
 	return encodeDirectory(directoryHead, d, proofsOf(d))
 }
 
-// DirectoryContent returns the text of EncodeDirectory for readers: without the instructions at its head and without the proofs.
+// DirectoryContent returns the text of EncodeDirectory for readers: without the instructions at its
+// head and without the proofs.
 func DirectoryContent(d *hotline.Directory) ([]byte, error) { return encodeDirectory("", d, nil) }
 
 // InspectDirectory returns a signed directory without verification, for people to read.
@@ -454,7 +472,8 @@ func groupKeys(d *hotline.Directory) []PublicKey {
 	}
 }
 
-// ParseDirectoryDraft reads and checks the text of EncodeDirectory, also after a person has edited it.
+// ParseDirectoryDraft reads and checks the text of EncodeDirectory, also after a person has edited
+// it.
 func ParseDirectoryDraft(text []byte) (*hotline.Directory, error) {
 	var t directoryText
 	if _, err := strict.Read(text, MaxDraft, &t); err != nil {

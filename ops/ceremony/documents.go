@@ -20,26 +20,30 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// MaxDocumentFiles bounds the *.cbor files of one directory of documents: every party's DirectoryMemory newest directories are far
-// below it for any network that a person keeps by hand.
+// MaxDocumentFiles bounds the *.cbor files of one directory of documents: every party's
+// DirectoryMemory newest directories are far below it for any network that a person keeps by hand.
 const MaxDocumentFiles = 16384
 
 // DocumentExt is the ending of the name of every file that LoadDocuments reads.
 const DocumentExt = ".cbor"
 
-// Documents holds verified convention versions and directories. The zero value holds none and accepts any convention.
+// Documents holds verified convention versions and directories. The zero value holds none and
+// accepts any convention.
 type Documents struct {
 	Conventions []*hotline.SignedConvention                  // by version, from 1, without gaps
 	Directories map[hotline.Party][]*hotline.SignedDirectory // by number, rising
-	Refused     []error                                      // of OpenDocuments: files without a good document; each error begins with the path
+	// of OpenDocuments: files without a good document; each error begins with the path
+	Refused []error
 
 	pin    hotline.ID
 	unread *unread // of LoadKnown; nil: Directories holds all
 	keyof  map[keys.ID]hotline.KeyUse
-	last   map[hotline.Party]uint64 // convention version under which the newest directory of a party was signed
+	// convention version under which the newest directory of a party was signed
+	last map[hotline.Party]uint64
 }
 
-// LoadDocuments is OpenDocuments for a directory that must be whole: the first refused file is an error, and no document is returned.
+// LoadDocuments is OpenDocuments for a directory that must be whole: the first refused file is an
+// error, and no document is returned.
 func LoadDocuments(dir string, pin hotline.ID) (*Documents, error) {
 	d, err := OpenDocuments(dir, pin)
 	if err == nil && len(d.Refused) > 0 {
@@ -48,11 +52,13 @@ func LoadDocuments(dir string, pin hotline.ID) (*Documents, error) {
 	return d, err
 }
 
-// OpenDocuments reads every file *.cbor in dir (no hidden file, and no subdirectory), each one convention version or one directory, and verifies them
-// as a chain: conventions by version, then directories by party and number. The same document in two files counts once. A pin that is not zero is the
-// id that the convention must have.
+// OpenDocuments reads every file *.cbor in dir (no hidden file, and no subdirectory), each one
+// convention version or one directory, and verifies them as a chain: conventions by version, then
+// directories by party and number. The same document in two files counts once. A pin that is not
+// zero is the id that the convention must have.
 //
-// A damaged or false file keeps no other back: the documents name it in Refused. Without a convention, or without a pin between two, there is an error.
+// A damaged or false file keeps no other back: the documents name it in Refused. Without a
+// convention, or without a pin between two, there is an error.
 func OpenDocuments(dir string, pin hotline.ID) (*Documents, error) {
 	found, unread, err := readDocuments(dir)
 	if err != nil {
@@ -115,7 +121,8 @@ func documentPaths(dir string) (paths []string, err error) {
 	return paths, nil
 }
 
-// IsDocument reports whether a file with this name holds a document. Hidden files do not: some systems write one beside each file of a stick.
+// IsDocument reports whether a file with this name holds a document. Hidden files do not: some
+// systems write one beside each file of a stick.
 func IsDocument(name string) bool {
 	return strings.EqualFold(filepath.Ext(name), DocumentExt) && !strings.HasPrefix(name, ".")
 }
@@ -159,7 +166,8 @@ func ReadFile(path string, max int) ([]byte, error) {
 	return data, nil
 }
 
-// Pin makes Add refuse every convention but the one with this id. It is for Documents that are filled by Add.
+// Pin makes Add refuse every convention but the one with this id. It is for Documents that are
+// filled by Add.
 func (d *Documents) Pin(id hotline.ID) error {
 	if len(d.Conventions) > 0 && d.Conventions[0].ID != id {
 		return hotline.Refuse(hotline.CodeConvention, "the convention here is %s, not %s", d.Conventions[0].ID, id)
@@ -168,8 +176,8 @@ func (d *Documents) Pin(id hotline.ID) error {
 	return nil
 }
 
-// Add verifies one more document against the held ones and takes it: the next convention version, or the next directory of a party. A refusal changes
-// nothing.
+// Add verifies one more document against the held ones and takes it: the next convention version,
+// or the next directory of a party. A refusal changes nothing.
 func (d *Documents) Add(raw []byte) error {
 	st, err := hotline.Parse(raw)
 	if err != nil {
@@ -214,8 +222,8 @@ func (d *Documents) addConvention(st *hotline.Statement) error {
 	return nil
 }
 
-// parseDirectory verifies a directory under the convention version in its header: a directory stays good when an amendment changes
-// the root key that signed it.
+// parseDirectory verifies a directory under the convention version in its header: a directory stays
+// good when an amendment changes the root key that signed it.
 func (d *Documents) parseDirectory(st *hotline.Statement) (*hotline.SignedDirectory, error) {
 	if st.Header.Kind != hotline.KindDirectory {
 		return nil, hotline.Refuse(hotline.CodeDocument, "this is a %s, neither a convention nor a directory", st.Header.Kind)
@@ -227,8 +235,9 @@ func (d *Documents) parseDirectory(st *hotline.Statement) (*hotline.SignedDirect
 	return hotline.ParseDirectory(st.Raw, d.Conventions[version-1])
 }
 
-// addDirectory takes a directory that was signed under a version of the convention. Later directories of the party must name that version or a newer
-// one, so that a root key that was replaced cannot come back once its successor has signed.
+// addDirectory takes a directory that was signed under a version of the convention. Later
+// directories of the party must name that version or a newer one, so that a root key that was
+// replaced cannot come back once its successor has signed.
 func (d *Documents) addDirectory(next *hotline.SignedDirectory, version uint64) error {
 	p := next.Party
 	if before := d.Directory(p); before != nil {
@@ -276,7 +285,8 @@ func (d *Documents) clone() *Documents {
 	return &c
 }
 
-// LoadChain verifies documents by their paths: each a file, or a directory that LoadDocuments reads. Their order means nothing.
+// LoadChain verifies documents by their paths: each a file, or a directory that LoadDocuments
+// reads. Their order means nothing.
 func LoadChain(paths []string, pin hotline.ID) (*Documents, error) {
 	var found []documentFile
 	for _, path := range paths {
@@ -305,7 +315,8 @@ func LoadChain(paths []string, pin hotline.ID) (*Documents, error) {
 	return d, nil
 }
 
-// CompareDocuments returns the order in which a chain takes documents: conventions by version, then the directories of each party by number.
+// CompareDocuments returns the order in which a chain takes documents: conventions by version, then
+// the directories of each party by number.
 func CompareDocuments(a, b *hotline.Statement) int {
 	place := func(h *hotline.Header) (kind int, party hotline.Party, number uint64) {
 		if h.Kind == hotline.KindConvention {
@@ -318,8 +329,9 @@ func CompareDocuments(a, b *hotline.Statement) int {
 	return cmp.Or(cmp.Compare(kindA, kindB), cmp.Compare(partyA, partyB), cmp.Compare(numberA, numberB), bytes.Compare(a.Raw, b.Raw))
 }
 
-// verifyAll takes the files in the order that a chain needs, and names those that do not fit in Refused. It verifies the directories on all processors: a
-// large convention has thousands of signatures, and every command of an officer waits for them.
+// verifyAll takes the files in the order that a chain needs, and names those that do not fit in
+// Refused. It verifies the directories on all processors: a large convention has thousands of
+// signatures, and every command of an officer waits for them.
 func verifyAll(found []documentFile, pin hotline.ID) *Documents {
 	slices.SortFunc(found, func(a, b documentFile) int {
 		return cmp.Or(CompareDocuments(a.st, b.st), cmp.Compare(a.path, b.path))
@@ -431,7 +443,8 @@ func (d *Documents) Parties() []hotline.Party {
 	return slices.Sorted(maps.Keys(d.Directories))
 }
 
-// Raw returns every document in the order in which Add takes them: conventions by version, then directories by party and number.
+// Raw returns every document in the order in which Add takes them: conventions by version, then
+// directories by party and number.
 func (d *Documents) Raw() [][]byte {
 	var list [][]byte
 	for _, c := range d.Conventions {
@@ -451,7 +464,8 @@ func (d *Documents) AllDirectories() (list []*hotline.SignedDirectory) {
 	return list
 }
 
-// DocumentName is the file name under which a document is kept: convention-1.cbor, directory-XA-3.cbor.
+// DocumentName is the file name under which a document is kept: convention-1.cbor,
+// directory-XA-3.cbor.
 func DocumentName(raw []byte) (string, error) {
 	st, err := hotline.Parse(raw)
 	if err != nil {
@@ -467,7 +481,8 @@ func DocumentName(raw []byte) (string, error) {
 	}
 }
 
-// StoreDocument writes a signed document to a directory, under its DocumentName, and returns its path.
+// StoreDocument writes a signed document to a directory, under its DocumentName, and returns its
+// path.
 func StoreDocument(dir string, raw []byte) (string, error) {
 	name, err := DocumentName(raw)
 	if err != nil {
@@ -490,8 +505,8 @@ func (d *Documents) Store(dir string) error {
 	return nil
 }
 
-// WriteDocument writes a signed document to path, mode 0644, synced. A file with the same bytes may exist; another one is never replaced: the error
-// satisfies errors.Is(err, fs.ErrExist).
+// WriteDocument writes a signed document to path, mode 0644, synced. A file with the same bytes may
+// exist; another one is never replaced: the error satisfies errors.Is(err, fs.ErrExist).
 func WriteDocument(path string, raw []byte) error {
 	if old, err := ReadFile(path, hotline.MaxDocument); err == nil && bytes.Equal(old, raw) {
 		return nil

@@ -48,7 +48,8 @@ func (w *world) amend(change func(*hotline.Convention)) *hotline.SignedConventio
 	return hotlinetest.Amend(w.v1, &c, w.a, w.b)
 }
 
-// TestWhoIsToLeaveSignsPages: until a version without the party comes into force, the party can still revoke a key.
+// TestWhoIsToLeaveSignsPages: until a version without the party comes into force, the party can
+// still revoke a key.
 func TestWhoIsToLeaveSignsPages(t *testing.T) {
 	w := newWorld()
 	c := hotlinetest.NewParty("XC", "ceremony")
@@ -71,8 +72,8 @@ func TestWhoIsToLeaveSignsPages(t *testing.T) {
 	}
 }
 
-// TestLoadDocumentsVerifiesTheChain: file names do not matter, other files are ignored, a copy counts once, and the result has the order that a
-// ledger needs.
+// TestLoadDocumentsVerifiesTheChain: file names do not matter, other files are ignored, a copy
+// counts once, and the result has the order that a ledger needs.
 func TestLoadDocumentsVerifiesTheChain(t *testing.T) {
 	w := newWorld()
 	a1, a2, b1 := w.a.Directory(1), w.a.Directory(2), w.b.Directory(1)
@@ -100,7 +101,8 @@ func TestLoadDocumentsVerifiesTheChain(t *testing.T) {
 	}
 }
 
-// TestLoadDocumentsNamesTheBadFile: one bad file refuses the whole directory, with the file's name and the code of the broken rule.
+// TestLoadDocumentsNamesTheBadFile: one bad file refuses the whole directory, with the file's name
+// and the code of the broken rule.
 func TestLoadDocumentsNamesTheBadFile(t *testing.T) {
 	w := newWorld()
 	a1, b1 := w.a.Directory(1), w.b.Directory(1)
@@ -152,8 +154,9 @@ func TestLoadDocumentsNamesTheBadFile(t *testing.T) {
 	}
 }
 
-// Promise: files that other systems leave in a folder, and files that were cut off or changed on their way, keep no document back. Each file with the name of
-// a document is named with its fault. Two conventions need a pin.
+// Promise: files that other systems leave in a folder, and files that were cut off or changed on
+// their way, keep no document back. Each file with the name of a document is named with its fault.
+// Two conventions need a pin.
 func TestBadFilesKeepNoDocumentBack(t *testing.T) {
 	w, other := newWorld(), newWorld()
 	other.v1 = hotlinetest.Convention(hotlinetest.Terms("standard"), other.a, other.b)
@@ -197,8 +200,9 @@ func generation(d *hotline.Directory, n uint64) *hotline.Directory {
 	return d
 }
 
-// TestReplacedRootKeyDoesNotComeBack: a page signed by the old root key stays valid after an amendment replaces that key. After the new key has
-// signed a page, the old key can sign no later page.
+// TestReplacedRootKeyDoesNotComeBack: a page signed by the old root key stays valid after an
+// amendment replaces that key. After the new key has signed a page, the old key can sign no later
+// page.
 func TestReplacedRootKeyDoesNotComeBack(t *testing.T) {
 	w := newWorld()
 	a1, stale := w.a.Directory(1), w.a.SignDirectory(w.a.Page(3))
@@ -223,7 +227,8 @@ func TestReplacedRootKeyDoesNotComeBack(t *testing.T) {
 	}
 }
 
-// TestDocumentsAreNeverReplaced: the content decides a document's file name. A file may be written again with the same bytes, never with others.
+// TestDocumentsAreNeverReplaced: the content decides a document's file name. A file may be written
+// again with the same bytes, never with others.
 func TestDocumentsAreNeverReplaced(t *testing.T) {
 	w := newWorld()
 	name, err := DocumentName(w.a.Directory(7).Raw)

@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// IsDraft reports whether data is the text of a draft. A signed document is CBOR and begins with the tag of COSE_Sign.
+// IsDraft reports whether data is the text of a draft. A signed document is CBOR and begins with
+// the tag of COSE_Sign.
 func IsDraft(data []byte) bool { return !bytes.HasPrefix(data, []byte{0xd8, 0x62}) }
 
 // Values returns the text of a draft as values that print as JSON, under the same names.
@@ -24,5 +25,6 @@ func Values(text []byte) (map[string]any, error) {
 // WriteDraft writes the text of a new draft, mode 0644. It never replaces a file.
 func WriteDraft(path string, text []byte) error { return keys.Create(path, text, 0o644) }
 
-// ReplaceDraft replaces a draft by a version with one more signature. Readers, and a crash, find either the old or the new file whole.
+// ReplaceDraft replaces a draft by a version with one more signature. Readers, and a crash, find
+// either the old or the new file whole.
 func ReplaceDraft(path string, text []byte) error { return keys.Replace(path, text, 0o644) }

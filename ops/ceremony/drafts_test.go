@@ -48,7 +48,8 @@ func travel(t *testing.T, d *ConventionDraft) *ConventionDraft {
 	return again
 }
 
-// Promise: parties may sign in any order, with the same document as the result. Without the last signature there is no document.
+// Promise: parties may sign in any order, with the same document as the result. Without the last
+// signature there is no document.
 func TestPartiesSignInAnyOrder(t *testing.T) {
 	a, b, c := three()
 	var first []byte
@@ -147,8 +148,8 @@ func TestDeletedLineIsNoticed(t *testing.T) {
 	}
 }
 
-// Promise: an amendment needs the signatures of the asked parties with their old root keys, of each new party and of each new root key. Too few
-// signers and strangers are refused.
+// Promise: an amendment needs the signatures of the asked parties with their old root keys, of each
+// new party and of each new root key. Too few signers and strangers are refused.
 func TestAmendmentNamesItsSigners(t *testing.T) {
 	a, b, c := three()
 	v1 := hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b, c)
@@ -195,8 +196,8 @@ func TestAmendmentNamesItsSigners(t *testing.T) {
 	}
 }
 
-// Promise: an observer signs when it joins or its role changes, and has no vote. A party that becomes an observer signs once and loses its
-// reservations. The draft lists every observer.
+// Promise: an observer signs when it joins or its role changes, and has no vote. A party that
+// becomes an observer signs once and loses its reservations. The draft lists every observer.
 func TestObserversSignForThemselvesAlone(t *testing.T) {
 	a, b, c := three()
 	content := hotlinetest.Draft(hotlinetest.Terms("crisis"), a, b, c)
@@ -248,7 +249,8 @@ func TestObserversSignForThemselvesAlone(t *testing.T) {
 	}
 }
 
-// Promise: every duration can be set alone and scaled, never below a second, and a switched-off term stays off.
+// Promise: every duration can be set alone and scaled, never below a second, and a switched-off
+// term stays off.
 func TestTermsAreSetByName(t *testing.T) {
 	terms := hotlinetest.Terms("crisis")
 	for _, c := range clocks(&terms) {
@@ -300,7 +302,8 @@ func TestTermsAreSetByName(t *testing.T) {
 	}
 }
 
-// TestAmendmentLeavesTimeToTakeItUp: by default an amendment begins after hotline.AmendmentLead, and never before the version that it follows.
+// TestAmendmentLeavesTimeToTakeItUp: by default an amendment begins after hotline.AmendmentLead,
+// and never before the version that it follows.
 func TestAmendmentLeavesTimeToTakeItUp(t *testing.T) {
 	a, b, c := three()
 	v1 := hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b, c)
@@ -371,8 +374,8 @@ func TestProposalKeepsWhatItDoesNotName(t *testing.T) {
 	}
 }
 
-// Promise: a page file becomes a draft for the root key, and then a signed directory. Paths start at the file, and a time without an offset is UTC on
-// every machine.
+// Promise: a page file becomes a draft for the root key, and then a signed directory. Paths start
+// at the file, and a time without an offset is UTC on every machine.
 func TestPageBecomesTheDirectory(t *testing.T) {
 	zone := time.Local
 	time.Local = time.FixedZone("far away", 9*3600)
@@ -455,7 +458,8 @@ func TestPageBecomesTheDirectory(t *testing.T) {
 	}
 }
 
-// Promise: before a person signs a directory, a warning names each seat without a liaison in force. An observer needs none.
+// Promise: before a person signs a directory, a warning names each seat without a liaison in force.
+// An observer needs none.
 func TestVacantSeatIsToldBeforeTheSignature(t *testing.T) {
 	a, _, _ := three()
 	for want, seats := range map[string]map[string]hotline.Seats{
@@ -484,7 +488,8 @@ func TestVacantSeatIsToldBeforeTheSignature(t *testing.T) {
 	}
 }
 
-// FuzzDrafts: no text makes a reader panic, and an accepted text keeps its meaning when it is written again.
+// FuzzDrafts: no text makes a reader panic, and an accepted text keeps its meaning when it is
+// written again.
 func FuzzDrafts(f *testing.F) {
 	a, b, _ := three()
 	d, err := DraftConvention(*hotlinetest.Draft(hotlinetest.Terms("crisis"), a, b), nil, nil, hotlinetest.Epoch)
@@ -536,7 +541,8 @@ func FuzzDrafts(f *testing.F) {
 	})
 }
 
-// Promise: a state joins an open convention by a draft that it and the depositary sign, and the next amendment gives the state its vote.
+// Promise: a state joins an open convention by a draft that it and the depositary sign, and the
+// next amendment gives the state its vote.
 func TestAccessionNamesItsSigners(t *testing.T) {
 	a, b, _ := three()
 	d := hotlinetest.NewParty("XD", "d")

@@ -23,8 +23,9 @@ type Gathered struct {
 	Err       error              // begins with the path; nil: Statement is set
 }
 
-// GatherDocuments returns the documents at a path: a file, a directory, or a ZIP archive. In the last two it reads each file *.cbor, also in the directories
-// below, and passes over hidden ones. A file that fails keeps no other back.
+// GatherDocuments returns the documents at a path: a file, a directory, or a ZIP archive. In the
+// last two it reads each file *.cbor, also in the directories below, and passes over hidden ones. A
+// file that fails keeps no other back.
 func GatherDocuments(name string) ([]Gathered, error) {
 	info, err := os.Stat(name)
 	if err != nil {
@@ -77,7 +78,8 @@ func gather(root string, in fs.FS) (found []Gathered, err error) {
 
 // readIn reads a document of a directory or an archive.
 func readIn(in fs.FS, name string) (*hotline.Statement, error) {
-	if info, err := fs.Stat(in, name); err != nil { // before opening: a pipe would hold the reader up
+	if info, err := fs.Stat(in, name); err != nil {
+		// before opening: a pipe would hold the reader up
 		return nil, err
 	} else if !info.Mode().IsRegular() {
 		return nil, errors.New("not a regular file")

@@ -13,7 +13,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// knownSet is the content of a file of known documents: a set that OpenDocuments has accepted as a whole.
+// knownSet is the content of a file of known documents: a set that OpenDocuments has accepted as a
+// whole.
 type knownSet struct {
 	Build hotline.Build            `json:"build"` // another version may have stricter rules
 	Pin   string                   `json:"convention"`
@@ -32,10 +33,12 @@ func digestOf(raw []byte) string { return hotline.ID(sha256.Sum256(raw)).String(
 // maxKnown bounds a file of known documents in bytes.
 const maxKnown = 256 * MaxDocumentFiles
 
-// LoadKnown is OpenDocuments for a program that starts often. It notes the verified documents in the file at known. While the same documents are in dir,
-// later calls verify no signature of a convention and parse a directory only when it is asked for; the field Directories is then nil.
+// LoadKnown is OpenDocuments for a program that starts often. It notes the verified documents in
+// the file at known. While the same documents are in dir, later calls verify no signature of a
+// convention and parse a directory only when it is asked for; the field Directories is then nil.
 //
-// An attacker that can write the file can add documents. So the file belongs beside the settings with the pin, where the same is true.
+// An attacker that can write the file can add documents. So the file belongs beside the settings
+// with the pin, where the same is true.
 func LoadKnown(dir string, pin hotline.ID, known string) (*Documents, error) {
 	if d := recall(dir, pin, known); d != nil {
 		return d, nil
@@ -56,7 +59,8 @@ func LoadKnown(dir string, pin hotline.ID, known string) (*Documents, error) {
 		set.Files[digestOf(x.Raw)] = knownDocument{x.Party, x.Number, st.Header.ConventionVersion}
 	}
 	if text, err := json.Marshal(set); err == nil {
-		_ = keys.Replace(known, text, 0o600) // fails on a medium that takes no files: the next start verifies again
+		// fails on a medium that takes no files: the next start verifies again
+		_ = keys.Replace(known, text, 0o600)
 	}
 	return d, nil
 }
@@ -129,7 +133,8 @@ type unreadDirectory struct {
 	raw []byte
 }
 
-// of returns the directories of a party. A directory that cannot be parsed is damaged in memory, and is left out.
+// of returns the directories of a party. A directory that cannot be parsed is damaged in memory,
+// and is left out.
 func (u *unread) of(p hotline.Party, conventions []*hotline.SignedConvention) []*hotline.SignedDirectory {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -146,7 +151,8 @@ func (u *unread) of(p hotline.Party, conventions []*hotline.SignedConvention) []
 	return list
 }
 
-// verifyUnread replaces a known set by one that is verified in full, since a new document is judged against all others.
+// verifyUnread replaces a known set by one that is verified in full, since a new document is judged
+// against all others.
 func (d *Documents) verifyUnread() error {
 	if d.unread == nil {
 		return nil

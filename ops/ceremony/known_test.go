@@ -34,8 +34,8 @@ func writeFile(tb testing.TB, dir, name string, raw []byte) {
 	}
 }
 
-// BenchmarkLoadDocuments prints the time in which a command of an officer reads the documents of the largest convention: all verified, and known from an
-// earlier command.
+// BenchmarkLoadDocuments prints the time in which a command of an officer reads the documents of
+// the largest convention: all verified, and known from an earlier command.
 func BenchmarkLoadDocuments(b *testing.B) {
 	dir, parties := writeConvention(b, hotline.MaxParties)
 	pin := parties[0].Convention.ID
@@ -56,7 +56,8 @@ func BenchmarkLoadDocuments(b *testing.B) {
 	})
 }
 
-// Promise: a second start finds the same documents as a verification, and verifies every set that is not exactly the known one.
+// Promise: a second start finds the same documents as a verification, and verifies every set that
+// is not exactly the known one.
 func TestKnownDocuments(t *testing.T) {
 	dir, parties := writeConvention(t, 3)
 	pin, known := parties[0].Convention.ID, filepath.Join(t.TempDir(), "known")

@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// The names of files that the ceremony makes. The group's key files are named by their purpose: log.key, log.pub …
+// The names of files that the ceremony makes. The group's key files are named by their purpose:
+// log.key, log.pub …
 const (
 	RootKeyFile = "root" + KeyExt
 	TLSKeyFile  = "tls" + KeyExt
@@ -37,10 +38,11 @@ func keyPair(path string, public *PublicKey, private secret, passphrase []byte, 
 	return []newFile{{path, locked, 0o600}, {publicPath(path), text, 0o644}}, nil
 }
 
-// InitParty makes the keys of a party in dir: root.key, which belongs on an offline medium, and in dir/group the keys of the group (GroupPurposes),
-// each with its public file. All algorithms are those of suite 1: Ed25519, for witness-pq ML-DSA-44, for sealing MLKEM768-X25519. InitParty returns
-// the root's public key and the group's by purpose. Either all files are written or none; an existing one is an error that satisfies errors.Is(err,
-// fs.ErrExist).
+// InitParty makes the keys of a party in dir: root.key, which belongs on an offline medium, and in
+// dir/group the keys of the group (GroupPurposes), each with its public file. All algorithms are
+// those of suite 1: Ed25519, for witness-pq ML-DSA-44, for sealing MLKEM768-X25519. InitParty
+// returns the root's public key and the group's by purpose. Either all files are written or none;
+// an existing one is an error that satisfies errors.Is(err, fs.ErrExist).
 func InitParty(dir string, party hotline.Party, rootPass, groupPass []byte, cost keys.Cost) (root *PublicKey, group []*PublicKey, err error) {
 	if err := checkParty(string(party)); err != nil {
 		return nil, nil, err
@@ -97,7 +99,8 @@ func generate(purpose, name string) (*PublicKey, secret, error) {
 	return generateSigning(*public, alg)
 }
 
-// generateSigning makes a signing key for a place, and the proof that the party of that place holds it, if a directory asks for one.
+// generateSigning makes a signing key for a place, and the proof that the party of that place holds
+// it, if a directory asks for one.
 func generateSigning(public PublicKey, alg keys.Algorithm) (*PublicKey, *keys.Private, error) {
 	private, err := keys.Generate(alg)
 	if err != nil {
@@ -110,8 +113,8 @@ func generateSigning(public PublicKey, alg keys.Algorithm) (*PublicKey, *keys.Pr
 	return &public, private, err
 }
 
-// NewOfficer makes name.key and name.pub in dir. The public file goes to the keeper of the party's directory; the private one never leaves the
-// officer. alg is Ed25519 or ES256.
+// NewOfficer makes name.key and name.pub in dir. The public file goes to the keeper of the party's
+// directory; the private one never leaves the officer. alg is Ed25519 or ES256.
 func NewOfficer(dir, name string, alg keys.Algorithm, passphrase []byte, cost keys.Cost) (*PublicKey, error) {
 	if err := checkRoleName(name); err != nil {
 		return nil, err
@@ -130,9 +133,10 @@ func NewOfficer(dir, name string, alg keys.Algorithm, passphrase []byte, cost ke
 	return public, writeSet(files)
 }
 
-// NewNode makes the key directory of one node: a TLS key of its own, copies of the group's key files, and name.pub for the keeper of the party's
-// directory. passphrase must open the group's files; the TLS key gets the same, so one passphrase starts the node. addr is the IP:port under which
-// others reach the node.
+// NewNode makes the key directory of one node: a TLS key of its own, copies of the group's key
+// files, and name.pub for the keeper of the party's directory. passphrase must open the group's
+// files; the TLS key gets the same, so one passphrase starts the node. addr is the IP:port under
+// which others reach the node.
 func NewNode(dir, name, addr, group string, passphrase []byte, cost keys.Cost) (*PublicKey, error) {
 	if err := checkRoleName(name); err != nil {
 		return nil, err
@@ -163,7 +167,8 @@ func NewNode(dir, name, addr, group string, passphrase []byte, cost keys.Cost) (
 	return public, writeSet(files)
 }
 
-// groupFile returns a key file of the group as it is, after opening it: a node that cannot start is noticed here.
+// groupFile returns a key file of the group as it is, after opening it: a node that cannot start is
+// noticed here.
 func groupFile(group, purpose string, party hotline.Party, passphrase []byte) ([]byte, error) {
 	path := filepath.Join(group, purpose+KeyExt)
 	file, err := ReadFile(path, keys.MaxFile)
@@ -191,7 +196,8 @@ func groupFile(group, purpose string, party hotline.Party, passphrase []byte) ([
 	return file, nil
 }
 
-// LoadGroup reads the public files of a group's keys, by purpose, and checks that all are of one party.
+// LoadGroup reads the public files of a group's keys, by purpose, and checks that all are of one
+// party.
 func LoadGroup(dir string) (map[string]*PublicKey, error) {
 	group := map[string]*PublicKey{}
 	for _, purpose := range GroupPurposes {
@@ -219,7 +225,8 @@ func OfficerAlgorithm(name string) (keys.Algorithm, error) {
 	return alg, nil
 }
 
-// Relock writes the key of the file at path to a new file under another passphrase. The old file stays.
+// Relock writes the key of the file at path to a new file under another passphrase. The old file
+// stays.
 func Relock(path, to string, old, passphrase []byte, cost keys.Cost) error {
 	file, err := ReadFile(path, keys.MaxFile)
 	if err != nil {

@@ -21,7 +21,8 @@ var (
 	cheap     = keys.TestnetCost()
 )
 
-// party makes the keys of a party, one node and two officers, and returns the directory that holds them.
+// party makes the keys of a party, one node and two officers, and returns the directory that holds
+// them.
 func party(t *testing.T, code hotline.Party) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), string(code))
@@ -40,8 +41,8 @@ func party(t *testing.T, code hotline.Party) string {
 	return dir
 }
 
-// TestNodeOpensItsKeyDirectory: one passphrase opens every key file of a node. Each file has its purpose, the suite's algorithm and owner-only
-// access, and fits its public file.
+// TestNodeOpensItsKeyDirectory: one passphrase opens every key file of a node. Each file has its
+// purpose, the suite's algorithm and owner-only access, and fits its public file.
 func TestNodeOpensItsKeyDirectory(t *testing.T) {
 	dir := party(t, "XA")
 	group, err := LoadGroup(filepath.Join(dir, GroupDir))
@@ -81,7 +82,8 @@ func TestNodeOpensItsKeyDirectory(t *testing.T) {
 	}
 }
 
-// TestKeysAreNeverOverwritten: if any file of a set exists, that file stays unchanged and no other file of the set is written.
+// TestKeysAreNeverOverwritten: if any file of a set exists, that file stays unchanged and no other
+// file of the set is written.
 func TestKeysAreNeverOverwritten(t *testing.T) {
 	full := t.TempDir()
 	if _, _, err := InitParty(full, "XA", rootPass, groupPass, cheap); err != nil {
@@ -121,7 +123,8 @@ func TestKeysAreNeverOverwritten(t *testing.T) {
 	}
 }
 
-// TestNodeIsNotMadeOfWrongParts: NewNode refuses parts that could not start a node or belong to another party, and writes no file.
+// TestNodeIsNotMadeOfWrongParts: NewNode refuses parts that could not start a node or belong to
+// another party, and writes no file.
 func TestNodeIsNotMadeOfWrongParts(t *testing.T) {
 	a, b := party(t, "XA"), party(t, "XB")
 	mixed := filepath.Join(t.TempDir(), "group")
@@ -207,8 +210,8 @@ func TestAlteredPublicFileIsNoticed(t *testing.T) {
 	}
 }
 
-// Promise: the public file of every key in a directory proves that the party holds the key. A root key proves this under the convention, and a
-// sealing key cannot (SPEC §5.3 rules 3 and 10).
+// Promise: the public file of every key in a directory proves that the party holds the key. A root
+// key proves this under the convention, and a sealing key cannot (SPEC §5.3 rules 3 and 10).
 func TestPublicFilesProvePossession(t *testing.T) {
 	dir := party(t, "XA")
 	for path, purpose := range map[string]string{"root.pub": keys.PurposeRoot, "group/log.pub": keys.PurposeLog, "group/service.pub": keys.PurposeService,
@@ -233,7 +236,8 @@ func TestPublicFilesProvePossession(t *testing.T) {
 	}
 }
 
-// TestRelockKeepsTheKey: another passphrase opens the new file, the key and its purpose are the same, and the old file stays.
+// TestRelockKeepsTheKey: another passphrase opens the new file, the key and its purpose are the
+// same, and the old file stays.
 func TestRelockKeepsTheKey(t *testing.T) {
 	dir := party(t, "XA")
 	for _, path := range []string{RootKeyFile, "node/sealing.key"} {

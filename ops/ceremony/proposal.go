@@ -9,8 +9,9 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Proposal holds the values of a new version of a convention. Version 1 needs Name, Profile, Parties and ValidFrom; in an amendment every missing
-// value stays as in the version before. Begin sets a missing ValidFrom.
+// Proposal holds the values of a new version of a convention. Version 1 needs Name, Profile,
+// Parties and ValidFrom; in an amendment every missing value stays as in the version before. Begin
+// sets a missing ValidFrom.
 type Proposal struct {
 	Name      string
 	Profile   string // shipped terms; replaces all terms of the version before
@@ -23,10 +24,12 @@ type Proposal struct {
 	Technical   []hotline.Party // new members that give and take information alone
 	Reserve     []Reservation
 	Depositary  hotline.Party // "": that of the version before
-	// Accede names new members that join by their own signature and that of the depositary. Any other version confirms the members that acceded before.
-	Accede    []PartyRoot
-	Scale     *hotline.Share // every duration of the terms times this, at least 1 s; before Settings
-	Settings  []string       // for SetTerm
+	// Accede names new members that join by their own signature and that of the depositary. Any
+	// other version confirms the members that acceded before.
+	Accede []PartyRoot
+	// every duration of the terms times this, at least 1 s; before Settings
+	Scale     *hotline.Share
+	Settings  []string // for SetTerm
 	Amend     *hotline.Share
 	ValidFrom hotline.Time
 	Overlap   *int64 // ms
@@ -56,8 +59,8 @@ const (
 
 var defaultAmend = hotline.Share{Num: 2, Den: 3}
 
-// Begin sets the time from which the version is valid, if the proposal names none: version 1 begins now, an amendment
-// after hotline.AmendmentLead, and no sooner than the version before.
+// Begin sets the time from which the version is valid, if the proposal names none: version 1 begins
+// now, an amendment after hotline.AmendmentLead, and no sooner than the version before.
 func (p *Proposal) Begin(before *hotline.SignedConvention, now hotline.Time) {
 	switch {
 	case p.ValidFrom != 0:

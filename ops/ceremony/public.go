@@ -17,7 +17,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// MaxPublicFile bounds a public key file, in bytes. The largest real one, of an ML-DSA-44 key with its proof, is below 8 KiB.
+// MaxPublicFile bounds a public key file, in bytes. The largest real one, of an ML-DSA-44 key with
+// its proof, is below 8 KiB.
 const MaxPublicFile = 16 << 10
 
 // Endings of the names of key files. The public file of X.key is X.pub.
@@ -26,15 +27,19 @@ const (
 	PublicExt = ".pub"
 )
 
-// PublicKey is the content of a public key file: a public key with its place. Exactly one of Signing and Sealing is set. The file does not prove its
-// origin: two people compare the fingerprint.
+// PublicKey is the content of a public key file: a public key with its place. Exactly one of
+// Signing and Sealing is set. The file does not prove its origin: two people compare the
+// fingerprint.
 type PublicKey struct {
-	Purpose    string             // as in the private key file: root, officer, tls …
-	Name       string             // XA for keys of a party or its group, XA-L3 for an officer, XA-1 for a node
-	Address    string             // of a node: IP:port
-	Signing    keys.Public        // zero for a sealing key
-	Sealing    keys.SealingPublic // zero for all others
-	Possession []byte             // of a key that a directory lists with one (SPEC §5.3 rule 10); a root key proves it under the convention
+	Purpose string // as in the private key file: root, officer, tls …
+	// XA for keys of a party or its group, XA-L3 for an officer, XA-1 for a node
+	Name    string
+	Address string             // of a node: IP:port
+	Signing keys.Public        // zero for a sealing key
+	Sealing keys.SealingPublic // zero for all others
+	// of a key that a directory lists with one (SPEC §5.3 rule 10); a root key proves it under the
+	// convention
+	Possession []byte
 }
 
 // publicFile is the text form of a PublicKey.
@@ -66,8 +71,10 @@ func (k *PublicKey) Algorithm() string {
 	return k.Signing.Algorithm().String()
 }
 
-// Encode returns the text of the public key file: TOML with purpose, name, algorithm, fingerprint and key (SPEC §5). A node also has its address.
-// Every key except root and sealing also has possession, its own signature of SPEC §5.3 rule 10. Key and signature are in lower-case hexadecimal.
+// Encode returns the text of the public key file: TOML with purpose, name, algorithm, fingerprint
+// and key (SPEC §5). A node also has its address. Every key except root and sealing also has
+// possession, its own signature of SPEC §5.3 rule 10. Key and signature are in lower-case
+// hexadecimal.
 func (k *PublicKey) Encode() ([]byte, error) {
 	f := publicFile{Purpose: k.Purpose, Name: k.Name, Address: k.Address, Algorithm: k.Algorithm(), Fingerprint: k.Fingerprint(),
 		Possession: hex.EncodeToString(k.Possession)}
@@ -94,7 +101,8 @@ func (k *PublicKey) hexKey() (string, error) {
 	return string(text), nil
 }
 
-// parseHexKey returns the signing key of a draft's line, and an error if the fingerprint does not fit. Spaces in the fingerprint are ignored.
+// parseHexKey returns the signing key of a draft's line, and an error if the fingerprint does not
+// fit. Spaces in the fingerprint are ignored.
 func parseHexKey(place, text, fingerprint string) (keys.Public, error) {
 	var key keys.Public
 	if err := key.UnmarshalText([]byte(text)); err != nil {
@@ -106,8 +114,8 @@ func parseHexKey(place, text, fingerprint string) (keys.Public, error) {
 	return key, nil
 }
 
-// ParsePublicKey reads the output of Encode. Algorithm, fingerprint and proof of possession must fit the key, the name the purpose, and a node has an
-// address. A refusal wraps keys.ErrKey.
+// ParsePublicKey reads the output of Encode. Algorithm, fingerprint and proof of possession must
+// fit the key, the name the purpose, and a node has an address. A refusal wraps keys.ErrKey.
 func ParsePublicKey(text []byte) (*PublicKey, error) {
 	var f publicFile
 	if _, err := strict.Read(text, MaxPublicFile, &f); err != nil {
@@ -188,7 +196,8 @@ func checkParty(name string) error {
 	return nil
 }
 
-// checkRoleName returns an error unless name is a valid name of an officer or node (SPEC §5.3 rule 2).
+// checkRoleName returns an error unless name is a valid name of an officer or node (SPEC §5.3 rule
+// 2).
 func checkRoleName(name string) error {
 	party, rest, ok := strings.Cut(name, "-")
 	good := ok && hotline.Party(party).Valid() && rest != "" && len(name) <= hotline.MaxRoleName &&
@@ -212,7 +221,8 @@ func partyOf(name string) hotline.Party {
 	return hotline.Party(party)
 }
 
-// LoadPublicKey reads a public key file that was made for purpose. A file for another purpose is refused with keys.ErrPurpose.
+// LoadPublicKey reads a public key file that was made for purpose. A file for another purpose is
+// refused with keys.ErrPurpose.
 func LoadPublicKey(path, purpose string) (*PublicKey, error) {
 	text, err := ReadFile(path, MaxPublicFile)
 	if err != nil {
@@ -228,8 +238,8 @@ func LoadPublicKey(path, purpose string) (*PublicKey, error) {
 	return k, nil
 }
 
-// InspectKey returns the claims of a public or private key file. Of a private one it reads only the open part: no passphrase is needed, nothing is
-// proved, and the file bears no name.
+// InspectKey returns the claims of a public or private key file. Of a private one it reads only the
+// open part: no passphrase is needed, nothing is proved, and the file bears no name.
 func InspectKey(path string) (k *PublicKey, private bool, err error) {
 	data, err := ReadFile(path, max(MaxPublicFile, keys.MaxFile))
 	if err != nil {
@@ -264,7 +274,8 @@ type newFile struct {
 	mode os.FileMode
 }
 
-// writeSet writes new files, and makes their directories. On the first error, such as an existing file, it removes the written ones.
+// writeSet writes new files, and makes their directories. On the first error, such as an existing
+// file, it removes the written ones.
 func writeSet(files []newFile) error {
 	for _, f := range files {
 		if _, err := os.Lstat(f.path); err == nil {

@@ -14,7 +14,8 @@ import (
 // millis is a duration in milliseconds with the text form 1h30m0s.
 type millis int64
 
-// missing is the value of a duration before a text is read. No rule accepts it, so a deleted line is refused.
+// missing is the value of a duration before a text is read. No rule accepts it, so a deleted line
+// is refused.
 const missing millis = -1
 
 // MarshalText returns the text form that UnmarshalText reads.
@@ -121,7 +122,8 @@ type clock struct {
 
 func clocks(t *hotline.Terms) []clock { return pair(new(termsText), t) }
 
-// pair returns every term of time in both forms, in the order of the draft. Both forms give a field the same name.
+// pair returns every term of time in both forms, in the order of the draft. Both forms give a field
+// the same name.
 func pair(text *termsText, t *hotline.Terms) (list []clock) {
 	drafted, terms := reflect.ValueOf(text).Elem(), reflect.ValueOf(t).Elem()
 	for field, value := range drafted.Fields() {
@@ -137,8 +139,8 @@ func pair(text *termsText, t *hotline.Terms) (list []clock) {
 	return list
 }
 
-// ScaleTerms multiplies every duration by num/den, for drills and demonstrations. The shortest result is one second, and a term that is off stays
-// off. num and den are 1 to 1,000,000.
+// ScaleTerms multiplies every duration by num/den, for drills and demonstrations. The shortest
+// result is one second, and a term that is off stays off. num and den are 1 to 1,000,000.
 func ScaleTerms(t *hotline.Terms, num, den int64) error {
 	const most = 1_000_000
 	if num < 1 || den < 1 || num > most || den > most {
@@ -154,8 +156,9 @@ func ScaleTerms(t *hotline.Terms, num, den int64) error {
 	return t.Validate()
 }
 
-// SetTerm changes one term by its name in the draft: "acknowledge.FLASH=20s", "acknowledge=1h" for all four precedences, "line_test=0s",
-// "automatic_alert=false". DraftConvention checks the bounds with Terms.Validate.
+// SetTerm changes one term by its name in the draft: "acknowledge.FLASH=20s", "acknowledge=1h" for
+// all four precedences, "line_test=0s", "automatic_alert=false". DraftConvention checks the bounds
+// with Terms.Validate.
 func SetTerm(t *hotline.Terms, setting string) error {
 	name, value, ok := strings.Cut(setting, "=")
 	if !ok {

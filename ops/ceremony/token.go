@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// OpenKey opens a signing key of an officer or a root key: a key file that was made for purpose, or the key that an address of package token names.
-// passphrase is the PIN of a token.
+// OpenKey opens a signing key of an officer or a root key: a key file that was made for purpose, or
+// the key that an address of package token names. passphrase is the PIN of a token.
 func OpenKey(place, purpose string, passphrase []byte) (keys.Signer, error) {
 	if token.IsAddress(place) {
 		a, err := token.ParseAddress(place)
@@ -75,7 +75,8 @@ func ShowOfficer(dir, name string, key keys.Signer) (*PublicKey, error) {
 	return public, writeSet([]newFile{{filepath.Join(dir, name+PublicExt), text, 0o644}})
 }
 
-// InitGroup is InitParty for a root key in a token: it writes root.pub and the keys of the group, and no root.key.
+// InitGroup is InitParty for a root key in a token: it writes root.pub and the keys of the group,
+// and no root.key.
 func InitGroup(dir string, party hotline.Party, root keys.Public, groupPass []byte, cost keys.Cost) (*PublicKey, []*PublicKey, error) {
 	if err := checkParty(string(party)); err != nil {
 		return nil, nil, err

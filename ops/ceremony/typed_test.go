@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Promise: parties that read the same text sign the same content. The hash of a draft depends neither on the machine's time zone nor on the editor
-// that saved the draft.
+// Promise: parties that read the same text sign the same content. The hash of a draft depends
+// neither on the machine's time zone nor on the editor that saved the draft.
 func TestSameWordsAreTheSameContent(t *testing.T) {
 	a, b, _ := three()
 	d := draft(t, a, b)
@@ -49,7 +49,8 @@ func lineOf(text, key string) string {
 	return key + rest
 }
 
-// Promise: a term without a unit is refused with its line, with or without quotes. Otherwise seconds might be taken for milliseconds.
+// Promise: a term without a unit is refused with its line, with or without quotes. Otherwise
+// seconds might be taken for milliseconds.
 func TestTermWithoutUnitIsRefusedWithItsLine(t *testing.T) {
 	a, b, _ := three()
 	text, err := draft(t, a, b).Encode()

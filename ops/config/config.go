@@ -1,8 +1,9 @@
-// Package config reads the configuration of hotlined, one TOML file. All faults are reported at once, each with its key, the broken rule and the
-// right form; an unknown key comes with the most similar known key.
+// Package config reads the configuration of hotlined, one TOML file. All faults are reported at
+// once, each with its key, the broken rule and the right form; an unknown key comes with the most
+// similar known key.
 //
-// Start with Config, which holds all keys, and with Load, which reads a file. rules in validate.go holds the condition of each key.
-// ops/deploy/hotlined.example.toml explains each key.
+// Start with Config, which holds all keys, and with Load, which reads a file. rules in validate.go
+// holds the condition of each key. ops/deploy/hotlined.example.toml explains each key.
 package config
 
 import (
@@ -79,8 +80,8 @@ type Record struct {
 	Listen string `toml:"listen"`
 }
 
-// Envelopes holds the directory through which a gateway exchanges envelopes with other parties (empty means off), and whether the node passes on those
-// between others.
+// Envelopes holds the directory through which a gateway exchanges envelopes with other parties
+// (empty means off), and whether the node passes on those between others.
 type Envelopes struct {
 	Dir     string   `toml:"dir"`
 	Mail    string   `toml:"mail"`
@@ -97,7 +98,8 @@ type Log struct {
 	Format string `toml:"format"`
 }
 
-// Page is one channel that wakes people. The tag kinds lists the kinds of channel that have the key.
+// Page is one channel that wakes people. The tag kinds lists the kinds of channel that have the
+// key.
 type Page struct {
 	Name     string   `toml:"name" kinds:"*"`
 	Kind     string   `toml:"kind" kinds:"*"`
@@ -128,7 +130,8 @@ func (d *Duration) UnmarshalText(text []byte) error {
 // MarshalText returns the text form that UnmarshalText reads.
 func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// Default returns the configuration before a file is read. A node without a group needs only party, node, documents and keys.dir in its file.
+// Default returns the configuration before a file is read. A node without a group needs only party,
+// node, documents and keys.dir in its file.
 func Default() *Config {
 	return &Config{
 		Data:      "/var/lib/hotline",
@@ -143,11 +146,12 @@ func Default() *Config {
 	}
 }
 
-// Example returns the commented example file. Its keys without a default hold example values, so the file is valid as it stands.
+// Example returns the commented example file. Its keys without a default hold example values, so
+// the file is valid as it stands.
 func Example() ([]byte, error) { return slices.Clone(deploy.Config), nil }
 
-// Load returns the configuration in the file at path, checked and with defaults. Relative paths in the file start at the file's directory. After an
-// error the node must not start.
+// Load returns the configuration in the file at path, checked and with defaults. Relative paths in
+// the file start at the file's directory. After an error the node must not start.
 func Load(path string) (*Config, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -173,7 +177,8 @@ func Load(path string) (*Config, error) {
 	return c, nil
 }
 
-// Parse returns the configuration in a text, checked and with defaults. Relative paths stay relative.
+// Parse returns the configuration in a text, checked and with defaults. Relative paths stay
+// relative.
 func Parse(data []byte) (*Config, error) {
 	c := Default()
 	if _, err := strict.ReadWith(data, maxSize, c, suggest); err != nil {
@@ -203,7 +208,8 @@ func (c *Config) resolve(base string) {
 	for i := range c.Sensors {
 		c.Sensors[i].File = strict.Path(base, c.Sensors[i].File)
 	}
-	for _, p := range []*string{&c.Territory.Countries, &c.Territory.Parties, &c.Envelopes.Dir, &c.Envelopes.Maildir} { // each may be off
+	for _, p := range []*string{&c.Territory.Countries, &c.Territory.Parties, &c.Envelopes.Dir, &c.Envelopes.Maildir} {
+		// each may be off
 		if *p != "" {
 			*p = strict.Path(base, *p)
 		}

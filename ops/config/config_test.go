@@ -16,7 +16,8 @@ import (
 
 const smallest = "party = \"XA\"\nnode = \"XA-1\"\ndocuments = \"documents\"\n[keys]\ndir = \"keys\"\n"
 
-// TestExampleFileMeansTheDefaults: a commented key shows its default. The file gives the same configuration with and without its comment signs.
+// TestExampleFileMeansTheDefaults: a commented key shows its default. The file gives the same
+// configuration with and without its comment signs.
 func TestExampleFileMeansTheDefaults(t *testing.T) {
 	example, err := Example()
 	if err != nil {
@@ -35,7 +36,8 @@ func TestExampleFileMeansTheDefaults(t *testing.T) {
 	}
 }
 
-// TestExampleFileExplainsEveryKey: the example file holds and explains each key, so an operator needs no other text. Its lines fit 100 columns.
+// TestExampleFileExplainsEveryKey: the example file holds and explains each key, so an operator
+// needs no other text. Its lines fit 100 columns.
 func TestExampleFileExplainsEveryKey(t *testing.T) {
 	example, err := Example()
 	if err != nil {
@@ -59,7 +61,8 @@ func TestExampleFileExplainsEveryKey(t *testing.T) {
 	}
 }
 
-// holds reports whether a decoded TOML value has a key at path. In a list of tables one of them suffices.
+// holds reports whether a decoded TOML value has a key at path. In a list of tables one of them
+// suffices.
 func holds(value any, path []string) bool {
 	if len(path) == 0 {
 		return true
@@ -72,7 +75,8 @@ func holds(value any, path []string) bool {
 	return ok && holds(inner, path[1:])
 }
 
-// TestSmallestFileWorks: four keys are enough for a party with one node, and relative paths start at the file's directory.
+// TestSmallestFileWorks: four keys are enough for a party with one node, and relative paths start
+// at the file's directory.
 func TestSmallestFileWorks(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "hotlined.toml")
@@ -92,7 +96,8 @@ func TestSmallestFileWorks(t *testing.T) {
 	}
 }
 
-// TestUnknownKeysAreErrors: a misspelt key is refused; otherwise its default would silently stay in force.
+// TestUnknownKeysAreErrors: a misspelt key is refused; otherwise its default would silently stay in
+// force.
 func TestUnknownKeysAreErrors(t *testing.T) {
 	cases := map[string]string{
 		"lisen = \"[::]:1\"\n":            `line 1: unknown key "lisen": did you mean "listen"?`,
@@ -114,7 +119,8 @@ func TestUnknownKeysAreErrors(t *testing.T) {
 	}
 }
 
-// TestEveryRuleHasItsMessage: each rule can be broken, and its message gives the key and the right form.
+// TestEveryRuleHasItsMessage: each rule can be broken, and its message gives the key and the right
+// form.
 func TestEveryRuleHasItsMessage(t *testing.T) {
 	cases := []struct {
 		spoil func(*Config)
@@ -131,7 +137,8 @@ func TestEveryRuleHasItsMessage(t *testing.T) {
 		{func(c *Config) { c.Listen = "[::ffff:127.0.0.1]:9" }, "IPv6 clothes"},
 		{func(c *Config) { c.Documents = "" }, "documents: missing"},
 		{func(c *Config) { c.Convention = "12ab" }, "convention: \"12ab\" is not the id of a convention"},
-		{func(c *Config) { c.Convention = strings.Repeat("0", 64) }, "is not the id of a convention"}, // zeros would pin no convention
+		// zeros would pin no convention
+		{func(c *Config) { c.Convention = strings.Repeat("0", 64) }, "is not the id of a convention"},
 		{func(c *Config) { c.Keys.Dir = "" }, "keys.dir: missing"},
 		{func(c *Config) { c.Keys.Dir = "pkcs11:token=XA;object=log?module-path=/x" }, "keys.dir: the keys of a group lie in files"},
 		{func(c *Config) { c.Keys.Passphrase = "" }, "keys.passphrase: is no source of a passphrase"},

@@ -39,7 +39,8 @@ func checkPages(c *Config) string {
 	return checkTables("channel", MaxPages, c.Pages, func(p *Page) (name, fault string) { return p.Name, p.check() })
 }
 
-// checkTables returns the first fault in the tables of one sort, "" for none. Each table has its own name.
+// checkTables returns the first fault in the tables of one sort, "" for none. Each table has its
+// own name.
 func checkTables[T any](sort string, most int, list []T, check func(*T) (name, fault string)) string {
 	if len(list) > most {
 		return fmt.Sprintf("%d %ss: configure at most %d", len(list), sort, most)
@@ -72,7 +73,8 @@ func (p *Page) check() string {
 	}
 	for _, source := range []struct{ key, value string }{{"password", p.Password}, {"secret", p.Secret}} {
 		if source.value != "" && !isSecretSource(source.value) {
-			return source.key + ": is no source of a secret: write file:PATH or credential:NAME" // the value may be the secret itself and must not be shown
+			// the value may be the secret itself and must not be shown
+			return source.key + ": is no source of a secret: write file:PATH or credential:NAME"
 		}
 	}
 	if (p.User == "") != (p.Password == "") {
@@ -132,8 +134,8 @@ func (p *Page) checkMail() string {
 	return p.checkServer("starttls", "tls", "none")
 }
 
-// MailAddress returns a mail address in the form that every mail server accepts: the domain in ASCII (RFC 5891). The part before the @ has no ASCII
-// form, so other letters there are an error.
+// MailAddress returns a mail address in the form that every mail server accepts: the domain in
+// ASCII (RFC 5891). The part before the @ has no ASCII form, so other letters there are an error.
 func MailAddress(a string) (string, error) {
 	at := strings.LastIndexByte(a, '@')
 	if at < 0 {

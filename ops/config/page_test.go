@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/ops/ladder"
 )
 
-// TestExamplePagesWork: without its comment signs, the example file has one valid channel of each kind.
+// TestExamplePagesWork: without its comment signs, the example file has one valid channel of each
+// kind.
 func TestExamplePagesWork(t *testing.T) {
 	example, err := Example()
 	if err != nil {
@@ -32,8 +33,8 @@ func TestExamplePagesWork(t *testing.T) {
 	}
 }
 
-// TestPageRulesHaveTheirMessages: each rule of a channel can be broken, and its message gives the key and the right form. Otherwise a fault would
-// show only at the first page.
+// TestPageRulesHaveTheirMessages: each rule of a channel can be broken, and its message gives the
+// key and the right form. Otherwise a fault would show only at the first page.
 func TestPageRulesHaveTheirMessages(t *testing.T) {
 	smtp := Page{Name: "mail", Kind: "smtp", Server: "mail.example.org:587", TLS: "starttls", From: "a@example.org", To: []string{"b@example.org"}}
 	hook := Page{Name: "hook", Kind: "webhook", URL: "https://page.example.org/x", Secret: "credential:hook"}
@@ -100,8 +101,8 @@ func TestPagePathsStartAtTheFile(t *testing.T) {
 	}
 }
 
-// TestSecretInThePlaceOfItsSourceIsNotTold: if an operator writes a secret where its source belongs, the error does not show the secret, because
-// errors go into the machine's log.
+// TestSecretInThePlaceOfItsSourceIsNotTold: if an operator writes a secret where its source
+// belongs, the error does not show the secret, because errors go into the machine's log.
 func TestSecretInThePlaceOfItsSourceIsNotTold(t *testing.T) {
 	const word = "tr0ub4dor"
 	smtp := Page{Name: "mail", Kind: "smtp", Server: "mail.example.org:587", TLS: "starttls", From: "a@example.org", To: []string{"b@example.org"}, User: "u"}

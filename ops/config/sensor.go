@@ -10,7 +10,8 @@ import (
 // MaxSensors bounds the sensors of one node.
 const MaxSensors = 16
 
-// Territory holds the networks and the country table that place an address inside or outside the party.
+// Territory holds the networks and the country table that place an address inside or outside the
+// party.
 type Territory struct {
 	Prefixes  []string `toml:"prefixes"`
 	Countries string   `toml:"countries"`
@@ -35,7 +36,8 @@ type Sensor struct {
 	PartyThreshold int      `toml:"party_threshold"`
 }
 
-// Options returns the options of the sensor's reader, without the table of countries and the networks of parties. The error names the key.
+// Options returns the options of the sensor's reader, without the table of countries and the
+// networks of parties. The error names the key.
 func (s *Sensor) Options() (sensor.Options, error) {
 	o := sensor.Options{Sensor: s.Name, Window: s.Window.Duration, Threshold: s.Threshold, Merge: s.Merge, Signatures: s.Signatures,
 		Ignore: s.Ignore, Lists: s.Lists, Attacks: s.Attacks, PartyThreshold: s.PartyThreshold, MaxHits: sensor.MaxOpenHits}

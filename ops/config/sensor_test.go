@@ -40,8 +40,8 @@ func TestExampleSensorWorks(t *testing.T) {
 	}
 }
 
-// TestSensorRulesHaveTheirMessages: each rule of a sensor can be broken, and its message gives the key and the right form. Otherwise a fault would
-// show only at the first hit.
+// TestSensorRulesHaveTheirMessages: each rule of a sensor can be broken, and its message gives the
+// key and the right form. Otherwise a fault would show only at the first hit.
 func TestSensorRulesHaveTheirMessages(t *testing.T) {
 	good := Sensor{Name: "border-1", Kind: "suricata", File: "eve.json"}
 	for want, spoil := range map[string]func(*Sensor){

@@ -23,7 +23,8 @@ func knownKeys(path string, table reflect.Type) []string {
 	return keys
 }
 
-// suggest returns the advice for an unknown key: the same key of another table, or a key with a similar spelling.
+// suggest returns the advice for an unknown key: the same key of another table, or a key with a
+// similar spelling.
 func suggest(unknown string) string {
 	best, least := "", len(unknown)/3+1
 	last := unknown[strings.LastIndexByte(unknown, '.')+1:]
@@ -44,7 +45,8 @@ func suggest(unknown string) string {
 	return fmt.Sprintf("did you mean %q?", best)
 }
 
-// distance returns the number of letters to insert, remove or replace to turn a into b (Levenshtein).
+// distance returns the number of letters to insert, remove or replace to turn a into b
+// (Levenshtein).
 func distance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {

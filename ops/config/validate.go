@@ -28,7 +28,8 @@ const (
 	MaxEnvelopePause = 30 * 24 * time.Hour
 )
 
-// rule is one condition on one key. Its check returns "" if the condition holds, otherwise the fault and the right form.
+// rule is one condition on one key. Its check returns "" if the condition holds, otherwise the
+// fault and the right form.
 type rule struct {
 	key   string
 	check func(c *Config) string
@@ -52,7 +53,8 @@ var rules = []rule{
 		if c.Convention == "" {
 			return ""
 		}
-		if b, err := hex.DecodeString(c.Convention); err != nil || len(b) != 32 || hotline.ID(b).IsZero() { // zeros would pin no convention
+		if b, err := hex.DecodeString(c.Convention); err != nil || len(b) != 32 || hotline.ID(b).IsZero() {
+			// zeros would pin no convention
 			return fmt.Sprintf("%q is not the id of a convention: write its 64 hexadecimal digits", c.Convention)
 		}
 		return ""
@@ -168,7 +170,8 @@ func checkPassphrase(c *Config) string {
 	case kind == "credential" && rest != "" && !strings.ContainsAny(rest, `/\`) && rest != "." && rest != "..":
 		return ""
 	}
-	return "is no source of a passphrase: write prompt, file:PATH or credential:NAME" // the value may be the passphrase itself and must not be shown
+	// the value may be the passphrase itself and must not be shown
+	return "is no source of a passphrase: write prompt, file:PATH or credential:NAME"
 }
 
 func checkMetrics(c *Config) string {
@@ -208,7 +211,8 @@ func between[T int | uint64 | time.Duration](value, low, high T) string {
 	return ""
 }
 
-// Pin returns the id of the convention that the node's documents must have, zero if the configuration names none.
+// Pin returns the id of the convention that the node's documents must have, zero if the
+// configuration names none.
 func (c *Config) Pin() (id hotline.ID) {
 	b, err := hex.DecodeString(c.Convention)
 	if err == nil && len(b) == len(id) {

@@ -28,7 +28,8 @@ func (a *alarm) Flash() bool {
 	return a.Duty.Status == hotline.Actual && a.Duty.Precedence == hotline.Flash
 }
 
-// urgent returns the most urgent statement of all instruments, or nil. Those that a seat of other officers owes come last, as on the board.
+// urgent returns the most urgent statement of all instruments, or nil. Those that a seat of other
+// officers owes come last, as on the board.
 func (c *Console) urgent(b *codebook.Book) *alarm {
 	var first *received
 	var of *instrument

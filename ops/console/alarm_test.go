@@ -17,9 +17,10 @@ func (b *bed) alert() *hotline.Statement {
 	return b.XB.FlashAlert(at, b.XB.Detection(at), []hotline.Party{"XA"})
 }
 
-// TestAlarmToReceipt: an officer reads the alarm, sees exactly what a signature covers, signs with one confirmation, and gets the receipt. The sheet bears
-// the status and the first words of the alert, since an exercise may wait beside it. Then the alarm is over, every console names the officer, and a second
-// acknowledgement is refused before a signature.
+// TestAlarmToReceipt: an officer reads the alarm, sees exactly what a signature covers, signs with
+// one confirmation, and gets the receipt. The sheet bears the status and the first words of the
+// alert, since an exercise may wait beside it. Then the alarm is over, every console names the
+// officer, and a second acknowledgement is refused before a signature.
 func TestAlarmToReceipt(t *testing.T) {
 	b := newBed(t, "L1")
 	alert := b.alert()
@@ -48,7 +49,8 @@ func TestOperatorGetsNoButtonToAcknowledge(t *testing.T) {
 	}
 }
 
-// TestPageToThisOfficerRings: the console of an operator rings when the group wakes that officer for a duty, and is quiet when another one is woken.
+// TestPageToThisOfficerRings: the console of an operator rings when the group wakes that officer
+// for a duty, and is quiet when another one is woken.
 func TestPageToThisOfficerRings(t *testing.T) {
 	b := newBed(t, "O1")
 	at := hotline.Time(b.Now().UnixMilli())
@@ -66,7 +68,8 @@ func TestPageToThisOfficerRings(t *testing.T) {
 	b.Browser.Get("/board").Has(`data-ring=""`)
 }
 
-// Promise: a group that tells the desk no alarm wakes the officer as an alarm does, and the desk says the cause and the next move.
+// Promise: a group that tells the desk no alarm wakes the officer as an alarm does, and the desk
+// says the cause and the next move.
 func TestLostGroupRings(t *testing.T) {
 	b := newBed(t, "L1")
 	b.Until("/board", "Nothing is owed")
@@ -93,7 +96,8 @@ func TestOldAnswersLeaveRoomForTheAlarm(t *testing.T) {
 	}
 }
 
-// Promise: a machine with a wrong clock shows the times of the group, and says so: the officer reads the right time until the deadline.
+// Promise: a machine with a wrong clock shows the times of the group, and says so: the officer
+// reads the right time until the deadline.
 func TestWrongClockMisleadsNobody(t *testing.T) {
 	b := newBed(t, "L1")
 	clock := hotline.Time(b.Now().UnixMilli())

@@ -29,7 +29,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// bed is a console of XA over a group in memory, with a browser that has come in through the entry file. XB is another party.
+// bed is a console of XA over a group in memory, with a browser that has come in through the entry
+// file. XB is another party.
 type bed struct {
 	testing.TB
 	XA, XB  *hotlinetest.Party
@@ -149,7 +150,8 @@ func (b *bed) session(group *memory, post string, documents ...[]byte) *officer.
 	return s
 }
 
-// memory is the group of a party in memory: the statements that it holds, and the watches that hear of new ones.
+// memory is the group of a party in memory: the statements that it holds, and the watches that hear
+// of new ones.
 type memory struct {
 	party *hotlinetest.Party
 
@@ -207,7 +209,8 @@ func (m *memory) serve(t testing.TB, at, name string) desk.Node {
 	return desk.Node{Name: at, Addr: l.Addr().String(), Key: node.Public()}
 }
 
-// Take enters a statement as the ledger does. A received one that a person must acknowledge gets a duty with a deadline in five minutes.
+// Take enters a statement as the ledger does. A received one that a person must acknowledge gets a
+// duty with a deadline in five minutes.
 func (m *memory) Take(st *hotline.Statement) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

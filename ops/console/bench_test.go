@@ -13,7 +13,8 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// BenchmarkViews measures each view with 10,000 past cases of eight statements, and the memory in use. The newest cases have real statements.
+// BenchmarkViews measures each view with 10,000 past cases of eight statements, and the memory in
+// use. The newest cases have real statements.
 func BenchmarkViews(b *testing.B) {
 	const cases, each = 10_000, 8
 	t := newBed(b, "L1")

@@ -56,9 +56,10 @@ type waitingDraft struct {
 type waitingHit struct {
 	Instrument string
 	Key, Text  string
-	Ask        string       // parties that the hit is seen from: the officer asks one of them; "": none
-	At         hotline.Time // of its last event
-	Draft      string       // id of the draft that asks about the hit; "": none
+	// parties that the hit is seen from: the officer asks one of them; "": none
+	Ask   string
+	At    hotline.Time // of its last event
+	Draft string       // id of the draft that asks about the hit; "": none
 }
 
 // group is the state of one own group and its lines.
@@ -106,7 +107,8 @@ func boardView(r *request) (*view, error) {
 	return &view{Name: "board", Title: r.say("board"), Data: b}, nil
 }
 
-// add puts the state of an instrument on the board. Without a node that answers, the newest picture alone is shown.
+// add puts the state of an instrument on the board. Without a node that answers, the newest picture
+// alone is shown.
 func (b *board) add(r *request, i *instrument, p *picture) {
 	g := group{Instrument: i.Name, StatusView: p.Status, Share: i.HasPicture(), documents: i.Documents}
 	answers := p.Lost == nil
@@ -161,7 +163,8 @@ func actOn(i *instrument, d *desk.DutyView) string {
 	return ""
 }
 
-// mayAcknowledge reports whether this officer may acknowledge a statement for one of the seats that still owe it; 0: the party as a whole.
+// mayAcknowledge reports whether this officer may acknowledge a statement for one of the seats that
+// still owe it; 0: the party as a whole.
 func (i *instrument) mayAcknowledge(seats hotline.Seats) bool {
 	return i.Self.Has(hotline.Liaison) && (seats == 0 || i.Self.Among(seats) != 0)
 }
@@ -196,7 +199,8 @@ func (b *board) waiting(r *request, i *instrument, v *desk.StatusView) {
 	b.MoreHits += uint64(max(0, len(hits)-maxHits))
 }
 
-// waitingDrafts returns the drafts of a group, and the causes for which some cannot be shown. An officer without the right to see drafts gets none.
+// waitingDrafts returns the drafts of a group, and the causes for which some cannot be shown. An
+// officer without the right to see drafts gets none.
 func (i *instrument) waitingDrafts(r *request) (drafts []waitingDraft, unread []*officer.Failure) {
 	list, bad, err := i.StoredDrafts(r.Context())
 	if err != nil && hotline.CodeOf(err) != hotline.CodeDenied {
@@ -226,7 +230,8 @@ type opened struct {
 // maxOpened bounds the remembered statements of an instrument.
 const maxOpened = 128
 
-// opened returns a statement of the log, or nil. It does not wait for a group that is known to be silent.
+// opened returns a statement of the log, or nil. It does not wait for a group that is known to be
+// silent.
 func (i *instrument) opened(ctx context.Context, id hotline.ID) *opened {
 	i.mu.Lock()
 	known := i.read[id]

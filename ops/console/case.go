@@ -57,7 +57,8 @@ type step struct {
 // summaryLabels name the fields of the summary.
 var summaryLabels = []string{"nature", "category", "relation", "state", "sectors"}
 
-// proofLabels name the fields that another party could check. So do the fields without a label: the stages of the addressees.
+// proofLabels name the fields that another party could check. So do the fields without a label: the
+// stages of the addressees.
 var proofLabels = []string{"signatures", "here", "tender", "receipt", "mark", "way", "acknowledged"}
 
 // caseView shows all statements of a case, the oldest first.

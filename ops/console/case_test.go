@@ -9,8 +9,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// TestCaseTellsBothSides: one view has every statement of a case in order, with its status, the signatures and the places in the logs. A later statement of
-// less urgency leaves the case as urgent as before in the list.
+// TestCaseTellsBothSides: one view has every statement of a case in order, with its status, the
+// signatures and the places in the logs. A later statement of less urgency leaves the case as
+// urgent as before in the list.
 func TestCaseTellsBothSides(t *testing.T) {
 	b := newBed(t, "L1")
 	at := hotlinetest.Epoch + 10_000
@@ -25,7 +26,8 @@ func TestCaseTellsBothSides(t *testing.T) {
 	b.Until("/cases", "<p>Text").Has("<b>IMMEDIATE</b>")
 }
 
-// Promise: a case names the way of a statement only where a third party signed that it passed the statement on.
+// Promise: a case names the way of a statement only where a third party signed that it passed the
+// statement on.
 func TestCaseNamesThePartyThatPassedOn(t *testing.T) {
 	b := newBed(t, "L1")
 	alert := b.XB.Alert(hotlinetest.Epoch+1000, b.XB.Detection(hotlinetest.Epoch), []hotline.Party{"XA"})
@@ -43,7 +45,8 @@ func TestCaseNamesThePartyThatPassedOn(t *testing.T) {
 	b.Until(place, "<dt>way</dt>").Has("XC signed at", "passed this on to XB")
 }
 
-// Promise: the desk shows a question with the positions on it, the words of each chosen option, the party that proves each, and the silent parties.
+// Promise: the desk shows a question with the positions on it, the words of each chosen option, the
+// party that proves each, and the silent parties.
 func TestCaseCountsPositions(t *testing.T) {
 	b := newBed(t, "A1")
 	at := hotlinetest.Epoch + 10_000
@@ -71,7 +74,8 @@ func TestCaseShowsUndeliveredQuestion(t *testing.T) {
 	}
 }
 
-// Promise: a long case shows the whole result of a question, also if the positions are older than the statements that the view shows.
+// Promise: a long case shows the whole result of a question, also if the positions are older than
+// the statements that the view shows.
 func TestLongCaseCountsEveryPosition(t *testing.T) {
 	b := newBed(t, "L1")
 	at := hotlinetest.Epoch + 10_000

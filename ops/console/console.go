@@ -1,24 +1,31 @@
-// Package console is an officer's desk in a browser on the officer's own machine: alarms, the board, cases and the shift. The package shows and asks;
-// package officer decides.
+// Package console is an officer's desk in a browser on the officer's own machine: alarms, the
+// board, cases and the shift. The package shows and asks; package officer decides.
 //
-// Open makes a Console, and Run serves it until its context ends. Only a browser that came through the entry file is let in (door.go). One instrument
-// is the desk of one convention: the officer's session there and the newest picture of the group (instrument.go).
+// Open makes a Console, and Run serves it until its context ends. Only a browser that came through
+// the entry file is let in (door.go). One instrument is the desk of one convention: the officer's
+// session there and the newest picture of the group (instrument.go).
 //
 // # A new view
 //
-// A view is a function func(*request) (*view, error) in a file of its own, with a template of the same name in html. Console.views lists each one
-// with its pattern. The template defines "main"; base.html puts header, alarm and language around it, and main.html has parts to share: "letter" shows
-// a statement, "clock" a time, "left" a countdown, "fields" a list of names and values.
+// A view is a function func(*request) (*view, error) in a file of its own, with a template of the
+// same name in html. Console.views lists each one with its pattern. The template defines "main";
+// base.html puts header, alarm and language around it, and main.html has parts to share: "letter"
+// shows a statement, "clock" a time, "left" a countdown, "fields" a list of names and values.
 //
-//   - request.instrument finds the instrument that the path names, request.say returns a text of the group console in the reader's language.
-//   - A returned error becomes a sheet with cause and next move (officer.Explain). goTo sends the browser on after a POST.
-//   - A statement is signed in one way only: request.confirm takes an officer.Message and shows the sheet with exactly the content to sign. The
-//     sheet's button signs, sends, and goes to /statement/INSTRUMENT/ID, which follows the statement from the draft to the acknowledgement.
-//   - After every change in the group, console.js fetches the shown view again and puts its <main> in place, unless the officer has typed into it.
-//     A view needs no script for that. Without script the view reloads by itself.
+//   - request.instrument finds the instrument that the path names, request.say returns a text of
+//     the group console in the reader's language.
+//   - A returned error becomes a sheet with cause and next move (officer.Explain). goTo sends the
+//     browser on after a POST.
+//   - A statement is signed in one way only: request.confirm takes an officer.Message and shows the
+//     sheet with exactly the content to sign. The sheet's button signs, sends, and goes to
+//     /statement/INSTRUMENT/ID, which follows the statement from the draft to the acknowledgement.
+//   - After every change in the group, console.js fetches the shown view again and puts its <main>
+//     in place, unless the officer has typed into it. A view needs no script for that. Without
+//     script the view reloads by itself.
 //   - Texts stand in the table console of hotline/codebook/text, in all languages.
 //
-// newBed (bed_test.go) starts a console over a group in memory, with a browser that has come in: TestAlarmToReceipt is an example.
+// newBed (bed_test.go) starts a console over a group in memory, with a browser that has come in:
+// TestAlarmToReceipt is an example.
 package console
 
 import (

@@ -28,8 +28,9 @@ const maxForm = 256 << 10
 
 // door lets in the browser of the officer, and no one else on the machine.
 //
-// The entry file can be read by the officer alone. It leads to a token that opens the door once, and the browser gets a cookie. The command line of
-// the browser would show a token to other users. The host has a random name below localhost, which browsers resolve to loopback: a cookie of
+// The entry file can be read by the officer alone. It leads to a token that opens the door once,
+// and the browser gets a cookie. The command line of the browser would show a token to other users.
+// The host has a random name below localhost, which browsers resolve to loopback: a cookie of
 // 127.0.0.1 would also go to a server of another user on another port.
 type door struct {
 	host   string // NAME.localhost:PORT
@@ -73,8 +74,8 @@ func (d *door) close() error {
 	return nil
 }
 
-// enter takes the token, and gives the browser its cookie. A redirect would reach the console without the cookie, since the journey began outside;
-// the small sheet begins another one.
+// enter takes the token, and gives the browser its cookie. A redirect would reach the console
+// without the cookie, since the journey began outside; the small sheet begins another one.
 func (d *door) enter(w http.ResponseWriter, r *http.Request) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -92,7 +93,8 @@ func (d *door) enter(w http.ResponseWriter, r *http.Request) {
 		`<p><a href="/">hotline console</a></p></html>`)
 }
 
-// guard passes requests of the officer's browser from the console's own sheets, and refuses all others.
+// guard passes requests of the officer's browser from the console's own sheets, and refuses all
+// others.
 func (d *door) guard(next http.Handler) http.Handler {
 	inside := http.NewCrossOriginProtection().Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		site := r.Header.Get("Sec-Fetch-Site")
@@ -122,7 +124,8 @@ func (d *door) guard(next http.Handler) http.Handler {
 	})
 }
 
-// headers stand on every answer. Nothing comes from outside, and no script or style stands in a sheet itself.
+// headers stand on every answer. Nothing comes from outside, and no script or style stands in a
+// sheet itself.
 var headers = map[string]string{
 	"Content-Security-Policy": "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; form-action 'self'; " +
 		"frame-ancestors 'none'; base-uri 'none'",

@@ -29,8 +29,8 @@ func (x *browser) send(method, path string, headers map[string]string) int {
 	return answer.StatusCode
 }
 
-// TestOnlyTheOfficersBrowserComesIn: another user of the machine, a page of another site and a name that leads to this address get nothing: neither a
-// view nor a signature.
+// TestOnlyTheOfficersBrowserComesIn: another user of the machine, a page of another site and a name
+// that leads to this address get nothing: neither a view nor a signature.
 func TestOnlyTheOfficersBrowserComesIn(t *testing.T) {
 	b := newBed(t, "L1")
 	alert := b.alert()
@@ -68,7 +68,8 @@ func TestOnlyTheOfficersBrowserComesIn(t *testing.T) {
 	}
 }
 
-// TestEntryOpensOnce: the entry file can be read by the officer alone, a token opens once, and the file then holds another one.
+// TestEntryOpensOnce: the entry file can be read by the officer alone, a token opens once, and the
+// file then holds another one.
 func TestEntryOpensOnce(t *testing.T) {
 	b := newBed(t, "L1")
 	file, err := os.Stat(b.Console.Entry())
@@ -85,7 +86,8 @@ func TestEntryOpensOnce(t *testing.T) {
 	b.enter().Get("/board").Has("XA-L1")
 }
 
-// TestHostileTextStaysText: script, markup and characters that turn or hide text are inert in each field that another party controls.
+// TestHostileTextStaysText: script, markup and characters that turn or hide text are inert in each
+// field that another party controls.
 func TestHostileTextStaysText(t *testing.T) {
 	const script, turned = `"><script>alert(1)</script><img src=x onerror=alert(1)>`, "\u202etxet\u0007"
 	b := newBed(t, "L1")
@@ -134,7 +136,8 @@ func TestLockOpensForOneConvention(t *testing.T) {
 	b.Browser.Post(sheets["nuclear"], "passphrase", passphrase).Has("acknowledgement from XA")
 }
 
-// TestLockAsksForThePassphrase: after a while without a signature, or on demand, a signature needs the passphrase.
+// TestLockAsksForThePassphrase: after a while without a signature, or on demand, a signature needs
+// the passphrase.
 func TestLockAsksForThePassphrase(t *testing.T) {
 	b := newBed(t, "L1")
 	b.Group.Take(b.alert())

@@ -99,7 +99,8 @@ func (r *request) fillIn(i *instrument, f *officer.Form, u *unsent, failure *off
 	}
 	slices.SortStableFunc(d.First, func(a, b *field) int { return cmp.Compare(ranks[a.Name], ranks[b.Name]) })
 	if m, err := i.Fill(r.Context(), f, u.About, now); err == nil {
-		d.Preview, _ = r.preview(i, m, d.PreviewIn) // without a preview the form says that answers are missing
+		// without a preview the form says that answers are missing
+		d.Preview, _ = r.preview(i, m, d.PreviewIn)
 	}
 	v := &view{Name: "form", Title: r.Kind(f.Kind), Data: d}
 	if failure != nil {
@@ -151,7 +152,8 @@ func (r *request) field(q *officer.Question, answer []string) *field {
 	return x
 }
 
-// Blank returns the text of the choice without an answer, or "" where a statement always has an answer: there the usual one stands.
+// Blank returns the text of the choice without an answer, or "" where a statement always has an
+// answer: there the usual one stands.
 func (x *field) Blank() string {
 	switch {
 	case x.Must:

@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// fileView gives the browser the file that follows a statement. The file lies open on this machine only until the browser has it.
+// fileView gives the browser the file that follows a statement. The file lies open on this machine
+// only until the browser has it.
 func fileView(r *request) (*view, error) {
 	i, err := r.instrument()
 	if err != nil {
@@ -26,7 +27,8 @@ func fileView(r *request) (*view, error) {
 	return &view{file: f.Path}, nil
 }
 
-// sendFile sends a saved file as a download, which no browser shows or runs, and removes its directory.
+// sendFile sends a saved file as a download, which no browser shows or runs, and removes its
+// directory.
 func sendFile(w http.ResponseWriter, r *http.Request, path string) {
 	defer os.RemoveAll(filepath.Dir(path))
 	w.Header().Set("Content-Type", "application/octet-stream")

@@ -14,8 +14,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: the view of evidence shows the part of its file that has arrived. A whole file comes as a download with exactly the signed bytes, under a name
-// that names no other place. A copy that has decayed on the disk of a node is replaced unseen.
+// Promise: the view of evidence shows the part of its file that has arrived. A whole file comes as
+// a download with exactly the signed bytes, under a name that names no other place. A copy that has
+// decayed on the disk of a node is replaced unseen.
 func TestFileOfEvidenceIsADownload(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "L1")

@@ -15,16 +15,19 @@ import (
 )
 
 const (
-	// renewEvery is the time after which the picture is renewed without an event: lines open and close without one.
+	// renewEvery is the time after which the picture is renewed without an event: lines open and
+	// close without one.
 	renewEvery = 15 * time.Second
-	// renewPause is the least time between two pictures, so that a busy group does not keep the console busy.
+	// renewPause is the least time between two pictures, so that a busy group does not keep the
+	// console busy.
 	renewPause = 100 * time.Millisecond
 	// maxAnswers bounds the remembered acknowledgements.
 	maxAnswers = 8
 )
 
-// instrument is the desk of one convention: the officer's session and the state that the console keeps of the group. A newer document makes a new
-// instrument with the same state, so a request works with the same documents to its end.
+// instrument is the desk of one convention: the officer's session and the state that the console
+// keeps of the group. A newer document makes a new instrument with the same state, so a request
+// works with the same documents to its end.
 type instrument struct {
 	*officer.Session
 	*state
@@ -49,13 +52,15 @@ type state struct {
 
 // picture holds the facts that every view shows, of one moment.
 type picture struct {
-	At      time.Time        // of the newest answer; zero: none yet
-	Status  *desk.StatusView // nil: no answer yet
-	Drift   hotline.Time     // of this machine's clock
-	Urgent  *received        // the most urgent statement that waits for an acknowledgement; nil: none
-	Answers []answer         // the newest acknowledgements of this sitting, the newest first
-	Calls   []desk.Event     // the newest pages to this officer, without those for an acknowledgement
-	Lost    error            // why no node answers; nil: one does
+	At     time.Time        // of the newest answer; zero: none yet
+	Status *desk.StatusView // nil: no answer yet
+	Drift  hotline.Time     // of this machine's clock
+	// the most urgent statement that waits for an acknowledgement; nil: none
+	Urgent  *received
+	Answers []answer // the newest acknowledgements of this sitting, the newest first
+	// the newest pages to this officer, without those for an acknowledgement
+	Calls []desk.Event
+	Lost  error // why no node answers; nil: one does
 }
 
 // received is a statement of another party, opened.
@@ -197,7 +202,8 @@ func (i *instrument) renewSoon() {
 	}
 }
 
-// renew asks the group for its state and for the most urgent statement. After a failure the old picture stays, with the cause.
+// renew asks the group for its state and for the most urgent statement. After a failure the old
+// picture stays, with the cause.
 func (i *instrument) renew(ctx context.Context) {
 	next := i.now()
 	i.name(ctx, &next) // before the state: an answered statement never waits in the same picture
@@ -229,7 +235,8 @@ func (i *instrument) look(ctx context.Context, next *picture) error {
 	return err
 }
 
-// receive reads the statement of a duty to acknowledge. The alarm goes on without the statement if the group does not show it.
+// receive reads the statement of a duty to acknowledge. The alarm goes on without the statement if
+// the group does not show it.
 func (i *instrument) receive(ctx context.Context, d desk.DutyView) (*received, error) {
 	v, st, body, err := i.Read(ctx, d.Subject.String())
 	if st == nil {

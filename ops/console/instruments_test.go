@@ -13,8 +13,9 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// TestNewDocumentsNeedNoRestart: a running console knows an officer of a directory that was published after its start, and asks the nodes of this
-// directory. It offers the desk to no officer with a revoked key.
+// TestNewDocumentsNeedNoRestart: a running console knows an officer of a directory that was
+// published after its start, and asks the nodes of this directory. It offers the desk to no officer
+// with a revoked key.
 func TestNewDocumentsNeedNoRestart(t *testing.T) {
 	b := newBed(t, "L1")
 	page := b.XA.Page(2)
@@ -35,8 +36,8 @@ func TestNewDocumentsNeedNoRestart(t *testing.T) {
 	}
 }
 
-// TestOneBoardForSeveralInstruments: the alarms of two conventions have one order of urgency, each thing names its instrument, and the signature goes
-// to the group of the alarm.
+// TestOneBoardForSeveralInstruments: the alarms of two conventions have one order of urgency, each
+// thing names its instrument, and the signature goes to the group of the alarm.
 func TestOneBoardForSeveralInstruments(t *testing.T) {
 	b := newBedOf(t, "L1", "cyber", "nuclear")
 	at := hotlinetest.Epoch + 30_000
@@ -54,7 +55,8 @@ func TestOneBoardForSeveralInstruments(t *testing.T) {
 	b.Until("/", "text from XB").Has("cyber")
 }
 
-// TestOwnSeatRingsFirst: of the alarms of two conventions, the one that this officer must answer comes before one for the other seat.
+// TestOwnSeatRingsFirst: of the alarms of two conventions, the one that this officer must answer
+// comes before one for the other seat.
 func TestOwnSeatRingsFirst(t *testing.T) {
 	c := new(Console)
 	for _, d := range []desk.DutyView{{Seat: hotline.Diplomatic, Precedence: hotline.Flash}, {Seat: hotline.Technical, Precedence: hotline.Routine}} {
@@ -69,8 +71,8 @@ func TestOwnSeatRingsFirst(t *testing.T) {
 	}
 }
 
-// TestOneSilentInstrumentHidesNoOther: a view that gathers from several conventions names the one that does not answer, and the one that was not opened,
-// and shows the others.
+// TestOneSilentInstrumentHidesNoOther: a view that gathers from several conventions names the one
+// that does not answer, and the one that was not opened, and shows the others.
 func TestOneSilentInstrumentHidesNoOther(t *testing.T) {
 	b := newBedOf(t, "R1", "cyber", "nuclear")
 	b.Second.silent.Store(true)

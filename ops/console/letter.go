@@ -40,7 +40,8 @@ func letterOf(b *codebook.Book, id hotline.ID, h *hotline.Header, body hotline.B
 	for _, row := range officer.Rows(b, write) {
 		if row.Name == "" {
 			l.Meaning = append(l.Meaning, row.Value)
-		} else if row.Label != "acknowledge" && !l.saysInWords(row) { // acknowledge is a command of the terminal
+		} else if row.Label != "acknowledge" && !l.saysInWords(row) {
+			// acknowledge is a command of the terminal
 			l.Fields = append(l.Fields, row)
 		}
 	}

@@ -5,8 +5,10 @@ import (
 	"time"
 )
 
-// lock closes after a while without a signature. A closed lock makes the console ask for the passphrase before the next signature. The key stays in
-// this process, because the connection to the group needs it: the lock guards a desk that its officer has left, not the memory of the machine.
+// lock closes after a while without a signature. A closed lock makes the console ask for the
+// passphrase before the next signature. The key stays in this process, because the connection to
+// the group needs it: the lock guards a desk that its officer has left, not the memory of the
+// machine.
 //
 // Each convention has its own key, so a passphrase or PIN opens the lock for that convention only.
 type lock struct {

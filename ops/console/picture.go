@@ -11,9 +11,10 @@ import (
 
 // weekPicture is the data of the picture's template: the counts of all parties for one week.
 type weekPicture struct {
-	First, Last  string // days of the week
-	Newer, Older string // first days of the weeks beside it; Newer is "" for the last week that is over
-	Least        int    // events in one count
+	First, Last string // days of the week
+	// first days of the weeks beside it; Newer is "" for the last week that is over
+	Newer, Older string
+	Least        int // events in one count
 	Instruments  []sharedPicture
 }
 
@@ -60,7 +61,8 @@ func pictureView(r *request) (*view, error) {
 	return &view{Name: "picture", Title: r.say("picture"), Data: p}, nil
 }
 
-// pictures asks the group for the pictures of a week. It does not wait for a group that is known to be silent.
+// pictures asks the group for the pictures of a week. It does not wait for a group that is known to
+// be silent.
 func (i *instrument) pictures(ctx context.Context, week hotline.Time) ([]officer.PartyPicture, error) {
 	if lost := i.now().Lost; lost != nil {
 		return nil, lost
@@ -92,7 +94,8 @@ func pictureRows(p *officer.Sheet, list []officer.PartyPicture) (rows []pictureR
 	}
 	sum := hotline.PictureOf(0, all)
 	lines := p.SeenLines(sum.Seen)
-	return append(rows, pictureRow{Lines: lines[:len(lines)-1], Sum: sum.Sum()}) // the last line bounds the other natures of one party, not of all
+	// the last line bounds the other natures of one party, not of all
+	return append(rows, pictureRow{Lines: lines[:len(lines)-1], Sum: sum.Sum()})
 }
 
 // sharePicture counts the own events of a week, and shows the counts on the sheet to sign.

@@ -18,8 +18,8 @@ import (
 // wrongAnswers are refused by some question of each form.
 var wrongAnswers = []string{"", "?", "0001-01-01T00:00", "9999-01-01T00:00", "XA", "ZZ", "XA-O1", "XA-X9", "01234567", strings.Repeat("word ", 5000), "10.0.0.1/8", "a\u202eb"}
 
-// Promise: an officer reads every refusal of every form in the language of the console. Each question of each form gets each wrong answer; the English
-// refusal is the measure.
+// Promise: an officer reads every refusal of every form in the language of the console. Each
+// question of each form gets each wrong answer; the English refusal is the measure.
 func TestRefusalsOfFormsInEveryLanguage(t *testing.T) {
 	b := newBed(t, "O1")
 	i := b.Console.instruments()[0]
@@ -74,7 +74,8 @@ func right(q *officer.Question) string {
 	return ""
 }
 
-// readAlike fails the test if a refusal without its own words for a technician shows English words in another language.
+// readAlike fails the test if a refusal without its own words for a technician shows English words
+// in another language.
 func readAlike(t *testing.T, f *officer.Failure, known map[string]bool) {
 	t.Helper()
 	english, _, _ := f.In(codebook.Open(codebook.English))
@@ -90,7 +91,8 @@ func readAlike(t *testing.T, f *officer.Failure, known map[string]bool) {
 	}
 }
 
-// sharesWords reports whether a text holds three words in a row of an English one. Codes, names and the officer's own answer are the same everywhere.
+// sharesWords reports whether a text holds three words in a row of an English one. Codes, names and
+// the officer's own answer are the same everywhere.
 func sharesWords(text, english string) bool {
 	words := strings.Fields(regexp.MustCompile(`"[^"]*"|: .*`).ReplaceAllString(english, ""))
 	for i := range len(words) - 2 {
@@ -101,7 +103,8 @@ func sharesWords(text, english string) bool {
 	return false
 }
 
-// Promise: every refusal by a node has a text and a next move in every language, also one of a later version.
+// Promise: every refusal by a node has a text and a next move in every language, also one of a
+// later version.
 func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 	codes := []string{"of-a-later-version"}
 	for _, k := range codebook.Open(codebook.English).Keys() {
@@ -113,7 +116,8 @@ func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 		f := officer.Explain(&hotline.Refusal{Code: hotline.Code(code), Text: "the words of the node"})
 		for _, l := range codebook.Languages {
 			text, next, detail := f.In(codebook.Open(l))
-			inText := l == codebook.English && code != string(hotline.CodeUnknown) // a lost line is for a technician
+			// a lost line is for a technician
+			inText := l == codebook.English && code != string(hotline.CodeUnknown)
 			if text == "" || next == "" || inText != (detail == "") || l != codebook.English && strings.Contains(text+next, "the words") {
 				t.Errorf("%s in %s: %q, %q, %q", code, l, text, next, detail)
 			}
@@ -121,7 +125,8 @@ func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 	}
 }
 
-// faceless lists the files of package officer with English refusals: no view of the console shows them.
+// faceless lists the files of package officer with English refusals: no view of the console shows
+// them.
 var faceless = map[string]string{
 	"archive.go": "before the console opens", "console.go": "before the console opens", "agent.go": "commands alone use the agent", "session.go": "before the console opens", "settings.go": "before the console opens", "trial.go": "hotline setup tries a line",
 	"instruments.go": "before the console opens",
@@ -130,7 +135,8 @@ var faceless = map[string]string{
 	"answers.go":     "a body in JSON comes from a command", "watch.go": "the text of its code is shown", "failure.go": "defines them",
 }
 
-// Promise: each refusal that a view can show has a name in the codebook, and the codebook has no other ones.
+// Promise: each refusal that a view can show has a name in the codebook, and the codebook has no
+// other ones.
 func TestEveryRefusalHasAName(t *testing.T) {
 	named := map[string]bool{"other": true} // for all without a text
 	for _, code := range []string{"choose", "unreachable", "bad-answer", "passphrase", "locked", "usage", "needed", "no-answer",
@@ -181,7 +187,8 @@ func TestEveryRefusalHasAName(t *testing.T) {
 // nameAt holds the place of the name among the arguments of each function that refuses by name.
 var nameAt = map[string]int{"Say": 2, "SayWrong": 1, "refuse": 3}
 
-// refusalOf returns a call that makes a refusal for an officer, and the name of its function, or "".
+// refusalOf returns a call that makes a refusal for an officer, and the name of its function, or
+// "".
 func refusalOf(n ast.Node) (*ast.CallExpr, string) {
 	call, ok := n.(*ast.CallExpr)
 	if !ok {

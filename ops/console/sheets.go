@@ -13,11 +13,13 @@ import (
 )
 
 const (
-	maxSheets = 64               // waiting sheets; a new one takes the place of the oldest
-	sheetTime = 15 * time.Minute // after which a sheet is too old to sign: its time of issue stands in the statement
+	maxSheets = 64 // waiting sheets; a new one takes the place of the oldest
+	// after which a sheet is too old to sign: its time of issue stands in the statement
+	sheetTime = 15 * time.Minute
 )
 
-// sheet is a statement that waits for this officer's signature: exactly the content that the signature covers.
+// sheet is a statement that waits for this officer's signature: exactly the content that the
+// signature covers.
 type sheet struct {
 	Key    string // in paths
 	Says   string // the act in one sentence
@@ -65,8 +67,8 @@ func (l *sheets) find(key string) (*sheet, error) {
 	return nil, officer.Say(hotline.CodeStale, "", "sheet-gone")
 }
 
-// confirm prepares a message and goes to the sheet that shows it for a signature. says names the act in one sentence. after runs once when the
-// statement is sent; nil: nothing.
+// confirm prepares a message and goes to the sheet that shows it for a signature. says names the
+// act in one sentence. after runs once when the statement is sent; nil: nothing.
 func (r *request) confirm(i *instrument, m *officer.Message, says string, after func()) (*view, error) {
 	if err := i.SendFile(r.Context(), m); err != nil {
 		return nil, err
@@ -79,7 +81,8 @@ func (r *request) confirm(i *instrument, m *officer.Message, says string, after 
 	return goTo("/sheet/" + r.console.sheets.add(s).Key), nil
 }
 
-// confirmDraft goes to the sheet that shows the draft of another officer for this officer's signature.
+// confirmDraft goes to the sheet that shows the draft of another officer for this officer's
+// signature.
 func (r *request) confirmDraft(i *instrument, d *officer.Draft, says string) (*view, error) {
 	return goTo("/sheet/" + r.console.sheets.add(&sheet{in: i, Says: says, draft: d}).Key), nil
 }
@@ -149,7 +152,8 @@ func (r *request) answers(i *instrument, h *hotline.Header) string {
 	return officer.NewSheet(io.Discard, r.Book).FirstWords(o.Body)
 }
 
-// signSheet signs the content of a sheet, sends it and goes to the receipt. The same sheet again sends the same statement.
+// signSheet signs the content of a sheet, sends it and goes to the receipt. The same sheet again
+// sends the same statement.
 func signSheet(r *request) (*view, error) {
 	s, err := r.console.sheets.find(r.PathValue("sheet"))
 	if err != nil {
@@ -175,8 +179,8 @@ func signSheet(r *request) (*view, error) {
 	return goTo("/statement/" + s.in.Name + "/" + sent.Statement.ID.String()), nil
 }
 
-// send signs at the first call, or at the second one if the first call names an earlier report of the same event. Each later call sends the same bytes, which a
-// ledger takes once.
+// send signs at the first call, or at the second one if the first call names an earlier report of
+// the same event. Each later call sends the same bytes, which a ledger takes once.
 func (s *sheet) send(ctx context.Context, now time.Time) (*officer.Sent, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -25,7 +25,8 @@ func shiftView(r *request) (*view, error) {
 		}
 		s := shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Successors(), Open: officer.OpenWork(r.Book, p.Status)}
 		if p.Lost == nil && p.Status.Drafts > 0 {
-			drafts, _ := i.waitingDrafts(r) // the board tells the causes for which others cannot be shown
+			// the board tells the causes for which others cannot be shown
+			drafts, _ := i.waitingDrafts(r)
 			for _, d := range drafts {
 				if d.Header.Kind == hotline.KindHandover {
 					s.Drafts = append(s.Drafts, d)

@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: a draft that does not verify hides no other draft. The board names it with the cause, no officer can sign it, and it can be withdrawn.
+// Promise: a draft that does not verify hides no other draft. The board names it with the cause, no
+// officer can sign it, and it can be withdrawn.
 func TestBadDraftHidesNoOther(t *testing.T) {
 	b := newBed(t, "L1")
 	sheet := b.Browser.Post(b.Until("/shift", "Hand over the desk").Link("/shift/"), "to", "XA-L2", "text", "All is quiet.")
@@ -29,7 +30,8 @@ func TestBadDraftHidesNoOther(t *testing.T) {
 	}
 }
 
-// TestBothOfficersSignTheHandover: the officer who leaves signs the list of open duties, and the one who comes reads and signs the same text.
+// TestBothOfficersSignTheHandover: the officer who leaves signs the list of open duties, and the
+// one who comes reads and signs the same text.
 func TestBothOfficersSignTheHandover(t *testing.T) {
 	b := newBed(t, "L1")
 	other := b.Colleague("L2")

@@ -41,7 +41,8 @@ func (r *request) arrived(i *instrument, body hotline.Body) *arrival {
 	return &arrival{f.Whole, officer.NewSheet(nil, r.Book).Part(f)}
 }
 
-// statementView shows one statement with its way so far. The place stays the same from the draft to the acknowledgement.
+// statementView shows one statement with its way so far. The place stays the same from the draft to
+// the acknowledgement.
 func statementView(r *request) (*view, error) {
 	i, err := r.instrument()
 	if err != nil {

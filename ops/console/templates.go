@@ -64,7 +64,8 @@ func (f *frame) Ring() string {
 	switch {
 	case f.Urgent != nil && f.Urgent.Flash():
 		return "flash"
-	case f.Urgent != nil, len(f.Calls) > 0, len(f.Lost) > 0: // no alarm can arrive from a lost group
+	case f.Urgent != nil, len(f.Calls) > 0, len(f.Lost) > 0:
+		// no alarm can arrive from a lost group
 		return "slow"
 	}
 	return ""
@@ -119,7 +120,8 @@ func (c *Console) frame(r *request, v *view) *frame {
 			}
 		}
 	}
-	f.Urgent = c.urgent(r.Book) // after the answers: an answered statement never waits in the same view
+	// after the answers: an answered statement never waits in the same view
+	f.Urgent = c.urgent(r.Book)
 	f.keepNewest()
 	return f
 }
@@ -199,7 +201,8 @@ func texts(args []any) []string {
 	return list
 }
 
-// piece is a part of a text: a time, which stays on one line and reads from left to right in every language, or other words.
+// piece is a part of a text: a time, which stays on one line and reads from left to right in every
+// language, or other words.
 type piece struct {
 	Text   string
 	IsTime bool

@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// TestEveryTextIsThereAndShown: the views name only texts that the codebook has, and the codebook has none that no view shows.
+// TestEveryTextIsThereAndShown: the views name only texts that the codebook has, and the codebook
+// has none that no view shows.
 func TestEveryTextIsThereAndShown(t *testing.T) {
 	named := map[string]bool{}
 	for _, pattern := range []string{"*.go", "html/*.html"} {

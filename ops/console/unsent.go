@@ -28,7 +28,8 @@ const (
 	maxUnsentFile = 8 * maxForm // JSON takes up to six bytes for one
 )
 
-// unsent is a form that an officer has begun. A form has one place for each subject, so that the officer finds it again after a restart.
+// unsent is a form that an officer has begun. A form has one place for each subject, so that the
+// officer finds it again after a restart.
 type unsent struct {
 	Instrument string            `json:"instrument"`
 	Kind       string            `json:"kind"`
@@ -41,7 +42,8 @@ type unsent struct {
 // Place returns the path of the form in the console.
 func (u *unsent) Place() string {
 	place := "/write/" + u.Instrument + "/" + u.Kind
-	if u.About != "" || u.Kind == hotline.KindDetection.String() { // an own observation has an empty subject
+	if u.About != "" || u.Kind == hotline.KindDetection.String() {
+		// an own observation has an empty subject
 		place += "?about=" + u.About
 	}
 	return place

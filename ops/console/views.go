@@ -128,8 +128,8 @@ func (c *Console) answer(w http.ResponseWriter, r *http.Request, show func(*requ
 	_, _ = io.WriteString(w, printable(page.String()))
 }
 
-// printable makes each character visible that could move, hide or turn the text around it, except the isolates of the books. No text of a party
-// holds an isolate (SPEC §1).
+// printable makes each character visible that could move, hide or turn the text around it, except
+// the isolates of the books. No text of a party holds an isolate (SPEC §1).
 func printable(page string) string {
 	const isolates = "\u2066\u2067\u2068\u2069"
 	page = strings.ReplaceAll(page, "\t", " ")

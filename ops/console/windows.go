@@ -19,7 +19,8 @@ type windows struct {
 	open map[chan struct{}]bool
 }
 
-// tell makes each browser fetch its view again. A browser that has not yet heard of the change before hears of both at once.
+// tell makes each browser fetch its view again. A browser that has not yet heard of the change
+// before hears of both at once.
 func (w *windows) tell() {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -65,7 +65,8 @@ func (r *request) form() (*instrument, *officer.Form, *unsent, error) {
 
 func (r *request) now() hotline.Time { return hotline.Time(r.console.Now().UnixMilli()) }
 
-// formView shows a form as the officer has left it. A form that needs a subject offers the statements for it first.
+// formView shows a form as the officer has left it. A form that needs a subject offers the
+// statements for it first.
 func formView(r *request) (*view, error) {
 	i, f, u, err := r.form()
 	if err != nil {
@@ -131,7 +132,8 @@ func firstWords(p *officer.Sheet, body hotline.Body) string {
 	return p.FirstWords(body)
 }
 
-// written keeps the answers of a form, and goes on to the sheet for the signature if the officer asks for it.
+// written keeps the answers of a form, and goes on to the sheet for the signature if the officer
+// asks for it.
 func written(r *request) (*view, error) {
 	i, f, u, err := r.form()
 	if err != nil {
@@ -177,7 +179,8 @@ func (r *request) signs(i *instrument, m *officer.Message) string {
 	return r.write("sign-send", args...)
 }
 
-// readAnswers reads the answers of a form. An answer that the officer has emptied stays, with no values.
+// readAnswers reads the answers of a form. An answer that the officer has emptied stays, with no
+// values.
 func readAnswers(f *officer.Form, sent url.Values) officer.Answers {
 	a := officer.Answers{}
 	for _, q := range f.Fields() {

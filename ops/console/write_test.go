@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// Promise: a form left open is there after a restart, only the officer can read it, and it is gone when the statement is sent.
+// Promise: a form left open is there after a restart, only the officer can read it, and it is gone
+// when the statement is sent.
 func TestBegunFormOutlivesTheConsole(t *testing.T) {
 	b := newBed(t, "O1")
 	const place = "/write/hotline/text"
@@ -59,7 +60,8 @@ func TestWrongAnswerStaysInTheForm(t *testing.T) {
 	}
 }
 
-// Promise: the officer reads the preview in any language, and it shows the form as its reader will see it.
+// Promise: the officer reads the preview in any language, and it shows the form as its reader will
+// see it.
 func TestPreviewInEveryLanguage(t *testing.T) {
 	b := newBed(t, "O1")
 	for _, l := range codebook.Languages {
@@ -73,7 +75,8 @@ func TestPreviewInEveryLanguage(t *testing.T) {
 	}
 }
 
-// Promise: the machine keeps a bounded number of begun forms, the newest ones, and passes over damaged files.
+// Promise: the machine keeps a bounded number of begun forms, the newest ones, and passes over
+// damaged files.
 func TestBegunFormsAreBounded(t *testing.T) {
 	l := newUnsentForms(t.TempDir())
 	for n := range maxUnsent + 3 {

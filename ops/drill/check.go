@@ -17,7 +17,8 @@ type reader struct {
 	out *Script
 }
 
-// duration returns the duration in text, or missing for an empty text. With missing below 0 an empty text is a fault.
+// duration returns the duration in text, or missing for an empty text. With missing below 0 an
+// empty text is a fault.
 func (r *reader) duration(path, text string, missing Millis) Millis {
 	if text == "" && missing >= 0 {
 		return missing
@@ -76,7 +77,8 @@ func (r *reader) head() {
 // facts reads the coded facts of the scenario; their words are those of the specification.
 func (r *reader) facts() {
 	in, f := &r.in.Facts, &r.out.Facts
-	*f = hotline.Facts{Nature: 3, Category: 5, Relation: 4, Actor: 1, State: 1, Networks: in.Networks} // the codes for "not assessed"
+	// the codes for "not assessed"
+	*f = hotline.Facts{Nature: 3, Category: 5, Relation: 4, Actor: 1, State: 1, Networks: in.Networks}
 	code := func(set, given string) int {
 		i := slices.Index(hotline.FactCodes[set], given)
 		if i < 0 {

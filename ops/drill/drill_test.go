@@ -135,7 +135,8 @@ func TestMarksAreFound(t *testing.T) {
 
 const t0 = hotline.Time(1_767_225_600_000)
 
-// ledgerOf returns a record of XA in which every step of the example happened in time, except that XB did not answer s1.
+// ledgerOf returns a record of XA in which every step of the example happened in time, except that
+// XB did not answer s1.
 func ledgerOf(s *drill.Script) *drill.Record {
 	id := func(step string) hotline.ID { return hotline.ID{step[0], step[1]} }
 	add := func(r *drill.Record, step string, re *hotline.ID) {
@@ -213,7 +214,8 @@ func TestEvaluationFollowsTheLedger(t *testing.T) {
 	}
 }
 
-// Promise: without a script every sent statement must be received and acknowledged, and every inquiry answered.
+// Promise: without a script every sent statement must be received and acknowledged, and every
+// inquiry answered.
 func TestWithoutAScriptTheTermsJudge(t *testing.T) {
 	s, err := drill.Read([]byte(readExample(t)))
 	if err != nil {

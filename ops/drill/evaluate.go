@@ -7,21 +7,25 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Record holds one party's view of an exercise, from its ledger. Every time is a ledger's time; 0 means that this ledger does not hold it.
+// Record holds one party's view of an exercise, from its ledger. Every time is a ledger's time; 0
+// means that this ledger does not hold it.
 type Record struct {
-	Party      hotline.Party // owner of the ledger
-	Case       hotline.CaseID
-	T0         hotline.Time // time of detection, by the header of the detection or of a later statement
+	Party hotline.Party // owner of the ledger
+	Case  hotline.CaseID
+	// time of detection, by the header of the detection or of a later statement
+	T0         hotline.Time
 	Adopted    hotline.Time // entry of the detection
 	Assessed   hotline.Time // entry of the first assessment
 	Now        hotline.Time // by the clock of the node that was asked
 	Statements []Statement  // in the order of the ledger
 }
 
-// Statement is a statement from a party's log that may belong to the exercise, with the step that it names.
+// Statement is a statement from a party's log that may belong to the exercise, with the step that
+// it names.
 type Statement struct {
-	ID         hotline.ID
-	Script     string // beginning of the script's digest, from the statement's mark; "" without a mark
+	ID hotline.ID
+	// beginning of the script's digest, from the statement's mark; "" without a mark
+	Script     string
 	Step       string // from the mark
 	Kind       hotline.Kind
 	From       hotline.Party
@@ -42,7 +46,8 @@ const (
 	Late    Outcome = "late"
 	Missing Outcome = "missing" // the deadline has passed without the event
 	Open    Outcome = "open"    // the event may still happen in time
-	Unseen  Outcome = "unseen"  // this ledger cannot show the event: it lies between two other parties
+	// this ledger cannot show the event: it lies between two other parties
+	Unseen Outcome = "unseen"
 )
 
 // Result is one expectation with its outcome.
@@ -58,15 +63,16 @@ type Result struct {
 
 // Way is the progress of one statement towards one addressee.
 type Way struct {
-	Step         string             `json:"step,omitempty"`
-	ID           hotline.ID         `json:"id"`
-	Kind         hotline.Kind       `json:"kind"`
-	Precedence   hotline.Precedence `json:"precedence"`
-	From         hotline.Party      `json:"from"`
-	To           hotline.Party      `json:"to"`
-	Tendered     hotline.Time       `json:"tendered"`
-	Received     hotline.Time       `json:"received,omitempty"`
-	Acknowledged hotline.Time       `json:"acknowledged,omitempty"` // in the acknowledging party's ledger
+	Step       string             `json:"step,omitempty"`
+	ID         hotline.ID         `json:"id"`
+	Kind       hotline.Kind       `json:"kind"`
+	Precedence hotline.Precedence `json:"precedence"`
+	From       hotline.Party      `json:"from"`
+	To         hotline.Party      `json:"to"`
+	Tendered   hotline.Time       `json:"tendered"`
+	Received   hotline.Time       `json:"received,omitempty"`
+	// in the acknowledging party's ledger
+	Acknowledged hotline.Time `json:"acknowledged,omitempty"`
 }
 
 // Evaluation is the judgement of an exercise from one ledger.
@@ -91,8 +97,8 @@ type Evaluation struct {
 	Passed   bool           `json:"passed"` // by the marks in the script
 }
 
-// Evaluate judges a record by a script, from the record alone. With a nil script every sent statement must be received and acknowledged, and every
-// inquiry answered, within the terms.
+// Evaluate judges a record by a script, from the record alone. With a nil script every sent
+// statement must be received and acknowledged, and every inquiry answered, within the terms.
 func Evaluate(s *Script, r *Record, terms *hotline.Terms) *Evaluation {
 	v := &Evaluation{Party: r.Party, Case: r.Case, Status: hotline.Exercise, T0: r.T0, Adopted: r.Adopted, Assessed: r.Assessed, Ways: ways(r), Results: []Result{}}
 	pass := Pass{OnTime: 100}
@@ -171,8 +177,8 @@ func (r *Record) judgeStep(s *Script, x Expectation, terms *hotline.Terms) Resul
 	return res
 }
 
-// Find returns the statement of a step, or nil: the statement with the step's mark or, for an acknowledgement or a reply, one that an officer made by
-// hand.
+// Find returns the statement of a step, or nil: the statement with the step's mark or, for an
+// acknowledgement or a reply, one that an officer made by hand.
 func (r *Record) Find(s *Script, x *Step) *Statement {
 	var of *Statement
 	if x.Do == Acknowledge || x.Do == Reply {
@@ -231,7 +237,9 @@ func (r *Record) judge(x Expectation, st *Statement, terms *hotline.Terms) Resul
 		res.Outcome, res.Why = Missing, "the terms know no time for it, and the script gives none"
 		return res
 	}
-	if from == 0 { // a party cannot be late with a statement that it never received; the delivery has a result of its own
+	if from == 0 {
+		// a party cannot be late with a statement that it never received; the delivery has a result
+		// of its own
 		from = st.At
 		within += terms.NonDelivery.At(st.Precedence)
 		res.Why = "no receipt"
@@ -250,7 +258,8 @@ func (r *Record) judge(x Expectation, st *Statement, terms *hotline.Terms) Resul
 	return res
 }
 
-// answered returns the time of a party's first final answer of a kind, in that party's ledger; 0 without an answer.
+// answered returns the time of a party's first final answer of a kind, in that party's ledger; 0
+// without an answer.
 func (r *Record) answered(st *Statement, from hotline.Party, kind hotline.Kind) hotline.Time {
 	for i := range r.Statements {
 		a := &r.Statements[i]
@@ -261,7 +270,8 @@ func (r *Record) answered(st *Statement, from hotline.Party, kind hotline.Kind) 
 	return 0
 }
 
-// ways returns the way of each statement to each addressee, as far as this ledger shows it. Acknowledgements have no way of their own.
+// ways returns the way of each statement to each addressee, as far as this ledger shows it.
+// Acknowledgements have no way of their own.
 func ways(r *Record) []Way {
 	list := []Way{}
 	for i := range r.Statements {

@@ -1,5 +1,6 @@
-// Package drill holds scripted exercises. Read returns the Script on which the parties agreed. Evaluate judges from a Record of one party's ledger
-// whether the expected events happened in time. The package signs nothing and sends nothing.
+// Package drill holds scripted exercises. Read returns the Script on which the parties agreed.
+// Evaluate judges from a Record of one party's ledger whether the expected events happened in time.
+// The package signs nothing and sends nothing.
 package drill
 
 import (
@@ -46,7 +47,8 @@ const (
 	Silence     Action = "silence" // no officer answers: the ladder must climb
 )
 
-// actions holds, for each action, the kind of its statement, the steps to which it may refer, and whether only the leading party may act so.
+// actions holds, for each action, the kind of its statement, the steps to which it may refer, and
+// whether only the leading party may act so.
 var actions = map[Action]struct {
 	kind  hotline.Kind
 	of    []Action // nil: any statement that was sent to the party
@@ -77,11 +79,12 @@ func (a Action) opensAck() bool {
 
 // Step is one line of the timeline: an officer's act, and its time.
 type Step struct {
-	ID         string             `json:"id"`
-	At         Millis             `json:"at_ms"` // after T0, the detection of the first step
-	Party      hotline.Party      `json:"party"`
-	Do         Action             `json:"do"`
-	Of         string             `json:"of,omitempty"` // id of an earlier step: this statement refers to its statement
+	ID    string        `json:"id"`
+	At    Millis        `json:"at_ms"` // after T0, the detection of the first step
+	Party hotline.Party `json:"party"`
+	Do    Action        `json:"do"`
+	// id of an earlier step: this statement refers to its statement
+	Of         string             `json:"of,omitempty"`
 	Text       string             `json:"text,omitempty"`
 	Precedence hotline.Precedence `json:"precedence"`
 }
@@ -95,18 +98,21 @@ const (
 	Received     Event = "received"     // from tendered
 	Acknowledged Event = "acknowledged" // from received, both in the acknowledging party's ledger
 	Replied      Event = "replied"      // from received: a final reply
-	Escalated    Event = "escalated"    // from received: the party's group reports that no person acknowledged
+	// from received: the party's group reports that no person acknowledged
+	Escalated Event = "escalated"
 )
 
 var events = []Event{Tendered, Received, Acknowledged, Replied, Escalated}
 
 // Expectation is one event that should happen in time.
 type Expectation struct {
-	Of         string             `json:"of"` // step
-	From       hotline.Party      `json:"from"`
-	Is         Event              `json:"is"`
-	Within     Millis             `json:"within_ms,omitempty"`  // 0: the time in the convention's terms
-	Precedence hotline.Precedence `json:"precedence,omitempty"` // that the statement must bear; 0: any
+	Of   string        `json:"of"` // step
+	From hotline.Party `json:"from"`
+	Is   Event         `json:"is"`
+	// 0: the time in the convention's terms
+	Within Millis `json:"within_ms,omitempty"`
+	// that the statement must bear; 0: any
+	Precedence hotline.Precedence `json:"precedence,omitempty"`
 }
 
 // Pass holds the marks that suffice.
@@ -123,12 +129,13 @@ type Script struct {
 	Lead     hotline.Party   // announces the exercise and opens its case
 	With     []hotline.Party // all other parties, sorted
 	Lasts    Millis          // the window that is announced
-	Grace    Millis          // time after the last deadline in which a late event still counts as late
-	Facts    hotline.Facts
-	Steps    []Step // by time
-	Expect   []Expectation
-	Pass     Pass
-	Digest   [32]byte // SHA-256 of the file, to which the other parties consent
+	// time after the last deadline in which a late event still counts as late
+	Grace  Millis
+	Facts  hotline.Facts
+	Steps  []Step // by time
+	Expect []Expectation
+	Pass   Pass
+	Digest [32]byte // SHA-256 of the file, to which the other parties consent
 }
 
 // Parties returns all parties of the exercise.
@@ -210,7 +217,8 @@ var (
 	stepName  = regexp.MustCompile(`^[a-z][a-z0-9-]{0,15}$`)
 )
 
-// Read returns the script in a TOML text. Unknown keys are refused. The error is strict.Faults, each with its line.
+// Read returns the script in a TOML text. Unknown keys are refused. The error is strict.Faults,
+// each with its line.
 func Read(text []byte) (*Script, error) {
 	r := &reader{out: new(Script)}
 	var err error

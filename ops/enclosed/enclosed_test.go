@@ -69,7 +69,8 @@ func zipped(t *testing.T, file []byte) []byte {
 	return b.Bytes()
 }
 
-// winmail returns the winmail.dat of a mail program with one attached file: a signature, a key, and attributes with level, name, length and sum.
+// winmail returns the winmail.dat of a mail program with one attached file: a signature, a key, and
+// attributes with level, name, length and sum.
 func winmail(file []byte) []byte {
 	b := []byte{0x78, 0x9f, 0x3e, 0x22, 1, 0}
 	for _, x := range []struct {
@@ -102,7 +103,8 @@ func fileOf(t *testing.T, content []byte) (path string) {
 	return path
 }
 
-// Promise: an envelope comes out of a file unchanged, with any name, type, encoding, place and surrounding that a mail program or a person gave to it.
+// Promise: an envelope comes out of a file unchanged, with any name, type, encoding, place and
+// surrounding that a mail program or a person gave to it.
 func TestEnvelopesComeOutUnchanged(t *testing.T) {
 	one, two := envelope(0), envelope(1)
 	plain := attachment(bin, "base64", `attachment; filename="a.envelope"`, one)
@@ -146,7 +148,8 @@ func TestEnvelopesComeOutUnchanged(t *testing.T) {
 	}
 }
 
-// Promise: the refusal of a file without a whole envelope says the file's content, so that an officer can answer the sender.
+// Promise: the refusal of a file without a whole envelope says the file's content, so that an
+// officer can answer the sender.
 func TestRefusalNamesTheContent(t *testing.T) {
 	half := envelope(0)[:9000]
 	for want, content := range map[string]string{

@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// sample returns an alert with indicators of every sort, and texts that mean something in JSON, in patterns and in HTML.
+// sample returns an alert with indicators of every sort, and texts that mean something in JSON, in
+// patterns and in HTML.
 func sample() *Report {
 	return &Report{ID: strings.Repeat("ab", 32), Party: "XA", Time: time.Date(2026, 12, 18, 3, 40, 0, 0, time.UTC), TLP: hotline.TLPAmberStrict,
 		Title: "Alert abababab of XA", Text: "We look into it. <b>'\"\\ \u2028 </b>", Language: "en", Labels: []string{"status:actual", "category:cybercrime"},
@@ -78,7 +79,8 @@ func TestEventIsSoundMISP(t *testing.T) {
 	}
 }
 
-// Promise: nothing of an alert is lost on the way into either format, and texts stay as their author wrote them.
+// Promise: nothing of an alert is lost on the way into either format, and texts stay as their
+// author wrote them.
 func TestWrittenReportsHoldEverything(t *testing.T) {
 	r := sample()
 	for _, format := range []string{STIX, MISP} {

@@ -52,14 +52,17 @@ type mispTag struct {
 const (
 	mispUndefined = "4" // threat level
 	mispOngoing   = "1" // analysis
-	mispOwnTeam   = "0" // distribution: the team that imports the event alone; that team widens it if the TLP label allows that
-	mispInherit   = "5" // distribution: that of the event
+	// distribution: the team that imports the event alone; that team widens it if the TLP label
+	// allows that
+	mispOwnTeam = "0"
+	mispInherit = "5" // distribution: that of the event
 )
 
 // mispExercise holds the tags of exercises and tests, in the namespace of MISP's taxonomy.
 var mispExercise = map[string]string{"exercise": "exercise:generic", "test": `exercise:generic="comcheck"`}
 
-// event returns the report as a MISP event. Its Attribute list has every indicator, and the author's text as a comment.
+// event returns the report as a MISP event. Its Attribute list has every indicator, and the
+// author's text as a comment.
 func (r *Report) event() ([]byte, error) {
 	at := strconv.FormatInt(r.modified(time.Second).Unix(), 10)
 	e := mispEvent{UUID: r.name("event"), Info: r.title(), Date: r.Time.UTC().Format("2006-01-02"), Timestamp: at, ThreatLevel: mispUndefined, Analysis: mispOngoing,

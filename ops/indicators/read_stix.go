@@ -68,10 +68,11 @@ type seenObject struct {
 	tags      []string
 	version   time.Time
 	misp      map[string]string // the labels of MISP's converter, such as to_ids
-	tlp       hotline.TLP       // with that of the parents; of a marking definition: the label it defines
-	unknown   bool              // a marking of the object or of a parent is not defined
-	parents   []*seenObject
-	origin    *origin
+	// with that of the parents; of a marking definition: the label it defines
+	tlp     hotline.TLP
+	unknown bool // a marking of the object or of a parent is not defined
+	parents []*seenObject
+	origin  *origin
 }
 
 // knownMarkings are the definitions that producers refer to without including them: TLP 1.0 as STIX
@@ -273,7 +274,8 @@ func (r *stixReader) applyMarkings() {
 			}
 		}
 	}
-	for _, o := range r.objects { // an old version of a report only speaks for what the new one lost
+	for _, o := range r.objects {
+		// an old version of a report only speaks for what the new one lost
 		if current := slices.DeleteFunc(slices.Clone(o.parents), r.superseded); len(current) > 0 {
 			o.parents = current
 		}

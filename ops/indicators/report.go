@@ -1,4 +1,5 @@
-// Package indicators writes an alert as a STIX 2.1 bundle or a MISP event, and reads such reports of other teams.
+// Package indicators writes an alert as a STIX 2.1 bundle or a MISP event, and reads such reports
+// of other teams.
 package indicators
 
 import (

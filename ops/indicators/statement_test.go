@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: another tool can't take an exercise for the real thing, and every coded fact and text of an alert goes along.
+// Promise: another tool can't take an exercise for the real thing, and every coded fact and text of
+// an alert goes along.
 func TestReportOfAnExerciseSaysSo(t *testing.T) {
 	st := &hotline.Statement{Header: hotline.Header{Kind: hotline.KindAlert, Status: hotline.Exercise, Precedence: hotline.Flash, TLP: hotline.TLPGreen, From: "XA", Issued: 1.8e12}}
 	facts := &hotline.Facts{Nature: 1, Category: 2, Relation: 3, Actor: 1, State: 3, Sectors: []uint16{1, 7}, Measures: "filters", Help: "samples", Indicators: []string{"198.51.100.23"}}

@@ -50,7 +50,8 @@ type stixBundle struct {
 const (
 	stixVersion = "2.1"
 	stixTime    = "2006-01-02T15:04:05.000Z"
-	// stixMarkedAt and stixExtension are the time and the extension of the marking definitions that OASIS published for TLP 2.0.
+	// stixMarkedAt and stixExtension are the time and the extension of the marking definitions that
+	// OASIS published for TLP 2.0.
 	stixMarkedAt  = "2022-10-01T00:00:00.000Z"
 	stixExtension = "extension-definition--60a3c5c5-0d10-413e-aab3-9e08dde9e88d"
 )
@@ -64,8 +65,8 @@ var stixMarkings = map[hotline.TLP]string{
 	hotline.TLPRed:         "marking-definition--e828b379-4e03-4974-9ac4-e53a884c97c1",
 }
 
-// bundle returns the report as a bundle: the author, the marking, an indicator for each value that STIX has a pattern for, and a report that refers to them
-// and has all texts.
+// bundle returns the report as a bundle: the author, the marking, an indicator for each value that
+// STIX has a pattern for, and a report that refers to them and has all texts.
 func (r *Report) bundle() ([]byte, error) {
 	at := r.Time.UTC().Format(stixTime)
 	author := stixObject{Type: "identity", SpecVersion: stixVersion, ID: "identity--" + uuid("hotline:party:"+r.Party), Created: stixMarkedAt, Modified: stixMarkedAt,

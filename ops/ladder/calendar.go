@@ -45,8 +45,8 @@ func (r *reader) rota(i int, from, until int64) hotline.Rota {
 	return out
 }
 
-// slots returns the shifts that touch the calendar's time range, in order. One day before the range is included: in an overlap, the earlier shift
-// still stands beside the next one.
+// slots returns the shifts that touch the calendar's time range, in order. One day before the range
+// is included: in an overlap, the earlier shift still stands beside the next one.
 func (c *calendar) slots() []slot {
 	var list []slot
 	first := time.Unix(c.from*60, 0).In(c.zone)
@@ -90,12 +90,14 @@ func (c *calendar) bits(names []string) (bits uint64) {
 	return bits
 }
 
-// at returns the minute at which the zone's clocks show a time of a day. Around a change of the clocks, a wall time may be missing or come twice.
-// Such a time is refused within the calendar's range: two officers would disagree about the change of the watch.
+// at returns the minute at which the zone's clocks show a time of a day. Around a change of the
+// clocks, a wall time may be missing or come twice. Such a time is refused within the calendar's
+// range: two officers would disagree about the change of the watch.
 func (c *calendar) at(path string, day time.Time, minute int, told map[string]bool) int64 {
 	wall := day.Add(time.Duration(minute) * time.Minute)
 	var found []int64
-	for _, near := range []time.Duration{-26 * time.Hour, 26 * time.Hour} { // the offset before a change of the clocks, and the offset after the change
+	for _, near := range []time.Duration{-26 * time.Hour, 26 * time.Hour} {
+		// the offset before a change of the clocks, and the offset after the change
 		_, offset := wall.Add(near).In(c.zone).Zone()
 		t := wall.Add(-time.Duration(offset) * time.Second)
 		if _, is := t.In(c.zone).Zone(); is == offset && !slices.Contains(found, t.Unix()/60) {
@@ -105,7 +107,8 @@ func (c *calendar) at(path string, day time.Time, minute int, told map[string]bo
 	if len(found) == 1 {
 		return found[0]
 	}
-	// Midnight is never refused, since a day must end: the offset before the change of the clocks decides.
+	// Midnight is never refused, since a day must end: the offset before the change of the clocks
+	// decides.
 	_, offset := wall.Add(-26 * time.Hour).In(c.zone).Zone()
 	t := wall.Add(-time.Duration(offset)*time.Second).Unix() / 60
 	if minute%(24*60) == 0 {
@@ -160,7 +163,8 @@ func (c *calendar) show(minute int64) string {
 	return time.Unix(minute*60, 0).In(c.zone).Format("Mon 2006-01-02 15:04")
 }
 
-// watches returns the watches between the changes of officers. Officers stay for the overlap after the end of their shift.
+// watches returns the watches between the changes of officers. Officers stay for the overlap after
+// the end of their shift.
 func (c *calendar) watches(slots []slot) []hotline.Watch {
 	overlap, _ := duration(c.x.Overlap) // check has proved the form
 	stay := int64(overlap / time.Minute)

@@ -13,7 +13,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// ChannelTypes lists the types of page channels: a ladder names one for each channel, a configuration calls them kinds.
+// ChannelTypes lists the types of page channels: a ladder names one for each channel, a
+// configuration calls them kinds.
 var ChannelTypes = []string{"smtp", "webhook", "alertmanager", "syslog", "command"}
 
 var (
@@ -85,7 +86,8 @@ func (r *reader) checkOfficers() {
 	}
 }
 
-// isOwn reports whether name is the role name of an officer of this party, and notes a fault otherwise.
+// isOwn reports whether name is the role name of an officer of this party, and notes a fault
+// otherwise.
 func (r *reader) isOwn(path, name string) bool {
 	switch {
 	case !roleName.MatchString(name):
@@ -210,7 +212,8 @@ func (r *reader) checkShift(x *rotaFile, path string, s *shiftFile) (length time
 	return time.Duration(until-from) * time.Minute
 }
 
-// minutes returns the beginning and end of a shift in minutes after midnight of its first day. An end on the next day is above 24 hours.
+// minutes returns the beginning and end of a shift in minutes after midnight of its first day. An
+// end on the next day is above 24 hours.
 func (s *shiftFile) minutes() (from, until int) {
 	of := func(t string) int {
 		var h, m int
@@ -260,7 +263,8 @@ func (r *reader) checkUse() {
 		for _, name := range x.people() {
 			used[name] = true
 		}
-		for _, c := range x.Covers { // a cover in the past counts too: the officer may be needed for the next leave
+		for _, c := range x.Covers {
+			// a cover in the past counts too: the officer may be needed for the next leave
 			used[c.By] = true
 		}
 	}

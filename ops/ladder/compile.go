@@ -18,13 +18,14 @@ type Setting struct {
 	Seat      hotline.Seats      // that the ladder serves; 0: the party as a whole
 }
 
-// maxBody bounds the signed form in bytes; the other 2 KiB of a statement are for its header and signature.
+// maxBody bounds the signed form in bytes; the other 2 KiB of a statement are for its header and
+// signature.
 const maxBody = hotline.MaxStatement - 2<<10
 
 const minute = hotline.Time(60_000)
 
-// Compile returns the ladder of a TOML file, ready to be signed. The number is 0 if the file gives none: submitting the ladder fills in the next
-// number. The error is Faults, each with its line.
+// Compile returns the ladder of a TOML file, ready to be signed. The number is 0 if the file gives
+// none: submitting the ladder fills in the next number. The error is Faults, each with its line.
 func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 	r, err := read(text)
 	if err != nil {
@@ -58,7 +59,8 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 	return l, r.sound(l)
 }
 
-// endCovers marks the covers that ended before the rotas begin. Later checks skip such a cover, so its officers and shifts may be gone.
+// endCovers marks the covers that ended before the rotas begin. Later checks skip such a cover, so
+// its officers and shifts may be gone.
 func (r *reader) endCovers(now hotline.Time) {
 	begins := time.UnixMilli(int64(now)).Truncate(time.Minute)
 	if !r.file.From.IsZero() {
@@ -128,8 +130,8 @@ func (r *reader) checkDirectory(l *hotline.Ladder, in Setting) {
 	}
 }
 
-// mayAct notes a fault if, at any time, no officer on the side's first rung has the role and the seat for the duty: the page would wake only officers
-// without the right to act.
+// mayAct notes a fault if, at any time, no officer on the side's first rung has the role and the
+// seat for the duty: the page would wake only officers without the right to act.
 func (r *reader) mayAct(l *hotline.Ladder, d *hotline.Directory, side string, rung hotline.Rung, kind hotline.Kind, seat hotline.Seats, verb string) {
 	roles := kind.Rules().Authors[0]
 	able := func(t hotline.Time) bool {
@@ -154,8 +156,9 @@ func (r *reader) mayAct(l *hotline.Ladder, d *hotline.Directory, side string, ru
 	}
 }
 
-// climbs notes a fault if a rung up to the deadline wakes only officers of the rung before. After the deadline, a rung may reach the same officers in
-// another way. During a handover both shifts are on call, and the next rung may have no further officer: no fault.
+// climbs notes a fault if a rung up to the deadline wakes only officers of the rung before. After
+// the deadline, a rung may reach the same officers in another way. During a handover both shifts
+// are on call, and the next rung may have no further officer: no fault.
 func (r *reader) climbs(l *hotline.Ladder, side string, rungs []hotline.Rung) {
 	var handover time.Duration
 	for _, x := range r.Rotas {
@@ -220,7 +223,8 @@ func (r *reader) checkTerms(name string, t *termFile, terms *hotline.Terms) {
 	}
 }
 
-// sound returns the faults that the protocol's own rules find in the finished ladder. Such a fault has no line of its own.
+// sound returns the faults that the protocol's own rules find in the finished ladder. Such a fault
+// has no line of its own.
 func (r *reader) sound(l *hotline.Ladder) error {
 	whole := *l
 	whole.Number = max(1, whole.Number) // submitting the ladder replaces 0

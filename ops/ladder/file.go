@@ -1,5 +1,6 @@
-// Package ladder turns a party's ladder file (TOML) into the signed form and reports each fault with its line. Time zones and daylight saving are
-// resolved here, once, before an authority signs: the ledger reads only minutes in UTC (SPEC §4.7, §6.5).
+// Package ladder turns a party's ladder file (TOML) into the signed form and reports each fault
+// with its line. Time zones and daylight saving are resolved here, once, before an authority signs:
+// the ledger reads only minutes in UTC (SPEC §4.7, §6.5).
 //
 // Start with Compile, which returns the ladder of a file. Preview lists the pages of a ladder for
 // each duty, with officers and times. The files: file.go holds the TOML structure, check.go the
@@ -25,9 +26,10 @@ const (
 
 // file is the TOML structure of a ladder file.
 type file struct {
-	Party     string                 `toml:"party"`
-	Number    uint64                 `toml:"number"` // 0: the number after the ladder in force
-	From      time.Time              `toml:"from"`   // beginning of the rotas; default: the minute in which the file is read
+	Party  string `toml:"party"`
+	Number uint64 `toml:"number"` // 0: the number after the ladder in force
+	// beginning of the rotas; default: the minute in which the file is read
+	From      time.Time              `toml:"from"`
 	Days      int64                  `toml:"days"`
 	Channels  map[string]channelFile `toml:"channels"`
 	Officers  []officerFile          `toml:"officer"`
@@ -37,7 +39,8 @@ type file struct {
 	Receiving []rungFile             `toml:"receiving"`
 }
 
-// channelFile is the type of a channel. The daemon's own configuration holds its address and secrets.
+// channelFile is the type of a channel. The daemon's own configuration holds its address and
+// secrets.
 type channelFile struct {
 	Type string `toml:"type"`
 }
@@ -49,13 +52,15 @@ type officerFile struct {
 
 // rotaFile is a cycle of shifts over some weeks.
 type rotaFile struct {
-	Name    string         `toml:"name"`
-	Zone    string         `toml:"zone"`    // IANA name
-	Overlap string         `toml:"overlap"` // time that the leaving officers stay beside the next shift
-	Weeks   int64          `toml:"weeks"`   // default 1
-	Begins  toml.LocalDate `toml:"begins"`  // the Monday of week 1; only for a cycle of several weeks
-	Shifts  []shiftFile    `toml:"shift"`
-	Covers  []coverFile    `toml:"cover"`
+	Name string `toml:"name"`
+	Zone string `toml:"zone"` // IANA name
+	// time that the leaving officers stay beside the next shift
+	Overlap string `toml:"overlap"`
+	Weeks   int64  `toml:"weeks"` // default 1
+	// the Monday of week 1; only for a cycle of several weeks
+	Begins toml.LocalDate `toml:"begins"`
+	Shifts []shiftFile    `toml:"shift"`
+	Covers []coverFile    `toml:"cover"`
 }
 
 type shiftFile struct {
@@ -162,7 +167,8 @@ func (r *reader) tidy() {
 // dayNames are the full names of the weekdays.
 var dayNames = []string{"monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"}
 
-// role puts the role name of this party's officer into capital letters. Other names stay as they are.
+// role puts the role name of this party's officer into capital letters. Other names stay as they
+// are.
 func (r *reader) role(name *string) {
 	if up := strict.Party(*name); strings.HasPrefix(up, r.Party+"-") && !slices.ContainsFunc(r.Rotas, func(x rotaFile) bool { return x.Name == *name }) {
 		*name = up

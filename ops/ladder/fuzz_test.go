@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/ops/ladder"
 )
 
-// FuzzCompile: any text either is refused with a line, or gives a ladder that the protocol accepts and that wakes an officer at each rung before,
-// within and after the time of its rotas.
+// FuzzCompile: any text either is refused with a line, or gives a ladder that the protocol accepts
+// and that wakes an officer at each rung before, within and after the time of its rotas.
 func FuzzCompile(f *testing.F) {
 	files, err := filepath.Glob("testdata/bad/*.toml")
 	if err != nil {

@@ -29,7 +29,8 @@ func at(s string) hotline.Time {
 	return hotline.Time(t.UnixMilli())
 }
 
-// setting returns the crisis terms and a directory in which XA-O2 is revoked and XA-O1's key ends after 70 days.
+// setting returns the crisis terms and a directory in which XA-O2 is revoked and XA-O1's key ends
+// after 70 days.
 func setting() ladder.Setting {
 	page := hotlinetest.NewParty("XA", "ladder").Page(1)
 	for i := range page.Officers {
@@ -46,8 +47,9 @@ func setting() ladder.Setting {
 	return ladder.Setting{Now: now, Directory: page, Terms: &terms}
 }
 
-// TestBadLaddersAreRefusedWithTheirLine: a ladder that would wake no officer, or the wrong one, is refused when the file is read, with its line and a
-// text of its own. The first line of each test file holds the expected fault.
+// TestBadLaddersAreRefusedWithTheirLine: a ladder that would wake no officer, or the wrong one, is
+// refused when the file is read, with its line and a text of its own. The first line of each test
+// file holds the expected fault.
 func TestBadLaddersAreRefusedWithTheirLine(t *testing.T) {
 	files, err := filepath.Glob("testdata/bad/*.toml")
 	if err != nil || len(files) < 20 {
@@ -85,7 +87,8 @@ func TestBadLaddersAreRefusedWithTheirLine(t *testing.T) {
 	}
 }
 
-// TestExampleIsGood: the shipped example compiles to the officers that its comments promise, over a winter with changes of the clocks.
+// TestExampleIsGood: the shipped example compiles to the officers that its comments promise, over a
+// winter with changes of the clocks.
 func TestExampleIsGood(t *testing.T) {
 	text, err := os.ReadFile("../deploy/ladder.example.toml")
 	if err != nil {
@@ -137,7 +140,8 @@ func TestExampleIsGood(t *testing.T) {
 	}
 }
 
-// TestDelaysAreTheirPartsOfTheTerm: delays in minutes become parts of the term, so the ladder fits every precedence.
+// TestDelaysAreTheirPartsOfTheTerm: delays in minutes become parts of the term, so the ladder fits
+// every precedence.
 func TestDelaysAreTheirPartsOfTheTerm(t *testing.T) {
 	l := good(t, "")
 	var places []uint64
@@ -152,7 +156,8 @@ func TestDelaysAreTheirPartsOfTheTerm(t *testing.T) {
 	}
 }
 
-// good compiles the ladder of testdata/good.toml after it has replaced the text old by replaced[0]. Without replaced it compiles the file as it is.
+// good compiles the ladder of testdata/good.toml after it has replaced the text old by replaced[0].
+// Without replaced it compiles the file as it is.
 func good(t *testing.T, old string, replaced ...string) *hotline.Ladder {
 	t.Helper()
 	text, err := os.ReadFile("testdata/good.toml")
@@ -173,8 +178,9 @@ func good(t *testing.T, old string, replaced ...string) *hotline.Ladder {
 	return l
 }
 
-// TestWatchesFollowTheClocksOfTheirZone: a watch that ends at seven ends at seven on the local clock, before and after each change of the clocks, on
-// both hemispheres. No minute is lost or given twice.
+// TestWatchesFollowTheClocksOfTheirZone: a watch that ends at seven ends at seven on the local
+// clock, before and after each change of the clocks, on both hemispheres. No minute is lost or
+// given twice.
 func TestWatchesFollowTheClocksOfTheirZone(t *testing.T) {
 	for _, zone := range []string{"Europe/Zurich", "America/New_York", "Pacific/Auckland", "Australia/Lord_Howe", "Asia/Kathmandu", "Etc/UTC", "Pacific/Apia"} {
 		loc, err := time.LoadLocation(zone)
@@ -205,11 +211,13 @@ func TestWatchesFollowTheClocksOfTheirZone(t *testing.T) {
 	}
 }
 
-// TestPreviewTellsWhoWouldBeWokenWhen: for each duty and precedence on both sides, Preview gives the ledger's times.
+// TestPreviewTellsWhoWouldBeWokenWhen: for each duty and precedence on both sides, Preview gives
+// the ledger's times.
 func TestPreviewTellsWhoWouldBeWokenWhen(t *testing.T) {
 	terms := hotlinetest.Terms("crisis")
 	l := good(t, "")
-	opened := at("2027-02-08 17:58") // 18:58 in Zurich: the watch changes between the first rung and the second
+	// 18:58 in Zurich: the watch changes between the first rung and the second
+	opened := at("2027-02-08 17:58")
 	var got strings.Builder
 	for _, c := range ladder.Preview(l, &terms, opened) {
 		fmt.Fprintf(&got, "%s %s", c.Duty, time.Duration(c.Term)*time.Millisecond)
@@ -242,7 +250,8 @@ func TestPreviewTellsWhoWouldBeWokenWhen(t *testing.T) {
 	}
 }
 
-// TestInlineTablesMeanTheSame: a rung written on one line equals the same rung in a table, with its repeat, and a fault in it has its line.
+// TestInlineTablesMeanTheSame: a rung written on one line equals the same rung in a table, with its
+// repeat, and a fault in it has its line.
 func TestInlineTablesMeanTheSame(t *testing.T) {
 	const rungs = `[[receiving]]
 delay = "0s"
@@ -289,7 +298,8 @@ targets = ["XA-A1"]
 	}
 }
 
-// Promise: a cover in the past is no fault, even if its officers and its shift are gone. A cover in the future is checked.
+// Promise: a cover in the past is no fault, even if its officers and its shift are gone. A cover in
+// the future is checked.
 func TestLeaveThatIsOverIsNoFault(t *testing.T) {
 	example, err := os.ReadFile("../deploy/ladder.example.toml")
 	if err != nil {
@@ -313,7 +323,8 @@ func TestLeaveThatIsOverIsNoFault(t *testing.T) {
 	}
 }
 
-// Promise: a watch that ends at midnight ends with its day, even if the clocks change at that moment.
+// Promise: a watch that ends at midnight ends with its day, even if the clocks change at that
+// moment.
 func TestWatchEndsAtMidnightWhereClocksChange(t *testing.T) {
 	for _, c := range []struct{ zone, end string }{
 		{"Africa/Cairo", "2027-04-29 22:00"}, {"Asia/Beirut", "2027-03-27 22:00"}, {"America/Santiago", "2027-09-05 04:00"}, {"America/Havana", "2027-11-07 04:00"},

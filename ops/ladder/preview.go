@@ -10,8 +10,10 @@ import (
 type climbing struct {
 	duty      hotline.Duty
 	receiving bool
-	late      bool                                               // wakes officers only from the deadline on
-	term      func(t *hotline.Terms, p hotline.Precedence) int64 // 0: the convention has no such duty
+	// wakes officers only from the deadline on
+	late bool
+	// 0: the convention has no such duty
+	term func(t *hotline.Terms, p hotline.Precedence) int64
 }
 
 var duties = []climbing{
@@ -75,7 +77,8 @@ type Step struct {
 	Wakes   []hotline.Reach `json:"wakes"`           // officers, each with channels in order of use
 }
 
-// Preview returns the pages for each duty and precedence of the terms, if the duty opens at the given time and stays undone.
+// Preview returns the pages for each duty and precedence of the terms, if the duty opens at the
+// given time and stays undone.
 func Preview(l *hotline.Ladder, terms *hotline.Terms, at hotline.Time) []Climb {
 	var list []Climb
 	for _, c := range duties {

@@ -98,7 +98,8 @@ func (s *side) key(i int) string {
 	return "delay"
 }
 
-// place returns the place of rung i in permille of the term; ok is false if the file gives no valid place.
+// place returns the place of rung i in permille of the term; ok is false if the file gives no valid
+// place.
 func (s *side) place(i int) (permille uint64, ok bool) {
 	in := &s.in[i]
 	given := s.r.Has(s.path(i, "delay"))
@@ -185,7 +186,8 @@ func (s *side) repeat(i int) uint64 {
 	return 0
 }
 
-// checkDeadline notes a fault unless exactly one rung stands at the deadline: the delays up to that rung must add up to the term.
+// checkDeadline notes a fault unless exactly one rung stands at the deadline: the delays up to that
+// rung must add up to the term.
 func (s *side) checkDeadline(rungs []hotline.Rung) {
 	marked := -1
 	for i := range s.in {
@@ -221,7 +223,8 @@ func (s *side) checkDeadline(rungs []hotline.Rung) {
 	}
 }
 
-// checkBeginning notes a fault unless the first rung wakes an officer in time: at once on the receiving side, before the deadline on the owing side.
+// checkBeginning notes a fault unless the first rung wakes an officer in time: at once on the
+// receiving side, before the deadline on the owing side.
 func (s *side) checkBeginning(rungs []hotline.Rung) {
 	switch {
 	case s.name == "receiving" && rungs[0].Permille != 0:

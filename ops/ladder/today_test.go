@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/ops/ladder"
 )
 
-// Promise: the example ladder can be put in force on any day, even after the leaves in the example are over.
+// Promise: the example ladder can be put in force on any day, even after the leaves in the example
+// are over.
 func TestExampleCanBePutInForceToday(t *testing.T) {
 	text, err := os.ReadFile("../deploy/ladder.example.toml")
 	if err != nil {

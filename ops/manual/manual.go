@@ -10,7 +10,8 @@ import (
 	"github.com/spf13/cobra/doc"
 )
 
-// Write writes a page for each verb of root into dir. The same program always writes the same pages.
+// Write writes a page for each verb of root into dir. The same program always writes the same
+// pages.
 func Write(root *cobra.Command, section, dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("man pages: %w", err)

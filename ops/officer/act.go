@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// An act with more addressees than one statement can have takes several statements. If the act stops midway, the same act again goes on where it
-// stopped, so no party is told twice.
+// An act with more addressees than one statement can have takes several statements. If the act
+// stops midway, the same act again goes on where it stopped, so no party is told twice.
 
 // actsDir holds, below the home directory, a file for each act of several statements.
 const actsDir = "acts"
@@ -58,7 +58,8 @@ func (a *act) rest(m *Message) *Message {
 	return &part
 }
 
-// actPath returns the place of the file of an act. Two acts share it if they say the same to the same addressees.
+// actPath returns the place of the file of an act. Two acts share it if they say the same to the
+// same addressees.
 func (s *Session) actPath(m *Message) string {
 	h := m.Header()
 	if m.toAll { // the parties that can be addressed may be others by then
@@ -72,7 +73,8 @@ func (s *Session) actPath(m *Message) string {
 	return filepath.Join(s.Settings.Home, actsDir, name.String())
 }
 
-// resume returns the act of a message: that of an earlier try that stopped midway, with its statements that the group has, or an empty one.
+// resume returns the act of a message: that of an earlier try that stopped midway, with its
+// statements that the group has, or an empty one.
 func (s *Session) resume(ctx context.Context, m *Message) (*act, error) {
 	fresh := &act{path: s.actPath(m)}
 	b, err := ceremony.ReadFile(fresh.path, hotline.MaxDeskMessage)
@@ -114,7 +116,8 @@ func (s *Session) resume(ctx context.Context, m *Message) (*act, error) {
 	return &before, nil
 }
 
-// unsettled returns the statement with this id from the submissions without a known outcome, or nil.
+// unsettled returns the statement with this id from the submissions without a known outcome, or
+// nil.
 func (s *Session) unsettled(id hotline.ID, body hotline.Body) (*Unsigned, error) {
 	req, err := readSubmission(filepath.Join(s.Settings.Home, openDir, id.String()))
 	if errors.Is(err, fs.ErrNotExist) {

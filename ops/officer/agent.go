@@ -20,8 +20,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// An agent is a process that holds an officer's open key for one sitting. Commands send the agent messages and get signatures; the key never
-// leaves the agent. Requests and replies are JSON, one a line, over a socket in a directory that only the officer can enter.
+// An agent is a process that holds an officer's open key for one sitting. Commands send the agent
+// messages and get signatures; the key never leaves the agent. Requests and replies are JSON, one a
+// line, over a socket in a directory that only the officer can enter.
 
 const (
 	agentDir  = "agent" // in the home directory, with mode 0700
@@ -62,8 +63,9 @@ type agent struct {
 	over  context.Context // ends when the sitting ends
 }
 
-// HoldKey opens the officer's key of a home directory, and holds the key for other commands until the sitting is over, Lock asks for the end, ctx
-// ends, or the socket is removed. ready is called once commands can connect.
+// HoldKey opens the officer's key of a home directory, and holds the key for other commands until
+// the sitting is over, Lock asks for the end, ctx ends, or the socket is removed. ready is called
+// once commands can connect.
 func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) error {
 	settings, err := loadSettings(home)
 	if err != nil {
@@ -77,8 +79,9 @@ func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) 
 	return hold(ctx, home, key, settings.sitting, ready)
 }
 
-// hold is HoldKey with an open key. Commands that are connected at the end, such as a watch, may still prove their key to a node until they close: a
-// desk goes on ringing. The agent signs nothing else for them.
+// hold is HoldKey with an open key. Commands that are connected at the end, such as a watch, may
+// still prove their key to a node until they close: a desk goes on ringing. The agent signs nothing
+// else for them.
 func hold(ctx context.Context, home string, key keys.Signer, sitting time.Duration, ready func()) error {
 	path, err := agentSocket(home)
 	if err != nil {
@@ -123,7 +126,8 @@ func hold(ctx context.Context, home string, key keys.Signer, sitting time.Durati
 	}
 }
 
-// agentSocket makes the directory of the socket, and removes a socket that no agent answers any more.
+// agentSocket makes the directory of the socket, and removes a socket that no agent answers any
+// more.
 func agentSocket(home string) (string, error) {
 	dir := filepath.Join(home, agentDir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -190,7 +194,8 @@ func (a *agent) answer(r *agentRequest) (reply agentReply) {
 	return agentReply{Signature: signature}
 }
 
-// isHandshake reports whether a message proves the client's key in TLS 1.3 (RFC 8446 section 4.4.3). No statement begins so.
+// isHandshake reports whether a message proves the client's key in TLS 1.3 (RFC 8446 section
+// 4.4.3). No statement begins so.
 func isHandshake(msg []byte) bool {
 	return bytes.HasPrefix(msg, []byte(strings.Repeat(" ", 64)+"TLS 1.3, client CertificateVerify\x00"))
 }
@@ -201,7 +206,8 @@ type agentKey struct {
 	mu     sync.Mutex // one request at a time
 	conn   net.Conn
 	lines  *bufio.Scanner
-	own    atomic.Pointer[keys.Private] // opened again in this process after the end of the sitting; nil: not
+	// opened again in this process after the end of the sitting; nil: not
+	own atomic.Pointer[keys.Private]
 }
 
 // dialAgent connects to the agent of a home directory.

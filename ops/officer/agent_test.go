@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// holding starts an agent and returns its home directory and a channel that is closed when the agent has ended.
+// holding starts an agent and returns its home directory and a channel that is closed when the
+// agent has ended.
 func holding(t *testing.T, key keys.Signer, sitting time.Duration) (home string, ended chan struct{}) {
 	t.Helper()
 	home = t.TempDir()
@@ -33,8 +34,8 @@ func holding(t *testing.T, key keys.Signer, sitting time.Duration) (home string,
 	return home, ended
 }
 
-// Promise: an open key signs for the officer's commands alone. After the lock the key signs no statement, a running watch can still reach its
-// node again, and the agent ends with the watch.
+// Promise: an open key signs for the officer's commands alone. After the lock the key signs no
+// statement, a running watch can still reach its node again, and the agent ends with the watch.
 func TestAgentLocks(t *testing.T) {
 	key, err := keys.Generate(keys.Ed25519)
 	if err != nil {
@@ -85,7 +86,8 @@ func TestSittingEnds(t *testing.T) {
 	<-ended
 }
 
-// Promise: a second agent leaves the first one alone, and a dead agent's socket does not hinder the next one.
+// Promise: a second agent leaves the first one alone, and a dead agent's socket does not hinder the
+// next one.
 func TestOneAgent(t *testing.T) {
 	key, err := keys.Generate(keys.Ed25519)
 	if err != nil {

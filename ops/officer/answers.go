@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// Answers holds the given answers of a form by name. The answer "body" is the whole body as JSON, in place of all answers of the body.
+// Answers holds the given answers of a form by name. The answer "body" is the whole body as JSON,
+// in place of all answers of the body.
 type Answers map[string][]string
 
 // Text returns one answer, or "".
@@ -40,7 +41,8 @@ func codeOf(name, word string, words []string) (uint8, error) {
 	return uint8(i + 1), nil
 }
 
-// notOneOf refuses an answer that is none of the choices. A console shows the choices beside the question.
+// notOneOf refuses an answer that is none of the choices. A console shows the choices beside the
+// question.
 func notOneOf(name, answer string, choices []string) error {
 	return &Failure{Effect: Invalid, Field: name, Code: CodeUsage, Text: fmt.Sprintf("%q is not one of %s", answer, strings.Join(choices, ", ")), name: "choose"}
 }

@@ -18,8 +18,9 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// archive keeps the statements of a party without a log as files on its officers' machine, and answers the requests that a group answers elsewhere
-// (SPEC §5.5). Several officers may use the same files.
+// archive keeps the statements of a party without a log as files on its officers' machine, and
+// answers the requests that a group answers elsewhere (SPEC §5.5). Several officers may use the
+// same files.
 type archive struct {
 	dir     string // numbered files with one archived statement each; below it draftDir and newsDir
 	party   hotline.Party
@@ -157,7 +158,8 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 	return hotline.Refuse(hotline.CodeNotFound, "%s keeps no log and has no nodes, so nothing here answers this", a.party)
 }
 
-// read reads the statements that another officer has added. A damaged one keeps its number and no other back.
+// read reads the statements that another officer has added. A damaged one keeps its number and no
+// other back.
 func (a *archive) read() error {
 	for len(a.list) < hotline.MaxArchive {
 		path := a.path(len(a.list) + 1)
@@ -214,7 +216,8 @@ func (a *archive) find(id hotline.ID) int {
 	return 1 + slices.IndexFunc(a.list, func(x archived) bool { return x.st.ID == id })
 }
 
-// acknowledgedBy reports whether p has acknowledged a statement, with each addressed seat. left holds the seats that still have to answer.
+// acknowledgedBy reports whether p has acknowledged a statement, with each addressed seat. left
+// holds the seats that still have to answer.
 func (a *archive) acknowledgedBy(p hotline.Party, st *hotline.Statement) (done bool, left hotline.Seats) {
 	left = st.Header.Seats
 	for i := range a.list {
@@ -225,7 +228,8 @@ func (a *archive) acknowledgedBy(p hotline.Party, st *hotline.Statement) (done b
 	return done && left == 0, left
 }
 
-// status tells of the statements that wait for a person here, and of the parties with statements that wait for an answer.
+// status tells of the statements that wait for a person here, and of the parties with statements
+// that wait for an answer.
 func (a *archive) status(who *desk.Officer) (*desk.Reply, error) {
 	now, drafts := a.now(), 0
 	if err := a.eachDraft(func(x *archived) error {
@@ -380,7 +384,8 @@ func (x *archived) expired(t hotline.Time) bool {
 	return (&Draft{Statement: x.st}).Expired(t)
 }
 
-// draft keeps a statement that another officer still has to sign, and removes the drafts that are too old.
+// draft keeps a statement that another officer still has to sign, and removes the drafts that are
+// too old.
 func (a *archive) draft(raw []byte) error {
 	st, err := hotline.Parse(raw)
 	if err != nil {
@@ -400,7 +405,8 @@ func (a *archive) draft(raw []byte) error {
 // eachDraft calls visit for each draft, at most hotline.MaxDrafts. It passes over a damaged one.
 func (a *archive) eachDraft(visit func(*archived) error) error {
 	files, err := os.ReadDir(filepath.Join(a.dir, draftDir))
-	files = slices.DeleteFunc(files, func(f fs.DirEntry) bool { return strings.HasPrefix(f.Name(), ".") }) // half a file, of a process that ended while writing
+	// half a file, of a process that ended while writing
+	files = slices.DeleteFunc(files, func(f fs.DirEntry) bool { return strings.HasPrefix(f.Name(), ".") })
 	for _, f := range files[:min(len(files), hotline.MaxDrafts)] {
 		path := filepath.Join(a.dir, draftDir, f.Name())
 		x, err := readArchived(path)

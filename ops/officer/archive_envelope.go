@@ -16,8 +16,8 @@ import (
 // outDir holds, below the home directory, the envelopes that wait to be given away.
 const outDir = "out"
 
-// waitingFor returns the numbers of the own statements that an envelope may still carry to a party: no person there has acknowledged them, and they are
-// not stale.
+// waitingFor returns the numbers of the own statements that an envelope may still carry to a party:
+// no person there has acknowledged them, and they are not stale.
 func (a *archive) waitingFor(p hotline.Party) (numbers []int) {
 	oldest := a.now() - hotline.Time(hotline.SettledMemory.Milliseconds())
 	for i := range a.list {
@@ -95,7 +95,8 @@ func (a *archive) incoming(raw []byte) (*desk.Reply, error) {
 		return nil, err
 	}
 	for _, document := range c.Documents {
-		_ = a.publish(document) // a known or a bad one changes nothing: the statement is judged without it
+		// a known or a bad one changes nothing: the statement is judged without it
+		_ = a.publish(document)
 	}
 	x := archived{Archived: hotline.Archived{At: a.now()}}
 	switch {
@@ -149,11 +150,12 @@ func (a *archive) delivered(d *hotline.Delivery) (*hotline.Statement, error) {
 	return st, hotline.VerifyTender(tender, st, sender, a.docs.Convention().ID, page.Log)
 }
 
-// Offline reports whether the own party keeps no log: then this machine answers, and envelopes carry every statement.
+// Offline reports whether the own party keeps no log: then this machine answers, and envelopes
+// carry every statement.
 func (s *Session) Offline() bool { return !s.Directory().KeepsLog() }
 
-// writeOut writes an envelope with a signed statement for each of its addressees. The statement is kept already, so a failure says how to write the
-// envelopes again.
+// writeOut writes an envelope with a signed statement for each of its addressees. The statement is
+// kept already, so a failure says how to write the envelopes again.
 func (s *Session) writeOut(ctx context.Context, st *hotline.Statement) (files []WrittenEnvelope, err error) {
 	dir := filepath.Join(s.Settings.Home, outDir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {

@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// The sealed files of a party without a log lie beside its statements (SPEC §9.9). A courier brings and takes them with the envelopes.
+// The sealed files of a party without a log lie beside its statements (SPEC §9.9). A courier brings
+// and takes them with the envelopes.
 
 // fileDir holds, below the archive's directory, the sealed files.
 const fileDir = "files"

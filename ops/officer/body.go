@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// CarriedBody is the body of an automatic alert, with the facts and the note of the assessment that the alert carries.
+// CarriedBody is the body of an automatic alert, with the facts and the note of the assessment that
+// the alert carries.
 type CarriedBody struct {
 	Facts hotline.Facts `json:"facts"`
 	Note  string        `json:"note,omitempty"`
@@ -19,8 +20,9 @@ func (b *CarriedBody) Validate() error {
 	return (&hotline.Assessment{Facts: b.Facts, Note: b.Note}).Validate()
 }
 
-// OpenBody returns the body of a statement, checked against the author's commitment. opened and blind are the parts of a sealed body that the
-// group opened; without them the result is nil, and the body of an automatic alert has no facts.
+// OpenBody returns the body of a statement, checked against the author's commitment. opened and
+// blind are the parts of a sealed body that the group opened; without them the result is nil, and
+// the body of an automatic alert has no facts.
 func OpenBody(st *hotline.Statement, opened, blind []byte) (hotline.Body, error) {
 	shown := len(blind) == len([32]byte{})
 	carries := st.Header.Kind == hotline.KindAutomaticAlert

@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// Cases lists the cases in the own log with their statements, without bodies. Read fills the list; it is safe for concurrent use.
+// Cases lists the cases in the own log with their statements, without bodies. Read fills the list;
+// it is safe for concurrent use.
 type Cases struct {
 	mu    sync.Mutex
 	files map[hotline.CaseID]*CaseFile
@@ -59,8 +60,9 @@ type CaseEntry struct {
 // maxCaseEntries bounds the places in memory. The oldest cases of a longer log are missing.
 const maxCaseEntries = 250_000
 
-// Read reads the statements that came since the last call, and then older ones. done is set when nothing is left to read: one call reads at most as
-// many old statements as one answer holds, so that the newest cases are there at once.
+// Read reads the statements that came since the last call, and then older ones. done is set when
+// nothing is left to read: one call reads at most as many old statements as one answer holds, so
+// that the newest cases are there at once.
 func (c *Cases) Read(ctx context.Context, s *Session) (done bool, err error) {
 	c.mu.Lock()
 	from, until := c.from, c.until
@@ -82,7 +84,8 @@ func (c *Cases) Read(ctx context.Context, s *Session) (done bool, err error) {
 // span is a part of the log.
 type span struct{ from, until uint64 }
 
-// read reads the statements below before, the newest first, at least until one stands below down. before 0 is the end of the log.
+// read reads the statements below before, the newest first, at least until one stands below down.
+// before 0 is the end of the log.
 func (c *Cases) read(ctx context.Context, s *Session, before, down uint64) (span, error) {
 	read := span{from: before, until: before}
 	for {
@@ -162,7 +165,8 @@ func (c *Cases) File(id hotline.CaseID) CaseFile {
 	return copied
 }
 
-// Newest returns at most limit cases after the first skip ones, those with the newest statement first, and the number of all cases.
+// Newest returns at most limit cases after the first skip ones, those with the newest statement
+// first, and the number of all cases.
 func (c *Cases) Newest(skip, limit int) (list []CaseFile, total int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

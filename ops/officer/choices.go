@@ -7,14 +7,16 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Choices returns the questions of a form with the answers that the documents allow, without a subject.
+// Choices returns the questions of a form with the answers that the documents allow, without a
+// subject.
 func (s *Session) Choices(f *Form, given Answers) []Question {
 	g := &Guide{Form: f, Message: &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}}
 	s.ask(g, nil, given)
 	return g.Questions
 }
 
-// CheckChoices refuses a given answer that is none of the choices of its question. It needs neither key nor network.
+// CheckChoices refuses a given answer that is none of the choices of its question. It needs neither
+// key nor network.
 func (s *Session) CheckChoices(f *Form, given Answers) error {
 	for _, q := range s.Choices(f, given) {
 		if len(q.Choices) == 0 {

@@ -14,7 +14,8 @@ func (s *Session) SendContacts(ctx context.Context, points []hotline.ContactPoin
 	return s.Deliver(ctx, m)
 }
 
-// Contacts returns the newest contact points that each other party has sent. It verifies the signature of each statement.
+// Contacts returns the newest contact points that each other party has sent. It verifies the
+// signature of each statement.
 func (s *Session) Contacts(ctx context.Context) (map[hotline.Party]*hotline.Contacts, error) {
 	found := map[hotline.Party]*hotline.Contacts{}
 	err := s.latest(ctx, hotline.KindContacts, 0, func(it *desk.InboxItem, body hotline.Body) bool {

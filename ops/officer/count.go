@@ -18,7 +18,8 @@ type Counted struct {
 	Count *hotline.Count
 }
 
-// Questions counts the newest questions of the log, at most limit. It leaves out those that cannot be read here, with a warning.
+// Questions counts the newest questions of the log, at most limit. It leaves out those that cannot
+// be read here, with a warning.
 func (s *Session) Questions(ctx context.Context, limit uint64) ([]Counted, error) {
 	v, err := s.List(ctx, &Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, limit, 0)
 	if err != nil {
@@ -118,7 +119,8 @@ func (s *Session) Count(ctx context.Context, st *hotline.Statement, asks *hotlin
 	return s.CountSaid(st, asks, said)
 }
 
-// CountSaid counts the positions on a question among statements of its case. It leaves out those without a valid signature.
+// CountSaid counts the positions on a question among statements of its case. It leaves out those
+// without a valid signature.
 func (s *Session) CountSaid(st *hotline.Statement, asks *hotline.Question, said []hotline.Said) (*hotline.Count, error) {
 	i := slices.IndexFunc(s.Documents.Conventions, func(c *hotline.SignedConvention) bool { return c.Version == st.Header.ConventionVersion })
 	if i < 0 {
@@ -135,7 +137,8 @@ func (s *Session) CountSaid(st *hotline.Statement, asks *hotline.Question, said 
 	return hotline.CountPositions(st, asks, &s.Documents.Conventions[i].Convention, said), nil
 }
 
-// Said returns a statement with its places in the logs: the tender gives its place in the log of its sender, and the receipts give those of others.
+// Said returns a statement with its places in the logs: the tender gives its place in the log of
+// its sender, and the receipts give those of others.
 func (s *Session) Said(v *desk.ShowView, st *hotline.Statement, body hotline.Body) hotline.Said {
 	x := hotline.Said{Statement: st, Body: body}
 	if v.Tender != nil {
@@ -152,7 +155,8 @@ func (s *Session) Said(v *desk.ShowView, st *hotline.Statement, body hotline.Bod
 	return x
 }
 
-// WriteCount prints the result of a question, and every position with its proof. now tells whether the question is still open.
+// WriteCount prints the result of a question, and every position with its proof. now tells whether
+// the question is still open.
 func (p *Sheet) WriteCount(n *hotline.Count, now hotline.Time) {
 	p.WriteResult(n, now)
 	for i := range n.Positions {
@@ -206,7 +210,8 @@ func (p *Sheet) choice(b *hotline.Position) string {
 	return p.Say("position", "choice", strconv.Itoa(int(b.Choice)), "confidence", confidence)
 }
 
-// QuestionLines returns a question in two lines: its id, its author and its first words, then its closing time and its count.
+// QuestionLines returns a question in two lines: its id, its author and its first words, then its
+// closing time and its count.
 func (p *Sheet) QuestionLines(q *Counted) []string {
 	return []string{p.Short(strings.Join([]string{q.ID.Short(), p.Isolate(string(q.From)), p.FirstWords(q.Asks)}, "  "), 0),
 		"    " + p.Label("closes") + " " + p.Clock(q.Count.Closes) + "; " + p.total(q.Count)}
@@ -221,7 +226,8 @@ func (p *Sheet) total(n *hotline.Count) string {
 	return p.Say("count", "count", strconv.Itoa(n.For), "parties", strconv.Itoa(n.Parties), "need", strconv.Itoa(n.Needed))
 }
 
-// stand returns a position with its reasons, its proof, and the cause for which it does not count. open tells whether the question is still open.
+// stand returns a position with its reasons, its proof, and the cause for which it does not count.
+// open tells whether the question is still open.
 func (p *Sheet) stand(x *hotline.Stand, open bool) string {
 	text := ""
 	if b := x.Position; b != nil {

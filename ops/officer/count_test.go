@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: the count shows each position that a party signed, with the party that logged it first: also a position that the party changed or denies, and
-// two positions for one place of its log.
+// Promise: the count shows each position that a party signed, with the party that logged it first:
+// also a position that the party changed or denies, and two positions for one place of its log.
 func TestCountShowsEachSignedPosition(t *testing.T) {
 	a, b := hotlinetest.NewParty("XA", "count"), hotlinetest.NewParty("XB", "count")
 	c := hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b)
@@ -30,7 +30,8 @@ func TestCountShowsEachSignedPosition(t *testing.T) {
 	}{
 		"changed": {[]hotline.Said{position(1, 4), position(2, 5)}, []string{"option 1, confidence: high\nlogged by XB", "the party changed it", "option 2, confidence: high\nlogged by XB"}},
 		"two":     {[]hotline.Said{position(1, 4), position(2, 4)}, []string{"option 1, confidence: high\nlogged by XB", "the party logged two positions at one place"}},
-		"denied":  {[]hotline.Said{position(1, 4)}, []string{"option 1, confidence: high\nlogged by XB"}}, // XB holds the tender, and XA denies the position
+		// XB holds the tender, and XA denies the position
+		"denied": {[]hotline.Said{position(1, 4)}, []string{"option 1, confidence: high\nlogged by XB"}},
 	} {
 		var shown []string
 		for _, row := range Rows(codebook.Open(codebook.English), func(p *Sheet) { p.WriteCount(hotline.CountPositions(question, asks, &c.Convention, x.said), at+2000) }) {

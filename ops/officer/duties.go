@@ -26,7 +26,8 @@ func SideOf(d hotline.Duty) Side {
 	return Ours
 }
 
-// Waiting returns the number of statements to a party that wait for their envelope or for the acknowledgement, and the time of the oldest.
+// Waiting returns the number of statements to a party that wait for their envelope or for the
+// acknowledgement, and the time of the oldest.
 func Waiting(v *desk.StatusView, p hotline.Party) (count uint64, oldest hotline.Time) {
 	for _, row := range rowsOf(v).Rows {
 		if d := &row.Duty; d.Peer == p && (d.Class == hotline.DutyDeliver || d.Class == hotline.DutyAwait) {
@@ -39,7 +40,8 @@ func Waiting(v *desk.StatusView, p hotline.Party) (count uint64, oldest hotline.
 	return count, oldest
 }
 
-// OnCall returns the officers that the group wakes, one after the other, for a warning that arrives now.
+// OnCall returns the officers that the group wakes, one after the other, for a warning that arrives
+// now.
 func (s *Session) OnCall(l *hotline.Ladder, p hotline.Precedence) []desk.RungView {
 	var list []desk.RungView
 	now, term := s.Time(), hotline.Time(s.Convention().Terms.Acknowledge[p-1])

@@ -18,22 +18,26 @@ import (
 	"example.org/hotline/ops/enclosed"
 )
 
-// Envelopes carry statements and receipts where no line does (SPEC §9.7). The group seals and opens them; the officer's machine only moves files.
+// Envelopes carry statements and receipts where no line does (SPEC §9.7). The group seals and opens
+// them; the officer's machine only moves files.
 
 // maxEnvelopes bounds the files that one command reads.
 const maxEnvelopes = 4096
 
 // WrittenEnvelope is a file with an envelope for one statement.
 type WrittenEnvelope struct {
-	File   string        `json:"file,omitempty"`
-	Sealed string        `json:"sealed,omitempty"` // path of the sealed file that the statement names
+	File string `json:"file,omitempty"`
+	// path of the sealed file that the statement names
+	Sealed string        `json:"sealed,omitempty"`
 	To     hotline.Party `json:"to,omitempty"`
-	Post   *string       `json:"post,omitempty"` // address for envelopes, "" if the directory names none; nil: a receipt follows
+	// address for envelopes, "" if the directory names none; nil: a receipt follows
+	Post *string `json:"post,omitempty"`
 	desk.OutgoingView
 }
 
-// WriteEnvelopes writes an envelope to dir for each statement without a receipt of party to. An id, or its first digits, limits this to one statement.
-// An older envelope with the same name is replaced: the content is the same.
+// WriteEnvelopes writes an envelope to dir for each statement without a receipt of party to. An id,
+// or its first digits, limits this to one statement. An older envelope with the same name is
+// replaced: the content is the same.
 func (s *Session) WriteEnvelopes(ctx context.Context, to hotline.Party, id, dir string) (list []WrittenEnvelope, err error) {
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
 		return nil, Refuse(CodeFile, "hotline envelope write PARTY DIR needs a directory that exists", "there is no directory %s", dir)
@@ -64,7 +68,8 @@ func (s *Session) WriteEnvelopes(ctx context.Context, to hotline.Party, id, dir 
 	return list, err
 }
 
-// WaitingFor returns the statements that wait for a party's receipt and may travel in an envelope, the most urgent first. It writes no file.
+// WaitingFor returns the statements that wait for a party's receipt and may travel in an envelope,
+// the most urgent first. It writes no file.
 func (s *Session) WaitingFor(ctx context.Context, p hotline.Party) (list []WrittenEnvelope, err error) {
 	err = s.outgoing(ctx, &desk.OutgoingRequest{To: p, List: true}, func(v *desk.OutgoingView) error {
 		list = append(list, WrittenEnvelope{Post: s.postOf(p), OutgoingView: *v})
@@ -73,7 +78,8 @@ func (s *Session) WaitingFor(ctx context.Context, p hotline.Party) (list []Writt
 	return list, err
 }
 
-// postOf returns the address for envelopes to a party, or nil if the group of the party gives receipts for them.
+// postOf returns the address for envelopes to a party, or nil if the group of the party gives
+// receipts for them.
 func (s *Session) postOf(p hotline.Party) *string {
 	d := s.Documents.Directory(p)
 	if d == nil || d.KeepsLog() && !s.Offline() {
@@ -116,15 +122,18 @@ type EnvelopeOutcome struct {
 
 // The results of an envelope.
 const (
-	EnvelopeTaken     = "taken"     // the log holds the statement now
-	EnvelopeKnown     = "known"     // the log held the statement or the receipt before
-	EnvelopeRejected  = "rejected"  // the log holds the statement with the code of its rejection; a signed reject goes back
+	EnvelopeTaken = "taken" // the log holds the statement now
+	EnvelopeKnown = "known" // the log held the statement or the receipt before
+	// the log holds the statement with the code of its rejection; a signed reject goes back
+	EnvelopeRejected  = "rejected"
 	EnvelopeReceipted = "receipted" // the delivery of an own statement is over
 	EnvelopeRefused   = "refused"   // nothing was logged
-	EnvelopeUnknown   = "unknown"   // the log may hold the statement: the same envelope may be read again
-	EnvelopeFile      = "file"      // the group holds the sealed file now
-	EnvelopeOther     = "other"     // the envelope is for Party: the file was left alone
-	EnvelopeSkipped   = "skipped"   // a file or an attachment that is no envelope by name or content
+	// the log may hold the statement: the same envelope may be read again
+	EnvelopeUnknown = "unknown"
+	EnvelopeFile    = "file"  // the group holds the sealed file now
+	EnvelopeOther   = "other" // the envelope is for Party: the file was left alone
+	// a file or an attachment that is no envelope by name or content
+	EnvelopeSkipped = "skipped"
 )
 
 // envelopeWords holds the sentence for each result.
@@ -145,8 +154,9 @@ type openedFile struct {
 	skipped bool
 }
 
-// ReadEnvelopes hands envelopes to the group, the most urgent first, and writes the receipts for their senders to the directory answers. A path is a
-// file, or a directory that is searched for envelopes. A file that fails keeps no other back. files holds the paths of the answers.
+// ReadEnvelopes hands envelopes to the group, the most urgent first, and writes the receipts for
+// their senders to the directory answers. A path is a file, or a directory that is searched for
+// envelopes. A file that fails keeps no other back. files holds the paths of the answers.
 func (s *Session) ReadEnvelopes(ctx context.Context, paths []string, answers string) (list []EnvelopeOutcome, files []string, err error) {
 	opened, err := openFiles(paths)
 	if err != nil {
@@ -154,7 +164,8 @@ func (s *Session) ReadEnvelopes(ctx context.Context, paths []string, answers str
 	}
 	handErr := s.handIn(ctx, opened)
 	if handErr == nil {
-		handErr = s.Update(ctx) // the receipts need the sealing keys of directories that came in the envelopes
+		// the receipts need the sealing keys of directories that came in the envelopes
+		handErr = s.Update(ctx)
 	}
 	for _, f := range opened {
 		list = append(list, s.outcomes(f)...)
@@ -170,9 +181,11 @@ func (s *Session) ReadEnvelopes(ctx context.Context, paths []string, answers str
 
 // handIn gives each envelope to the group. It ends early if no node can take any.
 func (s *Session) handIn(ctx context.Context, opened []*openedFile) error {
-	var path string // the file whose envelopes are in list: all files together could fill the memory
+	// the file whose envelopes are in list: all files together could fill the memory
+	var path string
 	var list [][]byte
-	for round := range 2 { // the second round takes the statements that needed documents of a later envelope
+	for round := range 2 {
+		// the second round takes the statements that needed documents of a later envelope
 		for _, f := range opened {
 			if f.head.To != s.Party() || round > 0 && hotline.CodeOf(f.err) != hotline.CodeNeed && hotline.CodeOf(f.err) != hotline.CodeBusy {
 				continue
@@ -194,7 +207,8 @@ func (s *Session) handIn(ctx context.Context, opened []*openedFile) error {
 	return nil
 }
 
-// halted returns the failure after which no further envelope is handed in. The group may have taken earlier ones.
+// halted returns the failure after which no further envelope is handed in. The group may have taken
+// earlier ones.
 func halted(err error) error {
 	f := Explain(err)
 	if f.Effect == Unreachable || f.Effect == Unknown {

@@ -18,8 +18,8 @@ import (
 // sealedSuffix ends the name of a sealed file in the hands of a courier.
 const sealedSuffix = ".sealed"
 
-// writeSealed writes the sealed file of an own statement to a directory, and returns its path. Without a file that follows, or where the officer's role
-// reads no bodies, the path is "".
+// writeSealed writes the sealed file of an own statement to a directory, and returns its path.
+// Without a file that follows, or where the officer's role reads no bodies, the path is "".
 func (s *Session) writeSealed(ctx context.Context, id hotline.ID, dir string) (string, error) {
 	_, _, body, err := s.Read(ctx, id.String())
 	e, ok := body.(*hotline.Evidence)
@@ -29,8 +29,9 @@ func (s *Session) writeSealed(ctx context.Context, id hotline.ID, dir string) (s
 	return s.copySealed(ctx, e.File.Sealed, dir)
 }
 
-// BackUpFiles writes the sealed files of the group to a directory, from which hotline envelope read takes them in. left holds those that the group does not
-// hold in full. Without keep, BackUpFiles writes nothing, and left holds all.
+// BackUpFiles writes the sealed files of the group to a directory, from which hotline envelope read
+// takes them in. left holds those that the group does not hold in full. Without keep, BackUpFiles
+// writes nothing, and left holds all.
 func (s *Session) BackUpFiles(ctx context.Context, dir string, keep bool) (kept, left []desk.FileView, err error) {
 	return s.BackUpNewFiles(ctx, dir, "", keep)
 }

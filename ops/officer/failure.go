@@ -64,16 +64,18 @@ func Refuse(code hotline.Code, next, format string, args ...any) error {
 	return &Failure{Code: string(code), Text: fmt.Sprintf(format, args...), Next: next}
 }
 
-// Say returns the failure of a request that was understood. Its text is failure.NAME of the codebook, so a reader gets it in their language. next is the
-// next command. args hold names of slots and their values by turns: a codebook.Key, a list of keys
-// and a kind are texts of the codebook too.
+// Say returns the failure of a request that was understood. Its text is failure.NAME of the
+// codebook, so a reader gets it in their language. next is the next command. args hold names of
+// slots and their values by turns: a codebook.Key, a list of keys and a kind are texts of the
+// codebook too.
 func Say(code hotline.Code, next, name string, args ...any) error {
 	f := &Failure{Code: string(code), Next: next, name: name, args: args}
 	f.Text = f.say(codebook.Open(codebook.English))
 	return f
 }
 
-// SayWrong is Say for an answer that cannot be understood. field is the name of the answer, or "" for the request as a whole.
+// SayWrong is Say for an answer that cannot be understood. field is the name of the answer, or ""
+// for the request as a whole.
 func SayWrong(field, name string, args ...any) error {
 	f := &Failure{Effect: Invalid, Field: field, Code: CodeUsage, name: name, args: args}
 	f.Text = f.say(codebook.Open(codebook.English))
@@ -112,8 +114,9 @@ func (f *Failure) say(b *codebook.Book) string {
 	return b.Text(codebook.Key("failure."+f.name), texts...)
 }
 
-// In returns the text of a failure and the next move at a console, as sentences of a language. The text of a refusal by a node, or of a fault of this
-// machine, is that of its code: detail holds the English words. In English the text has them itself, unless only a technician needs them.
+// In returns the text of a failure and the next move at a console, as sentences of a language. The
+// text of a refusal by a node, or of a fault of this machine, is that of its code: detail holds the
+// English words. In English the text has them itself, unless only a technician needs them.
 func (f *Failure) In(b *codebook.Book) (text, next, detail string) {
 	switch {
 	case f.name != "":
@@ -132,7 +135,8 @@ func (f *Failure) In(b *codebook.Book) (text, next, detail string) {
 	return codebook.Sentence(text), b.First(codebook.Key("next."+f.name), codebook.Key("next."+f.Code), "next.other"), detail
 }
 
-// Wrong returns the failure of an answer that cannot be understood. field is the name of the answer, or "" for the request as a whole.
+// Wrong returns the failure of an answer that cannot be understood. field is the name of the
+// answer, or "" for the request as a whole.
 func Wrong(field, format string, args ...any) error {
 	return &Failure{Effect: Invalid, Field: field, Code: CodeUsage, Text: fmt.Sprintf(format, args...)}
 }
@@ -150,7 +154,8 @@ const (
 	codeAnswer      hotline.Code = "bad-answer"
 )
 
-// fileMoves holds the next move for each code of a refused file. A refusal with another code explains itself.
+// fileMoves holds the next move for each code of a refused file. A refusal with another code
+// explains itself.
 var fileMoves = map[hotline.Code]string{
 	hotline.CodeMalformed:     "get the file again from its author",
 	hotline.CodeTooLarge:      "send less",
@@ -194,7 +199,8 @@ var groupMoves = map[hotline.Code]string{
 	hotline.CodeNeed:           "publish the missing document: hotline documents import FILE",
 }
 
-// Explain returns the failure for an error of a session: of the connection, of the own group, or of a local file.
+// Explain returns the failure for an error of a session: of the connection, of the own group, or of
+// a local file.
 func Explain(err error) *Failure {
 	var f *Failure
 	if errors.As(err, &f) {
@@ -236,7 +242,8 @@ func ExplainFile(err error) *Failure {
 	switch {
 	case errors.As(err, &r):
 		add(r.Code, fileMoves[r.Code])
-		f.Text = strings.TrimSuffix(strings.Replace(f.Text, r.Error(), r.Text, 1), "; "+f.Next) // some texts end with the next move
+		// some texts end with the next move
+		f.Text = strings.TrimSuffix(strings.Replace(f.Text, r.Error(), r.Text, 1), "; "+f.Next)
 	case token.Caused(err):
 		add(CodeKey, "") // the text ends with the next move
 		if errors.Is(err, token.ErrPIN) {

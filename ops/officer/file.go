@@ -20,7 +20,8 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// A file that evidence names follows in sealed form (SPEC §9.9). The officer's machine seals the file and opens it; the group sees the sealed bytes alone.
+// A file that evidence names follows in sealed form (SPEC §9.9). The officer's machine seals the
+// file and opens it; the group sees the sealed bytes alone.
 
 // attach takes the file that follows the evidence, or names the file that stays.
 func (m *Message) attach(a Answers) (err error) {
@@ -38,7 +39,8 @@ func (m *Message) attach(a Answers) (err error) {
 	return err
 }
 
-// SendFile seals the file of a message and gives it to the group, and puts the key into the body. A message without a file stays as it is.
+// SendFile seals the file of a message and gives it to the group, and puts the key into the body. A
+// message without a file stays as it is.
 func (s *Session) SendFile(ctx context.Context, m *Message) error {
 	if m.File == "" {
 		return nil
@@ -63,7 +65,8 @@ func (s *Session) SendFile(ctx context.Context, m *Message) error {
 	return err
 }
 
-// sealFile writes the sealed form of a file. It refuses a file that has changed since the message named it.
+// sealFile writes the sealed form of a file. It refuses a file that has changed since the message
+// named it.
 func sealFile(to *os.File, path string, f *hotline.File) (*hotline.SealedFile, error) {
 	src, err := openRegular(path)
 	if err != nil {
@@ -88,7 +91,8 @@ func sealFile(to *os.File, path string, f *hotline.File) (*hotline.SealedFile, e
 // uploadTries bounds the answers in a row after which the group holds no more than before.
 const uploadTries = 10
 
-// upload gives a sealed file to the group. After a failure of a node it goes on where a majority of the nodes stands.
+// upload gives a sealed file to the group. After a failure of a node it goes on where a majority of
+// the nodes stands.
 func (s *Session) upload(ctx context.Context, src io.ReaderAt, f *hotline.SealedFile) error {
 	piece := make([]byte, hotline.DeskPiece)
 	for held, tries := uint64(0), 0; held < f.Size; {
@@ -133,8 +137,9 @@ type SavedFile struct {
 	Path      string        `json:"path"`
 }
 
-// SaveFile stores the file of a statement at path, or under a harmless form of its name if path is a directory or "". An existing file stays. The bytes
-// are those that the signed statement names, or nothing is stored.
+// SaveFile stores the file of a statement at path, or under a harmless form of its name if path is
+// a directory or "". An existing file stays. The bytes are those that the signed statement names,
+// or nothing is stored.
 func (s *Session) SaveFile(ctx context.Context, id, path string) (*SavedFile, error) {
 	st, f, err := s.fileOf(ctx, id)
 	if err != nil {
@@ -167,7 +172,8 @@ func isFree(path string) error {
 	return err
 }
 
-// fileOf returns the file that a statement or a draft names: a releaser looks at the file before the second signature.
+// fileOf returns the file that a statement or a draft names: a releaser looks at the file before
+// the second signature.
 func (s *Session) fileOf(ctx context.Context, id string) (*hotline.Statement, *hotline.File, error) {
 	v, st, body, err := s.Read(ctx, id)
 	if err == nil && body == nil && st.Header.Kind == hotline.KindEvidence {
@@ -193,7 +199,8 @@ func (s *Session) fileOf(ctx context.Context, id string) (*hotline.Statement, *h
 	return st, e.File, nil
 }
 
-// Arrived returns the state of the file that a body names, or nil if no file follows the statement. Of a file that the group does not list, no byte is here.
+// Arrived returns the state of the file that a body names, or nil if no file follows the statement.
+// Of a file that the group does not list, no byte is here.
 func (s *Session) Arrived(ctx context.Context, body hotline.Body) *desk.FileView {
 	e, ok := body.(*hotline.Evidence)
 	if !ok || e.File == nil || e.File.Sealed == nil {
@@ -203,7 +210,8 @@ func (s *Session) Arrived(ctx context.Context, body hotline.Body) *desk.FileView
 }
 
 func (s *Session) arrivedOf(ctx context.Context, f *hotline.File) *desk.FileView {
-	list, _ := s.Files(ctx) // a node of an earlier version knows no files, and the statement is shown without them
+	// a node of an earlier version knows no files, and the statement is shown without them
+	list, _ := s.Files(ctx)
 	for i := range list {
 		if list[i].Sealed == f.Sealed.Hash {
 			return &list[i]
@@ -220,7 +228,8 @@ func (s *Session) AwaitFile(ctx context.Context, id string) error {
 	return errors.Join(err, ctx.Err())
 }
 
-// download takes a sealed file from the group. If the file has decayed on the disk of one node, another node gives it.
+// download takes a sealed file from the group. If the file has decayed on the disk of one node,
+// another node gives it.
 func (s *Session) download(ctx context.Context, to *os.File, f *hotline.SealedFile) error {
 	same, err := s.takePieces(ctx, to, f, false)
 	if err == nil && !same {
@@ -232,7 +241,8 @@ func (s *Session) download(ctx context.Context, to *os.File, f *hotline.SealedFi
 	return err
 }
 
-// takePieces writes the pieces of a sealed file, and reports whether they have its hash. With verify the node first reads its file again.
+// takePieces writes the pieces of a sealed file, and reports whether they have its hash. With
+// verify the node first reads its file again.
 func (s *Session) takePieces(ctx context.Context, to *os.File, f *hotline.SealedFile, verify bool) (same bool, err error) {
 	h := sha256.New()
 	for held := uint64(0); held < f.Size; {
@@ -256,7 +266,8 @@ func (s *Session) takePieces(ctx context.Context, to *os.File, f *hotline.Sealed
 	return hotline.ID(h.Sum(nil)) == f.Hash, err
 }
 
-// openSealed writes the file in a sealed file to a new path. A file that differs from its signed name is removed.
+// openSealed writes the file in a sealed file to a new path. A file that differs from its signed
+// name is removed.
 func openSealed(sealed io.Reader, f *hotline.File, path string) (err error) {
 	plain, err := seal.OpenFile(sealed, f.Sealed.Key)
 	if err != nil {
@@ -280,8 +291,9 @@ func openSealed(sealed io.Reader, f *hotline.File, path string) (err error) {
 // longestName bounds a name that a saved file takes from its author, in characters.
 const longestName = 60
 
-// SafeName returns the name under which a file from another state is stored: the beginning of the statement's id, then the author's name without any
-// character that could name another place, hide the rest, or mean something to a shell.
+// SafeName returns the name under which a file from another state is stored: the beginning of the
+// statement's id, then the author's name without any character that could name another place, hide
+// the rest, or mean something to a shell.
 func SafeName(st *hotline.Statement, f *hotline.File) string {
 	clean := []rune(strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) || r == '.' || r == '-' {
@@ -289,7 +301,8 @@ func SafeName(st *hotline.Statement, f *hotline.File) string {
 		}
 		return '_'
 	}, f.Name))
-	return st.ID.Short() + "-" + string(clean[max(0, len(clean)-longestName):]) // the end has the type
+	// the end has the type
+	return st.ID.Short() + "-" + string(clean[max(0, len(clean)-longestName):])
 }
 
 // Bytes returns a number of bytes for people, as 3.2 MiB.

@@ -13,8 +13,9 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// Promise: a courier carries the sealed file beside the envelope of its evidence, also from and to officers without nodes. The file that an officer saves is
-// the one that the statement names, and replaces no other.
+// Promise: a courier carries the sealed file beside the envelope of its evidence, also from and to
+// officers without nodes. The file that an officer saves is the one that the statement names, and
+// replaces no other.
 func TestCourierCarriesTheFile(t *testing.T) {
 	a, _, homes := offline(t)
 	for _, home := range homes {
@@ -63,7 +64,8 @@ func TestCourierCarriesTheFile(t *testing.T) {
 	}
 }
 
-// Promise: a file of any name can be evidence. Its statement holds a plain form of the name, with the type at the end.
+// Promise: a file of any name can be evidence. Its statement holds a plain form of the name, with
+// the type at the end.
 func TestEveryNameFitsAStatement(t *testing.T) {
 	for name, want := range map[string]string{
 		"trace.pcap": "trace.pcap", "a\nb\x1b[2J.txt": "a b⟨U+001B⟩[2J.txt", "bad\xff.bin": "bad⟨FF⟩.bin",

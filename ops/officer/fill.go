@@ -13,7 +13,8 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// Check refuses answers that no session could make a statement of. It needs neither key nor network.
+// Check refuses answers that no session could make a statement of. It needs neither key nor
+// network.
 func (f *Form) Check(about string, a Answers) error {
 	switch {
 	case f.Kind == hotline.KindDetection && about == "" && a.Text("text") == "":
@@ -117,7 +118,8 @@ func (s *Session) Fill(ctx context.Context, f *Form, about string, a Answers) (*
 		return nil, err
 	}
 	m.noteUnlisted()
-	if err := m.Body.Validate(); err != nil && m.Kind != hotline.KindDetection { // its hit is still missing
+	if err := m.Body.Validate(); err != nil && m.Kind != hotline.KindDetection {
+		// its hit is still missing
 		return nil, f.wrongBody(a, named, err)
 	}
 	if d, ok := m.Body.(*hotline.Detection); ok {
@@ -130,7 +132,8 @@ func (s *Session) Fill(ctx context.Context, f *Form, about string, a Answers) (*
 	return m, nil
 }
 
-// wrongBody names the answer for which a body breaks a rule: the rule holds without this answer, or an answer is missing.
+// wrongBody names the answer for which a body breaks a rule: the rule holds without this answer, or
+// an answer is missing.
 func (f *Form) wrongBody(a Answers, named hotline.Body, broken error) error {
 	failure := wrongInput(broken)
 	if a.Text("body") != "" {
@@ -158,7 +161,8 @@ func (f *Form) wrongBody(a Answers, named hotline.Body, broken error) error {
 	return failure
 }
 
-// about takes case, status, precedence and addressees from the statement that a form is about, and returns the body of that statement.
+// about takes case, status, precedence and addressees from the statement that a form is about, and
+// returns the body of that statement.
 func (s *Session) about(ctx context.Context, f *Form, m *Message, name string) (hotline.Body, error) {
 	switch {
 	case f.Kind == hotline.KindDetection:
@@ -245,8 +249,9 @@ func (s *Session) aboutStatement(ctx context.Context, f *Form, m *Message, name 
 	return body, nil
 }
 
-// aboutAssessment takes the header of an alert from the newest NOTIFIABLE assessment of a case, and returns the body of the assessment. The alert goes to
-// the parties of all assessments since the last change of mind.
+// aboutAssessment takes the header of an alert from the newest NOTIFIABLE assessment of a case, and
+// returns the body of the assessment. The alert goes to the parties of all assessments since the
+// last change of mind.
 func (s *Session) aboutAssessment(ctx context.Context, m *Message, name string) (hotline.Body, error) {
 	_, in, err := s.FindCase(ctx, name)
 	if err != nil {
@@ -275,8 +280,8 @@ func (s *Session) aboutAssessment(ctx context.Context, m *Message, name string) 
 	return body, nil
 }
 
-// named returns the newest NOTIFIABLE assessment of a case, or nil, and the parties that it names together with the assessments before it, back to a
-// retraction or an assessment BELOW-THRESHOLD.
+// named returns the newest NOTIFIABLE assessment of a case, or nil, and the parties that it names
+// together with the assessments before it, back to a retraction or an assessment BELOW-THRESHOLD.
 func (s *Session) named(ctx context.Context, in *hotline.CaseID) (newest *hotline.Statement, to []hotline.Party, err error) {
 	err = s.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true}, func(it *desk.InboxItem) (bool, error) {
 		switch {
@@ -298,7 +303,8 @@ func (s *Session) named(ctx context.Context, in *hotline.CaseID) (newest *hotlin
 	return newest, partySet(to), err
 }
 
-// leaveOutNamed removes the parties from an assessment to all that earlier assessments of the case name. If there are no others, the list stays.
+// leaveOutNamed removes the parties from an assessment to all that earlier assessments of the case
+// name. If there are no others, the list stays.
 func (s *Session) leaveOutNamed(ctx context.Context, m *Message) error {
 	if !m.toAll || len(m.Notify) == 0 || m.Case == nil {
 		return nil
@@ -311,7 +317,8 @@ func (s *Session) leaveOutNamed(ctx context.Context, m *Message) error {
 	return err
 }
 
-// refer sets the statement that the message answers, and the case, by their ids. The message takes the status of the last one.
+// refer sets the statement that the message answers, and the case, by their ids. The message takes
+// the status of the last one.
 func (s *Session) refer(ctx context.Context, m *Message, a Answers) error {
 	if re := a.Text("re"); re != "" {
 		_, st, err := s.Find(ctx, re)
@@ -409,7 +416,8 @@ func (s *Session) judge(m *Message, a Answers) error {
 	return nil
 }
 
-// dateDetection sets the time of a detection: the given one, or the hit's first event, or now. It is never in the future.
+// dateDetection sets the time of a detection: the given one, or the hit's first event, or now. It
+// is never in the future.
 func (s *Session) dateDetection(m *Message, a Answers) (err error) {
 	m.Detected = s.Time()
 	if m.Hit != nil && m.Hit.First > 0 {
@@ -422,7 +430,8 @@ func (s *Session) dateDetection(m *Message, a Answers) (err error) {
 	return err
 }
 
-// Acknowledge makes the message that this officer has a received statement. It speaks for the addressed seats of this officer that still have to answer.
+// Acknowledge makes the message that this officer has a received statement. It speaks for the
+// addressed seats of this officer that still have to answer.
 func (s *Session) Acknowledge(v *desk.ShowView, st *hotline.Statement, note *hotline.Note) (*Message, error) {
 	h := &st.Header
 	if v.Item.Direction != desk.Received || v.Item.Code != "" {

@@ -30,10 +30,12 @@ func (s *Session) Status(ctx context.Context) (*desk.StatusView, error) {
 	return ask(ctx, s, &desk.Request{Status: &desk.StatusRequest{}}, func(r *desk.Reply) *desk.StatusView { return r.Status })
 }
 
-// minDrift is the least difference between two clocks that counts. A slow network delays an answer for less.
+// minDrift is the least difference between two clocks that counts. A slow network delays an answer
+// for less.
 const minDrift = 10_000
 
-// Drift returns the time by which this machine's clock is behind that of the node that gave a status. Deadlines run by the clocks of the group.
+// Drift returns the time by which this machine's clock is behind that of the node that gave a
+// status. Deadlines run by the clocks of the group.
 func (s *Session) Drift(v *desk.StatusView) hotline.Time {
 	if d := v.Clock - s.Time(); v.Clock != 0 && max(d, -d) >= minDrift {
 		return d
@@ -54,7 +56,8 @@ func (s *Session) LogProof(ctx context.Context, id string) (*desk.ProofView, err
 	return ask(ctx, s, &desk.Request{Proof: &desk.ProofRequest{ID: id}}, func(r *desk.Reply) *desk.ProofView { return r.Proof })
 }
 
-// Inbox returns at most limit statements before an entry of the log, the newest first; before 0 means the end of the log.
+// Inbox returns at most limit statements before an entry of the log, the newest first; before 0
+// means the end of the log.
 func (s *Session) Inbox(ctx context.Context, limit, before uint64) (*desk.InboxView, error) {
 	return s.inbox(ctx, &desk.InboxRequest{Limit: limit, Before: before})
 }
@@ -74,7 +77,8 @@ func (s *Session) inbox(ctx context.Context, r *desk.InboxRequest) (*desk.InboxV
 // searchDepth bounds the statements that one search reads.
 const searchDepth = 100_000
 
-// Search calls visit for the newest statements of the log, the newest first, until visit returns false.
+// Search calls visit for the newest statements of the log, the newest first, until visit returns
+// false.
 func (s *Session) Search(ctx context.Context, visit func(*desk.InboxItem) (more bool, err error)) error {
 	return s.search(ctx, desk.InboxRequest{}, visit)
 }
@@ -110,7 +114,8 @@ func (s *Session) search(ctx context.Context, r desk.InboxRequest, visit func(*d
 	return nil
 }
 
-// Waiting returns the received statements that wait for an acknowledgement, in the order of WaitingIn.
+// Waiting returns the received statements that wait for an acknowledgement, in the order of
+// WaitingIn.
 func (s *Session) Waiting(ctx context.Context) ([]desk.DutyView, error) {
 	v, err := s.Status(ctx)
 	if err != nil {
@@ -119,8 +124,9 @@ func (s *Session) Waiting(ctx context.Context) ([]desk.DutyView, error) {
 	return s.WaitingIn(v), nil
 }
 
-// WaitingIn returns the duties to acknowledge a received statement, one for each statement: first those of this officer's seat, each part with the most
-// urgent first. The seat of a duty holds all seats that still have to answer.
+// WaitingIn returns the duties to acknowledge a received statement, one for each statement: first
+// those of this officer's seat, each part with the most urgent first. The seat of a duty holds all
+// seats that still have to answer.
 func (s *Session) WaitingIn(v *desk.StatusView) []desk.DutyView {
 	var list []desk.DutyView
 	for _, d := range v.Waiting() {
@@ -134,7 +140,8 @@ func (s *Session) WaitingIn(v *desk.StatusView) []desk.DutyView {
 	return list
 }
 
-// OwnSeatFirst puts the acknowledgements that a seat of other officers owes behind all other duties.
+// OwnSeatFirst puts the acknowledgements that a seat of other officers owes behind all other
+// duties.
 func (s *Session) OwnSeatFirst(list []desk.DutyView) {
 	slices.SortStableFunc(list, func(a, b desk.DutyView) int { return cmp.Compare(s.OthersOwe(&a), s.OthersOwe(&b)) })
 }
@@ -147,8 +154,9 @@ func (s *Session) OthersOwe(d *desk.DutyView) int {
 	return 0
 }
 
-// UrgentFirst returns statements in another order: first those that wait for an acknowledgement, the most urgent first, then the rest. At
-// most limit waiting statements are added that the list lacks.
+// UrgentFirst returns statements in another order: first those that wait for an acknowledgement,
+// the most urgent first, then the rest. At most limit waiting statements are added that the list
+// lacks.
 func (s *Session) UrgentFirst(ctx context.Context, list []desk.InboxItem, limit uint64) ([]desk.InboxItem, error) {
 	open, err := s.Waiting(ctx)
 	if err != nil {
@@ -190,8 +198,8 @@ func waitingItem(d *desk.DutyView) desk.InboxItem {
 		Ack: &desk.AckView{Deadline: d.Deadline, Overdue: d.Overdue, Seats: d.Seat}}
 }
 
-// Find gets a statement by its id or a unique beginning of the id, and checks that the node sent this statement. The id of an assessment
-// that only an automatic alert carries finds the alert.
+// Find gets a statement by its id or a unique beginning of the id, and checks that the node sent
+// this statement. The id of an assessment that only an automatic alert carries finds the alert.
 func (s *Session) Find(ctx context.Context, id string) (*desk.ShowView, *hotline.Statement, error) {
 	if err := CheckID(id); err != nil {
 		return nil, nil, err
@@ -219,7 +227,8 @@ func (s *Session) Read(ctx context.Context, id string) (*desk.ShowView, *hotline
 	body, err := OpenBody(st, v.Body, v.Blind)
 	options.learn(st, body)
 	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && options.of(st.Header.Re) == nil {
-		if of, asked, err := s.Find(ctx, st.Header.Re.String()); err == nil { // else the position shows the number of its option alone
+		if of, asked, err := s.Find(ctx, st.Header.Re.String()); err == nil {
+			// else the position shows the number of its option alone
 			asks, _ := OpenBody(asked, of.Body, of.Blind)
 			options.learn(asked, asks)
 		}
@@ -227,12 +236,14 @@ func (s *Session) Read(ctx context.Context, id string) (*desk.ShowView, *hotline
 	return v, st, body, err
 }
 
-// FindCase finds a case by the id of any of its statements, or by PARTY/ID. It returns the named statement and the case. The detection that gives a case
-// its id stays in the log of its party: elsewhere the newest statement of the case stands for the detection.
+// FindCase finds a case by the id of any of its statements, or by PARTY/ID. It returns the named
+// statement and the case. The detection that gives a case its id stays in the log of its party:
+// elsewhere the newest statement of the case stands for the detection.
 func (s *Session) FindCase(ctx context.Context, name string) (*hotline.Statement, *hotline.CaseID, error) {
 	id := statementOf(name)
 	_, st, err := s.Find(ctx, id)
-	if hotline.CodeOf(err) == hotline.CodeNotFound && len(id) == 2*len(hotline.ID{}) { // a shorter id could begin several cases
+	if hotline.CodeOf(err) == hotline.CodeNotFound && len(id) == 2*len(hotline.ID{}) {
+		// a shorter id could begin several cases
 		missing := err
 		err = s.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true}, func(it *desk.InboxItem) (more bool, err error) {
 			if it.Case == nil || it.Case.ID.String() != id {
@@ -255,7 +266,8 @@ func (s *Session) FindCase(ctx context.Context, name string) (*hotline.Statement
 	return st, in, nil
 }
 
-// Hits returns the sensor hits that wait for an operator, oldest first, and the number of hits that the queue has lost.
+// Hits returns the sensor hits that wait for an operator, oldest first, and the number of hits that
+// the queue has lost.
 func (s *Session) Hits(ctx context.Context) (list []hotline.Hit, lost uint64, err error) {
 	seen := 0
 	err = s.Client.Stream(ctx, &desk.Request{Triage: &desk.TriageRequest{}}, func(r *desk.Reply) error {
@@ -289,7 +301,8 @@ func (s *Session) Hit(ctx context.Context, prefix string) (*hotline.Hit, error) 
 	return only(list, prefix, "hotline triage lists the keys that wait", func(h *hotline.Hit) string { return h.Key })
 }
 
-// only returns the one element with a key that begins with prefix. next is the move after a refusal.
+// only returns the one element with a key that begins with prefix. next is the move after a
+// refusal.
 func only[E any](list []E, prefix, next string, key func(*E) string) (*E, error) {
 	var found *E
 	for i := range list {
@@ -317,7 +330,8 @@ func statementOf(name string) string {
 	return name
 }
 
-// PlainID returns an id, or a case as PARTY/ID, without blanks and without the dots of a shortened id, with small digits.
+// PlainID returns an id, or a case as PARTY/ID, without blanks and without the dots of a shortened
+// id, with small digits.
 func PlainID(text string) string {
 	s := strings.ReplaceAll(strict.Bare(text), " ", "")
 	s = strings.TrimRight(s, "….")
@@ -337,7 +351,8 @@ func CheckID(text string) error {
 	return nil
 }
 
-// HasID reports whether the id of a statement, or of the assessment that the statement carries, begins with these digits.
+// HasID reports whether the id of a statement, or of the assessment that the statement carries,
+// begins with these digits.
 func HasID(st *hotline.Statement, digits string) bool {
 	in := st.Carried()
 	return strings.HasPrefix(st.ID.String(), digits) || in != nil && strings.HasPrefix(in.ID.String(), digits)

@@ -26,8 +26,9 @@ const (
 	Same                       // the addressees of the statement that the form is about
 	Sender                     // its sender
 	Everyone                   // its sender and its addressees, unless the officer names others
-	Assessed                   // the parties that the assessment of the case notifies, unless the officer names others
-	OwnLog                     // none: the statement stays in the own log
+	// the parties that the assessment of the case notifies, unless the officer names others
+	Assessed
+	OwnLog // none: the statement stays in the own log
 )
 
 // Forms lists the statements that an officer composes from answers.

@@ -93,7 +93,8 @@ func TestWrongAnswerIsNamed(t *testing.T) {
 	}
 }
 
-// Promise: facts that an officer does not give are those of the named statement, and without one they are not assessed.
+// Promise: facts that an officer does not give are those of the named statement, and without one
+// they are not assessed.
 func TestFactsComeFromTheNamedStatement(t *testing.T) {
 	alert := &hotline.Alert{Facts: hotline.Facts{Nature: 1, Category: 4, Relation: 1, Sectors: []uint16{1}, Actor: 1, State: 1, Measures: "Two hosts are isolated."}}
 	f := FormOf(hotline.KindFinal)
@@ -109,7 +110,8 @@ func TestFactsComeFromTheNamedStatement(t *testing.T) {
 	}
 }
 
-// Promise: the package serves every face alike: it reads no terminal or environment, knows no command line, and prints only to a given writer.
+// Promise: the package serves every face alike: it reads no terminal or environment, knows no
+// command line, and prints only to a given writer.
 func TestPackageKnowsNoTerminal(t *testing.T) {
 	files, err := filepath.Glob("*.go")
 	if err != nil {
@@ -122,7 +124,8 @@ func TestPackageKnowsNoTerminal(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, m := range banned.FindAll(text, -1) {
-			agents := name == "agent.go" && string(m) == "time.Now" // an agent is a process of its own: its sitting ends by the machine's clock
+			// an agent is a process of its own: its sitting ends by the machine's clock
+			agents := name == "agent.go" && string(m) == "time.Now"
 			if !agents && !strings.HasSuffix(name, "_test.go") {
 				t.Errorf("%s uses %s", name, m)
 			}
@@ -130,7 +133,8 @@ func TestPackageKnowsNoTerminal(t *testing.T) {
 	}
 }
 
-// Promise: no question closes before it is asked, no help is wanted for yesterday, and no reported event is still to come.
+// Promise: no question closes before it is asked, no help is wanted for yesterday, and no reported
+// event is still to come.
 func TestTimesLieOnTheirSideOfNow(t *testing.T) {
 	now, err := ceremony.ParseTime("2026-12-24T03:40:00Z")
 	if err != nil {
@@ -153,7 +157,8 @@ func TestTimesLieOnTheirSideOfNow(t *testing.T) {
 	}
 }
 
-// Promise: an authority answers a question with the number of an option or with its words, and a refusal shows both.
+// Promise: an authority answers a question with the number of an option or with its words, and a
+// refusal shows both.
 func TestPositionTakesTheWordsOfAnOption(t *testing.T) {
 	f, of := FormOf(hotline.KindPosition), &hotline.Question{Options: []string{"Yes", "Not now"}}
 	for answer, want := range map[string]uint8{"2": 2, "not now": 2, "YES": 1} {

@@ -34,9 +34,10 @@ type Choice struct {
 type Guide struct {
 	*Form
 	Questions []Question
-	Message   *Message           // the facts that follow from the subject: case, status, precedence, addressees
-	Subject   *hotline.Statement // the statement that the form is about; nil: none
-	Body      hotline.Body       // of the subject; nil: not shown
+	// the facts that follow from the subject: case, status, precedence, addressees
+	Message *Message
+	Subject *hotline.Statement // the statement that the form is about; nil: none
+	Body    hotline.Body       // of the subject; nil: not shown
 }
 
 // MaySign reports whether this officer can be the first author of a form that the convention has.
@@ -46,8 +47,9 @@ func (s *Session) MaySign(f *Form) bool {
 	return s.Self.Has(rules.Authors[0]...) && rules.Suite <= c.Suite && c.Excludes(s.Party(), &hotline.Header{Kind: f.Kind}) == ""
 }
 
-// Guide returns the questions of a form, with the answers that follow from the subject. about names the subject: a statement, a case or a hit; "":
-// none. A form without a subject of its own answers the statement that about names. The answers given so far narrow the choices of other questions.
+// Guide returns the questions of a form, with the answers that follow from the subject. about names
+// the subject: a statement, a case or a hit; "": none. A form without a subject of its own answers
+// the statement that about names. The answers given so far narrow the choices of other questions.
 func (s *Session) Guide(ctx context.Context, f *Form, about string, given Answers) (*Guide, error) {
 	g := &Guide{Form: f, Message: &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}}
 	named, err := s.about(ctx, f, g.Message, about)
@@ -279,7 +281,8 @@ func (s *Session) shape(g *Guide, q *Question, given Answers) {
 	}
 }
 
-// shapeSeat sets the choices of a seat. A handover passes a case to a seat, so without seats only the desk passes.
+// shapeSeat sets the choices of a seat. A handover passes a case to a seat, so without seats only
+// the desk passes.
 func (s *Session) shapeSeat(g *Guide, q *Question, given Answers) {
 	passes := g.Kind == hotline.KindHandover
 	switch {
@@ -307,7 +310,8 @@ func groupOf(name string) string {
 	return name
 }
 
-// sensible leaves out the codes that contradict the other answers: an accident has no actor, and is neither a crime nor terrorism.
+// sensible leaves out the codes that contradict the other answers: an accident has no actor, and is
+// neither a crime nor terrorism.
 func sensible(name string, words []string, given Answers) []string {
 	if given.Text("nature") != "accident" {
 		return words
@@ -321,7 +325,8 @@ func sensible(name string, words []string, given Answers) []string {
 	return words
 }
 
-// mustNotify reports whether the answers make a case notifiable by the convention, with any verdict.
+// mustNotify reports whether the answers make a case notifiable by the convention, with any
+// verdict.
 func (s *Session) mustNotify(a Answers) bool {
 	yes := uint64(0)
 	for _, answer := range a["answer"] {
@@ -367,8 +372,8 @@ func (s *Session) alone(g *Guide, given Answers) bool {
 	return s.enoughSigners(&m) == nil
 }
 
-// needsAnswer reports whether the statement needs an answer to a field: one of the header that its kind demands, or one of the body that is never left
-// out and has no usual value.
+// needsAnswer reports whether the statement needs an answer to a field: one of the header that its
+// kind demands, or one of the body that is never left out and has no usual value.
 func needsAnswer(k hotline.Kind, name string) bool {
 	switch name {
 	case "reason", "disposition", "verdict":

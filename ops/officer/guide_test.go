@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// guided returns the questions of a form for an officer of XA, in a convention that two answers of yes make a case notifiable.
+// guided returns the questions of a form for an officer of XA, in a convention that two answers of
+// yes make a case notifiable.
 func guided(t *testing.T, post string, k hotline.Kind, given Answers) (*Session, map[string]Question) {
 	t.Helper()
 	xa, xb := hotlinetest.NewParty("XA", "guide"), hotlinetest.NewParty("XB", "guide")
@@ -78,7 +79,8 @@ func TestOfferedAnswersAreAccepted(t *testing.T) {
 	}
 }
 
-// Promise: an answer takes away the choices that contradict it, and the convention decides where the officer may not.
+// Promise: an answer takes away the choices that contradict it, and the convention decides where
+// the officer may not.
 func TestAnswersNarrowOtherChoices(t *testing.T) {
 	_, q := guided(t, "O1", hotline.KindAssessment, Answers{"nature": {"accident"}})
 	if got := words(q["actor"]); !slices.Equal(got, []string{"not-assessed"}) {
@@ -100,7 +102,8 @@ func TestAnswersNarrowOtherChoices(t *testing.T) {
 	}
 }
 
-// Promise: a guide names only officers who may release, and asks for one where one officer is not enough.
+// Promise: a guide names only officers who may release, and asks for one where one officer is not
+// enough.
 func TestGuideNamesReleasers(t *testing.T) {
 	s, q := guided(t, "O1", hotline.KindAlert, nil)
 	if !q["releaser"].Must || len(q["releaser"].Choices) == 0 {

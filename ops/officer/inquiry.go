@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// Propose returns the answers of a form with the proposed ones in place of those that are not given. Only an inquiry about a sensor's hit needs them:
-// the hit holds the whole question.
+// Propose returns the answers of a form with the proposed ones in place of those that are not
+// given. Only an inquiry about a sensor's hit needs them: the hit holds the whole question.
 func (s *Session) Propose(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
 	if f.Kind != hotline.KindInquiry || about == "" {
 		return given, nil
@@ -42,7 +42,8 @@ func (s *Session) Propose(ctx context.Context, f *Form, about string, given Answ
 	return all, nil
 }
 
-// proposeInquiry adds the answers with which a victim asks about a hit: the asked party and the coded facts. The addresses of the own territory stay out.
+// proposeInquiry adds the answers with which a victim asks about a hit: the asked party and the
+// coded facts. The addresses of the own territory stay out.
 func (a Answers) proposeInquiry(h *hotline.Hit, language string) {
 	if from := h.SeenFrom(); len(from) == 1 {
 		a["to"] = []string{string(from[0])}
@@ -97,7 +98,8 @@ func (s *Session) Adoptable(st *hotline.Statement) bool {
 	return st.Header.Kind == hotline.KindInquiry && st.Header.From != s.Party() && s.MaySign(FormOf(hotline.KindDetection))
 }
 
-// settleHit takes a hit out of triage after a statement other than a detection has been sent about it.
+// settleHit takes a hit out of triage after a statement other than a detection has been sent about
+// it.
 func (s *Session) settleHit(ctx context.Context, key string) {
 	_, err := s.Client.Do(ctx, &desk.Request{Dismiss: &desk.DismissRequest{Key: key}})
 	if !isMissing(err) {
@@ -115,7 +117,8 @@ func (d *Draft) asksAbout(h *hotline.Hit) bool {
 	return !slices.ContainsFunc(hosts(h.From), func(n string) bool { return !slices.Contains(q.Networks, n) })
 }
 
-// Asked returns the drafts that ask about hits, by the key of the hit. Such a hit stays in triage until its question is released.
+// Asked returns the drafts that ask about hits, by the key of the hit. Such a hit stays in triage
+// until its question is released.
 func (s *Session) Asked(ctx context.Context, hits []hotline.Hit) map[string]*Draft {
 	asked := map[string]*Draft{}
 	if !slices.ContainsFunc(hits, func(h hotline.Hit) bool { return len(h.SeenFrom()) > 0 }) {

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/crypto/token"
 )
 
-// Homes returns the directories with the settings of an officer: home itself, and each directory in it with settings of its own: one for each
-// convention of the officer's party.
+// Homes returns the directories with the settings of an officer: home itself, and each directory in
+// it with settings of its own: one for each convention of the officer's party.
 func Homes(home string) ([]string, error) {
 	entries, err := os.ReadDir(home)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// TestEachConventionHasAHome: an officer's home directory holds the settings of one convention, and directories with those of others.
+// TestEachConventionHasAHome: an officer's home directory holds the settings of one convention, and
+// directories with those of others.
 func TestEachConventionHasAHome(t *testing.T) {
 	home := t.TempDir()
 	if got, err := Homes(home); err != nil || !slices.Equal(got, []string{home}) {

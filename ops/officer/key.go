@@ -14,8 +14,9 @@ import (
 // tries is the number of times that an officer may type a passphrase.
 const tries = 3
 
-// openKey returns the officer's key. Every other part of a session only calls its two methods, so the key may lie outside this process. A key
-// with a typed passphrase is handed to an agent, which then holds the key for the sitting.
+// openKey returns the officer's key. Every other part of a session only calls its two methods, so
+// the key may lie outside this process. A key with a typed passphrase is handed to an agent, which
+// then holds the key for the sitting.
 func openKey(settings *Settings, o *Options) (keys.Signer, error) {
 	source := cmp.Or(o.Passphrase, settings.Passphrase)
 	if token.IsAddress(settings.Key) {
@@ -45,7 +46,8 @@ func openKey(settings *Settings, o *Options) (keys.Signer, error) {
 	return key, nil
 }
 
-// openToken opens a key in a token. It asks for the PIN once, since a token locks itself after a few wrong ones, and no agent holds such a key.
+// openToken opens a key in a token. It asks for the PIN once, since a token locks itself after a
+// few wrong ones, and no agent holds such a key.
 func openToken(address, source string, ask func(string) ([]byte, error)) (keys.Signer, error) {
 	a, err := token.ParseAddress(address)
 	if err != nil {

@@ -9,9 +9,10 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// latest calls take for the accepted statements of a kind that were logged from a time on, the newest first. take reports whether a statement replaces the
-// older ones of its party. The order of signing decides, not the order of arrival: an envelope can bring an old statement after a newer one. A statement
-// without a valid signature is left out, and keeps no other back.
+// latest calls take for the accepted statements of a kind that were logged from a time on, the
+// newest first. take reports whether a statement replaces the older ones of its party. The order of
+// signing decides, not the order of arrival: an envelope can bring an old statement after a newer
+// one. A statement without a valid signature is left out, and keeps no other back.
 func (s *Session) latest(ctx context.Context, k hotline.Kind, since hotline.Time, take func(it *desk.InboxItem, body hotline.Body) (replaces bool)) error {
 	return s.latestOrSkipped(ctx, k, since, func(*desk.InboxItem, error) {}, take)
 }
@@ -64,7 +65,8 @@ func leftOut(k hotline.Kind, id hotline.ID, from hotline.Party, cause error) err
 	return fmt.Errorf("%s %s of %s is left out: %w", k, id.Short(), from, cause)
 }
 
-// concernsOne reports whether an error is the fault of one statement, so that a list goes on without it. Other errors concern the group or the line.
+// concernsOne reports whether an error is the fault of one statement, so that a list goes on
+// without it. Other errors concern the group or the line.
 func concernsOne(err error) bool {
 	var own *Failure // a check on this machine
 	var r *hotline.Refusal

@@ -71,8 +71,9 @@ func (l *shortLog) session(t *testing.T) (s *Session, b, c *hotlinetest.Party) {
 	return s, b, c
 }
 
-// Promise: the newest numbers of a party are those that it signed last, in any order of arrival. Rejected numbers never count, and a statement without a
-// valid signature hides no numbers of other parties.
+// Promise: the newest numbers of a party are those that it signed last, in any order of arrival.
+// Rejected numbers never count, and a statement without a valid signature hides no numbers of other
+// parties.
 func TestNewestNumbersCount(t *testing.T) {
 	l := new(shortLog)
 	s, b, c := l.session(t)
@@ -93,7 +94,8 @@ func TestNewestNumbersCount(t *testing.T) {
 	}
 }
 
-// Promise: one member that cannot be read hides no other member of a list, and the officer hears which one is missing.
+// Promise: one member that cannot be read hides no other member of a list, and the officer hears
+// which one is missing.
 func TestOneBadMemberHidesNoOther(t *testing.T) {
 	l := new(shortLog)
 	s, b, c := l.session(t)
@@ -126,7 +128,8 @@ func TestOneBadMemberHidesNoOther(t *testing.T) {
 	if list, err := s.UrgentFirst(t.Context(), nil, 10); err != nil || len(list) != 1 || list[0].Ack == nil {
 		t.Errorf("waiting: %+v, %v", list, err)
 	}
-	if _, err := s.Subjects(t.Context(), FormOf(hotline.KindLateReason)); err != nil { // a line test is no statement
+	if _, err := s.Subjects(t.Context(), FormOf(hotline.KindLateReason)); err != nil {
+		// a line test is no statement
 		t.Error(err)
 	}
 }

@@ -65,7 +65,8 @@ func (p *Sheet) awaited(seats hotline.Seats) string {
 	return p.Say("seat-awaited", "seat", p.Word(codebook.Seats, seats.String()))
 }
 
-// ofSeat returns the seat that owes a duty, as the end of the duty's name; "": the party as a whole.
+// ofSeat returns the seat that owes a duty, as the end of the duty's name; "": the party as a
+// whole.
 func (p *Sheet) ofSeat(seat hotline.Seats) string {
 	if seat == 0 {
 		return ""
@@ -199,7 +200,8 @@ func (p *Sheet) Title(h *hotline.Header, body hotline.Body) string {
 	return line
 }
 
-// FirstWords returns the beginning of a body: of its text, else of its first question, else its coded facts.
+// FirstWords returns the beginning of a body: of its text, else of its first question, else its
+// coded facts.
 func (p *Sheet) FirstWords(body hotline.Body) string {
 	if body == nil {
 		return ""
@@ -217,7 +219,8 @@ func (p *Sheet) FirstWords(body hotline.Body) string {
 	}
 	text = strings.Join(strings.Fields(OneLine(text)), " ")
 	if part := Cut(text, titleColumns); part != text {
-		if end := strings.LastIndexByte(part, ' '); end > len(part)/2 { // some languages have no blanks
+		if end := strings.LastIndexByte(part, ' '); end > len(part)/2 {
+			// some languages have no blanks
 			part = part[:end]
 		}
 		text = part + "…"
@@ -225,8 +228,9 @@ func (p *Sheet) FirstWords(body hotline.Body) string {
 	return p.Isolate(text)
 }
 
-// FactsLine returns the coded facts of a statement and its first words as one line. For an automatic alert the line names the officer of the
-// assessment, and says that no officer released the alert.
+// FactsLine returns the coded facts of a statement and its first words as one line. For an
+// automatic alert the line names the officer of the assessment, and says that no officer released
+// the alert.
 func (s *Session) FactsLine(p *Sheet, st *hotline.Statement, body hotline.Body) string {
 	var parts []string
 	add := func(label, value string) { parts = append(parts, p.Label(label)+": "+value) }
@@ -253,7 +257,8 @@ func (s *Session) FactsLine(p *Sheet, st *hotline.Statement, body hotline.Body) 
 	return strings.Join(parts, "; ")
 }
 
-// WriteSent prints the place of a sent statement in the log, or the officer who must sign the draft next.
+// WriteSent prints the place of a sent statement in the log, or the officer who must sign the draft
+// next.
 func (p *Sheet) WriteSent(x *Sent) {
 	h, v := &x.Statement.Header, x.Place
 	if v == nil {

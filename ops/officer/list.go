@@ -27,7 +27,8 @@ func (f *Filter) takes(it *desk.InboxItem) bool {
 	return f.Party == "" || it.From == f.Party || slices.Contains(it.To, f.Party)
 }
 
-// List returns at most limit statements that a filter chooses, before an entry of the log, the newest first.
+// List returns at most limit statements that a filter chooses, before an entry of the log, the
+// newest first.
 func (s *Session) List(ctx context.Context, f *Filter, limit, before uint64) (*desk.InboxView, error) {
 	v := &desk.InboxView{}
 	r := desk.InboxRequest{Limit: min(limit+1, hotline.MaxDeskInbox), Before: before,

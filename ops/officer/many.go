@@ -13,12 +13,14 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// A statement has at most hotline.MaxAddressees addressees. One act of an officer reaches more parties with several statements of the same content.
+// A statement has at most hotline.MaxAddressees addressees. One act of an officer reaches more
+// parties with several statements of the same content.
 
 // Everybody is the answer to the questions "to" and "notify" that names every other party.
 const Everybody = "all"
 
-// everybody puts every party that can be addressed with this status in the place of Everybody. A party without a directory here stops no warning to the others.
+// everybody puts every party that can be addressed with this status in the place of Everybody. A
+// party without a directory here stops no warning to the others.
 func (s *Session) everybody(m *Message) {
 	list := &m.To
 	if slices.Contains(m.Notify, Everybody) {
@@ -41,7 +43,8 @@ func (s *Session) everybody(m *Message) {
 	}
 }
 
-// mostAddressees returns the number of parties to which one statement can go. Without a case, only a kind that opens one goes to several.
+// mostAddressees returns the number of parties to which one statement can go. Without a case, only
+// a kind that opens one goes to several.
 func mostAddressees(k hotline.Kind, in *hotline.CaseID) int {
 	if in == nil && !k.Rules().Opens {
 		return 1
@@ -49,7 +52,8 @@ func mostAddressees(k hotline.Kind, in *hotline.CaseID) int {
 	return hotline.MaxAddressees
 }
 
-// parts returns the message once for each group of addressees, or of parties to notify, that one statement can have.
+// parts returns the message once for each group of addressees, or of parties to notify, that one
+// statement can have.
 func (m *Message) parts() (list []*Message) {
 	if notify := partySet(m.Notify); len(notify) > hotline.MaxAddressees {
 		for some := range slices.Chunk(notify, hotline.MaxAddressees) {
@@ -71,8 +75,8 @@ func (m *Message) parts() (list []*Message) {
 	return list
 }
 
-// SignAll signs a statement, and the same content for its further addressees. The same message prepared again goes on with these statements until the
-// group has taken all of them.
+// SignAll signs a statement, and the same content for its further addressees. The same message
+// prepared again goes on with these statements until the group has taken all of them.
 func (s *Session) SignAll(u *Unsigned) (signed [][]byte, err error) {
 	for _, part := range append([]*Unsigned{u}, u.Further...) {
 		raw, err := s.Sign(part)
@@ -99,8 +103,8 @@ func (s *Session) CountersignAll(d *Draft) (signed [][]byte, err error) {
 	return signed, nil
 }
 
-// SendAll sends signed statements one after the other, as Send does. After an error, Retry or the same call sends the same bytes again, and a ledger
-// takes each once.
+// SendAll sends signed statements one after the other, as Send does. After an error, Retry or the
+// same call sends the same bytes again, and a ledger takes each once.
 func (s *Session) SendAll(ctx context.Context, signed [][]byte, hit string) (first *Sent, err error) {
 	if len(signed) > 1 {
 		if err := s.noteAll(signed); err != nil {
@@ -121,7 +125,8 @@ func (s *Session) SendAll(ctx context.Context, signed [][]byte, hit string) (fir
 	return first, nil
 }
 
-// noteAll stores the statements of one act on this machine: a new act would tell some parties twice.
+// noteAll stores the statements of one act on this machine: a new act would tell some parties
+// twice.
 func (s *Session) noteAll(signed [][]byte) error {
 	for _, raw := range signed {
 		st, err := hotline.Parse(raw)
@@ -135,7 +140,8 @@ func (s *Session) noteAll(signed [][]byte) error {
 	return nil
 }
 
-// halted returns the error for the officer after the i-th statement of an act failed. If the group has refused the first one, it takes none.
+// halted returns the error for the officer after the i-th statement of an act failed. If the group
+// has refused the first one, it takes none.
 func (s *Session) halted(signed [][]byte, i int, cause error) error {
 	if len(signed) == 1 {
 		return cause
@@ -170,7 +176,8 @@ func (d *Draft) Whole() *hotline.Statement {
 	return &st
 }
 
-// gather sets the further parts of a draft: the drafts of the same authors with the same content for other addressees.
+// gather sets the further parts of a draft: the drafts of the same authors with the same content
+// for other addressees.
 func (d *Draft) gather(list []Draft) {
 	for i := range list {
 		if x := &list[i]; x.Statement.ID != d.Statement.ID && d.sameBut(x) {
@@ -179,14 +186,16 @@ func (d *Draft) gather(list []Draft) {
 	}
 }
 
-// says reports whether a draft differs from a statement only in the time of signing, and in the fields that follow from that time.
+// says reports whether a draft differs from a statement only in the time of signing, and in the
+// fields that follow from that time.
 func (d *Draft) says(h *hotline.Header, body hotline.Body) bool {
 	a := d.Statement.Header
 	a.Issued, a.Detected, a.Commitment, a.Peer, a.Directory = h.Issued, h.Detected, h.Commitment, h.Peer, h.Directory
 	return reflect.DeepEqual(&a, h) && reflect.DeepEqual(d.Body, body)
 }
 
-// sameBut reports whether two drafts differ only in their addressees, and in the fields that follow from the addressees.
+// sameBut reports whether two drafts differ only in their addressees, and in the fields that follow
+// from the addressees.
 func (d *Draft) sameBut(x *Draft) bool {
 	a, b := d.Statement.Header, x.Statement.Header
 	a.To, a.Commitment, a.Peer = b.To, b.Commitment, b.Peer

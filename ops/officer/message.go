@@ -27,12 +27,13 @@ type Message struct {
 	Always      uint64 // number of the always-notifiable item, in an assessment; 0: none
 	Reason      hotline.Code
 	Disposition hotline.Disposition
-	Seats       hotline.Seats    // addressed, or for which the last author acts; 0: the party as a whole
-	Cause       uint64           // entry that a late reason explains
-	Cosigner    *hotline.Officer // signs after this officer; nil: one signature is enough
-	Hit         *hotline.Hit     // sensor hit that the message is about: it leaves triage
-	Body        hotline.Body
-	File        string // path of the file that follows the evidence; "": none
+	// addressed, or for which the last author acts; 0: the party as a whole
+	Seats    hotline.Seats
+	Cause    uint64           // entry that a late reason explains
+	Cosigner *hotline.Officer // signs after this officer; nil: one signature is enough
+	Hit      *hotline.Hit     // sensor hit that the message is about: it leaves triage
+	Body     hotline.Body
+	File     string // path of the file that follows the evidence; "": none
 
 	toAll bool              // Everybody was given in place of the parties
 	head  *hotline.PeerHead // of the addressee; nil: Prepare asks the group for it
@@ -40,16 +41,18 @@ type Message struct {
 
 // Unsigned is a complete statement without a signature: exactly the content that Sign signs.
 type Unsigned struct {
-	Header  hotline.Header
-	Body    hotline.Body
-	Further []*Unsigned     // the same for further addressees, if they are more than one statement can have
+	Header hotline.Header
+	Body   hotline.Body
+	// the same for further addressees, if they are more than one statement can have
+	Further []*Unsigned
 	Told    []hotline.Party // parties that have the same by an earlier try, which stopped midway
 	payload []byte
 	signed  []byte // by that try; nil: not signed yet
 	act     *act   // nil: one statement suffices
 }
 
-// Compose prepares and signs a message to at most MaxAddressees parties. The result is a draft if the message names a cosigner.
+// Compose prepares and signs a message to at most MaxAddressees parties. The result is a draft if
+// the message names a cosigner.
 func (s *Session) Compose(ctx context.Context, m *Message) ([]byte, error) {
 	if err := s.SendFile(ctx, m); err != nil {
 		return nil, err
@@ -89,11 +92,13 @@ func (s *Session) Sign(u *Unsigned) ([]byte, error) {
 	return hotline.Sign(u.Header, u.payload, s.Key)
 }
 
-// Prepare makes the statement of a message. The body is sealed to the own party, the addressees and the parties to notify, with the sealing
-// keys of verified directories. If the same message was sent before and stopped midway, the result tells only the parties without it.
+// Prepare makes the statement of a message. The body is sealed to the own party, the addressees and
+// the parties to notify, with the sealing keys of verified directories. If the same message was
+// sent before and stopped midway, the result tells only the parties without it.
 func (s *Session) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 	parts := m.parts()
-	if len(parts) == 1 && (!m.toAll || len(m.Notify) == 0) { // of an assessment to all, this may be the rest
+	if len(parts) == 1 && (!m.toAll || len(m.Notify) == 0) {
+		// of an assessment to all, this may be the rest
 		u, err := s.prepare(ctx, m, s.Time())
 		if err == nil && m.Cosigner != nil {
 			err = s.refuseDrafted(ctx, u)
@@ -160,7 +165,8 @@ func (s *Session) prepare(ctx context.Context, m *Message, issued hotline.Time) 
 	return &Unsigned{Header: h, Body: m.Body, payload: payload}, nil
 }
 
-// refuseDrafted refuses a statement that a waiting draft holds already: released twice, one event would pass for two.
+// refuseDrafted refuses a statement that a waiting draft holds already: released twice, one event
+// would pass for two.
 func (s *Session) refuseDrafted(ctx context.Context, u *Unsigned) error {
 	drafts, _ := s.Drafts(ctx) // a draft that cannot be read here stops no warning
 	for i := range drafts {
@@ -180,8 +186,8 @@ func wrongInput(err error) *Failure {
 	return &f
 }
 
-// newestHead returns the newest cosigned head of an addressee's log that the group knows, or nil. The head proves that the statement is
-// not older.
+// newestHead returns the newest cosigned head of an addressee's log that the group knows, or nil.
+// The head proves that the statement is not older.
 func (s *Session) newestHead(ctx context.Context, to []hotline.Party) (*hotline.PeerHead, error) {
 	v, err := s.Status(ctx)
 	if err != nil {
@@ -224,8 +230,8 @@ func (s *Session) seal(h *hotline.Header, body []byte) ([]byte, error) {
 	return payload, err
 }
 
-// Reachable returns the addressees that can still be addressed: members that do not only observe (SPEC §6.3 rule 12). If none is left, it
-// returns all of them, and Prepare refuses with the cause.
+// Reachable returns the addressees that can still be addressed: members that do not only observe
+// (SPEC §6.3 rule 12). If none is left, it returns all of them, and Prepare refuses with the cause.
 func (s *Session) Reachable(to []hotline.Party) []hotline.Party {
 	c := s.Convention()
 	left := slices.DeleteFunc(slices.Clone(to), func(p hotline.Party) bool { return !c.May(p, hotline.ActSpeak) })

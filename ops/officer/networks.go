@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// SendNetworks tells parties the networks of the own party, with as many statements as the list takes. to may be Everybody.
+// SendNetworks tells parties the networks of the own party, with as many statements as the list
+// takes. to may be Everybody.
 func (s *Session) SendNetworks(ctx context.Context, list []netip.Prefix, to []hotline.Party) (all *Sent, err error) {
 	parts, id := networkParts(sensor.Summarise(list))
 	if len(parts) == 0 || len(parts) > hotline.MaxNetworkParts {
@@ -61,7 +62,8 @@ type NetworkList struct {
 	Networks hotline.NetworkText `json:"networks"`
 }
 
-// Networks returns the newest complete list that each other party has sent. It verifies the signature of each statement.
+// Networks returns the newest complete list that each other party has sent. It verifies the
+// signature of each statement.
 func (s *Session) Networks(ctx context.Context) (map[hotline.Party]*NetworkList, error) {
 	type list struct {
 		from hotline.Party
@@ -86,7 +88,8 @@ func (s *Session) Networks(ctx context.Context) (map[hotline.Party]*NetworkList,
 	return found, err
 }
 
-// joined returns the whole list to which a part belongs; false: parts are missing, or do not fit together.
+// joined returns the whole list to which a part belongs; false: parts are missing, or do not fit
+// together.
 func joined(parts map[uint64]hotline.NetworkText, of *hotline.Networks) (hotline.NetworkText, bool) {
 	if uint64(len(parts)) < of.Parts {
 		return "", false

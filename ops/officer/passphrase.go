@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// CheckPassphrase refuses a passphrase, or PIN, that does not open the officer's key. After the end of a sitting, the right one unlocks this session again.
+// CheckPassphrase refuses a passphrase, or PIN, that does not open the officer's key. After the end
+// of a sitting, the right one unlocks this session again.
 func (s *Session) CheckPassphrase(pass []byte) error {
 	key, err := ceremony.OpenKey(s.Settings.Key, keys.PurposeOfficer, pass)
 	if err != nil {

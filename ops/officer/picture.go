@@ -23,7 +23,8 @@ type PartyPicture struct {
 	Unreadable string
 }
 
-// WeekOf returns the begin of the week that holds a day, or of the last week that is over if day is "".
+// WeekOf returns the begin of the week that holds a day, or of the last week that is over if day is
+// "".
 func WeekOf(day string, now hotline.Time) (hotline.Time, error) {
 	if day == "" {
 		return hotline.LastWeek(now), nil
@@ -118,7 +119,8 @@ func (s *Session) loggedSightings(ctx context.Context, since hotline.Time) (dete
 // HasPicture reports whether the convention in force has the shared picture.
 func (s *Session) HasPicture() bool { return s.Convention().Suite >= hotline.KindPicture.Rules().Suite }
 
-// needsPicture refuses a convention without the shared picture: its parties would wrongly seem silent.
+// needsPicture refuses a convention without the shared picture: its parties would wrongly seem
+// silent.
 func (s *Session) needsPicture() error {
 	if s.HasPicture() {
 		return nil

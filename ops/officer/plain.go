@@ -9,10 +9,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Plain returns any value of the protocol as JSON knows it: maps, lists, numbers and texts. Ids and bytes become hexadecimal, a code with a
-// name becomes the name, and times stay Unix milliseconds. The json tag of a field, or its name in snake case, is the name in the map.
+// Plain returns any value of the protocol as JSON knows it: maps, lists, numbers and texts. Ids and
+// bytes become hexadecimal, a code with a name becomes the name, and times stay Unix milliseconds.
+// The json tag of a field, or its name in snake case, is the name in the map.
 //
-// A code that a statement lacks has a text such as "verdict(0)", on which programs may rely. The list absent names these fields.
+// A code that a statement lacks has a text such as "verdict(0)", on which programs may rely. The
+// list absent names these fields.
 func Plain(v any) any { return plainValue(reflect.ValueOf(v)) }
 
 func plainValue(v reflect.Value) any {

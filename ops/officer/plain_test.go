@@ -25,7 +25,8 @@ func TestAbsentCodesAreNamed(t *testing.T) {
 	}
 }
 
-// Promise: a time near midnight names the day in the reader's zone, so that no officer takes tonight for tomorrow.
+// Promise: a time near midnight names the day in the reader's zone, so that no officer takes
+// tonight for tomorrow.
 func TestLocalDayIsNamed(t *testing.T) {
 	p := officer.NewSheet(nil, codebook.Open(codebook.English))
 	p.Zone = time.FixedZone("EST", -5*3600)

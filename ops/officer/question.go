@@ -28,7 +28,8 @@ func optionsOf(q *hotline.Question) (list []Choice) {
 	return list
 }
 
-// options holds the options of the questions that this process has read. An id stands for the exact content, so all sessions share them.
+// options holds the options of the questions that this process has read. An id stands for the exact
+// content, so all sessions share them.
 var options optionTexts
 
 // optionTexts holds lists of options by the id of their question.
@@ -64,7 +65,8 @@ func (o *optionTexts) of(question *hotline.ID) []string {
 	return o.by[*question]
 }
 
-// numberOption puts the number of an option in the place of its words. Without the question any words may be an option.
+// numberOption puts the number of an option in the place of its words. Without the question any
+// words may be an option.
 func (a Answers) numberOption(question hotline.Body) (Answers, error) {
 	answer := a.Text("choice")
 	if answer == "" || question == nil && slices.Contains(optionNumbers, answer) {
@@ -90,8 +92,9 @@ func (a Answers) numberOption(question hotline.Body) (Answers, error) {
 // recordPeriod is the period of a record that has no begin, in milliseconds.
 const recordPeriod = 90 * 86400_000
 
-// complete adds the parts of a body that do not come from answers: the record of a question, and the label of a file. It refuses a position on an
-// option that the question does not have, and a question to more parties than one statement can have.
+// complete adds the parts of a body that do not come from answers: the record of a question, and
+// the label of a file. It refuses a position on an option that the question does not have, and a
+// question to more parties than one statement can have.
 func (s *Session) complete(ctx context.Context, m *Message, named hotline.Body) error {
 	switch b := m.Body.(type) {
 	case *hotline.Question:
@@ -174,7 +177,8 @@ func openRegular(path string) (*os.File, error) {
 	return os.Open(path)
 }
 
-// plainName returns the name of a file as a statement may hold it: one visible line, without the beginning of a name that is too long.
+// plainName returns the name of a file as a statement may hold it: one visible line, without the
+// beginning of a name that is too long.
 func plainName(path string) string {
 	name := []rune(OneLine(filepath.Base(path)))
 	for len(string(name)) > hotline.MaxName {

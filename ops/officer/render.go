@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// WriteStatement prints the header and the body of a statement: coded facts in the reader's language, free text as its author wrote it.
-// WriteMeaning ends the sheet.
+// WriteStatement prints the header and the body of a statement: coded facts in the reader's
+// language, free text as its author wrote it. WriteMeaning ends the sheet.
 func (s *Session) WriteStatement(p *Sheet, st *hotline.Statement, body hotline.Body) {
 	h := &st.Header
 	title := []string{p.Sign(h.Status) + " " + strings.ToUpper(p.Kind(h.Kind)), p.Status(h.Status), p.Precedence(h.Precedence), p.Isolate(h.TLP.String())}
@@ -116,7 +116,8 @@ func (p *Sheet) refusal(c hotline.Code) string {
 	return p.Isolate(string(c))
 }
 
-// alwaysNotifiable returns an always-notifiable item, or its number where the documents lack that version of the convention.
+// alwaysNotifiable returns an always-notifiable item, or its number where the documents lack that
+// version of the convention.
 func (s *Session) alwaysNotifiable(h *hotline.Header) string {
 	if s.Documents != nil {
 		for _, c := range s.Documents.Conventions {
@@ -128,8 +129,8 @@ func (s *Session) alwaysNotifiable(h *hotline.Header) string {
 	return strconv.FormatUint(h.Always, 10)
 }
 
-// WriteBody prints the fields of a body in the order of the specification. A new kind needs no line here: the json tag of a field names its
-// label in the book.
+// WriteBody prints the fields of a body in the order of the specification. A new kind needs no line
+// here: the json tag of a field names its label in the book.
 func (p *Sheet) WriteBody(b hotline.Body) {
 	switch b := b.(type) {
 	case *hotline.AutomaticAlert: // without the facts: writeCarried prints the rest
@@ -140,7 +141,8 @@ func (p *Sheet) WriteBody(b hotline.Body) {
 	}
 }
 
-// fields prints every field that is set. A structure with a field Language has free text in that language, others in language.
+// fields prints every field that is set. A structure with a field Language has free text in that
+// language, others in language.
 func (p *Sheet) fields(v reflect.Value, language string) {
 	if own := v.FieldByName("Language"); own.IsValid() {
 		language = own.String()
@@ -289,7 +291,8 @@ func (p *Sheet) record(r *hotline.Record) string {
 // maxListed bounds the networks that a sheet lists.
 const maxListed = 8
 
-// networks returns the networks of a text. Of a long list it returns the number, the first and the last.
+// networks returns the networks of a text. Of a long list it returns the number, the first and the
+// last.
 func (p *Sheet) networks(text hotline.NetworkText) string {
 	list := strings.Fields(string(text))
 	if len(list) <= maxListed {

@@ -11,13 +11,15 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// Two officers may report one event at the same minute. The second one hears of the first report before the own one leaves, and may still send it.
+// Two officers may report one event at the same minute. The second one hears of the first report
+// before the own one leaves, and may still send it.
 
 const (
 	repeatSpan  = hotline.SubmitWindow // an older statement repeats nothing
 	mostReports = 64                   // statements that one search opens, the newest first
 	sameMinutes = 10 * 60_000          // between two officers' detections of probably one event
-	reportsWait = 3 * time.Second      // for the group's answers: a slow node delays no warning for longer
+	// for the group's answers: a slow node delays no warning for longer
+	reportsWait = 3 * time.Second
 )
 
 // reports lists the kinds that begin or tell an event: a second one would pass for a second event.
@@ -29,8 +31,9 @@ func (m *Message) Header() hotline.Header {
 		Detected: m.Detected, Verdict: m.Verdict, Answers: m.Answers, Always: m.Always, Reason: m.Reason, Disposition: m.Disposition, Seats: m.Seats}
 }
 
-// Reported returns a failure that names an earlier report of the same event, sent or drafted; nil: there is none. Only reports of status ACTUAL count. A log
-// that cannot be read here stops no warning.
+// Reported returns a failure that names an earlier report of the same event, sent or drafted; nil:
+// there is none. Only reports of status ACTUAL count. A log that cannot be read here stops no
+// warning.
 func (s *Session) Reported(ctx context.Context, h *hotline.Header, body hotline.Body) error {
 	if h.Status != hotline.Actual || !slices.Contains(reports, h.Kind) {
 		return nil
@@ -54,14 +57,16 @@ func repeated(next string, k hotline.Kind, id hotline.ID, t hotline.Time) error 
 	return Say(CodeRepeated, next, "reported-already", "kind", k, "id", id.Short(), "time", Clock(t))
 }
 
-// meet reports whether two statements of one kind and status go to the same seats of a party, or both to none.
+// meet reports whether two statements of one kind and status go to the same seats of a party, or
+// both to none.
 func meet(x, h *hotline.Header) bool {
 	return x.Status == h.Status && x.Seats == h.Seats &&
 		(len(h.To) == 0 || slices.ContainsFunc(x.To, func(p hotline.Party) bool { return slices.Contains(h.To, p) }))
 }
 
-// sameEvent reports whether h is probably a second report of the event of x: the same words or sensor's hit, an alert in the same case that is no more
-// urgent, or an observation a few minutes after one of another officer.
+// sameEvent reports whether h is probably a second report of the event of x: the same words or
+// sensor's hit, an alert in the same case that is no more urgent, or an observation a few minutes
+// after one of another officer.
 func (s *Session) sameEvent(x *hotline.Header, text hotline.Body, h *hotline.Header, body hotline.Body) bool {
 	switch d := body.(type) {
 	case *hotline.Alert:
@@ -79,7 +84,8 @@ func (s *Session) sameEvent(x *hotline.Header, text hotline.Body, h *hotline.Hea
 	return reflect.DeepEqual(text, body)
 }
 
-// reported returns a failure that names the newest own statement of a kind for which same returns true.
+// reported returns a failure that names the newest own statement of a kind for which same returns
+// true.
 func (s *Session) reported(ctx context.Context, k hotline.Kind, same func(*hotline.Header, hotline.Body) bool) (found error) {
 	opened, since := 0, s.Time()-hotline.Time(repeatSpan.Milliseconds())
 	_ = s.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since}, func(it *desk.InboxItem) (bool, error) {
@@ -96,7 +102,8 @@ func (s *Session) reported(ctx context.Context, k hotline.Kind, same func(*hotli
 	return found
 }
 
-// adopted returns a failure that names the detection which adopted the hit with this key; nil: there is none.
+// adopted returns a failure that names the detection which adopted the hit with this key; nil:
+// there is none.
 func (s *Session) adopted(ctx context.Context, key string) error {
 	return s.reported(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
 		d, ok := body.(*hotline.Detection)

@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: an officer hears of an earlier report of the same event before a second one leaves, and no report of another event is held up.
+// Promise: an officer hears of an earlier report of the same event before a second one leaves, and
+// no report of another event is held up.
 func TestSecondReportNamesTheFirst(t *testing.T) {
 	a, _, homes := offline(t)
 	first, second := openHome(t, homes[0]), openHome(t, homes[3])

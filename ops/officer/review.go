@@ -220,7 +220,8 @@ func (s *Session) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, 
 			}
 			a.message.head = head
 			_, err := s.Deliver(ctx, a.message)
-			if signed[i] = err == nil; hotline.CodeOf(err) == hotline.CodeNotOwed { // a colleague was faster
+			if signed[i] = err == nil; hotline.CodeOf(err) == hotline.CodeNotOwed {
+				// a colleague was faster
 				err = nil
 			}
 			a.done = err == nil
@@ -249,7 +250,8 @@ type ReviewText struct {
 type ContentText struct {
 	Header *hotline.Header
 	Count  string // how many statements say it, and when they came
-	Same   string // says that Fields has only the differences from the content before; "" if it has all
+	// says that Fields has only the differences from the content before; "" if it has all
+	Same   string
 	Fields []Row
 }
 

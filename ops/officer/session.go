@@ -1,8 +1,10 @@
-// Package officer holds the work of an officer on their own machine: open the key, find a node of the own group that answers, list the
-// statements that wait, compose a statement from answers, show and sign it, follow it, and explain each failure with a next move.
+// Package officer holds the work of an officer on their own machine: open the key, find a node of
+// the own group that answers, list the statements that wait, compose a statement from answers, show
+// and sign it, follow it, and explain each failure with a next move.
 //
-// Open makes a Session. A Form lists the answers that a statement of a kind needs; Session.Fill makes a Message of them,
-// Session.Compose signs the message, and Session.Send hands it to the group. A Sheet writes views as text.
+// Open makes a Session. A Form lists the answers that a statement of a kind needs; Session.Fill
+// makes a Message of them, Session.Compose signs the message, and Session.Send hands it to the
+// group. A Sheet writes views as text.
 //
 // Commands and other faces decide nothing: they ask, call and show.
 package officer
@@ -23,36 +25,44 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// missingDirectory is the next move where an officer's machine lacks the directory of the own party.
+// missingDirectory is the next move where an officer's machine lacks the directory of the own
+// party.
 const missingDirectory = "put the newest one there: hotline documents lists it on the machine of a colleague"
 
-// Session is one officer with an open key and a connection to the own group. A session with Documents alone can verify and render.
+// Session is one officer with an open key and a connection to the own group. A session with
+// Documents alone can verify and render.
 type Session struct {
 	Settings  *Settings
 	Documents *ceremony.Documents // verified
-	Key       keys.Signer         // signs for TLS and statements; closed with the session if it is an io.Closer
-	Self      *hotline.Officer    // entry of the officer in the newest own directory
-	Client    *desk.Client
-	Now       func() time.Time
+	// signs for TLS and statements; closed with the session if it is an io.Closer
+	Key    keys.Signer
+	Self   *hotline.Officer // entry of the officer in the newest own directory
+	Client *desk.Client
+	Now    func() time.Time
 	// Warn is told of a trouble that stops nothing; nil: no one is told.
 	Warn func(error)
-	// Record returns the duties that a party owed to the own party in a period, by the own log; nil: questions have no record.
+	// Record returns the duties that a party owed to the own party in a period, by the own log;
+	// nil: questions have no record.
 	Record func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error)
 }
 
 // Options are the ways in which a session meets its surroundings.
 type Options struct {
 	Home string
-	// Passphrase is the source of the key's passphrase (see keys.Passphrase); "": the source in the settings.
+	// Passphrase is the source of the key's passphrase (see keys.Passphrase); "": the source in the
+	// settings.
 	Passphrase string
 	Ask        func(label string) ([]byte, error) // asks the officer for a passphrase
-	// Keep starts a process that calls HoldKey with a typed passphrase, and returns once the process holds the key. nil: every session asks.
+	// Keep starts a process that calls HoldKey with a typed passphrase, and returns once the
+	// process holds the key. nil: every session asks.
 	Keep func(passphrase []byte) error
 	Now  func() time.Time
 	Warn func(error)
-	// Later opens the session without a node that answers. The first request connects, and Renewed gets the newer documents.
+	// Later opens the session without a node that answers. The first request connects, and Renewed
+	// gets the newer documents.
 	Later bool
-	// Known spares the verification of documents that an earlier session has verified (ceremony.LoadKnown).
+	// Known spares the verification of documents that an earlier session has verified
+	// (ceremony.LoadKnown).
 	Known bool
 	// Brought holds documents that are not stored yet. If no node of the stored directory answers,
 	// Open tries the nodes of the newest directory of ours among them.
@@ -62,7 +72,8 @@ type Options struct {
 // knownFile is the name of the list of verified documents in an officer's home directory.
 const knownFile = "documents.known"
 
-// Open reads the settings in o.Home, verifies the documents, opens the key and connects to a node. Close ends the session.
+// Open reads the settings in o.Home, verifies the documents, opens the key and connects to a node.
+// Close ends the session.
 func Open(ctx context.Context, o Options) (*Session, error) {
 	s := &Session{Now: o.Now, Warn: o.Warn}
 	var err error
@@ -124,7 +135,8 @@ func (s *Session) takeBrought(list [][]byte) bool {
 	return s.Directory() != before
 }
 
-// Renewed returns the session with the documents that the group has published since. Both share the key and the connection.
+// Renewed returns the session with the documents that the group has published since. Both share the
+// key and the connection.
 func (s *Session) Renewed(ctx context.Context) (*Session, error) {
 	next := *s
 	var err error
@@ -134,7 +146,8 @@ func (s *Session) Renewed(ctx context.Context) (*Session, error) {
 	return &next, errors.Join(next.Update(ctx), next.Identify())
 }
 
-// Load reads the settings and the documents in an officer's home directory. It needs neither key nor network.
+// Load reads the settings and the documents in an officer's home directory. It needs neither key
+// nor network.
 func Load(home string) (*Settings, *ceremony.Documents, error) {
 	settings, err := loadSettings(home)
 	if err != nil {
@@ -144,7 +157,8 @@ func Load(home string) (*Settings, *ceremony.Documents, error) {
 	return settings, documents, err
 }
 
-// Local returns a session without key and network. It can verify, render, and offer the answers that the documents on this machine allow.
+// Local returns a session without key and network. It can verify, render, and offer the answers
+// that the documents on this machine allow.
 func Local(home string, now func() time.Time) (*Session, error) {
 	s := &Session{Now: now}
 	var err error
@@ -184,8 +198,8 @@ func (s *Session) Identify() error {
 	return nil
 }
 
-// Update gets newer documents from the group, and verifies each before it is used or stored: a group cannot make a directory. Requests go to the nodes
-// of the newest own directory from then on.
+// Update gets newer documents from the group, and verifies each before it is used or stored: a
+// group cannot make a directory. Requests go to the nodes of the newest own directory from then on.
 func (s *Session) Update(ctx context.Context) error {
 	req := &desk.DocumentsRequest{Convention: s.Documents.Convention().Version}
 	for _, p := range s.Documents.Parties() {
@@ -255,7 +269,8 @@ func (s *Session) Time() hotline.Time { return hotline.Time(s.Now().UnixMilli())
 // Convention returns the version of the convention in force now.
 func (s *Session) Convention() *hotline.SignedConvention { return s.Documents.ConventionAt(s.Time()) }
 
-// Verify checks the signatures of a statement, and of the assessment that an automatic alert carries, with the keys of the documents.
+// Verify checks the signatures of a statement, and of the assessment that an automatic alert
+// carries, with the keys of the documents.
 func (s *Session) Verify(st *hotline.Statement) error {
 	err := st.Verify(func(id keys.ID) (keys.Public, bool) {
 		key, _ := s.signer(st.Header.From, id)
@@ -267,7 +282,8 @@ func (s *Session) Verify(st *hotline.Statement) error {
 	return err
 }
 
-// signer finds a key in the directories of a party, the newest first. officer is nil for the service key of the group.
+// signer finds a key in the directories of a party, the newest first. officer is nil for the
+// service key of the group.
 func (s *Session) signer(from hotline.Party, id keys.ID) (key keys.Public, officer *hotline.Officer) {
 	for _, d := range slices.Backward(s.Documents.Of(from)) {
 		if d.Service.ID() == id {
@@ -280,7 +296,8 @@ func (s *Session) signer(from hotline.Party, id keys.ID) (key keys.Public, offic
 	return keys.Public{}, nil
 }
 
-// AuthorName returns the role name of the first officer who signed a statement, or the party's code for the group itself.
+// AuthorName returns the role name of the first officer who signed a statement, or the party's code
+// for the group itself.
 func (s *Session) AuthorName(st *hotline.Statement) string {
 	if _, o := s.signer(st.Header.From, st.Header.Authors[0]); o != nil {
 		return o.Name

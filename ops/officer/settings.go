@@ -28,23 +28,30 @@ const maxSettings = 8 << 20
 // maxSitting bounds the time for which one passphrase opens a key.
 const maxSitting = 24 * time.Hour
 
-// Settings hold the facts that an officer's machine needs before the first connection. Signed documents hold the rest.
+// Settings hold the facts that an officer's machine needs before the first connection. Signed
+// documents hold the rest.
 type Settings struct {
-	Party      string   `toml:"party"`
-	Officer    string   `toml:"officer"`    // role name, XA-L3
-	Key        string   `toml:"key"`        // path of the private key file, or address of a key in a token
-	Passphrase string   `toml:"passphrase"` // prompt, file:PATH or credential:NAME
-	Documents  string   `toml:"documents"`  // directory of signed documents
-	Convention string   `toml:"convention"` // id of the convention, 64 hexadecimal digits: the root of trust
-	Node       []string `toml:"node"`       // NAME=IP:port, for a node at another address than the directory's
-	Prefixes   []string `toml:"prefixes"`   // the party's own networks
-	// Of a party without a log: its sealing key, the source of the passphrase, and the directory of statements.
+	Party   string `toml:"party"`
+	Officer string `toml:"officer"` // role name, XA-L3
+	// path of the private key file, or address of a key in a token
+	Key        string `toml:"key"`
+	Passphrase string `toml:"passphrase"` // prompt, file:PATH or credential:NAME
+	Documents  string `toml:"documents"`  // directory of signed documents
+	// id of the convention, 64 hexadecimal digits: the root of trust
+	Convention string `toml:"convention"`
+	// NAME=IP:port, for a node at another address than the directory's
+	Node     []string `toml:"node"`
+	Prefixes []string `toml:"prefixes"` // the party's own networks
+	// Of a party without a log: its sealing key, the source of the passphrase, and the directory of
+	// statements.
 	Sealing           string `toml:"sealing"`
 	SealingPassphrase string `toml:"sealing_passphrase"`
 	Archive           string `toml:"archive"`
 
-	Name    string `toml:"instrument"` // short name of the convention, for an officer of several: small letters, digits and hyphens
-	Sitting string `toml:"sitting"`    // time for which a typed passphrase opens the key, as 12h; 0s: for one command
+	// short name of the convention, for an officer of several: small letters, digits and hyphens
+	Name string `toml:"instrument"`
+	// time for which a typed passphrase opens the key, as 12h; 0s: for one command
+	Sitting string `toml:"sitting"`
 
 	Home string     `toml:"-"` // directory of the settings
 	Pin  hotline.ID `toml:"-"` // Convention, parsed
@@ -52,7 +59,8 @@ type Settings struct {
 	sitting time.Duration // Sitting, parsed
 }
 
-// loadSettings reads and checks the settings in an officer's home directory. Relative paths in them start there.
+// loadSettings reads and checks the settings in an officer's home directory. Relative paths in them
+// start there.
 func loadSettings(home string) (*Settings, error) {
 	path := filepath.Join(home, SettingsFile)
 	text, err := ceremony.ReadFile(path, maxSettings)

@@ -62,7 +62,8 @@ func TestSettingsReadsInAnyLetterCase(t *testing.T) {
 	}
 }
 
-// TestSettingsPaths: paths are taken from the home directory, absolute ones as they are, and a missing file is named.
+// TestSettingsPaths: paths are taken from the home directory, absolute ones as they are, and a
+// missing file is named.
 func TestSettingsPaths(t *testing.T) {
 	home := t.TempDir()
 	text := strings.Replace(goodSettings, `key = "XA-O1.key"`, "key = \"/keys/XA-O1.key\"\npassphrase = \"file:pass\"", 1)
@@ -81,7 +82,8 @@ func TestSettingsPaths(t *testing.T) {
 	}
 }
 
-// TestPlainNamesWhatIsCoded: --json output can be read without this program: ids are digits, codes are words.
+// TestPlainNamesWhatIsCoded: --json output can be read without this program: ids are digits, codes
+// are words.
 func TestPlainNamesWhatIsCoded(t *testing.T) {
 	party := hotlinetest.NewParty("XA", "plain")
 	hotlinetest.Convention(hotlinetest.Terms("crisis"), party, hotlinetest.NewParty("XB", "plain"))

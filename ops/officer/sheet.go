@@ -31,8 +31,9 @@ type Row struct {
 	Value string // may have several lines
 }
 
-// Rows returns the fields that write prints on a sheet, and the texts about the limits of a statement's meaning as rows without a name. Other lines
-// are left out. Times have this machine's local time beside them.
+// Rows returns the fields that write prints on a sheet, and the texts about the limits of a
+// statement's meaning as rows without a name. Other lines are left out. Times have this machine's
+// local time beside them.
 func Rows(b *codebook.Book, write func(*Sheet)) []Row {
 	var rows []Row
 	p := NewSheet(io.Discard, b)
@@ -49,7 +50,8 @@ func NewSheet(w io.Writer, b *codebook.Book) *Sheet {
 // Line prints one line.
 func (p *Sheet) Line(parts ...string) { fmt.Fprintln(p, strings.Join(parts, "  ")) }
 
-// Field prints a value under the label of the book. The value is isolated or in the reader's language.
+// Field prints a value under the label of the book. The value is isolated or in the reader's
+// language.
 func (p *Sheet) Field(label, value string) { p.row(label, p.Label(label), value) }
 
 // named prints a value under a name that is no label of the book.
@@ -62,7 +64,8 @@ func (p *Sheet) row(label, name, value string) {
 		return
 	}
 	width := p.width("label", 24)
-	if p.Columns > 0 && !strings.ContainsAny(value, "\x1b\u2068") { // a colour or a change of direction reaches over several words
+	if p.Columns > 0 && !strings.ContainsAny(value, "\x1b\u2068") {
+		// a colour or a change of direction reaches over several words
 		value = strings.Join(Wrap(value, max(leastRoom, p.Columns-4-max(width, Width(name)))), "\n")
 	}
 	fmt.Fprintf(p, "  %s %s\n", Pad(name, width), strings.ReplaceAll(value, "\n", "\n"+strings.Repeat(" ", width+3)))
@@ -83,8 +86,8 @@ func (p *Sheet) words(label, language, text string) {
 // leastRoom is the number of columns that a text gets beside its label on the narrowest terminal.
 const leastRoom = 10
 
-// quoted breaks a text of another party to the room beside its label. A terminal would continue a long line in the first column, and there
-// a reader expects only lines of this program.
+// quoted breaks a text of another party to the room beside its label. A terminal would continue a
+// long line in the first column, and there a reader expects only lines of this program.
 func (p *Sheet) quoted(name, text string) string {
 	if p.Columns == 0 {
 		return p.Isolate(text)
@@ -125,8 +128,9 @@ func (p *Sheet) fixed(name string) {
 	fmt.Fprintf(p, "  · %s\n", text)
 }
 
-// WriteNotice prints the remark on an unreviewed translation, if the book has one and the writer is no terminal: the remark goes with a text that is
-// handed on. At a terminal the remark stands where the reader chooses a language.
+// WriteNotice prints the remark on an unreviewed translation, if the book has one and the writer is
+// no terminal: the remark goes with a text that is handed on. At a terminal the remark stands where
+// the reader chooses a language.
 func (p *Sheet) WriteNotice() {
 	if p.Columns > 0 {
 		return
@@ -168,7 +172,8 @@ func (p *Sheet) Paint(s hotline.Status, text string) string {
 // Signed returns the sign and the word of a status.
 func (p *Sheet) Signed(s hotline.Status) string { return p.Sign(s) + " " + p.Status(s) }
 
-// parties returns codes in the form that a command takes. In a view they can stand on several lines, and no code is cut in two.
+// parties returns codes in the form that a command takes. In a view they can stand on several
+// lines, and no code is cut in two.
 func (p *Sheet) parties(list []hotline.Party) string {
 	if p.rows != nil {
 		return p.Isolate(strings.Join(hotline.Strings(list), ", "))
@@ -208,8 +213,9 @@ func (p *Sheet) table(rows [][]string) {
 // Pad fills a text with blanks to n columns.
 func Pad(s string, n int) string { return s + strings.Repeat(" ", max(0, n-Width(s))) }
 
-// Width returns the number of columns that a text takes on a terminal: two for a wide character (Unicode UAX #11, W and F, as far as texts
-// of the codebook use them), none for a combining mark or an isolate.
+// Width returns the number of columns that a text takes on a terminal: two for a wide character
+// (Unicode UAX #11, W and F, as far as texts of the codebook use them), none for a combining mark
+// or an isolate.
 func Width(s string) int {
 	n := 0
 	for _, r := range s {
@@ -255,7 +261,8 @@ func Clock(t hotline.Time) string {
 	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02T15:04:05Z")
 }
 
-// Clock returns a time in UTC, with the time of the reader's zone beside it, and the day where it is another one there.
+// Clock returns a time in UTC, with the time of the reader's zone beside it, and the day where it
+// is another one there.
 func (p *Sheet) Clock(t hotline.Time) string {
 	if p.Zone == nil || t == 0 {
 		return Clock(t)
@@ -270,7 +277,8 @@ func (p *Sheet) Clock(t hotline.Time) string {
 	return Clock(t) + local.Format(" (15:04 MST)")
 }
 
-// Hour returns the time of day in the reader's zone for a line of news on a terminal, and else the whole time in UTC.
+// Hour returns the time of day in the reader's zone for a line of news on a terminal, and else the
+// whole time in UTC.
 func (p *Sheet) Hour(t hotline.Time) string {
 	if p.Zone == nil || t == 0 {
 		return Clock(t)

@@ -23,7 +23,8 @@ func (s *Session) Proof(st *hotline.Statement) string {
 	return Verified
 }
 
-// WriteEntry prints a statement with its signatures, its places in the logs, its case and its meaning.
+// WriteEntry prints a statement with its signatures, its places in the logs, its case and its
+// meaning.
 func (s *Session) WriteEntry(p *Sheet, v *desk.ShowView, st *hotline.Statement, body hotline.Body) {
 	if v.Item.Retracted != nil && p.rows == nil { // before the content, which is no longer true
 		p.Line(p.Word(codebook.Stages, "retracted"))
@@ -47,7 +48,8 @@ func (p *Sheet) WriteProof(proof string) {
 	p.given("signatures", OneLine(proof))
 }
 
-// WriteProofs prints all that is provable of a statement: its signatures, its places in the logs, and the state of its acknowledgement.
+// WriteProofs prints all that is provable of a statement: its signatures, its places in the logs,
+// and the state of its acknowledgement.
 func (s *Session) WriteProofs(p *Sheet, v *desk.ShowView, st *hotline.Statement) {
 	p.WriteProof(s.Proof(st))
 	p.writePlaces(v)
@@ -113,7 +115,8 @@ func (p *Sheet) writeWay(v *desk.ShowView) {
 	}
 }
 
-// writeCarried prints the assessment in an automatic alert with its signers, and that no officer released the alert.
+// writeCarried prints the assessment in an automatic alert with its signers, and that no officer
+// released the alert.
 func (s *Session) writeCarried(p *Sheet, h *hotline.Header, in *hotline.Statement) {
 	p.Field("released-by", p.Say("not-released"))
 	p.given("assessment", in.ID.String())
@@ -152,7 +155,8 @@ func (p *Sheet) WriteCase(v *desk.ShowView) {
 	}
 }
 
-// late returns an overdue duty with the time when it was done and the reason, as far as they are known.
+// late returns an overdue duty with the time when it was done and the reason, as far as they are
+// known.
 func (p *Sheet) late(l *desk.LateView) string {
 	parts := []string{p.Duty(l.Class) + " " + p.Isolate(strings.TrimSpace(l.Subject.Short()+" "+string(l.Peer))) + p.ofSeat(l.Seat),
 		p.Say("overdue-since", "time", p.Clock(l.Due)), p.Say("at-entry", "index", strconv.FormatUint(l.Entry, 10))}
@@ -188,7 +192,8 @@ func (p *Sheet) WriteCautions(m *Message) {
 	}
 }
 
-// WriteMeaning ends a sheet with texts about the limits of a statement's meaning. v is nil where only the statement is known.
+// WriteMeaning ends a sheet with texts about the limits of a statement's meaning. v is nil where
+// only the statement is known.
 func (p *Sheet) WriteMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowView) {
 	if text := p.onlyText(body); text != "" && v == nil { // while the author can still correct them
 		p.Field("mark", text)

@@ -145,7 +145,8 @@ func person(m desk.ManView) string {
 	return m.By + " " + Clock(m.At)
 }
 
-// WriteWitnesses prints how much of a log of total entries is cosigned, and by which parties, as of now.
+// WriteWitnesses prints how much of a log of total entries is cosigned, and by which parties, as of
+// now.
 func (p *Sheet) WriteWitnesses(v *desk.CosignedView, total, parties uint64, now hotline.Time) {
 	if v == nil || len(v.By) == 0 {
 		p.Line(p.Say("no-witness"))

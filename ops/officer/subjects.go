@@ -22,7 +22,8 @@ var fulfils = map[hotline.Duty]hotline.Kind{hotline.DutyAssess: hotline.KindAsse
 // FormFor returns the form that fulfils a duty, or nil.
 func FormFor(d hotline.Duty) *Form { return FormOf(fulfils[d]) }
 
-// Subjects returns statements that a form can be about: first those with a duty, the most urgent first, then the newest.
+// Subjects returns statements that a form can be about: first those with a duty, the most urgent
+// first, then the newest.
 func (s *Session) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
 	status, err := s.Status(ctx)
 	if err != nil {

@@ -17,7 +17,8 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// Sent is the outcome of a signed statement: a place in the log, or a draft that waits for another officer.
+// Sent is the outcome of a signed statement: a place in the log, or a draft that waits for another
+// officer.
 type Sent struct {
 	Statement *hotline.Statement
 	Place     *desk.SubmitView  // nil: a draft
@@ -27,16 +28,18 @@ type Sent struct {
 	Further   []*Sent           // the same for further addressees
 }
 
-// Send submits a statement that all its authors have signed, or leaves a draft for the next author. hit is the key of the sensor hit that
-// the statement is about, or "": the hit leaves triage.
+// Send submits a statement that all its authors have signed, or leaves a draft for the next author.
+// hit is the key of the sensor hit that the statement is about, or "": the hit leaves triage.
 func (s *Session) Send(ctx context.Context, raw []byte, hit string) (*Sent, error) {
 	st, err := hotline.Parse(raw)
 	if err != nil {
 		return nil, err
 	}
-	if hit != "" && st.Header.Kind != hotline.KindDetection { // a submission takes a hit out for a detection alone (SPEC §12 rule 11)
+	if hit != "" && st.Header.Kind != hotline.KindDetection {
+		// a submission takes a hit out for a detection alone (SPEC §12 rule 11)
 		sent, err := s.Send(ctx, raw, "")
-		if err == nil && st.Complete() { // a draft may never be released: until then the hit waits in triage
+		if err == nil && st.Complete() {
+			// a draft may never be released: until then the hit waits in triage
 			s.settleHit(ctx, hit)
 		}
 		return sent, err
@@ -56,7 +59,8 @@ func (s *Session) Send(ctx context.Context, raw []byte, hit string) (*Sent, erro
 // openDir holds, below the home directory, the submissions without a known outcome.
 const openDir = "unsettled"
 
-// submit stores the submission on this machine until the group has told the outcome. A second try then has the same id.
+// submit stores the submission on this machine until the group has told the outcome. A second try
+// then has the same id.
 func (s *Session) submit(ctx context.Context, st *hotline.Statement, hit string) (*desk.SubmitView, error) {
 	req := &desk.SubmitRequest{Statement: st.Raw, Adopts: hit}
 	path, err := s.note(st, req)
@@ -97,7 +101,8 @@ func readSubmission(path string) (*desk.SubmitRequest, error) {
 	return req, hotline.Unmarshal(b, req, hotline.MaxDeskMessage)
 }
 
-// hand gives a statement to the group: for the log, or as a draft for the next author. A draft has no place, so its view has the id alone.
+// hand gives a statement to the group: for the log, or as a draft for the next author. A draft has
+// no place, so its view has the id alone.
 func (s *Session) hand(ctx context.Context, req *desk.SubmitRequest) (*desk.SubmitView, error) {
 	if st, err := hotline.Parse(req.Statement); err == nil && !st.Complete() {
 		_, err := s.Client.Do(ctx, &desk.Request{Draft: &desk.DraftRequest{Statement: req.Statement}})
@@ -113,8 +118,9 @@ func (s *Session) hand(ctx context.Context, req *desk.SubmitRequest) (*desk.Subm
 	return r.Submit, nil
 }
 
-// settle submits the request that stands at path, and removes the file once the outcome is known. A request that was sent before may
-// stand in the ledger: then only an answer of the ledger is an outcome, not a busy or unreachable node.
+// settle submits the request that stands at path, and removes the file once the outcome is known. A
+// request that was sent before may stand in the ledger: then only an answer of the ledger is an
+// outcome, not a busy or unreachable node.
 func (s *Session) settle(ctx context.Context, path string, req *desk.SubmitRequest, before bool) (*desk.SubmitView, error) {
 	place, err := s.hand(ctx, req)
 	if err != nil && before && !desk.Decided(err) && hotline.CodeOf(err) != hotline.CodeUnknown {
@@ -132,7 +138,8 @@ func (s *Session) settle(ctx context.Context, path string, req *desk.SubmitReque
 	return place, nil
 }
 
-// Retry submits again each statement without a known outcome. It returns the places that are known now, and the number of statements tried.
+// Retry submits again each statement without a known outcome. It returns the places that are known
+// now, and the number of statements tried.
 func (s *Session) Retry(ctx context.Context) (places []*desk.SubmitView, tried int, err error) {
 	dir := filepath.Join(s.Settings.Home, openDir)
 	entries, err := os.ReadDir(dir)
@@ -148,7 +155,8 @@ func (s *Session) Retry(ctx context.Context) (places []*desk.SubmitView, tried i
 		switch v, err := s.resubmit(ctx, filepath.Join(dir, e.Name())); {
 		case err == nil:
 			places = append(places, v)
-		case hotline.CodeOf(err) == hotline.CodeUnknown: // stands first: the first failure decides the exit code
+		case hotline.CodeOf(err) == hotline.CodeUnknown:
+			// stands first: the first failure decides the exit code
 			failed = errors.Join(fmt.Errorf("%s: %w", e.Name(), err), failed)
 		default:
 			failed = errors.Join(failed, fmt.Errorf("%s: %w", e.Name(), err))
@@ -173,7 +181,8 @@ func (d *Draft) Expired(t hotline.Time) bool {
 	return d.Statement.Header.Issued < t-hotline.Time(hotline.SubmitWindow.Milliseconds())
 }
 
-// BadDraft is the error of a draft that does not verify on this machine: no officer can release it here. The other drafts wait beside it.
+// BadDraft is the error of a draft that does not verify on this machine: no officer can release it
+// here. The other drafts wait beside it.
 type BadDraft struct {
 	ID hotline.ID
 	*Failure
@@ -187,8 +196,9 @@ func (s *Session) Drafts(ctx context.Context) ([]Draft, error) {
 	return slices.DeleteFunc(list, func(d Draft) bool { return d.Expired(s.Time()) }), err
 }
 
-// StoredDrafts returns the drafts that the group holds, expired ones too. Their signatures are verified, and each body is the one that its header commits to.
-// The drafts that fail these checks are in bad.
+// StoredDrafts returns the drafts that the group holds, expired ones too. Their signatures are
+// verified, and each body is the one that its header commits to. The drafts that fail these checks
+// are in bad.
 func (s *Session) StoredDrafts(ctx context.Context) (list []Draft, bad []*BadDraft, err error) {
 	err = s.Client.Stream(ctx, &desk.Request{Drafts: &desk.DraftsRequest{}}, func(r *desk.Reply) error {
 		if r.Draft == nil || len(list)+len(bad) >= hotline.MaxDrafts {
@@ -223,8 +233,9 @@ func distrust(id hotline.ID, cause error) *Failure {
 	return Explain(Say(code, "tell a technician; hotline withdraw "+id.Short()+" removes it", "bad-draft", "id", id.Short(), "cause", codebook.Key("refusal."+string(code))))
 }
 
-// findDraft finds a waiting draft by the beginning of its id, and returns the draft with its further parts. The refusal of a draft that was released has
-// the code duplicate. The error of a draft that does not verify is a BadDraft.
+// findDraft finds a waiting draft by the beginning of its id, and returns the draft with its
+// further parts. The refusal of a draft that was released has the code duplicate. The error of a
+// draft that does not verify is a BadDraft.
 func (s *Session) findDraft(ctx context.Context, id string) (*Draft, error) {
 	list, bad, err := s.StoredDrafts(ctx)
 	if err != nil {
@@ -245,7 +256,8 @@ func (s *Session) findDraft(ctx context.Context, id string) (*Draft, error) {
 	return d, nil
 }
 
-// Withdraw takes a draft with its further parts out of the group, and returns its id. Both officers of the draft may do so.
+// Withdraw takes a draft with its further parts out of the group, and returns its id. Both officers
+// of the draft may do so.
 func (s *Session) Withdraw(ctx context.Context, id string) (first hotline.ID, err error) {
 	d, err := s.findDraft(ctx, id)
 	var bad *BadDraft
@@ -281,8 +293,9 @@ func (s *Session) Draft(ctx context.Context, id string) (*Draft, error) {
 	return d, nil
 }
 
-// Release adds this officer's signature to a draft and sends the statement, with all its parts. It refuses a draft that was withdrawn while this
-// officer read it. The same release again, after a lost answer, returns the place of the statement.
+// Release adds this officer's signature to a draft and sends the statement, with all its parts. It
+// refuses a draft that was withdrawn while this officer read it. The same release again, after a
+// lost answer, returns the place of the statement.
 func (s *Session) Release(ctx context.Context, d *Draft) (*Sent, error) {
 	if _, err := s.findDraft(ctx, d.Statement.ID.String()); err != nil && Explain(err).Code != string(hotline.CodeDuplicate) {
 		return nil, err

@@ -22,8 +22,8 @@ type Trial struct {
 // trialPause is the longest time between two requests for the line or the receipt.
 const trialPause = 200 * time.Millisecond
 
-// TryLine sends a TEST text to a party and waits for the receipt: a proof of the whole way through both logs. Nothing is sent while the line is down.
-// The wait ends with ctx.
+// TryLine sends a TEST text to a party and waits for the receipt: a proof of the whole way through
+// both logs. Nothing is sent while the line is down. The wait ends with ctx.
 func (s *Session) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) {
 	if d := s.Documents.Directory(to); d != nil && !d.KeepsLog() {
 		return nil, Refuse(hotline.CodeWrongAddressee, fmt.Sprintf("hotline envelope write %s DIR writes what waits for it", to), "%s has no nodes, and so no line", to)

@@ -21,9 +21,10 @@ const (
 // errAlone means that a node is cut off from its group: it hears of no alarm.
 var errAlone = Refuse(hotline.CodeNotLeader, groupMoves[hotline.CodeNotLeader], "the node has no leader and hears of no alarm")
 
-// Watch calls event for each event of the group, until ctx ends. When the node of a stream goes away, falls silent or loses its group, Watch begins
-// another stream, at another node if there is one: the first event of a stream is EventBegin. Watch calls lost with the cause only if no node gives a
-// stream. Both functions run in the goroutine of Watch.
+// Watch calls event for each event of the group, until ctx ends. When the node of a stream goes
+// away, falls silent or loses its group, Watch begins another stream, at another node if there is
+// one: the first event of a stream is EventBegin. Watch calls lost with the cause only if no node
+// gives a stream. Both functions run in the goroutine of Watch.
 func (s *Session) Watch(ctx context.Context, event func(*desk.Event), lost func(error)) {
 	for ctx.Err() == nil {
 		pause := rejoin
@@ -53,7 +54,8 @@ func (s *Session) Watch(ctx context.Context, event func(*desk.Event), lost func(
 	}
 }
 
-// isAlone reports whether the node in use has lost its group. A node tells its watches when another node of the group falls silent.
+// isAlone reports whether the node in use has lost its group. A node tells its watches when another
+// node of the group falls silent.
 func (s *Session) isAlone(ctx context.Context) bool {
 	v, err := s.Status(ctx)
 	return err == nil && v.Leader == ""

@@ -13,21 +13,24 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// Alertmanager closes an alert after alertLife without a new post, so a page of a dead node ends. An open page is posted again every alertAgain, so
-// it stays open.
+// Alertmanager closes an alert after alertLife without a new post, so a page of a dead node ends.
+// An open page is posted again every alertAgain, so it stays open.
 const (
 	alertLife  = 10 * time.Minute
 	alertAgain = 2 * time.Minute
-	// alertBehind is the tolerated lag of Alertmanager's clock. An end in Alertmanager's future would not close the alert.
+	// alertBehind is the tolerated lag of Alertmanager's clock. An end in Alertmanager's future
+	// would not close the alert.
 	alertBehind = time.Minute
 )
 
-// earlierRings is the number of earlier repetitions that each post closes. Alertmanager closes older ones by itself after alertLife.
+// earlierRings is the number of earlier repetitions that each post closes. Alertmanager closes
+// older ones by itself after alertLife.
 const earlierRings = 3
 
-// alertmanager posts pages to the API v2 of Prometheus Alertmanager. Alertmanager merges alerts with the same labels, notifies people once of each,
-// and closes an alert at its end time. The labels hold the page's key and the number of the repetition: each repetition is a new alert that rings,
-// and the post closes the alerts before it.
+// alertmanager posts pages to the API v2 of Prometheus Alertmanager. Alertmanager merges alerts
+// with the same labels, notifies people once of each, and closes an alert at its end time. The
+// labels hold the page's key and the number of the repetition: each repetition is a new alert that
+// rings, and the post closes the alerts before it.
 type alertmanager struct {
 	url      string
 	client   *http.Client
@@ -68,7 +71,8 @@ func (a *alertmanager) Send(ctx context.Context, n *Notice) error {
 	})
 }
 
-// alertsOf returns the alert of a notice, and the ended alerts of the same page's earlier repetitions.
+// alertsOf returns the alert of a notice, and the ended alerts of the same page's earlier
+// repetitions.
 func alertsOf(n *Notice) []alert {
 	list := []alert{alertOf(n)}
 	for i := range min(n.Repeat, earlierRings+1) {
@@ -82,7 +86,8 @@ func alertsOf(n *Notice) []alert {
 	return list
 }
 
-// alertOf returns the alert of a notice. Labels hold the facts that identify the page and never change; annotations hold the other facts.
+// alertOf returns the alert of a notice. Labels hold the facts that identify the page and never
+// change; annotations hold the other facts.
 func alertOf(n *Notice) alert {
 	begins, ends := n.Since, n.At.Add(alertLife)
 	if begins.IsZero() || begins.After(n.At) {
@@ -112,7 +117,8 @@ func alertOf(n *Notice) alert {
 			x.Annotations[f.name] = f.value
 		}
 	}
-	// The summary of an ended alert stays the summary of the open one: the line of an Over notice would differ.
+	// The summary of an ended alert stays the summary of the open one: the line of an Over notice
+	// would differ.
 	due := *n
 	if n.Event == Over {
 		due.Event = Due

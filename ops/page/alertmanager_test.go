@@ -27,7 +27,8 @@ type amAlert struct {
 // hasty is an Alertmanager route that notifies of each change at once.
 const hasty = "route: {receiver: duty, group_by: [key], group_wait: 1ms, group_interval: 1ms, repeat_interval: 1h}"
 
-// alertmanagerServer runs Debian's Alertmanager on loopback with TLS and a password. Its notifications go to a web server of this test.
+// alertmanagerServer runs Debian's Alertmanager on loopback with TLS and a password. Its
+// notifications go to a web server of this test.
 func alertmanagerServer(t *testing.T, id identity, route, user, password string) (url string, notified chan received) {
 	t.Helper()
 	program := need(t, "/usr/bin/prometheus-alertmanager")
@@ -47,7 +48,8 @@ receivers: [{name: duty, webhook_configs: [{url: %q, send_resolved: true, http_c
 	return "https://" + addr, notified
 }
 
-// Promise: Alertmanager merges repeated posts of a page, notifies its receivers, and closes the page when the duty is done.
+// Promise: Alertmanager merges repeated posts of a page, notifies its receivers, and closes the
+// page when the duty is done.
 func TestAlertmanagerMergesAndCloses(t *testing.T) {
 	id := newIdentity(t)
 	url, notified := alertmanagerServer(t, id, hasty, "hotline", "a long word")
@@ -103,8 +105,9 @@ func statusOf(t *testing.T, r received) string {
 	return w.Status
 }
 
-// Promise: with the route in RUNBOOK.md, people hear the first alarm of a page and each repetition at once, and one alert of the page is open at a
-// time. Alertmanager's own repetition comes only after hours.
+// Promise: with the route in RUNBOOK.md, people hear the first alarm of a page and each repetition
+// at once, and one alert of the page is open at a time. Alertmanager's own repetition comes only
+// after hours.
 func TestEachRepetitionIsHeardThroughAlertmanager(t *testing.T) {
 	id := newIdentity(t)
 	book, err := os.ReadFile("../RUNBOOK.md")
@@ -147,8 +150,8 @@ func TestEachRepetitionIsHeardThroughAlertmanager(t *testing.T) {
 	}
 }
 
-// Promise: a page closes at an Alertmanager with a clock slightly behind. Otherwise the page would ring until alertLife ends, for a duty that is
-// done.
+// Promise: a page closes at an Alertmanager with a clock slightly behind. Otherwise the page would
+// ring until alertLife ends, for a duty that is done.
 func TestAlertmanagerClosesThoughItsClockIsBehind(t *testing.T) {
 	id := newIdentity(t)
 	url, notified := alertmanagerServer(t, id, hasty, "hotline", "a long word")

@@ -10,14 +10,16 @@ import (
 	"time"
 )
 
-// command runs a program of the party, without a shell, with the JSON of a page on standard input. A page is delivered if the program exits with 0.
-// At the end of the attempt the whole process group is killed: a child process must not prolong the attempt or outlive it.
+// command runs a program of the party, without a shell, with the JSON of a page on standard input.
+// A page is delivered if the program exits with 0. At the end of the attempt the whole process
+// group is killed: a child process must not prolong the attempt or outlive it.
 type command struct{ argv []string }
 
 // killWait bounds the wait for the end of a killed program.
 const killWait = time.Second
 
-// commandPath is the whole environment of the program: the daemon's own environment may hold secrets.
+// commandPath is the whole environment of the program: the daemon's own environment may hold
+// secrets.
 var commandPath = []string{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"}
 
 func (c *command) Lasting() (bool, time.Duration) { return false, 0 }

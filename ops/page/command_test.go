@@ -30,7 +30,8 @@ func run(argv ...string) config.Page {
 	return config.Page{Kind: "command", Argv: argv, Timeout: config.Duration{Duration: 2 * time.Second}}
 }
 
-// Promise: a command gets the page as JSON on standard input and its arguments unchanged, without a shell and without the daemon's environment.
+// Promise: a command gets the page as JSON on standard input and its arguments unchanged, without a
+// shell and without the daemon's environment.
 func TestCommandGetsThePage(t *testing.T) {
 	t.Setenv("HOTLINE_SECRET", "not to be passed on")
 	out := filepath.Join(t.TempDir(), "out")
@@ -53,14 +54,16 @@ func TestCommandGetsThePage(t *testing.T) {
 	}
 }
 
-// Promise: a page is delivered only if the command exits with 0; the command need not read its input.
+// Promise: a page is delivered only if the command exits with 0; the command need not read its
+// input.
 func TestCommandThatFailsHasFailed(t *testing.T) {
 	try(t, openOne(t, run(program(t, "exit 3"))), alarm(), hotline.PageRefused)
 	try(t, openOne(t, run("/nowhere/at/all")), alarm(), hotline.PageRefused)
 	try(t, openOne(t, run(program(t, "exit 0"))), alarm(), hotline.PageTaken)
 }
 
-// Promise: a command that hangs is killed with all its child processes after the time of one attempt.
+// Promise: a command that hangs is killed with all its child processes after the time of one
+// attempt.
 func TestCommandThatHangsIsKilledWithItsGroup(t *testing.T) {
 	dir := t.TempDir()
 	fifo := filepath.Join(dir, "pids")

@@ -21,7 +21,8 @@ const (
 type Tests struct {
 	// Notice returns the notice of a test, or of a fault of the named channel.
 	Notice func(event Event, channel string) Notice
-	// Last returns the time at which the channel last passed its test, zero if never. The time survives a restart.
+	// Last returns the time at which the channel last passed its test, zero if never. The time
+	// survives a restart.
 	Last func(channel string) time.Time
 	// Tested receives the result of each test.
 	Tested func(a Attempt)
@@ -29,12 +30,13 @@ type Tests struct {
 	Tried func(a Attempt)
 }
 
-// KeepTesting tests each channel once a day until ctx ends. Other channels report a failing channel after each failed test. Tests run one after the
-// other, so they leave room for pages.
+// KeepTesting tests each channel once a day until ctx ends. Other channels report a failing channel
+// after each failed test. Tests run one after the other, so they leave room for pages.
 func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 	next := make([]time.Time, len(p.lanes))
 	for i, l := range p.lanes {
-		if last := t.Last(l.name); last.Before(time.Now()) { // a time in the future comes from a wrong clock: test at once
+		if last := t.Last(l.name); last.Before(time.Now()) {
+			// a time in the future comes from a wrong clock: test at once
 			next[i] = last.Add(TestEvery)
 		}
 	}
@@ -42,7 +44,8 @@ func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 		i := 0
 		for j, l := range p.lanes {
 			if failed, ok := l.failedAt(); ok && failed.Add(retestAfter).Before(next[j]) {
-				next[j] = failed.Add(retestAfter) // a page failed, and the channel may be repaired by then
+				// a page failed, and the channel may be repaired by then
+				next[j] = failed.Add(retestAfter)
 			}
 			if next[j].Before(next[i]) {
 				i = j
@@ -87,7 +90,8 @@ func (p *Pager) test(ctx context.Context, t Tests, name string) (a Attempt) {
 	if a.Result == hotline.PageTaken {
 		return a
 	}
-	// One round only: log, metrics and status also show the fault, and the next failed test reports it again.
+	// One round only: log, metrics and status also show the fault, and the next failed test reports
+	// it again.
 	for _, other := range slices.DeleteFunc(p.Names(), func(s string) bool { return s == name }) {
 		told := p.Try(ctx, t.Notice(Fault, name), other)
 		t.Tried(told)

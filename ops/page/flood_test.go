@@ -11,8 +11,9 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// flooding returns the address of a server that sends begin and then bytes without end or line break. The server waits for a first byte of the
-// client, except where its protocol lets the server begin (first). The server ends with the test.
+// flooding returns the address of a server that sends begin and then bytes without end or line
+// break. The server waits for a first byte of the client, except where its protocol lets the server
+// begin (first). The server ends with the test.
 func flooding(t *testing.T, begin string, first bool) string {
 	return listening(t, func(c net.Conn) {
 		var err error
@@ -29,7 +30,8 @@ func flooding(t *testing.T, begin string, first bool) string {
 	})
 }
 
-// Promise: a connection to a server that sends without end is cut at maxAnswer, and only this channel fails.
+// Promise: a connection to a server that sends without end is cut at maxAnswer, and only this
+// channel fails.
 func TestServerThatFloodsIsCutOff(t *testing.T) {
 	source := "file:" + write(t, "secret", []byte("whsec_"+base64.StdEncoding.EncodeToString(make([]byte, 24))))
 	cases := []struct {

@@ -18,7 +18,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// mailer sends a page as one mail to all addresses of the channel (RFC 5321). A page is delivered if the server accepts the mail for every address.
+// mailer sends a page as one mail to all addresses of the channel (RFC 5321). A page is delivered
+// if the server accepts the mail for every address.
 type mailer struct {
 	server   string
 	from     string
@@ -30,7 +31,8 @@ type mailer struct {
 	direct   bool        // TLS from the first byte (RFC 8314), not STARTTLS
 }
 
-// mailAuth are the ways to authenticate, the best first. The last two show the password to the server; the library uses them only over TLS.
+// mailAuth are the ways to authenticate, the best first. The last two show the password to the
+// server; the library uses them only over TLS.
 var mailAuth = []mail.SMTPAuthType{mail.SMTPAuthSCRAMSHA256, mail.SMTPAuthSCRAMSHA1, mail.SMTPAuthPlain, mail.SMTPAuthLogin}
 
 func newMail(c *config.Page, trust *x509.CertPool) (Channel, error) {
@@ -53,7 +55,8 @@ func newMail(c *config.Page, trust *x509.CertPool) (Channel, error) {
 		m.to = append(m.to, a)
 	}
 	m.domain = m.from[strings.LastIndexByte(m.from, '@')+1:]
-	// Addresses and text are ASCII. Some relays accept a mail with SMTPUTF8 and later bounce it, because the next server lacks SMTPUTF8.
+	// Addresses and text are ASCII. Some relays accept a mail with SMTPUTF8 and later bounce it,
+	// because the next server lacks SMTPUTF8.
 	m.options = []mail.Option{mail.WithPort(number), mail.WithTimeout(c.AttemptTimeout()), mail.WithoutSMTPUTF8(), mail.WithoutNoop()}
 	switch c.TLS {
 	case "starttls":
@@ -115,7 +118,8 @@ func (m *mailer) connect(ctx context.Context) (client *mail.Client, done func(),
 	return client, done, nil
 }
 
-// greeting returns the full name of this machine, or its address on the connection if it has none (RFC 5321 §4.1.3).
+// greeting returns the full name of this machine, or its address on the connection if it has none
+// (RFC 5321 §4.1.3).
 func greeting(conn net.Conn) string {
 	if name, err := os.Hostname(); err == nil && strings.Contains(strings.Trim(name, "."), ".") {
 		return strings.Trim(name, ".")
@@ -131,8 +135,9 @@ func greeting(conn net.Conn) string {
 	}
 }
 
-// sendToEach sends the mail to each address separately if the server refused one of several addresses: the library has then sent the mail to none.
-// The attempt still counts as failed. The error tells the cause if no mail could be made.
+// sendToEach sends the mail to each address separately if the server refused one of several
+// addresses: the library has then sent the mail to none. The attempt still counts as failed. The
+// error tells the cause if no mail could be made.
 func (m *mailer) sendToEach(client *mail.Client, n *Notice, why error) error {
 	var at *mail.SendError
 	if len(m.to) < 2 || !errors.As(why, &at) || at.Reason != mail.ErrSMTPRcptTo {
@@ -149,7 +154,8 @@ func (m *mailer) sendToEach(client *mail.Client, n *Notice, why error) error {
 	return nil
 }
 
-// secure returns the connection in the form that the mail client expects: after the TLS handshake if the channel uses TLS from the first byte.
+// secure returns the connection in the form that the mail client expects: after the TLS handshake
+// if the channel uses TLS from the first byte.
 func (m *mailer) secure(ctx context.Context, conn net.Conn) (net.Conn, error) {
 	if !m.direct {
 		return conn, nil
@@ -158,8 +164,8 @@ func (m *mailer) secure(ctx context.Context, conn net.Conn) (net.Conn, error) {
 	return c, c.HandshakeContext(ctx)
 }
 
-// message returns the mail of a notice in plain ASCII, because a server may lack 8BITMIME. The same notice always has the same Message-ID, and all
-// mails of one key form one thread.
+// message returns the mail of a notice in plain ASCII, because a server may lack 8BITMIME. The same
+// notice always has the same Message-ID, and all mails of one key form one thread.
 func (m *mailer) message(n *Notice, to ...string) (*mail.Msg, error) {
 	msg := mail.NewMsg(mail.WithCharset(mail.CharsetASCII), mail.WithEncoding(mail.EncodingUSASCII))
 	if err := msg.From(m.from); err != nil {
@@ -174,7 +180,8 @@ func (m *mailer) message(n *Notice, to ...string) (*mail.Msg, error) {
 	if n.ID() != n.Key {
 		msg.SetGenHeader(mail.HeaderReferences, "<"+n.Key+"@"+m.domain+">")
 	}
-	// Auto-Submitted prevents automatic replies (RFC 3834). Importance marks the mail as urgent in mail programs (RFC 2076).
+	// Auto-Submitted prevents automatic replies (RFC 3834). Importance marks the mail as urgent in
+	// mail programs (RFC 2076).
 	msg.SetGenHeader("Auto-Submitted", "auto-generated")
 	if n.Event == Due {
 		msg.SetGenHeader("Importance", "high")

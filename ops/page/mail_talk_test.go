@@ -25,8 +25,8 @@ type talked struct {
 	data string
 }
 
-// newTalk starts a mail server that offers the given extensions and ends with the test. For each line of the client, say returns the answer: "" for
-// the usual one, "-" to close the connection.
+// newTalk starts a mail server that offers the given extensions and ends with the test. For each
+// line of the client, say returns the answer: "" for the usual one, "-" to close the connection.
 func newTalk(t *testing.T, extensions string, say func(line string) string) *talk {
 	t.Helper()
 	s := &talk{mails: make(chan talked, 16)}
@@ -81,7 +81,8 @@ func (s *talk) page(to ...string) config.Page {
 	return config.Page{Kind: "smtp", Server: s.addr, TLS: "none", From: "hotline@xb.test", To: to}
 }
 
-// took fails the test unless the server has accepted mails for exactly these addresses, and returns the first mail.
+// took fails the test unless the server has accepted mails for exactly these addresses, and returns
+// the first mail.
 func (s *talk) took(t *testing.T, want ...string) (first talked) {
 	t.Helper()
 	var all []string
@@ -113,7 +114,8 @@ func TestMailNeedsNoExtension(t *testing.T) {
 	checkMail(t, s.took(t, "duty@xb.test").data, &n)
 }
 
-// Promise: if the server refuses one address, the other addresses still get the mail, and the attempt counts as failed.
+// Promise: if the server refuses one address, the other addresses still get the mail, and the
+// attempt counts as failed.
 func TestMailGoesToWhoeverIsNotRefused(t *testing.T) {
 	for _, code := range []string{"550 5.1.1 no such mailbox", "452 4.2.2 mailbox full"} {
 		s := newTalk(t, "8BITMIME", func(line string) string {
@@ -130,8 +132,9 @@ func TestMailGoesToWhoeverIsNotRefused(t *testing.T) {
 	}
 }
 
-// Promise: a mail that the server has accepted counts as delivered, even if the connection fails afterwards. Otherwise the same people would be woken
-// again and again, and the record would show no delivery.
+// Promise: a mail that the server has accepted counts as delivered, even if the connection fails
+// afterwards. Otherwise the same people would be woken again and again, and the record would show
+// no delivery.
 func TestMailThatWasTakenIsTakenHoweverTheTalkEnds(t *testing.T) {
 	for name, say := range map[string]func(string) string{
 		"the line drops after it":   func(line string) string { return map[string]string{"RSET": "-"}[line] },
@@ -146,7 +149,8 @@ func TestMailThatWasTakenIsTakenHoweverTheTalkEnds(t *testing.T) {
 	}
 }
 
-// Promise: an accepted mail counts as delivered, not as timed out, if the server never answers QUIT.
+// Promise: an accepted mail counts as delivered, not as timed out, if the server never answers
+// QUIT.
 func TestMailServerThatNeverSaysGoodbye(t *testing.T) {
 	hold := make(chan struct{})
 	s := newTalk(t, "8BITMIME", func(line string) string {
@@ -162,8 +166,9 @@ func TestMailServerThatNeverSaysGoodbye(t *testing.T) {
 	s.took(t, "duty@xb.test")
 }
 
-// Promise: the mailer uses no extension that a page does not need, and greets with this machine's name. A relay with SMTPUTF8 gets the mail without
-// SMTPUTF8, and a domain with letters beyond a to z is sent in its ASCII form.
+// Promise: the mailer uses no extension that a page does not need, and greets with this machine's
+// name. A relay with SMTPUTF8 gets the mail without SMTPUTF8, and a domain with letters beyond a to
+// z is sent in its ASCII form.
 func TestMailAsksForNothingThatItDoesNotNeed(t *testing.T) {
 	lines := make(chan string, 64)
 	s := newTalk(t, "SMTPUTF8", func(line string) string {

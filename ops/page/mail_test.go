@@ -33,8 +33,9 @@ func mailServer(t *testing.T, mode string, id identity, user, password string) (
 	return s, "127.0.0.1:" + s.line(t)
 }
 
-// Promise: a real mail server gets the page over TLS, from an authenticated sender, for every address, as plain text with every fact and nothing
-// else. The same page sent again is the same mail.
+// Promise: a real mail server gets the page over TLS, from an authenticated sender, for every
+// address, as plain text with every fact and nothing else. The same page sent again is the same
+// mail.
 func TestMailReachesARealServer(t *testing.T) {
 	id := newIdentity(t)
 	for _, mode := range []string{"none", "starttls", "tls"} {
@@ -115,7 +116,8 @@ func checkMail(t *testing.T, data string, n *Notice) {
 	}
 }
 
-// Promise: a page counts as delivered only if the server accepts the sender and every address, and if both sides trust the connection.
+// Promise: a page counts as delivered only if the server accepts the sender and every address, and
+// if both sides trust the connection.
 func TestMailThatIsNotTakenHasFailed(t *testing.T) {
 	id, other := newIdentity(t), newIdentity(t)
 	s, addr := mailServer(t, "starttls", id, "hotline", "right")

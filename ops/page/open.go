@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Open returns a pager with the channels of a configuration, and reads their secrets. Open makes no connection. An error names the channel, and the
-// node must not start.
+// Open returns a pager with the channels of a configuration, and reads their secrets. Open makes no
+// connection. An error names the channel, and the node must not start.
 func Open(list []config.Page) (*Pager, error) {
 	var lanes []*lane
 	var all []error
@@ -34,7 +34,8 @@ func Open(list []config.Page) (*Pager, error) {
 	return newPager(lanes), nil
 }
 
-// Unseen returns, for each channel with settings outside this configuration, a warning with the next step.
+// Unseen returns, for each channel with settings outside this configuration, a warning with the
+// next step.
 func Unseen(list []config.Page) []string {
 	var all []string
 	for i := range list {
@@ -66,7 +67,8 @@ func open(c *config.Page) (Channel, error) {
 	return nil, fmt.Errorf("kind %q is not known", c.Kind)
 }
 
-// secret returns a secret from file:PATH or credential:NAME, without the byte order mark and line ends that editors add.
+// secret returns a secret from file:PATH or credential:NAME, without the byte order mark and line
+// ends that editors add.
 func secret(source string) (string, error) {
 	b, err := keys.Passphrase(source, nil)
 	if err != nil {
@@ -78,7 +80,8 @@ func secret(source string) (string, error) {
 	return strings.Trim(string(b), "\n"), nil
 }
 
-// authorities returns the certificate authorities in a PEM file. No path gives nil, and nil means the authorities of the machine.
+// authorities returns the certificate authorities in a PEM file. No path gives nil, and nil means
+// the authorities of the machine.
 func authorities(path string) (*x509.CertPool, error) {
 	if path == "" {
 		return nil, nil
@@ -94,12 +97,14 @@ func authorities(path string) (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// tlsConfig returns the TLS settings for a connection to host. The certificate must be valid for that name.
+// tlsConfig returns the TLS settings for a connection to host. The certificate must be valid for
+// that name.
 func tlsConfig(trust *x509.CertPool, host string) *tls.Config {
 	return &tls.Config{RootCAs: trust, ServerName: host, MinVersion: tls.VersionTLS12}
 }
 
-// maxAnswer bounds the bytes that one attempt reads from the other side, so a server that sends without end cannot fill the memory.
+// maxAnswer bounds the bytes that one attempt reads from the other side, so a server that sends
+// without end cannot fill the memory.
 const maxAnswer = 256 << 10
 
 // errFlood ends a connection after maxAnswer bytes.
@@ -133,7 +138,8 @@ func connect(ctx context.Context, network, server string) (net.Conn, error) {
 	return &terse{conn, maxAnswer}, nil
 }
 
-// dial opens a bounded connection that closes when ctx ends, even in the middle of a read or write. The caller must call done.
+// dial opens a bounded connection that closes when ctx ends, even in the middle of a read or write.
+// The caller must call done.
 func dial(ctx context.Context, server string) (conn net.Conn, done func(), err error) {
 	if conn, err = connect(ctx, "tcp", server); err != nil {
 		return nil, nil, err

@@ -1,9 +1,11 @@
-// Package page wakes people. It sends a page over the channels of one node, in order, until one channel has delivered it. The ledger decides which
-// page is due, and records the intention before the first attempt (SPEC §6.10).
+// Package page wakes people. It sends a page over the channels of one node, in order, until one
+// channel has delivered it. The ledger decides which page is due, and records the intention before
+// the first attempt (SPEC §6.10).
 //
-// Start with Notice, the page as it leaves the party: ids, duty, precedence, status, peer, due time, office and targets, never the text of a
-// statement. Open makes a Pager from the configuration, Pager.Deliver sends a notice, and KeepTesting tests each channel daily. The types that
-// implement Channel have a file each: mail, webhook, alertmanager, syslog, command.
+// Start with Notice, the page as it leaves the party: ids, duty, precedence, status, peer, due
+// time, office and targets, never the text of a statement. Open makes a Pager from the
+// configuration, Pager.Deliver sends a notice, and KeepTesting tests each channel daily. The types
+// that implement Channel have a file each: mail, webhook, alertmanager, syslog, command.
 package page
 
 import (
@@ -24,10 +26,12 @@ type Event string
 
 // The events.
 const (
-	Due   Event = "page"          // a person must act
-	Over  Event = "over"          // the duty is done: the other side may close the alarms of this key
-	Test  Event = "channel-test"  // the daily test of a channel; no person need act
-	Fault Event = "channel-fault" // another channel of this node failed its test: a technician must act
+	Due Event = "page" // a person must act
+	// the duty is done: the other side may close the alarms of this key
+	Over Event = "over"
+	Test Event = "channel-test" // the daily test of a channel; no person need act
+	// another channel of this node failed its test: a technician must act
+	Fault Event = "channel-fault"
 	// NotReady says that the readiness check has findings. Notice.Duty holds their codes.
 	NotReady Event = "not-ready"
 	// Suspended tells the authorities that one of them has suspended an officer's key.
@@ -36,7 +40,8 @@ const (
 
 // Notice is the content of one page, which a channel sends to the party's alarm system.
 type Notice struct {
-	// Key stays the same over channels, retries, repetitions and changes of leader, so that the receiving system can merge copies.
+	// Key stays the same over channels, retries, repetitions and changes of leader, so that the
+	// receiving system can merge copies.
 	Key    string
 	Event  Event
 	Repeat uint64 // 0 for the first alarm of the key
@@ -61,7 +66,8 @@ type Notice struct {
 	At time.Time // time of this attempt; the pager sets it
 }
 
-// ID returns the id of the message: a retry has the same id. A repeated alarm, and the end of an alarm, are new messages under the same key.
+// ID returns the id of the message: a retry has the same id. A repeated alarm, and the end of an
+// alarm, are new messages under the same key.
 func (n *Notice) ID() string {
 	switch {
 	case n.Event == Over:
@@ -72,7 +78,8 @@ func (n *Notice) ID() string {
 	return n.Key
 }
 
-// Line returns the notice in one line of printable ASCII. The status comes first: an exercise must never pass as real.
+// Line returns the notice in one line of printable ASCII. The status comes first: an exercise must
+// never pass as real.
 func (n *Notice) Line() string {
 	var b strings.Builder
 	b.WriteString(n.Status.String() + " " + codebook.MarkOf(n.Status).Sign + " ")
@@ -145,7 +152,8 @@ func (n *Notice) fields() []field {
 	return filled
 }
 
-// wire is the JSON of a notice for webhooks and commands. Later releases may add members and must keep all of these.
+// wire is the JSON of a notice for webhooks and commands. Later releases may add members and must
+// keep all of these.
 type wire struct {
 	Event      Event         `json:"event"`
 	ID         string        `json:"id"`
@@ -196,7 +204,8 @@ func utc(t time.Time) string {
 	return t.UTC().Format("2006-01-02T15:04:05.000Z")
 }
 
-// ascii returns s with a question mark for every character that is not printable ASCII, so that no name can break a line or a header.
+// ascii returns s with a question mark for every character that is not printable ASCII, so that no
+// name can break a line or a header.
 func ascii(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r < ' ' || r > '~' {
@@ -206,12 +215,12 @@ func ascii(s string) string {
 	}, s)
 }
 
-// Channel is one way to wake people. Send returns nil only after the other side has confirmed the notice. Send returns soon after the end of ctx, and
-// several goroutines may call it.
+// Channel is one way to wake people. Send returns nil only after the other side has confirmed the
+// notice. Send returns soon after the end of ctx, and several goroutines may call it.
 type Channel interface {
 	Send(ctx context.Context, n *Notice) error
-	// Lasting reports whether the other side keeps a page open until an Over notice. An open page must be sent again after the time again; 0 means
-	// never.
+	// Lasting reports whether the other side keeps a page open until an Over notice. An open page
+	// must be sent again after the time again; 0 means never.
 	Lasting() (lasting bool, again time.Duration)
 }
 

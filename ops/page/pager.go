@@ -21,7 +21,8 @@ const (
 	lastPause      = time.Minute     // longest pause
 )
 
-// Pager holds the channels of one node. It is safe for concurrent use. A channel that hangs delays only its own attempts.
+// Pager holds the channels of one node. It is safe for concurrent use. A channel that hangs delays
+// only its own attempts.
 type Pager struct {
 	lanes []*lane
 	wg    sync.WaitGroup
@@ -69,7 +70,8 @@ func (p *Pager) lane(name string) *lane {
 	return nil
 }
 
-// Last returns the newest attempt of each channel, in configured order. A channel without an attempt is left out.
+// Last returns the newest attempt of each channel, in configured order. A channel without an
+// attempt is left out.
 func (p *Pager) Last() []Attempt {
 	var list []Attempt
 	for _, l := range p.lanes {
@@ -82,11 +84,13 @@ func (p *Pager) Last() []Attempt {
 	return list
 }
 
-// Deliver tries the channels in the given order until one has delivered the notice, and returns the name of that channel. After a failure the next
-// channel follows at once. After a round without success Deliver pauses and tries all channels again, up to maxRounds rounds.
+// Deliver tries the channels in the given order until one has delivered the notice, and returns the
+// name of that channel. After a failure the next channel follows at once. After a round without
+// success Deliver pauses and tries all channels again, up to maxRounds rounds.
 //
-// Deliver returns "" if every round failed, if ctx ended, if enough is closed after a round (nil: never), or after one round if this node has none of
-// the channels. It calls tried after each attempt.
+// Deliver returns "" if every round failed, if ctx ended, if enough is closed after a round (nil:
+// never), or after one round if this node has none of the channels. It calls tried after each
+// attempt.
 func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, order []string, tried func(Attempt)) string {
 	wait := firstPause
 	for round := 1; ; round++ {
@@ -117,7 +121,8 @@ func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, o
 	}
 }
 
-// Try makes one attempt over one channel. It returns at the channel's answer, at the end of the attempt's time, or at the end of ctx.
+// Try makes one attempt over one channel. It returns at the channel's answer, at the end of the
+// attempt's time, or at the end of ctx.
 func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 	a := Attempt{Channel: name, At: time.Now()}
 	l := p.lane(name)
@@ -153,7 +158,8 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 	return a
 }
 
-// enter takes a place of the channel and returns the function that frees the place, or nil if no place became free in time.
+// enter takes a place of the channel and returns the function that frees the place, or nil if no
+// place became free in time.
 func (l *lane) enter(ctx context.Context, flash bool) (leave func()) {
 	reserved := l.flash
 	if !flash {
@@ -172,8 +178,10 @@ func (l *lane) enter(ctx context.Context, flash bool) (leave func()) {
 	return nil
 }
 
-// send passes the notice to the channel and waits until the time of the attempt is over, plus lastWord: a channel may still report a delivery if only
-// the end of the conversation was missing. The place becomes free when the channel has really returned, so attempts that hang cannot pile up.
+// send passes the notice to the channel and waits until the time of the attempt is over, plus
+// lastWord: a channel may still report a delivery if only the end of the conversation was missing.
+// The place becomes free when the channel has really returned, so attempts that hang cannot pile
+// up.
 func (p *Pager) send(ctx context.Context, l *lane, n *Notice, leave func()) error {
 	ctx, cancel := context.WithTimeout(ctx, l.timeout)
 	answer := make(chan error, 1)
@@ -195,12 +203,14 @@ func (p *Pager) send(ctx context.Context, l *lane, n *Notice, leave func()) erro
 		}
 	}
 	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return errors.Join(ctx.Err(), err) // err is then often only the error of the connection that the timeout closed
+		// err is then often only the error of the connection that the timeout closed
+		return errors.Join(ctx.Err(), err)
 	}
 	return err
 }
 
-// maxReason bounds the text of an error in bytes: it may quote the other side's answer, and goes into the log.
+// maxReason bounds the text of an error in bytes: it may quote the other side's answer, and goes
+// into the log.
 const maxReason = 300
 
 type reason struct{ error }

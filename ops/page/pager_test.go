@@ -73,7 +73,8 @@ func TestNextChannelIsTriedAtOnce(t *testing.T) {
 	})
 }
 
-// Promise: a page that no channel delivers is tried again after growing pauses, for maxRounds rounds.
+// Promise: a page that no channel delivers is tried again after growing pauses, for maxRounds
+// rounds.
 func TestRoundsAreBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fake{send: refuses}
@@ -95,8 +96,8 @@ func TestRoundsAreBounded(t *testing.T) {
 	})
 }
 
-// Promise: a channel that reports a delivery shortly after its time is over has delivered: the page must not ring twice because a conversation did
-// not end.
+// Promise: a channel that reports a delivery shortly after its time is over has delivered: the page
+// must not ring twice because a conversation did not end.
 func TestLastWordOfAChannelIsBelieved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := fakes(&fake{send: func(ctx context.Context, _ *Notice) error {
@@ -112,7 +113,8 @@ func TestLastWordOfAChannelIsBelieved(t *testing.T) {
 	})
 }
 
-// Promise: after enough is closed, Deliver still tries each channel once, and then returns without a pause.
+// Promise: after enough is closed, Deliver still tries each channel once, and then returns without
+// a pause.
 func TestEnoughEndsAfterTheRound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := fakes(&fake{send: refuses}, &fake{send: refuses})
@@ -128,8 +130,8 @@ func TestEnoughEndsAfterTheRound(t *testing.T) {
 	})
 }
 
-// Promise: Deliver returns at once if this node has none of the page's channels, which a former leader chose. The next alarm then uses the channels
-// of this node.
+// Promise: Deliver returns at once if this node has none of the page's channels, which a former
+// leader chose. The next alarm then uses the channels of this node.
 func TestAbsentChannelsAreNotWaitedFor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := fakes(&fake{send: takes})
@@ -146,8 +148,8 @@ func TestAbsentChannelsAreNotWaitedFor(t *testing.T) {
 	})
 }
 
-// Promise: a channel that hangs costs the time of one attempt and delays no other channel. Its attempts cannot pile up: a channel without a free
-// place is skipped.
+// Promise: a channel that hangs costs the time of one attempt and delays no other channel. Its
+// attempts cannot pile up: a channel without a free place is skipped.
 func TestHangingChannelHoldsUpNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		hung, good := &fake{send: hangs}, &fake{send: takes}
@@ -173,7 +175,8 @@ func TestHangingChannelHoldsUpNothing(t *testing.T) {
 		page(routine, "a busy, b taken", slotWait, "a", "b")
 		page(routine, "b taken", 0, "b")
 		for range flashAtOnce {
-			page(alarm(), "a timed-out, b taken", 10*time.Second, "a", "b") // places that only FLASH may take
+			// places that only FLASH may take
+			page(alarm(), "a timed-out, b taken", 10*time.Second, "a", "b")
 		}
 		synctest.Wait()
 		page(alarm(), "a busy, b taken", slotWait, "a", "b")
@@ -236,8 +239,8 @@ func TestDoneThingIsPagedNoMore(t *testing.T) {
 	})
 }
 
-// Promise: each channel is tested once a day, even after a restart. A failing channel is reported over the others at once, and tested again every
-// hour until it passes.
+// Promise: each channel is tested once a day, even after a restart. A failing channel is reported
+// over the others at once, and tested again every hour until it passes.
 func TestEveryChannelIsTestedDaily(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var sick atomic.Bool
@@ -273,7 +276,8 @@ func TestEveryChannelIsTestedDaily(t *testing.T) {
 				Tried:  locked(note(&told)),
 			})
 		})
-		time.Sleep(90 * time.Minute) // in the bubble: until the second test of the sick channel has failed
+		// in the bubble: until the second test of the sick channel has failed
+		time.Sleep(90 * time.Minute)
 		synctest.Wait()
 		mu.Lock()
 		if got := strings.Join(results, ", "); got != "b refused, a taken, b refused" {
@@ -319,7 +323,8 @@ func TestEveryChannelIsTestedDaily(t *testing.T) {
 	})
 }
 
-// Promise: the status is the first word of every line for people, so that an exercise never passes as real.
+// Promise: the status is the first word of every line for people, so that an exercise never passes
+// as real.
 func TestStatusIsTheFirstWord(t *testing.T) {
 	for _, s := range []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test} {
 		for _, e := range []Event{Due, Over, Test, Fault} {

@@ -29,13 +29,15 @@ func NewPost(c *config.Page) (*Post, error) {
 	return &Post{channel.(*mailer)}, nil
 }
 
-// Refused reports whether err is the answer of a mail server that refused one mail, or its address. The server may take the next mail.
+// Refused reports whether err is the answer of a mail server that refused one mail, or its address.
+// The server may take the next mail.
 func Refused(err error) bool {
 	var at *mail.SendError
 	return errors.As(err, &at) && at.ErrorCode() != 0
 }
 
-// Send sends a file as the attachment of one mail. It returns nil once the server has accepted the mail.
+// Send sends a file as the attachment of one mail. It returns nil once the server has accepted the
+// mail.
 func (p *Post) Send(ctx context.Context, to, subject, text, name string, file []byte) error {
 	msg := mail.NewMsg(mail.WithCharset(mail.CharsetASCII), mail.WithEncoding(mail.EncodingUSASCII))
 	if err := msg.From(p.mailer.from); err != nil {

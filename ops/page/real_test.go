@@ -32,7 +32,8 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // patience bounds every wait for another program, far above the time of any step.
 const patience = 3 * time.Minute
 
-// need returns the path of a program of this machine. Without the program the test is skipped, or fails if HOTLINE_PAGES_REQUIRED is set.
+// need returns the path of a program of this machine. Without the program the test is skipped, or
+// fails if HOTLINE_PAGES_REQUIRED is set.
 func need(t *testing.T, program string) string {
 	t.Helper()
 	path, err := exec.LookPath(program)
@@ -186,7 +187,8 @@ func hanging(t *testing.T) string {
 	})
 }
 
-// listening passes the connections of a new address to serve, one after the other, and closes them at the end of the test.
+// listening passes the connections of a new address to serve, one after the other, and closes them
+// at the end of the test.
 func listening(t *testing.T, serve func(net.Conn)) (addr string) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -209,7 +211,8 @@ func listening(t *testing.T, serve func(net.Conn)) (addr string) {
 	return l.Addr().String()
 }
 
-// silent returns the address of a server that never accepts: the kernel alone completes the connection.
+// silent returns the address of a server that never accepts: the kernel alone completes the
+// connection.
 func silent(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")

@@ -16,8 +16,9 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// syslog writes a page as one RFC 5424 message over TCP with octet counting (RFC 6587 §3.4.1) or over TLS (RFC 5425). Syslog has no answer. A page
-// counts as delivered when the receiver has read the stream to its end and closed its own half: an orderly receiver does so, a dead one does not.
+// syslog writes a page as one RFC 5424 message over TCP with octet counting (RFC 6587 §3.4.1) or
+// over TLS (RFC 5425). Syslog has no answer. A page counts as delivered when the receiver has read
+// the stream to its end and closed its own half: an orderly receiver does so, a dead one does not.
 type syslog struct {
 	server   string
 	facility int
@@ -94,8 +95,9 @@ func severity(n *Notice) int {
 	return syslogAlert
 }
 
-// message returns the message without its length. The free text holds the facts as name="value": structured data would need a private enterprise
-// number. Values are printable ASCII with escaped quotation marks and backslashes.
+// message returns the message without its length. The free text holds the facts as name="value":
+// structured data would need a private enterprise number. Values are printable ASCII with escaped
+// quotation marks and backslashes.
 func (s *syslog) message(n *Notice) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "<%d>1 %s %s hotlined - %s -", s.facility*8+severity(n), utc(n.At), ascii(n.Node), n.Event)

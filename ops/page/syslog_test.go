@@ -18,7 +18,8 @@ import (
 // logged is one message as rsyslog parsed it.
 type logged struct{ App, Host, ID, Facility, Severity, Stamp, Text string }
 
-// syslogServer runs Debian's rsyslogd on loopback and returns its address and its parsed messages as lines.
+// syslogServer runs Debian's rsyslogd on loopback and returns its address and its parsed messages
+// as lines.
 func syslogServer(t *testing.T, id identity, security string) (addr string, lines *bufio.Reader) {
 	t.Helper()
 	dir := t.TempDir()
@@ -62,7 +63,8 @@ action(type="ompipe" pipe=%q template="parsed")
 	return "127.0.0.1:" + portFrom(t, port), bufio.NewReader(f)
 }
 
-// copied returns the path of a copy of a program: the AppArmor profile of rsyslogd applies by path and permits only the machine's log directories.
+// copied returns the path of a copy of a program: the AppArmor profile of rsyslogd applies by path
+// and permits only the machine's log directories.
 func copied(t *testing.T, program, dir string) string {
 	t.Helper()
 	b, err := os.ReadFile(program)
@@ -88,8 +90,8 @@ func portFrom(t *testing.T, path string) string {
 	return ""
 }
 
-// Promise: a real receiver parses the message as RFC 5424 with every fact, over TCP and over TLS. An attempt counts as delivered only after the
-// receiver has read the stream to its end.
+// Promise: a real receiver parses the message as RFC 5424 with every fact, over TCP and over TLS.
+// An attempt counts as delivered only after the receiver has read the stream to its end.
 func TestSyslogReachesARealReceiver(t *testing.T) {
 	id := newIdentity(t)
 	for _, security := range []string{"none", "tls"} {
@@ -137,7 +139,8 @@ func TestSyslogReachesARealReceiver(t *testing.T) {
 	}
 }
 
-// Promise: a page is not delivered to an absent receiver, to one with an untrusted certificate, or to one that never reads.
+// Promise: a page is not delivered to an absent receiver, to one with an untrusted certificate, or
+// to one that never reads.
 func TestSyslogThatIsNotReadHasFailed(t *testing.T) {
 	id := newIdentity(t)
 	addr, _ := syslogServer(t, id, "tls")

@@ -20,8 +20,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// webhook posts the JSON of a page with the signature headers of the Standard Webhooks specification, v1 (HMAC-SHA256) or v1a (Ed25519). A page is
-// delivered if the answer is 2xx.
+// webhook posts the JSON of a page with the signature headers of the Standard Webhooks
+// specification, v1 (HMAC-SHA256) or v1a (Ed25519). A page is delivered if the answer is 2xx.
 type webhook struct {
 	url    string
 	client *http.Client
@@ -68,7 +68,8 @@ func hookSigner(text string) (func([]byte) string, error) {
 	}, nil
 }
 
-// httpClient returns a client without proxy, redirects and cookies: a page goes to the configured address and nowhere else.
+// httpClient returns a client without proxy, redirects and cookies: a page goes to the configured
+// address and nowhere else.
 func httpClient(trust *x509.CertPool) *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
@@ -103,7 +104,8 @@ func post(ctx context.Context, client *http.Client, url string, body []byte, hea
 	head(r)
 	answer, err := client.Do(r)
 	if err != nil {
-		var at *neturl.Error // its text contains the address, which may hold a secret and must not reach the log
+		// its text contains the address, which may hold a secret and must not reach the log
+		var at *neturl.Error
 		if errors.As(err, &at) {
 			return at.Err
 		}

@@ -28,7 +28,8 @@ type received struct {
 	body []byte
 }
 
-// receiver starts a TLS web server that answers every request with the given status and passes it to got.
+// receiver starts a TLS web server that answers every request with the given status and passes it
+// to got.
 func receiver(t *testing.T, id identity, status int) (url string, got chan received) {
 	t.Helper()
 	got = make(chan received, 8)
@@ -45,7 +46,8 @@ func receiver(t *testing.T, id identity, status int) (url string, got chan recei
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Config.ErrorLog = log.New(io.Discard, "", 0) // drops the errors of clients that refuse the certificate
+	// drops the errors of clients that refuse the certificate
+	s.Config.ErrorLog = log.New(io.Discard, "", 0)
 	s.TLS = &tls.Config{Certificates: []tls.Certificate{cert}}
 	s.StartTLS()
 	t.Cleanup(s.Close)
@@ -56,8 +58,9 @@ func hook(url string, id identity, source string) config.Page {
 	return config.Page{Kind: "webhook", URL: url, CA: id.cert, Secret: source}
 }
 
-// Promise: the specification's own library accepts our webhooks. The same page sent again has the same id, so that a receiver can merge copies; a
-// repeated alarm and the end of an alarm are new messages under the same key.
+// Promise: the specification's own library accepts our webhooks. The same page sent again has the
+// same id, so that a receiver can merge copies; a repeated alarm and the end of an alarm are new
+// messages under the same key.
 func TestWebhookIsBelievedByTheReferenceLibrary(t *testing.T) {
 	id := newIdentity(t)
 	key := make([]byte, 32)
@@ -92,7 +95,8 @@ func TestWebhookIsBelievedByTheReferenceLibrary(t *testing.T) {
 	}
 }
 
-// Promise: with an asymmetric secret the receiver needs only our public key (Standard Webhooks, v1a).
+// Promise: with an asymmetric secret the receiver needs only our public key (Standard Webhooks,
+// v1a).
 func TestWebhookAsymmetricSignatureVerifies(t *testing.T) {
 	id := newIdentity(t)
 	public, private, err := ed25519.GenerateKey(rand.Reader)
@@ -113,7 +117,8 @@ func TestWebhookAsymmetricSignatureVerifies(t *testing.T) {
 	}
 }
 
-// Promise: a page holds these members and no others, so the text of a statement never leaves the party.
+// Promise: a page holds these members and no others, so the text of a statement never leaves the
+// party.
 func TestPageTellsNothingButItsFacts(t *testing.T) {
 	n := alarm()
 	n.At, n.Channel = time.Now(), "mail"
@@ -130,7 +135,8 @@ func TestPageTellsNothingButItsFacts(t *testing.T) {
 	}
 }
 
-// Promise: only 2xx counts as delivered, redirects are not followed, and a server needs a certificate of the configured authority.
+// Promise: only 2xx counts as delivered, redirects are not followed, and a server needs a
+// certificate of the configured authority.
 func TestWebhookThatIsNotTakenHasFailed(t *testing.T) {
 	id := newIdentity(t)
 	source := "file:" + write(t, "secret", []byte("whsec_"+base64.StdEncoding.EncodeToString(make([]byte, 24))))

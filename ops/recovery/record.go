@@ -72,7 +72,8 @@ type Stage string
 
 // The stages.
 const (
-	Waiting   Stage = "waiting"    // for other parties, or for the root key to confirm their absence
+	// for other parties, or for the root key to confirm their absence
+	Waiting   Stage = "waiting"
 	NeedsRoot Stage = "needs-root" // to close the generation
 	Resumed   Stage = "resumed"    // nothing was lost
 	Opened    Stage = "opened"     // an empty log begins

@@ -43,8 +43,9 @@ func writeFeed(path string, size int64, seed uint64, line func(*rand.Rand, time.
 	return f.Close()
 }
 
-// feedLine returns a line such as a border sensor's: of a hundred lines some 88 are records of flows, names, pages and certificates, ten are alerts, one is
-// statistics, and one is hostile or broken.
+// feedLine returns a line such as a border sensor's: of a hundred lines some 88 are records of
+// flows, names, pages and certificates, ten are alerts, one is statistics, and one is hostile or
+// broken.
 func feedLine(r *rand.Rand, at time.Time) string {
 	stamp, flow := at.Format("2006-01-02T15:04:05.000000-0700"), r.Uint64N(1<<53)
 	inside, outside := fmt.Sprintf("198.51.100.%d", r.IntN(256)), fmt.Sprintf("203.0.113.%d", r.IntN(256))
@@ -82,7 +83,8 @@ func (h *heapWatch) Read(b []byte) (int, error) {
 	return h.Reader.Read(b)
 }
 
-// BenchmarkEVE reads a file of 100 MiB on one core. It reports MB/s, the peak of the heap, and the number of lines by outcome.
+// BenchmarkEVE reads a file of 100 MiB on one core. It reports MB/s, the peak of the heap, and the
+// number of lines by outcome.
 func BenchmarkEVE(b *testing.B) {
 	path := filepath.Join(b.TempDir(), "eve.json")
 	if err := writeFeed(path, benchSize, 7, feedLine); err != nil {
@@ -114,7 +116,8 @@ func BenchmarkEVE(b *testing.B) {
 	}
 }
 
-// noiseLine returns a line of a sensor in a storm: four of five are alerts, from as many sources, that never ring; one in ten thousand is an attack by an own host.
+// noiseLine returns a line of a sensor in a storm: four of five are alerts, from as many sources,
+// that never ring; one in ten thousand is an attack by an own host.
 func noiseLine(r *rand.Rand, at time.Time) string {
 	anywhere := func() string {
 		return fmt.Sprintf("%d.%d.%d.%d", 11+r.IntN(80), r.IntN(256), r.IntN(256), r.IntN(256))
@@ -133,7 +136,8 @@ func noiseLine(r *rand.Rand, at time.Time) string {
 		stamp, r.Uint64N(1<<53), from, 1024+r.IntN(60000), to, 2000000+r.IntN(40), strings.Repeat("QUJD", r.IntN(160)))
 }
 
-// BenchmarkNoise reads 200 MiB with some 300,000 alerts, once and as a followed feed, beside the bare reading of the lines.
+// BenchmarkNoise reads 200 MiB with some 300,000 alerts, once and as a followed feed, beside the
+// bare reading of the lines.
 func BenchmarkNoise(b *testing.B) {
 	path := filepath.Join(b.TempDir(), "eve.json")
 	if err := writeFeed(path, 2*benchSize, 7, noiseLine); err != nil {
@@ -178,7 +182,8 @@ func BenchmarkNoise(b *testing.B) {
 	})
 }
 
-// followAll follows a file to its end and returns the keys of the hits that ring. The probe is read once for each part of the file.
+// followAll follows a file to its end and returns the keys of the hits that ring. The probe is read
+// once for each part of the file.
 func followAll(b testing.TB, path string, probe io.Reader) map[string]bool {
 	f, err := OpenFeed(FeedConfig{Source: SourceSuricata, Path: path, State: filepath.Join(b.TempDir(), "state"), Territory: territoryXA(b)})
 	if err != nil {

@@ -12,11 +12,13 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// MaxCountries bounds a table of countries, in bytes. It is held in memory: a file that is replaced on disk changes nothing here.
+// MaxCountries bounds a table of countries, in bytes. It is held in memory: a file that is replaced
+// on disk changes nothing here.
 const MaxCountries = 512 << 20
 
-// Countries is a table of the countries in which addresses are located (MaxMind DB file format 2.0). Its answer is a hint and decides
-// nothing: such tables agree on most addresses and not on all. It is safe for concurrent use.
+// Countries is a table of the countries in which addresses are located (MaxMind DB file format
+// 2.0). Its answer is a hint and decides nothing: such tables agree on most addresses and not on
+// all. It is safe for concurrent use.
 type Countries struct {
 	table *maxminddb.Reader
 	name  string
@@ -59,8 +61,8 @@ func parseCountries(data []byte) (*Countries, error) {
 	return c, nil
 }
 
-// of returns the two letters of the country in which an address is located, or else in which its network is registered; "" if the table
-// has neither. Tables differ in where they write them.
+// of returns the two letters of the country in which an address is located, or else in which its
+// network is registered; "" if the table has neither. Tables differ in where they write them.
 func (c *Countries) of(addr netip.Addr) string {
 	found := c.table.Lookup(addr)
 	for _, path := range [][]any{{"country", "iso_code"}, {"country_code"}, {"country"}, {"registered_country", "iso_code"}} {
@@ -77,7 +79,8 @@ func isCountry(text string) bool {
 	return len(text) == 2 && strings.Trim(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == ""
 }
 
-// hint returns the table's countries for the addresses that h shows, and without a table the countries in the feed; nil if there are none.
+// hint returns the table's countries for the addresses that h shows, and without a table the
+// countries in the feed; nil if there are none.
 func (c *Countries) hint(h *hotline.Hit, feed map[netip.Addr]string) *hotline.HitHint {
 	if c == nil && len(feed) == 0 {
 		return nil

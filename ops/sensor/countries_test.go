@@ -38,7 +38,8 @@ func mmdbNumber(kind int, v uint64) []byte {
 	return append(mmdbHead(kind, len(b)), b...)
 }
 
-// mmdb writes a table: the data of each prefix is an encoded map. The tree has 128 bits, with IPv4 at ::/96.
+// mmdb writes a table: the data of each prefix is an encoded map. The tree has 128 bits, with IPv4
+// at ::/96.
 func mmdb(t testing.TB, entries map[string][]byte) []byte {
 	t.Helper()
 	type node struct{ child [2]int } // 0: nothing; > 0: node; < 0: -(1 + offset of data)
@@ -92,8 +93,9 @@ func mmdb(t testing.TB, entries map[string][]byte) []byte {
 	return out
 }
 
-// TestCountriesAreAHintAndPrefixesDecide defends the party against a table that puts its own networks elsewhere: the direction follows the
-// prefixes, the table's word and date stand beside it, in each layout that tables have.
+// TestCountriesAreAHintAndPrefixesDecide defends the party against a table that puts its own
+// networks elsewhere: the direction follows the prefixes, the table's word and date stand beside
+// it, in each layout that tables have.
 func TestCountriesAreAHintAndPrefixesDecide(t *testing.T) {
 	one := func(parts ...[]byte) []byte {
 		return slices.Concat(append([][]byte{mmdbHead(mmdbMap, len(parts)/2)}, parts...)...)
@@ -161,7 +163,8 @@ func FuzzCountries(f *testing.F) {
 	})
 }
 
-// TestTerritoryHasOneDigest defends the record of the prefix list: it does not depend on order or repetition, and differs with any other list.
+// TestTerritoryHasOneDigest defends the record of the prefix list: it does not depend on order or
+// repetition, and differs with any other list.
 func TestTerritoryHasOneDigest(t *testing.T) {
 	a, b := mustPrefixes(t, "198.51.100.0/24", "2001:db8:a::/48"), mustPrefixes(t, "2001:db8:a::/48", "198.51.100.0/24", "198.51.100.0/24")
 	if a.Digest() != b.Digest() || len(a.Digest()) != 64 || a.Digest() == mustPrefixes(t, "198.51.100.0/24").Digest() {

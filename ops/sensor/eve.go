@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// maxCached bounds the rules that are kept with their texts from line to line. Beyond the bound all are forgotten at once.
+// maxCached bounds the rules that are kept with their texts from line to line. Beyond the bound all
+// are forgotten at once.
 const maxCached = 4096
 
 // eve reads EVE lines (Suricata user guide, "EVE JSON Format").
@@ -33,7 +34,8 @@ type eve struct {
 // eveLine are the members of an EVE object that this reader uses, as they are written.
 type eveLine struct {
 	timestamp, flowID, eventType, host, srcIP, srcPort, destIP, destPort, proto, alert member
-	event, message, log, journal                                                       member // of an envelope
+	// of an envelope
+	event, message, log, journal member
 }
 
 // rule holds the conclusions from the texts of one rule.
@@ -60,15 +62,17 @@ var (
 	wordEscape    = []byte(`\u`)
 )
 
-// otherEvent reports, without decoding the line, that a line is no alert. Such a line is an object that names its event type and lacks the text
-// "alert", plain or with an escape: only \u can stand for a letter. The rest of the line may be unsound JSON. Nine lines of ten are records of flows,
+// otherEvent reports, without decoding the line, that a line is no alert. Such a line is an object
+// that names its event type and lacks the text "alert", plain or with an escape: only \u can stand
+// for a letter. The rest of the line may be unsound JSON. Nine lines of ten are records of flows,
 // names and files, and are only counted.
 func otherEvent(raw []byte) bool {
 	return raw[0] == '{' && raw[len(raw)-1] == '}' && bytes.Contains(raw, wordEventType) &&
 		!bytes.Contains(raw, wordAlert) && !bytes.Contains(raw, wordEscape)
 }
 
-// decode reads one line. It returns errNothing for a line of another event type and for a rule that does not count.
+// decode reads one line. It returns errNothing for a line of another event type and for a rule that
+// does not count.
 func (d *eve) decode(raw []byte) (*observation, error) {
 	if otherEvent(raw) {
 		return nil, errNothing
@@ -206,7 +210,8 @@ type eveAlert struct {
 	action, gid, id, signature, category, source, target member
 }
 
-// takeAlert sets the rule that matched, attacker and target if the rule names them, and the nature of the event.
+// takeAlert sets the rule that matched, attacker and target if the rule names them, and the nature
+// of the event.
 func (d *eve) takeAlert(o *observation) error {
 	a := &d.alert
 	if err := d.nested.inside(&d.line.alert, d.inner); err != nil {
@@ -238,8 +243,9 @@ func (d *eve) takeAlert(o *observation) error {
 	return nil
 }
 
-// takeRoles takes attacker and target from alert.source and alert.target. They exist only for rules with the keyword "target", and can be the reverse
-// of src_ip and dest_ip: a rule can match an answer of the victim. One of the two alone is ignored.
+// takeRoles takes attacker and target from alert.source and alert.target. They exist only for rules
+// with the keyword "target", and can be the reverse of src_ip and dest_ip: a rule can match an
+// answer of the victim. One of the two alone is ignored.
 func (o *observation) takeRoles(a *eveAlert) error {
 	from, _, err := eveEnd(&a.source)
 	if err != nil {
@@ -273,7 +279,8 @@ func eveEnd(m *member) (addr string, port uint16, err error) {
 	return r.text(&ip), uint16(r.number(&number, math.MaxUint16)), r.err
 }
 
-// ruleOf returns text, family and kind of evidence of the rule that matched. The same few rules match again and again, so their conclusions are kept.
+// ruleOf returns text, family and kind of evidence of the rule that matched. The same few rules
+// match again and again, so their conclusions are kept.
 func (d *eve) ruleOf(a *eveAlert, r *reading) rule {
 	gid, id := r.number(&a.gid, math.MaxUint64), r.number(&a.id, math.MaxUint64)
 	d.digest = append(append(append(d.digest[:0], a.signature.raw...), 0), a.category.raw...)
@@ -300,8 +307,8 @@ func (d *eve) ruleOf(a *eveAlert, r *reading) rule {
 	return m
 }
 
-// family returns the common name of rules with one purpose: the first two words in rule sets with such a convention ("ET SCAN", "GPL SNMP"), and the
-// category of the rule elsewhere.
+// family returns the common name of rules with one purpose: the first two words in rule sets with
+// such a convention ("ET SCAN", "GPL SNMP"), and the category of the rule elsewhere.
 func family(signature, category string) string {
 	words := strings.Fields(signature)
 	if len(words) >= 2 {

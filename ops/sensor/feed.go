@@ -22,9 +22,11 @@ const (
 	readAtOnce = 8 << 20
 	// retellAfter is the time between two reports of a growing hit.
 	retellAfter = 10 * time.Second
-	// saveAfter is the time between two savings of a position. After a crash the feed reads the lines since the last saving again, and gives the same hits.
+	// saveAfter is the time between two savings of a position. After a crash the feed reads the
+	// lines since the last saving again, and gives the same hits.
 	saveAfter = 2 * time.Second
-	// MaxOpenHits bounds the growing hits of a followed feed: so many that ring, and as many others.
+	// MaxOpenHits bounds the growing hits of a followed feed: so many that ring, and as many
+	// others.
 	MaxOpenHits = 1024
 	// maxState bounds the state file of a feed in bytes.
 	maxState = 64 << 20
@@ -52,7 +54,8 @@ type Stats struct {
 	Problem string
 }
 
-// Feed follows a growing file of lines. One goroutine calls Poll, passes the hits on, calls Commit, and begins again.
+// Feed follows a growing file of lines. One goroutine calls Poll, passes the hits on, calls Commit,
+// and begins again.
 type Feed struct {
 	cfg     FeedConfig
 	g       *gatherer
@@ -66,8 +69,9 @@ type Feed struct {
 	saved   places
 }
 
-// OpenFeed returns a feed at the place in its state file, or at the beginning of its file. An error that comes with a feed tells of an unreadable
-// state file: the feed begins at the beginning, and its hits have the same keys as before.
+// OpenFeed returns a feed at the place in its state file, or at the beginning of its file. An error
+// that comes with a feed tells of an unreadable state file: the feed begins at the beginning, and
+// its hits have the same keys as before.
 func OpenFeed(c FeedConfig) (*Feed, error) {
 	if c.Source != SourceSuricata && c.Source != SourceIntelMQ {
 		return nil, fmt.Errorf("sensor: %s writes whole files and none that grows: read them with hotline detect", c.Source)
@@ -91,8 +95,9 @@ func OpenFeed(c FeedConfig) (*Feed, error) {
 	return f, f.load()
 }
 
-// Poll reads the added lines, and returns the ringing hits that are new or have grown. Without a Commit since the last call Poll returns the same
-// hits and reads nothing. more is true if more can be read at once. An error concerns the file: try again later; hits that come with the error are
+// Poll reads the added lines, and returns the ringing hits that are new or have grown. Without a
+// Commit since the last call Poll returns the same hits and reads nothing. more is true if more can
+// be read at once. An error concerns the file: try again later; hits that come with the error are
 // valid.
 func (f *Feed) Poll(now time.Time) (hits []hotline.Hit, more bool, err error) {
 	if f.told == nil {
@@ -123,8 +128,9 @@ func (f *Feed) spread() {
 	}
 }
 
-// begin saves the first position of a new feed, with the time after which files count as unread. Without this time a stop before the first Commit would
-// lose a file that was rotated meanwhile. The next Commit saves at once.
+// begin saves the first position of a new feed, with the time after which files count as unread.
+// Without this time a stop before the first Commit would lose a file that was rotated meanwhile.
+// The next Commit saves at once.
 func (f *Feed) begin(now time.Time) error {
 	if !f.saved.equal(places{}) {
 		return nil
@@ -151,7 +157,8 @@ func (f *Feed) count() {
 	*r = Report{}
 }
 
-// due returns the hits that the node must commit now: new ones at once, grown ones once in retellAfter, and those that ended or made room for others.
+// due returns the hits that the node must commit now: new ones at once, grown ones once in
+// retellAfter, and those that ended or made room for others.
 func (f *Feed) due(now time.Time) (due []*aggregate) {
 	consider := func(a *aggregate, last bool) {
 		switch {
@@ -179,8 +186,9 @@ func (f *Feed) due(now time.Time) (due []*aggregate) {
 	return due
 }
 
-// Commit confirms that the group has the hits of the last Poll, and saves the position. Lines behind a saved position are not read again. An error
-// means that the disk fails; the hits are read again after a restart.
+// Commit confirms that the group has the hits of the last Poll, and saves the position. Lines
+// behind a saved position are not read again. An error means that the disk fails; the hits are read
+// again after a restart.
 func (f *Feed) Commit(now time.Time) error {
 	for _, a := range f.told {
 		a.dirty, a.told, a.toldAt = false, true, now
@@ -210,8 +218,10 @@ func (f *Feed) Living() bool { return f.tail.living() }
 // Stats returns the counts.
 func (f *Feed) Stats() Stats { return f.stats }
 
-// makeRoom ends hits of a full room, and reports whether there is a place now. Of hits that ring, it ends the one without an event for the longest time. Of
-// all others it ends every one, because a followed feed reports only their number. A feed that is read once ends no hit, and refuses new ones.
+// makeRoom ends hits of a full room, and reports whether there is a place now. Of hits that ring,
+// it ends the one without an event for the longest time. Of all others it ends every one, because a
+// followed feed reports only their number. A feed that is read once ends no hit, and refuses new
+// ones.
 func (g *gatherer) makeRoom(r *room) bool {
 	if !g.follow {
 		return false
@@ -269,8 +279,8 @@ type feedState struct {
 	Hits []savedHit `json:"hits"`
 }
 
-// savedHit is a growing hit in the state file. It has the totals of addresses and ports in place of the values, so after a restart the totals are lower
-// bounds.
+// savedHit is a growing hit in the state file. It has the totals of addresses and ports in place of
+// the values, so after a restart the totals are lower bounds.
 type savedHit struct {
 	groupID
 	Anchor  time.Time   `json:"anchor"`
@@ -305,7 +315,8 @@ func (f *Feed) save(now time.Time) error {
 	return nil
 }
 
-// load reads the state file, and continues at its position. After an error the feed begins at the beginning.
+// load reads the state file, and continues at its position. After an error the feed begins at the
+// beginning.
 func (f *Feed) load() error {
 	info, err := os.Stat(f.cfg.State)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -23,7 +23,8 @@ const (
 // directives matches the directives of strftime(3). Sensors name files by time with them.
 var directives = regexp.MustCompile(`%[a-zA-Z]`)
 
-// isPattern reports whether a path names many files: with the wildcards of a shell, or with directives of strftime.
+// isPattern reports whether a path names many files: with the wildcards of a shell, or with
+// directives of strftime.
 func isPattern(path string) bool {
 	return strings.ContainsAny(path, "*?[") || directives.MatchString(path)
 }
@@ -39,7 +40,8 @@ type tail interface {
 	close()
 }
 
-// places is the state of a tail: the position in a single file, or the positions in the files of a pattern.
+// places is the state of a tail: the position in a single file, or the positions in the files of a
+// pattern.
 type places struct {
 	Position Position            `json:"position"`
 	Files    map[string]Position `json:"files,omitempty"`
@@ -47,7 +49,8 @@ type places struct {
 
 func (p places) equal(q places) bool { return p.Position == q.Position && maps.Equal(p.Files, q.Files) }
 
-// pattern follows all files with names of a pattern: files of several threads, or files that a sensor names by time. No rotation renames them.
+// pattern follows all files with names of a pattern: files of several threads, or files that a
+// sensor names by time. No rotation renames them.
 type pattern struct {
 	globs []string
 	files map[string]*follower
@@ -62,8 +65,9 @@ func newPattern(paths ...string) *pattern {
 	return p
 }
 
-// threadsOf returns the pattern for the files that Suricata's threads write in place of path, such as eve.1.json and eve.2.json for eve.json. It returns
-// nil if path itself exists, or if there is no such file.
+// threadsOf returns the pattern for the files that Suricata's threads write in place of path, such
+// as eve.1.json and eve.2.json for eve.json. It returns nil if path itself exists, or if there is
+// no such file.
 func threadsOf(path string) *pattern {
 	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -114,7 +118,8 @@ func (p *pattern) changed(after time.Time) (found []matching, err error) {
 	return found, nil
 }
 
-// read passes the added lines of every file to take, also of new files. Beyond MaxFiles it stops following the file with the oldest change.
+// read passes the added lines of every file to take, also of new files. Beyond MaxFiles it stops
+// following the file with the oldest change.
 func (p *pattern) read(most int64, take func(line []byte, long bool)) (more bool, err error) {
 	found, err := p.changed(p.since)
 	if err != nil {
@@ -140,7 +145,8 @@ func (p *pattern) read(most int64, take func(line []byte, long bool)) (more bool
 	return more, err
 }
 
-// leaveOldest stops following the file with the oldest change. Only files with a later change are new from then on.
+// leaveOldest stops following the file with the oldest change. Only files with a later change are
+// new from then on.
 func (p *pattern) leaveOldest() {
 	oldest, at := "", time.Time{}
 	for name := range p.files {
@@ -167,7 +173,8 @@ func (p *pattern) places() places {
 	return list
 }
 
-// resume continues in the files of a stopped feed. A file that has vanished since is no gap: sensors remove old files.
+// resume continues in the files of a stopped feed. A file that has vanished since is no gap:
+// sensors remove old files.
 func (p *pattern) resume(old places) error {
 	p.since = old.Position.Since
 	for name, place := range old.Files {

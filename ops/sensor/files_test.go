@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// Promise: the files that threads write side by side are all read, once, over restarts, whether the configuration names the single file or a pattern.
+// Promise: the files that threads write side by side are all read, once, over restarts, whether the
+// configuration names the single file or a pattern.
 func TestFilesOfThreadsAreReadOnce(t *testing.T) {
 	for _, configured := range []string{"eve.json", "eve.*.json"} {
 		s := newRotation(t)
@@ -31,7 +32,8 @@ func TestFilesOfThreadsAreReadOnce(t *testing.T) {
 	}
 }
 
-// Promise: files that a sensor names by time are followed from one to the next, and old ones are left alone at the first start.
+// Promise: files that a sensor names by time are followed from one to the next, and old ones are
+// left alone at the first start.
 func TestFilesNamedByTimeAreFollowed(t *testing.T) {
 	s := newRotation(t)
 	dir := filepath.Dir(s.path)
@@ -55,7 +57,8 @@ func TestFilesNamedByTimeAreFollowed(t *testing.T) {
 	s.check()
 }
 
-// Promise: the newest lines of a feed are told in words, and so is a feed without a file, or with lines of another kind.
+// Promise: the newest lines of a feed are told in words, and so is a feed without a file, or with
+// lines of another kind.
 func TestLookTellsTheNewestLines(t *testing.T) {
 	s := newRotation(t)
 	c := FeedConfig{Source: SourceSuricata, Path: s.path, Territory: territoryXA(t)}

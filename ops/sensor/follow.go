@@ -16,28 +16,33 @@ import (
 )
 
 const (
-	// digestSpan is the length of each hashed part of a file: at its beginning, and before a position. The hash identifies the file later.
+	// digestSpan is the length of each hashed part of a file: at its beginning, and before a
+	// position. The hash identifies the file later.
 	digestSpan = 4096
 	// maxSiblings bounds the files among which a follower looks for a rotated file.
 	maxSiblings = 1000
 )
 
-// Position is a place in a growing file. Identity and hash find the file again after a rotation or a restart.
+// Position is a place in a growing file. Identity and hash find the file again after a rotation or
+// a restart.
 type Position struct {
 	Device uint64 `json:"device"`
 	Inode  uint64 `json:"inode"`
 	Offset int64  `json:"offset"`
-	// Digest is the hexadecimal SHA-256 of up to 4096 bytes at the beginning of the file and up to 4096 before Offset.
+	// Digest is the hexadecimal SHA-256 of up to 4096 bytes at the beginning of the file and up to
+	// 4096 before Offset.
 	Digest string `json:"digest"`
-	// Long is true if Offset lies within a line longer than MaxLine. The follower skips the rest of the line.
+	// Long is true if Offset lies within a line longer than MaxLine. The follower skips the rest of
+	// the line.
 	Long bool `json:"long,omitempty"`
-	// Since is the time of the last change of the last finished file. Rotated files with a later time are still unread. Only unread files are found by
-	// time, so a clock that goes back can hide such a file.
+	// Since is the time of the last change of the last finished file. Rotated files with a later
+	// time are still unread. Only unread files are found by time, so a clock that goes back can
+	// hide such a file.
 	Since time.Time `json:"since"`
 }
 
-// follower reads the added lines of a file. It goes on after a rotation by renaming, or by copying and truncating. Only its method read reads: there is
-// no goroutine.
+// follower reads the added lines of a file. It goes on after a rotation by renaming, or by copying
+// and truncating. Only its method read reads: there is no goroutine.
 type follower struct {
 	path   string
 	file   *os.File
@@ -49,9 +54,10 @@ type follower struct {
 	long   bool
 	buf    []byte
 	since  time.Time // as in Position
-	left   bool      // path is another file with content, and this file had nothing new at the last reading
-	gaps   int       // possible losses of lines since the last call of missed
-	alone  bool      // the file belongs to a pattern: rotation neither renames nor copies it
+	// path is another file with content, and this file had nothing new at the last reading
+	left  bool
+	gaps  int  // possible losses of lines since the last call of missed
+	alone bool // the file belongs to a pattern: rotation neither renames nor copies it
 }
 
 func newFollower(path string) *follower { return &follower{path: path, buf: make([]byte, MaxLine)} }
@@ -64,7 +70,8 @@ func digestOf(head, tail []byte) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// ends returns the first and the last bytes of a file before a position. An error means that the file is shorter, or cannot be read.
+// ends returns the first and the last bytes of a file before a position. An error means that the
+// file is shorter, or cannot be read.
 func ends(f *os.File, at int64) (head, tail []byte, err error) {
 	span := min(at, digestSpan)
 	head, tail = make([]byte, span), make([]byte, span)
@@ -74,8 +81,10 @@ func ends(f *os.File, at int64) (head, tail []byte, err error) {
 	return head, tail, err
 }
 
-// resume opens the file of a position, under its own name or a rotated one. A file with the same bytes and another identity is a copy, and serves if the
-// original is gone. Without any such file the lines behind the position are lost, and the follower begins at the beginning of the file with the name.
+// resume opens the file of a position, under its own name or a rotated one. A file with the same
+// bytes and another identity is a copy, and serves if the original is gone. Without any such file
+// the lines behind the position are lost, and the follower begins at the beginning of the file with
+// the name.
 func (t *follower) resume(old places) error {
 	p := &old.Position
 	t.since = p.Since
@@ -104,7 +113,8 @@ func (t *follower) resume(old places) error {
 	return nil
 }
 
-// matches reports whether the file holds the bytes before a position, and whether it is the same file by identity.
+// matches reports whether the file holds the bytes before a position, and whether it is the same
+// file by identity.
 func matches(name string, p *Position) (same, ok bool) {
 	f, info, err := openRegular(name)
 	if err != nil {
@@ -119,8 +129,9 @@ func matches(name string, p *Position) (same, ok bool) {
 	return device == p.Device && inode == p.Inode, err == nil && digestOf(head, tail) == p.Digest
 }
 
-// isRotated reports whether a rotation gives this name to the file base. Such a name has a number, a date or ".old" behind base, or a number or a date
-// before the ending of base (logrotate's "extension"). Compressed files and other logs of the same sensor have other names.
+// isRotated reports whether a rotation gives this name to the file base. Such a name has a number,
+// a date or ".old" behind base, or a number or a date before the ending of base (logrotate's
+// "extension"). Compressed files and other logs of the same sensor have other names.
 func isRotated(name, base string) bool {
 	ext := filepath.Ext(base)
 	stem := strings.TrimSuffix(base, ext)
@@ -170,8 +181,8 @@ func (t *follower) newest() ([]string, error) {
 	return names[max(0, len(names)-maxSiblings):], err
 }
 
-// begin opens the file for the first time, and sets the time after which rotated files count as unread: just before the last change of this file, or
-// now if the file does not exist yet.
+// begin opens the file for the first time, and sets the time after which rotated files count as
+// unread: just before the last change of this file, or now if the file does not exist yet.
 func (t *follower) begin(now time.Time) error {
 	since := now
 	switch err := t.open(t.path, nil); {
@@ -186,7 +197,8 @@ func (t *follower) begin(now time.Time) error {
 	return nil
 }
 
-// openRegular opens a regular file. It checks the type first, because opening a pipe waits for a writer.
+// openRegular opens a regular file. It checks the type first, because opening a pipe waits for a
+// writer.
 func openRegular(name string) (*os.File, fs.FileInfo, error) {
 	info, err := os.Stat(name)
 	if err != nil {
@@ -237,7 +249,8 @@ func (t *follower) close() {
 	}
 }
 
-// position returns the place of the next line. Without an offset the place is the beginning of the first file after Since.
+// position returns the place of the next line. Without an offset the place is the beginning of the
+// first file after Since.
 func (t *follower) position() Position {
 	if t.file == nil || t.at == 0 {
 		return Position{Since: t.since}
@@ -247,8 +260,9 @@ func (t *follower) position() Position {
 	return p
 }
 
-// read passes added lines to take, up to about most bytes. At the end of a rotated file it goes over to the next one. more is true if there may be more
-// lines now. A missing file is no error: the sensor may not have started.
+// read passes added lines to take, up to about most bytes. At the end of a rotated file it goes
+// over to the next one. more is true if there may be more lines now. A missing file is no error:
+// the sensor may not have started.
 func (t *follower) read(most int64, take func(line []byte, long bool)) (more bool, err error) {
 	if t.file == nil {
 		if err := t.open(t.path, nil); errors.Is(err, fs.ErrNotExist) {
@@ -285,7 +299,8 @@ func (t *follower) read(most int64, take func(line []byte, long bool)) (more boo
 	return t.leave(take)
 }
 
-// lines passes the whole lines in b to take, and moves behind them. It returns false if b holds no whole line.
+// lines passes the whole lines in b to take, and moves behind them. It returns false if b holds no
+// whole line.
 func (t *follower) lines(b []byte, take func([]byte, bool)) bool {
 	last := bytes.LastIndexByte(b, '\n')
 	if last < 0 {
@@ -305,8 +320,9 @@ func (t *follower) lines(b []byte, take func([]byte, bool)) bool {
 	return true
 }
 
-// move advances the position over read bytes, and updates head, tail and digest from these bytes. The file may be truncated meanwhile, so reading the
-// bytes again could give a digest that no copy has.
+// move advances the position over read bytes, and updates head, tail and digest from these bytes.
+// The file may be truncated meanwhile, so reading the bytes again could give a digest that no copy
+// has.
 func (t *follower) move(b []byte) {
 	t.at += int64(len(b))
 	t.head = append(t.head, b[:min(len(b), digestSpan-len(t.head))]...)
@@ -315,9 +331,10 @@ func (t *follower) move(b []byte) {
 	t.digest, t.left = digestOf(t.head, t.tail), false
 }
 
-// leave goes over to the next file if this file is at its end and the sensor writes into another one. The other file must
-// have content, or a newer sibling must exist. A second thread may still write into this file, so leave reads the file once more, and then takes the time
-// of its last change. An older time would make the finished file count as unread.
+// leave goes over to the next file if this file is at its end and the sensor writes into another
+// one. The other file must have content, or a newer sibling must exist. A second thread may still
+// write into this file, so leave reads the file once more, and then takes the time of its last
+// change. An older time would make the finished file count as unread.
 func (t *follower) leave(take func([]byte, bool)) (more bool, err error) {
 	live, err := os.Stat(t.path)
 	if err == nil && os.SameFile(live, t.info) {
@@ -365,8 +382,10 @@ func (t *follower) oldest(after time.Time) (string, error) {
 	return names[0], nil
 }
 
-// overtaken opens the oldest unread sibling, unless this file is open already, and reports whether it did. It is needed before the first line of a file
-// too, because the file may have been copied and truncated. The follower looks for siblings anew each time, because a rotation may rename them.
+// overtaken opens the oldest unread sibling, unless this file is open already, and reports whether
+// it did. It is needed before the first line of a file too, because the file may have been copied
+// and truncated. The follower looks for siblings anew each time, because a rotation may rename
+// them.
 func (t *follower) overtaken() (bool, error) {
 	if t.since.IsZero() {
 		return false, nil
@@ -377,7 +396,8 @@ func (t *follower) overtaken() (bool, error) {
 	}
 	info, err := os.Stat(name)
 	if err != nil || (t.file != nil && os.SameFile(info, t.info)) {
-		return false, nil // the file is open, or was renamed meanwhile: the next reading finds the new name
+		// the file is open, or was renamed meanwhile: the next reading finds the new name
+		return false, nil
 	}
 	err = t.open(name, nil)
 	if errors.Is(err, fs.ErrPermission) { // keeps no later file back
@@ -387,7 +407,8 @@ func (t *follower) overtaken() (bool, error) {
 	return true, err
 }
 
-// truncated continues in the copy of a truncated file, which holds the unread lines. Without a copy these lines are lost.
+// truncated continues in the copy of a truncated file, which holds the unread lines. Without a copy
+// these lines are lost.
 func (t *follower) truncated() error {
 	p := t.position()
 	names, err := t.newest()

@@ -10,7 +10,8 @@ import (
 	"testing"
 )
 
-// Promise: a rotated file that the node's user may not read is named once and counts as a gap. The later lines are read.
+// Promise: a rotated file that the node's user may not read is named once and counts as a gap. The
+// later lines are read.
 func TestFollowPassesOverAForbiddenFile(t *testing.T) {
 	s := newRotation(t)
 	s.write(5)

@@ -15,7 +15,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// rotation is a sensor's log, its rotation, a feed that follows it, and a triage queue that merges by key. Time is the test's own.
+// rotation is a sensor's log, its rotation, a feed that follows it, and a triage queue that merges
+// by key. Time is the test's own.
 type rotation struct {
 	t       testing.TB
 	dir     string
@@ -177,7 +178,8 @@ func (s *rotation) check() {
 	}
 }
 
-// Promise: no hit is lost between two files: lines before, during and after either kind of rotation are read once.
+// Promise: no hit is lost between two files: lines before, during and after either kind of rotation
+// are read once.
 func TestFollowAcrossRotation(t *testing.T) {
 	for name, rotate := range map[string]func(*rotation){"rename": (*rotation).rename, "copytruncate": (*rotation).copyTruncate} {
 		t.Run(name, func(t *testing.T) {
@@ -198,8 +200,8 @@ func TestFollowAcrossRotation(t *testing.T) {
 	}
 }
 
-// TestFollowAcrossRestart defends against losing or repeating a hit while the daemon is down, cleanly or not, and the log is rotated
-// more than once meanwhile.
+// TestFollowAcrossRestart defends against losing or repeating a hit while the daemon is down,
+// cleanly or not, and the log is rotated more than once meanwhile.
 func TestFollowAcrossRestart(t *testing.T) {
 	for _, clean := range []bool{true, false} {
 		s := newRotation(t)
@@ -223,8 +225,8 @@ func TestFollowAcrossRestart(t *testing.T) {
 	}
 }
 
-// Promise: a feed that stopped during its first reading, before the group had the hits, goes on there, also if the file was rotated meanwhile. Lines
-// of older files stay out.
+// Promise: a feed that stopped during its first reading, before the group had the hits, goes on
+// there, also if the file was rotated meanwhile. Lines of older files stay out.
 func TestFollowBegunIsNotForgotten(t *testing.T) {
 	for _, clean := range []bool{true, false} {
 		s := newRotation(t)
@@ -240,7 +242,8 @@ func TestFollowBegunIsNotForgotten(t *testing.T) {
 	}
 }
 
-// TestFollowBeforeThereIsAFile defends the same for a file that was written first, and rotated, while the daemon was down.
+// TestFollowBeforeThereIsAFile defends the same for a file that was written first, and rotated,
+// while the daemon was down.
 func TestFollowBeforeThereIsAFile(t *testing.T) {
 	for _, clean := range []bool{true, false} {
 		s := newRotation(t)
@@ -255,7 +258,8 @@ func TestFollowBeforeThereIsAFile(t *testing.T) {
 	}
 }
 
-// TestFollowSurvivesAnything defends the same against any order of writing, rotating, reading, crashing and restarting.
+// TestFollowSurvivesAnything defends the same against any order of writing, rotating, reading,
+// crashing and restarting.
 func TestFollowSurvivesAnything(t *testing.T) {
 	for seed := range uint64(25) {
 		s := newRotation(t)
@@ -309,7 +313,8 @@ func TestFollowSurvivesAnything(t *testing.T) {
 	}
 }
 
-// Promise: a file that was truncated without a copy, or rotated away and removed, is counted as a gap, and the lines of the new one are read.
+// Promise: a file that was truncated without a copy, or rotated away and removed, is counted as a
+// gap, and the lines of the new one are read.
 func TestFollowTellsWhatItLost(t *testing.T) {
 	for name, lose := range map[string]func(*rotation){
 		"truncated": func(s *rotation) {
@@ -342,8 +347,8 @@ func TestFollowTellsWhatItLost(t *testing.T) {
 	}
 }
 
-// Promise: lines that a thread of the sensor adds to the renamed file at the last moment are read, also behind a long one. A last line without its
-// end is taken as it is.
+// Promise: lines that a thread of the sensor adds to the renamed file at the last moment are read,
+// also behind a long one. A last line without its end is taken as it is.
 func TestFollowReadsAllBeforeItLeaves(t *testing.T) {
 	for name, late := range map[string]func(*rotation) string{
 		"two lines":   func(s *rotation) string { return s.alerts(2) },
@@ -370,8 +375,9 @@ func TestFollowReadsAllBeforeItLeaves(t *testing.T) {
 	}
 }
 
-// Promise: where a file is copied and truncated, or cannot be read on, in the middle of a reading, the position fits the lines read so far: no line
-// is read twice, and no gap is told where there is none.
+// Promise: where a file is copied and truncated, or cannot be read on, in the middle of a reading,
+// the position fits the lines read so far: no line is read twice, and no gap is told where there is
+// none.
 func TestFollowStoppedInAReading(t *testing.T) {
 	for _, n := range []int{2, 100} { // less than a position rests on, and more
 		for _, fails := range []bool{false, true} {
@@ -416,7 +422,8 @@ func TestFollowStoppedInAReading(t *testing.T) {
 	}
 }
 
-// Promise: a pipe in the place of the sensor's file does not stop the daemon, at the first start or later: opening a pipe would wait for ever.
+// Promise: a pipe in the place of the sensor's file does not stop the daemon, at the first start or
+// later: opening a pipe would wait for ever.
 func TestFollowRefusesAPipe(t *testing.T) {
 	for _, known := range []bool{false, true} {
 		s := newRotation(t)
@@ -450,8 +457,9 @@ func TestFollowRefusesAPipe(t *testing.T) {
 	}
 }
 
-// Promise: among more rotated files than are looked into, the oldest are left out, under any names, and no gap is told. Files that were never begun
-// are read from the oldest on, however many there are.
+// Promise: among more rotated files than are looked into, the oldest are left out, under any names,
+// and no gap is told. Files that were never begun are read from the oldest on, however many there
+// are.
 func TestFollowAmongManyFiles(t *testing.T) {
 	s := newRotation(t)
 	dated := func(i int) string { return fmt.Sprintf("%s.%010d", s.path, i) }
@@ -474,7 +482,8 @@ func TestFollowAmongManyFiles(t *testing.T) {
 	}
 }
 
-// Promise: a position is saved behind the hit: an unconfirmed hit is offered again, and nothing more is read.
+// Promise: a position is saved behind the hit: an unconfirmed hit is offered again, and nothing
+// more is read.
 func TestFollowWaitsForTheGroup(t *testing.T) {
 	s := newRotation(t)
 	s.write(5)
@@ -499,7 +508,8 @@ func TestFollowWaitsForTheGroup(t *testing.T) {
 	s.check()
 }
 
-// TestFollowWaitsForTheEndOfALine defends against half a line, and against a line without an end that fills the memory.
+// TestFollowWaitsForTheEndOfALine defends against half a line, and against a line without an end
+// that fills the memory.
 func TestFollowWaitsForTheEndOfALine(t *testing.T) {
 	s := newRotation(t)
 	line := s.alerts(1)
@@ -519,8 +529,9 @@ func TestFollowWaitsForTheEndOfALine(t *testing.T) {
 	}
 }
 
-// TestFollowWithoutAState defends the start after the state file was damaged or belongs to another feed: that is told, the feed is read
-// from its beginning, and its hits have the keys that they had.
+// TestFollowWithoutAState defends the start after the state file was damaged or belongs to another
+// feed: that is told, the feed is read from its beginning, and its hits have the keys that they
+// had.
 func TestFollowWithoutAState(t *testing.T) {
 	for _, damage := range []string{"{", `{"version":2}`, `{"version":1,"source":"intelmq","path":"x","hits":[]}`} {
 		s := newRotation(t)
@@ -543,7 +554,8 @@ func TestFollowWithoutAState(t *testing.T) {
 	}
 }
 
-// TestFollowIsBounded defends the daemon's memory against a flood of sources: the hit that has not grown for longest ends, and is told.
+// TestFollowIsBounded defends the daemon's memory against a flood of sources: the hit that has not
+// grown for longest ends, and is told.
 func TestFollowIsBounded(t *testing.T) {
 	s := newRotation(t)
 	var b strings.Builder
@@ -599,7 +611,8 @@ func FuzzFeedState(f *testing.F) {
 	})
 }
 
-// TestOnlyRotatedFilesAreTakenForThem defends against reading another log of the same sensor for an older part of this one.
+// TestOnlyRotatedFilesAreTakenForThem defends against reading another log of the same sensor for an
+// older part of this one.
 func TestOnlyRotatedFilesAreTakenForThem(t *testing.T) {
 	for name, want := range map[string]bool{
 		"eve.json.1": true, "eve.json-20261122": true, "eve.json.2026-11-22T10:00:00Z": true, "eve.json.old": true, "eve.1.json": true, "eve-20261122.json": true,

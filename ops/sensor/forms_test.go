@@ -13,7 +13,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: events arrive in the forms in which other programs write them, with the same hits as from a clean feed.
+// Promise: events arrive in the forms in which other programs write them, with the same hits as
+// from a clean feed.
 func TestFeedsInTheFormsOfOtherPrograms(t *testing.T) {
 	t.Parallel()
 	event := func(flow int, from string) string {
@@ -45,7 +46,8 @@ func TestFeedsInTheFormsOfOtherPrograms(t *testing.T) {
 	}
 }
 
-// Promise: a line that was cut off costs itself and nothing behind it, and its problem names its line.
+// Promise: a line that was cut off costs itself and nothing behind it, and its problem names its
+// line.
 func TestCutLineCostsItself(t *testing.T) {
 	t.Parallel()
 	line := alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.23", "203.0.113.87", 22, "x", "")
@@ -57,7 +59,8 @@ func TestCutLineCostsItself(t *testing.T) {
 	}
 }
 
-// Promise: an event about a packet without addresses is nothing of interest, and no fault of the feed.
+// Promise: an event about a packet without addresses is nothing of interest, and no fault of the
+// feed.
 func TestEventWithoutAddressesIsSkipped(t *testing.T) {
 	t.Parallel()
 	empty := alertLine("2026-11-20T10:00:00.1Z", 1, "", "", 0, "SURICATA IPv4 truncated packet", "")
@@ -67,7 +70,8 @@ func TestEventWithoutAddressesIsSkipped(t *testing.T) {
 	}
 }
 
-// Promise: noise takes no place from a hit that rings: neither among the hits, nor in memory, nor in the report.
+// Promise: noise takes no place from a hit that rings: neither among the hits, nor in memory, nor
+// in the report.
 func TestNoiseTakesNoPlace(t *testing.T) {
 	t.Parallel()
 	var feed strings.Builder
@@ -101,7 +105,8 @@ func TestBeginningsAreTidied(t *testing.T) {
 	}
 }
 
-// Promise: events of IntelMQ are read flat and nested, with a blank in the time, and the victim of a flood is the target.
+// Promise: events of IntelMQ are read flat and nested, with a blank in the time, and the victim of
+// a flood is the target.
 func TestFormsOfIntelMQ(t *testing.T) {
 	t.Parallel()
 	nested := `{"time":{"source":"2026-11-20T10:00:02+00:00"},"feed":{"name":"honeypot"},"classification":{"identifier":"telnet","type":"scanner"},` +
@@ -121,7 +126,8 @@ func TestFormsOfIntelMQ(t *testing.T) {
 	}
 }
 
-// Promise: records of nfdump 1.6 have their time to the millisecond, and a feed without TCP flags says that no sweep can be seen in it.
+// Promise: records of nfdump 1.6 have their time to the millisecond, and a feed without TCP flags
+// says that no sweep can be seen in it.
 func TestFormsOfNfdump(t *testing.T) {
 	t.Parallel()
 	line := flowLine("198.51.100.5", "203.0.113.5", 6, 40000, 502, "......S.", 1, 40)
@@ -141,7 +147,8 @@ func TestFormsOfNfdump(t *testing.T) {
 	}
 }
 
-// Promise: a feed gives the same hits in each encoding that shells and editors save, with numbers in the forms of other programs, and with texts in an old encoding.
+// Promise: a feed gives the same hits in each encoding that shells and editors save, with numbers
+// in the forms of other programs, and with texts in an old encoding.
 func TestSavedFeedsGiveTheSameHits(t *testing.T) {
 	line := map[string]string{
 		SourceSuricata: alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.5", "203.0.113.5", 22, "ET SCAN x", ""),

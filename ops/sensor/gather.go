@@ -10,14 +10,16 @@ import (
 )
 
 const (
-	// maxPending bounds the packets that wait for further lines. Suricata writes the alerts of one packet one after the other, but another thread may
-	// write lines between them.
+	// maxPending bounds the packets that wait for further lines. Suricata writes the alerts of one
+	// packet one after the other, but another thread may write lines between them.
 	maxPending = 4096
-	// maxDistinct bounds the addresses and ports that all hits of one reading store, and so the memory: each takes about 64 bytes.
+	// maxDistinct bounds the addresses and ports that all hits of one reading store, and so the
+	// memory: each takes about 64 bytes.
 	maxDistinct = 1 << 20
 )
 
-// packetID names one packet: by flow and time where the sensor numbers flows, else by time, addresses and ports.
+// packetID names one packet: by flow and time where the sensor numbers flows, else by time,
+// addresses and ports.
 type packetID struct {
 	sensor           string
 	flow             uint64
@@ -63,13 +65,15 @@ type aggregate struct {
 	touched time.Time // time of the last event, by the reader's clock
 }
 
-// room bounds the number and the memory of hits. Hits that ring have their own room, so noise takes no place from them.
+// room bounds the number and the memory of hits. Hits that ring have their own room, so noise takes
+// no place from them.
 type room struct {
 	hits  int // at most Options.MaxHits
 	spare int // addresses and ports that the hits may still store
 }
 
-// gatherer turns observations into hits in two steps: lines of one packet into an event, events of one attack into a hit.
+// gatherer turns observations into hits in two steps: lines of one packet into an event, events of
+// one attack into a hit.
 type gatherer struct {
 	source    string
 	territory *Prefixes
@@ -94,7 +98,8 @@ func newGatherer(source string, territory *Prefixes, opt *Options) *gatherer {
 	}
 }
 
-// observe takes one observation, and merges the lines of one packet. Only Suricata writes several lines for one packet.
+// observe takes one observation, and merges the lines of one packet. Only Suricata writes several
+// lines for one packet.
 func (g *gatherer) observe(o *observation) {
 	if g.source != SourceSuricata {
 		e := &event{observation: *o}
@@ -127,8 +132,9 @@ func (e *event) take(o *observation) {
 	}
 }
 
-// join merges another line of the same packet. In any order of the lines, a rule that names attacker and target beats a rule without these roles, a
-// rule about behaviour beats an address list, and an attack beats every other nature.
+// join merges another line of the same packet. In any order of the lines, a rule that names
+// attacker and target beats a rule without these roles, a rule about behaviour beats an address
+// list, and an attack beats every other nature.
 func (e *event) join(o *observation) {
 	e.remarks |= o.remarks &^ (remarkRoles | natureRemarks[o.nature])
 	switch {
@@ -160,7 +166,8 @@ func (g *gatherer) settle(id packetID) {
 	g.count(e)
 }
 
-// count adds an event to its hit, and begins the hit if there is none. Without room for a new hit, the event counts as refused.
+// count adds an event to its hit, and begins the hit if there is none. Without room for a new hit,
+// the event counts as refused.
 func (g *gatherer) count(e *event) {
 	group := g.classify(e)
 	a := g.find(group, e.at)
@@ -178,8 +185,9 @@ func (g *gatherer) count(e *event) {
 	g.add(a, e)
 }
 
-// opening is the key of a hit in gatherer.open: its group, and the window of its first event. A group has at most one hit in each window, because a
-// second event in the same window joins the first hit.
+// opening is the key of a hit in gatherer.open: its group, and the window of its first event. A
+// group has at most one hit in each window, because a second event in the same window joins the
+// first hit.
 type opening struct {
 	groupID
 	window int64 // lengths of a window since 1970
@@ -189,8 +197,8 @@ func (g *gatherer) opening(id groupID, at time.Time) opening {
 	return opening{id, at.UnixMilli() / g.opt.Window.Milliseconds()}
 }
 
-// find returns the hit of a group for an event at a time, or nil. A group may have several hits, because the events of a report may come in any order
-// of their times.
+// find returns the hit of a group for an event at a time, or nil. A group may have several hits,
+// because the events of a report may come in any order of their times.
 func (g *gatherer) find(id groupID, at time.Time) *aggregate {
 	o := g.opening(id, at)
 	for _, window := range []int64{o.window, o.window - 1, o.window + 1} {
@@ -216,8 +224,9 @@ func (g *gatherer) enter(a *aggregate) {
 	g.all = append(g.all, a)
 }
 
-// within reports whether an event at a time joins the hit with its first line at anchor. Lines may be out of order, so the window reaches to both
-// sides of anchor. The window does not move with later events: an attack of a day rings each hour.
+// within reports whether an event at a time joins the hit with its first line at anchor. Lines may
+// be out of order, so the window reaches to both sides of anchor. The window does not move with
+// later events: an attack of a day rings each hour.
 func within(anchor, at time.Time, window time.Duration) bool {
 	return at.Sub(anchor).Abs() <= window
 }
@@ -262,7 +271,8 @@ func (g *gatherer) add(a *aggregate, e *event) {
 	}
 }
 
-// show counts an address of a hit. It returns the list of shown addresses, with this one if there is room.
+// show counts an address of a hit. It returns the list of shown addresses, with this one if there
+// is room.
 func (g *gatherer) show(a *aggregate, list []string, set map[netip.Addr]struct{}, addr netip.Addr, hint string) []string {
 	if _, known := set[addr]; known {
 		return list
@@ -303,7 +313,8 @@ func (g *gatherer) flush() {
 	g.queue = g.queue[:0]
 }
 
-// finish settles the waiting packets. It returns the hits by the time of their first event, and the number of lines without a hit.
+// finish settles the waiting packets. It returns the hits by the time of their first event, and the
+// number of lines without a hit.
 func (g *gatherer) finish() (hits []hotline.Hit, below int) {
 	g.flush()
 	hits = make([]hotline.Hit, 0, len(g.all))

@@ -9,8 +9,10 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// groupID holds the common values of the events in one hit. A hit of reflectors has the victim's address and no source, because each reflector sent
-// one answer. A hit of attacks from other parties has the codes of the parties in Family, and no address. The state file has these JSON names.
+// groupID holds the common values of the events in one hit. A hit of reflectors has the victim's
+// address and no source, because each reflector sent one answer. A hit of attacks from other
+// parties has the codes of the parties in Family, and no address. The state file has these JSON
+// names.
 type groupID struct {
 	Sensor    string               `json:"sensor"`
 	Family    string               `json:"family"`
@@ -23,8 +25,9 @@ type groupID struct {
 	Nature    hotline.HitNature    `json:"nature"`
 	Measure   measure              `json:"measure"`
 	Named     bool                 `json:"named"` // the sensor names attacker and target
-	// Known is false for a missing destination, and for a private address that does not lie in the territory. Such events make hits of their own, so one
-	// private address does not cloud a clear sweep.
+	// Known is false for a missing destination, and for a private address that does not lie in the
+	// territory. Such events make hits of their own, so one private address does not cloud a clear
+	// sweep.
 	Known bool `json:"known"`
 }
 
@@ -97,7 +100,8 @@ const (
 	sideOutside
 )
 
-// side returns the side of an address. The party's prefixes decide first; for other private addresses, the declared place of the sensor decides.
+// side returns the side of an address. The party's prefixes decide first; for other private
+// addresses, the declared place of the sensor decides.
 func (g *gatherer) side(addr netip.Addr) side {
 	switch {
 	case !addr.IsValid():
@@ -116,8 +120,8 @@ func (g *gatherer) side(addr netip.Addr) side {
 	return sideUnknown
 }
 
-// direction returns the direction between two sides. Traffic from inside to an unknown side counts as outbound: a needless warning costs less than a
-// missing one.
+// direction returns the direction between two sides. Traffic from inside to an unknown side counts
+// as outbound: a needless warning costs less than a missing one.
 func direction(from, to side) hotline.HitDirection {
 	switch {
 	case from == sideInside && to == sideInside:
@@ -132,7 +136,8 @@ func direction(from, to side) hotline.HitDirection {
 	return hotline.HitUnconfirmed
 }
 
-// key returns the SHA-256 of the group and the time of its first event. The length of each text stands before the text.
+// key returns the SHA-256 of the group and the time of its first event. The length of each text
+// stands before the text.
 func (id groupID) key(source string, first int64) string {
 	h := sha256.New()
 	for _, part := range []string{"hotline/hit/1", source, id.Sensor, id.Family, id.Protocol, id.From.String(), id.Dest.String()} {

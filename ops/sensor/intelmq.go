@@ -10,8 +10,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// intelMQ reads events of IntelMQ (data harmonisation, "Data Format"): the source of an event is the address complained about. Events are flat objects, or,
-// with the option hierarchical_output, nested ones.
+// intelMQ reads events of IntelMQ (data harmonisation, "Data Format"): the source of an event is
+// the address complained about. Events are flat objects, or, with the option hierarchical_output,
+// nested ones.
 type intelMQ struct {
 	opt  *Options
 	scan objects
@@ -66,7 +67,8 @@ func (m *member) spread(wanted fields) error {
 	return nil
 }
 
-// decode reads one event. It returns errNothing for an event without a source address: about a domain or a web page.
+// decode reads one event. It returns errNothing for an event without a source address: about a
+// domain or a web page.
 func (d *intelMQ) decode(raw []byte) (*observation, error) {
 	if err := d.fill(raw); err != nil {
 		return nil, fmt.Errorf("not an IntelMQ event: %w", err)
@@ -135,16 +137,16 @@ func country(text string) string {
 	return ""
 }
 
-// The classification types outside Options.Attacks with a nature of their own (Reference Security Incident Taxonomy, as IntelMQ writes them). All
-// others are other misuse.
+// The classification types outside Options.Attacks with a nature of their own (Reference Security
+// Incident Taxonomy, as IntelMQ writes them). All others are other misuse.
 var (
 	infectedTypes = []string{"infected-system", "system-compromise", "botnet-drone"}
 	exposureTypes = []string{"ddos-amplifier", "information-disclosure", "potentially-unwanted-accessible", "vulnerable-system", "weak-crypto"}
 	listedTypes   = []string{"blacklist"}
 )
 
-// takeClass sets the nature of an event. A denial of service out of a service that answers every query is that of a reflector: its address is the
-// place of the answers, and not the attacker's.
+// takeClass sets the nature of an event. A denial of service out of a service that answers every
+// query is that of a reflector: its address is the place of the answers, and not the attacker's.
 func (d *intelMQ) takeClass(o *observation, kind, identifier string) error {
 	o.signature, o.family = kind, kind
 	if identifier != "" {

@@ -13,8 +13,8 @@ import (
 // lookAt is the number of bytes at the end of a file that Look reads.
 const lookAt = 8 << 20
 
-// Look reads the newest lines of a feed without following the feed, and returns a summary for people, such as "412 alerts since 2026-11-20 09:15 UTC,
-// 3 hits left your territory".
+// Look reads the newest lines of a feed without following the feed, and returns a summary for
+// people, such as "412 alerts since 2026-11-20 09:15 UTC, 3 hits left your territory".
 func Look(c FeedConfig) (string, error) {
 	if err := c.Options.Settle(); err != nil {
 		return "", err
@@ -48,7 +48,8 @@ func readEnd(name string, c *FeedConfig) (r Report, err error) {
 		if _, err := f.Seek(from, io.SeekStart); err != nil {
 			return r, err
 		}
-		if _, err := in.ReadSlice('\n'); err != nil && !errors.Is(err, bufio.ErrBufferFull) { // the rest of a line
+		if _, err := in.ReadSlice('\n'); err != nil && !errors.Is(err, bufio.ErrBufferFull) {
+			// the rest of a line
 			return r, err
 		}
 	}

@@ -80,7 +80,8 @@ func networksOfLine(line string, party hotline.Party) ([]netip.Prefix, error) {
 		return networksOfRow(row, party)
 	}
 	line, comment, _ := strings.Cut(line, ";")
-	if line = strings.Trim(strict.Bare(line), `"', `); line == "" { // as a spreadsheet saves a column
+	if line = strings.Trim(strict.Bare(line), `"', `); line == "" {
+		// as a spreadsheet saves a column
 		return nil, nil
 	}
 	second, _, _ := strings.Cut(comment, ";")
@@ -123,7 +124,8 @@ func networksOfRow(row []string, party hotline.Party) ([]netip.Prefix, error) {
 	return nil, fmt.Errorf("%q and %q are not an IPv4 address and a number of addresses: download the statistics again", start, value)
 }
 
-// Summarise returns the fewest networks with the same public addresses, sorted. Networks for local use have another meaning in each place.
+// Summarise returns the fewest networks with the same public addresses, sorted. Networks for local
+// use have another meaning in each place.
 func Summarise(list []netip.Prefix) (out []netip.Prefix) {
 	list = slices.DeleteFunc(slices.Clone(list), func(p netip.Prefix) bool { return !isPublic(p.Addr()) })
 	slices.SortFunc(list, netip.Prefix.Compare)
@@ -148,8 +150,8 @@ func wider(p netip.Prefix) netip.Prefix { return netip.PrefixFrom(p.Addr(), p.Bi
 // receivedMark begins a file that KeepNetworks has written.
 const receivedMark = "# sent by "
 
-// KeepNetworks writes the list that a party has sent into a directory, in the form that OpenParties reads. left is the reason for which the directory stays
-// as it is; "": the list is there.
+// KeepNetworks writes the list that a party has sent into a directory, in the form that OpenParties
+// reads. left is the reason for which the directory stays as it is; "": the list is there.
 func KeepNetworks(dir string, p hotline.Party, sent string, list hotline.NetworkText) (left string, err error) {
 	if !isCountry(string(p)) {
 		return "only a party with a code of two letters can have a list", nil

@@ -12,12 +12,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// minReply is the size in bytes per packet from which an answer counts as a large one: ordinary answers of name and time servers
-// are smaller, those that serve for amplification are not.
+// minReply is the size in bytes per packet from which an answer counts as a large one: ordinary
+// answers of name and time servers are smaller, those that serve for amplification are not.
 const minReply = 400
 
-// flows reads flow records of nfdump (-o json). A record is one direction of a connection and says nothing of its content, so one
-// alone means nothing: only many of one kind make a hit.
+// flows reads flow records of nfdump (-o json). A record is one direction of a connection and says
+// nothing of its content, so one alone means nothing: only many of one kind make a hit.
 type flows struct {
 	g    *gatherer
 	scan objects
@@ -34,7 +34,8 @@ type flowRecord struct {
 	packets, bytes                     uint64
 }
 
-// decode reads one record. It returns errNothing for ordinary traffic and for traffic from outside, which is the business of other parties.
+// decode reads one record. It returns errNothing for ordinary traffic and for traffic from outside,
+// which is the business of other parties.
 func (d *flows) decode(raw []byte) (*observation, error) {
 	rec, err := d.record(raw)
 	if err != nil {
@@ -73,7 +74,8 @@ func (d *flows) decode(raw []byte) (*observation, error) {
 // errNoFlags marks a TCP record of an exporter that leaves the flags out.
 var errNoFlags = fmt.Errorf("%w: no TCP flags", errNothing)
 
-// attempt sets the values of a connection that this source began and never confirmed: no answer came, or the answer was not wanted.
+// attempt sets the values of a connection that this source began and never confirmed: no answer
+// came, or the answer was not wanted.
 func (d *flows) attempt(o *observation) {
 	port := strconv.Itoa(int(o.port))
 	o.nature, o.measure, o.protocol = hotline.HitAttack, measureTargets, "TCP"
@@ -89,7 +91,8 @@ func (d *flows) reply(o *observation) {
 	o.remarks |= remarkReflector
 }
 
-// record reads the fields of one record. nfdump 1.6 calls the time t_first, and writes its milliseconds without leading zeros.
+// record reads the fields of one record. nfdump 1.6 calls the time t_first, and writes its
+// milliseconds without leading zeros.
 func (d *flows) record(raw []byte) (rec flowRecord, err error) {
 	var typ, first, older, received, proto, flags, from4, from6, to4, to6, fromPort, toPort, packets, size member
 	err = d.scan.read(raw, fields{"type": &typ, "first": &first, "t_first": &older, "received": &received, "proto": &proto, "tcp_flags": &flags,
@@ -129,7 +132,8 @@ func transport(m *member, r *reading) string {
 // wrap is the error of some exporters' times: they count milliseconds since start in 32 bits.
 const wrap = (1 << 32) * time.Millisecond
 
-// takeFlowTime reads the time of a record, corrected if only so it lies near the time at which the collector received it.
+// takeFlowTime reads the time of a record, corrected if only so it lies near the time at which the
+// collector received it.
 func (o *observation) takeFlowTime(first, received string, zone *time.Location) error {
 	if err := o.takeTime(first, zone); err != nil {
 		return err

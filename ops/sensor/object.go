@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// member is one member of a JSON object: its name without escapes, and its value as written. Both live as long as the record.
+// member is one member of a JSON object: its name without escapes, and its value as written. Both
+// live as long as the record.
 type member struct {
 	name []byte
 	kind jsontext.Kind // 0: absent
@@ -22,9 +23,11 @@ type member struct {
 // fields are the wanted members of an object by name.
 type fields map[string]*member
 
-// objects reads the wanted members of JSON objects (RFC 8259). Bytes that are no UTF-8 become "?" in shown texts, so a label in an old encoding costs no
-// alert. A record with two members of one wanted name is refused, because two readers could understand it differently. Other names may stand twice: a
-// sensor writes the content of packets there, with names of the attacker's choice, and a refusal would hide the alert.
+// objects reads the wanted members of JSON objects (RFC 8259). Bytes that are no UTF-8 become "?"
+// in shown texts, so a label in an old encoding costs no alert. A record with two members of one
+// wanted name is refused, because two readers could understand it differently. Other names may
+// stand twice: a sensor writes the content of packets there, with names of the attacker's choice,
+// and a refusal would hide the alert.
 type objects struct {
 	in  bytes.Buffer
 	dec jsontext.Decoder
@@ -32,7 +35,8 @@ type objects struct {
 
 var errNotObject = errors.New("not a JSON object")
 
-// read sets the wanted members from data, which holds one object and nothing else. Missing ones get the zero value.
+// read sets the wanted members from data, which holds one object and nothing else. Missing ones get
+// the zero value.
 func (o *objects) read(data []byte, wanted fields) error {
 	for _, m := range wanted {
 		*m = member{}
@@ -93,7 +97,8 @@ func (o *objects) value(data []byte) (jsontext.Value, error) {
 	return data[end-len(v) : end], nil
 }
 
-// inside sets the wanted members from the object in a member. An absent member and null give none; any other value is refused.
+// inside sets the wanted members from the object in a member. An absent member and null give none;
+// any other value is refused.
 func (m *member) inside(wanted fields) error { return new(objects).inside(m, wanted) }
 
 func (o *objects) inside(m *member, wanted fields) error {
@@ -129,7 +134,8 @@ func unquote(raw jsontext.Value) string {
 	return string(text)
 }
 
-// uint returns the whole number of m, at most limit; null and an absent member are 0. Programs that hand events on may write 22 as "22" or 22.0.
+// uint returns the whole number of m, at most limit; null and an absent member are 0. Programs that
+// hand events on may write 22 as "22" or 22.0.
 func (m *member) uint(limit uint64) (uint64, error) {
 	digits := m.raw
 	switch m.kind {

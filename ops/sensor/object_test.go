@@ -17,7 +17,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// plainly reads one object with encoding/json alone. twice reports a name that stands twice in the object or in its member "alert".
+// plainly reads one object with encoding/json alone. twice reports a name that stands twice in the
+// object or in its member "alert".
 func plainly(data []byte) (m map[string]any, twice bool, err error) {
 	if !json.Valid(data) {
 		return nil, false, errors.New("not JSON")
@@ -31,7 +32,8 @@ func plainly(data []byte) (m map[string]any, twice bool, err error) {
 	return m, twice, nil
 }
 
-// repeats reports whether a name stands twice in the next object, or, with deep, in one of the objects in it.
+// repeats reports whether a name stands twice in the next object, or, with deep, in one of the
+// objects in it.
 func repeats(d *json.Decoder, deep bool) bool {
 	names, found := make(map[string]bool), false
 	if t, _ := d.Token(); t != json.Delim('{') {
@@ -55,7 +57,8 @@ func repeats(d *json.Decoder, deep bool) bool {
 	return found
 }
 
-// FuzzObjects: the reader accepts the objects that encoding/json accepts, and reads the same wanted members.
+// FuzzObjects: the reader accepts the objects that encoding/json accepts, and reads the same wanted
+// members.
 func FuzzObjects(f *testing.F) {
 	for _, seed := range []string{
 		`{}`, ` { "a" : 1 , "b" : [ 1.5e-3 , "x" , { } , null ] } `, `{"a":"\u0061\ud800\n"}`, `{"a":1,"\u0061":2}`, `{"a":01}`, `{"a":-}`, `{"a":"\x"}`,
@@ -76,7 +79,9 @@ func FuzzObjects(f *testing.F) {
 		}
 		got, wanted := any(nil), want["a"]
 		if err != nil {
-			return // a name that stands twice, a lone surrogate, or nesting beyond the bound of the library
+			// a name that stands twice, a lone surrogate, or nesting beyond the bound of the
+			// library
+			return
 		}
 		if a.kind != 0 {
 			d := json.NewDecoder(bytes.NewReader(a.raw))
@@ -97,7 +102,8 @@ func FuzzObjects(f *testing.F) {
 // errTwice marks a line in which two readers could read different things.
 var errTwice = errors.New("a name stands twice")
 
-// plainAlert returns the content of a line, read with encoding/json alone. Its error is errNothing or another one, as that of eve.decode.
+// plainAlert returns the content of a line, read with encoding/json alone. Its error is errNothing
+// or another one, as that of eve.decode.
 func plainAlert(raw []byte) (map[string]any, map[string]any, error) {
 	m, twice, err := plainly(raw)
 	if err != nil {
@@ -135,8 +141,9 @@ func plainNumber(v any) string {
 	return fmt.Sprint(n)
 }
 
-// FuzzEVEFastPath defends the pre-filter and the decoder that is used again. Over any line they find an alert where encoding/json finds one, with the
-// same content, and never one where it finds none. A broken line that is no alert may pass as sound.
+// FuzzEVEFastPath defends the pre-filter and the decoder that is used again. Over any line they
+// find an alert where encoding/json finds one, with the same content, and never one where it finds
+// none. A broken line that is no alert may pass as sound.
 func FuzzEVEFastPath(f *testing.F) {
 	data, err := os.ReadFile(sampleFeed)
 	if err != nil {
@@ -229,7 +236,8 @@ func wellFormed(m, alert map[string]any) bool {
 		word(alert["action"]) && word(alert["signature"]) && word(alert["category"])
 }
 
-// FuzzReadIntelMQ and FuzzReadNfdump defend the readers against any input: they never fail, counts add up, and hits are valid.
+// FuzzReadIntelMQ and FuzzReadNfdump defend the readers against any input: they never fail, counts
+// add up, and hits are valid.
 func FuzzReadIntelMQ(f *testing.F) {
 	f.Add([]byte(intelMQLine("scanner", "x", "198.51.100.23", "192.0.2.17", "")))
 	f.Add([]byte(intelMQLine("ddos", "dns-amplification", "198.51.100.23", "", `,"source.port":53`)))
@@ -259,8 +267,8 @@ func flowLine(from, to string, proto, fromPort, toPort int, flags string, packet
 		packets, size, proto, flags, fromPort, toPort, from, to)
 }
 
-// TestHostileLinesAreCountedAndSkipped defends the daemon against a feed that an attacker writes into: each hostile line costs one
-// line, in every format, and the good lines around it are read.
+// TestHostileLinesAreCountedAndSkipped defends the daemon against a feed that an attacker writes
+// into: each hostile line costs one line, in every format, and the good lines around it are read.
 func TestHostileLinesAreCountedAndSkipped(t *testing.T) {
 	good := map[string]string{
 		SourceSuricata: alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.5", "203.0.113.5", 22, "ET SCAN x", ""),
@@ -287,8 +295,9 @@ func TestHostileLinesAreCountedAndSkipped(t *testing.T) {
 	}
 }
 
-// TestRecordsAreFoundInAnyLayout defends the reading of nfdump's files: an array on one line, one pretty-printed, or objects one after
-// the other are the same records, and a string without its end costs what follows it in that record and no more.
+// TestRecordsAreFoundInAnyLayout defends the reading of nfdump's files: an array on one line, one
+// pretty-printed, or objects one after the other are the same records, and a string without its end
+// costs what follows it in that record and no more.
 func TestRecordsAreFoundInAnyLayout(t *testing.T) {
 	one := strings.TrimSpace(flowLine("198.51.100.5", "203.0.113.5", 6, 40000, 502, "......S.", 1, 40))
 	pretty := strings.ReplaceAll(strings.ReplaceAll(one, ",", ",\n\t"), "{", "{\n\t")
@@ -305,8 +314,9 @@ func TestRecordsAreFoundInAnyLayout(t *testing.T) {
 	}
 }
 
-// Promise: no attacker can hide an alert. Suricata writes content of the packet beside the alert, as the user properties of MQTT, under the names in
-// the packet, as often as they stand there. The reader passes such names over. A wanted name that stands twice is refused.
+// Promise: no attacker can hide an alert. Suricata writes content of the packet beside the alert,
+// as the user properties of MQTT, under the names in the packet, as often as they stand there. The
+// reader passes such names over. A wanted name that stands twice is refused.
 func TestNamesThatAnAttackerChoseHideNoAlert(t *testing.T) {
 	line := strings.TrimSpace(alertLine("2026-01-01T00:00:05Z", 1, "198.51.100.7", "203.0.113.5", 1883, "ET SCAN x", ""))
 	beside := func(text string) string {

@@ -43,7 +43,8 @@ const (
 // NoteUnknownMarking is the note of a hit whose report may be more restricted than its label says.
 const NoteUnknownMarking = "the report refers to a marking that it does not define: ask its author before you share it"
 
-// remarkTexts are the notes in the order in which an operator should read them. The first hotline.MaxHitNotes that apply are told.
+// remarkTexts are the notes in the order in which an operator should read them. The first
+// hotline.MaxHitNotes that apply are told.
 var remarkTexts = []struct {
 	flag remark
 	text string
@@ -78,8 +79,8 @@ var natureRemarks = map[hotline.HitNature]remark{
 	hotline.HitReflector: remarkReflector, hotline.HitInfected: remarkInfected, hotline.HitExposure: remarkExposure, hotline.HitOther: remarkOther,
 }
 
-// observation is one line or record, checked and reduced to what an event needs. An address that the line does not name is the
-// zero value.
+// observation is one line or record, checked and reduced to what an event needs. An address that
+// the line does not name is the zero value.
 type observation struct {
 	at        time.Time
 	flow      uint64
@@ -112,7 +113,8 @@ const (
 	measureParty                  // Options.PartyThreshold
 )
 
-// onList reports whether text begins with one of the list names, followed by its end or a blank. Letter case and the number of blanks are ignored.
+// onList reports whether text begins with one of the list names, followed by its end or a blank.
+// Letter case and the number of blanks are ignored.
 func onList(text string, lists []string) bool {
 	if strings.Contains(text, "  ") {
 		text = strings.Join(strings.Fields(text), " ")
@@ -147,8 +149,8 @@ func parseEnd(member, text string) (netip.Addr, error) {
 	return addr.Unmap().WithZone(""), nil
 }
 
-// clean makes a text of the feed safe to show: unprintable characters become "?", and a text is cut after bound bytes, between two characters.
-// Sensors quote attackers.
+// clean makes a text of the feed safe to show: unprintable characters become "?", and a text is cut
+// after bound bytes, between two characters. Sensors quote attackers.
 func clean(text string, bound int) string {
 	if len(text) <= bound && plain(text) {
 		return text

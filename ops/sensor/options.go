@@ -17,9 +17,11 @@ const (
 	MaxWindow = 24 * time.Hour
 	// DefaultMaxHits bounds the hits of one reading unless Options.MaxHits says otherwise.
 	DefaultMaxHits = 10_000
-	// DefaultSweep is the least number of addresses in a sweep: one source tries all of them on one port.
+	// DefaultSweep is the least number of addresses in a sweep: one source tries all of them on one
+	// port.
 	DefaultSweep = 32
-	// DefaultReflectors is the least number of services that answer one address in a hit of abused reflectors.
+	// DefaultReflectors is the least number of services that answer one address in a hit of abused
+	// reflectors.
 	DefaultReflectors = 8
 	// MaxThreshold bounds Threshold, Sweep and Reflectors: the totals of a hit end there.
 	MaxThreshold = hotline.MaxHitTotal
@@ -27,15 +29,18 @@ const (
 	MaxRules = 1024
 )
 
-// Place is the side of the border for the private addresses that a sensor sees (RFC 1918, RFC 4193 and others of local meaning).
+// Place is the side of the border for the private addresses that a sensor sees (RFC 1918, RFC 4193
+// and others of local meaning).
 type Place int
 
 const (
-	// PlaceUndeclared means that the place is unknown: a private address does not decide the direction of a hit.
+	// PlaceUndeclared means that the place is unknown: a private address does not decide the
+	// direction of a hit.
 	PlaceUndeclared Place = iota
 	// PlaceInside means that private addresses lie in the party's territory.
 	PlaceInside
-	// PlaceOutside means that private addresses lie elsewhere, as with a sensor lent to another party.
+	// PlaceOutside means that private addresses lie elsewhere, as with a sensor lent to another
+	// party.
 	PlaceOutside
 )
 
@@ -45,41 +50,49 @@ func PlaceByName(word string) (Place, bool) {
 	return Place(max(i, 0)), i >= 0
 }
 
-// The values that can separate one hit from another. Source address, direction, nature and kind of evidence always do.
+// The values that can separate one hit from another. Source address, direction, nature and kind of
+// evidence always do.
 const (
 	MergeFamily      = "family"      // the purpose of the rules
 	MergePort        = "port"        // the port of the target
 	MergeDestination = "destination" // the address of the target
 )
 
-// DefaultLists returns the beginnings of signatures of the Emerging Threats rule sets that match on a listed address alone, with any packet: CI Army,
-// Spamhaus DROP and DShield, compromised hosts, Tor nodes, 3CORESec, trackers of command servers, and the former Russian Business Network list.
+// DefaultLists returns the beginnings of signatures of the Emerging Threats rule sets that match on
+// a listed address alone, with any packet: CI Army, Spamhaus DROP and DShield, compromised hosts,
+// Tor nodes, 3CORESec, trackers of command servers, and the former Russian Business Network list.
 func DefaultLists() []string {
 	return []string{
 		"ET CINS", "ET DROP", "ET COMPROMISED", "ET TOR", "ET 3CORESec", "ET CNC Shadowserver", "ET CNC Feodo", "ET RBN",
 	}
 }
 
-// DefaultAttacks returns the values of IntelMQ's classification.type that mean a possible attack by the source address.
+// DefaultAttacks returns the values of IntelMQ's classification.type that mean a possible attack by
+// the source address.
 func DefaultAttacks() []string {
 	return []string{"brute-force", "ddos", "dos", "exploit", "ids-alert", "sabotage", "scanner", "sniffing"}
 }
 
-// DefaultReflectorPorts are UDP services that have been used for amplification (US-CERT alert TA14-017A).
+// DefaultReflectorPorts are UDP services that have been used for amplification (US-CERT alert
+// TA14-017A).
 func DefaultReflectorPorts() []uint16 {
 	return []uint16{17, 19, 53, 69, 111, 123, 137, 161, 389, 520, 1900, 3283, 3702, 5093, 5353, 10001, 11211, 27960, 37810}
 }
 
-// Options of one reading. The zero value is useful. A nil list means the default, an empty one means none.
+// Options of one reading. The zero value is useful. A nil list means the default, an empty one
+// means none.
 type Options struct {
-	// Sensor is the sensor's name; "": each line names the sensor ("host" in EVE, "feed.name" in IntelMQ).
+	// Sensor is the sensor's name; "": each line names the sensor ("host" in EVE, "feed.name" in
+	// IntelMQ).
 	Sensor string
-	// Window is the longest time between an event and the first one of the same hit; 0 means DefaultWindow.
+	// Window is the longest time between an event and the first one of the same hit; 0 means
+	// DefaultWindow.
 	Window time.Duration
-	// Lists are beginnings of signatures or categories, in whole words and any letter case. The rules with these beginnings match every packet of a
-	// listed address. Nil means DefaultLists.
+	// Lists are beginnings of signatures or categories, in whole words and any letter case. The
+	// rules with these beginnings match every packet of a listed address. Nil means DefaultLists.
 	Lists []string
-	// Signatures are beginnings, in the same manner, of the rules that count. Nil and empty mean all.
+	// Signatures are beginnings, in the same manner, of the rules that count. Nil and empty mean
+	// all.
 	Signatures []string
 	// Ignore are beginnings of the rules that do not count, also if Signatures names them.
 	Ignore []string
@@ -87,22 +100,29 @@ type Options struct {
 	Attacks []string
 	// Merge are the values that separate hits. Nil means MergeFamily alone.
 	Merge []string
-	// Threshold is the least number of events in a hit; 0 means 1. Flow records have Sweep and Reflectors instead.
+	// Threshold is the least number of events in a hit; 0 means 1. Flow records have Sweep and
+	// Reflectors instead.
 	Threshold int
-	// Sweep and Reflectors are the thresholds of flow records; 0 means DefaultSweep and DefaultReflectors.
+	// Sweep and Reflectors are the thresholds of flow records; 0 means DefaultSweep and
+	// DefaultReflectors.
 	Sweep, Reflectors int
-	// ReflectorPorts are the UDP ports of services that attackers abuse as reflectors. Nil means DefaultReflectorPorts.
+	// ReflectorPorts are the UDP ports of services that attackers abuse as reflectors. Nil means
+	// DefaultReflectorPorts.
 	ReflectorPorts []uint16
-	// Directions and Natures choose the hits that ring. Nil means outbound and unconfirmed, and attacks.
+	// Directions and Natures choose the hits that ring. Nil means outbound and unconfirmed, and
+	// attacks.
 	Directions []hotline.HitDirection
 	Natures    []hotline.HitNature
-	// Parties holds the networks of other parties. Inbound attacks out of the networks of one party make one hit, which rings. Nil: no such hits.
+	// Parties holds the networks of other parties. Inbound attacks out of the networks of one party
+	// make one hit, which rings. Nil: no such hits.
 	Parties *Parties
-	// PartyThreshold is the least number of events in a hit of a party; 0 means DefaultPartyThreshold.
+	// PartyThreshold is the least number of events in a hit of a party; 0 means
+	// DefaultPartyThreshold.
 	PartyThreshold int
 	// Place is the side of the border for private addresses.
 	Place Place
-	// Zone is the zone of times without an offset; nil means UTC. nfdump writes the local time of its machine.
+	// Zone is the zone of times without an offset; nil means UTC. nfdump writes the local time of
+	// its machine.
 	Zone *time.Location
 	// Countries gives a hint about each address that a hit shows; nil: no hint.
 	Countries *Countries
@@ -144,7 +164,8 @@ func (o *Options) Settle() error {
 	return nil
 }
 
-// beginnings returns the texts with single blanks, and without the blanks and the * that people put at the end of a beginning.
+// beginnings returns the texts with single blanks, and without the blanks and the * that people put
+// at the end of a beginning.
 func beginnings(list []string) []string {
 	if list == nil {
 		return nil

@@ -18,7 +18,8 @@ import (
 )
 
 const (
-	// DefaultPartyThreshold is the number of inbound attacks from the networks of one party that make a hit.
+	// DefaultPartyThreshold is the number of inbound attacks from the networks of one party that
+	// make a hit.
 	DefaultPartyThreshold = 100
 	// MaxPartyThreshold bounds Options.PartyThreshold.
 	MaxPartyThreshold = 1_000_000
@@ -28,9 +29,11 @@ const (
 	partyExt = ".txt"
 )
 
-// Parties holds the networks that other parties list as theirs. It is immutable and safe for concurrent use.
+// Parties holds the networks that other parties list as theirs. It is immutable and safe for
+// concurrent use.
 type Parties struct {
-	table   bart.Table[string] // codes of the parties that list exactly this network, with blanks between them
+	// codes of the parties that list exactly this network, with blanks between them
+	table   bart.Table[string]
 	counts  map[hotline.Party]int
 	skipped []string
 }
@@ -149,7 +152,8 @@ func joinCodes(a, b string) string {
 	return strings.Join(slices.Compact(list), " ")
 }
 
-// of returns the codes of all parties that list a network with this address, with blanks between them; "": none does.
+// of returns the codes of all parties that list a network with this address, with blanks between
+// them; "": none does.
 func (p *Parties) of(addr netip.Addr) (codes string) {
 	if p == nil || !addr.IsValid() || !p.table.Contains(addr) {
 		return ""
@@ -160,8 +164,9 @@ func (p *Parties) of(addr netip.Addr) (codes string) {
 	return codes
 }
 
-// seenFrom puts an inbound event into one group with all others from the networks of the same parties. Many sources then make one hit, and a
-// person asks their party once. An address list alone gives no reason to ask.
+// seenFrom puts an inbound event into one group with all others from the networks of the same
+// parties. Many sources then make one hit, and a person asks their party once. An address list
+// alone gives no reason to ask.
 func (g *gatherer) seenFrom(e *event, id *groupID) {
 	if id.Direction != hotline.HitInbound || id.Evidence != hotline.HitObserved || !slices.Contains(g.opt.Natures, id.Nature) {
 		return

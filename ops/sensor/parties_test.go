@@ -42,8 +42,9 @@ func inbound(signature string, sources ...string) string {
 	return b.String()
 }
 
-// TestAttacksOfAPartyMakeOneHit: attacks out of another party's networks wait in triage as one hit for that party, whatever their source and rule, and
-// name each party that lists the source. Too few of them, address lists alone, and sources that no party lists stay out.
+// TestAttacksOfAPartyMakeOneHit: attacks out of another party's networks wait in triage as one hit
+// for that party, whatever their source and rule, and name each party that lists the source. Too
+// few of them, address lists alone, and sources that no party lists stay out.
 func TestAttacksOfAPartyMakeOneHit(t *testing.T) {
 	parties, err := partyFiles(t, map[string]string{
 		"XA.txt": "198.51.100.0/24 # ministry\r\n\r\n2001:db8:a::/48\r\n", "XC.txt": "198.51.100.128/25\n192.0.2.0/24\n", "XB.txt": "203.0.113.0/24\n"})
@@ -55,7 +56,8 @@ func TestAttacksOfAPartyMakeOneHit(t *testing.T) {
 		t.Fatal(err)
 	}
 	feed := inbound("ET EXPLOIT a", "198.51.100.1", "198.51.100.2") + inbound("ET SCAN b", "198.51.100.3") +
-		inbound("ET SCAN b", "198.51.100.200", "198.51.100.200", "198.51.100.201") + // both claim it
+		// both claim it
+		inbound("ET SCAN b", "198.51.100.200", "198.51.100.200", "198.51.100.201") +
 		inbound("ET SCAN b", "192.0.2.1", "192.0.2.2") + // too few
 		inbound("ET DROP listed", "192.0.2.1", "192.0.2.2", "192.0.2.3") +
 		inbound("ET SCAN b", "2001:db8:f::1", "2001:db8:f::1", "2001:db8:f::1")
@@ -81,7 +83,8 @@ func TestAttacksOfAPartyMakeOneHit(t *testing.T) {
 	}
 }
 
-// TestAFollowedFeedKeepsThePartyOfAHit: a hit that grows over a restart still names its party, and keeps its key.
+// TestAFollowedFeedKeepsThePartyOfAHit: a hit that grows over a restart still names its party, and
+// keeps its key.
 func TestAFollowedFeedKeepsThePartyOfAHit(t *testing.T) {
 	parties, err := partyFiles(t, map[string]string{"XA.txt": "198.51.100.0/24"})
 	if err != nil {
@@ -134,8 +137,8 @@ func TestAFollowedFeedKeepsThePartyOfAHit(t *testing.T) {
 	}
 }
 
-// TestNetworksOfPartiesNameTheirFaults: a wrong file of networks is refused with its place and the right form, since a silent gap would hide a party.
-// The other files are read.
+// TestNetworksOfPartiesNameTheirFaults: a wrong file of networks is refused with its place and the
+// right form, since a silent gap would hide a party. The other files are read.
 func TestNetworksOfPartiesNameTheirFaults(t *testing.T) {
 	for want, files := range map[string]map[string]string{
 		"holds no file such as XB.txt": {"XA.lst": "198.51.100.0/24"},
@@ -155,7 +158,8 @@ func TestNetworksOfPartiesNameTheirFaults(t *testing.T) {
 	}
 }
 
-// Promise: a summarised list holds the same public addresses as the list before, with the fewest networks.
+// Promise: a summarised list holds the same public addresses as the list before, with the fewest
+// networks.
 func TestSummariseKeepsTheAddresses(t *testing.T) {
 	var list []netip.Prefix
 	for _, text := range []string{"198.51.100.64/26", "203.0.113.0/25", "198.51.100.0/26", "192.168.0.0/16", "198.51.100.128/25", "203.0.113.7/32", "2001:db8:1::/48", "203.0.114.0/24"} {

@@ -16,16 +16,18 @@ import (
 // MaxPrefixes bounds a party's own prefix list.
 const MaxPrefixes = 100_000
 
-// Prefixes is a set of networks that a party has declared to be its territory. The party's own declaration alone decides that a hit left the
-// territory; no table of countries is consulted. A set is immutable and safe for concurrent use.
+// Prefixes is a set of networks that a party has declared to be its territory. The party's own
+// declaration alone decides that a hit left the territory; no table of countries is consulted. A
+// set is immutable and safe for concurrent use.
 type Prefixes struct {
 	table  *bart.Lite
 	size   int
 	digest string
 }
 
-// NewPrefixes builds the set from prefixes in CIDR notation such as "198.51.100.0/24" or "2001:db8:1::/48". A prefix with
-// bits set behind its length is refused: it is more often a slip of the pen than an intention.
+// NewPrefixes builds the set from prefixes in CIDR notation such as "198.51.100.0/24" or
+// "2001:db8:1::/48". A prefix with bits set behind its length is refused: it is more often a slip
+// of the pen than an intention.
 func NewPrefixes(list []string) (*Prefixes, error) {
 	if len(list) > MaxPrefixes {
 		return nil, fmt.Errorf("territory has %d prefixes, more than %d: summarise them", len(list), MaxPrefixes)
@@ -48,8 +50,8 @@ func NewPrefixes(list []string) (*Prefixes, error) {
 	return p, nil
 }
 
-// Digest is the hexadecimal SHA-256 of the list, which a hit names, so that it can be said later by which list it was judged
-// (SPEC §4.1). It is empty for an empty list.
+// Digest is the hexadecimal SHA-256 of the list, which a hit names, so that it can be said later by
+// which list it was judged (SPEC §4.1). It is empty for an empty list.
 func (p *Prefixes) Digest() string {
 	if p == nil {
 		return ""
@@ -84,16 +86,17 @@ func (p *Prefixes) Len() int {
 	return p.size
 }
 
-// localUse are networks with another meaning in each place, beyond those that net/netip names itself:
-// "this network" (RFC 791), shared address space (RFC 6598), reserved and limited broadcast (RFC 1112, RFC 919).
+// localUse are networks with another meaning in each place, beyond those that net/netip names
+// itself: "this network" (RFC 791), shared address space (RFC 6598), reserved and limited broadcast
+// (RFC 1112, RFC 919).
 var localUse = []netip.Prefix{
 	netip.MustParsePrefix("0.0.0.0/8"),
 	netip.MustParsePrefix("100.64.0.0/10"),
 	netip.MustParsePrefix("240.0.0.0/4"),
 }
 
-// isPublic reports whether addr identifies one network of the public Internet. The documentation networks of RFC 5737 and
-// RFC 3849 count as public, so that exercises behave like the real thing.
+// isPublic reports whether addr identifies one network of the public Internet. The documentation
+// networks of RFC 5737 and RFC 3849 count as public, so that exercises behave like the real thing.
 func isPublic(addr netip.Addr) bool {
 	if addr.IsPrivate() || addr.IsLoopback() || addr.IsMulticast() || addr.IsLinkLocalUnicast() || addr.IsUnspecified() {
 		return false

@@ -1,17 +1,21 @@
-// Package sensor makes hits for the triage queue from the files of sensors. It decides nothing about duties. A hit holds the observation, its
-// direction across the party's border, and the limits of its worth.
+// Package sensor makes hits for the triage queue from the files of sensors. It decides nothing
+// about duties. A hit holds the observation, its direction across the party's border, and the
+// limits of its worth.
 //
 // # Direction
 //
-// Two questions are kept apart. The party's own prefixes say on which side of the border the two ends lie (hotline.Hit.Direction). The sensor alone
-// names attacker and target (hotline.Hit.RolesConfirmed). In Suricata's EVE format src_ip is the sender of the packet that matched: possibly the
-// victim answering. Only a rule with the keyword "target" adds alert.source and alert.target. Without them a hit can be outbound by its prefixes and
-// yet direction unconfirmed; its first note says so.
+// Two questions are kept apart. The party's own prefixes say on which side of the border the two
+// ends lie (hotline.Hit.Direction). The sensor alone names attacker and target
+// (hotline.Hit.RolesConfirmed). In Suricata's EVE format src_ip is the sender of the packet that
+// matched: possibly the victim answering. Only a rule with the keyword "target" adds alert.source
+// and alert.target. Without them a hit can be outbound by its prefixes and yet direction
+// unconfirmed; its first note says so.
 //
 // # Nature
 //
-// A third question is the nature of the event (hotline.Hit.Nature). A name server that answers a forged query was abused, a host that calls a
-// sinkhole attacks no host there, and an open service has done nothing. Such hits say their nature, and ring only if the options name it.
+// A third question is the nature of the event (hotline.Hit.Nature). A name server that answers a
+// forged query was abused, a host that calls a sinkhole attacks no host there, and an open service
+// has done nothing. Such hits say their nature, and ring only if the options name it.
 package sensor
 
 import (
@@ -34,7 +38,8 @@ const (
 	SourceSuricata = "suricata"
 	// SourceIntelMQ is IntelMQ's data harmonisation, one event a line.
 	SourceIntelMQ = "intelmq"
-	// SourceNfdump is the output of nfdump -o json: flow records, in an array or one after the other.
+	// SourceNfdump is the output of nfdump -o json: flow records, in an array or one after the
+	// other.
 	SourceNfdump = "nfdump"
 	// SourceSTIX is a STIX bundle, and SourceMISP a MISP event: reports of other teams.
 	SourceSTIX = indicators.STIX
@@ -47,8 +52,8 @@ func Sources() []string {
 }
 
 const (
-	// MaxLine bounds one line or record in bytes. A longer one is skipped as broken: EVE lines grow with recorded payloads, and a hit needs one
-	// kilobyte of them.
+	// MaxLine bounds one line or record in bytes. A longer one is skipped as broken: EVE lines grow
+	// with recorded payloads, and a hit needs one kilobyte of them.
 	MaxLine = 1 << 20
 	// MaxProblems bounds Report.Problems; the counts go on.
 	MaxProblems = 64
@@ -60,7 +65,8 @@ type Problem struct {
 	Text string
 }
 
-// Report is the outcome of one reading. Lines = Events + Skipped + Broken, and Events = len(Hits) + Merged + Refused + Below.
+// Report is the outcome of one reading. Lines = Events + Skipped + Broken, and Events = len(Hits) +
+// Merged + Refused + Below.
 type Report struct {
 	// Hits are in the order of their first event.
 	Hits []hotline.Hit
@@ -68,7 +74,8 @@ type Report struct {
 	Lines int
 	// Events counts usable lines with an event that may be a hit.
 	Events int
-	// Skipped counts correct lines without such an event: other event types, rules that do not count, ordinary flows, empty lines.
+	// Skipped counts correct lines without such an event: other event types, rules that do not
+	// count, ordinary flows, empty lines.
 	Skipped int
 	// Broken counts unusable lines.
 	Broken int
@@ -78,9 +85,11 @@ type Report struct {
 	Refused int
 	// Below counts events in groups that did not reach the threshold of a hit.
 	Below int
-	// Problems tells of the first MaxProblems broken lines, of refused events, and of other limits of the feed.
+	// Problems tells of the first MaxProblems broken lines, of refused events, and of other limits
+	// of the feed.
 	Problems []Problem
-	// NoOffset counts events with a time without an offset from UTC. Such a time was read in Options.Zone.
+	// NoOffset counts events with a time without an offset from UTC. Such a time was read in
+	// Options.Zone.
 	NoOffset int
 	// Omitted names the addresses in a report of another team that gave no hit, those in the
 	// territory first. They count as Skipped.
@@ -89,8 +98,9 @@ type Report struct {
 	noFlags int // TCP flow records without flags
 }
 
-// decoder makes an observation of one line or record. The error errNothing means a correct record without an event for a hit; any other error means a broken
-// record. The observation is valid until the next call.
+// decoder makes an observation of one line or record. The error errNothing means a correct record
+// without an event for a hit; any other error means a broken record. The observation is valid until
+// the next call.
 type decoder interface {
 	decode(raw []byte) (*observation, error)
 }
@@ -110,8 +120,9 @@ func newDecoder(source string, g *gatherer) (decoder, error) {
 	return nil, fmt.Errorf("sensor: no feed is called %q: known are %v", source, Sources())
 }
 
-// Read reads a feed of one of Sources until the end of r. It counts and reports unusable lines, and passes over them. It fails for an error of r, an
-// unknown source or a wrong option; after an error of r the Report holds the lines before. The constants of this package bound the memory for any
+// Read reads a feed of one of Sources until the end of r. It counts and reports unusable lines, and
+// passes over them. It fails for an error of r, an unknown source or a wrong option; after an error
+// of r the Report holds the lines before. The constants of this package bound the memory for any
 // content of r. Reading the same lines again gives hits with the same keys.
 func Read(source string, r io.Reader, territory *Prefixes, opt Options) (Report, error) {
 	var report Report
@@ -159,7 +170,8 @@ func (s *stickyReader) Read(p []byte) (n int, err error) {
 // plainText returns the feed in UTF-8. Shells of Windows save UTF-16.
 func plainText(in io.Reader) *bufio.Reader {
 	b := bufio.NewReaderSize(in, MaxLine)
-	if mark, _ := b.Peek(2); string(mark) == "\xff\xfe" || string(mark) == "\xfe\xff" { // an error comes again with the first line
+	if mark, _ := b.Peek(2); string(mark) == "\xff\xfe" || string(mark) == "\xfe\xff" {
+		// an error comes again with the first line
 		return bufio.NewReaderSize(transform.NewReader(b, unicode.BOMOverride(transform.Nop)), MaxLine)
 	}
 	return b

@@ -7,8 +7,9 @@ import (
 	"io"
 )
 
-// records finds the JSON objects in a feed of any layout: one a line, many lines for one, an array, or one behind a prefix such as a syslog header or
-// "@cee:". It holds one record, at most MaxLine bytes long.
+// records finds the JSON objects in a feed of any layout: one a line, many lines for one, an array,
+// or one behind a prefix such as a syslog header or "@cee:". It holds one record, at most MaxLine
+// bytes long.
 type records struct {
 	part  []byte // lines of an unfinished record
 	depth int    // open braces in part
@@ -17,8 +18,8 @@ type records struct {
 	first int    // number of the record's first line
 }
 
-// take passes each record that ends in this line to found. The bytes are valid until found returns. A blank line, and a line of a broken record, count as
-// records. A long line has no bytes.
+// take passes each record that ends in this line to found. The bytes are valid until found returns.
+// A blank line, and a line of a broken record, count as records. A long line has no bytes.
 func (r *records) take(line []byte, long bool, found func(raw []byte, long bool)) {
 	r.line++
 	if r.depth > 0 && (long || len(bytes.TrimSpace(line)) == 0 || r.cut(line)) {
@@ -42,8 +43,9 @@ func (r *records) take(line []byte, long bool, found func(raw []byte, long bool)
 	}
 }
 
-// cut reports whether the unfinished record lacks its end, because a new record begins with this line. Some writers do not indent: a brace at the beginning
-// of a line belongs to the unfinished record if the line before ends with a colon, a comma or a bracket.
+// cut reports whether the unfinished record lacks its end, because a new record begins with this
+// line. Some writers do not indent: a brace at the beginning of a line belongs to the unfinished
+// record if the line before ends with a colon, a comma or a bracket.
 func (r *records) cut(line []byte) bool {
 	if len(line) == 0 || line[0] != '{' {
 		return false
@@ -52,12 +54,14 @@ func (r *records) cut(line []byte) bool {
 	return whole(line) || len(before) == 0 || bytes.IndexByte([]byte(":,["), before[len(before)-1]) < 0
 }
 
-// whole reports whether a line looks like exactly one record: the usual case, which needs no search for braces.
+// whole reports whether a line looks like exactly one record: the usual case, which needs no search
+// for braces.
 func whole(line []byte) bool {
 	return len(line) > 1 && line[0] == '{' && line[len(line)-1] == '}' && !bytes.Contains(line, []byte("}{")) && !bytes.Contains(line, []byte("},{"))
 }
 
-// split calls found for each JSON object that ends in this line. It counts braces outside of strings; an object may have begun in an earlier line.
+// split calls found for each JSON object that ends in this line. It counts braces outside of
+// strings; an object may have begun in an earlier line.
 func (r *records) split(line []byte, found func(raw []byte, long bool)) {
 	from, quoted := 0, false
 	for i := 0; i < len(line); i++ {
@@ -83,7 +87,9 @@ func (r *records) split(line []byte, found func(raw []byte, long bool)) {
 		r.part = append(r.part, '\n')
 	}
 	if quoted {
-		r.end(found) // a JSON string has no line break: this string lacks its end, and would swallow the rest of the feed
+		// a JSON string has no line break: this string lacks its end, and would swallow the rest of
+		// the feed
+		r.end(found)
 	}
 }
 
@@ -105,8 +111,8 @@ func (r *records) end(found func(raw []byte, long bool)) {
 	r.part, r.depth, r.long = r.part[:0], 0, false
 }
 
-// nextLine returns the next line without its end, valid until the next call. A line longer than MaxLine has no bytes. With io.EOF it may still return a
-// last, unfinished line.
+// nextLine returns the next line without its end, valid until the next call. A line longer than
+// MaxLine has no bytes. With io.EOF it may still return a last, unfinished line.
 func nextLine(in *bufio.Reader) (raw []byte, long bool, err error) {
 	raw, err = in.ReadSlice('\n')
 	for errors.Is(err, bufio.ErrBufferFull) {

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: an ignored rule counts nowhere, a list of signatures is exhaustive, a threshold is reached or not, and the options alone say which events
-// are merged.
+// Promise: an ignored rule counts nowhere, a list of signatures is exhaustive, a threshold is
+// reached or not, and the options alone say which events are merged.
 func TestRulesDecideWhatCounts(t *testing.T) {
 	line := func(flow int, to string, port int, signature string) string {
 		return alertLine("2026-11-20T10:00:00.1Z", flow, "198.51.100.5", to, port, signature, "")
@@ -45,7 +45,8 @@ func TestRulesDecideWhatCounts(t *testing.T) {
 	}
 }
 
-// Promise: abused hosts are not reported as attackers, in any format. The opposite holds too: a source port alone makes no reflector of an attacker.
+// Promise: abused hosts are not reported as attackers, in any format. The opposite holds too: a
+// source port alone makes no reflector of an attacker.
 func TestWhatOnlyLooksLikeAnAttackIsTold(t *testing.T) {
 	udp := func(signature string) string {
 		line := alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.5", "203.0.113.5", 4000, signature, "")
@@ -76,8 +77,9 @@ func TestWhatOnlyLooksLikeAnAttackIsTold(t *testing.T) {
 	}
 }
 
-// Promise: browsing, mail and the resolving of names make no hit: below the thresholds flow records are nothing. Scans from outside are the business
-// of other parties, and times that are off by 2^32 ms are set right.
+// Promise: browsing, mail and the resolving of names make no hit: below the thresholds flow records
+// are nothing. Scans from outside are the business of other parties, and times that are off by 2^32
+// ms are set right.
 func TestFlowsNeedManyOfAKind(t *testing.T) {
 	var feed strings.Builder
 	for i := range DefaultSweep - 1 {

@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// shared opens one of the samples that lie beside this repository, and skips the test where they do not, unless they are required.
+// shared opens one of the samples that lie beside this repository, and skips the test where they do
+// not, unless they are required.
 func shared(t testing.TB, name string) *os.File {
 	t.Helper()
 	f, err := os.Open(filepath.Join("../../../shared/data/detections", name))
@@ -42,8 +43,8 @@ func rings(t testing.TB, opt Options, hits []hotline.Hit) []hotline.Hit {
 	return slices.DeleteFunc(slices.Clone(hits), func(h hotline.Hit) bool { return !opt.Rings(&h) })
 }
 
-// Promise: of five reported events one is an attack out of the territory, and only that one rings. The reflector, the host that called a sinkhole and
-// the exposed service say their nature.
+// Promise: of five reported events one is an attack out of the territory, and only that one rings.
+// The reflector, the host that called a sinkhole and the exposed service say their nature.
 func TestSharedIntelMQLeadsToExpectedConclusions(t *testing.T) {
 	feed := shared(t, "intelmq.ndjson")
 	defer feed.Close()
@@ -81,7 +82,8 @@ func TestSharedIntelMQLeadsToExpectedConclusions(t *testing.T) {
 	}
 }
 
-// Promise: 472 flow records hold one outbound sweep and one group of abused reflectors; ordinary traffic is nothing.
+// Promise: 472 flow records hold one outbound sweep and one group of abused reflectors; ordinary
+// traffic is nothing.
 func TestSharedNfdumpLeadsToExpectedConclusions(t *testing.T) {
 	feed := shared(t, "nfdump.json")
 	defer feed.Close()

@@ -90,8 +90,8 @@ func alertLine(at string, flow int, from, to string, port int, signature, more s
 		at, flow, from, to, port, signature, more)
 }
 
-// TestSharedSamplesLeadToExpectedConclusions defends the reading of real sensor output: the conclusions that people drew by
-// hand from recorded lines are the ones that the reader draws.
+// TestSharedSamplesLeadToExpectedConclusions defends the reading of real sensor output: the
+// conclusions that people drew by hand from recorded lines are the ones that the reader draws.
 func TestSharedSamplesLeadToExpectedConclusions(t *testing.T) {
 	feed := shared(t, "suricata-eve.ndjson")
 	defer feed.Close()
@@ -129,7 +129,8 @@ func TestSharedSamplesLeadToExpectedConclusions(t *testing.T) {
 	}
 }
 
-// TestSampleFeed defends the project's own sample, which demonstrations rest on: each story in it is told as it was written.
+// TestSampleFeed defends the project's own sample, which demonstrations rest on: each story in it
+// is told as it was written.
 func TestSampleFeed(t *testing.T) {
 	data, err := os.ReadFile(sampleFeed)
 	if err != nil {
@@ -167,7 +168,8 @@ func TestSampleFeed(t *testing.T) {
 	}
 }
 
-// TestKeysAreStable defends the triage queue against ringing twice: reading a file again, or after it grew, gives known keys.
+// TestKeysAreStable defends the triage queue against ringing twice: reading a file again, or after
+// it grew, gives known keys.
 func TestKeysAreStable(t *testing.T) {
 	data, err := os.ReadFile(sampleFeed)
 	if err != nil {
@@ -192,8 +194,9 @@ func TestKeysAreStable(t *testing.T) {
 	}
 }
 
-// TestRolesNamedByTheRuleBeatThePacket defends the victim against being reported: an answer that matched does not make its
-// sender the attacker, whichever of two lines about one packet comes first, and contradiction is told.
+// TestRolesNamedByTheRuleBeatThePacket defends the victim against being reported: an answer that
+// matched does not make its sender the attacker, whichever of two lines about one packet comes
+// first, and contradiction is told.
 func TestRolesNamedByTheRuleBeatThePacket(t *testing.T) {
 	const at, victim, attacker = "2026-11-20T10:00:00.000001+0000", "203.0.113.5", "198.51.100.5"
 	roles := fmt.Sprintf(`,"source":{"ip":%q,"port":40000},"target":{"ip":%q,"port":80}`, attacker, victim)
@@ -262,7 +265,8 @@ func TestDirectionFollowsPrefixesAndPlace(t *testing.T) {
 	}
 }
 
-// Promise: events within the window of the first one are one hit, in any order, and events beyond are another.
+// Promise: events within the window of the first one are one hit, in any order, and events beyond
+// are another.
 func TestWindowSeparatesAttacks(t *testing.T) {
 	line := func(at string, flow int) string {
 		return alertLine("2026-11-20T"+at+"+0000", flow, "198.51.100.5", "203.0.113.5", 22, "ET SCAN x", "")
@@ -338,7 +342,8 @@ func TestBrokenLinesAreCountedAndPassedOver(t *testing.T) {
 	}
 }
 
-// TestReadingIsBounded defends the node's memory: hits, addresses, problems and texts stop at their bounds and say so.
+// TestReadingIsBounded defends the node's memory: hits, addresses, problems and texts stop at their
+// bounds and say so.
 func TestReadingIsBounded(t *testing.T) {
 	var feed strings.Builder
 	for i := range 5000 {
@@ -364,8 +369,9 @@ func TestReadingIsBounded(t *testing.T) {
 	}
 }
 
-// TestDistinctValuesShareOneBudget defends the node's memory against many large hits at once: when the common budget is used
-// up, each hit still has one exact value and says that its totals are lower bounds.
+// TestDistinctValuesShareOneBudget defends the node's memory against many large hits at once: when
+// the common budget is used up, each hit still has one exact value and says that its totals are
+// lower bounds.
 func TestDistinctValuesShareOneBudget(t *testing.T) {
 	r := room{spare: 2}
 	set, other := map[int]struct{}{}, map[int]struct{}{}
@@ -376,7 +382,8 @@ func TestDistinctValuesShareOneBudget(t *testing.T) {
 	}
 }
 
-// TestSettledPacketsFreeTheirPlace defends the bound on waiting packets: beyond it the oldest becomes an event at once.
+// TestSettledPacketsFreeTheirPlace defends the bound on waiting packets: beyond it the oldest
+// becomes an event at once.
 func TestSettledPacketsFreeTheirPlace(t *testing.T) {
 	var feed strings.Builder
 	for i := range maxPending + 10 {
@@ -389,7 +396,8 @@ func TestSettledPacketsFreeTheirPlace(t *testing.T) {
 	}
 }
 
-// TestReaderErrorKeepsWhatWasRead defends a reading that is cut off: the error is told and the hits before it are not lost.
+// TestReaderErrorKeepsWhatWasRead defends a reading that is cut off: the error is told and the hits
+// before it are not lost.
 func TestReaderErrorKeepsWhatWasRead(t *testing.T) {
 	cut := errors.New("cut off")
 	good := alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.5", "203.0.113.5", 22, "ET SCAN x", "")
@@ -435,7 +443,8 @@ func TestPrefixesRefuseSlips(t *testing.T) {
 	}
 }
 
-// FuzzReadSuricata defends the reader against any input: it never fails, its counts add up, and its hits are valid.
+// FuzzReadSuricata defends the reader against any input: it never fails, its counts add up, and its
+// hits are valid.
 func FuzzReadSuricata(f *testing.F) {
 	data, err := os.ReadFile(sampleFeed)
 	if err != nil {

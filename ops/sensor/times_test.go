@@ -6,8 +6,9 @@ import (
 	"testing"
 )
 
-// TestTimeBeyondAllClocksIsBroken: a time that only its offset puts beyond the year 9999 is no time either. As one it could not be
-// written down: no place in the file would be saved as long as its hit grows.
+// TestTimeBeyondAllClocksIsBroken: a time that only its offset puts beyond the year 9999 is no time
+// either. As one it could not be written down: no place in the file would be saved as long as its
+// hit grows.
 func TestTimeBeyondAllClocksIsBroken(t *testing.T) {
 	s := newRotation(t)
 	s.write(1)
@@ -24,7 +25,8 @@ func TestTimeBeyondAllClocksIsBroken(t *testing.T) {
 	}
 }
 
-// Promise: a feed that tells of two days by turns, as reports and sensors with two clocks do, rings once for each day, and not again with each line.
+// Promise: a feed that tells of two days by turns, as reports and sensors with two clocks do, rings
+// once for each day, and not again with each line.
 func TestLinesOfTwoTimesInTurnAreTwoHits(t *testing.T) {
 	s := newRotation(t)
 	for i := range 6 {
@@ -41,7 +43,8 @@ func TestLinesOfTwoTimesInTurnAreTwoHits(t *testing.T) {
 	}
 }
 
-// TestThresholdIsReachedByTurns: events of an attack count towards its threshold although others of another day stand between them.
+// TestThresholdIsReachedByTurns: events of an attack count towards its threshold although others of
+// another day stand between them.
 func TestThresholdIsReachedByTurns(t *testing.T) {
 	var text strings.Builder
 	for i := range 6 {

@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// writeChecklist writes the record that both people sign on paper. It follows from the files in the folder.
+// writeChecklist writes the record that both people sign on paper. It follows from the files in the
+// folder.
 func (c *Ceremony) writeChecklist() error {
 	text := c.checklist()
 	path := c.path(ChecklistFile)

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// agree signs the draft of a convention, or begins one with all parties of the known root keys. The step is done when a signed version names the
-// party.
+// agree signs the draft of a convention, or begins one with all parties of the known root keys. The
+// step is done when a signed version names the party.
 func (c *Ceremony) agree() error {
 	path := c.path(PublicDir, DraftFile)
 	if draft, err := c.openDraft(); err != nil || draft != nil {
@@ -137,7 +137,8 @@ func clock(t hotline.Time) string {
 	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04 UTC")
 }
 
-// signDirectory signs the directory that the page file describes, if its number is above the newest signed one.
+// signDirectory signs the directory that the page file describes, if its number is above the newest
+// signed one.
 func (c *Ceremony) signDirectory() error {
 	held := c.docs.Directory(c.party)
 	if held != nil && held.Number == c.page.Number {
@@ -191,7 +192,8 @@ func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
 	return ceremony.SignDirectory(d, c.docs, root)
 }
 
-// sameAsSigned refuses a page file that was changed without a new number: the change would never come into force.
+// sameAsSigned refuses a page file that was changed without a new number: the change would never
+// come into force.
 func (c *Ceremony) sameAsSigned(held *hotline.SignedDirectory) error {
 	page, err := ceremony.DraftAfter(held, c.page, held.Issued)
 	if err != nil {
@@ -204,7 +206,8 @@ func (c *Ceremony) sameAsSigned(held *hotline.SignedDirectory) error {
 		"%s was changed, but directory %d is signed already", c.path(PageFile), held.Number)
 }
 
-// entriesOf returns a line for each node and officer of a directory, with all that people change there.
+// entriesOf returns a line for each node and officer of a directory, with all that people change
+// there.
 func entriesOf(d *hotline.Directory) (list []string) {
 	for _, n := range d.Nodes {
 		list = append(list, fmt.Sprint(n.Name, n.Addr, n.Key.ID()))

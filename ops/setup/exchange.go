@@ -19,10 +19,12 @@ import (
 // maxPublic bounds the files of another party's public folder.
 const maxPublic = 4096
 
-// takeFolders takes root keys, documents and drafts from the public folders of other parties. All documents are verified before the first is stored.
+// takeFolders takes root keys, documents and drafts from the public folders of other parties. All
+// documents are verified before the first is stored.
 func (c *Ceremony) takeFolders() error {
 	for _, from := range c.Given.From {
-		if whole, err := exists(filepath.Join(from, PublicDir)); err == nil && whole { // the folder of the party, named in place of its public one
+		if whole, err := exists(filepath.Join(from, PublicDir)); err == nil && whole {
+			// the folder of the party, named in place of its public one
 			from = filepath.Join(from, PublicDir)
 		}
 		if c.isOwn(from) {
@@ -73,7 +75,8 @@ func (c *Ceremony) loadDocuments() (err error) {
 	return err
 }
 
-// takeAll takes the files of a directory with names of a pattern, and returns the number of changes.
+// takeAll takes the files of a directory with names of a pattern, and returns the number of
+// changes.
 func takeAll(dir, pattern string, take func(path string) (int, error)) (taken int, err error) {
 	files, err := fs.Glob(os.DirFS(dir), pattern)
 	if err != nil {
@@ -139,7 +142,8 @@ func (c *Ceremony) takeRoot(path string) (int, error) {
 	return 1, c.share(name, k)
 }
 
-// takeDraft takes a draft of the next version of the convention, or the signatures that the own copy lacks.
+// takeDraft takes a draft of the next version of the convention, or the signatures that the own
+// copy lacks.
 func (c *Ceremony) takeDraft(path string) (int, error) {
 	theirs, err := loadDraft(path)
 	if err != nil {
@@ -159,7 +163,8 @@ func (c *Ceremony) takeDraft(path string) (int, error) {
 	}
 }
 
-// openDraft returns the draft in the own public folder, or nil. It removes the draft of a version that every party has signed.
+// openDraft returns the draft in the own public folder, or nil. It removes the draft of a version
+// that every party has signed.
 func (c *Ceremony) openDraft() (*ceremony.ConventionDraft, error) {
 	path := c.path(PublicDir, DraftFile)
 	there, err := exists(path)
@@ -251,7 +256,8 @@ func (c *Ceremony) handOver(reason string, parties ...string) error {
 		c.path(PublicDir), to, strict.Shell(c.Dir), rootKey)}
 }
 
-// sameRoot reports whether a version of the convention names the party with the root key in the folder.
+// sameRoot reports whether a version of the convention names the party with the root key in the
+// folder.
 func (c *Ceremony) sameRoot(version *hotline.SignedConvention) (bool, error) {
 	if version == nil {
 		return false, nil

@@ -66,7 +66,8 @@ const (
 	folderPassphrase = "file:" + passphraseFile
 )
 
-// fillFolders writes the settings and documents of each node and officer. Settings that exist stay as they are: people may have changed them.
+// fillFolders writes the settings and documents of each node and officer. Settings that exist stay
+// as they are: people may have changed them.
 func (c *Ceremony) fillFolders() error {
 	for _, file := range c.page.Nodes {
 		if c.away[nameOf(file)] {
@@ -134,8 +135,8 @@ func (c *Ceremony) nodeSettings(name string, addr netip.AddrPort) nodeText {
 		Metrics: metricsText{Listen: fmt.Sprintf("127.0.0.1:%d", addr.Port())}}
 }
 
-// listenAddress returns the address on which a node listens: every address of the family, since the machine may stand behind a translation of
-// addresses. On loopback it is the address itself.
+// listenAddress returns the address on which a node listens: every address of the family, since the
+// machine may stand behind a translation of addresses. On loopback it is the address itself.
 func listenAddress(a netip.AddrPort) string {
 	switch {
 	case a.Addr().IsLoopback():
@@ -228,7 +229,8 @@ func keyPlace(public string) (string, error) {
 	return strings.TrimSpace(string(address)), err
 }
 
-// copySealing copies the sealing key of a party without a log, and its passphrase, to the home of an officer.
+// copySealing copies the sealing key of a party without a log, and its passphrase, to the home of
+// an officer.
 func (c *Ceremony) copySealing(dir string) error {
 	for _, name := range []string{keys.PurposeSealing + ceremony.KeyExt, passphraseFile} {
 		data, err := os.ReadFile(c.path(ceremony.GroupDir, name))
@@ -242,7 +244,8 @@ func (c *Ceremony) copySealing(dir string) error {
 	return c.copyKeys(dir, keys.PurposeSealing)
 }
 
-// holdsKey reports whether the settings in an officer's home lead to a key: a file that is there, or a key in a token.
+// holdsKey reports whether the settings in an officer's home lead to a key: a file that is there,
+// or a key in a token.
 func holdsKey(home string) (bool, error) {
 	settings, _, err := officer.Load(home)
 	if err != nil {

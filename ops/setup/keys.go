@@ -114,8 +114,8 @@ func checkParty(code string) error {
 	return nil
 }
 
-// groupPassphrase returns the passphrase of the group's keys, and makes a random one the first time. Nodes start without a person, so the passphrase
-// lies beside the keys.
+// groupPassphrase returns the passphrase of the group's keys, and makes a random one the first
+// time. Nodes start without a person, so the passphrase lies beside the keys.
 func (c *Ceremony) groupPassphrase() ([]byte, error) {
 	path := c.path(ceremony.GroupDir, passphraseFile)
 	if there, err := exists(path); err != nil || there {
@@ -255,7 +255,8 @@ func (c *Ceremony) tellPage() error {
 	return nil
 }
 
-// makeAdded makes the keys of nodes and officers that were added to the page file. A path outside their own folder names a file that others bring.
+// makeAdded makes the keys of nodes and officers that were added to the page file. A path outside
+// their own folder names a file that others bring.
 func (c *Ceremony) makeAdded() error {
 	for _, o := range c.page.Officers {
 		if name := nameOf(o.Key); o.Key == c.path(officerFile(name)) {
@@ -321,7 +322,8 @@ func (c *Ceremony) makeOfficers() (list []officerText, err error) {
 	return list, nil
 }
 
-// makeOfficer makes the key of an officer, unless the officer has brought the public file of their own key.
+// makeOfficer makes the key of an officer, unless the officer has brought the public file of their
+// own key.
 func (c *Ceremony) makeOfficer(name string) error {
 	if there, err := exists(c.path(officerFile(name))); err != nil || there {
 		return err
@@ -335,7 +337,8 @@ func (c *Ceremony) makeOfficer(name string) error {
 	return err
 }
 
-// officersIn returns the officers of an answer, each as NAME=ROLE,ROLE. Blanks may follow the commas.
+// officersIn returns the officers of an answer, each as NAME=ROLE,ROLE. Blanks may follow the
+// commas.
 func officersIn(answer string) []string { return strings.Fields(strings.ReplaceAll(answer, ", ", ",")) }
 
 // checkOfficers refuses a list with an officer of another party or with an unknown role.

@@ -93,7 +93,8 @@ func (c *Ceremony) testLine(ctx context.Context, s *officer.Session, p hotline.P
 	return nil
 }
 
-// operatorHome returns the home of the first operator with a key, or "". An operator may send a TEST and begin a case.
+// operatorHome returns the home of the first operator with a key, or "". An operator may send a
+// TEST and begin a case.
 func (c *Ceremony) operatorHome() (string, error) {
 	for _, o := range c.page.Officers {
 		if !slices.Contains(o.Roles, string(hotline.Operator)) {

@@ -9,11 +9,13 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// listedDir holds, in the party's folder, the public files of nodes and officers with folders that have left this machine.
+// listedDir holds, in the party's folder, the public files of nodes and officers with folders that
+// have left this machine.
 const listedDir = "listed"
 
-// findListed names other files in the page for public files that are missing, because the folder around them went to a node's machine or to an officer.
-// Their content stands in the newest signed directory.
+// findListed names other files in the page for public files that are missing, because the folder
+// around them went to a node's machine or to an officer. Their content stands in the newest signed
+// directory.
 func (c *Ceremony) findListed() error {
 	if err := c.loadDocuments(); err != nil {
 		return err
@@ -36,7 +38,8 @@ func (c *Ceremony) findListed() error {
 	return nil
 }
 
-// findIn writes a missing public file from the directory, and puts the new path in the place of the old one.
+// findIn writes a missing public file from the directory, and puts the new path in the place of the
+// old one.
 func (c *Ceremony) findIn(d *hotline.Directory, path *string) error {
 	there, err := exists(*path)
 	if err != nil || there {

@@ -68,7 +68,8 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	return nil
 }
 
-// install copies the folder of a node to its place as a service, with the service's places of data and passphrase in the configuration.
+// install copies the folder of a node to its place as a service, with the service's places of data
+// and passphrase in the configuration.
 func install(from, to, data string) error {
 	own := []string{folderData, logFile, pidFile} // of a node that ran in the folder
 	return filepath.WalkDir(from, func(path string, e fs.DirEntry, err error) error {

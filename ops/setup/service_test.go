@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// Promise: where systemd runs, the folder goes to the place of the service, the daemon judges it there, and systemd starts hotlined@NAME.
+// Promise: where systemd runs, the folder goes to the place of the service, the daemon judges it
+// there, and systemd starts hotlined@NAME.
 func TestNodeBecomesAService(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root starts services")

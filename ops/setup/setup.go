@@ -1,8 +1,9 @@
-// Package setup leads two people through the ceremony of one party: keys, convention, directory, the folders of nodes and officers, the first start
-// of a node, and a test of the line. Start with Ceremony and its method Run.
+// Package setup leads two people through the ceremony of one party: keys, convention, directory,
+// the folders of nodes and officers, the first start of a node, and a test of the line. Start with
+// Ceremony and its method Run.
 //
-// The party's folder is the whole state. Each step looks for the files that it makes, and does only the missing part. So a run can end anywhere, and
-// the next one goes on, on another machine too:
+// The party's folder is the whole state. Each step looks for the files that it makes, and does only
+// the missing part. So a run can end anywhere, and the next one goes on, on another machine too:
 //
 //	root.key, root.pub   the root key
 //	spare/               its spare copy, until people move that to a second medium
@@ -66,9 +67,10 @@ type People interface {
 
 // Answers are given beforehand. An empty one is asked for when a step needs it.
 type Answers struct {
-	Party    string
-	Nodes    []string // addresses, IP:port
-	Post     string   // address for envelopes, of a party without nodes; "none": the party has nodes
+	Party string
+	Nodes []string // addresses, IP:port
+	// address for envelopes, of a party without nodes; "none": the party has nodes
+	Post     string
 	Networks []string // of the party, in CIDR notation
 	Officers []string // NAME=ROLE,ROLE
 	From     []string // public folders of other parties
@@ -100,11 +102,12 @@ type Ceremony struct {
 
 // Result is the state of a party after a run.
 type Result struct {
-	Party   string   `json:"party"`
-	Waits   string   `json:"waits,omitempty"` // an act of other people that must come first; "": the party is complete
-	Next    string   `json:"next,omitempty"`  // the own next move
-	Started []string `json:"started"`         // nodes that run on this machine
-	Tested  []string `json:"tested"`          // parties that gave a receipt for a test
+	Party string `json:"party"`
+	// an act of other people that must come first; "": the party is complete
+	Waits   string   `json:"waits,omitempty"`
+	Next    string   `json:"next,omitempty"` // the own next move
+	Started []string `json:"started"`        // nodes that run on this machine
+	Tested  []string `json:"tested"`         // parties that gave a receipt for a test
 }
 
 // waiting is the end of a run that needs other people.
@@ -115,7 +118,8 @@ func (w waiting) Error() string { return w.reason }
 const welcome = `This sets up a party, in steps. Two people do it together: one types, the other reads along and compares.
 You may leave at any question with Ctrl-C. The same command goes on from there. An empty line takes the answer in brackets.`
 
-// Run does every step that can be done now. A step that needs other people ends the run without an error.
+// Run does every step that can be done now. A step that needs other people ends the run without an
+// error.
 func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 	r := &Result{Started: []string{}, Tested: []string{}}
 	if there, err := exists(c.Dir); err == nil && !there {

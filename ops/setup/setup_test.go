@@ -47,7 +47,8 @@ func (p *crowd) Secret(string, bool) ([]byte, error) { return []byte("secret"), 
 
 func (p *crowd) Tell(format string, args ...any) { p.t.Logf(format, args...) }
 
-// run continues the ceremony of a party until nothing more can be done. With leaves, the people leave at each question once.
+// run continues the ceremony of a party until nothing more can be done. With leaves, the people
+// leave at each question once.
 func run(t *testing.T, dir string, given Answers, leaves bool) *Result {
 	t.Helper()
 	given.NoStart = true
@@ -68,7 +69,8 @@ func run(t *testing.T, dir string, given Answers, leaves bool) *Result {
 	}
 }
 
-// setUp makes two parties that exchange their public folders. They lie in a folder with signs that mean something in a pattern and in a shell.
+// setUp makes two parties that exchange their public folders. They lie in a folder with signs that
+// mean something in a pattern and in a shell.
 func setUp(t *testing.T, leaves bool) (a, b string) {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "USB stick [1]")
@@ -91,8 +93,8 @@ func setUp(t *testing.T, leaves bool) (a, b string) {
 	return a, b
 }
 
-// Promise: two parties that follow the steps get folders that their nodes and officers accept, also if the people leave at every question and take the
-// work up again.
+// Promise: two parties that follow the steps get folders that their nodes and officers accept, also
+// if the people leave at every question and take the work up again.
 func TestEachStepCanBeLeftAndTakenUp(t *testing.T) {
 	for _, leaves := range []bool{false, true} {
 		t.Run(fmt.Sprintf("leaves=%v", leaves), func(t *testing.T) {
@@ -146,7 +148,8 @@ func TestChecklistHoldsEveryFingerprint(t *testing.T) {
 	}
 }
 
-// Promise: a public folder with a forged or foreign document changes nothing, and two different drafts are not mixed.
+// Promise: a public folder with a forged or foreign document changes nothing, and two different
+// drafts are not mixed.
 func TestWrongFolderChangesNothing(t *testing.T) {
 	a, b := setUp(t, false)
 	other, _ := setUp(t, false)
@@ -192,9 +195,10 @@ func changePage(t *testing.T, dir string, oldnew ...string) {
 	}
 }
 
-// Promise: a changed page file with the next number becomes the next directory, also when the folders of nodes and officers have left the machine. New
-// nodes and officers get their keys and folders; the new node joins its group. A change without a new number is refused, since it would not come into
-// force.
+// Promise: a changed page file with the next number becomes the next directory, also when the
+// folders of nodes and officers have left the machine. New nodes and officers get their keys and
+// folders; the new node joins its group. A change without a new number is refused, since it would
+// not come into force.
 func TestNextDirectoryFollowsThePageFile(t *testing.T) {
 	_, b := setUp(t, false)
 	for _, gone := range []string{"XB-1", "XB-2", "XB-3", "XB-O1", "XB-R1"} {
@@ -229,7 +233,8 @@ func TestNextDirectoryFollowsThePageFile(t *testing.T) {
 	}
 }
 
-// Promise: lists are read as people type them, and the address of a node is no address for envelopes.
+// Promise: lists are read as people type them, and the address of a node is no address for
+// envelopes.
 func TestAnswersAreReadAsPeopleTypeThem(t *testing.T) {
 	c := Ceremony{party: "XA"}
 	for name, err := range map[string]error{
@@ -247,7 +252,8 @@ func TestAnswersAreReadAsPeopleTypeThem(t *testing.T) {
 	}
 }
 
-// Promise: the folder of a service holds the places of the package's unit, is closed to others, and has no data of an earlier run.
+// Promise: the folder of a service holds the places of the package's unit, is closed to others, and
+// has no data of an earlier run.
 func TestServiceHasThePlacesOfItsUnit(t *testing.T) {
 	a, _ := setUp(t, false)
 	from, to := filepath.Join(a, "XA-1"), filepath.Join(t.TempDir(), "XA-1")
@@ -273,8 +279,8 @@ func TestServiceHasThePlacesOfItsUnit(t *testing.T) {
 	}
 }
 
-// Promise: a party joins an existing convention: the others and the new party sign the amendment that names it, each from the public folder of the one
-// before.
+// Promise: a party joins an existing convention: the others and the new party sign the amendment
+// that names it, each from the public folder of the one before.
 func TestPartyJoinsAConvention(t *testing.T) {
 	a, b := setUp(t, false)
 	c := filepath.Join(filepath.Dir(a), "XC")

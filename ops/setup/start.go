@@ -24,7 +24,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// start runs the node of a party with a single node, if its address belongs to this machine. Other nodes are started by hand on their machines.
+// start runs the node of a party with a single node, if its address belongs to this machine. Other
+// nodes are started by hand on their machines.
 func (c *Ceremony) start(ctx context.Context, r *Result) error {
 	if !slices.ContainsFunc(c.docs.Parties(), func(p hotline.Party) bool { return p != c.party }) {
 		return c.handOver("The directory of another party is not here yet.")
@@ -80,8 +81,9 @@ const (
 // patience bounds the wait for a started node. A first start takes seconds.
 const patience = 2 * time.Minute
 
-// Start checks the folder, starts the node, and waits until the node is healthy. With systemd the node becomes the service hotlined@NAME; elsewhere it
-// runs as a process of this user. A node that runs already stays as it is.
+// Start checks the folder, starts the node, and waits until the node is healthy. With systemd the
+// node becomes the service hotlined@NAME; elsewhere it runs as a process of this user. A node that
+// runs already stays as it is.
 func (n *Node) Start(ctx context.Context) error {
 	cfg, err := config.Load(filepath.Join(n.Dir, ConfigFile))
 	if err != nil {
@@ -195,10 +197,12 @@ func (n *Node) lastWords() string {
 	return fmt.Sprintf("%s (log %s)", strings.TrimPrefix(lines[len(lines)-1], "hotlined: "), path)
 }
 
-// grace is the time after which a node that runs, but can't work yet, counts as started: it may wait for the other nodes of its group.
+// grace is the time after which a node that runs, but can't work yet, counts as started: it may
+// wait for the other nodes of its group.
 const grace = 15 * time.Second
 
-// await returns when the node is healthy, or after the grace. The first nodes of a new group get no grace.
+// await returns when the node is healthy, or after the grace. The first nodes of a new group get no
+// grace.
 func (n *Node) await(ctx context.Context, cfg *config.Config, ended <-chan error) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()

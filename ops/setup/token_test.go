@@ -23,8 +23,9 @@ type tokenPeople struct{ crowd }
 
 func (p *tokenPeople) Secret(string, bool) ([]byte, error) { return []byte(tokentest.PIN), nil }
 
-// Promise: a root key in a token signs the convention and the directory, an officer's key in a token stands in the directory, and no file holds either
-// private key. A ceremony without the token names the token.
+// Promise: a root key in a token signs the convention and the directory, an officer's key in a
+// token stands in the directory, and no file holds either private key. A ceremony without the token
+// names the token.
 func TestKeysInTokens(t *testing.T) {
 	module := tokentest.New(t)
 	dir := t.TempDir()

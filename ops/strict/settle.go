@@ -17,8 +17,9 @@ var (
 	dateKinds  = []unstable.Kind{unstable.LocalDate, unstable.LocalTime, unstable.LocalDateTime, unstable.DateTime}
 )
 
-// settle returns the text with every time of the structure in UTC, so that the time is the same on every machine, and with quoted whole numbers
-// unquoted. A bare number for a duration is a fault, because its unit would be a guess.
+// settle returns the text with every time of the structure in UTC, so that the time is the same on
+// every machine, and with quoted whole numbers unquoted. A bare number for a duration is a fault,
+// because its unit would be a guess.
 func (f *File) settle(text []byte, into reflect.Type) []byte {
 	var edits []value
 	for path, v := range f.values {
@@ -46,7 +47,8 @@ func (f *File) settle(text []byte, into reflect.Type) []byte {
 			edits = append(edits, v)
 		}
 	}
-	slices.SortFunc(edits, func(a, b value) int { return int(b.raw.Offset) - int(a.raw.Offset) }) // from the end, so that earlier offsets stay valid
+	// from the end, so that earlier offsets stay valid
+	slices.SortFunc(edits, func(a, b value) int { return int(b.raw.Offset) - int(a.raw.Offset) })
 	for _, v := range edits {
 		text = slices.Replace(slices.Clone(text), int(v.raw.Offset), int(v.raw.Offset+v.raw.Length), []byte(v.text)...)
 	}

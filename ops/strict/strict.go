@@ -1,8 +1,10 @@
-// Package strict reads TOML files, and single values, that people write. Each fault is reported with its line and the right form. Untidy but clear
-// input is accepted: other encodings, line ends, blanks, letter case.
+// Package strict reads TOML files, and single values, that people write. Each fault is reported
+// with its line and the right form. Untidy but clear input is accepted: other encodings, line ends,
+// blanks, letter case.
 //
-// Start with Read, which fills a structure from a file. File then keeps the line of each key, so that a caller can add faults of its own with
-// File.Fault. Duration, Time, ID, Party and Network read single values, also for command line options. Shell writes a value for a command to copy.
+// Start with Read, which fills a structure from a file. File then keeps the line of each key, so
+// that a caller can add faults of its own with File.Fault. Duration, Time, ID, Party and Network
+// read single values, also for command line options. Shell writes a value for a command to copy.
 package strict
 
 import (
@@ -43,7 +45,8 @@ func (f Faults) Error() string {
 	return strings.Join(all, "; ")
 }
 
-// File holds the line of each key of a file, and the faults found so far. A path names a key like rota[0].shift[1].from, in any letter case.
+// File holds the line of each key of a file, and the faults found so far. A path names a key like
+// rota[0].shift[1].from, in any letter case.
 type File struct {
 	values map[string]value // by path in lower case
 	faults Faults
@@ -68,7 +71,8 @@ var (
 	strayRest   = regexp.MustCompile(`^expected newline but got U\+\w+ '(.+)'$`)
 )
 
-// Read decodes TOML into a structure. An unknown key is a fault, since it may be a misspelt one. most bounds the text in bytes. The error is Faults.
+// Read decodes TOML into a structure. An unknown key is a fault, since it may be a misspelt one.
+// most bounds the text in bytes. The error is Faults.
 func Read(text []byte, most int, into any) (*File, error) {
 	return ReadWith(text, most, into, func(string) string { return "remove it or correct its name" })
 }
@@ -182,7 +186,8 @@ func (f *File) locate(text []byte) error {
 	return p.Error()
 }
 
-// locateValue records the line of a key and of the keys inside its value. The same key twice, in any letter case, is a fault.
+// locateValue records the line of a key and of the keys inside its value. The same key twice, in
+// any letter case, is a fault.
 func (f *File) locateValue(p *unstable.Parser, table string, e *unstable.Node) {
 	path, key, line := table, "", 0
 	for keys := e.Key(); keys.Next(); {

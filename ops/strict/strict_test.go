@@ -45,7 +45,8 @@ func wide(text string, order binary.AppendByteOrder, mark bool) string {
 	return string(b)
 }
 
-// Promise: encoding, byte order mark, line ends, blanks, letter case of keys and forms of a time do not change the meaning of a file.
+// Promise: encoding, byte order mark, line ends, blanks, letter case of keys and forms of a time do
+// not change the meaning of a file.
 func TestFileReadsTheSameHoweverItWasSaved(t *testing.T) {
 	var want notes
 	if _, err := strict.Read([]byte(clean), 1<<10, &want); err != nil {
@@ -104,7 +105,8 @@ func TestTimeIsTheSameInEveryZone(t *testing.T) {
 	}
 }
 
-// Promise: an ambiguous value is refused with its line, the cause as an editor shows it, and the right form.
+// Promise: an ambiguous value is refused with its line, the cause as an editor shows it, and the
+// right form.
 func TestAmbiguousValueIsRefusedWithItsLine(t *testing.T) {
 	for text, want := range map[string]string{
 		"\nwait = 3600":                      "line 2: wait is the number 3600 without a unit: write it in quotes with its unit",
@@ -171,7 +173,8 @@ func TestShellReadsAValueBack(t *testing.T) {
 	}
 }
 
-// FuzzRead: no text makes the reader panic. Otherwise a bad file would crash a program at its start.
+// FuzzRead: no text makes the reader panic. Otherwise a bad file would crash a program at its
+// start.
 func FuzzRead(f *testing.F) {
 	f.Add([]byte(clean))
 	f.Add([]byte("a.b = {c = [1, {d = '“'}]}\n[[x]]\n[x.y]\nz = \"\"\"\n\"\"\""))

@@ -10,7 +10,8 @@ import (
 	"unicode/utf8"
 )
 
-// Text returns a text as UTF-8 with plain line ends and without a byte order mark. The error is Faults, for a text in an unknown encoding.
+// Text returns a text as UTF-8 with plain line ends and without a byte order mark. The error is
+// Faults, for a text in an unknown encoding.
 func Text(b []byte) ([]byte, error) {
 	b, err := decoded(b)
 	if err != nil {
@@ -42,7 +43,8 @@ func decoded(b []byte) ([]byte, error) {
 		b, order = b[2:], binary.LittleEndian
 	case bytes.HasPrefix(b, []byte("\xfe\xff")):
 		b, order = b[2:], binary.BigEndian
-	case len(b) > 3 && b[0] != 0 && b[1] == 0 && b[2] != 0 && b[3] == 0: // ASCII in UTF-16 without a mark
+	case len(b) > 3 && b[0] != 0 && b[1] == 0 && b[2] != 0 && b[3] == 0:
+		// ASCII in UTF-16 without a mark
 		order = binary.LittleEndian
 	case len(b) > 3 && b[0] == 0 && b[1] != 0 && b[2] == 0 && b[3] != 0:
 		order = binary.BigEndian
@@ -61,16 +63,18 @@ func decoded(b []byte) ([]byte, error) {
 
 func lineAt(b []byte, at int) int { return 1 + bytes.Count(b[:at], []byte("\n")) }
 
-// isBlank reports whether a letter looks like a blank, or is invisible, and yet is no blank in TOML.
+// isBlank reports whether a letter looks like a blank, or is invisible, and yet is no blank in
+// TOML.
 func isBlank(r rune) bool {
 	return r > unicode.MaxASCII && unicode.IsSpace(r) || r == '\u200b' || r == '\u2060' || r == '\ufeff'
 }
 
-// quotes are the typographic quotation marks that editors and mail programs write for straight ones.
+// quotes are the typographic quotation marks that editors and mail programs write for straight
+// ones.
 const quotes = "“”„‟«»‘’‚‛′″"
 
-// plain returns a TOML text with plain blanks between its values. A typographic quotation mark there is a fault with its line. Strings and comments
-// stay unchanged.
+// plain returns a TOML text with plain blanks between its values. A typographic quotation mark
+// there is a fault with its line. Strings and comments stay unchanged.
 func plain(text []byte) ([]byte, error) {
 	if !bytes.ContainsFunc(text, func(r rune) bool { return isBlank(r) || strings.ContainsRune(quotes, r) }) {
 		return text, nil
@@ -102,7 +106,8 @@ func plain(text []byte) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// opaque returns the length of the string or comment at the beginning of a TOML text, 0 if there is neither.
+// opaque returns the length of the string or comment at the beginning of a TOML text, 0 if there is
+// neither.
 func opaque(text []byte) int {
 	if text[0] == '#' {
 		if n := bytes.IndexByte(text, '\n'); n >= 0 {

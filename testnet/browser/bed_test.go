@@ -108,7 +108,8 @@ func (b *bed) hotline(name string, args ...string) string {
 	return ids.FindString(string(out))
 }
 
-// console starts the console of an officer, until the test ends, and returns the path of its entry file.
+// console starts the console of an officer, until the test ends, and returns the path of its entry
+// file.
 func (b *bed) console(name string) string {
 	b.Helper()
 	cmd := exec.Command(b.program, "--home", b.officer(name).Home, "console", "--no-browser")
@@ -194,7 +195,8 @@ func (p *page) press(keys ...string) {
 	}
 }
 
-// maxTabs bounds the way to an element. A page on which the way is longer is no page for a keyboard.
+// maxTabs bounds the way to an element. A page on which the way is longer is no page for a
+// keyboard.
 const maxTabs = 60
 
 // reach presses Tab until an element has the focus.

@@ -1,6 +1,7 @@
 // Package browser uses web pages in a real Chromium, as a person does: keys, clicks, reading.
 //
-// Start makes a Browser, and Browser.Open a Page in it. The browser is driven by a small program for node in testdata/driver.
+// Start makes a Browser, and Browser.Open a Page in it. The browser is driven by a small program
+// for node in testdata/driver.
 package browser
 
 import (
@@ -161,7 +162,8 @@ type Look struct {
 	NoScript bool   `json:"no_script,omitempty"`
 }
 
-// Page is one page with cookies of its own. A selector is one of CSS, or of Playwright, as text=Acknowledge. Each wait has a bound in the driver.
+// Page is one page with cookies of its own. A selector is one of CSS, or of Playwright, as
+// text=Acknowledge. Each wait has a bound in the driver.
 type Page struct {
 	Name    string
 	browser *Browser

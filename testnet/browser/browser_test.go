@@ -14,7 +14,8 @@ import (
 
 const driver = "testdata/driver"
 
-// required is the environment variable with which a missing browser fails the tests. CI sets it, and runs these tests alone on the machine.
+// required is the environment variable with which a missing browser fails the tests. CI sets it,
+// and runs these tests alone on the machine.
 const required = "HOTLINE_BROWSER_REQUIRED"
 
 // start returns a browser. It skips the test if there is none, unless the environment requires it.
@@ -39,7 +40,8 @@ func start(t testing.TB) *browser.Browser {
 	return b
 }
 
-// Promise: the checks of pages can fail. A sound page has no fault, and a page with a low contrast, a nameless field and a broken script has three.
+// Promise: the checks of pages can fail. A sound page has no fault, and a page with a low contrast,
+// a nameless field and a broken script has three.
 func TestChecksOfPagesCanFail(t *testing.T) {
 	b := start(t)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

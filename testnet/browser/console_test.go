@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/testnet/browser"
 )
 
-// TestConsole has officers use their consoles over one network of real daemons. With -screens DIR the last part writes a picture of each view:
+// TestConsole has officers use their consoles over one network of real daemons. With -screens DIR
+// the last part writes a picture of each view:
 //
 //	HOTLINE_LONG=1 go test ./testnet/browser -run TestConsole/Views -screens DIR
 func TestConsole(t *testing.T) {
@@ -39,9 +40,10 @@ func (b *bed) flash(t *testing.T, text string) {
 // A page shows an alarm, and rings, while data-ring is set.
 const rings, silent = `#view[data-ring="flash"] .alarm`, `#view[data-ring=""]`
 
-// Promise: two consoles ring for a FLASH. One officer acknowledges with at most five keys, reading only the screen. Both consoles fall silent, and the
-// other one names the officer who answered. The log tells the time from the sender's entry to the alarm on both screens: on a quiet machine it is to
-// stay below a second.
+// Promise: two consoles ring for a FLASH. One officer acknowledges with at most five keys, reading
+// only the screen. Both consoles fall silent, and the other one names the officer who answered. The
+// log tells the time from the sender's entry to the alarm on both screens: on a quiet machine it is
+// to stay below a second.
 func (b *bed) alarm(t *testing.T, one, two string) {
 	first, second := b.enter(t, "XB-L1", one, browser.Look{}), b.enter(t, "XB-L2", two, browser.Look{})
 	for range 3 {
@@ -74,8 +76,9 @@ func (p *page) acknowledge() {
 	p.see(`.steps`)
 }
 
-// Promise: the sheet to sign stays while a more urgent alarm arrives, and the signature is for the statement that the officer has read. The bar above the
-// sheet names the new alarm. Escape leaves the sheet without a signature, and the focus is on the way to acknowledge.
+// Promise: the sheet to sign stays while a more urgent alarm arrives, and the signature is for the
+// statement that the officer has read. The bar above the sheet names the new alarm. Escape leaves
+// the sheet without a signature, and the focus is on the way to acknowledge.
 func (b *bed) sheetStays(t *testing.T, entry string) {
 	p := b.enter(t, "XB-L1", entry, browser.Look{})
 	b.flash(t, "The first attack.")
@@ -102,8 +105,9 @@ func (b *bed) sheetStays(t *testing.T, entry string) {
 	p.sound()
 }
 
-// Promise: if the node that a console talks to is killed, the console goes on: it rings for the next FLASH, and its officer acknowledges. Each node is
-// killed once, so one of them is the node of the console.
+// Promise: if the node that a console talks to is killed, the console goes on: it rings for the
+// next FLASH, and its officer acknowledges. Each node is killed once, so one of them is the node of
+// the console.
 func (b *bed) lostNode(t *testing.T, entry string) {
 	p := b.enter(t, "XB-L1", entry, browser.Look{})
 	for _, n := range b.Party("XB").Nodes {
@@ -120,8 +124,10 @@ func (b *bed) lostNode(t *testing.T, entry string) {
 	}
 }
 
-// Promise: an alarm does not hang on the silence of one node. Each node is frozen once, so one of them is the node of the console, and one leads. The log
-// tells the time from the sender's entry to the alarm: about 1.4 s with a frozen follower; the successor of a frozen leader needs a second more.
+// Promise: an alarm does not hang on the silence of one node. Each node is frozen once, so one of
+// them is the node of the console, and one leads. The log tells the time from the sender's entry to
+// the alarm: about 1.4 s with a frozen follower; the successor of a frozen leader needs a second
+// more.
 func (b *bed) frozenNode(t *testing.T, entry string) {
 	p := b.enter(t, "XB-L1", entry, browser.Look{})
 	for _, n := range b.Party("XB").Nodes {
@@ -140,7 +146,8 @@ func (b *bed) frozenNode(t *testing.T, entry string) {
 	}
 }
 
-// Promise: without script, an officer still reads an alarm and acknowledges it, with two clicks and a confirmation.
+// Promise: without script, an officer still reads an alarm and acknowledges it, with two clicks and
+// a confirmation.
 func (b *bed) noScript(t *testing.T, entry string) {
 	b.flash(t, "Read this without a script.")
 	p := b.enter(t, "XB-L2", entry, browser.Look{NoScript: true})
@@ -150,8 +157,9 @@ func (b *bed) noScript(t *testing.T, entry string) {
 	p.see(`.steps`)
 }
 
-// Promise: an operator writes a warning, a releaser sends it and a liaison officer of the other party acknowledges it, all by keyboard alone. The
-// operator's page follows the alert, from the draft to the acknowledgement, without a key.
+// Promise: an operator writes a warning, a releaser sends it and a liaison officer of the other
+// party acknowledges it, all by keyboard alone. The operator's page follows the alert, from the
+// draft to the acknowledgement, without a key.
 func (b *bed) keyboard(t *testing.T, writes, releases, answers string) {
 	operator, releaser, liaison := b.enter(t, "XA-O1", writes, browser.Look{}), b.enter(t, "XA-R1", releases, browser.Look{}), b.enter(t, "XB-L1", answers, browser.Look{})
 	operator.follow(`nav a[href="/write"]`)
@@ -194,7 +202,8 @@ func (b *bed) keyboard(t *testing.T, writes, releases, answers string) {
 	}
 }
 
-// renew has the page fetch its view again, as after a change in the group, and returns when the new view stands.
+// renew has the page fetch its view again, as after a change in the group, and returns when the new
+// view stands.
 func (p *page) renew() {
 	p.t.Helper()
 	old := eval[string](p, `document.getElementById('view').dataset.now`)

@@ -13,7 +13,8 @@ import (
 	"example.org/hotline/testnet/browser"
 )
 
-// Promise: the pages that people print and hand on, an audit and the cards, fit every width and keep WCAG 2.2 AA, with all their parts open.
+// Promise: the pages that people print and hand on, an audit and the cards, fit every width and
+// keep WCAG 2.2 AA, with all their parts open.
 func TestPagesToPrint(t *testing.T) {
 	b := start(t)
 	audited, err := os.ReadFile(filepath.FromSlash("../../hotline/audit/testdata/page.html"))

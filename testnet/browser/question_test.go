@@ -22,8 +22,8 @@ const (
 	manyPieces  = 40 // of evidence
 )
 
-// BenchmarkQuestion opens the case of a question in a browser, in a network of 20 parties, each with a position. With -screens DIR it also writes
-// pictures of the case and of the forms:
+// BenchmarkQuestion opens the case of a question in a browser, in a network of 20 parties, each
+// with a position. With -screens DIR it also writes pictures of the case and of the forms:
 //
 //	HOTLINE_LONG=1 go test ./testnet/browser -run "^$" -bench Question -benchtime 20x -screens DIR
 func BenchmarkQuestion(b *testing.B) {
@@ -31,7 +31,8 @@ func BenchmarkQuestion(b *testing.B) {
 	question := t.assembly()
 	p := t.enter(b, "XA-A1", t.console("XA-A1"), browser.Look{})
 	path := p.origin() + "/case/hotline/" + question.InCase().Key()
-	for shown := 0; shown < 1+manyPieces+manyParties; { // until the console has read every statement
+	for shown := 0; shown < 1+manyPieces+manyParties; {
+		// until the console has read every statement
 		p.must(p.Goto(path))
 		shown = eval[int](p, `document.querySelectorAll('.story > li').length`)
 	}
@@ -67,7 +68,8 @@ func BenchmarkQuestion(b *testing.B) {
 	}
 }
 
-// processorTime returns the processor time that processes have used, from the 14th and 15th field of their stat files in hundredths of a second.
+// processorTime returns the processor time that processes have used, from the 14th and 15th field
+// of their stat files in hundredths of a second.
 func processorTime(b *testing.B, pids []int) (sum time.Duration) {
 	for _, pid := range pids {
 		text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
@@ -85,7 +87,8 @@ func processorTime(b *testing.B, pids []int) (sum time.Duration) {
 	return sum
 }
 
-// assembly has XB ask all other parties a question. All parties show evidence and give a position. It returns when XA holds every statement.
+// assembly has XB ask all other parties a question. All parties show evidence and give a position.
+// It returns when XA holds every statement.
 func (b *bed) assembly() *hotline.Statement {
 	b.Helper()
 	say := func(from *testnet.Party, post string, l testnet.Letter) *hotline.Statement {
@@ -146,7 +149,8 @@ func (b *bed) holds(p *testnet.Party, id string) {
 	}
 }
 
-// pictures writes a picture of a view in three languages, at the width of a telephone and of a laptop.
+// pictures writes a picture of a view in three languages, at the width of a telephone and of a
+// laptop.
 func (p *page) pictures(name, address string) {
 	p.t.Helper()
 	for _, l := range []codebook.Language{codebook.English, "fr", "ar"} {

@@ -26,7 +26,8 @@ var ids = regexp.MustCompile(`[0-9a-f]{16,}|sheet/[A-Z2-7]+|week=[0-9-]+`)
 // maxViews bounds the views of a walk.
 const maxViews = 60
 
-// walk follows the links of a console from a path, and returns the path of one view of each form. It keeps to paths that fit.
+// walk follows the links of a console from a path, and returns the path of one view of each form.
+// It keeps to paths that fit.
 func (p *page) walk(from string, fits func(path string) bool) []string {
 	p.t.Helper()
 	seen, list := map[string]bool{from: true}, []string{from}
@@ -59,7 +60,8 @@ const wide = `(() => {
 // shared holds the ids of a question and of evidence with a file.
 type shared struct{ question, evidence string }
 
-// share has XA ask XB a question, take a position, show evidence with a file, and send its picture of the week.
+// share has XA ask XB a question, take a position, show evidence with a file, and send its picture
+// of the week.
 func (b *bed) share() (s shared) {
 	b.Helper()
 	file := filepath.Join(b.TempDir(), "flows.csv")
@@ -84,7 +86,8 @@ func (b *bed) share() (s shared) {
 	return s
 }
 
-// views checks by looks the views of a liaison officer with an alarm, and the forms of an operator and of an authority.
+// views checks by looks the views of a liaison officer with an alarm, and the forms of an operator
+// and of an authority.
 func (b *bed) views(t *testing.T, liaison, operator, authority string) {
 	s := b.share()
 	b.flash(t, "Power stations of yours are under attack from our territory.")
@@ -104,13 +107,15 @@ func (b *bed) views(t *testing.T, liaison, operator, authority string) {
 		t.Parallel()
 		p := b.enter(t, "XA-O1", operator, browser.Look{Dark: true})
 		list := p.walk("/write", isForm)
-		p.looks(slices.DeleteFunc(slices.Clone(list), func(subjects string) bool { // one list of subjects stands for all
+		p.looks(slices.DeleteFunc(slices.Clone(list), func(subjects string) bool {
+			// one list of subjects stands for all
 			return subjects != "/write/hotline/detection" && slices.ContainsFunc(list, func(form string) bool { return strings.HasPrefix(form, subjects+"?") })
 		}))
 	})
 }
 
-// looks holds views to their window in every language at every width, and to WCAG 2.2 AA in the dark and in the light.
+// looks holds views to their window in every language at every width, and to WCAG 2.2 AA in the
+// dark and in the light.
 func (p *page) looks(paths []string) {
 	p.t.Logf("%d views: %s", len(paths), strings.Join(paths, " "))
 	for _, l := range codebook.Languages {
@@ -142,7 +147,8 @@ func fileName(path string) string {
 	return strings.Trim(regexp.MustCompile(`[^a-z0-9]+`).ReplaceAllString(strings.ToLower(ids.ReplaceAllString(path, "id")), "-"), "-")
 }
 
-// read chooses the language of the views. Choice and click are one step, since a renewed view may come between them.
+// read chooses the language of the views. Choice and click are one step, since a renewed view may
+// come between them.
 func (p *page) read(l codebook.Language) {
 	p.t.Helper()
 	p.must(p.Goto(p.origin() + "/board"))

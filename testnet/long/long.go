@@ -12,7 +12,8 @@ const Variable = "HOTLINE_LONG"
 // Asked reports whether the slow tests are turned on.
 func Asked() bool { return os.Getenv(Variable) != "" }
 
-// Test skips a slow test unless the slow tests are turned on. cause is the reason for its long time.
+// Test skips a slow test unless the slow tests are turned on. cause is the reason for its long
+// time.
 func Test(t testing.TB, cause string) {
 	t.Helper()
 	if !Asked() {

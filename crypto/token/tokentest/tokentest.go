@@ -14,7 +14,8 @@ const PIN = "1234"
 // Module is the place of SoftHSM's library in Debian.
 const Module = "/usr/lib/softhsm/libsofthsm2.so"
 
-// Required names the environment variable that demands SoftHSM. Without it a test skips where SoftHSM is not installed.
+// Required names the environment variable that demands SoftHSM. Without it a test skips where
+// SoftHSM is not installed.
 const Required = "HOTLINE_TOKENS_REQUIRED"
 
 // Labels of the two tokens.
@@ -25,7 +26,8 @@ const (
 
 var dir string // of the tokens; "": none was made
 
-// Main runs the tests of a program, removes the tokens, and returns the exit code. TestMain calls it.
+// Main runs the tests of a program, removes the tokens, and returns the exit code. TestMain calls
+// it.
 func Main(m *testing.M) int {
 	code := m.Run()
 	if dir != "" {
@@ -34,8 +36,8 @@ func Main(m *testing.M) int {
 	return code
 }
 
-// New returns the path of the PKCS#11 module of both tokens. SoftHSM reads its settings and tokens once in a process, so the first call makes them for
-// all tests of a program.
+// New returns the path of the PKCS#11 module of both tokens. SoftHSM reads its settings and tokens
+// once in a process, so the first call makes them for all tests of a program.
 func New(t testing.TB) string {
 	t.Helper()
 	if _, err := os.Stat(Module); err != nil {
