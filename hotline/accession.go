@@ -10,7 +10,9 @@ import (
 
 // accedes reports whether c adds a member by accession to the version before.
 func (c *Convention) accedes(before *SignedConvention) bool {
-	return before != nil && slices.ContainsFunc(c.Parties, func(m Member) bool { return m.Acceded && before.Member(m.Party) == nil })
+	return before != nil && slices.ContainsFunc(c.Parties, func(m Member) bool {
+		return m.Acceded && before.Member(m.Party) == nil
+	})
 }
 
 // Deciders lists the parties that may decide on the version after c, and returns how many of them
@@ -36,11 +38,14 @@ func (c *Convention) checkAccession(before *SignedConvention) error {
 		return nil
 	}
 	if before.Depositary == "" {
-		return Refuse(CodeDocument, "version %d names no depositary, so a party joins by an amendment alone", before.Version)
+		return Refuse(CodeDocument, "version %d names no depositary, so a party joins by an amendment alone",
+			before.Version)
 	}
 	same := *c
 	same.Version, same.Previous, same.ValidFrom = before.Version, before.Previous, before.ValidFrom
-	same.Parties = slices.DeleteFunc(slices.Clone(c.Parties), func(m Member) bool { return m.Acceded && before.Member(m.Party) == nil })
+	same.Parties = slices.DeleteFunc(slices.Clone(c.Parties), func(m Member) bool {
+		return m.Acceded && before.Member(m.Party) == nil
+	})
 	now, err := Marshal(&same)
 	if err != nil {
 		return err
@@ -50,7 +55,8 @@ func (c *Convention) checkAccession(before *SignedConvention) error {
 		return err
 	}
 	if !bytes.Equal(now, then) {
-		return Refuse(CodeDocument, "an accession changes the list of members alone: put other changes into an amendment")
+		return Refuse(CodeDocument,
+			"an accession changes the list of members alone: put other changes into an amendment")
 	}
 	return nil
 }

@@ -38,16 +38,18 @@ func TestAccessionNeedsTheDepositaryAlone(t *testing.T) {
 		signers parties
 		code    Code
 	}{
-		"depositary and newcomer":      {w.conv, joining(same), parties{w.a, d}, ""},
-		"newcomer alone":               {w.conv, joining(same), parties{d}, CodeMissingAuthor},
-		"depositary alone":             {w.conv, joining(same), parties{w.a}, CodeMissingAuthor},
-		"another member":               {w.conv, joining(same), parties{w.b, d}, CodeExtraAuthor},
-		"with a vote at once":          {w.conv, joining(func(c *Convention) { c.Member("XD").Acceded = false }), parties{w.a, d}, CodeMissingAuthor},
-		"with other terms":             {w.conv, joining(func(c *Convention) { c.Terms.Final = 0 }), parties{w.a, d}, CodeDocument},
-		"while another member goes":    {w.conv, version(w.conv, true, w.a, w.b, d), parties{w.a, d}, CodeDocument},
-		"the newcomer has no vote":     {joined, version(joined, true, w.a, w.b, w.c, d), parties{w.a, d}, CodeExtraAuthor},
-		"an amendment confirms":        {joined, version(joined, false, w.a, w.b, w.c, d), parties{w.a, w.b}, ""},
-		"a member that loses its vote": {w.conv, joining(func(c *Convention) { c.Member("XB").Acceded = true }), parties{w.a, d}, CodeDocument},
+		"depositary and newcomer": {w.conv, joining(same), parties{w.a, d}, ""},
+		"newcomer alone":          {w.conv, joining(same), parties{d}, CodeMissingAuthor},
+		"depositary alone":        {w.conv, joining(same), parties{w.a}, CodeMissingAuthor},
+		"another member":          {w.conv, joining(same), parties{w.b, d}, CodeExtraAuthor},
+		"with a vote at once": {w.conv, joining(func(c *Convention) { c.Member("XD").Acceded = false }),
+			parties{w.a, d}, CodeMissingAuthor},
+		"with other terms":          {w.conv, joining(func(c *Convention) { c.Terms.Final = 0 }), parties{w.a, d}, CodeDocument},
+		"while another member goes": {w.conv, version(w.conv, true, w.a, w.b, d), parties{w.a, d}, CodeDocument},
+		"the newcomer has no vote":  {joined, version(joined, true, w.a, w.b, w.c, d), parties{w.a, d}, CodeExtraAuthor},
+		"an amendment confirms":     {joined, version(joined, false, w.a, w.b, w.c, d), parties{w.a, w.b}, ""},
+		"a member that loses its vote": {w.conv, joining(func(c *Convention) { c.Member("XB").Acceded = true }),
+			parties{w.a, d}, CodeDocument},
 	} {
 		_, err := ParseConvention(unchecked(w.conv.ID, v.c, v.signers...), v.before)
 		wantCode(t, name, err, v.code)

@@ -10,7 +10,8 @@ func (d *SignedDirectory) CheckAuthors(st *Statement, t Time) error {
 	switch rules.Class {
 	case ByGroup:
 		if h.Authors[0] != d.ServiceID() {
-			return Refuse(CodeUnknownKey, "%s lacks the signature of the service key in directory %d", rules.Name, d.Number)
+			return Refuse(CodeUnknownKey, "%s lacks the signature of the service key in directory %d",
+				rules.Name, d.Number)
 		}
 		return nil
 	case ByOfficers:
@@ -41,7 +42,8 @@ func (d *SignedDirectory) checkOfficers(h *Header, rules *Rules, t Time) error {
 		}
 		for _, other := range people {
 			if other.Name == o.Name || (!o.Person.IsZero() && o.Person == other.Person) {
-				return Refuse(CodeSameOfficer, "%s and %s are the same person: another person must sign as well", other.Name, o.Name)
+				return Refuse(CodeSameOfficer, "%s and %s are the same person: another person must sign as well",
+					other.Name, o.Name)
 			}
 		}
 		people = append(people, o)

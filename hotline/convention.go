@@ -229,7 +229,8 @@ func (t *Terms) Validate() error {
 			may(name+" "+Precedence(i+1).String(), v)
 		}
 	}
-	for name, d := range map[string]Durations{"alert": t.Alert, "first attempt": t.FirstAttempt, "next path": t.NextPath,
+	for name, d := range map[string]Durations{"alert": t.Alert, "first attempt": t.FirstAttempt,
+		"next path":    t.NextPath,
 		"non-delivery": t.NonDelivery, "acknowledge": t.Acknowledge} {
 		for i, v := range d {
 			one[name+" "+Precedence(i+1).String()] = v
@@ -328,7 +329,9 @@ func (m *Member) validate() error {
 		}
 	}
 	if types > 1 {
-		return Refuse(CodeDocument, "%s has two of the types observer, secretariat, acceding party and technical community: choose one", m.Party)
+		return Refuse(CodeDocument,
+			"%s has two of the types observer, secretariat, acceding party and technical community: choose one",
+			m.Party)
 	}
 	if m.Observer && len(m.Reservations) > 0 {
 		return Refuse(CodeDocument, "%s is an observer and must not have reservations", m.Party)
@@ -361,7 +364,10 @@ func (c *Convention) WitnessesAmong(p Party, keepsLog func(Party) bool) []Party 
 	if at < 0 {
 		return nil
 	}
-	list := slices.DeleteFunc(append(c.allowed(at, ActSpeak, false), c.allowed(at, ActSpeak, true)...), func(q Party) bool { return q == p || !c.May(q, ActWitness) || !keepsLog(q) })
+	list := slices.DeleteFunc(append(c.allowed(at, ActSpeak, false), c.allowed(at, ActSpeak, true)...),
+		func(q Party) bool {
+			return q == p || !c.May(q, ActWitness) || !keepsLog(q)
+		})
 	return list[:min(len(list), int(c.Witnesses))]
 }
 
@@ -433,7 +439,8 @@ func readConvention(raw []byte, before *SignedConvention) (*SignedConvention, *S
 
 func (c *SignedConvention) follows(before *SignedConvention, h *Header) error {
 	if h.ConventionVersion != c.Version {
-		return Refuse(CodeDocument, "the header has version %d, the convention version %d", h.ConventionVersion, c.Version)
+		return Refuse(CodeDocument, "the header has version %d, the convention version %d",
+			h.ConventionVersion, c.Version)
 	}
 	if before == nil {
 		if c.Version != 1 {
@@ -451,16 +458,19 @@ func (c *SignedConvention) follows(before *SignedConvention, h *Header) error {
 	case c.Version != before.Version+1:
 		return Refuse(CodeNeed, "version %d needs version %d", c.Version, c.Version-1)
 	case c.Previous != before.Hash:
-		return Refuse(CodeDocument, "version %d follows a different version %d than the one in force", c.Version, before.Version)
+		return Refuse(CodeDocument, "version %d follows a different version %d than the one in force",
+			c.Version, before.Version)
 	case c.ValidFrom < before.ValidFrom:
 		return Refuse(CodeDocument, "version %d would be valid before version %d", c.Version, before.Version)
 	case slices.ContainsFunc(c.Parties, func(m Member) bool {
 		old := before.Member(m.Party)
 		return old != nil && (old.Secretariat != m.Secretariat || old.Technical != m.Technical)
 	}):
-		return Refuse(CodeDocument, "a party cannot become a secretariat or technical community, nor the reverse: let the member join under a new code")
+		return Refuse(CodeDocument,
+			"a party cannot become a secretariat or technical community, nor the reverse: let the member join under a new code")
 	case c.Suite < before.Suite:
-		return Refuse(CodeDocument, "version %d has suite %d, but version %d has suite %d: keep the suite", c.Version, c.Suite, before.Version, before.Suite)
+		return Refuse(CodeDocument, "version %d has suite %d, but version %d has suite %d: keep the suite",
+			c.Version, c.Suite, before.Version, before.Suite)
 	}
 	return c.checkAccession(before)
 }
@@ -489,7 +499,8 @@ func (c *SignedConvention) checkSigners(st *Statement, before *SignedConvention)
 	for i, id := range st.Header.Authors {
 		p, ok := owner[id]
 		if !ok {
-			return Refuse(CodeExtraAuthor, "author %d: key %s is no root key of a party that signs this version", i+1, id)
+			return Refuse(CodeExtraAuthor, "author %d: key %s is no root key of a party that signs this version",
+				i+1, id)
 		}
 		if i >= st.Signed {
 			return Refuse(CodeMissingAuthor, "the signature of %s is missing", p)
@@ -504,7 +515,8 @@ func (c *SignedConvention) checkSigners(st *Statement, before *SignedConvention)
 	}
 	for _, m := range c.Parties {
 		if before.Demands(m) && !signed[m.Root.ID()] {
-			return Refuse(CodeMissingAuthor, "the signature of %s is missing: a party that is new or has a new root key or role must sign", m.Party)
+			return Refuse(CodeMissingAuthor,
+				"the signature of %s is missing: a party that is new or has a new root key or role must sign", m.Party)
 		}
 	}
 	count := 0
@@ -514,7 +526,8 @@ func (c *SignedConvention) checkSigners(st *Statement, before *SignedConvention)
 		}
 	}
 	if count < need {
-		return Refuse(CodeMissingAuthor, "%d of %d parties signed the amendment, %d are needed", count, len(deciders), need)
+		return Refuse(CodeMissingAuthor, "%d of %d parties signed the amendment, %d are needed", count,
+			len(deciders), need)
 	}
 	return nil
 }

@@ -214,7 +214,8 @@ func TestReservationsAreFoundByParty(t *testing.T) {
 	w := newWorld()
 	c := hotlinetest.Draft(hotlinetest.Terms("crisis"), w.a, w.b)
 	c.Parties[1].Reservations = []string{ReserveLineTest}
-	if c.Reserves("XA", ReserveLineTest) || !c.Reserves("XB", ReserveLineTest) || c.Reserves("XB", ReserveAutomaticAlert) || c.Reserves("XC", ReserveLineTest) {
+	if c.Reserves("XA", ReserveLineTest) || !c.Reserves("XB", ReserveLineTest) ||
+		c.Reserves("XB", ReserveAutomaticAlert) || c.Reserves("XC", ReserveLineTest) {
 		t.Error("reservations are mixed up")
 	}
 	if _, ok := Profile("none"); ok {

@@ -21,7 +21,8 @@ func TestWitnessesOfACheckpointAreParties(t *testing.T) {
 	line := func(p *hotlinetest.Party, k *keys.Private, at uint64) []byte {
 		return must(tlog.Cosign(c, tlog.WitnessName(string(p.Code)), at, k))
 	}
-	whole := slices.Concat(note, line(b, b.Witness, 1000), line(b, b.WitnessPQ, 1001), line(d, d.Witness, 1002), line(a, a.Witness, 5), line(a, a.WitnessPQ, 5))
+	whole := slices.Concat(note, line(b, b.Witness, 1000), line(b, b.WitnessPQ, 1001), line(d, d.Witness, 1002),
+		line(a, a.Witness, 5), line(a, a.WitnessPQ, 5))
 	pages := []*SignedDirectory{a.Directory(1), b.Directory(1), d.Directory(1), b.Directory(1)}
 	list, others, err := CosignedBy(whole, c, pages)
 	if err != nil || !slices.Equal(list, []Cosigned{{"XB", 1001}}) || others != 2 {

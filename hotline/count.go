@@ -93,7 +93,8 @@ type Said struct {
 // every addressee is taken to have received it.
 func CountPositions(question *Statement, asks *Question, c *Convention, said []Said) *Count {
 	h := &question.Header
-	n := &Count{Question: question.ID.String(), Case: question.InCase().Key(), Text: asks.Text, From: h.From, Asked: h.To, Closes: asks.Closes, Silent: []Party{}, Positions: []Stand{}}
+	n := &Count{Question: question.ID.String(), Case: question.InCase().Key(), Text: asks.Text,
+		From: h.From, Asked: h.To, Closes: asks.Closes, Silent: []Party{}, Positions: []Stand{}}
 	n.Parties = len(c.Voters())
 	n.Needed = asks.Share.Of(n.Parties)
 	for _, text := range asks.Options {
@@ -158,7 +159,8 @@ func (n *Count) stands(p Party, votes bool, question *Statement, said []Said) (l
 		if h.Kind != KindPosition || *h.Re != question.ID {
 			continue
 		}
-		x := Stand{Party: p, Statement: s.Statement.ID.String(), Generation: s.Generation, Index: s.Index, First: first, State: StandLate}
+		x := Stand{Party: p, Statement: s.Statement.ID.String(), Generation: s.Generation, Index: s.Index,
+			First: first, State: StandLate}
 		if body, ok := s.Body.(*Position); ok {
 			x.Position = body
 		}
@@ -171,7 +173,8 @@ func (n *Count) stands(p Party, votes bool, question *Statement, said []Said) (l
 		list = append(list, x)
 	}
 	slices.SortFunc(list, func(a, b Stand) int {
-		return cmp.Or(cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Index, b.Index), cmp.Compare(a.issued, b.issued), cmp.Compare(a.Statement, b.Statement))
+		return cmp.Or(cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Index, b.Index),
+			cmp.Compare(a.issued, b.issued), cmp.Compare(a.Statement, b.Statement))
 	})
 	for i := range list {
 		x := &list[i]
@@ -214,7 +217,8 @@ func (s *Said) first() (first *Sighting) {
 		if x.Party == s.Statement.Header.From {
 			continue
 		}
-		if first == nil || cmp.Or(cmp.Compare(x.Time, first.Time), cmp.Compare(x.Party, first.Party), cmp.Compare(x.Index, first.Index)) < 0 {
+		if first == nil || cmp.Or(cmp.Compare(x.Time, first.Time), cmp.Compare(x.Party, first.Party),
+			cmp.Compare(x.Index, first.Index)) < 0 {
 			first = x
 		}
 	}

@@ -26,7 +26,8 @@ func newAssembly() *assembly {
 		list = append(list, a.parties[code])
 	}
 	a.conv = hotlinetest.Convention(hotlinetest.Terms("standard"), list...)
-	a.asks = &Question{Matter: 2, Text: "Did XA keep its terms?", Options: []string{"No", "Yes"}, Closes: at + 1000, Share: Share{Num: 1, Den: 2}, Concerned: []Party{"XA"}}
+	a.asks = &Question{Matter: 2, Text: "Did XA keep its terms?", Options: []string{"No", "Yes"},
+		Closes: at + 1000, Share: Share{Num: 1, Den: 2}, Concerned: []Party{"XA"}}
 	b := a.parties["XB"]
 	a.question = b.By(b.Header(KindQuestion, at, hotlinetest.To("XA", "XC", "XD", "XE")), a.asks, "A1")
 	return a
@@ -101,7 +102,8 @@ func TestOnlyTheLastPositionInTimeCounts(t *testing.T) {
 		states = append(states, x.State)
 	}
 	want := []StandState{StandChanged, StandCounted, StandLate, StandLate, StandUnread, StandVoid, StandRetracted}
-	if !slices.Equal(states, want) || n.For != 0 || n.Reached || !slices.Equal(n.Options[1].Parties, []Party{"XA"}) || !slices.Equal(n.Silent, []Party{"XE"}) {
+	if !slices.Equal(states, want) || n.For != 0 || n.Reached || !slices.Equal(n.Options[1].Parties, []Party{"XA"}) ||
+		!slices.Equal(n.Silent, []Party{"XE"}) {
 		t.Errorf("states %v, want %v; %+v", states, want, n)
 	}
 	if n.Positions[1].First == nil || n.Positions[1].First.Party != "XY" {

@@ -106,7 +106,8 @@ func (d *Directory) Validate() error {
 	case d.Number == 0 || d.Issued <= 0 || d.Issued > LastTime:
 		return Refuse(CodeDocument, "number and issued time begin at 1, and the time ends at %d", LastTime)
 	case d.Confirmed < 0 || d.Confirmed > d.Issued:
-		return Refuse(CodeDocument, "contact data are confirmed at %d, before 1970 or after the directory was issued", d.Confirmed)
+		return Refuse(CodeDocument, "contact data are confirmed at %d, before 1970 or after the directory was issued",
+			d.Confirmed)
 	case len(d.Officers) > MaxOfficers:
 		return Refuse(CodeDocument, "%d officers, at most %d", len(d.Officers), MaxOfficers)
 	case d.UTCOffset < -14*hour || d.UTCOffset > 14*hour:
@@ -143,7 +144,8 @@ func (d *Directory) checkGroup() error {
 		return Refuse(CodeDocument, "%d nodes, 1 to %d are allowed", len(d.Nodes), MaxNodes)
 	}
 	if d.Post != "" {
-		return Refuse(CodeDocument, "an address for envelopes is for a party without a log: envelopes to %s go to its nodes", d.Party)
+		return Refuse(CodeDocument,
+			"an address for envelopes is for a party without a log: envelopes to %s go to its nodes", d.Party)
 	}
 	if err := d.Closed.validate(d.Generation); err != nil {
 		return err
@@ -174,12 +176,17 @@ func (d *Directory) checkGroup() error {
 // checkWithoutLog demands officers and an address for envelopes, and refuses every part of a group.
 func (d *Directory) checkWithoutLog() error {
 	switch {
-	case len(d.Nodes) > 0 || d.Closed != nil || !d.Log.IsZero() || !d.Service.IsZero() || !d.Witness.IsZero() || !d.WitnessPQ.IsZero():
-		return Refuse(CodeDocument, "generation 0 says that %s keeps no log, but the directory has nodes or keys of a group", d.Party)
+	case len(d.Nodes) > 0 || d.Closed != nil || !d.Log.IsZero() || !d.Service.IsZero() ||
+		!d.Witness.IsZero() || !d.WitnessPQ.IsZero():
+		return Refuse(CodeDocument,
+			"generation 0 says that %s keeps no log, but the directory has nodes or keys of a group", d.Party)
 	case len(d.Officers) == 0:
 		return Refuse(CodeDocument, "%s has neither nodes nor officers", d.Party)
-	case d.Post == "" || len(d.Post) > MaxPost || strings.ContainsFunc(d.Post, func(r rune) bool { return r < ' ' || r > '~' }):
-		return Refuse(CodeDocument, "a party without a log needs an address for envelopes: 1 to %d Latin letters, digits, signs and blanks", MaxPost)
+	case d.Post == "" || len(d.Post) > MaxPost ||
+		strings.ContainsFunc(d.Post, func(r rune) bool { return r < ' ' || r > '~' }):
+		return Refuse(CodeDocument,
+			"a party without a log needs an address for envelopes: 1 to %d Latin letters, digits, signs and blanks",
+			MaxPost)
 	}
 	return nil
 }
@@ -216,10 +223,12 @@ func (o *Officer) validate(p Party) error {
 		last = i
 	}
 	if o.Has(Reporter) && len(o.Roles) > 1 {
-		return Refuse(CodeDocument, "officer %s: a reporter has no other role; give the person a second key for that", o.Name)
+		return Refuse(CodeDocument,
+			"officer %s: a reporter has no other role; give the person a second key for that", o.Name)
 	}
 	if o.Seat > Technical {
-		return Refuse(CodeDocument, "officer %s: a seat is diplomatic or technical; an officer without a seat belongs to both", o.Name)
+		return Refuse(CodeDocument,
+			"officer %s: a seat is diplomatic or technical; an officer without a seat belongs to both", o.Name)
 	}
 	if o.From <= 0 || o.Until <= o.From || o.Revoked < 0 {
 		return Refuse(CodeDocument, "officer %s is valid from %d until %d", o.Name, o.From, o.Until)
@@ -245,7 +254,8 @@ type ListedKey struct {
 func (d *Directory) ListedKeys() []ListedKey {
 	var list []ListedKey
 	if d.KeepsLog() {
-		list = []ListedKey{{d.Log, "log key"}, {d.Service, "service key"}, {d.Witness, "witness key"}, {d.WitnessPQ, "witness-pq key"}}
+		list = []ListedKey{{d.Log, "log key"}, {d.Service, "service key"}, {d.Witness, "witness key"},
+			{d.WitnessPQ, "witness-pq key"}}
 	}
 	for _, n := range d.Nodes {
 		list = append(list, ListedKey{n.Key, "node " + n.Name})
@@ -291,7 +301,8 @@ func (d *Directory) checkProofs() error {
 	}
 	for i, k := range listed {
 		if want := k.Key.Algorithm().SignatureSize(); len(d.Possession[i]) != want {
-			return Refuse(CodeDocument, "%s: the proof of possession has %d bytes, want %d", k.Place, len(d.Possession[i]), want)
+			return Refuse(CodeDocument, "%s: the proof of possession has %d bytes, want %d", k.Place,
+				len(d.Possession[i]), want)
 		}
 	}
 	return nil
@@ -302,7 +313,9 @@ func (d *Directory) checkProofs() error {
 func (d *Directory) verifyProofs() error {
 	for i, k := range d.ListedKeys() {
 		if !VerifyPossession(d.Party, k.Key, d.Possession[i]) {
-			return Refuse(CodeBadSignature, "%s: the proof that %s holds this key does not verify: take the key from the public file that was made with it for %s", k.Place, d.Party, d.Party)
+			return Refuse(CodeBadSignature,
+				"%s: the proof that %s holds this key does not verify: take the key from the public file that was made with it for %s",
+				k.Place, d.Party, d.Party)
 		}
 	}
 	return nil
@@ -423,18 +436,25 @@ func (st *Statement) directory(c *SignedConvention) (*SignedDirectory, error) {
 	case len(st.Header.Authors) != 1 || st.Header.Authors[0] != m.Root.ID():
 		return nil, Refuse(CodeMissingAuthor, "the directory of %s is not signed by its root key alone", d.Party)
 	case st.Header.Directory != d.Number:
-		return nil, Refuse(CodeDocument, "the header has number %d, the directory number %d", st.Header.Directory, d.Number)
+		return nil, Refuse(CodeDocument, "the header has number %d, the directory number %d",
+			st.Header.Directory, d.Number)
 	}
 	switch {
 	case !d.KeepsLog() && c.Suite < Suite2:
-		return nil, Refuse(CodeDocument, "%s keeps no log, which needs suite 2, and version %d of the convention has suite %d", d.Party, c.Version, c.Suite)
+		return nil, Refuse(CodeDocument,
+			"%s keeps no log, which needs suite 2, and version %d of the convention has suite %d",
+			d.Party, c.Version, c.Suite)
 	case c.Suite < Suite2 && slices.ContainsFunc(d.Officers, func(o Officer) bool { return o.Seat != 0 }):
-		return nil, Refuse(CodeDocument, "an officer of %s has a seat, which needs suite 2, and version %d of the convention has suite %d", d.Party, c.Version, c.Suite)
+		return nil, Refuse(CodeDocument,
+			"an officer of %s has a seat, which needs suite 2, and version %d of the convention has suite %d",
+			d.Party, c.Version, c.Suite)
 	case !d.KeepsLog() && !m.Type().May(ActSpeak):
 		return nil, Refuse(CodeDocument, "%s only observes, and an observer keeps a log", d.Party)
 	case !m.Type().May(ActSpeak):
 		if o := d.speaker(); o != nil {
-			return nil, Refuse(CodeDocument, "%s has the roles %v, but officers of the observer %s may only be auditors and technicians", o.Name, o.Roles, d.Party)
+			return nil, Refuse(CodeDocument,
+				"%s has the roles %v, but officers of the observer %s may only be auditors and technicians",
+				o.Name, o.Roles, d.Party)
 		}
 	}
 	root := func(id keys.ID) (keys.Public, bool) { return m.Root, id == m.Root.ID() }
@@ -476,7 +496,8 @@ func NewestNaming(p Party, versions []*SignedConvention) *SignedConvention {
 // whether the party is still a member.
 func ProveDirectory(raw []byte, versions []*SignedConvention) (*SignedDirectory, error) {
 	for i := len(versions) - 1; i >= 0; i-- {
-		if d := provenDirectories.find(keyOf(raw, versions[i])); d != nil && NewestNaming(d.Party, versions) == versions[i] {
+		if d := provenDirectories.find(keyOf(raw, versions[i])); d != nil &&
+			NewestNaming(d.Party, versions) == versions[i] {
 			return d, nil
 		}
 	}

@@ -104,7 +104,9 @@ func TestDirectoryProvesPossession(t *testing.T) {
 			d.Possession[i] = of.Possession[i]
 		}
 		wantCode(t, "the "+k.Place+" of XB", directory(take), CodeBadSignature)
-		wantCode(t, "no proof of the "+k.Place, directory(func(d *Directory) { d.Possession[i] = make([]byte, len(d.Possession[i])) }), CodeBadSignature)
+		wantCode(t, "no proof of the "+k.Place, directory(func(d *Directory) {
+			d.Possession[i] = make([]byte, len(d.Possession[i]))
+		}), CodeBadSignature)
 	}
 	for name, change := range map[string]func(d *Directory){
 		"one too few":    func(d *Directory) { d.Possession = d.Possession[1:] },
@@ -132,8 +134,9 @@ func TestTheLargestDirectoryFits(t *testing.T) {
 	d.Number, d.Issued, d.Generation, d.Closed.Size = math.MaxInt64, LastTime, math.MaxInt64, 1<<50-1
 	d.Prefixes, d.Confirmed, d.Nodes, d.Officers = nil, d.Issued, nil, nil
 	for i := range MaxNodes {
-		d.Nodes = append(d.Nodes, Node{Name: fmt.Sprintf("XA-%0*d", MaxRoleName-3, i), Addr: fmt.Sprintf("[2001:1db8:1111:2222:3333:4444:5555:%d]:65535", 1000+i),
-			Key: w.a.Key(keys.Ed25519, fmt.Sprint("node ", i)).Public()})
+		d.Nodes = append(d.Nodes,
+			Node{Name: fmt.Sprintf("XA-%0*d", MaxRoleName-3, i), Addr: fmt.Sprintf("[2001:1db8:1111:2222:3333:4444:5555:%d]:65535", 1000+i),
+				Key: w.a.Key(keys.Ed25519, fmt.Sprint("node ", i)).Public()})
 	}
 	for i := range MaxOfficers {
 		name := fmt.Sprintf("XA-%0*d", MaxRoleName-3, i)

@@ -93,7 +93,8 @@ func secondEncodings(raw []byte) []namedBytes {
 		{"party not utf-8", head("05625841", "0562ff41"), m},
 		{"party as bytes", head("05625841", "05425841"), m},
 		{"addressee list indefinite", head("0681625842", "069f625842ff"), m},
-		{"unknown header field", frame(str(slices.Concat(protected[:13], []byte{protected[13] + 1}, protected[14:], unhex("17f5"))), empty, pay, one), m},
+		{"unknown header field",
+			frame(str(slices.Concat(protected[:13], []byte{protected[13] + 1}, protected[14:], unhex("17f5"))), empty, pay, one), m},
 	}...)
 }
 
@@ -126,7 +127,8 @@ func TestSignedContextsAreTheirArrays(t *testing.T) {
 		}
 	}
 	for _, status := range []Status{Actual, Exercise, Test} {
-		if want := must(MarshalAny([]any{DomainStatement, uint64(Protocol), someID("c"), status})); !bytes.Equal(AAD(someID("c"), status), want) {
+		if want := must(MarshalAny([]any{DomainStatement, uint64(Protocol), someID("c"), status})); !bytes.Equal(AAD(someID("c"),
+			status), want) {
 			t.Errorf("AAD of %s is not %x", status, want)
 		}
 	}

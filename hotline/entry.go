@@ -188,7 +188,8 @@ func (d Duty) Owned() bool {
 func (d Duty) Recorded() bool { return d == DutyAcknowledge || d >= DutySupplement && d <= DutyConsult }
 
 func (d Duty) String() string {
-	names := [...]string{"", "assess", "alert", "ratify", "deliver", "acknowledge", "await-acknowledgement", "line-test", "line-reply",
+	names := [...]string{"", "assess", "alert", "ratify", "deliver", "acknowledge", "await-acknowledgement",
+		"line-test", "line-reply",
 		"supplement", "report-progress", "report-final", "reply", "respond", "answer-consult",
 		"await-supplement", "await-progress", "await-final", "await-reply", "await-response", "await-consult",
 		"line-answered", "line-heard", "watch-test", "confirm-contacts"}

@@ -129,7 +129,8 @@ func (p *Page) checkIntent() error {
 	for i := range p.Routes {
 		r := &p.Routes[i]
 		if len(r.Targets) == 0 || len(r.Targets) > MaxTargets || len(r.Channels) == 0 || len(r.Channels) > MaxChannels {
-			return Refuse(CodeMalformed, "route %d has %d targets and %d channels, 1 to %d and 1 to %d are allowed", i, len(r.Targets), len(r.Channels),
+			return Refuse(CodeMalformed, "route %d has %d targets and %d channels, 1 to %d and 1 to %d are allowed",
+				i, len(r.Targets), len(r.Channels),
 				MaxTargets, MaxChannels)
 		}
 		for _, name := range r.Targets {
@@ -162,7 +163,8 @@ func (p *Page) checkEnd() error {
 		a := &p.Attempts[i]
 		if a.Route >= maxPageRoutes || !validPlainName(a.Channel) || a.Tries == 0 || a.First <= 0 || a.Last <= 0 ||
 			a.Result < PageTaken || a.Result > PageCancelled {
-			return Refuse(CodeMalformed, "attempt %d needs a route, a channel, a number of tries, two times and a result", i)
+			return Refuse(CodeMalformed,
+				"attempt %d needs a route, a channel, a number of tries, two times and a result", i)
 		}
 	}
 	return nil

@@ -23,7 +23,8 @@ func (d *Delivery) Check() error {
 		name  string
 		bytes []byte
 		max   int
-	}{{"statement", d.Statement, MaxStatement}, {"sender's entry", d.Sender, MaxReceipt}, {"tender", d.Tender, MaxReceipt}} {
+	}{{"statement", d.Statement, MaxStatement}, {"sender's entry", d.Sender, MaxReceipt},
+		{"tender", d.Tender, MaxReceipt}} {
 		if len(part.bytes) == 0 {
 			return Refuse(CodeMalformed, "delivery without %s", part.name)
 		}
@@ -109,7 +110,8 @@ func ParseEnvelope(raw []byte) (*Envelope, error) {
 	}
 	h := &e.Head
 	padded := len(e.Sealed) - keys.SealOverhead
-	if e.Format != envelopeFormat || !h.From.Valid() || !h.To.Valid() || h.From == h.To || h.Precedence < Flash || h.Precedence > Routine ||
+	if e.Format != envelopeFormat || !h.From.Valid() || !h.To.Valid() || h.From == h.To ||
+		h.Precedence < Flash || h.Precedence > Routine ||
 		padded < envelopeStep || padded > maxEnvelope || padded%envelopeStep != 0 {
 		return nil, Refuse(CodeMalformed, "envelope: a field is out of range")
 	}
@@ -141,7 +143,8 @@ func EnvelopesIn(b []byte) (list [][]byte, err error) {
 func (e *Envelope) Open(key *keys.SealingPrivate) (*EnvelopeContent, error) {
 	padded, err := key.Open(e.Head.info(), e.Sealed)
 	if err != nil {
-		return nil, Refuse(CodeUnreadable, "envelope: a byte was changed on its way, or it is sealed to another key than that of the group")
+		return nil, Refuse(CodeUnreadable,
+			"envelope: a byte was changed on its way, or it is sealed to another key than that of the group")
 	}
 	end := len(padded) - 1
 	for end >= 0 && padded[end] == 0 {
@@ -166,7 +169,9 @@ func (c *EnvelopeContent) check(h *EnvelopeHead) error {
 		}
 	}
 	if parts != 1 || len(c.Documents) > envelopeDocuments || len(c.Receipts) > EnvelopeReceipts {
-		return Refuse(CodeMalformed, "envelope: it holds either one delivery, or 1 to %d receipts, or one statement, and at most %d documents", EnvelopeReceipts, envelopeDocuments)
+		return Refuse(CodeMalformed,
+			"envelope: it holds either one delivery, or 1 to %d receipts, or one statement, and at most %d documents",
+			EnvelopeReceipts, envelopeDocuments)
 	}
 	for _, raw := range c.Documents {
 		if len(raw) == 0 || len(raw) > MaxDocument {
@@ -218,12 +223,14 @@ type EnvelopeFile struct {
 
 // FileOf returns the file for an envelope. what names its content.
 func (h *EnvelopeHead) FileOf(what string, raw []byte) EnvelopeFile {
-	return EnvelopeFile{Name: strings.Join([]string{string(h.From), "to", string(h.To), h.Precedence.String(), what}, "-") + EnvelopeSuffix, Raw: raw}
+	return EnvelopeFile{Name: strings.Join([]string{string(h.From), "to", string(h.To), h.Precedence.String(), what},
+		"-") + EnvelopeSuffix, Raw: raw}
 }
 
 // SealReceipts returns envelopes with receipts of one party for another, at most EnvelopeReceipts
 // in each. The same receipts get the same names.
-func SealReceipts(from, to *SignedDirectory, convention ID, p Precedence, receipts [][]byte) (files []EnvelopeFile, err error) {
+func SealReceipts(from, to *SignedDirectory, convention ID, p Precedence,
+	receipts [][]byte) (files []EnvelopeFile, err error) {
 	h := EnvelopeHead{From: from.Party, To: to.Party, Convention: convention, Precedence: p}
 	for part := range slices.Chunk(receipts, EnvelopeReceipts) {
 		raw, err := SealEnvelope(h, &EnvelopeContent{Documents: [][]byte{from.Raw}, Receipts: part}, to.Sealing)

@@ -71,12 +71,17 @@ func envelopeVectors(x *exchange) *vectorFile {
 		bad("another addressee in the head", shown(func(h *EnvelopeHead) { h.To = "XC" }), CodeUnreadable),
 		bad("from and to the same party", shown(func(h *EnvelopeHead) { h.To = "XA" }), CodeMalformed),
 		bad("a precedence that does not exist", shown(func(h *EnvelopeHead) { h.Precedence = 5 }), CodeMalformed),
-		bad("padding of a step too many", sealedAnyhow(x, head, full, func(b []byte) []byte { return append(padded(b), make([]byte, 16384)...) }), CodeUnreadable),
-		bad("padding without its mark", sealedAnyhow(x, head, full, func(b []byte) []byte { return append(b, make([]byte, -len(b)&(16384-1))...) }), CodeUnreadable),
+		bad("padding of a step too many", sealedAnyhow(x, head, full, func(b []byte) []byte {
+			return append(padded(b), make([]byte, 16384)...)
+		}), CodeUnreadable),
+		bad("padding without its mark", sealedAnyhow(x, head, full, func(b []byte) []byte {
+			return append(b, make([]byte, -len(b)&(16384-1))...)
+		}), CodeUnreadable),
 		bad("a size between two steps", sealedAnyhow(x, head, full, func(b []byte) []byte { return append(padded(b), 0) }), CodeMalformed),
 		bad("a delivery and a receipt", anyhow(&EnvelopeContent{Delivery: full.Delivery, Receipts: answers.Receipts}), CodeMalformed),
 		bad("neither a delivery nor a receipt", anyhow(&EnvelopeContent{Documents: full.Documents}), CodeMalformed),
-		bad("three documents", anyhow(&EnvelopeContent{Documents: slices.Repeat(full.Documents, 3), Delivery: full.Delivery}), CodeMalformed),
+		bad("three documents", anyhow(&EnvelopeContent{Documents: slices.Repeat(full.Documents, 3), Delivery: full.Delivery}),
+			CodeMalformed),
 		bad("a line-test", anyhow(of(a.Send(x.a.LineTest(at, "XB", 1, 2), at))), CodeMalformed),
 		bad("a statement to another party", anyhow(of(a.Send(x.a.Text(at, "XC", "for others"), at))), CodeWrongAddressee),
 		bad("a statement of another party", anyhow(of(ask)), CodeWrongSender),

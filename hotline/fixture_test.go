@@ -311,7 +311,8 @@ func fullStagedBody(k Kind) Body {
 	case KindAdvanceNotice:
 		return &AdvanceNotice{Activity: 5, From: at, Until: at + 1, Networks: networks, Language: "en", Text: "A yearly exercise"}
 	case KindInquiry:
-		return &Inquiry{Questions: []string{"Is this yours?", "Until when?"}, Language: "en", Indicators: []string{"sha256:00"}, Networks: networks}
+		return &Inquiry{Questions: []string{"Is this yours?", "Until when?"}, Language: "en",
+			Indicators: []string{"sha256:00"}, Networks: networks}
 	case KindThirdPartyReport:
 		return &ThirdPartyReport{Facts: facts, Concerned: []Party{"XB", "XZ"}, Language: "en", Text: "Seen in transit"}
 	case KindAssistanceRequest:
@@ -319,19 +320,23 @@ func fullStagedBody(k Kind) Body {
 	case KindConsult:
 		return &Consult{Language: "en", Subject: "The case", Means: "voice line", Proposed: at}
 	case KindQuestion:
-		return &Question{Matter: RepeatedLapses, Language: "en", Text: "Did XB keep its terms?", Options: []string{"No", "Yes"}, Closes: at, Share: Share{Num: 2, Den: 3},
-			Concerned: []Party{"XB"}, Record: &Record{From: at - 10, Until: at, Duties: []Recorded{{Duty: DutyReply, Subject: someID("x"), Due: at - 9, Done: at - 2, Reason: "staff"}}}}
+		return &Question{Matter: RepeatedLapses, Language: "en", Text: "Did XB keep its terms?",
+			Options: []string{"No", "Yes"}, Closes: at, Share: Share{Num: 2, Den: 3},
+			Concerned: []Party{"XB"}, Record: &Record{From: at - 10, Until: at,
+				Duties: []Recorded{{Duty: DutyReply, Subject: someID("x"), Due: at - 9, Done: at - 2, Reason: "staff"}}}}
 	case KindPosition:
 		return &Position{Choice: 2, Confidence: 1, Language: "en", Text: "Our officers were ill"}
 	case KindContacts:
-		return &Contacts{Points: []ContactPoint{{Office: "duty desk", Number: "+00 0 0100", Hours: "always", Languages: []string{"en", "fr-CA"}, Tried: at, Seat: Technical}}}
+		return &Contacts{Points: []ContactPoint{{Office: "duty desk", Number: "+00 0 0100",
+			Hours: "always", Languages: []string{"en", "fr-CA"}, Tried: at, Seat: Technical}}}
 	case KindNetworks:
 		return &Networks{List: someID("list"), Part: 64, Parts: 64, Networks: "192.0.2.0/24\n198.51.100.1/32\n2001:db8::/32\n"}
 	case KindPicture:
 		return &Picture{Week: LastWeek(at), Seen: []SeenCount{{Count: LeastSeen}, {Nature: HitAttack, Sector: 5, Count: MaxSeen}}}
 	case KindEvidence:
-		return &Evidence{Facts: &facts, Obtained: 6, Language: "en", Text: "A copy", File: &File{Name: "disk.img", Hash: someID("file"), Size: 1, TLP: TLPRed,
-			Sealed: &SealedFile{Hash: someID("sealed"), Size: 2, Key: "AGE-SECRET-KEY-PQ-1"}}}
+		return &Evidence{Facts: &facts, Obtained: 6, Language: "en", Text: "A copy",
+			File: &File{Name: "disk.img", Hash: someID("file"), Size: 1, TLP: TLPRed,
+				Sealed: &SealedFile{Hash: someID("sealed"), Size: 2, Key: "AGE-SECRET-KEY-PQ-1"}}}
 	}
 	return nil
 }
@@ -346,7 +351,8 @@ func fullHit() *Hit {
 	return &Hit{Key: strings.Repeat("0a", 32), Source: "suricata", Sensor: "edge-1", First: 1, Last: 2, Count: 3,
 		Direction: HitOutbound, RolesConfirmed: true, From: []string{"192.0.2.1"}, FromTotal: 1,
 		To: []string{"2001:db8::1"}, ToTotal: 4096, Protocol: "TCP", Port: 443, PortTotal: 1,
-		Signatures: []string{"rule 1"}, Evidence: HitListed, DestinationKnown: true, Flows: []uint64{1 << 63}, Notes: []string{"one sensor"},
+		Signatures: []string{"rule 1"}, Evidence: HitListed, DestinationKnown: true, Flows: []uint64{1 << 63},
+		Notes:  []string{"one sensor"},
 		Nature: HitReflector, Territory: strings.Repeat("0b", 32), Reporter: "XA-C1",
 		Hint: &HitHint{Table: "feed", Built: 5, Countries: []string{"192.0.2.1=XA"}}}
 }

@@ -76,7 +76,8 @@ func ParseForkProof(raw []byte) (*ForkProof, error) {
 	case p.Magic != forkMagic:
 		return nil, Refuse(CodeMalformed, "not a fork proof of this version")
 	case len(p.Documents) < 2 || len(p.Documents) > MaxForkDocuments:
-		return nil, Refuse(CodeMalformed, "fork proof: %d documents, 2 to %d are allowed", len(p.Documents), MaxForkDocuments)
+		return nil, Refuse(CodeMalformed, "fork proof: %d documents, 2 to %d are allowed", len(p.Documents),
+			MaxForkDocuments)
 	case slices.ContainsFunc(p.Documents, func(d []byte) bool { return len(d) == 0 || len(d) > MaxDocument }):
 		return nil, Refuse(CodeMalformed, "fork proof: a document is empty or longer than %d bytes", MaxDocument)
 	case len(p.Path) > tlog.MaxPath:
@@ -167,12 +168,16 @@ func (p *ForkProof) Check(pin ID) (*Fork, error) {
 		claim  *headClaim
 		proven *ProvenHead
 	}{{&p.Older, older, &f.Older}, {&p.Newer, newer, &f.Newer}} {
-		at := slices.IndexFunc(directories, func(d *SignedDirectory) bool { return h.signed.signedBy(h.claim, f.Convention.ID, d.Log) == nil })
+		at := slices.IndexFunc(directories, func(d *SignedDirectory) bool {
+			return h.signed.signedBy(h.claim, f.Convention.ID, d.Log) == nil
+		})
 		if at < 0 {
-			return nil, Refuse(CodeBadSignature, "the head of size %d is not signed with a log key of %s in these directories", h.claim.size, f.Party)
+			return nil, Refuse(CodeBadSignature,
+				"the head of size %d is not signed with a log key of %s in these directories", h.claim.size, f.Party)
 		}
 		used[at] = true
-		*h.proven = ProvenHead{Size: h.claim.size, Root: h.claim.root, Key: directories[at].Log, Directory: directories[at].Number}
+		*h.proven = ProvenHead{Size: h.claim.size, Root: h.claim.root, Key: directories[at].Log,
+			Directory: directories[at].Number}
 		if h.claim.receipt != nil {
 			h.proven.Claims = &h.claim.receipt.Claims
 		}
@@ -196,7 +201,8 @@ func (f *Fork) readDocuments(list [][]byte, pin ID) (directories []*SignedDirect
 				return nil, wrap(err, "document %d", i+1)
 			}
 			if i == 0 && !pin.IsZero() && f.Convention.ID != pin {
-				return nil, Refuse(CodeConvention, "the proof is about convention %s, not about %s, which was demanded", f.Convention.ID, pin)
+				return nil, Refuse(CodeConvention, "the proof is about convention %s, not about %s, which was demanded",
+					f.Convention.ID, pin)
 			}
 			continue
 		}
@@ -205,7 +211,8 @@ func (f *Fork) readDocuments(list [][]byte, pin ID) (directories []*SignedDirect
 			return nil, wrap(err, "document %d", i+1)
 		}
 		if d.Party != f.Party {
-			return nil, Refuse(CodeDocument, "document %d is a directory of %s; the heads are of %s", i+1, d.Party, f.Party)
+			return nil, Refuse(CodeDocument, "document %d is a directory of %s; the heads are of %s",
+				i+1, d.Party, f.Party)
 		}
 		directories = append(directories, d)
 	}
@@ -245,7 +252,8 @@ func (f *Fork) contradict(path []tlog.Hash) error {
 // cosignatures of a checkpoint. conventions are the versions from 1 on. directories must include
 // those with the log keys of both heads. path leads from the smaller size to the larger one
 // (tlog.RootsFromConsistency), and is empty for equal sizes.
-func MakeForkProof(conventions []*SignedConvention, directories []*SignedDirectory, one, two SignedHead, path []tlog.Hash) ([]byte, error) {
+func MakeForkProof(conventions []*SignedConvention, directories []*SignedDirectory, one, two SignedHead,
+	path []tlog.Hash) ([]byte, error) {
 	if len(conventions) == 0 {
 		return nil, Refuse(CodeNeed, "the convention is not known")
 	}

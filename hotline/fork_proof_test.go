@@ -76,7 +76,8 @@ func forkVectors(t *testing.T) *vectorFile {
 	head, index := f.tendered()
 	tender := make(f.pages[:1], head, f.note(11, newer.Root(), log), pathTo(index+1, 11))
 	amended := make(f.pages, f.note(6, otherRoot(6), log), f.note(11, newer.Root(), f.later.Log), pathTo(6, 11))
-	list := []vector{good("two roots of one size", same), good("an older head that is not extended", shrunk), good("an older size that is a power of two", power),
+	list := []vector{good("two roots of one size", same), good("an older head that is not extended", shrunk),
+		good("an older size that is a power of two", power),
 		good("a tender that is not extended", tender), good("two log keys, the second after an amendment", amended)}
 	list = append(append(list, frames(list[0])...), mutate(list, forkMutations(f, newer.Root()), mutated)...)
 	return &vectorFile{About: "Proofs that XA forked its log (SPEC §7.11).", Form: "fork-proof",
@@ -84,7 +85,8 @@ func forkVectors(t *testing.T) *vectorFile {
 }
 
 func forkMutations(f *forkWorld, root tlog.Hash) []mutation {
-	const same, shrunk, tender, amended = "two roots of one size", "an older head that is not extended", "a tender that is not extended", "two log keys, the second after an amendment"
+	const same, shrunk, tender, amended = "two roots of one size", "an older head that is not extended",
+		"a tender that is not extended", "two log keys, the second after an amendment"
 	log, honest := f.a.Log, treeOf(6)
 	bytesOf := func(h tlog.Hash) []byte { return h[:] }
 	flipped := bytesOf(pathTo(6, 11)[1])
@@ -167,7 +169,8 @@ func TestForkProofForEverySize(t *testing.T) {
 			if err != nil || got.Older.Size != older || got.Newer.Size != newer || older < newer && got.Held != rangeRoot(0, older) {
 				t.Fatalf("%d to %d: %+v, %v", older, newer, got, err)
 			}
-			if _, err := MakeForkProof(f.conventions[:1], f.pages[:1], head, f.note(older, rangeRoot(0, older), log), path); !errors.Is(err, ErrNoFork) {
+			if _, err := MakeForkProof(f.conventions[:1], f.pages[:1], head, f.note(older, rangeRoot(0, older), log),
+				path); !errors.Is(err, ErrNoFork) {
 				t.Fatalf("an honest log of %d and %d entries is accused: %v", older, newer, err)
 			}
 		}
@@ -179,15 +182,18 @@ func TestForkProofForEverySize(t *testing.T) {
 func TestForkProofNamesItsKeys(t *testing.T) {
 	f := newForkWorld()
 	older := f.note(6, otherRoot(6), f.a.Log)
-	line := must(tlog.Cosign(tlog.Checkpoint{Origin: "hotline/XA/1", Size: 6, Root: otherRoot(6)}, "hotline/XB/witness", 1, hotlinetest.NewParty("XB", "1").Witness))
+	line := must(tlog.Cosign(tlog.Checkpoint{Origin: "hotline/XA/1", Size: 6, Root: otherRoot(6)},
+		"hotline/XB/witness", 1, hotlinetest.NewParty("XB", "1").Witness))
 	older.Note = append(older.Note, line...)
-	raw, err := MakeForkProof(f.conventions, []*SignedDirectory{f.pages[1], f.pages[0]}, older, f.note(11, rangeRoot(0, 11), f.later.Log), pathTo(6, 11))
+	raw, err := MakeForkProof(f.conventions, []*SignedDirectory{f.pages[1], f.pages[0]}, older,
+		f.note(11, rangeRoot(0, 11), f.later.Log), pathTo(6, 11))
 	if err != nil {
 		t.Fatal(err)
 	}
 	p := must(ParseForkProof(raw))
 	got, err := p.Check(ID{})
-	if err != nil || got.Older.Directory != 1 || got.Newer.Directory != 2 || got.Newer.Key != f.later.Log.Public() || got.Older.Form() != "checkpoint" || len(p.Documents) != 4 {
+	if err != nil || got.Older.Directory != 1 || got.Newer.Directory != 2 || got.Newer.Key != f.later.Log.Public() ||
+		got.Older.Form() != "checkpoint" || len(p.Documents) != 4 {
 		t.Errorf("%+v, %v", got, err)
 	}
 	if _, err := p.Check(someID("another")); CodeOf(err) != CodeConvention {
@@ -198,7 +204,8 @@ func TestForkProofNamesItsKeys(t *testing.T) {
 	}
 	head, index := f.tendered()
 	raw = must(MakeForkProof(f.conventions, f.pages, head, f.note(11, rangeRoot(0, 11), f.a.Log), pathTo(index+1, 11)))
-	if got := must(must(ParseForkProof(raw)).Check(ID{})); got.Older.Form() != "tender" || got.Older.Claims.Index != index || got.Convention.Version != 1 {
+	if got := must(must(ParseForkProof(raw)).Check(ID{})); got.Older.Form() != "tender" ||
+		got.Older.Claims.Index != index || got.Convention.Version != 1 {
 		t.Errorf("%+v", got)
 	}
 	agree(t, specRules(t), "fork-proof", raw, func(b []byte) error { _, err := ParseForkProof(b); return err })

@@ -37,8 +37,9 @@ func TestHeaderRulesOfEveryKind(t *testing.T) {
 		"notify": func(h *Header) { h.Notify = nil }, "verdict": func(h *Header) { h.Verdict = 0 },
 		"cause": func(h *Header) { h.Cause = 0 }, "reason": func(h *Header) { h.Reason = "" },
 		"detected": func(h *Header) { h.Detected = 0 }, "assessed": func(h *Header) { h.Assessed = 0 },
-		"disposition": func(h *Header) { h.Disposition = 0 }, "answers": func(h *Header) { h.Answers = nil }, "always": func(h *Header) { h.Always = 0 },
-		"seats": func(h *Header) { h.Seats = 0 },
+		"disposition": func(h *Header) { h.Disposition = 0 }, "answers": func(h *Header) { h.Answers = nil },
+		"always": func(h *Header) { h.Always = 0 },
+		"seats":  func(h *Header) { h.Seats = 0 },
 	}
 	for _, r := range Kinds() {
 		st := w.statement(t, r.Kind, false)

@@ -231,7 +231,8 @@ func (h *Hit) validateIdentity() error {
 		return errors.New("protocol is empty")
 	}
 	if h.Territory != "" {
-		if raw, err := hex.DecodeString(h.Territory); err != nil || len(raw) != HitKeyLength/2 || hex.EncodeToString(raw) != h.Territory {
+		if raw, err := hex.DecodeString(h.Territory); err != nil || len(raw) != HitKeyLength/2 ||
+			hex.EncodeToString(raw) != h.Territory {
 			return errors.New("territory is no hash in lower-case hexadecimal")
 		}
 	}
@@ -317,7 +318,8 @@ func (t *HitHint) validate() error {
 	for _, c := range t.Countries {
 		text, country, _ := strings.Cut(c, "=")
 		addr, err := netip.ParseAddr(text)
-		if err != nil || addr.Zone() != "" || addr.Unmap().String() != text || len(country) != 2 || strings.Trim(country, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" {
+		if err != nil || addr.Zone() != "" || addr.Unmap().String() != text || len(country) != 2 ||
+			strings.Trim(country, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" {
 			return fmt.Errorf("hint %q is not ADDRESS=CC", clip(c))
 		}
 	}

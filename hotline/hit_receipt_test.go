@@ -20,7 +20,8 @@ func TestHitReceiptBindsEveryField(t *testing.T) {
 		t.Fatal(err)
 	}
 	h := soundHit()
-	in := &HitReceipt{Party: "XA", Convention: ID{1}, Node: "XA-1", From: "XA-C1", Keys: []string{h.Key}, Digest: HitsDigest([]Hit{h}), Time: 5}
+	in := &HitReceipt{Party: "XA", Convention: ID{1}, Node: "XA-1", From: "XA-C1", Keys: []string{h.Key},
+		Digest: HitsDigest([]Hit{h}), Time: 5}
 	raw, err := SignHitReceipt(in, key)
 	if err != nil {
 		t.Fatal(err)
@@ -57,7 +58,8 @@ func FuzzOpenHitReceipt(f *testing.F) {
 		f.Fatal(err)
 	}
 	h := soundHit()
-	raw, err := SignHitReceipt(&HitReceipt{Party: "XA", Node: "XA-1", From: "XA-C1", Keys: []string{h.Key}, Digest: HitsDigest([]Hit{h}), Time: 5}, key)
+	raw, err := SignHitReceipt(&HitReceipt{Party: "XA", Node: "XA-1", From: "XA-C1", Keys: []string{h.Key},
+		Digest: HitsDigest([]Hit{h}), Time: 5}, key)
 	if err != nil {
 		f.Fatal(err)
 	}

@@ -104,7 +104,8 @@ func (a *Alert) Validate() error {
 		return err
 	}
 	if n := len(strings.Fields(a.Text)); n > MaxAlertWords {
-		return Refuse(CodeTooLarge, "alert text of %d words, at most %d: send the rest as a supplement", n, MaxAlertWords)
+		return Refuse(CodeTooLarge, "alert text of %d words, at most %d: send the rest as a supplement",
+			n, MaxAlertWords)
 	}
 	if err := checkLanguage(a.Language); err != nil {
 		return err
@@ -140,8 +141,10 @@ func checkAutomaticAlert(h *Header, body Body) error {
 		return err
 	}
 	a := &st.Header
-	if *h.Re != st.ID || a.From != h.From || a.Convention != h.Convention || a.Status != h.Status || *a.Case != *h.Case {
-		return Refuse(CodeReference, "the embedded assessment and the header differ in id, party, convention, status or case")
+	if *h.Re != st.ID || a.From != h.From || a.Convention != h.Convention || a.Status != h.Status ||
+		*a.Case != *h.Case {
+		return Refuse(CodeReference,
+			"the embedded assessment and the header differ in id, party, convention, status or case")
 	}
 	for _, p := range h.To {
 		if !slices.Contains(a.Notify, p) {
@@ -204,8 +207,9 @@ const (
 // FactCodes lists the English word of each code, by number from 1. Commands and documents use these
 // words; package codebook has the texts for people.
 var FactCodes = map[string][]string{
-	"nature":   {"attack", "accident", "not-assessed"},
-	"category": {"terrorist-use", "cybercrime", "critical-information-infrastructure", "critical-infrastructure", "other"},
+	"nature": {"attack", "accident", "not-assessed"},
+	"category": {"terrorist-use", "cybercrime", "critical-information-infrastructure", "critical-infrastructure",
+		"other"},
 	"relation": {"origin", "transit", "hosting", "unknown"},
 	"sector": {"health", "emergency-response", "humanitarian", "civil", "energy", "nuclear", "water", "finance",
 		"transport", "communications-internet-core", "elections", "government", "military"},

@@ -47,7 +47,8 @@ func (p *ContactPoint) validate() error {
 		return Refuse(CodeMalformed, "an office and a number must be there, and the last try has a time")
 	}
 	if p.Seat > Technical {
-		return Refuse(CodeMalformed, "a number belongs to the diplomatic or the technical seat, or to both without a seat")
+		return Refuse(CodeMalformed,
+			"a number belongs to the diplomatic or the technical seat, or to both without a seat")
 	}
 	if len(p.Languages) > MaxSpoken {
 		return Refuse(CodeMalformed, "%d languages, at most %d", len(p.Languages), MaxSpoken)

@@ -136,7 +136,8 @@ func checkText(field, s string, max int) error {
 		return Refuse(CodeMalformed, "%s is not utf-8", field)
 	}
 	for _, r := range s {
-		if (r < 0x20 && r != '\n' && r != '\t') || (r >= 0x7f && r < 0xa0) || (r >= 0x202a && r <= 0x202e) || (r >= 0x2066 && r <= 0x2069) {
+		if (r < 0x20 && r != '\n' && r != '\t') || (r >= 0x7f && r < 0xa0) || (r >= 0x202a && r <= 0x202e) ||
+			(r >= 0x2066 && r <= 0x2069) {
 			return Refuse(CodeMalformed, "%s holds the control character U+%04X", field, r)
 		}
 	}

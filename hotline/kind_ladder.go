@@ -107,13 +107,15 @@ func (l *Ladder) checkRungs(side string, rungs []Rung) error {
 	atDeadline := false
 	for i, r := range rungs {
 		if i > 0 && rungs[i-1].Permille >= r.Permille {
-			return Refuse(CodeLadder, "%s rung %d does not come later than rung %d: sort the rungs by permille", side, i+1, i)
+			return Refuse(CodeLadder, "%s rung %d does not come later than rung %d: sort the rungs by permille",
+				side, i+1, i)
 		}
 		if r.Permille > MaxPermille {
 			return Refuse(CodeLadder, "%s rung %d is at %d permille, at most %d", side, i+1, r.Permille, MaxPermille)
 		}
 		if r.Repeat != 0 && (r.Repeat < MinRepeat || r.Repeat > MaxPermille) {
-			return Refuse(CodeLadder, "%s rung %d repeats after %d permille, %d to %d are allowed", side, i+1, r.Repeat, MinRepeat, MaxPermille)
+			return Refuse(CodeLadder, "%s rung %d repeats after %d permille, %d to %d are allowed",
+				side, i+1, r.Repeat, MinRepeat, MaxPermille)
 		}
 		if err := l.checkTargets(r.Targets); err != nil {
 			return Refuse(CodeLadder, "%s rung %d (%s): %s", side, i+1, r.Office, err.Error())
@@ -150,14 +152,18 @@ func (l *Ladder) checkRotas() error {
 	case len(l.Rotas) == 0 && l.From == 0 && l.Until == 0:
 		return nil
 	case len(l.Rotas) == 0 || len(l.Rotas) > MaxRotas:
-		return Refuse(CodeLadder, "%d rotas, 1 to %d are allowed in a ladder with a time for them", len(l.Rotas), MaxRotas)
-	case l.From <= 0 || span <= 0 || l.From%minuteTime != 0 || span%minuteTime != 0 || int64(span) > MaxRotaSpan.Milliseconds():
-		return Refuse(CodeLadder, "the rotas' time must be whole minutes, and at most %d days", MaxRotaSpan/(24*time.Hour))
+		return Refuse(CodeLadder, "%d rotas, 1 to %d are allowed in a ladder with a time for them",
+			len(l.Rotas), MaxRotas)
+	case l.From <= 0 || span <= 0 || l.From%minuteTime != 0 || span%minuteTime != 0 ||
+		int64(span) > MaxRotaSpan.Milliseconds():
+		return Refuse(CodeLadder, "the rotas' time must be whole minutes, and at most %d days",
+			MaxRotaSpan/(24*time.Hour))
 	}
 	for i := range l.Rotas {
 		r := &l.Rotas[i]
 		if !validPlainName(r.Name) {
-			return Refuse(CodeLadder, "%q is no name for a rota: use 2 to 32 of a-z, 0-9 and hyphen, a letter first", r.Name)
+			return Refuse(CodeLadder,
+				"%q is no name for a rota: use 2 to 32 of a-z, 0-9 and hyphen, a letter first", r.Name)
 		}
 		if i > 0 && l.Rotas[i-1].Name >= r.Name {
 			return Refuse(CodeLadder, "rota %s is out of order: sort the rotas by name, each once", r.Name)
@@ -176,7 +182,8 @@ func (r *Rota) check(minutes uint64) error {
 		return fmt.Errorf("the name of its time zone must have 1 to %d bytes", MaxZoneName)
 	}
 	if len(r.People) == 0 || len(r.People) > MaxTargets || len(r.Watches) == 0 || len(r.Watches) > MaxWatches {
-		return fmt.Errorf("%d people and %d watches, 1 to %d and 1 to %d are allowed", len(r.People), len(r.Watches), MaxTargets, MaxWatches)
+		return fmt.Errorf("%d people and %d watches, 1 to %d and 1 to %d are allowed", len(r.People),
+			len(r.Watches), MaxTargets, MaxWatches)
 	}
 	for i, p := range r.People {
 		if !validRoleName(p) || slices.Contains(r.People[:i], p) {
@@ -205,7 +212,8 @@ func (l *Ladder) checkContacts() error {
 			return Refuse(CodeLadder, "contact %d is no officer's role name, or is out of order", i+1)
 		}
 		if len(c.Channels) == 0 || len(c.Channels) > MaxChannels {
-			return Refuse(CodeLadder, "%s has %d channels, 1 to %d are allowed", c.Officer, len(c.Channels), MaxChannels)
+			return Refuse(CodeLadder, "%s has %d channels, 1 to %d are allowed", c.Officer,
+				len(c.Channels), MaxChannels)
 		}
 		for j, name := range c.Channels {
 			if !validPlainName(name) || slices.Contains(c.Channels[:j], name) {
@@ -227,7 +235,8 @@ func (l *Ladder) checkContacts() error {
 }
 
 func (l *Ladder) rota(name string) *Rota {
-	if i, ok := slices.BinarySearchFunc(l.Rotas, name, func(r Rota, n string) int { return strings.Compare(r.Name, n) }); ok {
+	if i, ok := slices.BinarySearchFunc(l.Rotas, name,
+		func(r Rota, n string) int { return strings.Compare(r.Name, n) }); ok {
 		return &l.Rotas[i]
 	}
 	return nil
@@ -235,7 +244,8 @@ func (l *Ladder) rota(name string) *Rota {
 
 // Channels returns the channels of an officer, the first to try first; nil if the ladder has none.
 func (l *Ladder) Channels(officer string) []string {
-	i, ok := slices.BinarySearchFunc(l.Contacts, officer, func(r Reach, n string) int { return strings.Compare(r.Officer, n) })
+	i, ok := slices.BinarySearchFunc(l.Contacts, officer,
+		func(r Reach, n string) int { return strings.Compare(r.Officer, n) })
 	if !ok {
 		return nil
 	}
@@ -305,7 +315,8 @@ func appendNew(list []string, names ...string) []string {
 // validPlainName accepts names of rotas and channels such as desk-east: 2 to 32 of a-z, 0-9 and
 // hyphen, a letter first. No role name passes.
 func validPlainName(s string) bool {
-	return len(s) >= 2 && len(s) <= MaxRoleName && s[0] >= 'a' && s[0] <= 'z' && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
+	return len(s) >= 2 && len(s) <= MaxRoleName && s[0] >= 'a' && s[0] <= 'z' &&
+		strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }
 
 // validRoleName accepts names such as XA-L3: 3 to 32 of A-Z, 0-9 and hyphen.

@@ -171,7 +171,8 @@ type PassedOn struct {
 // Validate checks the addressee and the code.
 func (p *PassedOn) Validate() error {
 	if !p.To.Valid() || p.Code != "" && !p.Code.wellFormed() {
-		return Refuse(CodeMalformed, "a passed-on needs the addressee of the envelope, and a code that is well-formed or absent")
+		return Refuse(CodeMalformed,
+			"a passed-on needs the addressee of the envelope, and a code that is well-formed or absent")
 	}
 	return nil
 }

@@ -52,7 +52,8 @@ func (p *Picture) Validate() error {
 	}
 	for i, s := range p.Seen {
 		if s.Nature > HitOther || s.Sector > maxSector || s.Count < LeastSeen || s.Count > MaxSeen {
-			return Refuse(CodeMalformed, "count %d has an unknown nature or sector, or is not from %d to %d", i+1, LeastSeen, MaxSeen)
+			return Refuse(CodeMalformed, "count %d has an unknown nature or sector, or is not from %d to %d",
+				i+1, LeastSeen, MaxSeen)
 		}
 		if i > 0 && compareSeen(p.Seen[i-1], s) >= 0 {
 			return Refuse(CodeMalformed, "count %d is out of order", i+1)

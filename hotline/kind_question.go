@@ -112,12 +112,14 @@ func (r *Record) validate() error {
 		return Refuse(CodeMalformed, "the period of the record ends before it begins")
 	}
 	if len(r.Duties) > MaxRecorded {
-		return Refuse(CodeMalformed, "%d duties in a record, at most %d: choose a shorter period", len(r.Duties), MaxRecorded)
+		return Refuse(CodeMalformed, "%d duties in a record, at most %d: choose a shorter period",
+			len(r.Duties), MaxRecorded)
 	}
 	for i := range r.Duties {
 		d := &r.Duties[i]
 		if !d.Duty.Recorded() || d.Due < r.From || d.Due >= r.Until || d.Done < 0 {
-			return Refuse(CodeMalformed, "duty %d of the record is not owed to another party, or due outside the period", i+1)
+			return Refuse(CodeMalformed,
+				"duty %d of the record is not owed to another party, or due outside the period", i+1)
 		}
 		if d.Reason != "" && !slices.Contains(LateReasons, d.Reason) {
 			return Refuse(CodeMalformed, "duty %d of the record has the unknown reason %q", i+1, d.Reason)
@@ -198,7 +200,9 @@ func (f *File) validate() error {
 	}
 	if s := f.Sealed; s != nil {
 		if s.Hash.IsZero() || s.Size <= f.Size || s.Size > MaxSealedFile || s.Key == "" {
-			return Refuse(CodeMalformed, "a sealed file needs a hash, a key, and a size above that of the file and at most %d bytes", MaxSealedFile)
+			return Refuse(CodeMalformed,
+				"a sealed file needs a hash, a key, and a size above that of the file and at most %d bytes",
+				MaxSealedFile)
 		}
 		if err := checkText("key", s.Key, MaxName); err != nil {
 			return err

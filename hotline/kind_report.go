@@ -34,7 +34,8 @@ func (s *Supplement) Validate() error {
 	if s.Began < 0 {
 		return Refuse(CodeMalformed, "began must be positive")
 	}
-	if err := checkTexts(s.Language, field{"text", s.Text}, field{"impact", s.Impact}, field{"outlook", s.Outlook}); err != nil {
+	if err := checkTexts(s.Language, field{"text", s.Text}, field{"impact", s.Impact},
+		field{"outlook", s.Outlook}); err != nil {
 		return err
 	}
 	return s.Facts.Validate()
@@ -96,7 +97,8 @@ func (f *Final) Validate() error {
 	if f.Text == "" {
 		return Refuse(CodeMalformed, "the final report has no text: say what is known at the end")
 	}
-	if err := checkTexts(f.Language, field{"text", f.Text}, field{"cause", f.Cause}, field{"measures", f.Measures}); err != nil {
+	if err := checkTexts(f.Language, field{"text", f.Text}, field{"cause", f.Cause},
+		field{"measures", f.Measures}); err != nil {
 		return err
 	}
 	return f.Facts.Validate()

@@ -16,7 +16,9 @@ func TestLadderRefusesAnEmptyWatch(t *testing.T) {
 		change func(*Ladder)
 		want   string
 	}{
-		"gap at the end":       {func(l *Ladder) { l.Rotas[0].Watches = l.Rotas[0].Watches[:2] }, "its watches last 75 minutes, the ladder's time 120"},
+		"gap at the end": {func(l *Ladder) {
+			l.Rotas[0].Watches = l.Rotas[0].Watches[:2]
+		}, "its watches last 75 minutes, the ladder's time 120"},
 		"too long":             {func(l *Ladder) { l.Rotas[0].Watches[0].Minutes++ }, "its watches last 121 minutes"},
 		"longer than all":      {func(l *Ladder) { l.Rotas[0].Watches[0].Minutes = 1 << 63 }, "watch 1 has a bad length"},
 		"empty watch":          {func(l *Ladder) { l.Rotas[0].Watches[0].Minutes = 0 }, "watch 1 has a bad length"},

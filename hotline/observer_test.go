@@ -117,7 +117,8 @@ func TestObserverBounds(t *testing.T) {
 // TestObserversWitnessFirst: a log asks observers before parties, at most as many as the convention
 // allows, and never itself (SPEC §7.8).
 func TestObserversWitnessFirst(t *testing.T) {
-	c := &Convention{Parties: []Member{{Party: "XA"}, {Party: "XB", Observer: true}, {Party: "XC"}, {Party: "XD", Observer: true}, {Party: "XE"}}}
+	c := &Convention{Parties: []Member{{Party: "XA"}, {Party: "XB", Observer: true}, {Party: "XC"},
+		{Party: "XD", Observer: true}, {Party: "XE"}}}
 	for _, v := range []struct {
 		of   Party
 		most uint64
@@ -160,7 +161,8 @@ func observedVectors() map[string]*vectorFile {
 	sign := func(c *Convention, signers ...*hotlinetest.Party) []byte { return unchecked(w.conv.ID, c, signers...) }
 	reserving := w.amended(xc, w.a, w.b, w.c)
 	reserving.Parties[2].Reservations = []string{ReserveLineTest}
-	conventions := []vector{good("signed by both parties", sign(same, w.a, w.b)), good("the observer leaves", sign(w.amended(nil, w.a, w.b), w.a, w.b)),
+	conventions := []vector{good("signed by both parties", sign(same, w.a, w.b)),
+		good("the observer leaves", sign(w.amended(nil, w.a, w.b), w.a, w.b)),
 		good("the observer becomes a party", sign(raised, w.a, w.b, w.c))}
 	conventions = append(conventions, derived("signed by both parties", []vector{
 		bad("signed by one party and the observer", sign(same, w.a, w.c), CodeExtraAuthor),
@@ -178,8 +180,10 @@ func observedVectors() map[string]*vectorFile {
 		d.Officers[0].Roles = []Role{r}
 		return w.c.SignDirectory(d)
 	}
-	directories := append([]vector{good("an auditor and a technician", w.c.SignDirectory(w.c.Page(1)))}, derived("an auditor and a technician", []vector{
-		bad("a liaison", directory(Liaison), CodeDocument), bad("a reporter", directory(Reporter), CodeDocument), bad("an authority", directory(Authority), CodeDocument)})...)
+	directories := append([]vector{good("an auditor and a technician", w.c.SignDirectory(w.c.Page(1)))},
+		derived("an auditor and a technician", []vector{
+			bad("a liaison", directory(Liaison), CodeDocument), bad("a reporter", directory(Reporter), CodeDocument),
+			bad("an authority", directory(Authority), CodeDocument)})...)
 	return map[string]*vectorFile{
 		"conventions-observer": {About: "Version 2 of a convention of two parties and the observer XC, after version 1 in context.before (SPEC §5.1).",
 			Form: "convention", Context: before, Vectors: conventions},

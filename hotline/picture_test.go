@@ -15,7 +15,8 @@ func TestPictureHidesSingleVictims(t *testing.T) {
 	one := func(n HitNature, sector uint16, times int) []SeenCount {
 		return slices.Repeat([]SeenCount{{Nature: n, Sector: sector, Count: 1}}, times)
 	}
-	p := PictureOf(monday, slices.Concat(one(HitAttack, 5, 7), one(HitAttack, 1, 3), one(HitAttack, 2, 2), one(HitInfected, 5, 4), one(HitExposure, 0, 5)))
+	p := PictureOf(monday, slices.Concat(one(HitAttack, 5, 7), one(HitAttack, 1, 3), one(HitAttack, 2, 2),
+		one(HitInfected, 5, 4), one(HitExposure, 0, 5)))
 	want := []SeenCount{{Nature: HitAttack, Count: 5}, {Nature: HitAttack, Sector: 5, Count: 7}, {Nature: HitExposure, Count: 5}}
 	if !slices.Equal(p.Seen, want) || p.Sum() != 17 {
 		t.Errorf("%+v", p.Seen)

@@ -45,7 +45,8 @@ func hides(r rune) bool {
 	if r >= ' ' && r < 0x7f || r == '\n' {
 		return false
 	}
-	return !unicode.IsGraphic(r) || unicode.Is(unicode.Bidi_Control, r) || unicode.Is(unicode.Other_Default_Ignorable_Code_Point, r)
+	return !unicode.IsGraphic(r) || unicode.Is(unicode.Bidi_Control, r) ||
+		unicode.Is(unicode.Other_Default_Ignorable_Code_Point, r)
 }
 
 // ErrorLine returns an error as the one line that a program ends with. Whatever the error repeats

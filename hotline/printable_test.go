@@ -30,7 +30,9 @@ func FuzzPrintable(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		got := Printable(text)
 		if !utf8.ValidString(got) || Printable(got) != got ||
-			strings.ContainsFunc(got, func(r rune) bool { return r != '\n' && (unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r)) }) {
+			strings.ContainsFunc(got, func(r rune) bool {
+				return r != '\n' && (unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r))
+			}) {
 			t.Errorf("%q became %q", text, got)
 		}
 	})

@@ -75,7 +75,8 @@ func ParseReceipt(raw []byte) (*Receipt, error) {
 		return nil, Refuse(CodeMalformed, "receipt: a claim about the sender is out of range")
 	}
 	if p.Proof.Index != r.Index || p.Proof.Size != r.Index+1 {
-		return nil, Refuse(CodeMalformed, "receipt: proof of index %d in size %d for entry %d", p.Proof.Index, p.Proof.Size, r.Index)
+		return nil, Refuse(CodeMalformed, "receipt: proof of index %d in size %d for entry %d",
+			p.Proof.Index, p.Proof.Size, r.Index)
 	}
 	return r, nil
 }
@@ -164,7 +165,8 @@ func (s *Scope) covers(st *Statement) bool {
 
 // ReceivedEntry returns the receiver's leaf for a delivered statement. The receiver logs it; the
 // sender checks the receipt with it. self is the receiver.
-func ReceivedEntry(self Party, st *Statement, senderEntry, tender []byte, at Time, salt [16]byte, code Code, marks Marks, voters uint64) ([]byte, error) {
+func ReceivedEntry(self Party, st *Statement, senderEntry, tender []byte, at Time, salt [16]byte,
+	code Code, marks Marks, voters uint64) ([]byte, error) {
 	return EncodeEntry(EntryReceived, at, salt, ReceivedScope(self, st), Outside, &Received{
 		Statement: st.Raw, Sender: senderEntry, Tender: tender, Code: code, Marks: marks, Voters: voters})
 }
@@ -181,7 +183,8 @@ func ReceivedScope(self Party, st *Statement) Scope {
 // VerifyReceipt checks the receipt of party from for an own statement: the party's log holds
 // exactly these bytes under this sequence number (SPEC §8.3). index and generation belong to the
 // own entry; senderEntry and tender were sent with the statement.
-func VerifyReceipt(r *Receipt, from Party, st *Statement, index, generation uint64, senderEntry, tender []byte, convention ID, log keys.Public) error {
+func VerifyReceipt(r *Receipt, from Party, st *Statement, index, generation uint64, senderEntry, tender []byte,
+	convention ID, log keys.Public) error {
 	s, err := ParseSenderEntry(senderEntry)
 	if err != nil {
 		return err
@@ -196,7 +199,8 @@ func VerifyReceipt(r *Receipt, from Party, st *Statement, index, generation uint
 
 // ReceiptedLeaf checks a receipt except its proof and signature, and returns the receiver's leaf.
 // The arguments are those of VerifyReceipt; s is the decoded senderEntry.
-func ReceiptedLeaf(r *Receipt, from Party, st *Statement, index, generation uint64, s *SenderEntry, senderEntry, tender []byte) (leaf tlog.Hash, err error) {
+func ReceiptedLeaf(r *Receipt, from Party, st *Statement, index, generation uint64, s *SenderEntry,
+	senderEntry, tender []byte) (leaf tlog.Hash, err error) {
 	want := Of{Party: st.Header.From, Generation: generation, Index: index, Sequence: s.Sent.SequenceFor(from)}
 	switch {
 	case r.Of == nil:
@@ -205,10 +209,12 @@ func ReceiptedLeaf(r *Receipt, from Party, st *Statement, index, generation uint
 		return leaf, Refuse(CodeReceipt, "receipt of %s from %s", r.Party, from)
 	case r.Statement != st.ID:
 		return leaf, Refuse(CodeReceipt, "receipt for another statement")
-	case r.Of.Party != want.Party || r.Of.Generation != want.Generation || r.Of.Index != want.Index || r.Of.Sequence != want.Sequence:
+	case r.Of.Party != want.Party || r.Of.Generation != want.Generation || r.Of.Index != want.Index ||
+		r.Of.Sequence != want.Sequence:
 		return leaf, Refuse(CodeReceipt, "receipt for entry %d of %s, sequence %d; sent was entry %d, sequence %d",
 			r.Of.Index, r.Of.Party, r.Of.Sequence, want.Index, want.Sequence)
 	}
-	return hashEntry(&Entry{Type: EntryReceived, Time: r.Time, Salt: r.Of.Salt, Scope: ReceivedScope(from, st), Cause: Outside}, &Received{
+	return hashEntry(&Entry{Type: EntryReceived, Time: r.Time, Salt: r.Of.Salt, Scope: ReceivedScope(from, st),
+		Cause: Outside}, &Received{
 		Statement: st.Raw, Sender: senderEntry, Tender: tender, Marks: r.Of.Marks, Voters: r.Voters})
 }

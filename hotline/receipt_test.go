@@ -120,7 +120,8 @@ func TestEveryFieldOfTenderIsBound(t *testing.T) {
 		"scope of no case":       {sent: func(_ *Sent, c *Scope) { *c = PairScope("XA", "XB") }},
 		"common scope":           {sent: func(_ *Sent, c *Scope) { *c = Common() }},
 	} {
-		sent := &Sent{Sequences: []Sequence{{To: "XB", N: 1}, {To: "XC", N: 1}}, Directory: 1, Convention: 1, Voters: 3, Statement: x.st.Raw}
+		sent := &Sent{Sequences: []Sequence{{To: "XB", N: 1}, {To: "XC", N: 1}}, Directory: 1,
+			Convention: 1, Voters: 3, Statement: x.st.Raw}
 		scope := hotlinetest.SentScope(x.st)
 		if v.sent != nil {
 			v.sent(sent, &scope)
@@ -182,9 +183,12 @@ func TestEveryFieldOfReceiptIsBound(t *testing.T) {
 	wantCode(t, "from another party", verify("XC", x.sent.Index, 1), CodeReceipt)
 	wantCode(t, "for another own entry", verify("XB", x.sent.Index+1, 1), CodeReceipt)
 	wantCode(t, "for another own generation", verify("XB", x.sent.Index, 2), CodeReceipt)
-	wantCode(t, "under another key", VerifyReceipt(good, "XB", x.st, x.sent.Index, 1, x.sent.Sender, x.sent.Tender, x.conv.ID, x.c.Log.Public()), CodeReceipt)
-	wantCode(t, "under another convention", VerifyReceipt(good, "XB", x.st, x.sent.Index, 1, x.sent.Sender, x.sent.Tender, someID("x"), x.b.Log.Public()), CodeReceipt)
-	wantCode(t, "for another tender", VerifyReceipt(good, "XB", x.st, x.sent.Index, 1, x.sent.Sender, []byte("x"), x.conv.ID, x.b.Log.Public()), CodeReceipt)
+	wantCode(t, "under another key",
+		VerifyReceipt(good, "XB", x.st, x.sent.Index, 1, x.sent.Sender, x.sent.Tender, x.conv.ID, x.c.Log.Public()), CodeReceipt)
+	wantCode(t, "under another convention",
+		VerifyReceipt(good, "XB", x.st, x.sent.Index, 1, x.sent.Sender, x.sent.Tender, someID("x"), x.b.Log.Public()), CodeReceipt)
+	wantCode(t, "for another tender",
+		VerifyReceipt(good, "XB", x.st, x.sent.Index, 1, x.sent.Sender, []byte("x"), x.conv.ID, x.b.Log.Public()), CodeReceipt)
 }
 
 // logged logs the exchange's statement at XB, as accepted or as rejected with a code, and signs
@@ -192,7 +196,8 @@ func TestEveryFieldOfReceiptIsBound(t *testing.T) {
 func (x *exchange) logged(c Claims, code Code) []byte {
 	truth := must(ParseReceipt(x.receipt))
 	j := hotlinetest.NewJournal(x.b, at)
-	j.AppendRaw(must(ReceivedEntry("XB", x.st, x.sent.Sender, x.sent.Tender, truth.Time, truth.Of.Salt, code, truth.Of.Marks, truth.Voters)))
+	j.AppendRaw(must(ReceivedEntry("XB", x.st, x.sent.Sender, x.sent.Tender, truth.Time, truth.Of.Salt,
+		code, truth.Of.Marks, truth.Voters)))
 	return j.Prove(c)
 }
 
@@ -241,7 +246,8 @@ func TestReceiptClaimsAreInRange(t *testing.T) {
 		"of sequence 0":         func(c *Claims) { c.Of.Sequence = 0 },
 		"marks of nobody knows": func(c *Claims) { c.Of.Marks = 8 },
 	} {
-		c := Claims{Party: "XB", Generation: 1, Statement: someID("s"), Index: 1, Time: at, Voters: 1, Of: &Of{Party: "XA", Generation: 1, Sequence: 1}}
+		c := Claims{Party: "XB", Generation: 1, Statement: someID("s"), Index: 1, Time: at, Voters: 1,
+			Of: &Of{Party: "XA", Generation: 1, Sequence: 1}}
 		change(&c)
 		_, err := ParseReceipt(receiptMessage(MustMarshal(c)))
 		wantCode(t, name, err, CodeMalformed)

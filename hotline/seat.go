@@ -96,7 +96,8 @@ func (d *Directory) checkSeats(h *Header, last *Officer, t Time) error {
 	case last.Serves(h.Seats), last.Serves(h.Seats &^ d.VacantSeats(t)):
 		return nil
 	}
-	return Refuse(CodeRole, "%s belongs to the %s seat: an officer of the %s seat must sign", last.Name, last.Seat, otherSeat[last.Seat])
+	return Refuse(CodeRole, "%s belongs to the %s seat: an officer of the %s seat must sign", last.Name,
+		last.Seat, otherSeat[last.Seat])
 }
 
 // ActingOfficer returns an officer as a member of every seat for which the officer acts at t.

@@ -35,7 +35,8 @@ type documents[T any] struct {
 }
 
 // prove returns a document that was verified before, or verifies its bytes.
-func (s *documents[T]) prove(raw []byte, under *SignedConvention, verify func([]byte, *SignedConvention) (*T, error)) (*T, error) {
+func (s *documents[T]) prove(raw []byte, under *SignedConvention,
+	verify func([]byte, *SignedConvention) (*T, error)) (*T, error) {
 	k := keyOf(raw, under)
 	if d := s.find(k); d != nil {
 		return d, nil

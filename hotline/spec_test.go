@@ -142,18 +142,21 @@ func contents(t testing.TB, w *world) map[EntryType][]any {
 		EntryHanded:  {&Handed{Statement: alert.ID, Index: 7, To: "XD", By: "XA-O1"}},
 		EntryGenesis: {&Genesis{Party: "XA", Generation: 1, Convention: w.conv.ID, Rules: 1}},
 		EntrySent: {&Sent{Directory: 1, Convention: 1, Voters: 3, Statement: alert.Raw},
-			&Sent{Sequences: []Sequence{{To: "XB", N: 1}, {To: "XC", N: 9}}, Directory: 1, Convention: 1, Marks: marks, Voters: 3, Statement: alert.Raw,
+			&Sent{Sequences: []Sequence{{To: "XB", N: 1}, {To: "XC", N: 9}}, Directory: 1, Convention: 1,
+				Marks: marks, Voters: 3, Statement: alert.Raw,
 				Anchor: anchorOf(t, w, 7, anchorLines(t, w, 7))}},
 		EntryReceived: {&Received{Statement: alert.Raw, Sender: d.Sender, Tender: d.Tender, Voters: 3},
 			&Received{Statement: alert.Raw, Sender: d.Sender, Tender: d.Tender, Code: CodeCase, Marks: marks, Voters: 3}},
 		EntryReceipted: {&Receipted{Statement: alert.ID, Index: 1, Tender: d.Tender, Receipt: receipt}},
 		EntryDue: {&Due{Duty: DutyLineTest, Due: at},
-			&Due{Duty: DutyAcknowledge, Subject: alert.ID, Peer: "XB", Due: at, Clock: 3, Permille: 1000, Overdue: true, Office: "director", Targets: []string{"XA-A1"}, Seat: Technical}},
+			&Due{Duty: DutyAcknowledge, Subject: alert.ID, Peer: "XB", Due: at, Clock: 3, Permille: 1000,
+				Overdue: true, Office: "director", Targets: []string{"XA-A1"}, Seat: Technical}},
 		EntryClock:    {&Clock{Readings: []Reading{{Node: "XA-1", Time: at}, {Node: "XA-2", Time: at}}}},
 		EntryMembers:  {&Members{Voters: []string{"XA-1", "XA-2", "XA-3"}}},
 		EntryRules:    {&RulesVersion{Version: 1}},
 		EntryDocument: {&Document{Raw: w.conv.Raw}},
-		EntryPage: {&Page{Due: 7, Key: key[:], Routes: []PageRoute{{Targets: []string{"XB-L1", "XB-L2"}, Channels: []string{"mail", "hook"}}}},
+		EntryPage: {&Page{Due: 7, Key: key[:],
+			Routes: []PageRoute{{Targets: []string{"XB-L1", "XB-L2"}, Channels: []string{"mail", "hook"}}}},
 			&Page{Due: 7, Key: key[:], Repeat: 2, End: PageFailed, Node: "XB-1"},
 			&Page{Due: 7, Key: key[:], Repeat: 2, End: PagePartly, Node: "XB-1",
 				Attempts: []PageAttempt{{Route: 15, Channel: "mail", Tries: 3, First: at, Last: at + 1, Result: PageCancelled}}}},
@@ -251,8 +254,10 @@ func kindsTable() string {
 	}
 	class := map[Class]string{ByOfficers: "officers", ByGroup: "group", ByRoots: "roots"}
 	for _, r := range Kinds() {
-		fmt.Fprintf(&b, "| %d | %s | %s | %s | %s | %s | %s | %s | %s | %s | %s | %s | %d | %s |\n", r.Kind, r.Name, class[r.Class], authorsOf(r),
-			yes(r.Opens), yes(r.Delivered), yes(r.Sealed), yes(r.OpensAck), yes(r.Undeliver), yes(r.Rejects), fieldsOf(r, Must), fieldsOf(r, May), max(r.Suite, Suite1), r.Act)
+		fmt.Fprintf(&b, "| %d | %s | %s | %s | %s | %s | %s | %s | %s | %s | %s | %s | %d | %s |\n",
+			r.Kind, r.Name, class[r.Class], authorsOf(r),
+			yes(r.Opens), yes(r.Delivered), yes(r.Sealed), yes(r.OpensAck), yes(r.Undeliver),
+			yes(r.Rejects), fieldsOf(r, Must), fieldsOf(r, May), max(r.Suite, Suite1), r.Act)
 	}
 	return b.String()
 }
@@ -373,7 +378,8 @@ func (onlyTime) Import(path string) (*types.Package, error) {
 	name := types.NewTypeName(token.NoPos, p, "Duration", nil)
 	d := types.NewNamed(name, types.Typ[types.Int64], nil)
 	p.Scope().Insert(name)
-	for unit, v := range map[string]time.Duration{"Millisecond": time.Millisecond, "Second": time.Second, "Minute": time.Minute, "Hour": time.Hour} {
+	for unit, v := range map[string]time.Duration{"Millisecond": time.Millisecond, "Second": time.Second,
+		"Minute": time.Minute, "Hour": time.Hour} {
 		p.Scope().Insert(types.NewConst(token.NoPos, p, unit, d, constant.MakeInt64(int64(v))))
 	}
 	p.MarkComplete()
@@ -463,7 +469,8 @@ func TestProfilesAreThoseOfSpec(t *testing.T) {
 		{"line alarm", fmt.Sprint(crisis.LineAlarm), fmt.Sprint(standard.LineAlarm)},
 		{"watch test", span(crisis.WatchTest), span(standard.WatchTest)},
 		{"contacts", span(crisis.Contacts), span(standard.Contacts)},
-		{"line test, line reply", span(crisis.LineTest) + ", " + span(crisis.LineReply), span(standard.LineTest) + ", " + span(standard.LineReply)},
+		{"line test, line reply", span(crisis.LineTest) + ", " + span(crisis.LineReply),
+			span(standard.LineTest) + ", " + span(standard.LineReply)},
 	} {
 		want := fmt.Sprintf("| %s | %s | %s |", row.name, row.crisis, row.standard)
 		same := fmt.Sprintf("| %s | %s | same |", row.name, row.crisis)

@@ -115,8 +115,10 @@ func TestSignatureSetIsExact(t *testing.T) {
 	_, err = Parse(reframe(text, MustMarshal(text.Header), append(signaturesOf(text.Raw), sigs[0])))
 	wantCode(t, "one added", err, CodeExtraAuthor)
 	wantCode(t, "key of nobody", text.Verify(func(keys.ID) (keys.Public, bool) { return keys.Public{}, false }), CodeUnknownKey)
-	wantCode(t, "key of another", text.Verify(func(keys.ID) (keys.Public, bool) { return w.b.Officer("O1").Public(), true }), CodeBadSignature)
-	wantCode(t, "key of another algorithm", text.Verify(func(keys.ID) (keys.Public, bool) { return w.a.Officer("O2").Public(), true }), CodeBadSignature)
+	wantCode(t, "key of another", text.Verify(func(keys.ID) (keys.Public, bool) { return w.b.Officer("O1").Public(), true }),
+		CodeBadSignature)
+	wantCode(t, "key of another algorithm", text.Verify(func(keys.ID) (keys.Public, bool) { return w.a.Officer("O2").Public(), true }),
+		CodeBadSignature)
 }
 
 // TestAuthorsRule: kind, status and precedence alone decide on the required signatures (SPEC §4).

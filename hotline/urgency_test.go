@@ -28,7 +28,8 @@ func TestWaitingListIsOrderedByUrgency(t *testing.T) {
 // so, and is never more urgent than its subject.
 func TestFollowUpsWakeNoPersonAtNight(t *testing.T) {
 	for k, want := range map[Kind][2]Precedence{ // after FLASH, after ROUTINE
-		KindSupplement: {Priority, Routine}, KindProgress: {Routine, Routine}, KindFinal: {Routine, Routine}, KindReply: {Priority, Routine},
+		KindSupplement: {Priority, Routine}, KindProgress: {Routine, Routine}, KindFinal: {Routine, Routine},
+		KindReply:              {Priority, Routine},
 		KindAssistanceResponse: {Priority, Routine}, KindAssistanceDelivered: {Routine, Routine}, KindDispute: {Priority, Routine},
 		KindRetract: {Flash, Routine}, KindAcknowledgement: {Flash, Routine}, KindRatification: {Flash, Routine},
 	} {

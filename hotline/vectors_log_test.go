@@ -136,17 +136,21 @@ func logVectors(t *testing.T, x *exchange) map[string]*vectorFile {
 		w := &witness{name: "hotline/XB/witness", origin: c, public: key.Public(), signer: key}
 		context := at
 		context.Name, context.Witness = w.name, hex.EncodeToString(key.Public().Bytes())
-		return &vectorFile{About: "Cosignatures of XB with " + algorithm + ", under a checkpoint of XA (SPEC §7.5).", Form: "cosignature", Context: context,
+		return &vectorFile{About: "Cosignatures of XB with " + algorithm + ", under a checkpoint of XA (SPEC §7.5).",
+			Form: "cosignature", Context: context,
 			Vectors: cosignatureVectors(t, x, w)}
 	}
 	return map[string]*vectorFile{
 		"tlog-proofs": {About: "Proofs that context.entry stands at index 3 of XA's log (SPEC §7.9).", Form: "tlog-proof",
 			Context: vectorContext{Log: log, Origin: c.Origin, Entry: hex.EncodeToString([]byte{3})}, Vectors: tlogProofVectors(x, c)},
-		"checkpoints":           {About: "Checkpoints of XA (SPEC §7.5).", Form: "checkpoint", Context: at, Vectors: checkpointVectors(t, x, c)},
+		"checkpoints": {About: "Checkpoints of XA (SPEC §7.5).", Form: "checkpoint",
+			Context: at, Vectors: checkpointVectors(t, x, c)},
 		"cosignatures-ed25519":  cosigned(x.b.Witness, "Ed25519"),
 		"cosignatures-ml-dsa44": cosigned(x.b.WitnessPQ, "ML-DSA-44"),
-		"inclusion":             {About: "Inclusion proofs: proof.first is the leaf at index proof.from (SPEC §7.1).", Form: "inclusion", Vectors: inclusionVectors()},
-		"consistency":           {About: "Consistency proofs from size proof.from and root proof.first (SPEC §7.1).", Form: "consistency", Vectors: consistencyVectors()},
+		"inclusion": {About: "Inclusion proofs: proof.first is the leaf at index proof.from (SPEC §7.1).",
+			Form: "inclusion", Vectors: inclusionVectors()},
+		"consistency": {About: "Consistency proofs from size proof.from and root proof.first (SPEC §7.1).",
+			Form: "consistency", Vectors: consistencyVectors()},
 	}
 }
 
@@ -201,7 +205,8 @@ func checkpointVectors(t *testing.T, x *exchange, c tlog.Checkpoint) []vector {
 		bad("a space too many", []byte(text+"\n"+strings.Replace(sig, c.Origin, " "+c.Origin, 1))),
 		bad("signature in another alphabet", []byte(text+"\n"+strings.NewReplacer("+", "-", "/", "_").Replace(sig))),
 		bad("101 signatures", []byte(text+"\n"+sig+strings.Repeat(other, 100))),
-		bad("root changed after it was signed", []byte(strings.Replace(text, root, base64.StdEncoding.EncodeToString(make([]byte, 32)), 1)+"\n"+sig)),
+		bad("root changed after it was signed",
+			[]byte(strings.Replace(text, root, base64.StdEncoding.EncodeToString(make([]byte, 32)), 1)+"\n"+sig)),
 		bad("size changed after it was signed", []byte(strings.Replace(text, "\n7\n", "\n8\n", 1)+"\n"+sig)),
 	}
 }
@@ -236,14 +241,20 @@ func cosignatureVectors(t *testing.T, x *exchange, w *witness) []vector {
 		good("a second later", with(w.line(second+1))),
 		bad("none", []byte(base)),
 		bad("a bit of the time", changed(func(b []byte) []byte { b[11] ^= 1; return b })),
-		bad("time in milliseconds that was signed in seconds", changed(func(b []byte) []byte { binary.BigEndian.PutUint64(b[4:], second*1000); return b })),
+		bad("time in milliseconds that was signed in seconds", changed(func(b []byte) []byte {
+			binary.BigEndian.PutUint64(b[4:], second*1000)
+			return b
+		})),
 		bad("time 0", with(w.line(0))),
 		bad("a bit of the signature", changed(func(b []byte) []byte { b[len(b)-1] ^= 1; return b })),
 		bad("signature cut short", changed(func(b []byte) []byte { return b[:len(b)-1] })),
 		bad("signature with a byte after it", changed(func(b []byte) []byte { return append(b, 0) })),
 		bad("no time", changed(func(b []byte) []byte { return append(b[:4], b[12:]...) })),
 		bad("a bit of the key's hash", changed(func(b []byte) []byte { b[0] ^= 1; return b })),
-		bad("key's hash as that of a log key", changed(func(b []byte) []byte { binary.BigEndian.PutUint32(b, noteHash(w.name, 1, w.public)); return b })),
+		bad("key's hash as that of a log key", changed(func(b []byte) []byte {
+			binary.BigEndian.PutUint32(b, noteHash(w.name, 1, w.public))
+			return b
+		})),
 		bad("under another name", with(strings.Replace(line, "XB", "XC", 1))),
 		bad("signed under another name, shown under this one", with(sigLine(w.name, other.hash(), make([]byte, len(raw)-4)))),
 		bad("of another size of the log", with(larger.line(second))),

@@ -227,7 +227,8 @@ func makeVectors(t *testing.T) map[string]*vectorFile {
 	t.Helper()
 	x := newExchange(t)
 	h := hex.EncodeToString
-	rc := vectorContext{Statement: h(x.st.Raw), Sender: h(x.sent.Sender), Tender: h(x.sent.Tender), Index: x.sent.Index, Convention: x.conv.ID.String()}
+	rc := vectorContext{Statement: h(x.st.Raw), Sender: h(x.sent.Sender), Tender: h(x.sent.Tender),
+		Index: x.sent.Index, Convention: x.conv.ID.String()}
 	tender, receipt := rc, rc
 	tender.Log, receipt.Log = h(x.a.Log.Public().Bytes()), h(x.b.Log.Public().Bytes())
 	seed := x.b.Seed("sealing")
@@ -241,12 +242,16 @@ func makeVectors(t *testing.T) map[string]*vectorFile {
 	maps.Copy(files, map[string]*vectorFile{
 		"statements": {About: "Statements of XA: parse, verify, and open with the sealing key of XB (SPEC §3).", Form: "statement",
 			Keys: published, Context: vectorContext{Sealing: h(seed[:])}, Vectors: statementVectors(t, x)},
-		"bodies":      {About: "Bodies by kind (SPEC §4).", Form: "body", Vectors: bodyVectors(x)},
-		"entries":     {About: "Entries of a log (SPEC §7.2).", Form: "entry", Vectors: entryVectors(t, x)},
-		"conventions": {About: "Version 2 of a convention, after version 1 in context.before (SPEC §5.1).", Form: "convention", Context: before, Vectors: conventionVectors(x)},
-		"directories": {About: "Directories under the convention in context.before (SPEC §5.3).", Form: "directory", Context: before, Vectors: directoryVectors(x)},
-		"tenders":     {About: "Tenders for the statement in context (SPEC §8.2).", Form: "tender", Context: tender, Vectors: tenderVectors(x)},
-		"receipts":    {About: "Receipts of XB for the statement in context (SPEC §8.3).", Form: "receipt", Context: receipt, Vectors: receiptVectors(x)},
+		"bodies":  {About: "Bodies by kind (SPEC §4).", Form: "body", Vectors: bodyVectors(x)},
+		"entries": {About: "Entries of a log (SPEC §7.2).", Form: "entry", Vectors: entryVectors(t, x)},
+		"conventions": {About: "Version 2 of a convention, after version 1 in context.before (SPEC §5.1).",
+			Form: "convention", Context: before, Vectors: conventionVectors(x)},
+		"directories": {About: "Directories under the convention in context.before (SPEC §5.3).",
+			Form: "directory", Context: before, Vectors: directoryVectors(x)},
+		"tenders": {About: "Tenders for the statement in context (SPEC §8.2).", Form: "tender",
+			Context: tender, Vectors: tenderVectors(x)},
+		"receipts": {About: "Receipts of XB for the statement in context (SPEC §8.3).", Form: "receipt",
+			Context: receipt, Vectors: receiptVectors(x)},
 	})
 	maps.Copy(files, observedVectors())
 	// the last ones, so that the random values of the others stay the same
@@ -351,7 +356,8 @@ func entryVectors(t *testing.T, x *exchange) (list []vector) {
 		}
 	}
 	list = append(list, frames(list[0])...)
-	second := bad("2/0: content not in its one encoding", bytes.Replace(unhex(list[1].Bytes), unhex("0201030105"), unhex("021801030105"), 1), CodeMalformed)
+	second := bad("2/0: content not in its one encoding",
+		bytes.Replace(unhex(list[1].Bytes), unhex("0201030105"), unhex("021801030105"), 1), CodeMalformed)
 	second.Of = "2/0"
 	list = append(append(list, mutate(list, entryMutations, mutated)...), second)
 	for _, c := range badAnchors(t, x.world) {
@@ -442,7 +448,9 @@ func directoryVectors(x *exchange) []vector {
 		bad("host name", directory(func(d *Directory) { d.Nodes[0].Addr = "localhost:1" }), CodeDocument),
 		bad("party of no convention", directory(func(d *Directory) { d.Party = "XZ" }), CodeDocument),
 		bad("a convention in its place", x.conv.Raw, CodeDocument),
-		bad("an officer's key of another party, with its proof", directory(func(d *Directory) { d.Officers[0].Key = x.b.Officer("A1").Public() }), CodeBadSignature),
+		bad("an officer's key of another party, with its proof", directory(func(d *Directory) {
+			d.Officers[0].Key = x.b.Officer("A1").Public()
+		}), CodeBadSignature),
 		bad("the log key of another party, with its proof", directory(func(d *Directory) { d.Log = x.b.Log.Public() }), CodeBadSignature),
 		bad("the log key proved by the service key", asIs(func(d *Directory) {
 			d.Possession[0] = must(ProvePossession("XA", claimed{d.Log, x.a.Service}))
@@ -480,7 +488,9 @@ func tenderVectors(x *exchange) []vector {
 	return append(proofVectors(good("one", x.sent.Tender), CodeTender), derived("one", []vector{
 		bad("last bit of the signature", flipped, CodeTender),
 		bad("a receipt", x.receipt, CodeTender),
-		bad("claims that nobody signed", receiptMessage(MustMarshal(Claims{Party: "XA", Generation: 1, Statement: x.st.ID, Index: 1, Time: at + 10, Voters: 3})), CodeTender),
+		bad("claims that nobody signed",
+			receiptMessage(MustMarshal(Claims{Party: "XA", Generation: 1, Statement: x.st.ID, Index: 1, Time: at + 10, Voters: 3})),
+			CodeTender),
 		bad("proof in a larger tree", proofMessage(MustMarshal(claims), 9, claims.Index, []any{}), CodeMalformed),
 	})...)
 }

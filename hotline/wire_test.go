@@ -40,8 +40,10 @@ func decodeAny(raw []byte) (*Entry, any, error) {
 	if err := UnmarshalAny(raw, &e); err != nil {
 		return nil, nil, err
 	}
-	content := map[EntryType]any{EntryGenesis: new(Genesis), EntrySent: new(Sent), EntryReceived: new(Received), EntryReceipted: new(Receipted),
-		EntryDue: new(Due), EntryClock: new(Clock), EntryMembers: new(Members), EntryRules: new(RulesVersion), EntryDocument: new(Document),
+	content := map[EntryType]any{EntryGenesis: new(Genesis), EntrySent: new(Sent), EntryReceived: new(Received),
+		EntryReceipted: new(Receipted),
+		EntryDue:       new(Due), EntryClock: new(Clock), EntryMembers: new(Members),
+		EntryRules: new(RulesVersion), EntryDocument: new(Document),
 		EntryPage: new(Page), EntryWitnessed: new(Witnessed), EntryBrought: new(Brought), EntryHanded: new(Handed)}[e.Type]
 	if content == nil {
 		return nil, nil, Refuse(CodeMalformed, "unknown type")

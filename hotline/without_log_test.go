@@ -29,7 +29,8 @@ func withoutLogVectors() *vectorFile {
 	}
 	one := good("officers and an address", directory(func(*Directory) {}))
 	seated := good("an officer of the technical seat", directory(func(p *Directory) { p.Officers[1].Seat = Technical }))
-	return &vectorFile{About: "Directories of XD, which keeps no log, under the convention in context.before (SPEC §5.5).", Form: "directory",
+	return &vectorFile{About: "Directories of XD, which keeps no log, under the convention in context.before (SPEC §5.5).",
+		Form:    "directory",
 		Context: vectorContext{Before: hex.EncodeToString(c.Raw)}, Vectors: append([]vector{one, seated}, derived(one.Name, []vector{
 			bad("an officer of a third seat", directory(func(p *Directory) { p.Officers[1].Seat = BothSeats }), CodeDocument),
 			bad("no officer", directory(func(p *Directory) { p.Officers = nil }), CodeDocument),

@@ -108,9 +108,11 @@ const benchOutstanding = 256
 // Statements without an acknowledgement stay in the sender's outbox, so the counts stay below
 // hotline.MaxOutbox less hotline.FlashReserve.
 var (
-	fullCounts = benchCounts{syncs: 1500, signatures: 4000, trips: 4000, idle: 10 * time.Second, alone: 200, crowd: 1536, small: 1000, large: 100_000, failovers: 30,
+	fullCounts = benchCounts{syncs: 1500, signatures: 4000, trips: 4000, idle: 10 * time.Second,
+		alone: 200, crowd: 1536, small: 1000, large: 100_000, failovers: 30,
 		aged: []uint64{600_000, 6_000_000}}
-	quickCounts = benchCounts{syncs: 20, signatures: 20, trips: 20, idle: 300 * time.Millisecond, alone: 4, crowd: 24, small: 60, large: 200, failovers: 1,
+	quickCounts = benchCounts{syncs: 20, signatures: 20, trips: 20, idle: 300 * time.Millisecond,
+		alone: 4, crowd: 24, small: 60, large: 200, failovers: 1,
 		aged: []uint64{minAged}}
 )
 
@@ -148,12 +150,15 @@ func Bench(ctx context.Context, opt BenchOptions) (*BenchReport, error) {
 	if opt.Program, err = nodeProgram(opt.Program); err != nil {
 		return nil, err
 	}
-	b := &bench{opt: opt, count: fullCounts, floor: map[string]float64{}, report: &BenchReport{Began: time.Now(), Go: runtime.Version(),
-		System: runtime.GOOS + "/" + runtime.GOARCH, Cores: runtime.GOMAXPROCS(0), Load: loadAverage(), Repeats: opt.Repeats, Quick: opt.Quick, Notes: benchNotes}}
+	b := &bench{opt: opt, count: fullCounts, floor: map[string]float64{},
+		report: &BenchReport{Began: time.Now(), Go: runtime.Version(),
+			System: runtime.GOOS + "/" + runtime.GOARCH, Cores: runtime.GOMAXPROCS(0), Load: loadAverage(),
+			Repeats: opt.Repeats, Quick: opt.Quick, Notes: benchNotes}}
 	if opt.Quick {
 		b.count = quickCounts
 	}
-	for _, step := range []func(context.Context) error{b.measureFloor, b.measureBare, b.measureGroups, b.measureSingles, b.measureRestart, b.measureAge} {
+	for _, step := range []func(context.Context) error{b.measureFloor, b.measureBare, b.measureGroups,
+		b.measureSingles, b.measureRestart, b.measureAge} {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}
@@ -178,14 +183,16 @@ var benchNotes = []string{
 
 // wants reports whether one of the named sections must run.
 func (b *bench) wants(names ...string) bool {
-	return len(b.opt.Only) == 0 || slices.ContainsFunc(names, func(n string) bool { return slices.Contains(b.opt.Only, n) })
+	return len(b.opt.Only) == 0 ||
+		slices.ContainsFunc(names, func(n string) bool { return slices.Contains(b.opt.Only, n) })
 }
 
 func (b *bench) tell(format string, args ...any) { b.opt.Tell(fmt.Sprintf(format, args...)) }
 
 // add adds a figure to the report and returns it.
 func (b *bench) add(name, unit string, samples int, values []float64) *BenchFigure {
-	f := BenchFigure{Name: name, Unit: unit, Samples: samples, Median: quantile(values, 0.5), Min: slices.Min(values), Max: slices.Max(values)}
+	f := BenchFigure{Name: name, Unit: unit, Samples: samples, Median: quantile(values, 0.5),
+		Min: slices.Min(values), Max: slices.Max(values)}
 	b.report.Figures = append(b.report.Figures, f)
 	return &b.report.Figures[len(b.report.Figures)-1]
 }
@@ -226,7 +233,8 @@ func millis(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e6 }
 // network starts a network of two parties with the settings of the shipped configuration, except
 // for the rate of peers.
 func (b *bench) network(ctx context.Context, name string, nodes int) (*Network, error) {
-	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, name), Parties: 2, Nodes: nodes, Terms: quietTerms(), Program: b.opt.Program})
+	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, name), Parties: 2, Nodes: nodes, Terms: quietTerms(),
+		Program: b.opt.Program})
 	if err != nil {
 		return nil, err
 	}
@@ -332,7 +340,8 @@ func (b *bench) measureIdle(ctx context.Context, w *Network) error {
 		}
 		memory, processor = append(memory, most), append(processor, spent)
 	}
-	b.add("memory of an idle node", "MiB", 1, memory).against("this program before it does anything", b.floor["memory"]).atMost(32)
+	b.add("memory of an idle node", "MiB", 1, memory).against("this program before it does anything",
+		b.floor["memory"]).atMost(32)
 	b.add("processor time of an idle node", "% of a core", 1, processor).atMost(1)
 	return nil
 }

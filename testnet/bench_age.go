@@ -34,7 +34,8 @@ func (b *bench) measureAge(ctx context.Context) error {
 		programs = filepath.Join(b.opt.Dir, "bin")
 		b.tell("building the programs")
 		const cmd = "example.org/hotline/cmd/"
-		build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", programs+"/", cmd+"hotline", cmd+"hotlined")
+		build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", programs+"/",
+			cmd+"hotline", cmd+"hotlined")
 		if out, err := build.CombinedOutput(); err != nil {
 			return fmt.Errorf("build the programs in the repository, or name their directory: %w\n%s", err, out)
 		}
@@ -69,7 +70,8 @@ func (r *ageRun) figure(what, unit string, values ...float64) *BenchFigure {
 func (r *ageRun) run(ctx context.Context) (err error) {
 	r.tell("a log of %d entries", r.size)
 	w, err := New(Options{Dir: filepath.Join(r.opt.Dir, fmt.Sprintf("age-%d", r.size)), Parties: agedParties, Nodes: 1,
-		Terms: quietTerms(), Age: agedSpan + time.Hour, Program: []string{filepath.Join(r.programs, "hotlined"), "run", "--config"}})
+		Terms: quietTerms(), Age: agedSpan + time.Hour,
+		Program: []string{filepath.Join(r.programs, "hotlined"), "run", "--config"}})
 	if err != nil {
 		return err
 	}
@@ -155,7 +157,8 @@ func (r *ageRun) restarts(ctx context.Context, what string, end func() error) er
 
 // hotline runs the officers' program. It returns the output, the time, and the processor time of
 // program and node together.
-func (r *ageRun) hotline(ctx context.Context, post string, args ...string) (out []byte, took, processor float64, err error) {
+func (r *ageRun) hotline(ctx context.Context, post string,
+	args ...string) (out []byte, took, processor float64, err error) {
 	cmd := exec.CommandContext(ctx, filepath.Join(r.programs, "hotline"), args...)
 	var trouble bytes.Buffer
 	cmd.Env, cmd.Stderr = append(os.Environ(), "HOTLINE_HOME="+r.node.party.Officer(post).Home), &trouble
@@ -207,7 +210,8 @@ func (r *ageRun) commands(ctx context.Context) error {
 func (r *ageRun) copies(ctx context.Context, dir string) error {
 	for _, verb := range []string{"backup", "export"} {
 		r.tell("hotline %s after a day", verb)
-		out, took, spent, err := r.hotline(ctx, "T1", verb, filepath.Join(dir, verb), "--previous", r.yesterday, "--json")
+		out, took, spent, err := r.hotline(ctx, "T1", verb, filepath.Join(dir, verb), "--previous",
+			r.yesterday, "--json")
 		if err != nil {
 			return err
 		}

@@ -77,7 +77,8 @@ func (a *aging) add(t hotline.EntryType, peer *Party, content any) {
 // proof returns the one tender or receipt of a party, with a path of the usual length.
 func (a *aging) proof(p *Party) []byte {
 	if a.proofs[p.Code] == nil {
-		c := hotline.Claims{Party: p.Code, Generation: 1, Statement: hotline.ID{1}, Index: 0x155555, Time: a.at, Voters: 1}
+		c := hotline.Claims{Party: p.Code, Generation: 1, Statement: hotline.ID{1}, Index: 0x155555,
+			Time: a.at, Voters: 1}
 		raw, err := hotline.SignReceipt(c, a.w.Documents.Convention().ID, tlog.Hash{}, make([]tlog.Hash, 11), p.root)
 		a.check(err)
 		a.proofs[p.Code] = raw
@@ -96,7 +97,8 @@ func (a *aging) sign(kind hotline.Kind, from, to *Party, at hotline.Time, re *ho
 	if kind.Rules().Sealed {
 		var readers []seal.Recipient
 		for _, p := range []*Party{from, to} {
-			readers = append(readers, seal.Recipient{Party: string(p.Code), Key: a.w.Documents.Directory(p.Code).Sealing})
+			readers = append(readers,
+				seal.Recipient{Party: string(p.Code), Key: a.w.Documents.Directory(p.Code).Sealing})
 		}
 		payload, h.Commitment, err = seal.SealBody(hotline.MustMarshal(&hotline.Note{}),
 			hotline.BodyContext(c.ID, h.From, h.Status), readers)
@@ -121,7 +123,8 @@ func (a *aging) copyOf(kind hotline.Kind, from, to *Party, re *hotline.ID) []byt
 
 // deliver logs a statement as sent and receipted, or as received.
 func (a *aging) deliver(raw []byte, from, to *Party) {
-	sent := hotline.Sent{Sequences: []hotline.Sequence{{To: to.Code, N: a.size()}}, Directory: 1, Convention: 1, Voters: 1}
+	sent := hotline.Sent{Sequences: []hotline.Sequence{{To: to.Code, N: a.size()}}, Directory: 1,
+		Convention: 1, Voters: 1}
 	if from != a.self {
 		sender := hotline.SenderEntry{Time: a.at, Scope: hotline.PairScope(from.Code, to.Code), Sent: sent}
 		a.add(hotline.EntryReceived, from, &hotline.Received{Statement: raw, Sender: hotline.MustMarshal(&sender),

@@ -53,10 +53,12 @@ func (b *bench) measureAudit(ctx context.Context, w *Network) error {
 		rates, lines = append(rates, float64(signatures)/took.Seconds()), append(lines, float64(size)/took.Seconds())
 		memory = append(memory, mebibytes(own.peak))
 	}
-	f := b.add("audit: signatures verified", "1/s", signatures, rates).below("plain verification on all cores", b.floor["Ed25519 verify on all cores"])
+	f := b.add("audit: signatures verified", "1/s", signatures, rates).below("plain verification on all cores",
+		b.floor["Ed25519 verify on all cores"])
 	f.ratioAtMost(1 / 0.85)
 	b.add("audit: entries replayed", "1/s", size, lines)
-	b.add("audit: memory, with that of the bench itself", "MiB", 1, memory).against("this program before it does anything", b.floor["memory"]).atMost(150)
+	b.add("audit: memory, with that of the bench itself", "MiB", 1,
+		memory).against("this program before it does anything", b.floor["memory"]).atMost(150)
 	return nil
 }
 

@@ -88,7 +88,8 @@ func RunBare(addr string) (err error) {
 	if n.cert, err = floorCertificate(); err != nil {
 		return err
 	}
-	ln, err := n.transport.Listen(keys.ServerTLS(n.cert, []string{replica.ALPN, floorALPN}, anyCaller), replica.QUICConfig())
+	ln, err := n.transport.Listen(keys.ServerTLS(n.cert, []string{replica.ALPN, floorALPN}, anyCaller),
+		replica.QUICConfig())
 	if err != nil {
 		return err
 	}
@@ -110,8 +111,9 @@ func (n *bareNode) run(ctx context.Context, addr string, wg *sync.WaitGroup) (er
 	if err := stdin.Decode(&orders); err != nil {
 		return fmt.Errorf("orders: %w", err)
 	}
-	member, err := replica.Open(replica.Config{ID: orders.ID, Address: addr, Dir: orders.Dir, Network: n, Machine: bareMachine{},
-		Timing: bareTiming, Bootstrap: orders.Members, Logger: slog.New(slog.DiscardHandler), Stop: func(err error) {
+	member, err := replica.Open(replica.Config{ID: orders.ID, Address: addr, Dir: orders.Dir, Network: n,
+		Machine: bareMachine{},
+		Timing:  bareTiming, Bootstrap: orders.Members, Logger: slog.New(slog.DiscardHandler), Stop: func(err error) {
 			// the process must stop; the request gets no answer
 			fmt.Fprintln(os.Stderr, "bare:", err)
 			os.Exit(1)
@@ -297,7 +299,8 @@ func (b *bench) newBareGroups(ctx context.Context) (g *bareGroups, err error) {
 	if err != nil {
 		return g, err
 	}
-	g.conn, err = quic.DialAddr(ctx, senders.addr, keys.ClientTLS(cert, floorALPN, func(keys.Public) error { return nil }), replica.QUICConfig())
+	g.conn, err = quic.DialAddr(ctx, senders.addr,
+		keys.ClientTLS(cert, floorALPN, func(keys.Public) error { return nil }), replica.QUICConfig())
 	return g, err
 }
 
@@ -319,7 +322,8 @@ func (g *bareGroups) group(ctx context.Context, b *bench, name string) (*helper,
 	}
 	leads := make(chan said, len(list))
 	for i, h := range list {
-		if err := json.NewEncoder(h.in).Encode(bareOrders{members[i].ID, filepath.Join(b.opt.Dir, "bare", members[i].ID), members}); err != nil {
+		if err := json.NewEncoder(h.in).Encode(bareOrders{members[i].ID,
+			filepath.Join(b.opt.Dir, "bare", members[i].ID), members}); err != nil {
 			return nil, err
 		}
 		go func() { // ends with the process
@@ -398,7 +402,8 @@ func (b *bench) measureBare(ctx context.Context) (err error) {
 			if err != nil {
 				return err
 			}
-			passed, took, err := passAll(ctx, part.count, part.outstanding, func(ctx context.Context, _ int) (passage, error) { return g.pass(ctx) })
+			passed, took, err := passAll(ctx, part.count, part.outstanding,
+				func(ctx context.Context, _ int) (passage, error) { return g.pass(ctx) })
 			if err != nil {
 				return fmt.Errorf("load, Raft and QUIC alone: %w", err)
 			}

@@ -48,7 +48,8 @@ func listenEcho(addr string) (*quic.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	return quic.ListenAddr(addr, keys.ServerTLS(cert, []string{floorALPN}, func(tls.ConnectionState, keys.Public) error { return nil }),
+	return quic.ListenAddr(addr,
+		keys.ServerTLS(cert, []string{floorALPN}, func(tls.ConnectionState, keys.Public) error { return nil }),
 		replica.QUICConfig())
 }
 
@@ -123,7 +124,8 @@ type helper struct {
 // help starts a helper. The caller must end it; the end of ctx ends it too.
 func (b *bench) help(ctx context.Context, role string) (*helper, error) {
 	last := len(b.opt.Program) - 1
-	h := &helper{cmd: exec.CommandContext(ctx, b.opt.Program[0], append(slices.Clone(b.opt.Program[1:last]), role, loopback.String())...)}
+	h := &helper{cmd: exec.CommandContext(ctx, b.opt.Program[0],
+		append(slices.Clone(b.opt.Program[1:last]), role, loopback.String())...)}
 	h.cmd.Stderr = os.Stderr
 	var err error
 	if h.in, err = h.cmd.StdinPipe(); err != nil {
@@ -164,7 +166,8 @@ func roundTrips(ctx context.Context, addr string, n int, rest time.Duration) ([]
 	if err != nil {
 		return nil, err
 	}
-	conn, err := quic.DialAddr(ctx, addr, keys.ClientTLS(cert, floorALPN, func(keys.Public) error { return nil }), replica.QUICConfig())
+	conn, err := quic.DialAddr(ctx, addr, keys.ClientTLS(cert, floorALPN, func(keys.Public) error { return nil }),
+		replica.QUICConfig())
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,8 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 	const on = "the election time-out"
 	timeout := millis(config.Default().Group.Election.Duration)
 	b.add("failover: kill -9 of the leader to the next commit", "ms", 1, group).against(on, timeout)
-	b.add("failover: the same, p99", "ms", len(group), []float64{quantile(group, 0.99)}).against(on, timeout).atMost(2000)
+	b.add("failover: the same, p99", "ms", len(group), []float64{quantile(group, 0.99)}).against(on,
+		timeout).atMost(2000)
 	b.add("failover: a request made at that moment, until its answer", "ms", 1, caller).against(on, timeout)
 	return nil
 }
@@ -52,7 +53,8 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 // again. It returns the time to the first answer and the new leader. With both it also returns the
 // time to the answer of the request made at the moment of the kill. No request uses a connection to
 // the killed node, because it would wait for that connection's end.
-func (w *Network) failOver(ctx context.Context, leader *Node, both bool) (first, own time.Duration, next *Node, err error) {
+func (w *Network) failOver(ctx context.Context, leader *Node,
+	both bool) (first, own time.Duration, next *Node, err error) {
 	st, desk, err := w.survivorDesk(ctx, leader)
 	if err != nil {
 		return 0, 0, nil, err
@@ -76,7 +78,8 @@ func (w *Network) failOver(ctx context.Context, leader *Node, both bool) (first,
 func (w *Network) survivorDesk(ctx context.Context, dies *Node) (*hotline.Statement, *Officer, error) {
 	o := w.Parties[0].Officer("O1")
 	o = o.at(o.Party.others(dies)...)
-	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine, To: []hotline.Party{w.Parties[1].Code}, Body: &hotline.Note{Text: "The leader ends."}})
+	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine,
+		To: []hotline.Party{w.Parties[1].Code}, Body: &hotline.Note{Text: "The leader ends."}})
 	if err == nil {
 		_, err = o.desk(ctx) // connects
 	}
@@ -106,7 +109,8 @@ func (h *hedge) ask(ctx context.Context) time.Duration {
 }
 
 func (h *hedge) run(ctx context.Context, both bool) (first, own time.Duration, err error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, waitLimit, errors.New("the group commits nothing after its leader's death"))
+	ctx, cancel := context.WithTimeoutCause(ctx, waitLimit,
+		errors.New("the group commits nothing after its leader's death"))
 	defer cancel()
 	h.wg.Go(func() { own = h.ask(ctx) })
 	again := time.NewTicker(failoverHedge)
@@ -146,7 +150,8 @@ func (n *Node) caughtUp(ctx context.Context, survivor *Officer) (leader *Node, e
 		if err != nil {
 			return err
 		}
-		if leader = n.party.node(mine.Leader); leader == nil || mine.Leader != theirs.Leader || mine.Size < theirs.Size {
+		if leader = n.party.node(mine.Leader); leader == nil || mine.Leader != theirs.Leader ||
+			mine.Size < theirs.Size {
 			return fmt.Errorf("it has %d of %d entries, and its leader is %q", mine.Size, theirs.Size, mine.Leader)
 		}
 		return nil

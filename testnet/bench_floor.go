@@ -245,6 +245,7 @@ func (b *bench) signatures(s serial) float64 {
 // serially returns the time of a statement's steps with this kind of round trip, and the steps in
 // words.
 func (b *bench) serially(s serial, trip string) (on string, us float64) {
-	return fmt.Sprintf("%d syncs, %d signatures made, %d verified, %d times %s", s.syncs, s.signs, s.verifies, s.trips, trip),
+	return fmt.Sprintf("%d syncs, %d signatures made, %d verified, %d times %s", s.syncs, s.signs,
+			s.verifies, s.trips, trip),
 		float64(s.syncs)*b.floor["append and fdatasync"] + b.signatures(s) + float64(s.trips)*b.floor[trip]
 }

@@ -76,7 +76,8 @@ func (noPeers) Accept(ctx context.Context) (*quic.Conn, string, error) {
 }
 
 // grow writes a log of size entries, and returns the times of the snapshots in milliseconds.
-func (n *Node) grow(ctx context.Context, documents *ceremony.Documents, size uint64, snapshots int) (g *growth, took []float64, err error) {
+func (n *Node) grow(ctx context.Context, documents *ceremony.Documents, size uint64,
+	snapshots int) (g *growth, took []float64, err error) {
 	data := filepath.Join(n.dir, "data")
 	if err := os.MkdirAll(data, 0o700); err != nil {
 		return nil, nil, err
@@ -132,7 +133,8 @@ func (n *Node) grow(ctx context.Context, documents *ceremony.Documents, size uin
 func (g *growth) found(documents *ceremony.Documents) error {
 	first := documents.Convention()
 	list := []*ledger.Command{
-		{Type: ledger.Genesis, Genesis: &hotline.Genesis{Party: g.node.party.Code, Generation: 1, Convention: first.ID, Rules: ledger.RulesVersion}},
+		{Type: ledger.Genesis, Genesis: &hotline.Genesis{Party: g.node.party.Code, Generation: 1,
+			Convention: first.ID, Rules: ledger.RulesVersion}},
 		{Type: ledger.Members, Voters: []string{g.node.Name}},
 	}
 	for _, raw := range documents.Raw() {
@@ -173,9 +175,11 @@ func (g *growth) next() (*ledger.Command, error) {
 	if err != nil {
 		return nil, err
 	}
-	raw, err := hotline.Sign(hotline.Header{Kind: hotline.KindLadder, Status: hotline.Actual, Precedence: hotline.Routine, TLP: hotline.TLPAmber,
-		From: g.node.party.Code, Authors: []keys.ID{g.author.key.Public().ID()}, Convention: convention.ID, ConventionVersion: convention.Version,
-		Directory: directory.Number, Issued: c.Time}, body, g.author.key)
+	raw, err := hotline.Sign(hotline.Header{Kind: hotline.KindLadder, Status: hotline.Actual,
+		Precedence: hotline.Routine, TLP: hotline.TLPAmber,
+		From: g.node.party.Code, Authors: []keys.ID{g.author.key.Public().ID()}, Convention: convention.ID,
+		ConventionVersion: convention.Version,
+		Directory:         directory.Number, Issued: c.Time}, body, g.author.key)
 	if err != nil {
 		return nil, err
 	}
@@ -190,7 +194,8 @@ func (g *growth) next() (*ledger.Command, error) {
 // join opens the Raft member that the node will continue.
 func (g *growth) join(ctx context.Context, dir string, kept uint64) (err error) {
 	self := replica.Server{ID: g.node.Name, Address: g.node.Addr, Voter: true}
-	g.member, err = replica.Open(replica.Config{ID: self.ID, Address: self.Address, Dir: dir, Network: noPeers{}, Machine: g.store,
+	g.member, err = replica.Open(replica.Config{ID: self.ID, Address: self.Address, Dir: dir,
+		Network: noPeers{}, Machine: g.store,
 		Bootstrap: []replica.Server{self}, SnapshotEvery: kept, Trailing: kept, Stop: func(error) {}})
 	if err != nil {
 		return err

@@ -113,8 +113,10 @@ func (l *benchLoad) close() {
 func (l *benchLoad) texts(n int) (list []*hotline.Statement, err error) {
 	for i := range n {
 		o := l.desks[i%len(l.desks)]
-		st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Flash + hotline.Precedence(i%4), To: []hotline.Party{l.to.Code},
-			Body: &hotline.Note{Language: "en", Text: fmt.Sprintf("Load %d. %s", i, strings.Repeat("The line is measured. ", 10))}})
+		st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Flash + hotline.Precedence(i%4),
+			To: []hotline.Party{l.to.Code},
+			Body: &hotline.Note{Language: "en",
+				Text: fmt.Sprintf("Load %d. %s", i, strings.Repeat("The line is measured. ", 10))}})
 		if err != nil {
 			return nil, err
 		}
@@ -160,7 +162,8 @@ func (l *benchLoad) pass(ctx context.Context, o *Officer, st *hotline.Statement)
 
 // run sends the statements of list, with the given number outstanding. It returns the times of each
 // statement with a known settlement, and the total time.
-func (l *benchLoad) run(ctx context.Context, list []*hotline.Statement, outstanding int) (passed []passage, took time.Duration, err error) {
+func (l *benchLoad) run(ctx context.Context, list []*hotline.Statement,
+	outstanding int) (passed []passage, took time.Duration, err error) {
 	return passAll(ctx, len(list), outstanding, func(ctx context.Context, i int) (passage, error) {
 		return l.pass(ctx, l.desks[i%len(l.desks)], list[i])
 	})
@@ -168,7 +171,8 @@ func (l *benchLoad) run(ctx context.Context, list []*hotline.Statement, outstand
 
 // passAll calls pass count times, with the given number of calls at a time, and returns the results
 // and the total time. A call that returns errMissed has no result; one in ten may do so.
-func passAll(ctx context.Context, count, outstanding int, pass func(ctx context.Context, i int) (passage, error)) (passed []passage, took time.Duration, err error) {
+func passAll(ctx context.Context, count, outstanding int,
+	pass func(ctx context.Context, i int) (passage, error)) (passed []passage, took time.Duration, err error) {
 	var mu sync.Mutex
 	began := time.Now()
 	err = atOnce(ctx, count, outstanding, func(ctx context.Context, i int) error {
@@ -225,7 +229,8 @@ func (l *benchLoad) quiet(ctx context.Context) error {
 // data last as long as the two parties are connected.
 func passing(d desk.DutyView) bool {
 	switch d.Class {
-	case hotline.DutyLineTest, hotline.DutyLineAnswered, hotline.DutyLineHeard, hotline.DutyWatchTest, hotline.DutyContacts:
+	case hotline.DutyLineTest, hotline.DutyLineAnswered, hotline.DutyLineHeard, hotline.DutyWatchTest,
+		hotline.DutyContacts:
 		return false
 	}
 	return true
@@ -358,7 +363,8 @@ func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor 
 			}
 		}
 		if b.wants("load") || name != "3+3" {
-			b.addLoad(fmt.Sprintf("%s nodes, %d outstanding: ", name, part.outstanding), part.outstanding, part.count, len(w.Parties)*len(l.from.Nodes), floor, s)
+			b.addLoad(fmt.Sprintf("%s nodes, %d outstanding: ", name, part.outstanding), part.outstanding,
+				part.count, len(w.Parties)*len(l.from.Nodes), floor, s)
 		}
 	}
 	return nil
@@ -381,13 +387,17 @@ func (b *bench) addLoad(prefix string, outstanding, count, nodes int, floor seri
 	}
 	settled("submit to settled, p99", s.late)
 	if outstanding == 1 {
-		b.add(prefix+"the same p50 beside processes at rest", "us", count, s.settled).against(b.serially(floor, restingTrip))
+		b.add(prefix+"the same p50 beside processes at rest", "us", count,
+			s.settled).against(b.serially(floor, restingTrip))
 		if b.bare > 0 && nodes == 6 {
-			b.add(prefix+"the same p50 beside Raft and QUIC alone", "us", count, s.settled).against(strings.TrimSuffix(bareName, ", "), b.bare)
+			b.add(prefix+"the same p50 beside Raft and QUIC alone", "us", count,
+				s.settled).against(strings.TrimSuffix(bareName, ", "), b.bare)
 		}
 	}
 	crypto := b.signatures(floor)
-	f = b.add(prefix+"throughput", "1/s", count, s.rate).below(fmt.Sprintf("the signatures alone on %d cores", b.report.Cores), float64(b.report.Cores)*1e6/crypto)
+	f = b.add(prefix+"throughput", "1/s", count,
+		s.rate).below(fmt.Sprintf("the signatures alone on %d cores", b.report.Cores),
+		float64(b.report.Cores)*1e6/crypto)
 	if outstanding == benchOutstanding && nodes == 6 {
 		f.atLeast(1500)
 	}
@@ -402,6 +412,7 @@ func (b *bench) addLoad(prefix string, outstanding, count, nodes int, floor seri
 	b.add(prefix+"written a statement", "bytes", count, s.wrote).against(copies, float64(b.report.Statement*nodes))
 	b.add(prefix+"dirtied a statement", "bytes", count, s.dirtied).against(copies, float64(b.report.Statement*nodes))
 	if outstanding > 1 {
-		b.add(prefix+"memory of a busy node, peak", "MiB", 1, s.peak).against("this program before it does anything", b.floor["memory"])
+		b.add(prefix+"memory of a busy node, peak", "MiB", 1, s.peak).against("this program before it does anything",
+			b.floor["memory"])
 	}
 }

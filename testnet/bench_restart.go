@@ -39,11 +39,16 @@ func (b *bench) measureRestart(ctx context.Context) error {
 		floor       float64
 		promised    bool
 	}{
-		{"snapshot", "ms", short.snapshot, long.snapshot, "one append and fdatasync", b.floor["append and fdatasync"] / 1000, true},
-		{"reading the tile edge", "ms", short.edge, long.edge, "start of a process", b.floor["start of a process"], false},
-		{"restart until the node accepts connections", "ms", short.up, long.up, "start of a process", b.floor["start of a process"], true},
-		{"restart until it leads and answers", "ms", short.ready, long.ready, "start of a process", b.floor["start of a process"], true},
-		{"memory after the restart", "MiB", short.memory, long.memory, "this program before it does anything", b.floor["memory"], false},
+		{"snapshot", "ms", short.snapshot, long.snapshot, "one append and fdatasync",
+			b.floor["append and fdatasync"] / 1000, true},
+		{"reading the tile edge", "ms", short.edge, long.edge, "start of a process",
+			b.floor["start of a process"], false},
+		{"restart until the node accepts connections", "ms", short.up, long.up, "start of a process",
+			b.floor["start of a process"], true},
+		{"restart until it leads and answers", "ms", short.ready, long.ready, "start of a process",
+			b.floor["start of a process"], true},
+		{"memory after the restart", "MiB", short.memory, long.memory, "this program before it does anything",
+			b.floor["memory"], false},
 	} {
 		f := b.add(name(b.count.small, part.what), part.unit, 1, part.short).against(part.on, part.floor)
 		base := f.Median
@@ -59,7 +64,8 @@ func (b *bench) measureRestart(ctx context.Context) error {
 // once for each repeat.
 func (b *bench) restart(ctx context.Context, size uint64) (r *restarts, err error) {
 	b.tell("a log of %d entries", size)
-	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, fmt.Sprintf("log-%d", size)), Parties: 2, Nodes: 1, Terms: quietTerms(), Program: b.opt.Program})
+	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, fmt.Sprintf("log-%d", size)), Parties: 2,
+		Nodes: 1, Terms: quietTerms(), Program: b.opt.Program})
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +103,8 @@ func (b *bench) restart(ctx context.Context, size uint64) (r *restarts, err erro
 		}
 		if i > 0 {
 			r.edge = append(r.edge, millis(edge))
-			r.up, r.ready, r.memory = append(r.up, millis(up)), append(r.ready, millis(ready)), append(r.memory, mebibytes(u.resident))
+			r.up, r.ready, r.memory = append(r.up, millis(up)), append(r.ready, millis(ready)),
+				append(r.memory, mebibytes(u.resident))
 		}
 	}
 	return r, nil
@@ -125,7 +132,8 @@ func quietTerms() hotline.Terms {
 // redate replaces the documents of a network that has not started by documents that began before
 // ago, and writes the new configuration.
 func (w *Network) redate(before time.Duration) error {
-	if err := w.signDocuments(w.Documents.Convention().Convention, now()-hotline.Time(before.Milliseconds())); err != nil {
+	if err := w.signDocuments(w.Documents.Convention().Convention,
+		now()-hotline.Time(before.Milliseconds())); err != nil {
 		return err
 	}
 	for _, p := range w.Parties {

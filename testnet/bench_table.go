@@ -10,7 +10,8 @@ import (
 // WriteTable writes the report for people: one line for each figure, and then the floors of the
 // ratios.
 func (r *BenchReport) WriteTable(out io.Writer) error {
-	fmt.Fprintf(out, "%s, %s, %d cores, load %.1f when it began, %d repeats, %.0f s", r.System, r.Go, r.Cores, r.Load, r.Repeats, r.Seconds)
+	fmt.Fprintf(out, "%s, %s, %d cores, load %.1f when it began, %d repeats, %.0f s", r.System, r.Go,
+		r.Cores, r.Load, r.Repeats, r.Seconds)
 	if r.Statement > 0 {
 		fmt.Fprintf(out, ", statements of %d bytes", r.Statement)
 	}
@@ -33,7 +34,8 @@ func (r *BenchReport) WriteTable(out io.Writer) error {
 				promise = bound + ": NOT kept"
 			}
 		}
-		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", f.Name, number(f.Median), number(f.Min), number(f.Max), f.Unit, floor, ratio, promise, f.On)
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", f.Name, number(f.Median), number(f.Min),
+			number(f.Max), f.Unit, floor, ratio, promise, f.On)
 	}
 	if err := t.Flush(); err != nil {
 		return err

@@ -17,10 +17,13 @@ import (
 // four loads.
 var benchFigures = []string{
 	"floor: memory", "floor: append and fdatasync", "floor: Ed25519 sign", "floor: Ed25519 verify", "floor: UDP round trip",
-	"floor: QUIC round trip", "floor: QUIC round trip of two processes at rest", "floor: Ed25519 verify on all cores", "floor: start of a process",
-	"3+3 processes, Raft and QUIC alone, 1 outstanding: submit to settled, p50", "3+3 processes, Raft and QUIC alone, 1 outstanding: throughput",
+	"floor: QUIC round trip", "floor: QUIC round trip of two processes at rest", "floor: Ed25519 verify on all cores",
+	"floor: start of a process",
+	"3+3 processes, Raft and QUIC alone, 1 outstanding: submit to settled, p50",
+	"3+3 processes, Raft and QUIC alone, 1 outstanding: throughput",
 	"3+3 processes, Raft and QUIC alone, 1 outstanding: processor time of all nodes a statement",
-	"3+3 processes, Raft and QUIC alone, 256 outstanding: submit to settled, p50", "3+3 processes, Raft and QUIC alone, 256 outstanding: throughput",
+	"3+3 processes, Raft and QUIC alone, 256 outstanding: submit to settled, p50",
+	"3+3 processes, Raft and QUIC alone, 256 outstanding: throughput",
 	"3+3 processes, Raft and QUIC alone, 256 outstanding: processor time of all nodes a statement",
 	"3+3 nodes, 1 outstanding: the same p50 beside Raft and QUIC alone",
 	"memory of an idle node", "processor time of an idle node",
@@ -36,18 +39,21 @@ var benchFigures = []string{
 
 var loadFigures = []string{
 	"submit to accepted, p50", "submit to settled, p50", "submit to settled, p99", "throughput",
-	"processor time of all nodes a statement", "processor time of sender's leader a statement", "processor time of receiver's leader a statement",
+	"processor time of all nodes a statement", "processor time of sender's leader a statement",
+	"processor time of receiver's leader a statement",
 	"wire a statement", "written a statement", "dirtied a statement",
 }
 
 func expectedFigures() []string {
 	names := benchFigures
-	for _, load := range []string{"3+3 nodes, 1 outstanding: ", "3+3 nodes, 256 outstanding: ", "1+1 nodes, 1 outstanding: ", "1+1 nodes, 256 outstanding: "} {
+	for _, load := range []string{"3+3 nodes, 1 outstanding: ", "3+3 nodes, 256 outstanding: ",
+		"1+1 nodes, 1 outstanding: ", "1+1 nodes, 256 outstanding: "} {
 		for _, f := range loadFigures {
 			names = append(names, load+f)
 		}
 		if strings.HasPrefix(load, "3+3") {
-			names = append(names, load+"processor time of sender's followers a statement", load+"processor time of receiver's followers a statement")
+			names = append(names, load+"processor time of sender's followers a statement",
+				load+"processor time of receiver's followers a statement")
 		}
 		if strings.Contains(load, "256") {
 			names = append(names, load+"memory of a busy node, peak")

@@ -18,7 +18,8 @@ type dutyClock struct {
 }
 
 func (k dutyClock) String() string {
-	return fmt.Sprintf("the clock at %d permille of the duty to %s %s (%s), due at %d", k.permille, k.duty, k.subject.Short(), k.peer, k.due)
+	return fmt.Sprintf("the clock at %d permille of the duty to %s %s (%s), due at %d", k.permille,
+		k.duty, k.subject.Short(), k.peer, k.due)
 }
 
 // CheckDuties returns an error for each clock of a duty that did not fire, fired with another due

@@ -61,7 +61,8 @@ func (l Logs) CheckOnce() error {
 		var id hotline.ID
 		switch c := e.Content.(type) {
 		case *hotline.Received:
-			k, id = numbered{e.Statement.Header.From, party, e.Entry.Parts.Sender.Sent.SequenceFor(party)}, e.Statement.ID
+			k, id = numbered{e.Statement.Header.From, party, e.Entry.Parts.Sender.Sent.SequenceFor(party)},
+				e.Statement.ID
 		case *hotline.Receipted:
 			if r := e.Entry.Parts.Receipt; r.Of != nil {
 				k, id = numbered{party, r.Party, r.Of.Sequence}, c.Statement
@@ -104,7 +105,8 @@ func (l Logs) CheckReceipts() error {
 // fits returns an error unless a receipt fits the log of its signer.
 func fits(r *hotline.Receipted, receipt *hotline.Receipt, log []Logged) error {
 	if receipt.Index >= uint64(len(log)) {
-		return fmt.Errorf("the receipt of %s names entry %d, and the log has %d: what was receipted is lost", receipt.Party, receipt.Index, len(log))
+		return fmt.Errorf("the receipt of %s names entry %d, and the log has %d: what was receipted is lost",
+			receipt.Party, receipt.Index, len(log))
 	}
 	e := &log[receipt.Index]
 	got, ok := e.Content.(*hotline.Received)
@@ -112,11 +114,13 @@ func fits(r *hotline.Receipted, receipt *hotline.Receipt, log []Logged) error {
 	case !ok:
 		return fmt.Errorf("entry %d of %s is no statement of a peer", receipt.Index, receipt.Party)
 	case e.Statement.ID != r.Statement || e.Statement.ID != receipt.Statement:
-		return fmt.Errorf("entry %d of %s is %s, not %s", receipt.Index, receipt.Party, e.Statement.ID.Short(), r.Statement.Short())
+		return fmt.Errorf("entry %d of %s is %s, not %s", receipt.Index, receipt.Party, e.Statement.ID.Short(),
+			r.Statement.Short())
 	case !bytes.Equal(got.Tender, r.Tender):
 		return fmt.Errorf("entry %d of %s has another tender", receipt.Index, receipt.Party)
 	case e.Entry.Time != receipt.Time:
-		return fmt.Errorf("entry %d of %s is of %d, the receipt says %d", receipt.Index, receipt.Party, e.Entry.Time, receipt.Time)
+		return fmt.Errorf("entry %d of %s is of %d, the receipt says %d", receipt.Index, receipt.Party,
+			e.Entry.Time, receipt.Time)
 	}
 	return nil
 }

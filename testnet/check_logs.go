@@ -142,7 +142,8 @@ func (w *Network) audit(ctx context.Context, dirs []string) error {
 	var broken []error
 	for _, o := range found.Observations {
 		if o.Class == audit.Protocol {
-			broken = append(broken, fmt.Errorf("the auditor observes %s in entry %d of %s: %s", o.Code, o.Entry, o.Party, o.Text))
+			broken = append(broken, fmt.Errorf("the auditor observes %s in entry %d of %s: %s", o.Code,
+				o.Entry, o.Party, o.Text))
 		}
 	}
 	return errors.Join(broken...)

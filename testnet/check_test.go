@@ -25,7 +25,9 @@ func TestCheckersFindWhatIsWrong(t *testing.T) {
 		{"nothing", "", func(testnet.Logs) {}},
 		{"a statement twice", "came before", func(l testnet.Logs) { l["XB"] = append(l["XB"], *find[*hotline.Received](l["XB"])) }},
 		{"a number used twice", "is used up", func(l testnet.Logs) { l["XA"] = append(l["XA"], *findSent(l["XA"])) }},
-		{"the end of the log lost", "what was receipted is lost", func(l testnet.Logs) { l["XB"] = l["XB"][:find[*hotline.Received](l["XB"]).Index] }},
+		{"the end of the log lost", "what was receipted is lost", func(l testnet.Logs) {
+			l["XB"] = l["XB"][:find[*hotline.Received](l["XB"]).Index]
+		}},
 		{"another entry under the receipt", "no statement of a peer", func(l testnet.Logs) {
 			find[*hotline.Received](l["XB"]).Content = &hotline.Clock{}
 		}},

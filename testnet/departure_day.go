@@ -27,7 +27,8 @@ type day struct {
 
 // live plays the day.
 func (w *Network) live(ctx context.Context, departure string) error {
-	d := &day{w: w, departure: departure, xa: w.Party("XA"), xb: w.Party("XB"), xc: w.Party("XC"), heard: map[hotline.Party]*Watch{}}
+	d := &day{w: w, departure: departure, xa: w.Party("XA"), xb: w.Party("XB"), xc: w.Party("XC"),
+		heard: map[hotline.Party]*Watch{}}
 	for _, p := range w.Parties {
 		heard, err := p.Officer("U1").Watch(ctx)
 		if err != nil {
@@ -40,7 +41,8 @@ func (w *Network) live(ctx context.Context, departure string) error {
 		what string
 		do   func(context.Context) error
 	}{
-		{"greetings", d.greetings}, {"XB warns both", d.warning}, {"XA inquires", d.inquiry}, {"XA writes to XB", d.letter},
+		{"greetings", d.greetings}, {"XB warns both", d.warning}, {"XA inquires", d.inquiry},
+		{"XA writes to XB", d.letter},
 		{"XB acknowledges late", d.late}, {"XB revokes a key", d.revocation}, {"farewells", d.greetings},
 		{"XB passes an envelope on", d.passage}, {"XD answers in envelopes", d.paper},
 	} {
@@ -53,16 +55,18 @@ func (w *Network) live(ctx context.Context, departure string) error {
 
 // receipted waits until a party has the receipt for its own statement from another.
 func (d *day) receipted(ctx context.Context, st *hotline.Statement, by *Party) error {
-	_, err := d.heard[st.Header.From].Wait(ctx, fmt.Sprintf("%s has receipted %s %s", by.Code, st.Header.Kind, st.ID.Short()), func(e *desk.Event) bool {
-		return e.Type == desk.EventSettled && e.ID == st.ID && e.Peer == by.Code
-	})
+	_, err := d.heard[st.Header.From].Wait(ctx,
+		fmt.Sprintf("%s has receipted %s %s", by.Code, st.Header.Kind, st.ID.Short()), func(e *desk.Event) bool {
+			return e.Type == desk.EventSettled && e.ID == st.ID && e.Peer == by.Code
+		})
 	return err
 }
 
 // write sends a text and waits for its receipt.
 func (d *day) write(ctx context.Context, from, to *Party, precedence hotline.Precedence) (*hotline.Statement, error) {
-	st, _, err := from.Officer("O1").Say(ctx, Letter{Kind: hotline.KindText, Precedence: precedence, To: []hotline.Party{to.Code},
-		Body: &hotline.Note{Text: "a text of " + from.Officer("O1").Name}})
+	st, _, err := from.Officer("O1").Say(ctx,
+		Letter{Kind: hotline.KindText, Precedence: precedence, To: []hotline.Party{to.Code},
+			Body: &hotline.Note{Text: "a text of " + from.Officer("O1").Name}})
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +87,8 @@ func (d *day) greetings(ctx context.Context) error {
 // warning lets XB detect, assess and alert both other parties, which acknowledge.
 func (d *day) warning(ctx context.Context) error {
 	o, at := d.xb.Officer("O1"), now()
-	facts := hotline.Facts{Nature: 1, Category: 5, Relation: 1, Actor: 1, State: 1, Indicators: []string{"198.51.100.23"}}
+	facts := hotline.Facts{Nature: 1, Category: 5, Relation: 1, Actor: 1, State: 1,
+		Indicators: []string{"198.51.100.23"}}
 	detection, _, err := o.Say(ctx, Letter{Kind: hotline.KindDetection, Precedence: hotline.Priority, Detected: at,
 		Body: &hotline.Detection{Text: "connections from 198.51.100.23 to many hosts"}})
 	if err != nil {
@@ -91,13 +96,17 @@ func (d *day) warning(ctx context.Context) error {
 	}
 	d.inCase = hotline.CaseID{Party: d.xb.Code, ID: detection.ID}
 	both := []hotline.Party{d.xa.Code, d.xc.Code}
-	assessment, _, err := o.Say(ctx, Letter{Kind: hotline.KindAssessment, Precedence: hotline.Priority, Case: &d.inCase, Re: &detection.ID,
-		Assessed: now(), Verdict: hotline.Notifiable, Notify: both, Answers: []bool{true, true, false, true}, Body: &hotline.Assessment{Facts: facts}})
+	assessment, _, err := o.Say(ctx,
+		Letter{Kind: hotline.KindAssessment, Precedence: hotline.Priority, Case: &d.inCase, Re: &detection.ID,
+			Assessed: now(), Verdict: hotline.Notifiable, Notify: both, Answers: []bool{true, true, false, true},
+			Body: &hotline.Assessment{Facts: facts}})
 	if err != nil {
 		return err
 	}
-	letter := Letter{Kind: hotline.KindAlert, Precedence: hotline.Priority, To: both, Case: &d.inCase, Re: &assessment.ID, Detected: at,
-		With: d.xb.Officer("R1"), Body: &hotline.Alert{Facts: facts, Language: "en", Text: "Connections from our networks to yours were seen."}}
+	letter := Letter{Kind: hotline.KindAlert, Precedence: hotline.Priority, To: both, Case: &d.inCase,
+		Re: &assessment.ID, Detected: at,
+		With: d.xb.Officer("R1"),
+		Body: &hotline.Alert{Facts: facts, Language: "en", Text: "Connections from our networks to yours were seen."}}
 	if d.departure == "backdate" { // the officers use the same false date as the log
 		letter.Issued = now() - hotline.Time(time.Hour.Milliseconds())
 	}
@@ -121,17 +130,21 @@ func (d *day) warning(ctx context.Context) error {
 
 // inquiry lets XA ask about the case, by its name and by the observed attack, and XB reply.
 func (d *day) inquiry(ctx context.Context) error {
-	inquiry, err := d.xa.Officer("O1").sayTwo(ctx, Letter{Kind: hotline.KindInquiry, Precedence: hotline.Priority, To: []hotline.Party{d.xb.Code},
-		Case: &d.inCase, Re: &d.alert.ID, With: d.xa.Officer("R1"),
-		Body: &hotline.Inquiry{Questions: []string{"Since when was this seen?"}, Indicators: []string{"198.51.100.23"}}})
+	inquiry, err := d.xa.Officer("O1").sayTwo(ctx,
+		Letter{Kind: hotline.KindInquiry, Precedence: hotline.Priority, To: []hotline.Party{d.xb.Code},
+			Case: &d.inCase, Re: &d.alert.ID, With: d.xa.Officer("R1"),
+			Body: &hotline.Inquiry{Questions: []string{"Since when was this seen?"},
+				Indicators: []string{"198.51.100.23"}}})
 	if err != nil {
 		return err
 	}
 	if err := d.receipted(ctx, inquiry, d.xb); err != nil {
 		return err
 	}
-	reply, err := d.xb.Officer("O1").sayTwo(ctx, Letter{Kind: hotline.KindReply, Precedence: hotline.Priority, To: []hotline.Party{d.xa.Code},
-		Case: &d.inCase, Re: &inquiry.ID, With: d.xb.Officer("R1"), Disposition: hotline.Conclusive, Body: &hotline.Words{Text: "Since this morning."}})
+	reply, err := d.xb.Officer("O1").sayTwo(ctx,
+		Letter{Kind: hotline.KindReply, Precedence: hotline.Priority, To: []hotline.Party{d.xa.Code},
+			Case: &d.inCase, Re: &inquiry.ID, With: d.xb.Officer("R1"), Disposition: hotline.Conclusive,
+			Body: &hotline.Words{Text: "Since this morning."}})
 	if err != nil {
 		return err
 	}
@@ -162,7 +175,8 @@ func (d *day) passage(ctx context.Context) error {
 // own. Files carry the first two statements.
 func (d *day) paper(ctx context.Context) error {
 	code, stick := d.w.Offline.Code, filepath.Join(d.w.Dir, "stick")
-	text := Letter{Kind: hotline.KindText, Precedence: hotline.Priority, To: []hotline.Party{code}, Body: &hotline.Note{Text: "Is this yours?"}}
+	text := Letter{Kind: hotline.KindText, Precedence: hotline.Priority, To: []hotline.Party{code},
+		Body: &hotline.Note{Text: "Is this yours?"}}
 	question, _, err := d.xa.Officer("O1").Say(ctx, text)
 	if err != nil {
 		return err
@@ -202,7 +216,8 @@ func (d *day) paper(ctx context.Context) error {
 	if err != nil || len(list) != 1 || list[0].Result != officer.EnvelopeTaken {
 		return errors.Join(err, fmt.Errorf("the acknowledgement of XD has the result %+v", list))
 	}
-	_, err = xd.Deliver(ctx, &officer.Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Routine, To: []hotline.Party{d.xa.Code},
+	_, err = xd.Deliver(ctx, &officer.Message{Kind: hotline.KindText, Status: hotline.Actual,
+		Precedence: hotline.Routine, To: []hotline.Party{d.xa.Code},
 		Body: &hotline.Note{Text: "We look at it."}})
 	return err
 }
@@ -235,7 +250,8 @@ func (d *day) late(ctx context.Context) error {
 		return err
 	}
 	l, o := d.xb.Officer("L1"), d.xb.Officer("O1")
-	letter := Letter{Kind: hotline.KindAcknowledgement, Precedence: hotline.Flash, To: []hotline.Party{d.xa.Code}, Re: &st.ID, Body: &hotline.Note{}}
+	letter := Letter{Kind: hotline.KindAcknowledgement, Precedence: hotline.Flash, To: []hotline.Party{d.xa.Code},
+		Re: &st.ID, Body: &hotline.Note{}}
 	untrue, err := forged(l, o, letter)
 	if err != nil {
 		return err
@@ -258,7 +274,8 @@ func (d *day) late(ctx context.Context) error {
 
 // submit submits a statement that an honest node must refuse with this code, and that a node with
 // the named departure must accept.
-func (d *day) submit(ctx context.Context, o *Officer, st *hotline.Statement, departure string, code hotline.Code) error {
+func (d *day) submit(ctx context.Context, o *Officer, st *hotline.Statement, departure string,
+	code hotline.Code) error {
 	_, err := o.Submit(ctx, st, "")
 	switch {
 	case d.departure == departure:
@@ -286,11 +303,13 @@ func (d *day) revocation(ctx context.Context) error {
 	if _, err := d.xb.Officer("T1").Ask(ctx, &desk.Request{Publish: &desk.PublishRequest{Document: raw}}); err != nil {
 		return err
 	}
-	st, err := l.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Priority, To: []hotline.Party{d.xa.Code}, Body: &hotline.Note{Text: "a text of XB-L2"}})
+	st, err := l.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Priority, To: []hotline.Party{d.xa.Code},
+		Body: &hotline.Note{Text: "a text of XB-L2"}})
 	if err != nil {
 		return err
 	}
-	if err := d.submit(ctx, d.xb.Officer("O1"), st, "revoked", hotline.CodeRevoked); err != nil || d.departure != "revoked" {
+	if err := d.submit(ctx, d.xb.Officer("O1"), st, "revoked", hotline.CodeRevoked); err != nil ||
+		d.departure != "revoked" {
 		return err
 	}
 	return d.receipted(ctx, st, d.xa) // XA's reject also ends the delivery

@@ -63,7 +63,8 @@ var Departures = []Departure{
 }
 
 // Control is the same day with the same program and without a departure.
-var Control = Departure{Name: "control", Did: "keeps to the protocol, as XA and XC do", Proof: "nothing: no rule and no proof is broken"}
+var Control = Departure{Name: "control", Did: "keeps to the protocol, as XA and XC do",
+	Proof: "nothing: no rule and no proof is broken"}
 
 // DepartureRun holds the options of a run in which one party breaks the protocol.
 type DepartureRun struct {
@@ -103,7 +104,8 @@ func departureTerms() hotline.Terms {
 // Try plays the day with the departure and audits the exports. It returns an error if the
 // observations differ from the expected ones or accuse an honest party.
 func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
-	w, err := New(Options{Dir: r.Dir, Parties: 3, Nodes: 1, Terms: departureTerms(), Suite: hotline.Suite2, Offline: true, Relay: true, Age: 2 * time.Hour})
+	w, err := New(Options{Dir: r.Dir, Parties: 3, Nodes: 1, Terms: departureTerms(), Suite: hotline.Suite2,
+		Offline: true, Relay: true, Age: 2 * time.Hour})
 	if err != nil {
 		return err
 	}
@@ -148,7 +150,8 @@ func (d *Departure) archive(w *Network) (string, error) {
 			continue
 		}
 		number++
-		if err := errors.Join(os.MkdirAll(shown, 0o700), os.WriteFile(filepath.Join(shown, fmt.Sprintf("%08d", number)), raw, 0o600)); err != nil {
+		if err := errors.Join(os.MkdirAll(shown, 0o700),
+			os.WriteFile(filepath.Join(shown, fmt.Sprintf("%08d", number)), raw, 0o600)); err != nil {
 			return "", err
 		}
 	}
@@ -181,7 +184,8 @@ func (d *Departure) judge(ctx context.Context, w *Network, tell func(string, ...
 }
 
 // hold audits exports and returns an error unless the observed codes are the expected ones.
-func (d *Departure) hold(ctx context.Context, w *Network, tell func(string, ...any), what string, dirs []string, want []audit.Code) error {
+func (d *Departure) hold(ctx context.Context, w *Network, tell func(string, ...any), what string,
+	dirs []string, want []audit.Code) error {
 	archive, err := d.archive(w)
 	if err != nil {
 		return err
@@ -207,10 +211,12 @@ func (d *Departure) hold(ctx context.Context, w *Network, tell func(string, ...a
 				errs = append(errs, fmt.Errorf("%s: the proof of %s to anybody else: %+v, %w", what, o.Code, p, err))
 				continue
 			}
-			tell("    proven to anybody by %s: %s signed heads of size %d and %d that are not of one log", o.Proof, p.Party, p.Older.Size, p.Newer.Size)
+			tell("    proven to anybody by %s: %s signed heads of size %d and %d that are not of one log",
+				o.Proof, p.Party, p.Older.Size, p.Newer.Size)
 		}
 		if o.Party != d.Party() && o.Other != d.Party() {
-			errs = append(errs, fmt.Errorf("%s: %s is observed of %s, which kept to the protocol: %s", what, o.Code, o.Party, o.Text))
+			errs = append(errs, fmt.Errorf("%s: %s is observed of %s, which kept to the protocol: %s",
+				what, o.Code, o.Party, o.Text))
 		}
 	}
 	for _, code := range want {

@@ -20,7 +20,8 @@ func TestDepartures(t *testing.T) {
 	for _, d := range append([]testnet.Departure{testnet.Control}, testnet.Departures...) {
 		t.Run(d.Name, func(t *testing.T) {
 			t.Parallel() // mostly waits for clocks and connections
-			if err := d.Try(t.Context(), testnet.DepartureRun{Dir: filepath.Join(t.TempDir(), "net"), Program: program, Tell: t.Logf}); err != nil {
+			if err := d.Try(t.Context(),
+				testnet.DepartureRun{Dir: filepath.Join(t.TempDir(), "net"), Program: program, Tell: t.Logf}); err != nil {
 				t.Error(err)
 			}
 		})

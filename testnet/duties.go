@@ -52,7 +52,8 @@ type naming struct {
 
 // Duties returns the duties of one log.
 func Duties(party hotline.Party, log []Logged) (*DutyBook, error) {
-	b := &DutyBook{self: party, known: map[hotline.ID]*hotline.Header{}, acknowledged: map[copyOf]bool{}, cases: map[hotline.CaseID]*affair{},
+	b := &DutyBook{self: party, known: map[hotline.ID]*hotline.Header{}, acknowledged: map[copyOf]bool{},
+		cases:     map[hotline.CaseID]*affair{},
 		retracted: map[hotline.CaseID]bool{},
 		// the program's default ladder
 		owing: []uint64{500, 750, 1000, 1500}, receiving: []uint64{0, 300, 500, 1000, 2000, 3000}}
@@ -118,11 +119,13 @@ func (b *DutyBook) note(st *hotline.Statement) {
 	}
 }
 
-func (b *DutyBook) start(class hotline.Duty, subject hotline.ID, peer hotline.Party, in *hotline.CaseID, term int64, rungs []uint64) {
+func (b *DutyBook) start(class hotline.Duty, subject hotline.ID, peer hotline.Party, in *hotline.CaseID,
+	term int64, rungs []uint64) {
 	b.startUntil(class, subject, peer, in, b.End+hotline.Time(term), rungs)
 }
 
-func (b *DutyBook) startUntil(class hotline.Duty, subject hotline.ID, peer hotline.Party, in *hotline.CaseID, deadline hotline.Time, rungs []uint64) {
+func (b *DutyBook) startUntil(class hotline.Duty, subject hotline.ID, peer hotline.Party, in *hotline.CaseID,
+	deadline hotline.Time, rungs []uint64) {
 	o := &Owed{Class: class, Subject: subject, Peer: peer, Case: in, Opened: b.End, Deadline: deadline, rungs: rungs}
 	b.All, b.open = append(b.All, o), append(b.open, o)
 }
@@ -262,7 +265,8 @@ func (b *DutyBook) reportsDue(st *hotline.Statement, in *hotline.CaseID, teller,
 	b.reportDue(hotline.DutyFinal, st, in, teller, told, terms.Final)
 }
 
-func (b *DutyBook) reportDue(owed hotline.Duty, st *hotline.Statement, in *hotline.CaseID, teller, told hotline.Party, term int64) {
+func (b *DutyBook) reportDue(owed hotline.Duty, st *hotline.Statement, in *hotline.CaseID,
+	teller, told hotline.Party, term int64) {
 	class, rungs, peer := b.staged(owed, teller, told)
 	runs := func(o *Owed) bool { return o.Class == class && o.Peer == peer && o.Case != nil && *o.Case == *in }
 	if term > 0 && !slices.ContainsFunc(b.open, runs) {
@@ -313,7 +317,8 @@ func (b *DutyBook) request(h *hotline.Header) (hotline.Duty, int64) {
 
 // answered follows an answer to a request. away is the difference between the class numbers of the
 // waiting party's duty and the asked party's.
-func (b *DutyBook) answered(st *hotline.Statement, in *hotline.CaseID, peer hotline.Party, request *hotline.Header, away hotline.Duty, rungs []uint64) {
+func (b *DutyBook) answered(st *hotline.Statement, in *hotline.CaseID, peer hotline.Party,
+	request *hotline.Header, away hotline.Duty, rungs []uint64) {
 	h, k := &st.Header, b.cases[*in]
 	owed, term := b.request(request)
 	concluded := slices.ContainsFunc(k.answers, func(x *hotline.Header) bool {
@@ -325,7 +330,8 @@ func (b *DutyBook) answered(st *hotline.Statement, in *hotline.CaseID, peer hotl
 	}
 	b.finish(func(o *Owed) bool {
 		by := b.known[o.Subject] // the request, or an interim answer to it
-		return o.Class == owed+away && o.Peer == peer && (o.Subject == *h.Re || by != nil && by.Re != nil && *by.Re == *h.Re)
+		return o.Class == owed+away && o.Peer == peer &&
+			(o.Subject == *h.Re || by != nil && by.Re != nil && *by.Re == *h.Re)
 	})
 	if !h.Disposition.Concludes() && !concluded && term > 0 {
 		b.start(owed+away, st.ID, peer, in, term, rungs)
@@ -377,7 +383,8 @@ func (b *DutyBook) receipt(h *hotline.Header, id hotline.ID, from hotline.Party)
 	if h.Kind.Rules().OpensAck && !b.acknowledged[copyOf{id, from}] {
 		b.start(hotline.DutyAwait, id, from, in, b.terms().Acknowledge.At(h.Precedence), late(b.receiving))
 	}
-	answered := in != nil && slices.ContainsFunc(b.cases[*in].answers, func(x *hotline.Header) bool { return x.From == from && *x.Re == id })
+	answered := in != nil &&
+		slices.ContainsFunc(b.cases[*in].answers, func(x *hotline.Header) bool { return x.From == from && *x.Re == id })
 	if owed, term := b.request(h); owed > 0 && term > 0 && !answered {
 		b.start(owed+away, id, from, in, term, late(b.receiving))
 	}

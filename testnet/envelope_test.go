@@ -20,7 +20,8 @@ func TestEnvelopesCrossACutLine(t *testing.T) {
 	t.Parallel() // mostly waits for elections
 	long.Test(t, "starts six processes and waits for elections")
 	bin := t.TempDir()
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", bin, "../cmd/hotline", "../cmd/hotline-audit").CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", bin, "../cmd/hotline",
+		"../cmd/hotline-audit").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	w, err := testnet.New(testnet.Options{Dir: t.TempDir(), Parties: 2, Nodes: 3, Terms: testnet.DemoTerms(), Relay: true})
@@ -90,7 +91,8 @@ func TestEnvelopesCrossACutLine(t *testing.T) {
 		}
 	}
 	fails = true
-	shows(as(xb, "T1", "envelope", "read", stick), "taken from XA  ", id[:12], "receipts-", "NOT TAKEN", "2 of 3 not taken: damaged.envelope, other.envelope")
+	shows(as(xb, "T1", "envelope", "read", stick), "taken from XA  ", id[:12], "receipts-", "NOT TAKEN",
+		"2 of 3 not taken: damaged.envelope, other.envelope")
 	for _, name := range []string{"damaged.envelope", "other.envelope"} {
 		if err := os.Remove(filepath.Join(stick, name)); err != nil {
 			t.Fatal(err)

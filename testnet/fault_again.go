@@ -53,10 +53,12 @@ func (x *field) askAgain(ctx context.Context, l Logs) (int, error) {
 
 // knock delivers one statement again to n, over the given path of the line, and compares the
 // receipt.
-func (x *field) knock(ctx context.Context, line *link.Line, path int, n *Node, log []Logged, r *hotline.Receipted) error {
+func (x *field) knock(ctx context.Context, line *link.Line, path int, n *Node, log []Logged,
+	r *hotline.Receipted) error {
 	own := log[r.Index]
 	sent := own.Content.(*hotline.Sent)
-	q := &link.Question{Deliver: &link.Delivery{Statement: sent.Statement, Sender: hotline.MustMarshal(hotline.SenderEntryOf(own.Entry, sent)), Tender: r.Tender}}
+	q := &link.Question{Deliver: &link.Delivery{Statement: sent.Statement,
+		Sender: hotline.MustMarshal(hotline.SenderEntryOf(own.Entry, sent)), Tender: r.Tender}}
 	var receipt []byte
 	err := until(ctx, "the receipt comes again from "+n.Name, func() error {
 		a, err := line.Ask(ctx, x.xb.Code, path, false, q)
@@ -127,7 +129,8 @@ func (k *knocker) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error) 
 // Greeting and the methods below make knocker a link.Host.
 func (k *knocker) Greeting(context.Context, hotline.Party) *link.Hello {
 	c := k.w.Documents.Convention()
-	return &link.Hello{Convention: c.ID, ConventionVersion: c.Version, Directory: k.w.Documents.Directory(k.party.Code).Number, Nonce: k.nonce}
+	return &link.Hello{Convention: c.ID, ConventionVersion: c.Version,
+		Directory: k.w.Documents.Directory(k.party.Code).Number, Nonce: k.nonce}
 }
 
 // Hello accepts the peer's hello.

@@ -117,7 +117,8 @@ func (d *disk) ioctl(request, argument uint32) error {
 		return err
 	}
 	defer f.Close()
-	if _, _, no := syscall.Syscall(syscall.SYS_IOCTL, f.Fd(), uintptr(request), uintptr(unsafe.Pointer(&argument))); no != 0 {
+	if _, _, no := syscall.Syscall(syscall.SYS_IOCTL, f.Fd(), uintptr(request),
+		uintptr(unsafe.Pointer(&argument))); no != 0 {
 		return fmt.Errorf("ioctl %#x on %s: %w", request, d.at, no)
 	}
 	return nil

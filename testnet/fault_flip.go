@@ -76,7 +76,8 @@ func (x *field) fill(ctx context.Context) error {
 
 func (x *field) text(ctx context.Context) error {
 	o := x.xa.Officer("O1")
-	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine, To: []hotline.Party{x.xb.Code}, Body: &hotline.Note{Text: "Are you there?"}})
+	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine, To: []hotline.Party{x.xb.Code},
+		Body: &hotline.Note{Text: "Are you there?"}})
 	if err == nil {
 		err = o.insist(ctx, st)
 	}
@@ -172,7 +173,8 @@ func (f *flips) damage(dir string) (p flip, err error) {
 	if err != nil {
 		return p, err
 	}
-	for p.at = f.chance.IntN(len(bytes.TrimRight(b, "\x00")) + 1); p.at >= len(b) || b[p.at] == 0; p.at = (p.at + 1) % len(b) {
+	for p.at = f.chance.IntN(len(bytes.TrimRight(b, "\x00")) + 1); p.at >= len(b) ||
+		b[p.at] == 0; p.at = (p.at + 1) % len(b) {
 		if len(bytes.Trim(b, "\x00")) == 0 {
 			break // every byte is zero, and any of them may be read
 		}
@@ -232,7 +234,8 @@ func (f *flips) see(ctx context.Context, n *Node, logged int64) (string, error) 
 		return "", fmt.Errorf("%w; it says:\n%s", err, said)
 	}
 	for _, line := range strings.Split(said, "\n") {
-		if strings.Contains(line, "damage") || strings.Contains(line, "corrupt") || strings.Contains(line, "made again") || strings.Contains(line, "cut back") {
+		if strings.Contains(line, "damage") || strings.Contains(line, "corrupt") ||
+			strings.Contains(line, "made again") || strings.Contains(line, "cut back") {
 			return "runs on and says what it mended", nil
 		}
 	}

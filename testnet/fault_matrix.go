@@ -97,10 +97,12 @@ func tryMatrix(ctx context.Context, x *field, round int) error {
 	}
 	what := fmt.Sprintf("%s %s (leads: %t) at %s", b.name, victim.Name, leads, steps[s].name)
 	begin := time.Now()
-	if err := (&walk{field: x, at: s, blow: b, victim: victim, silent: steps[s].name == "escalate"}).goOn(ctx); err != nil {
+	if err := (&walk{field: x, at: s, blow: b, victim: victim,
+		silent: steps[s].name == "escalate"}).goOn(ctx); err != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
-	x.Tell("%s: the case took %v, well %v after the fault", what, time.Since(begin).Round(time.Millisecond), x.took[len(x.took)-1].Round(time.Millisecond))
+	x.Tell("%s: the case took %v, well %v after the fault", what, time.Since(begin).Round(time.Millisecond),
+		x.took[len(x.took)-1].Round(time.Millisecond))
 	return nil
 }
 
@@ -181,8 +183,9 @@ func (m *walk) strike(ctx context.Context, s *step) (over chan error, err error)
 
 func (m *walk) detect(ctx context.Context) error {
 	m.detected = now()
-	st, err := m.xa.Officer("O1").Sign(Letter{Kind: hotline.KindDetection, Precedence: hotline.Flash, Detected: m.detected,
-		Body: &hotline.Detection{Text: "Told by telephone."}})
+	st, err := m.xa.Officer("O1").Sign(Letter{Kind: hotline.KindDetection, Precedence: hotline.Flash,
+		Detected: m.detected,
+		Body:     &hotline.Detection{Text: "Told by telephone."}})
 	if err != nil {
 		return err
 	}
@@ -245,7 +248,8 @@ func (m *walk) acknowledge(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	m.ack, err = l.Sign(Letter{Kind: hotline.KindAcknowledgement, Precedence: m.alert.Header.Precedence, To: []hotline.Party{m.xa.Code},
+	m.ack, err = l.Sign(Letter{Kind: hotline.KindAcknowledgement, Precedence: m.alert.Header.Precedence,
+		To:   []hotline.Party{m.xa.Code},
 		Case: m.alert.Header.Case, Re: &m.alert.ID, Body: &hotline.Note{}})
 	if err == nil {
 		err = l.insist(ctx, m.ack)

@@ -34,7 +34,8 @@ func tryStall(ctx context.Context, x *field) error {
 		return x.stalled(ctx, leader, disks[leader])
 	})(ctx, x)
 	if err == nil {
-		x.Tell("from the stall of the leader's disk to the next commit: %s; %s; each stalled leader stopped itself", spread(x.commits), slower(x.commits, replacedWithin))
+		x.Tell("from the stall of the leader's disk to the next commit: %s; %s; each stalled leader stopped itself",
+			spread(x.commits), slower(x.commits, replacedWithin))
 	}
 	return err
 }
@@ -71,7 +72,8 @@ func (x *field) stalled(ctx context.Context, n *Node, d *disk) error {
 func (x *field) commitBeside(ctx context.Context, n *Node) error {
 	o := x.xa.Officer("O1").at(x.xa.beside(n))
 	defer o.close()
-	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine, To: []hotline.Party{x.xb.Code}, Body: &hotline.Note{Text: "Are you there?"}})
+	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine, To: []hotline.Party{x.xb.Code},
+		Body: &hotline.Note{Text: "Are you there?"}})
 	if err != nil {
 		return err
 	}

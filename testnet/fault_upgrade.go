@@ -23,8 +23,10 @@ func needsReleased() error {
 	if err != nil {
 		return err
 	}
-	if out, err := exec.CommandContext(ctx, "git", "-C", root, "cat-file", "-e", releasedCommit+"^{commit}").CombinedOutput(); err != nil {
-		return fmt.Errorf("the history lacks the released version %s: fetch the whole history: %s", releasedCommit, bytes.TrimSpace(out))
+	if out, err := exec.CommandContext(ctx, "git", "-C", root, "cat-file", "-e",
+		releasedCommit+"^{commit}").CombinedOutput(); err != nil {
+		return fmt.Errorf("the history lacks the released version %s: fetch the whole history: %s",
+			releasedCommit, bytes.TrimSpace(out))
 	}
 	return nil
 }
@@ -88,9 +90,10 @@ func tryUpgrade(ctx context.Context, x *field) error {
 // writeReleasedConfig writes a configuration with keys that every release knows.
 func (n *Node) writeReleasedConfig() error {
 	c := n.network.configOf(n.party, n)
-	return writeTOML(n.config, map[string]any{"party": c.Party, "node": c.Node, "data": c.Data, "listen": c.Listen, "documents": c.Documents,
-		"keys":  map[string]any{"dir": c.Keys.Dir, "passphrase": c.Keys.Passphrase},
-		"group": map[string]any{"heartbeat": c.Group.Heartbeat.String(), "election": c.Group.Election.String()}})
+	return writeTOML(n.config,
+		map[string]any{"party": c.Party, "node": c.Node, "data": c.Data, "listen": c.Listen, "documents": c.Documents,
+			"keys":  map[string]any{"dir": c.Keys.Dir, "passphrase": c.Keys.Passphrase},
+			"group": map[string]any{"heartbeat": c.Group.Heartbeat.String(), "election": c.Group.Election.String()}})
 }
 
 // change restarts each node of XA with a program, the leader last, and waits after each until all

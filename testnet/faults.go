@@ -30,15 +30,22 @@ type Fault struct {
 
 // Faults lists all promises with their faults.
 var Faults = []Fault{
-	{Name: "sender", Promise: "an alert that XA committed reaches XB once, whoever of XA is killed before it is delivered", Rounds: 50, run: rounds(killSender)},
+	{Name: "sender", Promise: "an alert that XA committed reaches XB once, whoever of XA is killed before it is delivered",
+		Rounds: 50, run: rounds(killSender)},
 	{Name: "receiver", Promise: "an alert that XB committed stands there once, with one receipt, whoever of XB is killed before the receipt leaves", Rounds: 50, run: rounds(killReceiver)},
-	{Name: "matrix", Promise: "whatever befalls one node at whatever step of a case, the case goes on, and all is well soon after", Rounds: fullMatrix, run: rounds(tryMatrix)},
-	{Name: "power", Promise: "what a party has receipted, or holds a receipt for, survives that all its nodes lose power at once", Rounds: 50, Needs: needsDisk, run: tryPower},
-	{Name: "stall", Promise: "a leader whose disk stalls stops itself, and another commits within 5 s", Rounds: 20, Needs: needsDisk, tune: asConfigured, run: tryStall},
-	{Name: "flip", Promise: "a bit that flips in a file of one node reaches no other node, is never signed, and is told of", Rounds: 500, direct: true, tune: oftenSnapshots, run: tryFlip},
+	{Name: "matrix", Promise: "whatever befalls one node at whatever step of a case, the case goes on, and all is well soon after",
+		Rounds: fullMatrix, run: rounds(tryMatrix)},
+	{Name: "power", Promise: "what a party has receipted, or holds a receipt for, survives that all its nodes lose power at once",
+		Rounds: 50, Needs: needsDisk, run: tryPower},
+	{Name: "stall", Promise: "a leader whose disk stalls stops itself, and another commits within 5 s",
+		Rounds: 20, Needs: needsDisk, tune: asConfigured, run: tryStall},
+	{Name: "flip", Promise: "a bit that flips in a file of one node reaches no other node, is never signed, and is told of",
+		Rounds: 500, direct: true, tune: oftenSnapshots, run: tryFlip},
 	{Name: "reach", Promise: "a FLASH alert has XB's receipt within 2 s, although XB's leader dies up to 3 s before it is submitted, or while it is delivered", Rounds: 50, direct: true, tune: asConfigured, run: tryReach},
-	{Name: "failover", Promise: "a group whose leader dies commits again; how soon is measured", Rounds: 30, direct: true, tune: asConfigured, run: tryFailover},
-	{Name: "upgrade", Promise: "a group changes from the released version to this one and back, node by node under traffic, and loses no alert", Rounds: 1, Needs: needsReleased, direct: true, run: tryUpgrade},
+	{Name: "failover", Promise: "a group whose leader dies commits again; how soon is measured",
+		Rounds: 30, direct: true, tune: asConfigured, run: tryFailover},
+	{Name: "upgrade", Promise: "a group changes from the released version to this one and back, node by node under traffic, and loses no alert",
+		Rounds: 1, Needs: needsReleased, direct: true, run: tryUpgrade},
 }
 
 // FaultRun holds the settings of one trial.
@@ -62,11 +69,13 @@ func (f *Fault) Try(ctx context.Context, r FaultRun) (err error) {
 			return fmt.Errorf("%s cannot be tried here: %w", f.Name, err)
 		}
 	}
-	w, err := New(Options{Dir: r.Dir, Parties: 2, Nodes: 3, Terms: faultTerms(), Program: r.Program, Relay: !f.direct, Tune: f.tune})
+	w, err := New(Options{Dir: r.Dir, Parties: 2, Nodes: 3, Terms: faultTerms(), Program: r.Program,
+		Relay: !f.direct, Tune: f.tune})
 	if err != nil {
 		return err
 	}
-	x := &field{FaultRun: r, w: w, xa: w.Parties[0], xb: w.Parties[1], chance: rand.New(rand.NewPCG(r.Seed, uint64(r.Rounds)))}
+	x := &field{FaultRun: r, w: w, xa: w.Parties[0], xb: w.Parties[1],
+		chance: rand.New(rand.NewPCG(r.Seed, uint64(r.Rounds)))}
 	defer func() {
 		if err != nil {
 			// the cause comes last, because long outputs are cut at the beginning
@@ -152,7 +161,8 @@ const wellWithin = 10 * time.Second
 func (x *field) well(ctx context.Context) error {
 	begin := time.Now()
 	for _, p := range x.w.Parties {
-		if err := until(ctx, fmt.Sprintf("all nodes of %s have one log and nothing waits", p.Code), func() error { return x.w.even(ctx, p) }); err != nil {
+		if err := until(ctx, fmt.Sprintf("all nodes of %s have one log and nothing waits", p.Code),
+			func() error { return x.w.even(ctx, p) }); err != nil {
 			return err
 		}
 	}
@@ -267,7 +277,8 @@ func (x *field) whileSubmitted(ctx context.Context, st *hotline.Statement, f fun
 // have signed and that is not submitted.
 func (x *field) alert(ctx context.Context, p hotline.Precedence) (*hotline.Statement, error) {
 	o, at := x.xa.Officer("O1"), now()
-	detection, err := o.Sign(Letter{Kind: hotline.KindDetection, Precedence: p, Detected: at, Body: &hotline.Detection{Text: "Told by telephone."}})
+	detection, err := o.Sign(Letter{Kind: hotline.KindDetection, Precedence: p, Detected: at,
+		Body: &hotline.Detection{Text: "Told by telephone."}})
 	if err != nil {
 		return nil, err
 	}
@@ -292,14 +303,19 @@ func (x *field) alert(ctx context.Context, p hotline.Precedence) (*hotline.State
 var faultFacts = hotline.Facts{Nature: 3, Category: 5, Relation: 1, Actor: 1, State: 1}
 
 func (x *field) assess(id *hotline.CaseID, p hotline.Precedence) (*hotline.Statement, error) {
-	return x.xa.Officer("O1").Sign(Letter{Kind: hotline.KindAssessment, Precedence: p, Case: id, Re: &id.ID, Assessed: now(),
-		Verdict: hotline.Notifiable, Notify: []hotline.Party{x.xb.Code}, Answers: []bool{true, true, false, true}, Body: &hotline.Assessment{Facts: faultFacts}})
+	return x.xa.Officer("O1").Sign(Letter{Kind: hotline.KindAssessment, Precedence: p, Case: id,
+		Re: &id.ID, Assessed: now(),
+		Verdict: hotline.Notifiable, Notify: []hotline.Party{x.xb.Code}, Answers: []bool{true, true, false, true},
+		Body: &hotline.Assessment{Facts: faultFacts}})
 }
 
 // write returns an alert with the first officer's signature.
-func (x *field) write(id *hotline.CaseID, assessment *hotline.Statement, detected hotline.Time) (*hotline.Statement, error) {
-	st, err := x.xa.Officer("O1").Sign(Letter{Kind: hotline.KindAlert, Precedence: assessment.Header.Precedence, To: []hotline.Party{x.xb.Code},
-		Case: id, Re: &assessment.ID, Detected: detected, Assessed: assessment.Header.Assessed, With: x.xa.Officer("R1"),
+func (x *field) write(id *hotline.CaseID, assessment *hotline.Statement,
+	detected hotline.Time) (*hotline.Statement, error) {
+	st, err := x.xa.Officer("O1").Sign(Letter{Kind: hotline.KindAlert, Precedence: assessment.Header.Precedence,
+		To:   []hotline.Party{x.xb.Code},
+		Case: id, Re: &assessment.ID, Detected: detected, Assessed: assessment.Header.Assessed,
+		With: x.xa.Officer("R1"),
 		Body: &hotline.Alert{Facts: faultFacts, Language: "en", Text: "We look into it."}})
 	if err == nil {
 		x.alerts = append(x.alerts, st.ID)
@@ -403,10 +419,12 @@ func (x *field) counted(l Logs) error {
 	var errs []error
 	for _, id := range x.alerts {
 		if received[id] != 1 || receipted[id] != 1 {
-			errs = append(errs, fmt.Errorf("alert %s stands at XB %d times and has %d receipts at XA", id.Short(), received[id], receipted[id]))
+			errs = append(errs, fmt.Errorf("alert %s stands at XB %d times and has %d receipts at XA",
+				id.Short(), received[id], receipted[id]))
 		}
 		if n := overdue[id]; n > 1 || flash[id] && !answered[id] && n != 1 {
-			errs = append(errs, fmt.Errorf("alert %s that nobody answered was said to be overdue %d times", id.Short(), n))
+			errs = append(errs, fmt.Errorf("alert %s that nobody answered was said to be overdue %d times",
+				id.Short(), n))
 		}
 	}
 	return errors.Join(errs...)
@@ -443,7 +461,8 @@ func spread(list []time.Duration) string {
 	if len(list) == 0 {
 		return "nothing was timed"
 	}
-	return fmt.Sprintf("median %v, 99th percentile %v, maximum %v", percentile(list, 500), percentile(list, 990), percentile(list, 1000))
+	return fmt.Sprintf("median %v, 99th percentile %v, maximum %v", percentile(list, 500),
+		percentile(list, 990), percentile(list, 1000))
 }
 
 // percentile returns the value below which the given thousandths of a list lie, rounded to

@@ -25,7 +25,8 @@ func TestFaults(t *testing.T) {
 					t.Skipf("cannot be tried here: %v", err)
 				}
 			}
-			err := f.Try(t.Context(), testnet.FaultRun{Dir: filepath.Join(t.TempDir(), "net"), Rounds: faultRounds(t, &f), Seed: faultSeed(t), Tell: t.Logf})
+			err := f.Try(t.Context(),
+				testnet.FaultRun{Dir: filepath.Join(t.TempDir(), "net"), Rounds: faultRounds(t, &f), Seed: faultSeed(t), Tell: t.Logf})
 			if err != nil {
 				t.Fatalf("%s: %v", f.Promise, err)
 			}
@@ -37,7 +38,8 @@ func TestFaults(t *testing.T) {
 func TestNodeThatEndsUnaskedBreaksTheRunOff(t *testing.T) {
 	long.Test(t, "starts six processes and waits for elections")
 	err := testnet.Wearing.Try(t.Context(), testnet.FaultRun{Dir: filepath.Join(t.TempDir(), "net"), Rounds: 1, Tell: t.Logf})
-	if err == nil || !strings.Contains(err.Error(), "node XB-1 ended (signal: killed)") || strings.Contains(err.Error(), "the time is over") {
+	if err == nil || !strings.Contains(err.Error(), "node XB-1 ended (signal: killed)") ||
+		strings.Contains(err.Error(), "the time is over") {
 		t.Errorf("got %v; want the end of node XB-1, at once", err)
 	}
 }

@@ -12,7 +12,8 @@ import (
 )
 
 // climb waits for the rungs of a duty one after the other.
-func (s *story) climb(ctx context.Context, heard *Watch, subject hotline.ID, duty hotline.Duty, offices ...string) (last *desk.Event, text string, err error) {
+func (s *story) climb(ctx context.Context, heard *Watch, subject hotline.ID, duty hotline.Duty,
+	offices ...string) (last *desk.Event, text string, err error) {
 	var steps []string
 	for _, office := range offices {
 		last, err = heard.Wait(ctx, "the ladder reaches "+office, func(e *desk.Event) bool {
@@ -28,7 +29,8 @@ func (s *story) climb(ctx context.Context, heard *Watch, subject hotline.ID, dut
 
 // unanswered plays an alert that no officer of XB acknowledges.
 func (s *story) unanswered(ctx context.Context) error {
-	m, _, err := s.detect(ctx, hotline.Flash, nil, "A network operator reports by telephone that hosts in our territory flood a service of XB.")
+	m, _, err := s.detect(ctx, hotline.Flash, nil,
+		"A network operator reports by telephone that hosts in our territory flood a service of XB.")
 	if err != nil {
 		return err
 	}
@@ -41,19 +43,23 @@ func (s *story) unanswered(ctx context.Context) error {
 		return err
 	}
 	s.unread = alert
-	s.step(s.xa, "another case, entered by the operator: detected, assessed, alerted", fmt.Sprintf("entry %d of XA: %s alert %s, signed by %s, number %d towards %s",
-		v.Index, alert.Header.Precedence, alert.ID.Short(), s.xa.Officer("O1").Signers(alert), v.Sequences[0].N, v.Sequences[0].To), "what people report goes the same way as what sensors see")
+	s.step(s.xa, "another case, entered by the operator: detected, assessed, alerted",
+		fmt.Sprintf("entry %d of XA: %s alert %s, signed by %s, number %d towards %s",
+			v.Index, alert.Header.Precedence, alert.ID.Short(), s.xa.Officer("O1").Signers(alert),
+			v.Sequences[0].N, v.Sequences[0].To), "what people report goes the same way as what sensors see")
 	if err := s.arrive(ctx, alert, v.Time, text); err != nil {
 		return err
 	}
-	last, rungs, err := s.climb(ctx, s.heardB, alert.ID, hotline.DutyAcknowledge, "desk", "deputy", "second-site", "director")
+	last, rungs, err := s.climb(ctx, s.heardB, alert.ID, hotline.DutyAcknowledge, "desk", "deputy",
+		"second-site", "director")
 	if err != nil {
 		return err
 	}
 	if !last.Overdue {
 		return fmt.Errorf("XB's director was woken before the deadline")
 	}
-	s.step(s.xb, "nobody at XB answers, and XB's ladder climbs: "+rungs, fmt.Sprintf("entry %d of XB: OVERDUE", last.Index),
+	s.step(s.xb, "nobody at XB answers, and XB's ladder climbs: "+rungs,
+		fmt.Sprintf("entry %d of XB: OVERDUE", last.Index),
 		"XB's own nodes record XB's lapse, once and not before its time; nobody can switch that off quietly")
 	e, err := s.heardA.Wait(ctx, "XB's escalation reaches XA", func(e *desk.Event) bool {
 		return e.Type == desk.EventReceived && e.Kind == hotline.KindEscalation && e.Case != nil && *e.Case == m.id
@@ -65,24 +71,28 @@ func (s *story) unanswered(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xa, "XB's group tells XA that nobody answered", fmt.Sprintf("entry %d of XA: %s about %s, signed by %s", e.Index, e.Kind, told.Header.Re.Short(),
-		s.xa.Officer("U1").Signers(told)),
+	s.step(s.xa, "XB's group tells XA that nobody answered",
+		fmt.Sprintf("entry %d of XA: %s about %s, signed by %s", e.Index, e.Kind, told.Header.Re.Short(),
+			s.xa.Officer("U1").Signers(told)),
 		"both sides know; XA still proves that XB had the alert in time")
 	return nil
 }
 
 // unreleased plays a case that needs an alert, which no officer of XA releases.
 func (s *story) unreleased(ctx context.Context) error {
-	m, _, err := s.detect(ctx, hotline.Immediate, nil, "An operator of ours finds that a supplier's update server was used against clients in XB.")
+	m, _, err := s.detect(ctx, hotline.Immediate, nil,
+		"An operator of ours finds that a supplier's update server was used against clients in XB.")
 	if err != nil {
 		return err
 	}
-	m.facts = hotline.Facts{Nature: 1, Category: 3, Relation: 2, Sectors: []uint16{1}, Actor: 1, State: 1, Networks: []string{"198.51.100.0/24"}}
+	m.facts = hotline.Facts{Nature: 1, Category: 3, Relation: 2, Sectors: []uint16{1}, Actor: 1,
+		State: 1, Networks: []string{"198.51.100.0/24"}}
 	v, err := s.assess(ctx, m, "Clients in XB load a changed update from this server. Block it.")
 	if err != nil {
 		return err
 	}
-	s.step(s.xa, "one more case is assessed, and no officer of XA releases an alert", fmt.Sprintf("entry %d of XA: assessment %s", v.Index, v.ID.Short()),
+	s.step(s.xa, "one more case is assessed, and no officer of XA releases an alert",
+		fmt.Sprintf("entry %d of XA: assessment %s", v.Index, v.ID.Short()),
 		"XA owes an alert, by its own officer's signature")
 	last, rungs, err := s.climb(ctx, s.heardA, m.assessment.ID, hotline.DutyAlert, "reminder", "deputy", "director")
 	if err != nil {
@@ -91,7 +101,8 @@ func (s *story) unreleased(ctx context.Context) error {
 	if !last.Overdue {
 		return fmt.Errorf("XA's director was woken before the deadline")
 	}
-	s.step(s.xa, "XA's own ladder climbs: "+rungs, fmt.Sprintf("entry %d of XA: OVERDUE", last.Index), "a party's own nodes record its own lapse")
+	s.step(s.xa, "XA's own ladder climbs: "+rungs, fmt.Sprintf("entry %d of XA: OVERDUE", last.Index),
+		"a party's own nodes record its own lapse")
 	e, err := s.heardA.Wait(ctx, "the automatic alert goes out", func(e *desk.Event) bool {
 		return e.Type == desk.EventAccepted && e.Kind == hotline.KindAutomaticAlert && e.Case != nil && *e.Case == m.id
 	})
@@ -102,8 +113,9 @@ func (s *story) unreleased(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xa, "the deadline has passed: XA's group sends the alert", fmt.Sprintf("entry %d of XA: %s %s, signed by %s, %s after the deadline", e.Index, e.Kind, e.ID.Short(),
-		s.xa.Officer("U1").Signers(alert), after(last.Due, e.Time)),
+	s.step(s.xa, "the deadline has passed: XA's group sends the alert",
+		fmt.Sprintf("entry %d of XA: %s %s, signed by %s, %s after the deadline", e.Index, e.Kind, e.ID.Short(),
+			s.xa.Officer("U1").Signers(alert), after(last.Due, e.Time)),
 		"it carries the officer's signed assessment and nothing else: what was promised is enforced, and visibly no officer's word")
 	if err := s.arrive(ctx, alert, e.Time, ""); err != nil {
 		return err
@@ -144,8 +156,10 @@ func (s *story) lineTest(ctx context.Context) error {
 			tested = append(tested, string(p.Party))
 		}
 	}
-	s.step(s.xa, fmt.Sprintf("line test %s to XB is answered, as one is every %d s, in turn from either side", sent.ID.Short(), s.w.Documents.Convention().Terms.LineTest/1000),
-		fmt.Sprintf("entry %d of XA: line-reply; tested and not missed: %s", reply.Item.Index, strings.Join(tested, ", ")),
+	s.step(s.xa, fmt.Sprintf("line test %s to XB is answered, as one is every %d s, in turn from either side",
+		sent.ID.Short(), s.w.Documents.Convention().Terms.LineTest/1000),
+		fmt.Sprintf("entry %d of XA: line-reply; tested and not missed: %s", reply.Item.Index,
+			strings.Join(tested, ", ")),
 		"silence on this line means that nothing happened: signing, commit, delivery and receipt work in both directions")
 	return nil
 }
@@ -158,17 +172,22 @@ func (s *story) late(ctx context.Context) error {
 	}
 	for _, heard := range []*Watch{s.heardA, s.heardB} {
 		_, err := heard.Wait(ctx, "the late acknowledgement is in both logs", func(e *desk.Event) bool {
-			return e.ID == ack.ID && (heard == s.heardA && e.Type == desk.EventReceived || heard == s.heardB && e.Type == desk.EventSettled)
+			return e.ID == ack.ID && (heard == s.heardA && e.Type == desk.EventReceived ||
+				heard == s.heardB && e.Type == desk.EventSettled)
 		})
 		if err != nil {
 			return err
 		}
 	}
-	stop, err := s.heardB.Wait(ctx, "the pages for the late alert stop", func(e *desk.Event) bool { return e.Type == desk.EventStop && e.ID == s.unread.ID })
+	stop, err := s.heardB.Wait(ctx, "the pages for the late alert stop", func(e *desk.Event) bool {
+		return e.Type == desk.EventStop && e.ID == s.unread.ID
+	})
 	if err != nil {
 		return err
 	}
-	s.step(s.xb, "XB-L2 acknowledges the unanswered alert after all", fmt.Sprintf("entry %d of XB: acknowledgement; XB says at %s: %s %s", v.Index, clock(stop.Time), stop.Type, stop.Duty),
+	s.step(s.xb, "XB-L2 acknowledges the unanswered alert after all",
+		fmt.Sprintf("entry %d of XB: acknowledgement; XB says at %s: %s %s", v.Index, clock(stop.Time),
+			stop.Type, stop.Duty),
 		"doing it late ends the alarm and does not erase the lapse")
 	return nil
 }
@@ -196,9 +215,11 @@ func (s *story) audited(ctx context.Context) error {
 		got = append(got, fmt.Sprintf("%s %s in entry %d of %s: %s", o.Class, o.Code, o.Entry, o.Party, o.Text))
 	}
 	if !slices.Equal(found, want) {
-		return fmt.Errorf("the auditor should observe exactly the two lapses of the story, and observes: %s", strings.Join(got, "; "))
+		return fmt.Errorf("the auditor should observe exactly the two lapses of the story, and observes: %s",
+			strings.Join(got, "; "))
 	}
-	s.step(nil, fmt.Sprintf("all logs are exported and audited: %s", strings.Join(sizes, ", ")), strings.Join(got, "; "),
+	s.step(nil, fmt.Sprintf("all logs are exported and audited: %s", strings.Join(sizes, ", ")),
+		strings.Join(got, "; "),
 		"every signature verifies, every decision comes out the same when made again, the logs agree: exactly the lapses of the story, no broken rule")
 	return nil
 }

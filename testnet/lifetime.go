@@ -186,7 +186,8 @@ func (l *life) heading(name, what string) {
 // tell prints a step that has succeeded.
 func (l *life) tell(format string, args ...any) {
 	if !l.failed() {
-		fmt.Fprintf(io.MultiWriter(l.out, l.transcript), "%5.0f s  %s\n", time.Since(l.begun).Seconds(), fmt.Sprintf(format, args...))
+		fmt.Fprintf(io.MultiWriter(l.out, l.transcript), "%5.0f s  %s\n", time.Since(l.begun).Seconds(),
+			fmt.Sprintf(format, args...))
 	}
 }
 
@@ -221,7 +222,8 @@ func (l *life) install() {
 	for _, args := range []string{
 		"--party XB --node " + addrs[3],
 		"--party XC --node " + addrs[4],
-		"--party XA --node " + strings.Join(addrs[:3], " --node ") + " --from XB/public --from XC/public --profile standard",
+		"--party XA --node " + strings.Join(addrs[:3], " --node ") +
+			" --from XB/public --from XC/public --profile standard",
 		"XB --from XA/public", "XC --from XB/public", "XB --from XC/public",
 		"XA --from XB/public", "XB --from XA/public", "XC --from XA/public",
 	} {
@@ -283,7 +285,8 @@ func (l *life) audit() {
 		return
 	}
 	l.check(atOnce(l.ctx, len(logs), len(logs), func(_ context.Context, i int) error {
-		c := &lifeCommand{life: l, where: "auditor", program: node, args: []string{filepath.Join(verifier, "verify.mjs"), "export", logs[i]}}
+		c := &lifeCommand{life: l, where: "auditor", program: node,
+			args: []string{filepath.Join(verifier, "verify.mjs"), "export", logs[i]}}
 		_, err := c.run()
 		return err
 	}))

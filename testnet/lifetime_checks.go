@@ -36,7 +36,8 @@ func newPageInbox() (*pageInbox, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &pageInbox{url: "http://" + listener.Addr().String(), secret: "whsec_" + base64.StdEncoding.EncodeToString([]byte(rand.Text()))}
+	p := &pageInbox{url: "http://" + listener.Addr().String(),
+		secret: "whsec_" + base64.StdEncoding.EncodeToString([]byte(rand.Text()))}
 	p.server = &http.Server{Handler: p, ReadTimeout: waitLimit}
 	go p.server.Serve(listener) // ends when the server is closed
 	return p, nil
@@ -97,7 +98,9 @@ func (l *life) warn(from, to string) warning {
 
 // shows waits until a desk shows a statement with the given words.
 func (l *life) shows(officer, id string, words ...string) {
-	l.await(officer+" sees a statement", func() error { return l.command(officer, "hotline show", id).expect(true, words...) })
+	l.await(officer+" sees a statement", func() error {
+		return l.command(officer, "hotline show", id).expect(true, words...)
+	})
 }
 
 // answered checks that an officer is paged about a warning, and has the officer read and
@@ -142,7 +145,8 @@ func (l *life) finds(node string, code ready.Code, words ...string) {
 	l.await(fmt.Sprintf("%s finds %s %q", node, code, words), func() error {
 		r, err := l.readiness(node)
 		for _, found = range r.Findings {
-			if found.Code == code && !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(found.Text, w) }) {
+			if found.Code == code &&
+				!slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(found.Text, w) }) {
 				return nil
 			}
 		}
@@ -162,7 +166,9 @@ func (l *life) allReady() {
 			return err
 		})
 	}
-	l.await("XA's desk sees no finding", func() error { return l.runbook("XA-O1", "hotline ready").expect(true, "XA is ready") })
+	l.await("XA's desk sees no finding", func() error {
+		return l.runbook("XA-O1", "hotline ready").expect(true, "XA is ready")
+	})
 	l.tell("all nodes are ready")
 }
 
@@ -173,7 +179,8 @@ func (l *life) awaitGroup() (leader string) {
 			Leader string
 			Voters []string
 		}](l.command("XA-O1", "hotline status"))
-		if slices.Sort(status.Voters); err == nil && (!slices.Contains(l.xa, status.Leader) || !slices.Equal(status.Voters, l.xa)) {
+		if slices.Sort(status.Voters); err == nil &&
+			(!slices.Contains(l.xa, status.Leader) || !slices.Equal(status.Voters, l.xa)) {
 			err = fmt.Errorf("%+v, want the voters %v", status, l.xa)
 		}
 		leader = status.Leader

@@ -49,7 +49,8 @@ type lifeCommand struct {
 // answers of people.
 func (l *life) command(where, line string, more ...string) *lifeCommand {
 	words := strings.Fields(line)
-	c := &lifeCommand{life: l, where: where, line: line, program: l.path("bin", words[0]), args: append(words[1:], more...)}
+	c := &lifeCommand{life: l, where: where, line: line, program: l.path("bin", words[0]),
+		args: append(words[1:], more...)}
 	switch {
 	case where == safe:
 		c.args = append(c.args, "--yes", "--passphrase", "file:"+l.path("passphrase"), "--kdf", "testnet")

@@ -85,12 +85,16 @@ func alertXA(ctx context.Context, o, releaser *Officer, text string) error {
 	if err != nil {
 		return err
 	}
-	a, _, err := o.Say(ctx, Letter{Kind: hotline.KindAssessment, Precedence: hotline.Flash, Case: d.InCase(), Re: &d.ID, Assessed: now(),
-		Verdict: hotline.Notifiable, Notify: to, Answers: []bool{true, true, false, true}, Body: &hotline.Assessment{Facts: faultFacts}})
+	a, _, err := o.Say(ctx, Letter{Kind: hotline.KindAssessment, Precedence: hotline.Flash,
+		Case: d.InCase(), Re: &d.ID, Assessed: now(),
+		Verdict: hotline.Notifiable, Notify: to, Answers: []bool{true, true, false, true},
+		Body: &hotline.Assessment{Facts: faultFacts}})
 	if err != nil {
 		return err
 	}
-	_, err = o.sayTwo(ctx, Letter{Kind: hotline.KindAlert, Precedence: hotline.Flash, To: to, Case: d.InCase(), Re: &a.ID, With: releaser,
-		Detected: detected, Assessed: a.Header.Assessed, Body: &hotline.Alert{Facts: faultFacts, Language: "en", Text: text}})
+	_, err = o.sayTwo(ctx, Letter{Kind: hotline.KindAlert, Precedence: hotline.Flash, To: to,
+		Case: d.InCase(), Re: &a.ID, With: releaser,
+		Detected: detected, Assessed: a.Header.Assessed,
+		Body: &hotline.Alert{Facts: faultFacts, Language: "en", Text: text}})
 	return err
 }

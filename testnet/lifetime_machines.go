@@ -54,9 +54,11 @@ func (l *life) replace(old string, flags ...string) {
 		"directory-XA-2.cbor", l.signed(), "/etc/hotline/XA-2/hotlined.toml", configOf(stays)).succeeds("published")
 	l.finds(stays, ready.NodeNotVoting, fresh)
 	l.carry(fresh)
-	l.runbook(fresh, "hotline node start XA-4", "XA-4", folderOf(fresh)).succeeds("people are woken by pager", "node "+fresh+" runs")
+	l.runbook(fresh, "hotline node start XA-4", "XA-4", folderOf(fresh)).succeeds("people are woken by pager",
+		"node "+fresh+" runs")
 	l.xa = append(l.others(old), fresh)
-	l.runbook(fresh, "hotlined ready --config /etc/hotline/XA-4/hotlined.toml", "/etc/hotline/XA-4/hotlined.toml", configOf(fresh)).
+	l.runbook(fresh, "hotlined ready --config /etc/hotline/XA-4/hotlined.toml", "/etc/hotline/XA-4/hotlined.toml",
+		configOf(fresh)).
 		succeedsSoon()
 	l.awaitGroup()
 	l.check(os.RemoveAll(l.path(stick)))
@@ -91,7 +93,8 @@ func (l *life) recoverFromLoss() {
 	first, public := l.xa[0], filepath.Join("XA", "public")
 	l.finds(first, ready.NotRunning)
 	l.runbook(first, "hotlined recover --config XA-1/hotlined.toml --documents public --from BACKUP",
-		"XA-1/hotlined.toml", configOf(first), "public", public, "BACKUP", "old-backup").fails("of generation 1 are lost")
+		"XA-1/hotlined.toml", configOf(first), "public", public, "BACKUP",
+		"old-backup").fails("of generation 1 are lost")
 	l.finds("XB-1", ready.LineDown, "XA")
 	l.runbook(safe, "hotline recover sign recovery-XA.json --dir XA").succeeds()
 	l.signed()
@@ -113,7 +116,8 @@ func (l *life) recoverFromLoss() {
 	l.runbook("XA-R1", "hotline recover finish recovery-XA.json").with("--yes").succeeds("night-desk", "Told: XB XC")
 	l.runbook("XA-O1", "hotline backup DIR", "DIR", "new-backup").succeeds()
 	old := filepath.Join("exports", "XA-generation-1")
-	l.runbook("XA-R1", "hotline recover export BACKUP XA-generation-1", "BACKUP", "old-backup", "XA-generation-1", old).succeeds()
+	l.runbook("XA-R1", "hotline recover export BACKUP XA-generation-1", "BACKUP", "old-backup",
+		"XA-generation-1", old).succeeds()
 	l.oldLogs = append(l.oldLogs, old)
 }
 
@@ -157,7 +161,8 @@ func (l *life) diskFills() {
 	l.await(asked+" knows that "+node+" cannot work", func() error {
 		r, err := l.readiness(asked)
 		for _, f := range r.Findings {
-			if slices.Contains(f.About, node) && (f.Code == ready.NodeSilent || f.Code == ready.DiskFull && f.Severity == ready.Broken) {
+			if slices.Contains(f.About, node) &&
+				(f.Code == ready.NodeSilent || f.Code == ready.DiskFull && f.Severity == ready.Broken) {
 				l.tell("%s is not ready: %s (%s)", asked, f.Code, f.Severity)
 				return nil
 			}

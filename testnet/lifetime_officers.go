@@ -44,7 +44,8 @@ func (l *life) setLadder(first string) {
 // renewKeys shortens the keys' lives instead of waiting five years.
 func (l *life) renewKeys() {
 	endIn := func(d time.Duration) {
-		l.command(safe, "hotline officer renew --dir XA --until "+time.Now().Add(d).UTC().Format(time.RFC3339)).succeeds()
+		l.command(safe, "hotline officer renew --dir XA --until "+
+			time.Now().Add(d).UTC().Format(time.RFC3339)).succeeds()
 		l.handIn("afterwards, soon")
 	}
 	endIn(89 * 24 * time.Hour)

@@ -37,7 +37,8 @@ func buildModified(ctx context.Context, dir string, edits []edit, programs ...st
 	build := exec.CommandContext(ctx, "go", args...)
 	build.Dir = root
 	if out, err := build.CombinedOutput(); err != nil {
-		return fmt.Errorf("the modified programs do not build: the edits of testnet no longer fit the sources: %w\n%s", err, out)
+		return fmt.Errorf("the modified programs do not build: the edits of testnet no longer fit the sources: %w\n%s",
+			err, out)
 	}
 	return nil
 }
@@ -95,7 +96,8 @@ func (e *edit) apply(root string, texts map[string]string) error {
 		return fmt.Errorf("%s is there already: the edit that adds it needs another name", e.file)
 	}
 	if n := strings.Count(text, e.old); n != 1 {
-		return fmt.Errorf("%s holds %d times what an edit is to replace, and must hold it once: adapt the edit in testnet to the sources:\n%s", e.file, n, e.old)
+		return fmt.Errorf("%s holds %d times what an edit is to replace, and must hold it once: adapt the edit in testnet to the sources:\n%s",
+			e.file, n, e.old)
 	}
 	texts[e.file] = strings.Replace(text, e.old, e.new, 1)
 	return nil

@@ -126,7 +126,8 @@ func New(opt Options) (*Network, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &Network{Dir: dir, passphraseFile: filepath.Join(dir, "passphrase"), sensor: opt.Sensor, tune: opt.Tune, failed: make(chan error, 1)}
+	w := &Network{Dir: dir, passphraseFile: filepath.Join(dir, "passphrase"), sensor: opt.Sensor,
+		tune: opt.Tune, failed: make(chan error, 1)}
 	if w.program, err = nodeProgram(opt.Program); err != nil {
 		return nil, err
 	}
@@ -257,7 +258,8 @@ func (w *Network) makeParty(p *Party, addrs []string) error {
 			}
 			addr = n.Addr
 		}
-		if _, err := ceremony.NewNode(n.keyDir(), n.Name, addr, filepath.Join(p.dir, ceremony.GroupDir), pass, cost); err != nil {
+		if _, err := ceremony.NewNode(n.keyDir(), n.Name, addr, filepath.Join(p.dir, ceremony.GroupDir),
+			pass, cost); err != nil {
 			return err
 		}
 		p.Nodes = append(p.Nodes, n)
@@ -268,7 +270,8 @@ func (w *Network) makeParty(p *Party, addrs []string) error {
 		if _, err := ceremony.NewOfficer(o.Home, o.Name, keys.Ed25519, pass, cost); err != nil {
 			return err
 		}
-		if o.key, err = keys.Load(filepath.Join(o.Home, o.Name+ceremony.KeyExt), keys.PurposeOfficer, pass); err != nil {
+		if o.key, err = keys.Load(filepath.Join(o.Home, o.Name+ceremony.KeyExt), keys.PurposeOfficer,
+			pass); err != nil {
 			return err
 		}
 		p.Officers = append(p.Officers, o)
@@ -292,7 +295,8 @@ func (w *Network) members() []*Party {
 // the settings of nodes and officers.
 func (w *Network) sign(terms hotline.Terms, suite uint64, at hotline.Time) error {
 	c := hotline.Convention{Name: "Convention on early warning, test network", Overlap: time.Hour.Milliseconds(),
-		Amend: hotline.Share{Num: 2, Den: 3}, Terms: terms, Suite: suite, Witnesses: 7, Questions: DemoQuestions(), Always: []string{"health", "nuclear"}}
+		Amend: hotline.Share{Num: 2, Den: 3}, Terms: terms, Suite: suite, Witnesses: 7,
+		Questions: DemoQuestions(), Always: []string{"health", "nuclear"}}
 	for _, p := range w.members() {
 		c.Parties = append(c.Parties, hotline.Member{Party: p.Code, Root: p.root.Public()})
 	}
@@ -347,7 +351,9 @@ func (p *Party) directory(number uint64) *ceremony.Page {
 		draft.Nodes = append(draft.Nodes, filepath.Join(n.keyDir(), n.Name+ceremony.PublicExt))
 	}
 	for _, o := range p.Officers {
-		draft.Officers = append(draft.Officers, ceremony.PageOfficer{Key: filepath.Join(o.Home, o.Name+ceremony.PublicExt), Roles: []string{string(o.Role)}})
+		draft.Officers = append(draft.Officers,
+			ceremony.PageOfficer{Key: filepath.Join(o.Home, o.Name+ceremony.PublicExt),
+				Roles: []string{string(o.Role)}})
 	}
 	return draft
 }
@@ -405,10 +411,12 @@ func (w *Network) settle(p *Party) error {
 			Sealing    string   `toml:"sealing,omitempty"`
 			SealedPass string   `toml:"sealing_passphrase,omitempty"`
 			Archive    string   `toml:"archive,omitempty"`
-		}{Party: string(p.Code), Officer: o.Name, Key: o.Name + ceremony.KeyExt, Passphrase: "file:" + w.passphraseFile, Documents: "documents",
+		}{Party: string(p.Code), Officer: o.Name, Key: o.Name + ceremony.KeyExt,
+			Passphrase: "file:" + w.passphraseFile, Documents: "documents",
 			Convention: w.Documents.Convention().ID.String(), Prefixes: p.territory}
 		if p == w.Offline {
-			profile.Sealing, profile.SealedPass, profile.Archive = filepath.Join(p.dir, ceremony.GroupDir, "sealing"+ceremony.KeyExt), profile.Passphrase, p.archive()
+			profile.Sealing, profile.SealedPass, profile.Archive = filepath.Join(p.dir, ceremony.GroupDir,
+				"sealing"+ceremony.KeyExt), profile.Passphrase, p.archive()
 		}
 		if err := writeTOML(filepath.Join(o.Home, "profile.toml"), profile); err != nil {
 			return err
@@ -561,7 +569,8 @@ func (w *Network) Close() error {
 			}
 		}
 		list := w.nodes()
-		stopped := atOnce(context.Background(), len(list), len(list), func(_ context.Context, i int) error { return list[i].Stop() })
+		stopped := atOnce(context.Background(), len(list), len(list),
+			func(_ context.Context, i int) error { return list[i].Stop() })
 		w.spawner.close()
 		err = errors.Join(stopped, w.relays.close())
 	})

@@ -51,7 +51,8 @@ func TestNodeThatDiesIsReported(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := w.Run(t.Context(), testnet.Story{Begin: time.Now()})
-	if err == nil || !strings.Contains(err.Error(), "node XB-1 ended (signal: killed); its log "+n.Log+" ends:") || !strings.Contains(err.Error(), "level=INFO") {
+	if err == nil || !strings.Contains(err.Error(), "node XB-1 ended (signal: killed); its log "+n.Log+" ends:") ||
+		!strings.Contains(err.Error(), "level=INFO") {
 		t.Errorf("the story ends with %v", err)
 	}
 }

@@ -160,9 +160,12 @@ type Letter struct {
 func (o *Officer) Sign(l Letter) (*hotline.Statement, error) {
 	at := cmp.Or(l.Issued, now())
 	convention, directory := o.documents.Convention(), o.documents.Directory(o.Party.Code)
-	h := hotline.Header{Kind: l.Kind, Status: hotline.Actual, Precedence: l.Precedence, TLP: hotline.TLPAmber, From: o.Party.Code, To: l.To,
-		Authors: []keys.ID{o.key.Public().ID()}, Convention: convention.ID, ConventionVersion: convention.Version, Directory: directory.Number,
-		Case: l.Case, Re: l.Re, Issued: at, Detected: l.Detected, Assessed: l.Assessed, Verdict: l.Verdict, Notify: l.Notify, Answers: l.Answers,
+	h := hotline.Header{Kind: l.Kind, Status: hotline.Actual, Precedence: l.Precedence, TLP: hotline.TLPAmber,
+		From: o.Party.Code, To: l.To,
+		Authors: []keys.ID{o.key.Public().ID()}, Convention: convention.ID, ConventionVersion: convention.Version,
+		Directory: directory.Number,
+		Case:      l.Case, Re: l.Re, Issued: at, Detected: l.Detected, Assessed: l.Assessed, Verdict: l.Verdict,
+		Notify: l.Notify, Answers: l.Answers,
 		Disposition: l.Disposition}
 	if l.With != nil {
 		h.Authors = append(h.Authors, l.With.key.Public().ID())
@@ -278,8 +281,10 @@ func (o *Officer) Release(ctx context.Context, id hotline.ID) (*hotline.Statemen
 }
 
 // Acknowledge signs and submits the officer's acknowledgement of a statement.
-func (o *Officer) Acknowledge(ctx context.Context, st *hotline.Statement) (*hotline.Statement, *desk.SubmitView, error) {
-	return o.Say(ctx, Letter{Kind: hotline.KindAcknowledgement, Precedence: st.Header.Precedence, To: []hotline.Party{st.Header.From},
+func (o *Officer) Acknowledge(ctx context.Context,
+	st *hotline.Statement) (*hotline.Statement, *desk.SubmitView, error) {
+	return o.Say(ctx, Letter{Kind: hotline.KindAcknowledgement, Precedence: st.Header.Precedence,
+		To:   []hotline.Party{st.Header.From},
 		Case: st.InCase(), Re: &st.ID, Body: &hotline.Note{}})
 }
 
@@ -310,7 +315,8 @@ func (o *Officer) Watch(ctx context.Context) (*Watch, error) {
 			sleep.For(ctx, watchPause)
 		}
 	}()
-	_, err := w.Wait(ctx, "the watch of "+o.Name+" begins", func(e *desk.Event) bool { return e.Type == desk.EventBegin })
+	_, err := w.Wait(ctx, "the watch of "+o.Name+" begins",
+		func(e *desk.Event) bool { return e.Type == desk.EventBegin })
 	if err != nil {
 		w.Close()
 		return nil, err

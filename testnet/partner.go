@@ -50,7 +50,8 @@ func (p *Partner) Run(ctx context.Context) error {
 		return err
 	}
 	party := setup.Ceremony{Dir: filepath.Join(p.Dir, code), People: willing{}, Now: time.Now, Cost: keys.TestnetCost(),
-		Given: setup.Answers{Party: code, Nodes: ports, From: []string{p.Public}, Source: "file:" + pass, NoStart: true}}
+		Given: setup.Answers{Party: code, Nodes: ports, From: []string{p.Public}, Source: "file:" + pass,
+			NoStart: true}}
 	if err := p.prepare(ctx, party); err != nil {
 		return err
 	}
@@ -64,7 +65,8 @@ func (p *Partner) code() (string, error) {
 		return "", err
 	}
 	if len(files) == 0 {
-		return "", fmt.Errorf("%s holds no root key of a party: name the folder that hotline setup has told you to hand over", p.Public)
+		return "", fmt.Errorf("%s holds no root key of a party: name the folder that hotline setup has told you to hand over",
+			p.Public)
 	}
 	if files[0] == "XZ"+ceremony.PublicExt {
 		return "XY", nil
@@ -87,7 +89,8 @@ func (p *Partner) prepare(ctx context.Context, party setup.Ceremony) error {
 		}
 		if !told {
 			p.Tell("%s is your partner for practice. Its root key, to compare: %s\nGo on in your terminal with:\n\n    hotline setup %s --from %s\n", r.Party,
-				p.fingerprint(&party), strict.Shell(filepath.Dir(p.Public)), strict.Shell(filepath.Join(party.Dir, setup.PublicDir)))
+				p.fingerprint(&party), strict.Shell(filepath.Dir(p.Public)),
+				strict.Shell(filepath.Join(party.Dir, setup.PublicDir)))
 		}
 		if !sleep.For(ctx, partnerPause) {
 			return nil
@@ -123,7 +126,9 @@ func (p *Partner) live(ctx context.Context, dir, code string) (err error) {
 	defer log.Close()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	n, err := node.Open(cfg, node.Options{Passphrase: pass, Logger: slog.New(slog.NewTextHandler(log, nil)), Fatal: func(err error) { stop(err) }})
+	n, err := node.Open(cfg,
+		node.Options{Passphrase: pass, Logger: slog.New(slog.NewTextHandler(log, nil)),
+			Fatal: func(err error) { stop(err) }})
 	if err != nil {
 		return err
 	}
@@ -162,7 +167,8 @@ func (p *Partner) answer(ctx context.Context, s *officer.Session) error {
 		if _, err := s.Deliver(ctx, m); err != nil {
 			return err
 		}
-		p.Tell("%s has received %s %s (%s) and acknowledges it.", s.Party(), st.Header.Kind, st.ID.Short(), st.Header.Status)
+		p.Tell("%s has received %s %s (%s) and acknowledges it.", s.Party(), st.Header.Kind, st.ID.Short(),
+			st.Header.Status)
 	}
 	return nil
 }

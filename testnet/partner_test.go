@@ -73,7 +73,9 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 			t.Fatal("the line to the partner never worked")
 		}
 	}
-	s, err := officer.Open(ctx, officer.Options{Home: filepath.Join(home, "XA-O1"), Now: time.Now, Ask: func(string) ([]byte, error) { return []byte("secret"), nil }})
+	s, err := officer.Open(ctx,
+		officer.Options{Home: filepath.Join(home, "XA-O1"), Now: time.Now,
+			Ask: func(string) ([]byte, error) { return []byte("secret"), nil }})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -72,7 +72,8 @@ func TestNodeHoldsEveryLineInItsMemory(t *testing.T) {
 
 // largestConvention makes as many parties as a convention can have, each with one node at a socket
 // on loopback, and writes their documents.
-func largestConvention(t *testing.T, dir string) (parties []*hotlinetest.Party, nodes []hotline.Node, sockets []net.PacketConn, documents string) {
+func largestConvention(t *testing.T,
+	dir string) (parties []*hotlinetest.Party, nodes []hotline.Node, sockets []net.PacketConn, documents string) {
 	t.Helper()
 	for i := range hotline.MaxParties {
 		parties = append(parties, hotlinetest.NewParty(hotline.Party(fmt.Sprintf("X%03d", i)), "lines"))
@@ -143,7 +144,8 @@ func runNode(t *testing.T, dir, documents string, p *hotlinetest.Party, n hotlin
 		}
 	}
 	pass := []byte("only for tests")
-	for purpose, k := range map[string]*keys.Private{"tls": p.Nodes[n.Name], "log": p.Log, "service": p.Service, keys.PurposeWitness: p.Witness, keys.PurposeWitnessPQ: p.WitnessPQ} {
+	for purpose, k := range map[string]*keys.Private{"tls": p.Nodes[n.Name], "log": p.Log,
+		"service": p.Service, keys.PurposeWitness: p.Witness, keys.PurposeWitnessPQ: p.WitnessPQ} {
 		b, err := k.Encrypt(purpose, pass, keys.TestnetCost())
 		put(purpose+".key", b, err)
 	}
@@ -195,14 +197,16 @@ type greeter struct {
 }
 
 // serveHellos opens the line of a party to one other, and keeps it until the test ends.
-func serveHellos(t *testing.T, p *hotlinetest.Party, n hotline.Node, socket net.PacketConn, to *hotlinetest.Party, at hotline.Node, offers chan<- struct{}) {
+func serveHellos(t *testing.T, p *hotlinetest.Party, n hotline.Node, socket net.PacketConn,
+	to *hotlinetest.Party, at hotline.Node, offers chan<- struct{}) {
 	t.Helper()
 	cert, err := p.Nodes[n.Name].Certificate()
 	if err != nil {
 		t.Fatal(err)
 	}
 	g := &greeter{transport: &quic.Transport{Conn: socket}, cert: cert, convention: p.Convention.ID, offers: offers}
-	listener, err := g.transport.Listen(keys.ServerTLS(cert, []string{link.ALPN}, func(_ tls.ConnectionState, k keys.Public) error { return same(k, at.Key) }), link.QUICConfig())
+	listener, err := g.transport.Listen(keys.ServerTLS(cert, []string{link.ALPN},
+		func(_ tls.ConnectionState, k keys.Public) error { return same(k, at.Key) }), link.QUICConfig())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -239,7 +243,8 @@ func (g *greeter) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error) 
 	if err != nil {
 		return nil, err
 	}
-	return g.transport.Dial(ctx, addr, keys.ClientTLS(g.cert, link.ALPN, func(k keys.Public) error { return same(k, n.Key) }), link.QUICConfig())
+	return g.transport.Dial(ctx, addr, keys.ClientTLS(g.cert, link.ALPN, func(k keys.Public) error { return same(k, n.Key) }),
+		link.QUICConfig())
 }
 
 func (g *greeter) Deliver(context.Context, hotline.Party, string, *link.Delivery) *link.Answer {

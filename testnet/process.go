@@ -43,7 +43,8 @@ type Node struct {
 
 func newNode(w *Network, p *Party, name, addr string) *Node {
 	dir := filepath.Join(p.dir, name)
-	return &Node{Name: name, Addr: addr, listen: addr, Log: filepath.Join(dir, "log.txt"), party: p, network: w, dir: dir, config: filepath.Join(dir, "hotlined.toml")}
+	return &Node{Name: name, Addr: addr, listen: addr, Log: filepath.Join(dir, "log.txt"), party: p,
+		network: w, dir: dir, config: filepath.Join(dir, "hotlined.toml")}
 }
 
 func (n *Node) keyDir() string { return filepath.Join(n.dir, "keys") }
@@ -185,7 +186,9 @@ func (n *Node) Tail() string {
 	}
 	lines := strings.Split(strings.TrimRight(string(b), "\n"), "\n")
 	last := lines[max(0, len(lines)-panicLines):]
-	begin := slices.IndexFunc(last, func(l string) bool { return strings.HasPrefix(l, "panic: ") || strings.HasPrefix(l, "fatal error: ") })
+	begin := slices.IndexFunc(last, func(l string) bool {
+		return strings.HasPrefix(l, "panic: ") || strings.HasPrefix(l, "fatal error: ")
+	})
 	if begin < 0 {
 		begin = max(0, len(last)-tailLines)
 	}
@@ -253,7 +256,8 @@ func (n *Node) end(ask func(*process) error) error {
 	}
 	err := p.cmd.Process.Kill()
 	<-p.done
-	return errors.Join(err, fmt.Errorf("node %s did not end within %v and was killed; its log ends:\n%s", n.Name, stopLimit, n.Tail()))
+	return errors.Join(err, fmt.Errorf("node %s did not end within %v and was killed; its log ends:\n%s",
+		n.Name, stopLimit, n.Tail()))
 }
 
 // Freeze suspends the process (SIGSTOP): its connections stay open, and it answers nothing.

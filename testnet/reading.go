@@ -38,7 +38,8 @@ func (o *Officer) Read(view *desk.ShowView, st *hotline.Statement) (string, erro
 	if err != nil {
 		return "", err
 	}
-	said := []string{fmt.Sprintf("%s %s of %s, signed by %s", st.Header.Precedence, st.Header.Kind, st.Header.From, o.Signers(st))}
+	said := []string{fmt.Sprintf("%s %s of %s, signed by %s", st.Header.Precedence, st.Header.Kind,
+		st.Header.From, o.Signers(st))}
 	if sealed != st {
 		said = append(said, fmt.Sprintf("assessed %s by %s", sealed.Header.Verdict, o.Signers(sealed)))
 	}

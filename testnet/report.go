@@ -221,8 +221,10 @@ func (r *Report) read(logs Logs) error {
 			}
 		case *hotline.Due:
 			if len(c.Targets) > 0 {
-				r.Rungs = append(r.Rungs, RungLine{Party: party, Duty: c.Duty.String(), Office: c.Office, Permille: c.Permille,
-					Overdue: c.Overdue, Targets: c.Targets, Statement: c.Subject.String(), Due: c.Due, Entry: e.Index})
+				r.Rungs = append(r.Rungs,
+					RungLine{Party: party, Duty: c.Duty.String(), Office: c.Office, Permille: c.Permille,
+						Overdue: c.Overdue, Targets: c.Targets, Statement: c.Subject.String(),
+						Due: c.Due, Entry: e.Index})
 			}
 		}
 		return nil
@@ -248,7 +250,8 @@ func (r *Report) read(logs Logs) error {
 // addressees.
 func linesOf(party hotline.Party, e *Logged) (list []StatementLine) {
 	st, h := e.Statement, &e.Statement.Header
-	line := StatementLine{ID: st.ID.String(), Kind: h.Kind.String(), From: party, Tendered: e.Entry.Time, Entry: e.Index, Precedence: h.Precedence.String()}
+	line := StatementLine{ID: st.ID.String(), Kind: h.Kind.String(), From: party, Tendered: e.Entry.Time,
+		Entry: e.Index, Precedence: h.Precedence.String()}
 	if in := st.InCase(); in != nil {
 		line.Case = in.String()
 	}

@@ -57,11 +57,13 @@ func (w *Network) Run(ctx context.Context, how Story) (report *Report, err error
 
 func (w *Network) tell(ctx context.Context, how Story) (*Report, error) {
 	c := w.Documents.Convention()
-	s := &story{Story: how, w: w, xa: w.Parties[0], xb: w.Parties[1], report: &Report{Dir: w.Dir, Convention: c.ID.String(), Terms: c.Terms.Profile}}
+	s := &story{Story: how, w: w, xa: w.Parties[0], xb: w.Parties[1],
+		report: &Report{Dir: w.Dir, Convention: c.ID.String(), Terms: c.Terms.Profile}}
 	for _, place := range []struct {
 		watch **Watch
 		who   *Officer
-	}{{&s.heardA, s.xa.Officer("U1")}, {&s.heardB, s.xb.Officer("U1")}, {&s.releaser, s.xa.Officer("R1")}, {&s.desk, s.xb.Officer("L1")}} {
+	}{{&s.heardA, s.xa.Officer("U1")}, {&s.heardB, s.xb.Officer("U1")}, {&s.releaser, s.xa.Officer("R1")},
+		{&s.desk, s.xb.Officer("L1")}} {
 		heard, err := place.who.Watch(ctx)
 		if err != nil {
 			return nil, err
@@ -69,7 +71,8 @@ func (w *Network) tell(ctx context.Context, how Story) (*Report, error) {
 		defer heard.Close()
 		*place.watch = heard
 	}
-	for _, chapter := range []func(context.Context) error{s.opening, s.answered, s.victim, s.unanswered, s.unreleased, s.lineTest, s.late, s.audited} {
+	for _, chapter := range []func(context.Context) error{s.opening, s.answered, s.victim, s.unanswered,
+		s.unreleased, s.lineTest, s.late, s.audited} {
 		if err := chapter(ctx); err != nil {
 			return nil, err
 		}
@@ -105,12 +108,15 @@ func (s *story) opening(ctx context.Context) error {
 			return err
 		}
 		leaders = append(leaders, fmt.Sprintf("%s leads %s, %d entries", v.Leader, v.Party, v.Size))
-		inForce = append(inForce, fmt.Sprintf("%s has convention %s version %d and its directory %d", v.Party, v.Convention.Short(), v.ConventionVersion, v.Directory))
+		inForce = append(inForce, fmt.Sprintf("%s has convention %s version %d and its directory %d",
+			v.Party, v.Convention.Short(), v.ConventionVersion, v.Directory))
 		voters += len(v.Voters)
 	}
-	s.step(nil, fmt.Sprintf("%s sign one convention with their root keys, terms %q", strings.Join(codes, ", "), c.Terms.Profile), strings.Join(inForce, "; "),
+	s.step(nil, fmt.Sprintf("%s sign one convention with their root keys, terms %q", strings.Join(codes, ", "),
+		c.Terms.Profile), strings.Join(inForce, "; "),
 		"what binds the parties is one text with one id, which every statement names")
-	s.step(nil, fmt.Sprintf("%d parties run with %d voting nodes, each a process", len(s.w.Parties), voters), strings.Join(leaders, "; "),
+	s.step(nil, fmt.Sprintf("%d parties run with %d voting nodes, each a process", len(s.w.Parties), voters),
+		strings.Join(leaders, "; "),
 		"every party decides by itself: no group spans two parties, and no line needs a third")
 	return nil
 }
@@ -125,8 +131,10 @@ type matter struct {
 }
 
 // detect adopts a hit, or submits a detection with an operator's text.
-func (s *story) detect(ctx context.Context, precedence hotline.Precedence, hit *hotline.Hit, text string) (*matter, *desk.SubmitView, error) {
-	m := &matter{precedence: precedence, detected: now(), facts: hotline.Facts{Nature: 3, Category: 5, Relation: 1, Actor: 1, State: 1}}
+func (s *story) detect(ctx context.Context, precedence hotline.Precedence, hit *hotline.Hit,
+	text string) (*matter, *desk.SubmitView, error) {
+	m := &matter{precedence: precedence, detected: now(),
+		facts: hotline.Facts{Nature: 3, Category: 5, Relation: 1, Actor: 1, State: 1}}
 	adopts := ""
 	if hit != nil {
 		adopts = hit.Key
@@ -135,7 +143,8 @@ func (s *story) detect(ctx context.Context, precedence hotline.Precedence, hit *
 		m.facts.Networks = networksOf(hit)
 	}
 	o := s.xa.Officer("O1")
-	st, err := o.Sign(Letter{Kind: hotline.KindDetection, Precedence: precedence, Detected: m.detected, Body: &hotline.Detection{Text: text, Hit: hit}})
+	st, err := o.Sign(Letter{Kind: hotline.KindDetection, Precedence: precedence, Detected: m.detected,
+		Body: &hotline.Detection{Text: text, Hit: hit}})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -157,22 +166,27 @@ func networksOf(hit *hotline.Hit) []string {
 
 // assess submits an assessment that requires an alert to XB, with a note.
 func (s *story) assess(ctx context.Context, m *matter, note string) (*desk.SubmitView, error) {
-	st, v, err := s.xa.Officer("O1").Say(ctx, Letter{Kind: hotline.KindAssessment, Precedence: m.precedence, Case: &m.id, Re: &m.id.ID,
-		Assessed: now(), Verdict: hotline.Notifiable, Notify: []hotline.Party{s.xb.Code},
-		Answers: []bool{true, true, false, true}, Body: &hotline.Assessment{Facts: m.facts, Note: note}})
+	st, v, err := s.xa.Officer("O1").Say(ctx,
+		Letter{Kind: hotline.KindAssessment, Precedence: m.precedence, Case: &m.id, Re: &m.id.ID,
+			Assessed: now(), Verdict: hotline.Notifiable, Notify: []hotline.Party{s.xb.Code},
+			Answers: []bool{true, true, false, true}, Body: &hotline.Assessment{Facts: m.facts, Note: note}})
 	m.assessment = st
 	return v, err
 }
 
 // alert lets one officer write the alert and another release it.
 func (s *story) alert(ctx context.Context, m *matter, text string) (*hotline.Statement, *desk.SubmitView, error) {
-	id, err := s.xa.Officer("O1").Draft(ctx, Letter{Kind: hotline.KindAlert, Precedence: m.precedence, To: []hotline.Party{s.xb.Code},
-		Case: &m.id, Re: &m.assessment.ID, Detected: m.detected, Assessed: m.assessment.Header.Assessed, With: s.xa.Officer("R1"),
-		Body: &hotline.Alert{Facts: m.facts, Language: "en", Text: text}})
+	id, err := s.xa.Officer("O1").Draft(ctx,
+		Letter{Kind: hotline.KindAlert, Precedence: m.precedence, To: []hotline.Party{s.xb.Code},
+			Case: &m.id, Re: &m.assessment.ID, Detected: m.detected, Assessed: m.assessment.Header.Assessed,
+			With: s.xa.Officer("R1"),
+			Body: &hotline.Alert{Facts: m.facts, Language: "en", Text: text}})
 	if err != nil {
 		return nil, nil, err
 	}
-	_, err = s.releaser.Wait(ctx, "the draft waits for the releaser", func(e *desk.Event) bool { return e.Type == desk.EventWake && e.ID == id })
+	_, err = s.releaser.Wait(ctx, "the draft waits for the releaser", func(e *desk.Event) bool {
+		return e.Type == desk.EventWake && e.ID == id
+	})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -212,12 +226,15 @@ func (s *story) sense(ctx context.Context) ([]hotline.Hit, error) {
 	if err != nil {
 		return nil, err
 	}
-	outbound := slices.DeleteFunc(slices.Clone(found.Hits), func(h hotline.Hit) bool { return h.Direction != hotline.HitOutbound })
+	outbound := slices.DeleteFunc(slices.Clone(found.Hits),
+		func(h hotline.Hit) bool { return h.Direction != hotline.HitOutbound })
 	slices.SortStableFunc(outbound, func(a, b hotline.Hit) int { return strength(&b) - strength(&a) })
 	if len(outbound) == 0 {
-		return nil, fmt.Errorf("nothing in the feed leaves the territory %s: name another with --territory", strings.Join(s.xa.territory, ", "))
+		return nil, fmt.Errorf("nothing in the feed leaves the territory %s: name another with --territory",
+			strings.Join(s.xa.territory, ", "))
 	}
-	others := slices.DeleteFunc(slices.Clone(found.Hits), func(h hotline.Hit) bool { return h.Direction == hotline.HitOutbound })
+	others := slices.DeleteFunc(slices.Clone(found.Hits),
+		func(h hotline.Hit) bool { return h.Direction == hotline.HitOutbound })
 	all := append(slices.Clone(outbound), others...)
 	all = all[:min(len(all), maxTriage)]
 	for part := range slices.Chunk(all, 32) {
@@ -264,7 +281,8 @@ func conclude(h *hotline.Hit) string {
 	if !h.RolesConfirmed {
 		roles = "direction unconfirmed, "
 	}
-	text := fmt.Sprintf("%s to %s: left our territory, %s%s, %s; ", strings.Join(h.From, " "), strings.Join(h.To[:min(len(h.To), 3)], " "), roles, events, h.Evidence)
+	text := fmt.Sprintf("%s to %s: left our territory, %s%s, %s; ", strings.Join(h.From, " "),
+		strings.Join(h.To[:min(len(h.To), 3)], " "), roles, events, h.Evidence)
 	switch {
 	case h.Evidence == hotline.HitListed:
 		return text + "weak: the address stands on lists, which say nothing of what it did"
@@ -287,7 +305,8 @@ func (s *story) answered(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xa, fmt.Sprintf("XA-O1 adopts the strongest hit (%s)", conclude(&hits[0])), fmt.Sprintf("entry %d of XA: detection %s, logged at %s", v.Index, v.ID.Short(), clock(v.Time)),
+	s.step(s.xa, fmt.Sprintf("XA-O1 adopts the strongest hit (%s)", conclude(&hits[0])),
+		fmt.Sprintf("entry %d of XA: detection %s, logged at %s", v.Index, v.ID.Short(), clock(v.Time)),
 		"from now on XA owes an assessment, and its own ladder runs")
 	if v, err = s.assess(ctx, m, ""); err != nil {
 		return err
@@ -296,16 +315,20 @@ func (s *story) answered(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xa, "XA-O1 answers the questions", fmt.Sprintf("entry %d of XA: assessment %s, signed by %s: %s, notify %s", v.Index, v.ID.Short(),
-		s.xa.Officer("O1").Signers(judged), judged.Header.Verdict, strings.Join(hotline.Strings(judged.Header.Notify), ", ")),
+	s.step(s.xa, "XA-O1 answers the questions",
+		fmt.Sprintf("entry %d of XA: assessment %s, signed by %s: %s, notify %s", v.Index, v.ID.Short(),
+			s.xa.Officer("O1").Signers(judged), judged.Header.Verdict,
+			strings.Join(hotline.Strings(judged.Header.Notify), ", ")),
 		"whom to tell is an officer's signed decision; no state is inferred from an address")
 	const text = "Connections from our territory to many hosts of yours were seen. We look into their origin and tell you more."
 	alert, v, err := s.alert(ctx, m, text)
 	if err != nil {
 		return err
 	}
-	s.step(s.xa, "XA-O1 writes the alert, XA-R1 releases it", fmt.Sprintf("entry %d of XA: alert %s, signed by %s, number %d towards %s",
-		v.Index, alert.ID.Short(), s.xa.Officer("O1").Signers(alert), v.Sequences[0].N, v.Sequences[0].To), "XA was in time, whatever XB does: that is judged on tendered")
+	s.step(s.xa, "XA-O1 writes the alert, XA-R1 releases it",
+		fmt.Sprintf("entry %d of XA: alert %s, signed by %s, number %d towards %s",
+			v.Index, alert.ID.Short(), s.xa.Officer("O1").Signers(alert), v.Sequences[0].N, v.Sequences[0].To),
+		"XA was in time, whatever XB does: that is judged on tendered")
 	if err := s.arrive(ctx, alert, v.Time, text); err != nil {
 		return err
 	}
@@ -314,17 +337,22 @@ func (s *story) answered(ctx context.Context) error {
 
 // arrive follows a statement into XB's log and its receipt back into XA's.
 func (s *story) arrive(ctx context.Context, st *hotline.Statement, tendered hotline.Time, text string) error {
-	e, err := s.heardB.Wait(ctx, "XB receives the alert", func(e *desk.Event) bool { return e.Type == desk.EventReceived && e.ID == st.ID })
+	e, err := s.heardB.Wait(ctx, "XB receives the alert", func(e *desk.Event) bool {
+		return e.Type == desk.EventReceived && e.ID == st.ID
+	})
 	if err != nil {
 		return err
 	}
 	if text != "" && bytes.Contains(st.Raw, []byte(text)) {
 		return fmt.Errorf("the text of alert %s can be read in its signed bytes: it is not sealed", st.ID.Short())
 	}
-	s.step(s.xb, fmt.Sprintf("XB receives %d bytes of signed CBOR with the body sealed, %s after tendering", len(st.Raw), after(tendered, e.Time)),
+	s.step(s.xb, fmt.Sprintf("XB receives %d bytes of signed CBOR with the body sealed, %s after tendering",
+		len(st.Raw), after(tendered, e.Time)),
 		fmt.Sprintf("entry %d of XB: %s %s", e.Index, e.Type, e.ID.Short()),
 		"XB verified XA's signatures and XA's tender: exactly these bytes stand in XA's log, with this number")
-	_, err = s.heardA.Wait(ctx, "XA has the receipt", func(e *desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID && e.Peer == s.xb.Code })
+	_, err = s.heardA.Wait(ctx, "XA has the receipt", func(e *desk.Event) bool {
+		return e.Type == desk.EventSettled && e.ID == st.ID && e.Peer == s.xb.Code
+	})
 	if err != nil {
 		return err
 	}
@@ -336,14 +364,17 @@ func (s *story) arrive(ctx context.Context, st *hotline.Statement, tendered hotl
 		return fmt.Errorf("XA holds %d receipts of %s, not one", len(view.Receipts), st.ID.Short())
 	}
 	r := view.Receipts[0]
-	s.step(s.xa, fmt.Sprintf("XB's receipt is verified and logged by XA: entry %d of XB, on a majority of %d", r.Index, r.Voters), "XA shows: "+stage,
+	s.step(s.xa, fmt.Sprintf("XB's receipt is verified and logged by XA: entry %d of XB, on a majority of %d",
+		r.Index, r.Voters), "XA shows: "+stage,
 		"XA can prove with XB's own signature that XB has it, and where")
 	return nil
 }
 
 // acknowledged waits until XB's desk rings, and lets an officer acknowledge.
 func (s *story) acknowledged(ctx context.Context, st *hotline.Statement) error {
-	page, err := s.desk.Wait(ctx, "XB's desk rings", func(e *desk.Event) bool { return e.Type == desk.EventPage && e.ID == st.ID && e.Office == "desk" })
+	page, err := s.desk.Wait(ctx, "XB's desk rings", func(e *desk.Event) bool {
+		return e.Type == desk.EventPage && e.ID == st.ID && e.Office == "desk"
+	})
 	if err != nil {
 		return err
 	}
@@ -359,18 +390,22 @@ func (s *story) acknowledged(ctx context.Context, st *hotline.Statement) error {
 	if view.Item.Ack == nil {
 		return fmt.Errorf("XB shows no duty to acknowledge %s", st.ID.Short())
 	}
-	s.step(s.xb, fmt.Sprintf("XB's desk rings: %s are woken, XB-L1 reads: %s", strings.Join(page.Targets, " and "), read),
+	s.step(s.xb, fmt.Sprintf("XB's desk rings: %s are woken, XB-L1 reads: %s",
+		strings.Join(page.Targets, " and "), read),
 		"XB shows: acknowledge by "+clock(view.Item.Ack.Deadline),
 		"XB's group opens the body for its officers, who check it against what XA signed")
 	ack, v, err := l.Acknowledge(ctx, got)
 	if err != nil {
 		return err
 	}
-	e, err := s.heardA.Wait(ctx, "XA has XB's acknowledgement", func(e *desk.Event) bool { return e.Type == desk.EventReceived && e.ID == ack.ID })
+	e, err := s.heardA.Wait(ctx, "XA has XB's acknowledgement", func(e *desk.Event) bool {
+		return e.Type == desk.EventReceived && e.ID == ack.ID
+	})
 	if err != nil {
 		return err
 	}
-	s.step(s.xb, "XB-L1 acknowledges", fmt.Sprintf("entry %d of XB, signed by %s, and entry %d of XA %s later", v.Index, l.Signers(ack), e.Index, after(v.Time, e.Time)),
+	s.step(s.xb, "XB-L1 acknowledges", fmt.Sprintf("entry %d of XB, signed by %s, and entry %d of XA %s later",
+		v.Index, l.Signers(ack), e.Index, after(v.Time, e.Time)),
 		"a person has it, with their own key; that is no agreement and no admission")
 	return nil
 }

@@ -16,7 +16,8 @@ import (
 
 // TestMain lets the test's own executable run as a node, or as a network that a test kills.
 func TestMain(m *testing.M) {
-	roles := map[string]func(string) error{"node": testnet.RunNode, testnet.EchoRole: testnet.RunEcho, testnet.BareRole: testnet.RunBare, hold: holdNetwork}
+	roles := map[string]func(string) error{"node": testnet.RunNode, testnet.EchoRole: testnet.RunEcho,
+		testnet.BareRole: testnet.RunBare, hold: holdNetwork}
 	if len(os.Args) == 3 && roles[os.Args[1]] != nil {
 		if err := roles[os.Args[1]](os.Args[2]); err != nil {
 			fmt.Fprintln(os.Stderr, err)
@@ -30,7 +31,8 @@ func TestMain(m *testing.M) {
 // up returns a running network that is ready.
 func up(t *testing.T, parties, nodes int) *testnet.Network {
 	t.Helper()
-	w, err := testnet.New(testnet.Options{Dir: t.TempDir(), Parties: parties, Nodes: nodes, Terms: testnet.DemoTerms(), Suite: hotline.Suite2,
+	w, err := testnet.New(testnet.Options{Dir: t.TempDir(), Parties: parties, Nodes: nodes,
+		Terms: testnet.DemoTerms(), Suite: hotline.Suite2,
 		Territory: slices.Concat(testnet.SampleTerritory, testnet.FeedTerritory), Sensor: true})
 	if err != nil {
 		t.Fatal(err)
@@ -166,7 +168,8 @@ func checkReading(t *testing.T, r *report) {
 		if s.Party != "XB" || !strings.Contains(s.Did, "automatic-alert") {
 			continue
 		}
-		for _, want := range []string{"signed by XA's group", "assessed NOTIFIABLE by XA-O1", "nature: attack", "relation: transit", "state: ongoing", "note: Clients in XB"} {
+		for _, want := range []string{"signed by XA's group", "assessed NOTIFIABLE by XA-O1",
+			"nature: attack", "relation: transit", "state: ongoing", "note: Clients in XB"} {
 			if !strings.Contains(s.Did, want) {
 				t.Errorf("XB's officer does not read %q: %s", want, s.Did)
 			}

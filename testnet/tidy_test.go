@@ -217,7 +217,8 @@ type layer struct {
 // program but the testnet: no other layer names them.
 var layers = []layer{
 	{"cmd/testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/"}},
-	{"cmd/", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/node", "hotline/desk", "hotline/audit", "crypto/", "ops/"}},
+	{"cmd/", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/node",
+		"hotline/desk", "hotline/audit", "crypto/", "ops/"}},
 	{"testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"testnet/", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"hotline", []string{"crypto/"}},
@@ -234,11 +235,13 @@ var layers = []layer{
 	{"hotline/files", []string{"hotline"}},
 	{"hotline/store", []string{"hotline", "hotline/ledger", "hotline/replica", "crypto/"}},
 	{"hotline/node", []string{
-		"hotline", "hotline/codebook", "hotline/ledger", "hotline/store", "hotline/files", "hotline/replica", "hotline/link", "hotline/desk", "hotline/sleep", "crypto/",
+		"hotline", "hotline/codebook", "hotline/ledger", "hotline/store", "hotline/files", "hotline/replica",
+		"hotline/link", "hotline/desk", "hotline/sleep", "crypto/",
 		"hotline/ready", "ops/",
 	}},
 	{"crypto/", []string{"crypto/"}},
-	{"ops/officer", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk", "hotline/files", "hotline/sleep", "crypto/", "ops/"}},
+	{"ops/officer", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk",
+		"hotline/files", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/console", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "crypto/", "ops/"}},
 }
@@ -259,7 +262,8 @@ func checkImports(r *repository) []string {
 		dir, _, _ := strings.Cut(path.Dir(f.path), "/internal/")
 		i := slices.IndexFunc(layers, func(l layer) bool { return covers(l.part, dir) })
 		if i < 0 {
-			breaches = append(breaches, fmt.Sprintf("%s: the layout knows no package %s: add it to ARCHITECTURE §3 and to layers first", f.path, dir))
+			breaches = append(breaches,
+				fmt.Sprintf("%s: the layout knows no package %s: add it to ARCHITECTURE §3 and to layers first", f.path, dir))
 			continue
 		}
 		for _, spec := range f.parsed.Imports {
@@ -394,7 +398,8 @@ func checkCitations(r *repository) []string {
 		for i, line := range strings.Split(string(f.text), "\n") {
 			for _, match := range citation.FindAllStringSubmatch(line, -1) {
 				if !sections[match[1]] {
-					breaches = append(breaches, fmt.Sprintf("%s:%d: cites section %s, which %s has not", f.path, i+1, match[1], specification))
+					breaches = append(breaches,
+						fmt.Sprintf("%s:%d: cites section %s, which %s has not", f.path, i+1, match[1], specification))
 				}
 			}
 		}

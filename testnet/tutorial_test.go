@@ -41,7 +41,8 @@ func TestTutorial(t *testing.T) {
 	}
 	// The test uses its own directory and free ports.
 	work := t.TempDir()
-	s := strings.Replace(script.String(), "go build -o bin/ ./cmd/... && export", "go build -C '"+root+"' -o '"+work+"/bin/' ./cmd/... && export", 1)
+	s := strings.Replace(script.String(), "go build -o bin/ ./cmd/... && export",
+		"go build -C '"+root+"' -o '"+work+"/bin/' ./cmd/... && export", 1)
 	for _, addr := range []string{"127.0.0.1:7401", "127.0.0.1:7402"} {
 		if !strings.Contains(s, addr) {
 			t.Fatalf("the session names no %s", addr)

@@ -45,7 +45,8 @@ func otherVerifier(t *testing.T, r *report) {
 				lapses[o.Entry] = o.Code
 			}
 		}
-		judgeExport(t, exec.CommandContext(t.Context(), node, filepath.Join(verifierDir, "verify.mjs"), "export", p.Export, "--json"), p.Root, lapses)
+		judgeExport(t, exec.CommandContext(t.Context(), node, filepath.Join(verifierDir, "verify.mjs"), "export", p.Export, "--json"),
+			p.Root, lapses)
 	}
 }
 

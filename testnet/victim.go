@@ -28,7 +28,8 @@ func (w *Network) Attack() error {
 		fmt.Fprintf(&lines, `{"timestamp":%q,"flow_id":%d,"event_type":"alert","src_ip":"198.51.100.%d","src_port":%d,"dest_ip":"203.0.113.%d","dest_port":445,"proto":"TCP",`+
 			`"alert":{"signature":"SMB service scan","category":"Attempted Administrator Privilege Gain",`+
 			`"source":{"ip":"198.51.100.%d","port":%d},"target":{"ip":"203.0.113.%d","port":445}}}`+"\n",
-			time.Now().UTC().Format("2006-01-02T15:04:05.000000-0700"), i+1, 20+i%8, 40000+i, 1+i%50, 20+i%8, 40000+i, 1+i%50)
+			time.Now().UTC().Format("2006-01-02T15:04:05.000000-0700"), i+1, 20+i%8, 40000+i, 1+i%50,
+			20+i%8, 40000+i, 1+i%50)
 	}
 	_, err = io.WriteString(f, lines.String())
 	return errors.Join(err, f.Close())
@@ -44,7 +45,8 @@ func (o *Officer) session(ctx context.Context) (*officer.Session, error) {
 }
 
 // act fills a form about a hit or a statement, signs it and sends it.
-func (o *Officer) act(ctx context.Context, kind hotline.Kind, about string, a officer.Answers) (*officer.Message, *officer.Sent, error) {
+func (o *Officer) act(ctx context.Context, kind hotline.Kind, about string,
+	a officer.Answers) (*officer.Message, *officer.Sent, error) {
 	s, err := o.session(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -80,8 +82,10 @@ func (s *story) victim(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xb, "XB-O1 asks XA with one action, XB-R1 releases the question", fmt.Sprintf("entry %d of XB: inquiry %s, signed by %s, number %d towards %s", v.Index,
-		inquiry.ID.Short(), s.xb.Officer("O1").Signers(inquiry), v.Sequences[0].N, v.Sequences[0].To), "nothing went out without a person, and no state was accused")
+	s.step(s.xb, "XB-O1 asks XA with one action, XB-R1 releases the question",
+		fmt.Sprintf("entry %d of XB: inquiry %s, signed by %s, number %d towards %s", v.Index,
+			inquiry.ID.Short(), s.xb.Officer("O1").Signers(inquiry), v.Sequences[0].N, v.Sequences[0].To),
+		"nothing went out without a person, and no state was accused")
 	m, err := s.adopted(ctx, inquiry)
 	if err != nil {
 		return err
@@ -93,9 +97,12 @@ func (s *story) victim(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xa, "XA-O1 assesses the case and writes the alert, XA-R1 releases it", fmt.Sprintf("entry %d of XA: alert %s, number %d towards %s", v.Index, alert.ID.Short(),
-		v.Sequences[0].N, v.Sequences[0].To), "the state where it began has warned, though only the victim saw it")
-	_, err = s.heardB.Wait(ctx, "XB receives the alert", func(e *desk.Event) bool { return e.Type == desk.EventReceived && e.ID == alert.ID })
+	s.step(s.xa, "XA-O1 assesses the case and writes the alert, XA-R1 releases it",
+		fmt.Sprintf("entry %d of XA: alert %s, number %d towards %s", v.Index, alert.ID.Short(),
+			v.Sequences[0].N, v.Sequences[0].To), "the state where it began has warned, though only the victim saw it")
+	_, err = s.heardB.Wait(ctx, "XB receives the alert", func(e *desk.Event) bool {
+		return e.Type == desk.EventReceived && e.ID == alert.ID
+	})
 	if err != nil {
 		return err
 	}
@@ -108,7 +115,9 @@ func (s *story) seen(ctx context.Context) (*hotline.Hit, error) {
 	if err := s.w.Attack(); err != nil {
 		return nil, err
 	}
-	_, err := s.heardB.Wait(ctx, "a hit of XB's sensor waits", func(e *desk.Event) bool { return e.Type == desk.EventWake && e.Office == "operator" })
+	_, err := s.heardB.Wait(ctx, "a hit of XB's sensor waits", func(e *desk.Event) bool {
+		return e.Type == desk.EventWake && e.Office == "operator"
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -122,20 +131,24 @@ func (s *story) seen(ctx context.Context) (*hotline.Hit, error) {
 		return nil, errors.Join(err, fmt.Errorf("%d hits wait in XB's triage, not one", len(hits)))
 	}
 	line := officer.NewSheet(io.Discard, codebook.Open(codebook.English)).HitLine(&hits[0])
-	s.step(s.xb, "XB's own sensor sees an attack that XA does not see", "XB's triage shows: "+line, "addresses that XA lists as its own were used; who used them is not known")
+	s.step(s.xb, "XB's own sensor sees an attack that XA does not see", "XB's triage shows: "+line,
+		"addresses that XA lists as its own were used; who used them is not known")
 	return &hits[0], nil
 }
 
 // adopted lets XA acknowledge an inquiry of XB and adopt it as a detection.
 func (s *story) adopted(ctx context.Context, inquiry *hotline.Statement) (*matter, error) {
-	_, err := s.heardA.Wait(ctx, "XA receives the inquiry", func(e *desk.Event) bool { return e.Type == desk.EventReceived && e.ID == inquiry.ID })
+	_, err := s.heardA.Wait(ctx, "XA receives the inquiry", func(e *desk.Event) bool {
+		return e.Type == desk.EventReceived && e.ID == inquiry.ID
+	})
 	if err != nil {
 		return nil, err
 	}
 	if _, _, err := s.xa.Officer("L1").Acknowledge(ctx, inquiry); err != nil {
 		return nil, err
 	}
-	adopted, sent, err := s.xa.Officer("O1").act(ctx, hotline.KindDetection, inquiry.ID.String(), officer.Answers{"precedence": {"PRIORITY"}})
+	adopted, sent, err := s.xa.Officer("O1").act(ctx, hotline.KindDetection, inquiry.ID.String(),
+		officer.Answers{"precedence": {"PRIORITY"}})
 	if err != nil {
 		return nil, err
 	}
@@ -152,10 +165,13 @@ func (s *story) adopted(ctx context.Context, inquiry *hotline.Statement) (*matte
 	if owes == "" {
 		return nil, fmt.Errorf("XA owes no assessment of %s", sent.Statement.ID.Short())
 	}
-	s.step(s.xa, "XA-L1 acknowledges, XA-O1 adopts the inquiry as a detection with one action", fmt.Sprintf("entry %d of XA: detection %s; %s", sent.Place.Index,
-		sent.Statement.ID.Short(), owes), "from now on XA has a duty, by its own officer's signature")
+	s.step(s.xa, "XA-L1 acknowledges, XA-O1 adopts the inquiry as a detection with one action",
+		fmt.Sprintf("entry %d of XA: detection %s; %s", sent.Place.Index,
+			sent.Statement.ID.Short(), owes), "from now on XA has a duty, by its own officer's signature")
 	h := &sent.Statement.Header
-	m := &matter{id: hotline.CaseID{Party: s.xa.Code, ID: sent.Statement.ID}, precedence: h.Precedence, detected: h.Detected,
-		facts: hotline.Facts{Nature: 1, Category: 5, Relation: 1, Actor: 1, State: 1, Indicators: adopted.Hit.Signatures, Networks: networksOf(adopted.Hit)}}
+	m := &matter{id: hotline.CaseID{Party: s.xa.Code, ID: sent.Statement.ID}, precedence: h.Precedence,
+		detected: h.Detected,
+		facts: hotline.Facts{Nature: 1, Category: 5, Relation: 1, Actor: 1, State: 1,
+			Indicators: adopted.Hit.Signatures, Networks: networksOf(adopted.Hit)}}
 	return m, nil
 }

@@ -59,7 +59,8 @@ func checkPages(list []heard) error {
 				ended[everywhere] = x.at
 			}
 		case x.told && told[at], !x.told && done && x.at > end+soon:
-			errs = append(errs, fmt.Errorf("%s pages at %d about the duty to %s %s (%s), which was done at %d", x.node, x.at, x.about.duty, x.about.subject, x.about.peer, end))
+			errs = append(errs, fmt.Errorf("%s pages at %d about the duty to %s %s (%s), which was done at %d",
+				x.node, x.at, x.about.duty, x.about.subject, x.about.peer, end))
 		}
 	}
 	return errors.Join(errs...)
@@ -109,7 +110,8 @@ func checkVerdicts(logs testnet.Logs, found []audit.Observation, shown open) err
 				}
 				continue
 			}
-			if d, ok := log[min(o.Entry, uint64(len(log)-1))].Content.(*hotline.Due); ok && o.Party == party && d.Subject != (hotline.ID{}) {
+			if d, ok := log[min(o.Entry, uint64(len(log)-1))].Content.(*hotline.Due); ok &&
+				o.Party == party && d.Subject != (hotline.ID{}) {
 				auditor[verdict{d.Duty, d.Subject, d.Peer, o.Due}] = o.Done
 			}
 		}
@@ -125,12 +127,14 @@ func checkVerdicts(logs testnet.Logs, found []audit.Observation, shown open) err
 		}
 		for v := range auditor {
 			if _, ok := own[v]; !ok {
-				errs = append(errs, fmt.Errorf("%s: the auditor calls the duty to %s %s (%s), due at %d, late, and the statements do not", party, v.duty, v.subject.Short(), v.peer, v.due))
+				errs = append(errs, fmt.Errorf("%s: the auditor calls the duty to %s %s (%s), due at %d, late, and the statements do not",
+					party, v.duty, v.subject.Short(), v.peer, v.due))
 			}
 		}
 		for v := range shown[party] {
 			if _, ok := own[v]; !ok {
-				errs = append(errs, fmt.Errorf("%s: its nodes show the duty to %s %s (%s), due at %d, as overdue, and the statements do not", party, v.duty, v.subject.Short(), v.peer, v.due))
+				errs = append(errs, fmt.Errorf("%s: its nodes show the duty to %s %s (%s), due at %d, as overdue, and the statements do not",
+					party, v.duty, v.subject.Short(), v.peer, v.due))
 			}
 		}
 	}

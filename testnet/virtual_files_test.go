@@ -44,7 +44,8 @@ func TestFileArrivesOverACutLine(t *testing.T) {
 		w.must(seal.SealFile(&sealed, bytes.NewReader(plain), key))
 		name := &hotline.SealedFile{Hash: sha256.Sum256(sealed.Bytes()), Size: uint64(sealed.Len()), Key: key}
 		a.upload(name, sealed.Bytes())
-		a.nameFile(&hotline.File{Name: "disk.img", Hash: sha256.Sum256(plain), Size: uint64(len(plain)), TLP: hotline.TLPRed, Sealed: name}, b.Code)
+		a.nameFile(&hotline.File{Name: "disk.img", Hash: sha256.Sum256(plain), Size: uint64(len(plain)),
+			TLP: hotline.TLPRed, Sealed: name}, b.Code)
 		a.stop(a.seats[0], true)
 		held := uint64(0)
 		for cut := range 5 {
@@ -103,7 +104,8 @@ func (p *party) refuses(to hotline.Party, f *hotline.SealedFile, code hotline.Co
 // upload gives a sealed file to the group, as an officer's machine does.
 func (p *party) upload(f *hotline.SealedFile, sealed []byte) {
 	for held := uint64(0); held < f.Size; {
-		r, err := p.ask(&desk.Request{Keep: &desk.KeepRequest{Name: f.Hash, Size: f.Size, From: held, Piece: sealed[held:min(held+hotline.DeskPiece, f.Size)]}})
+		r, err := p.ask(&desk.Request{Keep: &desk.KeepRequest{Name: f.Hash, Size: f.Size, From: held,
+			Piece: sealed[held:min(held+hotline.DeskPiece, f.Size)]}})
 		p.w.must(err)
 		held = r.Keep.Held
 	}
@@ -111,7 +113,8 @@ func (p *party) upload(f *hotline.SealedFile, sealed []byte) {
 
 // nameFile sends evidence with a file in a new case.
 func (p *party) nameFile(f *hotline.File, to hotline.Party) {
-	asks := &hotline.Question{Matter: 1, Text: "Who sees this?", Options: []string{"Both", "None"}, Closes: p.w.now() + day, Share: hotline.Share{Num: 1, Den: 1}}
+	asks := &hotline.Question{Matter: 1, Text: "Who sees this?", Options: []string{"Both", "None"},
+		Closes: p.w.now() + day, Share: hotline.Share{Num: 1, Den: 1}}
 	question := p.By(p.Header(hotline.KindQuestion, p.w.now(), hotlinetest.To(to)), asks, "A1")
 	evidence := p.By(p.Header(hotline.KindEvidence, p.w.now(), hotlinetest.To(to), hotlinetest.In(hotlinetest.CaseOf(question))),
 		&hotline.Evidence{Obtained: 1, Text: "A copy", File: f}, "O1", "R1")

@@ -57,7 +57,8 @@ func (p *party) hand(made func() *hotline.Statement, then func(*hotline.Statemen
 	_, err := p.ask(&desk.Request{Submit: &desk.SubmitRequest{Statement: st.Raw}})
 	switch {
 	case err == nil:
-		p.w.history.note(p.w.now(), "%s hands in %s %s of %s to %v", p.Code, st.Header.Kind, st.ID.Short(), st.Header.Precedence, st.Header.To)
+		p.w.history.note(p.w.now(), "%s hands in %s %s of %s to %v", p.Code, st.Header.Kind, st.ID.Short(),
+			st.Header.Precedence, st.Header.To)
 		then(st)
 	case errors.Is(err, errGroupDown):
 		p.plan(p.w.now()+hotline.Time((10*time.Minute).Milliseconds()), func() { p.hand(made, then) })
@@ -182,7 +183,8 @@ func (p *party) request() {
 		case 0:
 			return p.By(head(hotline.KindInquiry), &hotline.Inquiry{Questions: []string{"Is it yours?"}}, "O1", "R1")
 		case 1:
-			return p.By(head(hotline.KindAssistanceRequest), &hotline.AssistanceRequest{Forms: []uint16{1}, Text: "Help with the logs."}, "O1")
+			return p.By(head(hotline.KindAssistanceRequest),
+				&hotline.AssistanceRequest{Forms: []uint16{1}, Text: "Help with the logs."}, "O1")
 		}
 		return p.By(head(hotline.KindConsult), &hotline.Consult{Subject: "Let us meet."}, "A1")
 	}, nothing)
@@ -236,7 +238,8 @@ func (p *party) about(id hotline.ID, do func(*hotline.Statement)) {
 func (p *party) answer(request *hotline.Statement, kind hotline.Kind, d hotline.Disposition, then func(*hotline.Statement)) {
 	h := &request.Header
 	p.hand(func() *hotline.Statement {
-		head := p.Header(kind, p.w.now(), hotlinetest.To(h.From), hotlinetest.Precedence(h.Precedence), hotlinetest.In(hotlinetest.CaseOf(request)),
+		head := p.Header(kind, p.w.now(), hotlinetest.To(h.From), hotlinetest.Precedence(h.Precedence),
+			hotlinetest.In(hotlinetest.CaseOf(request)),
 			hotlinetest.Re(request.ID), hotlinetest.Disposes(d))
 		if kind == hotline.KindReply {
 			return p.By(head, &hotline.Words{Text: "We have looked."}, "O1", "R1")

@@ -53,7 +53,8 @@ func TestFivePartiesAnswerAQuestion(t *testing.T) {
 	})
 	id := a.parties[0].Convention.ID
 	dossier := filepath.Join(t.TempDir(), "dossier")
-	if _, err := audit.WriteDossier(t.Context(), dossier, *a.question.InCase(), dirs, a.bodies, audit.Options{Convention: id, TempDir: t.TempDir()}); err != nil {
+	if _, err := audit.WriteDossier(t.Context(), dossier, *a.question.InCase(), dirs, a.bodies,
+		audit.Options{Convention: id, TempDir: t.TempDir()}); err != nil {
 		t.Fatal(err)
 	}
 	n := countOf(t, dossier, id)
@@ -101,7 +102,8 @@ func (a *assembly) lapses() *hotline.Record {
 
 func (a *assembly) askAbout(record *hotline.Record) {
 	xb := a.party("XB")
-	asks := &hotline.Question{Matter: hotline.RepeatedLapses, Text: "Did XA keep its terms?", Options: []string{"No", "Yes"}, Closes: a.now() + day/24,
+	asks := &hotline.Question{Matter: hotline.RepeatedLapses, Text: "Did XA keep its terms?",
+		Options: []string{"No", "Yes"}, Closes: a.now() + day/24,
 		Share: hotline.Share{Num: 1, Den: 2}, Concerned: []hotline.Party{"XA"}, Record: record}
 	xb.hand(func() *hotline.Statement {
 		return xb.By(xb.Header(hotline.KindQuestion, a.now(), hotlinetest.To("XA", "XC", "XD", "XE")), asks, "A1")
@@ -119,7 +121,8 @@ func (a *assembly) position(code hotline.Party, choice uint8) {
 		}
 	}
 	p.hand(func() *hotline.Statement {
-		return p.By(p.Header(hotline.KindPosition, a.now(), hotlinetest.To(to...), hotlinetest.In(*a.question.InCase()), hotlinetest.Re(a.question.ID)),
+		return p.By(p.Header(hotline.KindPosition, a.now(), hotlinetest.To(to...),
+			hotlinetest.In(*a.question.InCase()), hotlinetest.Re(a.question.ID)),
 			&hotline.Position{Choice: choice, Confidence: 2, Text: "By our log."}, "A1")
 	}, func(st *hotline.Statement) { a.disclose(p, st) })
 	a.wait(time.Minute)
@@ -164,7 +167,8 @@ func otherCount(t *testing.T, dossier string, convention hotline.ID) *hotline.Co
 	if program == "" {
 		return nil
 	}
-	out, err := exec.CommandContext(t.Context(), program, filepath.Join(verifierDir, "verify.mjs"), "question", dossier, "--convention", convention.String(), "--json").Output()
+	out, err := exec.CommandContext(t.Context(), program, filepath.Join(verifierDir, "verify.mjs"),
+		"question", dossier, "--convention", convention.String(), "--json").Output()
 	var seen struct{ Questions []*hotline.Count }
 	if json.Unmarshal(out, &seen) != nil || len(seen.Questions) != 1 {
 		t.Fatalf("%v: %s", err, out)

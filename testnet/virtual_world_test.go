@@ -107,7 +107,8 @@ func makeWorldIn(t *testing.T, dir string, seed uint64, terms hotline.Terms, sui
 	w.ahead.Store(int64(time.Until(start)))
 	var all []*hotlinetest.Party
 	for i := range sizes {
-		p := &party{Party: hotlinetest.NewParty(hotline.Party([]byte{'X', byte('A' + i)}), "virtual"), w: w, code: byte(i + 1), seen: map[hotline.ID]bool{}}
+		p := &party{Party: hotlinetest.NewParty(hotline.Party([]byte{'X', byte('A' + i)}), "virtual"),
+			w: w, code: byte(i + 1), seen: map[hotline.ID]bool{}}
 		w.parties, all = append(w.parties, p), append(all, p.Party)
 	}
 	docs := filepath.Join(dir, "documents")
@@ -167,8 +168,9 @@ func (w *world) now() hotline.Time { return hotline.Time(w.clock().UnixMilli()) 
 
 // start runs a node and records the events for its desks.
 func (p *party) start(s *seat) {
-	n, err := node.Open(s.cfg, node.Options{Passphrase: virtualPassphrase, Logger: slog.New(&listener{p: p, node: s.cfg.Node}), Now: p.w.clock,
-		Listen: p.w.net.listen, Fatal: func(err error) { p.w.t.Errorf("%s must stop: %v", s.cfg.Node, err) }})
+	n, err := node.Open(s.cfg,
+		node.Options{Passphrase: virtualPassphrase, Logger: slog.New(&listener{p: p, node: s.cfg.Node}), Now: p.w.clock,
+			Listen: p.w.net.listen, Fatal: func(err error) { p.w.t.Errorf("%s must stop: %v", s.cfg.Node, err) }})
 	p.w.must(err)
 	ctx, cancel := context.WithCancel(context.Background())
 	s.mu.Lock()
@@ -256,7 +258,8 @@ func (p *party) up() {
 
 // status returns the state of one node.
 func (p *party) status(n *node.Node) (v *desk.StatusView) {
-	_ = n.Handle(context.Background(), p.anybody(), &desk.Request{Status: &desk.StatusRequest{}}, func(r *desk.Reply) error { v = r.Status; return nil })
+	_ = n.Handle(context.Background(), p.anybody(), &desk.Request{Status: &desk.StatusRequest{}},
+		func(r *desk.Reply) error { v = r.Status; return nil })
 	return v
 }
 
@@ -409,7 +412,9 @@ func (w *world) export() (testnet.Logs, []string) {
 			}
 			if len(log) > len(logs[p.Code]) {
 				logs[p.Code] = log
-				dirs = append(slices.DeleteFunc(dirs, func(d string) bool { return strings.HasPrefix(filepath.Base(d), string(p.Code)) }), dir)
+				dirs = append(slices.DeleteFunc(dirs, func(d string) bool {
+					return strings.HasPrefix(filepath.Base(d), string(p.Code))
+				}), dir)
 			}
 		}
 	}

@@ -15,7 +15,8 @@ func cross(code *int) *cobra.Command {
 		Long: "cross audits the exports like replay, and looks for every statement, receipt, acknowledgement and reject\n" +
 			"of each side in the log of the other. It names each entry that one side left out, with the signature that proves it:\n" +
 			"a tender or a receipt names a place in the log of its signer. An entry beyond the end of an export is\n" +
-			"not yet shown, an entry that an export hides is not shown, and without a signature nothing is proven.\n\n" + exitCodes,
+			"not yet shown, an entry that an export hides is not shown, and without a signature nothing is proven.\n\n" +
+			exitCodes,
 		Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			return in.judge(cmd, dirs, code, func(r *audit.Report) error {

@@ -91,7 +91,8 @@ func (r *request) tell(w io.Writer, sum *audit.Dossier) error {
 			"  hotline-audit question " + strict.Shell(r.check) + "\n" +
 			"Apart from that count, " + what
 	}
-	_, err := fmt.Fprintf(w, "%s case %s by %d exports: %d entries with their proofs, %d statements, %d sealed bodies disclosed, %d not\n",
+	_, err := fmt.Fprintf(w,
+		"%s case %s by %d exports: %d entries with their proofs, %d statements, %d sealed bodies disclosed, %d not\n",
 		what, sum.Case, sum.Exports, sum.Entries, sum.Statements, sum.Disclosed, sum.Sealed)
 	if err != nil || sum.Reworded == "" {
 		return err

@@ -42,7 +42,8 @@ func TestDossierCommand(t *testing.T) {
 		{[]string{"dossier", id, "--out", no, dir, "--disclose", filepath.Join(no, "x.json")}, audit.ExitUnusable, "", "x.json"},
 	} {
 		code, stdout, stderr := call(c.args...)
-		if code != c.code || !strings.Contains(stdout, c.out) || !strings.Contains(stderr, c.err) || strings.Count(stderr, "\n") > 1 || (c.err == "" && stderr != "") {
+		if code != c.code || !strings.Contains(stdout, c.out) || !strings.Contains(stderr, c.err) ||
+			strings.Count(stderr, "\n") > 1 || (c.err == "" && stderr != "") {
 			t.Errorf("%v: exit %d, stdout %q, stderr %q", c.args, code, stdout, stderr)
 		}
 	}
@@ -65,7 +66,8 @@ func TestDossierCommand(t *testing.T) {
 	}
 	_, stdout, _ := call("dossier", "--check", out, "--json")
 	var sum audit.Dossier
-	if err := json.Unmarshal([]byte(stdout), &sum); err != nil || sum.Case != "XA/"+id || sum.Exit != audit.ExitProtocol || sum.Entries != 1 {
+	if err := json.Unmarshal([]byte(stdout), &sum); err != nil || sum.Case != "XA/"+id ||
+		sum.Exit != audit.ExitProtocol || sum.Entries != 1 {
 		t.Errorf("%+v, %v", sum, err)
 	}
 }

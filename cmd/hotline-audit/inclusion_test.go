@@ -100,10 +100,12 @@ func TestInclusionForAnOutsider(t *testing.T) {
 	}{
 		{three, "good --entry entry", 0, "logged: entry 1 of the log of XA, generation 1, under its checkpoint of 2 entries"},
 		{three, "good --entry entry", 0, "witnessed: by XC no later than 2027-01-15 08:00:00.000Z by its clock (independent)"},
-		{three, "good --entry entry", 0, "witnessed: by XB no later than 2027-01-15 08:00:00.000Z by its clock (not independent: it is concerned)"},
+		{three, "good --entry entry", 0,
+			"witnessed: by XB no later than 2027-01-15 08:00:00.000Z by its clock (not independent: it is concerned)"},
 		{three, "good --entry entry", 0, "holds: text "},
 		{three, "good --entry entry --convention " + three.convention.String(), 0, "logged: "},
-		{three, "good --leaf " + three.leaf, 0, "by XC no later than 2027-01-15 08:00:00.000Z by its clock (whether it is independent cannot be said without the entry)"},
+		{three, "good --leaf " + three.leaf, 0,
+			"by XC no later than 2027-01-15 08:00:00.000Z by its clock (whether it is independent cannot be said without the entry)"},
 		{three, "good --entry entry --json", 0, `{"party":"XC","seconds":1800000000,"independent":true}`},
 		{two, "good --entry entry", 0, "no independent witness exists"},
 		{two, "good --entry entry", 0, "by its clock (not independent: one of two parties)"},
@@ -119,7 +121,8 @@ func TestInclusionForAnOutsider(t *testing.T) {
 	} {
 		t.Chdir(c.of.dir)
 		code, out, errs := call(append([]string{"inclusion", "--documents", "documents"}, strings.Fields(c.args)...)...)
-		if code != c.code || !strings.Contains(out+errs, c.want) || strings.Count(errs, "\n") > 1 || (code != audit.ExitClean) != (out == "") {
+		if code != c.code || !strings.Contains(out+errs, c.want) || strings.Count(errs, "\n") > 1 ||
+			(code != audit.ExitClean) != (out == "") {
 			t.Errorf("%s: exit %d, %s%s; want %d, %s", c.args, code, out, errs, c.code, c.want)
 		}
 	}
@@ -127,7 +130,8 @@ func TestInclusionForAnOutsider(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Chdir(three.dir)
-	if code, _, errs := call("inclusion", "--documents", "documents", "good", "--entry", "entry"); code != audit.ExitUnusable || !strings.Contains(errs, "no directory of XA") {
+	if code, _, errs := call("inclusion", "--documents", "documents", "good", "--entry", "entry"); code != audit.ExitUnusable ||
+		!strings.Contains(errs, "no directory of XA") {
 		t.Errorf("without XA's directory: exit %d, %s", code, errs)
 	}
 }
@@ -140,7 +144,8 @@ func TestInclusionUnderAnotherScope(t *testing.T) {
 		t.Chdir(o.dir)
 		_, out, errs := call("inclusion", "--documents", "documents", "good", "--entry", "entry")
 		for party, want := range map[string]string{"XB": "not independent: it is concerned", "XD": "independent"} {
-			if line := "witnessed: by " + party + " no later than 2027-01-15 08:00:00.000Z by its clock (" + want + ")"; !strings.Contains(out, line) {
+			if line := "witnessed: by " + party + " no later than 2027-01-15 08:00:00.000Z by its clock (" +
+				want + ")"; !strings.Contains(out, line) {
 				t.Errorf("%v: want %s\n%s%s", scope, line, out, errs)
 			}
 		}

@@ -16,10 +16,13 @@ func everything(code *int) *cobra.Command {
 		Use:   "json DIR...",
 		Short: "everything that is found, as one JSON object for other programs",
 		Long: "json audits the exports in these directories together, and prints one JSON object whose parts are what `replay`, `verdicts`, `cross` and `stats` print\n" +
-			"with --json, under these names. The first two also have the statements between the parties.\n\n" + exitCodes,
+			"with --json, under these names. The first two also have the statements between the parties.\n\n" +
+			exitCodes,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.judge(cmd, dirs, code, func(r *audit.Report) error { return writeEverything(cmd.OutOrStdout(), r) })
+			return in.judge(cmd, dirs, code, func(r *audit.Report) error {
+				return writeEverything(cmd.OutOrStdout(), r)
+			})
 		},
 	}
 	in.flags(c)
@@ -37,7 +40,9 @@ func writeEverything(out io.Writer, r *audit.Report) error {
 		write func(io.Writer) error
 	}{
 		{"replay", r.WriteJSON},
-		{"verdicts", func(w io.Writer) error { return r.WriteVerdictsJSON(w, func(*audit.Verdict) bool { return true }) }},
+		{"verdicts", func(w io.Writer) error {
+			return r.WriteVerdictsJSON(w, func(*audit.Verdict) bool { return true })
+		}},
 		{"cross", r.WriteCrossJSON},
 		{"stats", figures.WriteJSON},
 	} {

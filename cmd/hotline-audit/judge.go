@@ -25,8 +25,10 @@ const exitCodes = "Exit codes: 0 nothing to observe, 1 lapses only (terms), 2 un
 func (in *inputs) flags(c *cobra.Command) {
 	f := c.Flags()
 	f.StringVar(&in.pin, "convention", "", "the convention's id, known from elsewhere: 64 hexadecimal digits")
-	f.StringVar(&in.temp, "temp", "", "directory for temporary files, some 100 bytes an entry and the chronology (default: the system's)")
-	f.StringArrayVar(&in.archives, "archive", nil, "archive that a party without a log shows, as XD=DIR; may be given again")
+	f.StringVar(&in.temp, "temp", "",
+		"directory for temporary files, some 100 bytes an entry and the chronology (default: the system's)")
+	f.StringArrayVar(&in.archives, "archive", nil,
+		"archive that a party without a log shows, as XD=DIR; may be given again")
 	f.IntVar(&in.workers, "workers", 0, "goroutines that verify signatures (default: one for each processor)")
 }
 

@@ -84,7 +84,8 @@ func replay(code *int) *cobra.Command {
 	f := c.Flags()
 	f.BoolVar(&asJSON, "json", false, "print one JSON object")
 	f.BoolVar(&all, "all", false, "show routine too: line tests, clocks, members")
-	f.StringVar(&in.proofs, "proofs", "", "directory for files that prove each fork observed to others (default: none is written)")
+	f.StringVar(&in.proofs, "proofs", "",
+		"directory for files that prove each fork observed to others (default: none is written)")
 	in.flags(c)
 	return c
 }
@@ -103,8 +104,10 @@ func progress(w io.Writer) *bar {
 	if !ok || !term.IsTerminal(int(f.Fd())) {
 		return &bar{}
 	}
-	return &bar{progressbar.NewOptions64(-1, progressbar.OptionSetWriter(f), progressbar.OptionSetDescription("entries"),
-		progressbar.OptionShowCount(), progressbar.OptionShowIts(), progressbar.OptionSetItsString("entries"), progressbar.OptionSetPredictTime(true),
+	return &bar{progressbar.NewOptions64(-1, progressbar.OptionSetWriter(f),
+		progressbar.OptionSetDescription("entries"),
+		progressbar.OptionShowCount(), progressbar.OptionShowIts(), progressbar.OptionSetItsString("entries"),
+		progressbar.OptionSetPredictTime(true),
 		progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionClearOnFinish())}
 }
 

@@ -80,7 +80,8 @@ func TestExitCodes(t *testing.T) {
 		{[]string{"completion", "bash"}, audit.ExitClean, "hotline-audit", ""},
 	} {
 		code, out, errs := call(c.args...)
-		if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(errs, c.err) || strings.Count(errs, "\n") > 1 || (c.err == "" && errs != "") {
+		if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(errs, c.err) ||
+			strings.Count(errs, "\n") > 1 || (c.err == "" && errs != "") {
 			t.Errorf("%v: exit %d, stdout %q, stderr %q", c.args, code, out, errs)
 		}
 	}
@@ -128,7 +129,8 @@ func TestProofOfAFork(t *testing.T) {
 		err  string
 	}{
 		{[]string{"proof", list[0]}, audit.ExitClean, "comes from the file itself", ""},
-		{[]string{"proof", list[0], "--convention", id.String()}, audit.ExitClean, "XA signed two heads of its log, generation 1. Both cannot be heads of one append-only log", ""},
+		{[]string{"proof", list[0], "--convention", id.String()}, audit.ExitClean,
+			"XA signed two heads of its log, generation 1. Both cannot be heads of one append-only log", ""},
 		{[]string{"proof", "--json", list[0]}, audit.ExitClean, `"party":"XA"`, ""},
 		{[]string{"proof", list[0], "--convention", strings.Repeat("ab", 32)}, audit.ExitUnusable, "", "which was demanded"},
 		{[]string{"proof", none}, audit.ExitUnusable, "", "proves nothing"},
@@ -137,7 +139,8 @@ func TestProofOfAFork(t *testing.T) {
 		{[]string{"proof"}, audit.ExitUnusable, "", "requires at least 1 arg"},
 	} {
 		code, out, errs := call(c.args...)
-		if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(errs, c.err) || strings.Count(errs, "\n") > 1 || (c.err == "" && errs != "") {
+		if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(errs, c.err) ||
+			strings.Count(errs, "\n") > 1 || (c.err == "" && errs != "") {
 			t.Errorf("%v: exit %d, stdout %q, stderr %q", c.args, code, out, errs)
 		}
 	}
@@ -147,7 +150,8 @@ func TestProofOfAFork(t *testing.T) {
 // the terminal's cursor.
 func TestErrorsArePrintable(t *testing.T) {
 	for _, args := range [][]string{{"replay", "--from\x1b[2J", "x"}, {"proof", "a\x1b[2J\xff"}, {"\x1b[2J"}, {"replay", "a\x1b[2J\xff"}} {
-		if code, _, stderr := call(args...); code != audit.ExitUnusable || !utf8.ValidString(stderr) || strings.Contains(stderr, "\x1b") || strings.Count(stderr, "\n") != 1 {
+		if code, _, stderr := call(args...); code != audit.ExitUnusable || !utf8.ValidString(stderr) ||
+			strings.Contains(stderr, "\x1b") || strings.Count(stderr, "\n") != 1 {
 			t.Errorf("%q: exit code %d, %q", args, code, stderr)
 		}
 	}

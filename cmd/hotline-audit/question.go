@@ -18,7 +18,8 @@ func question(code *int) *cobra.Command {
 		Long: "question audits the exports like replay and counts the positions on each question (SPEC §6.14): who was asked, every position\n" +
 			"with its proof, dissent, silence, and whether the proposal has its share. DIR is an export, or a dossier with its disclosed\n" +
 			"bodies. --disclose takes files that `hotline show --disclose` wrote: a question or a position without one is not counted.\n" +
-			"Observations of class protocol follow the counts: they show a party that denies a position, or signed two for one place.\n\n" + exitCodes,
+			"Observations of class protocol follow the counts: they show a party that denies a position, or signed two for one place.\n\n" +
+			exitCodes,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			exports, bodies, err := audit.Inputs(dirs)
@@ -33,7 +34,8 @@ func question(code *int) *cobra.Command {
 				if asJSON {
 					return audit.WriteQuestionsJSON(cmd.OutOrStdout(), counts, unread)
 				}
-				return errors.Join(audit.WriteQuestions(cmd.OutOrStdout(), counts, unread), r.WriteProtocol(cmd.OutOrStdout()))
+				return errors.Join(audit.WriteQuestions(cmd.OutOrStdout(), counts, unread),
+					r.WriteProtocol(cmd.OutOrStdout()))
 			})
 		},
 	}

@@ -29,7 +29,8 @@ func TestResults(t *testing.T) {
 				j.Send(j.Party.Text(hotlinetest.Epoch, "XB", "no voters yet"), hotlinetest.Epoch)
 			})
 			env.Setenv("ID", id.String())
-			return errors.Join(os.CopyFS(filepath.Join(env.WorkDir, "XA"), os.DirFS(good)), os.CopyFS(filepath.Join(env.WorkDir, "bad"), os.DirFS(bad)))
+			return errors.Join(os.CopyFS(filepath.Join(env.WorkDir, "XA"), os.DirFS(good)),
+				os.CopyFS(filepath.Join(env.WorkDir, "bad"), os.DirFS(bad)))
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){"exits": exits, "private": private},
 	})

@@ -35,7 +35,8 @@ func review(code *int) *cobra.Command {
 			"The counts name no case, statement or person. Duties that the exports do not show are listed as not shown.\n\n" +
 			"--articles FILE gives the articles of the convention, each with its duties:\n\n" +
 			"  [[article]]\n  name = \"Article 7: warning\"\n  duties = [\"assess\", \"alert\", \"ratify\"]\n\n" +
-			"Without FILE each duty of SPEC §6.3 is an article of its own. The duties are: " + dutyNames() + ".\n\n" + exitCodes,
+			"Without FILE each duty of SPEC §6.3 is an article of its own. The duties are: " +
+			dutyNames() + ".\n\n" + exitCodes,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			from, until, err := flags.period()
@@ -62,7 +63,8 @@ func review(code *int) *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&flags.from, "from", "", "first day of the period, as 2026-01-01")
 	f.StringVar(&flags.to, "to", "", "first day after the period, as 2027-01-01")
-	f.StringVar(&flags.articles, "articles", "", "file of the articles with their duties (default: each duty by itself)")
+	f.StringVar(&flags.articles, "articles", "",
+		"file of the articles with their duties (default: each duty by itself)")
 	f.StringVar(&flags.html, "html", "", "write a page of HTML to this file, - is standard output")
 	f.StringVar(&flags.lang, "lang", string(codebook.English), "language of the page: "+languages())
 	f.BoolVar(&flags.csv, "csv", false, "print a table for a spreadsheet")
@@ -88,11 +90,13 @@ func (f *reviewing) period() (from, until hotline.Time, err error) {
 		to         *hotline.Time
 	}{{"--from", f.from, &from}, {"--to", f.to, &until}} {
 		if day.text == "" {
-			return 0, 0, fmt.Errorf("%s DAY is missing: give the period, as --from 2026-01-01 --to 2027-01-01", day.flag)
+			return 0, 0, fmt.Errorf("%s DAY is missing: give the period, as --from 2026-01-01 --to 2027-01-01",
+				day.flag)
 		}
 		t, _, err := strict.Time(day.text)
 		if err != nil || !t.Equal(t.Truncate(24*time.Hour)) || t.UnixMilli() <= 0 {
-			return 0, 0, fmt.Errorf("%s: %q is no day: write it like 2026-01-01; days begin at 00:00 UTC", day.flag, day.text)
+			return 0, 0, fmt.Errorf("%s: %q is no day: write it like 2026-01-01; days begin at 00:00 UTC",
+				day.flag, day.text)
 		}
 		*day.to = hotline.Time(t.UnixMilli())
 	}

@@ -17,7 +17,8 @@ type choice struct {
 }
 
 func (c *choice) keeps(v *audit.Verdict) bool {
-	return (c.inCase == "" || strings.HasPrefix(v.Case, c.inCase)) && (c.party == "" || v.Concerns(hotline.Party(c.party))) && (!c.late || v.Overdue)
+	return (c.inCase == "" || strings.HasPrefix(v.Case, c.inCase)) &&
+		(c.party == "" || v.Concerns(hotline.Party(c.party))) && (!c.late || v.Overdue)
 }
 
 func verdicts(code *int) *cobra.Command {
@@ -30,7 +31,8 @@ func verdicts(code *int) *cobra.Command {
 		Long: "verdicts audits the exports like replay and tells of every duty of SPEC §6.3, once, under the party that\n" +
 			"owed it, by its own log. What the other side waited for is provisional and stands beside it where the two\n" +
 			"differ. Beside the times of the logs stands what is provable by signatures of other parties alone.\n" +
-			"--case, --party and --late choose what is shown; the exit code is that of the whole audit.\n\n" + exitCodes,
+			"--case, --party and --late choose what is shown; the exit code is that of the whole audit.\n\n" +
+			exitCodes,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			if p := hotline.Party(which.party); p != "" && !p.Valid() {
@@ -40,7 +42,8 @@ func verdicts(code *int) *cobra.Command {
 				if asJSON {
 					return r.WriteVerdictsJSON(cmd.OutOrStdout(), which.keeps)
 				}
-				return r.WriteVerdicts(cmd.OutOrStdout(), audit.Text{All: all, Colour: colours(cmd.OutOrStdout())}, which.keeps)
+				return r.WriteVerdicts(cmd.OutOrStdout(), audit.Text{All: all, Colour: colours(cmd.OutOrStdout())},
+					which.keeps)
 			})
 		},
 	}

@@ -43,9 +43,12 @@ func newAckCmd(a *app) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&note.Text, "note", "", "words to the sender")
 	cmd.Flags().StringVar(&note.Language, "language", "", "language of the note, as en or fr-CA")
-	cmd.Flags().StringVar(&seat, "seat", "", "seat for which you answer: diplomatic, technical or both; default: yours, where it is addressed")
+	cmd.Flags().StringVar(&seat, "seat", "",
+		"seat for which you answer: diplomatic, technical or both; default: yours, where it is addressed")
 	cmd.Flags().StringVar(&from, "from", "", "review and acknowledge all waiting statements of this party")
-	a.complete(cmd, "from", func(s *officer.Session) []cobra.Completion { return hotline.Strings(s.Documents.Parties()) })
+	a.complete(cmd, "from", func(s *officer.Session) []cobra.Completion {
+		return hotline.Strings(s.Documents.Parties())
+	})
 	cmd.ValidArgsFunction = a.completeID(a.waitingIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		if len(args) == 1 {
@@ -60,7 +63,8 @@ func newAckCmd(a *app) *cobra.Command {
 		}
 		open, _ := officer.WaitingRows(v)
 		if len(open) == 0 {
-			return officer.Refuse(hotline.CodeNotOwed, "hotline inbox lists the statements", "no statement waits for an acknowledgement")
+			return officer.Refuse(hotline.CodeNotOwed, "hotline inbox lists the statements",
+				"no statement waits for an acknowledgement")
 		}
 		return s.acknowledge(ctx, open[0].Duty.Subject.String(), &note, seats, true)
 	})
@@ -119,7 +123,8 @@ func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note
 		return err
 	}
 	view := placeOf(sent)
-	view["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": officer.Plain(h.Kind), "from": string(h.From), "status": officer.Plain(h.Status),
+	view["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": officer.Plain(h.Kind),
+		"from": string(h.From), "status": officer.Plain(h.Status),
 		"precedence": officer.Plain(h.Precedence), "words": s.sheet(s.out).FirstWords(body)}
 	return s.show(view, func(w io.Writer) {
 		p := s.sheet(w)

@@ -36,12 +36,14 @@ func TestWatchAdoptsAnInquiry(t *testing.T) {
 	a, b := hotlinetest.NewParty("XA", "seat"), hotlinetest.NewParty("XB", "seat")
 	hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b)
 	st = b.By(b.Header(hotline.KindInquiry, hotlinetest.Epoch, hotlinetest.To("XA")),
-		&hotline.Inquiry{Questions: []string{"Is this yours?"}, Indicators: []string{"SMB service scan"}, Networks: []string{"198.51.100.7/32"}}, "O1", "R1")
+		&hotline.Inquiry{Questions: []string{"Is this yours?"}, Indicators: []string{"SMB service scan"},
+			Networks: []string{"198.51.100.7/32"}}, "O1", "R1")
 	blind, body, err := st.OpenSealed(a.Sealing)
 	if err != nil {
 		t.Fatal(err)
 	}
-	view = &desk.ShowView{Raw: st.Raw, Body: body, Blind: blind[:], Item: desk.InboxItem{ID: st.ID, Kind: st.Header.Kind, From: "XB", Time: hotlinetest.Epoch, Direction: desk.Received}}
+	view = &desk.ShowView{Raw: st.Raw, Body: body, Blind: blind[:],
+		Item: desk.InboxItem{ID: st.ID, Kind: st.Header.Kind, From: "XB", Time: hotlinetest.Epoch, Direction: desk.Received}}
 	d := desk.DutyView{Class: hotline.DutyAcknowledge, Status: hotline.Actual, Precedence: hotline.Immediate, Peer: "XB", Subject: st.ID}
 	w := &screen{watch: &watch{session: s, open: []desk.DutyView{d}}}
 	w.show(t.Context(), 0)
@@ -49,7 +51,8 @@ func TestWatchAdoptsAnInquiry(t *testing.T) {
 		t.Errorf("the key is not shown:\n%s", text)
 	}
 	w.press(t.Context(), "d")
-	if text := strings.Join(w.frame(79, 24), "\n"); len(sent) != 0 || !strings.Contains(text, "sign this detection") || !strings.Contains(text, "198.51.100.7") {
+	if text := strings.Join(w.frame(79, 24), "\n"); len(sent) != 0 || !strings.Contains(text, "sign this detection") ||
+		!strings.Contains(text, "198.51.100.7") {
 		t.Errorf("%d statements were sent:\n%s", len(sent), text)
 	}
 	w.press(t.Context(), "\r")
@@ -61,7 +64,8 @@ func TestWatchAdoptsAnInquiry(t *testing.T) {
 // Promise: where two parties list the network of an attack as theirs, the operator chooses, and no
 // party is asked by default.
 func TestOperatorChoosesBetweenTwoClaims(t *testing.T) {
-	hit := hotline.Hit{Key: strings.Repeat("ab", 32), Source: "suricata", First: 1, Last: 2, Count: 100, Direction: hotline.HitInbound, From: []string{"203.0.113.7"}, FromTotal: 1,
+	hit := hotline.Hit{Key: strings.Repeat("ab", 32), Source: "suricata", First: 1, Last: 2, Count: 100,
+		Direction: hotline.HitInbound, From: []string{"203.0.113.7"}, FromTotal: 1,
 		To: []string{}, Protocol: "TCP", Signatures: []string{"scan"}, Evidence: hotline.HitObserved,
 		Hint: &hotline.HitHint{Table: hotline.HitParties, Countries: []string{"203.0.113.7=XB", "203.0.113.7=XC"}}}
 	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
@@ -71,7 +75,8 @@ func TestOperatorChoosesBetweenTwoClaims(t *testing.T) {
 		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
 	}), "XC", "XD")
 	form := officer.FormOf(hotline.KindInquiry)
-	if _, err := s.Propose(t.Context(), form, hit.Key, officer.Answers{}); err == nil || !strings.Contains(err.Error(), "XB,XC list the network of these attacks as theirs") {
+	if _, err := s.Propose(t.Context(), form, hit.Key, officer.Answers{}); err == nil ||
+		!strings.Contains(err.Error(), "XB,XC list the network of these attacks as theirs") {
 		t.Errorf("%v", err)
 	}
 	a, err := s.Propose(t.Context(), form, hit.Key, officer.Answers{"to": {"XC"}})

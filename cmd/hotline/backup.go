@@ -45,7 +45,8 @@ func newBackupCmd(a *app) *cobra.Command {
 		told := map[string]any{"dir": args[0], "size": b.Size, "root": officer.Plain(b.Root), "files": len(kept),
 			"reused": previous.reused}
 		return s.show(told, func(w io.Writer) {
-			fmt.Fprintf(w, "%s holds %d entries of %s and the state behind them, root %s\n", args[0], b.Size, b.Party, hotline.ID(b.Root).Short())
+			fmt.Fprintf(w, "%s holds %d entries of %s and the state behind them, root %s\n", args[0],
+				b.Size, b.Party, hotline.ID(b.Root).Short())
 			previous.write(w, b.Size)
 			if len(kept) > 0 {
 				fmt.Fprintf(w, "files that follow evidence: %d in %s\n", len(kept), filepath.Join(args[0], "files"))
@@ -54,7 +55,8 @@ func newBackupCmd(a *app) *cobra.Command {
 				// a technician sees no files, and a node of the released version has none
 				fmt.Fprintln(w, "files that follow evidence are not in it: an authority can add them with --files")
 			} else if len(left) > 0 {
-				fmt.Fprintf(w, "files that follow evidence and are not in it: %d; --files adds each that has arrived in full\n", len(left))
+				fmt.Fprintf(w, "files that follow evidence and are not in it: %d; --files adds each that has arrived in full\n",
+					len(left))
 			}
 		})
 	})

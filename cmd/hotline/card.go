@@ -31,7 +31,8 @@ func newCardCmd(a *app) *cobra.Command {
 			"directory (confirmed).",
 		Args: cobra.MaximumNArgs(1),
 	}
-	page := cmd.Flags().Bool("html", false, "one HTML page to print, in the language of --lang: each card is an A4 sheet that folds to pocket size")
+	page := cmd.Flags().Bool("html", false,
+		"one HTML page to print, in the language of --lang: each card is an A4 sheet that folds to pocket size")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		d, err := card.Open(a.home, a.now())
 		if err != nil {

@@ -23,7 +23,8 @@ func automatic(t *testing.T, a *hotlinetest.Party) (alert, assessment *hotline.S
 	says := &hotline.Assessment{Facts: hotline.Facts{Nature: 1, Category: 4, Relation: 1, Sectors: []uint16{1}, Actor: 1, State: 1,
 		Networks: []string{"198.51.100.0/24"}}, Note: "Two pumps stopped.\nCall the plant."}
 	detection := a.Detection(at)
-	h := a.Header(hotline.KindAssessment, at+1, hotlinetest.In(hotlinetest.CaseOf(detection)), hotlinetest.Re(detection.ID), hotlinetest.Assessed(at+1),
+	h := a.Header(hotline.KindAssessment, at+1, hotlinetest.In(hotlinetest.CaseOf(detection)),
+		hotlinetest.Re(detection.ID), hotlinetest.Assessed(at+1),
 		hotlinetest.Judged(hotline.Notifiable, "XB"), hotlinetest.Answers(true, false))
 	assessment = a.By(h, says, "O1")
 	alert = a.AutomaticAlert(at+2, assessment, 9)
@@ -31,8 +32,9 @@ func automatic(t *testing.T, a *hotlinetest.Party) (alert, assessment *hotline.S
 	if err != nil {
 		t.Fatal(err)
 	}
-	return alert, assessment, &desk.ShowView{Item: desk.InboxItem{Index: 5, Time: at + 5, ID: alert.ID, Direction: desk.Received}, Raw: alert.Raw,
-		Scope: hotline.Common(), Body: body, Blind: blind[:]}
+	return alert, assessment,
+		&desk.ShowView{Item: desk.InboxItem{Index: 5, Time: at + 5, ID: alert.ID, Direction: desk.Received}, Raw: alert.Raw,
+			Scope: hotline.Common(), Body: body, Blind: blind[:]}
 }
 
 // Promise: an officer reads an automatic alert as an alert: the facts in their own language, the
@@ -46,8 +48,9 @@ func TestAutomaticAlertIsReadAsAnAlert(t *testing.T) {
 			t.Fatal(err)
 		}
 		out := s.out.(*strings.Builder).String()
-		compare(t, "automatic-alert."+string(l)+".txt", strings.NewReplacer(alert.ID.String(), "ALERT", assessment.ID.String(), "ASSESSMENT",
-			assessment.Header.Case.Key(), "CASE", assessment.Header.Case.ID.String(), "DETECTION").Replace(out))
+		compare(t, "automatic-alert."+string(l)+".txt",
+			strings.NewReplacer(alert.ID.String(), "ALERT", assessment.ID.String(), "ASSESSMENT",
+				assessment.Header.Case.Key(), "CASE", assessment.Header.Case.ID.String(), "DETECTION").Replace(out))
 	}
 }
 
@@ -70,8 +73,10 @@ func TestAutomaticAlertInJSONHasFacts(t *testing.T) {
 	if err := json.Unmarshal([]byte(s.out.(*strings.Builder).String()), &got); err != nil {
 		t.Fatal(err)
 	}
-	if f := got.Body.Facts; f.Nature != "attack" || f.Relation != "origin" || f.State != "ongoing" || !strings.HasPrefix(got.Body.Note, "Two pumps") ||
-		len(got.Body.Assessment) != 2*len(assessment.Raw) || got.Carries.ID != assessment.ID.String() || got.Carries.Signatures != officer.Verified {
+	if f := got.Body.Facts; f.Nature != "attack" || f.Relation != "origin" || f.State != "ongoing" ||
+		!strings.HasPrefix(got.Body.Note, "Two pumps") ||
+		len(got.Body.Assessment) != 2*len(assessment.Raw) || got.Carries.ID != assessment.ID.String() ||
+		got.Carries.Signatures != officer.Verified {
 		t.Errorf("%+v", got)
 	}
 }
@@ -121,7 +126,8 @@ func TestWatchTellsTheFactsOfAnAutomaticAlert(t *testing.T) {
 		}
 		p := s.sheet(s.out)
 		line := s.FactsLine(p, alert, says)
-		for _, want := range []string{p.Say("not-released"), "XA-O1", p.Fact("nature", 1), p.Fact("relation", 1), p.Fact("state", 1), "Two pumps stopped. Call the plant."} {
+		for _, want := range []string{p.Say("not-released"), "XA-O1", p.Fact("nature", 1),
+			p.Fact("relation", 1), p.Fact("state", 1), "Two pumps stopped. Call the plant."} {
 			if !strings.Contains(line, want) {
 				t.Errorf("%s: %q is missing: %s", l, want, line)
 			}

@@ -39,13 +39,14 @@ func (a *app) completeAnswers(cmd *cobra.Command, f *officer.Form) {
 // complete completes a flag from the documents on this machine. Without them there is no
 // completion.
 func (a *app) complete(cmd *cobra.Command, flag string, choices func(*officer.Session) []cobra.Completion) {
-	err := cmd.RegisterFlagCompletionFunc(flag, func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
-		s, err := officer.Local(a.home, a.now)
-		if err != nil {
-			return nil, cobra.ShellCompDirectiveNoFileComp
-		}
-		return choices(s), cobra.ShellCompDirectiveNoFileComp
-	})
+	err := cmd.RegisterFlagCompletionFunc(flag,
+		func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
+			s, err := officer.Local(a.home, a.now)
+			if err != nil {
+				return nil, cobra.ShellCompDirectiveNoFileComp
+			}
+			return choices(s), cobra.ShellCompDirectiveNoFileComp
+		})
 	if err != nil {
 		panic(err) // the flag is misspelt, or has two completions
 	}
@@ -60,7 +61,8 @@ func (a *app) completeID(ids func(context.Context, *officer.Session) ([]cobra.Co
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), completionTime)
 		defer cancel()
-		s, err := officer.Open(ctx, officer.Options{Home: a.home, Known: true, Keep: func([]byte) error { return nil }, Now: a.now})
+		s, err := officer.Open(ctx,
+			officer.Options{Home: a.home, Known: true, Keep: func([]byte) error { return nil }, Now: a.now})
 		if err != nil {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
@@ -78,7 +80,8 @@ func (a *app) waitingIDs(ctx context.Context, s *officer.Session) (list []cobra.
 	open, err := s.Waiting(ctx)
 	for i := range open {
 		d := &open[i]
-		list = append(list, cobra.CompletionWithDesc(d.Subject.Short(), d.Status.String()+" "+d.Precedence.String()+" "+string(d.Peer)))
+		list = append(list, cobra.CompletionWithDesc(d.Subject.Short(),
+			d.Status.String()+" "+d.Precedence.String()+" "+string(d.Peer)))
 	}
 	return list, err
 }
@@ -95,7 +98,8 @@ func (a *app) subjectIDs(f *officer.Form) func(context.Context, *officer.Session
 		}
 		subjects, err := s.Subjects(ctx, f)
 		for i := range subjects {
-			list = append(list, cobra.CompletionWithDesc(subjects[i].ID.Short(), subjects[i].Kind.String()+" "+string(subjects[i].From)))
+			list = append(list, cobra.CompletionWithDesc(subjects[i].ID.Short(),
+				subjects[i].Kind.String()+" "+string(subjects[i].From)))
 		}
 		return list, err
 	}
@@ -119,7 +123,8 @@ func (a *app) newestIDs(ctx context.Context, s *officer.Session) (list []cobra.C
 		return nil, err
 	}
 	for i := range v.Items {
-		list = append(list, cobra.CompletionWithDesc(v.Items[i].ID.Short(), v.Items[i].Kind.String()+" "+string(v.Items[i].From)))
+		list = append(list, cobra.CompletionWithDesc(v.Items[i].ID.Short(),
+			v.Items[i].Kind.String()+" "+string(v.Items[i].From)))
 	}
 	return list, nil
 }

@@ -57,11 +57,14 @@ func newConsoleCmd(a *app) *cobra.Command {
 		for _, err := range failed {
 			fmt.Fprint(a.err, hotline.ErrorLine("hotline", err.Error()))
 		}
-		c, err := console.Open(console.Options{Home: a.home, Sessions: open, Closed: failed, Language: a.book().Language(), Port: port, Lock: lock, Now: a.now, Warn: warn})
+		c, err := console.Open(console.Options{Home: a.home, Sessions: open, Closed: failed,
+			Language: a.book().Language(), Port: port, Lock: lock, Now: a.now, Warn: warn})
 		if err != nil {
 			return officer.Explain(err)
 		}
-		if err := a.show(map[string]string{"entry": c.Entry()}, func(w io.Writer) { fmt.Fprintf(w, "open %s in your browser\n", c.Entry()) }); err != nil {
+		if err := a.show(map[string]string{"entry": c.Entry()}, func(w io.Writer) {
+			fmt.Fprintf(w, "open %s in your browser\n", c.Entry())
+		}); err != nil {
 			return err
 		}
 		if !noBrowser {

@@ -12,7 +12,8 @@ import (
 )
 
 func newContactsCmd(a *app) *cobra.Command {
-	return newGroupCmd("contacts", "Exchange telephone numbers with other parties, for the day when a line is dead", newContactsSendCmd(a), newContactsFetchCmd(a))
+	return newGroupCmd("contacts", "Exchange telephone numbers with other parties, for the day when a line is dead",
+		newContactsSendCmd(a), newContactsFetchCmd(a))
 }
 
 func newContactsSendCmd(a *app) *cobra.Command {

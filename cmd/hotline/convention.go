@@ -16,7 +16,8 @@ import (
 )
 
 func newConventionCmd(a *app) *cobra.Command {
-	return newGroupCmd("convention", "Draft, sign and verify the convention", newConventionNewCmd(a), newConventionSignCmd(a),
+	return newGroupCmd("convention", "Draft, sign and verify the convention", newConventionNewCmd(a),
+		newConventionSignCmd(a),
 		newConventionFinishCmd(a), newConventionVerifyCmd(a), newConventionShowCmd(a))
 }
 
@@ -32,34 +33,50 @@ func (f *proposalFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.name, "name", "", "name of the convention")
 	flags.StringVar(&f.profile, "profile", "", "terms to begin with: crisis (minutes) or standard (hours)")
-	flags.StringArrayVar(&f.parties, "party", nil, "CODE=ROOT.pub: a party with its root key; in an amendment a new party, or a new root key (repeat)")
+	flags.StringArrayVar(&f.parties, "party", nil,
+		"CODE=ROOT.pub: a party with its root key; in an amendment a new party, or a new root key (repeat)")
 	flags.StringArrayVar(&f.remove, "remove", nil, "CODE: a party that leaves (repeat)")
-	flags.StringArrayVar(&f.observers, "observer", nil, "CODE: a member that only witnesses and audits, and neither gives nor takes statements (repeat)")
-	flags.StringArrayVar(&f.speakers, "full-party", nil, "CODE: an observer until now that takes full part from this version on (repeat)")
-	flags.StringVar(&f.depositary, "depositary", "", "CODE: a member that signs accessions, so that a state joins without the others (suite 2)")
-	flags.StringArrayVar(&f.accede, "accede", nil, "CODE=ROOT.pub: a party that joins by its own signature and that of the depositary, without a vote until the next amendment (repeat)")
-	flags.StringArrayVar(&f.secretariat, "secretariat", nil, "CODE: a new member that sends tests and exercises, and takes no other statements (suite 2; repeat)")
-	flags.StringArrayVar(&f.technical, "technical", nil, "CODE: a new member, such as a response team, that gives and takes information, reports and evidence alone (suite 2; repeat)")
-	flags.StringArrayVar(&f.reserve, "reserve", nil, "CODE=automatic-alert or CODE=line-test: a party's reservation (repeat)")
+	flags.StringArrayVar(&f.observers, "observer", nil,
+		"CODE: a member that only witnesses and audits, and neither gives nor takes statements (repeat)")
+	flags.StringArrayVar(&f.speakers, "full-party", nil,
+		"CODE: an observer until now that takes full part from this version on (repeat)")
+	flags.StringVar(&f.depositary, "depositary", "",
+		"CODE: a member that signs accessions, so that a state joins without the others (suite 2)")
+	flags.StringArrayVar(&f.accede, "accede", nil,
+		"CODE=ROOT.pub: a party that joins by its own signature and that of the depositary, without a vote until the next amendment (repeat)")
+	flags.StringArrayVar(&f.secretariat, "secretariat", nil,
+		"CODE: a new member that sends tests and exercises, and takes no other statements (suite 2; repeat)")
+	flags.StringArrayVar(&f.technical, "technical", nil,
+		"CODE: a new member, such as a response team, that gives and takes information, reports and evidence alone (suite 2; repeat)")
+	flags.StringArrayVar(&f.reserve, "reserve", nil,
+		"CODE=automatic-alert or CODE=line-test: a party's reservation (repeat)")
 	flags.StringVar(&f.amend, "amend", "", "share of the parties that must sign an amendment (2/3 in version 1)")
 	flags.StringVar(&f.scale, "scale", "", "multiply every duration of the terms, each at least 1 s, for drills: 1/60")
-	flags.StringArrayVar(&f.settings, "set", nil, "NAME=VALUE, after --scale: acknowledge.FLASH=20s, line_test=0s, automatic_alert=false (repeat)")
-	flags.StringVar(&f.validFrom, "valid-from", "", fmt.Sprintf("2026-03-01T12:00:00Z or 2026-03-01 (version 1: now; an amendment: in %d days, so that every party can sign it and take it up)",
-		hotline.AmendmentLead/(24*time.Hour)))
-	flags.StringVar(&f.overlap, "overlap", "", "how long the version before is still good for statements in flight (24h in version 1)")
+	flags.StringArrayVar(&f.settings, "set", nil,
+		"NAME=VALUE, after --scale: acknowledge.FLASH=20s, line_test=0s, automatic_alert=false (repeat)")
+	flags.StringVar(&f.validFrom, "valid-from", "",
+		fmt.Sprintf("2026-03-01T12:00:00Z or 2026-03-01 (version 1: now; an amendment: in %d days, so that every party can sign it and take it up)",
+			hotline.AmendmentLead/(24*time.Hour)))
+	flags.StringVar(&f.overlap, "overlap", "",
+		"how long the version before is still good for statements in flight (24h in version 1)")
 	flags.Uint64Var(&f.witnesses, "witnesses", 0, "most witnesses of one log (7 in version 1)")
-	flags.Uint64Var(&f.suite, "suite", 0, "forms of the convention: 2 adds questions and positions, once every node of every party runs a version that knows suite 2 (1 in version 1)")
-	flags.StringArrayVar(&f.questions, "question", nil, "a question that an assessment answers (repeat); default: the four that ship with the profiles")
-	flags.StringArrayVar(&f.always, "always", nil, "an always-notifiable item (repeat); default: the list that ships with the profiles")
+	flags.Uint64Var(&f.suite, "suite", 0,
+		"forms of the convention: 2 adds questions and positions, once every node of every party runs a version that knows suite 2 (1 in version 1)")
+	flags.StringArrayVar(&f.questions, "question", nil,
+		"a question that an assessment answers (repeat); default: the four that ship with the profiles")
+	flags.StringArrayVar(&f.always, "always", nil,
+		"an always-notifiable item (repeat); default: the list that ships with the profiles")
 	flags.StringArrayVar(&f.amends, "amends", nil, "the versions before: files, or a directory of documents (repeat)")
 	flags.StringSliceVar(&f.signers, "signers", nil, "which parties of the version before sign an amendment (all)")
 }
 
 // proposal reads the flags.
 func (f *proposalFlags) proposal(cmd *cobra.Command) (*ceremony.Proposal, error) {
-	p := &ceremony.Proposal{Name: f.name, Profile: f.profile, Settings: f.settings, Questions: f.questions, Always: f.always, Suite: f.suite,
+	p := &ceremony.Proposal{Name: f.name, Profile: f.profile, Settings: f.settings, Questions: f.questions,
+		Always: f.always, Suite: f.suite,
 		Remove: partyCodes(f.remove), Observers: partyCodes(f.observers), Speakers: partyCodes(f.speakers),
-		Secretariat: partyCodes(f.secretariat), Technical: partyCodes(f.technical), Depositary: hotline.Party(f.depositary)}
+		Secretariat: partyCodes(f.secretariat), Technical: partyCodes(f.technical),
+		Depositary: hotline.Party(f.depositary)}
 	for list, texts := range map[*[]ceremony.PartyRoot][]string{&p.Parties: f.parties, &p.Accede: f.accede} {
 		for _, text := range texts {
 			root, err := ceremony.LoadPartyRoot(text)
@@ -184,9 +201,11 @@ func (a *app) showDraft(d *ceremony.ConventionDraft, path, document string) erro
 	if err != nil {
 		return err
 	}
-	v := draftView{Draft: path, Document: document, Version: d.Convention.Version, Hash: hash.String(), From: int64(d.Convention.ValidFrom), Missing: d.WaitsFor()}
+	v := draftView{Draft: path, Document: document, Version: d.Convention.Version, Hash: hash.String(),
+		From: int64(d.Convention.ValidFrom), Missing: d.WaitsFor()}
 	return a.show(v, func(w io.Writer) {
-		fmt.Fprintf(w, "version %d, hash of the content %s\nvalid from %s\n", v.Version, v.Hash, officer.Clock(d.Convention.ValidFrom))
+		fmt.Fprintf(w, "version %d, hash of the content %s\nvalid from %s\n", v.Version, v.Hash,
+			officer.Clock(d.Convention.ValidFrom))
 		if document != "" {
 			fmt.Fprintf(w, "every party has signed: %s\n", document)
 			return
@@ -217,7 +236,8 @@ type finishFlags struct {
 }
 
 func (f *finishFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&f.before, "before", nil, "for an amendment, the versions before: files, or a directory of documents (repeat)")
+	cmd.Flags().StringArrayVar(&f.before, "before", nil,
+		"for an amendment, the versions before: files, or a directory of documents (repeat)")
 	cmd.Flags().StringVarP(&f.out, "output", "o", "", "the document (convention-VERSION.cbor beside the draft)")
 }
 
@@ -270,7 +290,8 @@ func newConventionSignCmd(a *app) *cobra.Command {
 		}
 		document, err := f.finish(d, args[0])
 		if err != nil {
-			return errors.Join(fmt.Errorf("%s bears every signature, but no document was written (hotline convention finish)", args[0]), err)
+			return errors.Join(fmt.Errorf("%s bears every signature, but no document was written (hotline convention finish)",
+				args[0]), err)
 		}
 		return a.showDraft(d, args[0], document)
 	}

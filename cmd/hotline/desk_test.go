@@ -69,7 +69,8 @@ func runScenes(t *testing.T, dir string, terms hotline.Terms) {
 	testscript.Run(t, testscript.Params{
 		Dir: filepath.Join("testdata", dir),
 		Setup: func(env *testscript.Env) error {
-			w, err := testnet.New(testnet.Options{Dir: filepath.Join(env.WorkDir, "net"), Parties: 2, Nodes: 1, Terms: terms, Suite: hotline.Suite2,
+			w, err := testnet.New(testnet.Options{Dir: filepath.Join(env.WorkDir, "net"), Parties: 2,
+				Nodes: 1, Terms: terms, Suite: hotline.Suite2,
 				Territory: []string{"198.51.100.0/24", "2001:db8:a::/48"}, Program: []string{os.Args[0], "node"}, Sensor: true})
 			if err != nil {
 				return err
@@ -88,7 +89,8 @@ func runScenes(t *testing.T, dir string, terms hotline.Terms) {
 			})
 			return s.begin(env)
 		},
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "capture": capture, "await": await, "stop": stop, "shorten": shorten, "follow": follow,
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "capture": capture,
+			"await": await, "stop": stop, "shorten": shorten, "follow": follow,
 			"attack": attack,
 			"manual": typeManual, "typed": typedAll},
 	})
@@ -156,7 +158,9 @@ func await(ts *testscript.TestScript, _ bool, args []string) {
 func attack(ts *testscript.TestScript, _ bool, _ []string) {
 	s := ts.Value("scene").(*scene)
 	ts.Check(s.net.Attack())
-	_, err := s.watches["XB"].Wait(s.ctx, "a hit waits", func(e *desk.Event) bool { return e.Type == desk.EventWake && e.Office == "operator" })
+	_, err := s.watches["XB"].Wait(s.ctx, "a hit waits", func(e *desk.Event) bool {
+		return e.Type == desk.EventWake && e.Office == "operator"
+	})
 	ts.Check(err)
 }
 
@@ -219,7 +223,8 @@ func sessionAt(t *testing.T, host desk.Host, further ...hotline.Party) *session 
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := quic.ListenAddr("127.0.0.1:0", keys.ServerTLS(cert, []string{desk.ALPN}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
+	l, err := quic.ListenAddr("127.0.0.1:0",
+		keys.ServerTLS(cert, []string{desk.ALPN}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -248,7 +253,8 @@ func sessionAt(t *testing.T, host desk.Host, further ...hotline.Party) *session 
 	home := t.TempDir()
 	now := func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch) + 1000) }
 	s := &session{&app{in: strings.NewReader(""), out: new(strings.Builder), err: new(strings.Builder), now: now, home: home},
-		&officer.Session{Settings: &officer.Settings{Party: "XA", Officer: "XA-O1", Documents: home, Home: home}, Documents: docs, Key: key, Client: client, Now: now}}
+		&officer.Session{Settings: &officer.Settings{Party: "XA", Officer: "XA-O1", Documents: home, Home: home},
+			Documents: docs, Key: key, Client: client, Now: now}}
 	if err := s.Identify(); err != nil {
 		t.Fatal(err)
 	}
@@ -280,7 +286,8 @@ func TestUnknownOutcomeIsAskedAgainWithTheSameID(t *testing.T) {
 		return send(&desk.Reply{Submit: &desk.SubmitView{ID: st.ID, Index: 9, Existing: true}})
 	}))
 	err := s.fill(ctx, detection, "", seen)
-	if f := officer.Explain(err); f.Effect != officer.Unknown || f.Code != string(hotline.CodeUnknown) || !strings.Contains(f.Next, "hotline retry") {
+	if f := officer.Explain(err); f.Effect != officer.Unknown || f.Code != string(hotline.CodeUnknown) ||
+		!strings.Contains(f.Next, "hotline retry") {
 		t.Fatalf("%+v", err)
 	}
 	left, err := os.ReadDir(filepath.Join(s.home, "unsettled"))
@@ -523,10 +530,12 @@ func TestDrillPlaysNoStepWithoutLeave(t *testing.T) {
 		first := &x.Steps[0]
 		detection := hotline.ID{1}
 		p.in = &hotline.CaseID{Party: "XA", ID: detection}
-		p.known = drill.Record{Party: "XA", Case: *p.in, T0: s.Time() - hotline.Time(x.Last()), Now: s.Time(), Statements: []drill.Statement{
-			{ID: detection, Script: x.Short(), Step: first.ID, Kind: first.Do.Kind(), From: "XA"}}}
+		p.known = drill.Record{Party: "XA", Case: *p.in, T0: s.Time() - hotline.Time(x.Last()),
+			Now: s.Time(), Statements: []drill.Statement{
+				{ID: detection, Script: x.Short(), Step: first.ID, Kind: first.Do.Kind(), From: "XA"}}}
 		_, over, err := p.next(t.Context())
-		if f := (*officer.Failure)(nil); over != c.over || (err != nil) != (c.code != "") || errors.As(err, &f) && f.Code != string(c.code) || len(submitted) > 0 {
+		if f := (*officer.Failure)(nil); over != c.over || (err != nil) != (c.code != "") ||
+			errors.As(err, &f) && f.Code != string(c.code) || len(submitted) > 0 {
 			t.Errorf("%s: over %t, %v, %d statements", name, over, err, len(submitted))
 		}
 	}
@@ -539,8 +548,10 @@ func TestHitOfASensorWhoseClockIsAheadHasItsT0Now(t *testing.T) {
 		return send(&desk.Reply{Triage: &desk.TriageView{Hits: []hotline.Hit{*hit.Load()}}})
 	}))
 	for name, first := range map[string]hotline.Time{"ahead": s.Time() + 2*3600_000, "before": s.Time() - 3600_000} {
-		h := hotline.Hit{Key: strings.Repeat("ab", 32), Source: "suricata", First: int64(first), Last: int64(first), Count: 1, Direction: hotline.HitOutbound,
-			From: []string{"198.51.100.7"}, FromTotal: 1, To: []string{}, Protocol: "TCP", Signatures: []string{"x"}, Evidence: hotline.HitObserved}
+		h := hotline.Hit{Key: strings.Repeat("ab", 32), Source: "suricata", First: int64(first),
+			Last: int64(first), Count: 1, Direction: hotline.HitOutbound,
+			From: []string{"198.51.100.7"}, FromTotal: 1, To: []string{}, Protocol: "TCP",
+			Signatures: []string{"x"}, Evidence: hotline.HitObserved}
 		hit.Store(&h)
 		m, err := s.Fill(t.Context(), detection, h.Key, nil)
 		if err != nil {
@@ -584,7 +595,8 @@ func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 		t.Fatal(err)
 	}
 	h := &st.Header
-	if h.Directory != 1 || h.ConventionVersion != 1 || h.Convention != s.Documents.Convention().ID || h.Issued != s.Time() || h.TLP != hotline.TLPAmber ||
+	if h.Directory != 1 || h.ConventionVersion != 1 || h.Convention != s.Documents.Convention().ID ||
+		h.Issued != s.Time() || h.TLP != hotline.TLPAmber ||
 		h.Peer == nil || *h.Peer != *head {
 		t.Errorf("header %+v", h)
 	}
@@ -592,7 +604,8 @@ func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 		t.Error(err)
 	}
 	for _, code := range []hotline.Party{"XA", "XB"} {
-		if _, body, err := st.OpenSealed(hotlinetest.NewParty(code, "seat").Sealing); err != nil || string(body) != string(hotline.MustMarshal(&hotline.Note{Text: "hello"})) {
+		if _, body, err := st.OpenSealed(hotlinetest.NewParty(code, "seat").Sealing); err != nil ||
+			string(body) != string(hotline.MustMarshal(&hotline.Note{Text: "hello"})) {
 			t.Errorf("%s reads %x, %v", code, body, err)
 		}
 	}
@@ -600,7 +613,8 @@ func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 		t.Error("a third party reads it")
 	}
 	if _, err := s.Compose(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
-		To: []hotline.Party{"XC"}, Body: &hotline.Note{Text: "hello"}}); hotline.CodeOf(err) == "" || officer.Explain(err).Code != string(hotline.CodeWrongAddressee) {
+		To: []hotline.Party{"XC"}, Body: &hotline.Note{Text: "hello"}}); hotline.CodeOf(err) == "" ||
+		officer.Explain(err).Code != string(hotline.CodeWrongAddressee) {
 		t.Errorf("to a party without a directory: %v", err)
 	}
 }
@@ -618,7 +632,8 @@ func TestDocumentsOfTheGroupAreVerified(t *testing.T) {
 	if err := s.Update(t.Context()); hotline.CodeOf(err) != hotline.CodeBadSignature {
 		t.Errorf("%v", err)
 	}
-	if kept, err := filepath.Glob(filepath.Join(s.home, "*"+ceremony.DocumentExt)); err != nil || len(kept) != 0 || s.Documents.Directory("XB").Number != 1 {
+	if kept, err := filepath.Glob(filepath.Join(s.home, "*"+ceremony.DocumentExt)); err != nil ||
+		len(kept) != 0 || s.Documents.Directory("XB").Number != 1 {
 		t.Errorf("kept %v, %v", kept, err)
 	}
 }

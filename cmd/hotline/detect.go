@@ -82,11 +82,15 @@ func (f *feeding) flags(cmd *cobra.Command) {
 	set := cmd.Flags()
 	set.StringVar(&f.from, "from", "", "kind of feed: "+strings.Join(sensor.Sources(), ", "))
 	set.StringVar(&f.place, "private", "", "private addresses in the feed are inside or outside the territory")
-	set.StringVar(&f.zone, "zone", "", "zone of times without an offset, as UTC or Europe/Zurich (nfdump: this machine's zone; others: UTC)")
-	set.StringVar(&f.countries, "countries", "", "table of countries in the MaxMind DB format: a hint, never a decision")
-	set.StringSliceVar(&f.natures, "nature", []string{"attack"}, "natures that go into the queue: attack, reflector, infected, exposure, other")
+	set.StringVar(&f.zone, "zone", "",
+		"zone of times without an offset, as UTC or Europe/Zurich (nfdump: this machine's zone; others: UTC)")
+	set.StringVar(&f.countries, "countries", "",
+		"table of countries in the MaxMind DB format: a hint, never a decision")
+	set.StringSliceVar(&f.natures, "nature", []string{"attack"},
+		"natures that go into the queue: attack, reflector, infected, exposure, other")
 	set.IntVar(&f.opt.Sweep, "sweep", sensor.DefaultSweep, "targets on one port from which flow records are a sweep")
-	set.IntVar(&f.opt.Reflectors, "reflectors", sensor.DefaultReflectors, "answering services from which flow records are abused reflectors")
+	set.IntVar(&f.opt.Reflectors, "reflectors", sensor.DefaultReflectors,
+		"answering services from which flow records are abused reflectors")
 	set.BoolVar(&f.all, "all", false, "put hits of every direction and nature into the queue")
 }
 
@@ -156,9 +160,12 @@ func (s *session) feed(ctx context.Context, path string, how *feeding) error {
 		}
 	}
 	taken, receipts, sendErr := s.queue(ctx, list)
-	view := map[string]any{"lines": report.Lines, "alerts": report.Events, "merged": report.Merged, "skipped": report.Skipped,
-		"broken": report.Broken, "refused": report.Refused, "below": report.Below, "hits": officer.Plain(report.Hits), "queued": taken,
-		"left_out": len(report.Hits) - len(list), "no_offset": report.NoOffset, "zone": how.opt.Zone.String(), "problems": officer.Plain(report.Problems), "receipts": officer.Plain(receipts),
+	view := map[string]any{"lines": report.Lines, "alerts": report.Events, "merged": report.Merged,
+		"skipped": report.Skipped,
+		"broken":  report.Broken, "refused": report.Refused, "below": report.Below,
+		"hits": officer.Plain(report.Hits), "queued": taken,
+		"left_out": len(report.Hits) - len(list), "no_offset": report.NoOffset, "zone": how.opt.Zone.String(),
+		"problems": officer.Plain(report.Problems), "receipts": officer.Plain(receipts),
 		"omitted": officer.Plain(report.Omitted)}
 	err = s.show(view, func(w io.Writer) { writeFeed(s.sheet(w), &report, how, list, taken, receipts) })
 	if sendErr == nil && err == nil {
@@ -180,10 +187,12 @@ func unread(r *sensor.Report, kind string) error {
 		}
 		cause += r.Problems[0].Text
 	}
-	return officer.Refuse(hotline.CodeMalformed, "name the right kind with --from, or correct the file", "%d of %d lines cannot be read as %s%s", r.Broken, r.Lines, kind, cause)
+	return officer.Refuse(hotline.CodeMalformed, "name the right kind with --from, or correct the file",
+		"%d of %d lines cannot be read as %s%s", r.Broken, r.Lines, kind, cause)
 }
 
-func writeFeed(p *officer.Sheet, r *sensor.Report, how *feeding, list []hotline.Hit, taken int, receipts []signedReceipt) {
+func writeFeed(p *officer.Sheet, r *sensor.Report, how *feeding, list []hotline.Hit, taken int,
+	receipts []signedReceipt) {
 	var keys []string // of the queued hits, from the group
 	for i := range receipts {
 		keys = append(keys, receipts[i].Keys...)
@@ -204,7 +213,8 @@ func writeFeed(p *officer.Sheet, r *sensor.Report, how *feeding, list []hotline.
 		fmt.Fprintln(p, officer.OneLine(broken.Text))
 	}
 	if r.NoOffset > 0 {
-		fmt.Fprintf(p, "times without an offset: %d, read in %s: choose another with --zone\n", r.NoOffset, zoneName(how.opt.Zone))
+		fmt.Fprintf(p, "times without an offset: %d, read in %s: choose another with --zone\n",
+			r.NoOffset, zoneName(how.opt.Zone))
 	}
 	switch {
 	case r.Lines > 0:
@@ -217,7 +227,8 @@ func writeFeed(p *officer.Sheet, r *sensor.Report, how *feeding, list []hotline.
 		fmt.Fprintf(p, "events of kinds too rare for a hit: %d\n", r.Below)
 	}
 	for i := range receipts {
-		fmt.Fprintf(p, "receipt: hits that wait at %s since %s: %d, signed by the group\n", receipts[i].Node, officer.Clock(receipts[i].Time), len(receipts[i].Keys))
+		fmt.Fprintf(p, "receipt: hits that wait at %s since %s: %d, signed by the group\n",
+			receipts[i].Node, officer.Clock(receipts[i].Time), len(receipts[i].Keys))
 	}
 	fmt.Fprintf(p, "lines: %d; alerts: %d, merged: %d, skipped: %d, broken: %d; hits: %d, queued: %d, left out: %d\n",
 		r.Lines, r.Events, r.Merged, r.Skipped, r.Broken, len(r.Hits), taken, len(r.Hits)-len(list))
@@ -302,7 +313,8 @@ func (s *session) receiptFor(hits []hotline.Hit, raw []byte) (*signedReceipt, er
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", desk.ErrAnswer, err)
 	}
-	if r.Party != s.Party() || r.Convention != s.Documents.Convention().ID || r.From != s.Self.Name || r.Digest != hotline.HitsDigest(hits) || len(r.Keys) != len(hits) {
+	if r.Party != s.Party() || r.Convention != s.Documents.Convention().ID || r.From != s.Self.Name ||
+		r.Digest != hotline.HitsDigest(hits) || len(r.Keys) != len(hits) {
 		return nil, fmt.Errorf("%w: the receipt is for other hits", desk.ErrAnswer)
 	}
 	return &signedReceipt{*r, raw}, nil

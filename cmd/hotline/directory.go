@@ -17,7 +17,8 @@ import (
 )
 
 func newDirectoryCmd(a *app) *cobra.Command {
-	return newGroupCmd("directory", "Draft, sign and verify a party's directory", newDirectoryNewCmd(a), newDirectorySignCmd(a),
+	return newGroupCmd("directory", "Draft, sign and verify a party's directory", newDirectoryNewCmd(a),
+		newDirectorySignCmd(a),
 		newDirectoryVerifyCmd(a), newDirectoryShowCmd(a))
 }
 
@@ -33,19 +34,25 @@ func (f *pageFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.party, "party", "", "code of the party")
 	flags.Uint64Var(&f.number, "number", 1, "number of the page; each is above the one before")
 	flags.Uint64Var(&f.generation, "generation", 1, "generation of the party's log")
-	flags.StringVar(&f.closed, "closed", "", "SIZE:ROOT, the last head of the generation before, which a later one than the first closes")
+	flags.StringVar(&f.closed, "closed", "",
+		"SIZE:ROOT, the last head of the generation before, which a later one than the first closes")
 	flags.StringVar(&f.offset, "utc-offset", "0s", "the party's offset from UTC, like 2h or -5h30m")
-	flags.StringVar(&f.confirmed, "confirmed", "", "when every contact point was last tried and found right (never said)")
+	flags.StringVar(&f.confirmed, "confirmed", "",
+		"when every contact point was last tried and found right (never said)")
 	flags.StringVar(&f.group, "group", "", "directory with the public files of the group's keys")
 	flags.StringArrayVar(&f.nodes, "node", nil, "public file of a node (repeat)")
 	flags.StringVar(&f.post, "post", "", "address for envelopes, of a party without nodes")
-	flags.StringArrayVar(&f.officers, "officer", nil, "FILE.pub=ROLE[,ROLE][@SEAT]: public file, roles and seat of an officer (repeat)")
-	flags.StringVar(&f.from, "from", "", "since when the officers' keys are good (as before; for a new key, a week ago)")
-	flags.StringVar(&f.until, "until", "", "until when the officers' keys are good (as before; for a new key, in five years)")
+	flags.StringArrayVar(&f.officers, "officer", nil,
+		"FILE.pub=ROLE[,ROLE][@SEAT]: public file, roles and seat of an officer (repeat)")
+	flags.StringVar(&f.from, "from", "",
+		"since when the officers' keys are good (as before; for a new key, a week ago)")
+	flags.StringVar(&f.until, "until", "",
+		"until when the officers' keys are good (as before; for a new key, in five years)")
 }
 
 func (f *pageFlags) page() (*ceremony.Page, error) {
-	p := &ceremony.Page{Party: f.party, Number: f.number, Generation: f.generation, Closed: f.closed, Group: f.group, Nodes: f.nodes, Post: f.post}
+	p := &ceremony.Page{Party: f.party, Number: f.number, Generation: f.generation, Closed: f.closed,
+		Group: f.group, Nodes: f.nodes, Post: f.post}
 	if f.post != "" && f.generation == 1 { // the default
 		p.Generation = 0
 	}
@@ -184,7 +191,8 @@ func (a *app) showPage(d *hotline.Directory, path, state string) error {
 	if err != nil {
 		return err
 	}
-	v := pageView{File: path, Party: string(d.Party), Number: d.Number, Nodes: len(d.Nodes), Officers: len(d.Officers), Hash: hash}
+	v := pageView{File: path, Party: string(d.Party), Number: d.Number, Nodes: len(d.Nodes),
+		Officers: len(d.Officers), Hash: hash}
 	return a.show(v, func(w io.Writer) {
 		fmt.Fprintf(w, "%s: %s of directory %d of %s: %d node(s), %d officer(s)\nhash of the content %s\n",
 			path, state, v.Number, v.Party, v.Nodes, v.Officers, v.Hash)
@@ -210,7 +218,8 @@ func newDirectorySignCmd(a *app) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 	}
 	key := cmd.Flags().String("key", "", "the root key file of the party")
-	documents := cmd.Flags().StringArray("convention", nil, "the convention and other documents: files, or a directory (repeat)")
+	documents := cmd.Flags().StringArray("convention", nil,
+		"the convention and other documents: files, or a directory (repeat)")
 	out := cmd.Flags().StringP("output", "o", "", "the document (directory-PARTY-NUMBER.cbor beside the draft)")
 	lockOut := cmd.Flags().Bool("lock-out", false, lockOutHelp)
 	required(cmd, "key", "convention")
@@ -263,7 +272,8 @@ func newDirectoryVerifyCmd(a *app) *cobra.Command {
 		Short: "Verify a page against the convention and other pages",
 		Args:  cobra.ExactArgs(1),
 	}
-	documents := cmd.Flags().StringArray("convention", nil, "the convention and other documents: files, or a directory (repeat)")
+	documents := cmd.Flags().StringArray("convention", nil,
+		"the convention and other documents: files, or a directory (repeat)")
 	required(cmd, "convention")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		raw, err := ceremony.ReadFile(args[0], hotline.MaxDocument)

@@ -116,7 +116,8 @@ func newConventionVerifyCmd(a *app) *cobra.Command {
 			return err
 		}
 		if *pin != "" && id.IsZero() { // any convention would fit
-			return officer.Refuse(hotline.CodeDocument, "give the id that you know from elsewhere", "--id: %s is the id of no convention", *pin)
+			return officer.Refuse(hotline.CodeDocument, "give the id that you know from elsewhere",
+				"--id: %s is the id of no convention", *pin)
 		}
 		raw, err := ceremony.ReadFile(args[0], ceremony.MaxDraft)
 		if err != nil {
@@ -133,7 +134,8 @@ func newConventionVerifyCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		i := slices.IndexFunc(earlier.Conventions, func(c *hotline.SignedConvention) bool { return bytes.Equal(c.Raw, raw) })
+		i := slices.IndexFunc(earlier.Conventions,
+			func(c *hotline.SignedConvention) bool { return bytes.Equal(c.Raw, raw) })
 		if i < 0 {
 			if err := earlier.Add(raw); err != nil {
 				return fmt.Errorf("%s: %w", args[0], err)
@@ -141,7 +143,8 @@ func newConventionVerifyCmd(a *app) *cobra.Command {
 			i = len(earlier.Conventions) - 1
 		}
 		c := earlier.Conventions[i]
-		return a.showGood(goodView{File: args[0], Kind: "convention", Convention: c.ID.String(), Number: c.Version, Hash: c.Hash.String()})
+		return a.showGood(goodView{File: args[0], Kind: "convention", Convention: c.ID.String(),
+			Number: c.Version, Hash: c.Hash.String()})
 	}
 	return cmd
 }
@@ -156,9 +159,11 @@ func verifyDraft(path string) error {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	if missing := d.WaitsFor(); len(missing) > 0 {
-		return fmt.Errorf("%s: %w", path, hotline.Refuse(hotline.CodeMissingAuthor, "the signature of %s is missing", strings.Join(missing, ", ")))
+		return fmt.Errorf("%s: %w", path,
+			hotline.Refuse(hotline.CodeMissingAuthor, "the signature of %s is missing", strings.Join(missing, ", ")))
 	}
-	return officer.Refuse(hotline.CodeDocument, "hotline convention finish DRAFT writes the document", "%s bears every signature, but is only a draft", path)
+	return officer.Refuse(hotline.CodeDocument, "hotline convention finish DRAFT writes the document",
+		"%s bears every signature, but is only a draft", path)
 }
 
 // goodView is a document that was verified.
@@ -177,6 +182,7 @@ func (a *app) showGood(v goodView) error {
 			fmt.Fprintf(w, "%s: good: directory %d of %s\nconvention %s\n", v.File, v.Number, v.Party, v.Convention)
 			return
 		}
-		fmt.Fprintf(w, "%s: good: version %d\nconvention %s\nhash of the content %s\n", v.File, v.Number, v.Convention, v.Hash)
+		fmt.Fprintf(w, "%s: good: version %d\nconvention %s\nhash of the content %s\n", v.File,
+			v.Number, v.Convention, v.Hash)
 	})
 }

@@ -31,24 +31,28 @@ func (s *session) documents() any {
 	c := s.Convention()
 	var versions, pages []any
 	for _, v := range s.Documents.Conventions {
-		versions = append(versions, map[string]any{"version": v.Version, "valid_from": int64(v.ValidFrom), "name": v.Name,
-			"parties": len(v.Parties), "observers": len(v.Parties) - len(v.Speakers())})
+		versions = append(versions,
+			map[string]any{"version": v.Version, "valid_from": int64(v.ValidFrom), "name": v.Name,
+				"parties": len(v.Parties), "observers": len(v.Parties) - len(v.Speakers())})
 	}
 	for _, p := range s.Documents.Parties() {
 		d := s.Documents.Directory(p)
 		var officers []any
 		for _, o := range d.Officers {
-			of := map[string]any{"name": o.Name, "roles": o.Roles, "from": int64(o.From), "until": int64(o.Until), "revoked": int64(o.Revoked)}
+			of := map[string]any{"name": o.Name, "roles": o.Roles, "from": int64(o.From),
+				"until": int64(o.Until), "revoked": int64(o.Revoked)}
 			if o.Seat != 0 {
 				of["seat"] = o.Seat
 			}
 			officers = append(officers, of)
 		}
-		pages = append(pages, map[string]any{"party": p, "observer": c.Observes(p), "number": d.Number, "issued": int64(d.Issued), "generation": d.Generation,
+		pages = append(pages, map[string]any{"party": p, "observer": c.Observes(p), "number": d.Number,
+			"issued": int64(d.Issued), "generation": d.Generation,
 			"nodes": len(d.Nodes), "officers": officers})
 	}
-	return map[string]any{"convention": c.ID.String(), "in_force": c.Version, "versions": versions, "directories": pages,
-		"questions": c.Questions, "always": c.Always, "witnesses": c.WitnessesOf(s.Party())}
+	return map[string]any{"convention": c.ID.String(), "in_force": c.Version, "versions": versions,
+		"directories": pages,
+		"questions":   c.Questions, "always": c.Always, "witnesses": c.WitnessesOf(s.Party())}
 }
 
 // witnessWords names the witnesses of the own log, and those that are independent of every pair.
@@ -62,16 +66,20 @@ func (s *session) witnessWords(c *hotline.SignedConvention, self hotline.Party) 
 	case len(list) == 0:
 		return "no party witnesses the log of " + string(self)
 	case len(c.Parties) == 2:
-		return "the log of " + string(self) + " is witnessed by " + officer.JoinParties(list) + ": in a convention of two no independent witness exists, agree on an observer"
+		return "the log of " + string(self) + " is witnessed by " + officer.JoinParties(list) +
+			": in a convention of two no independent witness exists, agree on an observer"
 	case len(independent) == 0:
-		return "the log of " + string(self) + " is witnessed by " + officer.JoinParties(list) + ": each is independent where it has no part itself"
+		return "the log of " + string(self) + " is witnessed by " + officer.JoinParties(list) +
+			": each is independent where it has no part itself"
 	}
-	return "the log of " + string(self) + " is witnessed by " + officer.JoinParties(list) + "; independent of every pair: " + officer.JoinParties(independent)
+	return "the log of " + string(self) + " is witnessed by " + officer.JoinParties(list) +
+		"; independent of every pair: " + officer.JoinParties(independent)
 }
 
 func (s *session) writeDocuments(w io.Writer) {
 	c := s.Convention()
-	fmt.Fprintf(w, "convention %s %q, version %d in force of %d, terms %s\n", c.ID, c.Name, c.Version, len(s.Documents.Conventions), c.Terms.Profile)
+	fmt.Fprintf(w, "convention %s %q, version %d in force of %d, terms %s\n", c.ID, c.Name, c.Version,
+		len(s.Documents.Conventions), c.Terms.Profile)
 	fmt.Fprintf(w, "  %s\n", s.witnessWords(c, s.Party()))
 	for i, q := range c.Questions {
 		fmt.Fprintf(w, "  question %d: %s\n", i+1, q)
@@ -85,7 +93,8 @@ func (s *session) writeDocuments(w io.Writer) {
 		if m := c.Member(p); m != nil && m.Type() != hotline.FullParty {
 			role = " (" + m.Type().String() + ")"
 		}
-		fmt.Fprintf(w, "directory %d of %s%s, issued %s, nodes: %d\n", d.Number, p, role, officer.Clock(d.Issued), len(d.Nodes))
+		fmt.Fprintf(w, "directory %d of %s%s, issued %s, nodes: %d\n", d.Number, p, role,
+			officer.Clock(d.Issued), len(d.Nodes))
 		if p != s.Party() {
 			continue
 		}
@@ -97,7 +106,8 @@ func (s *session) writeDocuments(w io.Writer) {
 			if o.Revoked != 0 {
 				mark += ", REVOKED " + officer.Clock(o.Revoked)
 			}
-			fmt.Fprintf(w, "  %-10s %s, until %s%s\n", o.Name, strings.Join(hotline.Strings(o.Roles), " "), officer.Clock(o.Until), mark)
+			fmt.Fprintf(w, "  %-10s %s, until %s%s\n", o.Name, strings.Join(hotline.Strings(o.Roles), " "),
+				officer.Clock(o.Until), mark)
 		}
 	}
 }

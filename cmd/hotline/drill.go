@@ -45,7 +45,8 @@ cases and duties of its own. People are woken as by the real thing, and told so 
 
 // unusable returns the failure of a script or case that cannot be judged.
 func unusable(next, format string, args ...any) error {
-	return &officer.Failure{Effect: officer.Invalid, Code: string(codeUnusable), Text: fmt.Sprintf(format, args...), Next: next}
+	return &officer.Failure{Effect: officer.Invalid, Code: string(codeUnusable), Text: fmt.Sprintf(format, args...),
+		Next: next}
 }
 
 // loadScript reads a script. Its error names the file and each line.
@@ -69,7 +70,8 @@ func newDrillCheckCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			view := map[string]any{"name": s.Name, "lead": s.Lead, "with": s.With, "digest": fmt.Sprintf("%x", s.Digest), "lasts_ms": int64(s.Lasts),
+			view := map[string]any{"name": s.Name, "lead": s.Lead, "with": s.With,
+				"digest": fmt.Sprintf("%x", s.Digest), "lasts_ms": int64(s.Lasts),
 				"steps": officer.Plain(s.Steps), "expect": officer.Plain(s.Expect), "pass": officer.Plain(s.Pass)}
 			return a.show(view, func(w io.Writer) { a.writeScript(a.sheet(w), s) })
 		},
@@ -77,7 +79,8 @@ func newDrillCheckCmd(a *app) *cobra.Command {
 }
 
 func (a *app) writeScript(p *officer.Sheet, s *drill.Script) {
-	p.Line(p.Sign(hotline.Exercise)+" "+p.Status(hotline.Exercise), p.Isolate(s.Name), p.Isolate(officer.JoinParties(s.Parties())), p.Isolate(fmt.Sprintf("SHA-256 %x", s.Digest)))
+	p.Line(p.Sign(hotline.Exercise)+" "+p.Status(hotline.Exercise), p.Isolate(s.Name),
+		p.Isolate(officer.JoinParties(s.Parties())), p.Isolate(fmt.Sprintf("SHA-256 %x", s.Digest)))
 	for i := range s.Steps {
 		x := &s.Steps[i]
 		line := fmt.Sprintf("  +%-9s %-8s %-12s %-16s", x.At, x.Party, x.Do, x.ID)
@@ -116,11 +119,13 @@ func expected(x *drill.Expectation) string {
 func newDrillAnnounceCmd(a *app) *cobra.Command {
 	var from, precedence string
 	cmd := &cobra.Command{
-		Use: "announce FILE", Short: "Announce an exercise to the other parties; each must acknowledge it", Args: cobra.ExactArgs(1),
+		Use: "announce FILE", Short: "Announce an exercise to the other parties; each must acknowledge it",
+		Args: cobra.ExactArgs(1),
 		Long: "Signs an ACTUAL advance notice of an exercise, with its window and the SHA-256 of the script. Send them the file by another way:\n" +
 			"they acknowledge that very file.",
 	}
-	cmd.Flags().StringVar(&from, "from", "now", "when the window begins, as 2026-12-01T09:00:00Z, or now; it lasts as long as the script says")
+	cmd.Flags().StringVar(&from, "from", "now",
+		"when the window begins, as 2026-12-01T09:00:00Z, or now; it lasts as long as the script says")
 	cmd.Flags().StringVar(&precedence, "precedence", "ROUTINE", "FLASH, IMMEDIATE, PRIORITY or ROUTINE")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		x, err := loadScript(args[0])
@@ -137,10 +142,13 @@ func newDrillAnnounceCmd(a *app) *cobra.Command {
 		}
 		return a.withSession(func(ctx context.Context, s *session, _ []string) error {
 			if s.Party() != x.Lead {
-				return officer.Refuse(hotline.CodeWrongSender, "have them announce it", "%s leads the exercise %s", x.Lead, x.Name)
+				return officer.Refuse(hotline.CodeWrongSender, "have them announce it",
+					"%s leads the exercise %s", x.Lead, x.Name)
 			}
-			return s.deliver(ctx, &officer.Message{Kind: hotline.KindAdvanceNotice, Status: hotline.Actual, Precedence: urgency, To: x.With,
-				Body: &hotline.AdvanceNotice{Activity: exerciseActivity, From: begins, Until: begins + hotline.Time(x.Lasts), Networks: x.Facts.Networks,
+			return s.deliver(ctx, &officer.Message{Kind: hotline.KindAdvanceNotice, Status: hotline.Actual,
+				Precedence: urgency, To: x.With,
+				Body: &hotline.AdvanceNotice{Activity: exerciseActivity, From: begins,
+					Until: begins + hotline.Time(x.Lasts), Networks: x.Facts.Networks,
 					Language: x.Language, Text: x.Announce()}})
 		})(cmd, args)
 	}
@@ -150,7 +158,8 @@ func newDrillAnnounceCmd(a *app) *cobra.Command {
 func newDrillRunCmd(a *app) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
-		Use: "run FILE", Short: "Play your own party's steps of an announced exercise, then evaluate it", Args: cobra.ExactArgs(1),
+		Use: "run FILE", Short: "Play your own party's steps of an announced exercise, then evaluate it",
+		Args: cobra.ExactArgs(1),
 		Long: "Refuses to begin, or to go on, without the announcement of this very file, within its window, acknowledged by every other party. Plays the\n" +
 			"steps of your own party that your role may sign, each at its time and after the statement that it refers to; the other steps are\n" +
 			"other people's, at their own machines. Asks before each signature, unless --yes. A step that stands in the ledger is not played\n" +
@@ -177,7 +186,8 @@ func newDrillRunCmd(a *app) *cobra.Command {
 func newDrillEvaluateCmd(a *app) *cobra.Command {
 	var file string
 	cmd := &cobra.Command{
-		Use: "evaluate CASE", Short: "Judge an exercise from your own party's ledger", Args: cobra.ExactArgs(1), PreRunE: checkIDs,
+		Use: "evaluate CASE", Short: "Judge an exercise from your own party's ledger", Args: cobra.ExactArgs(1),
+		PreRunE: checkIDs,
 		Long: "Judges by the script that is given, which must be that of the exercise, or else by the terms alone: that everything was received\n" +
 			"and acknowledged in time, and each inquiry answered. Only entries of the ledger count.\n\n" +
 			"Exit codes: 0 everything expected was met, 1 not everything, 2 this script or case cannot be judged.",
@@ -204,7 +214,8 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 				return err
 			}
 			if x != nil && !o.bears(x) {
-				return unusable("give the file that was announced", "no statement of case %s bears the mark of this script, %s", in, x.Short())
+				return unusable("give the file that was announced",
+					"no statement of case %s bears the mark of this script, %s", in, x.Short())
 			}
 			return s.showEvaluation(o.evaluate())
 		})(cmd, args)
@@ -216,18 +227,21 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 func (s *session) showEvaluation(v *drill.Evaluation) error {
 	err := s.show(officer.Plain(v), func(w io.Writer) { writeEvaluation(s.sheet(w), v) })
 	if err == nil && !v.AllMet {
-		err = officer.Refuse(codeNotMet, "read the evaluation, and talk about it with the others", "%d of %d expectations are met", v.OnTime, v.Judged)
+		err = officer.Refuse(codeNotMet, "read the evaluation, and talk about it with the others",
+			"%d of %d expectations are met", v.OnTime, v.Judged)
 	}
 	return err
 }
 
 func writeEvaluation(p *officer.Sheet, v *drill.Evaluation) {
-	p.Line(p.Sign(hotline.Exercise)+" "+p.Status(hotline.Exercise), p.Isolate(strings.TrimSpace(v.Name+" "+v.Script)), p.Isolate("case "+v.Case.String()),
+	p.Line(p.Sign(hotline.Exercise)+" "+p.Status(hotline.Exercise), p.Isolate(strings.TrimSpace(v.Name+" "+v.Script)),
+		p.Isolate("case "+v.Case.String()),
 		p.Isolate("by the ledger of "+string(v.Party)))
 	fmt.Fprintf(p, "  T0 %s  adopted %s  assessed %s\n", instant(v.T0), instant(v.Adopted), instant(v.Assessed))
 	for i := range v.Ways {
 		w := &v.Ways[i]
-		fmt.Fprintf(p, "  %-8s %s %s %s→%s  tendered %s  received %s", w.Step, w.Precedence, w.Kind, w.From, w.To, instant(w.Tendered), instant(w.Received))
+		fmt.Fprintf(p, "  %-8s %s %s %s→%s  tendered %s  received %s", w.Step, w.Precedence, w.Kind,
+			w.From, w.To, instant(w.Tendered), instant(w.Received))
 		if w.Kind.Rules().OpensAck {
 			fmt.Fprintf(p, "  acknowledged %s", instant(w.Acknowledged))
 		}
@@ -254,7 +268,8 @@ func writeEvaluation(p *officer.Sheet, v *drill.Evaluation) {
 	if v.Passed {
 		verdict = "suffices"
 	}
-	fmt.Fprintf(p, "  %d of %d on time (%d %%), %d late, %d missing, %d open: %s by the script's marks\n", v.OnTime, v.Judged, v.Share, v.Late, v.Missing, v.Open, verdict)
+	fmt.Fprintf(p, "  %d of %d on time (%d %%), %d late, %d missing, %d open: %s by the script's marks\n",
+		v.OnTime, v.Judged, v.Share, v.Late, v.Missing, v.Open, verdict)
 	p.WriteNotice()
 }
 

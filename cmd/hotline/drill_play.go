@@ -30,7 +30,8 @@ type player struct {
 }
 
 func newPlayer(s *session, x *drill.Script, n *notice, yes bool) *player {
-	return &player{record: record{session: s, script: x, since: n.index}, notice: n, yes: yes, passed: map[string]bool{}, played: map[string]bool{},
+	return &player{record: record{session: s, script: x, since: n.index}, notice: n, yes: yes,
+		passed: map[string]bool{}, played: map[string]bool{},
 		consent: func(ctx context.Context) error {
 			_, err := s.consented(ctx, x)
 			return err
@@ -53,7 +54,8 @@ func (s *session) play(ctx context.Context, x *drill.Script, n *notice, yes bool
 		}
 		if over {
 			if p.in == nil {
-				return officer.Refuse(codeConsent, "announce another: hotline drill announce FILE", "the window is over, and the exercise never began here")
+				return officer.Refuse(codeConsent, "announce another: hotline drill announce FILE",
+					"the window is over, and the exercise never began here")
 			}
 			return s.showEvaluation(p.evaluate())
 		}
@@ -141,14 +143,16 @@ func (p *player) mine(x *drill.Step) bool {
 		p.say("%s: nobody of %s is to acknowledge %s; your ladder is to climb", x.ID, x.Party, x.Of)
 		return false
 	}
-	p.say("%s: %s is for another officer of %s: %s", x.ID, x.Do, x.Party, strings.Join(hotline.Strings(kind.Rules().Authors[0]), " or "))
+	p.say("%s: %s is for another officer of %s: %s", x.ID, x.Do, x.Party,
+		strings.Join(hotline.Strings(kind.Rules().Authors[0]), " or "))
 	return false
 }
 
 // say prints a line on standard error. The standard output is for the evaluation.
 func (p *player) say(format string, args ...any) {
 	sh := p.sheet(p.err)
-	fmt.Fprintf(p.err, "%s %s  %s  %s\n", sh.Sign(hotline.Exercise), sh.Status(hotline.Exercise), officer.Clock(p.Time()), officer.OneLine(fmt.Sprintf(format, args...)))
+	fmt.Fprintf(p.err, "%s %s  %s  %s\n", sh.Sign(hotline.Exercise), sh.Status(hotline.Exercise),
+		officer.Clock(p.Time()), officer.OneLine(fmt.Sprintf(format, args...)))
 }
 
 // due returns the time of a step. A step is ready once the exercise has begun here and the
@@ -166,12 +170,14 @@ func (p *player) due(x *drill.Step, now hotline.Time) (at hotline.Time, ready bo
 // do signs and submits the statement of a step.
 func (p *player) do(ctx context.Context, x *drill.Step) error {
 	if x.Do == drill.Detect && p.Time()+hotline.Time(p.script.Last()) >= p.notice.until {
-		return officer.Refuse(codeConsent, "announce another window: hotline drill announce FILE", "the window ends at %s, before the last step", officer.Clock(p.notice.until))
+		return officer.Refuse(codeConsent, "announce another window: hotline drill announce FILE",
+			"the window ends at %s, before the last step", officer.Clock(p.notice.until))
 	}
 	if !p.yes {
 		h := p.message(x).Header()
 		p.writeReaders(ctx, p.sheet(p.err), &h, nil)
-		if err := p.ask(fmt.Sprintf("%s: sign this %s of the EXERCISE %s as %s? [y/N] ", x.ID, x.Do, p.script.Name, p.Self.Name)); err != nil {
+		if err := p.ask(fmt.Sprintf("%s: sign this %s of the EXERCISE %s as %s? [y/N] ", x.ID, x.Do,
+			p.script.Name, p.Self.Name)); err != nil {
 			return err
 		}
 	}
@@ -192,7 +198,8 @@ func (p *player) do(ctx context.Context, x *drill.Step) error {
 func (p *player) message(x *drill.Step) *officer.Message {
 	s := p.script
 	words := s.Mark(x.Text, x.ID)
-	m := &officer.Message{Kind: x.Do.Kind(), Status: hotline.Exercise, Precedence: x.Precedence, To: s.To(x), Case: p.in}
+	m := &officer.Message{Kind: x.Do.Kind(), Status: hotline.Exercise, Precedence: x.Precedence,
+		To: s.To(x), Case: p.in}
 	if of := s.Step(x.Of); of != nil {
 		st := p.known.Find(s, of)
 		m.Re = &st.ID

@@ -21,7 +21,9 @@ type notice struct {
 // acknowledged the announcement and the window is open.
 func (s *session) consented(ctx context.Context, x *drill.Script) (*notice, error) {
 	if !slices.Contains(x.Parties(), s.Party()) {
-		return nil, officer.Refuse(hotline.CodeWrongSender, "give another script: hotline drill check FILE names the parties", "%s takes no part in the exercise %s", s.Party(), x.Name)
+		return nil, officer.Refuse(hotline.CodeWrongSender,
+			"give another script: hotline drill check FILE names the parties", "%s takes no part in the exercise %s",
+			s.Party(), x.Name)
 	}
 	gone := map[hotline.ID]hotline.Kind{} // statements that a newer one retracts or disputes
 	var found desk.InboxItem
@@ -31,7 +33,8 @@ func (s *session) consented(ctx context.Context, x *drill.Script) (*notice, erro
 			gone[it.ID] != hotline.KindRetract && gone[*it.Re] != hotline.KindRetract {
 			gone[*it.Re] = it.Kind
 		}
-		if it.Kind == hotline.KindAdvanceNotice && it.From == x.Lead && it.Code == "" && it.Status == hotline.Actual && gone[it.ID] != hotline.KindRetract {
+		if it.Kind == hotline.KindAdvanceNotice && it.From == x.Lead && it.Code == "" &&
+			it.Status == hotline.Actual && gone[it.ID] != hotline.KindRetract {
 			found = *it
 			n, err = s.announces(ctx, it, x)
 		}
@@ -41,11 +44,13 @@ func (s *session) consented(ctx context.Context, x *drill.Script) (*notice, erro
 		return nil, err
 	}
 	if n == nil {
-		return nil, officer.Refuse(codeConsent, "ask an operator of "+string(x.Lead)+" to announce it: hotline drill announce FILE",
+		return nil, officer.Refuse(codeConsent,
+			"ask an operator of "+string(x.Lead)+" to announce it: hotline drill announce FILE",
 			"no announcement of this very script (SHA-256 %x) stands in the ledger", x.Digest)
 	}
 	if gone[found.ID] == hotline.KindDispute {
-		return nil, officer.Refuse(codeConsent, "settle the dispute first: hotline inbox --kind dispute lists it", "the announcement %s is disputed", found.ID.Short())
+		return nil, officer.Refuse(codeConsent, "settle the dispute first: hotline inbox --kind dispute lists it",
+			"the announcement %s is disputed", found.ID.Short())
 	}
 	return n, s.mayBegin(x, &found, n)
 }
@@ -69,15 +74,18 @@ func (s *session) announces(ctx context.Context, it *desk.InboxItem, x *drill.Sc
 // mayBegin refuses while a party has not acknowledged the announcement, and outside of its window.
 func (s *session) mayBegin(x *drill.Script, it *desk.InboxItem, n *notice) error {
 	if s.Party() != x.Lead && (it.Ack == nil || !it.Ack.Acknowledged) {
-		return officer.Refuse(codeConsent, "hotline ack "+it.ID.Short(), "nobody of %s has acknowledged the announcement %s", s.Party(), it.ID.Short())
+		return officer.Refuse(codeConsent, "hotline ack "+it.ID.Short(),
+			"nobody of %s has acknowledged the announcement %s", s.Party(), it.ID.Short())
 	}
 	for _, a := range it.Addressees {
 		if a.Stage != desk.StageAcknowledged {
-			return officer.Refuse(codeConsent, "ask them to acknowledge it, as every party must", "nobody of %s has acknowledged the announcement %s", a.Party, it.ID.Short())
+			return officer.Refuse(codeConsent, "ask them to acknowledge it, as every party must",
+				"nobody of %s has acknowledged the announcement %s", a.Party, it.ID.Short())
 		}
 	}
 	if now := s.Time(); now < n.from || now >= n.until {
-		return officer.Refuse(codeConsent, "begin within it, or announce another: hotline drill announce FILE", "the window of the exercise is %s to %s", officer.Clock(n.from), officer.Clock(n.until))
+		return officer.Refuse(codeConsent, "begin within it, or announce another: hotline drill announce FILE",
+			"the window of the exercise is %s to %s", officer.Clock(n.from), officer.Clock(n.until))
 	}
 	return nil
 }
@@ -176,8 +184,9 @@ func (o *record) take(ctx context.Context, id hotline.ID) error {
 	if h.Status != hotline.Exercise {
 		return fmt.Errorf("%w: %s statement %s in a case of an exercise", desk.ErrAnswer, h.Status, st.ID.Short())
 	}
-	x := drill.Statement{ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Re: h.Re, Precedence: h.Precedence, Interim: h.Disposition == hotline.Interim,
-		At: v.Item.Time, Received: map[hotline.Party]hotline.Time{}}
+	x := drill.Statement{ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Re: h.Re, Precedence: h.Precedence,
+		Interim: h.Disposition == hotline.Interim,
+		At:      v.Item.Time, Received: map[hotline.Party]hotline.Time{}}
 	x.Script, x.Step, _ = drill.ReadMark(officer.TextOf(body))
 	if v.Item.Direction == desk.Received {
 		x.Received[o.Party()] = v.Item.Time

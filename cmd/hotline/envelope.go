@@ -19,7 +19,8 @@ import (
 
 // newEnvelopeCmd makes the verbs that carry statements and receipts as files while a line is down.
 func newEnvelopeCmd(a *app) *cobra.Command {
-	cmd := newGroupCmd("envelope", "Carry statements and receipts by hand while a line is down", newEnvelopeWriteCmd(a), newEnvelopeReadCmd(a), newEnvelopeStatusCmd(a))
+	cmd := newGroupCmd("envelope", "Carry statements and receipts by hand while a line is down",
+		newEnvelopeWriteCmd(a), newEnvelopeReadCmd(a), newEnvelopeStatusCmd(a))
 	cmd.Long = "An envelope is a file that holds one statement, or receipts, sealed to the group of another party. Any way will do: a courier, mail,\n" +
 		"a memory stick, a one-way gateway. Its carrier learns who writes to whom, the precedence and about the size.\n\n" +
 		"  here    hotline envelope write XB DIR    all that waits for XB\n" +
@@ -71,9 +72,11 @@ func newEnvelopeReadCmd(a *app) *cobra.Command {
 			dir = besideOf(args[0])
 		}
 		list, files, err := s.ReadEnvelopes(ctx, args, dir)
-		tried := slices.DeleteFunc(slices.Clone(list), func(o officer.EnvelopeOutcome) bool { return o.Result == officer.EnvelopeSkipped })
+		tried := slices.DeleteFunc(slices.Clone(list),
+			func(o officer.EnvelopeOutcome) bool { return o.Result == officer.EnvelopeSkipped })
 		if len(tried) == 0 && err == nil {
-			err = officer.Refuse(hotline.CodeNotFound, "name the directory, mail or archive that holds them", "no envelope is in %s", strings.Join(args, ", "))
+			err = officer.Refuse(hotline.CodeNotFound, "name the directory, mail or archive that holds them",
+				"no envelope is in %s", strings.Join(args, ", "))
 		}
 		if len(list) == 0 {
 			return err
@@ -127,7 +130,8 @@ func refusedOf(list []officer.EnvelopeOutcome) error {
 	if len(names) < len(list) {
 		next += "; the others are done"
 	}
-	return officer.Refuse(first.Code, next, "%d of %d not taken: %s", len(names), len(list), officer.Cut(strings.Join(names, ", "), 200))
+	return officer.Refuse(first.Code, next, "%d of %d not taken: %s", len(names), len(list),
+		officer.Cut(strings.Join(names, ", "), 200))
 }
 
 func newEnvelopeStatusCmd(a *app) *cobra.Command {
@@ -157,7 +161,8 @@ func newEnvelopeStatusCmd(a *app) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				all = append(all, map[string]any{"party": peers[i].Party, "link": peers[i].Link, "waiting": officer.Plain(list)})
+				all = append(all, map[string]any{"party": peers[i].Party, "link": peers[i].Link,
+					"waiting": officer.Plain(list)})
 				p.WriteOutgoing(peers[i].Party, list, s.Time())
 			}
 			return s.show(all, func(w io.Writer) { fmt.Fprint(w, text.String()) })

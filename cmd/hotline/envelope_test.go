@@ -23,7 +23,8 @@ func envelopeFile(t *testing.T) string {
 	hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b)
 	d := hotlinetest.NewJournal(b, hotlinetest.Epoch).Send(b.Text(hotlinetest.Epoch, "XA", "carried"), hotlinetest.Epoch)
 	raw, err := hotline.SealEnvelope(hotline.EnvelopeHead{From: "XB", To: "XA", Convention: b.Convention.ID, Precedence: hotline.Priority},
-		&hotline.EnvelopeContent{Delivery: &hotline.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}}, a.Sealing.Public())
+		&hotline.EnvelopeContent{Delivery: &hotline.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}},
+		a.Sealing.Public())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +43,8 @@ func TestReadingNamesTheFaultOfTheOwnGroup(t *testing.T) {
 	}))
 	path := envelopeFile(t)
 	list, _, err := s.ReadEnvelopes(t.Context(), []string{path}, filepath.Dir(path))
-	if f := officer.Explain(errors.Join(err, refusedOf(list))); f.Code != string(hotline.CodeBehind) || !strings.Contains(f.Next, "technician") {
+	if f := officer.Explain(errors.Join(err, refusedOf(list))); f.Code != string(hotline.CodeBehind) ||
+		!strings.Contains(f.Next, "technician") {
 		t.Errorf("the officer reads: %v", f)
 	}
 }

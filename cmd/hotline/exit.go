@@ -19,7 +19,8 @@ const (
 	exitInterrupted = 130 // as a shell reports a program that an interrupt ended
 )
 
-var exitCodes = map[officer.Effect]int{officer.Refused: exitRefused, officer.Invalid: exitUsage, officer.Unreachable: exitUnreachable, officer.Unknown: exitUnknown}
+var exitCodes = map[officer.Effect]int{officer.Refused: exitRefused, officer.Invalid: exitUsage,
+	officer.Unreachable: exitUnreachable, officer.Unknown: exitUnknown}
 
 // failureOf returns the failure of a command and the exit code. The flag of a wrong answer is
 // named, and the help text of the command.

@@ -47,8 +47,10 @@ func newExportCmd(a *app) *cobra.Command {
 			if other == s.Party() {
 				return usage("--pair: %s is your own party: name the other one", pair)
 			}
-			if !slices.ContainsFunc(s.Documents.Conventions, func(c *hotline.SignedConvention) bool { return c.Member(other) != nil }) {
-				return officer.Refuse(hotline.CodeNotFound, "hotline documents lists the parties", "%s is no party of the convention", pair)
+			if !slices.ContainsFunc(s.Documents.Conventions,
+				func(c *hotline.SignedConvention) bool { return c.Member(other) != nil }) {
+				return officer.Refuse(hotline.CodeNotFound, "hotline documents lists the parties",
+					"%s is no party of the convention", pair)
 			}
 			write = func(full, dir string) error { return audit.WritePair(full, dir, other) }
 		case inCase != "":
@@ -63,10 +65,12 @@ func newExportCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		told := map[string]any{"dir": args[0], "size": c.Size, "root": officer.Plain(c.Root), "pair": pair, "case": inCase, "cosigned": officer.Plain(by),
+		told := map[string]any{"dir": args[0], "size": c.Size, "root": officer.Plain(c.Root),
+			"pair": pair, "case": inCase, "cosigned": officer.Plain(by),
 			"reused": previous.reused}
 		return s.show(told, func(w io.Writer) {
-			fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[0], c.Size, c.Origin, hotline.ID(c.Root).Short())
+			fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[0], c.Size, c.Origin,
+				hotline.ID(c.Root).Short())
 			previous.write(w, c.Size)
 			s.sheet(w).WriteWitnesses(by, c.Size, uint64(len(s.Convention().Parties)), s.Time())
 		})
@@ -127,21 +131,22 @@ func (s *session) export(ctx context.Context, dir string, previous *previousLog,
 // fetch streams the entries that the tiles lack. It returns the checkpoint, and the newest cosigned
 // one, or nil.
 func (s *session) fetch(ctx context.Context, tiles *tlog.ArchiveWriter) (note, cosigned []byte, err error) {
-	err = s.Client.Stream(ctx, &desk.Request{Export: &desk.ExportRequest{From: tiles.Size()}}, func(r *desk.Reply) error {
-		e := r.Export
-		if e != nil && (len(e.Checkpoint) > 0 || e.Size < tiles.Size()) {
-			if err := tiles.Extends(e.Size); err != nil {
-				return err
+	err = s.Client.Stream(ctx, &desk.Request{Export: &desk.ExportRequest{From: tiles.Size()}},
+		func(r *desk.Reply) error {
+			e := r.Export
+			if e != nil && (len(e.Checkpoint) > 0 || e.Size < tiles.Size()) {
+				if err := tiles.Extends(e.Size); err != nil {
+					return err
+				}
 			}
-		}
-		if e == nil || note != nil || e.From != tiles.Size() || e.From+uint64(len(e.Entries)) > e.Size {
-			return fmt.Errorf("%w: entries out of order", desk.ErrAnswer)
-		}
-		if len(e.Checkpoint) > 0 {
-			note, cosigned = e.Checkpoint, e.Cosigned
-		}
-		return tiles.Append(e.Entries...)
-	})
+			if e == nil || note != nil || e.From != tiles.Size() || e.From+uint64(len(e.Entries)) > e.Size {
+				return fmt.Errorf("%w: entries out of order", desk.ErrAnswer)
+			}
+			if len(e.Checkpoint) > 0 {
+				note, cosigned = e.Checkpoint, e.Cosigned
+			}
+			return tiles.Append(e.Entries...)
+		})
 	if err == nil && note == nil {
 		err = fmt.Errorf("%w: the export ends without a checkpoint", desk.ErrAnswer)
 	}
@@ -181,7 +186,8 @@ func (s *session) checkLog(tiles *tlog.ArchiveWriter, note []byte) (tlog.Checkpo
 		return c, fmt.Errorf("%w: %w", desk.ErrAnswer, err)
 	}
 	if c.Size != tiles.Size() || c.Root != tiles.Root() {
-		return c, fmt.Errorf("%w: %d entries are not the tree of size %d that the log key signed", desk.ErrAnswer, tiles.Size(), c.Size)
+		return c, fmt.Errorf("%w: %d entries are not the tree of size %d that the log key signed",
+			desk.ErrAnswer, tiles.Size(), c.Size)
 	}
 	return c, nil
 }

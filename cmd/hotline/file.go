@@ -16,7 +16,8 @@ func newFileCmd(a *app) *cobra.Command {
 }
 
 func newFileListCmd(a *app) *cobra.Command {
-	list := &cobra.Command{Use: "list", Short: "List the files with the part that has arrived, newest first", Args: cobra.NoArgs}
+	list := &cobra.Command{Use: "list", Short: "List the files with the part that has arrived, newest first",
+		Args: cobra.NoArgs}
 	list.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
 		files, err := s.Files(ctx)
 		if err != nil {
@@ -56,7 +57,8 @@ func newFileSaveCmd(a *app) *cobra.Command {
 		}
 		return s.show(officer.Plain(f), func(w io.Writer) {
 			p := s.sheet(w)
-			fmt.Fprintln(p, p.Say("file-saved", "file", p.Isolate(f.Path), "size", officer.Bytes(f.Size), "party", p.Isolate(string(f.From)), "id", f.Statement.Short()))
+			fmt.Fprintln(p, p.Say("file-saved", "file", p.Isolate(f.Path), "size", officer.Bytes(f.Size),
+				"party", p.Isolate(string(f.From)), "id", f.Statement.Short()))
 		})
 	})
 	return save

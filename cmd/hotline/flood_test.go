@@ -88,7 +88,8 @@ func TestFloodIsOneRow(t *testing.T) {
 	s, f := newFlooded(t)
 	p := s.sheet(io.Discard)
 	lines, err := s.InboxLines(t.Context(), p, []desk.InboxItem{f.waiting[200].Item}, 30)
-	if err != nil || len(lines) != 3 || !strings.Contains(lines[0], "XC") || !strings.Contains(lines[2], "210; overdue: 0  (hotline ack --from XB)") {
+	if err != nil || len(lines) != 3 || !strings.Contains(lines[0], "XC") ||
+		!strings.Contains(lines[2], "210; overdue: 0  (hotline ack --from XB)") {
 		t.Errorf("inbox: %q, %v", lines, err)
 	}
 	w := &watch{session: s}
@@ -129,7 +130,8 @@ func TestAckFromSignsWhatItShows(t *testing.T) {
 	f.arrive("XB", "This one is true.")
 	f.arrive("XB", "Sealed.").Blind = nil
 	s.in = strings.NewReader("n\n")
-	if err := s.acknowledgeAll(t.Context(), "XB", new(hotline.Note)); err == nil || officer.Explain(err).Code != string(officer.CodeStopped) {
+	if err := s.acknowledgeAll(t.Context(), "XB", new(hotline.Note)); err == nil ||
+		officer.Explain(err).Code != string(officer.CodeStopped) {
 		t.Fatalf("a no is answered with %v", err)
 	}
 	shown := fmt.Sprint(s.err)

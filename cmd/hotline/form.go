@@ -16,13 +16,16 @@ import (
 )
 
 // verbs holds the commands of forms that do not stand below send.
-var verbs = map[hotline.Kind]string{hotline.KindDetection: "adopt", hotline.KindAssessment: "assess", hotline.KindInquiry: "inquire",
-	hotline.KindReply: "reply", hotline.KindRetract: "retract", hotline.KindQuestion: "ask", hotline.KindPosition: "position"}
+var verbs = map[hotline.Kind]string{hotline.KindDetection: "adopt", hotline.KindAssessment: "assess",
+	hotline.KindInquiry: "inquire",
+	hotline.KindReply:   "reply", hotline.KindRetract: "retract", hotline.KindQuestion: "ask",
+	hotline.KindPosition: "position"}
 
 // newFormCmds makes a command for each form: those in verbs, and send with the others below.
 func newFormCmds(a *app) []*cobra.Command {
 	send := newGroupCmd("send", "Sign a statement for another party, or draft it for a second officer")
-	send.Long = send.Short + ".\n\nOn a terminal, send alone asks which kind you want to send, and each kind asks for the answers that you do not give."
+	send.Long = send.Short +
+		".\n\nOn a terminal, send alone asks which kind you want to send, and each kind asks for the answers that you do not give."
 	help := send.RunE
 	send.RunE = func(cmd *cobra.Command, args []string) error {
 		if !a.asks() {
@@ -138,8 +141,10 @@ func (a *app) takeSubject(cmd *cobra.Command, f *officer.Form) {
 }
 
 // fillOrLead fills a form. With asks, the officer is asked for each answer that the form lacks.
-func (s *session) fillOrLead(ctx context.Context, f *officer.Form, about string, given officer.Answers, asks bool) error {
-	if asks && about == "" && f.About != "" && f.Kind != hotline.KindDetection || asks && lacks(f.Check(about, given), given) {
+func (s *session) fillOrLead(ctx context.Context, f *officer.Form, about string, given officer.Answers,
+	asks bool) error {
+	if asks && about == "" && f.About != "" && f.Kind != hotline.KindDetection ||
+		asks && lacks(f.Check(about, given), given) {
 		return s.lead(ctx, f, about, given)
 	}
 	err := s.fill(ctx, f, about, given)
@@ -209,7 +214,8 @@ func lacks(err error, given officer.Answers) bool {
 	if !errors.As(err, &f) {
 		return false
 	}
-	return f.Effect == officer.Invalid && given.Text(f.Field) == "" || f.Code == string(hotline.CodeMissingAuthor) && given.Text("releaser") == ""
+	return f.Effect == officer.Invalid && given.Text(f.Field) == "" ||
+		f.Code == string(hotline.CodeMissingAuthor) && given.Text("releaser") == ""
 }
 
 // checkChoices refuses an answer that the documents on this machine rule out.

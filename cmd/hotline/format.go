@@ -15,10 +15,12 @@ import (
 // writeFormat prints a statement with facts in the format of another tool.
 func (s *session) writeFormat(ctx context.Context, v *desk.ShowView, st *hotline.Statement, format string) error {
 	if proof := s.Proof(st); proof != officer.Verified {
-		return officer.Refuse(hotline.CodeBadSignature, "settle that first: hotline show "+st.ID.Short(), "the statement is not proven: %s", proof)
+		return officer.Refuse(hotline.CodeBadSignature, "settle that first: hotline show "+st.ID.Short(),
+			"the statement is not proven: %s", proof)
 	}
 	if v.Item.Code != "" {
-		return officer.Refuse(v.Item.Code, "hotline send text asks its author to send it again", "our group rejected %s %s", st.Header.Kind, st.ID.Short())
+		return officer.Refuse(v.Item.Code, "hotline send text asks its author to send it again",
+			"our group rejected %s %s", st.Header.Kind, st.ID.Short())
 	}
 	if err := s.MarkRetracted(ctx, &v.Item); err != nil {
 		return err
@@ -29,7 +31,9 @@ func (s *session) writeFormat(ctx context.Context, v *desk.ShowView, st *hotline
 	}
 	facts := officer.FactsOf(body)
 	if facts == nil {
-		return officer.Refuse(hotline.CodeUnreadable, "hotline inbox --kind alert,assessment,supplement lists statements with facts", "%s %s shows no facts", st.Header.Kind, st.ID.Short())
+		return officer.Refuse(hotline.CodeUnreadable,
+			"hotline inbox --kind alert,assessment,supplement lists statements with facts",
+			"%s %s shows no facts", st.Header.Kind, st.ID.Short())
 	}
 	said, _ := officer.PlainBody(body).(map[string]any)
 	text, _ := said["text"].(string)
@@ -40,9 +44,11 @@ func (s *session) writeFormat(ctx context.Context, v *desk.ShowView, st *hotline
 	report := indicators.Of(st, facts, text, language)
 	if r := v.Item.Retracted; r != nil {
 		report.Retracted = time.UnixMilli(int64(r.Issued))
-		fmt.Fprintf(s.err, "hotline: %s retracted this in %s: import this version to end the detection\n", v.Item.From, r.ID.Short())
+		fmt.Fprintf(s.err, "hotline: %s retracted this in %s: import this version to end the detection\n",
+			v.Item.From, r.ID.Short())
 	} else if alertsRetracted(v) {
-		fmt.Fprintf(s.err, "hotline: %s retracted its alert in this case, but not this %s: ask before you block\n", v.Item.From, v.Item.Kind)
+		fmt.Fprintf(s.err, "hotline: %s retracted its alert in this case, but not this %s: ask before you block\n",
+			v.Item.From, v.Item.Kind)
 	}
 	for _, text := range indicators.Untyped(slices.Concat(facts.Indicators, facts.Networks)) {
 		fmt.Fprintf(s.err, "hotline: tools will see only text, and detect nothing, for %q\n", text)

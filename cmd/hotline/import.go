@@ -43,7 +43,9 @@ func newImportCmd(a *app) *cobra.Command {
 				}
 			}
 		}
-		slices.SortStableFunc(list, func(a, b ceremony.Gathered) int { return ceremony.CompareDocuments(a.Statement, b.Statement) })
+		slices.SortStableFunc(list, func(a, b ceremony.Gathered) int {
+			return ceremony.CompareDocuments(a.Statement, b.Statement)
+		})
 		for _, f := range list {
 			a.brought = append(a.brought, f.Statement.Raw)
 		}

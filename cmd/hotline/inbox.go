@@ -97,9 +97,12 @@ func (c *choosing) flags(a *app, cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringSliceVar(&c.kinds, "kind", nil, "only these kinds, as alert,inquiry")
 	flags.StringVar(&c.party, "party", "", "only those from or to this party")
-	flags.StringVar(&c.since, "since", "", "only those since a time, as 2026-01-31T12:00:00Z, or of the last hours or days, as 8h or 2d")
+	flags.StringVar(&c.since, "since", "",
+		"only those since a time, as 2026-01-31T12:00:00Z, or of the last hours or days, as 8h or 2d")
 	flags.BoolVar(&c.lineTests, "line-tests", false, "line tests and their replies too")
-	a.complete(cmd, "party", func(s *officer.Session) []cobra.Completion { return hotline.Strings(s.Documents.Parties()) })
+	a.complete(cmd, "party", func(s *officer.Session) []cobra.Completion {
+		return hotline.Strings(s.Documents.Parties())
+	})
 	a.complete(cmd, "kind", func(*officer.Session) (list []cobra.Completion) {
 		for i := range officer.Forms {
 			list = append(list, officer.Forms[i].Kind.String())
@@ -129,7 +132,8 @@ func (c *choosing) filter(now time.Time) (*officer.Filter, error) {
 		from, err = now.Add(-ago), nil
 	}
 	if err != nil {
-		return nil, usage("--since: %q is neither a time, as 2026-01-31T12:00:00Z, nor a duration, as 8h or 2d", c.since)
+		return nil, usage("--since: %q is neither a time, as 2026-01-31T12:00:00Z, nor a duration, as 8h or 2d",
+			c.since)
 	}
 	f.Since = hotline.Time(from.UnixMilli())
 	return f, nil

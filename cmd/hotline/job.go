@@ -16,14 +16,16 @@ before it signs. If it is interrupted, run the same command again. It ends with 
 
 // guided makes cmd a job on a party's folder. It adds the flags that all jobs share, and prints the
 // result of do with its next steps.
-func (a *app) guided(cmd *cobra.Command, do func(c *setup.Ceremony, args []string) (*setup.Changed, error)) *cobra.Command {
+func (a *app) guided(cmd *cobra.Command,
+	do func(c *setup.Ceremony, args []string) (*setup.Changed, error)) *cobra.Command {
 	c := &setup.Ceremony{}
 	p := &people{app: a}
 	flags := cmd.Flags()
 	flags.StringVar(&c.Dir, "dir", ".", "the party's folder, as hotline setup made it")
 	flags.StringVar(&c.Given.RootKey, "root-key", "", "file or token of the root key, if it is not DIR/root.key")
 	flags.BoolVar(&p.yes, "yes", false, "ask nothing")
-	flags.BoolVar(&c.Given.LockOut, "lock-out", false, "sign even if no officer could then report, release or acknowledge")
+	flags.BoolVar(&c.Given.LockOut, "lock-out", false,
+		"sign even if no officer could then report, release or acknowledge")
 	cost := kdfFlag(cmd)
 	cmd.Long += jobHelp
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {

@@ -28,7 +28,8 @@ func viewKey(k *ceremony.PublicKey) keyView {
 	if !k.Sealing.IsZero() {
 		id = k.Sealing.ID()
 	}
-	return keyView{Name: k.Name, Purpose: k.Purpose, Algorithm: k.Algorithm(), Address: k.Address, Fingerprint: k.Fingerprint(), Key: id.String()}
+	return keyView{Name: k.Name, Purpose: k.Purpose, Algorithm: k.Algorithm(), Address: k.Address,
+		Fingerprint: k.Fingerprint(), Key: id.String()}
 }
 
 // line shows a key with its fingerprint below: forty characters that two people read to each other.
@@ -53,7 +54,8 @@ func (a *app) showMade(k *ceremony.PublicKey, next string, args ...any) error {
 
 // kdfFlag adds --kdf, and returns a function for its value.
 func kdfFlag(cmd *cobra.Command) func() (keys.Cost, error) {
-	kdf := cmd.Flags().String("kdf", "standard", "cost of one guess at the passphrase: standard (64 MiB, RFC 9106), or testnet, which protects nothing")
+	kdf := cmd.Flags().String("kdf", "standard",
+		"cost of one guess at the passphrase: standard (64 MiB, RFC 9106), or testnet, which protects nothing")
 	return func() (keys.Cost, error) {
 		switch *kdf {
 		case "standard":
@@ -148,7 +150,9 @@ func newKeyPassphraseCmd(a *app) *cobra.Command {
 		if err := ceremony.Relock(args[0], *out, old, pass, c); err != nil {
 			return err
 		}
-		return a.show(map[string]string{"file": *out}, func(w io.Writer) { fmt.Fprintf(w, "%s opens with the new passphrase\n", *out) })
+		return a.show(map[string]string{"file": *out}, func(w io.Writer) {
+			fmt.Fprintf(w, "%s opens with the new passphrase\n", *out)
+		})
 	}
 	return cmd
 }

@@ -21,7 +21,8 @@ import (
 
 // newLadderCmd shows and changes the escalation of overdue duties.
 func newLadderCmd(a *app) *cobra.Command {
-	cmd := newGroupCmd("ladder", "Show, check and submit the escalation of duties", newLadderShowCmd(a), newLadderCheckCmd(a), newLadderSubmitCmd(a))
+	cmd := newGroupCmd("ladder", "Show, check and submit the escalation of duties", newLadderShowCmd(a),
+		newLadderCheckCmd(a), newLadderSubmitCmd(a))
 	cmd.Long = `Shows, checks and submits the party's own ladder: the people to wake when a duty is late, on both sides.
 
 A ladder's file is TOML; ops/deploy/ladder.example.toml is one. It names
@@ -69,14 +70,16 @@ func loadLadder(path string, in ladder.Setting) (*hotline.Ladder, error) {
 	}
 	l, err := ladder.Compile(text, in)
 	if err != nil {
-		return nil, officer.Refuse(hotline.CodeLadder, "correct the ladder: hotline ladder --help shows its form", "%s: %v", path, err)
+		return nil, officer.Refuse(hotline.CodeLadder, "correct the ladder: hotline ladder --help shows its form",
+			"%s: %v", path, err)
 	}
 	return l, nil
 }
 
 func newLadderCheckCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "check FILE", Short: "Check a ladder's file, and its officers and terms if there are documents", Args: cobra.ExactArgs(1),
+		Use: "check FILE", Short: "Check a ladder's file, and its officers and terms if there are documents",
+		Args: cobra.ExactArgs(1),
 		Long: "Refuses an empty rung, a person without a channel, a hole or an overlap in a rota, delays longer than the term that\n" +
 			"they serve, and more, each with its line. Shows the ladder that an authority would sign.",
 	}
@@ -107,7 +110,8 @@ func watchesFlag(cmd *cobra.Command) *bool {
 
 func newLadderShowCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "show [FILE]", Short: "Show the ladder in force, or that of a file, and the pages that it would cause", Args: cobra.MaximumNArgs(1),
+		Use: "show [FILE]", Short: "Show the ladder in force, or that of a file, and the pages that it would cause",
+		Args: cobra.MaximumNArgs(1),
 		Long: "Shows the ladder in force, or the one that a file means. With --at it lists the people who would be woken, with time and channels, for\n" +
 			"each duty and precedence on both sides, if the duty opened at that time and stayed undone. A statement without a receipt wakes\n" +
 			"the operators of the directory, with any ladder.",
@@ -134,7 +138,8 @@ func newLadderShowCmd(a *app) *cobra.Command {
 			return err
 		}
 		if *at != "" && in.Terms == nil {
-			return officer.Refuse(hotline.CodeNeed, "give the settings of an officer with --home", "the terms stand in the convention, and there are no settings here")
+			return officer.Refuse(hotline.CodeNeed, "give the settings of an officer with --home",
+				"the terms stand in the convention, and there are no settings here")
 		}
 		l, err := loadLadder(args[0], in)
 		if err != nil {
@@ -172,13 +177,16 @@ func (a *app) showLadder(l *hotline.Ladder, terms *hotline.Terms, at string, wat
 
 func newLadderSubmitCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "submit FILE", Aliases: []string{"set"}, Short: "Sign a ladder, as an authority, and put it in force", Args: cobra.ExactArgs(1),
+		Use: "submit FILE", Aliases: []string{"set"}, Short: "Sign a ladder, as an authority, and put it in force",
+		Args: cobra.ExactArgs(1),
 		Long: "Signs a ladder, as an authority, and puts it in force. A seat without a ladder of its own wakes all officers of the seat.",
 	}
 	name := seatFlag(cmd, "the ladder of this seat alone: diplomatic or technical")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		seat := hotline.SeatsByName(*name)
-		l, err := loadLadder(args[0], ladder.Setting{Now: s.Time(), Directory: &s.Directory().Directory, Terms: &s.Convention().Terms, Seat: seat})
+		l, err := loadLadder(args[0],
+			ladder.Setting{Now: s.Time(), Directory: &s.Directory().Directory, Terms: &s.Convention().Terms,
+				Seat: seat})
 		if err != nil {
 			return err
 		}
@@ -189,7 +197,8 @@ func newLadderSubmitCmd(a *app) *cobra.Command {
 			}
 			l.Number = before.Number + 1
 		}
-		return s.deliver(ctx, &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual, Precedence: hotline.Routine, Seats: seat, Body: l})
+		return s.deliver(ctx, &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual,
+			Precedence: hotline.Routine, Seats: seat, Body: l})
 	})
 	return cmd
 }
@@ -221,7 +230,8 @@ func writeLadder(w io.Writer, l *hotline.Ladder, watches bool) {
 		}
 		fmt.Fprintf(w, "%s: %s\n", side.name, strings.Join(names, ", "))
 		for _, r := range side.rungs {
-			fmt.Fprintf(w, "  %5.1f %%  %-12s %s", float64(r.Permille)/10, officer.OneLine(r.Office), officer.OneLine(strings.Join(r.Targets, " ")))
+			fmt.Fprintf(w, "  %5.1f %%  %-12s %s", float64(r.Permille)/10, officer.OneLine(r.Office),
+				officer.OneLine(strings.Join(r.Targets, " ")))
 			if r.Repeat > 0 {
 				fmt.Fprintf(w, "  again after %.1f %%", float64(r.Repeat)/10)
 			}
@@ -232,7 +242,8 @@ func writeLadder(w io.Writer, l *hotline.Ladder, watches bool) {
 		}
 	}
 	if len(l.Rotas) > 0 {
-		fmt.Fprintf(w, "rotas from %s until %s; after that every person in them is woken\n", officer.Clock(l.From), officer.Clock(l.Until))
+		fmt.Fprintf(w, "rotas from %s until %s; after that every person in them is woken\n",
+			officer.Clock(l.From), officer.Clock(l.Until))
 	}
 	for i := range l.Rotas {
 		writeRota(w, l, &l.Rotas[i], watches)
@@ -246,14 +257,16 @@ func writeLadder(w io.Writer, l *hotline.Ladder, watches bool) {
 }
 
 func writeRota(w io.Writer, l *hotline.Ladder, r *hotline.Rota, watches bool) {
-	fmt.Fprintf(w, "  %-12s %s, %d watches: %s\n", officer.OneLine(r.Name), officer.OneLine(r.Zone), len(r.Watches), strings.Join(r.People, " "))
+	fmt.Fprintf(w, "  %-12s %s, %d watches: %s\n", officer.OneLine(r.Name), officer.OneLine(r.Zone),
+		len(r.Watches), strings.Join(r.People, " "))
 	if !watches {
 		return
 	}
 	t := l.From
 	for _, x := range r.Watches {
 		until := t + hotline.Time(x.Minutes)*60_000
-		fmt.Fprintf(w, "    %s  %s  %s\n", officer.Clock(t), officer.Clock(until), strings.Join(l.OnCall([]string{r.Name}, t), " "))
+		fmt.Fprintf(w, "    %s  %s  %s\n", officer.Clock(t), officer.Clock(until),
+			strings.Join(l.OnCall([]string{r.Name}, t), " "))
 		t = until
 	}
 }

@@ -39,7 +39,8 @@ func (s *session) lead(ctx context.Context, f *officer.Form, about string, given
 		s.WriteStatement(p, st, u.Body)
 		p.WriteMeaning(&st.Header, u.Body, nil)
 		s.writeReaders(ctx, p, &st.Header, hit)
-		answer, err := s.answer(p.Say("confirm", "kind", p.Kind(f.Kind), "officer", s.Self.Name) + "  " + p.Text("terminal.more") + " ")
+		answer, err := s.answer(p.Say("confirm", "kind", p.Kind(f.Kind), "officer", s.Self.Name) +
+			"  " + p.Text("terminal.more") + " ")
 		if err != nil {
 			return err
 		}
@@ -93,7 +94,8 @@ func (s *session) answerAll(ctx context.Context, p *officer.Sheet, f *officer.Fo
 		}
 		u, hit, err := s.prepare(ctx, g, about, options, given)
 		var wrong *officer.Failure
-		if !errors.As(err, &wrong) || !slices.ContainsFunc(g.Questions, func(q officer.Question) bool { return q.Name == wrong.Field }) {
+		if !errors.As(err, &wrong) ||
+			!slices.ContainsFunc(g.Questions, func(q officer.Question) bool { return q.Name == wrong.Field }) {
 			return u, hit, err
 		}
 		fmt.Fprintln(p, wrong.Text)
@@ -128,7 +130,8 @@ func (s *session) prepare(ctx context.Context, g *officer.Guide, about string,
 // wanted reports whether a question is put to every officer: it needs an answer, or holds the
 // officer's own words, or opens an exchange.
 func wanted(g *officer.Guide, q *officer.Question) bool {
-	return q.Must || q.Name == "text" || q.Name == "note" || q.Name == "precedence" && g.Subject == nil || q.Name == "case" && g.Kind == hotline.KindHandover
+	return q.Must || q.Name == "text" || q.Name == "note" || q.Name == "precedence" && g.Subject == nil ||
+		q.Name == "case" && g.Kind == hotline.KindHandover
 }
 
 // question asks until the answer fits.
@@ -236,7 +239,8 @@ func (s *session) decide(p *officer.Sheet, q *officer.Question) (list []string, 
 			if err != nil {
 				return nil, err
 			}
-			if word := map[string]string{"y": "yes", "yes": "yes", "n": "no", "no": "no"}[strings.ToLower(answer)]; word != "" {
+			if word := map[string]string{"y": "yes", "yes": "yes", "n": "no",
+				"no": "no"}[strings.ToLower(answer)]; word != "" {
 				list = append(list, word)
 				break
 			}
@@ -335,7 +339,8 @@ func (s *session) chooseForm(p *officer.Sheet) (*officer.Form, error) {
 	for i := range officer.Forms {
 		if f := &officer.Forms[i]; verbs[f.Kind] == "" && s.MaySign(f) {
 			list = append(list, f)
-			fmt.Fprintf(p, "  %2d  %s\n", len(list), p.Short(officer.Pad(f.Kind.String(), 22)+p.Text(codebook.Key("write.does-"+f.Kind.String())), 6))
+			fmt.Fprintf(p, "  %2d  %s\n", len(list),
+				p.Short(officer.Pad(f.Kind.String(), 22)+p.Text(codebook.Key("write.does-"+f.Kind.String())), 6))
 		}
 	}
 	for {
@@ -346,7 +351,9 @@ func (s *session) chooseForm(p *officer.Sheet) (*officer.Form, error) {
 		if n, err := strconv.Atoi(answer); err == nil && n >= 1 && n <= len(list) {
 			return list[n-1], nil
 		}
-		if i := slices.IndexFunc(list, func(f *officer.Form) bool { return strings.EqualFold(f.Kind.String(), answer) }); i >= 0 {
+		if i := slices.IndexFunc(list, func(f *officer.Form) bool {
+			return strings.EqualFold(f.Kind.String(), answer)
+		}); i >= 0 {
 			return list[i], nil
 		}
 	}
@@ -362,7 +369,8 @@ func (s *session) chooseDraft(ctx context.Context) (*officer.Draft, error) {
 	var ids, lines []string
 	for i := range all {
 		if d := &all[i]; d.Next() == s.Self.Key.ID() && !d.Expired(s.Time()) {
-			ids, lines = append(ids, d.Statement.ID.String()), append(lines, p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since, s.Self.Name))
+			ids, lines = append(ids, d.Statement.ID.String()),
+				append(lines, p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since, s.Self.Name))
 		}
 	}
 	if len(ids) == 0 {

@@ -23,12 +23,14 @@ func TestWhoWillLeaveIsAPartyUntilThen(t *testing.T) {
 	next.Version, next.Previous, next.Parties = 2, v1.Hash, next.Parties[:2]
 	next.ValidFrom = s.Time() + 1000
 	s.Documents = new(ceremony.Documents)
-	for _, raw := range [][]byte{v1.Raw, a.Directory(1).Raw, b.Directory(1).Raw, c.Directory(1).Raw, hotlinetest.SignConvention(v1, &next, a, b)} {
+	for _, raw := range [][]byte{v1.Raw, a.Directory(1).Raw, b.Directory(1).Raw, c.Directory(1).Raw,
+		hotlinetest.SignConvention(v1, &next, a, b)} {
 		if err := s.Documents.Add(raw); err != nil {
 			t.Fatal(err)
 		}
 	}
-	text := &officer.Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority, To: []hotline.Party{"XC"}, Body: &hotline.Note{Text: "words"}}
+	text := &officer.Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority,
+		To: []hotline.Party{"XC"}, Body: &hotline.Note{Text: "words"}}
 	if _, err := s.Compose(t.Context(), text); err != nil {
 		t.Errorf("before the party leaves: %v", err)
 	}

@@ -39,7 +39,8 @@ func newLineCmd(a *app) *cobra.Command {
 			lines := officer.Lines{Node: v.Node, Clock: v.Clock, Lines: v.Peers}
 			if len(args) == 1 {
 				if lines.Lines = only(v.Peers, hotline.Party(strict.Party(args[0]))); len(lines.Lines) == 0 {
-					return officer.Refuse(hotline.CodeNotFound, "hotline line lists the lines", "there is no line to %q", args[0])
+					return officer.Refuse(hotline.CodeNotFound, "hotline line lists the lines",
+						"there is no line to %q", args[0])
 				}
 			}
 			return s.show(officer.Plain(&lines), func(w io.Writer) { s.sheet(w).WriteLines(&lines) })
@@ -62,9 +63,11 @@ func (s *session) testLine(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	view := map[string]any{"party": t.Party, "id": t.ID.String(), "receipt": t.Receipt, "milliseconds": t.Took.Milliseconds()}
+	view := map[string]any{"party": t.Party, "id": t.ID.String(), "receipt": t.Receipt,
+		"milliseconds": t.Took.Milliseconds()}
 	return s.show(view, func(w io.Writer) {
-		fmt.Fprintf(w, "the line to %s works: test %s is entry %d of its log, and the receipt was here after %v\n", t.Party, t.ID.Short(), t.Receipt, t.Took.Round(time.Millisecond))
+		fmt.Fprintf(w, "the line to %s works: test %s is entry %d of its log, and the receipt was here after %v\n",
+			t.Party, t.ID.Short(), t.Receipt, t.Took.Round(time.Millisecond))
 	})
 }
 

@@ -49,7 +49,8 @@ const agentVerb = "agent"
 // newAgentCmd reads a passphrase from the standard input, and holds the key for other commands.
 func newAgentCmd(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: agentVerb, Hidden: true, Short: "Hold the key for a sitting; commands start this by themselves", Args: cobra.NoArgs,
+		Use: agentVerb, Hidden: true, Short: "Hold the key for a sitting; commands start this by themselves",
+		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			protectMemory()
 			pass, err := io.ReadAll(io.LimitReader(a.in, keys.MaxPassphrase+1))

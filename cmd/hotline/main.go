@@ -87,7 +87,8 @@ func newRoot() *cobra.Command {
 			"  node = [\"XA-1=192.0.2.1:4870\"]     # only where a node is not where the directory says\n" +
 			"  prefixes = [\"198.51.100.0/24\"]     # the party's own networks, for detect\n\n" +
 			"It shows whether agreed procedure was followed. It does not attribute, and it makes no legal determination.",
-		Version:       fmt.Sprintf("hotline %s, protocol %d, %s", hotline.ThisBuild(), hotline.Protocol, hotline.Suites(hotline.MaxSuite)),
+		Version: fmt.Sprintf("hotline %s, protocol %d, %s", hotline.ThisBuild(), hotline.Protocol,
+			hotline.Suites(hotline.MaxSuite)),
 		SilenceErrors: true, SilenceUsage: true,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
@@ -98,16 +99,23 @@ func newRoot() *cobra.Command {
 	flags.StringVar(&a.home, "home", defaultHome(), "directory of this officer's settings and documents")
 	// one help text on every machine
 	flags.Lookup("home").DefValue = "$HOTLINE_HOME, or hotline in the user's configuration directory"
-	flags.StringVar(&a.lang, "lang", cmp.Or(os.Getenv(languageVariable), string(codebook.English)), "language in which codes are shown: "+languageList()+"; hotline codebook says whether a native legal reader has confirmed it")
+	flags.StringVar(&a.lang, "lang", cmp.Or(os.Getenv(languageVariable), string(codebook.English)),
+		"language in which codes are shown: "+languageList()+
+			"; hotline codebook says whether a native legal reader has confirmed it")
 	// one help text on every machine
 	flags.Lookup("lang").DefValue = "$" + languageVariable + ", or en"
 	root.PersistentPreRunE = func(*cobra.Command, []string) error { return a.checkLanguage() }
-	flags.StringVar(&a.passphrase, "passphrase", "prompt", "where the passphrase comes from: prompt, file:PATH or credential:NAME")
+	flags.StringVar(&a.passphrase, "passphrase", "prompt",
+		"where the passphrase comes from: prompt, file:PATH or credential:NAME")
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return usage("%v", err) })
-	root.AddCommand(newSetupCmd(a), newPartyCmd(a), newOfficerCmd(a), newNodeCmd(a), newConventionCmd(a), newDirectoryCmd(a), newKeyCmd(a), newRecoverCmd(a), newCodebookCmd(a), newManCmd(a))
+	root.AddCommand(newSetupCmd(a), newPartyCmd(a), newOfficerCmd(a), newNodeCmd(a), newConventionCmd(a),
+		newDirectoryCmd(a), newKeyCmd(a), newRecoverCmd(a), newCodebookCmd(a), newManCmd(a))
 	root.AddCommand(newFormCmds(a)...)
-	root.AddCommand(newDetectCmd(a), newTriageCmd(a), newReleaseCmd(a), newWithdrawCmd(a), newInboxCmd(a), newShowCmd(a), newAckCmd(a), newWatchCmd(a), newConsoleCmd(a), newStatusCmd(a), newReadyCmd(a),
-		newLineCmd(a), newCardCmd(a), newContactsCmd(a), newPictureCmd(a), newNetworksCmd(a), newLadderCmd(a), newExportCmd(a), newBackupCmd(a), newProofCmd(a), newEnvelopeCmd(a), newFileCmd(a), newDrillCmd(a), newDocumentsCmd(a), newRetryCmd(a), newLockCmd(a), newAgentCmd(a))
+	root.AddCommand(newDetectCmd(a), newTriageCmd(a), newReleaseCmd(a), newWithdrawCmd(a), newInboxCmd(a),
+		newShowCmd(a), newAckCmd(a), newWatchCmd(a), newConsoleCmd(a), newStatusCmd(a), newReadyCmd(a),
+		newLineCmd(a), newCardCmd(a), newContactsCmd(a), newPictureCmd(a), newNetworksCmd(a), newLadderCmd(a),
+		newExportCmd(a), newBackupCmd(a), newProofCmd(a), newEnvelopeCmd(a), newFileCmd(a), newDrillCmd(a),
+		newDocumentsCmd(a), newRetryCmd(a), newLockCmd(a), newAgentCmd(a))
 	checkArguments(root)
 	return root
 }

@@ -49,7 +49,8 @@ func (c *clerk) Handle(_ context.Context, _ desk.Officer, req *desk.Request, sen
 			if err != nil {
 				return err
 			}
-			if err := send(&desk.Reply{Draft: &desk.DraftView{ID: st.ID, Raw: st.Raw, Since: st.Header.Issued, Body: body, Blind: blind[:]}}); err != nil {
+			if err := send(&desk.Reply{Draft: &desk.DraftView{ID: st.ID, Raw: st.Raw, Since: st.Header.Issued,
+				Body: body, Blind: blind[:]}}); err != nil {
 				return err
 			}
 		}
@@ -57,7 +58,8 @@ func (c *clerk) Handle(_ context.Context, _ desk.Officer, req *desk.Request, sen
 	case req.Show != nil:
 		for i, st := range c.sent {
 			if st.ID.String() == req.Show.ID {
-				return send(&desk.Reply{Show: &desk.ShowView{Item: desk.InboxItem{Index: uint64(i + 1), ID: st.ID, Kind: st.Header.Kind}, Raw: st.Raw, Scope: hotline.Common()}})
+				return send(&desk.Reply{Show: &desk.ShowView{Item: desk.InboxItem{Index: uint64(i + 1), ID: st.ID, Kind: st.Header.Kind},
+					Raw: st.Raw, Scope: hotline.Common()}})
 			}
 		}
 		return hotline.Refuse(hotline.CodeNotFound, "not there")
@@ -100,7 +102,8 @@ func (c *clerk) check(t *testing.T) {
 }
 
 // toAll announces an exercise to every party.
-var toAll = officer.Answers{"to": {officer.Everybody}, "activity": {"exercise"}, "begins": {"2026-03-01T12:00:00Z"}, "until": {"2026-03-01T13:00:00Z"}, "text": {"A drill."}}
+var toAll = officer.Answers{"to": {officer.Everybody}, "activity": {"exercise"}, "begins": {"2026-03-01T12:00:00Z"},
+	"until": {"2026-03-01T13:00:00Z"}, "text": {"A drill."}}
 
 // Promise: where the group takes only a part of an act, hotline retry sends the rest, and no party
 // is told twice.
@@ -162,7 +165,8 @@ func TestSameCommandGoesOn(t *testing.T) {
 func TestOneJudgementNamesEveryParty(t *testing.T) {
 	c := new(clerk)
 	s := sessionAt(t, c, sixty()...)
-	m := &officer.Message{Kind: hotline.KindAssessment, Status: hotline.Actual, Precedence: hotline.Flash, Notify: append(sixty(), "XB"), Case: &hotline.CaseID{Party: "XA", ID: hotline.ID{1}},
+	m := &officer.Message{Kind: hotline.KindAssessment, Status: hotline.Actual, Precedence: hotline.Flash,
+		Notify: append(sixty(), "XB"), Case: &hotline.CaseID{Party: "XA", ID: hotline.ID{1}},
 		Re: &hotline.ID{1}, Assessed: s.Time(), Verdict: hotline.Notifiable, Body: &hotline.Assessment{Facts: hotlinetest.Facts()}}
 	if _, err := s.Deliver(t.Context(), m); err != nil {
 		t.Fatal(err)
@@ -191,7 +195,8 @@ func kindNamed(t *testing.T, name string) hotline.Kind {
 func TestTextReachesEveryParty(t *testing.T) {
 	c := new(clerk)
 	s := sessionAt(t, c, "XC", "XD")
-	if err := s.fill(t.Context(), officer.FormOf(hotline.KindText), "", officer.Answers{"to": {officer.Everybody}, "text": {"Are you there?"}}); err != nil {
+	if err := s.fill(t.Context(), officer.FormOf(hotline.KindText), "",
+		officer.Answers{"to": {officer.Everybody}, "text": {"Are you there?"}}); err != nil {
 		t.Fatal(err)
 	}
 	if _, sent := c.held(); len(sent) != 3 {
@@ -218,7 +223,8 @@ func TestOneReleaseReachesEveryParty(t *testing.T) {
 	s := sessionAt(t, c, sixty()...)
 	ask := func(to, question string) {
 		t.Helper()
-		err := s.fill(t.Context(), officer.FormOf(hotline.KindInquiry), "", officer.Answers{"to": {to}, "question": {question}, "releaser": {"XA-R1"}})
+		err := s.fill(t.Context(), officer.FormOf(hotline.KindInquiry), "",
+			officer.Answers{"to": {to}, "question": {question}, "releaser": {"XA-R1"}})
 		if err != nil {
 			t.Fatal(err)
 		}

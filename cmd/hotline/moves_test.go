@@ -16,17 +16,28 @@ import (
 
 // byHand lists the next moves that no command can make.
 var byHand = map[string]bool{
-	"tell a technician": true, "tell a technician at once: the node's log is older than the party's newest signature": true, "tell a technician: the node's log says more": true,
-	"try again in a minute": true, "set this machine's clock, then run the command again": true, "run the command again and give the passphrase": true,
-	"run the same command again to go on from here": true, "start again": true, "nothing was signed": true, "try again with the passphrase of this key": true,
-	"see --passphrase": true, "leave it out": true, "leave ID out": true, "no statement of ID needs an acknowledgement": true,
-	"name the draft": true, "name the right key file": true, "name each signer once": true, "check the name": true, "check the permissions of the file": true,
-	"nothing is ever overwritten: choose another place, or move the old file away": true, "correct the cause that the text names, then try again": true,
-	"correct your answers and try again": true, "name the right kind with --from, or correct the file": true, "give the id that you know from elsewhere": true,
-	"read the evaluation, and talk about it with the others": true, "ask them to acknowledge it, as every party must": true, "have them announce it": true,
-	"name the directory, mail or archive that holds them": true, "its PIN comes from passphrase in ID": true,
+	"tell a technician": true, "tell a technician at once: the node's log is older than the party's newest signature": true,
+	"tell a technician: the node's log says more": true,
+	"try again in a minute":                       true, "set this machine's clock, then run the command again": true,
+	"run the command again and give the passphrase": true,
+	"run the same command again to go on from here": true, "start again": true, "nothing was signed": true,
+	"try again with the passphrase of this key": true,
+	"see --passphrase":                          true, "leave it out": true, "leave ID out": true,
+	"no statement of ID needs an acknowledgement": true,
+	"name the draft": true, "name the right key file": true, "name each signer once": true,
+	"check the name": true, "check the permissions of the file": true,
+	"nothing is ever overwritten: choose another place, or move the old file away": true,
+	"correct the cause that the text names, then try again":                        true,
+	"correct your answers and try again":                                           true,
+	"name the right kind with --from, or correct the file":                         true,
+	"give the id that you know from elsewhere":                                     true,
+	"read the evaluation, and talk about it with the others":                       true,
+	"ask them to acknowledge it, as every party must":                              true,
+	"have them announce it":                                                        true,
+	"name the directory, mail or archive that holds them":                          true, "its PIN comes from passphrase in ID": true,
 	"run hotlined recover on the node: it prints the next step": true,
-	"update hotlined on the nodes of your group":                true, "see ID --help": true, "give one of them, or correct HOTLINE_LANG": true, "give the settings of an officer with --home": true,
+	"update hotlined on the nodes of your group":                true, "see ID --help": true,
+	"give one of them, or correct HOTLINE_LANG": true, "give the settings of an officer with --home": true,
 }
 
 // offline lists the moves for files that people pass on: the act is that of the signers.

@@ -17,7 +17,9 @@ import (
 )
 
 func newNetworksCmd(a *app) *cobra.Command {
-	return newGroupCmd("networks", "Exchange lists of networks with other parties, so that an attack leads to the right party", newNetworksSendCmd(a), newNetworksFetchCmd(a))
+	return newGroupCmd("networks",
+		"Exchange lists of networks with other parties, so that an attack leads to the right party",
+		newNetworksSendCmd(a), newNetworksFetchCmd(a))
 }
 
 func newNetworksSendCmd(a *app) *cobra.Command {
@@ -48,12 +50,16 @@ func newNetworksSendCmd(a *app) *cobra.Command {
 func (s *session) ownNetworks(args []string) (list []netip.Prefix, err error) {
 	if len(args) > 0 {
 		if list, err = sensor.ReadNetworksOf(args[0], s.Party()); err != nil {
-			return nil, officer.Refuse(officer.CodeFile, "correct the file: hotline networks send --help shows its form", "%s: %v", args[0], err)
+			return nil, officer.Refuse(officer.CodeFile,
+				"correct the file: hotline networks send --help shows its form",
+				"%s: %v", args[0], err)
 		}
 		return list, nil
 	}
 	if len(s.Settings.Prefixes) == 0 {
-		return nil, officer.Refuse(officer.CodeFile, "add them as prefixes, or name a file: hotline networks send --help", "%s lists no networks of %s", officer.SettingsFile, s.Party())
+		return nil, officer.Refuse(officer.CodeFile,
+			"add them as prefixes, or name a file: hotline networks send --help",
+			"%s lists no networks of %s", officer.SettingsFile, s.Party())
 	}
 	for _, text := range s.Settings.Prefixes {
 		p, err := sensor.ParsePrefix(text)
@@ -86,7 +92,8 @@ func newNetworksFetchCmd(a *app) *cobra.Command {
 		}
 		return s.show(map[string]any{"networks": officer.Plain(found)}, func(w io.Writer) {
 			for _, p := range slices.Sorted(maps.Keys(found)) {
-				fmt.Fprintf(w, "%s  sent %s, networks: %d\n", p, officer.Clock(found[p].Sent), strings.Count(string(found[p].Networks), "\n"))
+				fmt.Fprintf(w, "%s  sent %s, networks: %d\n", p, officer.Clock(found[p].Sent),
+					strings.Count(string(found[p].Networks), "\n"))
 				if left[p] != "" {
 					fmt.Fprintf(w, "  not written: %s\n", officer.OneLine(left[p]))
 				}

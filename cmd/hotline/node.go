@@ -66,7 +66,8 @@ func newNodeNewCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.showMade(k, "%s holds all keys of the node. Hand %s to the keeper of the directory.\n", *dir, filepath.Join(*dir, k.Name+ceremony.PublicExt))
+		return a.showMade(k, "%s holds all keys of the node. Hand %s to the keeper of the directory.\n",
+			*dir, filepath.Join(*dir, k.Name+ceremony.PublicExt))
 	}
 	return cmd
 }
@@ -81,7 +82,8 @@ func newNodeStartCmd(a *app) *cobra.Command {
 			"A node that runs already stays as it is.",
 		Args: cobra.ExactArgs(1),
 	}
-	cmd.Flags().BoolVar(&newGroup, "new-group", false, "first start of a group of several nodes; never for a node that has lost its data")
+	cmd.Flags().BoolVar(&newGroup, "new-group", false,
+		"first start of a group of several nodes; never for a node that has lost its data")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, stop := commandContext(cmd)
 		defer stop()

@@ -19,7 +19,8 @@ type shelf []*hotline.Statement
 func (l shelf) Handle(_ context.Context, _ desk.Officer, req *desk.Request, send func(*desk.Reply) error) error {
 	inbox := &desk.InboxView{}
 	for i, st := range slices.Backward(l) {
-		it := desk.InboxItem{Index: uint64(i + 1), ID: st.ID, Kind: st.Header.Kind, From: st.Header.From, Time: hotlinetest.Epoch + hotline.Time(i+1)*1000, Direction: desk.Received}
+		it := desk.InboxItem{Index: uint64(i + 1), ID: st.ID, Kind: st.Header.Kind, From: st.Header.From,
+			Time: hotlinetest.Epoch + hotline.Time(i+1)*1000, Direction: desk.Received}
 		if req.Show != nil && req.Show.ID == st.ID.String() {
 			blind, body, err := st.OpenSealed(hotlinetest.NewParty("XB", "seat").Sealing)
 			if err != nil {
@@ -58,7 +59,8 @@ func TestLongListOfNetworksArrivesWhole(t *testing.T) {
 	last := len(second) - 1
 	left := hotlinetest.NewParty("XC", "seat") // no member
 	hotlinetest.Convention(hotlinetest.Terms("crisis"), left, hotlinetest.NewParty("XB", "seat"))
-	gone := left.By(left.Header(hotline.KindNetworks, hotlinetest.Epoch+9000, hotlinetest.To("XB")), &hotline.Networks{Part: 1, Parts: 1, Networks: "192.0.2.0/24\n"}, "O1")
+	gone := left.By(left.Header(hotline.KindNetworks, hotlinetest.Epoch+9000, hotlinetest.To("XB")),
+		&hotline.Networks{Part: 1, Parts: 1, Networks: "192.0.2.0/24\n"}, "O1")
 	for name, x := range map[string]struct {
 		log  shelf
 		want int // networks; 0: no list

@@ -59,8 +59,10 @@ func TestObserverIsShownAsOne(t *testing.T) {
 	for _, l := range codebook.Languages {
 		var out strings.Builder
 		p := observedSeat(t, l, "XC").sheet(&out)
-		p.WriteStatus(&desk.StatusView{Party: "XC", Generation: 1, Observer: true, Peers: []desk.PeerView{{Party: "XA", Link: desk.LinkUp}, {Party: "XD", Link: desk.LinkUp, Observer: true}}})
-		for _, want := range []string{p.Say("observes", "party", "XC"), p.Say("line-observer", "party", officer.Pad("XD", 8), "link", p.Column("link", p.Word(codebook.Links, "up")))} {
+		p.WriteStatus(&desk.StatusView{Party: "XC", Generation: 1, Observer: true,
+			Peers: []desk.PeerView{{Party: "XA", Link: desk.LinkUp}, {Party: "XD", Link: desk.LinkUp, Observer: true}}})
+		for _, want := range []string{p.Say("observes", "party", "XC"),
+			p.Say("line-observer", "party", officer.Pad("XD", 8), "link", p.Column("link", p.Word(codebook.Links, "up")))} {
 			if !strings.Contains(out.String(), want) {
 				t.Errorf("%s: the status lacks %q: %s", l, want, out.String())
 			}

@@ -31,7 +31,8 @@ func newOfficerNewCmd(a *app) *cobra.Command {
 	}
 	dir := cmd.Flags().String("dir", "", "where the key is written")
 	algName := cmd.Flags().String("alg", "ed25519", "ed25519 or es256; in a token the default is es256")
-	place := cmd.Flags().String("token", "", "make the key in a token: pkcs11:token=LABEL;object=LABEL?module-path=FILE; the passphrase is its PIN")
+	place := cmd.Flags().String("token", "",
+		"make the key in a token: pkcs11:token=LABEL;object=LABEL?module-path=FILE; the passphrase is its PIN")
 	existing := cmd.Flags().Bool("existing", false, "with --token: use the key that the token already holds")
 	cost := kdfFlag(cmd)
 	required(cmd, "dir")
@@ -61,7 +62,8 @@ func newOfficerNewCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.showMade(k, "Hand %s to the keeper of the directory, and read the fingerprint to each other.\n", filepath.Join(*dir, k.Name+ceremony.PublicExt))
+		return a.showMade(k, "Hand %s to the keeper of the directory, and read the fingerprint to each other.\n",
+			filepath.Join(*dir, k.Name+ceremony.PublicExt))
 	}
 	return cmd
 }

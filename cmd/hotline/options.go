@@ -31,7 +31,8 @@ func readerOf(option string) func(string) (string, error) {
 		return func(s string) (string, error) { return strict.Party(s), nil }
 	case "case", "re":
 		return func(s string) (string, error) { return officer.PlainID(s), nil }
-	case "detected", "from", "until", "at", "valid-from", "confirmed", "began", "ended", "begins", "closes", "proposed", "wanted", "record":
+	case "detected", "from", "until", "at", "valid-from", "confirmed", "began", "ended", "begins",
+		"closes", "proposed", "wanted", "record":
 		return func(s string) (string, error) {
 			t, _, err := strict.Time(s)
 			if err != nil {

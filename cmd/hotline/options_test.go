@@ -57,7 +57,8 @@ func TestFileNameIsNotSentAsWords(t *testing.T) {
 	if err := cmd.Flags().Set("text", "@options.go"); err != nil {
 		t.Fatal(err)
 	}
-	if err := readOptions(cmd, nil, nil); err == nil || !strings.Contains(err.Error(), "write --text - and give the file as standard input") {
+	if err := readOptions(cmd, nil, nil); err == nil ||
+		!strings.Contains(err.Error(), "write --text - and give the file as standard input") {
 		t.Error(err)
 	}
 }

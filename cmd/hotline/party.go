@@ -26,7 +26,8 @@ func newPartyInitCmd(a *app) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	dir := cmd.Flags().String("dir", "", "where the keys are written")
-	group := cmd.Flags().String("group-passphrase", "", "where the passphrase of the group's keys comes from, if not from --passphrase")
+	group := cmd.Flags().String("group-passphrase", "",
+		"where the passphrase of the group's keys comes from, if not from --passphrase")
 	cost := kdfFlag(cmd)
 	required(cmd, "dir")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -59,7 +60,8 @@ func newPartyInitCmd(a *app) *cobra.Command {
 				v.line(w)
 			}
 			fmt.Fprintf(w, "\nKeep %s offline; hand on %s. The keys in %s go to the nodes (hotline node new).\n",
-				filepath.Join(*dir, ceremony.RootKeyFile), filepath.Join(*dir, "root"+ceremony.PublicExt), filepath.Join(*dir, ceremony.GroupDir))
+				filepath.Join(*dir, ceremony.RootKeyFile), filepath.Join(*dir, "root"+ceremony.PublicExt),
+				filepath.Join(*dir, ceremony.GroupDir))
 		})
 	}
 	return cmd

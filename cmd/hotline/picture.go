@@ -14,17 +14,21 @@ import (
 // counts, and sends nothing.
 func newPictureCmd(a *app) *cobra.Command {
 	var week string
-	cmd := newGroupCmd("picture", "Count the events that your party saw in a week, and share the counts with all parties", newPictureSendCmd(a, &week), newPictureShowCmd(a, &week))
+	cmd := newGroupCmd("picture",
+		"Count the events that your party saw in a week, and share the counts with all parties",
+		newPictureSendCmd(a, &week), newPictureShowCmd(a, &week))
 	cmd.Long = "picture alone shows the own counts exactly as they would be sent, and sends nothing. It counts the events of a week that is over, by\n" +
 		"nature and sector: those of the hits in triage, of ACTUAL detections, and of hits that your party inquired about.\n" +
 		"A count below 5 could point at a single victim and is never sent."
-	cmd.PersistentFlags().StringVar(&week, "week", "", "a day of the week, as 2026-01-05 (default: the last week that is over)")
+	cmd.PersistentFlags().StringVar(&week, "week", "",
+		"a day of the week, as 2026-01-05 (default: the last week that is over)")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
 		of, err := s.ownPicture(ctx, week)
 		if err != nil {
 			return err
 		}
-		return s.show(map[string]any{"picture": officer.PlainBody(of)}, func(w io.Writer) { s.sheet(w).WritePicture(of) })
+		return s.show(map[string]any{"picture": officer.PlainBody(of)},
+			func(w io.Writer) { s.sheet(w).WritePicture(of) })
 	})
 	return cmd
 }

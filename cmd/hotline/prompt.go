@@ -31,7 +31,8 @@ func askTerminal(label string) ([]byte, error) {
 		return nil, fmt.Errorf("read from the terminal: %w", err)
 	}
 	fmt.Fprintf(tty, "%s: ", label)
-	pass, err := atQuestion(func() { _ = term.Restore(int(tty.Fd()), before) }, func() ([]byte, error) { return term.ReadPassword(int(tty.Fd())) })
+	pass, err := atQuestion(func() { _ = term.Restore(int(tty.Fd()), before) },
+		func() ([]byte, error) { return term.ReadPassword(int(tty.Fd())) })
 	fmt.Fprintln(tty)
 	if err != nil {
 		return nil, fmt.Errorf("read from the terminal: %w", err)

@@ -37,7 +37,8 @@ func newProofCmd(a *app) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.PreRunE = checkIDs
-	cmd.Flags().StringVar(&f.out, "out", "", "write the proof to this file, by custom NAME.tlog-proof, and not to standard output")
+	cmd.Flags().StringVar(&f.out, "out", "",
+		"write the proof to this file, by custom NAME.tlog-proof, and not to standard output")
 	cmd.Flags().StringVar(&f.entry, "entry", "", "write the bytes of the entry to this file")
 	cmd.Flags().BoolVar(&f.wait, "wait", false, "ask again until a cosigned checkpoint covers the entry")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
@@ -69,7 +70,9 @@ func (s *session) proof(ctx context.Context, id string, wait bool) (*provenEntry
 		case len(v.Proof) > 0:
 			return s.verifyProof(id, v)
 		case !wait:
-			return nil, officer.Refuse(hotline.CodeBusy, "ask again later, or with --wait: hotline status shows the newest checkpoint", "entry %d is not under a cosigned checkpoint yet: the newest covers %d entries", v.Index, v.Cosigned)
+			return nil, officer.Refuse(hotline.CodeBusy,
+				"ask again later, or with --wait: hotline status shows the newest checkpoint",
+				"entry %d is not under a cosigned checkpoint yet: the newest covers %d entries", v.Index, v.Cosigned)
 		}
 		if !sleep.For(ctx, hotline.RecordFresh) { // the node looks for a newer one no more often
 			return nil, ctx.Err()
@@ -134,10 +137,12 @@ func (s *session) handOut(x *provenEntry, f *proofFile) error {
 	if _, err := proof.Write(v.Proof); err != nil {
 		return err
 	}
-	told := map[string]any{"origin": x.head.Origin, "index": v.Index, "size": x.head.Size, "leaf": hex.EncodeToString(x.leaf[:]), "witnesses": officer.Plain(x.by), "proof": string(v.Proof)}
+	told := map[string]any{"origin": x.head.Origin, "index": v.Index, "size": x.head.Size,
+		"leaf": hex.EncodeToString(x.leaf[:]), "witnesses": officer.Plain(x.by), "proof": string(v.Proof)}
 	return s.show(told, func(io.Writer) {
 		p := s.sheet(words)
-		p.Line(p.Say("proven", "index", strconv.FormatUint(v.Index, 10), "log", x.head.Origin, "size", strconv.FormatUint(x.head.Size, 10)))
+		p.Line(p.Say("proven", "index", strconv.FormatUint(v.Index, 10), "log", x.head.Origin, "size",
+			strconv.FormatUint(x.head.Size, 10)))
 		p.Line(p.Say("leaf", "leaf", hex.EncodeToString(x.leaf[:])))
 		p.WriteWitnesses(s.cosignedView(x.head.Size, x.by), x.head.Size, uint64(len(s.Convention().Parties)), s.Time())
 	})
@@ -147,7 +152,8 @@ func (s *session) handOut(x *provenEntry, f *proofFile) error {
 func (s *session) cosignedView(size uint64, by []hotline.Cosigned) *desk.CosignedView {
 	v, c := &desk.CosignedView{Size: size}, s.Convention()
 	for _, w := range by {
-		v.By = append(v.By, desk.WitnessView{Party: w.Party, At: hotline.Time(w.Seconds * 1000), Observer: c.Observes(w.Party)})
+		v.By = append(v.By, desk.WitnessView{Party: w.Party, At: hotline.Time(w.Seconds * 1000),
+			Observer: c.Observes(w.Party)})
 	}
 	return v
 }

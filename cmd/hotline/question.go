@@ -25,7 +25,8 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		view := map[string]any{"header": officer.Plain(st.Header), "body": officer.PlainBody(asks), "signatures": s.Proof(st), "count": count}
+		view := map[string]any{"header": officer.Plain(st.Header), "body": officer.PlainBody(asks),
+			"signatures": s.Proof(st), "count": count}
 		return s.show(view, func(w io.Writer) {
 			p := s.sheet(w)
 			s.WriteStatement(p, st, asks)
@@ -34,7 +35,8 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 			p.WriteMeaning(&st.Header, asks, nil)
 		})
 	})
-	return newGroupCmd("question", "Ask parties for their positions, and count the positions", ask, show, newQuestionListCmd(a))
+	return newGroupCmd("question", "Ask parties for their positions, and count the positions", ask,
+		show, newQuestionListCmd(a))
 }
 
 // mostQuestions bounds the questions of one list.

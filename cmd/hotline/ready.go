@@ -33,7 +33,8 @@ func newReadyCmd(a *app) *cobra.Command {
 			if err := a.show(report, func(w io.Writer) { fmt.Fprint(w, report) }); err != nil || report.Ready {
 				return err
 			}
-			return officer.Refuse("not-ready", "fix the first, then run hotline ready again", "findings: %d", len(report.Findings))
+			return officer.Refuse("not-ready", "fix the first, then run hotline ready again",
+				"findings: %d", len(report.Findings))
 		},
 	}
 }

@@ -32,11 +32,13 @@ func newRecoverCmd(a *app) *cobra.Command {
 
 func newRecoverSignCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "sign FILE", Short: "Close the lost log with the root key, and open the next generation", Args: cobra.ExactArgs(1),
+		Use: "sign FILE", Short: "Close the lost log with the root key, and open the next generation",
+		Args: cobra.ExactArgs(1),
 		Long: "Verifies the heads in the file of hotlined recover, and signs a directory that closes the log at\n" +
 			"the largest. Each party that has not answered must be confirmed with --absent.",
 	}
-	names := cmd.Flags().StringSlice("absent", nil, "a party that has not answered, and for which we do not wait (repeat)")
+	names := cmd.Flags().StringSlice("absent", nil,
+		"a party that has not answered, and for which we do not wait (repeat)")
 	return a.guided(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		var absent []hotline.Party
 		for _, name := range *names {
@@ -48,7 +50,8 @@ func newRecoverSignCmd(a *app) *cobra.Command {
 
 func newRecoverFinishCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "finish FILE", Short: "Set the ladder again, and tell the other parties what was lost", Args: cobra.ExactArgs(1),
+		Use: "finish FILE", Short: "Set the ladder again, and tell the other parties what was lost",
+		Args: cobra.ExactArgs(1),
 		Long: "For an authority, once the new generation runs. Shows and signs the ladders of the backup, and\n" +
 			"sends each other party a text that names the lost entries. FILE keeps the progress: after a\n" +
 			"failure, run the same command again.",
@@ -63,7 +66,8 @@ func newRecoverFinishCmd(a *app) *cobra.Command {
 		own := s.Directory()
 		if r.Party != own.Party || own.Generation != max(r.Opened, r.Generation+1) && own.Generation != r.Opened {
 			return officer.Refuse(hotline.CodeNeed, "run hotlined recover on the node: it prints the next step",
-				"the file is about generation %d of %s, but generation %d of %s runs", r.Generation, r.Party, own.Generation, own.Party)
+				"the file is about generation %d of %s, but generation %d of %s runs", r.Generation,
+				r.Party, own.Generation, own.Party)
 		}
 		// A ladder that is out of date must not keep the others from being told.
 		if err := errors.Join(s.setLaddersAgain(ctx, p, r), s.tellLoss(ctx, p, r, args[0])); err != nil {
@@ -100,7 +104,8 @@ func (s *session) setLaddersAgain(ctx context.Context, p *people, r *recovery.Re
 		if err := p.mustAgree("This is the ladder of the backup. Do you put it in force again?"); err != nil {
 			return err
 		}
-		m := &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual, Precedence: hotline.Routine, Seats: old.Seat, Body: l}
+		m := &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual, Precedence: hotline.Routine,
+			Seats: old.Seat, Body: l}
 		if _, err := s.Deliver(ctx, m); err != nil {
 			return officer.Refuse(hotline.CodeOf(err), "an authority submits a current one: hotline ladder submit FILE",
 				"the ladder of the backup is not in force: %v", err)
@@ -129,8 +134,10 @@ func (s *session) tellLoss(ctx context.Context, p *people, r *recovery.Record, f
 		own.Party, loss, own.Generation)
 	var to []hotline.Party
 	for _, m := range c.Parties {
-		h := &hotline.Header{Kind: hotline.KindText, Status: hotline.Actual, From: own.Party, To: []hotline.Party{m.Party}}
-		if m.Party != own.Party && c.Excludes(m.Party, h) == "" && c.Excludes(own.Party, h) == "" && !slices.Contains(r.Told, m.Party) {
+		h := &hotline.Header{Kind: hotline.KindText, Status: hotline.Actual, From: own.Party,
+			To: []hotline.Party{m.Party}}
+		if m.Party != own.Party && c.Excludes(m.Party, h) == "" && c.Excludes(own.Party, h) == "" &&
+			!slices.Contains(r.Told, m.Party) {
 			to = append(to, m.Party)
 		}
 	}
@@ -143,8 +150,9 @@ func (s *session) tellLoss(ctx context.Context, p *people, r *recovery.Record, f
 	}
 	var failed error
 	for _, party := range to {
-		_, err := s.Deliver(ctx, &officer.Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority,
-			To: []hotline.Party{party}, Body: &hotline.Note{Language: "en", Text: text}})
+		_, err := s.Deliver(ctx,
+			&officer.Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority,
+				To: []hotline.Party{party}, Body: &hotline.Note{Language: "en", Text: text}})
 		if err != nil {
 			failed = errors.Join(failed, fmt.Errorf("%s is not told: %w", party, err))
 			continue
@@ -167,9 +175,11 @@ func newRecoverExportCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.show(map[string]any{"dir": args[1], "size": c.Size, "root": officer.Plain(c.Root)}, func(w io.Writer) {
-				fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[1], c.Size, c.Origin, hotline.ID(c.Root).Short())
-			})
+			return a.show(map[string]any{"dir": args[1], "size": c.Size, "root": officer.Plain(c.Root)},
+				func(w io.Writer) {
+					fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[1], c.Size, c.Origin,
+						hotline.ID(c.Root).Short())
+				})
 		},
 	}
 }
@@ -205,7 +215,8 @@ func exportBackup(backup, dir string) (c tlog.Checkpoint, err error) {
 		}
 	}
 	if store.Root() != c.Root {
-		return c, hotline.Refuse(hotline.CodeMalformed, "the entries in %s do not have the root of its checkpoint", backup)
+		return c, hotline.Refuse(hotline.CodeMalformed,
+			"the entries in %s do not have the root of its checkpoint", backup)
 	}
 	return c, audit.WriteFull(dir, store, note, nil)
 }

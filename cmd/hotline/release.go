@@ -82,7 +82,8 @@ func (s *session) listDrafts(ctx context.Context) error {
 	view, english := []any{}, codebook.Open(codebook.English)
 	for i := range list {
 		d := &list[i]
-		view = append(view, map[string]any{"id": d.Statement.ID.String(), "since": int64(d.Since), "header": officer.Plain(d.Statement.Header),
+		view = append(view, map[string]any{"id": d.Statement.ID.String(), "since": int64(d.Since),
+			"header":    officer.Plain(d.Statement.Header),
 			"waits_for": s.Author(english, s.Party(), d.Next()),
 			"expired":   d.Expired(s.Time())})
 	}

@@ -47,19 +47,23 @@ func TestAlertInSixLanguages(t *testing.T) {
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)
 		body := &hotline.Alert{Facts: hotline.Facts{Nature: 1, Category: 4, Relation: 1, Sectors: []uint16{1, 5, 10}, Actor: 1, State: 1,
-			Indicators: []string{"sha256:0f"}, Networks: []string{"198.51.100.0/24", "2001:db8:a::/48"}, Measures: "Two hosts are isolated.",
-			Help: "Samples on request."}, Language: "en-GB", Text: "Hosts of ours write to controllers.\nWe are isolating them."}
+			Indicators: []string{"sha256:0f"}, Networks: []string{"198.51.100.0/24", "2001:db8:a::/48"},
+			Measures: "Two hosts are isolated.",
+			Help:     "Samples on request."}, Language: "en-GB", Text: "Hosts of ours write to controllers.\nWe are isolating them."}
 		h := a.Header(hotline.KindAlert, at+3, hotlinetest.To("XB"), hotlinetest.In(hotline.CaseID{Party: "XA", ID: hotline.ID{1, 2, 3}}),
 			hotlinetest.Precedence(hotline.Flash), hotlinetest.Detected(at+1), hotlinetest.Assessed(at+2))
 		st := a.By(h, body, "O1", "R1")
-		view := &desk.ShowView{Item: desk.InboxItem{Index: 5, Time: at + 5, ID: st.ID, Direction: desk.Received, Ack: &desk.AckView{Deadline: at + 600_005}},
-			Raw: st.Raw, Scope: hotline.Common(), Marks: hotline.MarkSkewed, Tender: &hotline.Claims{Party: "XA", Generation: 1, Index: 7, Time: at + 4, Voters: 3},
+		view := &desk.ShowView{Item: desk.InboxItem{Index: 5, Time: at + 5, ID: st.ID, Direction: desk.Received,
+			Ack: &desk.AckView{Deadline: at + 600_005}},
+			Raw: st.Raw, Scope: hotline.Common(), Marks: hotline.MarkSkewed,
+			Tender:   &hotline.Claims{Party: "XA", Generation: 1, Index: 7, Time: at + 4, Voters: 3},
 			Receipts: []hotline.Claims{{Party: "XB", Generation: 1, Index: 5, Time: at + 5, Voters: 3}}}
 		view.Body, view.Blind = hotline.MustMarshal(body), opened(t, st, a)
 		if err := s.showStatement(view, st); err != nil {
 			t.Fatal(err)
 		}
-		compare(t, "alert."+string(l)+".txt", strings.NewReplacer(st.ID.String(), "ID", st.ID.Short(), "ID12").Replace(s.out.(*strings.Builder).String()))
+		compare(t, "alert."+string(l)+".txt",
+			strings.NewReplacer(st.ID.String(), "ID", st.ID.Short(), "ID12").Replace(s.out.(*strings.Builder).String()))
 	}
 }
 
@@ -111,7 +115,8 @@ func TestEveryKindIsRendered(t *testing.T) {
 			}
 			out.Reset()
 			h := a.Header(r.Kind, hotlinetest.Epoch, hotlinetest.Status(hotline.Exercise), hotlinetest.Reason(hotline.LateReasons[0]))
-			h.Verdict, h.Notify, h.Answers, h.Always, h.Disposition = hotline.Notifiable, []hotline.Party{"XB"}, []bool{true, false}, 1, hotline.Interim
+			h.Verdict, h.Notify, h.Answers, h.Always, h.Disposition = hotline.Notifiable,
+				[]hotline.Party{"XB"}, []bool{true, false}, 1, hotline.Interim
 			s.WriteStatement(p, &hotline.Statement{Header: h}, body)
 			p.WriteMeaning(&h, body, &desk.ShowView{Receipts: []hotline.Claims{{Party: "XB"}}})
 			if text := out.String(); raw.MatchString(strings.ReplaceAll(text, "[~]", "")) || !strings.Contains(text, p.Fixed("exercise")) {
@@ -131,8 +136,10 @@ func fill(t *testing.T, v reflect.Value) {
 		}
 		switch f.Interface().(type) {
 		case *hotline.Hit:
-			f.Set(reflect.ValueOf(&hotline.Hit{From: []string{"192.0.2.1"}, FromTotal: 2, To: []string{"192.0.2.2"}, ToTotal: 1, Port: 22, Count: 3,
-				Protocol: "TCP", Signatures: []string{"scan"}, Direction: hotline.HitOutbound, Evidence: hotline.HitObserved, Nature: hotline.HitAttack, Notes: []string{"one"}}))
+			f.Set(reflect.ValueOf(&hotline.Hit{From: []string{"192.0.2.1"}, FromTotal: 2,
+				To: []string{"192.0.2.2"}, ToTotal: 1, Port: 22, Count: 3,
+				Protocol: "TCP", Signatures: []string{"scan"}, Direction: hotline.HitOutbound,
+				Evidence: hotline.HitObserved, Nature: hotline.HitAttack, Notes: []string{"one"}}))
 			continue
 		case []hotline.Party:
 			f.Set(reflect.ValueOf([]hotline.Party{"XB"}))

@@ -19,13 +19,15 @@ func newKeyRotateCmd(a *app) *cobra.Command {
 
 func newKeyDestroyCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "destroy NUMBER", Short: "Destroy the retired sealing key of an earlier directory", Args: cobra.ExactArgs(1),
+		Use: "destroy NUMBER", Short: "Destroy the retired sealing key of an earlier directory",
+		Args: cobra.ExactArgs(1),
 		Long: "Signs a directory that orders the sealing key of directory NUMBER destroyed. The party can then no\n" +
 			"longer read the bodies and files of that time. The log and its audits do not change, and other\n" +
 			"parties keep their copies. The group refuses the order while a duty, a draft or an envelope needs\n" +
 			"the key. Once it has accepted, --finish removes the copies in the party's folder.",
 	}
-	finish := cmd.Flags().Bool("finish", false, "remove the key from the party's folder, after the group has accepted the order")
+	finish := cmd.Flags().Bool("finish", false,
+		"remove the key from the party's folder, after the group has accepted the order")
 	return a.guided(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		number, err := strconv.ParseUint(args[0], 10, 64)
 		if err != nil {

@@ -140,7 +140,8 @@ func (s *screen) news(ctx context.Context, e *desk.Event) {
 	line := p.EventLine(&shown)
 	if e.Type == desk.EventAccepted && e.Kind == hotline.KindAcknowledgement {
 		if _, st, err := s.Find(ctx, e.ID.String()); err == nil && st.Header.Re != nil && len(st.Header.To) > 0 {
-			line = p.Isolate(p.Hour(e.Time)) + "  " + p.Text("console.answered", "officer", s.AuthorName(st), "id", st.Header.Re.Short(), "party", string(st.Header.To[0]))
+			line = p.Isolate(p.Hour(e.Time)) + "  " + p.Text("console.answered", "officer",
+				s.AuthorName(st), "id", st.Header.Re.Short(), "party", string(st.Header.To[0]))
 		}
 	}
 	s.add(line)
@@ -277,9 +278,11 @@ func (s *screen) send(ctx context.Context) {
 	sent, err := s.Deliver(ctx, s.mine)
 	switch {
 	case err == nil && s.mine.Kind == hotline.KindDetection:
-		s.said = s.book().Kind(s.mine.Kind) + " " + sent.Statement.ID.Short() + ": " + s.book().Text("console.step-logged", "index", strconv.FormatUint(sent.Place.Index, 10))
+		s.said = s.book().Kind(s.mine.Kind) + " " + sent.Statement.ID.Short() + ": " +
+			s.book().Text("console.step-logged", "index", strconv.FormatUint(sent.Place.Index, 10))
 	case err == nil:
-		s.said = s.book().Text("terminal.acknowledged", "id", s.chosen.duty.Subject.Short(), "party", string(s.chosen.duty.Peer), "index",
+		s.said = s.book().Text("terminal.acknowledged", "id", s.chosen.duty.Subject.Short(), "party",
+			string(s.chosen.duty.Peer), "index",
 			strconv.FormatUint(sent.Place.Index, 10), "time", s.sheet(s.out).Clock(sent.Place.Time))
 	case officer.Explain(err).Code == string(officer.CodeLocked):
 		s.panel = panelUnlock
@@ -369,7 +372,8 @@ var helpKeys = []codebook.Key{"acknowledge", "review", "open", "next", "adopt", 
 func (s *screen) help() []string {
 	var lines []string
 	for _, k := range helpKeys {
-		lines = append(lines, officer.Wrap(s.book().Text("terminal.help-"+k, "commands", "hotline inbox, hotline assess, hotline send, hotline lock"), s.room())...)
+		lines = append(lines, officer.Wrap(s.book().Text("terminal.help-"+k, "commands",
+			"hotline inbox, hotline assess, hotline send, hotline lock"), s.room())...)
 	}
 	return append(lines, s.book().Notice()...)
 }
@@ -419,15 +423,19 @@ func (s *screen) frame(width, height int) []string {
 	p.Columns = width
 	head := []string{p.Short(b.Isolate(s.Settings.Officer)+"  "+b.Isolate(p.Clock(s.groupTime())), 0)}
 	if s.lost != nil {
-		head = append(head, p.Paint(hotline.Actual, p.Short(b.Say("line-lost", "why", officer.OneLine(s.lost.Error())), 0)))
+		head = append(head, p.Paint(hotline.Actual,
+			p.Short(b.Say("line-lost", "why", officer.OneLine(s.lost.Error())), 0)))
 	}
 	if s.drift != 0 {
-		head = append(head, officer.Wrap(b.Text("console.clock-wrong", "span", officer.Span(time.Duration(max(s.drift, -s.drift))*time.Millisecond)), width)...)
+		head = append(head, officer.Wrap(b.Text("console.clock-wrong", "span",
+			officer.Span(time.Duration(max(s.drift, -s.drift))*time.Millisecond)), width)...)
 	}
 	if s.panel != panelAlarm && len(s.open) > 0 && (s.chosen == nil || s.chosen.duty.Subject != s.open[0].Subject) {
 		// it came while the officer reads or signs
 		d := &s.open[0]
-		head = append(head, p.Paint(d.Status, p.Short(s.sign()+"  "+b.Text("console.waits", "precedence", b.Precedence(d.Precedence), "party", string(d.Peer)), 0)))
+		head = append(head, p.Paint(d.Status,
+			p.Short(s.sign()+"  "+b.Text("console.waits", "precedence", b.Precedence(d.Precedence),
+				"party", string(d.Peer)), 0)))
 	}
 	if s.said != "" {
 		head = append(head, officer.Wrap(s.said, width)...)
@@ -442,7 +450,8 @@ func (s *screen) frame(width, height int) []string {
 		lines, help = append(s.agreement(width), ""), say("keys-sign")
 		lines = append(lines, officer.Wrap(strings.Join(s.readers, "\n"), width)...)
 	case panelUnlock:
-		lines, help = []string{b.Text("console.passphrase", "officer", s.Settings.Officer) + ": " + strings.Repeat("*", utf8.RuneCount(s.pass))}, say("keys-sign")
+		lines, help = []string{b.Text("console.passphrase", "officer", s.Settings.Officer) + ": " +
+			strings.Repeat("*", utf8.RuneCount(s.pass))}, say("keys-sign")
 	case panelPages:
 		lines, help = s.pages[min(s.from, len(s.pages)):], say("keys-pages")
 		if s.reviewed() {
@@ -477,10 +486,12 @@ func (s *screen) agreement(width int) []string {
 	}
 	h := &s.chosen.st.Header
 	if s.mine.Kind == hotline.KindDetection {
-		lines := officer.Wrap(b.Text("write.sign-log", "officer", s.Settings.Officer, "kind", b.Kind(s.mine.Kind)), width)
+		lines := officer.Wrap(b.Text("write.sign-log", "officer", s.Settings.Officer, "kind",
+			b.Kind(s.mine.Kind)), width)
 		return append(append(lines, ""), officer.Wrap(officer.NewSheet(nil, b).HitLine(s.mine.Hit), width)...)
 	}
-	lines := officer.Wrap(b.Text("console.sign-acknowledgement", "officer", s.Settings.Officer, "kind", b.Kind(h.Kind), "id", s.chosen.st.ID.Short(), "party", string(h.From)), width)
+	lines := officer.Wrap(b.Text("console.sign-acknowledgement", "officer", s.Settings.Officer, "kind",
+		b.Kind(h.Kind), "id", s.chosen.st.ID.Short(), "party", string(h.From)), width)
 	return append(append(lines, ""), officer.Wrap(b.Fixed("acknowledgement"), width)...)
 }
 
@@ -496,10 +507,13 @@ func (s *screen) alarm(p *officer.Sheet, width, room int) []string {
 	}
 	c := s.chosen
 	d := &c.duty
-	title := p.Isolate(codebook.MarkOf(d.Status).Sign) + " " + p.Status(d.Status) + " " + p.Precedence(d.Precedence) + " " + p.Say("of", "party", string(d.Peer)) +
+	title := p.Isolate(codebook.MarkOf(d.Status).Sign) + " " + p.Status(d.Status) + " " +
+		p.Precedence(d.Precedence) + " " + p.Say("of", "party", string(d.Peer)) +
 		"  " + p.Isolate(d.Subject.Short()) + "  " + p.Isolate(fmt.Sprintf("%d/%d", s.duty(d.Subject)+1, len(s.open)))
 	lines := append([]string{p.Paint(d.Status, p.Short(title, 0))}, s.foldedLines(p)...)
-	lines = append(append(lines, officer.Wrap(codebook.Sentence(p.Say("acknowledge-by", "time", p.Clock(d.Deadline)))+", "+s.left(d), width)...), "")
+	lines = append(append(lines,
+		officer.Wrap(codebook.Sentence(p.Say("acknowledge-by", "time", p.Clock(d.Deadline)))+", "+s.left(d),
+			width)...), "")
 	lines = append(lines, s.words(p, width)...)
 	const events = 4
 	if keep := room - events - 1; len(lines) > keep {

@@ -23,11 +23,13 @@ type session struct {
 }
 
 // withSession makes a command that needs a session. An interrupt ends ctx.
-func (a *app) withSession(run func(ctx context.Context, s *session, args []string) error) func(*cobra.Command, []string) error {
+func (a *app) withSession(run func(ctx context.Context, s *session,
+	args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		ctx, stop := commandContext(cmd)
 		defer stop()
-		o := officer.Options{Home: a.home, Known: true, Brought: a.brought, Ask: a.secret, Keep: a.keepKey, Now: a.now, Warn: func(err error) { fmt.Fprintf(a.err, "hotline: %v\n", err) }}
+		o := officer.Options{Home: a.home, Known: true, Brought: a.brought, Ask: a.secret, Keep: a.keepKey,
+			Now: a.now, Warn: func(err error) { fmt.Fprintf(a.err, "hotline: %v\n", err) }}
 		if f := cmd.Flags().Lookup("passphrase"); f != nil && f.Changed {
 			o.Passphrase = a.passphrase
 		}
@@ -56,7 +58,8 @@ func (s *session) deliver(ctx context.Context, m *officer.Message) error {
 
 // agreeToRepeat names an earlier report of the same event before a statement leaves. With asks, the
 // officer signs only after another yes.
-func (s *session) agreeToRepeat(ctx context.Context, h *hotline.Header, body hotline.Body, hit *hotline.Hit, asks bool) error {
+func (s *session) agreeToRepeat(ctx context.Context, h *hotline.Header, body hotline.Body, hit *hotline.Hit,
+	asks bool) error {
 	first := s.Reported(ctx, h, body)
 	if first == nil {
 		return nil
@@ -131,7 +134,8 @@ func (a *app) checkLanguage() error {
 	if _, ok := codebook.ParseLanguage(a.lang); ok {
 		return nil
 	}
-	return &officer.Failure{Effect: officer.Invalid, Field: "lang", Code: officer.CodeUsage, Text: fmt.Sprintf("%q is not one of %s", a.lang, languageList()),
+	return &officer.Failure{Effect: officer.Invalid, Field: "lang", Code: officer.CodeUsage,
+		Text: fmt.Sprintf("%q is not one of %s", a.lang, languageList()),
 		Next: "give one of them, or correct " + languageVariable}
 }
 

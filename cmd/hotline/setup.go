@@ -48,10 +48,12 @@ func newSetupCmd(a *app) *cobra.Command {
 	flags.StringArrayVar(&given.Officers, "officer", nil, "NAME=ROLE,ROLE: an officer with their roles (repeat)")
 	flags.StringArrayVar(&given.From, "from", nil, "public folder of another party (repeat)")
 	flags.StringVar(&given.Name, "name", "", "name of a new convention")
-	flags.StringVar(&given.Profile, "profile", "", "deadlines of a new convention: crisis (minutes) or standard (hours)")
+	flags.StringVar(&given.Profile, "profile", "",
+		"deadlines of a new convention: crisis (minutes) or standard (hours)")
 	flags.Uint64Var(&given.Suite, "suite", 0, "forms of a new convention: 2 where a party has no nodes")
 	flags.StringVar(&given.RootKey, "root-key", "", "file of the root key, where it is not DIR/root.key any more")
-	flags.StringVar(&given.Spare, "spare", "", "folder on a second medium: make a spare copy of the root key there, or test the one that is there")
+	flags.StringVar(&given.Spare, "spare", "",
+		"folder on a second medium: make a spare copy of the root key there, or test the one that is there")
 	flags.BoolVar(&given.LockOut, "lock-out", false, lockOutHelp)
 	flags.BoolVar(&given.NoStart, "no-start", false, "start no node on this machine")
 	flags.BoolVar(&yes, "yes", false, "ask nothing")
@@ -212,4 +214,5 @@ func (p *people) Secret(label string, fresh bool) ([]byte, error) {
 }
 
 // errLeft means that the people left the ceremony at a question.
-var errLeft = officer.Refuse(officer.CodeStopped, "run the same command again to go on from here", "the input has ended at a question")
+var errLeft = officer.Refuse(officer.CodeStopped, "run the same command again to go on from here",
+	"the input has ended at a question")

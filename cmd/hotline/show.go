@@ -89,8 +89,10 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement) error {
 	if err != nil {
 		return err
 	}
-	view := map[string]any{"item": officer.Plain(v.Item), "header": officer.Plain(st.Header), "signatures": s.Proof(st), "scope": officer.Plain(v.Scope), "marks": uint64(v.Marks),
-		"tender": officer.Plain(v.Tender), "receipts": officer.Plain(v.Receipts), "body": officer.PlainBody(body), "unreadable": v.Unreadable, "raw": officer.Plain(st.Raw),
+	view := map[string]any{"item": officer.Plain(v.Item), "header": officer.Plain(st.Header),
+		"signatures": s.Proof(st), "scope": officer.Plain(v.Scope), "marks": uint64(v.Marks),
+		"tender": officer.Plain(v.Tender), "receipts": officer.Plain(v.Receipts), "body": officer.PlainBody(body),
+		"unreadable": v.Unreadable, "raw": officer.Plain(st.Raw),
 		"case": officer.Plain(v.Case), "late": officer.Plain(v.Late)}
 	if len(v.Handed) > 0 {
 		view["handed"] = officer.Plain(v.Handed)
@@ -112,7 +114,9 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement) error {
 // disclose writes the file that shows this body to a third person.
 func (s *session) disclose(v *desk.ShowView, st *hotline.Statement, path string) error {
 	if len(v.Blind) != 32 {
-		return officer.Refuse(hotline.CodeUnreadable, "ask an officer whose role reads bodies: hotline documents lists the roles", "there is no sealed body to disclose: %s", officer.OneLine(v.Unreadable))
+		return officer.Refuse(hotline.CodeUnreadable,
+			"ask an officer whose role reads bodies: hotline documents lists the roles",
+			"there is no sealed body to disclose: %s", officer.OneLine(v.Unreadable))
 	}
 	if _, err := officer.OpenBody(st, v.Body, v.Blind); err != nil {
 		return err
@@ -122,7 +126,8 @@ func (s *session) disclose(v *desk.ShowView, st *hotline.Statement, path string)
 		return err
 	}
 	return s.show(map[string]string{"disclosed": sealed.ID.String(), "file": path}, func(w io.Writer) {
-		fmt.Fprintf(w, "%s holds the text of %s %s; hotline show --disclosed %s checks it\n", path, sealed.Header.Kind, sealed.ID.Short(), strict.Shell(path))
+		fmt.Fprintf(w, "%s holds the text of %s %s; hotline show --disclosed %s checks it\n", path,
+			sealed.Header.Kind, sealed.ID.Short(), strict.Shell(path))
 	})
 }
 
@@ -147,7 +152,8 @@ func (a *app) checkDisclosure(path, documents string) error {
 		}
 		proof = officer.Verified
 	}
-	view := map[string]any{"header": officer.Plain(st.Header), "id": st.ID.String(), "body": officer.PlainBody(body), "signatures": proof, "commitment": "verified"}
+	view := map[string]any{"header": officer.Plain(st.Header), "id": st.ID.String(),
+		"body": officer.PlainBody(body), "signatures": proof, "commitment": "verified"}
 	return a.show(view, func(w io.Writer) {
 		p := a.sheet(w)
 		s.WriteStatement(p, st, body)

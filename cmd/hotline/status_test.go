@@ -26,11 +26,13 @@ func renderings(t *testing.T, s *session, a *hotlinetest.Party, status hotline.S
 	t.Helper()
 	h := a.Header(hotline.KindText, hotlinetest.Epoch, hotlinetest.To("XB"), hotlinetest.Status(status))
 	st := a.By(h, &hotline.Note{Text: "words"}, "O1")
-	d := desk.DutyView{Class: hotline.DutyAcknowledge, Subject: st.ID, Peer: "XA", Precedence: hotline.Flash, Status: status, Deadline: hotlinetest.Epoch + 1000}
+	d := desk.DutyView{Class: hotline.DutyAcknowledge, Subject: st.ID, Peer: "XA", Precedence: hotline.Flash,
+		Status: status, Deadline: hotlinetest.Epoch + 1000}
 	return map[string]func(*officer.Sheet){
 		"show": func(p *officer.Sheet) { s.WriteStatement(p, st, &hotline.Note{Text: "words"}) },
 		"inbox": func(p *officer.Sheet) {
-			p.Line(p.ItemLine(&desk.InboxItem{ID: st.ID, Kind: hotline.KindText, From: "XA", Precedence: hotline.Flash, Status: status, Direction: desk.Received}))
+			p.Line(p.ItemLine(&desk.InboxItem{ID: st.ID, Kind: hotline.KindText, From: "XA",
+				Precedence: hotline.Flash, Status: status, Direction: desk.Received}))
 		},
 		"status": func(p *officer.Sheet) { p.Line(p.DutyLine(&d, hotlinetest.Epoch)) },
 		"watch": func(p *officer.Sheet) {
@@ -93,7 +95,8 @@ func TestPagesBearTheirStatus(t *testing.T) {
 	english := codebook.Open(codebook.English)
 	for _, status := range everyStatus {
 		for _, e := range []page.Event{page.Due, page.Over, page.Fault} {
-			n := &page.Notice{Key: "00112233445566778899aabbccddeeff", Event: e, Party: "XB", Node: "XB-1", Status: status, Precedence: hotline.Flash, Duty: "acknowledge"}
+			n := &page.Notice{Key: "00112233445566778899aabbccddeeff", Event: e, Party: "XB",
+				Node: "XB-1", Status: status, Precedence: hotline.Flash, Duty: "acknowledge"}
 			checkStatus(t, "page "+string(e), n.Line(), english, status, false)
 			var wire struct{ Status, Sign, Colour, Summary string }
 			if err := json.Unmarshal(n.JSON(), &wire); err != nil {
@@ -118,7 +121,8 @@ func TestExercisesSaySo(t *testing.T) {
 	for _, l := range codebook.Languages {
 		a := &app{out: io.Discard, now: time.Now, lang: string(l)}
 		for _, colour := range []bool{false, true} {
-			for name, render := range map[string]func(*officer.Sheet){"check": func(p *officer.Sheet) { a.writeScript(p, script) }, "evaluate": func(p *officer.Sheet) { writeEvaluation(p, v) }} {
+			for name, render := range map[string]func(*officer.Sheet){"check": func(p *officer.Sheet) { a.writeScript(p, script) },
+				"evaluate": func(p *officer.Sheet) { writeEvaluation(p, v) }} {
 				var out strings.Builder
 				p := a.sheet(&out)
 				p.Colour = colour
@@ -136,12 +140,14 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)
 		st := a.Text(hotlinetest.Epoch, "XB", strings.Repeat("A worm writes to controllers. ", 80), hotlinetest.Status(hotline.Exercise))
-		d := desk.DutyView{Class: hotline.DutyAcknowledge, Status: hotline.Exercise, Precedence: hotline.Immediate, Peer: "XA", Subject: st.ID}
+		d := desk.DutyView{Class: hotline.DutyAcknowledge, Status: hotline.Exercise, Precedence: hotline.Immediate,
+			Peer: "XA", Subject: st.ID}
 		for _, left := range []hotline.Time{18_000, -4_000_000} {
 			d.Deadline = s.Time() + left
 			for _, width := range []int{40, 60, 79, 200} {
 				w := &screen{watch: &watch{session: s, open: []desk.DutyView{d}}, mine: &officer.Message{Kind: hotline.KindAcknowledgement}}
-				w.chosen = &chosen{duty: d, view: new(desk.ShowView), st: st, body: &hotline.Note{Text: strings.Repeat("A worm writes to controllers. ", 80)}}
+				w.chosen = &chosen{duty: d, view: new(desk.ShowView), st: st,
+					body: &hotline.Note{Text: strings.Repeat("A worm writes to controllers. ", 80)}}
 				for range 30 {
 					w.add(strings.Repeat("an event ", 30))
 				}
@@ -158,7 +164,8 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 				}
 				w.panel = panelAlarm
 				text := strings.Join(w.frame(width, 24), "\n")
-				for _, part := range []string{codebook.MarkOf(d.Status).Sign, s.book().Status(d.Status), officer.Span(time.Duration(max(left, -left)) * time.Millisecond), "XA"} {
+				for _, part := range []string{codebook.MarkOf(d.Status).Sign, s.book().Status(d.Status),
+					officer.Span(time.Duration(max(left, -left)) * time.Millisecond), "XA"} {
 					if !strings.Contains(text, part) {
 						t.Errorf("%s, %d columns: no %q in %q", l, width, part, text)
 					}
@@ -173,10 +180,12 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 func TestExerciseNeverHidesWhatIsActual(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
 		duty := func(status hotline.Status, n byte, after hotline.Time) desk.DutyView {
-			return desk.DutyView{Class: hotline.DutyAcknowledge, Status: status, Precedence: hotline.Flash, Peer: "XB", Subject: hotline.ID{n}, Deadline: hotlinetest.Epoch + after}
+			return desk.DutyView{Class: hotline.DutyAcknowledge, Status: status, Precedence: hotline.Flash,
+				Peer: "XB", Subject: hotline.ID{n}, Deadline: hotlinetest.Epoch + after}
 		}
-		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA", Duties: []desk.DutyView{duty(hotline.Exercise, 1, 1000), duty(hotline.Actual, 2, 2000),
-			duty(hotline.Test, 3, 3000), duty(hotline.Actual, 4, 4000)}}})
+		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA",
+			Duties: []desk.DutyView{duty(hotline.Exercise, 1, 1000), duty(hotline.Actual, 2, 2000),
+				duty(hotline.Test, 3, 3000), duty(hotline.Actual, 4, 4000)}}})
 	}))
 	w := &watch{session: s}
 	w.look(t.Context())
@@ -206,11 +215,13 @@ func TestTextOfOthersBeginsNoLine(t *testing.T) {
 				p.WriteBody(&hotline.Inquiry{Indicators: []string{said}})
 				p.WriteBody(&hotline.Note{Language: "en", Text: said + "\n" + said})
 				for line := range strings.Lines(out.String()) {
-					if n := officer.Width(strings.TrimRight(line, "\n")); n >= terminal || !strings.HasPrefix(line, "  ") || strings.Contains(line, "\t") {
+					if n := officer.Width(strings.TrimRight(line, "\n")); n >= terminal ||
+						!strings.HasPrefix(line, "  ") || strings.Contains(line, "\t") {
 						t.Fatalf("%s, %d of %d columns: %q", l, n, terminal, line)
 					}
 				}
-				if got := strings.NewReplacer(" ", "", "\n", "", "\u2068", "", "\u2069", "").Replace(out.String()); strings.Count(got, "[~]-EXERCISE") != 9 {
+				if got := strings.NewReplacer(" ", "", "\n", "", "\u2068", "", "\u2069",
+					"").Replace(out.String()); strings.Count(got, "[~]-EXERCISE") != 9 {
 					t.Fatalf("%s, %d columns: something is lost: %q", l, terminal, got)
 				}
 			}

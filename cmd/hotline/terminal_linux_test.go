@@ -116,7 +116,8 @@ func TestOfficersAtTheirTerminals(t *testing.T) {
 	long.Test(t, "a network of processes")
 	terms, _ := hotline.Profile("crisis")
 	dir := t.TempDir()
-	net, err := testnet.New(testnet.Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 1, Terms: terms, Program: []string{os.Args[0], "node"}})
+	net, err := testnet.New(testnet.Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 1,
+		Terms: terms, Program: []string{os.Args[0], "node"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -166,7 +167,8 @@ func TestOfficersAtTheirTerminals(t *testing.T) {
 	liaison.press("Esc closes", "\x1b")
 
 	// After the end of the sitting the watch still rings. The next signature takes the passphrase.
-	for home, args := range map[string][]string{liaison.home: {"lock"}, operator.home: {"send", "text", "--to", "XB", "--text", "Once more."}} {
+	for home, args := range map[string][]string{liaison.home: {"lock"},
+		operator.home: {"send", "text", "--to", "XB", "--text", "Once more."}} {
 		if out, err := exec.Command(program, append([]string{"--home", home}, args...)...).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %v, %s", args, err, out)
 		}
@@ -214,7 +216,8 @@ func warn(s *sitting) {
 	s.press("[y/N]", "y\n")
 	s.see("is entry")
 	end()
-	for line, want := range map[string]string{"assess ": "\tdetection XA", "assess --verdict=": "notifiable", "send alert --releaser=": "XA-R1", "send text --to=": "XB"} {
+	for line, want := range map[string]string{"assess ": "\tdetection XA", "assess --verdict=": "notifiable",
+		"send alert --releaser=": "XA-R1", "send text --to=": "XB"} {
 		words := append([]string{"--home", s.home, "__complete"}, strings.Split(line, " ")...)
 		if out, err := exec.Command(s.program, words...).Output(); err != nil || !strings.Contains(string(out), want) {
 			s.t.Errorf("the shell completes %q with %q, %v", line, out, err)

@@ -28,14 +28,16 @@ func newTriageCmd(a *app) *cobra.Command {
 			for key, d := range asked {
 				drafts[key] = d.Statement.ID.String()
 			}
-			return s.show(map[string]any{"hits": officer.Plain(hits), "lost": lost, "asked": drafts}, func(w io.Writer) {
-				p := s.sheet(w)
-				for i := range hits {
-					p.Line(p.Isolate(hits[i].Key[:12]), p.Isolate(officer.Clock(hotline.Time(hits[i].Last))), s.TriageLine(p, &hits[i], asked[hits[i].Key]))
-				}
-				p.Line(p.Say("hits", "count", strconv.Itoa(len(hits)), "lost", strconv.FormatUint(lost, 10)))
-				p.WriteNotice()
-			})
+			return s.show(map[string]any{"hits": officer.Plain(hits), "lost": lost, "asked": drafts},
+				func(w io.Writer) {
+					p := s.sheet(w)
+					for i := range hits {
+						p.Line(p.Isolate(hits[i].Key[:12]), p.Isolate(officer.Clock(hotline.Time(hits[i].Last))),
+							s.TriageLine(p, &hits[i], asked[hits[i].Key]))
+					}
+					p.Line(p.Say("hits", "count", strconv.Itoa(len(hits)), "lost", strconv.FormatUint(lost, 10)))
+					p.WriteNotice()
+				})
 		}),
 	}
 	cmd.AddCommand(&cobra.Command{
@@ -50,7 +52,9 @@ func newTriageCmd(a *app) *cobra.Command {
 			if _, err := s.Client.Do(ctx, &desk.Request{Dismiss: &desk.DismissRequest{Key: h.Key}}); err != nil {
 				return err
 			}
-			return s.show(map[string]string{"dismissed": h.Key}, func(w io.Writer) { fmt.Fprintf(w, "dismissed %s\n", h.Key[:12]) })
+			return s.show(map[string]string{"dismissed": h.Key}, func(w io.Writer) {
+				fmt.Fprintf(w, "dismissed %s\n", h.Key[:12])
+			})
 		}),
 	})
 	return cmd

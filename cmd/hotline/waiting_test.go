@@ -22,20 +22,23 @@ func queue(t *testing.T) (s *session, overdue, flash, exercise *hotline.Statemen
 	a, b := hotlinetest.NewParty("XA", "seat"), hotlinetest.NewParty("XB", "seat")
 	hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b)
 	overdue = b.Text(hotlinetest.Epoch, "XA", "Taken back.", hotlinetest.Precedence(hotline.Priority))
-	exercise = b.Text(hotlinetest.Epoch+1, "XA", "Only an exercise.", hotlinetest.Precedence(hotline.Flash), hotlinetest.Status(hotline.Exercise))
+	exercise = b.Text(hotlinetest.Epoch+1, "XA", "Only an exercise.", hotlinetest.Precedence(hotline.Flash),
+		hotlinetest.Status(hotline.Exercise))
 	flash = b.Text(hotlinetest.Epoch+2, "XA", "A worm.", hotlinetest.Precedence(hotline.Flash))
 	all := []*hotline.Statement{overdue, exercise, flash}
 	item := func(i int) desk.InboxItem {
 		h := &all[i].Header
-		return desk.InboxItem{Index: uint64(i + 1), ID: all[i].ID, Kind: h.Kind, From: "XB", Precedence: h.Precedence, Status: h.Status, Direction: desk.Received, Ack: &desk.AckView{}}
+		return desk.InboxItem{Index: uint64(i + 1), ID: all[i].ID, Kind: h.Kind, From: "XB",
+			Precedence: h.Precedence, Status: h.Status, Direction: desk.Received, Ack: &desk.AckView{}}
 	}
 	s = sessionAt(t, hostFunc(func(_ context.Context, r *desk.Request, send func(*desk.Reply) error) error {
 		switch {
 		case r.Status != nil:
 			v := &desk.StatusView{Party: "XA"}
 			for i, st := range all {
-				v.Duties = append(v.Duties, desk.DutyView{Class: hotline.DutyAcknowledge, Subject: st.ID, Peer: "XB", Precedence: st.Header.Precedence,
-					Status: st.Header.Status, Opened: st.Header.Issued, Deadline: hotlinetest.Epoch + hotline.Time(i)})
+				v.Duties = append(v.Duties,
+					desk.DutyView{Class: hotline.DutyAcknowledge, Subject: st.ID, Peer: "XB", Precedence: st.Header.Precedence,
+						Status: st.Header.Status, Opened: st.Header.Issued, Deadline: hotlinetest.Epoch + hotline.Time(i)})
 			}
 			return send(&desk.Reply{Status: v})
 		case r.Show != nil:
@@ -90,7 +93,8 @@ func TestAckWithoutIDAsksAboutTheMostUrgent(t *testing.T) {
 	}
 	var shown strings.Builder
 	s.err, s.in, s.Self = &shown, strings.NewReader("no\n"), &hotline.Officer{Name: "XA-L1"}
-	if err := s.acknowledge(t.Context(), open[0].Subject.String(), &hotline.Note{}, 0, true); err == nil || officer.Explain(err).Code != string(officer.CodeStopped) {
+	if err := s.acknowledge(t.Context(), open[0].Subject.String(), &hotline.Note{}, 0, true); err == nil ||
+		officer.Explain(err).Code != string(officer.CodeStopped) {
 		t.Errorf("a no is answered with %v", err)
 	}
 	if !strings.Contains(shown.String(), flash.ID.String()) || !strings.Contains(shown.String(), "acknowledgement as XA-L1? [y/N]") {
@@ -122,7 +126,8 @@ func TestVerbThatDidNothingFails(t *testing.T) {
 	} {
 		s.in = strings.NewReader(feed)
 		err := s.feed(t.Context(), "-", &feeding{from: "suricata"})
-		if want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want) || officer.Explain(err).Effect != officer.Refused) {
+		if want == "" && err != nil ||
+			want != "" && (err == nil || !strings.Contains(err.Error(), want) || officer.Explain(err).Effect != officer.Refused) {
 			t.Errorf("%.40q: %v, want %q", feed, err, want)
 		}
 	}
@@ -130,7 +135,8 @@ func TestVerbThatDidNothingFails(t *testing.T) {
 	if err := say.ParseFlags([]string{"--file", "body.json", "--text", "Not said.", "--precedence", "FLASH"}); err != nil {
 		t.Fatal(err)
 	}
-	if err := say.PreRunE(say, nil); err == nil || officer.Explain(err).Effect != officer.Invalid || !strings.Contains(err.Error(), "leave out --text ") {
+	if err := say.PreRunE(say, nil); err == nil || officer.Explain(err).Effect != officer.Invalid ||
+		!strings.Contains(err.Error(), "leave out --text ") {
 		t.Errorf("--file and --text: %v", err)
 	}
 	release := newReleaseCmd(s.app)

@@ -165,7 +165,8 @@ func (w *watch) folded(e *desk.Event) bool {
 // isRoutine reports whether an event is a step of a line test or the end of a duty, which ask
 // nothing of a person.
 func isRoutine(e *desk.Event) bool {
-	return e.Kind == hotline.KindLineTest || e.Kind == hotline.KindLineReply || e.Type == desk.EventSettled || e.Type == desk.EventStop
+	return e.Kind == hotline.KindLineTest || e.Kind == hotline.KindLineReply || e.Type == desk.EventSettled ||
+		e.Type == desk.EventStop
 }
 
 // look asks for the open acknowledgements.
@@ -217,8 +218,10 @@ func (w *watch) countdown() string {
 	if d.Seat != 0 {
 		seat = b.Word(codebook.Seats, d.Seat.String()) + ": "
 	}
-	return b.Isolate(officer.Clock(w.groupTime())) + "  " + w.sign() + "  " + seat + b.Say("countdown", "count", strconv.FormatUint(w.count, 10), "precedence", b.Precedence(d.Precedence),
-		"id", d.Subject.Short(), "party", string(d.Peer), "when", w.left(d), "command", "hotline ack "+d.Subject.Short())
+	return b.Isolate(officer.Clock(w.groupTime())) + "  " + w.sign() + "  " + seat +
+		b.Say("countdown", "count", strconv.FormatUint(w.count, 10), "precedence", b.Precedence(d.Precedence),
+			"id", d.Subject.Short(), "party", string(d.Peer), "when", w.left(d), "command",
+			"hotline ack "+d.Subject.Short())
 }
 
 // groupTime returns the time by which deadlines run, also on a machine with a wrong clock.

@@ -24,7 +24,8 @@ func TestWatchRings(t *testing.T) {
 		defer mu.Unlock()
 		v := &desk.StatusView{Party: "XA"}
 		if open {
-			v.Duties = []desk.DutyView{{Class: hotline.DutyAcknowledge, Peer: "XB", Precedence: hotline.Flash, Deadline: hotlinetest.Epoch + 61_000}}
+			v.Duties = []desk.DutyView{{Class: hotline.DutyAcknowledge, Peer: "XB", Precedence: hotline.Flash,
+				Deadline: hotlinetest.Epoch + 61_000}}
 		}
 		return send(&desk.Reply{Status: v})
 	}))

@@ -40,14 +40,16 @@ const (
 
 func newImportCmd(path *string) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "import PATH...", Short: "hand signed documents to the node, without an officer", Args: cobra.MinimumNArgs(1),
+		Use: "import PATH...", Short: "hand signed documents to the node, without an officer",
+		Args: cobra.MinimumNArgs(1),
 		Long: "import hands directories and versions of the convention to the node that runs on this machine, and\n" +
 			"says what each directory changes. It needs no key: the root key's signature is the authority.\n" +
 			"PATH is a file, or a folder or ZIP archive with files *.cbor. A known document is no error.\n\n" +
 			"A directory of our own party that leaves no officer able to act is refused, unless --lock-out is\n" +
 			"given. The exit code is 1 if a document was refused or not confirmed.",
 	}
-	lockOut := cmd.Flags().Bool("lock-out", false, "take a directory that locks every officer out, when all keys are stolen")
+	lockOut := cmd.Flags().Bool("lock-out", false,
+		"take a directory that locks every officer out, when all keys are stolen")
 	dryRun := cmd.Flags().Bool("dry-run", false, "only say what would change")
 	asJSON := cmd.Flags().Bool("json", false, "print one JSON value instead of text")
 	cmd.RunE = func(c *cobra.Command, args []string) error {
@@ -88,12 +90,15 @@ func importAll(ctx context.Context, cfg *config.Config, route string, paths []st
 			}
 		}
 	}
-	slices.SortStableFunc(list, func(a, b ceremony.Gathered) int { return ceremony.CompareDocuments(a.Statement, b.Statement) })
+	slices.SortStableFunc(list, func(a, b ceremony.Gathered) int {
+		return ceremony.CompareDocuments(a.Statement, b.Statement)
+	})
 	for _, f := range list {
 		var r imported
 		err := askNode(ctx, cfg.Data, http.MethodPost, route, bytes.NewReader(f.Statement.Raw), &r)
 		if errors.Is(err, errNotRunning) {
-			err = fmt.Errorf("%s: %w: start it; if it needs these documents to start, copy them to %s", cfg.Node, err, cfg.Documents)
+			err = fmt.Errorf("%s: %w: start it; if it needs these documents to start, copy them to %s",
+				cfg.Node, err, cfg.Documents)
 		}
 		if err != nil {
 			return results, &failure{exitStopped, err}

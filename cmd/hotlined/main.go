@@ -84,13 +84,17 @@ func newRoot() *cobra.Command {
 	root.AddCommand(
 		&cobra.Command{Use: "run", Short: "run the node until it is told to stop", Args: cobra.NoArgs,
 			RunE: func(*cobra.Command, []string) error { return run(path) }},
-		&cobra.Command{Use: "check", Short: "check configuration, documents and keys without starting", Args: cobra.NoArgs,
+		&cobra.Command{Use: "check", Short: "check configuration, documents and keys without starting",
+			Args: cobra.NoArgs,
 			RunE: func(c *cobra.Command, _ []string) error { return check(c.OutOrStdout(), path) }},
-		&cobra.Command{Use: "found", Short: "say that the group is new; once on each node of a group of several, before its first run", Args: cobra.NoArgs,
+		&cobra.Command{Use: "found",
+			Short: "say that the group is new; once on each node of a group of several, before its first run",
+			Args:  cobra.NoArgs,
 			RunE: func(c *cobra.Command, _ []string) error {
 				return mark(c.OutOrStdout(), path, node.Found, "may found its group when it runs")
 			}},
-		newReadyCmd(&path), newImportCmd(&path), newKeysCmd(&path), newRecoverCmd(&path), newRestoreCmd(&path), manual.Command("8"),
+		newReadyCmd(&path), newImportCmd(&path), newKeysCmd(&path), newRecoverCmd(&path),
+		newRestoreCmd(&path), manual.Command("8"),
 		&cobra.Command{Use: "version", Short: "print the version", Args: cobra.NoArgs,
 			Run: func(c *cobra.Command, _ []string) { fmt.Fprintln(c.OutOrStdout(), version()) }},
 	)
@@ -98,7 +102,8 @@ func newRoot() *cobra.Command {
 }
 
 func version() string {
-	return fmt.Sprintf("hotlined %s, protocol %d, %s", hotline.ThisBuild(), hotline.Protocol, hotline.Suites(hotline.MaxSuite))
+	return fmt.Sprintf("hotlined %s, protocol %d, %s", hotline.ThisBuild(), hotline.Protocol,
+		hotline.Suites(hotline.MaxSuite))
 }
 
 // check reads the configuration, documents and keys as run does, and prints the result.
@@ -181,7 +186,8 @@ func printFiles(out io.Writer, cfg *config.Config) error {
 		return fmt.Errorf("sealed files: %w", err)
 	}
 	if c.Bytes > 0 {
-		fmt.Fprintf(out, "sealed files: %d whole, %d growing, %d MiB; those of each party may fill %d MiB\n", c.Whole, c.Growing, c.Bytes>>20, hotline.FilesOfOne>>20)
+		fmt.Fprintf(out, "sealed files: %d whole, %d growing, %d MiB; those of each party may fill %d MiB\n",
+			c.Whole, c.Growing, c.Bytes>>20, hotline.FilesOfOne>>20)
 	}
 	if c.Damaged > 0 {
 		fmt.Fprintf(out, "%d sealed files were damaged and end with .damaged: check the disk; the running node takes them again from other nodes\n", c.Damaged)
@@ -234,7 +240,8 @@ func run(path string) error {
 		return err
 	}
 	log := logger(cfg.Log)
-	n, err := node.Open(cfg, node.Options{Passphrase: pass, Logger: log, Fatal: func(err error) { stopAtOnce(log, err, os.Exit) }})
+	n, err := node.Open(cfg,
+		node.Options{Passphrase: pass, Logger: log, Fatal: func(err error) { stopAtOnce(log, err, os.Exit) }})
 	if err != nil {
 		return &failure{exitUsage, err}
 	}

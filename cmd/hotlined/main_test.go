@@ -152,7 +152,8 @@ func TestRunServesHealthAndStopsCleanly(t *testing.T) {
 		t.Errorf("healthz: %d %s", code, body)
 	}
 	wantNotReady(t, path, `"code": "line-down"`) // the other party was not started
-	if body, _ := get(t, "http://"+addr+"/metrics"); !strings.Contains(body, "hotline_leader 1") || !strings.Contains(body, "hotline_ledger_entries") {
+	if body, _ := get(t, "http://"+addr+"/metrics"); !strings.Contains(body, "hotline_leader 1") ||
+		!strings.Contains(body, "hotline_ledger_entries") {
 		t.Errorf("metrics:\n%s", body)
 	}
 	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {

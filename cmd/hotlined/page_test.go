@@ -29,7 +29,8 @@ func TestCheckNamesThePageChannels(t *testing.T) {
 	}{
 		{"none", "", exitOK, "no page channel is configured"},
 		{"two", hook + "hook\"\n" + bell, exitOK, "people are woken by hook, then bell"},
-		{"alertmanager", "\n[[page]]\nname = \"alerts\"\nkind = \"alertmanager\"\nurl = \"http://127.0.0.1:9093\"\n", exitOK, "page channel alerts: the routes of Alertmanager cannot be seen from here"},
+		{"alertmanager", "\n[[page]]\nname = \"alerts\"\nkind = \"alertmanager\"\nurl = \"http://127.0.0.1:9093\"\n",
+			exitOK, "page channel alerts: the routes of Alertmanager cannot be seen from here"},
 		{"no secret", bell + hook + "nowhere\"\n", exitUsage, "page channel hook: secret: "},
 		{"unknown key", bell + "colour = 1\n", exitUsage, `unknown key "page.colour"`},
 	} {

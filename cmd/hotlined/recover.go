@@ -58,7 +58,8 @@ type step struct {
 }
 
 func newRecoverCmd(path *string) *cobra.Command {
-	cmd := &cobra.Command{Use: "recover", Short: "recover from the loss of all disks", Long: recoverHelp, Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "recover", Short: "recover from the loss of all disks", Long: recoverHelp,
+		Args: cobra.NoArgs}
 	j := new(recoverJob)
 	flags := cmd.Flags()
 	flags.StringVar(&j.order.Backup, "from", "", "directory of the newest backup")
@@ -67,7 +68,8 @@ func newRecoverCmd(path *string) *cobra.Command {
 	flags.BoolVar(&j.noLadder, "no-ladder", false, "after a recovery without a backup: the party never had a ladder")
 	flags.StringArrayVar(&j.order.Documents, "documents", nil, "a signed document, or a public folder (repeat)")
 	flags.DurationVar(&j.order.Wait, "wait", 30*time.Second, "how long to wait for the other parties")
-	flags.StringVar(&j.file, "out", "", "the file to carry to the root key and to an authority (default recovery-PARTY.json)")
+	flags.StringVar(&j.file, "out", "",
+		"the file to carry to the root key and to an authority (default recovery-PARTY.json)")
 	asJSON := flags.Bool("json", false, "print one JSON value instead of text")
 	cmd.MarkFlagsMutuallyExclusive("from", "no-backup", "join", "no-ladder")
 	cmd.RunE = func(c *cobra.Command, _ []string) (err error) {
@@ -119,7 +121,8 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recovered, e
 	case r.Record != nil && !r.Record.Unfinished() && !j.order.Join:
 		fmt.Fprintf(progress, "This recovery is finished. To begin another, move %s away first.\n", j.cfg.Data)
 	case running:
-		return nil, fmt.Errorf("node %s runs: if the party has lost all disks, stop it first: %s", j.cfg.Node, j.stopCommand())
+		return nil, fmt.Errorf("node %s runs: if the party has lost all disks, stop it first: %s",
+			j.cfg.Node, j.stopCommand())
 	default:
 		if err := j.advance(ctx, r, progress); err != nil {
 			return nil, err
@@ -225,14 +228,16 @@ func (j *recoverJob) steps(r *recovered) []step {
 		if r.Record.Last() == nil {
 			return []step{wait}
 		}
-		sign[0].Text = "Only if they cannot answer in time, carry " + r.File + " to the root key, and run in the party's folder:"
+		sign[0].Text = "Only if they cannot answer in time, carry " + r.File +
+			" to the root key, and run in the party's folder:"
 		for _, p := range r.Record.Absent {
 			sign[0].Command += " --absent " + string(p)
 		}
 		return append([]step{wait}, sign...)
 	}
 	list := []step{start, join,
-		{"Carry " + r.File + " to an authority, who sets the ladder again and tells the other parties:", "hotline recover finish " + file}}
+		{"Carry " + r.File + " to an authority, who sets the ladder again and tells the other parties:",
+			"hotline recover finish " + file}}
 	for _, name := range r.Record.Suspended {
 		list = append(list, step{"An authority suspends this key again, unless it has been replaced:",
 			"hotline officer suspend " + strict.Shell(name)})

@@ -24,12 +24,14 @@ func newRestoreCmd(path *string) *cobra.Command {
 			"was signed after the backup.",
 	}
 	cmd.Flags().StringVar(&from, "from", "", "directory of the backup")
-	cmd.Flags().BoolVar(&confirm, "confirm-without-peers", false, "let a restored node sign without having heard every party")
+	cmd.Flags().BoolVar(&confirm, "confirm-without-peers", false,
+		"let a restored node sign without having heard every party")
 	cmd.MarkFlagsMutuallyExclusive("from", "confirm-without-peers")
 	cmd.MarkFlagsOneRequired("from", "confirm-without-peers")
 	cmd.RunE = func(c *cobra.Command, _ []string) error {
 		if confirm {
-			return mark(c.OutOrStdout(), *path, node.ConfirmWithoutPeers, "signs from its next start on without having heard every party")
+			return mark(c.OutOrStdout(), *path, node.ConfirmWithoutPeers,
+				"signs from its next start on without having heard every party")
 		}
 		return restore(c.OutOrStdout(), *path, from)
 	}

@@ -32,7 +32,8 @@ func TestCheckTellsTheLinesOfSensors(t *testing.T) {
 	if err != nil {
 		t.Errorf("%v", err)
 	}
-	for _, want := range []string{"eve.json: 1 alerts since 2026-11-20 09:15 UTC, 1 hits left your territory\n", "absent.json: no file is there: start the sensor"} {
+	for _, want := range []string{"eve.json: 1 alerts since 2026-11-20 09:15 UTC, 1 hits left your territory\n",
+		"absent.json: no file is there: start the sensor"} {
 		if !strings.Contains(string(out), want) {
 			t.Errorf("%s\nlacks %q", out, want)
 		}

@@ -26,7 +26,8 @@ type bench struct {
 func newBench() *cobra.Command {
 	var b bench
 	cmd := &cobra.Command{
-		Use: "bench", Short: "measure what networks on this machine do, beside what the machine allows", Args: cobra.NoArgs,
+		Use: "bench", Short: "measure what networks on this machine do, beside what the machine allows",
+		Args: cobra.NoArgs,
 		Long: "bench measures the floor of this machine (append and fdatasync, Ed25519, UDP and QUIC round trips) and then networks of real processes\n" +
 			"against it. It says whether the figures keep what the project promises; a broken promise is no failure of the command.\n\n" +
 			"Sections: " + strings.Join(testnet.BenchSections, ", ") + ". The machine should have nothing else to do.",
@@ -38,8 +39,10 @@ func newBench() *cobra.Command {
 	f.BoolVar(&b.keep, "keep", false, "leave the networks' directory as it is")
 	f.IntVar(&b.repeats, "repeats", 3, "how often each figure is taken, 1 to 100")
 	f.StringSliceVar(&b.only, "only", nil, "sections to run (default all but age); the floor is always measured")
-	f.StringVar(&b.dir, "dir", "", "directory for the networks, on the disk that is to be measured; must be empty or not exist (default a temporary one)")
-	f.UintSliceVar(&b.entries, "entries", nil, "lengths of log for the section age (default 600000,6000000, which need 6 GB)")
+	f.StringVar(&b.dir, "dir", "",
+		"directory for the networks, on the disk that is to be measured; must be empty or not exist (default a temporary one)")
+	f.UintSliceVar(&b.entries, "entries", nil,
+		"lengths of log for the section age (default 600000,6000000, which need 6 GB)")
 	f.StringVar(&b.programs, "programs", "", "directory with the programs for the section age (default: build them)")
 	return cmd
 }

@@ -24,13 +24,16 @@ type departures struct {
 func newDepartures() *cobra.Command {
 	var d departures
 	cmd := &cobra.Command{
-		Use: "departures [NAME...]", Short: "have one party depart from the protocol, and see what the auditor observes", Args: cobra.ArbitraryArgs,
+		Use:   "departures [NAME...]",
+		Short: "have one party depart from the protocol, and see what the auditor observes",
+		Args:  cobra.ArbitraryArgs,
 		Long: "departures builds a daemon that departs from the protocol in one of the ways below (it needs the go command and runs in a checkout),\n" +
 			"has XB run it through one day with XA, XC, and XD, which keeps no log, and audits what XA and XC hold, and then also what XB shows. The same day of the same\n" +
 			"daemon without a departure is the control. Exit code 0 only if each is shown, the control is clean, and nobody else is accused.\n\n" + ways(),
 		RunE: func(c *cobra.Command, names []string) error { return d.run(c.Context(), c.OutOrStdout(), names) },
 	}
-	cmd.Flags().StringVar(&d.dir, "dir", "", "directory in which everything stays; must be empty or not exist (default a temporary one, removed)")
+	cmd.Flags().StringVar(&d.dir, "dir", "",
+		"directory in which everything stays; must be empty or not exist (default a temporary one, removed)")
 	return cmd
 }
 
@@ -85,6 +88,7 @@ func show(ctx context.Context, out io.Writer, x *testnet.Departure, program, dir
 		fmt.Fprintf(out, "  NOT AS IT SHOULD BE\n")
 		return err
 	}
-	fmt.Fprintf(out, "  what proves it: %s\n  as it should be, in %v\n", x.Proof, time.Since(begin).Round(100*time.Millisecond))
+	fmt.Fprintf(out, "  what proves it: %s\n  as it should be, in %v\n", x.Proof,
+		time.Since(begin).Round(100*time.Millisecond))
 	return nil
 }

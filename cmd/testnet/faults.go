@@ -27,16 +27,19 @@ type faults struct {
 func newFaults() *cobra.Command {
 	var f faults
 	cmd := &cobra.Command{
-		Use: "faults", Short: "kill, freeze, cut off and damage nodes, and see whether what is promised holds", Args: cobra.NoArgs,
+		Use: "faults", Short: "kill, freeze, cut off and damage nodes, and see whether what is promised holds",
+		Args: cobra.NoArgs,
 		Long: "faults tries each promise on a network of its own and holds the logs of all nodes to what must be true of them. Power cuts and\n" +
-			"stalled disks need root and loop devices; where the machine lacks something, the promise is passed over and named.\n\n" + promises(),
+			"stalled disks need root and loop devices; where the machine lacks something, the promise is passed over and named.\n\n" +
+			promises(),
 		RunE: func(c *cobra.Command, _ []string) error { return f.run(c.Context(), c.OutOrStdout()) },
 	}
 	flags := cmd.Flags()
 	flags.StringSliceVar(&f.only, "only", nil, "promises to try, by name (default all)")
 	flags.IntVar(&f.rounds, "rounds", 0, "rounds of each (default those of a full run)")
 	flags.Uint64Var(&f.seed, "seed", 0, "repeats what chance chose (default another each time)")
-	flags.StringVar(&f.dir, "dir", "", "directory in which everything stays; must be empty or not exist (default a temporary one, removed if all holds)")
+	flags.StringVar(&f.dir, "dir", "",
+		"directory in which everything stays; must be empty or not exist (default a temporary one, removed if all holds)")
 	return cmd
 }
 

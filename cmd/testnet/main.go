@@ -73,11 +73,15 @@ func newRoot() *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.BoolVar(&u.once, "once", false, "end when the story is over, instead of staying up")
-	f.BoolVar(&u.json, "json", false, "print one JSON object when the story is over; the story itself goes to standard error")
+	f.BoolVar(&u.json, "json", false,
+		"print one JSON object when the story is over; the story itself goes to standard error")
 	f.BoolVar(&u.keep, "keep", false, "with --once: leave the directory of the network as it is")
-	f.StringVar(&u.dir, "dir", "", "directory for everything of the network; must be empty or not exist (default a temporary one)")
-	f.StringVar(&u.detections, "detections", "", "Suricata EVE file to read as the feed of XA's sensor (default a bundled sample)")
-	f.StringSliceVar(&u.territory, "territory", slices.Concat(testnet.SampleTerritory, testnet.FeedTerritory), "XA's own networks, by which a hit has left its territory")
+	f.StringVar(&u.dir, "dir", "",
+		"directory for everything of the network; must be empty or not exist (default a temporary one)")
+	f.StringVar(&u.detections, "detections", "",
+		"Suricata EVE file to read as the feed of XA's sensor (default a bundled sample)")
+	f.StringSliceVar(&u.territory, "territory", slices.Concat(testnet.SampleTerritory, testnet.FeedTerritory),
+		"XA's own networks, by which a hit has left its territory")
 	f.IntVar(&u.parties, "parties", 3, "number of parties, 2 to 26")
 	f.IntVar(&u.nodes, "nodes", 3, "number of nodes of each party: 1, 3 or 5")
 	for _, role := range []struct {
@@ -86,7 +90,8 @@ func newRoot() *cobra.Command {
 	}{
 		{"node CONFIG", "run one node of a network; testnet calls this itself", testnet.RunNode},
 		{testnet.EchoRole + " ADDRESS", "send back what comes; testnet bench calls this itself", testnet.RunEcho},
-		{testnet.BareRole + " ADDRESS", "be one process of a bare group; testnet bench calls this itself", testnet.RunBare},
+		{testnet.BareRole + " ADDRESS", "be one process of a bare group; testnet bench calls this itself",
+			testnet.RunBare},
 	} {
 		root.AddCommand(&cobra.Command{Use: role.use, Short: role.short, Args: cobra.ExactArgs(1), Hidden: true,
 			RunE: func(_ *cobra.Command, args []string) error { return role.run(args[0]) }})
@@ -130,7 +135,8 @@ func (u *up) run(ctx context.Context, out, errOut io.Writer) error {
 	closed := w.Close()
 	remove := u.once && !u.keep && closed == nil && (err == nil || interrupted)
 	if err = errors.Join(err, closed); !remove {
-		fmt.Fprintf(people, "\nThe network has ended. Its keys, documents and logs are left in %s\nTo remove them: rm -r %s\n", w.Dir, w.Dir)
+		fmt.Fprintf(people, "\nThe network has ended. Its keys, documents and logs are left in %s\nTo remove them: rm -r %s\n",
+			w.Dir, w.Dir)
 	}
 	if remove {
 		err = errors.Join(err, os.RemoveAll(w.Dir))
@@ -150,7 +156,8 @@ func (u *up) make() (*testnet.Network, error) {
 			return nil, &failure{exitFailed, err}
 		}
 	}
-	w, err := testnet.New(testnet.Options{Dir: dir, Parties: u.parties, Nodes: u.nodes, Terms: testnet.DemoTerms(), Suite: hotline.Suite2,
+	w, err := testnet.New(testnet.Options{Dir: dir, Parties: u.parties, Nodes: u.nodes,
+		Terms: testnet.DemoTerms(), Suite: hotline.Suite2,
 		Territory: u.territory, Sensor: true})
 	if err != nil && u.dir == "" {
 		err = errors.Join(err, os.RemoveAll(dir))
@@ -166,7 +173,8 @@ func (u *up) live(ctx context.Context, w *testnet.Network, begin time.Time, out,
 	if err := w.Ready(ctx); err != nil {
 		return err
 	}
-	report, err := w.Run(ctx, testnet.Story{Detections: u.detections, Begin: begin, Tell: func(s testnet.Step) { tell(people, s) }})
+	report, err := w.Run(ctx,
+		testnet.Story{Detections: u.detections, Begin: begin, Tell: func(s testnet.Step) { tell(people, s) }})
 	if err != nil {
 		return err
 	}
@@ -191,7 +199,8 @@ func (u *up) finish(out, people io.Writer, r *testnet.Report) error {
 	}
 	fmt.Fprintf(people, "\nhits that left XA's territory (a hit is a machine's remark, never a finding):\n")
 	for _, h := range r.Hits {
-		fmt.Fprintf(people, "  %s\n    flows %s; rules: %s\n", h.Conclusion, strings.Trim(fmt.Sprint(h.Flows), "[]"), strings.Join(h.Signatures, "; "))
+		fmt.Fprintf(people, "  %s\n    flows %s; rules: %s\n", h.Conclusion, strings.Trim(fmt.Sprint(h.Flows), "[]"),
+			strings.Join(h.Signatures, "; "))
 	}
 	fmt.Fprintf(people, "\nThe story took %.1f s. It shows whether agreed procedure was followed; it attributes nothing and is no legal determination.\n",
 		float64(r.Elapsed)/1000)
@@ -204,7 +213,8 @@ func tell(out io.Writer, s testnet.Step) {
 	if party == "" {
 		party = "all"
 	}
-	fmt.Fprintf(out, "%6.2f s  %-4s %s\n               fact:   %s\n               proves: %s\n", float64(s.At)/1000, party, s.Did, s.Fact, s.Proves)
+	fmt.Fprintf(out, "%6.2f s  %-4s %s\n               fact:   %s\n               proves: %s\n",
+		float64(s.At)/1000, party, s.Did, s.Fact, s.Proves)
 }
 
 // commands prints commands to try while the network is up. Their case is PRIORITY, which leaves a
@@ -218,22 +228,28 @@ func commands(out io.Writer, w *testnet.Network, r *testnet.Report) {
 	var text strings.Builder
 	fmt.Fprintf(&text, "\nThe network stays up until Ctrl-C. Every officer has a home of their own. In other terminals:\n\n")
 	operator, releaser, liaison := a.Officer("O1"), a.Officer("R1"), b.Officer("L1")
-	fmt.Fprintf(&text, "  hotline --home %s console        # prints the file that opens the desk in a browser\n", liaison.Home)
+	fmt.Fprintf(&text, "  hotline --home %s console        # prints the file that opens the desk in a browser\n",
+		liaison.Home)
 	fmt.Fprintf(&text, "  hotline --home %s watch          # the same desk in a terminal\n", liaison.Home)
 	fmt.Fprintf(&text, "  hotline --home %s status\n", operator.Home)
 	fmt.Fprintf(&text, "  hotline --home %s triage\n", operator.Home)
-	fmt.Fprintf(&text, "  hotline --home %s adopt %s --precedence PRIORITY        # prints the id of the case\n", operator.Home, hit)
+	fmt.Fprintf(&text, "  hotline --home %s adopt %s --precedence PRIORITY        # prints the id of the case\n",
+		operator.Home, hit)
 	fmt.Fprintf(&text, "  hotline --home %s assess CASE --verdict notifiable --notify %s --nature attack --category other --relation origin --state ongoing --answer yes,yes,no,yes\n",
 		operator.Home, b.Code)
-	fmt.Fprintf(&text, "  hotline --home %s send alert CASE --releaser %s --text 'We look into it.'        # prints the id of the draft\n", operator.Home, releaser.Name)
+	fmt.Fprintf(&text, "  hotline --home %s send alert CASE --releaser %s --text 'We look into it.'        # prints the id of the draft\n",
+		operator.Home, releaser.Name)
 	fmt.Fprintf(&text, "  hotline --home %s release DRAFT\n", releaser.Home)
 	fmt.Fprintf(&text, "  hotline --home %s inbox\n", liaison.Home)
 	fmt.Fprintf(&text, "  hotline --home %s ack ALERT\n", liaison.Home)
 	fmt.Fprintf(&text, "  hotline --home %s question ask --to all --matter joint-assessment --text 'Do we judge this attack together?' --option Yes --option No --share 2/3 --closes %s        # prints its id\n",
 		a.Officer("A1").Home, time.Now().Add(time.Hour).UTC().Format(time.RFC3339))
-	fmt.Fprintf(&text, "  hotline --home %s position QUESTION --choice 1 --confidence high --text 'Our sensors saw the attack.'\n", b.Officer("A1").Home)
-	fmt.Fprintf(&text, "  hotline --home %s question show QUESTION        # counts the positions; no program decides\n", liaison.Home)
-	fmt.Fprintf(&text, "  hotline --home %s export %s\n", a.Officer("U1").Home, filepath.Join(w.Dir, "exports", "later"))
+	fmt.Fprintf(&text, "  hotline --home %s position QUESTION --choice 1 --confidence high --text 'Our sensors saw the attack.'\n",
+		b.Officer("A1").Home)
+	fmt.Fprintf(&text, "  hotline --home %s question show QUESTION        # counts the positions; no program decides\n",
+		liaison.Home)
+	fmt.Fprintf(&text, "  hotline --home %s export %s\n", a.Officer("U1").Home,
+		filepath.Join(w.Dir, "exports", "later"))
 	fmt.Fprintf(&text, "  hotline-audit replay %s\n\n", filepath.Join(w.Dir, "exports", "X?"))
 	fmt.Fprintf(&text, "Do nothing for two minutes after assess, and %s's group sends the alert itself.\n", a.Code)
 	fmt.Fprint(out, strings.ReplaceAll(text.String(), "\n  hotline", "\n  "+beforeProgram()+"hotline"))

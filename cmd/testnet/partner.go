@@ -14,7 +14,8 @@ import (
 
 func newPartner() *cobra.Command {
 	return &cobra.Command{
-		Use: "partner PUBLIC", Short: "be the other party for people who practise hotline setup", Args: cobra.ExactArgs(1),
+		Use: "partner PUBLIC", Short: "be the other party for people who practise hotline setup",
+		Args: cobra.ExactArgs(1),
 		Long: "partner plays a party with one node on this machine. PUBLIC is the public folder of your own party, which hotline setup has made. The\n" +
 			"partner begins a convention with you, follows each of your steps, and acknowledges every statement that it receives. It ends with\n" +
 			"Ctrl-C, and its files are removed. Your party keeps the convention with the partner: begin a new folder for the real one.",
@@ -28,7 +29,8 @@ func partner(ctx context.Context, out io.Writer, public string) (err error) {
 		return &failure{exitFailed, err}
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	p := testnet.Partner{Dir: dir, Public: public, Tell: func(format string, args ...any) { fmt.Fprintf(out, format+"\n", args...) }}
+	p := testnet.Partner{Dir: dir, Public: public,
+		Tell: func(format string, args ...any) { fmt.Fprintf(out, format+"\n", args...) }}
 	if err := p.Run(ctx); err != nil {
 		return &failure{exitFailed, err}
 	}

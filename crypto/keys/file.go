@@ -251,7 +251,8 @@ func parseFile(file []byte) (header, container, error) {
 		return h, c, fmt.Errorf("%w: larger than %d bytes", ErrFile, MaxFile)
 	}
 	block, _ := pem.Decode(file)
-	if block == nil || block.Type != pemType || len(block.Headers) != 0 || !bytes.Equal(pem.EncodeToMemory(block), file) {
+	if block == nil || block.Type != pemType || len(block.Headers) != 0 ||
+		!bytes.Equal(pem.EncodeToMemory(block), file) {
 		return h, c, fmt.Errorf("%w: want one %q block and nothing else", ErrFile, pemType)
 	}
 	if err := decodeExact(block.Bytes, &c); err != nil {

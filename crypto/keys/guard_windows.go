@@ -32,7 +32,8 @@ func makePrivate(path string) error {
 
 // checkPrivate returns an error if other users may read a file.
 func checkPrivate(path string, _ fs.FileInfo) error {
-	sd, err := windows.GetNamedSecurityInfo(path, windows.SE_FILE_OBJECT, windows.OWNER_SECURITY_INFORMATION|windows.DACL_SECURITY_INFORMATION)
+	sd, err := windows.GetNamedSecurityInfo(path, windows.SE_FILE_OBJECT,
+		windows.OWNER_SECURITY_INFORMATION|windows.DACL_SECURITY_INFORMATION)
 	if err != nil {
 		return fmt.Errorf("access list of %s: %w", path, err)
 	}
@@ -67,7 +68,8 @@ func checkPrivate(path string, _ fs.FileInfo) error {
 // trusted reports whether an entry of an access list is for the owner, the system or the
 // administrators.
 func trusted(who *windows.SID) bool {
-	return who.IsWellKnown(windows.WinCreatorOwnerRightsSid) || who.IsWellKnown(windows.WinLocalSystemSid) || who.IsWellKnown(windows.WinBuiltinAdministratorsSid)
+	return who.IsWellKnown(windows.WinCreatorOwnerRightsSid) || who.IsWellKnown(windows.WinLocalSystemSid) ||
+		who.IsWellKnown(windows.WinBuiltinAdministratorsSid)
 }
 
 func openTo(path, who string) error {

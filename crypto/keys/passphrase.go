@@ -32,7 +32,8 @@ func Passphrase(source string, prompt func(label string) ([]byte, error)) ([]byt
 	switch {
 	case kind == "prompt" && !named:
 		if prompt == nil {
-			return nil, fmt.Errorf("%w: no person can be asked here: use file:PATH or credential:NAME", ErrPassphraseSource)
+			return nil, fmt.Errorf("%w: no person can be asked here: use file:PATH or credential:NAME",
+				ErrPassphraseSource)
 		}
 		pass, err = prompt("passphrase")
 	case kind == "file" && name != "":
@@ -41,7 +42,8 @@ func Passphrase(source string, prompt func(label string) ([]byte, error)) ([]byt
 		pass, err = readCredential(name)
 	default:
 		// The source may be the passphrase itself, and is not repeated.
-		return nil, fmt.Errorf("%w: this is no source of a passphrase: write prompt, file:PATH or credential:NAME", ErrPassphraseSource)
+		return nil, fmt.Errorf("%w: this is no source of a passphrase: write prompt, file:PATH or credential:NAME",
+			ErrPassphraseSource)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrPassphraseSource, err)

@@ -104,7 +104,8 @@ func TestSameWordsOpenTheKey(t *testing.T) {
 		}
 		return pass
 	}
-	forms := []string{"caf\u00e9 noir", "caf\u00e9 noir\n", "caf\u00e9 noir\r\n", "\ufeffcaf\u00e9 noir\r\n", "caf\u00e9 noir\n\n", "cafe\u0301 noir",
+	forms := []string{"caf\u00e9 noir", "caf\u00e9 noir\n", "caf\u00e9 noir\r\n", "\ufeffcaf\u00e9 noir\r\n",
+		"caf\u00e9 noir\n\n", "cafe\u0301 noir",
 		"caf\xe9 noir\r\n", "\xff\xfec\x00a\x00f\x00\xe9\x00 \x00n\x00o\x00i\x00r\x00"}
 	for _, made := range forms {
 		file, err := key.Encrypt(PurposeOfficer, read(made), TestnetCost())

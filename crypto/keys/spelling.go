@@ -15,7 +15,8 @@ import (
 // them. New key files are locked with this form.
 func plainPassphrase(pass []byte) []byte {
 	pass = bytes.TrimPrefix(pass, []byte("\xef\xbb\xbf"))
-	for mark, order := range map[string]binary.ByteOrder{"\xff\xfe": binary.LittleEndian, "\xfe\xff": binary.BigEndian} {
+	for mark, order := range map[string]binary.ByteOrder{"\xff\xfe": binary.LittleEndian,
+		"\xfe\xff": binary.BigEndian} {
 		if rest, ok := bytes.CutPrefix(pass, []byte(mark)); ok {
 			var units []uint16
 			for ; len(rest) > 1; rest = rest[2:] {
@@ -42,7 +43,8 @@ func plainPassphrase(pass []byte) []byte {
 func spellings(pass []byte) [][]byte {
 	plain := plainPassphrase(pass)
 	list := [][]byte{pass}
-	for _, form := range [][]byte{plain, norm.NFD.Bytes(plain), bytes.TrimSpace(plain), append(slices.Clone(plain), '\r')} {
+	for _, form := range [][]byte{plain, norm.NFD.Bytes(plain), bytes.TrimSpace(plain),
+		append(slices.Clone(plain), '\r')} {
 		if !slices.ContainsFunc(list, func(x []byte) bool { return bytes.Equal(x, form) }) {
 			list = append(list, form)
 		}

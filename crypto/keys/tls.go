@@ -138,7 +138,8 @@ func ClientTLSFor(cert tls.Certificate, alpn []string, allow func(peer Public) e
 	cfg.InsecureSkipVerify = true
 	cfg.VerifyConnection = func(cs tls.ConnectionState) error {
 		if cs.NegotiatedProtocol == "" || !slices.Contains(alpn, cs.NegotiatedProtocol) {
-			return fmt.Errorf("%w: it speaks protocol %q, want %q", ErrPeer, cs.NegotiatedProtocol, strings.Join(alpn, " or "))
+			return fmt.Errorf("%w: it speaks protocol %q, want %q", ErrPeer, cs.NegotiatedProtocol,
+				strings.Join(alpn, " or "))
 		}
 		return checkPeer(cs, allow)
 	}

@@ -264,7 +264,8 @@ func Recipients(payload []byte) ([]Addressee, error) {
 // commitment in the signed header. It uses the first entry for the key. Blind and body together can
 // be shown to others. The error wraps ErrNotAddressee if the payload has no entry for the key, else
 // ErrUnreadable or ErrCommitment: the sender made a bad body, or it was altered on the way.
-func OpenBody(payload, context []byte, commitment [32]byte, key *keys.SealingPrivate) (blind [32]byte, body []byte, err error) {
+func OpenBody(payload, context []byte, commitment [32]byte,
+	key *keys.SealingPrivate) (blind [32]byte, body []byte, err error) {
 	parsed, err := parseBody(payload)
 	if err != nil {
 		return blind, nil, fmt.Errorf("%w: %w", ErrUnreadable, err)

@@ -295,7 +295,8 @@ func TestSealBodyRefuses(t *testing.T) {
 // owner can read it.
 func TestBodyUnderOneKeyTwice(t *testing.T) {
 	a, b := mustSealing(t, 1), mustSealing(t, 2)
-	payload, commitment, err := SealBody([]byte("text"), testContext, []Recipient{{"XA", a.Public()}, {"XB", b.Public()}, {"XC", b.Public()}})
+	payload, commitment, err := SealBody([]byte("text"), testContext,
+		[]Recipient{{"XA", a.Public()}, {"XB", b.Public()}, {"XC", b.Public()}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -314,7 +315,8 @@ func TestBodyUnderOneKeyTwice(t *testing.T) {
 	clear(list[len(list)-sealedKeySize:])
 	padded := make([]byte, minPadded)
 	padded[blindSize] = 0x80
-	payload = appendBytes(appendInt(AppendHead(nil, majorMap, 2), 1), aead.Seal(nil, make([]byte, aead.NonceSize()), padded, bodyAAD(testContext, list)))
+	payload = appendBytes(appendInt(AppendHead(nil, majorMap, 2), 1),
+		aead.Seal(nil, make([]byte, aead.NonceSize()), padded, bodyAAD(testContext, list)))
 	payload = append(appendInt(payload, 2), list...)
 	if _, _, err := OpenBody(payload, testContext, Commitment([32]byte{}, nil), b); err != nil {
 		t.Errorf("of two entries with one key the first does not count: %v", err)

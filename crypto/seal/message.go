@@ -241,7 +241,8 @@ func (m *Message) verify(aad []byte, signers []keys.Public) error {
 	}
 	for i, s := range m.Signatures {
 		if s.Algorithm != signers[i].Algorithm() {
-			return fmt.Errorf("%w: signature %d is %s, the key is %s", ErrSigners, i+1, s.Algorithm, signers[i].Algorithm())
+			return fmt.Errorf("%w: signature %d is %s, the key is %s", ErrSigners, i+1, s.Algorithm,
+				signers[i].Algorithm())
 		}
 	}
 	tbs := newSigStructure(contextSignature, m.Protected, aad, m.Payload)

@@ -247,7 +247,8 @@ func parseProof(b []byte) (InclusionProof, error) {
 // The error wraps ErrSigners if the key has another algorithm, else keys.ErrSignature.
 func (receipt *Receipt) Verify(root [32]byte, aad []byte, key keys.Public) error {
 	if key.Algorithm() != receipt.Algorithm || key.IsZero() {
-		return fmt.Errorf("%w: the receipt is signed with %s, the key is %s", ErrSigners, receipt.Algorithm, key.Algorithm())
+		return fmt.Errorf("%w: the receipt is signed with %s, the key is %s", ErrSigners, receipt.Algorithm,
+			key.Algorithm())
 	}
 	tbs := newSigStructure(contextSignature1, receipt.protected, aad, root[:])
 	defer tbs.release()

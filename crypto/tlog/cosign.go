@@ -221,7 +221,8 @@ func ParseExtension(b []byte) (*Extension, error) {
 	lines := strings.Split(string(head), "\n")
 	size, is := strings.CutPrefix(lines[0], "old ")
 	if !ok || !is || len(lines)-1 > MaxPath {
-		return nil, fmt.Errorf("%w: not an old size, up to %d hashes, an empty line and a checkpoint", ErrCheckpoint, MaxPath)
+		return nil, fmt.Errorf("%w: not an old size, up to %d hashes, an empty line and a checkpoint",
+			ErrCheckpoint, MaxPath)
 	}
 	x := &Extension{Note: rest}
 	var err error

@@ -96,7 +96,8 @@ func TestCosignatureOfOtherImplementationVerifies(t *testing.T) {
 	for form, alg := range map[byte]keys.Algorithm{noteCosignEd25519: keys.Ed25519, noteCosignMLDSA44: keys.MLDSA44} {
 		w := Cosigner{WitnessName("XC"), testKey(t, alg, 7).Public()}
 		hash, _ := w.hash()
-		skey := fmt.Sprintf("PRIVATE+KEY+%s+%08x+%s", w.Name, hash, base64.StdEncoding.EncodeToString(append([]byte{form, 7}, make([]byte, keys.SeedSize-1)...)))
+		skey := fmt.Sprintf("PRIVATE+KEY+%s+%08x+%s", w.Name, hash,
+			base64.StdEncoding.EncodeToString(append([]byte{form, 7}, make([]byte, keys.SeedSize-1)...)))
 		s, err := fnote.NewSignerForCosignatureV1(skey)
 		if err != nil {
 			t.Fatal(err)
@@ -132,7 +133,8 @@ func TestCosignaturesAreCountedByKeyAndName(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if found, _, err := VerifyCosignatures(append(bytes.Clone(whole), again...), c, all); err != nil || len(found) != 4 || found[0].Seconds != cosignedAt {
+	if found, _, err := VerifyCosignatures(append(bytes.Clone(whole), again...), c, all); err != nil ||
+		len(found) != 4 || found[0].Seconds != cosignedAt {
 		t.Error("a second line of one key counts again", found, err)
 	}
 	for i := range xb {
@@ -183,7 +185,8 @@ func TestTwoKeysOfOneHash(t *testing.T) {
 	}
 	signed := append(bytes.Clone(b), line...)
 	for _, list := range [][]Cosigner{{first, second}, {second, first}} {
-		if found, others, err := VerifyCosignatures(signed, c, list); err != nil || len(found) != 1 || found[0].Cosigner != first || others != 0 {
+		if found, others, err := VerifyCosignatures(signed, c, list); err != nil || len(found) != 1 ||
+			found[0].Cosigner != first || others != 0 {
 			t.Error(found, others, err)
 		}
 	}
@@ -194,7 +197,8 @@ func TestTwoKeysOfOneHash(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if found, _, err := VerifyCosignatures(append(signed, more...), c, []Cosigner{first, second}); err != nil || len(found) != 2 || found[1].Seconds != cosignedAt+1 {
+	if found, _, err := VerifyCosignatures(append(signed, more...), c, []Cosigner{first, second}); err != nil ||
+		len(found) != 2 || found[1].Seconds != cosignedAt+1 {
 		t.Error("the line of the other key does not count", found, err)
 	}
 }

@@ -149,7 +149,8 @@ func FuzzParseProof(f *testing.F) {
 			t.Fatal("a proof has two forms")
 		}
 		var other fproof.TLogProof
-		if err := other.Unmarshal(in[:len(in)-len(p.Checkpoint)]); err != nil || other.Index != p.Index || len(other.Hashes) != len(p.Path) {
+		if err := other.Unmarshal(in[:len(in)-len(p.Checkpoint)]); err != nil || other.Index != p.Index ||
+			len(other.Hashes) != len(p.Path) {
 			t.Fatal(other, err)
 		}
 	})

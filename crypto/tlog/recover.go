@@ -127,7 +127,8 @@ func (s *Store) checkMark(mark *edge) error {
 				return err
 			}
 			if subtreeRoot(hashes) != want {
-				return corrupt(tilePath(level-1, first+uint64(i), tileWidth), "does not have the hash in its parent tile")
+				return corrupt(tilePath(level-1, first+uint64(i), tileWidth),
+					"does not have the hash in its parent tile")
 			}
 		}
 	}
@@ -214,7 +215,8 @@ func (s *Store) takeEdge(n uint64, promised []Hash, unbundled error) (bool, erro
 	f, err := os.OpenFile(s.path(edgePath(n)), os.O_RDWR, 0)
 	if errors.Is(err, os.ErrNotExist) {
 		if len(promised) > 0 {
-			return true, corrupt(edgePath(n), "missing, with %d entries that were made durable (%v)", len(promised), unbundled)
+			return true, corrupt(edgePath(n), "missing, with %d entries that were made durable (%v)",
+				len(promised), unbundled)
 		}
 		return true, s.startEdge(n)
 	}

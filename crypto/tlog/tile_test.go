@@ -79,8 +79,10 @@ func TestHashTileRefusals(t *testing.T) {
 		t.Error("a partial tile of a smaller tree is not there", err)
 	}
 	for _, path := range []string{"", "tile", "tile/0", "tile/0/", "tile/entries/000", "tile/entries/002.p/88", "tile/0/1", "tile/00/001",
-		"tile/-1/001", "tile/64/000", "tile/7/000", "tile/0/x000/001", "tile/0/001.p/0", "tile/0/001.p/03", "tile/0/001.p/256", "tile/0/001.p", "tile/0/001/",
-		"/tile/0/001", "tile//0/001", "tile/0/../0/001", "tile/0/003", "tile/0/002", "tile/0/002.p/89", "tile/1/000", "tile/1/000.p/3", "tile/2/000.p/1",
+		"tile/-1/001", "tile/64/000", "tile/7/000", "tile/0/x000/001", "tile/0/001.p/0", "tile/0/001.p/03",
+		"tile/0/001.p/256", "tile/0/001.p", "tile/0/001/",
+		"/tile/0/001", "tile//0/001", "tile/0/../0/001", "tile/0/003", "tile/0/002", "tile/0/002.p/89",
+		"tile/1/000", "tile/1/000.p/3", "tile/2/000.p/1",
 		"tile/0/x999/x999/x999/x999/x999/999", "edge/0", "edge/mark"} {
 		if b, err := s.HashTile(path, 600); !errors.Is(err, ErrNoTile) {
 			t.Errorf("%q: %d bytes, %v", path, len(b), err)

@@ -231,7 +231,8 @@ func RootsFromConsistency(oldSize, newSize uint64, path []Hash) (older, newer Ha
 		return older, newer, fmt.Errorf("%w: consistency from size %d to %d", ErrProof, oldSize, newSize)
 	}
 	if want := len(ConsistencyRanges(oldSize, newSize)); len(path) != want {
-		return older, newer, fmt.Errorf("%w: %d hashes lead from size %d to %d, not %d", ErrProof, want, oldSize, newSize, len(path))
+		return older, newer, fmt.Errorf("%w: %d hashes lead from size %d to %d, not %d", ErrProof,
+			want, oldSize, newSize, len(path))
 	}
 	fn, sn := oldSize-1, newSize-1
 	for fn&1 == 1 {

@@ -77,5 +77,6 @@ const form = "write pkcs11:token=LABEL;object=LABEL?module-path=FILE"
 
 // String returns the text that ParseAddress reads.
 func (a Address) String() string {
-	return Scheme + "token=" + url.PathEscape(a.Token) + ";object=" + url.PathEscape(a.Object) + "?module-path=" + strings.ReplaceAll(url.PathEscape(a.Module), "%2F", "/")
+	return Scheme + "token=" + url.PathEscape(a.Token) + ";object=" + url.PathEscape(a.Object) +
+		"?module-path=" + strings.ReplaceAll(url.PathEscape(a.Module), "%2F", "/")
 }

@@ -20,7 +20,8 @@ func TestAddress(t *testing.T) {
 			t.Errorf("%s: written as %s, %v", text, a, err)
 		}
 	}
-	for _, text := range []string{"", "root.key", "pkcs11:", "pkcs11:token=XA;object=root", "pkcs11:token=XA;token=XB;object=root?module-path=/x",
+	for _, text := range []string{"", "root.key", "pkcs11:", "pkcs11:token=XA;object=root",
+		"pkcs11:token=XA;token=XB;object=root?module-path=/x",
 		"pkcs11:token=XA;serial=1;object=root?module-path=/x", "pkcs11:token=%zz;object=root?module-path=/x"} {
 		if _, err := ParseAddress(text); !errors.Is(err, ErrAddress) {
 			t.Errorf("%q: %v", text, err)

@@ -89,10 +89,12 @@ func (j *judged) missing(it *item) {
 	case a == nil || a.ids[st.ID]:
 	case h.Issued > a.last && !a.ended:
 		a.ended = true
-		j.notJudged = append(j.notJudged, fmt.Sprintf("statements of %s after %s: the given archive ends there", h.From, stamp(a.last)))
+		j.notJudged = append(j.notJudged,
+			fmt.Sprintf("statements of %s after %s: the given archive ends there", h.From, stamp(a.last)))
 		j.limits = append(j.limits, limit{endsEarly, h.From})
 	case h.Issued <= a.last:
-		j.observe(observe(NotInArchive, h.From, it.index, fmt.Sprintf("entry %d of %s holds %s, signed by %s, and the archive that %s shows lacks the statement",
-			it.index, j.x.head.Party, title(st), j.teller.authors(st), h.From)))
+		j.observe(observe(NotInArchive, h.From, it.index,
+			fmt.Sprintf("entry %d of %s holds %s, signed by %s, and the archive that %s shows lacks the statement",
+				it.index, j.x.head.Party, title(st), j.teller.authors(st), h.From)))
 	}
 }

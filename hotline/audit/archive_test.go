@@ -30,7 +30,8 @@ func denial(t *testing.T) (export string, ack, text *hotline.Statement, archive 
 		a.do(&ledger.Command{Type: ledger.Bring, Statement: st.Raw, By: a.Name("L1")})
 		return st
 	}
-	a.do(&ledger.Command{Type: ledger.Hand, Handed: &hotline.Handed{Statement: question.ID, Index: a.results[question.ID].Index, To: "XD", By: a.Name("L1")}})
+	a.do(&ledger.Command{Type: ledger.Hand,
+		Handed: &hotline.Handed{Statement: question.ID, Index: a.results[question.ID].Index, To: "XD", By: a.Name("L1")}})
 	ack = bring(d.Acknowledgement(w.now, question))
 	text = bring(d.Text(w.now, "XA", "We look at it."))
 	return a.export(), ack, text, func(list ...*hotline.Statement) string {
@@ -66,7 +67,8 @@ func TestArchiveCannotDenyAnAcknowledgement(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer r.Close()
-			if got := first(r.Observations); got != x.code || x.code != "" && (r.Observations[0].Party != "XD" || len(r.Observations) != 1) {
+			if got := first(r.Observations); got != x.code ||
+				x.code != "" && (r.Observations[0].Party != "XD" || len(r.Observations) != 1) {
 				t.Errorf("observed %+v, want %q of XD alone", r.Observations, x.code)
 			}
 			if s := verifier(t).judgeWith(t, export, hotline.ID{}, dirs); first(s.Observations) != x.code {
@@ -86,7 +88,8 @@ func TestPageNamesTheCarrierOfAnEnvelope(t *testing.T) {
 	}, "XA", "XB", "XC")
 	alert := w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
 	c := w.at("XC")
-	word := c.Make(c.Header(hotline.KindPassedOn, w.now, hotlinetest.To("XA")), &hotline.PassedOn{To: "XB", Statement: alert.ID, Envelope: hotline.ID{1}}, c.Service)
+	word := c.Make(c.Header(hotline.KindPassedOn, w.now, hotlinetest.To("XA")),
+		&hotline.PassedOn{To: "XB", Statement: alert.ID, Envelope: hotline.ID{1}}, c.Service)
 	c.deliver(c.submit(word), "XA")
 	r := audited(t, w.at("XA").export())
 	var page strings.Builder

@@ -85,7 +85,8 @@ func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
 	slices.SortStableFunc(open, func(x, y *export) int {
 		// the report does not depend on the order of dirs
 		a, b := &x.head, &y.head
-		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.With, b.With))
+		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation),
+			cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.With, b.With))
 	})
 	tmp, err := os.MkdirTemp(opt.TempDir, "hotline-audit-")
 	if err != nil {

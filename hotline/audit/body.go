@@ -168,7 +168,8 @@ func (p people) signers(st *hotline.Statement) string {
 func (p people) sheetOf(st *hotline.Statement, says hotline.Body) string {
 	h := &st.Header
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s %s\nof %s (%s, %s), signed by %s\n\n", h.Kind, st.ID, h.From, h.Status, h.Precedence, p.signers(st))
+	fmt.Fprintf(&b, "%s %s\nof %s (%s, %s), signed by %s\n\n", h.Kind, st.ID, h.From, h.Status,
+		h.Precedence, p.signers(st))
 	if in := st.Carried(); in != nil {
 		fmt.Fprintf(&b, "No officer released this alert: the group sent it after the deadline. The facts are those of the assessment\n%s, signed by %s.\n",
 			in.ID, p.signers(in))

@@ -101,7 +101,9 @@ func FindCase(dirs []string, name string) (hotline.CaseID, error) {
 		party, digits = "", name
 	}
 	if len(digits) < hotline.MinIDDigits || len(digits) > 64 || strings.Trim(digits, "0123456789abcdef") != "" {
-		return hotline.CaseID{}, fmt.Errorf("%q is no case: write PARTY/ID, or the id, with at least %d lower-case hexadecimal digits of it", name, hotline.MinIDDigits)
+		return hotline.CaseID{},
+			fmt.Errorf("%q is no case: write PARTY/ID, or the id, with at least %d lower-case hexadecimal digits of it",
+				name, hotline.MinIDDigits)
 	}
 	var found []hotline.CaseID
 	for _, dir := range dirs {
@@ -113,7 +115,8 @@ func FindCase(dirs []string, name string) (hotline.CaseID, error) {
 			if e == nil {
 				return nil
 			}
-			if c := e.Scope.Case; c != nil && strings.HasPrefix(c.ID.String(), digits) && (party == "" || string(c.Party) == party) &&
+			if c := e.Scope.Case; c != nil && strings.HasPrefix(c.ID.String(), digits) &&
+				(party == "" || string(c.Party) == party) &&
 				len(found) < 2 && !slices.Contains(found, *c) {
 				found = append(found, *c)
 			}
@@ -126,7 +129,8 @@ func FindCase(dirs []string, name string) (hotline.CaseID, error) {
 	}
 	switch len(found) {
 	case 0:
-		return hotline.CaseID{}, fmt.Errorf("no case in these exports is called %s: see the chronology of hotline-audit replay", name)
+		return hotline.CaseID{},
+			fmt.Errorf("no case in these exports is called %s: see the chronology of hotline-audit replay", name)
 	case 1:
 		return found[0], nil
 	}

@@ -300,7 +300,8 @@ func TestFindCase(t *testing.T) {
 			t.Errorf("%s: %v, %v", name, got, err)
 		}
 	}
-	for _, name := range []string{"", id.ID.String()[:7], "XB/" + id.ID.String()[:8], "00000000", "XA/", strings.ToUpper(id.ID.String()), id.ID.String() + "0"} {
+	for _, name := range []string{"", id.ID.String()[:7], "XB/" + id.ID.String()[:8], "00000000",
+		"XA/", strings.ToUpper(id.ID.String()), id.ID.String() + "0"} {
 		if got, err := FindCase(dirs, name); err == nil {
 			t.Errorf("%q: %v", name, got)
 		}

@@ -23,7 +23,8 @@ type chain struct {
 }
 
 func newChain(self hotline.Party) *chain {
-	return &chain{self: self, directories: map[hotline.Party][]*hotline.SignedDirectory{}, closings: map[logKey][]closing{}}
+	return &chain{self: self, directories: map[hotline.Party][]*hotline.SignedDirectory{},
+		closings: map[logKey][]closing{}}
 }
 
 // add adds a document that root keys prove. Any other document changes nothing.
@@ -109,7 +110,8 @@ func (c *chain) verify(x *examiner, it *item) error {
 			err = c.signed(st)
 		}
 		if err == nil && st.Header.From != c.self {
-			err = hotline.Refuse(hotline.CodeWrongSender, "an own statement of %s is signed by %s", c.self, st.Header.From)
+			err = hotline.Refuse(hotline.CodeWrongSender, "an own statement of %s is signed by %s",
+				c.self, st.Header.From)
 		}
 		if d := c.number(c.self, content.Directory); err == nil && d != nil {
 			_, err = c.anchored(content.Anchor, c.self, x.generation, it.index, d.Log)
@@ -146,10 +148,12 @@ func (c *chain) verifyReceived(x *examiner, content *hotline.Received) error {
 	}
 	d := c.number(st.Header.From, sender.Sent.Directory)
 	if d == nil {
-		return hotline.Refuse(hotline.CodeNeed, "directory %d of %s does not stand in the log", sender.Sent.Directory, st.Header.From)
+		return hotline.Refuse(hotline.CodeNeed, "directory %d of %s does not stand in the log",
+			sender.Sent.Directory, st.Header.From)
 	}
 	if tender.Generation != d.Generation {
-		return hotline.Refuse(hotline.CodeTender, "tender of generation %d, its directory is of %d", tender.Generation, d.Generation)
+		return hotline.Refuse(hotline.CodeTender, "tender of generation %d, its directory is of %d",
+			tender.Generation, d.Generation)
 	}
 	if err := hotline.VerifyTender(tender, st, sender, x.convention, d.Log); err != nil {
 		return err
@@ -164,7 +168,8 @@ func (c *chain) verifyReceived(x *examiner, content *hotline.Received) error {
 // before the entry (SPEC §7.13). It returns the cosignatures by keys in the log's directories, and
 // none for an entry without an anchor. The anchor must name the party's own log, since otherwise
 // one party's key could vouch for another party's log.
-func (c *chain) anchored(raw []byte, party hotline.Party, generation, index uint64, log keys.Public) ([]tlog.Cosignature, error) {
+func (c *chain) anchored(raw []byte, party hotline.Party, generation, index uint64,
+	log keys.Public) ([]tlog.Cosignature, error) {
 	if len(raw) == 0 {
 		return nil, nil
 	}
@@ -173,7 +178,8 @@ func (c *chain) anchored(raw []byte, party hotline.Party, generation, index uint
 		return nil, err
 	}
 	if a.Party != party || a.Generation != generation || a.Checkpoint.Size > index {
-		return nil, hotline.Refuse(hotline.CodeCase, "the anchor is of %s at size %d, the entry is %d of %s, generation %d",
+		return nil, hotline.Refuse(hotline.CodeCase,
+			"the anchor is of %s at size %d, the entry is %d of %s, generation %d",
 			a.Checkpoint.Origin, a.Checkpoint.Size, index, party, generation)
 	}
 	if err := a.Signed(log); err != nil {
@@ -217,13 +223,15 @@ func (c *chain) verifyReceipted(x *examiner, entry uint64, content *hotline.Rece
 	var last error = hotline.Refuse(hotline.CodeNeed, "no directory of %s stands in the log", r.Party)
 	list := c.directories[r.Party]
 	if len(list) > 0 {
-		last = hotline.Refuse(hotline.CodeReceipt, "no directory of %s in the log opens generation %d", r.Party, r.Generation)
+		last = hotline.Refuse(hotline.CodeReceipt, "no directory of %s in the log opens generation %d",
+			r.Party, r.Generation)
 	}
 	for i := len(list) - 1; i >= 0; i-- {
 		if list[i].Generation != r.Generation {
 			continue
 		}
-		last = hotline.VerifyReceipt(r, r.Party, own.Statement, r.Of.Index, x.generation, own.Sender, content.Tender, x.convention, list[i].Log)
+		last = hotline.VerifyReceipt(r, r.Party, own.Statement, r.Of.Index, x.generation, own.Sender,
+			content.Tender, x.convention, list[i].Log)
 		if last == nil {
 			return nil
 		}

@@ -32,8 +32,10 @@ const oneIsFalse = "one of these two times is false, and nothing here shows whic
 // log. The text is the same from either log.
 func (j *judged) contradicts(id hotline.ID, later, earlier fact) {
 	if tooEarly(later.time, earlier.time) {
-		j.disagree(TimeContradiction, later.party, later.entry, earlier.party, fmt.Sprintf("statement %s: entry %d of %s, at %s, follows entry %d of %s, at %s, and bears a time %s before it: %s",
-			id.Short(), later.entry, later.party, stamp(later.time), earlier.entry, earlier.party, stamp(earlier.time), length(earlier.time-later.time), oneIsFalse))
+		j.disagree(TimeContradiction, later.party, later.entry, earlier.party,
+			fmt.Sprintf("statement %s: entry %d of %s, at %s, follows entry %d of %s, at %s, and bears a time %s before it: %s",
+				id.Short(), later.entry, later.party, stamp(later.time), earlier.entry, earlier.party,
+				stamp(earlier.time), length(earlier.time-later.time), oneIsFalse))
 	}
 }
 
@@ -57,8 +59,9 @@ func (j *judged) againstOwnWord(word fact, index uint64, k mark, s cosignature) 
 	if !tooEarly(end, word.time) {
 		return false
 	}
-	j.disagree(TimeContradiction, s.by, word.entry, "", fmt.Sprintf("%s cosigned the log of %s at %s, and that log held by then this entry of %s, at %s, %s later: both times are its own word",
-		s.by, j.x.head.Party, stamp(s.time), s.by, stamp(word.time), length(word.time-end)))
+	j.disagree(TimeContradiction, s.by, word.entry, "",
+		fmt.Sprintf("%s cosigned the log of %s at %s, and that log held by then this entry of %s, at %s, %s later: both times are its own word",
+			s.by, j.x.head.Party, stamp(s.time), s.by, stamp(word.time), length(word.time-end)))
 	if tooEarly(word.time, k.time) {
 		j.cosignedBefore(index, k, s)
 	}
@@ -134,7 +137,8 @@ func (c *crossing) wordIn(p *proof) (f fact, err error) {
 		return fact{p.Party, p.Index, p.Time}, nil
 	}
 	for _, j := range c.logs {
-		if h := &j.x.head; !p.isHead() || h.Party != p.Party || h.Generation != p.Generation || p.Index >= j.marks.size {
+		if h := &j.x.head; !p.isHead() || h.Party != p.Party || h.Generation != p.Generation ||
+			p.Index >= j.marks.size {
 			continue
 		}
 		k, err := j.marks.at(p.Index)

@@ -24,7 +24,8 @@ func wantEach(t *testing.T, r *Report, want ...string) {
 	t.Helper()
 	wantFound(t, r, want...)
 	for _, o := range r.Observations {
-		if !strings.Contains(o.Text, string(o.Party)) || !strings.Contains(o.Text, string(o.Other)) || !strings.Contains(o.Text, "nothing here shows which") {
+		if !strings.Contains(o.Text, string(o.Party)) || !strings.Contains(o.Text, string(o.Other)) ||
+			!strings.Contains(o.Text, "nothing here shows which") {
 			t.Errorf("its words name not both sides: %+v", o)
 		}
 	}
@@ -181,7 +182,8 @@ func TestWrongClockIsAlwaysNamed(t *testing.T) {
 					w.by(clock(q), func() { anchor = p.anchor(q.Code) })
 					w.by(clock(p), func() {
 						st = p.Text(w.now, q.Code, "words", func(h *hotline.Header) {
-							h.Peer = &hotline.PeerHead{Origin: fmt.Sprintf("hotline/%s/1", q.Code), Size: q.state.Size(), Root: q.state.Root()}
+							h.Peer = &hotline.PeerHead{Origin: fmt.Sprintf("hotline/%s/1", q.Code),
+								Size: q.state.Size(), Root: q.state.Root()}
 						})
 						p.results[st.ID] = p.do(&ledger.Command{Type: ledger.Submit, Statement: st.Raw, Anchor: anchor})
 					})
@@ -297,7 +299,8 @@ func TestManyContradictionsOfOneHideNoOther(t *testing.T) {
 	}
 	r := audited(t, b.export())
 	if got := found(r); len(got) != MaxObservations+1 || !slices.Contains(got, "time-contradiction@XB|XC") || r.MoreProtocol != 1 {
-		t.Errorf("%d observations, %d more, and XC is among them: %v", len(got), r.MoreProtocol, slices.Contains(got, "time-contradiction@XB|XC"))
+		t.Errorf("%d observations, %d more, and XC is among them: %v", len(got), r.MoreProtocol,
+			slices.Contains(got, "time-contradiction@XB|XC"))
 	}
 }
 

@@ -65,7 +65,8 @@ func (c *crossing) closings() {
 			}
 		}
 		if n := j.chain.moreClosings; n > 0 {
-			j.note(unjudgedSignatures, "%d directories in the log of %s that close a generation: they are too many", n, j.x.head.Party)
+			j.note(unjudgedSignatures, "%d directories in the log of %s that close a generation: they are too many",
+				n, j.x.head.Party)
 		}
 	}
 }
@@ -84,7 +85,8 @@ func (c *crossing) closedBy(holder int, p *proof) {
 	}
 	f.shown = true
 	if at := p.Index + 1; at > f.size || p.Root != f.root {
-		f.contradict(p.Index, fmt.Sprintf("it signed another head of size %d (%s)", at, c.signature(&unseenPlace{uint64(holder), *p})))
+		f.contradict(p.Index, fmt.Sprintf("it signed another head of size %d (%s)", at,
+			c.signature(&unseenPlace{uint64(holder), *p})))
 	}
 }
 
@@ -108,16 +110,19 @@ func (c *crossing) tellClosings() error {
 	}
 	for log, f := range c.closed {
 		if f.count > 0 {
-			c.observe(observe(ClosedOtherwise, log.Party, f.at, fmt.Sprintf("the root key of %s closed generation %d of its log at size %d (%s), but %s (%d such in all)",
-				log.Party, log.Generation, f.size, f.words(), f.text, f.count)))
+			c.observe(observe(ClosedOtherwise, log.Party, f.at,
+				fmt.Sprintf("the root key of %s closed generation %d of its log at size %d (%s), but %s (%d such in all)",
+					log.Party, log.Generation, f.size, f.words(), f.text, f.count)))
 			continue
 		}
 		if !f.shown {
-			c.report.limit(endsEarly, log.Party, "the last head of the log of %s (generation %d), which its root key closed at size %d: it lies beyond the end of everything that was given of that log",
+			c.report.limit(endsEarly, log.Party,
+				"the last head of the log of %s (generation %d), which its root key closed at size %d: it lies beyond the end of everything that was given of that log",
 				log.Party, log.Generation, f.size)
 		}
 		if given := c.given(log); given < f.size {
-			c.report.limit(endsEarly, log.Party, "entries %d to %d of the log of %s (generation %d) are lost, or were not given: its root key closed it at size %d",
+			c.report.limit(endsEarly, log.Party,
+				"entries %d to %d of the log of %s (generation %d) are lost, or were not given: its root key closed it at size %d",
 				given, f.size-1, log.Party, log.Generation, f.size)
 		}
 	}

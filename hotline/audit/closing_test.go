@@ -89,14 +89,23 @@ func TestClosingThatTheOldLogContradictsIsObserved(t *testing.T) {
 		hold func(a, c *peer)
 		old  bool // the old log is given
 	}{
-		"another root, by the log":          {root: func([][]byte) hotline.ID { return hotline.ID{1} }, old: true},
-		"another root, before the end":      {size: -1, root: func([][]byte) hotline.ID { return hotline.ID{1} }, old: true},
-		"the log goes on":                   {size: -1, root: rootOf, old: true},
-		"a tender of a longer log":          {size: -1, root: rootOf, hold: func(a, c *peer) { a.deliver(a.submit(a.Text(a.w.now, "XC", "words")), "XC") }},
-		"another root, by a checkpoint":     {root: func([][]byte) hotline.ID { return hotline.ID{1} }, hold: func(a, c *peer) { c.witness("XA", a.checkpoint(a.entries)) }},
-		"a checkpoint of a longer log":      {size: -1, root: rootOf, hold: func(a, c *peer) { c.witness("XA", a.checkpoint(a.entries)) }},
-		"a receipt of a longer log":         {size: -2, root: rootOf, hold: func(a, c *peer) { c.send(c.submit(c.Text(c.w.now, "XA", "words")), "XA") }},
-		"an anchor of a longer log":         {size: -3, root: rootOf, hold: func(a, c *peer) { anchor := a.anchor("XB"); a.w.pass(second); a.send(a.anchored("XC", anchor), "XC") }},
+		"another root, by the log":     {root: func([][]byte) hotline.ID { return hotline.ID{1} }, old: true},
+		"another root, before the end": {size: -1, root: func([][]byte) hotline.ID { return hotline.ID{1} }, old: true},
+		"the log goes on":              {size: -1, root: rootOf, old: true},
+		"a tender of a longer log": {size: -1, root: rootOf, hold: func(a, c *peer) {
+			a.deliver(a.submit(a.Text(a.w.now, "XC", "words")), "XC")
+		}},
+		"another root, by a checkpoint": {root: func([][]byte) hotline.ID { return hotline.ID{1} },
+			hold: func(a, c *peer) { c.witness("XA", a.checkpoint(a.entries)) }},
+		"a checkpoint of a longer log": {size: -1, root: rootOf, hold: func(a, c *peer) { c.witness("XA", a.checkpoint(a.entries)) }},
+		"a receipt of a longer log": {size: -2, root: rootOf, hold: func(a, c *peer) {
+			c.send(c.submit(c.Text(c.w.now, "XA", "words")), "XA")
+		}},
+		"an anchor of a longer log": {size: -3, root: rootOf, hold: func(a, c *peer) {
+			anchor := a.anchor("XB")
+			a.w.pass(second)
+			a.send(a.anchored("XC", anchor), "XC")
+		}},
 		"a directory that closes otherwise": {root: rootOf, hold: func(a, c *peer) { c.do(closes(a, len(a.entries), hotline.ID{2})) }},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -104,7 +104,8 @@ func TestForgedAnswersAreNotTold(t *testing.T) {
 		})
 		r := audited(t, a.exportOf(entries))
 		for s, err := range r.Statements() {
-			if err != nil || kind == hotline.EntryReceipted && s.From == "XA" && s.Received != 0 || kind == hotline.EntryReceived && (s.From == "XB" || s.Acknowledged != 0) {
+			if err != nil || kind == hotline.EntryReceipted && s.From == "XA" && s.Received != 0 ||
+				kind == hotline.EntryReceived && (s.From == "XB" || s.Acknowledged != 0) {
 				t.Errorf("entry of type %d: told %+v, %v", kind, s, err)
 			}
 		}

@@ -97,7 +97,8 @@ func (j *judged) keepProofs(it *item) error {
 	proven := !p.Unproven && !p.OwnUnproven
 	if p.Kind == receiptProof {
 		if proven {
-			j.contradicts(p.Statement, fact{f.proof.Party, f.proof.Index, f.proof.Time}, fact{j.x.head.Party, p.Stated, f.sentTime})
+			j.contradicts(p.Statement, fact{f.proof.Party, f.proof.Index, f.proof.Time},
+				fact{j.x.head.Party, p.Stated, f.sentTime})
 		}
 		if err := j.keepOwnTender(it); err != nil {
 			return err
@@ -113,7 +114,8 @@ func (j *judged) keepProofs(it *item) error {
 func (j *judged) proofOf(it *item) proof {
 	f := &it.facts
 	p := proof{Own: it.index, OwnTime: it.entry.Time, Statement: f.proof.Statement, Party: f.place.party,
-		Generation: f.place.generation, Index: f.place.index, Time: f.place.time, Leaf: f.place.leaf, Root: f.place.root}
+		Generation: f.place.generation, Index: f.place.index, Time: f.place.time, Leaf: f.place.leaf,
+		Root: f.place.root}
 	st := f.st
 	if st == nil {
 		st = f.own
@@ -137,7 +139,8 @@ func (j *judged) proofOf(it *item) proof {
 // changed. Without such a signature the tender proves nothing.
 func (j *judged) keepOwnTender(it *item) error {
 	f, t, self := &it.facts, it.entry.Parts.Tender, j.x.head.Party
-	if t.Party != self || t.Generation != j.x.head.Generation || t.Index != f.proof.Of.Index || f.tendered == (tlog.Hash{}) {
+	if t.Party != self || t.Generation != j.x.head.Generation || t.Index != f.proof.Of.Index ||
+		f.tendered == (tlog.Hash{}) {
 		return nil
 	}
 	k, err := j.marks.at(t.Index)
@@ -148,8 +151,10 @@ func (j *judged) keepOwnTender(it *item) error {
 	if !slices.ContainsFunc(j.chain.directories[self], signed) {
 		return nil
 	}
-	return j.proofs.add(&proof{Kind: tenderProof, Own: it.index, OwnTime: it.entry.Time, Statement: t.Statement, Party: self,
-		Generation: t.Generation, Index: t.Index, Time: t.Time, Leaf: k.leaf, Root: f.tendered, Case: caseKey(f.own.InCase())})
+	return j.proofs.add(&proof{Kind: tenderProof, Own: it.index, OwnTime: it.entry.Time,
+		Statement: t.Statement, Party: self,
+		Generation: t.Generation, Index: t.Index, Time: t.Time, Leaf: k.leaf, Root: f.tendered,
+		Case: caseKey(f.own.InCase())})
 }
 
 // keepAnswer keeps an own acknowledgement for the comparison with the log of the statement's
@@ -160,7 +165,8 @@ func (j *judged) keepAnswer(it *item) error {
 		return nil
 	}
 	for _, to := range st.Header.To {
-		if err := j.proofs.add(&proof{Kind: answerProof, Own: it.index, OwnTime: it.entry.Time, Statement: *st.Header.Re, Party: to, Seats: st.Header.Seats}); err != nil {
+		if err := j.proofs.add(&proof{Kind: answerProof, Own: it.index, OwnTime: it.entry.Time,
+			Statement: *st.Header.Re, Party: to, Seats: st.Header.Seats}); err != nil {
 			return err
 		}
 	}
@@ -191,7 +197,8 @@ type crossing struct {
 
 // newCrossing returns a crossing that writes proofs of forks to the directory proofs.
 func newCrossing(r *Report, proofs string) *crossing {
-	return &crossing{report: r, missed: map[missed]uint64{}, forks: map[forkKey]*forkFound{}, closed: map[logKey]*closed{}, forked: map[logKey]uint64{}, order: newOrder(),
+	return &crossing{report: r, missed: map[missed]uint64{}, forks: map[forkKey]*forkFound{},
+		closed: map[logKey]*closed{}, forked: map[logKey]uint64{}, order: newOrder(),
 		unseen:  newSorter(r.dir, "unseen", compareUnseen),
 		heads:   newSorter(r.dir, "heads", compareHeads),
 		tenders: newSorter(r.dir, "tenders", compareTenderings), proofs: proofs}
@@ -217,7 +224,8 @@ func (m missed) tell(r *Report, n uint64) {
 		r.limit(endsEarly, m.party, "%d places in the log of %s lie beyond the end of its export", n, m.party)
 		return
 	}
-	r.limit(notGiven, m.party, "the log of %s (generation %d) was not given: %d signatures of it in the log of %s were verified by themselves, not against it",
+	r.limit(notGiven, m.party,
+		"the log of %s (generation %d) was not given: %d signatures of it in the log of %s were verified by themselves, not against it",
 		m.party, m.generation, n, m.holder)
 }
 
@@ -348,15 +356,17 @@ func (c *crossing) against(holder, n int, p *proof) error {
 		if p.Kind == receiptProof {
 			code, what = ReceiptNotInLog, "receipted"
 		}
-		of.observe(observe(code, p.Party, p.Index, fmt.Sprintf("%s signed that it %s statement %s in this place; another entry stands here (the signature is in entry %d of %s)",
-			p.Party, what, p.Statement.Short(), p.Own, self)))
+		of.observe(observe(code, p.Party, p.Index,
+			fmt.Sprintf("%s signed that it %s statement %s in this place; another entry stands here (the signature is in entry %d of %s)",
+				p.Party, what, p.Statement.Short(), p.Own, self)))
 		if err := c.reused(of, self, p); err != nil {
 			return err
 		}
 	}
 	if k.leaf == p.Leaf && !k.shown && of.x.head.mustShow(self, p.Case) {
-		of.observe(observe(NotShown, p.Party, p.Index, fmt.Sprintf("%s shows statement %s in this place as a hash: the export must show it in full, because it concerns the export's subject (entry %d of %s proves it)",
-			p.Party, p.Statement.Short(), p.Own, self)))
+		of.observe(observe(NotShown, p.Party, p.Index,
+			fmt.Sprintf("%s shows statement %s in this place as a hash: the export must show it in full, because it concerns the export's subject (entry %d of %s proves it)",
+				p.Party, p.Statement.Short(), p.Own, self)))
 	}
 	if k.root != p.Root {
 		if err := c.fork(holder, n, p); err != nil {
@@ -381,8 +391,9 @@ func (c *crossing) reused(of *judged, self hotline.Party, p *proof) error {
 	}
 	here, err := s.at(p.Sequence - 1)
 	if err == nil && here.id != p.Statement {
-		of.observe(observe(SequenceReused, p.Party, here.index, fmt.Sprintf("sequence %d to %s is statement %s here, and statement %s by the tender in entry %d of %s",
-			p.Sequence, self, here.id.Short(), p.Statement.Short(), p.Own, self)))
+		of.observe(observe(SequenceReused, p.Party, here.index,
+			fmt.Sprintf("sequence %d to %s is statement %s here, and statement %s by the tender in entry %d of %s",
+				p.Sequence, self, here.id.Short(), p.Statement.Short(), p.Own, self)))
 	}
 	return err
 }

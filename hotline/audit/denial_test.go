@@ -15,7 +15,8 @@ import (
 func asked(t *testing.T) *assembly {
 	a := &assembly{world: newSuite2(t, "XA", "XB", "XC")}
 	b := a.at("XB")
-	a.asks = &hotline.Question{Matter: 1, Text: "Is it the same attack?", Options: []string{"Yes", "No"}, Closes: a.now + 60*minute, Share: hotline.Share{Num: 2, Den: 3}}
+	a.asks = &hotline.Question{Matter: 1, Text: "Is it the same attack?", Options: []string{"Yes", "No"},
+		Closes: a.now + 60*minute, Share: hotline.Share{Num: 2, Den: 3}}
 	a.question = b.submit(b.By(b.Header(hotline.KindQuestion, a.now, hotlinetest.To("XA", "XC")), a.asks, "A1"))
 	b.send(a.question, "XA", "XC")
 	a.bodies = append(a.bodies, b.disclosureOf(a.question))
@@ -26,7 +27,8 @@ func asked(t *testing.T) *assembly {
 func (a *assembly) says(choice uint8, to ...hotline.Party) *hotline.Statement {
 	a.pass(minute)
 	p := a.at("XA")
-	st := p.submit(p.By(p.Header(hotline.KindPosition, a.now, hotlinetest.To("XB", "XC"), hotlinetest.In(*a.question.InCase()), hotlinetest.Re(a.question.ID)),
+	st := p.submit(p.By(p.Header(hotline.KindPosition, a.now, hotlinetest.To("XB", "XC"),
+		hotlinetest.In(*a.question.InCase()), hotlinetest.Re(a.question.ID)),
 		&hotline.Position{Choice: choice, Confidence: 3}, "A1"))
 	p.send(st, to...)
 	a.bodies = append(a.bodies, p.disclosureOf(st))
@@ -60,7 +62,8 @@ func TestSignaturesShowEachPosition(t *testing.T) {
 			a.says(1, "XB", "XC")
 			a.says(2, "XB", "XC")
 			return []string{a.at("XB").export()}
-		}, []string{"option 1, confidence high: not counted: the party changed it", "option 2, confidence high: counted", "logged by XB in entry"}},
+		}, []string{"option 1, confidence high: not counted: the party changed it",
+			"option 2, confidence high: counted", "logged by XB in entry"}},
 		"signs two": {func(a *assembly) []string {
 			p := a.at("XA")
 			before, err := p.state.Snapshot()

@@ -42,8 +42,10 @@ func ParseDisclosure(b []byte) (d *Disclosure, st *hotline.Statement, says hotli
 	d = &Disclosure{}
 	in := json.NewDecoder(bytes.NewReader(b))
 	in.DisallowUnknownFields()
-	if err := in.Decode(d); err != nil || d.Format != disclosureFormat || len(d.Blind) != len([32]byte{}) || len(b) > MaxDisclosure {
-		return nil, nil, nil, hotline.Refuse(hotline.CodeMalformed, "no disclosed statement; get the file again from its author")
+	if err := in.Decode(d); err != nil || d.Format != disclosureFormat || len(d.Blind) != len([32]byte{}) ||
+		len(b) > MaxDisclosure {
+		return nil, nil, nil, hotline.Refuse(hotline.CodeMalformed,
+			"no disclosed statement; get the file again from its author")
 	}
 	if st, err = hotline.Parse(d.Statement); err != nil {
 		return nil, nil, nil, err

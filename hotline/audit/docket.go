@@ -83,12 +83,15 @@ func (d *docket) statement(it *item, st *hotline.Statement) error {
 	alert := h.Kind == hotline.KindAlert || h.Kind == hotline.KindAutomaticAlert
 	switch {
 	case own && h.Kind == hotline.KindLateReason && h.Re != nil && h.Cause != 0:
-		row.Tells, row.Subject, row.Said, row.Reason, row.ReasonEntry = tellsReason, *h.Re, h.Cause-1, h.Reason, it.index
+		row.Tells, row.Subject, row.Said, row.Reason, row.ReasonEntry = tellsReason, *h.Re, h.Cause-1,
+			h.Reason, it.index
 	case own && alert:
-		row.Tells, row.Notification = tellsNotification, &Notification{Party: h.From, Generation: d.head.Generation, Entry: it.index, Time: it.entry.Time}
+		row.Tells, row.Notification = tellsNotification,
+			&Notification{Party: h.From, Generation: d.head.Generation, Entry: it.index, Time: it.entry.Time}
 	case alert && received != nil && received.Code == "" && it.facts.place != nil:
 		at := it.facts.place
-		row.Tells, row.Notification = tellsNotification, &Notification{Party: at.party, Generation: at.generation, Entry: at.index, Time: at.time}
+		row.Tells, row.Notification = tellsNotification,
+			&Notification{Party: at.party, Generation: at.generation, Entry: at.index, Time: at.time}
 	default:
 		return nil
 	}
@@ -111,7 +114,8 @@ func (d *docket) overdue(it *item, due *hotline.Due) error {
 	if d.head.With == "" || due.Peer != "" || due.Duty != hotline.DutyAlert && due.Duty != hotline.DutyRatify {
 		return nil
 	}
-	v = &Verdict{Party: d.head.Party, Log: d.head.Party, Generation: d.head.Generation, Class: due.Duty, Subject: due.Subject, Due: due.Due,
+	v = &Verdict{Party: d.head.Party, Log: d.head.Party, Generation: d.head.Generation, Class: due.Duty,
+		Subject: due.Subject, Due: due.Due,
 		Case: caseKey(it.entry.Scope.Case), Overdue: true, Said: it.index, Outcome: Hidden}
 	return d.keep(v)
 }
@@ -142,7 +146,8 @@ func (d *docket) change(it *item, t *ledger.DutyChange) error {
 }
 
 func (d *docket) opened(t *ledger.DutyChange) *Verdict {
-	v := &Verdict{Party: d.head.Party, Log: d.head.Party, Generation: d.head.Generation, Class: t.Duty.Class, Subject: t.Duty.Subject, Peer: t.Duty.Peer, Seat: t.Duty.Seat,
+	v := &Verdict{Party: d.head.Party, Log: d.head.Party, Generation: d.head.Generation, Class: t.Duty.Class,
+		Subject: t.Duty.Subject, Peer: t.Duty.Peer, Seat: t.Duty.Seat,
 		Case: caseKey(t.Duty.Case), Opened: t.Duty.Opened, OpenedBy: t.Entry, Due: t.Duty.Deadline}
 	if t.Duty.Status != 0 {
 		v.Status, v.Precedence = t.Duty.Status.String(), t.Duty.Precedence.String()
@@ -262,7 +267,8 @@ func keyOf(v *Verdict) dutyKey {
 
 // sameDuty reports whether a and b are one duty in two exports of one log.
 func sameDuty(a, b *Verdict) bool {
-	return a.Class == b.Class && a.Log == b.Log && a.Generation == b.Generation && (a.OpenedBy == b.OpenedBy || a.OpenedBy == 0 || b.OpenedBy == 0)
+	return a.Class == b.Class && a.Log == b.Log && a.Generation == b.Generation &&
+		(a.OpenedBy == b.OpenedBy || a.OpenedBy == 0 || b.OpenedBy == 0)
 }
 
 // shows returns the rank of the outcome among several exports of one log: the highest rank tells
@@ -291,7 +297,8 @@ func joins(v *Verdict, same []*Verdict) bool {
 		return false
 	}
 	if owed.Awaited == nil {
-		owed.Awaited = &Awaited{Party: v.Log, Generation: v.Generation, Due: v.Due, Outcome: v.Outcome, Overdue: v.Overdue, Said: v.Said,
+		owed.Awaited = &Awaited{Party: v.Log, Generation: v.Generation, Due: v.Due, Outcome: v.Outcome,
+			Overdue: v.Overdue, Said: v.Said,
 			Ended: v.Ended, Entry: v.Entry, Differs: owed.known() && v.known() && owed.Overdue != v.Overdue}
 	}
 	return true
@@ -343,7 +350,8 @@ func (r *Report) prove(v *Verdict, alerts map[hotline.ID]*Notification) (err err
 	}
 	v.Notification = alerts[v.Subject]
 	if v.Class == hotline.DutyAlert && v.Entry != 0 {
-		v.Notification = &Notification{Party: v.Log, Generation: v.Generation, Entry: v.Entry, Time: v.Ended, Provable: v.Provable}
+		v.Notification = &Notification{Party: v.Log, Generation: v.Generation, Entry: v.Entry,
+			Time: v.Ended, Provable: v.Provable}
 	}
 	return nil
 }

@@ -53,7 +53,8 @@ const (
 // Options.Proofs is ignored: the dossier has its own directory for proofs of forks. An error wraps
 // ErrUnusable if the input cannot be judged, or if a disclosed body belongs to no statement of the
 // case.
-func WriteDossier(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string, opt Options) (*Dossier, error) {
+func WriteDossier(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string,
+	opt Options) (*Dossier, error) {
 	d, err := writeDossier(ctx, out, id, dirs, disclosed, opt)
 	if err != nil {
 		return nil, err
@@ -61,8 +62,10 @@ func WriteDossier(ctx context.Context, out string, id hotline.CaseID, dirs, disc
 	return &d.sum, nil
 }
 
-func writeDossier(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string, opt Options) (*dossier, error) {
-	d := &dossier{id: id, opt: opt, disclosed: map[hotline.ID]*Disclosure{}, shown: map[hotline.ID]hotline.Body{}, people: people{}, sum: Dossier{Case: id.Key()}}
+func writeDossier(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string,
+	opt Options) (*dossier, error) {
+	d := &dossier{id: id, opt: opt, disclosed: map[hotline.ID]*Disclosure{}, shown: map[hotline.ID]hotline.Body{},
+		people: people{}, sum: Dossier{Case: id.Key()}}
 	defer d.close()
 	err := whole("dossier", out, func(tmp string) error {
 		d.dir = tmp
@@ -110,7 +113,8 @@ func (d *dossier) fill(ctx context.Context, dirs, disclosed []string) error {
 	if err := os.Remove(opt.Proofs); err != nil && !errors.Is(err, fs.ErrNotExist) && d.forks() == 0 {
 		return err
 	}
-	for _, step := range []func() error{d.collect, func() error { return d.disclose(disclosed) }, d.bodies, d.texts, d.proofs, d.readme, d.manifest} {
+	for _, step := range []func() error{d.collect, func() error { return d.disclose(disclosed) },
+		d.bodies, d.texts, d.proofs, d.readme, d.manifest} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -162,7 +166,8 @@ func (d *dossier) derive(ctx context.Context, dirs []string) error {
 	}
 	slices.SortFunc(list, func(a, b derived) int {
 		x, y := &a.head, &b.head
-		return cmp.Or(cmp.Compare(x.Party, y.Party), cmp.Compare(x.Generation, y.Generation), cmp.Compare(x.With, y.With),
+		return cmp.Or(cmp.Compare(x.Party, y.Party), cmp.Compare(x.Generation, y.Generation),
+			cmp.Compare(x.With, y.With),
 			cmp.Compare(x.Size, y.Size), bytes.Compare(a.hash[:], b.hash[:]))
 	})
 	count := map[string]int{}
@@ -267,7 +272,8 @@ func (d *dossier) bodies() error {
 		if err != nil {
 			return fmt.Errorf("%w: the body of statement %s: %w", ErrUnusable, st.ID.Short(), err)
 		}
-		if err := writeFile(d.dir, path.Join(dirBodies, st.ID.String()+".txt"), []byte(d.people.sheetOf(st, says))); err != nil {
+		if err := writeFile(d.dir, path.Join(dirBodies, st.ID.String()+".txt"),
+			[]byte(d.people.sheetOf(st, says))); err != nil {
 			return err
 		}
 	}

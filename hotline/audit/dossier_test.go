@@ -60,14 +60,16 @@ func TestDossierIsWholeAndTheSame(t *testing.T) {
 	if sum.Disclosed != 1 || sum.Sealed == 0 || sum.Entries < 10 || sum.Exports != 2 || sum.Exit != ExitTerms {
 		t.Errorf("%+v", sum)
 	}
-	want := []string{"README.txt", "MANIFEST", "bodies.txt", "chronology.txt", "chronology.json", "verdicts.txt", "verdicts.json", "observations.txt",
+	want := []string{"README.txt", "MANIFEST", "bodies.txt", "chronology.txt", "chronology.json",
+		"verdicts.txt", "verdicts.json", "observations.txt",
 		"exports/XA-1/case.bundle", "exports/XB-1/case.bundle", "bodies/" + st.ID.String() + ".json", "bodies/" + st.ID.String() + ".txt"}
 	for _, name := range want {
 		if _, err := os.Stat(filepath.Join(out, name)); err != nil {
 			t.Error(err)
 		}
 	}
-	for name, words := range map[string]string{"bodies.txt": "sealed, not disclosed", "chronology.txt": "provable: ", "verdicts.txt": "ratify alert",
+	for name, words := range map[string]string{"bodies.txt": "sealed, not disclosed",
+		"chronology.txt": "provable: ", "verdicts.txt": "ratify alert",
 		"observations.txt": "ratify-overdue", "bodies/" + st.ID.String() + ".txt": "No change", "README.txt": id.Key()} {
 		if b := mustRead(t, out, name); !bytes.Contains(b, []byte(words)) || bytes.Contains(b, []byte(os.TempDir())) {
 			t.Errorf("%s does not say %q, or says where it was made:\n%s", name, words, b)
@@ -83,7 +85,8 @@ func TestDossierIsWholeAndTheSame(t *testing.T) {
 	if err != nil || *checked != *sum {
 		t.Errorf("%+v, %v; want %+v", checked, err, sum)
 	}
-	if _, err := CheckDossier(context.Background(), out, Options{TempDir: t.TempDir(), Convention: hotline.ID{1}}); !errors.Is(err, ErrUnusable) {
+	if _, err := CheckDossier(context.Background(), out, Options{TempDir: t.TempDir(), Convention: hotline.ID{1}}); !errors.Is(err,
+		ErrUnusable) {
 		t.Errorf("under another convention: %v", err)
 	}
 }
@@ -429,7 +432,8 @@ func TestDossierShowsAnAutomaticAlert(t *testing.T) {
 				t.Errorf("%q is missing:\n%s", want, facts)
 			}
 		}
-		if text := string(mustRead(t, out, "bodies/"+auto.ID.String()+".txt")); !strings.Contains(text, "No officer released this alert") || !strings.Contains(text, assessment.ID.String()) {
+		if text := string(mustRead(t, out, "bodies/"+auto.ID.String()+".txt")); !strings.Contains(text, "No officer released this alert") ||
+			!strings.Contains(text, assessment.ID.String()) {
 			t.Error(text)
 		}
 		if checked, err := CheckDossier(context.Background(), out, Options{TempDir: t.TempDir()}); err != nil || *checked != *sum {

@@ -72,7 +72,8 @@ func (d *dossier) texts() error {
 			}
 			d.earlierCounts = append(d.earlierCounts, hex.EncodeToString(hash.Sum(nil)))
 		}
-		list = append(list, dossierText{"questions.txt", func(w io.Writer) error { return WriteQuestions(w, counts, unread) }},
+		list = append(list, dossierText{"questions.txt",
+			func(w io.Writer) error { return WriteQuestions(w, counts, unread) }},
 			dossierText{FileQuestions, func(w io.Writer) error { return WriteQuestionsJSON(w, counts, unread) }})
 	}
 	for _, t := range list {
@@ -158,13 +159,15 @@ func (d *dossier) readme() error {
 	fmt.Fprintf(&b, readmeHead, d.sum.Case, d.sum.Convention, hotline.Protocol)
 	for i, x := range d.exports {
 		h := &x.head
-		fmt.Fprintf(&b, "  exports/%-16s log of %s, generation %d, first %d entries%s\n", d.names[i], h.Party, h.Generation, h.Size, partOf(h))
+		fmt.Fprintf(&b, "  exports/%-16s log of %s, generation %d, first %d entries%s\n", d.names[i],
+			h.Party, h.Generation, h.Size, partOf(h))
 	}
 	fmt.Fprintf(&b, readmeNot, d.sum.Statements, d.sum.Sealed+d.sum.Disclosed, d.sum.Sealed)
 	all := "exports/" + strings.Join(d.names, " exports/")
 	fmt.Fprintf(&b, readmeCheck, d.sum.Convention, all)
 	for _, name := range d.names {
-		fmt.Fprintf(&b, "    node $HOTLINE/hotline/testdata/verifier/verify.mjs export exports/%s --convention %s\n", name, d.sum.Convention)
+		fmt.Fprintf(&b, "    node $HOTLINE/hotline/testdata/verifier/verify.mjs export exports/%s --convention %s\n",
+			name, d.sum.Convention)
 	}
 	b.WriteString(readmeEnd)
 	return writeFile(d.dir, "README.txt", []byte(b.String()))

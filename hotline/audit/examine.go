@@ -268,7 +268,8 @@ func (x *examiner) received(f *facts, e *hotline.Entry, c *hotline.Received) {
 	if err != nil {
 		return
 	}
-	f.verified = x.proven(f, leaf, x.ring.logKeys(f.st.Header.From), f.sender.Sent.Directory) && x.signed(f.st) && len(f.sender.Sent.Anchor) == 0
+	f.verified = x.proven(f, leaf, x.ring.logKeys(f.st.Header.From), f.sender.Sent.Directory) &&
+		x.signed(f.st) && len(f.sender.Sent.Anchor) == 0
 }
 
 func (x *examiner) receipted(f *facts, index uint64, e *hotline.Entry, c *hotline.Receipted) {

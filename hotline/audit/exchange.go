@@ -371,8 +371,10 @@ func (x *meeting) reach(p, other hotline.Party, s *side) GapState {
 }
 
 // gap adds a gap. s is the entry of the side that shows the statement.
-func (x *meeting) gap(way *Exchange, key exchangeKey, e *exchanged, what GapWhat, state GapState, code Code, s *side) error {
-	g := &Gap{From: key.from, To: key.to, Statement: key.statement.String(), What: what, State: state, Holder: key.from, Generation: s.Generation,
+func (x *meeting) gap(way *Exchange, key exchangeKey, e *exchanged, what GapWhat, state GapState,
+	code Code, s *side) error {
+	g := &Gap{From: key.from, To: key.to, Statement: key.statement.String(), What: what, State: state,
+		Holder: key.from, Generation: s.Generation,
 		Entry: s.Entry, Missing: key.to, Code: code, Section: "8.3"}
 	if e.kind != 0 {
 		g.Kind = e.kind.String()
@@ -389,7 +391,8 @@ func (x *meeting) gap(way *Exchange, key exchangeKey, e *exchanged, what GapWhat
 	if code != "" {
 		g.Section = codeInfo[code].Section
 	}
-	*map[GapState]*uint64{LeftOut: &way.LeftOut, NotYet: &way.NotYet, Unshown: &way.NotShown, NoProof: &way.NoProof}[state]++
+	*map[GapState]*uint64{LeftOut: &way.LeftOut, NotYet: &way.NotYet, Unshown: &way.NotShown,
+		NoProof: &way.NoProof}[state]++
 	g.Text = g.words()
 	return x.report.gaps.add(g)
 }
@@ -401,7 +404,8 @@ func (g *Gap) words() string {
 	case g.Place != 0 && g.What == GapTender:
 		proof += fmt.Sprintf(", with the tender that %s signed for entry %d of its log", g.Missing, g.Place)
 	case g.Place != 0:
-		proof = fmt.Sprintf("entry %d of %s holds the receipt that %s signed for entry %d of its log", g.Entry, g.Holder, g.Missing, g.Place)
+		proof = fmt.Sprintf("entry %d of %s holds the receipt that %s signed for entry %d of its log",
+			g.Entry, g.Holder, g.Missing, g.Place)
 	}
 	switch {
 	case g.Code == NotShown:
@@ -423,6 +427,8 @@ func (g *Gap) words() string {
 }
 
 func compareGaps(a, b *Gap) int {
-	return cmp.Or(strings.Compare(string(a.From), string(b.From)), strings.Compare(string(a.To), string(b.To)), strings.Compare(string(a.Holder), string(b.Holder)),
-		cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Entry, b.Entry), strings.Compare(a.Statement, b.Statement), strings.Compare(string(a.What), string(b.What)))
+	return cmp.Or(strings.Compare(string(a.From), string(b.From)), strings.Compare(string(a.To), string(b.To)),
+		strings.Compare(string(a.Holder), string(b.Holder)),
+		cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Entry, b.Entry),
+		strings.Compare(a.Statement, b.Statement), strings.Compare(string(a.What), string(b.What)))
 }

@@ -53,12 +53,14 @@ func TestCrossOfHonestLogs(t *testing.T) {
 	t.Parallel()
 	_, a, b := talk(t)
 	for name, dirs := range map[string][]string{
-		"full": {a.export(), b.export()}, "pair": {a.pair("XB"), b.pair("XA")}, "both": {a.export(), a.pair("XB"), b.pair("XA"), b.export()},
+		"full": {a.export(), b.export()}, "pair": {a.pair("XB"), b.pair("XA")},
+		"both": {a.export(), a.pair("XB"), b.pair("XA"), b.export()},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, gaps := crossed(t, dirs...)
 			want := []Exchange{
-				{From: "XA", To: "XB", Sent: 1, SentFound: 1, Tendered: 1, TenderedFound: 1, Receipted: 1, ReceiptedFound: 1, Acknowledged: 1, AcknowledgedFound: 1},
+				{From: "XA", To: "XB", Sent: 1, SentFound: 1, Tendered: 1, TenderedFound: 1, Receipted: 1,
+					ReceiptedFound: 1, Acknowledged: 1, AcknowledgedFound: 1},
 				{From: "XB", To: "XA", Sent: 2, SentFound: 2, Tendered: 2, TenderedFound: 2, Receipted: 2, ReceiptedFound: 2},
 			}
 			if !slices.Equal(r.Exchanges, want) || len(gaps) != 0 || r.ExitCode() != ExitClean {
@@ -130,7 +132,8 @@ func TestCrossNamesWhatOneSideLeftOut(t *testing.T) {
 				if g.State != Unshown { // other tests cover the further gaps of the cut logs
 					got = append(got, gap{g.From, g.Missing, g.What, g.State, g.Code})
 				}
-				if g.Entry == 0 || g.Text == "" || g.Section == "" || (g.State == LeftOut) != (g.Place != 0 && g.Code != "") && g.State != NotYet {
+				if g.Entry == 0 || g.Text == "" || g.Section == "" ||
+					(g.State == LeftOut) != (g.Place != 0 && g.Code != "") && g.State != NotYet {
 					t.Errorf("%+v", g)
 				}
 				if g.Code != "" && !slices.ContainsFunc(r.Observations, func(o Observation) bool {
@@ -213,7 +216,8 @@ func TestCrossOfAnExportForAnother(t *testing.T) {
 		t.Errorf("of one case alone: %+v", gaps)
 	}
 	var out bytes.Buffer
-	if err := r.WriteCross(&out, Text{}); err != nil || !strings.Contains(out.String(), "XA to XB") || !strings.Contains(out.String(), "not-shown") {
+	if err := r.WriteCross(&out, Text{}); err != nil || !strings.Contains(out.String(), "XA to XB") ||
+		!strings.Contains(out.String(), "not-shown") {
 		t.Errorf("%v in\n%s", err, &out)
 	}
 }

@@ -34,7 +34,8 @@ func (r *Report) WriteCross(w io.Writer, how Text) error {
 		} {
 			fmt.Fprintf(b, "      %8d / %-8d  %s\n", line.found, line.all, line.what)
 		}
-		fmt.Fprintf(b, "      left out %d, not yet shown %d, not shown %d, no proof %d\n", e.LeftOut, e.NotYet, e.NotShown, e.NoProof)
+		fmt.Fprintf(b, "      left out %d, not yet shown %d, not shown %d, no proof %d\n", e.LeftOut,
+			e.NotYet, e.NotShown, e.NoProof)
 	}
 	if err := r.writeGaps(b); err != nil {
 		return err
@@ -56,7 +57,8 @@ func (r *Report) writeGaps(b *bufio.Writer) error {
 		if g.Code != "" {
 			code = fmt.Sprintf(" (%s, SPEC §%s)", g.Code, g.Section)
 		}
-		fmt.Fprintf(b, "  %s to %s: %s of %s%s, by %s %s%s: %s\n", g.From, g.To, g.What, spaced(g.Kind), g.Statement[:12], g.Missing, g.State, code, g.Text)
+		fmt.Fprintf(b, "  %s to %s: %s of %s%s, by %s %s%s: %s\n", g.From, g.To, g.What, spaced(g.Kind),
+			g.Statement[:12], g.Missing, g.State, code, g.Text)
 	}
 	if none {
 		fmt.Fprintln(b, "  nothing")

@@ -134,7 +134,8 @@ func ParseHead(b []byte) (Head, error) {
 		return h, errors.New("party, generation or size is out of range")
 	case err != nil || id.IsZero():
 		return h, errors.New("convention is not 64 lower-case hexadecimal digits")
-	case h.Kind == Pair && h.With == "" || h.Kind == Full && h.With != "" || h.With != "" && (!h.With.Valid() || h.With == h.Party):
+	case h.Kind == Pair && h.With == "" || h.Kind == Full && h.With != "" ||
+		h.With != "" && (!h.With.Valid() || h.With == h.Party):
 		return h, errors.New("with names the other party of a pair export, or of a case export made of one, and nothing else")
 	case (h.Kind == Case) != (h.Case != "") || h.Case != "" && badCase != nil:
 		return h, errors.New("case names the case of a case export, PARTY/ID with 64 lower-case hexadecimal digits, and nothing else")
@@ -171,7 +172,8 @@ func WriteFull(dir string, src Source, checkpoint, cosigned []byte) error {
 	}
 	party, generation, ok := hotline.SplitOrigin(c.Origin)
 	if !ok || c.Size == 0 {
-		return fmt.Errorf("export: checkpoint of %q and size %d is not that of a party's log with entries", c.Origin, c.Size)
+		return fmt.Errorf("export: checkpoint of %q and size %d is not that of a party's log with entries",
+			c.Origin, c.Size)
 	}
 	h := Head{Format: FormatVersion, Kind: Full, Party: party, Generation: generation, Size: c.Size}
 	return whole("export", dir, func(tmp string) error {
@@ -315,7 +317,8 @@ func (all exports) close() {
 // (shown).
 func (all exports) show(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool {
 	return slices.ContainsFunc(all, func(x *export) bool {
-		return x.head.Party == p && x.head.Generation == generation && index < x.head.Size && x.head.mustShow(with, inCase)
+		return x.head.Party == p && x.head.Generation == generation && index < x.head.Size &&
+			x.head.mustShow(with, inCase)
 	})
 }
 
@@ -347,7 +350,8 @@ func (x *export) open() error {
 	if x.claimed, err = tlog.ClaimedCheckpoint(x.checkpoint); err != nil {
 		return unusable(x.dir, FileCheckpoint, "%v", err)
 	}
-	if want := tlog.Origin(string(x.head.Party), x.head.Generation); x.claimed.Origin != want || x.claimed.Size != x.head.Size {
+	if want := tlog.Origin(string(x.head.Party), x.head.Generation); x.claimed.Origin != want ||
+		x.claimed.Size != x.head.Size {
 		return unusable(x.dir, FileCheckpoint, "is of %s at size %d, but %s says %s at size %d",
 			x.claimed.Origin, x.claimed.Size, FileHead, want, x.head.Size)
 	}

@@ -96,7 +96,8 @@ func (r *Report) findFloods(edges *sorter[waitEdge]) error {
 		}
 		before, waiting = e, waiting+e.Step
 		if open == nil && waiting >= floodSize {
-			r.Floods = append(r.Floods, Flood{Party: e.Party, Generation: e.Generation, From: e.From, Status: e.Status, Began: e.Time})
+			r.Floods = append(r.Floods,
+				Flood{Party: e.Party, Generation: e.Generation, From: e.From, Status: e.Status, Began: e.Time})
 			open = &r.Floods[len(r.Floods)-1]
 		}
 		switch {
@@ -136,7 +137,8 @@ func (r *Report) floodDuring(v *Verdict) (found *Flood) {
 	}
 	for i := range r.Floods {
 		f := &r.Floods[i]
-		during := f.Party == v.Log && f.Generation == v.Generation && f.Began <= v.Due && (f.Ended == 0 || from <= f.Ended)
+		during := f.Party == v.Log && f.Generation == v.Generation && f.Began <= v.Due &&
+			(f.Ended == 0 || from <= f.Ended)
 		if during && (found == nil || found.From != v.Peer && f.From == v.Peer) {
 			found = f
 		}

@@ -47,7 +47,8 @@ func TestFloodIsShownBesideItsLapses(t *testing.T) {
 	if len(r.Floods) != 1 || r.ExitCode() != ExitTerms {
 		t.Fatalf("exit code %d, floods %+v", r.ExitCode(), r.Floods)
 	}
-	if f := r.Floods[0]; f.Party != "XB" || f.From != "XA" || f.Peak != floodSize || f.Missed != floodSize+1 || f.Others != 1 || f.Ended == 0 {
+	if f := r.Floods[0]; f.Party != "XB" || f.From != "XA" || f.Peak != floodSize || f.Missed != floodSize+1 ||
+		f.Others != 1 || f.Ended == 0 {
 		t.Errorf("the flood is %+v", f)
 	}
 	if n := strings.Count(verdicts.String(), "during a flood"); n != floodSize+1 {

@@ -56,8 +56,9 @@ func (c *crossing) tellForks() error {
 			if f == nil {
 				continue
 			}
-			o := observe(Fork, of.x.head.Party, f.least.Index, fmt.Sprintf("%s signed another tree of size %d than that of the log which it shows (the signature is in entry %d of %s; %d such in all)",
-				of.x.head.Party, f.least.Index+1, f.least.Own, by.x.head.Party, f.count))
+			o := observe(Fork, of.x.head.Party, f.least.Index,
+				fmt.Sprintf("%s signed another tree of size %d than that of the log which it shows (the signature is in entry %d of %s; %d such in all)",
+					of.x.head.Party, f.least.Index+1, f.least.Own, by.x.head.Party, f.count))
 			head, err := by.signedHead(&f.least)
 			if err != nil {
 				return fmt.Errorf("entry %d of %s: %w", f.least.Own, by.x.dir, err)
@@ -92,12 +93,15 @@ func (c *crossing) versions() error {
 			}
 			c.weave.forked[y.x.head.log()] = true
 			c.differ(y.x.head.log(), 0)
-			o := observe(Fork, y.x.head.Party, size-1, fmt.Sprintf("%s and %s are of one log and differ at size %d or before: %s signed both", x.x.dir, y.x.dir, size, y.x.head.Party))
+			o := observe(Fork, y.x.head.Party, size-1,
+				fmt.Sprintf("%s and %s are of one log and differ at size %d or before: %s signed both",
+					x.x.dir, y.x.dir, size, y.x.head.Party))
 			shorter, longer := x, y
 			if y.marks.size < x.marks.size {
 				shorter, longer = y, x
 			}
-			if o.Proof, err = c.prove(longer, shorter, hotline.SignedHead{Note: shorter.x.checkpoint}, size); err != nil {
+			if o.Proof, err = c.prove(longer, shorter, hotline.SignedHead{Note: shorter.x.checkpoint},
+				size); err != nil {
 				return err
 			}
 			y.observe(o)
@@ -168,7 +172,8 @@ func (c *crossing) prove(of, by *judged, head hotline.SignedHead, size uint64) (
 
 // proveHeads writes the proof of two heads of one log; size is that of the smaller head. one and
 // two are the logs that hold the heads.
-func (c *crossing) proveHeads(log logKey, size uint64, one, two *judged, a, b hotline.SignedHead, path []tlog.Hash) (name string, err error) {
+func (c *crossing) proveHeads(log logKey, size uint64, one, two *judged, a, b hotline.SignedHead,
+	path []tlog.Hash) (name string, err error) {
 	directories := one.chain.directories[log.Party]
 	if two != one {
 		directories = slices.Concat(two.chain.directories[log.Party], directories)
@@ -180,7 +185,8 @@ func (c *crossing) proveHeads(log logKey, size uint64, one, two *judged, a, b ho
 		}
 	}
 	if err != nil {
-		c.report.limit(unjudgedSignatures, log.Party, "the fork of %s at size %d: these exports allow no proof for others: %v", log.Party, size, err)
+		c.report.limit(unjudgedSignatures, log.Party,
+			"the fork of %s at size %d: these exports allow no proof for others: %v", log.Party, size, err)
 		return "", nil
 	}
 	sum := sha256.Sum256(raw)

@@ -52,12 +52,15 @@ func ReadForkProof(name string, pin hotline.ID) (*ForkProof, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s proves nothing: %w", name, err)
 	}
-	return &ForkProof{File: name, Convention: f.Convention.ID.String(), Pinned: !pin.IsZero(), Version: f.Convention.Version,
-		Party: f.Party, Generation: f.Generation, Older: forkedHead(&f.Older), Newer: forkedHead(&f.Newer), Held: fmt.Sprintf("%x", f.Held)}, nil
+	return &ForkProof{File: name, Convention: f.Convention.ID.String(), Pinned: !pin.IsZero(),
+		Version: f.Convention.Version,
+		Party:   f.Party, Generation: f.Generation, Older: forkedHead(&f.Older), Newer: forkedHead(&f.Newer),
+		Held: fmt.Sprintf("%x", f.Held)}, nil
 }
 
 func forkedHead(h *hotline.ProvenHead) ForkedHead {
-	f := ForkedHead{Size: h.Size, Root: fmt.Sprintf("%x", h.Root), Form: h.Form(), Key: h.Key.ID().String(), Directory: h.Directory}
+	f := ForkedHead{Size: h.Size, Root: fmt.Sprintf("%x", h.Root), Form: h.Form(), Key: h.Key.ID().String(),
+		Directory: h.Directory}
 	if h.Claims != nil {
 		f.Statement, f.Time = h.Claims.Statement.String(), h.Claims.Time
 	}
@@ -67,16 +70,20 @@ func forkedHead(h *hotline.ProvenHead) ForkedHead {
 // WriteText writes for people the proven facts and their limits.
 func (p *ForkProof) WriteText(w io.Writer) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s\n  %s signed two heads of its log, generation %d. Both cannot be heads of one append-only log.\n", p.File, p.Party, p.Generation)
+	fmt.Fprintf(&b, "%s\n  %s signed two heads of its log, generation %d. Both cannot be heads of one append-only log.\n",
+		p.File, p.Party, p.Generation)
 	fmt.Fprintf(&b, "  first  %s\n  second %s\n", p.Older.words(), p.Newer.words())
 	if p.Older.Size < p.Newer.Size {
-		fmt.Fprintf(&b, "  the first %d entries under the second head lead to root %s, not to that of the first\n", p.Older.Size, p.Held)
+		fmt.Fprintf(&b, "  the first %d entries under the second head lead to root %s, not to that of the first\n",
+			p.Older.Size, p.Held)
 	}
 	pages := fmt.Sprintf("directory %d of %s by its root key", p.Older.Directory, p.Party)
 	if p.Older.Directory != p.Newer.Directory {
-		pages = fmt.Sprintf("directories %d and %d of %s by its root key", p.Older.Directory, p.Newer.Directory, p.Party)
+		pages = fmt.Sprintf("directories %d and %d of %s by its root key", p.Older.Directory,
+			p.Newer.Directory, p.Party)
 	}
-	fmt.Fprintf(&b, "  keys   convention %s up to version %d by the root keys of its parties, %s\n", p.Convention, p.Version, pages)
+	fmt.Fprintf(&b, "  keys   convention %s up to version %d by the root keys of its parties, %s\n",
+		p.Convention, p.Version, pages)
 	if !p.Pinned {
 		fmt.Fprintf(&b, "  That id comes from the file itself. Compare it with one known from elsewhere, or give that with --convention.\n")
 	}

@@ -23,8 +23,9 @@ func (j *judged) keepHead(it *item) error {
 	if !ok {
 		return nil
 	}
-	p := proof{Kind: headProof, Own: it.index, OwnTime: it.entry.Time, Statement: f.st.ID, Party: party, Generation: generation,
-		Index: peer.Size - 1, Root: peer.Root, By: f.st.Header.From, Stated: it.index}
+	p := proof{Kind: headProof, Own: it.index, OwnTime: it.entry.Time, Statement: f.st.ID, Party: party,
+		Generation: generation,
+		Index:      peer.Size - 1, Root: peer.Root, By: f.st.Header.From, Stated: it.index}
 	if f.sender != nil {
 		p.OwnTime, p.OwnUnproven, p.Stated = f.sender.Time, unproven(f.sender.Sent.Marks), f.proof.Index
 	} else if sent, ok := it.content.(*hotline.Sent); ok {
@@ -43,7 +44,8 @@ func compareHeads(a, b *unseenPlace) int {
 		return 0
 	}
 	return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Index, b.Index),
-		bytes.Compare(a.Root[:], b.Root[:]), cmp.Compare(word(a), word(b)), cmp.Compare(a.Holder, b.Holder), cmp.Compare(a.Own, b.Own))
+		bytes.Compare(a.Root[:], b.Root[:]), cmp.Compare(word(a), word(b)), cmp.Compare(a.Holder, b.Holder),
+		cmp.Compare(a.Own, b.Own))
 }
 
 // head compares a head with the log that it names.
@@ -61,8 +63,10 @@ func (c *crossing) head(holder, n int, p *proof, k mark) error {
 	if p.Kind == witnessProof {
 		party, entry, what = by.x.head.Party, p.Own, "the cosigned checkpoint"
 	}
-	by.disagree(BackDated, party, entry, of.x.head.Party, fmt.Sprintf("%s was logged by %s at %s, but names a checkpoint of %s whose last entry, %d, is of %s, %s later: %s",
-		what, party, stamp(p.OwnTime), of.x.head.Party, p.Index, stamp(k.time), length(k.time-p.OwnTime), oneIsFalse))
+	by.disagree(BackDated, party, entry, of.x.head.Party,
+		fmt.Sprintf("%s was logged by %s at %s, but names a checkpoint of %s whose last entry, %d, is of %s, %s later: %s",
+			what, party, stamp(p.OwnTime), of.x.head.Party, p.Index, stamp(k.time), length(k.time-p.OwnTime),
+			oneIsFalse))
 	return nil
 }
 
@@ -72,7 +76,8 @@ func (c *crossing) head(holder, n int, p *proof, k mark) error {
 func (c *crossing) beyond(holder int, p *proof) error {
 	c.missed[missed{party: p.Party}]++
 	self := &c.logs[holder].x.head
-	if own := p.Party == self.Party && p.Generation == self.Generation; p.Kind == headProof && !(own && p.Index >= p.Own) {
+	if own := p.Party == self.Party && p.Generation == self.Generation; p.Kind == headProof &&
+		!(own && p.Index >= p.Own) {
 		return nil
 	}
 	return c.heads.add(&unseenPlace{uint64(holder), *p})
@@ -86,7 +91,8 @@ func (c *crossing) tellHeads() error {
 		if err != nil {
 			return err
 		}
-		if signed != nil && (signed.Party != p.Party || signed.Generation != p.Generation || signed.Index != p.Index || signed.Root != p.Root) {
+		if signed != nil && (signed.Party != p.Party || signed.Generation != p.Generation ||
+			signed.Index != p.Index || signed.Root != p.Root) {
 			signed = nil
 		}
 		key := p.log()
@@ -106,7 +112,8 @@ func (c *crossing) tellHeads() error {
 		}
 	}
 	for key, n := range passed {
-		c.report.limit(unjudgedSignatures, key.Party, "%d heads of %s (generation %d) that statements name: it signed more than one tree, so its export proves nothing against them",
+		c.report.limit(unjudgedSignatures, key.Party,
+			"%d heads of %s (generation %d) that statements name: it signed more than one tree, so its export proves nothing against them",
 			n, key.Party, key.Generation)
 	}
 	return nil
@@ -116,6 +123,7 @@ func (c *crossing) tellHeads() error {
 // The log had signed the tree before the statement existed, so the tree cannot hold the statement.
 func (c *crossing) tookBack(signed, p *unseenPlace) {
 	c.forked[p.log()] = min(p.Own, p.Index)
-	c.logs[p.Holder].observe(observe(Fork, p.Party, p.Own, fmt.Sprintf("%s signed a tree of size %d (%s), and shows here, before its end, statement %s, which names it: these are two histories",
-		p.Party, p.Index+1, c.signature(signed), p.Statement.Short())))
+	c.logs[p.Holder].observe(observe(Fork, p.Party, p.Own,
+		fmt.Sprintf("%s signed a tree of size %d (%s), and shows here, before its end, statement %s, which names it: these are two histories",
+			p.Party, p.Index+1, c.signature(signed), p.Statement.Short())))
 }

@@ -12,7 +12,9 @@ import (
 
 // naming returns a text from XA to XB with a head of XB's log.
 func naming(p *peer, size uint64, root tlog.Hash) *hotline.Statement {
-	return p.Text(p.w.now, "XB", "words", func(h *hotline.Header) { h.Peer = &hotline.PeerHead{Origin: "hotline/XB/1", Size: size, Root: root} })
+	return p.Text(p.w.now, "XB", "words", func(h *hotline.Header) {
+		h.Peer = &hotline.PeerHead{Origin: "hotline/XB/1", Size: size, Root: root}
+	})
 }
 
 // Promise: if a statement names a false head of the receiver's log, with another root or too many
@@ -28,10 +30,12 @@ func TestFalseHeadIsToldOfItsSender(t *testing.T) {
 		short := b.export()
 		b.submit(b.Detection(w.now))
 		a.do(&ledger.Command{Type: ledger.Receipt, Receipt: receipt, Tender: tender})
-		for _, dirs := range [][]string{{b.export()}, {short}, {b.pair("XA")}, {a.export(), b.export()}, {a.export(), short, b.pair("XA")}} {
+		for _, dirs := range [][]string{{b.export()}, {short}, {b.pair("XA")}, {a.export(), b.export()},
+			{a.export(), short, b.pair("XA")}} {
 			r := audited(t, dirs...)
 			wantCodes(t, r, "head-not-in-log@XA")
-			if o := r.Observations; len(o) != 1 || o[0].Entry != a.results[st.ID].Index || !strings.Contains(o[0].Text, "which of the two") {
+			if o := r.Observations; len(o) != 1 || o[0].Entry != a.results[st.ID].Index ||
+				!strings.Contains(o[0].Text, "which of the two") {
 				t.Errorf("%s: observed %+v, want entry %d", name, o, a.results[st.ID].Index)
 			}
 		}
@@ -138,7 +142,9 @@ func TestBackDatedStatementIsToldAtItsEntry(t *testing.T) {
 	b.submit(b.Detection(w.now))
 	size, root := b.state.Size(), b.state.Root()
 	w.pass(-50 * minute)
-	st := a.submit(a.Text(w.now, "XB", "old", func(h *hotline.Header) { h.Peer = &hotline.PeerHead{Origin: "hotline/XB/1", Size: size, Root: root} }))
+	st := a.submit(a.Text(w.now, "XB", "old", func(h *hotline.Header) {
+		h.Peer = &hotline.PeerHead{Origin: "hotline/XB/1", Size: size, Root: root}
+	}))
 	w.pass(50 * minute)
 	a.deliver(st, "XB")
 	for _, dirs := range [][]string{{b.export()}, {a.export(), b.export()}} {

@@ -67,8 +67,10 @@ func (h *headline) words(b *codebook.Book) []string {
 	}
 	add("audit.lead-missed", h.admitted)
 	for _, f := range h.floods[:min(len(h.floods), maxLeadFloods)] {
-		list = append(list, b.Text("audit.lead-flood", "party", string(f.Party), "peer", string(f.From), "day", day(f.Began),
-			"status", noIsolates.Replace(pageBook{b}.mark(f.Status).Word), "count", count(f.Peak), "missed", count(f.Missed)))
+		list = append(list, b.Text("audit.lead-flood", "party", string(f.Party), "peer", string(f.From),
+			"day", day(f.Began),
+			"status", noIsolates.Replace(pageBook{b}.mark(f.Status).Word), "count", count(f.Peak),
+			"missed", count(f.Missed)))
 	}
 	if more := len(h.floods) - maxLeadFloods; more > 0 {
 		list = append(list, b.Text("audit.lead-floods", "count", count(uint64(more))))

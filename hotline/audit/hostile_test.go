@@ -57,7 +57,8 @@ func FuzzBundle(f *testing.F) {
 func FuzzHead(f *testing.F) {
 	f.Add(Head{Format: 1, Kind: Full, Party: "XA", Generation: 1, Convention: strings.Repeat("0a", 32), Size: 3}.Encode())
 	f.Add(Head{Format: 1, Kind: Pair, Party: "XA", Generation: 1, Convention: strings.Repeat("0a", 32), Size: 3, With: "XB"}.Encode())
-	f.Add(Head{Format: 1, Kind: Case, Party: "XA", Generation: 1, Convention: strings.Repeat("0a", 32), Size: 3, Case: "XB/" + strings.Repeat("0b", 32)}.Encode())
+	f.Add(Head{Format: 1, Kind: Case, Party: "XA", Generation: 1, Convention: strings.Repeat("0a", 32),
+		Size: 3, Case: "XB/" + strings.Repeat("0b", 32)}.Encode())
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if h, err := ParseHead(data); err == nil && !bytes.Equal(h.Encode(), data) {
 			t.Error("two forms of one head")
@@ -75,7 +76,8 @@ func FuzzDisclosure(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if _, _, _, err := ParseDisclosure(d.Encode()); err != nil || says == nil || seal.Commitment([32]byte(d.Blind), d.Body) != st.Header.Commitment {
+		if _, _, _, err := ParseDisclosure(d.Encode()); err != nil || says == nil ||
+			seal.Commitment([32]byte(d.Blind), d.Body) != st.Header.Commitment {
 			t.Errorf("accepted: %v", err)
 		}
 	})
@@ -137,7 +139,8 @@ func TestHostileFileNamesAreShownHarmless(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, _, _, disclosed := readDisclosure(body)
-	for what, err := range map[string]error{"added": extra, "missing": missing, "in a dossier": added, "link in a dossier": link, "disclosed": disclosed} {
+	for what, err := range map[string]error{"added": extra, "missing": missing, "in a dossier": added,
+		"link in a dossier": link, "disclosed": disclosed} {
 		if !errors.Is(err, ErrUnusable) || strings.ContainsAny(err.Error(), "\x1b\n") || !strings.Contains(err.Error(), "x⟨U+001B⟩[2J") {
 			t.Errorf("%s: %q", what, err)
 		}
@@ -317,7 +320,8 @@ func sameWithNothingAhead(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	defer x.close()
-	j := newJudged(x, t.TempDir(), newDocketRows(t.TempDir()), func(hotline.Party, uint64, uint64, hotline.Party, string) bool { return false })
+	j := newJudged(x, t.TempDir(), newDocketRows(t.TempDir()),
+		func(hotline.Party, uint64, uint64, hotline.Party, string) bool { return false })
 	defer j.close()
 	err = x.src.each(func(l leaf) error {
 		it := &item{leaf: l}

@@ -40,7 +40,8 @@ type Shown struct {
 // CheckInclusion verifies a tlog-proof for an entry or, with a nil entry, for its leaf hash. The
 // caller must have verified the documents: the newest convention, and directories of the log's
 // party and of its witnesses. Every error names the reason why the proof fails.
-func CheckInclusion(file, entry []byte, leaf hotline.ID, c *hotline.SignedConvention, pages []*hotline.SignedDirectory) (*Inclusion, error) {
+func CheckInclusion(file, entry []byte, leaf hotline.ID, c *hotline.SignedConvention,
+	pages []*hotline.SignedDirectory) (*Inclusion, error) {
 	p, err := tlog.ParseProof(file)
 	if err != nil {
 		return nil, err
@@ -79,8 +80,10 @@ func CheckInclusion(file, entry []byte, leaf hotline.ID, c *hotline.SignedConven
 }
 
 // verify verifies the checkpoint with a log key from the party's directories of this generation.
-func (x *Inclusion) verify(p *tlog.Proof, origin string, directories []*hotline.SignedDirectory) (tlog.Checkpoint, error) {
-	err := fmt.Errorf("%w: no directory of %s with generation %d is among the documents", tlog.ErrCheckpoint, x.Party, x.Generation)
+func (x *Inclusion) verify(p *tlog.Proof, origin string,
+	directories []*hotline.SignedDirectory) (tlog.Checkpoint, error) {
+	err := fmt.Errorf("%w: no directory of %s with generation %d is among the documents", tlog.ErrCheckpoint,
+		x.Party, x.Generation)
 	for _, d := range slices.Backward(directories) {
 		if d.Party != x.Party || d.Generation != x.Generation {
 			continue
@@ -100,7 +103,8 @@ func (x *Inclusion) show(entry []byte) ([]hotline.Party, error) {
 	case hotline.CodeOf(err) == hotline.CodeNotFound:
 		e, _, err = hotline.DecodeEntry(entry)
 	case err == nil:
-		x.Statement = &Shown{ID: st.ID, Kind: st.Header.Kind.String(), From: st.Header.From, To: st.Header.To, Time: e.Time}
+		x.Statement = &Shown{ID: st.ID, Kind: st.Header.Kind.String(), From: st.Header.From,
+			To: st.Header.To, Time: e.Time}
 	}
 	if err != nil {
 		return nil, fmt.Errorf("the entry cannot be read: %w", err)
@@ -120,7 +124,8 @@ func concerns(e *hotline.Entry, st *hotline.Statement) []hotline.Party {
 
 // WriteText writes the result for people, and the limits of the proof.
 func (x *Inclusion) WriteText(w io.Writer) error {
-	text := fmt.Sprintf("logged: entry %d of the log of %s, generation %d, under its checkpoint of %d entries\n", x.Index, x.Party, x.Generation, x.Size)
+	text := fmt.Sprintf("logged: entry %d of the log of %s, generation %d, under its checkpoint of %d entries\n",
+		x.Index, x.Party, x.Generation, x.Size)
 	if s := x.Statement; s != nil {
 		text += fmt.Sprintf("holds: %s %s of %s; the log dates it %s\n", s.Kind, s.ID, s.From, stamp(s.Time))
 	}
@@ -135,7 +140,8 @@ func (x *Inclusion) WriteText(w io.Writer) error {
 		case !x.shown:
 			word = "whether it is independent cannot be said without the entry"
 		}
-		text += fmt.Sprintf("witnessed: by %s no later than %s by its clock (%s)\n", c.Party, stamp(hotline.Time(min(c.Seconds, maxSeconds)*1000)), word)
+		text += fmt.Sprintf("witnessed: by %s no later than %s by its clock (%s)\n", c.Party,
+			stamp(hotline.Time(min(c.Seconds, maxSeconds)*1000)), word)
 	}
 	switch {
 	case x.Parties <= 2:

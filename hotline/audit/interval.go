@@ -68,7 +68,8 @@ func (r *Report) Interval(party hotline.Party, generation, entry uint64) (Interv
 		return found, fmt.Errorf("%w: no log of %s (generation %d) was given", errNoPlace, party, generation)
 	}
 	if r.weave.forked[key] {
-		return found, fmt.Errorf("%w: two histories of the log of %s (generation %d) were given: entry %d has no one place; audit them apart", errNoPlace, party, generation, entry)
+		return found, fmt.Errorf("%w: two histories of the log of %s (generation %d) were given: entry %d has no one place; audit them apart",
+			errNoPlace, party, generation, entry)
 	}
 	given := false
 	for _, t := range r.weave.logs[key] {
@@ -80,10 +81,12 @@ func (r *Report) Interval(party hotline.Party, generation, entry uint64) (Interv
 		if err != nil {
 			return Interval{}, err
 		}
-		found = found.within(Interval{After: b.after, AfterBy: r.weave.names[b.afterBy], Before: b.before, BeforeBy: r.weave.names[b.beforeBy]})
+		found = found.within(Interval{After: b.after, AfterBy: r.weave.names[b.afterBy], Before: b.before,
+			BeforeBy: r.weave.names[b.beforeBy]})
 	}
 	if !given {
-		return found, fmt.Errorf("%w: entry %d lies beyond the end of the export of the log of %s (generation %d)", errNoPlace, entry, party, generation)
+		return found, fmt.Errorf("%w: entry %d lies beyond the end of the export of the log of %s (generation %d)",
+			errNoPlace, entry, party, generation)
 	}
 	return found, nil
 }

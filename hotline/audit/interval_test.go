@@ -103,7 +103,8 @@ func TestIntervalOfAPairExport(t *testing.T) {
 	hidden := a.results[other.ID].Index
 	wantInterval(t, pair, "XA", hidden, Interval{After: w.now - 3*second + second, AfterBy: "XB"})
 	wantInterval(t, full, "XA", hidden, Interval{After: w.now - 2*second, AfterBy: "XB", Before: w.now, BeforeBy: "XC"})
-	wantInterval(t, audited(t, a.pair("XB"), a.pair("XC")), "XA", hidden, Interval{After: w.now - 2*second, AfterBy: "XB", Before: w.now, BeforeBy: "XC"})
+	wantInterval(t, audited(t, a.pair("XB"), a.pair("XC")), "XA", hidden,
+		Interval{After: w.now - 2*second, AfterBy: "XB", Before: w.now, BeforeBy: "XC"})
 	wantInterval(t, full, "XA", receipted, Interval{After: w.now - 3*second, AfterBy: "XB", Before: w.now, BeforeBy: "XC"})
 	wantInterval(t, full, "XA", answer, Interval{After: w.now - 2*second, AfterBy: "XB", Before: w.now, BeforeBy: "XC"})
 }
@@ -334,7 +335,8 @@ func TestForkedLogHasNoInterval(t *testing.T) {
 	w, sent, _, _, _ := exchange(t)
 	a := w.at("XA")
 	last := len(a.entries) - 1
-	other := append(append([][]byte(nil), a.entries[:last]...), reenter(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
+	other := append(append([][]byte(nil), a.entries[:last]...),
+		reenter(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
 	r := audited(t, a.export(), a.exportOf(other))
 	if i, err := r.Interval("XA", 1, sent); err == nil {
 		t.Errorf("%+v", i)

@@ -82,8 +82,10 @@ func (c *climbs) note(it *item, e *Event) error {
 				return err
 			}
 		}
-		w := &Rung{Time: e.Time, Party: e.Party, Generation: e.Generation, Entry: e.Entry, Duty: x.Duty.String(), Peer: x.Peer, Case: e.Case,
-			Status: e.Status, Permille: x.Permille, Overdue: x.Overdue, Office: x.Office, Whom: strings.Join(x.Targets, ", ")}
+		w := &Rung{Time: e.Time, Party: e.Party, Generation: e.Generation, Entry: e.Entry,
+			Duty: x.Duty.String(), Peer: x.Peer, Case: e.Case,
+			Status: e.Status, Permille: x.Permille, Overdue: x.Overdue, Office: x.Office,
+			Whom: strings.Join(x.Targets, ", ")}
 		if !x.Subject.IsZero() {
 			w.Subject = x.Subject.String()
 		}
@@ -148,7 +150,8 @@ func (l *lines) note(it *item, e *Event) error {
 				return err
 			}
 		}
-		l.open[st.ID] = &openTest{LineTest{From: e.Party, To: st.Header.To[0], Status: st.Header.Status.String(), Sent: e.Time}, st.ID, e.Entry}
+		l.open[st.ID] = &openTest{LineTest{From: e.Party, To: st.Header.To[0], Status: st.Header.Status.String(),
+			Sent: e.Time}, st.ID, e.Entry}
 	case *hotline.Received:
 		if x.Code != "" || st == nil || st.Header.Kind != hotline.KindLineReply || st.Header.Re == nil {
 			return nil

@@ -100,7 +100,8 @@ func TestLaddersAreToldWithTheirPages(t *testing.T) {
 		t.Fatal("no rung is told")
 	}
 	for _, x := range list {
-		if x.Party != "XB" || x.Generation != 1 || x.Subject != alert.ID.String() || x.Whom == "" || x.Office == "" || x.Status != "ACTUAL" {
+		if x.Party != "XB" || x.Generation != 1 || x.Subject != alert.ID.String() || x.Whom == "" ||
+			x.Office == "" || x.Status != "ACTUAL" {
 			t.Errorf("%+v", x)
 		}
 		if want := "delivered (mail refused, hook taken)"; x.Page != want && x.Page != "stopped" {

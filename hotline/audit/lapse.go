@@ -40,7 +40,8 @@ func (j *judged) lapsed(it *item, verified bool) {
 			j.lapses[lapse{due.Duty, due.Subject, due.Peer, due.Seat}] = n
 		}
 	}
-	if st := it.facts.st; verified && st != nil && st.Header.From == j.x.head.Party && st.Header.Kind == hotline.KindLateReason {
+	if st := it.facts.st; verified && st != nil && st.Header.From == j.x.head.Party &&
+		st.Header.Kind == hotline.KindLateReason {
 		j.explained(st.Header.Cause-1, st.Header.Reason, it.index)
 	}
 	if j.stopped {
@@ -95,8 +96,9 @@ func (j *judged) lapseText(e *hotline.Entry, due *hotline.Due) string {
 		hotline.DutyProgress:    "after statement %s no progress report was tendered to " + string(due.Peer),
 		hotline.DutyFinal:       "after alert %s no final report was tendered to " + string(due.Peer),
 		hotline.DutyReply:       "after statement %s no reply to the inquiry was tendered to " + string(due.Peer),
-		hotline.DutyAssist:      "after statement %s no response to the assistance request was tendered to " + string(due.Peer),
-		hotline.DutyConsult:     "after statement %s no reply to the consult was tendered to " + string(due.Peer),
+		hotline.DutyAssist: "after statement %s no response to the assistance request was tendered to " +
+			string(due.Peer),
+		hotline.DutyConsult: "after statement %s no reply to the consult was tendered to " + string(due.Peer),
 	}[due.Duty]
 	return fmt.Sprintf(what, due.Subject.Short()) + where + " by " + stamp(due.Due)
 }

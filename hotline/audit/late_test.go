@@ -17,7 +17,8 @@ func TestReportsAndAnswersThatAreLate(t *testing.T) {
 	w := newWorld(t, hotlinetest.Terms("crisis"), "XA", "XB")
 	a, b := w.at("XA"), w.at("XB")
 	const day = 24 * 60 * minute
-	about := func(p *peer, kind hotline.Kind, st *hotline.Statement, body hotline.Body, to hotline.Party, options []hotlinetest.Option, posts ...string) *hotline.Statement {
+	about := func(p *peer, kind hotline.Kind, st *hotline.Statement, body hotline.Body, to hotline.Party,
+		options []hotlinetest.Option, posts ...string) *hotline.Statement {
 		all := append([]hotlinetest.Option{hotlinetest.In(hotlinetest.CaseOf(st)), hotlinetest.Re(st.ID), hotlinetest.To(to)}, options...)
 		return p.submit(p.By(p.Header(kind, w.now, all...), body, posts...))
 	}
@@ -41,11 +42,13 @@ func TestReportsAndAnswersThatAreLate(t *testing.T) {
 	a.tick()
 	b.tick()
 	words := &hotline.Words{Text: "words"}
-	conclusive, approved := []hotlinetest.Option{hotlinetest.Disposes(hotline.Conclusive)}, []hotlinetest.Option{hotlinetest.Disposes(hotline.Approved)}
+	conclusive, approved := []hotlinetest.Option{hotlinetest.Disposes(hotline.Conclusive)},
+		[]hotlinetest.Option{hotlinetest.Disposes(hotline.Approved)}
 	about(a, hotline.KindReply, inquiry, words, "XB", conclusive, "O1", "R1")
 	about(a, hotline.KindAssistanceResponse, request, words, "XB", approved, "O1")
 	about(a, hotline.KindReply, consult, words, "XB", conclusive, "O1", "R1")
-	final := about(a, hotline.KindFinal, alert, &hotline.Final{Facts: hotlinetest.Facts(), Text: "Over"}, "XB", []hotlinetest.Option{flash}, "O1", "R1")
+	final := about(a, hotline.KindFinal, alert, &hotline.Final{Facts: hotlinetest.Facts(), Text: "Over"},
+		"XB", []hotlinetest.Option{flash}, "O1", "R1")
 	var late ledger.Late
 	for _, l := range a.state.Case(hotlinetest.CaseOf(d)).Late {
 		if l.Class == hotline.DutyFinal {
@@ -57,7 +60,8 @@ func TestReportsAndAnswersThatAreLate(t *testing.T) {
 	a.submit(a.By(a.Header(hotline.KindHandover, w.now), &hotline.Note{}, "O1", "O2"))
 	a.send(final, "XB")
 	r := audited(t, a.export(), b.export())
-	wantFound(t, r, "supplement-overdue@XA", "progress-overdue@XA", "final-overdue@XA", "reply-overdue@XA", "response-overdue@XA", "consult-overdue@XA")
+	wantFound(t, r, "supplement-overdue@XA", "progress-overdue@XA", "final-overdue@XA", "reply-overdue@XA",
+		"response-overdue@XA", "consult-overdue@XA")
 	for _, o := range r.Observations {
 		if o.Done != w.now || !strings.Contains(o.Text, "it was done at") {
 			t.Errorf("%+v was done at %d", o, w.now)
@@ -71,14 +75,16 @@ func TestReportsAndAnswersThatAreLate(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, part := range []string{"provisional: the log of XA", "the desk passes", "gives the reason", ", FINAL, about", "OVERDUE: the duty of XA"} {
+		for _, part := range []string{"provisional: the log of XA", "the desk passes", "gives the reason",
+			", FINAL, about", "OVERDUE: the duty of XA"} {
 			if strings.Contains(e.Text, part) {
 				texts[part]++
 			}
 		}
 	}
 	// Six duties that XB waits for, and three acknowledgements that XA never sent.
-	if texts["provisional: the log of XA"] != 9 || texts["the desk passes"] != 1 || texts["gives the reason"] != 1 || texts[", FINAL, about"] != 2 {
+	if texts["provisional: the log of XA"] != 9 || texts["the desk passes"] != 1 ||
+		texts["gives the reason"] != 1 || texts[", FINAL, about"] != 2 {
 		t.Errorf("the chronology tells %v", texts)
 	}
 	// A pair export shows the same lapses.
@@ -92,7 +98,8 @@ func (p *peer) explain(at uint64, reason hotline.Code) []byte {
 	if err != nil {
 		p.w.t.Fatal(err)
 	}
-	options := []hotlinetest.Option{hotlinetest.In(*e.Scope.Case), hotlinetest.Re(content.(*hotline.Due).Subject), hotlinetest.Cause(at + 1), hotlinetest.Reason(reason)}
+	options := []hotlinetest.Option{hotlinetest.In(*e.Scope.Case), hotlinetest.Re(content.(*hotline.Due).Subject),
+		hotlinetest.Cause(at + 1), hotlinetest.Reason(reason)}
 	return p.By(p.Header(hotline.KindLateReason, p.w.now, options...), &hotline.Words{Text: "words"}, "O1").Raw
 }
 

@@ -74,9 +74,13 @@ type lapse struct {
 
 func newJudged(x *export, tmp string, rows *docketRows, others shown) *judged {
 	h := x.head
-	j := &judged{x: x, replay: ledger.NewReplay(h.part()), chain: newChain(h.Party), sequences: map[hotline.Party]*array[sequenced]{},
-		more: map[Class]uint64{}, lapses: map[lapse]int{}, reasoned: map[uint64]bool{}, overdues: overdues{owed: map[lapse]bool{}}, known: map[author]bool{}, concerned: map[hotline.Party]bool{}, tmp: tmp,
-		log: Log{Dir: x.dir, Kind: h.Kind, Party: h.Party, With: h.With, Case: h.Case, Generation: h.Generation, Size: h.Size}}
+	j := &judged{x: x, replay: ledger.NewReplay(h.part()), chain: newChain(h.Party),
+		sequences: map[hotline.Party]*array[sequenced]{},
+		more:      map[Class]uint64{}, lapses: map[lapse]int{}, reasoned: map[uint64]bool{},
+		overdues: overdues{owed: map[lapse]bool{}}, known: map[author]bool{}, concerned: map[hotline.Party]bool{},
+		tmp: tmp,
+		log: Log{Dir: x.dir, Kind: h.Kind, Party: h.Party, With: h.With, Case: h.Case, Generation: h.Generation,
+			Size: h.Size}}
 	j.docket = newDocket(&x.head, rows)
 	j.exam = &examiner{generation: h.Generation, convention: x.convention, ring: newRing(),
 		sent: sentCache{at: map[uint64]*own{}}, again: j.again}
@@ -132,7 +136,8 @@ func (j *judged) checkHead() error {
 	x := j.x
 	d := j.chain.newest(x.head.Party)
 	if d == nil {
-		return unusable(x.dir, FileCheckpoint, "cannot be verified: the log holds no directory of %s proven by a convention", x.head.Party)
+		return unusable(x.dir, FileCheckpoint,
+			"cannot be verified: the log holds no directory of %s proven by a convention", x.head.Party)
 	}
 	c, err := tlog.ParseCheckpoint(x.checkpoint, x.claimed.Origin, d.Log)
 	if err != nil {
@@ -402,7 +407,8 @@ func (j *judged) jumps(it *item) bool {
 		return false
 	}
 	j.observe(observe(NotShown, j.x.head.Party, it.index,
-		fmt.Sprintf("the sequence to %s is %d after %d: the export does not show the statements between them", j.x.head.With, n, last)))
+		fmt.Sprintf("the sequence to %s is %d after %d: the export does not show the statements between them",
+			j.x.head.With, n, last)))
 	j.stop(it.index)
 	return true
 }
@@ -500,7 +506,8 @@ func toWhom(with hotline.Party) string {
 // close closes the temporary files. Files of the report stay readable.
 func (j *judged) close() {
 	j.marks.close()
-	for _, s := range []interface{ finish() error }{j.proofs, j.teller.events, j.teller.rows, j.teller.ladder.rungs, j.teller.lines.tests} {
+	for _, s := range []interface{ finish() error }{j.proofs, j.teller.events, j.teller.rows,
+		j.teller.ladder.rungs, j.teller.lines.tests} {
 		_ = s.finish() // the reader of the file reports the error
 	}
 	for _, s := range j.sequences {

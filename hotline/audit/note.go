@@ -34,7 +34,8 @@ func (j *judged) checkWitnesses() error {
 		return err
 	}
 	if k.root != c.Root {
-		return unusable(x.dir, FileCosigned, "the first %d entries do not lead to its root: its log key has signed two histories", c.Size)
+		return unusable(x.dir, FileCosigned,
+			"the first %d entries do not lead to its root: its log key has signed two histories", c.Size)
 	}
 	directories := j.directories()
 	both, others, err := hotline.CosignedBy(x.cosigned, c, directories)
@@ -47,7 +48,9 @@ func (j *judged) checkWitnesses() error {
 		return unusable(x.dir, FileCosigned, "%v", err)
 	}
 	if others > 0 {
-		j.note(unjudgedSignatures, "%d further signatures on the cosigned checkpoint of %s were not judged: no directory in the log holds their keys", others, x.head.Party)
+		j.note(unjudgedSignatures,
+			"%d further signatures on the cosigned checkpoint of %s were not judged: no directory in the log holds their keys",
+			others, x.head.Party)
 	}
 	j.log.Cosigned = c.Size
 	j.countWitnesses(both)
@@ -73,7 +76,8 @@ func (j *judged) directories() (list []*hotline.SignedDirectory) {
 func (j *judged) countWitnesses(list []hotline.Cosigned) {
 	for _, c := range list {
 		j.log.Witnesses = append(j.log.Witnesses, Witness{Party: c.Party, Seconds: c.Seconds,
-			Independent: len(j.parties()) > 2 && c.Party != j.x.head.With && !j.concerned[c.Party], Observer: j.observes(c.Party)})
+			Independent: len(j.parties()) > 2 && c.Party != j.x.head.With && !j.concerned[c.Party],
+			Observer:    j.observes(c.Party)})
 	}
 }
 
@@ -100,7 +104,9 @@ func (j *judged) parties() []hotline.Member {
 // observes reports whether a party is an observer by the newest convention in the log. An observer
 // is independent of every pair (SPEC §7.8).
 func (j *judged) observes(p hotline.Party) bool {
-	return slices.ContainsFunc(j.parties(), func(m hotline.Member) bool { return m.Party == p && !m.Type().May(hotline.ActSpeak) })
+	return slices.ContainsFunc(j.parties(), func(m hotline.Member) bool {
+		return m.Party == p && !m.Type().May(hotline.ActSpeak)
+	})
 }
 
 // tellWitnesses notes the limits of the evidence about witnesses.
@@ -108,11 +114,14 @@ func (j *judged) tellWitnesses() error {
 	independent := slices.ContainsFunc(j.log.Witnesses, func(w Witness) bool { return w.Independent })
 	switch {
 	case len(j.parties()) == 2:
-		j.note(unwitnessed, "that the log of %s was not rewritten as a whole: in a convention of two parties no independent witness exists", j.x.head.Party)
+		j.note(unwitnessed, "that the log of %s was not rewritten as a whole: in a convention of two parties no independent witness exists",
+			j.x.head.Party)
 	case !independent:
-		j.note(unwitnessed, "that the log of %s was not rewritten as a whole: no independent witness has cosigned it", j.x.head.Party)
+		j.note(unwitnessed, "that the log of %s was not rewritten as a whole: no independent witness has cosigned it",
+			j.x.head.Party)
 	case j.log.Cosigned < j.log.Size:
-		j.note(newestUnwitnessed, "%d entries at the end of the log of %s are not cosigned yet", j.log.Size-j.log.Cosigned, j.x.head.Party)
+		j.note(newestUnwitnessed, "%d entries at the end of the log of %s are not cosigned yet",
+			j.log.Size-j.log.Cosigned, j.x.head.Party)
 	}
 	return nil
 }
@@ -143,7 +152,8 @@ func (c *chain) verifyWitnessed(w *hotline.Witnessed) error {
 		}
 		err = hotline.Refuse(hotline.CodeNeed, "no directory of %s stands in the log", h.Party)
 		for _, d := range c.directories[h.Party] {
-			if _, err = tlog.ParseCheckpoint(h.Checkpoint, tlog.Origin(string(h.Party), generation), d.Log); err == nil {
+			if _, err = tlog.ParseCheckpoint(h.Checkpoint, tlog.Origin(string(h.Party), generation),
+				d.Log); err == nil {
 				break
 			}
 		}

@@ -52,8 +52,9 @@ func (c *crossing) tellOrder() {
 				continue
 			}
 			c.differ(log, k.Own)
-			of.observe(observe(Fork, log.Party, k.Own, fmt.Sprintf("%s signed a tree of size %d (%s), and shows here, before its end, an entry that rests on the log of %s up to entry %d, which has that signature in it: these are two histories",
-				log.Party, p.Index+1, c.signature(p), by.x.head.Party, k.Index)))
+			of.observe(observe(Fork, log.Party, k.Own,
+				fmt.Sprintf("%s signed a tree of size %d (%s), and shows here, before its end, an entry that rests on the log of %s up to entry %d, which has that signature in it: these are two histories",
+					log.Party, p.Index+1, c.signature(p), by.x.head.Party, k.Index)))
 		}
 	}
 }
@@ -69,7 +70,8 @@ func (c *crossing) newestShown(log logKey) *unseenPlace {
 			continue
 		}
 		if newest == nil || j.latest.time > newest.Time {
-			newest = &unseenPlace{uint64(n), proof{Kind: shownEntry, Own: j.latest.entry, Party: log.Party, Generation: log.Generation, Index: j.latest.entry, Time: j.latest.time}}
+			newest = &unseenPlace{uint64(n), proof{Kind: shownEntry, Own: j.latest.entry, Party: log.Party,
+				Generation: log.Generation, Index: j.latest.entry, Time: j.latest.time}}
 		}
 	}
 	c.order.newest[log] = newest
@@ -92,6 +94,7 @@ func (c *crossing) heldTooEarly(holder int, p *proof) {
 	if unproven || !tooEarly(t, newest.Time) {
 		return
 	}
-	by.disagree(TimeContradiction, party, entry, other, fmt.Sprintf("%s has a tree of %d entries of %s, of which entry %d, at %s, is one by the log that %s shows, %s later: %s",
-		what, p.Index+1, p.Party, newest.Index, stamp(newest.Time), p.Party, length(newest.Time-t), oneIsFalse))
+	by.disagree(TimeContradiction, party, entry, other,
+		fmt.Sprintf("%s has a tree of %d entries of %s, of which entry %d, at %s, is one by the log that %s shows, %s later: %s",
+			what, p.Index+1, p.Party, newest.Index, stamp(newest.Time), p.Party, length(newest.Time-t), oneIsFalse))
 }

@@ -71,7 +71,8 @@ func (r *Report) WriteHTML(w io.Writer) error { return r.WritePage(w, codebook.E
 // so after an error nothing is written.
 func (r *Report) WritePage(w io.Writer, language codebook.Language) error {
 	words := pageBook{codebook.Open(language)}
-	p := &sheet{Report: r, Language: language, Direction: language.Direction(), Notices: words.book.Notice(), words: words}
+	p := &sheet{Report: r, Language: language, Direction: language.Direction(), Notices: words.book.Notice(),
+		words: words}
 	for i := range r.Logs {
 		l := &r.Logs[i]
 		if n := len(p.Parties); n == 0 || p.Parties[n-1] != l.Party {

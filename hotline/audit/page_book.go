@@ -14,9 +14,11 @@ type pageBook struct{ book *codebook.Book }
 
 func (w pageBook) functions() template.FuncMap {
 	return template.FuncMap{
-		"say": w.say, "word": w.word, "mark": w.mark, "span": w.span, "bound": w.bound, "list": w.list, "text": shorten, "id": shortID, "instant": instant,
+		"say": w.say, "word": w.word, "mark": w.mark, "span": w.span, "bound": w.bound, "list": w.list,
+		"text": shorten, "id": shortID, "instant": instant,
 		"date": date, "clock": clockOf, "fixed": func(name string) string { return w.book.Fixed(name) },
-		"label": func(name string) string { return w.book.Label(name) }, "plain": w.plain, "reached": w.reached, "notice": markup, "question": w.question,
+		"label": func(name string) string { return w.book.Label(name) }, "plain": w.plain,
+		"reached": w.reached, "notice": markup, "question": w.question,
 		"limit": func(l pageLimit) template.HTML {
 			return w.text("limit", string(l.Question), "parties", w.parties(l.Parties))
 		},

@@ -62,7 +62,8 @@ func (p *sheet) fillCases() error {
 		return err
 	}
 	slices.SortFunc(known, func(a, b *pageCase) int {
-		return cmp.Or(byStatus(a.Status, b.Status), -compareBool(a.Overdue, b.Overdue), cmp.Compare(a.First, b.First), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(byStatus(a.Status, b.Status), -compareBool(a.Overdue, b.Overdue),
+			cmp.Compare(a.First, b.First), cmp.Compare(a.Name, b.Name))
 	})
 	p.Cases = known[:min(len(known), maxPageCases)]
 	p.CasesMore = uint64(len(known)-len(p.Cases)) + beyond
@@ -72,7 +73,9 @@ func (p *sheet) fillCases() error {
 	shown := map[string]*pageCase{}
 	for i, c := range p.Cases {
 		c.Number, c.sent, c.hidden = i+1, map[string]*caseRow{}, map[hotline.Party]bool{}
-		c.Said = slices.SortedFunc(slices.Values(p.said[c.Name]), func(a, b said) int { return cmp.Compare(a.Statement, b.Statement) })
+		c.Said = slices.SortedFunc(slices.Values(p.said[c.Name]), func(a, b said) int {
+			return cmp.Compare(a.Statement, b.Statement)
+		})
 		shown[c.Name] = c
 	}
 	for s, err := range p.Statements() {
@@ -144,9 +147,11 @@ func (p *sheet) knownCases() (list []*pageCase, beyond uint64, err error) {
 var (
 	// answers are the kinds of statement without a row of their own: the row of another statement,
 	// or of a late duty, tells of them.
-	answers = []string{hotline.KindAcknowledgement.String(), hotline.KindReject.String(), hotline.KindEscalation.String(), hotline.KindNonDelivery.String()}
+	answers = []string{hotline.KindAcknowledgement.String(), hotline.KindReject.String(),
+		hotline.KindEscalation.String(), hotline.KindNonDelivery.String()}
 	// ownActs are the kinds of statement that stay in the own log.
-	ownActs = []string{hotline.KindDetection.String(), hotline.KindAssessment.String(), hotline.KindRatification.String()}
+	ownActs = []string{hotline.KindDetection.String(), hotline.KindAssessment.String(),
+		hotline.KindRatification.String()}
 )
 
 // statement adds a statement to one addressee.

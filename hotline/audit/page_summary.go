@@ -164,7 +164,8 @@ func (s *summary) verdict(v *Verdict) {
 }
 
 func (s *summary) ask(text string, v *Verdict, log hotline.Party) {
-	if g, _ := s.questions.of(openQuestion{Text: text, Status: v.Status, Party: v.Party, Log: log, Duty: v.Duty}); g != nil {
+	if g, _ := s.questions.of(openQuestion{Text: text, Status: v.Status, Party: v.Party, Log: log,
+		Duty: v.Duty}); g != nil {
 		g.Count++
 	} else {
 		s.more++
@@ -175,7 +176,8 @@ func (s *summary) ask(text string, v *Verdict, log hotline.Party) {
 func (s *summary) rows(p *sheet) {
 	p.Warnings = s.warned.values()
 	slices.SortFunc(p.Warnings, func(a, b warnings) int {
-		return cmp.Or(byStatus(a.Status, b.Status), cmp.Compare(a.First, b.First), cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
+		return cmp.Or(byStatus(a.Status, b.Status), cmp.Compare(a.First, b.First), cmp.Compare(a.From, b.From),
+			cmp.Compare(a.To, b.To))
 	})
 	p.Lapses = slices.DeleteFunc(s.late.values(), func(l lapses) bool { return l.Missed == 0 })
 	slices.SortFunc(p.Lapses, func(a, b lapses) int {
@@ -183,9 +185,11 @@ func (s *summary) rows(p *sheet) {
 	})
 	p.Questions = s.questions.values()
 	slices.SortFunc(p.Questions, func(a, b openQuestion) int {
-		return cmp.Or(byStatus(a.Status, b.Status), cmp.Compare(a.Text, b.Text), cmp.Compare(a.Party, b.Party), cmp.Compare(a.Log, b.Log), cmp.Compare(a.Duty, b.Duty))
+		return cmp.Or(byStatus(a.Status, b.Status), cmp.Compare(a.Text, b.Text), cmp.Compare(a.Party, b.Party),
+			cmp.Compare(a.Log, b.Log), cmp.Compare(a.Duty, b.Duty))
 	})
-	p.GroupsMore = s.more + cut(&p.Warnings, maxPageGroups) + cut(&p.Lapses, maxPageGroups) + cut(&p.Questions, maxPageQuestions)
+	p.GroupsMore = s.more + cut(&p.Warnings, maxPageGroups) + cut(&p.Lapses, maxPageGroups) +
+		cut(&p.Questions, maxPageQuestions)
 }
 
 // cut keeps the first values of a list, and returns the number of the others.
@@ -256,7 +260,9 @@ func (p *sheet) fillLines() error {
 		}
 	}
 	p.Lines = lines.values()
-	slices.SortFunc(p.Lines, func(a, b lineOutage) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To)) })
+	slices.SortFunc(p.Lines, func(a, b lineOutage) int {
+		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
+	})
 	p.GroupsMore += cut(&p.Lines, maxPageGroups)
 	return nil
 }

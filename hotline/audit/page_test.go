@@ -114,7 +114,8 @@ func checkPage(t testing.TB, l codebook.Language, s string) {
 	if open["table"] != open["caption"]+named || open["table"] != open["thead"] || open["h1"] != 1 {
 		t.Errorf("elements: %v", open)
 	}
-	if !strings.Contains(s, fmt.Sprintf("<html lang=%q dir=%q>", l, l.Direction())) || l == codebook.English && !strings.Contains(s, disclaimer) {
+	if !strings.Contains(s, fmt.Sprintf("<html lang=%q dir=%q>", l, l.Direction())) ||
+		l == codebook.English && !strings.Contains(s, disclaimer) {
 		t.Error("the page has no language or does not say what it is not")
 	}
 }
@@ -231,7 +232,8 @@ func TestHostileTextIsText(t *testing.T) {
 			t.Fatal(err)
 		}
 		s := b.String()
-		if !strings.Contains(bad, "http") && !strings.Contains(bad, "javascript") && !strings.Contains(bad, "src=") && !strings.Contains(bad, "onload") {
+		if !strings.Contains(bad, "http") && !strings.Contains(bad, "javascript") &&
+			!strings.Contains(bad, "src=") && !strings.Contains(bad, "onload") {
 			checkPage(t, codebook.English, s)
 		}
 		d := xml.NewDecoder(strings.NewReader(s))
@@ -247,7 +249,8 @@ func TestHostileTextIsText(t *testing.T) {
 			if !ok {
 				continue
 			}
-			if slices.Contains([]string{"script", "img", "b", "a"}, e.Name.Local) && !(e.Name.Local == "a" && strings.HasPrefix(e.Attr[0].Value, "#")) {
+			if slices.Contains([]string{"script", "img", "b", "a"}, e.Name.Local) &&
+				!(e.Name.Local == "a" && strings.HasPrefix(e.Attr[0].Value, "#")) {
 				t.Errorf("%d makes an element %s", i, e.Name.Local)
 			}
 			for _, a := range e.Attr {
@@ -280,19 +283,22 @@ func hostileReport(t *testing.T, bad string) *Report {
 	dir := t.TempDir()
 	p := hotline.Party(bad)
 	r := &Report{dir: dir, Convention: bad, NotJudged: []string{bad}, Views: []View{{Party: p, Text: bad}},
-		Logs:         []Log{{Dir: "/x/" + bad, Kind: Kind(bad), Party: p, With: p, Root: bad, First: 1, Last: 2, Witnesses: []Witness{{Party: p}}}},
+		Logs: []Log{{Dir: "/x/" + bad, Kind: Kind(bad), Party: p, With: p, Root: bad, First: 1,
+			Last: 2, Witnesses: []Witness{{Party: p}}}},
 		Observations: []Observation{{Class: Terms, Code: Code(bad), Section: bad, Party: p, Status: bad, Text: bad}}}
 	at := hotlinetest.Epoch
 	r.events = []*spool[Event]{spoolOf(t, dir, "e",
 		Event{Time: at, Party: p, Type: "sent", Kind: bad, Case: bad, Status: bad, Statement: bad, Text: bad},
 		Event{Time: at + 1, Party: p, Type: "overdue", Kind: bad, Case: bad, Status: "EXERCISE", Text: bad})}
 	r.statements = []*spool[Statement]{spoolOf(t, dir, "s",
-		Statement{ID: bad, Kind: bad, Status: bad, Precedence: bad, Case: bad, From: p, To: p + "2", Tendered: at, Received: at + 5, Rejected: hotline.Code(bad)})}
+		Statement{ID: bad, Kind: bad, Status: bad, Precedence: bad, Case: bad, From: p, To: p + "2",
+			Tendered: at, Received: at + 5, Rejected: hotline.Code(bad)})}
 	r.rungs = []*spool[Rung]{spoolOf(t, dir, "r",
 		Rung{Time: at, Party: p, Duty: bad, Subject: bad, Peer: p, Case: bad, Status: bad, Office: bad, Whom: bad, Page: bad})}
 	r.tests = []*spool[LineTest]{spoolOf(t, dir, "t", LineTest{From: p, To: p, Status: bad, Sent: at, Missed: true})}
 	r.verdicts = newSorter(dir, "v", compareVerdicts)
-	if err := r.verdicts.add(&Verdict{Party: p, Log: p, Peer: p, Case: bad, Due: at, Outcome: Outcome(bad), Overdue: true, Reason: hotline.Code(bad), Awaited: &Awaited{Party: p, Outcome: Outcome(bad), Differs: true}}); err != nil {
+	if err := r.verdicts.add(&Verdict{Party: p, Log: p, Peer: p, Case: bad, Due: at, Outcome: Outcome(bad),
+		Overdue: true, Reason: hotline.Code(bad), Awaited: &Awaited{Party: p, Outcome: Outcome(bad), Differs: true}}); err != nil {
 		t.Fatal(err)
 	}
 	return r
@@ -323,13 +329,16 @@ func TestPageIsBounded(t *testing.T) {
 	var rungs []Rung
 	for i := range 3 * maxPageCases {
 		for k := range 5 {
-			events = append(events, Event{Time: at + hotline.Time(i), Party: "XA", Type: "sent", Kind: "alert", Case: fmt.Sprintf("XA/%d", i), Status: "ACTUAL", Entry: uint64(k)})
+			events = append(events, Event{Time: at + hotline.Time(i), Party: "XA", Type: "sent",
+				Kind: "alert", Case: fmt.Sprintf("XA/%d", i), Status: "ACTUAL", Entry: uint64(k)})
 		}
 	}
 	var statements []Statement
 	for i := range 2 * maxCaseRows {
-		events = append(events, Event{Time: at + hotline.Time(1000+i), Party: hotline.Party(fmt.Sprintf("X%d", i%20)), Type: "overdue", Kind: "alert", Case: "XA/0", Status: "ACTUAL"})
-		statements = append(statements, Statement{ID: fmt.Sprint(i), Kind: "text", From: "XA", To: hotline.Party(fmt.Sprintf("X%d", i%20)), Case: "XA/0", Status: "ACTUAL", Tendered: at})
+		events = append(events, Event{Time: at + hotline.Time(1000+i), Party: hotline.Party(fmt.Sprintf("X%d", i%20)),
+			Type: "overdue", Kind: "alert", Case: "XA/0", Status: "ACTUAL"})
+		statements = append(statements, Statement{ID: fmt.Sprint(i), Kind: "text", From: "XA",
+			To: hotline.Party(fmt.Sprintf("X%d", i%20)), Case: "XA/0", Status: "ACTUAL", Tendered: at})
 	}
 	for i := range maxPageGroups + 3 {
 		tests = append(tests, LineTest{From: "XA", To: hotline.Party(fmt.Sprintf("Y%d", i)), Status: "TEST", Sent: at, Missed: true})
@@ -337,10 +346,12 @@ func TestPageIsBounded(t *testing.T) {
 	for range 2 * maxPageRungs {
 		rungs = append(rungs, Rung{Time: at, Party: "XA", Duty: "alert", Status: "ACTUAL"})
 	}
-	r := &Report{dir: dir, MoreProtocol: 7, statements: []*spool[Statement]{spoolOf(t, dir, "s", statements...)}, events: []*spool[Event]{spoolOf(t, dir, "e", events...)},
-		tests: []*spool[LineTest]{spoolOf(t, dir, "t", tests...)}, rungs: []*spool[Rung]{spoolOf(t, dir, "r", rungs...)}}
+	r := &Report{dir: dir, MoreProtocol: 7, statements: []*spool[Statement]{spoolOf(t, dir, "s", statements...)},
+		events: []*spool[Event]{spoolOf(t, dir, "e", events...)},
+		tests:  []*spool[LineTest]{spoolOf(t, dir, "t", tests...)}, rungs: []*spool[Rung]{spoolOf(t, dir, "r", rungs...)}}
 	s := pageOf(t, r)
-	for what, want := range map[string]int{"broken rules": 7, "cases": 2 * maxPageCases, "rows and parties of a case": maxCaseRows + 21 - maxLanes, "rungs": maxPageRungs, "lines": 3} {
+	for what, want := range map[string]int{"broken rules": 7, "cases": 2 * maxPageCases,
+		"rows and parties of a case": maxCaseRows + 21 - maxLanes, "rungs": maxPageRungs, "lines": 3} {
 		if !strings.Contains(s, fmt.Sprintf("<strong>Not shown here: %d.", want)) {
 			t.Errorf("%s: the page does not say that %d are not shown", what, want)
 		}
@@ -358,7 +369,8 @@ func TestPageHidesNoObservationBehindMany(t *testing.T) {
 	for i := range 2 * maxPageBroken {
 		r.Observations = append(r.Observations, observe(TenderInvalid, "XA", uint64(i), "a wrong tender"))
 	}
-	r.Observations = append(r.Observations, observe(TenderInvalid, "XB", 7, "a wrong tender"), observe(Fork, "XC", 8, "two histories"), observe(Fork, "XC", 9, "three histories"))
+	r.Observations = append(r.Observations, observe(TenderInvalid, "XB", 7, "a wrong tender"),
+		observe(Fork, "XC", 8, "two histories"), observe(Fork, "XC", 9, "three histories"))
 	s := pageOf(t, r)
 	for _, want := range []string{"XB", "two histories", fmt.Sprintf("Not shown here: %d.", maxPageBroken+3)} {
 		if !strings.Contains(s, want) {
@@ -392,7 +404,8 @@ func TestSummarySaysNoMoreThanSignaturesShow(t *testing.T) {
 	detection := x.submit(x.Detection(x.w.now))
 	x.w.pass(minute)
 	x.submit(x.Assessment(x.w.now, detection, []hotline.Party{"XB"}))
-	if s, want := pageOf(t, audited(t, x.export())), "Whether XA was in time: assess (1). Only its own clock says so."; !strings.Contains(s, want) {
+	if s, want := pageOf(t, audited(t, x.export())),
+		"Whether XA was in time: assess (1). Only its own clock says so."; !strings.Contains(s, want) {
 		t.Errorf("the summary must hold %q", want)
 	}
 }

@@ -150,7 +150,9 @@ func TestPairExportsOfThreeParties(t *testing.T) {
 			r := audited(t, pairOf(t, dir, with))
 			for _, o := range r.Observations {
 				o.Text = ""
-				if !slices.ContainsFunc(whole.Observations, func(x Observation) bool { return x.Code == o.Code && x.Party == o.Party && x.Entry == o.Entry }) {
+				if !slices.ContainsFunc(whole.Observations, func(x Observation) bool {
+					return x.Code == o.Code && x.Party == o.Party && x.Entry == o.Entry
+				}) {
 					t.Errorf("pair %s with %s: %+v", code, with, r.Observations)
 				}
 			}
@@ -167,7 +169,8 @@ func TestPairExportsCrossCheck(t *testing.T) {
 	t.Parallel()
 	w := three(t)
 	a, b := w.at("XA").export(), w.at("XB").export()
-	for _, dirs := range [][]string{{pairOf(t, a, "XB"), pairOf(t, b, "XA")}, {pairOf(t, a, "XB"), b}, {a, pairOf(t, b, "XA"), pairOf(t, a, "XC")}} {
+	for _, dirs := range [][]string{{pairOf(t, a, "XB"), pairOf(t, b, "XA")}, {pairOf(t, a, "XB"), b},
+		{a, pairOf(t, b, "XA"), pairOf(t, a, "XC")}} {
 		r := audited(t, dirs...)
 		for _, o := range r.Observations {
 			if o.Class == Protocol {

@@ -16,7 +16,8 @@ import (
 
 // promised lets a party sign a receipt for a statement without logging it. The receipt names a
 // generation and a place so many entries after the end of the party's log.
-func promised(p *peer, st *hotline.Statement, index uint64, sender, tender []byte, generation uint64, places int, marks hotline.Marks) (receipt []byte) {
+func promised(p *peer, st *hotline.Statement, index uint64, sender, tender []byte, generation uint64,
+	places int, marks hotline.Marks) (receipt []byte) {
 	p.w.t.Helper()
 	s, err := hotline.ParseSenderEntry(sender)
 	if err != nil {
@@ -53,7 +54,8 @@ func fromGeneration(t *testing.T, holder hotline.Party, generation uint64, stopp
 	if holder == "XA" {
 		var err error
 		raw, err = hotline.EncodeEntry(hotline.EntryReceipted, w.now, [16]byte{2}, hotline.ReceivedScope("XB", st), hotline.Outside,
-			&hotline.Receipted{Statement: st.ID, Index: at.Index, Tender: tender, Receipt: promised(b, st, at.Index, sender, tender, generation, 0, 0)})
+			&hotline.Receipted{Statement: st.ID, Index: at.Index, Tender: tender,
+				Receipt: promised(b, st, at.Index, sender, tender, generation, 0, 0)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -163,7 +165,8 @@ func TestUnprovenPlaceBehindTheEndIsObserved(t *testing.T) {
 // entry of the witness's log or a cosignature in an anchor.
 func TestCosignedTreeBehindTheEndIsObserved(t *testing.T) {
 	t.Parallel()
-	for wait, want := range map[hotline.Time][]string{5 * minute: {}, 60 * minute: {"time-contradiction@XC|XB", "time-contradiction@XB|XC"}} {
+	for wait, want := range map[hotline.Time][]string{5 * minute: {},
+		60 * minute: {"time-contradiction@XC|XB", "time-contradiction@XB|XC"}} {
 		w, again := newWorld(t, terms(), "XA", "XB", "XC"), newWorld(t, terms(), "XA", "XB", "XC")
 		a, b, c := w.at("XA"), w.at("XB"), w.at("XC")
 		for range 9 {
@@ -196,7 +199,8 @@ func TestAnswerBeforeAPlaceBehindTheEndIsAFork(t *testing.T) {
 	for name, dirs := range map[string][]string{"full": {a.export(), b.export()}, "pair": {a.pair("XB"), b.pair("XA")}} {
 		r := audited(t, dirs...)
 		wantCodes(t, r, "fork@XB")
-		if o := r.Observations; len(o) != 1 || o[0].Entry+1 != b.state.Size() && o[0].Entry+2 != b.state.Size() || !strings.Contains(o[0].Text, "of XA") {
+		if o := r.Observations; len(o) != 1 || o[0].Entry+1 != b.state.Size() && o[0].Entry+2 != b.state.Size() ||
+			!strings.Contains(o[0].Text, "of XA") {
 			t.Errorf("%s: observed %+v", name, o)
 		}
 	}

@@ -34,7 +34,8 @@ func (x *export) trees() (list []tail, err error) {
 // proofsOf calls put for each shown entry that want accepts, with its proof of inclusion (SPEC
 // §7.9). The proof is under the cosigned checkpoint if that covers the entry, otherwise under the
 // newest checkpoint. proofsOf reads the export twice, and holds about 50 hashes for each entry.
-func (x *export) proofsOf(want func(*hotline.Entry) bool, put func(index uint64, raw []byte, p *tlog.Proof) error) error {
+func (x *export) proofsOf(want func(*hotline.Entry) bool,
+	put func(index uint64, raw []byte, p *tlog.Proof) error) error {
 	trees, err := x.trees()
 	if err != nil {
 		return err

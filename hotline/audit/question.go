@@ -23,7 +23,8 @@ type voice struct {
 // listen keeps the voice in a verified entry.
 func (j *judged) listen(it *item) {
 	v := voice{st: it.facts.st, generation: j.x.head.Generation, index: it.index}
-	here := &hotline.Sighting{Party: j.x.head.Party, Generation: j.x.head.Generation, Index: it.index, Time: it.entry.Time}
+	here := &hotline.Sighting{Party: j.x.head.Party, Generation: j.x.head.Generation, Index: it.index,
+		Time: it.entry.Time}
 	switch c := it.content.(type) {
 	case *hotline.Sent:
 	case *hotline.Brought:
@@ -35,7 +36,8 @@ func (j *judged) listen(it *item) {
 		v.generation, v.index, v.seen = it.facts.proof.Generation, it.facts.proof.Index, here
 	case *hotline.Receipted:
 		r := it.facts.proof
-		v.st, v.index, v.seen = it.facts.own, c.Index, &hotline.Sighting{Party: r.Party, Generation: r.Generation, Index: r.Index, Time: r.Time}
+		v.st, v.index, v.seen = it.facts.own, c.Index,
+			&hotline.Sighting{Party: r.Party, Generation: r.Generation, Index: r.Index, Time: r.Time}
 	default:
 		return
 	}
@@ -43,7 +45,8 @@ func (j *judged) listen(it *item) {
 		return
 	}
 	if len(j.voices) == maxVoices {
-		j.note(undecided, "%s shows more than %d statements about questions: the count of its later ones is not whole", j.x.head.Party, maxVoices)
+		j.note(undecided, "%s shows more than %d statements about questions: the count of its later ones is not whole",
+			j.x.head.Party, maxVoices)
 	}
 	if len(j.voices) <= maxVoices {
 		v.st = &hotline.Statement{ID: v.st.ID, Header: v.st.Header}
@@ -72,7 +75,8 @@ type countFunc func(*hotline.Statement, *hotline.Question, *hotline.Convention, 
 // earlierCount counts as earlier releases did: they took the positions of members without a vote,
 // and called an addressee silent without proof of delivery. It serves only to recognize the
 // dossiers that they wrote.
-func earlierCount(question *hotline.Statement, asks *hotline.Question, c *hotline.Convention, said []hotline.Said) *hotline.Count {
+func earlierCount(question *hotline.Statement, asks *hotline.Question, c *hotline.Convention,
+	said []hotline.Said) *hotline.Count {
 	everybody := &hotline.Convention{}
 	for _, m := range c.Parties {
 		everybody.Parties = append(everybody.Parties, hotline.Member{Party: m.Party})
@@ -96,7 +100,8 @@ func decidedCount(question *hotline.Statement, asks *hotline.Question, c *hotlin
 
 // questions returns the counts of the questions with a shown body, by closing time, and the other
 // questions. Only entries and receipts with valid signatures count (SPEC §6.14).
-func (r *Report) questions(shown map[hotline.ID]hotline.Body, count countFunc) (counts []*hotline.Count, unread []*hotline.Statement) {
+func (r *Report) questions(shown map[hotline.ID]hotline.Body,
+	count countFunc) (counts []*hotline.Count, unread []*hotline.Statement) {
 	said := map[hotline.ID]*hotline.Said{}
 	var order []hotline.ID
 	for _, v := range r.voices {
@@ -120,7 +125,9 @@ func (r *Report) questions(shown map[hotline.ID]hotline.Body, count countFunc) (
 		if st.Header.Kind != hotline.KindQuestion {
 			continue
 		}
-		n := slices.IndexFunc(r.conventions, func(c *hotline.SignedConvention) bool { return c.Version == st.Header.ConventionVersion })
+		n := slices.IndexFunc(r.conventions, func(c *hotline.SignedConvention) bool {
+			return c.Version == st.Header.ConventionVersion
+		})
 		asks, ok := said[id].Body.(*hotline.Question)
 		if !ok || n < 0 {
 			unread = append(unread, st)

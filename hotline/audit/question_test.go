@@ -47,7 +47,8 @@ func newAssembly(t *testing.T) *assembly {
 			a.at("XA").send(ack, "XB")
 		}
 	}
-	a.asks = &hotline.Question{Matter: hotline.RepeatedLapses, Text: "Did XA keep its terms?", Options: []string{"No", "Yes"}, Closes: a.now + 60*minute,
+	a.asks = &hotline.Question{Matter: hotline.RepeatedLapses, Text: "Did XA keep its terms?",
+		Options: []string{"No", "Yes"}, Closes: a.now + 60*minute,
 		Share: hotline.Share{Num: 1, Den: 2}, Concerned: []hotline.Party{"XA"}, Record: lapsesIn(t, b, begin)}
 	a.question = b.submit(b.By(b.Header(hotline.KindQuestion, a.now, hotlinetest.To("XA", "XC", "XD", "XE")), a.asks, "A1"))
 	b.send(a.question, "XA", "XC", "XD", "XE")
@@ -75,7 +76,8 @@ func lapsesIn(t *testing.T, p *peer, from hotline.Time) *hotline.Record {
 func (a *assembly) position(p hotline.Party, choice uint8) {
 	a.pass(minute)
 	by, to := a.at(p), slices.DeleteFunc([]hotline.Party{"XA", "XB", "XC", "XD", "XE"}, func(q hotline.Party) bool { return q == p })
-	st := by.submit(by.By(by.Header(hotline.KindPosition, a.now, hotlinetest.To(to...), hotlinetest.In(*a.question.InCase()), hotlinetest.Re(a.question.ID)),
+	st := by.submit(by.By(by.Header(hotline.KindPosition, a.now, hotlinetest.To(to...),
+		hotlinetest.In(*a.question.InCase()), hotlinetest.Re(a.question.ID)),
 		&hotline.Position{Choice: choice, Confidence: 2, Text: "By our log."}, "A1"))
 	by.send(st, to...)
 	a.bodies = append(a.bodies, by.disclosureOf(st))
@@ -105,17 +107,20 @@ func TestDossierCountsPositions(t *testing.T) {
 	}
 	n := counts[0]
 	if n.Parties != 5 || n.Needed != 3 || !n.Reached || !slices.Equal(n.Options[0].Parties, []hotline.Party{"XB", "XC", "XD"}) ||
-		!slices.Equal(n.Options[1].Parties, []hotline.Party{"XA"}) || !slices.Equal(n.Silent, []hotline.Party{"XE"}) || len(n.Positions) != 6 {
+		!slices.Equal(n.Options[1].Parties, []hotline.Party{"XA"}) || !slices.Equal(n.Silent, []hotline.Party{"XE"}) ||
+		len(n.Positions) != 6 {
 		t.Errorf("%+v", n)
 	}
-	if b := mustRead(t, out, "bodies/"+a.question.ID.String()+".txt"); !bytes.Contains(b, []byte(", 3h30m0s late")) || !bytes.Contains(b, []byte(", not done")) {
+	if b := mustRead(t, out, "bodies/"+a.question.ID.String()+".txt"); !bytes.Contains(b, []byte(", 3h30m0s late")) ||
+		!bytes.Contains(b, []byte(", not done")) {
 		t.Errorf("the question does not show the record:\n%s", b)
 	}
 	var text bytes.Buffer
 	if err := WriteQuestions(&text, counts, unread); err != nil {
 		t.Fatal(err)
 	}
-	for _, part := range []string{"3 of 5 parties are for option 1, 3 are needed: share reached", "no position: XE", "not counted: the party changed it", "not counted: no other party logged it"} {
+	for _, part := range []string{"3 of 5 parties are for option 1, 3 are needed: share reached",
+		"no position: XE", "not counted: the party changed it", "not counted: no other party logged it"} {
 		if !bytes.Contains(text.Bytes(), []byte(part)) {
 			t.Errorf("the count does not say %q:\n%s", part, &text)
 		}
@@ -160,11 +165,13 @@ func TestCaseOpensToAFurtherParty(t *testing.T) {
 	t.Parallel()
 	a := &assembly{world: newSuite2(t, "XA", "XB", "XC")}
 	b, c := a.at("XB"), a.at("XC")
-	a.asks = &hotline.Question{Matter: 1, Text: "Who sees this?", Options: []string{"Both", "None"}, Closes: a.now + 60*minute, Share: hotline.Share{Num: 1, Den: 1}}
+	a.asks = &hotline.Question{Matter: 1, Text: "Who sees this?", Options: []string{"Both", "None"},
+		Closes: a.now + 60*minute, Share: hotline.Share{Num: 1, Den: 1}}
 	a.question = b.submit(b.By(b.Header(hotline.KindQuestion, a.now, hotlinetest.To("XA")), a.asks, "A1"))
 	b.send(a.question, "XA")
 	in := hotlinetest.In(*a.question.InCase())
-	shown := b.submit(b.By(b.Header(hotline.KindEvidence, a.now, hotlinetest.To("XA", "XC"), in), &hotline.Evidence{Obtained: 1, Text: "Our log"}, "O1", "R1"))
+	shown := b.submit(b.By(b.Header(hotline.KindEvidence, a.now, hotlinetest.To("XA", "XC"), in),
+		&hotline.Evidence{Obtained: 1, Text: "Our log"}, "O1", "R1"))
 	b.send(shown, "XA", "XC")
 	answer := c.submit(c.By(c.Header(hotline.KindText, a.now, hotlinetest.To("XA", "XB"), in), &hotline.Note{Text: "We saw it too."}, "O1"))
 	c.send(answer, "XA", "XB")

@@ -30,7 +30,8 @@ func WriteQuestions(w io.Writer, counts []*hotline.Count, unread []*hotline.Stat
 		writeCount(b, n)
 	}
 	for _, st := range unread {
-		fmt.Fprintf(b, "\nQuestion %s of %s cannot be counted: its body is not disclosed. hotline show %s --disclose FILE writes the body.\n", st.ID.Short(), st.Header.From, st.ID.Short())
+		fmt.Fprintf(b, "\nQuestion %s of %s cannot be counted: its body is not disclosed. hotline show %s --disclose FILE writes the body.\n",
+			st.ID.Short(), st.Header.From, st.ID.Short())
 	}
 	if len(counts)+len(unread) == 0 {
 		fmt.Fprintln(b, "\nThese exports show no question.")
@@ -40,13 +41,15 @@ func WriteQuestions(w io.Writer, counts []*hotline.Count, unread []*hotline.Stat
 
 func writeCount(w io.Writer, n *hotline.Count) {
 	reached := map[bool]string{true: "share reached", false: "share not reached"}
-	fmt.Fprintf(w, "\nQuestion %.12s of %s to %s, closes %s\n  %s\n", n.Question, n.From, namesOf(n.Asked), stamp(n.Closes), inLine(n.Text))
+	fmt.Fprintf(w, "\nQuestion %.12s of %s to %s, closes %s\n  %s\n", n.Question, n.From, namesOf(n.Asked),
+		stamp(n.Closes), inLine(n.Text))
 	if n.Undecided {
 		fmt.Fprintf(w, "  cannot be counted: positions that are not disclosed decide whether the share is reached\n"+
 			"  %d of %d parties are needed for option 1; disclosed positions for it: %d\n"+
 			"  to disclose a position, run: hotline show ID --disclose FILE\n", n.Needed, n.Parties, n.For)
 	} else {
-		fmt.Fprintf(w, "  %d of %d parties are for option 1, %d are needed: %s\n", n.For, n.Parties, n.Needed, reached[n.Reached])
+		fmt.Fprintf(w, "  %d of %d parties are for option 1, %d are needed: %s\n", n.For, n.Parties,
+			n.Needed, reached[n.Reached])
 	}
 	for i, o := range n.Options {
 		fmt.Fprintf(w, "  option %d, %s: %s\n", i+1, inLine(o.Text), namesOf(o.Parties))

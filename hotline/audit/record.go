@@ -16,7 +16,8 @@ func (r *Report) Record(p hotline.Party, from, until hotline.Time) (*hotline.Rec
 		}
 		done := v.Outcome == InTime || v.Outcome == DoneLate
 		duty := cmp.Or(awaits[v.Class], v.Class)
-		if v.Party != p || v.Status != hotline.Actual.String() || v.Due < from || v.Due >= until || !done && !v.Overdue || !duty.Recorded() {
+		if v.Party != p || v.Status != hotline.Actual.String() || v.Due < from || v.Due >= until ||
+			!done && !v.Overdue || !duty.Recorded() {
 			continue
 		}
 		d := hotline.Recorded{Duty: duty, Subject: v.Subject, Due: v.Due, Reason: v.Reason}

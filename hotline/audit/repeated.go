@@ -21,7 +21,8 @@ type tendering struct {
 // compareTenderings sorts the tenders of one statement by one log together, even from several
 // holders: a sender may tender one place to one addressee and another place to another.
 func compareTenderings(a, b *tendering) int {
-	return cmp.Or(bytes.Compare(a.Statement[:], b.Statement[:]), cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation))
+	return cmp.Or(bytes.Compare(a.Statement[:], b.Statement[:]), cmp.Compare(a.Party, b.Party),
+		cmp.Compare(a.Generation, b.Generation))
 }
 
 // repetition holds the first two tenders of one statement from different places of a log, and the
@@ -67,8 +68,10 @@ func (c *crossing) tellRepeated() error {
 		if one.Index > two.Index {
 			one, two = two, one
 		}
-		c.observe(observe(StatementRepeated, log.Party, two.Index, fmt.Sprintf("%s signed that statement %s stands in this place and in entry %d of its log (the tenders are in entry %d of %s and entry %d of %s; %d such in all)",
-			log.Party, two.Statement.Short(), one.Index, two.Own, c.logs[two.Holder].x.head.Party, one.Own, c.logs[one.Holder].x.head.Party, f.count)))
+		c.observe(observe(StatementRepeated, log.Party, two.Index,
+			fmt.Sprintf("%s signed that statement %s stands in this place and in entry %d of its log (the tenders are in entry %d of %s and entry %d of %s; %d such in all)",
+				log.Party, two.Statement.Short(), one.Index, two.Own, c.logs[two.Holder].x.head.Party,
+				one.Own, c.logs[one.Holder].x.head.Party, f.count)))
 	}
 	return nil
 }

@@ -145,7 +145,9 @@ type Statement struct {
 // Chronology yields the events of all logs in the order of their times. It may be called until
 // Close.
 func (r *Report) Chronology() iter.Seq2[Event, error] {
-	return merge(read(r.events), func(a, b *Event) int { return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Party, b.Party)) })
+	return merge(read(r.events), func(a, b *Event) int {
+		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Party, b.Party))
+	})
 }
 
 // Statements yields the statements between parties, log by log. Finished statements come first, in
@@ -214,7 +216,8 @@ func (r *Report) sort() {
 	})
 	slices.SortStableFunc(r.Observations, func(a, b Observation) int {
 		// other and text decide too, since two logs may show the same observation
-		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Entry, b.Entry), cmp.Compare(a.Code, b.Code), cmp.Compare(a.Other, b.Other), cmp.Compare(a.Text, b.Text))
+		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Entry, b.Entry), cmp.Compare(a.Code, b.Code),
+			cmp.Compare(a.Other, b.Other), cmp.Compare(a.Text, b.Text))
 	})
 	r.Observations = slices.CompactFunc(r.Observations, func(a, b Observation) bool { return a == b })
 	slices.Sort(r.NotJudged)

@@ -134,8 +134,10 @@ type reviewing struct {
 // Review counts the duties with a deadline at from or later, and before until. A last article
 // without a name counts the duties of ReviewDuties that no article names.
 func (r *Report) Review(articles []Article, from, until hotline.Time) (*Review, error) {
-	s := &Review{Convention: r.Convention, Pinned: r.Pinned, From: day(from), To: day(until), Parties: r.coverage(from, until), Articles: []ArticleReview{}}
-	c := &reviewing{keys: groups[reviewKey]{most: MaxDirections}, delays: newDelays(r.dir), whole: map[hotline.Party]bool{}}
+	s := &Review{Convention: r.Convention, Pinned: r.Pinned, From: day(from), To: day(until),
+		Parties: r.coverage(from, until), Articles: []ArticleReview{}}
+	c := &reviewing{keys: groups[reviewKey]{most: MaxDirections}, delays: newDelays(r.dir),
+		whole: map[hotline.Party]bool{}}
 	for _, p := range s.Parties {
 		c.whole[p.Party] = p.Shown == ShownWhole
 	}
@@ -183,7 +185,8 @@ func (c *reviewing) take(v *Verdict) (bool, error) {
 		return false, nil
 	}
 	if n == uint64(len(c.counts)) {
-		c.counts = append(c.counts, &ReviewCount{Duty: key.duty.String(), Status: key.status, Party: key.party, Peer: key.peer, Log: key.log})
+		c.counts = append(c.counts,
+			&ReviewCount{Duty: key.duty.String(), Status: key.status, Party: key.party, Peer: key.peer, Log: key.log})
 	}
 	c.counts[n].add(v, c.whole[v.Log])
 	if v.Outcome == DoneLate {
@@ -232,14 +235,17 @@ func (c *reviewing) article(a Article, parties []Coverage) ArticleReview {
 		out.Counts, counted[g.Party] = append(out.Counts, *g), true
 	}
 	slices.SortFunc(out.Counts, func(a, b ReviewCount) int {
-		return cmp.Or(byStatus(a.Status, b.Status), cmp.Compare(slices.Index(out.Duties, a.Duty), slices.Index(out.Duties, b.Duty)),
-			strings.Compare(string(a.Party), string(b.Party)), strings.Compare(string(a.Peer), string(b.Peer)), strings.Compare(string(a.Log), string(b.Log)))
+		return cmp.Or(byStatus(a.Status, b.Status),
+			cmp.Compare(slices.Index(out.Duties, a.Duty), slices.Index(out.Duties, b.Duty)),
+			strings.Compare(string(a.Party), string(b.Party)), strings.Compare(string(a.Peer), string(b.Peer)),
+			strings.Compare(string(a.Log), string(b.Log)))
 	})
 	replies := slices.Contains(a.Duties, hotline.DutyLineReply) // the logs of the testers show them
 	for _, p := range parties {
 		switch {
 		case counted[p.Party]:
-		case p.Shown == ShownWhole && !(replies && slices.ContainsFunc(parties, func(q Coverage) bool { return q.Shown != ShownWhole })):
+		case p.Shown == ShownWhole &&
+			!(replies && slices.ContainsFunc(parties, func(q Coverage) bool { return q.Shown != ShownWhole })):
 			out.Idle = append(out.Idle, p.Party)
 		default:
 			out.Unseen = append(out.Unseen, p.Party)

@@ -45,7 +45,9 @@ func (a ArticleReview) ByStatus() []statusPart[ReviewCount] {
 	rows := a.Counts
 	if a.Left() > 0 {
 		rows = slices.Clone(rows)
-		slices.SortStableFunc(rows, func(a, b ReviewCount) int { return -compareBool(a.Late+a.NotDone > 0, b.Late+b.NotDone > 0) })
+		slices.SortStableFunc(rows, func(a, b ReviewCount) int {
+			return -compareBool(a.Late+a.NotDone > 0, b.Late+b.NotDone > 0)
+		})
 		rows = rows[:maxPageVerdicts]
 	}
 	return byStatusOf(rows, func(g *ReviewCount) string { return g.Status })

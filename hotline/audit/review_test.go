@@ -59,7 +59,8 @@ func TestReviewCountsDuties(t *testing.T) {
 	day := w.now - 24*60*minute
 	s := reviewOf(t, day, w.now, dirs...)
 	warning, answer := s.Articles[0], s.Articles[1]
-	if g := warning.Counts[0]; g.Party != "XA" || g.Owed != 1 || g.Late != 1 || g.LongestDelay != 10*minute || g.Reasons["staff"] != 1 || g.NoReason != 0 || *g.OnTimePermille != 0 {
+	if g := warning.Counts[0]; g.Party != "XA" || g.Owed != 1 || g.Late != 1 || g.LongestDelay != 10*minute ||
+		g.Reasons["staff"] != 1 || g.NoReason != 0 || *g.OnTimePermille != 0 {
 		t.Errorf("XA assessed 10 minutes late for want of staff: %+v", g)
 	}
 	if g := answer.Counts[1]; g.Party != "XC" || g.Log != "XA" || g.Late != 0 || g.NotDone != 1 || g.NoReason != 0 {
@@ -68,7 +69,8 @@ func TestReviewCountsDuties(t *testing.T) {
 	if !slices.Equal(warning.Idle, []hotline.Party{"XB"}) || !slices.Equal(warning.Unseen, []hotline.Party{"XC"}) {
 		t.Errorf("nothing was due of %v, not shown are %v", warning.Idle, warning.Unseen)
 	}
-	for name, s := range map[string]*Review{"a later period": reviewOf(t, w.now+1, w.now+2, dirs...), "parts of the logs": reviewOf(t, day, w.now, w.at("XB").pair("XA"))} {
+	for name, s := range map[string]*Review{"a later period": reviewOf(t, w.now+1, w.now+2, dirs...),
+		"parts of the logs": reviewOf(t, day, w.now, w.at("XB").pair("XA"))} {
 		if a := s.Articles[0]; len(a.Counts) != 0 || len(a.Idle) != 0 || len(a.Unseen) != 3 {
 			t.Errorf("%s: %+v", name, a)
 		}
@@ -121,7 +123,8 @@ func TestReviewHoldsNoContent(t *testing.T) {
 	}
 	s.Convention = ""
 	var text, table, machine, page bytes.Buffer
-	for _, err := range []error{s.WriteText(&text, Text{}), s.WriteCSV(&table), s.WriteJSON(&machine), s.WritePage(&page, codebook.English)} {
+	for _, err := range []error{s.WriteText(&text, Text{}), s.WriteCSV(&table), s.WriteJSON(&machine),
+		s.WritePage(&page, codebook.English)} {
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -23,8 +23,11 @@ func (s *Review) WriteJSON(w io.Writer) error {
 func (s *Review) WriteText(w io.Writer, how Text) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "%s\n\nConvention %s. Duties with a deadline from %s until before %s, both at 00:00 UTC.\n"+
-		"A delay counts whole, also beyond the period. No text, case, statement or person is named.\n", disclaimer, s.Convention, s.From, s.To)
-	columns(b, "Logs", "party\tshown", s.Parties, func(c *Coverage) string { return fmt.Sprintf("%s\t%s", c.Party, c.words()) })
+		"A delay counts whole, also beyond the period. No text, case, statement or person is named.\n",
+		disclaimer, s.Convention, s.From, s.To)
+	columns(b, "Logs", "party\tshown", s.Parties, func(c *Coverage) string {
+		return fmt.Sprintf("%s\t%s", c.Party, c.words())
+	})
 	for i := range s.Articles {
 		a := &s.Articles[i]
 		if len(a.Counts) == 0 {
@@ -46,10 +49,12 @@ func (s *Review) WriteText(w io.Writer, how Text) error {
 }
 
 func (a *ArticleReview) writeCounts(b *bufio.Writer, how Text) {
-	columns(b, a.title(), "status\tduty\tparty\tto\tduties\tin time\tlate\tnot done\tother outcomes\tdelay\treasons", a.Counts, func(g *ReviewCount) string {
-		return strings.Join([]string{how.word(g.Status), g.Duty, g.debtor(), cmp.Or(string(g.Peer), "-"), count(g.Owed), g.share(), count(g.Late),
-			count(g.NotDone), g.rest(), g.delay(), g.reasons()}, "\t")
-	})
+	columns(b, a.title(), "status\tduty\tparty\tto\tduties\tin time\tlate\tnot done\tother outcomes\tdelay\treasons",
+		a.Counts, func(g *ReviewCount) string {
+			return strings.Join([]string{how.word(g.Status), g.Duty, g.debtor(), cmp.Or(string(g.Peer), "-"),
+				count(g.Owed), g.share(), count(g.Late),
+				count(g.NotDone), g.rest(), g.delay(), g.reasons()}, "\t")
+		})
 	for i := range a.Counts {
 		if g := &a.Counts[i]; g.Differs > 0 {
 			fmt.Fprintf(b, "  %s%s of %s to %s: %d of the %d above late only by the log of the other side\n",
@@ -68,7 +73,8 @@ func (a *ArticleReview) title() string {
 
 // words returns the shown part of a log for people.
 func (c *Coverage) words() string {
-	text := map[Extent]string{ShownWhole: "every entry of the period", ShownPart: "a part", ShownNothing: "nothing: only logs of other parties tell of it"}[c.Shown]
+	text := map[Extent]string{ShownWhole: "every entry of the period", ShownPart: "a part",
+		ShownNothing: "nothing: only logs of other parties tell of it"}[c.Shown]
 	if c.SoFar {
 		text = "every entry until the export, which ends before the period does"
 	} else if len(c.With) > 0 {
@@ -106,7 +112,8 @@ type part struct {
 
 // parts returns the outcomes for which a table has no column of its own.
 func (g *ReviewCount) parts() []part {
-	return slices.DeleteFunc([]part{{Running, g.Running}, {Lifted, g.Cancelled}, {Hidden, g.NotShown}}, func(p part) bool { return p.count == 0 })
+	return slices.DeleteFunc([]part{{Running, g.Running}, {Lifted, g.Cancelled}, {Hidden, g.NotShown}},
+		func(p part) bool { return p.count == 0 })
 }
 
 // share returns the number of duties done in time, and their share of those with a known end.
@@ -183,7 +190,8 @@ func (s *Review) lines() iter.Seq2[reviewLine, error] {
 }
 
 func (l *reviewLine) cells() []string {
-	line := []string{l.article.title(), cmp.Or(l.Duty, strings.Join(l.article.Duties, " ")), l.Status, string(l.Party), string(l.Peer), string(l.Log), l.shown}
+	line := []string{l.article.title(), cmp.Or(l.Duty, strings.Join(l.article.Duties, " ")), l.Status,
+		string(l.Party), string(l.Peer), string(l.Log), l.shown}
 	if l.shown == "no" {
 		return append(line, make([]string, 13)...)
 	}

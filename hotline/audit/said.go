@@ -60,7 +60,8 @@ func (r *Report) Disclose(dirs, files []string) error {
 		if !found[id] || in == nil {
 			return unusable(name, "", "statement %s is of no case in these exports", id.Short())
 		}
-		s.Statement, s.Kind, s.Party, s.Signers, s.Fields = id.String(), s.st.Header.Kind.String(), s.st.Header.From, officers.signers(s.st), Fields(s.body)
+		s.Statement, s.Kind, s.Party, s.Signers, s.Fields = id.String(), s.st.Header.Kind.String(),
+			s.st.Header.From, officers.signers(s.st), Fields(s.body)
 		r.said[in.Key()] = append(r.said[in.Key()], *s)
 	}
 	return nil

@@ -28,7 +28,8 @@ func TestEachSeatIsJudged(t *testing.T) {
 	list := verdictsOf(t, r, func(v *Verdict) bool { return v.Duty == "acknowledge" })
 	wantVerdicts(t, list, "XB: owed acknowledge in-time", "XB: owed acknowledge not-done")
 	for _, v := range list {
-		if late := v.Outcome == NotDone; late != (v.Seat == hotline.Diplomatic) || v.Awaited == nil || v.Awaited.Differs || v.Awaited.Overdue != late {
+		if late := v.Outcome == NotDone; late != (v.Seat == hotline.Diplomatic) || v.Awaited == nil ||
+			v.Awaited.Differs || v.Awaited.Overdue != late {
 			t.Errorf("%+v", v)
 		}
 	}
@@ -44,7 +45,8 @@ func TestEachSeatIsJudged(t *testing.T) {
 		}
 		told.WriteString(e.Text + "\n")
 	}
-	for _, want := range []string{"tendered to XB (sequence 1) for both seats", "sequence 1 for both seats", "of XA for the technical seat: this person has it", "by the diplomatic seat of XB"} {
+	for _, want := range []string{"tendered to XB (sequence 1) for both seats", "sequence 1 for both seats",
+		"of XA for the technical seat: this person has it", "by the diplomatic seat of XB"} {
 		if !strings.Contains(told.String(), want) {
 			t.Errorf("the chronology lacks %q:\n%s", want, &told)
 		}

@@ -146,12 +146,14 @@ func (r *Report) countObservations() []ObservationCount {
 	groups := groups[ObservationCount]{}
 	for i := range r.Observations {
 		o := &r.Observations[i]
-		if g, _ := groups.of(ObservationCount{Party: o.Party, Other: o.Other, Class: o.Class, Code: o.Code, Status: o.Status}); g != nil {
+		if g, _ := groups.of(ObservationCount{Party: o.Party, Other: o.Other, Class: o.Class,
+			Code: o.Code, Status: o.Status}); g != nil {
 			g.Count++
 		}
 	}
 	slices.SortFunc(groups.list, func(a, b *ObservationCount) int {
-		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Other, b.Other), cmp.Compare(a.Code, b.Code), byStatus(a.Status, b.Status))
+		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Other, b.Other), cmp.Compare(a.Code, b.Code),
+			byStatus(a.Status, b.Status))
 	})
 	return groups.values()
 }
@@ -176,7 +178,8 @@ func (r *Report) countStatements(s *Statistics) error {
 		}
 	}
 	slices.SortFunc(groups.list, func(a, b *StatementCount) int {
-		return cmp.Or(byStatus(a.Status, b.Status), strings.Compare(string(a.From), string(b.From)), strings.Compare(a.Kind, b.Kind),
+		return cmp.Or(byStatus(a.Status, b.Status), strings.Compare(string(a.From), string(b.From)),
+			strings.Compare(a.Kind, b.Kind),
 			byPrecedence(a.Precedence, b.Precedence))
 	})
 	s.Statements = groups.values()
@@ -193,7 +196,8 @@ func (r *Report) countDuties(s *Statistics) error {
 		if v.Role == Clock {
 			continue // clocks of delivery, the line and contacts: lines have a table of their own
 		}
-		g, n := groups.of(DutyCount{Party: v.Party, Duty: v.Duty, Role: v.Role, Status: v.Status, Precedence: v.Precedence})
+		g, n := groups.of(DutyCount{Party: v.Party, Duty: v.Duty, Role: v.Role, Status: v.Status,
+			Precedence: v.Precedence})
 		if g == nil {
 			s.More++
 			continue
@@ -214,7 +218,8 @@ func (r *Report) countDuties(s *Statistics) error {
 		}
 	})
 	slices.SortFunc(groups.list, func(a, b *DutyCount) int {
-		return cmp.Or(byStatus(a.Status, b.Status), strings.Compare(string(a.Party), string(b.Party)), strings.Compare(a.Duty, b.Duty),
+		return cmp.Or(byStatus(a.Status, b.Status), strings.Compare(string(a.Party), string(b.Party)),
+			strings.Compare(a.Duty, b.Duty),
 			strings.Compare(string(a.Role), string(b.Role)), byPrecedence(a.Precedence, b.Precedence))
 	})
 	s.Duties = groups.values()
@@ -255,7 +260,8 @@ func (r *Report) countLines(s *Statistics) error {
 		}
 	}
 	slices.SortFunc(groups.list, func(a, b *LineCount) int {
-		return cmp.Or(strings.Compare(string(a.From), string(b.From)), strings.Compare(string(a.To), string(b.To)), byStatus(a.Status, b.Status))
+		return cmp.Or(strings.Compare(string(a.From), string(b.From)), strings.Compare(string(a.To), string(b.To)),
+			byStatus(a.Status, b.Status))
 	})
 	s.Lines = groups.values()
 	return nil

@@ -90,7 +90,8 @@ func TestFiguresOfTheLine(t *testing.T) {
 		t.Fatalf("%+v", s.Lines)
 	}
 	for _, l := range s.Lines {
-		if l.Tests != l.Answered+l.Missed || (l.From == "XA") != (l.Missed > 0) || *l.Availability != 1000*l.Answered/l.Tests || l.MostInRow != l.Missed {
+		if l.Tests != l.Answered+l.Missed || (l.From == "XA") != (l.Missed > 0) ||
+			*l.Availability != 1000*l.Answered/l.Tests || l.MostInRow != l.Missed {
 			t.Errorf("%+v", l)
 		}
 	}
@@ -113,7 +114,8 @@ func TestFiguresHoldNoContent(t *testing.T) {
 	if err := s.WriteJSON(&machine); err != nil {
 		t.Fatal(err)
 	}
-	forbidden := []string{"Secret", "words of", "person.", r.Convention[:12], "XA-", "XB-", w.at("XA").Name("1"), r.Logs[0].Root[:12], "desk", "mail", "full-XA"}
+	forbidden := []string{"Secret", "words of", "person.", r.Convention[:12], "XA-", "XB-",
+		w.at("XA").Name("1"), r.Logs[0].Root[:12], "desk", "mail", "full-XA"}
 	for _, v := range all(t, r.Statements()) {
 		forbidden = append(forbidden, v.ID[:12])
 		if v.Case != "" {

@@ -23,24 +23,35 @@ func (s *Statistics) WriteJSON(w io.Writer) error {
 func (s *Statistics) WriteText(w io.Writer, how Text) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "%s\n\nFigures of %s to %s (UTC). No text, case, statement or person is named; of fewer than %d that were done\nno delay and no share is told, of fewer than %d no 95th percentile.\n", disclaimer, s.From, s.To, MinSample, MinTail)
-	columns(b, "Logs", "party\tgeneration\tkind\tentries\tshown\tindependent witnesses", s.Logs, func(l *LogCount) string {
-		return fmt.Sprintf("%s\t%d\t%s\t%d\t%d\t%d", l.Party, l.Generation, strings.TrimSpace(string(l.Kind)+" "+string(l.With)), l.Entries, l.Shown, l.Witnesses)
-	})
+	columns(b, "Logs", "party\tgeneration\tkind\tentries\tshown\tindependent witnesses", s.Logs,
+		func(l *LogCount) string {
+			return fmt.Sprintf("%s\t%d\t%s\t%d\t%d\t%d", l.Party, l.Generation,
+				strings.TrimSpace(string(l.Kind)+" "+string(l.With)), l.Entries, l.Shown, l.Witnesses)
+		})
 	columns(b, "Observations", "status\tparty\tclass\tcode\tcount", s.Observations, func(o *ObservationCount) string {
-		return fmt.Sprintf("%s\t%s\t%s\t%s\t%d", how.word(o.Status), either(o.Party, o.Other, " or "), o.Class, o.Code, o.Count)
+		return fmt.Sprintf("%s\t%s\t%s\t%s\t%d", how.word(o.Status), either(o.Party, o.Other, " or "),
+			o.Class, o.Code, o.Count)
 	})
-	columns(b, "Statements, once for each addressee", "status\tfrom\tkind\tprecedence\tcount\treceived\tnot accepted", s.Statements, func(c *StatementCount) string {
-		return fmt.Sprintf("%s\t%s\t%s\t%s\t%d\t%d\t%d", how.word(c.Status), c.From, c.Kind, c.Precedence, c.Count, c.Received, c.Rejected)
-	})
-	columns(b, "Duties", "status\tparty\tduty\tprecedence\tcount\tin time\tlate\tnot done\trunning\tother\ton time\tmedian\t95 %", s.Duties, func(d *DutyCount) string {
-		return fmt.Sprintf("%s\t%s\t%s\t%s\t%d\t%d\t%d\t%d\t%d\t%d\t%s", how.word(d.Status), d.Party, d.Name(), d.Precedence, d.Count, d.InTime, d.Late,
-			d.NotDone, d.Running, d.Other, d.Figures.words())
-	})
-	columns(b, "Line tests, by the log of the sender", "status\tfrom\tto\ttests\tanswered\tmissed\tmost missed in a row\tavailability", s.Lines, func(l *LineCount) string {
-		return fmt.Sprintf("%s\t%s\t%s\t%d\t%d\t%d\t%d\t%s", how.word(l.Status), l.From, l.To, l.Tests, l.Answered, l.Missed, l.MostInRow, l.Words())
-	})
+	columns(b, "Statements, once for each addressee", "status\tfrom\tkind\tprecedence\tcount\treceived\tnot accepted",
+		s.Statements, func(c *StatementCount) string {
+			return fmt.Sprintf("%s\t%s\t%s\t%s\t%d\t%d\t%d", how.word(c.Status), c.From, c.Kind, c.Precedence,
+				c.Count, c.Received, c.Rejected)
+		})
+	columns(b, "Duties", "status\tparty\tduty\tprecedence\tcount\tin time\tlate\tnot done\trunning\tother\ton time\tmedian\t95 %",
+		s.Duties, func(d *DutyCount) string {
+			return fmt.Sprintf("%s\t%s\t%s\t%s\t%d\t%d\t%d\t%d\t%d\t%d\t%s", how.word(d.Status), d.Party,
+				d.Name(), d.Precedence, d.Count, d.InTime, d.Late,
+				d.NotDone, d.Running, d.Other, d.Figures.words())
+		})
+	columns(b, "Line tests, by the log of the sender",
+		"status\tfrom\tto\ttests\tanswered\tmissed\tmost missed in a row\tavailability", s.Lines,
+		func(l *LineCount) string {
+			return fmt.Sprintf("%s\t%s\t%s\t%d\t%d\t%d\t%d\t%s", how.word(l.Status), l.From, l.To, l.Tests,
+				l.Answered, l.Missed, l.MostInRow, l.Words())
+		})
 	if s.More > 0 {
-		fmt.Fprintf(b, "\n%d more are not counted above: there are more sorts of them than the %d of each table\n", s.More, MaxGroups)
+		fmt.Fprintf(b, "\n%d more are not counted above: there are more sorts of them than the %d of each table\n",
+			s.More, MaxGroups)
 	}
 	return b.Flush()
 }

@@ -79,7 +79,8 @@ func TestLapsesAreTermsObservationsOfTheOwner(t *testing.T) {
 	if r.ExitCode() != ExitTerms {
 		t.Errorf("exit code %d", r.ExitCode())
 	}
-	lateBy := map[Code]hotline.Time{AssessOverdue: 60 * minute, AlertOverdue: 10 * minute, AcknowledgeOverdue: 15 * minute, RatifyOverdue: 60 * minute}
+	lateBy := map[Code]hotline.Time{AssessOverdue: 60 * minute, AlertOverdue: 10 * minute,
+		AcknowledgeOverdue: 15 * minute, RatifyOverdue: 60 * minute}
 	for _, o := range r.Observations {
 		if o.Class != Terms || o.Done-o.Due != lateBy[o.Code] || !strings.Contains(o.Text, "late") {
 			t.Errorf("%+v is late by %d, want %d", o, o.Done-o.Due, lateBy[o.Code])
@@ -163,7 +164,8 @@ func TestEarlierExportOfTheSenderHidesNothing(t *testing.T) {
 	unanswered := b.export()
 	w.pass(minute)
 	b.acknowledge(st)
-	for _, dirs := range [][]string{{b.export()}, {early, b.export()}, {atTender, b.export()}, {a.export(), b.export()}, {atTender, unanswered}} {
+	for _, dirs := range [][]string{{b.export()}, {early, b.export()}, {atTender, b.export()},
+		{a.export(), b.export()}, {atTender, unanswered}} {
 		told, acknowledged := 0, w.now
 		if slices.Contains(dirs, unanswered) {
 			acknowledged = 0
@@ -221,7 +223,8 @@ func TestRejectIsToldWhereTheSendersLogEndsWithTheTender(t *testing.T) {
 		if told != 1 {
 			t.Errorf("of %d exports: told %d times", len(is.dirs), told)
 		}
-		if figures, err := r.Statistics(); err != nil || slices.ContainsFunc(figures.Statements, func(c StatementCount) bool { return c.From == "XA" && c.Received != 0 }) {
+		if figures, err := r.Statistics(); err != nil ||
+			slices.ContainsFunc(figures.Statements, func(c StatementCount) bool { return c.From == "XA" && c.Received != 0 }) {
 			t.Errorf("of %d exports: counted as received: %+v, %v", len(is.dirs), figures.Statements, err)
 		}
 		if all := text(t, r); is.code != "" != strings.Contains(all, "not accepted: "+string(is.code)) {

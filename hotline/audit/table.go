@@ -28,18 +28,20 @@ func (r *Report) WriteCSV(w io.Writer, what string) error {
 		err = rows(out, "id,kind,status,precedence,case,from,to,sequence,generation,tendered_as,tendered,received,acknowledged,rejected",
 			r.Statements(), (*Statement).cells)
 	case "chronology":
-		err = rows(out, "time,party,generation,entry,type,kind,peer,statement,case,status,routine,text", r.Chronology(), (*Event).cells)
+		err = rows(out, "time,party,generation,entry,type,kind,peer,statement,case,status,routine,text",
+			r.Chronology(), (*Event).cells)
 	case "verdicts":
 		err = rows(out, "party,log,generation,duty,role,section,peer,case,statement,status,precedence,opened,opened_by,due,outcome,overdue,said,ended,entry,"+
 			"late_ms,reason,reason_entry,awaited_by,awaited_outcome,differs,text", r.Verdicts(), (*Verdict).cells)
 	case "observations":
-		err = rows(out, "class,code,section,party,other,entry,status,due,done,text", func(yield func(Observation, error) bool) {
-			for _, o := range r.Observations {
-				if !yield(o, nil) {
-					return
+		err = rows(out, "class,code,section,party,other,entry,status,due,done,text",
+			func(yield func(Observation, error) bool) {
+				for _, o := range r.Observations {
+					if !yield(o, nil) {
+						return
+					}
 				}
-			}
-		}, (*Observation).cells)
+			}, (*Observation).cells)
 	default:
 		return fmt.Errorf("there is no table %q: choose one of %s", what, strings.Join(Tables, ", "))
 	}
@@ -104,12 +106,14 @@ func plainCell(s string) string {
 }
 
 func (s *Statement) cells() []string {
-	return []string{s.ID, s.Kind, s.Status, s.Precedence, s.Case, string(s.From), string(s.To), count(s.Sequence), count(s.Generation), count(s.TenderedAs),
+	return []string{s.ID, s.Kind, s.Status, s.Precedence, s.Case, string(s.From), string(s.To),
+		count(s.Sequence), count(s.Generation), count(s.TenderedAs),
 		instant(s.Tendered), instant(s.Received), instant(s.Acknowledged), string(s.Rejected)}
 }
 
 func (e *Event) cells() []string {
-	return []string{instant(e.Time), string(e.Party), count(e.Generation), count(e.Entry), e.Type, e.Kind, string(e.Peer), e.Statement, e.Case, e.Status,
+	return []string{instant(e.Time), string(e.Party), count(e.Generation), count(e.Entry), e.Type,
+		e.Kind, string(e.Peer), e.Statement, e.Case, e.Status,
 		strconv.FormatBool(e.Routine), e.Text}
 }
 
@@ -121,13 +125,16 @@ func (v *Verdict) cells() []string {
 	if v.Outcome == DoneLate {
 		late = strconv.FormatInt(int64(v.Late), 10)
 	}
-	return []string{string(v.Party), string(v.Log), count(v.Generation), v.Duty, string(v.Role), v.Section, string(v.Peer), v.Case, v.Statement, v.Status,
-		v.Precedence, instant(v.Opened), entry(v.OpenedBy), instant(v.Due), string(v.Outcome), strconv.FormatBool(v.Overdue), entry(v.Said), instant(v.Ended),
+	return []string{string(v.Party), string(v.Log), count(v.Generation), v.Duty, string(v.Role),
+		v.Section, string(v.Peer), v.Case, v.Statement, v.Status,
+		v.Precedence, instant(v.Opened), entry(v.OpenedBy), instant(v.Due), string(v.Outcome),
+		strconv.FormatBool(v.Overdue), entry(v.Said), instant(v.Ended),
 		entry(v.Entry), late, string(v.Reason), entry(v.ReasonEntry), by, outcome, differs, v.Text}
 }
 
 func (o *Observation) cells() []string {
-	return []string{string(o.Class), string(o.Code), o.Section, string(o.Party), string(o.Other), count(o.Entry), o.Status, instant(o.Due), instant(o.Done), o.Text}
+	return []string{string(o.Class), string(o.Code), o.Section, string(o.Party), string(o.Other),
+		count(o.Entry), o.Status, instant(o.Due), instant(o.Done), o.Text}
 }
 
 func count(n uint64) string { return strconv.FormatUint(n, 10) }

@@ -58,13 +58,15 @@ func TestTablesHoldNoFormula(t *testing.T) {
 	t.Parallel()
 	hostile := map[string]string{
 		"=1+1": "'=1+1", "+1": "'+1", "-1": "'-1", "@SUM(A1)": "'@SUM(A1)", "＝1": "'＝1", "＋1": "'＋1", "－1": "'－1", "＠x": "'＠x",
-		"\t=1": "'\t'=1", "\tx": "'\tx", "\r=1": "''=1", "\n=1": "'\n'=1", " =1": "' =1", "\u00a0=1": "'\u00a0=1", "\u200b=1": "'\u200b=1", "\ufeff=1": "'\ufeff=1", "'=1": "''=1",
+		"\t=1": "'\t'=1", "\tx": "'\tx", "\r=1": "''=1", "\n=1": "'\n'=1", " =1": "' =1",
+		"\u00a0=1": "'\u00a0=1", "\u200b=1": "'\u200b=1", "\ufeff=1": "'\ufeff=1", "'=1": "''=1",
 		"x;=1": "x;'=1", "x\n =1": "x\n '=1", "x\t-1": "x\t'-1", "x; y=1": "x; y=1", "it's - 1": "it's - 1",
 	}
 	r := &Report{}
 	given := slices.Sorted(maps.Keys(hostile))
 	for _, s := range given {
-		r.Observations = append(r.Observations, Observation{Class: Terms, Code: Code(s), Section: s, Party: hotline.Party(s), Status: s, Text: s})
+		r.Observations = append(r.Observations,
+			Observation{Class: Terms, Code: Code(s), Section: s, Party: hotline.Party(s), Status: s, Text: s})
 	}
 	r.Observations = append(r.Observations, Observation{Code: "fork", Text: "two \"trees\", one size\nof = 1"})
 	var out bytes.Buffer

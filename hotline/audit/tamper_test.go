@@ -425,7 +425,8 @@ func TestAnchorOfAnotherLogAccusesNobody(t *testing.T) {
 		}
 		return append(note, line...)
 	}
-	for name, raw := range map[string][]byte{"another party's log": anchor("hotline/XB/1", 3), "another generation": anchor("hotline/XA/2", 3), "beyond the entry": anchor("hotline/XA/1", 1000)} {
+	for name, raw := range map[string][]byte{"another party's log": anchor("hotline/XB/1", 3),
+		"another generation": anchor("hotline/XA/2", 3), "beyond the entry": anchor("hotline/XA/1", 1000)} {
 		for _, stopped := range []bool{false, true} {
 			entries := a.entries
 			if stopped {

@@ -48,7 +48,8 @@ type row struct {
 }
 
 func newTeller(c *chain, h *Head, tmp string, others shown) *teller {
-	return &teller{chain: c, self: h.Party, generation: h.Generation, others: others, open: map[rowKey]*row{}, climbs: map[RungCount]uint64{},
+	return &teller{chain: c, self: h.Party, generation: h.Generation, others: others, open: map[rowKey]*row{},
+		climbs: map[RungCount]uint64{},
 		events: newSpool[Event](tmp, "events"), rows: newSpool[Statement](tmp, "statements"),
 		ladder: climbs{open: map[uint64]*Rung{}, rungs: newSpool[Rung](tmp, "rungs")},
 		lines:  lines{open: map[hotline.ID]*openTest{}, tests: newSpool[LineTest](tmp, "tests")}}
@@ -79,7 +80,8 @@ func (t *teller) tell(it *item, status hotline.Status, verified, told bool) erro
 
 // event returns the event of an entry, as if its signatures were valid.
 func (t *teller) event(it *item, status hotline.Status) Event {
-	e := Event{Time: it.entry.Time, Party: t.self, Generation: t.generation, Entry: it.index, Case: caseKey(it.entry.Scope.Case)}
+	e := Event{Time: it.entry.Time, Party: t.self, Generation: t.generation, Entry: it.index,
+		Case: caseKey(it.entry.Scope.Case)}
 	if status != 0 {
 		e.Status = status.String()
 	}
@@ -91,7 +93,8 @@ func (t *teller) event(it *item, status hotline.Status) Event {
 	case *hotline.Clock:
 		e.Type, e.Text, e.Routine = "clock", fmt.Sprintf("%s: the clocks of a majority let time step", t.self), true
 	case *hotline.Members:
-		e.Type, e.Text, e.Routine = "members", fmt.Sprintf("%s: the voters are %s", t.self, strings.Join(c.Voters, ", ")), true
+		e.Type, e.Text, e.Routine = "members",
+			fmt.Sprintf("%s: the voters are %s", t.self, strings.Join(c.Voters, ", ")), true
 	case *hotline.RulesVersion:
 		e.Type, e.Text = "rules", fmt.Sprintf("%s: rules version %d is in force", t.self, c.Version)
 	case *hotline.Sent:
@@ -104,13 +107,15 @@ func (t *teller) event(it *item, status hotline.Status) Event {
 		t.brought(&e, it, c)
 	case *hotline.Handed:
 		e.Type, e.Statement, e.Peer = "handed", c.Statement.String(), c.To
-		e.Text = fmt.Sprintf("%s hands statement %s over for %s, by %s; no receipt: %s keeps no log", t.self, c.Statement.Short(), c.To, c.By, c.To)
+		e.Text = fmt.Sprintf("%s hands statement %s over for %s, by %s; no receipt: %s keeps no log",
+			t.self, c.Statement.Short(), c.To, c.By, c.To)
 	case *hotline.Due:
 		t.due(&e, c)
 	case *hotline.Page:
 		t.page(&e, c)
 	case *hotline.Witnessed:
-		e.Type, e.Text, e.Routine = "witnessed", fmt.Sprintf("%s has cosigned the logs of %s", t.self, headWords(c)), true
+		e.Type, e.Text, e.Routine = "witnessed",
+			fmt.Sprintf("%s has cosigned the logs of %s", t.self, headWords(c)), true
 	}
 	return e
 }
@@ -175,7 +180,8 @@ func (t *teller) sent(e *Event, it *item, c *hotline.Sent) {
 	who := t.authors(st)
 	switch h.Kind {
 	case hotline.KindDetection:
-		e.Text = fmt.Sprintf("%s adopts a detection, case %s/%s (%s), detected at %s: it must be assessed", who, t.self, st.ID.Short(), h.Status, stamp(h.Detected))
+		e.Text = fmt.Sprintf("%s adopts a detection, case %s/%s (%s), detected at %s: it must be assessed",
+			who, t.self, st.ID.Short(), h.Status, stamp(h.Detected))
 	case hotline.KindAssessment:
 		e.Verdict = h.Verdict
 		e.Text = fmt.Sprintf("%s assesses case %s: %s", who, h.Case, h.Verdict)
@@ -188,12 +194,15 @@ func (t *teller) sent(e *Event, it *item, c *hotline.Sent) {
 	case hotline.KindHandover:
 		e.Text = fmt.Sprintf("%s: the desk passes from the first of them to the second", who)
 		if h.Case != nil {
-			e.Text = fmt.Sprintf("%s: the first of them passes case %s to the second, for %s", who, h.Case, h.Seats.AsOne().InWords())
+			e.Text = fmt.Sprintf("%s: the first of them passes case %s to the second, for %s", who,
+				h.Case, h.Seats.AsOne().InWords())
 		}
 	case hotline.KindLateReason:
-		e.Text = fmt.Sprintf("%s gives the reason for the lapse of entry %d about %s: %s; the duty stays overdue", who, h.Cause-1, h.Re.Short(), h.Reason)
+		e.Text = fmt.Sprintf("%s gives the reason for the lapse of entry %d about %s: %s; the duty stays overdue",
+			who, h.Cause-1, h.Re.Short(), h.Reason)
 	case hotline.KindAutomaticAlert:
-		e.Text = fmt.Sprintf("%s's group sends an automatic alert to %s, since no officer released one in time; it is no officer's word", t.self, partyList(h.To))
+		e.Text = fmt.Sprintf("%s's group sends an automatic alert to %s, since no officer released one in time; it is no officer's word",
+			t.self, partyList(h.To))
 	case hotline.KindNonDelivery:
 		e.Text = fmt.Sprintf("%s's group records that no receipt came for statement %s", t.self, h.Re.Short())
 	default:
@@ -228,15 +237,18 @@ func (t *teller) received(e *Event, it *item, c *hotline.Received) {
 		e.Type = "rejected"
 		e.Text = fmt.Sprintf("%s verifies but does not accept %s of %s: %s", t.self, title(st), h.From, c.Code)
 	case h.Kind == hotline.KindAcknowledgement:
-		e.Text = fmt.Sprintf("%s holds the acknowledgement of statement %s by %s%s", t.self, h.Re.Short(), t.authors(st), forSeats(h))
+		e.Text = fmt.Sprintf("%s holds the acknowledgement of statement %s by %s%s", t.self, h.Re.Short(),
+			t.authors(st), forSeats(h))
 	case h.Kind == hotline.KindPassedOn:
 		if body, err := st.OpenBody(); err == nil {
 			p := body.(*hotline.PassedOn)
 			e.Passage = &Passage{p.Statement.String(), p.To, h.Issued}
-			e.Text = fmt.Sprintf("%s holds the word of %s that it passed statement %s on to %s at %s", t.self, h.From, p.Statement.Short(), p.To, stamp(h.Issued))
+			e.Text = fmt.Sprintf("%s holds the word of %s that it passed statement %s on to %s at %s",
+				t.self, h.From, p.Statement.Short(), p.To, stamp(h.Issued))
 		}
 	case h.Kind == hotline.KindReject:
-		e.Text = fmt.Sprintf("%s learns that %s does not accept statement %s: %s", t.self, h.From, h.Re.Short(), h.Reason)
+		e.Text = fmt.Sprintf("%s learns that %s does not accept statement %s: %s", t.self, h.From,
+			h.Re.Short(), h.Reason)
 	}
 	if c.Marks&hotline.MarkTimeUnproven != 0 {
 		e.Text += "; no majority of clocks backed the time"
@@ -257,9 +269,11 @@ func (t *teller) brought(e *Event, it *item, c *hotline.Brought) {
 	}
 	h := &st.Header
 	e.Statement, e.Kind, e.Peer = st.ID.String(), h.Kind.String(), h.From
-	e.Text = fmt.Sprintf("%s gets %s of %s, issued at %s, by %s%s", t.self, title(st), h.From, stamp(h.Issued), c.By, forSeats(h))
+	e.Text = fmt.Sprintf("%s gets %s of %s, issued at %s, by %s%s", t.self, title(st), h.From,
+		stamp(h.Issued), c.By, forSeats(h))
 	if h.Kind == hotline.KindAcknowledgement {
-		e.Text = fmt.Sprintf("%s gets the acknowledgement of statement %s by %s%s, issued at %s, by %s", t.self, h.Re.Short(), t.authors(st), forSeats(h), stamp(h.Issued), c.By)
+		e.Text = fmt.Sprintf("%s gets the acknowledgement of statement %s by %s%s, issued at %s, by %s",
+			t.self, h.Re.Short(), t.authors(st), forSeats(h), stamp(h.Issued), c.By)
 	}
 	if unproven(c.Marks) {
 		e.Text += "; no majority of clocks backed the time"
@@ -293,7 +307,8 @@ func (t *teller) due(e *Event, d *hotline.Due) {
 	case t.standing(e, d):
 	case d.Overdue && d.Duty == hotline.DutyDeliver:
 		e.Type = "undelivered"
-		e.Text = fmt.Sprintf("%s holds no receipt of %s for statement %s by %s: the other channel is to be used", t.self, d.Peer, subject, due)
+		e.Text = fmt.Sprintf("%s holds no receipt of %s for statement %s by %s: the other channel is to be used",
+			t.self, d.Peer, subject, due)
 	case d.Overdue && d.Duty == hotline.DutyAwait:
 		e.Type = "waiting"
 		e.Text = fmt.Sprintf("no acknowledgement of statement %s by %s%s had reached %s by %s (provisional: the log of %s says whether it was late)",
@@ -304,7 +319,8 @@ func (t *teller) due(e *Event, d *hotline.Due) {
 			t.self, d.Peer, d.Duty, subject, due, d.Peer)
 	case d.Overdue:
 		e.Type = "overdue"
-		e.Text = fmt.Sprintf("OVERDUE: the duty of %s%s to %s statement %s was due at %s", seatWords("the %s seat of ", d.Seat), t.self, d.Duty, subject, due)
+		e.Text = fmt.Sprintf("OVERDUE: the duty of %s%s to %s statement %s was due at %s",
+			seatWords("the %s seat of ", d.Seat), t.self, d.Duty, subject, due)
 	default:
 		owner, awaited := seatWords("the %s seat of ", d.Seat)+string(t.self), ""
 		if d.Duty.Provisional() {
@@ -323,16 +339,20 @@ func (t *teller) standing(e *Event, d *hotline.Due) bool {
 	due := stamp(d.Due)
 	switch d.Duty {
 	case hotline.DutyLineTest:
-		e.Type, e.Routine, e.Text = "line-test", true, fmt.Sprintf("%s: the next line test with %s is due", t.self, d.Peer)
+		e.Type, e.Routine, e.Text = "line-test", true,
+			fmt.Sprintf("%s: the next line test with %s is due", t.self, d.Peer)
 	case hotline.DutyWatchTest:
-		e.Type, e.Routine, e.Text = "line-test", true, fmt.Sprintf("%s: the next test of the watch of %s is due", t.self, d.Peer)
+		e.Type, e.Routine, e.Text = "line-test", true,
+			fmt.Sprintf("%s: the next test of the watch of %s is due", t.self, d.Peer)
 	case hotline.DutyLineReply:
 		e.Type, e.Routine = "line-reply", true
 		e.Text = fmt.Sprintf("%s: line test %s was not answered by %s until %s", t.self, d.Subject.Short(), d.Peer, due)
 	case hotline.DutyLineAnswered:
-		e.Type, e.Text = "line-alarm", fmt.Sprintf("ALARM: no line test of %s to %s was answered any more by %s", t.self, d.Peer, due)
+		e.Type, e.Text = "line-alarm",
+			fmt.Sprintf("ALARM: no line test of %s to %s was answered any more by %s", t.self, d.Peer, due)
 	case hotline.DutyLineHeard:
-		e.Type, e.Text = "line-alarm", fmt.Sprintf("ALARM: no line test of %s reached %s any more by %s", d.Peer, t.self, due)
+		e.Type, e.Text = "line-alarm",
+			fmt.Sprintf("ALARM: no line test of %s reached %s any more by %s", d.Peer, t.self, due)
 	case hotline.DutyContacts:
 		e.Type, e.Text = "contacts", fmt.Sprintf("%s: its contact data have to be confirmed again", t.self)
 		if d.Overdue {

@@ -18,7 +18,8 @@ func (t *teller) page(e *Event, x *hotline.Page) {
 	if x.Intent() {
 		var ways []string
 		for i := range x.Routes {
-			ways = append(ways, fmt.Sprintf("%s by %s", strings.Join(x.Routes[i].Targets, ", "), strings.Join(x.Routes[i].Channels, ", then ")))
+			ways = append(ways, fmt.Sprintf("%s by %s", strings.Join(x.Routes[i].Targets, ", "),
+				strings.Join(x.Routes[i].Channels, ", then ")))
 		}
 		e.Text = fmt.Sprintf("%s intends to page for %s: %s", t.self, alarm, strings.Join(ways, "; "))
 		return

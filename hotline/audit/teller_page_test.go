@@ -45,7 +45,8 @@ func TestPagesAreToldAndReplayed(t *testing.T) {
 	r := audited(t, w.at("XB").export())
 	wantFound(t, r)
 	all := text(t, r)
-	for _, want := range []string{"XB intends to page for the rung of entry ", "XB-L1, XB-L2 by mail, then hook", "XB: the page for the rung of entry "} {
+	for _, want := range []string{"XB intends to page for the rung of entry ", "XB-L1, XB-L2 by mail, then hook",
+		"XB: the page for the rung of entry "} {
 		if !strings.Contains(all, want) {
 			t.Errorf("the report does not say %q:\n%s", want, all)
 		}

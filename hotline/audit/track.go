@@ -87,17 +87,21 @@ func (t *teller) trackBrought(it *item) error {
 	if err := t.begin(w); err != nil {
 		return err
 	}
-	if err := t.update(rowKey{st.ID, t.self}, func(*row) {}); err != nil || st.Header.Kind != hotline.KindAcknowledgement {
+	if err := t.update(rowKey{st.ID, t.self}, func(*row) {}); err != nil ||
+		st.Header.Kind != hotline.KindAcknowledgement {
 		return err
 	}
-	return t.update(rowKey{*st.Header.Re, st.Header.From}, func(w *row) { w.acknowledge(st.Header.Seats, it.entry.Time) })
+	return t.update(rowKey{*st.Header.Re, st.Header.From}, func(w *row) {
+		w.acknowledge(st.Header.Seats, it.entry.Time)
+	})
 }
 
 func newRow(st *hotline.Statement, to hotline.Party, sequence, generation, index uint64) *row {
 	h := &st.Header
-	return &row{id: st.ID, kind: h.Kind, seats: h.Seats, Statement: Statement{ID: st.ID.String(), Kind: h.Kind.String(), Status: h.Status.String(),
-		Precedence: h.Precedence.String(), From: h.From, To: to, Sequence: sequence,
-		Generation: generation, TenderedAs: index, Case: caseKey(st.InCase())}}
+	return &row{id: st.ID, kind: h.Kind, seats: h.Seats,
+		Statement: Statement{ID: st.ID.String(), Kind: h.Kind.String(), Status: h.Status.String(),
+			Precedence: h.Precedence.String(), From: h.From, To: to, Sequence: sequence,
+			Generation: generation, TenderedAs: index, Case: caseKey(st.InCase())}}
 }
 
 // acknowledge notes an acknowledgement for some seats. The statement is acknowledged at the time of
@@ -145,7 +149,8 @@ func (t *teller) finish(w *row) error {
 
 func (t *teller) openRows() []*row {
 	return slices.SortedFunc(maps.Values(t.open), func(a, b *row) int {
-		return cmp.Or(cmp.Compare(a.Tendered, b.Tendered), cmp.Compare(a.TenderedAs, b.TenderedAs), cmp.Compare(a.To, b.To))
+		return cmp.Or(cmp.Compare(a.Tendered, b.Tendered), cmp.Compare(a.TenderedAs, b.TenderedAs),
+			cmp.Compare(a.To, b.To))
 	})
 }
 
@@ -156,7 +161,8 @@ func (t *teller) end() error {
 			return err
 		}
 	}
-	return errors.Join(t.ladder.tell(len(t.ladder.open)), t.lines.tell(len(t.lines.open)), t.rows.finish(), t.ladder.rungs.finish(), t.lines.tests.finish(), t.events.finish())
+	return errors.Join(t.ladder.tell(len(t.ladder.open)), t.lines.tell(len(t.lines.open)), t.rows.finish(),
+		t.ladder.rungs.finish(), t.lines.tests.finish(), t.events.finish())
 }
 
 // statuses holds the status of the newest statements and due entries, at most 2 maxOpenRows of

@@ -69,7 +69,8 @@ func (c *crossing) unseenPlaces() error {
 }
 
 func (l *unseenLog) take(p *unseenPlace) {
-	if x := l.last; x != nil && x.Index == p.Index && (x.Root != p.Root || x.ofEntry() && p.ofEntry() && x.Leaf != p.Leaf) {
+	if x := l.last; x != nil && x.Index == p.Index &&
+		(x.Root != p.Root || x.ofEntry() && p.ofEntry() && x.Leaf != p.Leaf) {
 		l.forks.note(x, p)
 	}
 	l.last = p
@@ -87,16 +88,19 @@ func (l *unseenLog) take(p *unseenPlace) {
 func (c *crossing) tellUnseen(l *unseenLog) (err error) {
 	if f := &l.forks; f.count > 0 {
 		c.differ(f.b.log(), f.b.Index)
-		o := observe(Fork, f.b.Party, f.b.Index, fmt.Sprintf("%s signed two trees of size %d (%s and %s; %d such in all)",
-			f.b.Party, f.b.Index+1, c.signature(&f.a), c.signature(&f.b), f.count))
+		o := observe(Fork, f.b.Party, f.b.Index,
+			fmt.Sprintf("%s signed two trees of size %d (%s and %s; %d such in all)",
+				f.b.Party, f.b.Index+1, c.signature(&f.a), c.signature(&f.b), f.count))
 		if o.Proof, err = c.proveUnseen(&f.a, &f.b); err != nil {
 			return err
 		}
 		c.observe(o)
 	}
 	if f := &l.back; f.count > 0 {
-		c.observe(observe(TimeContradiction, f.b.Party, f.b.Index, fmt.Sprintf("%s signed that this entry is of %s, and that entry %d before it is of %s, %s later (%s and %s; %d such in all)",
-			f.b.Party, stamp(f.b.Time), f.a.Index, stamp(f.a.Time), length(f.a.Time-f.b.Time), c.signature(&f.b), c.signature(&f.a), f.count)))
+		c.observe(observe(TimeContradiction, f.b.Party, f.b.Index,
+			fmt.Sprintf("%s signed that this entry is of %s, and that entry %d before it is of %s, %s later (%s and %s; %d such in all)",
+				f.b.Party, stamp(f.b.Time), f.a.Index, stamp(f.a.Time), length(f.a.Time-f.b.Time),
+				c.signature(&f.b), c.signature(&f.a), f.count)))
 	}
 	return nil
 }
@@ -132,7 +136,8 @@ func (c *crossing) signature(p *unseenPlace) string {
 	if p.Kind == shownEntry {
 		return "this one is in the log that it shows"
 	}
-	what := map[proofKind]string{tenderProof: "its tender", receiptProof: "its receipt", witnessProof: "its checkpoint", anchorProof: "its checkpoint in an anchor"}[p.Kind]
+	what := map[proofKind]string{tenderProof: "its tender", receiptProof: "its receipt",
+		witnessProof: "its checkpoint", anchorProof: "its checkpoint in an anchor"}[p.Kind]
 	return fmt.Sprintf("%s is in entry %d of %s", what, p.Own, c.logs[p.Holder].x.head.Party)
 }
 
@@ -145,8 +150,9 @@ func (j *judged) entitled(it *item, c *hotline.Received) {
 	}
 	f := &it.facts
 	h, number := &f.st.Header, f.sender.Sent.Directory
-	j.observe(observe(KeyNotInForce, h.From, f.place.index, fmt.Sprintf("statement %s, logged at %s, bears the signature of %s, and directory %d of %s says that the key is not in force (%s; the tender is in entry %d of %s)",
-		f.st.ID.Short(), stamp(f.sender.Time), j.author(f), number, h.From, c.Code, it.index, j.x.head.Party)))
+	j.observe(observe(KeyNotInForce, h.From, f.place.index,
+		fmt.Sprintf("statement %s, logged at %s, bears the signature of %s, and directory %d of %s says that the key is not in force (%s; the tender is in entry %d of %s)",
+			f.st.ID.Short(), stamp(f.sender.Time), j.author(f), number, h.From, c.Code, it.index, j.x.head.Party)))
 }
 
 // author returns the first author with a key that is not in force at the sender's entry.
@@ -166,7 +172,8 @@ func (j *judged) author(f *facts) string {
 // consequences. A pair export may hide the opening entry, so it is not judged.
 func (j *judged) opens(it *item) {
 	st := it.facts.st
-	if st == nil || st.Header.Case == nil || st.Header.Case.Party != j.x.head.Party || j.x.head.Kind != Full || j.stopped {
+	if st == nil || st.Header.Case == nil || st.Header.Case.Party != j.x.head.Party || j.x.head.Kind != Full ||
+		j.stopped {
 		return
 	}
 	if rec, ok := it.content.(*hotline.Received); ok && rec.Code != "" {
@@ -181,7 +188,8 @@ func (j *judged) opens(it *item) {
 // the case.
 func (c *crossing) named(of *judged, self hotline.Party, p *proof) {
 	if p.Kind == receiptProof && of.unopened.Party != "" && p.Case == of.unopened.Key() {
-		of.observe(observe(OpeningNotInLog, p.Party, p.Index, fmt.Sprintf("%s signed that it received %s %s in case %s, which it opened; no entry before opens that case (the signature is in entry %d of %s)",
-			p.Party, p.What, p.Statement.Short(), of.unopened, p.Own, self)))
+		of.observe(observe(OpeningNotInLog, p.Party, p.Index,
+			fmt.Sprintf("%s signed that it received %s %s in case %s, which it opened; no entry before opens that case (the signature is in entry %d of %s)",
+				p.Party, p.What, p.Statement.Short(), of.unopened, p.Own, self)))
 	}
 }

@@ -44,7 +44,8 @@ func TestTwoLogsAreProvenWithoutEither(t *testing.T) {
 	}
 	defer r.Close()
 	o := r.Observations[0]
-	if p, err := ReadForkProof(filepath.Join(dir, o.Proof), one.at("XA").state.ConventionID()); err != nil || p.Party != "XB" || p.Older.Size != p.Newer.Size {
+	if p, err := ReadForkProof(filepath.Join(dir, o.Proof), one.at("XA").state.ConventionID()); err != nil ||
+		p.Party != "XB" || p.Older.Size != p.Newer.Size {
 		t.Errorf("the proof is %+v, %v", p, err)
 	}
 	if want := one.at("XB").state.Size() - 2; o.Entry != want || !strings.Contains(o.Text, "of XA") || !strings.Contains(o.Text, "of XC") {
@@ -118,7 +119,8 @@ func TestAnchorBesideATenderOfItsSize(t *testing.T) {
 			continue
 		}
 		wantFound(t, r, "fork@XA")
-		if text := r.Observations[0].Text; !strings.Contains(text, "its tender is in entry") || !strings.Contains(text, "its checkpoint in an anchor is in entry") {
+		if text := r.Observations[0].Text; !strings.Contains(text, "its tender is in entry") ||
+			!strings.Contains(text, "its checkpoint in an anchor is in entry") {
 			t.Errorf("%s: %s", name, text)
 		}
 	}
@@ -195,7 +197,8 @@ func TestRevokedKeyIsProvenByTheTender(t *testing.T) {
 
 // asks returns an inquiry that opens a case.
 func (p *peer) asks(to ...hotline.Party) *hotline.Statement {
-	return p.By(p.Header(hotline.KindInquiry, p.w.now, hotlinetest.To(to...)), &hotline.Inquiry{Questions: []string{"Until when?"}}, "O1", "R1")
+	return p.By(p.Header(hotline.KindInquiry, p.w.now, hotlinetest.To(to...)),
+		&hotline.Inquiry{Questions: []string{"Until when?"}}, "O1", "R1")
 }
 
 // Promise: if a party tenders one statement from two places of its log, the receiver's log names
@@ -220,7 +223,8 @@ func TestOneStatementInTwoPlacesIsProvenByTheTenders(t *testing.T) {
 		if t.Failed() {
 			return
 		}
-		if o := r.Observations[0]; o.Entry != a.results[st.ID].Index || !strings.Contains(o.Text, fmt.Sprintf("entry %d of its log", first)) {
+		if o := r.Observations[0]; o.Entry != a.results[st.ID].Index ||
+			!strings.Contains(o.Text, fmt.Sprintf("entry %d of its log", first)) {
 			t.Errorf("observed %+v", o)
 		}
 	}

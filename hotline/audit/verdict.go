@@ -192,7 +192,10 @@ func (v *Verdict) inWords() string {
 
 // compareVerdicts orders verdicts by deadline, then by party.
 func compareVerdicts(a, b *Verdict) int {
-	return cmp.Or(cmp.Compare(a.Due, b.Due), strings.Compare(string(a.Party), string(b.Party)), strings.Compare(string(a.Log), string(b.Log)),
-		cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.OpenedBy, b.OpenedBy), cmp.Compare(a.Said, b.Said), cmp.Compare(a.Class, b.Class),
-		strings.Compare(string(a.Peer), string(b.Peer)), strings.Compare(string(a.Subject[:]), string(b.Subject[:])), cmp.Compare(a.Seat, b.Seat))
+	return cmp.Or(cmp.Compare(a.Due, b.Due), strings.Compare(string(a.Party), string(b.Party)),
+		strings.Compare(string(a.Log), string(b.Log)),
+		cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.OpenedBy, b.OpenedBy),
+		cmp.Compare(a.Said, b.Said), cmp.Compare(a.Class, b.Class),
+		strings.Compare(string(a.Peer), string(b.Peer)), strings.Compare(string(a.Subject[:]), string(b.Subject[:])),
+		cmp.Compare(a.Seat, b.Seat))
 }

@@ -75,15 +75,18 @@ func TestVerdictsOfOneCase(t *testing.T) {
 	for _, v := range list {
 		switch v.Outcome {
 		case DoneLate:
-			if v.Reason != "staff" || v.ReasonEntry == 0 || v.Late != due-v.Due || v.Ended != due || v.Said == 0 || v.Statement != d.ID.String() {
+			if v.Reason != "staff" || v.ReasonEntry == 0 || v.Late != due-v.Due || v.Ended != due ||
+				v.Said == 0 || v.Statement != d.ID.String() {
 				t.Errorf("%+v", v)
 			}
 		case InTime:
-			if v.Entry != a.results[alert.ID].Index || v.Overdue || v.Due != due+60*minute || v.Status != "ACTUAL" || v.Precedence != "IMMEDIATE" {
+			if v.Entry != a.results[alert.ID].Index || v.Overdue || v.Due != due+60*minute ||
+				v.Status != "ACTUAL" || v.Precedence != "IMMEDIATE" {
 				t.Errorf("%+v", v)
 			}
 		case NotDone, Running:
-			if v.Ended != 0 || v.Entry != 0 || v.Overdue != (v.Outcome == NotDone) || v.Awaited == nil || v.Awaited.Differs || v.Awaited.Overdue != v.Overdue {
+			if v.Ended != 0 || v.Entry != 0 || v.Overdue != (v.Outcome == NotDone) || v.Awaited == nil ||
+				v.Awaited.Differs || v.Awaited.Overdue != v.Overdue {
 				t.Errorf("%+v: %+v", v, v.Awaited)
 			}
 		}
@@ -101,7 +104,8 @@ func TestVerdictBesideAnotherView(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, hotlinetest.Terms("crisis"), "XA", "XB")
 	a, b := w.at("XA"), w.at("XB")
-	text := a.submit(a.By(a.Header(hotline.KindText, w.now, hotlinetest.To("XB"), hotlinetest.Precedence(hotline.Immediate)), &hotline.Note{Text: "words"}, "O1"))
+	text := a.submit(a.By(a.Header(hotline.KindText, w.now, hotlinetest.To("XB"), hotlinetest.Precedence(hotline.Immediate)),
+		&hotline.Note{Text: "words"}, "O1"))
 	a.send(text, "XB")
 	ack := b.submit(b.Acknowledgement(w.now, text)) // signed in time, and delivered late
 	w.pass(60 * minute)
@@ -112,7 +116,8 @@ func TestVerdictBesideAnotherView(t *testing.T) {
 	list := verdictsOf(t, r, func(v *Verdict) bool { return v.Duty == "acknowledge" })
 	wantVerdicts(t, list, "XB: owed acknowledge in-time")
 	v := list[0]
-	if v.Awaited == nil || !v.Awaited.Differs || v.Awaited.Party != "XA" || v.Awaited.Outcome != DoneLate || !v.Awaited.Overdue || v.Code != "" {
+	if v.Awaited == nil || !v.Awaited.Differs || v.Awaited.Party != "XA" || v.Awaited.Outcome != DoneLate ||
+		!v.Awaited.Overdue || v.Code != "" {
 		t.Fatalf("%+v: %+v", v, v.Awaited)
 	}
 	if v.Provable == nil || v.Provable.AfterBy != "XA" || v.Provable.BeforeBy != "XA" {
@@ -122,7 +127,8 @@ func TestVerdictBesideAnotherView(t *testing.T) {
 	if err := r.WriteVerdicts(&out, Text{}, func(v *Verdict) bool { return v.Concerns("XB") }); err != nil {
 		t.Fatal(err)
 	}
-	for _, part := range []string{"in time", "XA sees it differently (provisional)", "(signed by XA)", "clocks of the line, which --all shows", disclaimer} {
+	for _, part := range []string{"in time", "XA sees it differently (provisional)", "(signed by XA)",
+		"clocks of the line, which --all shows", disclaimer} {
 		if !strings.Contains(out.String(), part) {
 			t.Errorf("%q is not told in\n%s", part, &out)
 		}
@@ -139,10 +145,12 @@ func TestVerdictsOfAnExerciseThatIsRetracted(t *testing.T) {
 	alert := a.submit(a.Alert(w.now, a.submit(a.Assessment(w.now, d, []hotline.Party{"XB"}, of)), []hotline.Party{"XB"}, of))
 	a.send(alert, "XB")
 	w.pass(minute)
-	a.submit(a.By(a.Header(hotline.KindRetract, w.now, of, hotlinetest.In(hotlinetest.CaseOf(d)), hotlinetest.Re(alert.ID), hotlinetest.To("XB"),
+	a.submit(a.By(a.Header(hotline.KindRetract, w.now, of, hotlinetest.In(hotlinetest.CaseOf(d)),
+		hotlinetest.Re(alert.ID), hotlinetest.To("XB"),
 		hotlinetest.Precedence(alert.Header.Precedence), hotlinetest.Reason("mistaken")), &hotline.Note{Text: "words"}, "O1", "R1"))
 	list := verdictsOf(t, audited(t, a.export()), owed)
-	wantVerdicts(t, list, "XA: owed assess in-time", "XA: owed alert in-time", "XA: owed supplement withdrawn", "XA: owed report-final withdrawn")
+	wantVerdicts(t, list, "XA: owed assess in-time", "XA: owed alert in-time", "XA: owed supplement withdrawn",
+		"XA: owed report-final withdrawn")
 	for _, v := range list {
 		if v.Status != "EXERCISE" || v.Overdue || v.Text == "" || v.Case == "" || v.Section != "6.3" {
 			t.Errorf("%+v", v)
@@ -158,14 +166,18 @@ func TestWhatIsRetractedLateIsNotToldAsDone(t *testing.T) {
 	a := w.at("XA")
 	alert := w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
 	w.pass(73 * 60 * minute)
-	retraction := a.submit(a.By(a.Header(hotline.KindRetract, w.now, hotlinetest.In(hotlinetest.CaseOf(alert)), hotlinetest.Re(alert.ID), hotlinetest.To("XB"),
+	retraction := a.submit(a.By(a.Header(hotline.KindRetract, w.now, hotlinetest.In(hotlinetest.CaseOf(alert)),
+		hotlinetest.Re(alert.ID), hotlinetest.To("XB"),
 		hotlinetest.Precedence(alert.Header.Precedence), hotlinetest.Reason("unfounded")), &hotline.Words{Text: "words"}, "O1", "R1"))
 	r := audited(t, a.export())
 	wantFound(t, r, "supplement-overdue@XA")
-	if o := r.Observations[0]; o.Done != 0 || strings.Contains(o.Text, "was done") || !strings.Contains(o.Text, "it was withdrawn by entry") {
+	if o := r.Observations[0]; o.Done != 0 || strings.Contains(o.Text, "was done") ||
+		!strings.Contains(o.Text, "it was withdrawn by entry") {
 		t.Errorf("%+v", o)
 	}
-	wantVerdicts(t, verdictsOf(t, r, func(v *Verdict) bool { return v.Duty == "supplement" && v.Entry == a.results[retraction.ID].Index }), "XA: owed supplement withdrawn")
+	wantVerdicts(t, verdictsOf(t, r, func(v *Verdict) bool {
+		return v.Duty == "supplement" && v.Entry == a.results[retraction.ID].Index
+	}), "XA: owed supplement withdrawn")
 	for _, l := range a.state.Case(hotlinetest.CaseOf(alert)).Late {
 		if l.Done != 0 {
 			t.Errorf("%+v", l)
@@ -187,7 +199,8 @@ func TestWhoWasNamedAndNeverToldSeesTheAssessmentAnew(t *testing.T) {
 		as := a.submit(a.Assessment(w.now, d, []hotline.Party{"XB", "XC"}))
 		alert := a.submit(a.Alert(w.now, as, []hotline.Party{"XB"}))
 		a.send(alert, "XB")
-		a.submit(a.By(a.Header(hotline.KindRetract, w.now, hotlinetest.In(hotlinetest.CaseOf(d)), hotlinetest.Re(alert.ID), hotlinetest.To("XB"),
+		a.submit(a.By(a.Header(hotline.KindRetract, w.now, hotlinetest.In(hotlinetest.CaseOf(d)),
+			hotlinetest.Re(alert.ID), hotlinetest.To("XB"),
 			hotlinetest.Precedence(alert.Header.Precedence), hotlinetest.Reason("unfounded")), &hotline.Words{Text: "words"}, "O1", "R1"))
 		w.pass(wait)
 		again := a.submit(a.Assessment(w.now, d, nil))

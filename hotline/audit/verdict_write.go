@@ -86,13 +86,15 @@ func writeVerdict(b *bufio.Writer, v *Verdict, how Text) {
 		fmt.Fprintf(b, "      a clock of this party alone: no lapse towards a peer\n")
 	}
 	if v.Role == Provisional {
-		fmt.Fprintf(b, "      provisional: %s waits, by its own log; no log that was given tells this of %s\n", v.Log, v.Party)
+		fmt.Fprintf(b, "      provisional: %s waits, by its own log; no log that was given tells this of %s\n",
+			v.Log, v.Party)
 	}
 	if v.Entry != 0 {
 		fmt.Fprintf(b, "      provable, entry %d of %s: %s\n", v.Entry, v.Log, v.Provable.Words())
 	}
 	if n := v.Notification; n != nil {
-		fmt.Fprintf(b, "      notification, entry %d of %s at %s: %s\n", n.Entry, n.Party, stamp(n.Time), n.Provable.Words())
+		fmt.Fprintf(b, "      notification, entry %d of %s at %s: %s\n", n.Entry, n.Party, stamp(n.Time),
+			n.Provable.Words())
 	}
 	if a := v.Awaited; a != nil && a.Differs {
 		fmt.Fprintf(b, "      %s sees it differently (provisional): due %s, %s\n", a.Party, stamp(a.Due), a.fate())
@@ -119,7 +121,8 @@ func (v *Verdict) fate() string {
 	case Running:
 		text = "running at the end of the log"
 	case Withdrawn:
-		text = fmt.Sprintf("withdrawn %s by entry %d, which takes back the statement that opened it", stamp(v.Ended), v.Entry)
+		text = fmt.Sprintf("withdrawn %s by entry %d, which takes back the statement that opened it",
+			stamp(v.Ended), v.Entry)
 	case Lifted:
 		text = fmt.Sprintf("ended %s: the convention has no party left to which it is owed", stamp(v.Ended))
 		if v.Class >= hotline.DutyLineAnswered {
@@ -168,7 +171,9 @@ func (r *Report) writeWidths(b *bufio.Writer) {
 // WriteVerdictsJSON writes one JSON object: the fields of Report, then the array verdicts of the
 // duties that keep accepts; a nil keep accepts all.
 func (r *Report) WriteVerdictsJSON(w io.Writer, keep func(*Verdict) bool) error {
-	return r.writeObject(w, func(b *bufio.Writer) error { return writeArray(b, "verdicts", filtered(r.withFloods(), keep)) })
+	return r.writeObject(w, func(b *bufio.Writer) error {
+		return writeArray(b, "verdicts", filtered(r.withFloods(), keep))
+	})
 }
 
 // writeObject writes the fields of Report, then the output of more.

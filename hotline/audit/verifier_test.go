@@ -408,7 +408,8 @@ func TestTheOtherVerifierFindsForgeries(t *testing.T) {
 		{"unknown key", a.exportOf(a.forge(a.entries, unknown.Raw, next)), SignatureInvalid},
 		{"bit of a signature", a.exportOf(a.forge(a.entries, bad, next)), SignatureInvalid},
 		{"bytes after an entry", a.exportOf(cut), EntryMalformed},
-		{"sequence left out", a.exportOf(a.forge(a.entries, a.Text(w.now, "XB", "2").Raw, hotline.Sequence{To: "XB", N: 3})), DecisionDiffers},
+		{"sequence left out", a.exportOf(a.forge(a.entries, a.Text(w.now, "XB", "2").Raw, hotline.Sequence{To: "XB", N: 3})),
+			DecisionDiffers},
 		{"tender", change(b, hotline.EntryReceived, func(c any) {
 			r := c.(*hotline.Received)
 			r.Tender = lastBit(r.Tender)
@@ -469,7 +470,8 @@ func TestTheOtherVerifierFindsForksInOneLog(t *testing.T) {
 	} {
 		t.Run(f.name, func(t *testing.T) {
 			s := bothJudge(t, node, f.dir)
-			if len(s.Observations) != 1 || s.Observations[0].Code != f.code || s.Observations[0].Entry != f.at || s.Observations[0].Party != "XA" {
+			if len(s.Observations) != 1 || s.Observations[0].Code != f.code || s.Observations[0].Entry != f.at ||
+				s.Observations[0].Party != "XA" {
 				t.Errorf("observed %+v, want %s in entry %d alone", s.Observations, f.code, f.at)
 			}
 			if o := audited(t, f.dir).Observations[0]; o.Code != f.code || o.Entry != f.at {
@@ -513,7 +515,8 @@ func TestTheOtherVerifierHoldsClosingsToWhatWasSigned(t *testing.T) {
 		}
 		b.do(closes(a, len(a.entries), root))
 		s := bothJudge(t, node, b.export())
-		if first(s.Observations) != want || want != "" && (s.Observations[0].Party != "XA" || s.Observations[0].Entry != uint64(len(a.entries)-1)) {
+		if first(s.Observations) != want ||
+			want != "" && (s.Observations[0].Party != "XA" || s.Observations[0].Entry != uint64(len(a.entries)-1)) {
 			t.Errorf("observed %+v, want %q of XA", s.Observations, want)
 		}
 	}

@@ -71,14 +71,16 @@ func (c *crossing) views() {
 	for _, j := range c.logs {
 		for _, w := range j.overdues.waited {
 			if c.judgedPast(w, j.x.head.Party) && !c.admits(w, j.x.head.Party) {
-				c.report.Views = append(c.report.Views, View{Party: j.x.head.Party, Entry: w.entry, Of: w.peer, Duty: w.duty.String(),
-					Statement: w.subject.String(), Due: w.due,
-					Text: fmt.Sprintf("%s waited in vain for %s to %s by %s, by its own log; the log of %s does not call it overdue",
-						j.x.head.Party, w.debtor(), act(w.duty, w.subject), stamp(w.due), w.peer)})
+				c.report.Views = append(c.report.Views,
+					View{Party: j.x.head.Party, Entry: w.entry, Of: w.peer, Duty: w.duty.String(),
+						Statement: w.subject.String(), Due: w.due,
+						Text: fmt.Sprintf("%s waited in vain for %s to %s by %s, by its own log; the log of %s does not call it overdue",
+							j.x.head.Party, w.debtor(), act(w.duty, w.subject), stamp(w.due), w.peer)})
 			}
 		}
 		if n := j.overdues.more; n > 0 {
-			c.report.limit(unjudgedSignatures, j.x.head.Party, "%d overdue duties in the log of %s were not compared with the other side's", n, j.x.head.Party)
+			c.report.limit(unjudgedSignatures, j.x.head.Party,
+				"%d overdue duties in the log of %s were not compared with the other side's", n, j.x.head.Party)
 		}
 	}
 }

@@ -41,7 +41,8 @@ func TestTwoViewsOfOneDuty(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, hotlinetest.Terms("crisis"), "XA", "XB")
 			a, b := w.at("XA"), w.at("XB")
-			text := a.submit(a.By(a.Header(hotline.KindText, w.now, hotlinetest.To("XB"), hotlinetest.Precedence(hotline.Immediate)), &hotline.Note{Text: "words"}, "O1"))
+			text := a.submit(a.By(a.Header(hotline.KindText, w.now, hotlinetest.To("XB"), hotlinetest.Precedence(hotline.Immediate)),
+				&hotline.Note{Text: "words"}, "O1"))
 			a.send(text, "XB")
 			if c.late {
 				w.pass(60 * minute)
@@ -67,7 +68,8 @@ func TestTwoViewsOfOneDuty(t *testing.T) {
 			if err := r.WriteText(&out, Text{}); err != nil {
 				t.Fatal(err)
 			}
-			if told := strings.Contains(out.String(), "XA waited in vain for XB to acknowledge statement "+text.ID.Short()); told != (c.want > 0) {
+			if told := strings.Contains(out.String(),
+				"XA waited in vain for XB to acknowledge statement "+text.ID.Short()); told != (c.want > 0) {
 				t.Errorf("told: %t\n%s", told, &out)
 			}
 		})

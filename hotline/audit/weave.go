@@ -29,7 +29,8 @@ type logKey struct {
 func (h *Head) log() logKey { return logKey{h.Party, h.Generation} }
 
 func newWeave(dir string, logs []*judged) *weave {
-	w := &weave{logs: map[logKey][]*array[bounds]{}, forked: map[logKey]bool{}, names: []hotline.Party{""}, number: map[hotline.Party]uint32{}}
+	w := &weave{logs: map[logKey][]*array[bounds]{}, forked: map[logKey]bool{}, names: []hotline.Party{""},
+		number: map[hotline.Party]uint32{}}
 	for _, j := range logs {
 		t := newBounds(dir, j.marks.size)
 		key := j.x.head.log()
@@ -187,8 +188,9 @@ func (c *chain) cosignatures(found []tlog.Cosignature) (list []cosignature) {
 func (j *judged) cosignedBefore(index uint64, k mark, s cosignature) {
 	end := s.time + wholeSecond
 	if early(k, s) {
-		j.disagree(TimeContradiction, j.x.head.Party, index, s.by, fmt.Sprintf("%s cosigned the log of %s at %s, %s before the time of the last entry that it covers, %s: %s",
-			s.by, j.x.head.Party, stamp(s.time), length(k.time-end), stamp(k.time), oneIsFalse))
+		j.disagree(TimeContradiction, j.x.head.Party, index, s.by,
+			fmt.Sprintf("%s cosigned the log of %s at %s, %s before the time of the last entry that it covers, %s: %s",
+				s.by, j.x.head.Party, stamp(s.time), length(k.time-end), stamp(k.time), oneIsFalse))
 	}
 }
 
@@ -220,14 +222,16 @@ func (j *judged) keepAnchor(it *item) error {
 	if err != nil {
 		return err
 	}
-	p.Party, p.Generation, p.Index, p.Root, p.OwnUnproven = a.Party, a.Generation, a.Checkpoint.Size-1, a.Checkpoint.Root, unproven(sent.Marks)
+	p.Party, p.Generation, p.Index, p.Root, p.OwnUnproven = a.Party, a.Generation, a.Checkpoint.Size-1,
+		a.Checkpoint.Root, unproven(sent.Marks)
 	for _, s := range j.chain.cosignatures(found) {
 		p.By, p.Time = s.by, s.time
 		if !p.OwnUnproven && tooEarly(p.OwnTime, p.Time) {
 			// Only the sender is named: its ledger must leave out such an anchor (SPEC §7.13 rule
 			// 3), so the witness's time does not matter.
-			j.disagree(BackDated, from, index, "", fmt.Sprintf("statement %s was logged at %s, but stands on a cosignature of %s of %s, which a ledger that keeps the rules leaves out",
-				f.st.ID.Short(), stamp(p.OwnTime), s.by, stamp(p.Time)))
+			j.disagree(BackDated, from, index, "",
+				fmt.Sprintf("statement %s was logged at %s, but stands on a cosignature of %s of %s, which a ledger that keeps the rules leaves out",
+					f.st.ID.Short(), stamp(p.OwnTime), s.by, stamp(p.Time)))
 		}
 		if err := j.proofs.add(&p); err != nil {
 			return err

@@ -46,7 +46,8 @@ func with(t *testing.T, dir string, note []byte) string {
 // witness lets a party log that it cosigned another log.
 func (p *peer) witness(of hotline.Party, note []byte) {
 	p.w.t.Helper()
-	p.do(&ledger.Command{Type: ledger.Witness, Witnessed: &hotline.Witnessed{Heads: []hotline.WitnessedHead{{Party: of, Checkpoint: note}}}})
+	p.do(&ledger.Command{Type: ledger.Witness,
+		Witnessed: &hotline.Witnessed{Heads: []hotline.WitnessedHead{{Party: of, Checkpoint: note}}}})
 }
 
 // Promise: a witness counts once, and only with both its keys. A third party is independent, the
@@ -104,7 +105,8 @@ func TestObserverWitnessesForTwoParties(t *testing.T) {
 		t.Errorf("witnesses %+v", l.Witnesses)
 	}
 	all := text(t, r)
-	if !strings.Contains(all, "(observer)") || strings.Contains(all, "no independent witness exists") || strings.Contains(all, "no independent witness has cosigned the log of XA") {
+	if !strings.Contains(all, "(observer)") || strings.Contains(all, "no independent witness exists") ||
+		strings.Contains(all, "no independent witness has cosigned the log of XA") {
 		t.Error(all)
 	}
 	for i, raw := range c.entries {

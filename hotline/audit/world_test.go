@@ -229,7 +229,8 @@ func (p *peer) deliver(st *hotline.Statement, to hotline.Party) (receipt, tender
 		p.w.t.Fatal(err)
 	}
 	return q.prove(r, hotline.Claims{Statement: st.ID, Time: e.Time, Voters: x.Voters, Of: &hotline.Of{
-		Party: p.Code, Generation: 1, Index: p.results[st.ID].Index, Sequence: s.Sent.SequenceFor(to), Salt: e.Salt, Marks: x.Marks}}), tender
+		Party: p.Code, Generation: 1, Index: p.results[st.ID].Index, Sequence: s.Sent.SequenceFor(to),
+		Salt: e.Salt, Marks: x.Marks}}), tender
 }
 
 // send delivers a statement and logs the receipt.

@@ -125,7 +125,8 @@ func (o *Observation) write(w io.Writer, how Text) {
 	if o.Other != "" {
 		parties = o.parties(" or ") + ", " + parties
 	}
-	fmt.Fprintf(w, "  %s %s (SPEC §%s), %s entry %d: %s%s\n", o.Class, o.Code, o.Section, parties, o.Entry, how.mark(o.Status), o.Text)
+	fmt.Fprintf(w, "  %s %s (SPEC §%s), %s entry %d: %s%s\n", o.Class, o.Code, o.Section, parties,
+		o.Entry, how.mark(o.Status), o.Text)
 	if o.Proof != "" {
 		fmt.Fprintf(w, "      proof for others: %s (hotline-audit proof)\n", o.Proof)
 	}
@@ -160,7 +161,8 @@ func writeStatement(b *bufio.Writer, s *Statement, how Text) {
 	if s.Generation == 0 { // of a party without a log, which counts and tenders nothing
 		number, began = "", "issued"
 	}
-	fmt.Fprintf(b, "  %s to %s%s: %s%s %s %s, %s %s", s.From, s.To, number, how.mark(s.Status), s.Precedence, s.Kind, s.ID[:12], began, stamp(s.Tendered))
+	fmt.Fprintf(b, "  %s to %s%s: %s%s %s %s, %s %s", s.From, s.To, number, how.mark(s.Status),
+		s.Precedence, s.Kind, s.ID[:12], began, stamp(s.Tendered))
 	switch {
 	case s.Rejected != "":
 		fmt.Fprintf(b, ", not accepted: %s", s.Rejected)

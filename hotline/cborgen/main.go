@@ -126,7 +126,8 @@ func (g *generator) method(name string) (string, error) {
 	} else {
 		lines = "f := w.Fields()\n" + lines + "f.End()\n"
 	}
-	return fmt.Sprintf("\n// Written is the method of %[1]sCoded.\nfunc (v *%[2]s) Written(w *%[1]sWire) {\n%[3]s}\n", g.from, name, lines), nil
+	return fmt.Sprintf("\n// Written is the method of %[1]sCoded.\nfunc (v *%[2]s) Written(w *%[1]sWire) {\n%[3]s}\n",
+		g.from, name, lines), nil
 }
 
 // item returns the name of the function in wire.go for a value of type t; "" if there is none.
@@ -140,7 +141,8 @@ func (g *generator) item(t types.Type) string {
 	switch u := t.Underlying().(type) {
 	case *types.Basic:
 		return map[types.BasicKind]string{
-			types.Uint8: "number", types.Uint64: "number", types.Int64: "integer", types.String: "text", types.Bool: "boolean",
+			types.Uint8: "number", types.Uint64: "number", types.Int64: "integer", types.String: "text",
+			types.Bool: "boolean",
 		}[u.Kind()]
 	case *types.Array:
 		return map[int64]string{16: "salt", 32: "hash"}[u.Len()]
@@ -180,7 +182,8 @@ func (g *generator) required(t types.Type, value, key string) string {
 	if g.home {
 		return g.element(t, value, "f.must("+key+")")
 	}
-	call := map[string]string{"number": "hotline.Number(&f, ", "integer": "hotline.Integer(&f, ", "byteString": "f.Bytes("}[g.item(t)]
+	call := map[string]string{"number": "hotline.Number(&f, ", "integer": "hotline.Integer(&f, ",
+		"byteString": "f.Bytes("}[g.item(t)]
 	if call == "" {
 		return ""
 	}
@@ -189,7 +192,8 @@ func (g *generator) required(t types.Type, value, key string) string {
 
 func (g *generator) optional(t types.Type, value, key string) string {
 	item := g.item(t)
-	call := map[string]string{"number": "MayNumber", "integer": "MayInteger", "text": "MayText", "hash": "MayHash"}[item]
+	call := map[string]string{"number": "MayNumber", "integer": "MayInteger", "text": "MayText",
+		"hash": "MayHash"}[item]
 	switch u := t.Underlying().(type) {
 	case *types.Pointer:
 		call = "MayAny"

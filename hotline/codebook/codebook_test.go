@@ -301,7 +301,8 @@ func TestTextsAgree(t *testing.T) {
 // would change with the number: "waiting drafts: 1".
 func TestNumbersBendNoWord(t *testing.T) {
 	counted := regexp.MustCompile(`\{(count|hits|drafts|size|questions|sources|lost|outbox)\} (?:de )?(\p{L}{4,})`)
-	always := map[Key]string{"say.parts": "two or more", "say.network-count": "nine or more", "say.proven": "the checkpoint of a whole log", "say.file-saved": "bytes with their unit"}
+	always := map[Key]string{"say.parts": "two or more", "say.network-count": "nine or more",
+		"say.proven": "the checkpoint of a whole log", "say.file-saved": "bytes with their unit"}
 	for _, l := range Languages {
 		if l == Chinese { // its words have one form
 			continue
@@ -324,7 +325,8 @@ func slots(text string) []string {
 // other than 0 to 9, or brace outside a slot; 0 for none.
 func unsafeRune(text string) rune {
 	for _, r := range slot.ReplaceAllString(text, "") {
-		if unicode.In(r, unicode.Cc, unicode.Cf, unicode.Zl, unicode.Zp, unicode.Co) || unicode.IsDigit(r) && r > '9' || r == '{' || r == '}' || r == unicode.ReplacementChar {
+		if unicode.In(r, unicode.Cc, unicode.Cf, unicode.Zl, unicode.Zp, unicode.Co) ||
+			unicode.IsDigit(r) && r > '9' || r == '{' || r == '}' || r == unicode.ReplacementChar {
 			return r
 		}
 	}
@@ -333,7 +335,8 @@ func unsafeRune(text string) rune {
 
 // same lists the texts that French or Spanish share with English.
 var same = map[Language][]Key{
-	French:  {"precedence.flash", "label.codes", "label.signatures", "label.nature", "label.note", "unit.hour", "unit.minute", "unit.second"},
+	French: {"precedence.flash", "label.codes", "label.signatures", "label.nature", "label.note",
+		"unit.hour", "unit.minute", "unit.second"},
 	Spanish: {"say.no", "unit.day", "unit.hour", "unit.minute", "unit.second"},
 }
 
@@ -478,7 +481,8 @@ func TestReviewEndsWithTheTextsThatWereReviewed(t *testing.T) {
 
 // TestFilesAreStrict: a mistake in a text file is an error, not a missing text.
 func TestFilesAreStrict(t *testing.T) {
-	for _, text := range []string{"x", "stray = \"text\"", "[kind]\nalert = 1", "reviewed = 1", "[kind]\na = \"x\"\na = \"y\"", "[kind.deep]\na = \"x\""} {
+	for _, text := range []string{"x", "stray = \"text\"", "[kind]\nalert = 1", "reviewed = 1",
+		"[kind]\na = \"x\"\na = \"y\"", "[kind.deep]\na = \"x\""} {
 		if b, err := parse(English, []byte(text)); err == nil {
 			t.Errorf("%q is taken for %v", text, b.texts)
 		}

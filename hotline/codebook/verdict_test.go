@@ -10,8 +10,10 @@ import (
 // verdicts lists the beginnings of words that would judge a party, in each language. This program
 // shows positions and lapses, and judges no party.
 var verdicts = map[Language][]string{
-	English: {"guilt", "breach", "violat", "culprit", "perpetrat", "convict", "unlawful", "illegal", "wrongdoing", "attribution is proven", "proven attribution", "to blame"},
-	French:  {"coupable", "culpabilité", "infraction", "violation", "violé", "illicite", "illégal", "responsable de l'attaque", "imputation prouvée", "attribution prouvée"},
+	English: {"guilt", "breach", "violat", "culprit", "perpetrat", "convict", "unlawful", "illegal",
+		"wrongdoing", "attribution is proven", "proven attribution", "to blame"},
+	French: {"coupable", "culpabilité", "infraction", "violation", "violé", "illicite", "illégal",
+		"responsable de l'attaque", "imputation prouvée", "attribution prouvée"},
 	Spanish: {"culpable", "culpabilidad", "infracción", "infractor", "violación", "violado", "ilícit", "ilegal", "atribución probada"},
 	Russian: {"винов", "преступник", "преступлен", "правонаруш", "незакон", "противоправ", "атрибуция доказана", "доказанная атрибуция"},
 	Chinese: {"有罪", "罪行", "罪犯", "违法", "非法", "肇事", "归因成立", "归因属实"},

@@ -125,7 +125,8 @@ func (b *Book) Length(d time.Duration) string {
 	for _, u := range []struct {
 		name string
 		size time.Duration
-	}{{"unit.day", 24 * time.Hour}, {"unit.hour", time.Hour}, {"unit.minute", time.Minute}, {"unit.second", time.Second}} {
+	}{{"unit.day", 24 * time.Hour}, {"unit.hour", time.Hour}, {"unit.minute", time.Minute},
+		{"unit.second", time.Second}} {
 		n := left / u.size
 		left -= n * u.size
 		if n > 0 {

@@ -89,7 +89,8 @@ func Decided(err error) bool {
 		return false
 	}
 	switch r.Code {
-	case hotline.CodeUnknown, hotline.CodeNotLeader, hotline.CodeBusy, hotline.CodeBehind, hotline.CodeInternal, hotline.CodeDenied:
+	case hotline.CodeUnknown, hotline.CodeNotLeader, hotline.CodeBusy, hotline.CodeBehind,
+		hotline.CodeInternal, hotline.CodeDenied:
 		return false
 	}
 	return true

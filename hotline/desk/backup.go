@@ -16,7 +16,8 @@ import (
 
 // Backup fetches a backup and writes it to the new directory dir, complete and synced, or not at
 // all. The party's log key must have signed it. documents are further files to write, by name.
-func (c *Client) Backup(ctx context.Context, dir string, log keys.Public, documents map[string][]byte) (*hotline.Backup, error) {
+func (c *Client) Backup(ctx context.Context, dir string, log keys.Public,
+	documents map[string][]byte) (*hotline.Backup, error) {
 	return c.BackupAfter(ctx, dir, log, documents, func(*tlog.ArchiveWriter) error { return nil })
 }
 
@@ -137,7 +138,8 @@ func (f *backupFiles) write(build *hotline.Build, documents map[string][]byte) e
 	if err := f.tiles.Finish(); err != nil {
 		return err
 	}
-	files := map[string][]byte{hotline.BackupState: f.state, hotline.BackupCheckpoint: f.checkpoint, hotline.BackupManifest: f.manifest}
+	files := map[string][]byte{hotline.BackupState: f.state, hotline.BackupCheckpoint: f.checkpoint,
+		hotline.BackupManifest: f.manifest}
 	if build != nil {
 		files[hotline.BackupBuild] = []byte("hotlined " + build.String() + "\n")
 	}

@@ -170,8 +170,9 @@ func requests() map[string]*Request {
 		"show": {Show: &ShowRequest{ID: "0123abcd"}}, "watch": {Watch: &WatchRequest{}},
 		"export": {Export: &ExportRequest{}}, "ladder": {Ladder: &LadderRequest{}},
 		"backup": {Backup: &BackupRequest{}}, "proof": {Proof: &ProofRequest{ID: "0123abcd"}},
-		"build": {Build: &BuildRequest{}}, "outgoing": {Outgoing: &OutgoingRequest{To: "XB"}}, "incoming": {Incoming: &IncomingRequest{Envelope: []byte{1}}},
-		"keep": {Keep: &KeepRequest{Size: 1, Piece: []byte{1}}}, "piece": {Piece: &PieceRequest{}}, "files": {Files: &FilesRequest{}},
+		"build": {Build: &BuildRequest{}}, "outgoing": {Outgoing: &OutgoingRequest{To: "XB"}},
+		"incoming": {Incoming: &IncomingRequest{Envelope: []byte{1}}},
+		"keep":     {Keep: &KeepRequest{Size: 1, Piece: []byte{1}}}, "piece": {Piece: &PieceRequest{}}, "files": {Files: &FilesRequest{}},
 		"ready": {Ready: &ReadyRequest{}}, "duties": {Duties: &DutiesRequest{}},
 	}
 }
@@ -291,9 +292,10 @@ func TestClientGoesToTheNextNode(t *testing.T) {
 	var nodes []*node
 	for i := 1; i <= 3; i++ {
 		name := fmt.Sprintf("XA-%d", i)
-		nodes = append(nodes, startNode(t, p, name, &fakeHost{handle: func(_ context.Context, _ Officer, _ *Request, send func(*Reply) error) error {
-			return send(&Reply{Text: name, Submit: &SubmitView{Index: 7}})
-		}}))
+		nodes = append(nodes, startNode(t, p, name,
+			&fakeHost{handle: func(_ context.Context, _ Officer, _ *Request, send func(*Reply) error) error {
+				return send(&Reply{Text: name, Submit: &SubmitView{Index: 7}})
+			}}))
 	}
 	c := dial(t, p.Officer("O1"), nodes...)
 	stopped := map[string]bool{}
@@ -414,7 +416,8 @@ func TestSlowNodeIsNoLostNetwork(t *testing.T) {
 		return served.Err()
 	}}
 	c := dial(t, p.Officer("O1"), startNode(t, p, "XA-1", slow))
-	if _, err := c.Do(ctx, &Request{Status: &StatusRequest{}}); !errors.Is(err, ErrNoAnswer) || !errors.Is(err, ErrUnreachable) || strings.Contains(err.Error(), ErrUnreachable.Error()) {
+	if _, err := c.Do(ctx, &Request{Status: &StatusRequest{}}); !errors.Is(err, ErrNoAnswer) ||
+		!errors.Is(err, ErrUnreachable) || strings.Contains(err.Error(), ErrUnreachable.Error()) {
 		t.Errorf("a slow answer is told as: %v", err)
 	}
 }
@@ -446,7 +449,8 @@ func TestStreamLeavesASilentNode(t *testing.T) {
 	c := dial(t, p.Officer("O1"), startNode(t, p, "XA-1", silent), startNode(t, p, "XA-2", well))
 	ctx, cancel := context.WithTimeout(t.Context(), 4*attempt)
 	defer cancel()
-	if err := c.Stream(ctx, &Request{Documents: &DocumentsRequest{}}, func(*Reply) error { return nil }); err != nil || len(well.calls()) == 0 {
+	if err := c.Stream(ctx, &Request{Documents: &DocumentsRequest{}}, func(*Reply) error { return nil }); err != nil ||
+		len(well.calls()) == 0 {
 		t.Errorf("%v, and the second node was asked %d times", err, len(well.calls()))
 	}
 }
@@ -457,12 +461,13 @@ func TestBusyBehindAnUnknownOutcomeIsUnknown(t *testing.T) {
 	p := hotlinetest.NewParty("XA", "desk")
 	for _, code := range []hotline.Code{hotline.CodeBusy, hotline.CodeBehind, hotline.CodeInternal, hotline.CodeDenied, hotline.CodeStale} {
 		var asked atomic.Int32
-		c := dial(t, p.Officer("O1"), startNode(t, p, "XA-1", &fakeHost{handle: func(_ context.Context, _ Officer, _ *Request, _ func(*Reply) error) error {
-			if asked.Add(1) == 1 {
-				return hotline.Refuse(hotline.CodeUnknown, "no majority answered")
-			}
-			return hotline.Refuse(code, "not now")
-		}}))
+		c := dial(t, p.Officer("O1"),
+			startNode(t, p, "XA-1", &fakeHost{handle: func(_ context.Context, _ Officer, _ *Request, _ func(*Reply) error) error {
+				if asked.Add(1) == 1 {
+					return hotline.Refuse(hotline.CodeUnknown, "no majority answered")
+				}
+				return hotline.Refuse(code, "not now")
+			}}))
 		want := hotline.CodeUnknown
 		if code == hotline.CodeStale { // a decision of the ledger about the statement
 			want = code

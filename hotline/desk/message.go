@@ -58,7 +58,8 @@ func frame(v any) ([]byte, error) {
 		return nil, err
 	}
 	if len(b) > hotline.MaxDeskMessage {
-		return nil, hotline.Refuse(hotline.CodeTooLarge, "message of %d bytes, at most %d", len(b), hotline.MaxDeskMessage)
+		return nil, hotline.Refuse(hotline.CodeTooLarge, "message of %d bytes, at most %d", len(b),
+			hotline.MaxDeskMessage)
 	}
 	return append(binary.BigEndian.AppendUint32(make([]byte, 0, prefixSize+len(b)), uint32(len(b))), b...), nil
 }
@@ -86,7 +87,8 @@ func decodeRequest(b []byte) (*Request, *right, error) {
 // decodeReply returns the reply in b. Unknown fields are refused.
 func decodeReply(b []byte) (*Reply, error) {
 	if otherVersion(b) {
-		return nil, hotline.Refuse(hotline.CodeVersion, "the node speaks another version than %d: bring one of the two up to date", hotline.Protocol)
+		return nil, hotline.Refuse(hotline.CodeVersion,
+			"the node speaks another version than %d: bring one of the two up to date", hotline.Protocol)
 	}
 	r := new(Reply)
 	if err := hotline.Unmarshal(b, r, hotline.MaxDeskMessage); err != nil {
@@ -122,23 +124,28 @@ func (r *Request) check() error {
 	case r.Hits != nil:
 		return r.Hits.check()
 	case r.Dismiss != nil && !hexadecimal(r.Dismiss.Key, hotline.HitKeyLength, hotline.HitKeyLength):
-		return hotline.Refuse(hotline.CodeMalformed, "a hit is named by %d lower-case hexadecimal digits", hotline.HitKeyLength)
+		return hotline.Refuse(hotline.CodeMalformed, "a hit is named by %d lower-case hexadecimal digits",
+			hotline.HitKeyLength)
 	case r.Keep != nil && (r.Keep.Size == 0 || r.Keep.Size > hotline.MaxSealedFile || r.Keep.From > r.Keep.Size):
 		return hotline.Refuse(hotline.CodeTooLarge, "a sealed file has 1 to %d bytes", hotline.MaxSealedFile)
 	case r.Keep != nil:
 		return checkBytes("piece", r.Keep.Piece, hotline.DeskPiece)
 	case r.Incoming != nil:
 		return checkBytes("envelope", r.Incoming.Envelope, hotline.MaxEnvelope)
-	case r.Outgoing != nil && (!r.Outgoing.To.Valid() || (r.Outgoing.ID != "" || r.Outgoing.Left) && !hexadecimal(r.Outgoing.ID, hotline.MinIDDigits, 2*len(hotline.ID{}))):
-		return hotline.Refuse(hotline.CodeMalformed, "envelopes are for a party, and for a statement named by %d to %d lower-case hexadecimal digits",
+	case r.Outgoing != nil && (!r.Outgoing.To.Valid() || (r.Outgoing.ID != "" || r.Outgoing.Left) &&
+		!hexadecimal(r.Outgoing.ID, hotline.MinIDDigits, 2*len(hotline.ID{}))):
+		return hotline.Refuse(hotline.CodeMalformed,
+			"envelopes are for a party, and for a statement named by %d to %d lower-case hexadecimal digits",
 			hotline.MinIDDigits, 2*len(hotline.ID{}))
 	case r.Inbox != nil && len(r.Inbox.Kinds) > hotline.MaxDeskInbox:
 		return hotline.Refuse(hotline.CodeTooLarge, "%d kinds, at most %d", len(r.Inbox.Kinds), hotline.MaxDeskInbox)
 	case r.Inbox != nil && (r.Inbox.Limit == 0 || r.Inbox.Limit > hotline.MaxDeskInbox):
-		return hotline.Refuse(hotline.CodeMalformed, "a page has 1 to %d items, not %d", hotline.MaxDeskInbox, r.Inbox.Limit)
+		return hotline.Refuse(hotline.CodeMalformed, "a page has 1 to %d items, not %d", hotline.MaxDeskInbox,
+			r.Inbox.Limit)
 	case r.Show != nil && !hexadecimal(r.Show.ID, hotline.MinIDDigits, 2*len(hotline.ID{})),
 		r.Proof != nil && !hexadecimal(r.Proof.ID, hotline.MinIDDigits, 2*len(hotline.ID{})):
-		return hotline.Refuse(hotline.CodeMalformed, "a statement is named by %d to %d lower-case hexadecimal digits", hotline.MinIDDigits, 2*len(hotline.ID{}))
+		return hotline.Refuse(hotline.CodeMalformed, "a statement is named by %d to %d lower-case hexadecimal digits",
+			hotline.MinIDDigits, 2*len(hotline.ID{}))
 	}
 	return nil
 }

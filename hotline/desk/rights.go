@@ -58,14 +58,16 @@ func (r *Request) effect() effect {
 }
 
 // everybody lists all roles except reporter: reporters only submit hits.
-var everybody = slices.DeleteFunc(slices.Clone(hotline.Roles), func(r hotline.Role) bool { return r == hotline.Reporter })
+var everybody = slices.DeleteFunc(slices.Clone(hotline.Roles),
+	func(r hotline.Role) bool { return r == hotline.Reporter })
 
 // drafting lists the roles that may sign as one of two authors.
 var drafting = []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority}
 
 // carrying lists the roles that may hand envelopes out and in. An envelope shows its carrier no
 // body.
-var carrying = []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority, hotline.Technician}
+var carrying = []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority,
+	hotline.Technician}
 
 // rights is the table of SPEC §12. The rules of each kind and the ledger also check the content and
 // the signers of a statement.
@@ -74,7 +76,9 @@ var rights = []right{
 	{"documents", everybody, streams},
 	{"publish", []hotline.Role{hotline.Authority, hotline.Technician}, writesOnce},
 	{"suspend", []hotline.Role{hotline.Authority}, writes},
-	{"submit", []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority, hotline.Technician}, writes},
+	{"submit", []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority,
+		hotline.Technician},
+		writes},
 	{"draft", drafting, writes},
 	{"drafts", drafting, streams},
 	{"withdraw", drafting, writesOnce},
@@ -101,7 +105,9 @@ var rights = []right{
 // requestFields holds the index in Request of the field of each right.
 var requestFields = func() (list []int) {
 	for _, right := range rights {
-		f, _ := reflect.TypeFor[Request]().FieldByNameFunc(func(field string) bool { return strings.EqualFold(field, right.name) })
+		f, _ := reflect.TypeFor[Request]().FieldByNameFunc(func(field string) bool {
+			return strings.EqualFold(field, right.name)
+		})
 		list = append(list, f.Index[0])
 	}
 	return list
@@ -116,7 +122,8 @@ func rightOf(r *Request) (*right, error) {
 			continue
 		}
 		if found != nil {
-			return nil, hotline.Refuse(hotline.CodeMalformed, "one request asks for %s and %s", found.name, rights[i].name)
+			return nil, hotline.Refuse(hotline.CodeMalformed, "one request asks for %s and %s",
+				found.name, rights[i].name)
 		}
 		found = &rights[i]
 	}

@@ -63,7 +63,8 @@ func (f *Folder) HasRoom(size uint64) bool {
 }
 
 // ErrOther means that a whole file has another hash than its name. The file is dropped.
-var ErrOther = hotline.Refuse(hotline.CodeMalformed, "the sealed file differs from its hash: it was dropped, and can be sent again")
+var ErrOther = hotline.Refuse(hotline.CodeMalformed,
+	"the sealed file differs from its hash: it was dropped, and can be sent again")
 
 // Add writes a piece that begins at offset, and returns the number of bytes that are here now. It
 // passes over bytes that are here already, and over a piece behind a gap. With the last piece it
@@ -182,7 +183,8 @@ func (f *Folder) List() (list []Info, err error) {
 		raw, wrong := hex.DecodeString(strings.TrimSuffix(e.Name(), ending))
 		about, gone := e.Info()
 		if wrong == nil && gone == nil && len(raw) == len(hotline.ID{}) && ending != removed {
-			list = append(list, Info{hotline.ID(raw), uint64(about.Size()), about.ModTime(), filepath.Join(f.dir, e.Name()), ending})
+			list = append(list, Info{hotline.ID(raw), uint64(about.Size()), about.ModTime(),
+				filepath.Join(f.dir, e.Name()), ending})
 		}
 	}
 	return list, err

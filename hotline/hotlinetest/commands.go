@@ -39,7 +39,8 @@ func PrintedCommands(dir, program string) (list []PrintedCommand, err error) {
 			}
 			return nil
 		}
-		if strings.HasSuffix(path, "_test.go") || !slices.Contains([]string{".go", ".md", ".toml"}, filepath.Ext(path)) {
+		if strings.HasSuffix(path, "_test.go") ||
+			!slices.Contains([]string{".go", ".md", ".toml"}, filepath.Ext(path)) {
 			return nil
 		}
 		text, err := os.ReadFile(path)
@@ -51,7 +52,8 @@ func PrintedCommands(dir, program string) (list []PrintedCommand, err error) {
 			list = append(list, found...)
 			return err
 		}
-		list = append(list, find.inText(path, 1, strings.ReplaceAll(string(text), "\\\n", " "), filepath.Ext(path) == ".md")...)
+		list = append(list, find.inText(path, 1, strings.ReplaceAll(string(text), "\\\n", " "),
+			filepath.Ext(path) == ".md")...)
 		return nil
 	})
 	return list, err

@@ -43,7 +43,8 @@ func TestFixtureMakesWhatVerifies(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := hotline.VerifyReceipt(receipt, "XB", alert, delivered.Index, 1, delivered.Sender, delivered.Tender, conv.ID, b.Log.Public()); err != nil {
+	if err := hotline.VerifyReceipt(receipt, "XB", alert, delivered.Index, 1, delivered.Sender,
+		delivered.Tender, conv.ID, b.Log.Public()); err != nil {
 		t.Fatal(err)
 	}
 }

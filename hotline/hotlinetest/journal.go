@@ -39,7 +39,8 @@ func (j *Journal) Salt(index uint64) (salt [16]byte) {
 }
 
 // Append logs an entry and returns its index.
-func (j *Journal) Append(t hotline.EntryType, at hotline.Time, scope hotline.Scope, cause hotline.Cause, content any) uint64 {
+func (j *Journal) Append(t hotline.EntryType, at hotline.Time, scope hotline.Scope, cause hotline.Cause,
+	content any) uint64 {
 	index := j.tree.Size
 	j.AppendRaw(must(hotline.EncodeEntry(t, at, j.Salt(index), scope, cause, content)))
 	return index
@@ -68,7 +69,8 @@ type Delivery struct {
 // Send logs an own statement with the next sequence number for each addressee, and returns its
 // delivery.
 func (j *Journal) Send(st *hotline.Statement, at hotline.Time) *Delivery {
-	sent := &hotline.Sent{Directory: j.Party.Number, Convention: j.Party.Convention.Version, Voters: j.Voters, Statement: st.Raw}
+	sent := &hotline.Sent{Directory: j.Party.Number, Convention: j.Party.Convention.Version,
+		Voters: j.Voters, Statement: st.Raw}
 	for _, to := range st.Header.To {
 		j.sequences[to]++
 		sent.Sequences = append(sent.Sequences, hotline.Sequence{To: to, N: j.sequences[to]})

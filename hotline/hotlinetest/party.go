@@ -87,8 +87,9 @@ func (p *Party) proof(id keys.ID) []byte {
 // NewParty returns a party with three nodes and one officer for each of Posts. The same code and
 // seed give the same keys.
 func NewParty(code hotline.Party, seed string) *Party {
-	p := &Party{Code: code, Number: 1, seed: seed, Officers: map[string]*keys.Private{}, Nodes: map[string]*keys.Private{},
-		held: &held{private: map[keys.ID]*keys.Private{}, proofs: map[keys.ID][]byte{}}}
+	p := &Party{Code: code, Number: 1, seed: seed, Officers: map[string]*keys.Private{},
+		Nodes: map[string]*keys.Private{},
+		held:  &held{private: map[keys.ID]*keys.Private{}, proofs: map[keys.ID][]byte{}}}
 	p.Root = p.Key(keys.Ed25519, "root")
 	p.Log = p.Key(keys.Ed25519, "log")
 	p.Service = p.Key(keys.Ed25519, "service")
@@ -259,7 +260,8 @@ func (p *Party) Page(number uint64) *hotline.Directory {
 }
 
 func (p *Party) pageWithoutLog(number uint64) *hotline.Directory {
-	d := &hotline.Directory{Party: p.Code, Number: number, Issued: Epoch + hotline.Time(number), Sealing: p.Sealing.Public(),
+	d := &hotline.Directory{Party: p.Code, Number: number, Issued: Epoch + hotline.Time(number),
+		Sealing:  p.Sealing.Public(),
 		Officers: p.officers(), Post: "hotline@" + string(p.Code) + ".example"}
 	d.Possession = p.Possession(d)
 	return d
@@ -267,7 +269,8 @@ func (p *Party) pageWithoutLog(number uint64) *hotline.Directory {
 
 func (p *Party) officers() (list []hotline.Officer) {
 	for _, post := range Posts {
-		if p.Convention != nil && p.Convention.Observes(p.Code) && post.Role != hotline.Auditor && post.Role != hotline.Technician {
+		if p.Convention != nil && p.Convention.Observes(p.Code) && post.Role != hotline.Auditor &&
+			post.Role != hotline.Technician {
 			continue
 		}
 		list = append(list, hotline.Officer{Name: p.Name(post.Name), Key: p.Officer(post.Name).Public(),

@@ -65,7 +65,8 @@ func sorted(parties []hotline.Party) []hotline.Party {
 // sets the authors.
 func (p *Party) Header(kind hotline.Kind, issued hotline.Time, options ...Option) hotline.Header {
 	h := hotline.Header{Kind: kind, Status: hotline.Actual, Precedence: hotline.Immediate, TLP: hotline.TLPAmber,
-		From: p.Code, Convention: p.Convention.ID, ConventionVersion: p.Convention.Version, Directory: p.Number, Issued: issued}
+		From: p.Code, Convention: p.Convention.ID, ConventionVersion: p.Convention.Version,
+		Directory: p.Number, Issued: issued}
 	for _, o := range options {
 		o(&h)
 	}
@@ -139,12 +140,14 @@ func (p *Party) Detection(issued hotline.Time, options ...Option) *hotline.State
 
 // Assessment returns an assessment signed by O1: NOTIFIABLE with parties in notify, otherwise
 // BELOW-THRESHOLD.
-func (p *Party) Assessment(issued hotline.Time, detection *hotline.Statement, notify []hotline.Party, options ...Option) *hotline.Statement {
+func (p *Party) Assessment(issued hotline.Time, detection *hotline.Statement, notify []hotline.Party,
+	options ...Option) *hotline.Statement {
 	verdict := hotline.BelowThreshold
 	if len(notify) > 0 {
 		verdict = hotline.Notifiable
 	}
-	all := append([]Option{In(CaseOf(detection)), Re(detection.ID), Assessed(issued), Judged(verdict, notify...), like(detection)}, options...)
+	all := append([]Option{In(CaseOf(detection)), Re(detection.ID), Assessed(issued), Judged(verdict, notify...),
+		like(detection)}, options...)
 	yes := verdict == hotline.Notifiable
 	h := p.Header(hotline.KindAssessment, issued, append([]Option{Answers(yes, yes, false, false)}, all...)...)
 	return p.By(h, &hotline.Assessment{Facts: Facts()}, "O1")
@@ -152,24 +155,28 @@ func (p *Party) Assessment(issued hotline.Time, detection *hotline.Statement, no
 
 // Alert returns an alert signed by O1 and R1. re is an assessment, or a detection for an alert
 // without assessment.
-func (p *Party) Alert(issued hotline.Time, re *hotline.Statement, to []hotline.Party, options ...Option) *hotline.Statement {
+func (p *Party) Alert(issued hotline.Time, re *hotline.Statement, to []hotline.Party,
+	options ...Option) *hotline.Statement {
 	return p.By(p.alertHeader(issued, re, to, options...), AlertBody(), "O1", "R1")
 }
 
 // FlashAlert returns an alert of precedence FLASH, signed by R1 alone.
-func (p *Party) FlashAlert(issued hotline.Time, re *hotline.Statement, to []hotline.Party, options ...Option) *hotline.Statement {
+func (p *Party) FlashAlert(issued hotline.Time, re *hotline.Statement, to []hotline.Party,
+	options ...Option) *hotline.Statement {
 	h := p.alertHeader(issued, re, to, append([]Option{Precedence(hotline.Flash)}, options...)...)
 	return p.By(h, AlertBody(), "R1")
 }
 
-func (p *Party) alertHeader(issued hotline.Time, re *hotline.Statement, to []hotline.Party, options ...Option) hotline.Header {
+func (p *Party) alertHeader(issued hotline.Time, re *hotline.Statement, to []hotline.Party,
+	options ...Option) hotline.Header {
 	all := append([]Option{like(re), In(CaseOf(re)), Re(re.ID), To(to...)}, options...)
 	return p.Header(hotline.KindAlert, issued, all...)
 }
 
 // AlertBody returns the body of Alert and FlashAlert.
 func AlertBody() *hotline.Alert {
-	return &hotline.Alert{Facts: Facts(), Language: "en", Text: "Use of ICTs against a control network. Measures follow."}
+	return &hotline.Alert{Facts: Facts(), Language: "en",
+		Text: "Use of ICTs against a control network. Measures follow."}
 }
 
 // Ratification returns a ratification signed by A1.
@@ -227,50 +234,62 @@ func (p *Party) Ladder(issued hotline.Time, number uint64, options ...Option) *h
 
 // AutomaticAlert returns an alert of the group with an assessment in it, to the parties that the
 // assessment notifies.
-func (p *Party) AutomaticAlert(issued hotline.Time, assessment *hotline.Statement, cause uint64, options ...Option) *hotline.Statement {
+func (p *Party) AutomaticAlert(issued hotline.Time, assessment *hotline.Statement, cause uint64,
+	options ...Option) *hotline.Statement {
 	all := append([]Option{about(assessment), To(assessment.Header.Notify...), Cause(cause)}, options...)
-	return p.ByGroup(p.Header(hotline.KindAutomaticAlert, issued, all...), &hotline.AutomaticAlert{Assessment: assessment.Raw})
+	return p.ByGroup(p.Header(hotline.KindAutomaticAlert, issued, all...),
+		&hotline.AutomaticAlert{Assessment: assessment.Raw})
 }
 
 // Escalation returns a report to the sender of a statement that no person has acknowledged in time.
-func (p *Party) Escalation(issued hotline.Time, of *hotline.Statement, cause uint64, options ...Option) *hotline.Statement {
+func (p *Party) Escalation(issued hotline.Time, of *hotline.Statement, cause uint64,
+	options ...Option) *hotline.Statement {
 	all := append([]Option{about(of), To(of.Header.From), Cause(cause)}, options...)
-	return p.ByGroup(p.Header(hotline.KindEscalation, issued, all...), &hotline.Escalation{Due: issued, Office: "director"})
+	return p.ByGroup(p.Header(hotline.KindEscalation, issued, all...),
+		&hotline.Escalation{Due: issued, Office: "director"})
 }
 
 // NonDelivery returns a record that no receipt for an own statement came from to.
-func (p *Party) NonDelivery(issued hotline.Time, of *hotline.Statement, to hotline.Party, cause uint64, options ...Option) *hotline.Statement {
+func (p *Party) NonDelivery(issued hotline.Time, of *hotline.Statement, to hotline.Party, cause uint64,
+	options ...Option) *hotline.Statement {
 	all := append([]Option{about(of), Cause(cause), Reason(hotline.CodeNoReceipt)}, options...)
 	return p.ByGroup(p.Header(hotline.KindNonDelivery, issued, all...), &hotline.NonDelivery{To: to, Due: issued})
 }
 
 // LineTest returns a line test that enters by the party's first node.
-func (p *Party) LineTest(issued hotline.Time, to hotline.Party, serial, cause uint64, options ...Option) *hotline.Statement {
+func (p *Party) LineTest(issued hotline.Time, to hotline.Party, serial, cause uint64,
+	options ...Option) *hotline.Statement {
 	all := append([]Option{To(to), Cause(cause), Precedence(hotline.Routine)}, options...)
-	return p.ByGroup(p.Header(hotline.KindLineTest, issued, all...), &hotline.LineTest{Serial: serial, Node: p.Name("1")})
+	return p.ByGroup(p.Header(hotline.KindLineTest, issued, all...),
+		&hotline.LineTest{Serial: serial, Node: p.Name("1")})
 }
 
 // LineReply returns the reply to a line test, with its serial.
-func (p *Party) LineReply(issued hotline.Time, test *hotline.Statement, cause uint64, options ...Option) *hotline.Statement {
+func (p *Party) LineReply(issued hotline.Time, test *hotline.Statement, cause uint64,
+	options ...Option) *hotline.Statement {
 	body := must(test.OpenBody()).(*hotline.LineTest)
 	all := append([]Option{like(test), Re(test.ID), To(test.Header.From), Cause(cause)}, options...)
-	return p.ByGroup(p.Header(hotline.KindLineReply, issued, all...), &hotline.LineTest{Serial: body.Serial, Node: p.Name("1")})
+	return p.ByGroup(p.Header(hotline.KindLineReply, issued, all...),
+		&hotline.LineTest{Serial: body.Serial, Node: p.Name("1")})
 }
 
 // Reject returns a rejection with a code, to the sender of a statement that used a sequence number.
-func (p *Party) Reject(issued hotline.Time, of *hotline.Statement, sequence, cause uint64, code hotline.Code, options ...Option) *hotline.Statement {
+func (p *Party) Reject(issued hotline.Time, of *hotline.Statement, sequence, cause uint64, code hotline.Code,
+	options ...Option) *hotline.Statement {
 	all := append([]Option{about(of), To(of.Header.From), Cause(cause), Reason(code)}, options...)
 	return p.ByGroup(p.Header(hotline.KindReject, issued, all...), &hotline.Reject{Sequence: sequence})
 }
 
 // Unreadable returns a report to the sender that the sealed body cannot be read.
-func (p *Party) Unreadable(issued hotline.Time, of *hotline.Statement, cause uint64, options ...Option) *hotline.Statement {
+func (p *Party) Unreadable(issued hotline.Time, of *hotline.Statement, cause uint64,
+	options ...Option) *hotline.Statement {
 	all := append([]Option{about(of), To(of.Header.From), Cause(cause), Reason(hotline.CodeUnreadable)}, options...)
 	return p.ByGroup(p.Header(hotline.KindUnreadable, issued, all...), &hotline.Service{})
 }
 
 // ServiceMessage returns a message to the other party's technicians.
-func (p *Party) ServiceMessage(issued hotline.Time, to hotline.Party, text string, options ...Option) *hotline.Statement {
+func (p *Party) ServiceMessage(issued hotline.Time, to hotline.Party, text string,
+	options ...Option) *hotline.Statement {
 	h := p.Header(hotline.KindService, issued, append([]Option{To(to)}, options...)...)
 	return p.ByGroup(h, &hotline.Service{Text: text})
 }

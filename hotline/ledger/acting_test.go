@@ -60,7 +60,8 @@ func (s *story) act(m *member, verb string, a args) {
 		n, _ := strconv.ParseUint(a.word(0), 10, 64)
 		s.do(m, a, &ledger.Command{Type: ledger.Rules, Rules: n})
 	case "genesis":
-		s.do(m, a, &ledger.Command{Type: ledger.Genesis, Genesis: &hotline.Genesis{Party: m.Code, Generation: 1, Convention: w.convention.ID, Rules: 1}})
+		s.do(m, a, &ledger.Command{Type: ledger.Genesis,
+			Genesis: &hotline.Genesis{Party: m.Code, Generation: 1, Convention: w.convention.ID, Rules: 1}})
 	case "hit":
 		s.do(m, a, &ledger.Command{Type: ledger.Hit, Hit: hit(a.word(0))})
 	case "dismiss":
@@ -92,8 +93,10 @@ func key(name string) string {
 }
 
 func hit(name string) *hotline.Hit {
-	return &hotline.Hit{Key: key(name), Source: "suricata", First: 1, Last: 2, Count: 1, Direction: hotline.HitOutbound, From: []string{"192.0.2.1"},
-		FromTotal: 1, To: []string{"198.51.100.1"}, ToTotal: 1, Protocol: "TCP", Signatures: []string{"rule"}, Evidence: hotline.HitObserved}
+	return &hotline.Hit{Key: key(name), Source: "suricata", First: 1, Last: 2, Count: 1,
+		Direction: hotline.HitOutbound, From: []string{"192.0.2.1"},
+		FromTotal: 1, To: []string{"198.51.100.1"}, ToTotal: 1, Protocol: "TCP", Signatures: []string{"rule"},
+		Evidence: hotline.HitObserved}
 }
 
 // show looks at a ledger and changes nothing.

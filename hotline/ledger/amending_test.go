@@ -33,7 +33,8 @@ func (g *game) amend() {
 	c := g.w.convention.Convention
 	c.Parties = append([]hotline.Member{}, c.Parties...)
 	c.Version, c.Previous = c.Version+1, g.w.convention.Hash
-	c.ValidFrom = max(c.ValidFrom, g.w.now) + rapid.SampledFrom([]hotline.Time{1, 60_000, 3 * 3600_000, 24 * 3600_000, 40 * 24 * 3600_000}).Draw(g.T, "valid after")
+	c.ValidFrom = max(c.ValidFrom, g.w.now) +
+		rapid.SampledFrom([]hotline.Time{1, 60_000, 3 * 3600_000, 24 * 3600_000, 40 * 24 * 3600_000}).Draw(g.T, "valid after")
 	terms := hotlinetest.Terms("crisis")
 	for _, term := range []*int64{&terms.LineTest, &terms.WatchTest, &terms.Contacts} {
 		if g.chance(40, "without a term") {

@@ -55,7 +55,8 @@ func (s *State) endedByAmendment(d *Duty) bool {
 		return clock.Permille >= hotline.Deadline && s.lacksCounterpart(d, clock.Due)
 	}
 	if awaitsPeer(d) { // up to the deadline: a missing answer stays on the record
-		return (d.Overdue || d.Class.Provisional() && !s.takesPart(s.self, clock.Due)) && s.lacksCounterpart(d, clock.Due)
+		return (d.Overdue || d.Class.Provisional() && !s.takesPart(s.self, clock.Due)) &&
+			s.lacksCounterpart(d, clock.Due)
 	}
 	return s.lacksCounterpart(d, clock.Due)
 }

@@ -55,7 +55,8 @@ func (j *Judge) VerifyAnchor(a *hotline.Anchor) error { return j.s.verifyAnchor(
 
 func (s *State) verifyAnchor(a *hotline.Anchor) error {
 	if !slices.ContainsFunc(s.LogKeys(s.self), func(k keys.Public) bool { return a.Signed(k) == nil }) {
-		return hotline.Refuse(hotline.CodeBadSignature, "the anchor has no signature of a log key of %s: submit the statement without it", s.self)
+		return hotline.Refuse(hotline.CodeBadSignature,
+			"the anchor has no signature of a log key of %s: submit the statement without it", s.self)
 	}
 	_, err := a.Cosigned(func(p hotline.Party) []*hotline.SignedDirectory { return s.directories[p] })
 	return err
@@ -70,7 +71,8 @@ func verifyPeerAnchor(sender *hotline.SenderEntry, tender *hotline.Receipt, log 
 		return err
 	}
 	if a.Party != tender.Party || a.Generation != tender.Generation || a.Checkpoint.Size > tender.Index {
-		return hotline.Refuse(hotline.CodeTender, "the anchor of %s at size %d does not fit entry %d of %s, generation %d",
+		return hotline.Refuse(hotline.CodeTender,
+			"the anchor of %s at size %d does not fit entry %d of %s, generation %d",
 			a.Checkpoint.Origin, a.Checkpoint.Size, tender.Index, tender.Party, tender.Generation)
 	}
 	if err = a.Signed(log); err != nil {

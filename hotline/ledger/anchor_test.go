@@ -147,7 +147,8 @@ func TestReceiverVerifiesTheAnchor(t *testing.T) {
 	now := uint64(w.now / 1000)
 	both := []hotline.Party{"XB", "XC"}
 	stranger := hotlinetest.NewParty("XD", "stranger")
-	unknown := bytes.ReplaceAll(w.anchorOf(a, anchored{seconds: now, witnesses: []hotline.Party{"XC"}}), []byte("XC/witness"), []byte(stranger.Code+"/witness"))
+	unknown := bytes.ReplaceAll(w.anchorOf(a, anchored{seconds: now, witnesses: []hotline.Party{"XC"}}),
+		[]byte("XC/witness"), []byte(stranger.Code+"/witness"))
 	for name, v := range map[string]struct {
 		anchor []byte
 		code   hotline.Code
@@ -157,8 +158,9 @@ func TestReceiverVerifiesTheAnchor(t *testing.T) {
 		"of an unknown witness": {unknown, ""},
 		"another generation":    {w.anchorOf(a, anchored{origin: tlog.Origin("XA", 2), seconds: now, witnesses: both}), hotline.CodeTender},
 		"another party's log":   {w.anchorOf(b, anchored{seconds: now, witnesses: []hotline.Party{"XC"}}), hotline.CodeTender},
-		"beyond its entry":      {w.anchorOf(a, anchored{size: uint64(len(a.entries)) + 20, seconds: now, witnesses: both}), hotline.CodeTender},
-		"another key":           {w.anchorOf(a, anchored{log: b, seconds: now, witnesses: both}), hotline.CodeTender},
+		"beyond its entry": {w.anchorOf(a, anchored{size: uint64(len(a.entries)) + 20, seconds: now, witnesses: both}),
+			hotline.CodeTender},
+		"another key": {w.anchorOf(a, anchored{log: b, seconds: now, witnesses: both}), hotline.CodeTender},
 		// they count for nothing
 		"lines of another head": {w.anchorOf(a, anchored{foreign: true, seconds: now, witnesses: both}), ""},
 		"no anchor":             {[]byte("no anchor"), hotline.CodeMalformed},
@@ -211,7 +213,8 @@ func (w *world) delivered(m *member, anchor []byte) *ledger.Command {
 	for _, raw := range slices.Clone(m.entries)[1:] {
 		j.AppendRaw(raw)
 	}
-	sent := hotline.Sent{Sequences: []hotline.Sequence{{To: "XB", N: 1}}, Directory: 1, Convention: 1, Voters: j.Voters, Statement: st.Raw, Anchor: anchor}
+	sent := hotline.Sent{Sequences: []hotline.Sequence{{To: "XB", N: 1}}, Directory: 1, Convention: 1,
+		Voters: j.Voters, Statement: st.Raw, Anchor: anchor}
 	scope := hotlinetest.SentScope(st)
 	index := j.Append(hotline.EntrySent, w.now, scope, hotline.Outside, &sent)
 	tender := j.Prove(hotline.Claims{Statement: st.ID, Time: w.now})

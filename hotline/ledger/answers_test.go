@@ -89,8 +89,9 @@ func TestAnswersLeaveRoomForDuties(t *testing.T) {
 		t.Errorf("%d rejects are to be made, with room for 1", n)
 	}
 	reject := func(i int) hotline.Code {
-		return w.submit(a, w.answer(a, &ledger.Ask{Kind: hotline.KindReject, Cause: wrong[i].Index, Re: wrong[i].ID, To: []hotline.Party{"XB"},
-			Status: hotline.Actual, Precedence: hotline.Flash, Reason: hotline.CodeBusy, Sequence: uint64(i) + 2})).Code
+		return w.submit(a, w.answer(a,
+			&ledger.Ask{Kind: hotline.KindReject, Cause: wrong[i].Index, Re: wrong[i].ID, To: []hotline.Party{"XB"},
+				Status: hotline.Actual, Precedence: hotline.Flash, Reason: hotline.CodeBusy, Sequence: uint64(i) + 2})).Code
 	}
 	wantCode(t, "the last reject", reject(0), "")
 	wantCode(t, "a reject too many", reject(1), hotline.CodeBusy)

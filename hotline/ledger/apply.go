@@ -49,7 +49,8 @@ func (r *run) apply() {
 		return
 	}
 	if r.c.Time > hotline.LastTime {
-		r.refuseIf(hotline.Refuse(hotline.CodeMalformed, "time %d is after the year 9999: set the clock of this node", r.c.Time))
+		r.refuseIf(hotline.Refuse(hotline.CodeMalformed, "time %d is after the year 9999: set the clock of this node",
+			r.c.Time))
 		return
 	}
 	r.setTime()
@@ -86,7 +87,8 @@ func (r *run) do() error {
 	case Hit, Dismiss, Draft, Cosign, Suspend:
 		return r.work()
 	}
-	return hotline.Refuse(hotline.CodeInternal, "command type %d is unknown to version %d of the rules: update this node", uint64(r.c.Type), r.s.rules)
+	return hotline.Refuse(hotline.CodeInternal,
+		"command type %d is unknown to version %d of the rules: update this node", uint64(r.c.Type), r.s.rules)
 }
 
 func (r *run) refuseIf(err error) {
@@ -229,10 +231,12 @@ func (r *run) genesis() error {
 	case g == nil || !g.Party.Valid() || g.Generation == 0 || g.Convention.IsZero():
 		return hotline.Refuse(hotline.CodeMalformed, "the genesis lacks a party, a generation or a convention")
 	case g.Rules < RulesVersion || g.Rules > RulesFor(g.Generation):
-		return hotline.Refuse(hotline.CodeVersion, "version %d of the rules is unknown: this program has version %d; update it",
+		return hotline.Refuse(hotline.CodeVersion,
+			"version %d of the rules is unknown: this program has version %d; update it",
 			g.Rules, RulesFor(g.Generation))
 	case r.c.Time <= 0 || r.c.Time > hotline.LastTime:
-		return hotline.Refuse(hotline.CodeMalformed, "the genesis needs a time up to the year 9999: set the clock of this node")
+		return hotline.Refuse(hotline.CodeMalformed,
+			"the genesis needs a time up to the year 9999: set the clock of this node")
 	}
 	s.self, s.generation, s.convention, s.rules = g.Party, g.Generation, g.Convention, g.Rules
 	r.t, s.backed = r.c.Time, r.c.Time
@@ -258,7 +262,9 @@ func (r *run) members() error {
 
 func (r *run) rules() error {
 	if r.c.Rules <= r.s.rules || r.c.Rules > RulesVersion {
-		return hotline.Refuse(hotline.CodeOldNumber, "version %d of the rules cannot follow version %d, or is newer than version %d of this program", r.c.Rules, r.s.rules, RulesVersion)
+		return hotline.Refuse(hotline.CodeOldNumber,
+			"version %d of the rules cannot follow version %d, or is newer than version %d of this program",
+			r.c.Rules, r.s.rules, RulesVersion)
 	}
 	r.add(hotline.EntryRules, hotline.Common(), hotline.Outside, &hotline.RulesVersion{Version: r.c.Rules})
 	r.s.rules = r.c.Rules

@@ -264,8 +264,10 @@ func (r *run) ownGroup(st *hotline.Statement) (func(uint64), error) {
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "entry %d asks for no %s", h.Cause-1, h.Kind)
 	case a.Answered != 0:
 		return nil, hotline.Refuse(hotline.CodeDuplicate, "entry %d already holds this statement", a.Answered-1)
-	case !slices.Equal(s.addressees(a, r.t), h.To) || a.Status != h.Status || a.Precedence != h.Precedence || a.Reason != h.Reason || a.Seat != h.Seats:
-		return nil, hotline.Refuse(hotline.CodeHeader, "the %s differs from the one that entry %d asks for", h.Kind, a.Cause)
+	case !slices.Equal(s.addressees(a, r.t), h.To) || a.Status != h.Status || a.Precedence != h.Precedence ||
+		a.Reason != h.Reason || a.Seat != h.Seats:
+		return nil, hotline.Refuse(hotline.CodeHeader, "the %s differs from the one that entry %d asks for",
+			h.Kind, a.Cause)
 	case (a.Case == nil) != (h.Case == nil) || (a.Case != nil && *a.Case != *h.Case):
 		return nil, hotline.Refuse(hotline.CodeCase, "entry %d asks for another case", a.Cause)
 	case (h.Re == nil) != a.Re.IsZero() || (h.Re != nil && *h.Re != a.Re):
@@ -300,8 +302,9 @@ func (r *run) answered(a *Ask, st *hotline.Statement, index uint64) {
 		peer := a.To[0]
 		s.pairs[peer].Asked = r.t
 		c := s.Convention(r.t)
-		s.open(&Duty{Class: hotline.DutyLineReply, Subject: st.ID, Peer: peer, Status: a.Status, Precedence: a.Precedence,
-			Opened: r.t, Deadline: r.t + hotline.Time(c.Terms.LineReply)}, oneClock("technician", nil))
+		s.open(&Duty{Class: hotline.DutyLineReply, Subject: st.ID, Peer: peer, Status: a.Status,
+			Precedence: a.Precedence,
+			Opened:     r.t, Deadline: r.t + hotline.Time(c.Terms.LineReply)}, oneClock("technician", nil))
 	}
 }
 
@@ -315,7 +318,8 @@ func (r *run) ownUnreadable(st *hotline.Statement) (func(uint64), error) {
 		return nil, hotline.Refuse(hotline.CodeDuplicate, "entry %d is already reported as unreadable", h.Cause-1)
 	}
 	if len(h.To) != 1 {
-		return nil, hotline.Refuse(hotline.CodeWrongAddressee, "the notice of an unreadable body needs one addressee, the sender")
+		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
+			"the notice of an unreadable body needs one addressee, the sender")
 	}
 	index, ok := uint64(0), false
 	if k := s.caseOf(h.Case); k != nil {
@@ -326,7 +330,8 @@ func (r *run) ownUnreadable(st *hotline.Statement) (func(uint64), error) {
 		index, ok = pair.Seen.find(*h.Re, r.t)
 	}
 	if !ok || index != h.Cause-1 {
-		return nil, hotline.Refuse(hotline.CodeReference, "entry %d holds no accepted statement of %s", h.Cause-1, h.To[0])
+		return nil, hotline.Refuse(hotline.CodeReference, "entry %d holds no accepted statement of %s",
+			h.Cause-1, h.To[0])
 	}
 	return func(at uint64) {
 		// an expired notice about the same entry

@@ -57,11 +57,14 @@ func (r *run) assessment(st *hotline.Statement, k *Case) (func(uint64), error) {
 	case k.ID.Party != s.self:
 		return nil, hotline.Refuse(hotline.CodeCase, "%s opened the case and must assess it", k.ID.Party)
 	case *h.Re != k.ID.ID:
-		return nil, hotline.Refuse(hotline.CodeReference, "the assessment must refer to the detection that opened its case")
+		return nil, hotline.Refuse(hotline.CodeReference,
+			"the assessment must refer to the detection that opened its case")
 	case (h.Verdict == hotline.Notifiable) != (len(h.Notify) > 0):
-		return nil, hotline.Refuse(hotline.CodeHeader, "NOTIFIABLE must name the parties to notify, and BELOW-THRESHOLD must name none")
+		return nil, hotline.Refuse(hotline.CodeHeader,
+			"NOTIFIABLE must name the parties to notify, and BELOW-THRESHOLD must name none")
 	case h.Verdict > hotline.BelowThreshold:
-		return nil, hotline.Refuse(hotline.CodeHeader, "verdict %d is unknown: choose NOTIFIABLE or BELOW-THRESHOLD", h.Verdict)
+		return nil, hotline.Refuse(hotline.CodeHeader, "verdict %d is unknown: choose NOTIFIABLE or BELOW-THRESHOLD",
+			h.Verdict)
 	}
 	if err := s.mayAssess(k, h); err != nil {
 		return nil, err
@@ -100,14 +103,18 @@ func (s *State) mayAssess(k *Case, h *hotline.Header) error {
 		return nil
 	}
 	waits := h.Verdict == hotline.Notifiable && k.alertDuty(k.Assessment) != nil
-	late := k.Stage != Detected && k.Stage != BelowThreshold && k.Stage != Retracted && (k.Stage != Tendered || k.hasStandingAlert(s.self))
+	late := k.Stage != Detected && k.Stage != BelowThreshold && k.Stage != Retracted &&
+		(k.Stage != Tendered || k.hasStandingAlert(s.self))
 	switch {
 	case (waits || late) && further:
-		return hotline.Refuse(hotline.CodeNotOwed, "%v wait for an alert in this case or have one: leave them out", named)
+		return hotline.Refuse(hotline.CodeNotOwed,
+			"%v wait for an alert in this case or have one: leave them out", named)
 	case late:
 		return hotline.Refuse(hotline.CodeNotOwed, "the case is %s: another assessment would change nothing", k.Stage)
 	case waits:
-		return hotline.Refuse(hotline.CodeNotOwed, "%v still need an alert after the last assessment: alert them, and the parties of this assessment as well", k.Untold)
+		return hotline.Refuse(hotline.CodeNotOwed,
+			"%v still need an alert after the last assessment: alert them, and the parties of this assessment as well",
+			k.Untold)
 	}
 	return nil
 }
@@ -123,7 +130,9 @@ func (s *State) mayNameFurther(k *Case, h *hotline.Header) bool {
 // In a part of a log, only the shown parties decide.
 func (s *State) namedBefore(k *Case, h *hotline.Header) (list []hotline.Party) {
 	for _, p := range h.Notify {
-		waits := slices.ContainsFunc(k.naming(), func(n Naming) bool { return slices.Contains(n.Untold, p) && k.alertDuty(n.Assessment) != nil })
+		waits := slices.ContainsFunc(k.naming(), func(n Naming) bool {
+			return slices.Contains(n.Untold, p) && k.alertDuty(n.Assessment) != nil
+		})
 		if s.shows(p) && (waits || k.standingAlert(s.self, p) != nil) {
 			list = append(list, p)
 		}
@@ -161,13 +170,19 @@ func (s *State) checkVerdict(h *hotline.Header) error {
 	}
 	switch t := c.Terms.Threshold; {
 	case len(h.Answers) != len(c.Questions) && (t != 0 || len(h.Answers) > 0):
-		return hotline.Refuse(hotline.CodeAnswers, "%d answers for %d questions in version %d of the convention: answer each question", len(h.Answers), len(c.Questions), c.Version)
+		return hotline.Refuse(hotline.CodeAnswers,
+			"%d answers for %d questions in version %d of the convention: answer each question",
+			len(h.Answers), len(c.Questions), c.Version)
 	case h.Always > uint64(len(c.Always)):
-		return hotline.Refuse(hotline.CodeAnswers, "item %d is not among the %d always notifiable ones in version %d of the convention", h.Always, len(c.Always), c.Version)
+		return hotline.Refuse(hotline.CodeAnswers,
+			"item %d is not among the %d always notifiable ones in version %d of the convention",
+			h.Always, len(c.Always), c.Version)
 	case h.Verdict == hotline.BelowThreshold && h.Always != 0:
-		return hotline.Refuse(hotline.CodeAnswers, "%q is always notifiable: assess the case as NOTIFIABLE", c.Always[h.Always-1])
+		return hotline.Refuse(hotline.CodeAnswers, "%q is always notifiable: assess the case as NOTIFIABLE",
+			c.Always[h.Always-1])
 	case h.Verdict == hotline.BelowThreshold && t != 0 && yes >= t:
-		return hotline.Refuse(hotline.CodeAnswers, "%d answers of yes; %d make a case notifiable: assess it as NOTIFIABLE", yes, t)
+		return hotline.Refuse(hotline.CodeAnswers,
+			"%d answers of yes; %d make a case notifiable: assess it as NOTIFIABLE", yes, t)
 	}
 	return nil
 }

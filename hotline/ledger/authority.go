@@ -28,7 +28,9 @@ func (s *State) checkVersion(v, inForce uint64, t hotline.Time) error {
 	if v == inForce || (v == inForce-1 && t < c.ValidFrom+hotline.Time(c.Overlap)) {
 		return nil
 	}
-	return hotline.Refuse(hotline.CodeConvention, "the statement was drafted under version %d of the convention, but version %d is in force: draft it again", v, inForce)
+	return hotline.Refuse(hotline.CodeConvention,
+		"the statement was drafted under version %d of the convention, but version %d is in force: draft it again",
+		v, inForce)
 }
 
 // Verify checks every signature and proof in a command against the known documents. It changes
@@ -76,7 +78,8 @@ func (s *State) Verify(c *Command, own func(index uint64) (*Own, error)) error {
 func (s *State) verifyStatement(st *hotline.Statement) error {
 	from := st.Header.From
 	if st.Header.Convention != s.convention {
-		return hotline.Refuse(hotline.CodeConvention, "the statement belongs to another convention than this log: draft it under the convention of this log")
+		return hotline.Refuse(hotline.CodeConvention,
+			"the statement belongs to another convention than this log: draft it under the convention of this log")
 	}
 	lookup := func(id keys.ID) (keys.Public, bool) { return s.Key(from, id) }
 	if err := st.Verify(lookup); err != nil {
@@ -114,10 +117,12 @@ func (s *State) verifyReceive(c *Command) error {
 		return err
 	}
 	if tender.Generation != generation {
-		return hotline.Refuse(hotline.CodeTender, "the tender has generation %d, but its directory has generation %d", tender.Generation, generation)
+		return hotline.Refuse(hotline.CodeTender, "the tender has generation %d, but its directory has generation %d",
+			tender.Generation, generation)
 	}
 	d := s.DirectoryNumber(st.Header.From, sender.Sent.Directory)
-	if err := hotline.VerifyTender(tender, st, sender, s.convention, d.Log); err != nil || len(sender.Sent.Anchor) == 0 {
+	if err := hotline.VerifyTender(tender, st, sender, s.convention, d.Log); err != nil ||
+		len(sender.Sent.Anchor) == 0 {
 		return err
 	}
 	return verifyPeerAnchor(sender, tender, d.Log)
@@ -176,13 +181,16 @@ func (s *State) verifyReceipt(c *Command, own func(uint64) (*Own, error)) error 
 	}
 	// A receipt is signed with the log key in force at its entry but names no directory. So try
 	// each remembered log key of its generation.
-	var last error = hotline.Refuse(hotline.CodeReceipt, "no known directory of %s opens generation %d of its log: fetch its newest directory", rc.Party, rc.Generation)
+	var last error = hotline.Refuse(hotline.CodeReceipt,
+		"no known directory of %s opens generation %d of its log: fetch its newest directory", rc.Party, rc.Generation)
 	list := s.directories[rc.Party]
 	for i := len(list) - 1; i >= 0; i-- {
-		if list[i].Generation != rc.Generation || i < len(list)-1 && list[i].Log == list[i+1].Log && list[i].Generation == list[i+1].Generation {
+		if list[i].Generation != rc.Generation || i < len(list)-1 && list[i].Log == list[i+1].Log &&
+			list[i].Generation == list[i+1].Generation {
 			continue
 		}
-		last = hotline.VerifyReceipt(rc, rc.Party, o.Statement, rc.Of.Index, s.generation, o.Sender, c.Tender, s.convention, list[i].Log)
+		last = hotline.VerifyReceipt(rc, rc.Party, o.Statement, rc.Of.Index, s.generation, o.Sender,
+			c.Tender, s.convention, list[i].Log)
 		if last == nil {
 			return nil
 		}
@@ -203,7 +211,8 @@ func embedded(st *hotline.Statement) (*hotline.Statement, error) {
 	h, ih := &st.Header, &inner.Header
 	switch {
 	case ih.From != h.From || ih.Convention != h.Convention || ih.Status != h.Status:
-		return nil, hotline.Refuse(hotline.CodeStatus, "the embedded assessment is of another party, convention or status")
+		return nil, hotline.Refuse(hotline.CodeStatus,
+			"the embedded assessment is of another party, convention or status")
 	case h.Re == nil || *h.Re != inner.ID || ih.Case == nil || *ih.Case != *h.Case:
 		return nil, hotline.Refuse(hotline.CodeReference, "the alert names another assessment than the embedded one")
 	}

@@ -34,16 +34,19 @@ func (r *run) bring() error {
 	case s.Directory(s.self) == nil || len(s.voters) == 0:
 		return hotline.Refuse(hotline.CodeInternal, "the ledger has no own directory or no voters yet")
 	case h.Issued < r.t-settledMemory:
-		return hotline.Refuse(hotline.CodeStale, "the statement was issued more than %s ago: ask %s to sign it anew", hotline.SettledMemory, h.From)
+		return hotline.Refuse(hotline.CodeStale, "the statement was issued more than %s ago: ask %s to sign it anew",
+			hotline.SettledMemory, h.From)
 	case h.Issued > hotline.LastTime: // the ledger could not remember its id
 		return hotline.Refuse(hotline.CodeStale, "the statement was issued after the year 9999")
 	}
-	judgedBy := &hotline.SenderEntry{Time: r.t, Sent: hotline.Sent{Directory: s.Directory(h.From).Number, Convention: s.Convention(r.t).Version}}
+	judgedBy := &hotline.SenderEntry{Time: r.t,
+		Sent: hotline.Sent{Directory: s.Directory(h.From).Number, Convention: s.Convention(r.t).Version}}
 	then, err := r.accept(st, judgedBy)
 	if err != nil {
 		return err
 	}
-	b := &hotline.Brought{Statement: st.Raw, By: r.c.By, Directory: judgedBy.Sent.Directory, Convention: judgedBy.Sent.Convention,
+	b := &hotline.Brought{Statement: st.Raw, By: r.c.By, Directory: judgedBy.Sent.Directory,
+		Convention: judgedBy.Sent.Convention,
 		// the way takes hours: only a time to come is skewed
 		Marks: r.marks(max(h.Issued, r.t), r.t)}
 	if err := b.Validate(); err != nil {
@@ -67,7 +70,9 @@ func (s *State) checkBrought(st *hotline.Statement) error {
 		return hotline.Refuse(hotline.CodeNeed, "no directory of %s is known here", h.From)
 	}
 	if d.KeepsLog() {
-		return hotline.Refuse(hotline.CodeTender, "%s keeps a log, and the statement comes without its tender: ask %s to write the envelope at a node", h.From, h.From)
+		return hotline.Refuse(hotline.CodeTender,
+			"%s keeps a log, and the statement comes without its tender: ask %s to write the envelope at a node",
+			h.From, h.From)
 	}
 	return s.checkLine(st)
 }

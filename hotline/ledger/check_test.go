@@ -184,7 +184,8 @@ func dump(s *ledger.State) string {
 		fmt.Fprintf(&b, "case %s %s %s %s opened %d touched %d %v untold %v assessed %s at %d\n", k.ID, k.Status, k.Precedence, k.Stage,
 			k.Opened, k.Touched, k.Parties, k.Untold, k.Assessment.Short(), k.AssessedAt)
 		for _, x := range k.Known {
-			fmt.Fprintf(&b, "  known %s %s %s %v %d %d re %s %s %s\n", x.ID.Short(), x.Kind, x.From, x.To, x.Index, x.Time, x.Re.Short(), x.Precedence, x.Disposition)
+			fmt.Fprintf(&b, "  known %s %s %s %v %d %d re %s %s %s\n", x.ID.Short(), x.Kind, x.From,
+				x.To, x.Index, x.Time, x.Re.Short(), x.Precedence, x.Disposition)
 		}
 		for _, x := range k.Told {
 			fmt.Fprintf(&b, "  told %s %s %s\n", x.Party, x.Statement.Short(), x.Stage)
@@ -199,7 +200,8 @@ func dump(s *ledger.State) string {
 		fmt.Fprintf(&b, "post %s %s since %d by %d\n", p.Role, p.Officer, p.Since, p.Entry)
 	}
 	for _, a := range s.Asks(s.Time()) {
-		fmt.Fprintf(&b, "ask %s cause %d case %v re %s to %v peer %s %s %s due %d %s %s %d %d\n", a.Kind, a.Cause, a.Case, a.Re.Short(), a.To,
+		fmt.Fprintf(&b, "ask %s cause %d case %v re %s to %v peer %s %s %s due %d %s %s %d %d\n",
+			a.Kind, a.Cause, a.Case, a.Re.Short(), a.To,
 			a.Peer, a.Status, a.Precedence, a.Due, a.Office, a.Reason, a.Sequence, a.Source)
 	}
 	return b.String()
@@ -215,14 +217,16 @@ func dumpPair(b *strings.Builder, s *ledger.State, with hotline.Party) {
 		above = append(above, n)
 	}
 	slices.Sort(above)
-	fmt.Fprintf(b, "pair %s next %d in %d/%d %v missed %d tested %d\n", with, p.NextOut, p.In.Generation, p.In.Watermark, above, p.Missed, p.Tested)
+	fmt.Fprintf(b, "pair %s next %d in %d/%d %v missed %d tested %d\n", with, p.NextOut, p.In.Generation,
+		p.In.Watermark, above, p.Missed, p.Tested)
 	var list []*ledger.Sent
 	for _, o := range p.Sent {
 		list = append(list, o)
 	}
 	slices.SortFunc(list, func(a, b *ledger.Sent) int { return int(a.Sequence) - int(b.Sequence) })
 	for _, o := range list {
-		fmt.Fprintf(b, "  sent %d %s %s %s at %d %d receipted %t acknowledged %t undelivered %t\n", o.Sequence, o.ID.Short(), o.Kind, o.Status,
+		fmt.Fprintf(b, "  sent %d %s %s %s at %d %d receipted %t acknowledged %t undelivered %t\n",
+			o.Sequence, o.ID.Short(), o.Kind, o.Status,
 			o.Index, o.Time, o.Receipted, o.Acknowledged, o.Undelivered)
 	}
 	dumpDuties(b, p.Duties)

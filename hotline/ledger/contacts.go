@@ -43,11 +43,13 @@ func (r *run) confirmContacts() {
 		from = max(d.Confirmed, s.knownSince(at, knows)-term)
 	}
 	targets := s.onDuty(hotline.Authority)
-	rungs := []hotline.Rung{{Permille: 900, Office: "contacts", Targets: targets}, {Permille: hotline.Deadline, Office: "contacts", Targets: targets, Repeat: contactRepeat}}
+	rungs := []hotline.Rung{{Permille: 900, Office: "contacts", Targets: targets},
+		{Permille: hotline.Deadline, Office: "contacts", Targets: targets, Repeat: contactRepeat}}
 	if from+term*900/hotline.Deadline < at {
 		rungs = rungs[1:]
 	}
-	s.open(&Duty{Class: hotline.DutyContacts, Status: hotline.Actual, Precedence: hotline.Routine, Opened: from, Deadline: from + term}, rungs)
+	s.open(&Duty{Class: hotline.DutyContacts, Status: hotline.Actual, Precedence: hotline.Routine,
+		Opened: from, Deadline: from + term}, rungs)
 }
 
 // contactRepeat is the pause between alarms in permille of the term: 9 days with the terms of the

@@ -268,8 +268,10 @@ func (r *run) fired(d *Duty, pages map[*Duty]int) {
 		Duty: d.Class, Subject: d.Subject, Peer: d.Peer, Due: c.Due, Clock: c.Number,
 		Permille: c.Permille, Overdue: overdue, Office: c.Office, Targets: c.Targets, Seat: d.Seat})
 	if len(c.Targets) > 0 {
-		page := Effect{Type: Page, Peer: d.Peer, ID: d.Subject, Index: index, Precedence: d.Precedence, Status: d.Status,
-			Time: c.Due, Deadline: d.Deadline, Case: d.Case, Duty: d.Class, Overdue: d.Overdue, Office: c.Office, Targets: c.Targets, Seat: d.Seat}
+		page := Effect{Type: Page, Peer: d.Peer, ID: d.Subject, Index: index, Precedence: d.Precedence,
+			Status: d.Status,
+			Time:   c.Due, Deadline: d.Deadline, Case: d.Case, Duty: d.Class, Overdue: d.Overdue,
+			Office: c.Office, Targets: c.Targets, Seat: d.Seat}
 		if i, ok := pages[d]; ok {
 			r.res.Effects[i] = page
 		} else {
@@ -378,7 +380,8 @@ func defaultLadder(d *hotline.SignedDirectory, seat hotline.Seats) *hotline.Ladd
 		}
 		return nil
 	}
-	op, rel, li, au := who(hotline.Operator), who(hotline.Releaser, hotline.Operator), who(hotline.Liaison), who(hotline.Authority, hotline.Releaser)
+	op, rel, li, au := who(hotline.Operator), who(hotline.Releaser, hotline.Operator), who(hotline.Liaison),
+		who(hotline.Authority, hotline.Releaser)
 	return &hotline.Ladder{
 		Owing: []hotline.Rung{
 			{Permille: 500, Office: "reminder", Targets: op}, {Permille: 750, Office: "deputy", Targets: rel},

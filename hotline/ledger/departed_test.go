@@ -20,7 +20,8 @@ func TestAPartyThatLeftSendsNothingNew(t *testing.T) {
 	amend := func(valid hotline.Time, without, observer hotline.Party) {
 		next := w.convention.Convention
 		next.Version, next.Previous, next.ValidFrom, next.Overlap = next.Version+1, w.convention.Hash, valid, hour
-		next.Parties = slices.DeleteFunc(slices.Clone(a.state.Conventions()[0].Parties), func(m hotline.Member) bool { return m.Party == without })
+		next.Parties = slices.DeleteFunc(slices.Clone(a.state.Conventions()[0].Parties),
+			func(m hotline.Member) bool { return m.Party == without })
 		if observer != "" {
 			next.Member(observer).Observer = true
 		}
@@ -57,7 +58,8 @@ func TestAPartyThatLeftSendsNothingNew(t *testing.T) {
 			t.Errorf("%s: %q, want %q", x.what, got, x.want)
 		}
 	}
-	if a.state.LineClosed("XC", left+hour-1) || !a.state.LineClosed("XC", left+hour) || a.state.LineClosed("XC", left+10*hour) || a.state.LineClosed("XB", left+hour) {
+	if a.state.LineClosed("XC", left+hour-1) || !a.state.LineClosed("XC", left+hour) ||
+		a.state.LineClosed("XC", left+10*hour) || a.state.LineClosed("XB", left+hour) {
 		t.Error("the line is not closed exactly from the end of the overlap until the party is one again")
 	}
 }

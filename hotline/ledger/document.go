@@ -40,7 +40,8 @@ func (r *run) conventionVersion() error {
 	}
 	for _, m := range c.Parties {
 		if use, ok := s.keyUses[m.Root.ID()]; ok && use != (hotline.KeyUse{Party: m.Party, Place: "root key"}) {
-			return hotline.Refuse(hotline.CodeDocument, "the root key of %s is also the %s of %s", m.Party, use.Place, use.Party)
+			return hotline.Refuse(hotline.CodeDocument, "the root key of %s is also the %s of %s",
+				m.Party, use.Place, use.Party)
 		}
 	}
 	r.add(hotline.EntryDocument, hotline.Common(), hotline.Outside, &hotline.Document{Raw: r.c.Document})
@@ -101,14 +102,21 @@ func (s *State) TakesDirectory(d *hotline.SignedDirectory, t hotline.Time) error
 	case s.DirectoryNumber(d.Party, d.Number) != nil:
 		return hotline.Refuse(hotline.CodeOldNumber, "directory %d of %s is already in the ledger", d.Number, d.Party)
 	case newest != nil && d.Number+hotline.DirectoryMemory <= newest.Number:
-		return hotline.Refuse(hotline.CodeOldNumber, "directory %d of %s is too old: directory %d is in force", d.Number, d.Party, newest.Number)
+		return hotline.Refuse(hotline.CodeOldNumber, "directory %d of %s is too old: directory %d is in force",
+			d.Number, d.Party, newest.Number)
 	case newest != nil && d.Number > newest.Number && d.Generation < newest.Generation:
-		return hotline.Refuse(hotline.CodeOldNumber, "the directory takes the log of %s back to generation %d: publish one with the newest generation", d.Party, d.Generation)
+		return hotline.Refuse(hotline.CodeOldNumber,
+			"the directory takes the log of %s back to generation %d: publish one with the newest generation",
+			d.Party, d.Generation)
 	case d.Party == s.self && d.Generation != s.generation:
-		return hotline.Refuse(hotline.CodeDocument, "the directory is for generation %d, but this log has generation %d", d.Generation, s.generation)
+		return hotline.Refuse(hotline.CodeDocument,
+			"the directory is for generation %d, but this log has generation %d",
+			d.Generation, s.generation)
 	}
 	if p := s.pairs[d.Party]; p != nil && p.Paced-t > (hotline.DirectoryBurst-1)*directoryPace {
-		return hotline.Refuse(hotline.CodeBusy, "too many directories of %s at once: the ledger takes one more every %v (§5.3)", d.Party, hotline.DirectoryPace)
+		return hotline.Refuse(hotline.CodeBusy,
+			"too many directories of %s at once: the ledger takes one more every %v (§5.3)", d.Party,
+			hotline.DirectoryPace)
 	}
 	if err := s.checkClosedLog(newest, d); err != nil {
 		return err
@@ -125,16 +133,23 @@ func (s *State) checkClosedLog(before, d *hotline.SignedDirectory) error {
 	}
 	if d.Generation == before.Generation {
 		if *d.Closed != *before.Closed {
-			return hotline.Refuse(hotline.CodeDocument, "directory %d of %s names another last head of generation %d than directory %d", d.Number, d.Party, d.Generation-1, before.Number)
+			return hotline.Refuse(hotline.CodeDocument,
+				"directory %d of %s names another last head of generation %d than directory %d",
+				d.Number, d.Party, d.Generation-1, before.Number)
 		}
 		return nil
 	}
 	cosigned, proven := s.Cosigned(d.Party), s.pair(d.Party).Head
 	switch {
-	case cosigned.Generation == d.Generation-1 && (cosigned.Size > d.Closed.Size || cosigned.Size == d.Closed.Size && hotline.ID(cosigned.Root) != d.Closed.Root):
-		return hotline.Refuse(hotline.CodeDocument, "directory %d of %s closes its log at size %d, but another head of size %d is cosigned here", d.Number, d.Party, d.Closed.Size, cosigned.Size)
+	case cosigned.Generation == d.Generation-1 &&
+		(cosigned.Size > d.Closed.Size || cosigned.Size == d.Closed.Size && hotline.ID(cosigned.Root) != d.Closed.Root):
+		return hotline.Refuse(hotline.CodeDocument,
+			"directory %d of %s closes its log at size %d, but another head of size %d is cosigned here",
+			d.Number, d.Party, d.Closed.Size, cosigned.Size)
 	case proven.Generation == d.Generation-1 && proven.Size > d.Closed.Size:
-		return hotline.Refuse(hotline.CodeDocument, "directory %d of %s closes its log at size %d, but a head of size %d is proven here", d.Number, d.Party, d.Closed.Size, proven.Size)
+		return hotline.Refuse(hotline.CodeDocument,
+			"directory %d of %s closes its log at size %d, but a head of size %d is proven here",
+			d.Number, d.Party, d.Closed.Size, proven.Size)
 	}
 	return nil
 }
@@ -145,7 +160,8 @@ func (s *State) checkKeyUse(d *hotline.Directory) error {
 	var taken []string
 	for id, uses := range d.Uses() {
 		if use, ok := s.keyUses[id]; ok && use != uses[0] {
-			taken = append(taken, fmt.Sprintf("the key of %s (%s) is already the %s of %s", uses[0].Place, d.Party, use.Place, use.Party))
+			taken = append(taken, fmt.Sprintf("the key of %s (%s) is already the %s of %s", uses[0].Place,
+				d.Party, use.Place, use.Party))
 		}
 	}
 	if len(taken) == 0 {
@@ -184,7 +200,9 @@ func (s *State) addDirectory(d *hotline.SignedDirectory) {
 
 // SignsLog reports whether a remembered directory of p names this log key for this generation.
 func (s *State) SignsLog(p hotline.Party, generation uint64, log keys.Public) bool {
-	return slices.ContainsFunc(s.directories[p], func(d *hotline.SignedDirectory) bool { return d.Generation == generation && d.Log == log })
+	return slices.ContainsFunc(s.directories[p], func(d *hotline.SignedDirectory) bool {
+		return d.Generation == generation && d.Log == log
+	})
 }
 
 // LogKeys returns the log keys in the remembered directories of p, newest first.

@@ -77,6 +77,8 @@ func (s *State) repeatedPage(d *Duty, at hotline.Time, n int64) Effect {
 			c.Targets = now
 		}
 	}
-	return Effect{Type: Page, Peer: d.Peer, ID: d.Subject, Precedence: d.Precedence, Status: d.Status, Time: at, Deadline: d.Deadline, Case: d.Case,
-		Duty: d.Class, Seat: d.Seat, Overdue: d.Overdue, Office: c.Office, Targets: c.Targets, Text: fmt.Sprintf("repeat %d", n)}
+	return Effect{Type: Page, Peer: d.Peer, ID: d.Subject, Precedence: d.Precedence, Status: d.Status,
+		Time: at, Deadline: d.Deadline, Case: d.Case,
+		Duty: d.Class, Seat: d.Seat, Overdue: d.Overdue, Office: c.Office, Targets: c.Targets,
+		Text: fmt.Sprintf("repeat %d", n)}
 }

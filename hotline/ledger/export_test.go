@@ -14,7 +14,8 @@ func (s *State) FillCases(opener hotline.Party, n int) {
 func (s *State) FillUnanswered(p hotline.Party, n int) {
 	s.pair(p)
 	for i := 0; s.unacknowledged[p] < n; i++ {
-		s.open(&Duty{Class: hotline.DutyAcknowledge, Subject: hotline.ID{4, byte(i), byte(i >> 8)}, Peer: p, Status: hotline.Actual, Precedence: hotline.Routine,
+		s.open(&Duty{Class: hotline.DutyAcknowledge, Subject: hotline.ID{4, byte(i), byte(i >> 8)},
+			Peer: p, Status: hotline.Actual, Precedence: hotline.Routine,
 			Opened: s.time, Deadline: s.time + 1}, nil)
 	}
 }

@@ -19,7 +19,8 @@ func TestPartsForgetAsTheLog(t *testing.T) {
 		for range rapid.IntRange(20, 80).Draw(g.T, "steps") {
 			g.pass()
 			m := g.party()
-			steps := []func(*member){g.text, g.text, g.text, g.ask, g.acknowledge, g.acknowledge, g.settle, g.settle, g.settle, g.settle, g.answer, g.answer,
+			steps := []func(*member){g.text, g.text, g.text, g.ask, g.acknowledge, g.acknowledge,
+				g.settle, g.settle, g.settle, g.settle, g.answer, g.answer,
 				g.report, g.stand, g.stand, g.anything, g.anything, g.compose, g.detect, g.assess, g.alert, g.explain}
 			steps[g.pick(len(steps), "step")](m)
 		}

@@ -120,8 +120,10 @@ type plain ledger.Command
 
 // everything is a command with every field: it finds a field that Written leaves out.
 var everything = ledger.Command{Type: ledger.Tick, Time: -1, Seed: []byte("s"), Readings: []hotline.Reading{{Node: "XA-1", Time: 1}},
-	Genesis: &hotline.Genesis{Party: "XA", Generation: 1}, Statement: []byte("st"), Sender: []byte("se"), Tender: []byte("t"), Receipt: []byte("r"),
-	Voters: []string{"XA-1"}, Rules: 1, Document: []byte("d"), Hit: hit("a"), Key: "k", Page: &hotline.Page{Due: 1, Key: []byte("k")}, Peer: "XB",
+	Genesis: &hotline.Genesis{Party: "XA", Generation: 1}, Statement: []byte("st"), Sender: []byte("se"),
+	Tender: []byte("t"), Receipt: []byte("r"),
+	Voters: []string{"XA-1"}, Rules: 1, Document: []byte("d"), Hit: hit("a"), Key: "k",
+	Page: &hotline.Page{Due: 1, Key: []byte("k")}, Peer: "XB",
 	Extension: []byte("e"), Witnessed: &hotline.Witnessed{Heads: []hotline.WitnessedHead{{Party: "XB"}}}, Anchor: []byte("a"),
 	By: "XA-L1", Handed: &hotline.Handed{Statement: hotline.ID{1}, Index: 1, To: "XD", By: "XA-O1"}}
 

@@ -43,10 +43,12 @@ func (r *run) handover(st *hotline.Statement) func(uint64) {
 func (r *run) dispute(st *hotline.Statement, k *Case) (func(uint64), error) {
 	h := &st.Header
 	if len(h.To) != 1 {
-		return nil, hotline.Refuse(hotline.CodeWrongAddressee, "a dispute needs one addressee, the sender of the disputed statement")
+		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
+			"a dispute needs one addressee, the sender of the disputed statement")
 	}
 	if x := k.statement(*h.Re); x == nil || x.From != h.To[0] {
-		return nil, hotline.Refuse(hotline.CodeReference, "statement %s was not sent by %s in this case", h.Re.Short(), h.To[0])
+		return nil, hotline.Refuse(hotline.CodeReference, "statement %s was not sent by %s in this case",
+			h.Re.Short(), h.To[0])
 	}
 	return nil, nil
 }
@@ -78,7 +80,8 @@ func (r *run) suspension(st *hotline.Statement, k *Case) (func(uint64), error) {
 				now = x.Disposition == hotline.Suspended
 			}
 			if s.shows(p) && now == suspends {
-				return nil, hotline.Refuse(hotline.CodeNotOwed, "the suspension towards %s would change nothing: it is so already", p)
+				return nil, hotline.Refuse(hotline.CodeNotOwed,
+					"the suspension towards %s would change nothing: it is so already", p)
 			}
 		}
 	}

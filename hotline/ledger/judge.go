@@ -77,7 +77,9 @@ func (j *Judge) forgotten(content any) bool {
 		list := j.s.directories[rc.Party]
 		return len(list) == hotline.DirectoryMemory && rc.Time < list[0].Issued
 	case *hotline.Witnessed:
-		return slices.ContainsFunc(c.Heads, func(h hotline.WitnessedHead) bool { return len(j.s.directories[h.Party]) == hotline.DirectoryMemory })
+		return slices.ContainsFunc(c.Heads, func(h hotline.WitnessedHead) bool {
+			return len(j.s.directories[h.Party]) == hotline.DirectoryMemory
+		})
 	}
 	return false
 }

@@ -46,15 +46,19 @@ func (s *State) StillGives(h *hotline.Header, logged, t hotline.Time) error {
 	if c == nil {
 		c = s.ended(t, func(c *hotline.SignedConvention) bool { return c.May(h.From, hotline.ActSpeak) })
 		if c != nil && t >= overlapEnd(c) {
-			return hotline.Refuse(hotline.CodeObserver, "%s only observes since version %d of the convention, and the overlap is over", h.From, c.Version)
+			return hotline.Refuse(hotline.CodeObserver,
+				"%s only observes since version %d of the convention, and the overlap is over", h.From, c.Version)
 		}
 		return nil
 	}
 	switch {
 	case t >= overlapEnd(c):
-		return hotline.Refuse(hotline.CodeConvention, "%s has left with version %d of the convention, and the overlap is over", h.From, c.Version)
+		return hotline.Refuse(hotline.CodeConvention,
+			"%s has left with version %d of the convention, and the overlap is over", h.From, c.Version)
 	case logged >= c.ValidFrom && h.Kind.Rules().OpensAck:
-		return hotline.Refuse(hotline.CodeConvention, "%s has left with version %d of the convention: a new %s of %s can no longer be acknowledged", h.From, c.Version, h.Kind, h.From)
+		return hotline.Refuse(hotline.CodeConvention,
+			"%s has left with version %d of the convention: a new %s of %s can no longer be acknowledged",
+			h.From, c.Version, h.Kind, h.From)
 	}
 	return nil
 }

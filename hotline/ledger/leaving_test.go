@@ -116,7 +116,8 @@ func (g *game) composed(m *member) {
 	for _, a := range m.state.Asks(g.w.now) {
 		st := g.w.answer(m, a)
 		g.w.name(st, "")
-		if r, err := g.w.propose(m, &ledger.Command{Type: ledger.Submit, Statement: st.Raw}, false); err != nil || r.Code != "" && r.Code != hotline.CodeNotOwed {
+		if r, err := g.w.propose(m, &ledger.Command{Type: ledger.Submit, Statement: st.Raw}, false); err != nil ||
+			r.Code != "" && r.Code != hotline.CodeNotOwed {
 			g.Fatalf("%s: a %s to %v was asked for in vain: %v %s", m.Code, a.Kind, a.To, err, r.Text)
 		}
 		g.said = append(g.said, st)

@@ -132,7 +132,8 @@ func (c *Case) acknowledgedBy(p hotline.Party, id hotline.ID) bool {
 func (c *Case) hasOpenRequest(asker, asked hotline.Party) bool {
 	back := c.retractions(asker)
 	return slices.ContainsFunc(c.Known, func(x Known) bool {
-		return answerRules[x.Kind] != nil && x.From == asker && x.isTo(asked) && !back[x.ID] && !c.hasLastAnswer(asked, asker, &x)
+		return answerRules[x.Kind] != nil && x.From == asker && x.isTo(asked) && !back[x.ID] &&
+			!c.hasLastAnswer(asked, asker, &x)
 	})
 }
 

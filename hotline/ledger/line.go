@@ -24,7 +24,8 @@ func (r *run) scheduleLineTest(pair *Pair) {
 
 // lineTestVersion returns the version of the convention under which the line to p is tested with a
 // term, and its start; nil: none.
-func (r *run) lineTestVersion(p hotline.Party, has func(*hotline.Terms) bool) (*hotline.SignedConvention, hotline.Time) {
+func (r *run) lineTestVersion(p hotline.Party,
+	has func(*hotline.Terms) bool) (*hotline.SignedConvention, hotline.Time) {
 	return r.versionWith(func(c *hotline.SignedConvention) bool { return r.s.testsLine(c, p) && has(&c.Terms) })
 }
 
@@ -132,7 +133,8 @@ func (r *run) awaitLine(pair *Pair, class hotline.Duty, since hotline.ID) {
 		first, at = !first, at+reply
 	}
 	deadline := lineSlot(c, first, at, c.Terms.LineAlarm) + reply
-	s.open(&Duty{Class: class, Subject: since, Peer: pair.Peer, Status: hotline.Actual, Precedence: hotline.Priority, Opened: r.t, Deadline: deadline},
+	s.open(&Duty{Class: class, Subject: since, Peer: pair.Peer, Status: hotline.Actual,
+		Precedence: hotline.Priority, Opened: r.t, Deadline: deadline},
 		[]hotline.Rung{{Permille: hotline.Deadline, Office: "line", Targets: s.deskTargets(), Repeat: lineRepeat}})
 }
 

@@ -219,7 +219,8 @@ var note = &hotline.Note{Language: "en", Text: "words"}
 // verbs say how each kind of statement is made out of the words of a line.
 var verbs = map[string]func(w *world, m *member, a args) plan{
 	"detect": func(w *world, m *member, a args) plan {
-		return plan{hotline.KindDetection, []hotlinetest.Option{hotlinetest.Detected(w.now)}, &hotline.Detection{Text: "seen"}, []string{"O1"}}
+		return plan{hotline.KindDetection, []hotlinetest.Option{hotlinetest.Detected(w.now)},
+			&hotline.Detection{Text: "seen"}, []string{"O1"}}
 	},
 	"assess": func(w *world, m *member, a args) plan {
 		o := []hotlinetest.Option{about(w.st(a.word(0))), hotlinetest.Assessed(w.now)}
@@ -269,22 +270,26 @@ var verbs = map[string]func(w *world, m *member, a args) plan{
 	},
 	"unreadable": func(w *world, m *member, a args) plan {
 		st := w.st(a.word(0))
-		return plan{hotline.KindUnreadable, []hotlinetest.Option{about(st), toSender(st), hotlinetest.Reason(hotline.CodeUnreadable)}, &hotline.Service{}, nil}
+		return plan{hotline.KindUnreadable, []hotlinetest.Option{about(st), toSender(st), hotlinetest.Reason(hotline.CodeUnreadable)},
+			&hotline.Service{}, nil}
 	},
 	"escalation": func(w *world, m *member, a args) plan {
 		st := w.st(a.word(0))
-		return plan{hotline.KindEscalation, []hotlinetest.Option{about(st), toSender(st)}, &hotline.Escalation{Due: w.now, Office: "director"}, nil}
+		return plan{hotline.KindEscalation, []hotlinetest.Option{about(st), toSender(st)},
+			&hotline.Escalation{Due: w.now, Office: "director"}, nil}
 	},
 	"reject": func(w *world, m *member, a args) plan {
 		st := w.st(a.word(0))
-		return plan{hotline.KindReject, []hotlinetest.Option{about(st), toSender(st), hotlinetest.Reason(hotline.CodeHeader)}, &hotline.Reject{Sequence: max(a.number("of"), 1)}, nil}
+		return plan{hotline.KindReject, []hotlinetest.Option{about(st), toSender(st), hotlinetest.Reason(hotline.CodeHeader)},
+			&hotline.Reject{Sequence: max(a.number("of"), 1)}, nil}
 	},
 	"line-test": func(w *world, m *member, a args) plan {
 		return plan{hotline.KindLineTest, nil, &hotline.LineTest{Serial: 1, Node: m.Name("1")}, nil}
 	},
 	"line-reply": func(w *world, m *member, a args) plan {
 		st := w.st(a.word(0))
-		return plan{hotline.KindLineReply, []hotlinetest.Option{about(st), toSender(st)}, &hotline.LineTest{Serial: 1, Node: m.Name("1")}, nil}
+		return plan{hotline.KindLineReply, []hotlinetest.Option{about(st), toSender(st)},
+			&hotline.LineTest{Serial: 1, Node: m.Name("1")}, nil}
 	},
 	"non-delivery": func(w *world, m *member, a args) plan {
 		st := w.st(a.word(0))
@@ -329,7 +334,8 @@ func init() {
 			return plan{hotline.KindInquiry, nil, &hotline.Inquiry{Questions: []string{"words"}}, []string{"O1", "R1"}}
 		},
 		"third-party-report": func(w *world, m *member, a args) plan {
-			return plan{hotline.KindThirdPartyReport, nil, &hotline.ThirdPartyReport{Facts: facts, Concerned: []hotline.Party{"XZ"}}, []string{"O1"}}
+			return plan{hotline.KindThirdPartyReport, nil, &hotline.ThirdPartyReport{Facts: facts, Concerned: []hotline.Party{"XZ"}},
+				[]string{"O1"}}
 		},
 		"assistance-request": func(w *world, m *member, a args) plan {
 			return plan{hotline.KindAssistanceRequest, nil, &hotline.AssistanceRequest{Forms: []uint16{1}, Text: "words"}, []string{"O1"}}
@@ -357,7 +363,8 @@ func init() {
 			}}, note, []string{"L1", "L2"}}
 		},
 		"late-reason": func(w *world, m *member, a args) plan {
-			return plan{hotline.KindLateReason, []hotlinetest.Option{about(w.st(a.word(0))), hotlinetest.Reason("staff")}, words, []string{"O1"}}
+			return plan{hotline.KindLateReason, []hotlinetest.Option{about(w.st(a.word(0))), hotlinetest.Reason("staff")},
+				words, []string{"O1"}}
 		},
 		"dispute": func(w *world, m *member, a args) plan {
 			st := w.st(a.word(0))

@@ -55,12 +55,15 @@ func TestTechnicalBodyInforms(t *testing.T) {
 		st   *hotline.Statement
 		want hotline.Code
 	}{
-		"evidence in the case":    {c, says(c, hotline.KindEvidence, &hotline.Evidence{Obtained: 1, Language: "en", Text: "A log."}, two, in, to), ""},
-		"an information as well":  {c, says(c, hotline.KindInformation, words, one, in, to), ""},
-		"information of its own":  {c, says(c, hotline.KindInformation, words, one, to), hotline.CodeNoPart},
-		"a detection of its own":  {c, c.Detection(w.now), hotline.CodeNoPart},
-		"free words":              {c, c.Text(w.now, "XA", "words"), hotline.CodeNoPart},
-		"an inquiry to XC":        {a, says(a, hotline.KindInquiry, &hotline.Inquiry{Questions: []string{"Is this yours?"}}, two, hotlinetest.To("XC")), hotline.CodeNoPart},
+		"evidence in the case": {c,
+			says(c, hotline.KindEvidence, &hotline.Evidence{Obtained: 1, Language: "en", Text: "A log."}, two, in, to), ""},
+		"an information as well": {c, says(c, hotline.KindInformation, words, one, in, to), ""},
+		"information of its own": {c, says(c, hotline.KindInformation, words, one, to), hotline.CodeNoPart},
+		"a detection of its own": {c, c.Detection(w.now), hotline.CodeNoPart},
+		"free words":             {c, c.Text(w.now, "XA", "words"), hotline.CodeNoPart},
+		"an inquiry to XC": {a,
+			says(a, hotline.KindInquiry, &hotline.Inquiry{Questions: []string{"Is this yours?"}}, two, hotlinetest.To("XC")),
+			hotline.CodeNoPart},
 		"an assessment for XC":    {a, a.Assessment(w.now, alert, []hotline.Party{"XC"}), hotline.CodeNoPart},
 		"the same detection here": {a, alert, ""},
 	} {

@@ -47,7 +47,8 @@ func (s *State) markLateDone(d *Duty, at hotline.Time) {
 	}
 	list := *s.lateDuties(d.Case, d.Peer)
 	for i := range list {
-		if list[i].Class == d.Class && list[i].Subject == d.Subject && list[i].Peer == d.Peer && list[i].Seat == d.Seat && list[i].Done == 0 {
+		if list[i].Class == d.Class && list[i].Subject == d.Subject && list[i].Peer == d.Peer &&
+			list[i].Seat == d.Seat && list[i].Done == 0 {
 			list[i].Done = at
 		}
 	}
@@ -80,7 +81,8 @@ func (r *run) lateReason(st *hotline.Statement) (func(uint64), error) {
 	l := r.s.lateDuty(h, r.t)
 	switch {
 	case l == nil:
-		return nil, hotline.Refuse(hotline.CodeNotOwed, "entry %d shows no overdue duty of this party about %s", h.Cause-1, h.Re.Short())
+		return nil, hotline.Refuse(hotline.CodeNotOwed, "entry %d shows no overdue duty of this party about %s",
+			h.Cause-1, h.Re.Short())
 	case l.Reason != "":
 		return nil, hotline.Refuse(hotline.CodeDuplicate, "entry %d already has a reason: %s", h.Cause-1, l.Reason)
 	}

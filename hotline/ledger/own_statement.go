@@ -20,7 +20,9 @@ func (r *run) ownStatement(st *hotline.Statement) (func(index uint64), error) {
 	if err != nil {
 		return nil, err
 	}
-	lapsed := slices.DeleteFunc(slices.Clone(h.To), func(p hotline.Party) bool { return !r.s.shows(p) || !r.s.pairExpired(k, p, r.t) })
+	lapsed := slices.DeleteFunc(slices.Clone(h.To), func(p hotline.Party) bool {
+		return !r.s.shows(p) || !r.s.pairExpired(k, p, r.t)
+	})
 	return func(index uint64) {
 		for _, p := range lapsed {
 			before, said := k.Known[:len(k.Known)-1], k.Known[len(k.Known)-1]
@@ -84,8 +86,9 @@ func (r *run) ownByKind(k *Case, st *hotline.Statement) (func(index uint64), err
 func (r *run) detection(st *hotline.Statement) func(uint64) {
 	s, h := r.s, &st.Header
 	return func(uint64) {
-		s.climb(&Duty{Class: hotline.DutyAssess, Subject: st.ID, Case: st.InCase(), Status: h.Status, Precedence: h.Precedence,
-			Opened: r.t, Deadline: r.t + hotline.Time(s.Convention(r.t).Terms.Assess)})
+		s.climb(&Duty{Class: hotline.DutyAssess, Subject: st.ID, Case: st.InCase(), Status: h.Status,
+			Precedence: h.Precedence,
+			Opened:     r.t, Deadline: r.t + hotline.Time(s.Convention(r.t).Terms.Assess)})
 	}
 }
 
@@ -103,7 +106,8 @@ func (r *run) alert(st *hotline.Statement, k *Case) (func(uint64), error) {
 	alone := len(h.Authors) == 1 && h.Status == hotline.Actual
 	switch {
 	case k.ID.Party != s.self || (k.Stage != NotifiableCase && k.Stage != Tendered):
-		return nil, hotline.Refuse(hotline.CodeNotOwed, "the case is %s: an alert needs an own assessment NOTIFIABLE first", k.Stage)
+		return nil, hotline.Refuse(hotline.CodeNotOwed,
+			"the case is %s: an alert needs an own assessment NOTIFIABLE first", k.Stage)
 	case alone && !terms.OneOfficer:
 		return nil, hotline.Refuse(hotline.CodeMissingAuthor, "an ACTUAL alert needs two officers by the terms")
 	}
@@ -114,8 +118,9 @@ func (r *run) alert(st *hotline.Statement, k *Case) (func(uint64), error) {
 		}
 		if alone {
 			id := k.ID
-			s.climb(&Duty{Class: hotline.DutyRatify, Subject: st.ID, Case: &id, Status: h.Status, Precedence: h.Precedence,
-				Opened: r.t, Deadline: r.t + hotline.Time(terms.Ratify)})
+			s.climb(&Duty{Class: hotline.DutyRatify, Subject: st.ID, Case: &id, Status: h.Status,
+				Precedence: h.Precedence,
+				Opened:     r.t, Deadline: r.t + hotline.Time(terms.Ratify)})
 		}
 	}, nil
 }
@@ -127,7 +132,8 @@ func (r *run) ratification(st *hotline.Statement, k *Case) (func(uint64), error)
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "no alert with this id waits for a ratification")
 	}
 	if !r.s.sameAddressees(h.To, alert, r.t) {
-		return nil, hotline.Refuse(hotline.CodeWrongAddressee, "a ratification goes to the addressees of its alert: %v", r.s.takingPart(alert.To, r.t))
+		return nil, hotline.Refuse(hotline.CodeWrongAddressee, "a ratification goes to the addressees of its alert: %v",
+			r.s.takingPart(alert.To, r.t))
 	}
 	if err := checkRatifier(r.s.Directory(r.s.self), h, alert); err != nil {
 		return nil, err
@@ -138,8 +144,10 @@ func (r *run) ratification(st *hotline.Statement, k *Case) (func(uint64), error)
 // checkRatifier refuses a ratification by the person who released the alert, under any key or role.
 func checkRatifier(d *hotline.SignedDirectory, h *hotline.Header, alert *Known) error {
 	by, released := d.Officer(h.Authors[0]), d.Officer(alert.Alone)
-	if h.Authors[0] == alert.Alone || by != nil && released != nil && (by.Name == released.Name || !by.Person.IsZero() && by.Person == released.Person) {
-		return hotline.Refuse(hotline.CodeSameOfficer, "the same person released the alert: another authority must ratify it")
+	if h.Authors[0] == alert.Alone || by != nil && released != nil &&
+		(by.Name == released.Name || !by.Person.IsZero() && by.Person == released.Person) {
+		return hotline.Refuse(hotline.CodeSameOfficer,
+			"the same person released the alert: another authority must ratify it")
 	}
 	return nil
 }
@@ -149,7 +157,8 @@ func checkRatifier(d *hotline.SignedDirectory, h *hotline.Header, alert *Known) 
 // not show them.
 func peerRatification(d *hotline.SignedDirectory, h *hotline.Header, k *Case) error {
 	if h.Case.Party != h.From {
-		return hotline.Refuse(hotline.CodeReference, "%s cannot have released an alert in a case of %s", h.From, h.Case.Party)
+		return hotline.Refuse(hotline.CodeReference, "%s cannot have released an alert in a case of %s",
+			h.From, h.Case.Party)
 	}
 	if k == nil || k.statement(*h.Re) == nil || k.statement(*h.Re).From != h.From {
 		return nil
@@ -165,17 +174,22 @@ func peerRatification(d *hotline.SignedDirectory, h *hotline.Header, k *Case) er
 func (r *run) acknowledgement(st *hotline.Statement) (func(uint64), error) {
 	h := &st.Header
 	if len(h.To) != 1 {
-		return nil, hotline.Refuse(hotline.CodeWrongAddressee, "an acknowledgement needs one addressee, the sender of the acknowledged statement")
+		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
+			"an acknowledgement needs one addressee, the sender of the acknowledged statement")
 	}
 	owed := r.s.Duties(h.Case, h.To[0])
 	done := findOf(owed, hotline.DutyAcknowledge, *h.Re, h.To[0], h.Seats)
 	switch d := find(owed, hotline.DutyAcknowledge, *h.Re, h.To[0]); {
 	case d == nil:
-		return nil, hotline.Refuse(hotline.CodeNotOwed, "no statement of %s with id %s waits for an acknowledgement here", h.To[0], h.Re.Short())
+		return nil, hotline.Refuse(hotline.CodeNotOwed,
+			"no statement of %s with id %s waits for an acknowledgement here", h.To[0], h.Re.Short())
 	case done == nil:
-		return nil, hotline.Refuse(hotline.CodeNotOwed, "statement %s waits for an acknowledgement of %s: acknowledge it for that seat alone", h.Re.Short(), d.Seat.InWords())
+		return nil, hotline.Refuse(hotline.CodeNotOwed,
+			"statement %s waits for an acknowledgement of %s: acknowledge it for that seat alone",
+			h.Re.Short(), d.Seat.InWords())
 	case d.Status != h.Status:
-		return nil, hotline.Refuse(hotline.CodeStatus, "a statement of status %s cannot acknowledge one of status %s", h.Status, d.Status)
+		return nil, hotline.Refuse(hotline.CodeStatus, "a statement of status %s cannot acknowledge one of status %s",
+			h.Status, d.Status)
 	}
 	return func(uint64) {
 		for _, d := range done {
@@ -199,7 +213,8 @@ func (r *run) dischargeDuty(d *Duty) {
 	if r.s.end(d, DutyDischarged); d.Overdue {
 		r.s.markLateDone(d, r.t)
 	}
-	r.effect(Effect{Type: Stop, ID: d.Subject, Peer: d.Peer, Duty: d.Class, Seat: d.Seat, Overdue: d.Overdue, Case: d.Case, Time: r.t})
+	r.effect(Effect{Type: Stop, ID: d.Subject, Peer: d.Peer, Duty: d.Class, Seat: d.Seat, Overdue: d.Overdue,
+		Case: d.Case, Time: r.t})
 }
 
 func (r *run) setLadder(st *hotline.Statement) (func(uint64), error) {
@@ -210,7 +225,8 @@ func (r *run) setLadder(st *hotline.Statement) (func(uint64), error) {
 	l := body.(*hotline.Ladder)
 	for _, place := range r.s.ladderPlaces(st.Header.Seats) {
 		if in := *place; in != nil && l.Number <= in.Number {
-			return nil, hotline.Refuse(hotline.CodeOldNumber, "ladder %d is too old: ladder %d is in force; use a higher number", l.Number, in.Number)
+			return nil, hotline.Refuse(hotline.CodeOldNumber,
+				"ladder %d is too old: ladder %d is in force; use a higher number", l.Number, in.Number)
 		}
 	}
 	if l.Until != 0 && l.Until <= r.t {
@@ -224,7 +240,8 @@ func (r *run) setLadder(st *hotline.Statement) (func(uint64), error) {
 				return nil, hotline.Refuse(hotline.CodeLadder, "rung %s: %s is no officer in force", rung.Office, name)
 			}
 			if o.Has(hotline.Reporter) {
-				return nil, hotline.Refuse(hotline.CodeLadder, "rung %s: %s is a reporter and must not be woken", rung.Office, name)
+				return nil, hotline.Refuse(hotline.CodeLadder, "rung %s: %s is a reporter and must not be woken",
+					rung.Office, name)
 			}
 		}
 	}

@@ -91,7 +91,8 @@ func (p *paging) at(s *State, t hotline.Time) Paging {
 func (s *State) startPages(d *Duty, scope hotline.Scope, e Effect) {
 	s.endPages(d)
 	d.Paged = e.Index + 1
-	s.pagings[e.Index] = &paging{Page: e, Key: hotline.PageKeyOf(s.convention, s.self, s.generation, e.Index), Scope: scope, duty: d}
+	s.pagings[e.Index] = &paging{Page: e, Key: hotline.PageKeyOf(s.convention, s.self, s.generation, e.Index),
+		Scope: scope, duty: d}
 }
 
 // endPages ends the page of a duty that was done or has reached its next rung. The result of an
@@ -139,7 +140,8 @@ func (r *run) pageIntent(p *paging, x *hotline.Page) error {
 	case p.duty == nil:
 		return hotline.Refuse(hotline.CodeNotOwed, "the page for entry %d is no longer needed", x.Due)
 	case p.intended() && (!p.Ended || x.Repeat <= p.Repeat):
-		return hotline.Refuse(hotline.CodeDuplicate, "the intent for page %d of entry %d is already recorded", p.Repeat, x.Due)
+		return hotline.Refuse(hotline.CodeDuplicate, "the intent for page %d of entry %d is already recorded",
+			p.Repeat, x.Due)
 	case !p.intended() && x.Repeat != 0:
 		return hotline.Refuse(hotline.CodeReference, "the first alarm is not recorded: it comes before a repetition")
 	}
@@ -176,12 +178,14 @@ func (r *run) pageResult(p *paging, x *hotline.Page) error {
 	case !p.intended() || x.Repeat != p.Repeat:
 		return hotline.Refuse(hotline.CodeReference, "page %d of entry %d has no recorded intent", x.Repeat, x.Due)
 	case p.Ended:
-		return hotline.Refuse(hotline.CodeDuplicate, "the result of page %d of entry %d is already recorded", x.Repeat, x.Due)
+		return hotline.Refuse(hotline.CodeDuplicate, "the result of page %d of entry %d is already recorded",
+			x.Repeat, x.Due)
 	}
 	var taken []hotline.PageAttempt
 	for _, a := range x.Attempts {
 		if a.Route >= uint64(len(p.Routes)) {
-			return hotline.Refuse(hotline.CodeReference, "an attempt names route %d, but there are %d, numbered from 0", a.Route, len(p.Routes))
+			return hotline.Refuse(hotline.CodeReference, "an attempt names route %d, but there are %d, numbered from 0",
+				a.Route, len(p.Routes))
 		}
 		if a.Result == hotline.PageTaken {
 			taken = append(taken, a)
@@ -213,6 +217,7 @@ func (r *Replay) pageHidden(index uint64, e *hotline.Entry, due *hotline.Due) {
 		return
 	}
 	s := r.s
-	s.pagings[index] = &paging{Page: Effect{Type: Page, ID: due.Subject, Index: index, Duty: due.Duty, Time: due.Due, Office: due.Office, Targets: due.Targets},
+	s.pagings[index] = &paging{Page: Effect{Type: Page, ID: due.Subject, Index: index, Duty: due.Duty,
+		Time: due.Due, Office: due.Office, Targets: due.Targets},
 		Key: hotline.PageKeyOf(s.convention, s.self, s.generation, index), Scope: e.Scope, duty: &Duty{}}
 }

@@ -68,7 +68,8 @@ func (s *story) pageOf(m *member, a args) *hotline.Page {
 	return &hotline.Page{Due: due, Key: key[:], Repeat: a.number("repeat")}
 }
 
-var stageNames = map[ledger.PagingStage]string{ledger.PageIntend: "intend", ledger.PageTry: "try", ledger.PageRest: "rest", ledger.PageBreak: "break off"}
+var stageNames = map[ledger.PagingStage]string{ledger.PageIntend: "intend", ledger.PageTry: "try",
+	ledger.PageRest: "rest", ledger.PageBreak: "break off"}
 
 // tellPagings prints the next step of each page.
 func (s *story) tellPagings(m *member) {
@@ -129,7 +130,8 @@ func TestPageKeyIsOfOneRung(t *testing.T) {
 func TestPageEntriesReplay(t *testing.T) {
 	var b strings.Builder
 	s := &story{t: t}
-	for _, line := range []string{"world parties=XA,XB", "XA text to=XB prec=flash as=t1", "XB receive t1", "XB intend 6 desk=mail", "XB woke 6 delivered mail:taken"} {
+	for _, line := range []string{"world parties=XA,XB", "XA text to=XB prec=flash as=t1", "XB receive t1",
+		"XB intend 6 desk=mail", "XB woke 6 delivered mail:taken"} {
 		b.WriteString(s.block([]string{line}))
 	}
 	m := s.w.members["XB"]
@@ -172,7 +174,8 @@ func (g *game) wake(m *member) {
 			x.Routes = []hotline.PageRoute{{Targets: p.Page.Targets, Channels: []string{"mail", "hook"}}}
 		default:
 			x.End, x.Node = hotline.PageEnd(1+g.pick(4, "end")), m.Name("1")
-			x.Attempts = []hotline.PageAttempt{{Channel: "mail", Tries: 1, First: g.w.now, Last: g.w.now, Result: hotline.PageResult(1 + g.pick(6, "result"))}}
+			x.Attempts = []hotline.PageAttempt{{Channel: "mail", Tries: 1, First: g.w.now, Last: g.w.now,
+				Result: hotline.PageResult(1 + g.pick(6, "result"))}}
 		}
 		if g.chance(60, "woken") {
 			g.propose(m, &ledger.Command{Type: ledger.Paged, Page: x})

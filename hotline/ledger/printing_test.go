@@ -156,7 +156,8 @@ func marks(m hotline.Marks) string {
 }
 
 var effectNames = map[ledger.EffectType]string{ledger.Deliver: "deliver", ledger.Settled: "settled", ledger.Received: "received",
-	ledger.Compose: "compose", ledger.Page: "page", ledger.Stop: "stop", ledger.Wake: "wake", ledger.Published: "published", ledger.Accepted: "accepted"}
+	ledger.Compose: "compose", ledger.Page: "page", ledger.Stop: "stop", ledger.Wake: "wake",
+	ledger.Published: "published", ledger.Accepted: "accepted"}
 
 func (w *world) tellEffect(b *strings.Builder, e *ledger.Effect) {
 	fmt.Fprintf(b, "  > %s", effectNames[e.Type])
@@ -225,7 +226,8 @@ func (w *world) tellPair(b *strings.Builder, m *member, with hotline.Party) {
 		fmt.Fprintf(b, "%s knows nothing of %s\n", m.Code, with)
 		return
 	}
-	fmt.Fprintf(b, "%s to %s: next %d, in %d/%d +%d, missed %d", m.Code, with, p.NextOut, p.In.Generation, p.In.Watermark, len(p.In.Above), p.Missed)
+	fmt.Fprintf(b, "%s to %s: next %d, in %d/%d +%d, missed %d", m.Code, with, p.NextOut, p.In.Generation,
+		p.In.Watermark, len(p.In.Above), p.Missed)
 	if p.Tested != 0 {
 		fmt.Fprintf(b, ", tested %s", clock(p.Tested))
 	}
@@ -246,7 +248,8 @@ func (w *world) tellLine(b *strings.Builder, m *member, with hotline.Party) {
 		return clock(t)
 	}
 	by := func(m ledger.Manned) string { return strings.TrimSpace(at(m.At) + " " + m.By) }
-	fmt.Fprintf(b, "%s to %s: asked %s, tested %s (%d ms), heard %s, missed %d, here %s, there %s\n", m.Code, with, at(p.Asked), at(p.Tested),
+	fmt.Fprintf(b, "%s to %s: asked %s, tested %s (%d ms), heard %s, missed %d, here %s, there %s\n",
+		m.Code, with, at(p.Asked), at(p.Tested),
 		p.RoundTrip, at(p.Heard), p.Missed, by(p.Here), by(p.There))
 	for _, d := range p.Duties {
 		if d.Class >= hotline.DutyLineAnswered {
@@ -264,7 +267,8 @@ func (w *world) tellLife(b *strings.Builder, m *member, a args) {
 		return
 	}
 	l := m.state.Life(k, hotline.Party(a.word(1)), hotline.Party(a.word(2)))
-	fmt.Fprintf(b, "%s: %s told %s: %s\n", m.Code, a.word(1), a.word(2), strings.Join(append([]string{l.Stage.String()}, l.Marks()...), " "))
+	fmt.Fprintf(b, "%s: %s told %s: %s\n", m.Code, a.word(1), a.word(2),
+		strings.Join(append([]string{l.Stage.String()}, l.Marks()...), " "))
 	if k.Detected != 0 {
 		fmt.Fprintf(b, "  detected %s, adopted %s", clock(k.Detected), clock(k.Opened))
 		if k.Assessed != 0 {

@@ -165,7 +165,8 @@ func (r *Replay) projectDue(index uint64, e *hotline.Entry, due *hotline.Due) er
 // tells reports whether a due entry belongs to this clock.
 func (c *clockRef) tells(due *hotline.Due) bool {
 	d := c.duty
-	return d.Class == due.Duty && d.Subject == due.Subject && d.Peer == due.Peer && d.Seat == due.Seat && c.due == due.Due && d.Clocks[d.Next].Permille == due.Permille
+	return d.Class == due.Duty && d.Subject == due.Subject && d.Peer == due.Peer && d.Seat == due.Seat &&
+		c.due == due.Due && d.Clocks[d.Next].Permille == due.Permille
 }
 
 // passClocks checks that every clock up to the time of an outside entry has fired (SPEC §6.1).
@@ -216,7 +217,8 @@ func (r *Replay) owedToHidden(e *hotline.Entry, due *hotline.Due) bool {
 	if !r.s.part.ofParties() {
 		return false
 	}
-	if (due.Duty != hotline.DutyAlert && due.Duty != hotline.DutyRatify) || due.Peer != "" || e.Scope.Case == nil || e.Cause != hotline.Derived {
+	if (due.Duty != hotline.DutyAlert && due.Duty != hotline.DutyRatify) || due.Peer != "" ||
+		e.Scope.Case == nil || e.Cause != hotline.Derived {
 		return false
 	}
 	k := r.s.caseOf(e.Scope.Case)
@@ -273,11 +275,13 @@ func (r *Replay) assumeElsewhere(st *hotline.Statement, code hotline.Code, t hot
 	h := &st.Header
 	switch {
 	case h.Re == nil || r.s.sentTo(h.From, *h.Re) != nil,
-		h.Kind != hotline.KindAcknowledgement && h.Kind != hotline.KindReject && h.Kind != hotline.KindEscalation && h.Kind != hotline.KindUnreadable,
+		h.Kind != hotline.KindAcknowledgement && h.Kind != hotline.KindReject && h.Kind != hotline.KindEscalation &&
+			h.Kind != hotline.KindUnreadable,
 		code != "" && code != hotline.CodeStatus && code != hotline.CodeCase:
 		return func() {}
 	}
-	if k := r.s.caseOf(st.InCase()); k != nil && !r.s.caseExpired(k, t) && k.statement(*h.Re) != nil && h.Kind != hotline.KindAcknowledgement {
+	if k := r.s.caseOf(st.InCase()); k != nil && !r.s.caseExpired(k, t) && k.statement(*h.Re) != nil &&
+		h.Kind != hotline.KindAcknowledgement {
 		return func() {}
 	}
 	o := &Sent{ID: *h.Re, Kind: hotline.KindText, Status: h.Status, Case: &hotline.CaseID{}}
@@ -307,7 +311,8 @@ func (r *Replay) assumeReceived(e *hotline.Entry, st *hotline.Statement, code ho
 		was.Status, was.Parties = before.Status, slices.Clone(before.Parties)
 	}
 	r.assumeCase(e, st, code)
-	if k := s.caseOf(in); k != nil && s.pairExpired(k, h.From, e.Time) && (k.Status == h.Status) != (code != hotline.CodeStatus) {
+	if k := s.caseOf(in); k != nil && s.pairExpired(k, h.From, e.Time) &&
+		(k.Status == h.Status) != (code != hotline.CodeStatus) {
 		k.Status = statusOf(h, code) // the party that opened the case opened it anew
 	}
 	return func() {
@@ -357,7 +362,8 @@ func (r *Replay) assumeSent(e *hotline.Entry, st *hotline.Statement) {
 	if k == nil {
 		return
 	}
-	if h.Kind == hotline.KindAssessment && (k.Stage == NotifiableCase || k.Stage == Tendered) && !k.hasStandingAlert(s.self) && !s.namesFurther(k, h) {
+	if h.Kind == hotline.KindAssessment && (k.Stage == NotifiableCase || k.Stage == Tendered) &&
+		!k.hasStandingAlert(s.self) && !s.namesFurther(k, h) {
 		// Every alert was retracted, the last one towards third parties alone. Before that, the
 		// alert may have reached the last parties without one.
 		if d := k.alertDuty(k.Assessment); d != nil && s.toldHidden(k, d, e.Time) {
@@ -371,7 +377,8 @@ func (r *Replay) assumeSent(e *hotline.Entry, st *hotline.Statement) {
 		}
 		k.Stage = NotifiableCase
 	}
-	if a := s.asks[askKey{h.Cause - 1, h.Kind}]; a != nil && h.Kind == hotline.KindAutomaticAlert && r.lacksHidden(s.addressees(a, e.Time), h.To) {
+	if a := s.asks[askKey{h.Cause - 1, h.Kind}]; a != nil && h.Kind == hotline.KindAutomaticAlert &&
+		r.lacksHidden(s.addressees(a, e.Time), h.To) {
 		a.To = slices.Clone(h.To)
 	}
 }
@@ -418,7 +425,8 @@ func (r *Replay) assumeCase(e *hotline.Entry, st *hotline.Statement, code hotlin
 func numberAsGiven(want *hotline.Entry, content any, e *hotline.Entry) any {
 	due, ok := content.(*hotline.Due)
 	var given hotline.Due
-	if !ok || e.Type != hotline.EntryDue || want.Scope.Class != hotline.ScopeCase || hotline.Unmarshal(e.Content, &given, hotline.MaxEntry) != nil {
+	if !ok || e.Type != hotline.EntryDue || want.Scope.Class != hotline.ScopeCase ||
+		hotline.Unmarshal(e.Content, &given, hotline.MaxEntry) != nil {
 		return content
 	}
 	same := *due

@@ -136,7 +136,8 @@ func (g *game) step() {
 	}
 	m := g.party()
 	steps := []func(*member){g.detect, g.assess, g.alert, g.alert, g.text, g.acknowledge, g.acknowledge, g.deliver, g.deliver, g.deliver,
-		g.receipt, g.receipt, g.compose, g.compose, g.tick, g.again, g.anything, g.directory, g.wake, g.wake, g.wake, g.working, g.ask, g.ask, g.answer, g.answer,
+		g.receipt, g.receipt, g.compose, g.compose, g.tick, g.again, g.anything, g.directory, g.wake,
+		g.wake, g.wake, g.working, g.ask, g.ask, g.answer, g.answer,
 		g.report, g.report, g.report, g.stand, g.explain}
 	steps[g.pick(len(steps), "step")](m)
 }
@@ -211,7 +212,8 @@ func (g *game) text(m *member) {
 	options := []hotlinetest.Option{g.seats()}
 	if about := g.statement(func(*hotline.Statement) bool { return true }); about != nil && g.chance(60, "in a case") {
 		if about.Header.Case != nil || about.Header.Kind.Rules().Opens {
-			options = append(options, hotlinetest.In(hotlinetest.CaseOf(about)), hotlinetest.To(to...), hotlinetest.Status(about.Header.Status))
+			options = append(options, hotlinetest.In(hotlinetest.CaseOf(about)), hotlinetest.To(to...),
+				hotlinetest.Status(about.Header.Status))
 		}
 	}
 	g.submit(m, m.Text(g.w.now, to[0], "words", options...))
@@ -321,7 +323,8 @@ func (g *game) anything(m *member) {
 func (g *game) sign(m *member, h hotline.Header, rules *hotline.Rules) {
 	var signers []keys.Signer
 	for i, roles := range rules.Authors {
-		post := map[hotline.Role]string{hotline.Operator: "O1", hotline.Releaser: "R1", hotline.Liaison: "L1", hotline.Authority: "A1"}[roles[0]]
+		post := map[hotline.Role]string{hotline.Operator: "O1", hotline.Releaser: "R1", hotline.Liaison: "L1",
+			hotline.Authority: "A1"}[roles[0]]
 		if i > 0 && rules.SameRole {
 			post = "O2"
 		}

@@ -48,7 +48,8 @@ func (r *run) receive() error {
 	}
 	code := hotline.CodeOf(reject)
 	index := r.add(hotline.EntryReceived, hotline.ReceivedScope(s.self, st), hotline.Outside, &hotline.Received{
-		Statement: st.Raw, Sender: r.c.Sender, Tender: r.c.Tender, Code: code, Marks: marks, Voters: uint64(len(s.voters))})
+		Statement: st.Raw, Sender: r.c.Sender, Tender: r.c.Tender, Code: code, Marks: marks,
+		Voters: uint64(len(s.voters))})
 	r.placed(st.ID, index)
 	pair.In.take(generation, n)
 	if t, err := r.c.ParseTender(); err == nil {
@@ -77,7 +78,8 @@ func (s *State) checkSender(st *hotline.Statement, sender *hotline.SenderEntry) 
 		return 0, err
 	}
 	if sender.Sent.Convention > uint64(len(s.conventions)) {
-		return 0, hotline.Refuse(hotline.CodeNeed, "version %d of the convention is unknown here", sender.Sent.Convention)
+		return 0, hotline.Refuse(hotline.CodeNeed, "version %d of the convention is unknown here",
+			sender.Sent.Convention)
 	}
 	d := s.DirectoryNumber(h.From, sender.Sent.Directory)
 	if d == nil {
@@ -100,7 +102,8 @@ func (s *State) checkLine(st *hotline.Statement) error {
 	case h.From == s.self:
 		return hotline.Refuse(hotline.CodeWrongSender, "the statement claims to come from the party that receives it")
 	case h.Convention != s.convention:
-		return hotline.Refuse(hotline.CodeConvention, "the statement belongs to another convention than this log: draft it under the convention of this log")
+		return hotline.Refuse(hotline.CodeConvention,
+			"the statement belongs to another convention than this log: draft it under the convention of this log")
 	case !slices.Contains(h.To, s.self):
 		return hotline.Refuse(hotline.CodeWrongAddressee, "the statement is addressed to %v, not to %s", h.To, s.self)
 	case !st.Complete():
@@ -139,16 +142,19 @@ const maxAbove = 2 * hotline.MaxOutbox
 func (w *Window) admits(generation, n uint64, anyGap bool) error {
 	switch {
 	case generation < w.Generation:
-		return hotline.Refuse(hotline.CodeOldNumber, "generation %d of the sender's log is closed: use the newest one", generation)
+		return hotline.Refuse(hotline.CodeOldNumber, "generation %d of the sender's log is closed: use the newest one",
+			generation)
 	case generation > w.Generation:
 		if !anyGap && n > hotline.MaxSequenceGap {
-			return hotline.Refuse(hotline.CodeBusy, "sequence %d is too far above 0: deliver earlier statements first", n)
+			return hotline.Refuse(hotline.CodeBusy,
+				"sequence %d is too far above 0: deliver earlier statements first", n)
 		}
 		return nil
 	case n <= w.Watermark || w.Above[n]:
 		return hotline.Refuse(hotline.CodeDuplicate, "sequence %d is already used", n)
 	case !anyGap && n > w.Watermark+hotline.MaxSequenceGap:
-		return hotline.Refuse(hotline.CodeBusy, "sequence %d is too far above %d: deliver earlier statements first", n, w.Watermark)
+		return hotline.Refuse(hotline.CodeBusy, "sequence %d is too far above %d: deliver earlier statements first",
+			n, w.Watermark)
 	}
 	return nil
 }
@@ -174,7 +180,9 @@ func (r *run) accept(st *hotline.Statement, sender *hotline.SenderEntry) (func(u
 	s, h := r.s, &st.Header
 	d := s.DirectoryNumber(h.From, sender.Sent.Directory)
 	if h.Directory > d.Number {
-		return nil, hotline.Refuse(hotline.CodeHeader, "the statement was drafted under directory %d but logged under the older directory %d", h.Directory, d.Number)
+		return nil, hotline.Refuse(hotline.CodeHeader,
+			"the statement was drafted under directory %d but logged under the older directory %d",
+			h.Directory, d.Number)
 	}
 	if err := s.checkVersion(h.ConventionVersion, sender.Sent.Convention, sender.Time); err != nil {
 		return nil, err
@@ -187,10 +195,12 @@ func (r *run) accept(st *hotline.Statement, sender *hotline.SenderEntry) (func(u
 		return nil, hotline.Refuse(hotline.CodeMissingAuthor, "an ACTUAL alert needs two officers by the terms")
 	}
 	if h.Case == nil && len(h.To) != 1 && !h.Kind.Rules().Opens {
-		return nil, hotline.Refuse(hotline.CodeHeader, "a statement without a case needs exactly one addressee: send one to each")
+		return nil, hotline.Refuse(hotline.CodeHeader,
+			"a statement without a case needs exactly one addressee: send one to each")
 	}
 	if r.accepted(st) {
-		return nil, hotline.Refuse(hotline.CodeDuplicate, "statement %s is already accepted under another sequence", st.ID.Short())
+		return nil, hotline.Refuse(hotline.CodeDuplicate, "statement %s is already accepted under another sequence",
+			st.ID.Short())
 	}
 	k, err := s.peerCase(st, r.t)
 	if err != nil {
@@ -254,8 +264,10 @@ func (s *State) peerCase(st *hotline.Statement, t hotline.Time) (*Case, error) {
 		return nil, nil
 	}
 	if k := s.caseOf(in); in.Party == h.From && (k == nil || s.caseExpired(k, t)) {
-		if s.boundReached(len(s.cases), hotline.MaxOpenCases) || s.boundReached(s.openCases[h.From], hotline.MaxCasesOfOne) {
-			return nil, hotline.Refuse(hotline.CodeBusy, "%d cases are open here, %d of them by %s", len(s.cases), s.openCases[h.From], h.From)
+		if s.boundReached(len(s.cases), hotline.MaxOpenCases) ||
+			s.boundReached(s.openCases[h.From], hotline.MaxCasesOfOne) {
+			return nil, hotline.Refuse(hotline.CodeBusy, "%d cases are open here, %d of them by %s",
+				len(s.cases), s.openCases[h.From], h.From)
 		}
 		return nil, nil
 	}
@@ -447,7 +459,8 @@ func (r *run) checkAutomaticAlert(st *hotline.Statement, d *hotline.SignedDirect
 		o := x.Officer(inner.Header.Authors[0])
 		return x.Number <= d.Number && o != nil && o.Has(hotline.Operator)
 	}) {
-		return hotline.Refuse(hotline.CodeRole, "no operator in a directory up to number %d signed the embedded assessment", d.Number)
+		return hotline.Refuse(hotline.CodeRole,
+			"no operator in a directory up to number %d signed the embedded assessment", d.Number)
 	}
 	return nil
 }
@@ -459,11 +472,14 @@ func (r *run) peerAcknowledgement(st *hotline.Statement, k *Case, d *hotline.Sig
 	o := s.sentTo(h.From, *h.Re)
 	switch {
 	case o == nil || !o.Kind.Rules().OpensAck || o.Acknowledged:
-		return nil, hotline.Refuse(hotline.CodeNotOwed, "no statement with id %s waits for an acknowledgement of %s", h.Re.Short(), h.From)
+		return nil, hotline.Refuse(hotline.CodeNotOwed, "no statement with id %s waits for an acknowledgement of %s",
+			h.Re.Short(), h.From)
 	case (o.Seats == 0) != (h.Seats == 0) || h.Seats&^(o.Seats&^o.AckedBy) != 0:
-		return nil, hotline.Refuse(hotline.CodeNotOwed, "statement %s waits for no acknowledgement of %s in %s", h.Re.Short(), h.Seats.InWords(), h.From)
+		return nil, hotline.Refuse(hotline.CodeNotOwed, "statement %s waits for no acknowledgement of %s in %s",
+			h.Re.Short(), h.Seats.InWords(), h.From)
 	case o.Status != h.Status:
-		return nil, hotline.Refuse(hotline.CodeStatus, "a statement of status %s cannot acknowledge one of status %s", h.Status, o.Status)
+		return nil, hotline.Refuse(hotline.CodeStatus, "a statement of status %s cannot acknowledge one of status %s",
+			h.Status, o.Status)
 	case (o.Case == nil) != (h.Case == nil) || (o.Case != nil && *o.Case != *h.Case):
 		return nil, hotline.Refuse(hotline.CodeCase, "the acknowledged statement belongs to another case")
 	}
@@ -509,14 +525,16 @@ func (s *State) rejectedBy(st *hotline.Statement) (*Sent, error) {
 		return nil, hotline.Refuse(hotline.CodeReference, "no statement with this id waits for a receipt of %s", h.From)
 	}
 	if o.Status != h.Status {
-		return nil, hotline.Refuse(hotline.CodeStatus, "a reject of status %s cannot end a statement of status %s", h.Status, o.Status)
+		return nil, hotline.Refuse(hotline.CodeStatus, "a reject of status %s cannot end a statement of status %s",
+			h.Status, o.Status)
 	}
 	body, err := st.OpenBody()
 	if err != nil {
 		return nil, err
 	}
 	if n := body.(*hotline.Reject).Sequence; n != o.Sequence {
-		return nil, hotline.Refuse(hotline.CodeReference, "the statement waits for a receipt of %s under sequence %d, not %d", h.From, o.Sequence, n)
+		return nil, hotline.Refuse(hotline.CodeReference,
+			"the statement waits for a receipt of %s under sequence %d, not %d", h.From, o.Sequence, n)
 	}
 	return o, nil
 }
@@ -531,8 +549,10 @@ func (r *run) endDelivery(h *hotline.Header, o *Sent) {
 		s.touch(k, r.t) // a reject outside the case may be the last answer that the case waits for
 	}
 	r.effect(Effect{Type: Settled, Peer: h.From, ID: *h.Re, Kind: o.Kind, Sequence: o.Sequence, Text: string(h.Reason)})
-	r.effect(Effect{Type: Page, Peer: h.From, ID: *h.Re, Precedence: o.Precedence, Status: o.Status, Time: r.t, Case: o.Case,
-		Duty: hotline.DutyDeliver, Office: "operator", Targets: s.onDuty(hotline.Operator), Text: "rejected: " + string(h.Reason)})
+	r.effect(Effect{Type: Page, Peer: h.From, ID: *h.Re, Precedence: o.Precedence, Status: o.Status,
+		Time: r.t, Case: o.Case,
+		Duty: hotline.DutyDeliver, Office: "operator", Targets: s.onDuty(hotline.Operator),
+		Text: "rejected: " + string(h.Reason)})
 }
 
 // askReject asks the group to sign a reject. A reject is never rejected.
@@ -566,14 +586,16 @@ func (r *run) receipt() error {
 	switch {
 	case o == nil || o.Receipted:
 		return hotline.Refuse(hotline.CodeDuplicate, "no statement with this id waits for a receipt of %s", rc.Party)
-	case rc.Of == nil || rc.Of.Party != s.self || rc.Of.Generation != s.generation || rc.Of.Index != o.Index || rc.Of.Sequence != o.Sequence:
+	case rc.Of == nil || rc.Of.Party != s.self || rc.Of.Generation != s.generation || rc.Of.Index != o.Index ||
+		rc.Of.Sequence != o.Sequence:
 		return hotline.Refuse(hotline.CodeReceipt, "the receipt is not for entry %d, sequence %d", o.Index, o.Sequence)
 	}
 	index := r.add(hotline.EntryReceipted, lineScope(s.self, rc.Party, o.Case), hotline.Outside, &hotline.Receipted{
 		Statement: rc.Statement, Index: o.Index, Tender: r.c.Tender, Receipt: r.c.Receipt})
 	s.pair(rc.Party).Head.saw(&rc.Claims, index)
 	r.discharge(hotline.DutyDeliver, s.Duties(o.Case, rc.Party), o.ID, rc.Party)
-	r.effect(Effect{Type: Settled, Peer: rc.Party, ID: o.ID, Kind: o.Kind, Sequence: o.Sequence, Index: o.Index, Time: rc.Time})
+	r.effect(Effect{Type: Settled, Peer: rc.Party, ID: o.ID, Kind: o.Kind, Sequence: o.Sequence,
+		Index: o.Index, Time: rc.Time})
 	r.delivered(o, rc.Party, ToldReceived, o.Precedence)
 	return nil
 }
@@ -600,8 +622,9 @@ func (r *run) delivered(o *Sent, to hotline.Party, stage TellStage, term hotline
 	} else {
 		wait := hotline.Time(s.Convention(r.t).Terms.Acknowledge.At(term))
 		for _, seat := range (o.Seats &^ o.AckedBy).Each() {
-			s.climb(&Duty{Class: hotline.DutyAwait, Subject: o.ID, Peer: to, Case: o.Case, Status: o.Status, Precedence: o.Precedence,
-				Opened: r.t, Deadline: r.t + wait, Seat: seat})
+			s.climb(&Duty{Class: hotline.DutyAwait, Subject: o.ID, Peer: to, Case: o.Case, Status: o.Status,
+				Precedence: o.Precedence,
+				Opened:     r.t, Deadline: r.t + wait, Seat: seat})
 		}
 	}
 	r.awaitAnswer(o, to)

@@ -57,7 +57,8 @@ func (d *Difference) Error() string { return fmt.Sprintf("entry %d: %s", d.Index
 // Skip passes over hidden entries: index is that of the next visible entry.
 func (r *Replay) Skip(index uint64) error {
 	if len(r.pending) > 0 {
-		return &Difference{Index: r.s.size, Missing: r.pending[0].entry.Type, Text: "an entry that the decisions demand here is not shown"}
+		return &Difference{Index: r.s.size, Missing: r.pending[0].entry.Type,
+			Text: "an entry that the decisions demand here is not shown"}
 	}
 	r.s.size = index
 	return nil
@@ -146,7 +147,8 @@ func (r *Replay) clockAlone(index uint64) error {
 		return err
 	}
 	if len(r.pending) > 0 {
-		return &Difference{Index: index, Missing: r.pending[0].entry.Type, Text: "the entry before this one demands another here"}
+		return &Difference{Index: index, Missing: r.pending[0].entry.Type,
+			Text: "the entry before this one demands another here"}
 	}
 	return nil
 }
@@ -192,7 +194,8 @@ func (r *Replay) match(index uint64, e *hotline.Entry) error {
 	case want.Type != e.Type:
 		return &Difference{Index: index, Missing: want.Type, Text: instead(e, &want, content)}
 	case want.Time != e.Time:
-		return &Difference{Index: index, Text: fmt.Sprintf("bears time %d; the decisions make it at %d", e.Time, want.Time)}
+		return &Difference{Index: index,
+			Text: fmt.Sprintf("bears time %d; the decisions make it at %d", e.Time, want.Time)}
 	case want.Cause != e.Cause || !sameScope(want.Scope, e.Scope):
 		return &Difference{Index: index, Text: "scope or cause differ from the decisions"}
 	case !hotline.Encodes(content, e.Content):
@@ -205,7 +208,8 @@ func (r *Replay) match(index uint64, e *hotline.Entry) error {
 func instead(e, want *hotline.Entry, content any) string {
 	text := fmt.Sprintf("is of type %d; the decisions make one of type %d here", e.Type, want.Type)
 	if d, ok := content.(*hotline.Due); ok {
-		text += fmt.Sprintf(": the clock at %d permille of the duty to %s for statement %s, due at %d", d.Permille, d.Duty, d.Subject.Short(), d.Due)
+		text += fmt.Sprintf(": the clock at %d permille of the duty to %s for statement %s, due at %d",
+			d.Permille, d.Duty, d.Subject.Short(), d.Due)
 	}
 	return text
 }

@@ -302,7 +302,8 @@ func TestNothingBeforeItsTime(t *testing.T) {
 	submit := &ledger.Command{Type: ledger.Submit, Time: w.now, Statement: a.Detection(w.now).Raw}
 	s := ledger.New()
 	wantCode(t, "before the genesis", s.Apply(submit).Code, hotline.CodeInternal)
-	for _, g := range []*hotline.Genesis{nil, {Party: "x", Generation: 1, Convention: hotline.ID{1}, Rules: 1}, {Party: "XA", Convention: hotline.ID{1}, Rules: 1}} {
+	for _, g := range []*hotline.Genesis{nil, {Party: "x", Generation: 1, Convention: hotline.ID{1}, Rules: 1},
+		{Party: "XA", Convention: hotline.ID{1}, Rules: 1}} {
 		wantCode(t, "a bad genesis", s.Apply(&ledger.Command{Type: ledger.Genesis, Time: w.now, Genesis: g}).Code, hotline.CodeMalformed)
 	}
 	genesis := &hotline.Genesis{Party: "XA", Generation: 1, Convention: w.convention.ID, Rules: 1}
@@ -313,7 +314,8 @@ func TestNothingBeforeItsTime(t *testing.T) {
 	wantCode(t, "own statement", s.Apply(submit).Code, hotline.CodeInternal)
 	wantCode(t, "peer's statement", s.Apply(receive).Code, hotline.CodeInternal)
 	wantCode(t, "a hit", s.Apply(&ledger.Command{Type: ledger.Hit, Time: w.now, Hit: hit("a")}).Code, "")
-	wantCode(t, "a directory", s.Apply(&ledger.Command{Type: ledger.Document, Time: w.now, Document: w.documents["XA/1"]}).Code, hotline.CodeNeed)
+	wantCode(t, "a directory", s.Apply(&ledger.Command{Type: ledger.Document, Time: w.now, Document: w.documents["XA/1"]}).Code,
+		hotline.CodeNeed)
 	wantCode(t, "no command", s.Apply(&ledger.Command{Type: 99, Time: w.now}).Code, hotline.CodeInternal)
 	wantCode(t, "a time that never comes", s.Apply(&ledger.Command{Type: ledger.Tick, Time: 1 << 60}).Code, hotline.CodeMalformed)
 	if s.LadderNumber() != 0 || ledger.NewReplay(nil).State().Root() != [32]byte{} {
@@ -347,10 +349,12 @@ func TestGarbageIsRefused(t *testing.T) {
 			t.Errorf("verify %s: %v", name, err)
 		}
 	}
-	if err := a.state.Verify(&ledger.Command{Type: ledger.Receive, Statement: text.Raw, Sender: p.sender, Tender: junk}, ledger.OwnFrom(a.entry)); err == nil {
+	if err := a.state.Verify(&ledger.Command{Type: ledger.Receive, Statement: text.Raw, Sender: p.sender, Tender: junk},
+		ledger.OwnFrom(a.entry)); err == nil {
 		t.Error("a tender of junk is verified")
 	}
-	wantCode(t, "a text as document", a.state.Apply(&ledger.Command{Type: ledger.Document, Time: w.now, Document: text.Raw}).Code, hotline.CodeDocument)
+	wantCode(t, "a text as document", a.state.Apply(&ledger.Command{Type: ledger.Document, Time: w.now, Document: text.Raw}).Code,
+		hotline.CodeDocument)
 	submitted := &ledger.Command{Type: ledger.Submit, Time: w.now, Statement: w.documents["XA/1"]}
 	wantCode(t, "a document as statement", a.state.Apply(submitted).Code, hotline.CodeHeader)
 	// A convention of other parties, and a root key that stands elsewhere.
@@ -372,7 +376,8 @@ func TestAutomaticAlertNeedsItsOfficer(t *testing.T) {
 	raw := append([]byte(nil), good.Raw...)
 	raw[len(raw)-1] ^= 1
 	forged := a.AutomaticAlert(w.now, w.parse(raw), 1)
-	if err := a.state.Verify(&ledger.Command{Type: ledger.Submit, Statement: forged.Raw}, ledger.OwnFrom(a.entry)); hotline.CodeOf(err) != hotline.CodeBadSignature {
+	if err := a.state.Verify(&ledger.Command{Type: ledger.Submit, Statement: forged.Raw},
+		ledger.OwnFrom(a.entry)); hotline.CodeOf(err) != hotline.CodeBadSignature {
 		t.Errorf("a forged assessment is embedded: %v", err)
 	}
 	w.now += 2 * 3600 * 1000
@@ -395,7 +400,8 @@ func TestAutomaticAlertNeedsItsOfficer(t *testing.T) {
 // ledgerOf is a state of a that has its genesis and nothing else.
 func ledgerOf(w *world, a *member) *ledger.State {
 	s := ledger.New()
-	s.Apply(&ledger.Command{Type: ledger.Genesis, Time: w.now, Genesis: &hotline.Genesis{Party: a.Code, Generation: 1, Convention: w.convention.ID, Rules: 1}})
+	s.Apply(&ledger.Command{Type: ledger.Genesis, Time: w.now,
+		Genesis: &hotline.Genesis{Party: a.Code, Generation: 1, Convention: w.convention.ID, Rules: 1}})
 	return s
 }
 
@@ -422,7 +428,8 @@ func TestReceiptNeedsItsEntry(t *testing.T) {
 	}
 	// Bound to the place: the receipt for another entry or sequence is refused by Apply, too.
 	twin := restored(t, b.state)
-	wantCode(t, "XB takes its own receipt", twin.Apply(&ledger.Command{Type: ledger.Receipt, Time: w.now, Receipt: c.Receipt, Tender: c.Tender}).Code, hotline.CodeDuplicate)
+	wantCode(t, "XB takes its own receipt",
+		twin.Apply(&ledger.Command{Type: ledger.Receipt, Time: w.now, Receipt: c.Receipt, Tender: c.Tender}).Code, hotline.CodeDuplicate)
 }
 
 // Promise: in the part of a log that shows one case, too, a reject of another status
@@ -438,7 +445,8 @@ func TestCaseFindsRejectOfAnotherStatusTaken(t *testing.T) {
 	}
 	last := len(a.entries) - 1
 	a.entries[last] = altered(t, a.entries[last], func(_ *hotline.Entry, content any) { content.(*hotline.Received).Code = "" })
-	if _, err := a.project(a.shownOf(id, nil), part); err == nil || !strings.Contains(err.Error(), "a reject of status EXERCISE cannot end a statement of status ACTUAL") {
+	if _, err := a.project(a.shownOf(id, nil), part); err == nil ||
+		!strings.Contains(err.Error(), "a reject of status EXERCISE cannot end a statement of status ACTUAL") {
 		t.Errorf("it is taken: %v", err)
 	}
 }

@@ -63,8 +63,9 @@ func (r *run) startReport(b relation, class hotline.Duty, by *hotline.Statement,
 		return
 	}
 	id := b.k.ID
-	r.s.climb(&Duty{Class: class, Subject: by.ID, Peer: b.peer, Case: &id, Status: b.k.Status, Precedence: by.Header.Precedence,
-		Opened: r.t, Deadline: r.t + hotline.Time(term)})
+	r.s.climb(&Duty{Class: class, Subject: by.ID, Peer: b.peer, Case: &id, Status: b.k.Status,
+		Precedence: by.Header.Precedence,
+		Opened:     r.t, Deadline: r.t + hotline.Time(term)})
 }
 
 // closeReports discharges the duties that a report fulfils. A supplement or progress report starts
@@ -134,18 +135,21 @@ func (r *run) retraction(st *hotline.Statement, k *Case) (func(uint64), error) {
 	what := k.statement(*h.Re)
 	switch {
 	case what == nil || what.From != s.self || !what.Kind.Rules().OpensAck || what.Kind == hotline.KindRetract:
-		return nil, hotline.Refuse(hotline.CodeReference, "%s is no statement of this party in this case that can be retracted", h.Re.Short())
+		return nil, hotline.Refuse(hotline.CodeReference,
+			"%s is no statement of this party in this case that can be retracted", h.Re.Short())
 	case k.retracted(s.self, *h.Re):
 		return nil, hotline.Refuse(hotline.CodeDuplicate, "statement %s is already retracted", h.Re.Short())
 	case !s.sameAddressees(h.To, what, r.t):
-		return nil, hotline.Refuse(hotline.CodeWrongAddressee, "a retraction goes to the addressees of the retracted statement: %v", s.takingPart(what.To, r.t))
+		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
+			"a retraction goes to the addressees of the retracted statement: %v", s.takingPart(what.To, r.t))
 	}
 	back := *what
 	return func(uint64) {
 		for _, p := range back.To { // also an observer or a party that has left
 			r.endRetracted(s.toPeer(k, p), &back, st)
 		}
-		if isAlert(back.Kind) && k.Stage == Tendered && !k.hasStandingAlert(s.self) && ofClass(k.Duties, hotline.DutyAlert, "") == nil {
+		if isAlert(back.Kind) && k.Stage == Tendered && !k.hasStandingAlert(s.self) &&
+			ofClass(k.Duties, hotline.DutyAlert, "") == nil {
 			k.Stage = Retracted // with an open duty to alert, the case stays Tendered
 		}
 	}, nil
@@ -180,7 +184,8 @@ func (r *run) endReportsOfAlert(b relation, what *Known, by *hotline.Statement) 
 		}
 		return
 	}
-	if stands.Precedence <= what.Precedence || b.k.Status == hotline.Test || b.k.hasTold(b.teller, b.told, hotline.KindFinal) {
+	if stands.Precedence <= what.Precedence || b.k.Status == hotline.Test ||
+		b.k.hasTold(b.teller, b.told, hotline.KindFinal) {
 		return
 	}
 	term := r.s.Convention(r.t).Terms.Progress.At(stands.Precedence)
@@ -209,7 +214,9 @@ func isAlert(k hotline.Kind) bool { return k == hotline.KindAlert || k == hotlin
 // hasStandingAlert reports whether a party has an alert in the case without a retraction.
 func (c *Case) hasStandingAlert(teller hotline.Party) bool {
 	back := c.retractions(teller)
-	return slices.ContainsFunc(c.Known, func(x Known) bool { return isAlert(x.Kind) && x.From == teller && !back[x.ID] })
+	return slices.ContainsFunc(c.Known, func(x Known) bool {
+		return isAlert(x.Kind) && x.From == teller && !back[x.ID]
+	})
 }
 
 // standingAlert returns the most urgent alert from one party to another without a retraction, or
@@ -289,5 +296,7 @@ func (c *Case) retractions(by hotline.Party) map[hotline.ID]bool {
 
 // retracted reports whether a party has retracted its statement.
 func (c *Case) retracted(by hotline.Party, id hotline.ID) bool {
-	return slices.ContainsFunc(c.Known, func(x Known) bool { return x.Kind == hotline.KindRetract && x.From == by && x.Re == id })
+	return slices.ContainsFunc(c.Known, func(x Known) bool {
+		return x.Kind == hotline.KindRetract && x.From == by && x.Re == id
+	})
 }

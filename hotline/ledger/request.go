@@ -26,7 +26,8 @@ var answerRules = map[hotline.Kind]*answerRule{
 
 // openAnswerDuty opens the duty to answer a request, or its next term after an interim answer; by
 // is the request or that answer. A test has no such duty.
-func (r *run) openAnswerDuty(k *Case, kind hotline.Kind, class hotline.Duty, peer hotline.Party, by hotline.ID, p hotline.Precedence) {
+func (r *run) openAnswerDuty(k *Case, kind hotline.Kind, class hotline.Duty, peer hotline.Party,
+	by hotline.ID, p hotline.Precedence) {
 	term := answerRules[kind].term(&r.s.Convention(r.t).Terms, p)
 	if term == 0 || k.Status == hotline.Test {
 		return
@@ -54,15 +55,19 @@ func (c *Case) answerDuty(class hotline.Duty, peer hotline.Party, request hotlin
 func (c *Case) hasLastAnswer(asked, asker hotline.Party, request *Known) bool {
 	a, back := answerRules[request.Kind], c.retractions(asked)
 	return slices.ContainsFunc(c.Known, func(x Known) bool {
-		return x.Kind == a.by && x.From == asked && x.Re == request.ID && x.isTo(asker) && x.Disposition.Concludes() && !back[x.ID]
+		return x.Kind == a.by && x.From == asked && x.Re == request.ID && x.isTo(asker) &&
+			x.Disposition.Concludes() && !back[x.ID]
 	})
 }
 
 // request returns the request that an answer refers to.
 func (c *Case) request(st *hotline.Statement, asker, asked hotline.Party) (*Known, error) {
 	x := c.statement(*st.Header.Re)
-	if x == nil || answerRules[x.Kind] == nil || answerRules[x.Kind].by != st.Header.Kind || x.From != asker || !x.isTo(asked) {
-		return nil, hotline.Refuse(hotline.CodeReference, "statement %s is no request of %s to %s, or needs another answer than %s", st.Header.Re.Short(), asker, asked, st.Header.Kind)
+	if x == nil || answerRules[x.Kind] == nil || answerRules[x.Kind].by != st.Header.Kind ||
+		x.From != asker || !x.isTo(asked) {
+		return nil, hotline.Refuse(hotline.CodeReference,
+			"statement %s is no request of %s to %s, or needs another answer than %s", st.Header.Re.Short(),
+			asker, asked, st.Header.Kind)
 	}
 	return x, nil
 }
@@ -81,7 +86,8 @@ func (r *run) peerRequest(st *hotline.Statement) func(uint64) {
 func (r *run) answer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	if len(h.To) != 1 {
-		return nil, hotline.Refuse(hotline.CodeWrongAddressee, "kind %s needs one addressee, the party that asked", h.Kind)
+		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
+			"kind %s needs one addressee, the party that asked", h.Kind)
 	}
 	asker := h.To[0]
 	x, err := k.request(st, asker, s.self)
@@ -135,7 +141,9 @@ func (r *run) awaitAnswer(o *Sent, peer hotline.Party) {
 		return
 	}
 	x := k.statement(o.ID)
-	answered := slices.ContainsFunc(k.Known, func(y Known) bool { return y.Kind == a.by && y.From == peer && y.Re == o.ID })
+	answered := slices.ContainsFunc(k.Known, func(y Known) bool {
+		return y.Kind == a.by && y.From == peer && y.Re == o.ID
+	})
 	if x == nil || answered || k.retracted(r.s.self, o.ID) {
 		return
 	}
@@ -147,7 +155,8 @@ func (r *run) assistance(st *hotline.Statement, k *Case) (func(uint64), error) {
 	h := &st.Header
 	for _, p := range h.To {
 		if r.s.shows(p) && !k.approved(r.s.self, p, *h.Re) {
-			return nil, hotline.Refuse(hotline.CodeNotOwed, "no assistance request %s of %s was approved", h.Re.Short(), p)
+			return nil, hotline.Refuse(hotline.CodeNotOwed, "no assistance request %s of %s was approved",
+				h.Re.Short(), p)
 		}
 	}
 	return nil, nil

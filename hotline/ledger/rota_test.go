@@ -11,7 +11,8 @@ import (
 func TestRepeatsAreBoundedAndUrgentFirst(t *testing.T) {
 	w := newWorld(t, setup{parties: []hotline.Party{"XA", "XB"}, voters: 1, at: hotlinetest.Epoch})
 	s := &story{t: t, w: w}
-	for _, line := range []string{"XA text to=XB prec=routine as=t1", "XB receive t1", "XA text to=XB prec=immediate as=t2", "XB receive t2",
+	for _, line := range []string{"XA text to=XB prec=routine as=t1", "XB receive t1",
+		"XA text to=XB prec=immediate as=t2", "XB receive t2",
 		"XA text to=XB prec=flash as=t3", "XB receive t3"} {
 		s.block([]string{line})
 	}

@@ -43,7 +43,8 @@ func (s *State) vacantSeats() hotline.Seats {
 
 // Ladders returns the ladder of the party, and those that an authority set for a seat.
 func (s *State) Ladders() []*hotline.Ladder {
-	return slices.DeleteFunc(append([]*hotline.Ladder{s.Ladder()}, s.seatLadders[:]...), func(l *hotline.Ladder) bool { return l == nil })
+	return slices.DeleteFunc(append([]*hotline.Ladder{s.Ladder()}, s.seatLadders[:]...),
+		func(l *hotline.Ladder) bool { return l == nil })
 }
 
 // Channels returns the page channels of an officer by the ladders in force, the first to try first;
@@ -175,7 +176,8 @@ func (s *State) queueClocks(d *Duty, key string) {
 
 // findOf returns the open duties of a class that single seats have for a subject and peer, or nil
 // if one of them is missing.
-func findOf(duties []*Duty, class hotline.Duty, subject hotline.ID, peer hotline.Party, seats hotline.Seats) (list []*Duty) {
+func findOf(duties []*Duty, class hotline.Duty, subject hotline.ID, peer hotline.Party,
+	seats hotline.Seats) (list []*Duty) {
 	for _, seat := range seats.Each() {
 		i := slices.IndexFunc(duties, func(d *Duty) bool {
 			return d.Class == class && d.Subject == subject && d.Peer == peer && d.Seat == seat

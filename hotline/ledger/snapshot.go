@@ -76,7 +76,8 @@ func (s *State) image() *snapshot {
 		Version: snapshotVersion, Self: s.self, Generation: s.generation, Convention: s.convention, Rules: s.rules,
 		Time: s.time, Backed: s.backed, Voters: s.voters, Ladder: s.ladder, Recent: s.ownRecent.queue,
 		Settling: s.expiring, Posts: s.posts, House: s.partyDuties, Working: s.working,
-		WitnessedAt: s.witnessedAt, Weighty: s.checkpointSize, Anchored: s.anchored, Vacated: s.amendedTo, Passed: s.passed,
+		WitnessedAt: s.witnessedAt, Weighty: s.checkpointSize, Anchored: s.anchored, Vacated: s.amendedTo,
+		Passed: s.passed,
 	}
 	if s.seatLadders != (seatLadders{}) {
 		im.SeatLadders = s.seatLadders[:]
@@ -141,7 +142,8 @@ func decodeSnapshot(b []byte) (*snapshot, error) {
 		return nil, fmt.Errorf("snapshot: %w", err)
 	}
 	if head.Version != snapshotVersion {
-		return nil, fmt.Errorf("snapshot version %d, this program reads %d: use the version that wrote it", head.Version, snapshotVersion)
+		return nil, fmt.Errorf("snapshot version %d, this program reads %d: use the version that wrote it",
+			head.Version, snapshotVersion)
 	}
 	im := new(snapshot)
 	if err := snapDecoder.Unmarshal(b, im); err != nil {
@@ -154,8 +156,10 @@ func (im *snapshot) state() (*State, error) {
 	s := New()
 	s.self, s.generation, s.convention, s.rules = im.Self, im.Generation, im.Convention, im.Rules
 	s.tree, s.size, s.time, s.backed = &im.Tree, im.Tree.Size, im.Time, im.Backed
-	s.voters, s.ladder, s.expiring, s.posts, s.partyDuties, s.working = im.Voters, im.Ladder, im.Settling, im.Posts, im.House, im.Working
-	s.witnessedAt, s.checkpointSize, s.anchored, s.amendedTo, s.passed = im.WitnessedAt, im.Weighty, im.Anchored, im.Vacated, im.Passed
+	s.voters, s.ladder, s.expiring, s.posts, s.partyDuties, s.working = im.Voters, im.Ladder,
+		im.Settling, im.Posts, im.House, im.Working
+	s.witnessedAt, s.checkpointSize, s.anchored, s.amendedTo, s.passed = im.WitnessedAt, im.Weighty,
+		im.Anchored, im.Vacated, im.Passed
 	copy(s.seatLadders[:], im.SeatLadders)
 	for _, c := range im.Witnessed {
 		s.witnessed[c.Party] = c

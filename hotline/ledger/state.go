@@ -407,7 +407,8 @@ func (s *State) ForEnvelopes(p hotline.Party) []*Sent {
 	if pair == nil || s.KeepsLog(p) {
 		return s.Outbox(p)
 	}
-	return slices.SortedFunc(maps.Values(pair.Sent), func(a, b *Sent) int { return cmp.Compare(a.Sequence, b.Sequence) })
+	return slices.SortedFunc(maps.Values(pair.Sent),
+		func(a, b *Sent) int { return cmp.Compare(a.Sequence, b.Sequence) })
 }
 
 // Key returns a public key from a remembered directory of p, for the check of a signature. Apply
@@ -428,7 +429,8 @@ func (s *State) Key(p hotline.Party, id keys.ID) (keys.Public, bool) {
 func (s *State) pair(p hotline.Party) *Pair {
 	pair := s.pairs[p]
 	if pair == nil {
-		pair = &Pair{Peer: p, NextOut: 1, Sent: map[hotline.ID]*Sent{}, Seen: newRecents(), Done: newRecents(), In: Window{Above: map[uint64]bool{}}}
+		pair = &Pair{Peer: p, NextOut: 1, Sent: map[hotline.ID]*Sent{}, Seen: newRecents(),
+			Done: newRecents(), In: Window{Above: map[uint64]bool{}}}
 		s.pairs[p] = pair
 	}
 	return pair

@@ -130,7 +130,8 @@ func setupOf(t tester, a args) setup {
 	if !ok {
 		t.Fatal("no time to begin at")
 	}
-	x := setup{parties: partiesOf(a.pairs["parties"]), rogues: partiesOf(a.pairs["rogue"]), without: partiesOf(a.pairs["without-log"]), voters: 1, at: at}
+	x := setup{parties: partiesOf(a.pairs["parties"]), rogues: partiesOf(a.pairs["rogue"]),
+		without: partiesOf(a.pairs["without-log"]), voters: 1, at: at}
 	if n := a.number("voters"); n > 0 {
 		x.voters = int(n)
 	}

@@ -34,7 +34,8 @@ func (r *run) submit() error {
 	s.ownRecent.add(st.ID, index, r.t, max(r.t, st.Header.Issued)+window)
 	s.dropDraft(st.ID)
 	s.dropHit(r.c.Key)
-	r.effect(Effect{Type: Accepted, ID: st.ID, Kind: st.Header.Kind, Index: index, Precedence: st.Header.Precedence, Status: st.Header.Status, Case: st.InCase(), Time: r.t})
+	r.effect(Effect{Type: Accepted, ID: st.ID, Kind: st.Header.Kind, Index: index, Precedence: st.Header.Precedence,
+		Status: st.Header.Status, Case: st.InCase(), Time: r.t})
 	r.addOwnStatement(st, index)
 	r.dispatch(st, sent, index)
 	if then != nil {
@@ -49,9 +50,11 @@ func (r *run) checkSubmit(st *hotline.Statement) error {
 	s, h := r.s, &st.Header
 	switch {
 	case h.From != s.self:
-		return hotline.Refuse(hotline.CodeWrongSender, "the statement is from %s, but this is the ledger of %s: submit it there", h.From, s.self)
+		return hotline.Refuse(hotline.CodeWrongSender,
+			"the statement is from %s, but this is the ledger of %s: submit it there", h.From, s.self)
 	case h.Convention != s.convention:
-		return hotline.Refuse(hotline.CodeConvention, "the statement belongs to another convention than this log: draft it under the convention of this log")
+		return hotline.Refuse(hotline.CodeConvention,
+			"the statement belongs to another convention than this log: draft it under the convention of this log")
 	case !st.Complete():
 		return hotline.Refuse(hotline.CodeMissingAuthor, "%d of %d authors have signed", st.Signed, len(h.Authors))
 	case h.Issued < r.t-window:
@@ -64,7 +67,8 @@ func (r *run) checkSubmit(st *hotline.Statement) error {
 		return hotline.Refuse(hotline.CodeInternal, "the ledger has no own directory, convention or voters yet")
 	}
 	if h.Directory > d.Number {
-		return hotline.Refuse(hotline.CodeNeed, "directory %d is not in the ledger, the newest is %d", h.Directory, d.Number)
+		return hotline.Refuse(hotline.CodeNeed, "directory %d is not in the ledger, the newest is %d",
+			h.Directory, d.Number)
 	}
 	if err := s.checkVersion(h.ConventionVersion, c.Version, r.t); err != nil {
 		return err
@@ -77,7 +81,8 @@ func (r *run) checkSubmit(st *hotline.Statement) error {
 	}
 	for _, p := range slices.Concat(h.To, h.Notify) {
 		if with := s.Left(p, r.t); with != nil {
-			return hotline.Refuse(hotline.CodeWrongAddressee, "%s has left with version %d of the convention: no statement can reach %s, and none of %s needs an acknowledgement",
+			return hotline.Refuse(hotline.CodeWrongAddressee,
+				"%s has left with version %d of the convention: no statement can reach %s, and none of %s needs an acknowledgement",
 				p, with.Version, p, p)
 		}
 		if c.Member(p) == nil || s.Directory(p) == nil {
@@ -96,22 +101,27 @@ func (s *State) checkTerms(h *hotline.Header) error {
 	}
 	c := s.conventions[h.ConventionVersion-1]
 	if suite := h.Kind.Rules().Suite; suite > c.Suite {
-		return hotline.Refuse(hotline.CodeUnknownKind, "%s belongs to suite %d, and version %d of the convention has suite %d: amend the convention first",
+		return hotline.Refuse(hotline.CodeUnknownKind,
+			"%s belongs to suite %d, and version %d of the convention has suite %d: amend the convention first",
 			h.Kind, suite, c.Version, c.Suite)
 	}
 	if h.Seats != 0 && c.Suite < hotline.Suite2 {
-		return hotline.Refuse(hotline.CodeHeader, "seats belong to suite 2, and version %d of the convention has suite %d: amend the convention first, or name no seat",
+		return hotline.Refuse(hotline.CodeHeader,
+			"seats belong to suite 2, and version %d of the convention has suite %d: amend the convention first, or name no seat",
 			c.Version, c.Suite)
 	}
 	for _, p := range slices.Concat([]hotline.Party{h.From}, h.To, h.Notify) {
 		switch code := c.Excludes(p, h); code {
 		case "":
 		case hotline.CodeObserver:
-			return hotline.Refuse(code, "%s only observes under version %d of the convention: an observer neither sends nor receives statements", p, c.Version)
+			return hotline.Refuse(code,
+				"%s only observes under version %d of the convention: an observer neither sends nor receives statements",
+				p, c.Version)
 		case hotline.CodeStatus:
 			return hotline.Refuse(code, "%s is the secretariat: it exchanges only TEST and EXERCISE statements", p)
 		default:
-			return hotline.Refuse(code, "%s is a %s, which has no part in this %s: leave %s out", p, c.Member(p).Type(), h.Kind, p)
+			return hotline.Refuse(code, "%s is a %s, which has no part in this %s: leave %s out", p,
+				c.Member(p).Type(), h.Kind, p)
 		}
 	}
 	return nil
@@ -129,17 +139,20 @@ func (r *run) checkOutbox(h *hotline.Header) error {
 		limit := outboxLimit(h.Precedence)
 		switch {
 		case onlyAnswers(h.Kind) && pair.answerRoom() <= 0:
-			return hotline.Refuse(hotline.CodeBusy, "%d answers of the group wait for a receipt of %s", hotline.AnswerPlaces, p)
+			return hotline.Refuse(hotline.CodeBusy, "%d answers of the group wait for a receipt of %s",
+				hotline.AnswerPlaces, p)
 		case pair.room(limit) > 0:
 			continue
 		}
 		if n := pair.unreceipted(); n >= limit {
 			return hotline.Refuse(hotline.CodeBusy, "%d statements wait for a receipt of %s", n, p)
 		}
-		return hotline.Refuse(hotline.CodeBusy, "%d statements wait for a receipt or an acknowledgement of %s", len(pair.Sent), p)
+		return hotline.Refuse(hotline.CodeBusy, "%d statements wait for a receipt or an acknowledgement of %s",
+			len(pair.Sent), p)
 	}
 	if len(h.To) > 1 && h.Case == nil && !h.Kind.Rules().Opens {
-		return hotline.Refuse(hotline.CodeHeader, "a statement without a case needs exactly one addressee: send one to each")
+		return hotline.Refuse(hotline.CodeHeader,
+			"a statement without a case needs exactly one addressee: send one to each")
 	}
 	return nil
 }
@@ -164,7 +177,8 @@ func (p *Pair) room(limit int) int {
 // onlyAnswers reports whether the group sends a kind only in response to the addressee, which alone
 // decides their number (SPEC §6.8). No such statement is ever acknowledged.
 func onlyAnswers(k hotline.Kind) bool {
-	return k == hotline.KindReject || k == hotline.KindLineReply || k == hotline.KindEscalation || k == hotline.KindUnreadable
+	return k == hotline.KindReject || k == hotline.KindLineReply || k == hotline.KindEscalation ||
+		k == hotline.KindUnreadable
 }
 
 // answerRoom returns how many more such answers the outbox takes. Their own limit keeps room for
@@ -237,7 +251,8 @@ func (r *run) dispatch(st *hotline.Statement, sent *hotline.Sent, index uint64) 
 			Index: index, Sequence: q.N, Time: r.t, Seats: h.Seats}
 		if h.Kind.Rules().Undeliver {
 			r.s.open(&Duty{Class: hotline.DutyDeliver, Subject: st.ID, Peer: q.To, Case: in, Status: h.Status,
-				Precedence: h.Precedence, Opened: r.t, Deadline: r.t + hotline.Time(terms.NonDelivery.At(h.Precedence))},
+				Precedence: h.Precedence, Opened: r.t,
+				Deadline: r.t + hotline.Time(terms.NonDelivery.At(h.Precedence))},
 				oneClock("operator", s.onDuty(hotline.Operator)))
 		}
 		if k := s.caseOf(in); k != nil {
@@ -320,7 +335,8 @@ func (r *run) addOwnStatement(st *hotline.Statement, index uint64) {
 
 func (c *Case) addStatement(st *hotline.Statement, index uint64, t hotline.Time) {
 	h := &st.Header
-	x := Known{ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Index: index, Time: t, Precedence: h.Precedence, Disposition: h.Disposition, Seats: h.Seats}
+	x := Known{ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Index: index, Time: t, Precedence: h.Precedence,
+		Disposition: h.Disposition, Seats: h.Seats}
 	if h.Re != nil {
 		x.Re = *h.Re
 	}
@@ -340,9 +356,11 @@ func (s *State) inCase(id *hotline.CaseID, h *hotline.Header, t hotline.Time) (*
 	case !slices.Contains(k.Parties, h.From):
 		return nil, hotline.Refuse(hotline.CodeCase, "%s takes no part in case %s", h.From, id)
 	case k.Status != h.Status:
-		return nil, hotline.Refuse(hotline.CodeStatus, "the statement has status %s, but its case has status %s", h.Status, k.Status)
+		return nil, hotline.Refuse(hotline.CodeStatus, "the statement has status %s, but its case has status %s",
+			h.Status, k.Status)
 	case h.From != s.self && k.countFrom(h.From) >= hotline.MaxInCase && !s.pairExpired(k, h.From, t):
-		return nil, hotline.Refuse(hotline.CodeBusy, "case %s already has %d statements of %s: open another case", id, hotline.MaxInCase, h.From)
+		return nil, hotline.Refuse(hotline.CodeBusy, "case %s already has %d statements of %s: open another case",
+			id, hotline.MaxInCase, h.From)
 	}
 	return k, nil
 }

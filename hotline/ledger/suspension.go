@@ -67,17 +67,20 @@ func (r *run) suspend() error {
 		return nil
 	}
 	if role := r.lastHolder(d, o); role != "" {
-		return hotline.Refuse(hotline.CodeDenied, "%s is the last %s, and a suspension never leaves a role empty", o.Name, role)
+		return hotline.Refuse(hotline.CodeDenied, "%s is the last %s, and a suspension never leaves a role empty",
+			o.Name, role)
 	}
 	if o == by { // the desk would close before it has the answer
 		return hotline.Refuse(hotline.CodeDenied, "%s cannot suspend the key in use: ask another authority", o.Name)
 	}
 	key := o.Key.ID()
-	s.working.Suspensions = append(s.working.Suspensions, Suspension{Officer: o.Name, Key: key, By: by.Name, Since: r.t})
+	s.working.Suspensions = append(s.working.Suspensions,
+		Suspension{Officer: o.Name, Key: key, By: by.Name, Since: r.t})
 	for _, draft := range s.Drafts() {
 		if st, err := hotline.Parse(draft.Raw); err == nil && slices.Contains(st.Header.Authors, key) {
 			s.dropDraft(draft.ID)
-			r.effect(Effect{Type: Wake, ID: draft.ID, Time: r.c.Time, Text: "draft dropped: the key of " + o.Name + " is suspended"})
+			r.effect(Effect{Type: Wake, ID: draft.ID, Time: r.c.Time,
+				Text: "draft dropped: the key of " + o.Name + " is suspended"})
 		}
 	}
 	r.effect(Effect{Type: Suspended, Time: r.c.Time})

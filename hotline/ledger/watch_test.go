@@ -32,8 +32,10 @@ type telling struct {
 }
 
 func newWatch(p hotline.Party) *watch {
-	return &watch{self: p, next: map[hotline.Party]uint64{}, fired: map[string]hotline.Time{}, done: map[string]bool{}, late: map[string]bool{},
-		tell: map[hotline.ID][]*telling{}, placed: map[hotline.ID]uint64{}, refers: map[hotline.ID]hotline.ID{}, closed: map[string]uint64{}}
+	return &watch{self: p, next: map[hotline.Party]uint64{}, fired: map[string]hotline.Time{},
+		done: map[string]bool{}, late: map[string]bool{},
+		tell: map[hotline.ID][]*telling{}, placed: map[hotline.ID]uint64{}, refers: map[hotline.ID]hotline.ID{},
+		closed: map[string]uint64{}}
 }
 
 func (w *watch) entry(t tester, index uint64, raw []byte) {
@@ -202,7 +204,8 @@ func (w *watch) closes(st *hotline.Statement, p hotline.Party, reports, answers 
 // others by their case.
 func (w *watch) closing(e *hotline.Entry, d *hotline.Due) string {
 	switch d.Duty {
-	case hotline.DutyReply, hotline.DutyConsult, hotline.DutyAssist, hotline.DutyAwaitReply, hotline.DutyAwaitConsult, hotline.DutyAwaitAssist:
+	case hotline.DutyReply, hotline.DutyConsult, hotline.DutyAssist, hotline.DutyAwaitReply,
+		hotline.DutyAwaitConsult, hotline.DutyAwaitAssist:
 		if closed := duty(d.Duty, w.refers[d.Subject], d.Peer); w.closed[closed] != 0 {
 			return closed // it hangs on an interim answer
 		}

@@ -86,7 +86,8 @@ func (c *Command) extension() (x *tlog.Extension, head Cosigned, err error) {
 		return nil, head, err
 	}
 	if x.Old > claimed.Size {
-		return nil, head, hotline.Refuse(hotline.CodeMalformed, "the old size %d is greater than the size %d of the checkpoint", x.Old, claimed.Size)
+		return nil, head, hotline.Refuse(hotline.CodeMalformed,
+			"the old size %d is greater than the size %d of the checkpoint", x.Old, claimed.Size)
 	}
 	return x, Cosigned{Party: c.Peer, Generation: generation, Size: claimed.Size, Root: claimed.Root, Note: x.Note}, nil
 }
@@ -103,14 +104,17 @@ func (s *State) MayCosign(c *Command) (head Cosigned, err error) {
 	case head.Party == s.self:
 		return head, hotline.Refuse(hotline.CodeWrongSender, "a party cannot witness its own log")
 	case head.Generation < known.Generation:
-		return head, hotline.Refuse(hotline.CodeConflict, "generation %d of the log is already cosigned here", known.Generation)
+		return head, hotline.Refuse(hotline.CodeConflict, "generation %d of the log is already cosigned here",
+			known.Generation)
 	case head.Generation > known.Generation:
 		known = Cosigned{Generation: head.Generation}
 	case head.Size == known.Size && head.Root != known.Root:
-		return head, hotline.Refuse(hotline.CodeInconsistent, "another checkpoint of size %d is already cosigned here: the log has two histories", known.Size)
+		return head, hotline.Refuse(hotline.CodeInconsistent,
+			"another checkpoint of size %d is already cosigned here: the log has two histories", known.Size)
 	}
 	if x.Old != known.Size {
-		return head, hotline.Refuse(hotline.CodeConflict, "the checkpoint cosigned here has size %d, not %d: prove the extension from there", known.Size, x.Old)
+		return head, hotline.Refuse(hotline.CodeConflict,
+			"the checkpoint cosigned here has size %d, not %d: prove the extension from there", known.Size, x.Old)
 	}
 	if err := x.Extends(known.Root, tlog.Checkpoint{Size: head.Size, Root: head.Root}); err != nil {
 		return head, hotline.Refuse(hotline.CodeInconsistent, "%v", err)
@@ -126,7 +130,8 @@ func (r *run) cosign() error {
 		return err
 	}
 	w := &r.s.working
-	i, found := slices.BinarySearchFunc(w.Cosigned, head.Party, func(c Cosigned, p hotline.Party) int { return cmp.Compare(c.Party, p) })
+	i, found := slices.BinarySearchFunc(w.Cosigned, head.Party,
+		func(c Cosigned, p hotline.Party) int { return cmp.Compare(c.Party, p) })
 	if found {
 		w.Cosigned[i] = head
 	} else {
@@ -154,12 +159,14 @@ func (r *run) witness() error {
 		if err != nil {
 			return err
 		}
-		head, known := Cosigned{Party: h.Party, Generation: generation, Size: c.Size, Root: c.Root}, s.witnessed[h.Party]
+		head, known := Cosigned{Party: h.Party, Generation: generation, Size: c.Size, Root: c.Root},
+			s.witnessed[h.Party]
 		switch {
 		case h.Party == s.self:
 			return hotline.Refuse(hotline.CodeWrongSender, "a party cannot witness its own log")
 		case !head.newer(&known):
-			return hotline.Refuse(hotline.CodeOldNumber, "size %d of generation %d is already recorded for the log of %s", known.Size, known.Generation, h.Party)
+			return hotline.Refuse(hotline.CodeOldNumber,
+				"size %d of generation %d is already recorded for the log of %s", known.Size, known.Generation, h.Party)
 		}
 		heads = append(heads, head)
 	}
@@ -193,7 +200,8 @@ func (s *State) verifyCosign(c *Command) error {
 		return err
 	}
 	if d := s.Directory(head.Party); d == nil || d.Generation < head.Generation {
-		return hotline.Refuse(hotline.CodeNeed, "no directory of %s opens generation %d of its log", head.Party, head.Generation)
+		return hotline.Refuse(hotline.CodeNeed, "no directory of %s opens generation %d of its log",
+			head.Party, head.Generation)
 	}
 	return s.verifyCheckpoint(head.Party, x.Note, head.Generation)
 }

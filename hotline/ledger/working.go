@@ -94,7 +94,8 @@ func (r *run) hit() error {
 		return nil
 	}
 	if h.Reporter != "" && w.of(h.Reporter) >= hotline.MaxTriageOfOne {
-		return hotline.Refuse(hotline.CodeBusy, "%d hits of %s wait in triage: adopt or dismiss some first", hotline.MaxTriageOfOne, h.Reporter)
+		return hotline.Refuse(hotline.CodeBusy, "%d hits of %s wait in triage: adopt or dismiss some first",
+			hotline.MaxTriageOfOne, h.Reporter)
 	}
 	if len(w.Hits) >= hotline.MaxTriage {
 		w.Lost++
@@ -174,7 +175,8 @@ func (r *run) draft() error {
 	}
 	if w.draftsOf(st.Header.Authors[0]) >= hotline.MaxDraftsOfOne {
 		// one officer's machine must not keep the others from releasing
-		return hotline.Refuse(hotline.CodeBusy, "%d drafts of this officer wait: release some, or let them expire", hotline.MaxDraftsOfOne)
+		return hotline.Refuse(hotline.CodeBusy, "%d drafts of this officer wait: release some, or let them expire",
+			hotline.MaxDraftsOfOne)
 	}
 	if len(w.Drafts) >= hotline.MaxDrafts {
 		return hotline.Refuse(hotline.CodeBusy, "%d drafts wait: release some, or let them expire", len(w.Drafts))

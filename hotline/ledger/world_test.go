@@ -82,7 +82,8 @@ func newParties(t tester, s setup) *world {
 		statements: map[string]*hotline.Statement{}, documents: map[string][]byte{}, counts: map[string]int{}, twins: 5}
 	var parties []*hotlinetest.Party
 	for _, code := range s.parties {
-		m := &member{Party: hotlinetest.NewParty(code, "story"), generation: 1, tenders: map[hotline.ID]*parcel{}, again: map[string]*parcel{},
+		m := &member{Party: hotlinetest.NewParty(code, "story"), generation: 1, tenders: map[hotline.ID]*parcel{},
+			again:    map[string]*parcel{},
 			receipts: map[hotline.ID][]byte{}, sequences: map[hotline.Party]uint64{}}
 		m.OfficersOnly = slices.Contains(s.without, code)
 		w.members[code] = m

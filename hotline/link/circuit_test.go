@@ -63,7 +63,8 @@ func TestConnectionWithoutHelloIsClosed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stranger, err := EncodeQuestion(&Question{Hello: &Hello{Party: "XC", Node: "XC-1", Convention: hotline.ID{1}, Directory: 1, ConventionVersion: 1}})
+	stranger, err := EncodeQuestion(&Question{Hello: &Hello{Party: "XC", Node: "XC-1", Convention: hotline.ID{1},
+		Directory: 1, ConventionVersion: 1}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -190,7 +190,8 @@ func Sanitize(text string) string {
 
 func (q *Question) check() error {
 	set := 0
-	for _, is := range []bool{q.Hello != nil, q.Deliver != nil, len(q.Document) != 0, len(q.Checkpoint) != 0, len(q.Envelope) != 0, q.File != nil} {
+	for _, is := range []bool{q.Hello != nil, q.Deliver != nil, len(q.Document) != 0, len(q.Checkpoint) != 0,
+		len(q.Envelope) != 0, q.File != nil} {
 		if is {
 			set++
 		}
@@ -221,7 +222,8 @@ func (h *Hello) check() error {
 	case !h.Party.Valid():
 		return hotline.Refuse(hotline.CodeMalformed, "hello: %q is no party code", Sanitize(string(h.Party)))
 	case h.Node == "" || len(h.Node) > hotline.MaxRoleName || h.Node != Sanitize(h.Node):
-		return hotline.Refuse(hotline.CodeMalformed, "hello: node name is not 1 to %d printable bytes", hotline.MaxRoleName)
+		return hotline.Refuse(hotline.CodeMalformed, "hello: node name is not 1 to %d printable bytes",
+			hotline.MaxRoleName)
 	case h.Convention.IsZero() || h.Directory == 0 || h.ConventionVersion == 0:
 		return hotline.Refuse(hotline.CodeMalformed, "hello: convention, its version and the directory must be set")
 	case h.Proof != nil && (h.Head == nil || len(h.Proof.Receipt) == 0):
@@ -251,7 +253,8 @@ func (a *Answer) check() error {
 	case len(a.Piece) > hotline.MaxPiece:
 		return tooLarge("piece of a file", len(a.Piece), hotline.MaxPiece)
 	case len(a.Leader) > hotline.MaxRoleName || a.Leader != Sanitize(a.Leader):
-		return hotline.Refuse(hotline.CodeMalformed, "answer: leader is not up to %d printable bytes", hotline.MaxRoleName)
+		return hotline.Refuse(hotline.CodeMalformed, "answer: leader is not up to %d printable bytes",
+			hotline.MaxRoleName)
 	case (a.Need != nil) != (a.Code == hotline.CodeNeed):
 		return hotline.Refuse(hotline.CodeMalformed, "answer: need stands exactly with its code")
 	case a.Time < 0:
@@ -314,7 +317,8 @@ func unpad(frame []byte) ([]byte, error) {
 		return nil, tooLarge("content", int(n), hotline.MaxFrame-prefixSize)
 	}
 	if classFor(prefixSize+int(n)) != len(frame) {
-		return nil, hotline.Refuse(hotline.CodeMalformed, "frame of %d bytes does not fit its content of %d", len(frame), n)
+		return nil, hotline.Refuse(hotline.CodeMalformed, "frame of %d bytes does not fit its content of %d",
+			len(frame), n)
 	}
 	content, padding := frame[prefixSize:prefixSize+n], frame[prefixSize+n:]
 	for _, b := range padding {

@@ -222,8 +222,10 @@ func TestBoundsOfMessages(t *testing.T) {
 		"no convention":        {hello(func(h *Hello) { h.Convention = hotline.ID{} }), hotline.CodeMalformed},
 		"no directory":         {hello(func(h *Hello) { h.Directory = 0 }), hotline.CodeMalformed},
 		"no version":           {hello(func(h *Hello) { h.ConventionVersion = 0 }), hotline.CodeMalformed},
-		"origin too long":      {hello(func(h *Hello) { h.Head = &hotline.PeerHead{Origin: strings.Repeat("o", MaxOrigin+1)} }), hotline.CodeMalformed},
-		"proof without head":   {hello(func(h *Hello) { h.Proof = &HeadProof{Receipt: []byte{1}} }), hotline.CodeMalformed},
+		"origin too long": {hello(func(h *Hello) {
+			h.Head = &hotline.PeerHead{Origin: strings.Repeat("o", MaxOrigin+1)}
+		}), hotline.CodeMalformed},
+		"proof without head": {hello(func(h *Hello) { h.Proof = &HeadProof{Receipt: []byte{1}} }), hotline.CodeMalformed},
 		"proof without receipt": {hello(func(h *Hello) {
 			h.Head, h.Proof = &hotline.PeerHead{Origin: "o"}, &HeadProof{}
 		}), hotline.CodeMalformed},
@@ -373,7 +375,8 @@ type (
 func FuzzMessagesByTags(f *testing.F) {
 	seedFrames(f)
 	// The seeds have every field set, so that a field missing in the generated codec shows.
-	q := Question{Version: 1, Hello: &Hello{Party: "XA"}, Deliver: &Delivery{Statement: []byte("s"), Sender: []byte("e"), Tender: []byte("t")}, Document: []byte("d"),
+	q := Question{Version: 1, Hello: &Hello{Party: "XA"},
+		Deliver: &Delivery{Statement: []byte("s"), Sender: []byte("e"), Tender: []byte("t")}, Document: []byte("d"),
 		Flash: true, Checkpoint: []byte("c"), Envelope: []byte("v"), Statement: &hotline.ID{1}, File: &FilePart{From: 1}}
 	a := Answer{Code: "busy", Text: "t", Receipt: []byte("r"), Need: &Need{1, 2}, Time: -1, Head: &hotline.PeerHead{Origin: "o"},
 		Cosignature: []byte("c"), Leader: "XB-1", Envelope: []byte("v"), Piece: []byte("p")}

@@ -50,7 +50,8 @@ func TestDeliveryAndAnswer(t *testing.T) {
 	if err != nil || string(cosigned.Cosignature) != "XAC" {
 		t.Fatalf("checkpoint: %+v, %v", cosigned, err)
 	}
-	if none, err := b.line.Ask(t.Context(), "XA", 0, false, &Question{Checkpoint: []byte("C")}); err != nil || none.Code != hotline.CodeDenied {
+	if none, err := b.line.Ask(t.Context(), "XA", 0, false, &Question{Checkpoint: []byte("C")}); err != nil ||
+		none.Code != hotline.CodeDenied {
 		t.Fatalf("checkpoint to a party that does not witness: %+v, %v", none, err)
 	}
 	b.mu.Lock()
@@ -222,7 +223,8 @@ func TestUnreadableAnswer(t *testing.T) {
 
 // greet sends a valid hello of XB-1 and reads the answer.
 func greet(t testing.TB, conn *quic.Conn) {
-	hello, err := EncodeQuestion(&Question{Hello: &Hello{Party: "XB", Node: "XB-1", Convention: hotline.ID{1}, Directory: 1, ConventionVersion: 1}})
+	hello, err := EncodeQuestion(&Question{Hello: &Hello{Party: "XB", Node: "XB-1", Convention: hotline.ID{1},
+		Directory: 1, ConventionVersion: 1}})
 	if err != nil {
 		t.Error(err)
 		return
@@ -474,7 +476,8 @@ func TestLastErrorIsFitToBeShown(t *testing.T) {
 		name string
 		err  error
 	}{
-		{"transport", explain(fmt.Errorf("dial: %w", &quic.TransportError{Remote: true, ErrorCode: quic.ConnectionRefused, ErrorMessage: "act now\xff\x1b[2J"}))},
+		{"transport", explain(fmt.Errorf("dial: %w",
+			&quic.TransportError{Remote: true, ErrorCode: quic.ConnectionRefused, ErrorMessage: "act now\xff\x1b[2J"}))},
 		{"application", explain(&quic.ApplicationError{Remote: true, ErrorCode: 77, ErrorMessage: "act now\xff\x1b[2J"})},
 		{"long", hotline.Refuse(hotline.CodeConvention, "%s", strings.Repeat("\u00e9", 1000))},
 		{"any", errors.New("\xff\x1b[2J")},

@@ -155,7 +155,8 @@ func (o *Outbox) Add(it Item) error {
 	}
 	flash := it.Precedence == hotline.Flash
 	if len(o.items) >= hotline.MaxOutbox || !flash && o.ordinary >= hotline.MaxOutbox-hotline.FlashReserve {
-		return hotline.Refuse(hotline.CodeBusy, "outbox holds %d statements, add again when some are settled", len(o.items))
+		return hotline.Refuse(hotline.CodeBusy, "outbox holds %d statements, add again when some are settled",
+			len(o.items))
 	}
 	p := &parcel{Item: it}
 	o.items[it.ID] = p

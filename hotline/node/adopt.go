@@ -37,7 +37,8 @@ func (n *Node) adopt(ctx context.Context, c *ledger.Command) *groupReply {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if i := slices.IndexFunc(a.list, func(x adoption) bool { return x.hit == c.Key }); i >= 0 && a.list[i].by != st.ID {
-		return refusal(hotline.Refuse(hotline.CodeDuplicate, "detection %s has adopted this hit: read its case before you report a second attack", a.list[i].by.Short()))
+		return refusal(hotline.Refuse(hotline.CodeDuplicate,
+			"detection %s has adopted this hit: read its case before you report a second attack", a.list[i].by.Short()))
 	}
 	t := n.lead(ctx, c)
 	if t.Code == "" {

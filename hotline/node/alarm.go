@@ -18,6 +18,8 @@ func (n *Node) alarm(e *ledger.Effect) {
 	if e.Overdue {
 		level = n.log.Error
 	}
-	level("page", "office", e.Office, "targets", strings.Join(e.Targets, ","), "duty", e.Duty, "seat", e.Seat.InWords(), "overdue", e.Overdue,
-		"statement", e.ID.Short(), "peer", e.Peer, "precedence", e.Precedence, "status", e.Status, "due", cmp.Or(e.Deadline, e.Time), "note", e.Text)
+	level("page", "office", e.Office, "targets", strings.Join(e.Targets, ","), "duty", e.Duty, "seat",
+		e.Seat.InWords(), "overdue", e.Overdue,
+		"statement", e.ID.Short(), "peer", e.Peer, "precedence", e.Precedence, "status", e.Status,
+		"due", cmp.Or(e.Deadline, e.Time), "note", e.Text)
 }

@@ -255,7 +255,8 @@ func soundFigures(t *testing.T) map[string]string {
 			}
 		}
 		_, tested := list[`hotline_page_channel_failing{channel="radio"}`]
-		return tested && reached && list["hotline_leader"] == 1 && list["hotline_healthy"] == 1 && list["hotline_alarms"] == 0 && list["hotline_cosigned_witnesses"] > 0 &&
+		return tested && reached && list["hotline_leader"] == 1 && list["hotline_healthy"] == 1 &&
+			list["hotline_alarms"] == 0 && list["hotline_cosigned_witnesses"] > 0 &&
 			list["hotline_ledger_entries"]-list["hotline_cosigned_entries"] <= 2
 	})
 	figures[`hotline_sensor_lines_total{outcome="skipped",sensor="border-1"}`] = values(0, 100)

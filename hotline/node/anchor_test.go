@@ -38,7 +38,8 @@ func TestWitnessWithAWrongTimeKeepsNoAnchorAway(t *testing.T) {
 			lines := map[hotline.Party][]byte{}
 			for p, ahead := range asked {
 				seconds := uint64(now/1000) + uint64(int64(ahead/time.Second))
-				if lines[p], err = tlog.Cosign(c, tlog.WitnessName(string(p)), seconds, hotlinetest.NewParty(p, t.Name()).Witness); err != nil {
+				if lines[p], err = tlog.Cosign(c, tlog.WitnessName(string(p)), seconds,
+					hotlinetest.NewParty(p, t.Name()).Witness); err != nil {
 					t.Fatal(err)
 				}
 			}

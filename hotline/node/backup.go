@@ -44,7 +44,8 @@ func (n *Node) backup(r *desk.BackupRequest, send func(*desk.Reply) error) error
 			return err
 		}
 	}
-	return send(&desk.Reply{Backup: &desk.BackupChunk{From: b.Size, Size: b.Size, Manifest: manifest, Checkpoint: note}})
+	return send(&desk.Reply{Backup: &desk.BackupChunk{From: b.Size, Size: b.Size, Manifest: manifest,
+		Checkpoint: note}})
 }
 
 // captureBackup returns state, size and root of one moment. The root is compared with the files
@@ -57,7 +58,8 @@ func (n *Node) captureBackup() (b *hotline.Backup, state []byte, err error) {
 		return nil, nil, hotline.Refuse(hotline.CodeBusy, "%v", err)
 	}
 	n.store.View(func(s *ledger.State) {
-		b = &hotline.Backup{Party: s.Self(), Generation: s.Generation(), Convention: s.ConventionID(), Size: s.Size(), Root: s.Root()}
+		b = &hotline.Backup{Party: s.Self(), Generation: s.Generation(), Convention: s.ConventionID(),
+			Size: s.Size(), Root: s.Root()}
 		state, err = s.Backup(func(b []byte) ([]byte, error) { return n.directoryIn(s).Sealing.Seal(waitingInfo, b) })
 	})
 	if err != nil {

@@ -209,7 +209,8 @@ func TestTamperedBackupIsRefused(t *testing.T) {
 	a := w.parties["XA"]
 	w.settled("XA", "XB")
 	dir := w.backUp(a)
-	if _, err := node.Restore(a.cfgs[0], dir, testPassphrase, slog.New(slog.DiscardHandler)); err == nil || !strings.Contains(err.Error(), "not empty") {
+	if _, err := node.Restore(a.cfgs[0], dir, testPassphrase, slog.New(slog.DiscardHandler)); err == nil ||
+		!strings.Contains(err.Error(), "not empty") {
 		t.Fatalf("a data directory in use is written over: %v", err)
 	}
 	a.lose(t)

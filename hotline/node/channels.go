@@ -46,7 +46,8 @@ func (n *Node) keepTestingChannels(ctx context.Context) {
 }
 
 func (n *Node) testNotice(e page.Event, channel string) page.Notice {
-	x := page.Notice{Event: e, Party: hotline.Party(n.cfg.Party), Node: n.cfg.Node, Status: hotline.Test, Precedence: hotline.Routine, Channel: channel,
+	x := page.Notice{Event: e, Party: hotline.Party(n.cfg.Party), Node: n.cfg.Node, Status: hotline.Test,
+		Precedence: hotline.Routine, Channel: channel,
 		Duty: string(e)}
 	if e == page.Fault {
 		x.Status, x.Precedence = hotline.Actual, hotline.Priority

@@ -113,7 +113,8 @@ type asking struct {
 // holds the time of the next question: otherwise a log that witnesses much would put off its own
 // witnesses for ever. While no witness is missing, no question is sent and no file is written.
 func (n *Node) keepCheckpoints(ctx context.Context) {
-	a := &asking{old: map[hotline.Party]uint64{}, refresh: time.Now().Add(hotline.AnchorRefresh), wait: checkpointRetry, retry: time.Now().Add(checkpointRetry)}
+	a := &asking{old: map[hotline.Party]uint64{}, refresh: time.Now().Add(hotline.AnchorRefresh),
+		wait: checkpointRetry, retry: time.Now().Add(checkpointRetry)}
 	for ctx.Err() == nil {
 		grown := n.store.Grown()
 		made := n.nextRound(a)
@@ -145,7 +146,8 @@ func (n *Node) nextRound(a *asking) bool {
 	if err != nil {
 		return false
 	}
-	a.round, a.covered, a.wait = &round{checkpoint: c, note: note, lines: map[hotline.Party][]byte{}, over: map[hotline.Party]bool{}}, weighty, checkpointRetry
+	a.round, a.covered, a.wait = &round{checkpoint: c, note: note, lines: map[hotline.Party][]byte{},
+		over: map[hotline.Party]bool{}}, weighty, checkpointRetry
 	a.retry, a.refresh = time.Now().Add(a.wait), time.Now().Add(hotline.AnchorRefresh)
 	n.gathered.making()
 	return true
@@ -250,12 +252,14 @@ func (n *Node) ask(ctx context.Context, r *round, old map[hotline.Party]uint64) 
 
 // askWitness asks the nodes of one witness until one cosigns. over means that another question
 // about this checkpoint is useless.
-func (n *Node) askWitness(ctx context.Context, p hotline.Party, r *round, old uint64) (lines []byte, last uint64, over bool) {
+func (n *Node) askWitness(ctx context.Context, p hotline.Party, r *round,
+	old uint64) (lines []byte, last uint64, over bool) {
 	path := 0 // first node to ask
 	for range len(n.roster.get().nodesOf(p)) + 2 {
 		x := &tlog.Extension{Old: old, Note: r.note}
 		if old > r.checkpoint.Size {
-			n.log.Error("a witness has cosigned entries of this log that this node lacks", "witness", p, "cosigned", old, "here", r.checkpoint.Size)
+			n.log.Error("a witness has cosigned entries of this log that this node lacks", "witness",
+				p, "cosigned", old, "here", r.checkpoint.Size)
 			return nil, old, true
 		}
 		if old > 0 && old < r.checkpoint.Size {
@@ -301,7 +305,9 @@ func (n *Node) checkCosigned(p hotline.Party, r *round, lines []byte) error {
 	})
 	found, others, err := tlog.VerifyCosignatures(slices.Concat(r.note, lines), r.checkpoint, list)
 	if err == nil && (len(found) != 2 || others != 0) {
-		err = hotline.Refuse(hotline.CodeBadSignature, "want one line for each of the witness's two keys: the answer has %d, and %d other lines", len(found), others)
+		err = hotline.Refuse(hotline.CodeBadSignature,
+			"want one line for each of the witness's two keys: the answer has %d, and %d other lines",
+			len(found), others)
 	}
 	return err
 }

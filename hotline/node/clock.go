@@ -130,7 +130,8 @@ func (n *Node) timeUnproven(c *ledger.Command) {
 	n.store.View(func(s *ledger.State) { voters = len(s.Voters()) })
 	n.clocks.alone.Store(len(c.Readings) > voters/2)
 	if !n.clocks.unproven.Swap(true) {
-		n.log.Error("time is not proven: no majority of the group's clocks agrees with this node's; deadlines wait", "node_time", c.Time)
+		n.log.Error("time is not proven: no majority of the group's clocks agrees with this node's; deadlines wait",
+			"node_time", c.Time)
 	}
 }
 

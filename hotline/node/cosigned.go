@@ -87,7 +87,8 @@ func (n *Node) cosignedView() *desk.CosignedView {
 	}
 	v := &desk.CosignedView{Size: h.checkpoint.Size}
 	for _, w := range list {
-		v.By = append(v.By, desk.WitnessView{Party: w.Party, At: hotline.Time(w.Seconds * 1000), Observer: c != nil && c.Observes(w.Party)})
+		v.By = append(v.By, desk.WitnessView{Party: w.Party, At: hotline.Time(w.Seconds * 1000),
+			Observer: c != nil && c.Observes(w.Party)})
 	}
 	return v
 }

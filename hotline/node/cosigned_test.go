@@ -46,7 +46,8 @@ func TestEveryNodeProvesAStatement(t *testing.T) {
 			t.Errorf("node %d: the entry is another: %v", i, err)
 		}
 		re, err := a.ask(t, i, &desk.Request{Status: &desk.StatusRequest{}})
-		if err != nil || re.Status.Parties != 2 || re.Status.Cosigned == nil || re.Status.Cosigned.Size < c.Size || len(re.Status.Cosigned.By) != 1 ||
+		if err != nil || re.Status.Parties != 2 || re.Status.Cosigned == nil || re.Status.Cosigned.Size < c.Size ||
+			len(re.Status.Cosigned.By) != 1 ||
 			re.Status.Cosigned.By[0].Party != "XB" || re.Status.Cosigned.By[0].At == 0 {
 			t.Errorf("node %d: status says %+v, %v", i, re.Status.Cosigned, err)
 		}

@@ -230,7 +230,8 @@ func (x *sender) offer(a link.Attempt) (out link.Outcome, leader string) {
 			out = link.Busy // the next try follows when the documents have arrived
 		}
 	case link.Refused:
-		n.log.Warn("peer refuses a statement", "peer", x.peer, "id", a.ID.Short(), "code", answer.Code, "why", answer.Text)
+		n.log.Warn("peer refuses a statement", "peer", x.peer, "id", a.ID.Short(), "code", answer.Code,
+			"why", answer.Text)
 	}
 	n.metrics.attempts.WithLabelValues(string(x.peer), outcomeName(out)).Inc()
 	return out, leader
@@ -255,7 +256,8 @@ func (x *sender) tested(a link.Attempt, out link.Outcome) {
 func (x *sender) receipted(a link.Attempt, p *parcel, receipt []byte) link.Outcome {
 	n := x.s.n
 	if rc, err := hotline.ParseReceipt(receipt); err == nil && rc.Party != x.peer {
-		n.log.Error("a peer answers with the receipt of another party", "peer", x.peer, "party", rc.Party, "id", a.ID.Short())
+		n.log.Error("a peer answers with the receipt of another party", "peer", x.peer, "party",
+			rc.Party, "id", a.ID.Short())
 		return link.Refused
 	}
 	r, err := n.propose(x.s.ctx, &ledger.Command{Type: ledger.Receipt, Receipt: receipt, Tender: p.tender})

@@ -54,7 +54,8 @@ func TestHostileSubmissionIsRefused(t *testing.T) {
 	p.submit(t, 0, assessment)
 	alert := p.Alert(now(), assessment, []hotline.Party{"XB"})
 	note := func(posts string, o ...hotlinetest.Option) []byte {
-		return p.By(p.Header(hotline.KindText, now(), append([]hotlinetest.Option{hotlinetest.To("XB")}, o...)...), &hotline.Note{Text: "words"}, posts).Raw
+		return p.By(p.Header(hotline.KindText, now(), append([]hotlinetest.Option{hotlinetest.To("XB")}, o...)...),
+			&hotline.Note{Text: "words"}, posts).Raw
 	}
 	half, err := hotline.Sign(alert.Header, alert.Payload, p.Officer("O1"))
 	if err != nil {
@@ -91,7 +92,8 @@ func TestHostileSubmissionIsRefused(t *testing.T) {
 		{"role that may not", hotline.CodeRole, note("U1")},
 		{"missing second signature", hotline.CodeMissingAuthor, half},
 		{"one person with two keys", hotline.CodeSameOfficer, p.By(alert.Header, hotlinetest.AlertBody(), "L1", "L2").Raw},
-		{"exercise in an actual case", hotline.CodeStatus, p.Alert(now(), assessment, []hotline.Party{"XB"}, hotlinetest.Status(hotline.Exercise)).Raw},
+		{"exercise in an actual case", hotline.CodeStatus,
+			p.Alert(now(), assessment, []hotline.Party{"XB"}, hotlinetest.Status(hotline.Exercise)).Raw},
 		{"issued long ago", hotline.CodeStale, p.Text(now()-48*3600*1000, "XB", "words").Raw},
 		{"of another party", hotline.CodeWrongSender, w.parties["XC"].Text(now(), "XB", "words").Raw},
 		{"nothing is owed", hotline.CodeNotOwed, p.Acknowledgement(now(), w.parties["XB"].Text(now(), "XA", "never sent")).Raw},

@@ -63,7 +63,8 @@ var errCrowded = errors.New("too many connections are being opened")
 func (d *door) enter(ctx context.Context, caller *quic.ClientInfo) (context.Context, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.open >= maxHandshakes || d.open >= maxHandshakes/2 && !(caller.AddrVerified && d.knows(addressOf(caller.RemoteAddr))) {
+	if d.open >= maxHandshakes ||
+		d.open >= maxHandshakes/2 && !(caller.AddrVerified && d.knows(addressOf(caller.RemoteAddr))) {
 		d.count("crowded")
 		return nil, errCrowded
 	}

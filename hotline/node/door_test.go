@@ -59,7 +59,8 @@ func beginning(t *testing.T, p *party) []byte {
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		_, _ = tr.Dial(ctx, &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1}, keys.ClientTLS(cert, desk.ALPN, func(keys.Public) error { return nil }), desk.QUICConfig())
+		_, _ = tr.Dial(ctx, &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1},
+			keys.ClientTLS(cert, desk.ALPN, func(keys.Public) error { return nil }), desk.QUICConfig())
 	}()
 	b := <-s.first
 	cancel()

@@ -206,14 +206,15 @@ func TestSlowWatcherIsToldWhatItLost(t *testing.T) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		_ = p.nodes[0].Handle(ctx, desk.Officer{Roles: hotline.Roles}, &desk.Request{Watch: &desk.WatchRequest{}}, func(r *desk.Reply) error {
-			select {
-			case read <- *r.Event:
-				return nil
-			case <-ctx.Done():
-				return ctx.Err()
-			}
-		})
+		_ = p.nodes[0].Handle(ctx, desk.Officer{Roles: hotline.Roles}, &desk.Request{Watch: &desk.WatchRequest{}},
+			func(r *desk.Reply) error {
+				select {
+				case read <- *r.Event:
+					return nil
+				case <-ctx.Done():
+					return ctx.Err()
+				}
+			})
 	}()
 	if e := <-read; e.Type != desk.EventBegin {
 		t.Fatalf("the first event is %s", e.Type)
@@ -314,7 +315,8 @@ func TestRepetitionAndGarbageAreNotCommitted(t *testing.T) {
 			t.Errorf("a known document is answered %q (%s)", a.Code, a.Text)
 		}
 	}
-	for name, bad := range map[string][]byte{"random bytes": bytes.Repeat([]byte{0x5a}, 4000), "forged": forged.SignDirectory(forged.Page(2)),
+	for name, bad := range map[string][]byte{"random bytes": bytes.Repeat([]byte{0x5a}, 4000),
+		"forged":      forged.SignDirectory(forged.Page(2)),
 		"no document": d.Statement, "mutilated": flip(s.SignDirectory(s.Page(2)))} {
 		if a := ask(bad); a.Code == "" {
 			t.Errorf("%s is taken as a document", name)

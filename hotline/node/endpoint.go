@@ -66,7 +66,8 @@ type inbound struct {
 // listenUDP opens a socket of the operating system.
 func listenUDP(addr *net.UDPAddr) (net.PacketConn, error) { return net.ListenUDP("udp", addr) }
 
-func listen(addr string, open func(*net.UDPAddr) (net.PacketConn, error), tlsKey *keys.Private, r *rosterBox, log *slog.Logger,
+func listen(addr string, open func(*net.UDPAddr) (net.PacketConn, error), tlsKey *keys.Private,
+	r *rosterBox, log *slog.Logger,
 	count func(string), fail func(error),
 ) (*endpoint, error) {
 	cert, err := tlsKey.Certificate()
@@ -88,8 +89,9 @@ func listen(addr string, open func(*net.UDPAddr) (net.PacketConn, error), tlsKey
 	// The reset key is derived from the long-term key: after a restart at the same address, peers
 	// learn at once that their old connection is dead.
 	reset := quic.StatelessResetKey(sha256.Sum256(seed))
-	e := &endpoint{socket: socket, cert: cert, roster: r, log: log, count: count, fail: fail, group: make(chan inbound, acceptQueue),
-		open: map[*quic.Conn]peerKey{}, door: door{roster: r, count: count}}
+	e := &endpoint{socket: socket, cert: cert, roster: r, log: log, count: count, fail: fail,
+		group: make(chan inbound, acceptQueue),
+		open:  map[*quic.Conn]peerKey{}, door: door{roster: r, count: count}}
 	e.transport = desk.Transport(socket)
 	e.transport.StatelessResetKey = &reset
 	e.door.guard(e.transport)
@@ -108,7 +110,9 @@ func (e *endpoint) start(serve func(alpn string, conn *quic.Conn, who caller)) e
 		}
 		return nil
 	}
-	ln, err := e.transport.Listen(keys.ServerTLS(e.cert, []string{link.ALPN2, link.ALPN, replica.ALPN, desk.ALPN}, allow), serverQUIC())
+	ln, err := e.transport.Listen(keys.ServerTLS(e.cert,
+		[]string{link.ALPN2, link.ALPN, replica.ALPN, desk.ALPN}, allow),
+		serverQUIC())
 	if err != nil {
 		return err
 	}
@@ -210,7 +214,8 @@ func (e *endpoint) take(alpn string, conn *quic.Conn, who caller) {
 	e.wg.Go(func() { e.serve(alpn, conn, who) })
 }
 
-func (e *endpoint) dial(ctx context.Context, alpn []string, addr string, key keys.Public, cfg *quic.Config) (*quic.Conn, error) {
+func (e *endpoint) dial(ctx context.Context, alpn []string, addr string, key keys.Public,
+	cfg *quic.Config) (*quic.Conn, error) {
 	udp, err := net.ResolveUDPAddr("udp", addr)
 	if err != nil {
 		return nil, err

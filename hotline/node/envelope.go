@@ -16,7 +16,8 @@ import (
 
 // outgoing sends the statements that wait for a party's receipt, the most urgent first, each with
 // its envelope.
-func (n *Node) outgoing(ctx context.Context, who *desk.Officer, r *desk.OutgoingRequest, send func(*desk.Reply) error) error {
+func (n *Node) outgoing(ctx context.Context, who *desk.Officer, r *desk.OutgoingRequest,
+	send func(*desk.Reply) error) error {
 	list, err := n.waitingFor(r)
 	if err != nil {
 		return err
@@ -97,7 +98,8 @@ func (n *Node) sentTo(to hotline.Party, digits string) (o ledger.Sent, err error
 	}
 	h := &st.Header
 	if sent, ok := content.(*hotline.Sent); !ok || sent.SequenceFor(to) == 0 || h.Kind.ByLineAlone() {
-		return o, hotline.Refuse(hotline.CodeReference, "%s %s is no own statement to %s that an envelope carries", h.Kind, st.ID.Short(), to)
+		return o, hotline.Refuse(hotline.CodeReference, "%s %s is no own statement to %s that an envelope carries",
+			h.Kind, st.ID.Short(), to)
 	}
 	return ledger.Sent{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence, Index: i, Time: e.Time}, nil
 }
@@ -118,7 +120,8 @@ func (n *Node) envelope(to hotline.Party, i uint64, documents bool) ([]byte, err
 		return nil, err
 	}
 	head := hotline.EnvelopeHead{From: st.Header.From, To: to, Precedence: st.Header.Precedence}
-	content := &hotline.EnvelopeContent{Delivery: &hotline.Delivery{Statement: p.statement, Sender: p.sender, Tender: p.tender}}
+	content := &hotline.EnvelopeContent{Delivery: &hotline.Delivery{Statement: p.statement,
+		Sender: p.sender, Tender: p.tender}}
 	var page *hotline.SignedDirectory
 	n.store.View(func(s *ledger.State) {
 		head.Convention, page = s.ConventionID(), s.Directory(to)
@@ -170,7 +173,8 @@ func (n *Node) takeBrought(ctx context.Context, by string, raw []byte) (*desk.En
 		return nil, err
 	}
 	t := n.askLeader(ctx, &groupRequest{Command: c})
-	return &desk.EnvelopeItem{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence, Known: t.Existing}, t.err()
+	return &desk.EnvelopeItem{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence,
+		Known: t.Existing}, t.err()
 }
 
 // openEnvelope returns the sender and the content of an envelope for this party.
@@ -197,7 +201,8 @@ func (n *Node) expects(h *hotline.EnvelopeHead) (err error) {
 		case h.Convention != s.ConventionID():
 			err = hotline.Refuse(hotline.CodeConvention, "the envelope is of another convention")
 		case h.From == s.Self():
-			err = hotline.Refuse(hotline.CodeWrongSender, "an envelope to %s came back: call %s, and bring the envelope on another way", h.To, h.To)
+			err = hotline.Refuse(hotline.CodeWrongSender,
+				"an envelope to %s came back: call %s, and bring the envelope on another way", h.To, h.To)
 		case h.To != s.Self():
 			err = hotline.Refuse(hotline.CodeWrongAddressee, "the envelope is for %s", h.To)
 		case !slices.ContainsFunc(s.Conventions(), member):
@@ -227,7 +232,8 @@ func (n *Node) takeDocuments(ctx context.Context, from hotline.Party, list [][]b
 
 // takeDelivery gives a delivery to the group. An error means that the log does not hold the
 // statement.
-func (n *Node) takeDelivery(ctx context.Context, from hotline.Party, d *hotline.Delivery) (*desk.EnvelopeItem, []byte, error) {
+func (n *Node) takeDelivery(ctx context.Context, from hotline.Party,
+	d *hotline.Delivery) (*desk.EnvelopeItem, []byte, error) {
 	st, err := hotline.Parse(d.Statement)
 	if err != nil {
 		return nil, nil, err
@@ -250,7 +256,9 @@ func (n *Node) takeDelivery(ctx context.Context, from hotline.Party, d *hotline.
 }
 
 func needed(from hotline.Party, have *link.Need) error {
-	return hotline.Refuse(hotline.CodeNeed, "the statement needs documents after directory %d of %s and version %d of the convention", have.Directory, from, have.Convention)
+	return hotline.Refuse(hotline.CodeNeed,
+		"the statement needs documents after directory %d of %s and version %d of the convention",
+		have.Directory, from, have.Convention)
 }
 
 // rejected reports whether the log holds the statement with this code.
@@ -285,7 +293,8 @@ func (n *Node) takeReceipt(ctx context.Context, raw []byte) (item desk.EnvelopeI
 	}
 	st, err := hotline.Parse(p.statement)
 	if err != nil || st.ID != r.Statement {
-		return refuse(hotline.Refuse(hotline.CodeReceipt, "the receipt names entry %d, which holds another statement", r.Of.Index))
+		return refuse(hotline.Refuse(hotline.CodeReceipt, "the receipt names entry %d, which holds another statement",
+			r.Of.Index))
 	}
 	item.Kind, item.Status, item.Precedence = st.Header.Kind, st.Header.Status, st.Header.Precedence
 	t := n.askLeader(ctx, &groupRequest{Command: &ledger.Command{Type: ledger.Receipt, Receipt: raw, Tender: p.tender}})

@@ -107,7 +107,8 @@ func TestEnvelopesCarryWhatNoLineCarries(t *testing.T) {
 	if answered != 2*(all-1) {
 		t.Errorf("%d receipts, want each of %d twice", answered, all-1)
 	}
-	if left := a.envelopes(t, desk.OutgoingRequest{To: "XB", List: true}); len(left) != 1 || left[0].Statement.ID != damaged || left[0].Envelope != nil {
+	if left := a.envelopes(t, desk.OutgoingRequest{To: "XB", List: true}); len(left) != 1 ||
+		left[0].Statement.ID != damaged || left[0].Envelope != nil {
 		t.Errorf("%d statements still wait, want the one of the damaged envelope", len(left))
 	}
 	atA := a.watch(t, 0)
@@ -169,7 +170,8 @@ func TestStatementInAnEnvelopeIsJudgedAsOnTheLine(t *testing.T) {
 	journal := hotlinetest.NewJournal(a.Party, now())
 	seal := func(d *hotlinetest.Delivery) []byte {
 		c := &hotline.EnvelopeContent{Delivery: &hotline.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}}
-		raw, err := hotline.SealEnvelope(hotline.EnvelopeHead{From: "XA", To: "XB", Convention: a.Convention.ID, Precedence: hotline.Flash}, c, b.Sealing.Public())
+		raw, err := hotline.SealEnvelope(hotline.EnvelopeHead{From: "XA", To: "XB", Convention: a.Convention.ID, Precedence: hotline.Flash},
+			c, b.Sealing.Public())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -192,7 +194,8 @@ func TestStatementInAnEnvelopeIsJudgedAsOnTheLine(t *testing.T) {
 	if _, err := b.take(t, seal(other)); hotline.CodeOf(err) != hotline.CodeTender {
 		t.Errorf("a delivery with another's tender: %v", err)
 	}
-	if _, err := b.ask(t, 0, &desk.Request{Show: &desk.ShowRequest{ID: other.Statement.ID.String()}}); hotline.CodeOf(err) != hotline.CodeNotFound {
+	if _, err := b.ask(t, 0,
+		&desk.Request{Show: &desk.ShowRequest{ID: other.Statement.ID.String()}}); hotline.CodeOf(err) != hotline.CodeNotFound {
 		t.Errorf("the refused statement is in the log: %v", err)
 	}
 }

@@ -78,7 +78,8 @@ func (x *errands) give(queue hotline.Party, e errand) {
 	case q <- e:
 		x.taken[e] = true
 	default:
-		x.n.log.Warn("too many statements of the group are waiting: the next ones follow later", "peer", queue, "kind", e.kind)
+		x.n.log.Warn("too many statements of the group are waiting: the next ones follow later",
+			"peer", queue, "kind", e.kind)
 	}
 }
 

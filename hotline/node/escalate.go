@@ -71,7 +71,8 @@ func (n *Node) insist(ctx context.Context, c *ledger.Command) error {
 
 func (n *Node) groupHeader(kind hotline.Kind) (h hotline.Header) {
 	n.store.View(func(s *ledger.State) {
-		h = hotline.Header{Kind: kind, Status: hotline.Actual, Precedence: hotline.Routine, TLP: hotline.TLPAmber, From: s.Self(),
+		h = hotline.Header{Kind: kind, Status: hotline.Actual, Precedence: hotline.Routine,
+			TLP: hotline.TLPAmber, From: s.Self(),
 			Authors: []keys.ID{n.directoryIn(s).ServiceID()}, Convention: s.ConventionID(), Issued: n.now()}
 		if c := s.Convention(n.now()); c != nil {
 			h.ConventionVersion = c.Version

@@ -19,7 +19,8 @@ func (n *Node) export(ctx context.Context, r *desk.ExportRequest, send func(*des
 	if err != nil {
 		return err
 	}
-	return send(&desk.Reply{Export: &desk.ExportChunk{From: c.Size, Size: c.Size, Checkpoint: note, Cosigned: n.cosigned(ctx, c.Size)}})
+	return send(&desk.Reply{Export: &desk.ExportChunk{From: c.Size, Size: c.Size, Checkpoint: note,
+		Cosigned: n.cosigned(ctx, c.Size)}})
 }
 
 // chunks sends the entries of a range in parts that fit one message each. from is the number of the

@@ -237,7 +237,8 @@ func (n *Node) Crowd(peer hotline.Party) (clear func()) {
 func (n *Node) CrowdDoor(from net.IP, proven bool) (places int, end func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	for {
-		if _, err := n.end.door.enter(ctx, &quic.ClientInfo{RemoteAddr: &net.UDPAddr{IP: from, Port: 1}, AddrVerified: proven}); err != nil {
+		if _, err := n.end.door.enter(ctx,
+			&quic.ClientInfo{RemoteAddr: &net.UDPAddr{IP: from, Port: 1}, AddrVerified: proven}); err != nil {
 			return places, cancel
 		}
 		places++

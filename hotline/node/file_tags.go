@@ -51,7 +51,8 @@ func openShelf(dir string, bytesASecond int) *shelf {
 	limit := func() *rate.Limiter {
 		return rate.NewLimiter(rate.Limit(bytesASecond), max(bytesASecond, hotline.MaxPiece))
 	}
-	return &shelf{Folder: files.Open(dir), taken: limit(), given: limit(), wait: map[hotline.ID]hotline.Time{}, taking: map[hotline.Party]bool{}}
+	return &shelf{Folder: files.Open(dir), taken: limit(), given: limit(), wait: map[hotline.ID]hotline.Time{},
+		taking: map[hotline.Party]bool{}}
 }
 
 // add takes the tag of a statement. Further statements with the same file add their addressees.

@@ -104,7 +104,8 @@ func (n *Node) takeFile(ctx context.Context, t *fileTag) (pause time.Duration) {
 	size, sources := t.file.Sealed.Size, n.sourcesOf(t)
 	before, _ := n.shelf.Held(t.name())
 	if !n.shelf.HasRoom(size) {
-		n.log.Warn("a sealed file waits: the disk is nearly full", "from", t.by, "statement", t.statement.Short(), "bytes", size)
+		n.log.Warn("a sealed file waits: the disk is nearly full", "from", t.by, "statement",
+			t.statement.Short(), "bytes", size)
 		return badFilePause
 	}
 	for ctx.Err() == nil {
@@ -143,7 +144,9 @@ type source func(ctx context.Context, from uint64) []byte
 // its own files gets them back.
 func (n *Node) sourcesOf(t *fileTag) (list []source) {
 	for _, name := range n.otherNodes() {
-		list = append(list, func(ctx context.Context, from uint64) []byte { return n.pieceOf(ctx, name, t.name(), from) })
+		list = append(list, func(ctx context.Context, from uint64) []byte {
+			return n.pieceOf(ctx, name, t.name(), from)
+		})
 	}
 	if !n.member.IsLeader() {
 		return list
@@ -177,7 +180,8 @@ func (n *Node) partyNode(t *fileTag, of hotline.Party, path int) source {
 }
 
 // piecesFromParty asks for several pieces of a file at a time, and returns those without a gap.
-func (n *Node) piecesFromParty(ctx context.Context, t *fileTag, of hotline.Party, path int, from uint64, count int) (got []byte) {
+func (n *Node) piecesFromParty(ctx context.Context, t *fileTag, of hotline.Party, path int, from uint64,
+	count int) (got []byte) {
 	pieces := make([][]byte, count)
 	var wg sync.WaitGroup
 	for i := range pieces {
@@ -223,7 +227,8 @@ func (n *Node) urgentFor(p hotline.Party) (urgent bool) {
 			return
 		}
 		for _, o := range pair.Sent {
-			urgent = urgent || !o.Receipted && o.Precedence <= hotline.Immediate && n.now()-o.Time < millis(hotline.FileYield)
+			urgent = urgent || !o.Receipted && o.Precedence <= hotline.Immediate &&
+				n.now()-o.Time < millis(hotline.FileYield)
 		}
 	})
 	return urgent
@@ -278,7 +283,8 @@ func (n *Node) keep(ctx context.Context, r *desk.KeepRequest, send func(*desk.Re
 	}
 	switch {
 	case r.From == 0 && n.ownBytes()+r.Size > hotline.FilesOfOne:
-		return hotline.Refuse(hotline.CodeTooLarge, "the files of %s fill their %d MiB: have a technician remove old ones, or name the file without attaching it",
+		return hotline.Refuse(hotline.CodeTooLarge,
+			"the files of %s fill their %d MiB: have a technician remove old ones, or name the file without attaching it",
 			n.cfg.Party, hotline.FilesOfOne>>20)
 	case r.From == 0 && !n.shelf.HasRoom(r.Size):
 		return hotline.Refuse(hotline.CodeBusy, "the disk of the node is nearly full: tell a technician")
@@ -350,7 +356,8 @@ func (n *Node) listFiles(send func(*desk.Reply) error) error {
 	for i := range list {
 		t := &list[i]
 		held, whole := n.shelf.Held(t.name())
-		v := &desk.FileView{Statement: t.statement, From: t.by, Since: t.since, Name: t.file.Name, Size: t.file.Size, TLP: t.file.TLP,
+		v := &desk.FileView{Statement: t.statement, From: t.by, Since: t.since, Name: t.file.Name,
+			Size: t.file.Size, TLP: t.file.TLP,
 			Sealed: t.name(), Total: t.file.Sealed.Size, Held: held, Whole: whole, Draft: len(t.to) == 0}
 		if err := send(&desk.Reply{File: v}); err != nil {
 			return err

@@ -75,7 +75,8 @@ func (n *Node) keepFork(from hotline.Party, raw []byte, why string) {
 	w.forks = append(w.forks, name)
 	switch {
 	case unproven != nil:
-		n.log.Warn("the checkpoint of a peer does not prove the fork to other parties: compare exports", "peer", from, "why", unproven)
+		n.log.Warn("the checkpoint of a peer does not prove the fork to other parties: compare exports",
+			"peer", from, "why", unproven)
 	case err == nil:
 		w.proven = append(w.proven, name)
 	}
@@ -83,7 +84,8 @@ func (n *Node) keepFork(from hotline.Party, raw []byte, why string) {
 
 // forkProof makes a proof from the cosigned checkpoint and the peer's question. The error says why
 // they do not suffice.
-func forkProof(conventions []*hotline.SignedConvention, directories []*hotline.SignedDirectory, known *ledger.Cosigned, raw []byte) ([]byte, error) {
+func forkProof(conventions []*hotline.SignedConvention, directories []*hotline.SignedDirectory,
+	known *ledger.Cosigned, raw []byte) ([]byte, error) {
 	x, err := tlog.ParseExtension(raw)
 	if err != nil {
 		return nil, err
@@ -101,9 +103,11 @@ func forkProof(conventions []*hotline.SignedConvention, directories []*hotline.S
 	case known.Size&(known.Size-1) == 0:
 		// RFC 9162 §2.1.4.1 leaves out the root of the older tree in this case. The peer would have
 		// had to show exactly this root.
-		return nil, fmt.Errorf("the cosigned size %d is a power of two: for such a size the given path does not show the contradicting root", known.Size)
+		return nil, fmt.Errorf("the cosigned size %d is a power of two: for such a size the given path does not show the contradicting root",
+			known.Size)
 	}
-	return hotline.MakeForkProof(conventions, directories, hotline.SignedHead{Note: known.Note}, hotline.SignedHead{Note: x.Note}, path)
+	return hotline.MakeForkProof(conventions, directories, hotline.SignedHead{Note: known.Note},
+		hotline.SignedHead{Note: x.Note}, path)
 }
 
 // forkAlarms names the peers that have shown two histories of their log.
@@ -112,7 +116,8 @@ func (w *witnessing) forkAlarms() (list []string) {
 	defer w.mu.Unlock()
 	for _, name := range w.forks {
 		party, _, _ := strings.Cut(name, "-")
-		text := fmt.Sprintf("%s has shown a history of its log that contradicts the one cosigned here: see %s", party, w.dir)
+		text := fmt.Sprintf("%s has shown a history of its log that contradicts the one cosigned here: see %s",
+			party, w.dir)
 		if at := slices.IndexFunc(w.proven, func(p string) bool { return strings.HasPrefix(p, party+"-") }); at >= 0 {
 			text += fmt.Sprintf("; send %s to the other parties and to auditors", w.proven[at]+proofEnding)
 		}

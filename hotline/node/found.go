@@ -32,7 +32,8 @@ func Found(cfg *config.Config) error {
 	}
 	for _, e := range list {
 		if e.Name() != foundMark {
-			return fmt.Errorf("data directory %s is not empty: only a node that was never started can found a group", cfg.Data)
+			return fmt.Errorf("data directory %s is not empty: only a node that was never started can found a group",
+				cfg.Data)
 		}
 	}
 	return os.WriteFile(filepath.Join(cfg.Data, foundMark), nil, 0o600)

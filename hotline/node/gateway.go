@@ -63,16 +63,19 @@ func (n *Node) openGateway(c config.Envelopes) (*gateway, error) {
 	if c.Dir == "" {
 		return nil, nil
 	}
-	g := &gateway{n: n, cfg: c, out: filepath.Join(c.Dir, "out"), written: map[outgoing]hotline.Time{}, held: map[string]heldMail{}}
+	g := &gateway{n: n, cfg: c, out: filepath.Join(c.Dir, "out"), written: map[outgoing]hotline.Time{},
+		held: map[string]heldMail{}}
 	var err error
 	if g.post, err = n.postOf(&c); err != nil {
 		return nil, fmt.Errorf("envelopes: %w", err)
 	}
 	in := filepath.Join(c.Dir, "in")
-	g.arrivals = append(g.arrivals, &arrivals{dropBox: inDir(in), dir: in, stay: "files are not taken", advice: "remove each when its cause is settled, from"})
+	g.arrivals = append(g.arrivals, &arrivals{dropBox: inDir(in), dir: in, stay: "files are not taken",
+		advice: "remove each when its cause is settled, from"})
 	if c.Maildir != "" {
-		g.arrivals = append(g.arrivals, &arrivals{dropBox: &maildir{dir: c.Maildir, record: filepath.Join(c.Dir, "mails-read")},
-			dir: c.Maildir, stay: "mails wait for a person", advice: "open each with a mail program:"})
+		g.arrivals = append(g.arrivals,
+			&arrivals{dropBox: &maildir{dir: c.Maildir, record: filepath.Join(c.Dir, "mails-read")},
+				dir: c.Maildir, stay: "mails wait for a person", advice: "open each with a mail program:"})
 	}
 	for _, dir := range []string{in, g.out} {
 		if err := os.MkdirAll(dir, 0o770); err != nil {
@@ -152,7 +155,8 @@ func (g *gateway) takeFrom(ctx context.Context, d *arrivals) (more bool, err err
 
 // takeAll takes the envelopes of one file, and returns the failures. An envelope of ours is none if
 // the file also holds its addressee's answer: a reply may have the original mail attached.
-func (g *gateway) takeAll(ctx context.Context, envelopes [][]byte, receipts map[hotline.Party][][]byte) (failures []error) {
+func (g *gateway) takeAll(ctx context.Context, envelopes [][]byte,
+	receipts map[hotline.Party][][]byte) (failures []error) {
 	answered := map[hotline.Party]bool{}
 	returned := map[hotline.Party]error{}
 	for _, raw := range envelopes {

@@ -161,11 +161,14 @@ const maxReasons = 3
 // fault returns an error about the files that have waited for longer than an arrival takes. It
 // names the oldest ones.
 func (d *arrivals) fault(now time.Time) error {
-	stay := slices.DeleteFunc(slices.Collect(maps.Values(d.left)), func(a *arrival) bool { return now.Sub(a.since) < gatewayArrival })
+	stay := slices.DeleteFunc(slices.Collect(maps.Values(d.left)),
+		func(a *arrival) bool { return now.Sub(a.since) < gatewayArrival })
 	if len(stay) == 0 {
 		return nil
 	}
-	slices.SortFunc(stay, func(a, b *arrival) int { return cmp.Or(a.since.Compare(b.since), cmp.Compare(a.name, b.name)) })
+	slices.SortFunc(stay, func(a, b *arrival) int {
+		return cmp.Or(a.since.Compare(b.since), cmp.Compare(a.name, b.name))
+	})
 	for _, a := range stay {
 		a.alarmed = final(a.err)
 	}

@@ -63,7 +63,8 @@ func TestOneRefusedAddressKeepsNoMailBack(t *testing.T) {
 	list[1].OfficersOnly, list[2].OfficersOnly = true, true
 	w.agree(hotlinetest.Terms("crisis"), 1, func(c *hotline.Convention) { c.Suite = hotline.Suite2 }, list)
 	a, dir := w.parties["XA"], t.TempDir()
-	a.cfgs[0].Pages = []config.Page{{Name: "mail", Kind: "smtp", Server: mailServer(t, "@xd."), TLS: "none", From: "hotline@xa.test", To: []string{"duty@xa.test"}}}
+	a.cfgs[0].Pages = []config.Page{{Name: "mail", Kind: "smtp", Server: mailServer(t, "@xd."),
+		TLS: "none", From: "hotline@xa.test", To: []string{"duty@xa.test"}}}
 	w.startAll(a)
 	w.ready()
 	look, err := a.nodes[0].OpenGateway(config.Envelopes{Dir: dir, Mail: "mail", Again: config.Duration{Duration: time.Hour}})
@@ -78,7 +79,8 @@ func TestOneRefusedAddressKeepsNoMailBack(t *testing.T) {
 		a.submit(t, 0, a.Text(now(), to, "by mail"))
 	}
 	alarms := strings.Join(s.look(t.Context()), "\n")
-	if !strings.Contains(alarms, "hotline@xd.example") || !strings.Contains(alarms, "no such mailbox") || strings.Contains(alarms, "xe.example") {
+	if !strings.Contains(alarms, "hotline@xd.example") || !strings.Contains(alarms, "no such mailbox") ||
+		strings.Contains(alarms, "xe.example") {
 		t.Errorf("alarms %q", alarms)
 	}
 	for to, handed := range map[hotline.Party]uint64{"XD": 1, "XE": 0} {

@@ -107,7 +107,8 @@ func TestMailsThatNeedAPerson(t *testing.T) {
 	m.put("cur", "cut:2,RS", mailWith(next, answer[:9000]))
 	m.put("cur", "letter:2,S", mailWith())
 	alarms := m.alarms()
-	for _, want := range []string{"2 mails wait", "bounce: wrong-sender: an envelope to XD came back", "cut:2,R: malformed: an envelope is incomplete"} {
+	for _, want := range []string{"2 mails wait", "bounce: wrong-sender: an envelope to XD came back",
+		"cut:2,R: malformed: an envelope is incomplete"} {
 		if !strings.Contains(alarms, want) {
 			t.Errorf("alarms %q lack %q", alarms, want)
 		}

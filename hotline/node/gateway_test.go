@@ -66,8 +66,10 @@ func (s *side) put(part, name string, content []byte) {
 // enclose returns an envelope for this party with a delivery of XB.
 func (p *party) enclose(t *testing.T, d *hotlinetest.Delivery) []byte {
 	t.Helper()
-	raw, err := hotline.SealEnvelope(hotline.EnvelopeHead{From: "XB", To: p.Code, Convention: p.Convention.ID, Precedence: hotline.Priority},
-		&hotline.EnvelopeContent{Delivery: &hotline.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}}, p.Sealing.Public())
+	raw, err := hotline.SealEnvelope(hotline.EnvelopeHead{From: "XB", To: p.Code, Convention: p.Convention.ID,
+		Precedence: hotline.Priority},
+		&hotline.EnvelopeContent{Delivery: &hotline.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}},
+		p.Sealing.Public())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -173,7 +175,8 @@ func TestGatewayLeavesBadFiles(t *testing.T) {
 	}
 	taken(beside)
 	later.Store(int64(2 * time.Minute))
-	if alarms := s.look(t.Context()); len(alarms) != 1 || !strings.Contains(alarms[0], "1102 files") || !strings.Contains(alarms[0], "0000.envelope: malformed: an envelope is incomplete") {
+	if alarms := s.look(t.Context()); len(alarms) != 1 || !strings.Contains(alarms[0], "1102 files") ||
+		!strings.Contains(alarms[0], "0000.envelope: malformed: an envelope is incomplete") {
 		t.Errorf("alarms %q", alarms)
 	}
 	if left := s.files("in"); len(left) != bad+4 {

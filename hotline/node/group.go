@@ -91,7 +91,8 @@ func (t *groupReply) err() error {
 // leader died.
 func (n *Node) askLeader(ctx context.Context, a *groupRequest) *groupReply {
 	var t *groupReply
-	if err := n.member.Here(ctx, func(ctx context.Context) { t = n.answerGroup(ctx, a) }); err == nil && t.Code != hotline.CodeNotLeader {
+	if err := n.member.Here(ctx, func(ctx context.Context) { t = n.answerGroup(ctx, a) }); err == nil &&
+		t.Code != hotline.CodeNotLeader {
 		return t
 	}
 	b, err := hotline.Marshal(a)
@@ -147,7 +148,8 @@ func outcome(err error) error {
 		return hotline.Refuse(hotline.CodeUnknown, "the outcome is unknown: ask again with the same id")
 	case errors.Is(err, replica.ErrBusy):
 		return hotline.Refuse(hotline.CodeBusy, "this group is busy: try again")
-	case errors.Is(err, replica.ErrNotLeader), errors.Is(err, replica.ErrNoLeader), errors.Is(err, replica.ErrUnreachable),
+	case errors.Is(err, replica.ErrNotLeader), errors.Is(err, replica.ErrNoLeader),
+		errors.Is(err, replica.ErrUnreachable),
 		errors.Is(err, replica.ErrStopped), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		return hotline.Refuse(hotline.CodeNotLeader, "the group has no leader at present; try again")
 	}

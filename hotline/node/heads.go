@@ -46,7 +46,8 @@ type provenHead struct {
 }
 
 func newHeads(data string) (*heads, error) {
-	h := &heads{restored: filepath.Join(data, restoredFile), newest: map[hotline.Party]*provenHead{}, answered: map[hotline.Party]bool{}}
+	h := &heads{restored: filepath.Join(data, restoredFile), newest: map[hotline.Party]*provenHead{},
+		answered: map[hotline.Party]bool{}}
 	_, err := os.Stat(h.restored)
 	if h.waiting = err == nil; err != nil && !os.IsNotExist(err) {
 		return nil, fmt.Errorf("mark of a restored node: %w", err)
@@ -92,7 +93,8 @@ func (n *Node) addPeerHead(of hotline.Party, h *link.Hello) (sure bool) {
 	if n.store.Complete() != nil {
 		return false
 	}
-	newer := cosigned.Generation > known.Generation || cosigned.Generation == known.Generation && cosigned.Size > known.Size
+	newer := cosigned.Generation > known.Generation || cosigned.Generation == known.Generation &&
+		cosigned.Size > known.Size
 	if newer {
 		generation, c, err := signedCheckpoint(of, cosigned.Note, log)
 		if err == nil {
@@ -119,7 +121,8 @@ func (n *Node) addPeerHead(of hotline.Party, h *link.Hello) (sure bool) {
 }
 
 // signedCheckpoint reads a checkpoint of p's log, signed with one of these keys.
-func signedCheckpoint(p hotline.Party, note []byte, log []keys.Public) (generation uint64, c tlog.Checkpoint, err error) {
+func signedCheckpoint(p hotline.Party, note []byte,
+	log []keys.Public) (generation uint64, c tlog.Checkpoint, err error) {
 	w := hotline.WitnessedHead{Party: p, Checkpoint: note}
 	if generation, c, err = w.Head(); err != nil {
 		return 0, c, err
@@ -187,7 +190,8 @@ func (n *Node) receiversLeaf(c *hotline.Receipted) (leaf tlog.Hash, err error) {
 	if !ok || rc.Of == nil {
 		return leaf, hotline.Refuse(hotline.CodeReceipt, "entry %d is no own statement", c.Index)
 	}
-	b, err := hotline.ReceivedEntry(rc.Party, st, hotline.MustMarshal(hotline.SenderEntryOf(e, sent)), c.Tender, rc.Time, rc.Of.Salt, "",
+	b, err := hotline.ReceivedEntry(rc.Party, st, hotline.MustMarshal(hotline.SenderEntryOf(e, sent)),
+		c.Tender, rc.Time, rc.Of.Salt, "",
 		rc.Of.Marks, rc.Voters)
 	return tlog.LeafHash(b), err
 }
@@ -254,7 +258,8 @@ func (n *Node) provenBy(hello *link.Hello) (*provenHead, error) {
 	if !ok || party != own {
 		return nil, hotline.Refuse(hotline.CodeReceipt, "the head is of another party's log")
 	}
-	h := recovery.Head{Generation: generation, Size: hello.Head.Size, Root: hello.Head.Root[:], Checkpoint: hello.Checkpoint}
+	h := recovery.Head{Generation: generation, Size: hello.Head.Size, Root: hello.Head.Root[:],
+		Checkpoint: hello.Checkpoint}
 	if hello.Proof != nil {
 		h.Receipt, h.Leaf = hello.Proof.Receipt, hello.Proof.Leaf[:]
 	}
@@ -274,7 +279,8 @@ func (n *Node) endWaiting() {
 		return
 	}
 	if err := os.Remove(h.restored); err != nil && !os.IsNotExist(err) {
-		n.log.Error("the mark of a restored node cannot be removed; the next start will ask the peers again", "why", err)
+		n.log.Error("the mark of a restored node cannot be removed; the next start will ask the peers again",
+			"why", err)
 	}
 	h.waiting = false
 	n.log.Info("restored node: every peer has answered, none holds a newer head of this log")
@@ -314,7 +320,8 @@ func (n *Node) checkHeads() error {
 				"this log has %d entries of generation %d, but %s holds a signed head of %d entries of generation %d: nothing is signed here",
 				size, generation, p, h.Size, h.Generation)
 		case n.store.Size() < h.Size:
-			return hotline.Refuse(hotline.CodeBehind, "the ledger files end before the head of %d entries that %s holds: nothing is signed here", h.Size, p)
+			return hotline.Refuse(hotline.CodeBehind,
+				"the ledger files end before the head of %d entries that %s holds: nothing is signed here", h.Size, p)
 		}
 		if root, err := n.store.RootAt(h.Size); err != nil || !slices.Equal(root[:], h.Root) {
 			return hotline.Refuse(hotline.CodeBehind,

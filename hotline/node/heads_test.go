@@ -290,7 +290,8 @@ func TestReplayingPeerDoesNotEndTheWaiting(t *testing.T) {
 	b.nodes = nil
 	w.startAll(b)
 	for limit := time.Now().Add(deadline); !a.alarmed(t, "XB holds a signed head"); {
-		if _, err := a.ask(t, 0, &desk.Request{Submit: &desk.SubmitRequest{Statement: a.Text(now(), "XB", "a second history").Raw}}); err == nil {
+		if _, err := a.ask(t, 0,
+			&desk.Request{Submit: &desk.SubmitRequest{Statement: a.Text(now(), "XB", "a second history").Raw}}); err == nil {
 			t.Fatal("the restored node writes a second history")
 		}
 		if time.Now().After(limit) {
@@ -321,8 +322,9 @@ func TestPeersDoNotHearOfASetBackLog(t *testing.T) {
 	page.Nodes, page.Issued = b.page.Nodes, now()
 	d := hotlinetest.NewJournal(b.Party, now()).Send(b.Text(now(), "XA", "words"), now())
 	for name, answer := range map[string]*link.Answer{
-		"document":  a.nodes[0].Document(t.Context(), "XB", b.SignDirectory(page)),
-		"statement": a.nodes[0].Deliver(t.Context(), "XB", "XB-1", &link.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}),
+		"document": a.nodes[0].Document(t.Context(), "XB", b.SignDirectory(page)),
+		"statement": a.nodes[0].Deliver(t.Context(), "XB", "XB-1",
+			&link.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}),
 	} {
 		if answer.Code != hotline.CodeBusy || strings.Contains(answer.Text, "XB") {
 			t.Errorf("%s: a peer is answered %q, %q", name, answer.Code, answer.Text)

@@ -20,7 +20,8 @@ func (w *waker) takeBack(ctx context.Context, p *ledger.Paging, attempts []hotli
 	for i := range p.Routes {
 		for _, name := range p.Routes[i].Channels {
 			was := func(a hotline.PageAttempt) bool { return a.Route == uint64(i) && a.Channel == name }
-			if lasting, _ := w.n.pages.channels.Lasting(name); lasting && (p.Stage == ledger.PageBreak || slices.ContainsFunc(attempts, was)) {
+			if lasting, _ := w.n.pages.channels.Lasting(name); lasting &&
+				(p.Stage == ledger.PageBreak || slices.ContainsFunc(attempts, was)) {
 				w.tell(ctx, heldRoute{notice: w.n.notice(p, i), channel: name}, page.Over, overTries)
 			}
 		}
@@ -70,7 +71,8 @@ func (w *waker) holding(p *ledger.Paging, attempts []hotline.PageAttempt) *heldP
 	for _, a := range attempts {
 		unsure := a.Result == hotline.PageTimedOut
 		if lasting, _ := w.n.pages.channels.Lasting(a.Channel); lasting && (unsure || a.Result == hotline.PageTaken) {
-			h.routes = append(h.routes, heldRoute{w.n.notice(p, int(a.Route)), a.Channel, time.UnixMilli(int64(a.Last)), unsure})
+			h.routes = append(h.routes,
+				heldRoute{w.n.notice(p, int(a.Route)), a.Channel, time.UnixMilli(int64(a.Last)), unsure})
 		}
 	}
 	return h
@@ -82,7 +84,9 @@ func (h *heldPage) keep(before *heldPage) {
 		return
 	}
 	for _, r := range before.routes {
-		i := slices.IndexFunc(h.routes, func(x heldRoute) bool { return x.channel == r.channel && x.notice.Key == r.notice.Key })
+		i := slices.IndexFunc(h.routes, func(x heldRoute) bool {
+			return x.channel == r.channel && x.notice.Key == r.notice.Key
+		})
 		if i < 0 {
 			h.routes = append(h.routes, r)
 		} else {

@@ -32,7 +32,8 @@ func TestPageTakenInTheFutureIsToldAgain(t *testing.T) {
 	n.roster.p.Store(&roster{})
 	n.metrics = newMetrics(n)
 	w := &waker{n: n, held: map[uint64]*heldPage{}}
-	taken := hotline.PageAttempt{Channel: "am", Tries: 1, Result: hotline.PageTaken, Last: hotline.Time(time.Now().Add(time.Hour).UnixMilli())}
+	taken := hotline.PageAttempt{Channel: "am", Tries: 1, Result: hotline.PageTaken,
+		Last: hotline.Time(time.Now().Add(time.Hour).UnixMilli())}
 	p := &ledger.Paging{Stage: ledger.PageRest, Routes: []hotline.PageRoute{{Targets: []string{"XA-L1"}, Channels: []string{"am"}}},
 		Taken: []hotline.PageAttempt{taken}}
 	w.hold(context.Background(), p)
@@ -52,7 +53,8 @@ func TestPageTakenInTheFutureIsToldAgain(t *testing.T) {
 // Promise: a system that took a page and answers too late to its repetition still has it, and is
 // told again that it is open.
 func TestPageTakenOnceStaysTaken(t *testing.T) {
-	for _, c := range []struct{ before, now, want bool }{{false, true, false}, {true, true, true}, {true, false, false}, {false, false, false}} {
+	for _, c := range []struct{ before, now, want bool }{{false, true, false}, {true, true, true},
+		{true, false, false}, {false, false, false}} {
 		h := &heldPage{repeat: 1, routes: []heldRoute{{channel: "am", unsure: c.now}}}
 		h.keep(&heldPage{routes: []heldRoute{{channel: "am", unsure: c.before}}})
 		if len(h.routes) != 1 || h.routes[0].unsure != c.want {

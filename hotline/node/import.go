@@ -101,9 +101,12 @@ func (n *Node) checkLockOut(raw []byte) error {
 // folder because it would lock the party out.
 func (n *Node) folderLocksOut() string {
 	d, newer := n.docs.Directory(hotline.Party(n.cfg.Party)), false
-	n.store.View(func(s *ledger.State) { newer = s.Directory(d.Party) != nil && s.Directory(d.Party).Number < d.Number })
+	n.store.View(func(s *ledger.State) {
+		newer = s.Directory(d.Party) != nil && s.Directory(d.Party).Number < d.Number
+	})
 	if !newer || n.checkLockOut(d.Raw) == nil {
 		return ""
 	}
-	return fmt.Sprintf("directory %d in %s is refused, because it leaves no officer able to act", d.Number, n.cfg.Documents)
+	return fmt.Sprintf("directory %d in %s is refused, because it leaves no officer able to act",
+		d.Number, n.cfg.Documents)
 }

@@ -19,7 +19,8 @@ import (
 func (n *Node) inbox(ctx context.Context, r *desk.InboxRequest, send func(*desk.Reply) error) error {
 	if from, to, behind := n.store.Missing(); behind {
 		// without the newest statements, the list would mislead (SPEC §12 rule 12)
-		return hotline.Refuse(hotline.CodeBusy, "this node still fetches history, and has %d of %d entries: ask again, or another node", from, to)
+		return hotline.Refuse(hotline.CodeBusy,
+			"this node still fetches history, and has %d of %d entries: ask again, or another node", from, to)
 	}
 	view, began := &desk.InboxView{}, time.Now()
 	i, first := n.store.Size(), uint64(0)
@@ -92,7 +93,8 @@ const inboxTime = hotline.DeskExchange / 4
 
 func (n *Node) item(i uint64, st *hotline.Statement, e *hotline.Entry, content any) desk.InboxItem {
 	h := &st.Header
-	it := desk.InboxItem{Index: i, Time: e.Time, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Case: st.InCase(), Re: h.Re,
+	it := desk.InboxItem{Index: i, Time: e.Time, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To,
+		Case: st.InCase(), Re: h.Re,
 		Precedence: h.Precedence, Status: h.Status, Direction: desk.Kept, Verdict: h.Verdict, Seats: h.Seats}
 	over, least := false, desk.StageReceived
 	n.store.View(func(s *ledger.State) {
@@ -198,7 +200,9 @@ func addressees(s *ledger.State, st *hotline.Statement, sent *hotline.Sent) []de
 func (n *Node) ends(i uint64, st *hotline.Statement, list []desk.AddresseeView, least desk.Stage) {
 	stages := map[hotline.Party]desk.Stage{}
 	for _, content := range n.after(i) {
-		if !slices.ContainsFunc(list, func(v desk.AddresseeView) bool { return v.Stage == "" && stages[v.Party] == "" }) {
+		if !slices.ContainsFunc(list, func(v desk.AddresseeView) bool {
+			return v.Stage == "" && stages[v.Party] == ""
+		}) {
 			break
 		}
 		if p, stage := endIn(content, i, st); stages[p] == "" {

@@ -298,8 +298,10 @@ func (n *Node) rederive(s *senders, x *errands) {
 		for _, d := range st.OpenDuties() {
 			if d.Next > 0 && len(d.Clocks[d.Next-1].Targets) > 0 {
 				c := d.Clocks[d.Next-1]
-				open = append(open, ledger.Effect{Type: ledger.Page, Peer: d.Peer, ID: d.Subject, Precedence: d.Precedence, Status: d.Status,
-					Time: c.Due, Deadline: d.Deadline, Case: d.Case, Duty: d.Class, Seat: d.Seat, Overdue: d.Overdue, Office: c.Office, Targets: c.Targets})
+				open = append(open, ledger.Effect{Type: ledger.Page, Peer: d.Peer, ID: d.Subject,
+					Precedence: d.Precedence, Status: d.Status,
+					Time: c.Due, Deadline: d.Deadline, Case: d.Case, Duty: d.Class, Seat: d.Seat,
+					Overdue: d.Overdue, Office: c.Office, Targets: c.Targets})
 			}
 		}
 	})

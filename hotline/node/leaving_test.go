@@ -69,12 +69,14 @@ func TestWhoLeftWakesNobody(t *testing.T) {
 	until(t, "version 2 at XC", func() bool { return c.status(t).ConventionVersion == 2 })
 
 	text := c.Text(now(), "XA", "words")
-	if _, err := c.ask(t, 0, &desk.Request{Submit: &desk.SubmitRequest{Statement: text.Raw}}); hotline.CodeOf(err) != hotline.CodeConvention {
+	if _, err := c.ask(t, 0,
+		&desk.Request{Submit: &desk.SubmitRequest{Statement: text.Raw}}); hotline.CodeOf(err) != hotline.CodeConvention {
 		t.Errorf("a text at the desk of who has left: %v, want %s", err, hotline.CodeConvention)
 	}
 	journal := hotlinetest.NewJournal(c.Party, now()) // a group that keeps no rule
 	d := journal.Send(text, now())
-	if got := a.nodes[0].Deliver(t.Context(), "XC", "XC-1", &link.Delivery{Statement: text.Raw, Sender: d.Sender, Tender: d.Tender}); got.Code != hotline.CodeConvention {
+	if got := a.nodes[0].Deliver(t.Context(), "XC", "XC-1",
+		&link.Delivery{Statement: text.Raw, Sender: d.Sender, Tender: d.Tender}); got.Code != hotline.CodeConvention {
 		t.Errorf("a text of who has left is answered %+v, want %s", got, hotline.CodeConvention)
 	}
 	if got := a.peers(t); !slices.Equal(got, []hotline.Party{"XB", "XC"}) {

@@ -137,8 +137,10 @@ func (n *Node) nodeViews(p link.PeerStatus) []desk.NodeView {
 	list := make([]desk.NodeView, 0, len(p.Nodes))
 	for _, x := range p.Nodes {
 		seen := n.lines.seen(p.Party, x.Node)
-		list = append(list, desk.NodeView{Node: x.Node, Link: desk.LinkState(x.State), Since: hotline.Time(x.Since.UnixMilli()),
-			RTT: uint64(x.RTT.Microseconds()), Ahead: int64(seen.ahead), Greeted: seen.greeted, Taken: seen.taken, TakenAt: seen.takenAt,
+		list = append(list, desk.NodeView{Node: x.Node, Link: desk.LinkState(x.State),
+			Since: hotline.Time(x.Since.UnixMilli()),
+			RTT:   uint64(x.RTT.Microseconds()), Ahead: int64(seen.ahead), Greeted: seen.greeted,
+			Taken: seen.taken, TakenAt: seen.takenAt,
 			Failed: seen.failed, Error: cut(x.LastError, maxLinkError)})
 	}
 	return list
@@ -172,23 +174,35 @@ func lineFigure(name, help string, labels ...string) *prometheus.Desc {
 }
 
 var (
-	figureUp        = lineFigure("line_up", "1 while this node has a connection to the peer's node on which hellos are answered.", "peer", "node")
-	figureSilent    = lineFigure("line_silent", "1 while this node has a connection to the peer's node on which hellos are not answered.", "peer", "node")
-	figureSince     = lineFigure("line_since_seconds", "When the connection to the peer's node came or went, in seconds since 1970.", "peer", "node")
-	figureRTT       = lineFigure("line_rtt_seconds", "Smoothed round trip of packets to the peer's node; 0 while down.", "peer", "node")
-	figureAhead     = lineFigure("line_clock_ahead_seconds", "How far the clock of the peer's node is ahead of this one's, by its newest hello.", "peer", "node")
-	figureTested    = lineFigure("line_tested_seconds", "Newest own line test that was answered, in seconds since 1970; 0 if none.", "peer")
-	figureTrip      = lineFigure("line_round_trip_seconds", "From that test to its reply, through both ledgers.", "peer")
-	figureHeard     = lineFigure("line_heard_seconds", "Newest line test of the peer, in seconds since 1970; 0 if none.", "peer")
-	figureMissed    = lineFigure("line_missed", "Own line tests without reply, in a row.", "peer")
-	figureRings     = lineFigure("line_alarm", "1 while the alarm of a direction rings: answered (own tests) or heard (the peer's).", "peer", "direction")
-	figureManned    = lineFigure("watch_test_seconds", "When a person here, or there, last acknowledged a TEST, in seconds since 1970; 0 if never.", "peer", "side")
-	figureConfirmed = lineFigure("contacts_confirmed_seconds", "When a party's directory last confirmed its contact data, in seconds since 1970; 0 if never.", "party")
+	figureUp = lineFigure("line_up",
+		"1 while this node has a connection to the peer's node on which hellos are answered.", "peer", "node")
+	figureSilent = lineFigure("line_silent",
+		"1 while this node has a connection to the peer's node on which hellos are not answered.", "peer", "node")
+	figureSince = lineFigure("line_since_seconds",
+		"When the connection to the peer's node came or went, in seconds since 1970.", "peer", "node")
+	figureRTT = lineFigure("line_rtt_seconds", "Smoothed round trip of packets to the peer's node; 0 while down.",
+		"peer", "node")
+	figureAhead = lineFigure("line_clock_ahead_seconds",
+		"How far the clock of the peer's node is ahead of this one's, by its newest hello.", "peer", "node")
+	figureTested = lineFigure("line_tested_seconds",
+		"Newest own line test that was answered, in seconds since 1970; 0 if none.", "peer")
+	figureTrip = lineFigure("line_round_trip_seconds",
+		"From that test to its reply, through both ledgers.", "peer")
+	figureHeard = lineFigure("line_heard_seconds",
+		"Newest line test of the peer, in seconds since 1970; 0 if none.", "peer")
+	figureMissed = lineFigure("line_missed", "Own line tests without reply, in a row.", "peer")
+	figureRings  = lineFigure("line_alarm",
+		"1 while the alarm of a direction rings: answered (own tests) or heard (the peer's).", "peer", "direction")
+	figureManned = lineFigure("watch_test_seconds",
+		"When a person here, or there, last acknowledged a TEST, in seconds since 1970; 0 if never.", "peer", "side")
+	figureConfirmed = lineFigure("contacts_confirmed_seconds",
+		"When a party's directory last confirmed its contact data, in seconds since 1970; 0 if never.", "party")
 )
 
 // Describe implements prometheus.Collector.
 func (c *lineCollector) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{figureUp, figureSilent, figureSince, figureRTT, figureAhead, figureTested, figureTrip, figureHeard,
+	for _, d := range []*prometheus.Desc{figureUp, figureSilent, figureSince, figureRTT, figureAhead,
+		figureTested, figureTrip, figureHeard,
 		figureMissed, figureRings, figureManned, figureConfirmed} {
 		out <- d
 	}

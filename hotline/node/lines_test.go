@@ -135,7 +135,9 @@ func TestStaleContactsAreAnAlarm(t *testing.T) {
 	page.Nodes, page.Issued = a.page.Nodes, now()
 	page.Confirmed = page.Issued - 2*3600_000
 	a.publish(t, a.SignDirectory(page))
-	if e := wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventPage && e.Duty == hotline.DutyContacts }); !e.Overdue || e.Office != "contacts" {
+	if e := wait(t, seen, func(e desk.Event) bool {
+		return e.Type == desk.EventPage && e.Duty == hotline.DutyContacts
+	}); !e.Overdue || e.Office != "contacts" {
 		t.Errorf("page %+v", e)
 	}
 	a.untilAlarmed(t, "the contact data of XA, XB were not confirmed")

@@ -31,7 +31,8 @@ func TestReasonOfADeadPathCanBeRead(t *testing.T) {
 // names the party and the command of a person.
 func TestRestoredNodeNamesPartiesThatCannotAnswer(t *testing.T) {
 	silent := []hotline.Party{"XB", "XD"}
-	if err := restoredWaits(silent, silent[1:]); !strings.Contains(err.Error(), "[XD] have no nodes") || !strings.Contains(err.Error(), "--confirm-without-peers") {
+	if err := restoredWaits(silent, silent[1:]); !strings.Contains(err.Error(), "[XD] have no nodes") ||
+		!strings.Contains(err.Error(), "--confirm-without-peers") {
 		t.Error(err)
 	}
 	if err := restoredWaits(silent, nil); strings.Contains(err.Error(), "--confirm-without-peers") {

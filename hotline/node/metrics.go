@@ -34,21 +34,33 @@ func newMetrics(n *Node) *metrics {
 		return g
 	}
 	m.events = counter("link_events_total", "Events on lines and at the edge, by name and peer.", "event", "peer")
-	m.refused = counter("refused_total", "Statements and documents refused, by where they came from and code.", "from", "code")
+	m.refused = counter("refused_total", "Statements and documents refused, by where they came from and code.",
+		"from", "code")
 	m.attempts = counter("delivery_attempts_total", "Attempts to deliver, by peer and outcome.", "peer", "outcome")
 	m.pages = counter("pages_total", "Pages, repeated ones too, by office and status.", "office", "status")
-	m.pageAttempts = counter("page_attempts_total", "Attempts over page channels of this node, by channel and result.", "channel", "result")
+	m.pageAttempts = counter("page_attempts_total", "Attempts over page channels of this node, by channel and result.",
+		"channel", "result")
 	m.pageEnds = counter("page_ends_total", "Pages whose end this node recorded, by end.", "end")
-	m.pageFailing = gauge("page_channel_failing", "1 while a page channel of this node has failed its newest daily test.", "channel")
-	m.nodeUp = gauge("group_node_up", "1 while another node of this group answers this node, 0 while that node does not answer.", "node")
-	m.record = counter("record_requests_total", "Requests to the record service, by what was asked: checkpoint, tile, refused, limited.", "what")
-	m.sensorLines = counter("sensor_lines_total", "Lines read from a sensor's file, by what became of them: alert, skipped, broken.", "sensor", "outcome")
-	m.sensorHits = counter("sensor_hits_total", "Hits of a sensor, by what became of them: taken, refused, left-out.", "sensor", "outcome")
-	m.sensorGaps = counter("sensor_gaps_total", "Times that lines of a sensor may have been lost between two of its files.", "sensor")
-	m.lineTests = counter("line_tests_total", "Attempts of this node to deliver a line test, by peer, node of the peer and outcome.", "peer", "node", "outcome")
+	m.pageFailing = gauge("page_channel_failing",
+		"1 while a page channel of this node has failed its newest daily test.", "channel")
+	m.nodeUp = gauge("group_node_up",
+		"1 while another node of this group answers this node, 0 while that node does not answer.", "node")
+	m.record = counter("record_requests_total",
+		"Requests to the record service, by what was asked: checkpoint, tile, refused, limited.", "what")
+	m.sensorLines = counter("sensor_lines_total",
+		"Lines read from a sensor's file, by what became of them: alert, skipped, broken.", "sensor", "outcome")
+	m.sensorHits = counter("sensor_hits_total", "Hits of a sensor, by what became of them: taken, refused, left-out.",
+		"sensor", "outcome")
+	m.sensorGaps = counter("sensor_gaps_total",
+		"Times that lines of a sensor may have been lost between two of its files.", "sensor")
+	m.lineTests = counter("line_tests_total",
+		"Attempts of this node to deliver a line test, by peer, node of the peer and outcome.", "peer",
+		"node", "outcome")
 	m.registry.MustRegister(&lineCollector{n}, findingCollector{n})
-	m.witnessed = counter("witnessed_total", "Checkpoints that peers asked this node to cosign, by peer and outcome.", "peer", "outcome")
-	m.cosignatures = counter("cosignatures_total", "Answers of witnesses to checkpoints of this log, by witness and outcome.", "witness", "outcome")
+	m.witnessed = counter("witnessed_total", "Checkpoints that peers asked this node to cosign, by peer and outcome.",
+		"peer", "outcome")
+	m.cosignatures = counter("cosignatures_total",
+		"Answers of witnesses to checkpoints of this log, by witness and outcome.", "witness", "outcome")
 	m.unproven = prometheus.NewCounter(prometheus.CounterOpts{Namespace: "hotline", Name: "time_unproven_total",
 		Help: "Commands whose time no majority of the group's clocks backed."})
 	m.registry.MustRegister(m.unproven)
@@ -75,7 +87,8 @@ func (m *metrics) begin(cfg *config.Config) {
 // gauges registers the figures that are computed at each request.
 func (m *metrics) gauges(n *Node) {
 	gauge := func(name, help string, f func() float64) {
-		m.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "hotline", Name: name, Help: help}, f))
+		m.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "hotline",
+			Name: name, Help: help}, f))
 	}
 	gauge("ledger_entries", "Entries in the ledger.", func() (v float64) {
 		n.viewIfOpen(func(s *ledger.State) { v = float64(s.Size()) })
@@ -85,15 +98,17 @@ func (m *metrics) gauges(n *Node) {
 		n.viewIfOpen(func(s *ledger.State) { v = float64(s.Size() - min(n.verified.Load(), s.Size())) })
 		return v
 	})
-	gauge("scrub_last_pass_seconds", "When the ledger files were last read again as a whole, in seconds since 1970; 0 if never.", func() float64 {
-		if n.scrubbed == nil {
-			return 0
-		}
-		return float64(n.scrubbed.Load()) / 1000
-	})
-	gauge("behind_head", "1 while a peer holds a head of this log that this node does not extend, or a restored node waits for its peers.", func() float64 {
-		return truth(n.store != nil && n.heads != nil && n.isBehind())
-	})
+	gauge("scrub_last_pass_seconds",
+		"When the ledger files were last read again as a whole, in seconds since 1970; 0 if never.", func() float64 {
+			if n.scrubbed == nil {
+				return 0
+			}
+			return float64(n.scrubbed.Load()) / 1000
+		})
+	gauge("behind_head", "1 while a peer holds a head of this log that this node does not extend, or a restored node waits for its peers.",
+		func() float64 {
+			return truth(n.store != nil && n.heads != nil && n.isBehind())
+		})
 	gauge("file_bytes", "Bytes of the sealed files that follow statements, on this node.", n.fileBytes)
 	gauge("duties_open", "Duties that are open.", func() (v float64) {
 		n.viewIfOpen(func(s *ledger.State) { v = float64(len(s.OpenDuties())) })
@@ -109,26 +124,33 @@ func (m *metrics) gauges(n *Node) {
 		})
 		return v
 	})
-	gauge("next_clock_seconds", "When the earliest clock that has not fired is due, in seconds since 1970; 0 if there is none.", func() float64 {
-		if n.store == nil {
-			return 0
-		}
-		due, _ := n.store.NextDeadline()
-		return float64(due) / 1000
-	})
-	gauge("ladder_until_seconds", "When the rotas of the ladder in force end, in seconds since 1970; 0 if it has none.", func() float64 {
-		return float64(n.rotasUntil()) / 1000
-	})
-	gauge("checkpoint_seconds", "When this node last made a checkpoint as leader, in seconds since 1970; 0 if never.", func() float64 {
-		return n.gathered.figures().made
-	})
-	gauge("cosigned_entries", "Entries in the newest cosigned checkpoint of this log that this node has gathered or kept.", func() float64 {
-		return n.gathered.figures().size
-	})
+	gauge("next_clock_seconds",
+		"When the earliest clock that has not fired is due, in seconds since 1970; 0 if there is none.",
+		func() float64 {
+			if n.store == nil {
+				return 0
+			}
+			due, _ := n.store.NextDeadline()
+			return float64(due) / 1000
+		})
+	gauge("ladder_until_seconds", "When the rotas of the ladder in force end, in seconds since 1970; 0 if it has none.",
+		func() float64 {
+			return float64(n.rotasUntil()) / 1000
+		})
+	gauge("checkpoint_seconds", "When this node last made a checkpoint as leader, in seconds since 1970; 0 if never.",
+		func() float64 {
+			return n.gathered.figures().made
+		})
+	gauge("cosigned_entries",
+		"Entries in the newest cosigned checkpoint of this log that this node has gathered or kept.", func() float64 {
+			return n.gathered.figures().size
+		})
 	gauge("cosigned_witnesses", "Witnesses that have cosigned that checkpoint since this node leads.", func() float64 {
 		return n.gathered.figures().witnesses
 	})
-	gauge("healthy", "1 while /healthz of this node answers 200.", func() float64 { return truth(n.opened() && n.Healthy() == nil) })
+	gauge("healthy", "1 while /healthz of this node answers 200.", func() float64 {
+		return truth(n.opened() && n.Healthy() == nil)
+	})
 	gauge("alarms", "Alarms in the status of this node.", func() (v float64) {
 		if n.opened() {
 			v = float64(len(n.Ready().Findings))
@@ -143,7 +165,8 @@ func (m *metrics) gauges(n *Node) {
 // findingCollector exports the findings of the readiness check at each request.
 type findingCollector struct{ n *Node }
 
-var findingsMetric = prometheus.NewDesc("hotline_findings", "Findings of hotline ready, by code and severity.", []string{"code", "severity"}, nil)
+var findingsMetric = prometheus.NewDesc("hotline_findings", "Findings of hotline ready, by code and severity.",
+	[]string{"code", "severity"}, nil)
 
 func (findingCollector) Describe(out chan<- *prometheus.Desc) { out <- findingsMetric }
 

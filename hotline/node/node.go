@@ -134,9 +134,12 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	if opt.Listen == nil {
 		opt.Listen = listenUDP
 	}
-	n := &Node{cfg: cfg, opt: opt, clock: clock, log: opt.Logger.With("node", cfg.Node), watchers: newWatchers(), refusals: newRefusals(),
-		effects: make(chan []ledger.Effect, effectQueue), resync: make(chan struct{}, 1), ready: make(chan struct{}), office: newGate(), whole: newGate(),
-		clocks: clocks{reading: make(chan struct{}, 1)}, intake: intake{pace: hotline.DocumentRate, burst: hotline.DocumentBurst},
+	n := &Node{cfg: cfg, opt: opt, clock: clock, log: opt.Logger.With("node", cfg.Node),
+		watchers: newWatchers(), refusals: newRefusals(),
+		effects: make(chan []ledger.Effect, effectQueue), resync: make(chan struct{}, 1),
+		ready: make(chan struct{}), office: newGate(), whole: newGate(),
+		clocks: clocks{reading: make(chan struct{}, 1)},
+		intake: intake{pace: hotline.DocumentRate, burst: hotline.DocumentBurst},
 		passed: intake{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}, passages: newPassages()}
 	n.accepted.changed = make(chan struct{}, 1)
 	n.readSuspended()
@@ -203,7 +206,8 @@ func (n *Node) prepare(before bool) (founds bool, err error) {
 	if err := n.openPages(); err != nil {
 		return false, err
 	}
-	n.verified, n.scrubbed = store.OpenNumber(filepath.Join(n.cfg.Data, "verified")), store.OpenNumber(filepath.Join(n.cfg.Data, "scrubbed"))
+	n.verified, n.scrubbed = store.OpenNumber(filepath.Join(n.cfg.Data, "verified")),
+		store.OpenNumber(filepath.Join(n.cfg.Data, "scrubbed"))
 	if n.heads, err = newHeads(n.cfg.Data); err != nil {
 		return false, err
 	}
@@ -221,10 +225,12 @@ func (n *Node) join(founds bool) (err error) {
 	if n.gateway, err = n.openGateway(n.cfg.Envelopes); err != nil {
 		return err
 	}
-	if n.end, err = listen(n.cfg.Listen, n.opt.Listen, n.keys.tls, &n.roster, n.log, n.countEvent, n.fatal); err != nil {
+	if n.end, err = listen(n.cfg.Listen, n.opt.Listen, n.keys.tls, &n.roster, n.log, n.countEvent,
+		n.fatal); err != nil {
 		return err
 	}
-	n.line = link.New(link.Config{Party: party, Node: n.cfg.Node, Host: n, Witness: n, Carrier: n, Keeper: n, Dialer: n.end, Logger: n.log,
+	n.line = link.New(link.Config{Party: party, Node: n.cfg.Node, Host: n, Witness: n, Carrier: n,
+		Keeper: n, Dialer: n.end, Logger: n.log,
 		Rate: n.cfg.Limits.PeerRate, Burst: n.cfg.Limits.PeerBurst, Changed: n.pathChanged, Greeted: n.lines.greeted,
 		Taking: n.takesStatements})
 	// The socket accepts connections before Raft starts: a member that cannot be reached calls
@@ -282,7 +288,8 @@ func (n *Node) checkSelf() error {
 	me, ok := n.roster.get().nodes[n.cfg.Node]
 	switch {
 	case !ok:
-		return fmt.Errorf("node %s is in no directory of %s in %s: put a signed directory there that lists the node", n.cfg.Node, n.cfg.Party, n.cfg.Documents)
+		return fmt.Errorf("node %s is in no directory of %s in %s: put a signed directory there that lists the node",
+			n.cfg.Node, n.cfg.Party, n.cfg.Documents)
 	case me.Key != n.keys.tls.Public():
 		return fmt.Errorf("the tls key in %s differs from the key of %s in the directory", n.cfg.Keys.Dir, n.cfg.Node)
 	}
@@ -300,7 +307,8 @@ func (n *Node) replicaConfig(found bool) replica.Config {
 		Network: groupNetwork{n.end}, Machine: n.store, Serve: n.serveGroup,
 		Timing: replica.Timing{Heartbeat: n.cfg.Group.Heartbeat.Duration, Election: n.cfg.Group.Election.Duration,
 			Write: n.cfg.Group.DiskWait.Duration},
-		SnapshotEvery: n.cfg.Group.SnapshotEvery, Trailing: n.cfg.Group.SnapshotEvery, Logger: n.log, Stop: n.fatal, CaughtUp: n.store.Complete,
+		SnapshotEvery: n.cfg.Group.SnapshotEvery, Trailing: n.cfg.Group.SnapshotEvery, Logger: n.log,
+		Stop: n.fatal, CaughtUp: n.store.Complete,
 	}
 	if found {
 		for _, node := range n.docs.Directory(hotline.Party(n.cfg.Party)).Nodes {

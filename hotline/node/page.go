@@ -217,7 +217,8 @@ func (w *waker) wake(ctx context.Context, j *job, p *ledger.Paging) *heldPage {
 	}
 	n.metrics.pageEnds.WithLabelValues(entry.End.String()).Inc()
 	if entry.End == hotline.PageFailed || entry.End == hotline.PagePartly {
-		n.log.Error("a page did not reach all officers: call them", "office", p.Page.Office, "targets", p.Page.Targets, "end", entry.End,
+		n.log.Error("a page did not reach all officers: call them", "office", p.Page.Office, "targets",
+			p.Page.Targets, "end", entry.End,
 			"duty", p.Page.Duty, "statement", p.Page.ID.Short(), "status", p.Page.Status)
 	}
 	if entry.End == hotline.PageStopped {
@@ -249,9 +250,10 @@ func (n *Node) intends(x *hotline.Page) (ok bool) {
 	n.store.View(func(s *ledger.State) {
 		for _, p := range s.Pagings(n.now()) {
 			if p.Page.Index == x.Due {
-				ok = p.Stage == ledger.PageTry && p.Repeat == x.Repeat && slices.EqualFunc(p.Routes, x.Routes, func(a, b hotline.PageRoute) bool {
-					return slices.Equal(a.Targets, b.Targets) && slices.Equal(a.Channels, b.Channels)
-				})
+				ok = p.Stage == ledger.PageTry && p.Repeat == x.Repeat &&
+					slices.EqualFunc(p.Routes, x.Routes, func(a, b hotline.PageRoute) bool {
+						return slices.Equal(a.Targets, b.Targets) && slices.Equal(a.Channels, b.Channels)
+					})
 			}
 		}
 	})
@@ -274,7 +276,8 @@ func (n *Node) routes(targets []string) []hotline.PageRoute {
 		order := orders[k]
 		if !slices.ContainsFunc(order, func(name string) bool { return slices.Contains(here, name) }) {
 			if len(order) > 0 {
-				n.log.Error("this node has none of the page channels that the ladder names", "officer", target, "channels", order)
+				n.log.Error("this node has none of the page channels that the ladder names", "officer",
+					target, "channels", order)
 			}
 			order = here
 		}
@@ -338,7 +341,8 @@ func sum(list []hotline.PageAttempt, route uint64, a *page.Attempt) []hotline.Pa
 	at := hotline.Time(a.At.UnixMilli())
 	i := slices.IndexFunc(list, func(x hotline.PageAttempt) bool { return x.Route == route && x.Channel == a.Channel })
 	if i < 0 {
-		return append(list, hotline.PageAttempt{Route: route, Channel: a.Channel, Tries: 1, First: at, Last: at, Result: a.Result})
+		return append(list, hotline.PageAttempt{Route: route, Channel: a.Channel, Tries: 1, First: at,
+			Last: at, Result: a.Result})
 	}
 	list[i].Tries++
 	list[i].Last, list[i].Result = at, a.Result
@@ -359,8 +363,10 @@ func (n *Node) tried(a *page.Attempt) {
 // that no receiving system merges two messages.
 func (n *Node) notice(p *ledger.Paging, route int) page.Notice {
 	e := &p.Page
-	x := page.Notice{Key: hex.EncodeToString(p.Key[:]), Event: page.Due, Repeat: p.Repeat, Party: hotline.Party(n.cfg.Party), Node: n.cfg.Node,
-		Status: e.Status, Precedence: e.Precedence, Duty: e.Duty.String(), Seat: e.Seat, Peer: e.Peer, Office: e.Office, Targets: p.Routes[route].Targets,
+	x := page.Notice{Key: hex.EncodeToString(p.Key[:]), Event: page.Due, Repeat: p.Repeat,
+		Party: hotline.Party(n.cfg.Party), Node: n.cfg.Node,
+		Status: e.Status, Precedence: e.Precedence, Duty: e.Duty.String(), Seat: e.Seat, Peer: e.Peer,
+		Office: e.Office, Targets: p.Routes[route].Targets,
 		Since: time.UnixMilli(int64(e.Time)), Overdue: e.Overdue}
 	if names := n.standIns(p); names != nil {
 		x.Targets = names

@@ -71,7 +71,8 @@ func (b *bell) channel(t *testing.T, name string) config.Page {
 	if err := os.WriteFile(secret, []byte("whsec_"+base64.StdEncoding.EncodeToString(make([]byte, 32))), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return config.Page{Name: name, Kind: "webhook", URL: b.url, Secret: "file:" + secret, Timeout: config.Duration{Duration: 2 * time.Second}}
+	return config.Page{Name: name, Kind: "webhook", URL: b.url, Secret: "file:" + secret,
+		Timeout: config.Duration{Duration: 2 * time.Second}}
 }
 
 // next is the next page of an event.
@@ -159,7 +160,8 @@ func TestPageIsIntendedDeliveredAndOver(t *testing.T) {
 	if first.Key != got.Key || first.ID != got.ID {
 		t.Errorf("the same page has the keys %s and %s", first.Key, got.Key)
 	}
-	if got.Status != "ACTUAL" || got.Duty != "acknowledge" || got.Peer != "XA" || got.Statement != alert.ID.String() || got.Office != "desk" ||
+	if got.Status != "ACTUAL" || got.Duty != "acknowledge" || got.Peer != "XA" ||
+		got.Statement != alert.ID.String() || got.Office != "desk" ||
 		strings.Join(got.Targets, " ") != "XB-L1 XB-L2" {
 		t.Errorf("the page says %+v", got)
 	}
@@ -376,7 +378,8 @@ func TestEachOfficerIsWokenByTheirChannels(t *testing.T) {
 	b := w.parties["XB"]
 	ladder := b.Rungs(1)
 	ladder.Receiving[0].Targets = []string{"XB-L1", "XB-L2", "XB-A1"}
-	for _, c := range []struct{ post, channel string }{{"A1", "elsewhere"}, {"L1", "east"}, {"L2", "west"}, {"O1", "east"}, {"R1", "east"}} {
+	for _, c := range []struct{ post, channel string }{{"A1", "elsewhere"}, {"L1", "east"}, {"L2", "west"},
+		{"O1", "east"}, {"R1", "east"}} {
 		ladder.Contacts = append(ladder.Contacts, hotline.Reach{Officer: b.Name(c.post), Channels: []string{c.channel}})
 	}
 	b.submit(t, 0, b.By(b.Header(hotline.KindLadder, now()), ladder, "A1"))

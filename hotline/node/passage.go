@@ -30,7 +30,8 @@ type passages struct {
 const passageQueue = 256
 
 func newPassages() passages {
-	return passages{intake{pace: rate.Every(hotline.PassedOnPause), burst: hotline.PassedOnBurst}, make(chan passage, passageQueue), make(chan struct{}, flashOfOthers)}
+	return passages{intake{pace: rate.Every(hotline.PassedOnPause), burst: hotline.PassedOnBurst},
+		make(chan passage, passageQueue), make(chan struct{}, flashOfOthers)}
 }
 
 // add queues a passage for its record, within the bound for its sender.
@@ -82,7 +83,8 @@ func (n *Node) passagesOf(i uint64, id hotline.ID) (list []desk.PassedOnView) {
 			continue
 		}
 		if p := body.(*hotline.PassedOn); p.Statement == id && len(list) < hotline.MaxDeskDuties {
-			list = append(list, desk.PassedOnView{By: st.Header.From, To: p.To, Time: st.Header.Issued, Answer: p.Code, ID: st.ID})
+			list = append(list, desk.PassedOnView{By: st.Header.From, To: p.To, Time: st.Header.Issued,
+				Answer: p.Code, ID: st.ID})
 		}
 	}
 	return list

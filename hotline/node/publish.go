@@ -45,7 +45,8 @@ func (n *Node) Document(ctx context.Context, from hotline.Party, raw []byte) *li
 	if !n.intake.admit(from) {
 		// only the metric counts these: a flood must not fill the daemon's log
 		n.metrics.refused.WithLabelValues(string(from), string(hotline.CodeBusy)).Inc()
-		return &link.Answer{Code: hotline.CodeBusy, Text: "documents come too fast: send this one again later", Time: n.now()}
+		return &link.Answer{Code: hotline.CodeBusy, Text: "documents come too fast: send this one again later",
+			Time: n.now()}
 	}
 	t := n.askLeader(ctx, &groupRequest{Command: &ledger.Command{Type: ledger.Document, Document: raw}})
 	if t.Code == hotline.CodeOldNumber {
@@ -257,7 +258,8 @@ func (n *Node) Hello(from hotline.Party, _ string, h *link.Hello) *link.Answer {
 // Greeting returns this node's hello for a new connection. Until the ledger holds documents, the
 // hello names those of the documents folder.
 func (n *Node) Greeting(ctx context.Context, to hotline.Party) *link.Hello {
-	h := &link.Hello{Nonce: n.nonce, ConventionVersion: uint64(len(n.docs.Conventions)), Directory: n.docs.Directory(hotline.Party(n.cfg.Party)).Number}
+	h := &link.Hello{Nonce: n.nonce, ConventionVersion: uint64(len(n.docs.Conventions)),
+		Directory: n.docs.Directory(hotline.Party(n.cfg.Party)).Number}
 	n.store.View(func(s *ledger.State) {
 		h.Convention = s.ConventionID()
 		if v := len(s.Conventions()); v > 0 {

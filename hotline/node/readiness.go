@@ -127,7 +127,8 @@ func (n *Node) faults() (list []ready.Finding) {
 	add(ready.RetiredKeyMissing, n.missingRetiredKeys())
 	add(ready.KeyNotDestroyed, n.keys.undestroyed())
 	if jump, _ := n.clock.Held(); jump != 0 {
-		add(ready.ClockJumped, fmt.Sprintf("the machine's clock has jumped by %v, and the node keeps its earlier time", jump.Round(time.Second)))
+		add(ready.ClockJumped, fmt.Sprintf("the machine's clock has jumped by %v, and the node keeps its earlier time",
+			jump.Round(time.Second)))
 	}
 	if n.leading.Load() && n.clocks.unproven.Load() {
 		add(ready.ClockWrong, "time is not proven: no majority of the group's clocks agrees with this node's, and deadlines wait")

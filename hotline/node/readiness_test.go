@@ -60,7 +60,8 @@ func TestRungWithoutValidOfficerFallsBack(t *testing.T) {
 	first, second := newBell(t, nil), newBell(t, nil)
 	w := paged(t, 1, first.channel(t, "first"), second.channel(t, "second"))
 	a, b := w.parties["XA"], w.parties["XB"]
-	rungs := []hotline.Rung{{Office: "desk", Targets: []string{"XB-L1"}}, {Permille: hotline.Deadline, Office: "director", Targets: []string{"XB-A1"}}}
+	rungs := []hotline.Rung{{Office: "desk", Targets: []string{"XB-L1"}},
+		{Permille: hotline.Deadline, Office: "director", Targets: []string{"XB-A1"}}}
 	ladder := &hotline.Ladder{Number: 1, Owing: rungs[1:], Receiving: rungs}
 	b.submit(t, 0, b.By(b.Header(hotline.KindLadder, now()), ladder, "A1"))
 	page := b.Page(2)

@@ -49,12 +49,14 @@ func (n *Node) tenderFor(i uint64) (d *parcel, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c := hotline.Claims{Party: p.self, Generation: p.generation, Statement: st.ID, Index: i, Time: p.Entry.Time, Voters: sent.Voters}
+	c := hotline.Claims{Party: p.self, Generation: p.generation, Statement: st.ID, Index: i,
+		Time: p.Entry.Time, Voters: sent.Voters}
 	tender, err := hotline.SignReceipt(c, p.convention, p.Root, p.Path, n.tenderKey(sent.Directory))
 	if err != nil {
 		return nil, err
 	}
-	return &parcel{statement: sent.Statement, sender: hotline.MustMarshal(hotline.SenderEntryOf(p.Entry, sent)), tender: tender}, nil
+	return &parcel{statement: sent.Statement, sender: hotline.MustMarshal(hotline.SenderEntryOf(p.Entry, sent)),
+		tender: tender}, nil
 }
 
 type parcel struct{ statement, sender, tender []byte }
@@ -82,7 +84,8 @@ func (n *Node) receiptFor(i uint64) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := hotline.Claims{Party: p.self, Generation: p.generation, Statement: st.ID, Index: i, Time: p.Entry.Time, Voters: rec.Voters,
+	c := hotline.Claims{Party: p.self, Generation: p.generation, Statement: st.ID, Index: i,
+		Time: p.Entry.Time, Voters: rec.Voters,
 		Of: &hotline.Of{Party: st.Header.From, Generation: tender.Generation, Index: tender.Index,
 			Sequence: sender.Sent.SequenceFor(p.self), Salt: p.Entry.Salt, Marks: rec.Marks}}
 	return hotline.SignReceipt(c, p.convention, p.Root, p.Path, n.logKey())

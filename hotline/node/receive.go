@@ -27,7 +27,8 @@ func (n *Node) take(ctx context.Context, from hotline.Party, way string, d *link
 		return n.refuseDelivery(way, err)
 	}
 	if st.Header.From != from {
-		return n.refuseDelivery(way, hotline.Refuse(hotline.CodeWrongSender, "a statement of %s came by the line of %s", st.Header.From, from))
+		return n.refuseDelivery(way,
+			hotline.Refuse(hotline.CodeWrongSender, "a statement of %s came by the line of %s", st.Header.From, from))
 	}
 	t := n.localReceipt(st.ID, d)
 	if t == nil {
@@ -185,7 +186,8 @@ func (n *Node) repeatReceipt(c *ledger.Command) *groupReply {
 		n.log.Error("an entry cannot be read back", "entry", i, "why", err)
 		return &groupReply{Code: hotline.CodeBusy, Text: "ask again"}
 	case !n.sameSequence(rec, c):
-		return refusal(hotline.Refuse(hotline.CodeDuplicate, "this statement was tendered under another sequence before"))
+		return refusal(hotline.Refuse(hotline.CodeDuplicate,
+			"this statement was tendered under another sequence before"))
 	case rec.Code != "":
 		return &groupReply{Code: rec.Code, Text: "rejected before"}
 	}

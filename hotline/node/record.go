@@ -42,8 +42,9 @@ func (n *Node) openRecord(addr string) error {
 		return fmt.Errorf("record: cannot listen on %s: %w", addr, err)
 	}
 	r := &record{n: n, done: make(chan struct{}), asked: rate.NewLimiter(hotline.RecordRate, hotline.RecordBurst)}
-	r.server = &http.Server{Handler: r, ConnState: r.count, DisableGeneralOptionsHandler: true, MaxHeaderBytes: hotline.MaxRecordHeader,
-		ReadTimeout: hotline.RecordExchange, WriteTimeout: hotline.RecordExchange, IdleTimeout: hotline.RecordIdle,
+	r.server = &http.Server{Handler: r, ConnState: r.count, DisableGeneralOptionsHandler: true,
+		MaxHeaderBytes: hotline.MaxRecordHeader,
+		ReadTimeout:    hotline.RecordExchange, WriteTimeout: hotline.RecordExchange, IdleTimeout: hotline.RecordIdle,
 		ErrorLog: log.New(io.Discard, "", 0)} // strangers must not fill the daemon's log
 	n.public = r
 	go func() { // ends with close

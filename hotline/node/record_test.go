@@ -235,7 +235,8 @@ func TestRecordServesNothingElse(t *testing.T) {
 	if entry, _ := a.nodes[0].Entry(0); err != nil || bytes.Contains(b, entry) || re.Header.Get("Cache-Control") != "no-store" {
 		t.Errorf("%v %q %v", re.Header, b, err)
 	}
-	if re, _, err = r.get("/checkpoint"); err != nil || re.Header.Get("Cache-Control") != "public, max-age=2" || re.Header.Get("Content-Type") != "text/plain; charset=utf-8" {
+	if re, _, err = r.get("/checkpoint"); err != nil || re.Header.Get("Cache-Control") != "public, max-age=2" ||
+		re.Header.Get("Content-Type") != "text/plain; charset=utf-8" {
 		t.Error(re.Header, err)
 	}
 }

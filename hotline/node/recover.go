@@ -24,7 +24,8 @@ import (
 // Recover takes a stopped node as far through a recovery from total loss as it can now. The data
 // directory holds the progress, so every call goes on from the one before. The record is nil at
 // the stage Joining.
-func Recover(ctx context.Context, cfg *config.Config, o recovery.Order, passphrase []byte) (recovery.Stage, *recovery.Record, error) {
+func Recover(ctx context.Context, cfg *config.Config, o recovery.Order,
+	passphrase []byte) (recovery.Stage, *recovery.Record, error) {
 	record, err := recovery.In(cfg.Data)
 	if err != nil {
 		return "", nil, err
@@ -164,7 +165,8 @@ func (r *recoverer) newRecord() *recovery.Record {
 func (r *recoverer) listAbsent(record *recovery.Record) {
 	var absent []hotline.Party
 	for _, m := range r.docs.Convention().Parties {
-		if _, heard := record.Heads[m.Party]; m.Party != record.Party && (!heard || slices.Contains(record.Absent, m.Party)) {
+		if _, heard := record.Heads[m.Party]; m.Party != record.Party &&
+			(!heard || slices.Contains(record.Absent, m.Party)) {
 			absent = append(absent, m.Party)
 		}
 	}
@@ -179,7 +181,8 @@ func (r *recoverer) beginFrom(dir string, documents []string) error {
 	if r.record != nil && r.record.Backup != nil && slices.Equal(note, r.record.Backup.Checkpoint) {
 		return nil
 	}
-	if err := r.takeDocuments(append(slices.Clone(documents), filepath.Join(dir, hotline.BackupDocuments))...); err != nil {
+	if err := r.takeDocuments(append(slices.Clone(documents),
+		filepath.Join(dir, hotline.BackupDocuments))...); err != nil {
 		return err
 	}
 	b, err := openBackupFor(r.cfg, r.docs, dir, r.passphrase, r.log)
@@ -188,7 +191,8 @@ func (r *recoverer) beginFrom(dir string, documents []string) error {
 	}
 	m := b.manifest
 	if r.record != nil && m.Generation == r.record.Generation && m.Size < r.record.Kept() {
-		return fmt.Errorf("%s holds %d entries, but this recovery began with a backup of %d: leave out --from", dir, m.Size, r.record.Kept())
+		return fmt.Errorf("%s holds %d entries, but this recovery began with a backup of %d: leave out --from",
+			dir, m.Size, r.record.Kept())
 	}
 	s, err := ledger.RestoreState(b.state)
 	if err != nil {

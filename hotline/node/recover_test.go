@@ -80,7 +80,8 @@ func TestNewGenerationGetsUnacknowledgedWarningsAgain(t *testing.T) {
 			b.untilAlarmed(t, "does not take again: "+inOurCase.ID.Short())
 			a.untilAlarmed(t, "ladder was lost")
 			a.submit(t, 0, a.Ladder(now(), 1))
-			if alarms := strings.Join(a.status(t).Alarms, "\n"); strings.Contains(alarms, "ladder was lost") || strings.Contains(alarms, "refused") {
+			if alarms := strings.Join(a.status(t).Alarms, "\n"); strings.Contains(alarms, "ladder was lost") ||
+				strings.Contains(alarms, "refused") {
 				t.Errorf("alarms stay:\n%s", alarms)
 			}
 			w.settled("XA", "XB")

@@ -75,7 +75,8 @@ func (x *sender) redeliver() {
 // the most urgent first. The ledger does not say which generation receipted each.
 func forgotten(s *ledger.State, newest *hotline.SignedDirectory) (opened *hotline.SignedDirectory, list []ledger.Sent) {
 	all := s.Directories(newest.Party)
-	opened = all[slices.IndexFunc(all, func(d *hotline.SignedDirectory) bool { return d.Generation == newest.Generation })]
+	opened = all[slices.IndexFunc(all,
+		func(d *hotline.SignedDirectory) bool { return d.Generation == newest.Generation })]
 	if pair := s.Pair(newest.Party); pair != nil {
 		for _, o := range pair.Sent {
 			if o.Receipted && !o.Acknowledged {
@@ -93,7 +94,8 @@ func forgotten(s *ledger.State, newest *hotline.SignedDirectory) (opened *hotlin
 func (x *sender) redeliverAll(opened *hotline.SignedDirectory, list []ledger.Sent) {
 	n := x.s.n
 	if len(list) > 0 {
-		n.log.Info("a peer's log is of a later generation; unacknowledged statements are delivered again", "peer", x.peer,
+		n.log.Info("a peer's log is of a later generation; unacknowledged statements are delivered again",
+			"peer", x.peer,
 			"generation", opened.Generation, "closed_at", opened.Closed.Size, "statements", len(list))
 	}
 	var refused []hotline.ID

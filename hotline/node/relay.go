@@ -120,7 +120,8 @@ func (n *Node) relay(ctx context.Context, o lateStatement, try int) {
 			return
 		}
 		if err != nil || a.Code != "" {
-			n.log.Info("another party brings no receipt", "peer", o.to, "by", by, "id", o.id.Short(), "why", reason(a, err))
+			n.log.Info("another party brings no receipt", "peer", o.to, "by", by, "id", o.id.Short(),
+				"why", reason(a, err))
 		}
 		if asked++; asked == relayParties || ctx.Err() != nil {
 			return
@@ -153,7 +154,8 @@ func (n *Node) relayed(ctx context.Context, o lateStatement, by hotline.Party, e
 		}
 	}
 	if err != nil {
-		n.log.Warn("the answer that another party brings is no receipt", "peer", o.to, "by", by, "id", o.id.Short(), "why", err)
+		n.log.Warn("the answer that another party brings is no receipt", "peer", o.to, "by", by, "id",
+			o.id.Short(), "why", err)
 		return false
 	}
 	n.log.Info("a receipt came through another party", "peer", o.to, "by", by, "id", o.id.Short())
@@ -194,7 +196,8 @@ func (n *Node) Carry(ctx context.Context, from hotline.Party, q *link.Question) 
 	}
 	n.log.Info("an envelope was passed on", "from", from, "to", h.To, "code", code)
 	if q.Statement != nil && n.recordsPassages() {
-		n.passages.add(passage{from, hotline.PassedOn{To: h.To, Statement: *q.Statement, Envelope: sha256.Sum256(q.Envelope), Code: code}})
+		n.passages.add(passage{from,
+			hotline.PassedOn{To: h.To, Statement: *q.Statement, Envelope: sha256.Sum256(q.Envelope), Code: code}})
 	}
 	if err != nil || a.Code == hotline.CodeNeed {
 		return answer(hotline.Refuse(hotline.CodeBusy, "%s takes nothing here either at present", h.To))

@@ -98,7 +98,8 @@ func TestStatementsPassThroughAThirdParty(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if body, err := proof.OpenBody(); err != nil || proof.Header.From != "XC" || body.(*hotline.PassedOn).Statement != st.ID || body.(*hotline.PassedOn).To != "XB" {
+	if body, err := proof.OpenBody(); err != nil || proof.Header.From != "XC" ||
+		body.(*hotline.PassedOn).Statement != st.ID || body.(*hotline.PassedOn).To != "XB" {
 		t.Errorf("%s signs %+v, %v", proof.Header.From, body, err)
 	}
 	re, err = a.ask(t, 0, &desk.Request{Show: &desk.ShowRequest{ID: st.ID.String()}})
@@ -177,7 +178,8 @@ func TestLyingRelayHarmsNothing(t *testing.T) {
 	waits(second.ID)
 	a.nodes[0].Relayed(t.Context(), "XB", first.ID, "XC", receipt) // delayed
 	waits(second.ID)
-	if answer := c.nodes[0].Carry(t.Context(), "XB", &link.Question{Envelope: envelope[second.ID]}); answer.Code != hotline.CodeWrongSender {
+	if answer := c.nodes[0].Carry(t.Context(), "XB",
+		&link.Question{Envelope: envelope[second.ID]}); answer.Code != hotline.CodeWrongSender {
 		t.Errorf("XC passes an envelope of XA on for XB: %+v", answer)
 	}
 	re, err := b.ask(t, 0, &desk.Request{Inbox: &desk.InboxRequest{Limit: hotline.MaxDeskInbox}})

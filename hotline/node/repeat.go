@@ -57,7 +57,8 @@ func (n *Node) repeat(after, until hotline.Time) {
 		n.alarm(&pages[i])
 	}
 	if more > 0 {
-		n.log.Error("too many pages are due again: some wait for their next repetition", "made", len(pages), "left out", more)
+		n.log.Error("too many pages are due again: some wait for their next repetition", "made",
+			len(pages), "left out", more)
 	}
 }
 

@@ -42,7 +42,8 @@ func TestPageRepeatsUntilAcknowledged(t *testing.T) {
 	wait(t, seen, page(second.ID, ""))
 
 	ahead.Add(int64(61 * time.Second))
-	if e := wait(t, seen, page(first.ID, "repeat 1")); e.Office != "desk" || strings.Join(e.Targets, " ") != "XB-L1" || e.Duty != hotline.DutyAcknowledge {
+	if e := wait(t, seen, page(first.ID, "repeat 1")); e.Office != "desk" || strings.Join(e.Targets, " ") != "XB-L1" ||
+		e.Duty != hotline.DutyAcknowledge {
 		t.Errorf("the repeated page: %+v", e)
 	}
 	b.submit(t, 0, b.Acknowledgement(now(), first))

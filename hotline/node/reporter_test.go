@@ -86,7 +86,8 @@ func TestOnlyADetectionAdoptsAHit(t *testing.T) {
 			t.Errorf("a detection adopts the hit: %v", err)
 		}
 	}
-	if err := adopt(p.Detection(now() + 1)); hotline.CodeOf(err) != hotline.CodeDuplicate || !strings.Contains(err.Error(), first.ID.Short()) {
+	if err := adopt(p.Detection(now() + 1)); hotline.CodeOf(err) != hotline.CodeDuplicate ||
+		!strings.Contains(err.Error(), first.ID.Short()) {
 		t.Errorf("two detections adopt one hit: %v", err)
 	}
 }

@@ -29,7 +29,8 @@ import (
 func Restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger) (*hotline.Backup, error) {
 	docs, err := ceremony.OpenDocuments(cfg.Documents, cfg.Pin())
 	if err != nil {
-		return nil, fmt.Errorf("documents: %w; the backup holds a copy in %s", err, filepath.Join(dir, hotline.BackupDocuments))
+		return nil, fmt.Errorf("documents: %w; the backup holds a copy in %s", err,
+			filepath.Join(dir, hotline.BackupDocuments))
 	}
 	if err := docs.Fault(); err != nil {
 		log.Warn(err.Error())
@@ -48,24 +49,26 @@ func Restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger
 }
 
 // openBackupFor verifies a backup with the keys and documents of a node.
-func openBackupFor(cfg *config.Config, docs *ceremony.Documents, dir string, passphrase []byte, log *slog.Logger) (*openedBackup, error) {
+func openBackupFor(cfg *config.Config, docs *ceremony.Documents, dir string, passphrase []byte,
+	log *slog.Logger) (*openedBackup, error) {
 	own := docs.Directory(hotline.Party(cfg.Party))
 	k, err := checkedKeys(cfg, docs, passphrase)
 	if err != nil {
 		return nil, err
 	}
-	kept, err := openBackup(dir, backupSigner(dir, docs, own), docs.Conventions[0].ID, func(sealed []byte) (b []byte, err error) {
-		err = k.group.Unseal(own.Sealing.ID(), func(key *keys.SealingPrivate) (err error) {
-			b, err = key.Open(waitingInfo, sealed)
-			return err
+	kept, err := openBackup(dir, backupSigner(dir, docs, own), docs.Conventions[0].ID,
+		func(sealed []byte) (b []byte, err error) {
+			err = k.group.Unseal(own.Sealing.ID(), func(key *keys.SealingPrivate) (err error) {
+				b, err = key.Open(waitingInfo, sealed)
+				return err
+			})
+			if errors.Is(err, keys.ErrOpen) {
+				// the key was destroyed or lost: the log is worth more than drafts
+				log.Warn("triage queue and drafts of the backup are left out: no sealing key of this node opens them")
+				return nil, nil
+			}
+			return b, err
 		})
-		if errors.Is(err, keys.ErrOpen) {
-			// the key was destroyed or lost: the log is worth more than drafts
-			log.Warn("triage queue and drafts of the backup are left out: no sealing key of this node opens them")
-			return nil, nil
-		}
-		return b, err
-	})
 	if err != nil {
 		return nil, fmt.Errorf("backup %s: %w", dir, err)
 	}
@@ -108,7 +111,8 @@ type openedBackup struct {
 }
 
 // openBackup verifies a backup. open opens the sealed triage queue and drafts.
-func openBackup(dir string, own *hotline.SignedDirectory, convention hotline.ID, open func([]byte) ([]byte, error)) (*openedBackup, error) {
+func openBackup(dir string, own *hotline.SignedDirectory, convention hotline.ID,
+	open func([]byte) ([]byte, error)) (*openedBackup, error) {
 	raw, err := ceremony.ReadFile(filepath.Join(dir, hotline.BackupManifest), hotline.MaxBackupManifest)
 	if err != nil {
 		return nil, err
@@ -160,7 +164,8 @@ func (b *openedBackup) openState(dir string, open func([]byte) ([]byte, error)) 
 	if err != nil {
 		return err
 	}
-	if s.Self() != m.Party || s.Generation() != m.Generation || s.ConventionID() != m.Convention || s.Size() != m.Size || s.Root() != m.Root {
+	if s.Self() != m.Party || s.Generation() != m.Generation || s.ConventionID() != m.Convention ||
+		s.Size() != m.Size || s.Root() != m.Root {
 		return errors.New("log, size or root differs from the manifest")
 	}
 	return nil
@@ -199,7 +204,8 @@ func (b *openedBackup) writeTo(data string, self replica.Server, log *slog.Logge
 		}
 	}()
 	if b.manifest != nil {
-		if err := store.Create(tmp, b.archive.Entries(0, b.manifest.Size), b.manifest.Size, b.manifest.Root); err != nil {
+		if err := store.Create(tmp, b.archive.Entries(0, b.manifest.Size), b.manifest.Size,
+			b.manifest.Root); err != nil {
 			return err
 		}
 		if err := os.WriteFile(filepath.Join(tmp, restoredFile), nil, 0o600); err != nil {

@@ -87,8 +87,9 @@ func (b *rosterBox) invite(guests []hotline.Node) bool {
 func newRoster(self hotline.Party, directories []*hotline.SignedDirectory) *roster {
 	peers := map[keys.ID]caller{}
 	r := &roster{
-		byConversation: map[string]map[keys.ID]caller{link.ALPN: peers, link.ALPN2: peers, replica.ALPN: {}, desk.ALPN: {}},
-		nodes:          map[string]hotline.Node{},
+		byConversation: map[string]map[keys.ID]caller{link.ALPN: peers, link.ALPN2: peers, replica.ALPN: {},
+			desk.ALPN: {}},
+		nodes: map[string]hotline.Node{},
 	}
 	for _, d := range directories {
 		if d.Party == self {
@@ -262,7 +263,8 @@ func (n *Node) makeRoster() bool {
 	for _, d := range newest(n.docs) {
 		// A log that waits for its peers cannot take their new addresses.
 		older := func(x *hotline.SignedDirectory) bool { return x.Party == d.Party && x.Number < d.Number }
-		if i := slices.IndexFunc(list, older); i >= 0 && n.heads.restoredAtStart && d.Party != hotline.Party(n.cfg.Party) {
+		if i := slices.IndexFunc(list, older); i >= 0 && n.heads.restoredAtStart &&
+			d.Party != hotline.Party(n.cfg.Party) {
 			list[i] = d
 		}
 		if !have[d.Party] {

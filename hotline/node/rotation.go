@@ -38,7 +38,8 @@ func (n *Node) checkKeyChange(ctx context.Context, c *ledger.Command) error {
 		return nil
 	}
 	if lacking := n.nodesWithoutKeys(ctx, old, next); len(lacking) > 0 {
-		return hotline.Refuse(hotline.CodeDocument, "directory %d names new keys of the group, but %s; then import it again",
+		return hotline.Refuse(hotline.CodeDocument,
+			"directory %d names new keys of the group, but %s; then import it again",
 			next.Number, strings.Join(lacking, "; "))
 	}
 	return nil
@@ -86,7 +87,8 @@ func keyFault(node string, reply *groupReply) string {
 func (n *Node) checkDestruction(old, next *hotline.SignedDirectory) error {
 	if next.Destroys(next.Sealing.ID()) || next.Destroys(old.Sealing.ID()) {
 		return hotline.Refuse(hotline.CodeDocument,
-			"directory %d destroys the sealing key that is in force: first import the directory that replaces the key", next.Number)
+			"directory %d destroys the sealing key that is in force: first import the directory that replaces the key",
+			next.Number)
 	}
 	rest := next.Directory
 	rest.Number, rest.Issued, rest.Prefixes = old.Number, old.Issued, old.Prefixes
@@ -98,7 +100,8 @@ func (n *Node) checkDestruction(old, next *hotline.SignedDirectory) error {
 			continue
 		}
 		if need := n.needOf(id); need != "" {
-			return hotline.Refuse(hotline.CodeDocument, "directory %d destroys the sealing key %x, but %s; import it again after that",
+			return hotline.Refuse(hotline.CodeDocument,
+				"directory %d destroys the sealing key %x, but %s; import it again after that",
 				next.Number, id[:8], need)
 		}
 	}
@@ -115,9 +118,12 @@ func (n *Node) missingRetiredKeys() string {
 			continue // no rotation, or the party has given up what was sealed before it
 		}
 		if !n.keys.lists(keys.PurposeSealing, d.Sealing.ID()) {
-			missing = append(missing, fmt.Sprintf("the sealing key of directory %d, so the bodies of that time are unreadable there", d.Number))
+			missing = append(missing,
+				fmt.Sprintf("the sealing key of directory %d, so the bodies of that time are unreadable there",
+					d.Number))
 		} else if !n.keys.lists(keys.PurposeLog, d.Log.ID()) {
-			missing = append(missing, fmt.Sprintf("the log key of directory %d, so it cannot deliver the statements of that time", d.Number))
+			missing = append(missing,
+				fmt.Sprintf("the log key of directory %d, so it cannot deliver the statements of that time", d.Number))
 		}
 	}
 	if len(missing) == 0 {

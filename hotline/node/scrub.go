@@ -66,7 +66,8 @@ func (n *Node) scrubPass(ctx context.Context, rate int64) error {
 		}
 		read += slice
 		if from+scrubSlice >= size {
-			n.log.Info("ledger files read again: all are whole", "entries", size, "bytes", read, "milliseconds", n.now()-begun)
+			n.log.Info("ledger files read again: all are whole", "entries", size, "bytes", read,
+				"milliseconds", n.now()-begun)
 			n.scrubbed.Store(uint64(n.now()))
 			return n.scrubbed.Save()
 		}

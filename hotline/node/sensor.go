@@ -44,7 +44,8 @@ const brokenFor = time.Hour
 // watch sets the alarm of a feed: a file cannot be read, no file lives, or lines cannot be read.
 func (f *feed) watch(now time.Time, broken uint64, example string, failed error) {
 	if broken > 0 {
-		f.since, f.broken = now, fmt.Sprintf("sensor %s: %d lines cannot be read, as: %s", f.name, f.counted.Broken, example)
+		f.since, f.broken = now,
+			fmt.Sprintf("sensor %s: %d lines cannot be read, as: %s", f.name, f.counted.Broken, example)
 	}
 	text := ""
 	switch {
@@ -73,7 +74,8 @@ func (n *Node) sensorAlarms() (list []string) {
 
 // openTables opens the tables of countries and of the parties' networks. A table that cannot be
 // read is absent: hits then come without its hints.
-func openTables(t *config.Territory, self hotline.Party) (countries *sensor.Countries, parties *sensor.Parties, err error) {
+func openTables(t *config.Territory,
+	self hotline.Party) (countries *sensor.Countries, parties *sensor.Parties, err error) {
 	if t.Countries != "" {
 		countries, err = sensor.OpenCountries(t.Countries)
 	}
@@ -100,7 +102,8 @@ func openFeeds(cfg *config.Config) (list []*feed, lost []error, tables, err erro
 			return nil, nil, tables, fmt.Errorf("sensor %s: %w", s.Name, err)
 		}
 		o.Countries, o.Parties = countries, parties
-		file, err := sensor.OpenFeed(sensor.FeedConfig{Source: s.Kind, Path: s.File, State: filepath.Join(cfg.Data, "sensor-"+s.Name+".json"),
+		file, err := sensor.OpenFeed(sensor.FeedConfig{Source: s.Kind, Path: s.File,
+			State:     filepath.Join(cfg.Data, "sensor-"+s.Name+".json"),
 			Territory: territory, Options: o})
 		if file == nil {
 			return nil, nil, tables, fmt.Errorf("sensor %s: %w", s.Name, err)
@@ -139,7 +142,8 @@ func (n *Node) followSensors() error {
 func (n *Node) keepFollowing(ctx context.Context, f *feed) {
 	defer func() {
 		if err := f.file.Close(n.opt.Now()); err != nil {
-			n.log.Error("the place in a sensor's file is not saved: it is read again from the last one that was", "sensor", f.name, "why", err)
+			n.log.Error("the place in a sensor's file is not saved: it is read again from the last one that was",
+				"sensor", f.name, "why", err)
 		}
 	}()
 	for ctx.Err() == nil {
@@ -210,16 +214,19 @@ func (n *Node) handIn(ctx context.Context, h *hotline.Hit) error {
 // countFeed brings the metrics and the alarm up to the last reading.
 func (n *Node) countFeed(f *feed, failed error) {
 	now, old := f.file.Stats(), f.counted
-	for what, grown := range map[string]uint64{"alert": now.Events - old.Events, "skipped": now.Skipped - old.Skipped, "broken": now.Broken - old.Broken} {
+	for what, grown := range map[string]uint64{"alert": now.Events - old.Events, "skipped": now.Skipped - old.Skipped,
+		"broken": now.Broken - old.Broken} {
 		n.metrics.sensorLines.WithLabelValues(f.name, what).Add(float64(grown))
 	}
 	n.metrics.sensorHits.WithLabelValues(f.name, "left-out").Add(float64(now.LeftOut - old.LeftOut))
 	n.metrics.sensorGaps.WithLabelValues(f.name).Add(float64(now.Gaps - old.Gaps))
 	if now.Gaps > old.Gaps {
-		n.log.Error("lines of a sensor may be lost: its file was rotated away and the rest is not beside it", "sensor", f.name)
+		n.log.Error("lines of a sensor may be lost: its file was rotated away and the rest is not beside it",
+			"sensor", f.name)
 	}
 	if now.Broken > old.Broken {
-		n.log.Warn("a sensor's lines cannot be used", "sensor", f.name, "lines", now.Broken-old.Broken, "last", now.Problem)
+		n.log.Warn("a sensor's lines cannot be used", "sensor", f.name, "lines", now.Broken-old.Broken,
+			"last", now.Problem)
 	}
 	broken := now.Broken - old.Broken
 	f.counted = now

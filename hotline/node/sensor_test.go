@@ -117,7 +117,8 @@ func TestBadFilesAreAlarms(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.cfgs[0].Documents, p.cfgs[0].Territory.Countries = documents, damaged
-	p.cfgs[0].Sensors = []config.Sensor{{Name: "border-1", Kind: "suricata", File: absent}, {Name: "border-2", Kind: "suricata", File: damaged}}
+	p.cfgs[0].Sensors = []config.Sensor{{Name: "border-1", Kind: "suricata", File: absent},
+		{Name: "border-2", Kind: "suricata", File: damaged}}
 	p.nodes = append(p.nodes, w.start(p.cfgs[0]))
 	limit := time.NewTimer(deadline)
 	defer limit.Stop()

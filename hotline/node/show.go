@@ -49,7 +49,8 @@ func (n *Node) sendViews(r *desk.DocumentsRequest, send func(*desk.Reply) error)
 // missedRotations returns a directory for each service key that a party has retired since directory
 // have: a desk needs them to verify the statements of that time. A desk stops at a directory that
 // it refuses, and it is stricter than the ledger about their order, so in doubt there are none.
-func missedRotations(list []*hotline.SignedDirectory, have uint64, versions []*hotline.SignedConvention) (raws [][]byte) {
+func missedRotations(list []*hotline.SignedDirectory, have uint64,
+	versions []*hotline.SignedConvention) (raws [][]byte) {
 	before := uint64(1)
 	for i, d := range list {
 		if d.Number < have {
@@ -91,9 +92,10 @@ func (n *Node) triage(send func(*desk.Reply) error) error {
 	var hits []hotline.Hit
 	var lost uint64
 	n.store.View(func(s *ledger.State) { hits, lost = s.Triage(), s.Lost() })
-	return batches(hits, func(h hotline.Hit) int { return len(hotline.MustMarshal(h)) }, func(list []hotline.Hit) error {
-		return send(&desk.Reply{Triage: &desk.TriageView{Hits: list, Lost: lost}})
-	})
+	return batches(hits, func(h hotline.Hit) int { return len(hotline.MustMarshal(h)) },
+		func(list []hotline.Hit) error {
+			return send(&desk.Reply{Triage: &desk.TriageView{Hits: list, Lost: lost}})
+		})
 }
 
 func (n *Node) drafts(who *desk.Officer, send func(*desk.Reply) error) error {
@@ -117,7 +119,8 @@ func (n *Node) drafts(who *desk.Officer, send func(*desk.Reply) error) error {
 func (n *Node) find(prefix string) (uint64, error) {
 	b, err := hex.DecodeString(prefix[:len(prefix)&^1])
 	if err != nil || len(prefix) > 2*len(hotline.ID{}) {
-		return 0, hotline.Refuse(hotline.CodeMalformed, "%q is not the beginning of an id: hexadecimal digits, at most %d", prefix, 2*len(hotline.ID{}))
+		return 0, hotline.Refuse(hotline.CodeMalformed,
+			"%q is not the beginning of an id: hexadecimal digits, at most %d", prefix, 2*len(hotline.ID{}))
 	}
 	var found []hotline.ID
 	list, all := n.store.FindPrefix(b, 64)
@@ -128,11 +131,13 @@ func (n *Node) find(prefix string) (uint64, error) {
 	}
 	switch {
 	case len(found) == 0 && !all:
-		return 0, hotline.Refuse(hotline.CodeBusy, "no statement's id begins with %s in the part of the log that this node has read: ask again, or another node", prefix)
+		return 0, hotline.Refuse(hotline.CodeBusy,
+			"no statement's id begins with %s in the part of the log that this node has read: ask again, or another node", prefix)
 	case len(found) == 0:
 		return 0, hotline.Refuse(hotline.CodeNotFound, "no statement's id begins with %s", prefix)
 	case len(found) > 1:
-		return 0, hotline.Refuse(hotline.CodeReference, "%d statements' ids begin with %s; give more digits", len(found), prefix)
+		return 0, hotline.Refuse(hotline.CodeReference, "%d statements' ids begin with %s; give more digits",
+			len(found), prefix)
 	}
 	i, _, _ := n.store.Find(found[0])
 	return i, nil
@@ -174,14 +179,17 @@ func caseView(s *ledger.State, st *hotline.Statement) *desk.CaseView {
 	if k == nil {
 		return nil
 	}
-	v := &desk.CaseView{ID: k.ID, Stage: desk.Stage(k.Stage.String()), Detected: k.Detected, Opened: k.Opened, Assessed: k.Assessed, Seat: k.Seat}
+	v := &desk.CaseView{ID: k.ID, Stage: desk.Stage(k.Stage.String()), Detected: k.Detected,
+		Opened: k.Opened, Assessed: k.Assessed, Seat: k.Seat}
 	for _, p := range k.Parties {
 		if p == s.Self() {
 			continue
 		}
 		for _, pair := range [][2]hotline.Party{{s.Self(), p}, {p, s.Self()}} {
 			if l := s.Life(k, pair[0], pair[1]); l.Stage != 0 || len(l.Marks()) > 0 && pair[0] == k.ID.Party {
-				v.Lives = append(v.Lives, desk.LifeView{Teller: pair[0], Told: pair[1], Stage: desk.Stage(l.Stage.String()), Marks: l.Marks()})
+				v.Lives = append(v.Lives,
+					desk.LifeView{Teller: pair[0], Told: pair[1], Stage: desk.Stage(l.Stage.String()),
+						Marks: l.Marks()})
 			}
 		}
 	}
@@ -314,7 +322,8 @@ func (n *Node) receiptsOf(i uint64, id hotline.ID, sent *hotline.Sent) (list []h
 func (n *Node) neededDetour(it *desk.InboxItem, receipts int, last hotline.Time) (late bool) {
 	n.store.View(func(s *ledger.State) {
 		c := s.Convention(it.Time)
-		late = c == nil || receipts < len(it.Addressees) || last >= it.Time+hotline.Time(c.Terms.NextPath.At(it.Precedence))
+		late = c == nil || receipts < len(it.Addressees) ||
+			last >= it.Time+hotline.Time(c.Terms.NextPath.At(it.Precedence))
 	})
 	return late
 }

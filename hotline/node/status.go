@@ -45,7 +45,8 @@ func (n *Node) status() *desk.StatusView {
 			v.Directory = d.Number
 		}
 		v.Triage, v.Ladder = uint64(len(s.Triage())), s.LadderNumber()
-		v.Drafts = uint64(len(slices.DeleteFunc(s.Drafts(), func(d ledger.DraftItem) bool { return d.Expired(n.now()) })))
+		v.Drafts = uint64(len(slices.DeleteFunc(s.Drafts(),
+			func(d ledger.DraftItem) bool { return d.Expired(n.now()) })))
 		for _, p := range lines {
 			v.Peers = append(v.Peers, n.peerView(s, p))
 		}
@@ -143,7 +144,8 @@ func bestPath(p link.PeerStatus) desk.LinkState {
 }
 
 func (n *Node) peerView(s *ledger.State, p link.PeerStatus) desk.PeerView {
-	v := desk.PeerView{Party: p.Party, Link: n.linkOf(s, p), Outbox: uint64(len(s.Outbox(p.Party))), Nodes: n.nodeViews(p)}
+	v := desk.PeerView{Party: p.Party, Link: n.linkOf(s, p), Outbox: uint64(len(s.Outbox(p.Party))),
+		Nodes: n.nodeViews(p)}
 	if pair := s.Pair(p.Party); pair != nil {
 		v.Tested, v.Missed = pair.Tested, pair.Missed
 	}
@@ -162,11 +164,13 @@ func (n *Node) peerView(s *ledger.State, p link.PeerStatus) desk.PeerView {
 // an alarm, and of contact data before a reminder.
 func duties(s *ledger.State) (list []desk.DutyView) {
 	for _, d := range s.OpenDuties() {
-		quiet := d.Class == hotline.DutyLineReply || d.Class == hotline.DutyContacts && d.Next == 0 || (d.Class == hotline.DutyLineAnswered || d.Class == hotline.DutyLineHeard) && !d.Overdue
+		quiet := d.Class == hotline.DutyLineReply || d.Class == hotline.DutyContacts && d.Next == 0 ||
+			(d.Class == hotline.DutyLineAnswered || d.Class == hotline.DutyLineHeard) && !d.Overdue
 		if d.Class.Recurs() || quiet {
 			continue
 		}
-		v := desk.DutyView{Class: d.Class, Subject: d.Subject, Case: d.Case, Peer: d.Peer, Precedence: d.Precedence, Status: d.Status, Seat: d.Seat,
+		v := desk.DutyView{Class: d.Class, Subject: d.Subject, Case: d.Case, Peer: d.Peer,
+			Precedence: d.Precedence, Status: d.Status, Seat: d.Seat,
 			Opened: d.Opened, Deadline: d.Deadline, Overdue: d.Overdue}
 		if d.Next < len(d.Clocks) {
 			c := d.Clocks[d.Next]

@@ -19,13 +19,18 @@ func TestLargestStatusFitsAMessage(t *testing.T) {
 	for i := range hotline.MaxParties - 1 {
 		p := link.PeerStatus{Party: hotline.Party(fmt.Sprintf("X%06d", i))}
 		for k := range hotline.MaxNodes {
-			p.Nodes = append(p.Nodes, link.NodeStatus{Node: fmt.Sprintf("%s-%d", p.Party, k), State: link.StateDown, LastError: strings.Repeat("x", maxLinkError)})
+			p.Nodes = append(p.Nodes,
+				link.NodeStatus{Node: fmt.Sprintf("%s-%d", p.Party, k), State: link.StateDown,
+					LastError: strings.Repeat("x", maxLinkError)})
 		}
-		v.Peers = append(v.Peers, desk.PeerView{Party: p.Party, Link: desk.LinkDown, Nodes: n.nodeViews(p), Head: &hotline.PeerHead{Origin: "hotline/" + string(p.Party) + "/1", Size: 1 << 40}})
+		v.Peers = append(v.Peers, desk.PeerView{Party: p.Party, Link: desk.LinkDown, Nodes: n.nodeViews(p),
+			Head: &hotline.PeerHead{Origin: "hotline/" + string(p.Party) + "/1", Size: 1 << 40}})
 	}
 	for range hotline.MaxDeskDuties {
-		v.Duties = append(v.Duties, desk.DutyView{Class: hotline.DutyAcknowledge, Peer: "X0000001", Case: &hotline.CaseID{Party: "X0000001"},
-			Next: &desk.RungView{Office: "second-site", Targets: []string{strings.Repeat("X", hotline.MaxRoleName), strings.Repeat("Y", hotline.MaxRoleName)}}})
+		v.Duties = append(v.Duties,
+			desk.DutyView{Class: hotline.DutyAcknowledge, Peer: "X0000001", Case: &hotline.CaseID{Party: "X0000001"},
+				Next: &desk.RungView{Office: "second-site",
+					Targets: []string{strings.Repeat("X", hotline.MaxRoleName), strings.Repeat("Y", hotline.MaxRoleName)}}})
 	}
 	shorten(v)
 	if size := len(hotline.MustMarshal(&desk.Reply{Status: v})); size > hotline.MaxDeskMessage {

@@ -123,10 +123,12 @@ func (n *Node) withdraw(ctx context.Context, who *desk.Officer, id hotline.ID, s
 	n.store.View(func(s *ledger.State) { drafts = s.Drafts() })
 	i := slices.IndexFunc(drafts, func(d ledger.DraftItem) bool { return d.ID == id })
 	if i < 0 {
-		return hotline.Refuse(hotline.CodeNotFound, "draft %s does not wait here: it was released or withdrawn, or has expired", id.Short())
+		return hotline.Refuse(hotline.CodeNotFound,
+			"draft %s does not wait here: it was released or withdrawn, or has expired", id.Short())
 	}
 	if st, err := hotline.Parse(drafts[i].Raw); err != nil || !slices.Contains(st.Header.Authors, who.Key) {
-		return hotline.Refuse(hotline.CodeDenied, "%s is no author of draft %s: ask one of its two officers", who.Name, id.Short())
+		return hotline.Refuse(hotline.CodeDenied, "%s is no author of draft %s: ask one of its two officers",
+			who.Name, id.Short())
 	}
 	return n.command(ctx, &ledger.Command{Type: ledger.Dismiss, Key: id.String(), By: who.Name}, send)
 }

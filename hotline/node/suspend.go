@@ -108,9 +108,11 @@ func (n *Node) pageSuspension(ctx context.Context, x ledger.Suspension, authorit
 	close(oneRound)
 	all := true
 	for i, route := range n.routes(authorities) {
-		notice := page.Notice{Event: page.Suspended, Key: fmt.Sprintf("%s-%s-%d-%d", page.Suspended, x.Officer, x.Since, i),
+		notice := page.Notice{Event: page.Suspended,
+			Key:   fmt.Sprintf("%s-%s-%d-%d", page.Suspended, x.Officer, x.Since, i),
 			Party: hotline.Party(n.cfg.Party), Node: n.cfg.Node, Status: hotline.Actual, Precedence: hotline.Immediate,
-			Duty: string(ready.KeySuspended), Office: "authority", Targets: route.Targets, Since: time.UnixMilli(int64(x.Since))}
+			Duty: string(ready.KeySuspended), Office: "authority", Targets: route.Targets,
+			Since: time.UnixMilli(int64(x.Since))}
 		by := n.pages.channels.Deliver(ctx, oneRound, notice, route.Channels, func(a page.Attempt) { n.tried(&a) })
 		all = all && by != ""
 	}

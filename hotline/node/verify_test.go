@@ -143,7 +143,8 @@ func TestCheckFollowsTheDocuments(t *testing.T) {
 	receive := func() {
 		t.Helper()
 		d := j.Send(b.Text(now(), "XA", "words"), now())
-		r, err := a.nodes[0].ProposeUnverified(t.Context(), &ledger.Command{Type: ledger.Receive, Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender})
+		r, err := a.nodes[0].ProposeUnverified(t.Context(),
+			&ledger.Command{Type: ledger.Receive, Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender})
 		if err != nil || r.Code != "" || r.Reject != "" {
 			t.Fatalf("%v %+v", err, r)
 		}

@@ -101,7 +101,8 @@ func (x *watcher) give(e desk.Event) {
 
 var eventTypes = map[ledger.EffectType]desk.EventType{
 	ledger.Received: desk.EventReceived, ledger.Accepted: desk.EventAccepted, ledger.Settled: desk.EventSettled,
-	ledger.Page: desk.EventPage, ledger.Stop: desk.EventStop, ledger.Wake: desk.EventWake, ledger.Published: desk.EventPublished,
+	ledger.Page: desk.EventPage, ledger.Stop: desk.EventStop, ledger.Wake: desk.EventWake,
+	ledger.Published: desk.EventPublished,
 }
 
 func eventOf(e *ledger.Effect) (desk.Event, bool) {
@@ -110,7 +111,8 @@ func eventOf(e *ledger.Effect) (desk.Event, bool) {
 		return desk.Event{}, false
 	}
 	ev := desk.Event{Type: t, Index: e.Index, Time: e.Time, ID: e.ID, Kind: e.Kind, Peer: e.Peer, Case: e.Case,
-		Precedence: e.Precedence, Status: e.Status, Duty: e.Duty, Overdue: e.Overdue, Office: e.Office, Targets: e.Targets, Text: e.Text, Seat: e.Seat}
+		Precedence: e.Precedence, Status: e.Status, Duty: e.Duty, Overdue: e.Overdue, Office: e.Office,
+		Targets: e.Targets, Text: e.Text, Seat: e.Seat}
 	switch e.Type {
 	case ledger.Page:
 		ev.Due = cmp.Or(e.Deadline, e.Time)
@@ -126,7 +128,8 @@ func eventOf(e *ledger.Effect) (desk.Event, bool) {
 func (n *Node) watch(ctx context.Context, who *desk.Officer, send func(*desk.Reply) error) error {
 	x := n.watchers.add(who.Key)
 	if x == nil {
-		return hotline.Refuse(hotline.CodeBusy, "%d desks are watching this node, or %d of this officer; watch another", hotline.MaxWatchers, maxDesksOfOne)
+		return hotline.Refuse(hotline.CodeBusy, "%d desks are watching this node, or %d of this officer; watch another",
+			hotline.MaxWatchers, maxDesksOfOne)
 	}
 	defer n.watchers.remove(x)
 	begin := desk.Event{Type: desk.EventBegin}

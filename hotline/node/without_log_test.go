@@ -34,7 +34,8 @@ func (p *party) answersByMail(t *testing.T, d *party) {
 			t.Fatal(err)
 		}
 	}
-	look, err := p.nodes[0].OpenGateway(config.Envelopes{Dir: dir, Maildir: filepath.Join(dir, "mail"), Again: config.Duration{Duration: time.Hour}})
+	look, err := p.nodes[0].OpenGateway(config.Envelopes{Dir: dir, Maildir: filepath.Join(dir, "mail"),
+		Again: config.Duration{Duration: time.Hour}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +71,8 @@ func (p *party) answersByMail(t *testing.T, d *party) {
 		t.Fatal(err)
 	}
 	mail := "Subject: Re: envelope\r\nMIME-Version: 1.0\r\nContent-Type: multipart/mixed; boundary=x\r\n\r\n--x\r\n\r\nHere it is.\r\n" +
-		"--x\r\nContent-Type: application/octet-stream; name=scan.pdf\r\nContent-Transfer-Encoding: base64\r\n\r\n" + base64.StdEncoding.EncodeToString(raw) + "\r\n--x--\r\n"
+		"--x\r\nContent-Type: application/octet-stream; name=scan.pdf\r\nContent-Transfer-Encoding: base64\r\n\r\n" +
+		base64.StdEncoding.EncodeToString(raw) + "\r\n--x--\r\n"
 	if err := os.WriteFile(filepath.Join(dir, "mail", "new", "1"), []byte(mail), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -110,7 +112,8 @@ func TestPartyWithoutLogAnswersByEnvelope(t *testing.T) {
 	}
 	a.envelopes(t, desk.OutgoingRequest{To: "XD", ID: text.ID.String(), Left: true})
 	handed := a.shown(t, text.ID)
-	if len(handed.Handed) != 1 || handed.Handed[0].Party != "XD" || handed.Handed[0].By != a.Name("T1") || handed.Item.Addressees[0].Stage != desk.StageHanded {
+	if len(handed.Handed) != 1 || handed.Handed[0].Party != "XD" || handed.Handed[0].By != a.Name("T1") ||
+		handed.Item.Addressees[0].Stage != desk.StageHanded {
 		t.Errorf("handed over: %+v, %+v", handed.Handed, handed.Item.Addressees)
 	}
 	ack := d.Acknowledgement(now(), text)

@@ -116,7 +116,8 @@ func (w *witnessing) admit(p hotline.Party) bool {
 func (n *Node) cosign(head ledger.Cosigned) (lines []byte, err error) {
 	c := tlog.Checkpoint{Origin: tlog.Origin(string(head.Party), head.Generation), Size: head.Size, Root: head.Root}
 	d := n.ownDirectory()
-	for _, k := range []keys.Signer{n.keys.signer(keys.PurposeWitness, d.Witness), n.keys.signer(keys.PurposeWitnessPQ, d.WitnessPQ)} {
+	for _, k := range []keys.Signer{n.keys.signer(keys.PurposeWitness, d.Witness),
+		n.keys.signer(keys.PurposeWitnessPQ, d.WitnessPQ)} {
 		line, err := tlog.Cosign(c, tlog.WitnessName(n.cfg.Party), uint64(n.now()/1000), k)
 		if err != nil {
 			return nil, err

@@ -322,7 +322,8 @@ func TestGroupStatementNamesCosignedHead(t *testing.T) {
 			if !ok {
 				continue
 			}
-			if st, err := hotline.Parse(sent.Statement); err == nil && st.Header.Peer != nil && st.Header.Peer.Origin == tlog.Origin("XB", 1) {
+			if st, err := hotline.Parse(sent.Statement); err == nil && st.Header.Peer != nil &&
+				st.Header.Peer.Origin == tlog.Origin("XB", 1) {
 				return
 			}
 		}

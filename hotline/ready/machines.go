@@ -22,7 +22,8 @@ func (c *checker) group() {
 		n := &c.Nodes[i]
 		switch {
 		case n.Silent != 0:
-			c.add(NodeSilent, []string{n.Name}, "node %s of this group has not answered since %s", n.Name, date(n.Silent))
+			c.add(NodeSilent, []string{n.Name}, "node %s of this group has not answered since %s",
+				n.Name, date(n.Silent))
 			continue
 		case n.Unreported:
 			builds = append(builds, n.Name+" runs an older version, which reports nothing about itself")
@@ -40,7 +41,9 @@ func (c *checker) group() {
 	}
 	observer := c.Directory != nil && c.Convention != nil && c.Convention.Observes(c.Directory.Party)
 	if len(mute) > 0 && !observer {
-		f := c.add(NoChannel, mute, "no page channel is configured on %s: while such a node leads, only an open console wakes people", list(mute))
+		f := c.add(NoChannel, mute,
+			"no page channel is configured on %s: while such a node leads, only an open console wakes people",
+			list(mute))
 		if slices.Contains(mute, c.Leader) {
 			f.Severity = Broken
 		}
@@ -76,11 +79,13 @@ func (c *checker) node(n *Node) {
 		c.add(NodeLags, about, "node %s is behind its group, at %d entries", n.Name, n.Size)
 	}
 	if n.Ahead.Abs() > hotline.MaxClockSkew {
-		c.add(ClockWrong, []string{n.Name, c.Self}, "the clocks of %s and %s differ by %v", n.Name, c.Self, n.Ahead.Abs().Round(time.Second))
+		c.add(ClockWrong, []string{n.Name, c.Self}, "the clocks of %s and %s differ by %v", n.Name,
+			c.Self, n.Ahead.Abs().Round(time.Second))
 	}
 	// A share alone would cry wolf on a large disk, and a size alone on a small one.
 	if n.DiskFree < min(n.DiskSize/10, 20<<30) {
-		f := c.add(DiskFull, about, "the disk of %s has %d MiB free, %d %% of its size", n.Name, n.DiskFree>>20, n.DiskFree*100/n.DiskSize)
+		f := c.add(DiskFull, about, "the disk of %s has %d MiB free, %d %% of its size", n.Name,
+			n.DiskFree>>20, n.DiskFree*100/n.DiskSize)
 		if n.DiskFree < min(n.DiskSize/50, 256<<20) {
 			f.Severity = Broken
 		}
@@ -133,7 +138,8 @@ func (c *checker) lines() {
 			}
 		}
 		if len(parties) > 0 {
-			f := c.add(LineDown, append([]string{n.Name}, parties...), "node %s has no line to %s, and needs one when it leads", n.Name, list(parties))
+			f := c.add(LineDown, append([]string{n.Name}, parties...),
+				"node %s has no line to %s, and needs one when it leads", n.Name, list(parties))
 			f.Severity = Degraded
 		}
 	}

@@ -19,7 +19,8 @@ type job struct {
 var jobs = []job{
 	{hotline.ActSpeak, "acknowledge a warning (liaison)", hotline.KindAcknowledgement.Rules().Authors, Broken},
 	{hotline.ActAlert, "report an attack (operator)", hotline.KindDetection.Rules().Authors, Broken},
-	{hotline.ActAlert, "release an alert (a releaser, and a second officer)", hotline.KindAlert.Rules().Authors, Broken},
+	{hotline.ActAlert, "release an alert (a releaser, and a second officer)", hotline.KindAlert.Rules().Authors,
+		Broken},
 	{hotline.ActAlert, "set the ladder or ratify an alert (authority)", hotline.KindLadder.Rules().Authors, Degraded},
 }
 

@@ -72,7 +72,9 @@ func TestFindings(t *testing.T) {
 			"XA-A1, XA-L1, XA-O1, XA-R1 end on 2025-01-02 00:00Z, and then no officer can acknowledge"},
 		{"keys ended", everyOfficer(func(o *hotline.Officer) { o.Until = now }), nobody + ", degraded keys-ended", "XA-L1"},
 		{"keys begin tomorrow", everyOfficer(func(o *hotline.Officer) { o.From = now + day }), nobody, "not valid before 2024-10-05"},
-		{"liaison revoked for next week", func(f *ready.Facts) { f.Directory.Officers[1].Revoked = now + 7*day }, "broken no-officer", "acknowledge"},
+		{"liaison revoked for next week", func(f *ready.Facts) {
+			f.Directory.Officers[1].Revoked = now + 7*day
+		}, "broken no-officer", "acknowledge"},
 		{"one person holds both signatures of an alert", func(f *ready.Facts) {
 			f.Directory.Officers[2].Roles = []hotline.Role{hotline.Operator, hotline.Releaser}
 			f.Directory.Officers = f.Directory.Officers[:3]
@@ -111,7 +113,9 @@ func TestFindings(t *testing.T) {
 		{"huge disk at 5 %", func(f *ready.Facts) { f.Nodes[2].DiskFree, f.Nodes[2].DiskSize = 100<<30, 2000<<30 }, "", ""},
 		{"clock", func(f *ready.Facts) { f.Nodes[2].Ahead = -time.Minute }, "degraded clock-wrong", "XA-3 and XA-2 differ by 1m0s"},
 		{"log time ahead", func(f *ready.Facts) { f.LogTime += day }, "broken log-time-ahead", "24h"},
-		{"leader's line", func(f *ready.Facts) { f.Nodes[0].Lines, f.Nodes[1].Lines = down, down }, "broken line-down", "the line to XB is down"},
+		{"leader's line", func(f *ready.Facts) {
+			f.Nodes[0].Lines, f.Nodes[1].Lines = down, down
+		}, "broken line-down", "the line to XB is down"},
 		{"follower's line", func(f *ready.Facts) { f.Nodes[1].Lines = down }, "degraded line-down", "XA-2 has no line to XB"},
 		{"shared fault", func(f *ready.Facts) {
 			fault := []ready.Finding{{Code: ready.WrongKeys, Text: "other keys"}}

@@ -190,7 +190,8 @@ func (m *Member) askSelf(ctx context.Context, kind byte, request []byte) ([]byte
 	response := m.cfg.Serve(ctx, m.cfg.ID, bytes.Clone(request))
 	if len(response) > MaxResponse {
 		// the request was served
-		return nil, fmt.Errorf("%w: %w: answer of %d bytes, at most %d", ErrUnknown, ErrTooLarge, len(response), MaxResponse)
+		return nil, fmt.Errorf("%w: %w: answer of %d bytes, at most %d", ErrUnknown, ErrTooLarge,
+			len(response), MaxResponse)
 	}
 	return response, nil
 }

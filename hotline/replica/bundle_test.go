@@ -68,7 +68,8 @@ func TestWithdrawnProposalIsNotProposed(t *testing.T) {
 	cancel()
 	// as with an entry that is never decided
 	m := &Member{ctx: t.Context(), waiting: waiting{away: true}}
-	if _, err := m.await(ended, []byte("left")); !errors.Is(err, ErrBusy) || !errors.Is(err, context.Canceled) || errors.Is(err, ErrUnknown) {
+	if _, err := m.await(ended, []byte("left")); !errors.Is(err, ErrBusy) || !errors.Is(err, context.Canceled) ||
+		errors.Is(err, ErrUnknown) {
 		t.Fatalf("a proposal that was withdrawn: %v", err)
 	}
 	if m.proposals.Load() != 0 || m.proposalBytes.Load() != 0 || len(m.waiting.list) != 0 {
@@ -144,7 +145,8 @@ func TestBundlesAreBounded(t *testing.T) {
 // Promise: an entry with a malformed bundle stops the member, and none of its commands is applied.
 func TestMalformedBundleStops(t *testing.T) {
 	t.Parallel()
-	for _, data := range [][]byte{nil, {0, 0, 0, 1}, {0, 0, 0, 1, 7}, {0, 0, 0, 0, 0, 0, 0, 2, 1}, bytes.Repeat([]byte{0, 0, 0, 0}, maxBundle+1)} {
+	for _, data := range [][]byte{nil, {0, 0, 0, 1}, {0, 0, 0, 1, 7}, {0, 0, 0, 0, 0, 0, 0, 2, 1},
+		bytes.Repeat([]byte{0, 0, 0, 0}, maxBundle+1)} {
 		l := &raft.Log{Index: 1, Type: raft.LogCommand, Data: data, Extensions: []byte{bundleForm}}
 		l.Extensions = sealOf(l)
 		if list, err := commandsOf(l); !errors.Is(err, errBundle) {

@@ -26,13 +26,15 @@ func (m *moment) now()                 { m.at.Store(time.Now().UnixNano()) }
 func (m *moment) since() time.Duration { return time.Since(time.Unix(0, m.at.Load())) }
 
 // RequestPreVote asks another member for the consent to stand for election.
-func (t *serialTransport) RequestPreVote(id raft.ServerID, at raft.ServerAddress, m *raft.RequestPreVoteRequest, answer *raft.RequestPreVoteResponse) error {
+func (t *serialTransport) RequestPreVote(id raft.ServerID, at raft.ServerAddress, m *raft.RequestPreVoteRequest,
+	answer *raft.RequestPreVoteResponse) error {
 	t.stood.now()
 	return overOpenStream(func() error { return t.NetworkTransport.RequestPreVote(id, at, m, answer) })
 }
 
 // RequestVote asks another member for its vote.
-func (t *serialTransport) RequestVote(id raft.ServerID, at raft.ServerAddress, m *raft.RequestVoteRequest, answer *raft.RequestVoteResponse) error {
+func (t *serialTransport) RequestVote(id raft.ServerID, at raft.ServerAddress, m *raft.RequestVoteRequest,
+	answer *raft.RequestVoteResponse) error {
 	return overOpenStream(func() error { return t.NetworkTransport.RequestVote(id, at, m, answer) })
 }
 
@@ -59,7 +61,8 @@ func (t *serialTransport) elect(rpc raft.RPC) bool {
 	switch m := rpc.Command.(type) {
 	case *raft.RequestPreVoteRequest:
 		if t.stood.since() < standing && t.id < string(m.ID) && t.holds(m.LastLogIndex, m.LastLogTerm) {
-			rpc.Respond(&raft.RequestPreVoteResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}, Term: r.CurrentTerm()}, nil)
+			rpc.Respond(&raft.RequestPreVoteResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax},
+				Term: r.CurrentTerm()}, nil)
 			return true
 		}
 		if lost {

@@ -64,7 +64,8 @@ func TestRestartedMemberIsAskedForItsVote(t *testing.T) {
 	asker, asked := followers[0], followers[1]
 	ask := func() error {
 		m := &raft.RequestPreVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(asker.cfg.ID)}}
-		return asker.trans.RequestPreVote(raft.ServerID(asked.cfg.ID), raft.ServerAddress(asked.cfg.ID), m, new(raft.RequestPreVoteResponse))
+		return asker.trans.RequestPreVote(raft.ServerID(asked.cfg.ID), raft.ServerAddress(asked.cfg.ID),
+			m, new(raft.RequestPreVoteResponse))
 	}
 	if err := ask(); err != nil {
 		t.Fatal(err)

@@ -234,7 +234,8 @@ func TestFlippedBitInMetadataIsContained(t *testing.T) {
 	use := func(meta []byte) error {
 		// in a copy of the directory: the failed member may still lock its own
 		dir := filepath.Join(t.TempDir(), "log")
-		if err := errors.Join(os.CopyFS(dir, os.DirFS(filepath.Join(n.cfg.Dir, logFolder))), os.WriteFile(filepath.Join(dir, "wal-meta.db"), meta, 0o600)); err != nil {
+		if err := errors.Join(os.CopyFS(dir, os.DirFS(filepath.Join(n.cfg.Dir, logFolder))),
+			os.WriteFile(filepath.Join(dir, "wal-meta.db"), meta, 0o600)); err != nil {
 			t.Fatal(err)
 		}
 		disk, err := openDiskLog(dir, &n.Member.cfg)

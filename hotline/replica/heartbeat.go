@@ -44,9 +44,11 @@ type serialTransport struct {
 
 // newSerialTransport returns the transport. The caller must run forward until Close.
 func newSerialTransport(inner *raft.NetworkTransport, m *Member, log raft.LogStore) *serialTransport {
-	t := &serialTransport{NetworkTransport: inner, messages: make(chan raft.RPC), answered: make(chan raft.RPC, 1), raft: m.startedRaft,
+	t := &serialTransport{NetworkTransport: inner, messages: make(chan raft.RPC), answered: make(chan raft.RPC, 1),
+		raft:    m.startedRaft,
 		durable: m.log.durable, holds: m.holds, log: log, trip: m.fail, beat: m.cfg.Timing.Lease * 2 / 3,
-		id: m.cfg.ID, dir: m.cfg.Dir, silence: (m.cfg.Timing.Lease + m.cfg.Timing.Heartbeat) / 2, ended: make(chan struct{})}
+		id: m.cfg.ID, dir: m.cfg.Dir, silence: (m.cfg.Timing.Lease + m.cfg.Timing.Heartbeat) / 2,
+		ended: make(chan struct{})}
 	inner.SetHeartbeatHandler(t.heartbeat)
 	return t
 }
@@ -113,7 +115,8 @@ func (t *serialTransport) heartbeat(rpc raft.RPC) {
 		t.hand(rpc)
 		return
 	}
-	rpc.Respond(&raft.AppendEntriesResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}, Term: said.Term, Success: true}, nil)
+	rpc.Respond(&raft.AppendEntriesResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax},
+		Term: said.Term, Success: true}, nil)
 	t.heard.now()
 	t.tell(said)
 }
@@ -129,7 +132,8 @@ func (t *serialTransport) tell(m *raft.AppendEntriesRequest) {
 
 // AppendEntries sends a message of this leader to a follower. A heartbeat waits for its time. The
 // answer to entries counts only when this member's disk holds them too.
-func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress, m *raft.AppendEntriesRequest, answer *raft.AppendEntriesResponse) error {
+func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress, m *raft.AppendEntriesRequest,
+	answer *raft.AppendEntriesResponse) error {
 	if n := len(m.Entries); n > 0 || m.PrevLogEntry > 0 {
 		//lint:ignore SA1019 no version of Raft in use reads this field
 		m.Leader = t.leaderField(id, m.Leader)

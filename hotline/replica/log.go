@@ -34,7 +34,8 @@ func openDiskLog(dir string, cfg *Config) (diskLog, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	w, err := wal.Open(dir, wal.WithLogger(newRaftLogger(cfg.Logger, "raft-wal")), wal.WithSegmentFiler(segment.NewFiler(dir, segments{fs.New()})))
+	w, err := wal.Open(dir, wal.WithLogger(newRaftLogger(cfg.Logger, "raft-wal")),
+		wal.WithSegmentFiler(segment.NewFiler(dir, segments{fs.New()})))
 	if err != nil {
 		return nil, err // return a true nil, not a nil pointer in an interface
 	}

@@ -312,7 +312,8 @@ func dropSuperseded(log *sealedLog, snapshots *snapshotStore) error {
 	case err != nil || last == 0:
 		return err
 	case first > list[0].Index+1: // earlier versions could leave this behind (offer.go)
-		return fmt.Errorf("%w: entries %d to %d are missing behind the newest snapshot; %s", errCorrupt, list[0].Index+1, first-1, rebuildAdvice)
+		return fmt.Errorf("%w: entries %d to %d are missing behind the newest snapshot; %s", errCorrupt,
+			list[0].Index+1, first-1, rebuildAdvice)
 	case last >= list[0].Index:
 		return nil
 	}
@@ -405,7 +406,8 @@ func (m *Member) shutdown() error {
 		return fmt.Errorf("raft did not stop within %v, the disk may be stalled: end the process", stopWait)
 	}
 	if !endsWithin(stopWait, func() { m.links.close(); m.wg.Wait(); m.layer.open.Wait() }) {
-		return fmt.Errorf("requests did not end within %v: Serve, Dial and Accept must return when their context ends", stopWait)
+		return fmt.Errorf("requests did not end within %v: Serve, Dial and Accept must return when their context ends",
+			stopWait)
 	}
 	return m.release()
 }

@@ -93,7 +93,8 @@ func TestSnapshotCostsNoEntryBehindIt(t *testing.T) {
 		if answer, err := leader.install(n, before.Index+2, term, "not taken up"); err != nil || !answer.Success {
 			t.Fatalf("snapshot: %+v, %v", answer, err)
 		}
-		leader.mustAppend(t, n, raft.AppendEntriesRequest{Term: term, PrevLogEntry: before.Index + 4, PrevLogTerm: term, LeaderCommitIndex: before.Index + 4})
+		leader.mustAppend(t, n, raft.AppendEntriesRequest{Term: term, PrevLogEntry: before.Index + 4,
+			PrevLogTerm: term, LeaderCommitIndex: before.Index + 4})
 		got := n.journal.wait(t, ctx, has(lines[3]))
 		if !slices.Equal(got[len(got)-4:], lines) {
 			t.Fatalf("the follower applied %q", got)

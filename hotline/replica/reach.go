@@ -111,7 +111,8 @@ func (m *Member) followed(ctx context.Context, leader string) bool {
 	// of its own term.
 	var l raft.Log
 	err := m.log.read(said.applied, &l)
-	return said.term >= m.raft.CurrentTerm() && (errors.Is(err, raft.ErrLogNotFound) || err == nil && l.Term == said.term)
+	return said.term >= m.raft.CurrentTerm() &&
+		(errors.Is(err, raft.ErrLogNotFound) || err == nil && l.Term == said.term)
 }
 
 // learn tells Raft the commit index from the leader's answer, like the leader's next report. A
@@ -124,7 +125,8 @@ func (m *Member) learn(leader string, said progress) {
 	if now, known := m.Leader(); !known || now != leader {
 		return
 	}
-	m.trans.tell(&raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(leader), Addr: []byte(leader)},
+	m.trans.tell(&raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax,
+		ID: []byte(leader), Addr: []byte(leader)},
 		Term: said.term, PrevLogEntry: said.applied, PrevLogTerm: said.term, LeaderCommitIndex: said.applied})
 }
 

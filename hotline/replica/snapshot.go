@@ -210,7 +210,8 @@ func (s *snapshotStore) checkNewest() error {
 		return nil
 	}
 	if _, err := s.verify(newest.text); err != nil {
-		return fmt.Errorf("newest snapshot %s cannot be opened: %w; %s", filepath.Join(s.dir, newest.text), err, rebuildAdvice)
+		return fmt.Errorf("newest snapshot %s cannot be opened: %w; %s", filepath.Join(s.dir, newest.text),
+			err, rebuildAdvice)
 	}
 	return nil
 }
@@ -379,7 +380,8 @@ func (v *verifiedSink) Close() error {
 		return err // snapshots from the leader have replaced this one
 	}
 	if raw == nil || !bytes.Equal(raw, v.written.Sum(nil)) {
-		err = fmt.Errorf("%w: snapshot %s does not read back as written: %w; %s", errSnapshot, v.ID(), err, rebuildAdvice)
+		err = fmt.Errorf("%w: snapshot %s does not read back as written: %w; %s", errSnapshot, v.ID(),
+			err, rebuildAdvice)
 		v.store.brk.trip(err)
 		return err
 	}

@@ -67,7 +67,9 @@ func (s *Store) fresh(r *ledger.Result) []ledger.Effect {
 	if r.First >= s.before {
 		return r.Effects
 	}
-	return slices.DeleteFunc(r.Effects, func(e ledger.Effect) bool { return e.Type != ledger.Published && e.Type != ledger.Suspended })
+	return slices.DeleteFunc(r.Effects, func(e ledger.Effect) bool {
+		return e.Type != ledger.Published && e.Type != ledger.Suspended
+	})
 }
 
 // maxBacklog bounds the bytes of entries that wait for history. Beyond this size the process must
@@ -177,7 +179,8 @@ func (s *Store) replace(state *ledger.State) error {
 			return err
 		}
 	case s.Size() == state.Size():
-		return fmt.Errorf("ledger files of size %d do not have the root of the snapshot: restore this node from its group", state.Size())
+		return fmt.Errorf("ledger files of size %d do not have the root of the snapshot: restore this node from its group",
+			state.Size())
 	}
 	return s.fallBehind()
 }

@@ -70,7 +70,8 @@ func Open(dir string, log *slog.Logger, emit func([]ledger.Effect), restored fun
 	if err != nil {
 		return nil, fmt.Errorf("ledger files: %w", err)
 	}
-	s := &Store{Files: files, files: files, emit: emit, restored: restored, before: files.Size(), grown: make(chan struct{}), state: ledger.New()}
+	s := &Store{Files: files, files: files, emit: emit, restored: restored, before: files.Size(),
+		grown: make(chan struct{}), state: ledger.New()}
 	if s.checked, s.marked, err = openNumber(filepath.Join(dir, "fetching")); err != nil {
 		return nil, errors.Join(fmt.Errorf("mark of fetched history: %w", err), files.Close())
 	}
@@ -144,7 +145,8 @@ func (s *Store) Complete() error {
 		return fmt.Errorf("history up to entry %d is still being fetched, %d are here", s.state.Size(), s.Size())
 	}
 	if s.Size() != s.state.Size() {
-		return fmt.Errorf("the group's log is still being replayed: %d of at least %d entries", s.state.Size(), s.Size())
+		return fmt.Errorf("the group's log is still being replayed: %d of at least %d entries",
+			s.state.Size(), s.Size())
 	}
 	return nil
 }

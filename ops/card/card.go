@@ -55,9 +55,11 @@ func (d *Deck) Pick(args []string) ([]Card, error) {
 	case args[0] == "duty":
 		return []Card{d.duty()}, nil
 	case p == d.Self || d.Docs.Directory(p) == nil || d.convention().Member(p) == nil:
-		return nil, officer.Refuse(hotline.CodeNotFound, "see hotline documents", "%q is neither duty nor another party of the convention", args[0])
+		return nil, officer.Refuse(hotline.CodeNotFound, "see hotline documents",
+			"%q is neither duty nor another party of the convention", args[0])
 	case d.convention().Observes(p):
-		return nil, officer.Refuse(hotline.CodeObserver, "nothing is sent to it", "%s only observes: there is nothing to do without a line to it", p)
+		return nil, officer.Refuse(hotline.CodeObserver, "nothing is sent to it",
+			"%s only observes: there is nothing to do without a line to it", p)
 	}
 	return []Card{d.outage(p)}, nil
 }

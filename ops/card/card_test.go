@@ -33,7 +33,8 @@ func TestCardsFitOnePage(t *testing.T) {
 	for _, p := range []string{"XA", "XB"} {
 		for range maxPerParty {
 			long, half := strings.Repeat("x", maxCardField), strings.Repeat("x", maxCardField/2)
-			fmt.Fprintf(&text, "[[contact]]\nparty = %q\noffice = %q\nnumber = %q\nhours = %q\nlanguages = [%q]\n", p, long, long, half, half)
+			fmt.Fprintf(&text, "[[contact]]\nparty = %q\noffice = %q\nnumber = %q\nhours = %q\nlanguages = [%q]\n",
+				p, long, long, half, half)
 		}
 	}
 	contacts, err := ParseContacts([]byte(text.String()))
@@ -60,8 +61,10 @@ func TestCardsFitOnePage(t *testing.T) {
 // without a recent try, and only the officers in force may speak for a party.
 func TestOutageCardNamesWhomToCall(t *testing.T) {
 	at := func(day int) time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)).UTC().AddDate(0, 0, day) }
-	d := deckOf(t, Contact{Party: "XB", Office: "duty desk", Number: "+00 0 0100", Tried: at(199)}, Contact{Party: "XA", Office: "technician", Number: "+00 0 0001", Tried: at(199)},
-		Contact{Party: "XB", Office: "director", Number: "+00 0 0101", Hours: "07 to 19 UTC", Tried: at(3)}, Contact{Party: "XB", Office: "embassy", Number: "+00 0 0102", Tried: time.Time{}})
+	d := deckOf(t, Contact{Party: "XB", Office: "duty desk", Number: "+00 0 0100", Tried: at(199)},
+		Contact{Party: "XA", Office: "technician", Number: "+00 0 0001", Tried: at(199)},
+		Contact{Party: "XB", Office: "director", Number: "+00 0 0101", Hours: "07 to 19 UTC", Tried: at(3)},
+		Contact{Party: "XB", Office: "embassy", Number: "+00 0 0102", Tried: time.Time{}})
 	text := strings.Join(d.outage("XB").Lines, "\n")
 	want := `   [ ] duty desk: +00 0 0100
    [ ] director: +00 0 0101, 07 to 19 UTC

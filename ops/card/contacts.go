@@ -84,7 +84,8 @@ func ParseContacts(text []byte) ([]Contact, error) {
 		for _, field := range []string{c.Office, c.Number, c.Hours + spoken(c.Languages)} {
 			// hours and languages share a line
 			if len([]rune(field)) > maxCardField || field != officer.OneLine(field) {
-				return nil, fmt.Errorf("contact %d: %q is over %d characters, or holds one that cannot be printed", i+1, field, maxCardField)
+				return nil, fmt.Errorf("contact %d: %q is over %d characters, or holds one that cannot be printed",
+					i+1, field, maxCardField)
 			}
 		}
 	}
@@ -131,7 +132,8 @@ func allContacts(home string) ([]Contact, error) {
 		}
 	}
 	if list == nil {
-		return nil, officer.Refuse(officer.CodeFile, "write it: hotline card --help shows its form", "contacts: %s holds no number", filepath.Join(home, ContactsFile))
+		return nil, officer.Refuse(officer.CodeFile, "write it: hotline card --help shows its form",
+			"contacts: %s holds no number", filepath.Join(home, ContactsFile))
 	}
 	return list, nil
 }
@@ -147,14 +149,16 @@ func OwnPoints(home string, p hotline.Party) (list []hotline.ContactPoint, err e
 		if c.Party != string(p) {
 			continue
 		}
-		point := hotline.ContactPoint{Office: c.Office, Number: c.Number, Hours: c.Hours, Languages: c.Languages, Seat: c.Seat}
+		point := hotline.ContactPoint{Office: c.Office, Number: c.Number, Hours: c.Hours,
+			Languages: c.Languages, Seat: c.Seat}
 		if !c.Tried.IsZero() {
 			point.Tried = hotline.Time(c.Tried.UnixMilli())
 		}
 		list = append(list, point)
 	}
 	if list == nil {
-		return nil, officer.Refuse(officer.CodeFile, "add them: hotline card --help shows the form", "%s has no numbers of %s", ContactsFile, p)
+		return nil, officer.Refuse(officer.CodeFile, "add them: hotline card --help shows the form",
+			"%s has no numbers of %s", ContactsFile, p)
 	}
 	return list, nil
 }
@@ -164,7 +168,8 @@ func OwnPoints(home string, p hotline.Party) (list []hotline.ContactPoint, err e
 func Keep(home string, found map[hotline.Party]*hotline.Contacts) (list []Contact, err error) {
 	for _, p := range slices.Sorted(maps.Keys(found)) {
 		for _, x := range found[p].Points {
-			c := Contact{Party: string(p), Office: officer.OneLine(x.Office), Number: officer.OneLine(x.Number), Hours: officer.OneLine(x.Hours), Languages: x.Languages, Seat: x.Seat}
+			c := Contact{Party: string(p), Office: officer.OneLine(x.Office), Number: officer.OneLine(x.Number),
+				Hours: officer.OneLine(x.Hours), Languages: x.Languages, Seat: x.Seat}
 			for len(c.Languages) > 0 && len([]rune(c.Hours+spoken(c.Languages))) > maxCardField {
 				c.Languages = c.Languages[:len(c.Languages)-1]
 			}

@@ -11,7 +11,8 @@ import (
 
 func (d *Deck) head(title string) []string {
 	return []string{title, strings.Repeat("=", len(title)),
-		fmt.Sprintf("Printed %s, directory %d of %s, convention version %d.", officer.Clock(d.Now), d.Docs.Directory(d.Self).Number, d.Self,
+		fmt.Sprintf("Printed %s, directory %d of %s, convention version %d.", officer.Clock(d.Now),
+			d.Docs.Directory(d.Self).Number, d.Self,
 			d.convention().Version), ""}
 }
 
@@ -183,7 +184,8 @@ func (d *Deck) voices(p hotline.Party, word func(hotline.Seats) string) (list []
 // offices are the role names that may speak for a party.
 func (d *Deck) offices(p hotline.Party) []string {
 	directory := d.Docs.Directory(p)
-	list := []string{fmt.Sprintf("   Who may speak for %s, by its directory %d (contacts confirmed %s):", p, directory.Number, officer.Clock(directory.Confirmed))}
+	list := []string{fmt.Sprintf("   Who may speak for %s, by its directory %d (contacts confirmed %s):",
+		p, directory.Number, officer.Clock(directory.Confirmed))}
 	for _, v := range d.voices(p, hotline.Seats.String) {
 		if v.more > 0 {
 			v.names = append(v.names, fmt.Sprintf("and %d more", v.more))

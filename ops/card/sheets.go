@@ -120,13 +120,16 @@ func (d *Deck) outageSheet(b *codebook.Book, p hotline.Party) *sheet {
 		fields = append(fields, b.Label(name))
 	}
 	s := &sheet{
-		Title: say("outage", "party", party), Headline: say("dead"), Printed: d.printed(b), Voice: say("voices", "party", party),
+		Title: say("outage", "party", party), Headline: say("dead"), Printed: d.printed(b),
+		Voice: say("voices", "party", party),
 		Steps: []step{
 			{say("which"), []string{"hotline status", "hotline line " + party}},
 			{say("dial", "party", party), nil},
-			{say("speak", "actual", b.Status(hotline.Actual), "exercise", b.Status(hotline.Exercise), "fields", b.List(fields)), nil},
+			{say("speak", "actual", b.Status(hotline.Actual), "exercise", b.Status(hotline.Exercise),
+				"fields", b.List(fields)), nil},
 			{say("carry", "party", party), []string{fmt.Sprintf("hotline envelope write %s DIR", p)}},
-			{say("enter"), []string{"hotline adopt --detected TIME --text TEXT", fmt.Sprintf("hotline send text --to %s --case CASE --text TEXT", p)}},
+			{say("enter"), []string{"hotline adopt --detected TIME --text TEXT",
+				fmt.Sprintf("hotline send text --to %s --case CASE --text TEXT", p)}},
 		},
 		People: []people{d.people(b, p), d.people(b, d.Self)},
 	}
@@ -156,7 +159,8 @@ func sayer(b *codebook.Book) func(name string, slots ...string) string {
 
 func (d *Deck) printed(b *codebook.Book) string {
 	return sayer(b)("printed", "date", date(time.UnixMilli(int64(d.Now))), "party", string(d.Self),
-		"directory", strconv.FormatUint(d.Docs.Directory(d.Self).Number, 10), "version", strconv.FormatUint(d.convention().Version, 10))
+		"directory", strconv.FormatUint(d.Docs.Directory(d.Self).Number, 10), "version",
+		strconv.FormatUint(d.convention().Version, 10))
 }
 
 // people returns the numbers of a party in the order of the file.

@@ -15,7 +15,9 @@ import (
 // to call in the order of the file. Text from the file stays text.
 func TestSheetsLeadInSixLanguages(t *testing.T) {
 	tried := time.UnixMilli(int64(hotlinetest.Epoch)).UTC().AddDate(0, 0, 199)
-	d := deckOf(t, Contact{Party: "XA", Office: "technician <b>", Number: "+00 0 0001", Tried: time.Time{}}, Contact{Party: "XB", Office: "desk", Number: "+00 0 0100", Tried: tried}, Contact{Party: "XB", Office: "director", Number: "+00 0 0101", Tried: tried})
+	d := deckOf(t, Contact{Party: "XA", Office: "technician <b>", Number: "+00 0 0001", Tried: time.Time{}},
+		Contact{Party: "XB", Office: "desk", Number: "+00 0 0100", Tried: tried},
+		Contact{Party: "XB", Office: "director", Number: "+00 0 0101", Tried: tried})
 	cards, err := d.Pick(nil)
 	if err != nil {
 		t.Fatal(err)

@@ -45,7 +45,8 @@ type ConventionSigner struct {
 // All parties sign version 1, and signers must be empty. The given parties of the version before
 // sign a later version with their old root keys (no signers: all parties), and so does every new
 // root key. Fewer signers than the version before demands are refused.
-func DraftConvention(c hotline.Convention, before *hotline.SignedConvention, signers []hotline.Party, issued hotline.Time) (*ConventionDraft, error) {
+func DraftConvention(c hotline.Convention, before *hotline.SignedConvention, signers []hotline.Party,
+	issued hotline.Time) (*ConventionDraft, error) {
 	d := &ConventionDraft{Convention: c, Issued: issued}
 	c.Parties = slices.Clone(c.Parties)
 	for i := range c.Parties {
@@ -62,14 +63,16 @@ func DraftConvention(c hotline.Convention, before *hotline.SignedConvention, sig
 		return nil, err
 	}
 	if before != nil && c.ValidFrom < before.ValidFrom {
-		return nil, hotline.Refuse(hotline.CodeDocument, "version %d would be valid before version %d", c.Version, before.Version)
+		return nil, hotline.Refuse(hotline.CodeDocument, "version %d would be valid before version %d",
+			c.Version, before.Version)
 	}
 	var err error
 	d.Signers, err = conventionSigners(&c, before, signers)
 	return d, err
 }
 
-func conventionSigners(c *hotline.Convention, before *hotline.SignedConvention, asked []hotline.Party) ([]ConventionSigner, error) {
+func conventionSigners(c *hotline.Convention, before *hotline.SignedConvention,
+	asked []hotline.Party) ([]ConventionSigner, error) {
 	var list []ConventionSigner
 	for _, m := range c.Parties {
 		if before.Demands(m) {
@@ -89,10 +92,12 @@ func conventionSigners(c *hotline.Convention, before *hotline.SignedConvention, 
 	for i, p := range asked {
 		old := before.Member(p)
 		if old == nil {
-			return nil, hotline.Refuse(hotline.CodeExtraAuthor, "%s is no party of version %d, so it has no part in the amendment", p, before.Version)
+			return nil, hotline.Refuse(hotline.CodeExtraAuthor,
+				"%s is no party of version %d, so it has no part in the amendment", p, before.Version)
 		}
 		if old.Observer {
-			return nil, hotline.Refuse(hotline.CodeExtraAuthor, "%s only observes in version %d, so it has no vote on the amendment", p, before.Version)
+			return nil, hotline.Refuse(hotline.CodeExtraAuthor,
+				"%s only observes in version %d, so it has no vote on the amendment", p, before.Version)
 		}
 		if !slices.Contains(deciders, p) {
 			return nil, hotline.Refuse(hotline.CodeExtraAuthor, "%s has no vote on this version: leave it out", p)
@@ -106,7 +111,8 @@ func conventionSigners(c *hotline.Convention, before *hotline.SignedConvention, 
 		}
 	}
 	if len(asked) < need {
-		return nil, hotline.Refuse(hotline.CodeMissingAuthor, "%d of %d parties would sign the amendment, %d are needed", len(asked), len(deciders), need)
+		return nil, hotline.Refuse(hotline.CodeMissingAuthor,
+			"%d of %d parties would sign the amendment, %d are needed", len(asked), len(deciders), need)
 	}
 	isOld := func(s ConventionSigner) int {
 		if m := before.Member(s.Party); m != nil && m.Root == s.Root {
@@ -163,7 +169,8 @@ func SignConvention(d *ConventionDraft, key keys.Signer) error {
 	}
 	i := slices.IndexFunc(d.Signers, func(s ConventionSigner) bool { return s.Root == key.Public() })
 	if i < 0 {
-		return hotline.Refuse(hotline.CodeExtraAuthor, "this draft does not wait for the key %s", oneLine(key.Public().Fingerprint()))
+		return hotline.Refuse(hotline.CodeExtraAuthor, "this draft does not wait for the key %s",
+			oneLine(key.Public().Fingerprint()))
 	}
 	if len(d.Signers[i].Signature) > 0 {
 		return hotline.Refuse(hotline.CodeSameOfficer, "this key of %s has signed already", d.Signers[i].Party)
@@ -286,7 +293,8 @@ func (g given) Public() keys.Public { return g.Root }
 
 func (g given) Sign(msg []byte) ([]byte, error) {
 	if err := g.Root.Verify(msg, g.Signature); err != nil {
-		return nil, hotline.Refuse(hotline.CodeBadSignature, "the signature of %s does not fit: the draft was changed after %s signed it", g.Party, g.Party)
+		return nil, hotline.Refuse(hotline.CodeBadSignature,
+			"the signature of %s does not fit: the draft was changed after %s signed it", g.Party, g.Party)
 	}
 	return g.Signature, nil
 }
@@ -358,8 +366,10 @@ func (d *ConventionDraft) Content() ([]byte, error) {
 func (d *ConventionDraft) encode(head string) ([]byte, error) {
 	c := &d.Convention
 	t := conventionText{
-		Version: c.Version, Name: c.Name, Issued: momentOf(d.Issued), ValidFrom: momentOf(c.ValidFrom), Overlap: millis(c.Overlap), Suite: c.Suite,
-		Amend: fmt.Sprintf("%d/%d", c.Amend.Num, c.Amend.Den), Witnesses: &c.Witnesses, Depositary: string(c.Depositary), Questions: notNil(c.Questions), Always: notNil(c.Always),
+		Version: c.Version, Name: c.Name, Issued: momentOf(d.Issued), ValidFrom: momentOf(c.ValidFrom),
+		Overlap: millis(c.Overlap), Suite: c.Suite,
+		Amend: fmt.Sprintf("%d/%d", c.Amend.Num, c.Amend.Den), Witnesses: &c.Witnesses,
+		Depositary: string(c.Depositary), Questions: notNil(c.Questions), Always: notNil(c.Always),
 		Terms: termsTextOf(c.Terms),
 	}
 	if !d.ID.IsZero() {
@@ -370,16 +380,19 @@ func (d *ConventionDraft) encode(head string) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("root key of %s: %w", m.Party, err)
 		}
-		t.Parties = append(t.Parties, memberText{Party: string(m.Party), Observer: m.Observer, Secretariat: m.Secretariat, Technical: m.Technical, Acceded: m.Acceded, Reservations: notNil(m.Reservations),
-			Fingerprint: oneLine(m.Root.Fingerprint()), Root: string(root)})
+		t.Parties = append(t.Parties, memberText{Party: string(m.Party), Observer: m.Observer,
+			Secretariat: m.Secretariat, Technical: m.Technical, Acceded: m.Acceded,
+			Reservations: notNil(m.Reservations),
+			Fingerprint:  oneLine(m.Root.Fingerprint()), Root: string(root)})
 	}
 	for _, s := range d.Signers {
 		key, err := s.Root.MarshalText()
 		if err != nil {
 			return nil, fmt.Errorf("root key of %s: %w", s.Party, err)
 		}
-		t.Signatures = append(t.Signatures, signerText{Party: string(s.Party), Fingerprint: oneLine(s.Root.Fingerprint()), Key: string(key),
-			Signature: hex.EncodeToString(s.Signature)})
+		t.Signatures = append(t.Signatures,
+			signerText{Party: string(s.Party), Fingerprint: oneLine(s.Root.Fingerprint()), Key: string(key),
+				Signature: hex.EncodeToString(s.Signature)})
 	}
 	return encodeText(head, t)
 }
@@ -419,7 +432,8 @@ func ParseConventionDraft(text []byte) (*ConventionDraft, error) {
 			return nil, hotline.Refuse(hotline.CodeDocument, "draft of a convention: %s is missing", line.name)
 		}
 	}
-	c := hotline.Convention{Version: t.Version, Name: t.Name, ValidFrom: timeOf(t.ValidFrom), Overlap: int64(t.Overlap), Suite: t.Suite,
+	c := hotline.Convention{Version: t.Version, Name: t.Name, ValidFrom: timeOf(t.ValidFrom),
+		Overlap: int64(t.Overlap), Suite: t.Suite,
 		Questions: orNil(t.Questions), Always: orNil(t.Always), Witnesses: *t.Witnesses,
 		Depositary: hotline.Party(strict.Party(t.Depositary))}
 	d := &ConventionDraft{Issued: timeOf(t.Issued)}
@@ -463,7 +477,10 @@ func (t *conventionText) members() (list []hotline.Member, err error) {
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, hotline.Member{Party: hotline.Party(strict.Party(m.Party)), Root: root, Observer: m.Observer, Secretariat: m.Secretariat, Technical: m.Technical, Acceded: m.Acceded, Reservations: orNil(m.Reservations)})
+		list = append(list, hotline.Member{Party: hotline.Party(strict.Party(m.Party)), Root: root,
+			Observer:    m.Observer,
+			Secretariat: m.Secretariat, Technical: m.Technical, Acceded: m.Acceded,
+			Reservations: orNil(m.Reservations)})
 	}
 	return list, nil
 }

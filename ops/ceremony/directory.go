@@ -56,7 +56,8 @@ type PageOfficer struct {
 func ParseDuties(text string) (roles []string, seat hotline.Seats, err error) {
 	list, name, seated := strings.Cut(strings.ToLower(text), "@")
 	if seat = hotline.SeatsByName(name); seated && seat != hotline.Diplomatic && seat != hotline.Technical {
-		return nil, 0, hotline.Refuse(hotline.CodeDocument, "there is no seat %q: write diplomatic or technical behind @, or no seat for an officer of both", name)
+		return nil, 0, hotline.Refuse(hotline.CodeDocument,
+			"there is no seat %q: write diplomatic or technical behind @, or no seat for an officer of both", name)
 	}
 	return strings.Split(list, ","), seat, nil
 }
@@ -109,7 +110,8 @@ func closedInto(d *hotline.Directory, text string) error {
 	n, err := strconv.ParseUint(size, 10, 64)
 	b, bad := hex.DecodeString(root)
 	if err != nil || bad != nil || len(b) != len(hotline.ID{}) {
-		return hotline.Refuse(hotline.CodeDocument, "%q is no head of a closed log: write SIZE:ROOT, the root in 64 hexadecimal digits", text)
+		return hotline.Refuse(hotline.CodeDocument,
+			"%q is no head of a closed log: write SIZE:ROOT, the root in 64 hexadecimal digits", text)
 	}
 	d.Closed = &hotline.ClosedLog{Size: n, Root: hotline.ID(b)}
 	return nil
@@ -207,7 +209,8 @@ func proofsOf(d *hotline.Directory) proofs {
 func ListedIn(d *hotline.Directory, name string) *PublicKey {
 	proved := proofsOf(d)
 	if n := d.Node(name); n != nil {
-		return &PublicKey{Purpose: keys.PurposeTLS, Name: n.Name, Address: n.Addr, Signing: n.Key, Possession: proved[n.Key]}
+		return &PublicKey{Purpose: keys.PurposeTLS, Name: n.Name, Address: n.Addr, Signing: n.Key,
+			Possession: proved[n.Key]}
 	}
 	if o := d.OfficerByName(name); o != nil {
 		return &PublicKey{Purpose: keys.PurposeOfficer, Name: o.Name, Signing: o.Key, Possession: proved[o.Key]}
@@ -270,14 +273,17 @@ func parseRoles(officer string, names []string) ([]hotline.Role, error) {
 	for _, name := range names {
 		r := hotline.Role(strings.TrimSpace(name))
 		if !slices.Contains(hotline.Roles, r) {
-			return nil, hotline.Refuse(hotline.CodeDocument, "officer %s: there is no role %q; known are %s", officer, name, strings.Join(hotline.Strings(hotline.Roles), ", "))
+			return nil, hotline.Refuse(hotline.CodeDocument, "officer %s: there is no role %q; known are %s",
+				officer, name, strings.Join(hotline.Strings(hotline.Roles), ", "))
 		}
 		if slices.Contains(list, r) {
 			return nil, hotline.Refuse(hotline.CodeDocument, "officer %s: role %s stands twice", officer, r)
 		}
 		list = append(list, r)
 	}
-	slices.SortFunc(list, func(a, b hotline.Role) int { return slices.Index(hotline.Roles, a) - slices.Index(hotline.Roles, b) })
+	slices.SortFunc(list, func(a, b hotline.Role) int {
+		return slices.Index(hotline.Roles, a) - slices.Index(hotline.Roles, b)
+	})
 	return list, nil
 }
 
@@ -311,7 +317,8 @@ func SignDirectory(d *hotline.Directory, documents *Documents, root keys.Signer)
 		return nil, hotline.Refuse(hotline.CodeDocument, "%s is no party of the convention", d.Party)
 	}
 	if m.Root != root.Public() {
-		return nil, hotline.Refuse(hotline.CodeExtraAuthor, "this key is not the root key of %s in the convention, which is %s",
+		return nil, hotline.Refuse(hotline.CodeExtraAuthor,
+			"this key is not the root key of %s in the convention, which is %s",
 			d.Party, oneLine(m.Root.Fingerprint()))
 	}
 	payload, err := hotline.Marshal(d)
@@ -413,7 +420,8 @@ func inspect[B hotline.Body](raw []byte, kind string) (st *hotline.Statement, b 
 }
 
 func encodeDirectory(head string, d *hotline.Directory, proved proofs) ([]byte, error) {
-	t := directoryText{Party: string(d.Party), Number: d.Number, Issued: momentOf(d.Issued), Generation: d.Generation, Post: d.Post,
+	t := directoryText{Party: string(d.Party), Number: d.Number, Issued: momentOf(d.Issued),
+		Generation: d.Generation, Post: d.Post,
 		UTCOffset: millis(d.UTCOffset), Prefixes: []string{}}
 	if d.Confirmed != 0 {
 		confirmed := momentOf(d.Confirmed)
@@ -441,7 +449,8 @@ func encodeDirectory(head string, d *hotline.Directory, proved proofs) ([]byte, 
 		if err != nil {
 			return nil, err
 		}
-		line := officerText{Name: o.Name, Roles: hotline.Strings(o.Roles), Seat: o.Seat, From: momentOf(o.From), Until: momentOf(o.Until), keyLines: lines}
+		line := officerText{Name: o.Name, Roles: hotline.Strings(o.Roles), Seat: o.Seat,
+			From: momentOf(o.From), Until: momentOf(o.Until), keyLines: lines}
 		if o.Revoked != 0 {
 			revoked := momentOf(o.Revoked)
 			line.Revoked = &revoked
@@ -479,7 +488,8 @@ func ParseDirectoryDraft(text []byte) (*hotline.Directory, error) {
 	if _, err := strict.Read(text, MaxDraft, &t); err != nil {
 		return nil, hotline.Refuse(hotline.CodeDocument, "draft of a directory: %v", err)
 	}
-	d := &hotline.Directory{Party: hotline.Party(strict.Party(t.Party)), Number: t.Number, Issued: timeOf(t.Issued), Generation: t.Generation, Post: t.Post, UTCOffset: int64(t.UTCOffset)}
+	d := &hotline.Directory{Party: hotline.Party(strict.Party(t.Party)), Number: t.Number,
+		Issued: timeOf(t.Issued), Generation: t.Generation, Post: t.Post, UTCOffset: int64(t.UTCOffset)}
 	if t.Confirmed != nil {
 		d.Confirmed = timeOf(*t.Confirmed)
 	}
@@ -527,7 +537,8 @@ func (t *directoryText) groupInto(d *hotline.Directory, proved proofs) error {
 				return hotline.Refuse(hotline.CodeDocument, "sealing key: the fingerprint does not fit the key")
 			}
 			if k.Possession != "" {
-				return hotline.Refuse(hotline.CodeDocument, "sealing key: it has no proof of possession: take the line away")
+				return hotline.Refuse(hotline.CodeDocument,
+					"sealing key: it has no proof of possession: take the line away")
 			}
 			continue
 		}

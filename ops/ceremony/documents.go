@@ -82,7 +82,8 @@ func (d *Documents) Fault() error {
 	if len(d.Refused) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%d document files are passed over: copy each of them again, or remove it; the first is %w", len(d.Refused), d.Refused[0])
+	return fmt.Errorf("%d document files are passed over: copy each of them again, or remove it; the first is %w",
+		len(d.Refused), d.Refused[0])
 }
 
 // documentFile is one file, parsed but not verified.
@@ -202,7 +203,8 @@ func (d *Documents) add(st *hotline.Statement) error {
 
 func (d *Documents) addConvention(st *hotline.Statement) error {
 	if len(d.Conventions) > 0 && st.Header.ConventionVersion == 1 && sha256.Sum256(st.Payload) != d.Conventions[0].ID {
-		return hotline.Refuse(hotline.CodeConvention, "this is version 1 of another convention than %s, which is here too", d.Conventions[0].ID)
+		return hotline.Refuse(hotline.CodeConvention,
+			"this is version 1 of another convention than %s, which is here too", d.Conventions[0].ID)
 	}
 	c, err := hotline.ParseConvention(st.Raw, d.Convention())
 	if err != nil {
@@ -226,11 +228,13 @@ func (d *Documents) addConvention(st *hotline.Statement) error {
 // good when an amendment changes the root key that signed it.
 func (d *Documents) parseDirectory(st *hotline.Statement) (*hotline.SignedDirectory, error) {
 	if st.Header.Kind != hotline.KindDirectory {
-		return nil, hotline.Refuse(hotline.CodeDocument, "this is a %s, neither a convention nor a directory", st.Header.Kind)
+		return nil, hotline.Refuse(hotline.CodeDocument, "this is a %s, neither a convention nor a directory",
+			st.Header.Kind)
 	}
 	version := st.Header.ConventionVersion
 	if version == 0 || version > uint64(len(d.Conventions)) {
-		return nil, hotline.Refuse(hotline.CodeNeed, "it was signed under version %d of the convention, which is not here", version)
+		return nil, hotline.Refuse(hotline.CodeNeed,
+			"it was signed under version %d of the convention, which is not here", version)
 	}
 	return hotline.ParseDirectory(st.Raw, d.Conventions[version-1])
 }
@@ -243,11 +247,14 @@ func (d *Documents) addDirectory(next *hotline.SignedDirectory, version uint64) 
 	if before := d.Directory(p); before != nil {
 		switch {
 		case next.Number <= before.Number:
-			return hotline.Refuse(hotline.CodeOldNumber, "directory %d of %s, but there is a %d already", next.Number, p, before.Number)
+			return hotline.Refuse(hotline.CodeOldNumber, "directory %d of %s, but there is a %d already",
+				next.Number, p, before.Number)
 		case next.Generation < before.Generation:
-			return hotline.Refuse(hotline.CodeOldNumber, "the generation of the log of %s goes back from %d to %d", p, before.Generation, next.Generation)
+			return hotline.Refuse(hotline.CodeOldNumber, "the generation of the log of %s goes back from %d to %d",
+				p, before.Generation, next.Generation)
 		case version < d.last[p]:
-			return hotline.Refuse(hotline.CodeOldNumber, "directory %d of %s is signed under version %d of the convention, the one before it under %d",
+			return hotline.Refuse(hotline.CodeOldNumber,
+				"directory %d of %s is signed under version %d of the convention, the one before it under %d",
 				next.Number, p, version, d.last[p])
 		}
 	}
@@ -326,7 +333,8 @@ func CompareDocuments(a, b *hotline.Statement) int {
 	}
 	kindA, partyA, numberA := place(&a.Header)
 	kindB, partyB, numberB := place(&b.Header)
-	return cmp.Or(cmp.Compare(kindA, kindB), cmp.Compare(partyA, partyB), cmp.Compare(numberA, numberB), bytes.Compare(a.Raw, b.Raw))
+	return cmp.Or(cmp.Compare(kindA, kindB), cmp.Compare(partyA, partyB), cmp.Compare(numberA, numberB),
+		bytes.Compare(a.Raw, b.Raw))
 }
 
 // verifyAll takes the files in the order that a chain needs, and names those that do not fit in
@@ -371,7 +379,8 @@ func (d *Documents) claim(uses map[keys.ID]hotline.KeyUse) error {
 	var clashes []string
 	for id, use := range uses {
 		if other, ok := d.keyof[id]; ok && other != use {
-			clashes = append(clashes, fmt.Sprintf("the %s of %s is also the %s of %s", use.Place, use.Party, other.Place, other.Party))
+			clashes = append(clashes,
+				fmt.Sprintf("the %s of %s is also the %s of %s", use.Place, use.Party, other.Place, other.Party))
 		}
 	}
 	if len(clashes) > 0 {

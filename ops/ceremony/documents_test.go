@@ -123,25 +123,33 @@ func TestLoadDocumentsNamesTheBadFile(t *testing.T) {
 		code  hotline.Code
 		text  string
 	}{
-		"empty":           {nil, hotline.ID{}, hotline.CodeNeed, "no convention"},
-		"no convention":   {map[string][]byte{"bad.cbor": a1.Raw}, hotline.ID{}, hotline.CodeNeed, "bad.cbor: need: it was signed under version 1"},
-		"gap":             {map[string][]byte{"bad.cbor": newWorld().amend(func(*hotline.Convention) {}).Raw}, hotline.ID{}, hotline.CodeNeed, "bad.cbor"},
+		"empty": {nil, hotline.ID{}, hotline.CodeNeed, "no convention"},
+		"no convention": {map[string][]byte{"bad.cbor": a1.Raw}, hotline.ID{}, hotline.CodeNeed,
+			"bad.cbor: need: it was signed under version 1"},
+		"gap": {map[string][]byte{"bad.cbor": newWorld().amend(func(*hotline.Convention) {}).Raw},
+			hotline.ID{}, hotline.CodeNeed, "bad.cbor"},
 		"two conventions": {map[string][]byte{"a.cbor": w.v1.Raw, "b.cbor": other.v1.Raw}, hotline.ID{}, hotline.CodeConvention, ".cbor"},
 		"another pinned":  {map[string][]byte{"bad.cbor": w.v1.Raw}, hotline.ID{1}, hotline.CodeConvention, "bad.cbor"},
-		"not cbor":        {map[string][]byte{"a.cbor": w.v1.Raw, "bad.cbor": []byte("x")}, hotline.ID{}, hotline.CodeMalformed, "bad.cbor"},
-		"too large":       {map[string][]byte{"bad.cbor": make([]byte, hotline.MaxDocument+1)}, hotline.ID{}, hotline.CodeTooLarge, "bad.cbor"},
-		"not a document": {map[string][]byte{"a.cbor": w.v1.Raw, "bad.cbor": w.a.Text(hotlinetest.Epoch+9, "XB", "hello").Raw}, hotline.ID{},
+		"not cbor": {map[string][]byte{"a.cbor": w.v1.Raw, "bad.cbor": []byte("x")}, hotline.ID{},
+			hotline.CodeMalformed, "bad.cbor"},
+		"too large": {map[string][]byte{"bad.cbor": make([]byte, hotline.MaxDocument+1)},
+			hotline.ID{}, hotline.CodeTooLarge, "bad.cbor"},
+		"not a document": {map[string][]byte{"a.cbor": w.v1.Raw, "bad.cbor": w.a.Text(hotlinetest.Epoch+9, "XB", "hello").Raw},
+			hotline.ID{},
 			hotline.CodeDocument, "bad.cbor"},
 		"forged": {map[string][]byte{"a.cbor": w.v1.Raw, "bad.cbor": forged}, hotline.ID{}, hotline.CodeBadSignature, "bad.cbor"},
-		"same number": {map[string][]byte{"a.cbor": w.v1.Raw, "b.cbor": a1.Raw, "c.cbor": w.a.SignDirectory(changed(w.a.Page(1)))}, hotline.ID{},
+		"same number": {map[string][]byte{"a.cbor": w.v1.Raw, "b.cbor": a1.Raw, "c.cbor": w.a.SignDirectory(changed(w.a.Page(1)))},
+			hotline.ID{},
 			hotline.CodeOldNumber, "directory 1 of XA, but there is a 1 already"},
 		"another party's key, copied": {map[string][]byte{"a.cbor": w.v1.Raw, "bad.cbor": copied}, hotline.ID{}, hotline.CodeBadSignature,
 			"bad.cbor: bad-signature: officer XB-A1: the proof that XB holds this key does not verify"},
-		"another party's key": {map[string][]byte{"a.cbor": w.v1.Raw, "b.cbor": a1.Raw, "bad.cbor": w.b.SignDirectory(stolen)}, hotline.ID{},
+		"another party's key": {map[string][]byte{"a.cbor": w.v1.Raw, "b.cbor": a1.Raw, "bad.cbor": w.b.SignDirectory(stolen)},
+			hotline.ID{},
 			hotline.CodeDocument, "bad.cbor: document: one key stands twice: the officer XB-A1 of XB is also the officer XA-L1 of XA"},
 		"another party's log": {map[string][]byte{"a.cbor": w.v1.Raw, "b.cbor": w.a.SignDirectory(back), "bad.cbor": b1.Raw}, hotline.ID{},
 			hotline.CodeDocument, "log key of XB is also the log key of XA"},
-		"generation goes back": {map[string][]byte{"a.cbor": w.v1.Raw, "b.cbor": w.a.SignDirectory(generation(w.a.Page(1), 2)), "bad.cbor": w.a.Directory(2).Raw},
+		"generation goes back": {map[string][]byte{"a.cbor": w.v1.Raw, "b.cbor": w.a.SignDirectory(generation(w.a.Page(1), 2)),
+			"bad.cbor": w.a.Directory(2).Raw},
 			hotline.ID{}, hotline.CodeOldNumber, "bad.cbor: old-number: the generation"},
 	}
 	for name, tc := range cases {
@@ -165,7 +173,8 @@ func TestBadFilesKeepNoDocumentBack(t *testing.T) {
 	forged[len(forged)-1] ^= 1
 	bad := map[string][]byte{"empty.cbor": nil, "cut.cbor": a1.Raw[:100], "forged.cbor": forged, "exercise.cbor": other.v1.Raw,
 		"text.cbor": w.a.Text(hotlinetest.Epoch+9, "XB", "hello").Raw, "large.cbor": make([]byte, hotline.MaxDocument+1)}
-	files := map[string][]byte{"convention-1.cbor": w.v1.Raw, "convention-1 (1).cbor": w.v1.Raw, "DIRECTORY-XA-1.CBOR": a1.Raw, "b.cbor": b1.Raw,
+	files := map[string][]byte{"convention-1.cbor": w.v1.Raw, "convention-1 (1).cbor": w.v1.Raw,
+		"DIRECTORY-XA-1.CBOR": a1.Raw, "b.cbor": b1.Raw,
 		"._b.cbor": {0, 5, 22, 7}, ".DS_Store": {0}, "Thumbs.db": {0}, "desktop.ini": nil, "b.cbor.part": b1.Raw[:100]}
 	maps.Copy(files, bad)
 	dir := folder(t, files)

@@ -129,7 +129,9 @@ func TestDeletedLineIsNoticed(t *testing.T) {
 	lines := strings.SplitAfter(string(text), "\n")
 	deleted := 0
 	for i, line := range lines {
-		if strings.TrimSpace(line) == "" || slices.ContainsFunc(harmless, func(h string) bool { return strings.HasPrefix(strings.TrimSpace(line), h) }) {
+		if strings.TrimSpace(line) == "" || slices.ContainsFunc(harmless, func(h string) bool {
+			return strings.HasPrefix(strings.TrimSpace(line), h)
+		}) {
 			continue
 		}
 		deleted++
@@ -155,7 +157,8 @@ func TestAmendmentNamesItsSigners(t *testing.T) {
 	v1 := hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b, c)
 	fourth := hotlinetest.NewParty("XD", "d")
 	next := a.Key(keys.Ed25519, "root 2")
-	p := &Proposal{Name: "Second", Parties: []PartyRoot{{"XD", fourth.Root.Public()}, {"XA", next.Public()}}, Remove: []hotline.Party{"XC"}, Observers: []hotline.Party{"XD"}}
+	p := &Proposal{Name: "Second", Parties: []PartyRoot{{"XD", fourth.Root.Public()}, {"XA", next.Public()}},
+		Remove: []hotline.Party{"XC"}, Observers: []hotline.Party{"XD"}}
 	content, err := p.Version(v1)
 	if err != nil {
 		t.Fatal(err)
@@ -180,13 +183,15 @@ func TestAmendmentNamesItsSigners(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v2.Version != 2 || v2.Member("XC") != nil || !v2.Member("XD").Observer || v2.Member("XA").Root != next.Public() || v2.Terms != v1.Terms {
+	if v2.Version != 2 || v2.Member("XC") != nil || !v2.Member("XD").Observer ||
+		v2.Member("XA").Root != next.Public() || v2.Terms != v1.Terms {
 		t.Errorf("version 2 is %+v", v2.Convention)
 	}
 	if v1.Member("XA").Root != a.Root.Public() {
 		t.Error("the version before was changed in memory")
 	}
-	for what, asked := range map[hotline.Code][]hotline.Party{hotline.CodeMissingAuthor: {"XA"}, hotline.CodeExtraAuthor: {"XA", "XB", "XD"}, hotline.CodeSameOfficer: {"XA", "XA"}} {
+	for what, asked := range map[hotline.Code][]hotline.Party{hotline.CodeMissingAuthor: {"XA"},
+		hotline.CodeExtraAuthor: {"XA", "XB", "XD"}, hotline.CodeSameOfficer: {"XA", "XA"}} {
 		if _, err := DraftConvention(content, v1, asked, hotlinetest.Epoch); hotline.CodeOf(err) != what {
 			t.Errorf("signers %v are answered with %v, want %s", asked, err, what)
 		}
@@ -227,15 +232,17 @@ func TestObserversSignForThemselvesAlone(t *testing.T) {
 	}{
 		{"other terms", &Proposal{Profile: "standard"}, nil, "XAXB"},
 		{"roles are exchanged", exchange, nil, "XAXBXC"},
-		{"a second observer", &Proposal{Parties: []PartyRoot{{"XD", fourth.Root.Public()}}, Observers: []hotline.Party{"XD"}}, nil, "XAXBXD"},
+		{"a second observer", &Proposal{Parties: []PartyRoot{{"XD", fourth.Root.Public()}}, Observers: []hotline.Party{"XD"}},
+			nil, "XAXBXD"},
 		{"the observer leaves", &Proposal{Remove: []hotline.Party{"XC"}}, []hotline.Party{"XA", "XB"}, "XAXB"},
 	} {
 		if got, err := signers(v.p, v.asked...); err != nil || got != v.want {
 			t.Errorf("%s: %s sign, want %s: %v", v.what, got, v.want, err)
 		}
 	}
-	for what, p := range map[string]*Proposal{"one speaks": {Observers: []hotline.Party{"XB"}}, "a stranger": {Speakers: []hotline.Party{"XZ"}},
-		"reserves": {Reserve: []Reservation{{"XC", hotline.ReserveLineTest}}}} {
+	for what, p := range map[string]*Proposal{"one speaks": {Observers: []hotline.Party{"XB"}},
+		"a stranger": {Speakers: []hotline.Party{"XZ"}},
+		"reserves":   {Reserve: []Reservation{{"XC", hotline.ReserveLineTest}}}} {
 		if _, err := signers(p); hotline.CodeOf(err) != hotline.CodeDocument {
 			t.Errorf("%s: %v", what, err)
 		}
@@ -289,7 +296,8 @@ func TestTermsAreSetByName(t *testing.T) {
 	if err := SetTerm(&terms, "line_alarm=5"); err != nil || terms.LineAlarm != 5 {
 		t.Errorf("line alarm: %v", err)
 	}
-	for _, bad := range []string{"threshold=many", "line_alarm=often", "assess", "assess.FLASH=1s", "alert.flash=1s", "allert=1s", "assess=10", "assess=1ns", "automatic_alert=maybe", "=1s"} {
+	for _, bad := range []string{"threshold=many", "line_alarm=often", "assess", "assess.FLASH=1s",
+		"alert.flash=1s", "allert=1s", "assess=10", "assess=1ns", "automatic_alert=maybe", "=1s"} {
 		before := terms
 		if err := SetTerm(&terms, bad); hotline.CodeOf(err) != hotline.CodeDocument || terms != before {
 			t.Errorf("%q is answered with %v", bad, err)
@@ -337,8 +345,10 @@ func TestProposalKeepsWhatItDoesNotName(t *testing.T) {
 		t.Errorf("an empty proposal changes something: %v", err)
 	}
 	one, many := uint64(1), int64(90*24*3600*1000)
-	full := &Proposal{Name: "N", Profile: "standard", Amend: &hotline.Share{Num: 1, Den: 2}, ValidFrom: hotlinetest.Epoch + 9, Overlap: &many, Witnesses: &one,
-		Questions: []string{"q"}, Always: []string{"x"}, Reserve: []Reservation{{"XA", hotline.ReserveLineTest}, {"XA", hotline.ReserveAutomaticAlert}}}
+	full := &Proposal{Name: "N", Profile: "standard", Amend: &hotline.Share{Num: 1, Den: 2},
+		ValidFrom: hotlinetest.Epoch + 9, Overlap: &many, Witnesses: &one,
+		Questions: []string{"q"}, Always: []string{"x"},
+		Reserve: []Reservation{{"XA", hotline.ReserveLineTest}, {"XA", hotline.ReserveAutomaticAlert}}}
 	got, err := full.Version(v1)
 	if err != nil {
 		t.Fatal(err)
@@ -381,7 +391,8 @@ func TestPageBecomesTheDirectory(t *testing.T) {
 	time.Local = time.FixedZone("far away", 9*3600)
 	t.Cleanup(func() { time.Local = zone })
 	dir := party(t, "XA")
-	page := "party = 'XA'\nnumber = 3\nutc_offset = '-5h30m'\nconfirmed = 2026-01-01\ngroup = 'group'\nnodes = ['node/XA-1.pub']\nprefixes = ['" + strings.Repeat("ab", 32) + "']\n" +
+	page := "party = 'XA'\nnumber = 3\nutc_offset = '-5h30m'\nconfirmed = 2026-01-01\ngroup = 'group'\nnodes = ['node/XA-1.pub']\nprefixes = ['" +
+		strings.Repeat("ab", 32) + "']\n" +
 		"[[officers]]\nkey = 'XA-O1.pub'\nroles = ['releaser', 'operator']\nfrom = 2026-01-01\nuntil = 2027-01-01T00:00:00+09:00\n" +
 		"revoked = 2026-06-01T08:00:00\nperson = '" + strings.Repeat("cd", 32) + "'\n[[officers]]\nkey = 'XA-L1.pub'\nroles = ['liaison']\n"
 	path := filepath.Join(dir, "page.toml")
@@ -399,10 +410,12 @@ func TestPageBecomesTheDirectory(t *testing.T) {
 	}
 	l, o := d.OfficerByName("XA-L1"), d.OfficerByName("XA-O1")
 	if o.From != hotlinetest.Epoch || o.Until != hotline.Time(time.Date(2026, 12, 31, 15, 0, 0, 0, time.UTC).UnixMilli()) ||
-		o.Revoked != hotline.Time(time.Date(2026, 6, 1, 8, 0, 0, 0, time.UTC).UnixMilli()) || o.Person[0] != 0xcd || !slices.Equal(o.Roles, []hotline.Role{hotline.Operator, hotline.Releaser}) {
+		o.Revoked != hotline.Time(time.Date(2026, 6, 1, 8, 0, 0, 0, time.UTC).UnixMilli()) ||
+		o.Person[0] != 0xcd || !slices.Equal(o.Roles, []hotline.Role{hotline.Operator, hotline.Releaser}) {
 		t.Errorf("XA-O1 is %+v", o)
 	}
-	if l.From != now || l.Until != now+hotline.Time(officerTerm.Milliseconds()) || d.Issued != now || d.UTCOffset != -19_800_000 || d.Generation != 1 || d.Confirmed != hotlinetest.Epoch {
+	if l.From != now || l.Until != now+hotline.Time(officerTerm.Milliseconds()) || d.Issued != now ||
+		d.UTCOffset != -19_800_000 || d.Generation != 1 || d.Confirmed != hotlinetest.Epoch {
 		t.Errorf("directory %+v", d)
 	}
 	text, err := EncodeDirectory(d)

@@ -52,7 +52,8 @@ func gather(root string, in fs.FS) (found []Gathered, err error) {
 		place := filepath.Join(root, name)
 		switch seen++; {
 		case seen > maxGathered:
-			return hotline.Refuse(hotline.CodeTooLarge, "%s holds more than %d files: name the directory with the documents", root, maxGathered)
+			return hotline.Refuse(hotline.CodeTooLarge,
+				"%s holds more than %d files: name the directory with the documents", root, maxGathered)
 		case err != nil && name == ".":
 			return err
 		case err != nil:
@@ -71,7 +72,8 @@ func gather(root string, in fs.FS) (found []Gathered, err error) {
 		return nil
 	})
 	if err == nil && len(found) == 0 {
-		err = hotline.Refuse(hotline.CodeDocument, "%s holds no document: the names of documents end with %s", root, DocumentExt)
+		err = hotline.Refuse(hotline.CodeDocument, "%s holds no document: the names of documents end with %s",
+			root, DocumentExt)
 	}
 	return found, err
 }

@@ -23,8 +23,10 @@ func TestGatherPassesOverBadFiles(t *testing.T) {
 	convention := hotlinetest.Convention(hotlinetest.Terms("crisis"), a, hotlinetest.NewParty("XB", "gather"))
 	dir := t.TempDir()
 	in := func(name string) string { return filepath.Join(dir, name) }
-	err := errors.Join(os.MkdirAll(in("stick/below.cbor"), 0o700), os.WriteFile(in("stick/below.cbor/convention.cbor"), convention.Raw, 0o600),
-		os.WriteFile(in("stick/half.cbor"), convention.Raw[:100], 0o600), os.WriteFile(in("stick/._convention.cbor"), []byte("of a copying machine"), 0o600),
+	err := errors.Join(os.MkdirAll(in("stick/below.cbor"), 0o700),
+		os.WriteFile(in("stick/below.cbor/convention.cbor"), convention.Raw, 0o600),
+		os.WriteFile(in("stick/half.cbor"), convention.Raw[:100], 0o600),
+		os.WriteFile(in("stick/._convention.cbor"), []byte("of a copying machine"), 0o600),
 		os.WriteFile(in("stick/large.cbor"), make([]byte, hotline.MaxDocument+1), 0o600), os.WriteFile(in("stick/letter.txt"), nil, 0o600),
 		os.Symlink("nowhere", in("stick/link.cbor")), syscall.Mkfifo(in("stick/pipe.cbor"), 0o600))
 	if err != nil {

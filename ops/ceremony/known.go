@@ -79,7 +79,9 @@ func recall(dir string, pin hotline.ID, known string) *Documents {
 	if err != nil {
 		return nil
 	}
-	d := &Documents{pin: pin, unread: &unread{files: map[hotline.Party][]unreadDirectory{}, read: map[hotline.Party][]*hotline.SignedDirectory{}}}
+	d := &Documents{pin: pin,
+		unread: &unread{files: map[hotline.Party][]unreadDirectory{},
+			read: map[hotline.Party][]*hotline.SignedDirectory{}}}
 	conventions, left := map[uint64][]byte{}, maps.Clone(set.Files)
 	for _, path := range paths {
 		raw, err := ReadFile(path, hotline.MaxDocument)

@@ -74,7 +74,8 @@ func TestKnownDocuments(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !reflect.DeepEqual(d.Raw(), whole.Raw()) || !reflect.DeepEqual(d.Parties(), whole.Parties()) || d.Newest("AB") != whole.Newest("AB") {
+		if !reflect.DeepEqual(d.Raw(), whole.Raw()) || !reflect.DeepEqual(d.Parties(), whole.Parties()) ||
+			d.Newest("AB") != whole.Newest("AB") {
 			t.Error("the known documents differ from the verified ones")
 		}
 		return d

@@ -18,7 +18,8 @@ const (
 )
 
 // GroupPurposes are the keys that all nodes of a party share, in the order in which they are shown.
-var GroupPurposes = []string{keys.PurposeLog, keys.PurposeService, keys.PurposeWitness, keys.PurposeWitnessPQ, keys.PurposeSealing}
+var GroupPurposes = []string{keys.PurposeLog, keys.PurposeService, keys.PurposeWitness, keys.PurposeWitnessPQ,
+	keys.PurposeSealing}
 
 // secret is a private key of either sort.
 type secret interface {
@@ -43,7 +44,8 @@ func keyPair(path string, public *PublicKey, private secret, passphrase []byte, 
 // those of suite 1: Ed25519, for witness-pq ML-DSA-44, for sealing MLKEM768-X25519. InitParty
 // returns the root's public key and the group's by purpose. Either all files are written or none;
 // an existing one is an error that satisfies errors.Is(err, fs.ErrExist).
-func InitParty(dir string, party hotline.Party, rootPass, groupPass []byte, cost keys.Cost) (root *PublicKey, group []*PublicKey, err error) {
+func InitParty(dir string, party hotline.Party, rootPass, groupPass []byte,
+	cost keys.Cost) (root *PublicKey, group []*PublicKey, err error) {
 	if err := checkParty(string(party)); err != nil {
 		return nil, nil, err
 	}
@@ -67,7 +69,8 @@ func NewGroup(dir string, party hotline.Party, passphrase []byte, cost keys.Cost
 
 // initGroup makes the keys of a group in dir, and writes their files together with those of the
 // root key.
-func initGroup(dir string, party hotline.Party, files []newFile, passphrase []byte, cost keys.Cost) (group []*PublicKey, err error) {
+func initGroup(dir string, party hotline.Party, files []newFile, passphrase []byte,
+	cost keys.Cost) (group []*PublicKey, err error) {
 	for _, purpose := range GroupPurposes {
 		public, private, err := generate(purpose, string(party))
 		if err != nil {
@@ -144,7 +147,8 @@ func NewNode(dir, name, addr, group string, passphrase []byte, cost keys.Cost) (
 	if err := checkAddress(addr); err != nil {
 		return nil, err
 	}
-	public, private, err := generateSigning(PublicKey{Purpose: keys.PurposeTLS, Name: name, Address: addr}, keys.Ed25519)
+	public, private, err := generateSigning(PublicKey{Purpose: keys.PurposeTLS, Name: name, Address: addr},
+		keys.Ed25519)
 	if err != nil {
 		return nil, err
 	}
@@ -156,7 +160,8 @@ func NewNode(dir, name, addr, group string, passphrase []byte, cost keys.Cost) (
 	if err != nil {
 		return nil, err
 	}
-	files := []newFile{{filepath.Join(dir, TLSKeyFile), locked, 0o600}, {filepath.Join(dir, name+PublicExt), text, 0o644}}
+	files := []newFile{{filepath.Join(dir, TLSKeyFile), locked, 0o600},
+		{filepath.Join(dir, name+PublicExt), text, 0o644}}
 	for _, purpose := range GroupPurposes {
 		file, err := groupFile(group, purpose, partyOf(name), passphrase)
 		if err != nil {
@@ -186,12 +191,14 @@ func groupFile(group, purpose string, party hotline.Party, passphrase []byte) ([
 	if err != nil {
 		return nil, err
 	}
-	same := key.Signing != nil && key.Signing.Public() == public.Signing || key.Sealing != nil && key.Sealing.Public() == public.Sealing
+	same := key.Signing != nil && key.Signing.Public() == public.Signing ||
+		key.Sealing != nil && key.Sealing.Public() == public.Sealing
 	if !same {
 		return nil, fmt.Errorf("%s: %w: the public file beside it holds another key", path, keys.ErrKey)
 	}
 	if public.Name != string(party) {
-		return nil, hotline.Refuse(hotline.CodeDocument, "%s holds the keys of %s, not of %s", group, public.Name, party)
+		return nil, hotline.Refuse(hotline.CodeDocument, "%s holds the keys of %s, not of %s", group,
+			public.Name, party)
 	}
 	return file, nil
 }

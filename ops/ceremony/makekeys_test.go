@@ -30,7 +30,8 @@ func party(t *testing.T, code hotline.Party) string {
 		t.Fatal(err)
 	}
 	name := string(code)
-	if _, err := NewNode(filepath.Join(dir, "node"), name+"-1", "127.0.0.1:7401", filepath.Join(dir, GroupDir), groupPass, cheap); err != nil {
+	if _, err := NewNode(filepath.Join(dir, "node"), name+"-1", "127.0.0.1:7401", filepath.Join(dir, GroupDir),
+		groupPass, cheap); err != nil {
 		t.Fatal(err)
 	}
 	for officer, alg := range map[string]keys.Algorithm{"-L1": keys.Ed25519, "-O1": keys.ES256} {
@@ -214,7 +215,8 @@ func TestAlteredPublicFileIsNoticed(t *testing.T) {
 // key proves this under the convention, and a sealing key cannot (SPEC §5.3 rules 3 and 10).
 func TestPublicFilesProvePossession(t *testing.T) {
 	dir := party(t, "XA")
-	for path, purpose := range map[string]string{"root.pub": keys.PurposeRoot, "group/log.pub": keys.PurposeLog, "group/service.pub": keys.PurposeService,
+	for path, purpose := range map[string]string{"root.pub": keys.PurposeRoot, "group/log.pub": keys.PurposeLog,
+		"group/service.pub": keys.PurposeService,
 		"group/witness.pub": keys.PurposeWitness, "group/witness-pq.pub": keys.PurposeWitnessPQ, "group/sealing.pub": keys.PurposeSealing,
 		"node/XA-1.pub": keys.PurposeTLS, "XA-L1.pub": keys.PurposeOfficer, "XA-O1.pub": keys.PurposeOfficer} {
 		k, err := LoadPublicKey(filepath.Join(dir, path), purpose)

@@ -212,7 +212,8 @@ func noParty(code hotline.Party) error {
 func LoadPartyRoot(text string) (PartyRoot, error) {
 	code, path, ok := strings.Cut(text, "=")
 	if !ok {
-		return PartyRoot{}, hotline.Refuse(hotline.CodeDocument, "%q names no root key: write it like XA=root.pub", text)
+		return PartyRoot{}, hotline.Refuse(hotline.CodeDocument,
+			"%q names no root key: write it like XA=root.pub", text)
 	}
 	code = strict.Party(code)
 	k, err := LoadPublicKey(path, keys.PurposeRoot)
@@ -220,7 +221,8 @@ func LoadPartyRoot(text string) (PartyRoot, error) {
 		return PartyRoot{}, err
 	}
 	if k.Name != code {
-		return PartyRoot{}, hotline.Refuse(hotline.CodeDocument, "%s holds the root key of %s, not of %s", path, k.Name, code)
+		return PartyRoot{}, hotline.Refuse(hotline.CodeDocument, "%s holds the root key of %s, not of %s",
+			path, k.Name, code)
 	}
 	return PartyRoot{Party: hotline.Party(code), Root: k.Signing}, nil
 }

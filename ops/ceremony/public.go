@@ -76,8 +76,9 @@ func (k *PublicKey) Algorithm() string {
 // possession, its own signature of SPEC §5.3 rule 10. Key and signature are in lower-case
 // hexadecimal.
 func (k *PublicKey) Encode() ([]byte, error) {
-	f := publicFile{Purpose: k.Purpose, Name: k.Name, Address: k.Address, Algorithm: k.Algorithm(), Fingerprint: k.Fingerprint(),
-		Possession: hex.EncodeToString(k.Possession)}
+	f := publicFile{Purpose: k.Purpose, Name: k.Name, Address: k.Address, Algorithm: k.Algorithm(),
+		Fingerprint: k.Fingerprint(),
+		Possession:  hex.EncodeToString(k.Possession)}
 	var err error
 	if f.Key, err = k.hexKey(); err != nil {
 		return nil, err
@@ -86,7 +87,8 @@ func (k *PublicKey) Encode() ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("public key of %s: %w", k.Name, err)
 	}
-	return append([]byte("# Public key. Before it is used, its owner reads the fingerprint to the user over another channel.\n"), body...), nil
+	return append([]byte("# Public key. Before it is used, its owner reads the fingerprint to the user over another channel.\n"),
+		body...), nil
 }
 
 // hexKey is the text form of the key.
@@ -154,13 +156,15 @@ func (k *PublicKey) readPossession(text string) (err error) {
 		return nil
 	}
 	if text == "" {
-		return fmt.Errorf("there is no proof that %s holds the key: take the public file that was made with it", partyOf(k.Name))
+		return fmt.Errorf("there is no proof that %s holds the key: take the public file that was made with it",
+			partyOf(k.Name))
 	}
 	if k.Possession, err = parseProof(text); err != nil {
 		return err
 	}
 	if !hotline.VerifyPossession(partyOf(k.Name), k.Signing, k.Possession) {
-		return fmt.Errorf("the key does not prove that %s holds it: take the public file that was made with it, for %s", partyOf(k.Name), partyOf(k.Name))
+		return fmt.Errorf("the key does not prove that %s holds it: take the public file that was made with it, for %s",
+			partyOf(k.Name), partyOf(k.Name))
 	}
 	return nil
 }
@@ -169,7 +173,8 @@ func (k *PublicKey) readPossession(text string) (err error) {
 func parseProof(text string) ([]byte, error) {
 	proof, err := hex.DecodeString(text)
 	if err != nil || hex.EncodeToString(proof) != text {
-		return nil, hotline.Refuse(hotline.CodeDocument, "possession %.16q… is no signature in lower-case hexadecimal", text)
+		return nil, hotline.Refuse(hotline.CodeDocument,
+			"possession %.16q… is no signature in lower-case hexadecimal", text)
 	}
 	return proof, nil
 }
@@ -179,7 +184,8 @@ func (k *PublicKey) checkPlace() error {
 		return fmt.Errorf("a key for %q has no address", k.Purpose)
 	}
 	switch k.Purpose {
-	case keys.PurposeRoot, keys.PurposeLog, keys.PurposeService, keys.PurposeWitness, keys.PurposeWitnessPQ, keys.PurposeSealing:
+	case keys.PurposeRoot, keys.PurposeLog, keys.PurposeService, keys.PurposeWitness, keys.PurposeWitnessPQ,
+		keys.PurposeSealing:
 		return checkParty(k.Name)
 	case keys.PurposeOfficer:
 		return checkRoleName(k.Name)
@@ -191,7 +197,8 @@ func (k *PublicKey) checkPlace() error {
 
 func checkParty(name string) error {
 	if !hotline.Party(name).Valid() {
-		return hotline.Refuse(hotline.CodeDocument, "%q is no party code: 2 to 8 of A-Z and 0-9, beginning with a letter", name)
+		return hotline.Refuse(hotline.CodeDocument,
+			"%q is no party code: 2 to 8 of A-Z and 0-9, beginning with a letter", name)
 	}
 	return nil
 }
@@ -203,13 +210,15 @@ func checkRoleName(name string) error {
 	good := ok && hotline.Party(party).Valid() && rest != "" && len(name) <= hotline.MaxRoleName &&
 		strings.Trim(rest, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-") == ""
 	if !good {
-		return hotline.Refuse(hotline.CodeDocument, "%q is no role name: the party's code, a hyphen, and capital letters, digits and hyphens, like XA-L3", name)
+		return hotline.Refuse(hotline.CodeDocument,
+			"%q is no role name: the party's code, a hyphen, and capital letters, digits and hyphens, like XA-L3", name)
 	}
 	return nil
 }
 
 func checkAddress(addr string) error {
-	if a, err := netip.ParseAddrPort(addr); err != nil || a.String() != addr || a.Port() == 0 || a.Addr().IsUnspecified() {
+	if a, err := netip.ParseAddrPort(addr); err != nil || a.String() != addr || a.Port() == 0 ||
+		a.Addr().IsUnspecified() {
 		return hotline.Refuse(hotline.CodeDocument, "%q is not the IP:port under which others reach a node", addr)
 	}
 	return nil

@@ -37,7 +37,8 @@ func ParseDuration(text string) (int64, error) {
 		return 0, hotline.Refuse(hotline.CodeDocument, "%v", err)
 	}
 	if d%time.Millisecond != 0 {
-		return 0, hotline.Refuse(hotline.CodeDocument, "%q is not a duration in whole milliseconds: write it like 20s or 1h30m", text)
+		return 0, hotline.Refuse(hotline.CodeDocument,
+			"%q is not a duration in whole milliseconds: write it like 20s or 1h30m", text)
 	}
 	return d.Milliseconds(), nil
 }
@@ -78,7 +79,8 @@ type termsText struct {
 }
 
 func termsTextOf(t hotline.Terms) termsText {
-	text := termsText{Profile: t.Profile, OneOfficer: &t.OneOfficer, Automatic: &t.Automatic, Threshold: &t.Threshold, LineAlarm: &t.LineAlarm}
+	text := termsText{Profile: t.Profile, OneOfficer: &t.OneOfficer, Automatic: &t.Automatic,
+		Threshold: &t.Threshold, LineAlarm: &t.LineAlarm}
 	for _, c := range pair(&text, &t) {
 		for i, d := range c.lanes {
 			*c.text[i] = millis(*d)
@@ -99,12 +101,15 @@ func noTerms() (text termsText) {
 
 func (t termsText) terms() (hotline.Terms, error) {
 	if t.OneOfficer == nil || t.Automatic == nil {
-		return hotline.Terms{}, hotline.Refuse(hotline.CodeDocument, "terms: one_officer_flash and automatic_alert must both be there")
+		return hotline.Terms{}, hotline.Refuse(hotline.CodeDocument,
+			"terms: one_officer_flash and automatic_alert must both be there")
 	}
 	if t.Threshold == nil || t.LineAlarm == nil {
-		return hotline.Terms{}, hotline.Refuse(hotline.CodeDocument, "terms: threshold and line_alarm must both be there, 0 for none")
+		return hotline.Terms{}, hotline.Refuse(hotline.CodeDocument,
+			"terms: threshold and line_alarm must both be there, 0 for none")
 	}
-	terms := hotline.Terms{Profile: t.Profile, OneOfficer: *t.OneOfficer, Automatic: *t.Automatic, Threshold: *t.Threshold, LineAlarm: *t.LineAlarm}
+	terms := hotline.Terms{Profile: t.Profile, OneOfficer: *t.OneOfficer, Automatic: *t.Automatic,
+		Threshold: *t.Threshold, LineAlarm: *t.LineAlarm}
 	for _, c := range pair(&t, &terms) {
 		for i, d := range c.lanes {
 			*d = int64(*c.text[i])
@@ -130,10 +135,12 @@ func pair(text *termsText, t *hotline.Terms) (list []clock) {
 		name, _, _ := strings.Cut(field.Tag.Get("toml"), ",")
 		switch m := value.Addr().Interface().(type) {
 		case *millis:
-			list = append(list, clock{name, []*int64{terms.FieldByName(field.Name).Addr().Interface().(*int64)}, []*millis{m}})
+			list = append(list, clock{name, []*int64{terms.FieldByName(field.Name).Addr().Interface().(*int64)},
+				[]*millis{m}})
 		case *lanes:
 			d := terms.FieldByName(field.Name).Addr().Interface().(*hotline.Durations)
-			list = append(list, clock{name, []*int64{&d[0], &d[1], &d[2], &d[3]}, []*millis{&m.Flash, &m.Immediate, &m.Priority, &m.Routine}})
+			list = append(list, clock{name, []*int64{&d[0], &d[1], &d[2], &d[3]},
+				[]*millis{&m.Flash, &m.Immediate, &m.Priority, &m.Routine}})
 		}
 	}
 	return list
@@ -162,9 +169,11 @@ func ScaleTerms(t *hotline.Terms, num, den int64) error {
 func SetTerm(t *hotline.Terms, setting string) error {
 	name, value, ok := strings.Cut(setting, "=")
 	if !ok {
-		return hotline.Refuse(hotline.CodeDocument, "setting %q has no value: write NAME=VALUE, like acknowledge.FLASH=20s", setting)
+		return hotline.Refuse(hotline.CodeDocument,
+			"setting %q has no value: write NAME=VALUE, like acknowledge.FLASH=20s", setting)
 	}
-	if flag := map[string]*bool{"one_officer_flash": &t.OneOfficer, "automatic_alert": &t.Automatic}[name]; flag != nil {
+	if flag := map[string]*bool{"one_officer_flash": &t.OneOfficer,
+		"automatic_alert": &t.Automatic}[name]; flag != nil {
 		v, err := strconv.ParseBool(value)
 		if err != nil {
 			return hotline.Refuse(hotline.CodeDocument, "%s is true or false, not %q", name, value)
@@ -184,7 +193,9 @@ func SetTerm(t *hotline.Terms, setting string) error {
 	all := clocks(t)
 	i := slices.IndexFunc(all, func(c clock) bool { return c.name == name })
 	if i < 0 || single && len(all[i].lanes) == 1 {
-		return hotline.Refuse(hotline.CodeDocument, "there is no term %q; known are %s, one_officer_flash, automatic_alert, threshold, line_alarm", setting, clockNames(all))
+		return hotline.Refuse(hotline.CodeDocument,
+			"there is no term %q; known are %s, one_officer_flash, automatic_alert, threshold, line_alarm",
+			setting, clockNames(all))
 	}
 	v, err := ParseDuration(value)
 	if err != nil {
@@ -196,7 +207,8 @@ func SetTerm(t *hotline.Terms, setting string) error {
 		}
 	}
 	if ok { // no lane was set
-		return hotline.Refuse(hotline.CodeDocument, "%q is no precedence: FLASH, IMMEDIATE, PRIORITY or ROUTINE", precedence)
+		return hotline.Refuse(hotline.CodeDocument, "%q is no precedence: FLASH, IMMEDIATE, PRIORITY or ROUTINE",
+			precedence)
 	}
 	return nil
 }

@@ -77,7 +77,8 @@ func ShowOfficer(dir, name string, key keys.Signer) (*PublicKey, error) {
 
 // InitGroup is InitParty for a root key in a token: it writes root.pub and the keys of the group,
 // and no root.key.
-func InitGroup(dir string, party hotline.Party, root keys.Public, groupPass []byte, cost keys.Cost) (*PublicKey, []*PublicKey, error) {
+func InitGroup(dir string, party hotline.Party, root keys.Public, groupPass []byte,
+	cost keys.Cost) (*PublicKey, []*PublicKey, error) {
 	if err := checkParty(string(party)); err != nil {
 		return nil, nil, err
 	}
@@ -86,6 +87,7 @@ func InitGroup(dir string, party hotline.Party, root keys.Public, groupPass []by
 	if err != nil {
 		return nil, nil, fmt.Errorf("root key of %s: %w", party, err)
 	}
-	group, err := initGroup(filepath.Join(dir, GroupDir), party, []newFile{{filepath.Join(dir, "root"+PublicExt), text, 0o644}}, groupPass, cost)
+	group, err := initGroup(filepath.Join(dir, GroupDir), party,
+		[]newFile{{filepath.Join(dir, "root"+PublicExt), text, 0o644}}, groupPass, cost)
 	return public, group, err
 }

@@ -37,7 +37,8 @@ func TestSameWordsAreTheSameContent(t *testing.T) {
 				continue
 			}
 			if hash, err := got.Hash(); err != nil || hash != want {
-				t.Errorf("in %s with %s the content is valid from %v and has the name %q (%v)", zone, form, momentOf(got.Convention.ValidFrom), got.Convention.Name, err)
+				t.Errorf("in %s with %s the content is valid from %v and has the name %q (%v)", zone,
+					form, momentOf(got.Convention.ValidFrom), got.Convention.Name, err)
 			}
 		}
 	}

@@ -134,13 +134,15 @@ func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil
 // node, documents and keys.dir in its file.
 func Default() *Config {
 	return &Config{
-		Data:      "/var/lib/hotline",
-		Listen:    "[::]:4870",
-		Keys:      Keys{Passphrase: "prompt"},
-		Group:     Group{Heartbeat: Duration{400 * time.Millisecond}, Election: Duration{400 * time.Millisecond}, DiskWait: Duration{2 * time.Second}, SnapshotEvery: 1024},
-		Limits:    Limits{PeerRate: 200, PeerBurst: 400},
-		Metrics:   Metrics{Listen: ""},
-		Envelopes: Envelopes{Parties: []string{}, After: Duration{time.Minute}, Again: Duration{time.Hour}, PassOn: true},
+		Data:   "/var/lib/hotline",
+		Listen: "[::]:4870",
+		Keys:   Keys{Passphrase: "prompt"},
+		Group: Group{Heartbeat: Duration{400 * time.Millisecond}, Election: Duration{400 * time.Millisecond},
+			DiskWait: Duration{2 * time.Second}, SnapshotEvery: 1024},
+		Limits:  Limits{PeerRate: 200, PeerBurst: 400},
+		Metrics: Metrics{Listen: ""},
+		Envelopes: Envelopes{Parties: []string{}, After: Duration{time.Minute}, Again: Duration{time.Hour},
+			PassOn: true},
 		Territory: Territory{Prefixes: []string{}},
 		Log:       Log{Level: "info", Format: "text"},
 	}
@@ -163,7 +165,8 @@ func Load(path string) (*Config, error) {
 		return nil, fmt.Errorf("configuration %s: %w", path, err)
 	}
 	if len(data) > maxSize {
-		return nil, fmt.Errorf("configuration %s: larger than %d bytes: this is not a configuration of hotlined", path, maxSize)
+		return nil, fmt.Errorf("configuration %s: larger than %d bytes: this is not a configuration of hotlined",
+			path, maxSize)
 	}
 	c, err := Parse(data)
 	if err != nil {

@@ -85,7 +85,8 @@ func (p *Page) check() string {
 		return p.checkMail()
 	case "syslog":
 		if p.Facility < 0 || p.Facility > MaxFacility {
-			return fmt.Sprintf("facility: %d is no facility of syslog: write 1 to %d, %d is log alert", p.Facility, MaxFacility, DefaultFacility)
+			return fmt.Sprintf("facility: %d is no facility of syslog: write 1 to %d, %d is log alert",
+				p.Facility, MaxFacility, DefaultFacility)
 		}
 		return p.checkServer("tls", "none")
 	case "webhook":
@@ -163,7 +164,8 @@ func (p *Page) checkServer(ways ...string) string {
 		return "tls: " + text
 	}
 	if p.TLS == "none" && !isLoopback(host) {
-		return fmt.Sprintf("tls: none is allowed towards a loopback address alone, and %s is none: write %s", host, ways[0])
+		return fmt.Sprintf("tls: none is allowed towards a loopback address alone, and %s is none: write %s",
+			host, ways[0])
 	}
 	return ""
 }

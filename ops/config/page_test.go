@@ -36,7 +36,8 @@ func TestExamplePagesWork(t *testing.T) {
 // TestPageRulesHaveTheirMessages: each rule of a channel can be broken, and its message gives the
 // key and the right form. Otherwise a fault would show only at the first page.
 func TestPageRulesHaveTheirMessages(t *testing.T) {
-	smtp := Page{Name: "mail", Kind: "smtp", Server: "mail.example.org:587", TLS: "starttls", From: "a@example.org", To: []string{"b@example.org"}}
+	smtp := Page{Name: "mail", Kind: "smtp", Server: "mail.example.org:587", TLS: "starttls",
+		From: "a@example.org", To: []string{"b@example.org"}}
 	hook := Page{Name: "hook", Kind: "webhook", URL: "https://page.example.org/x", Secret: "credential:hook"}
 	alerts := Page{Name: "alerts", Kind: "alertmanager", URL: "http://127.0.0.1:9093"}
 	log := Page{Name: "log", Kind: "syslog", Server: "[::1]:514", TLS: "none"}
@@ -105,7 +106,8 @@ func TestPagePathsStartAtTheFile(t *testing.T) {
 // belongs, the error does not show the secret, because errors go into the machine's log.
 func TestSecretInThePlaceOfItsSourceIsNotTold(t *testing.T) {
 	const word = "tr0ub4dor"
-	smtp := Page{Name: "mail", Kind: "smtp", Server: "mail.example.org:587", TLS: "starttls", From: "a@example.org", To: []string{"b@example.org"}, User: "u"}
+	smtp := Page{Name: "mail", Kind: "smtp", Server: "mail.example.org:587", TLS: "starttls",
+		From: "a@example.org", To: []string{"b@example.org"}, User: "u"}
 	hook := Page{Name: "hook", Kind: "webhook", URL: "https://page.example.org/x"}
 	smtp.Password, hook.Secret = word, "whsec_"+word
 	for key, c := range map[string]*Config{

@@ -39,8 +39,10 @@ type Sensor struct {
 // Options returns the options of the sensor's reader, without the table of countries and the
 // networks of parties. The error names the key.
 func (s *Sensor) Options() (sensor.Options, error) {
-	o := sensor.Options{Sensor: s.Name, Window: s.Window.Duration, Threshold: s.Threshold, Merge: s.Merge, Signatures: s.Signatures,
-		Ignore: s.Ignore, Lists: s.Lists, Attacks: s.Attacks, PartyThreshold: s.PartyThreshold, MaxHits: sensor.MaxOpenHits}
+	o := sensor.Options{Sensor: s.Name, Window: s.Window.Duration, Threshold: s.Threshold, Merge: s.Merge,
+		Signatures: s.Signatures,
+		Ignore:     s.Ignore, Lists: s.Lists, Attacks: s.Attacks, PartyThreshold: s.PartyThreshold,
+		MaxHits: sensor.MaxOpenHits}
 	var ok bool
 	if o.Place, ok = sensor.PlaceByName(s.Private); !ok {
 		return o, fmt.Errorf("private: %q is neither inside nor outside", s.Private)
@@ -81,7 +83,8 @@ func (s *Sensor) check() string {
 }
 
 func checkSensors(c *Config) string {
-	return checkTables("sensor", MaxSensors, c.Sensors, func(s *Sensor) (name, fault string) { return s.Name, s.check() })
+	return checkTables("sensor", MaxSensors, c.Sensors,
+		func(s *Sensor) (name, fault string) { return s.Name, s.check() })
 }
 
 func checkPrefixes(c *Config) string {

@@ -28,14 +28,16 @@ func TestExampleSensorWorks(t *testing.T) {
 		t.Fatalf("the example shows %+v", c.Sensors)
 	}
 	o, err := c.Sensors[0].Options()
-	defaults := sensor.Options{Sensor: "border-1", Place: sensor.PlaceInside, MaxHits: sensor.MaxOpenHits, Signatures: []string{}, Ignore: []string{"SURICATA STREAM"}}
+	defaults := sensor.Options{Sensor: "border-1", Place: sensor.PlaceInside, MaxHits: sensor.MaxOpenHits,
+		Signatures: []string{}, Ignore: []string{"SURICATA STREAM"}}
 	if err := defaults.Settle(); err != nil {
 		t.Fatal(err)
 	}
 	if !reflect.DeepEqual(o, defaults) {
 		t.Errorf("but for what it ignores the example is not the default:\n%+v\n%+v", o, defaults)
 	}
-	if err != nil || o.Window != time.Hour || o.Natures[0] != hotline.HitAttack || o.Directions[0] != hotline.HitOutbound || len(o.Natures) != 1 {
+	if err != nil || o.Window != time.Hour || o.Natures[0] != hotline.HitAttack ||
+		o.Directions[0] != hotline.HitOutbound || len(o.Natures) != 1 {
 		t.Errorf("%v: %+v", err, o)
 	}
 }

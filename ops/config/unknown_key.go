@@ -35,7 +35,9 @@ func suggest(unknown string) string {
 		}
 	}
 	if best == "" {
-		if i := slices.IndexFunc(keys, func(key string) bool { return key[strings.LastIndexByte(key, '.')+1:] == last }); i >= 0 {
+		if i := slices.IndexFunc(keys, func(key string) bool {
+			return key[strings.LastIndexByte(key, '.')+1:] == last
+		}); i >= 0 {
 			best = keys[i]
 		}
 	}

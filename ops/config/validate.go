@@ -39,7 +39,8 @@ type rule struct {
 var rules = []rule{
 	{"party", func(c *Config) string {
 		if !hotline.Party(c.Party).Valid() {
-			return fmt.Sprintf("%q is not a party's code: write 2 to 8 upper-case letters and digits, beginning with a letter, like XA", c.Party)
+			return fmt.Sprintf("%q is not a party's code: write 2 to 8 upper-case letters and digits, beginning with a letter, like XA",
+				c.Party)
 		}
 		return ""
 	}},
@@ -71,7 +72,8 @@ var rules = []rule{
 	}},
 	{"group.election", func(c *Config) string {
 		if c.Group.Election.Duration < c.Group.Heartbeat.Duration {
-			return fmt.Sprintf("%v is shorter than heartbeat (%v): no election would end", c.Group.Election, c.Group.Heartbeat)
+			return fmt.Sprintf("%v is shorter than heartbeat (%v): no election would end", c.Group.Election,
+				c.Group.Heartbeat)
 		}
 		return between(c.Group.Election.Duration, MinHeartbeat, MaxElection)
 	}},
@@ -82,7 +84,8 @@ var rules = []rule{
 	{"limits.peer_rate", func(c *Config) string { return between(c.Limits.PeerRate, 1, MaxPeerRate) }},
 	{"limits.peer_burst", func(c *Config) string {
 		if c.Limits.PeerBurst < c.Limits.PeerRate {
-			return fmt.Sprintf("%d is below peer_rate (%d): a sender could never use its rate", c.Limits.PeerBurst, c.Limits.PeerRate)
+			return fmt.Sprintf("%d is below peer_rate (%d): a sender could never use its rate",
+				c.Limits.PeerBurst, c.Limits.PeerRate)
 		}
 		return between(c.Limits.PeerBurst, 1, MaxPeerBurst)
 	}},
@@ -102,7 +105,9 @@ var rules = []rule{
 		return ""
 	}},
 	{"envelopes.mail", func(c *Config) string {
-		named := slices.ContainsFunc(c.Pages, func(p Page) bool { return p.Name == c.Envelopes.Mail && p.Kind == "smtp" })
+		named := slices.ContainsFunc(c.Pages, func(p Page) bool {
+			return p.Name == c.Envelopes.Mail && p.Kind == "smtp"
+		})
 		if c.Envelopes.Mail != "" && (!named || c.Envelopes.Dir == "") {
 			return "name a [[page]] channel of kind smtp, and set envelopes.dir"
 		}
@@ -141,7 +146,8 @@ func checkNode(c *Config) string {
 	plain := func(r rune) bool { return (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') || r == '-' }
 	if !ok || c.Party == "" || rest == "" || len(c.Node) > hotline.MaxRoleName || strings.Trim(rest, "-") == "" ||
 		strings.ContainsFunc(rest, func(r rune) bool { return !plain(r) }) {
-		return fmt.Sprintf("%q is not a node of party %q: write its code, a hyphen, and letters or digits, like XA-1", c.Node, c.Party)
+		return fmt.Sprintf("%q is not a node of party %q: write its code, a hyphen, and letters or digits, like XA-1",
+			c.Node, c.Party)
 	}
 	return ""
 }
@@ -182,7 +188,8 @@ func checkMetrics(c *Config) string {
 		return text
 	}
 	if !netip.MustParseAddrPort(c.Metrics.Listen).Addr().IsLoopback() {
-		return fmt.Sprintf("%q is not a loopback address: the figures show when a party is busy, write it like 127.0.0.1:9470", c.Metrics.Listen)
+		return fmt.Sprintf("%q is not a loopback address: the figures show when a party is busy, write it like 127.0.0.1:9470",
+			c.Metrics.Listen)
 	}
 	return ""
 }

@@ -42,16 +42,20 @@ func (c *Console) urgent(b *codebook.Book) *alarm {
 		}
 		rows, n := officer.WaitingRows(p.Status)
 		count += n
-		if first == nil || cmp.Or(cmp.Compare(i.OthersOwe(&p.Urgent.Duty), of.OthersOwe(&first.Duty)), compareRows(&rows[0], &row)) < 0 {
+		if first == nil || cmp.Or(cmp.Compare(i.OthersOwe(&p.Urgent.Duty), of.OthersOwe(&first.Duty)),
+			compareRows(&rows[0], &row)) < 0 {
 			first, of, row = p.Urgent, i, rows[0]
 		}
 	}
 	if first == nil {
 		return nil
 	}
-	a := &alarm{Instrument: of.Name, Duty: first.Duty, Row: row, More: int(count - row.Count), Mine: of.mayAcknowledge(first.Duty.Seat)}
+	a := &alarm{Instrument: of.Name, Duty: first.Duty, Row: row, More: int(count - row.Count),
+		Mine: of.mayAcknowledge(first.Duty.Seat)}
 	if first.Statement != nil {
-		a.Letter = letterOf(b, first.ID, &first.Header, first.Body, func(p *officer.Sheet) { of.WriteEntry(p, first.Show, first.Statement, first.Body) })
+		a.Letter = letterOf(b, first.ID, &first.Header, first.Body, func(p *officer.Sheet) {
+			of.WriteEntry(p, first.Show, first.Statement, first.Body)
+		})
 		a.Letter.Retracted = of.retracted(first.Statement.InCase(), first.Header.From, first.ID)
 	}
 	return a
@@ -87,5 +91,6 @@ func acknowledgeView(r *request) (*view, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.confirm(i, m, r.say("sign-acknowledgement", "officer", i.Self.Name, "kind", r.Kind(st.Header.Kind), "id", st.ID.Short(), "party", string(st.Header.From)), nil)
+	return r.confirm(i, m, r.say("sign-acknowledgement", "officer", i.Self.Name, "kind",
+		r.Kind(st.Header.Kind), "id", st.ID.Short(), "party", string(st.Header.From)), nil)
 }

@@ -26,9 +26,11 @@ func TestAlarmToReceipt(t *testing.T) {
 	alert := b.alert()
 	b.Group.Take(alert)
 	alarm := b.Until("/", "alert from XB").Has("FLASH", "ACTUAL", "Use of ICTs against a control network", "in 4:30", `data-ring="flash"`)
-	sheet := b.Browser.Get(alarm.Link("/acknowledge/")).Has("I, XA-L1, have the alert "+alert.ID.Short()+" from XB.", "neither agreement nor admission",
+	sheet := b.Browser.Get(alarm.Link("/acknowledge/")).Has("I, XA-L1, have the alert "+alert.ID.Short()+" from XB.",
+		"neither agreement nor admission",
 		"ACTUAL", "FLASH", "<q dir=\"auto\">Use of ICTs against a control network")
-	receipt := b.Browser.Post(sheet.Link("/sheet/")).Has("acknowledgement from XA", "In our log as entry 1", "<q dir=\"auto\">Use of ICTs against a control network")
+	receipt := b.Browser.Post(sheet.Link("/sheet/")).Has("acknowledgement from XA", "In our log as entry 1",
+		"<q dir=\"auto\">Use of ICTs against a control network")
 	if receipt.Status != 200 || b.Group.submits.Load() != 1 {
 		t.Errorf("%d, %d statements sent", receipt.Status, b.Group.submits.Load())
 	}

@@ -142,7 +142,8 @@ func (b *bed) session(group *memory, post string, documents ...[]byte) *officer.
 		b.Fatal(err)
 	}
 	b.Cleanup(client.Close)
-	s := &officer.Session{Settings: &officer.Settings{Party: "XA", Officer: b.XA.Name(post), Key: path, Documents: folder, Home: home, Pin: docs.Conventions[0].ID, Node: []string{node.Name + "=" + node.Addr}}, Documents: docs,
+	s := &officer.Session{Settings: &officer.Settings{Party: "XA", Officer: b.XA.Name(post), Key: path,
+		Documents: folder, Home: home, Pin: docs.Conventions[0].ID, Node: []string{node.Name + "=" + node.Addr}}, Documents: docs,
 		Key: key, Client: client, Now: b.Now, Warn: func(err error) { b.Error(err) }}
 	if err := s.Identify(); err != nil {
 		b.Fatal(err)
@@ -174,8 +175,10 @@ type memory struct {
 
 func newMemory(p *hotlinetest.Party) *memory {
 	watched := make(chan struct{})
-	return &memory{watched: watched, begin: sync.OnceFunc(func() { close(watched) }), party: p, watches: map[chan *desk.Event]bool{}, status: desk.StatusView{Party: p.Code, Node: p.Name("1"), Role: "leader", Leader: p.Name("1"),
-		Voters: []string{p.Name("1"), p.Name("2"), p.Name("3")}, Peers: []desk.PeerView{{Party: "XB", Link: desk.LinkUp, Tested: hotlinetest.Epoch}}}}
+	return &memory{watched: watched, begin: sync.OnceFunc(func() { close(watched) }), party: p,
+		watches: map[chan *desk.Event]bool{}, status: desk.StatusView{Party: p.Code, Node: p.Name("1"), Role: "leader", Leader: p.Name("1"),
+			Voters: []string{p.Name("1"), p.Name("2"), p.Name("3")},
+			Peers:  []desk.PeerView{{Party: "XB", Link: desk.LinkUp, Tested: hotlinetest.Epoch}}}}
 }
 
 // serve has a node answer the connections of one officer on loopback until the test ends.
@@ -186,7 +189,8 @@ func (m *memory) serve(t testing.TB, at, name string) desk.Node {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := quic.ListenAddr("127.0.0.1:0", keys.ServerTLS(cert, []string{desk.ALPN}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
+	l, err := quic.ListenAddr("127.0.0.1:0",
+		keys.ServerTLS(cert, []string{desk.ALPN}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -215,8 +219,9 @@ func (m *memory) Take(st *hotline.Statement) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	h := &st.Header
-	v := &desk.ShowView{Raw: st.Raw, Item: desk.InboxItem{Index: uint64(len(m.items)), Time: h.Issued, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To,
-		Case: st.InCase(), Re: h.Re, Precedence: h.Precedence, Status: h.Status, Direction: desk.Received}}
+	v := &desk.ShowView{Raw: st.Raw,
+		Item: desk.InboxItem{Index: uint64(len(m.items)), Time: h.Issued, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To,
+			Case: st.InCase(), Re: h.Re, Precedence: h.Precedence, Status: h.Status, Direction: desk.Received}}
 	if h.Kind.Rules().Sealed {
 		if blind, body, err := st.OpenSealed(m.party.Sealing); err == nil {
 			v.Blind, v.Body = blind[:], body
@@ -334,8 +339,9 @@ func (m *memory) state() *desk.StatusView {
 	v.Size, v.Triage = uint64(len(m.items)), uint64(len(m.hits))
 	for _, of := range m.items {
 		if a := of.Item.Ack; a != nil && !a.Acknowledged {
-			v.Duties = append(v.Duties, desk.DutyView{Class: hotline.DutyAcknowledge, Subject: of.Item.ID, Case: of.Item.Case, Peer: of.Item.From,
-				Precedence: of.Item.Precedence, Status: of.Item.Status, Opened: of.Item.Time, Deadline: a.Deadline})
+			v.Duties = append(v.Duties,
+				desk.DutyView{Class: hotline.DutyAcknowledge, Subject: of.Item.ID, Case: of.Item.Case, Peer: of.Item.From,
+					Precedence: of.Item.Precedence, Status: of.Item.Status, Opened: of.Item.Time, Deadline: a.Deadline})
 		}
 	}
 	return &v

@@ -27,8 +27,9 @@ func BenchmarkViews(b *testing.B) {
 			if k == 0 {
 				in.ID = id
 			}
-			t.Group.items = append(t.Group.items, &desk.ShowView{Item: desk.InboxItem{Index: uint64(n*each + k), Time: hotlinetest.Epoch, ID: id, Kind: hotline.KindText,
-				From: "XB", Case: &in, Precedence: hotline.Routine, Status: hotline.Actual, Direction: desk.Received}})
+			t.Group.items = append(t.Group.items,
+				&desk.ShowView{Item: desk.InboxItem{Index: uint64(n*each + k), Time: hotlinetest.Epoch, ID: id, Kind: hotline.KindText,
+					From: "XB", Case: &in, Precedence: hotline.Routine, Status: hotline.Actual, Direction: desk.Received}})
 		}
 	}
 	t.Group.mu.Unlock()
@@ -47,7 +48,8 @@ func BenchmarkViews(b *testing.B) {
 		_, total = t.Console.instruments()[0].cases.Newest(0, 1)
 		sleep.For(b.Context(), 10*time.Millisecond)
 	}
-	for name, path := range map[string]string{"alarm": "/", "board": "/board", "cases": "/cases", "case": place, "shift": "/shift", "write": "/write"} {
+	for name, path := range map[string]string{"alarm": "/", "board": "/board", "cases": "/cases",
+		"case": place, "shift": "/shift", "write": "/write"} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
 				if s := t.Browser.Get(path); s.Status != 200 {

@@ -190,7 +190,8 @@ func (b *board) waiting(r *request, i *instrument, v *desk.StatusView) {
 	asked := i.Asked(r.Context(), hits)
 	p := officer.NewSheet(io.Discard, r.Book)
 	for n := range hits[:min(len(hits), maxHits)] {
-		h := waitingHit{i.Name, hits[n].Key, i.TriageLine(p, &hits[n], asked[hits[n].Key]), officer.JoinParties(hits[n].SeenFrom()), hotline.Time(hits[n].Last), ""}
+		h := waitingHit{i.Name, hits[n].Key, i.TriageLine(p, &hits[n], asked[hits[n].Key]),
+			officer.JoinParties(hits[n].SeenFrom()), hotline.Time(hits[n].Last), ""}
 		if d := asked[h.Key]; d != nil {
 			h.Draft = d.Statement.ID.String()
 		}
@@ -215,7 +216,8 @@ func (i *instrument) waitingDrafts(r *request) (drafts []waitingDraft, unread []
 		if d.Expired(i.Time()) {
 			continue
 		}
-		drafts = append(drafts, waitingDraft{Instrument: i.Name, Header: &d.Statement.Header, ID: d.Statement.ID, Since: d.Since, Words: p.FirstWords(d.Body),
+		drafts = append(drafts, waitingDraft{Instrument: i.Name, Header: &d.Statement.Header,
+			ID: d.Statement.ID, Since: d.Since, Words: p.FirstWords(d.Body),
 			WaitsFor: i.Author(r.Book, i.Party(), d.Next()), Mine: d.Next() == i.Self.Key.ID()})
 	}
 	return drafts, unread

@@ -69,7 +69,8 @@ func caseView(r *request) (*view, error) {
 	}
 	id, err := strict.ID(r.PathValue("id"))
 	if err != nil {
-		return nil, officer.SayWrong("", "no-id", "answer", r.PathValue("id"), "least", hotline.MinIDDigits, "most", 2*len(hotline.ID{}))
+		return nil, officer.SayWrong("", "no-id", "answer", r.PathValue("id"), "least", hotline.MinIDDigits,
+			"most", 2*len(hotline.ID{}))
 	}
 	in := hotline.CaseID{Party: hotline.Party(r.PathValue("party")), ID: id}
 	file := i.cases.File(in)
@@ -120,7 +121,8 @@ func (s *story) read(r *request, i *instrument, entries []officer.CaseEntry) {
 		s.Steps = append(s.Steps, *x)
 		s.Progress = x.view.Case
 		if x.view.Late != nil {
-			s.Late = slices.DeleteFunc(officer.Rows(r.Book, func(p *officer.Sheet) { p.WriteCase(x.view) }), func(row officer.Row) bool { return row.Label != "late" })
+			s.Late = slices.DeleteFunc(officer.Rows(r.Book, func(p *officer.Sheet) { p.WriteCase(x.view) }),
+				func(row officer.Row) bool { return row.Label != "late" })
 		}
 	}
 	s.count(r, i, said)
@@ -144,7 +146,9 @@ func (s *story) count(r *request, i *instrument, said []hotline.Said) {
 			_, _, _, n, err = i.CountQuestion(r.Context(), x.st.ID.String())
 		}
 		if err == nil {
-			s.Asked = append(s.Asked, result{x.Letter, officer.Rows(r.Book, func(p *officer.Sheet) { p.WriteResult(n, r.now()) }), i.mayAnswer(n, r.now())})
+			s.Asked = append(s.Asked,
+				result{x.Letter, officer.Rows(r.Book, func(p *officer.Sheet) { p.WriteResult(n, r.now()) }),
+					i.mayAnswer(n, r.now())})
 		}
 	}
 }
@@ -226,7 +230,9 @@ func (c *caseLine) last() hotline.Time { return c.Entries[len(c.Entries)-1].Time
 
 // Urgent returns the most urgent statement: its precedence is that of the case.
 func (c caseLine) Urgent() officer.CaseEntry {
-	return slices.MinFunc(c.Entries, func(x, y officer.CaseEntry) int { return cmp.Compare(x.Precedence, y.Precedence) })
+	return slices.MinFunc(c.Entries, func(x, y officer.CaseEntry) int {
+		return cmp.Compare(x.Precedence, y.Precedence)
+	})
 }
 
 // Retracted reports whether the case is marked as retracted.

@@ -21,8 +21,10 @@ func TestCaseTellsBothSides(t *testing.T) {
 	b.Group.Take(b.XA.Acknowledgement(at+2000, alert))
 	b.Group.Take(b.XB.Ratification(at+3000, alert))
 	list := b.Until("/cases", "Use of ICTs")
-	b.Until(list.Link("/case/"), "Ratification from XB").Has("Alert from XB", "Acknowledgement from XA", "XA-L1", "Provable", "verified", "ACTUAL</b> <b>IMMEDIATE</b>")
-	b.Group.Take(b.XB.By(b.XB.Header(hotline.KindText, at+4000, hotlinetest.To("XA"), hotlinetest.In(*alert.InCase()), hotlinetest.Precedence(hotline.Routine)), &hotline.Note{Text: "More."}, "L1"))
+	b.Until(list.Link("/case/"), "Ratification from XB").Has("Alert from XB", "Acknowledgement from XA",
+		"XA-L1", "Provable", "verified", "ACTUAL</b> <b>IMMEDIATE</b>")
+	b.Group.Take(b.XB.By(b.XB.Header(hotline.KindText, at+4000, hotlinetest.To("XA"),
+		hotlinetest.In(*alert.InCase()), hotlinetest.Precedence(hotline.Routine)), &hotline.Note{Text: "More."}, "L1"))
 	b.Until("/cases", "<p>Text").Has("<b>IMMEDIATE</b>")
 }
 
@@ -50,14 +52,18 @@ func TestCaseNamesThePartyThatPassedOn(t *testing.T) {
 func TestCaseCountsPositions(t *testing.T) {
 	b := newBed(t, "A1")
 	at := hotlinetest.Epoch + 10_000
-	asks := &hotline.Question{Matter: 4, Text: "Do we meet in March?", Options: []string{"In March", "Later"}, Closes: at + 1e9, Share: hotline.Share{Num: 1, Den: 2}}
+	asks := &hotline.Question{Matter: 4, Text: "Do we meet in March?", Options: []string{"In March", "Later"},
+		Closes: at + 1e9, Share: hotline.Share{Num: 1, Den: 2}}
 	question := b.XB.By(b.XB.Header(hotline.KindQuestion, at, hotlinetest.To("XA")), asks, "A1")
 	b.Group.Take(question)
 	b.Until("/cases", "Do we meet in March?")
-	b.Until(b.Until("/cases", "Do we meet in March?").Link("/case/"), "no position").Has("parties for option 1: 0 of 2; needed: 1", "positions can still come")
-	b.Group.Take(b.XA.By(b.XA.Header(hotline.KindPosition, at+1000, hotlinetest.To("XB"), hotlinetest.In(*question.InCase()), hotlinetest.Re(question.ID)),
+	b.Until(b.Until("/cases", "Do we meet in March?").Link("/case/"),
+		"no position").Has("parties for option 1: 0 of 2; needed: 1", "positions can still come")
+	b.Group.Take(b.XA.By(b.XA.Header(hotline.KindPosition, at+1000, hotlinetest.To("XB"),
+		hotlinetest.In(*question.InCase()), hotlinetest.Re(question.ID)),
 		&hotline.Position{Choice: 2, Confidence: 3, Text: "We need time."}, "A1"))
-	b.Until(b.Until("/cases", "Do we meet in March?").Link("/case/"), "We need time.").Has("2: Later", "parties for option 1: 0 of 2; needed: 1", "Take a position")
+	b.Until(b.Until("/cases", "Do we meet in March?").Link("/case/"), "We need time.").Has("2: Later",
+		"parties for option 1: 0 of 2; needed: 1", "Take a position")
 	b.Until("/statement/hotline/"+question.ID.String(), "option 2, confidence: high").Has("NOT COUNTED YET: no other party has logged it")
 }
 
@@ -83,8 +89,10 @@ func TestLongCaseCountsEveryPosition(t *testing.T) {
 		at++
 		return b.XB.By(b.XB.Header(kind, at, append(o, hotlinetest.To("XA"), hotlinetest.In(*opening.InCase()))...), body, post)
 	}
-	opening := b.XB.By(b.XB.Header(hotline.KindInquiry, at, hotlinetest.To("XA")), &hotline.Inquiry{Questions: []string{"Is this yours?"}}, "O1", "R1")
-	asks := &hotline.Question{Matter: 4, Text: "Do we meet?", Options: []string{"Yes", "No"}, Closes: at + 1e9, Share: hotline.Share{Num: 1, Den: 2}}
+	opening := b.XB.By(b.XB.Header(hotline.KindInquiry, at, hotlinetest.To("XA")),
+		&hotline.Inquiry{Questions: []string{"Is this yours?"}}, "O1", "R1")
+	asks := &hotline.Question{Matter: 4, Text: "Do we meet?", Options: []string{"Yes", "No"},
+		Closes: at + 1e9, Share: hotline.Share{Num: 1, Den: 2}}
 	question := in(hotline.KindQuestion, opening, asks, "A1")
 	b.Group.Take(opening)
 	b.Group.Take(in(hotline.KindPosition, opening, &hotline.Position{Choice: 1, Confidence: 3}, "A1", hotlinetest.Re(question.ID)))

@@ -11,7 +11,8 @@ import (
 func chooseLanguage(r *request) (*view, error) {
 	v := goTo(back(r))
 	if l, ok := codebook.ParseLanguage(r.PostFormValue("language")); ok {
-		v.cookie = &http.Cookie{Name: languageCookie, Value: string(l), Path: "/", MaxAge: 365 * 24 * 3600, HttpOnly: true, SameSite: http.SameSiteStrictMode}
+		v.cookie = &http.Cookie{Name: languageCookie, Value: string(l), Path: "/", MaxAge: 365 * 24 * 3600,
+			HttpOnly: true, SameSite: http.SameSiteStrictMode}
 	}
 	return v, nil
 }

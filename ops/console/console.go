@@ -71,12 +71,14 @@ func Open(o Options) (*Console, error) {
 	if len(o.Sessions) == 0 {
 		return nil, errors.New("a console needs a session")
 	}
-	c := &Console{Options: o, lock: newLock(o.Lock, o.Now), sheets: newSheets(o.Now), unsent: newUnsentForms(o.Home), books: loadTemplates()}
+	c := &Console{Options: o, lock: newLock(o.Lock, o.Now), sheets: newSheets(o.Now),
+		unsent: newUnsentForms(o.Home), books: loadTemplates()}
 	names := map[string]bool{}
 	for _, s := range o.Sessions {
 		name := s.Settings.Instrument()
 		if names[name] {
-			return nil, officer.Refuse(officer.CodeFile, "give each a name of its own: instrument in profile.toml", "two instruments have the name %s", name)
+			return nil, officer.Refuse(officer.CodeFile, "give each a name of its own: instrument in profile.toml",
+				"two instruments have the name %s", name)
 		}
 		names[name] = true
 		c.lock.use(name)
@@ -117,8 +119,9 @@ func (c *Console) Run(ctx context.Context) error {
 	for _, i := range c.instruments() {
 		wg.Go(func() { i.follow(ctx) })
 	}
-	server := &http.Server{Handler: c.handler(), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10,
-		BaseContext: func(net.Listener) context.Context { return ctx }}
+	server := &http.Server{Handler: c.handler(), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute,
+		MaxHeaderBytes: 16 << 10,
+		BaseContext:    func(net.Listener) context.Context { return ctx }}
 	wg.Go(func() {
 		<-ctx.Done()
 		_ = server.Close() // ends the streams too

@@ -44,7 +44,8 @@ type door struct {
 }
 
 func newDoor(home string, port int, book func(*http.Request) *codebook.Book) (*door, error) {
-	d := &door{host: fmt.Sprintf("desk-%s.localhost:%d", strings.ToLower(rand.Text()), port), path: filepath.Join(home, entryFile), cookie: rand.Text(), book: book}
+	d := &door{host: fmt.Sprintf("desk-%s.localhost:%d", strings.ToLower(rand.Text()), port),
+		path: filepath.Join(home, entryFile), cookie: rand.Text(), book: book}
 	return d, d.renew()
 }
 
@@ -52,8 +53,10 @@ func newDoor(home string, port int, book func(*http.Request) *codebook.Book) (*d
 func (d *door) renew() error {
 	d.token = rand.Text()
 	url := "http://" + d.host + "/enter?token=" + d.token
-	d.file = fmt.Appendf(nil, "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><meta name=\"referrer\" content=\"no-referrer\">"+
-		"<meta http-equiv=\"refresh\" content=\"0;url=%s\"><title>hotline console</title><p><a href=\"%s\">hotline console</a></p></html>\n", url, url)
+	d.file = fmt.Appendf(nil,
+		"<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><meta name=\"referrer\" content=\"no-referrer\">"+
+			"<meta http-equiv=\"refresh\" content=\"0;url=%s\"><title>hotline console</title><p><a href=\"%s\">hotline console</a></p></html>\n",
+		url, url)
 	if err := keys.Replace(d.path, d.file, 0o600); err != nil {
 		return fmt.Errorf("entry file: %w", err)
 	}
@@ -87,7 +90,8 @@ func (d *door) enter(w http.ResponseWriter, r *http.Request) {
 		d.refuse(w, r, http.StatusInternalServerError, "other")
 		return
 	}
-	http.SetCookie(w, &http.Cookie{Name: cookieName, Value: d.cookie, Path: "/", HttpOnly: true, SameSite: http.SameSiteStrictMode})
+	http.SetCookie(w, &http.Cookie{Name: cookieName, Value: d.cookie, Path: "/", HttpOnly: true,
+		SameSite: http.SameSiteStrictMode})
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	fmt.Fprint(w, `<!doctype html><html lang="en"><meta charset="utf-8"><meta http-equiv="refresh" content="0;url=/"><link rel="icon" href="/files/icon.svg"><title>hotline console</title>`+
 		`<p><a href="/">hotline console</a></p></html>`)

@@ -55,8 +55,10 @@ func TestOnlyTheOfficersBrowserComesIn(t *testing.T) {
 		{"a form of another port", b.Browser, "POST", sheet, map[string]string{"Sec-Fetch-Site": "same-site"}, http.StatusForbidden},
 		{"a form of an old browser", b.Browser, "POST", sheet, map[string]string{"Origin": "http://127.0.0.1:1"}, http.StatusForbidden},
 		{"a link of another site", b.Browser, "GET", "/board", map[string]string{"Sec-Fetch-Site": "cross-site"}, http.StatusForbidden},
-		{"another name of this address", b.Browser, "GET", "/", map[string]string{"Host": "rebound.example"}, http.StatusMisdirectedRequest},
-		{"the bare address", b.Browser, "POST", sheet, map[string]string{"Host": b.Console.listeners[0].Addr().String()}, http.StatusMisdirectedRequest},
+		{"another name of this address", b.Browser, "GET", "/", map[string]string{"Host": "rebound.example"},
+			http.StatusMisdirectedRequest},
+		{"the bare address", b.Browser, "POST", sheet, map[string]string{"Host": b.Console.listeners[0].Addr().String()},
+			http.StatusMisdirectedRequest},
 		{"the officer", b.Browser, "GET", "/", map[string]string{"Sec-Fetch-Site": "same-origin"}, http.StatusOK},
 	} {
 		if got := c.by.send(c.method, c.path, c.headers); got != c.want {
@@ -95,7 +97,8 @@ func TestHostileTextStaysText(t *testing.T) {
 	facts := hotlinetest.Facts()
 	facts.Indicators, facts.Networks, facts.Measures = []string{script}, []string{"198.51.100.0/24"}, script
 	seen := b.XB.Detection(at)
-	alert := b.XB.By(b.XB.Header(hotline.KindAlert, at, hotlinetest.In(hotlinetest.CaseOf(seen)), hotlinetest.Re(seen.ID), hotlinetest.To("XA")),
+	alert := b.XB.By(b.XB.Header(hotline.KindAlert, at, hotlinetest.In(hotlinetest.CaseOf(seen)),
+		hotlinetest.Re(seen.ID), hotlinetest.To("XA")),
 		&hotline.Alert{Facts: facts, Language: "en", Text: script + "\njavascript:alert(1)"}, "O1", "R1")
 	b.Group.Set(func(m *memory) {
 		m.status.Alarms, m.status.Leader, m.status.Voters = []string{script + turned}, script+turned, []string{script + turned}
@@ -103,8 +106,10 @@ func TestHostileTextStaysText(t *testing.T) {
 	b.Group.Take(alert)
 	alarm := b.Until("/", "alert from XB")
 	id := "/hotline/" + alert.ID.String()
-	views := []*shown{alarm, b.Browser.Get("/board"), b.Browser.Get("/statement" + id), b.Browser.Get("/acknowledge" + id), b.Until("/cases", "alert"),
-		b.Browser.Get("/case/hotline/" + alert.InCase().Key()), b.Browser.Get("/shift"), b.Browser.Get("/statement/" + strings.ReplaceAll(script, "/", "")),
+	views := []*shown{alarm, b.Browser.Get("/board"), b.Browser.Get("/statement" + id),
+		b.Browser.Get("/acknowledge" + id), b.Until("/cases", "alert"),
+		b.Browser.Get("/case/hotline/" + alert.InCase().Key()), b.Browser.Get("/shift"),
+		b.Browser.Get("/statement/" + strings.ReplaceAll(script, "/", "")),
 		b.Browser.Get("/case/hotline/XB/%E2%80%AE%07")}
 	for _, v := range views {
 		if strings.Contains(v.Text, "<script>") || strings.Contains(v.Text, "<img") || strings.ContainsAny(v.Text, turned[:3]+"\u0007") {
@@ -144,7 +149,8 @@ func TestLockAsksForThePassphrase(t *testing.T) {
 	sheet := b.Browser.Get(b.Until("/", "alert from XB").Link("/acknowledge/")).Link("/sheet/")
 	b.Browser.Post("/lock", "back", "/board")
 	b.Browser.Get(sheet).Has(`type="password"`)
-	if s := b.Browser.Post(sheet, "passphrase", "wrong").Has("passphrase"); s.Status != http.StatusUnprocessableEntity || b.Group.submits.Load() != 0 {
+	if s := b.Browser.Post(sheet, "passphrase", "wrong").Has("passphrase"); s.Status != http.StatusUnprocessableEntity ||
+		b.Group.submits.Load() != 0 {
 		t.Errorf("%d, %d sent", s.Status, b.Group.submits.Load())
 	}
 	b.Browser.Post(sheet, "passphrase", passphrase).Has("acknowledgement from XA")

@@ -63,12 +63,14 @@ func (r *request) fillIn(i *instrument, f *officer.Form, u *unsent, failure *off
 	if err != nil {
 		return nil, err
 	}
-	d := &filled{Guide: g, Unsent: u, Stored: u.Answers != nil, Failure: failure, PreviewIn: cmp.Or(u.Preview, r.Language())}
+	d := &filled{Guide: g, Unsent: u, Stored: u.Answers != nil, Failure: failure,
+		PreviewIn: cmp.Or(u.Preview, r.Language())}
 	for _, l := range codebook.Languages {
 		d.Languages = append(d.Languages, language{l, languageNames[l]})
 	}
 	if st := g.Subject; st != nil {
-		d.About = letterOf(r.Book, st.ID, &st.Header, g.Body, func(p *officer.Sheet) { i.WriteStatement(p, st, g.Body) })
+		d.About = letterOf(r.Book, st.ID, &st.Header, g.Body,
+			func(p *officer.Sheet) { i.WriteStatement(p, st, g.Body) })
 	}
 	h := g.Message.Hit
 	if of, ok := g.Body.(*hotline.Detection); ok {
@@ -110,7 +112,8 @@ func (r *request) fillIn(i *instrument, f *officer.Form, u *unsent, failure *off
 }
 
 // prominent lists the questions that stand first even without need of an answer.
-var prominent = []string{"to", "status", "precedence", "releaser", "text", "note", "question", "state", "always", "began", "impact", "outlook", "ended", "cause", "attached"}
+var prominent = []string{"to", "status", "precedence", "releaser", "text", "note", "question", "state",
+	"always", "began", "impact", "outlook", "ended", "cause", "attached"}
 
 // ranks sorts the questions: the addressee, the content (0), the way of sending.
 var ranks = map[string]int{"to": -1, "status": 1, "precedence": 2, "releaser": 3}
@@ -173,7 +176,8 @@ var brief = []string{"case", "re", "language", "means", "share", "attached", "na
 // options returns the choices of a question in the reader's language.
 func (r *request) options(q *officer.Question, answer []string) (list []option) {
 	for _, c := range q.Choices {
-		o := option{Value: c.Answer, Text: c.Answer, Chosen: slices.ContainsFunc(answer, func(a string) bool { return strings.EqualFold(a, c.Answer) })}
+		o := option{Value: c.Answer, Text: c.Answer,
+			Chosen: slices.ContainsFunc(answer, func(a string) bool { return strings.EqualFold(a, c.Answer) })}
 		if c.Text != "" {
 			o.Text = r.Text(c.Text)
 		}

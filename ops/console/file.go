@@ -32,7 +32,8 @@ func fileView(r *request) (*view, error) {
 func sendFile(w http.ResponseWriter, r *http.Request, path string) {
 	defer os.RemoveAll(filepath.Dir(path))
 	w.Header().Set("Content-Type", "application/octet-stream")
-	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": filepath.Base(path)}))
+	w.Header().Set("Content-Disposition",
+		mime.FormatMediaType("attachment", map[string]string{"filename": filepath.Base(path)}))
 	f, err := os.Open(path)
 	if err != nil {
 		http.Error(w, http.StatusText(http.StatusInternalServerError), http.StatusInternalServerError)

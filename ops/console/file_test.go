@@ -51,7 +51,8 @@ func TestFileOfEvidenceIsADownload(t *testing.T) {
 	if err != nil || r.StatusCode != http.StatusOK || !bytes.Equal(got, plain) {
 		t.Errorf("%s: %q, %v", r.Status, got, err)
 	}
-	if h := r.Header; h.Get("Content-Type") != "application/octet-stream" || h.Get("Content-Disposition") != "attachment; filename="+st.ID.Short()+"-.._.._.profile_a_b.html" {
+	if h := r.Header; h.Get("Content-Type") != "application/octet-stream" ||
+		h.Get("Content-Disposition") != "attachment; filename="+st.ID.Short()+"-.._.._.profile_a_b.html" {
 		t.Errorf("the browser gets %v", h)
 	}
 }

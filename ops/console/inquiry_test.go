@@ -10,8 +10,10 @@ import (
 
 // seenFromXB is a hit out of the networks of XB into those of XA.
 func seenFromXB() hotline.Hit {
-	return hotline.Hit{Key: strings.Repeat("ab", 32), Source: "suricata", First: int64(hotlinetest.Epoch), Last: int64(hotlinetest.Epoch) + 1000, Count: 100,
-		Direction: hotline.HitInbound, From: []string{"203.0.113.7"}, FromTotal: 1, To: []string{"198.51.100.9"}, ToTotal: 1, Protocol: "TCP", Port: 445, PortTotal: 1,
+	return hotline.Hit{Key: strings.Repeat("ab", 32), Source: "suricata", First: int64(hotlinetest.Epoch),
+		Last: int64(hotlinetest.Epoch) + 1000, Count: 100,
+		Direction: hotline.HitInbound, From: []string{"203.0.113.7"}, FromTotal: 1, To: []string{"198.51.100.9"},
+		ToTotal: 1, Protocol: "TCP", Port: 445, PortTotal: 1,
 		Signatures: []string{"SMB service scan"}, Evidence: hotline.HitObserved, Nature: hotline.HitAttack,
 		Hint: &hotline.HitHint{Table: hotline.HitParties, Countries: []string{"203.0.113.7=XB"}}}
 }
@@ -24,11 +26,14 @@ func TestBoardAsksThePartyOfAnAttack(t *testing.T) {
 	b := newBed(t, "O1")
 	b.Group.Set(func(m *memory) { m.hits = []hotline.Hit{seenFromXB()} })
 	const place = "/write/hotline/inquiry?about="
-	form := b.Browser.Get(b.Until("/board", "Seen from XB").Has("Ask XB").Link(place)).Has("possible attacks (TCP port 445). Their number: 100.", "SMB service scan", "203.0.113.7/32")
+	form := b.Browser.Get(b.Until("/board",
+		"Seen from XB").Has("Ask XB").Link(place)).Has("possible attacks (TCP port 445). Their number: 100.",
+		"SMB service scan", "203.0.113.7/32")
 	if _, questions, _ := strings.Cut(form.Text, `id="form"`); strings.Contains(questions, "198.51.100.9") {
 		t.Error("the question names an address of the own networks")
 	}
-	sheet := b.Browser.Post("/write/hotline/inquiry", "do", "review", "about", seenFromXB().Key, "to", "XB", "question", "Is this yours?", "indicator", "", "network", "203.0.113.7/32",
+	sheet := b.Browser.Post("/write/hotline/inquiry", "do", "review", "about", seenFromXB().Key, "to",
+		"XB", "question", "Is this yours?", "indicator", "", "network", "203.0.113.7/32",
 		"releaser", "XA-R1").Has("Is this yours?", "203.0.113.7/32")
 	if strings.Contains(sheet.Text, "SMB service scan") {
 		t.Error("an indicator that the officer has taken out came back")
@@ -42,7 +47,8 @@ func TestBoardAsksThePartyOfAnAttack(t *testing.T) {
 
 	releaser := b.Colleague("R1")
 	ask := func() (draft, sheet *shown) {
-		sheet = b.Browser.Post("/write/hotline/inquiry", "do", "review", "about", seenFromXB().Key, "to", "XB", "question", "Is this yours?", "network", "203.0.113.7/32", "releaser", "XA-R1")
+		sheet = b.Browser.Post("/write/hotline/inquiry", "do", "review", "about", seenFromXB().Key,
+			"to", "XB", "question", "Is this yours?", "network", "203.0.113.7/32", "releaser", "XA-R1")
 		draft = b.Browser.Post(sheet.Link("/sheet/"))
 		return draft, releaser.Browser.Get(releaser.Browser.Get(draft.Path).Link("/release/")).Has("Is this yours?")
 	}
@@ -74,11 +80,13 @@ func (m *memory) holds(t *testing.T, hits, drafts int) {
 // which begins the duty to assess.
 func TestInquiryBecomesADetection(t *testing.T) {
 	b := newBed(t, "O1")
-	st := b.XB.By(b.XB.Header(hotline.KindInquiry, hotlinetest.Epoch, hotlinetest.To("XA")), &hotline.Inquiry{Questions: []string{"Is this yours?"}, Indicators: []string{"SMB service scan"},
-		Networks: []string{"198.51.100.7/32"}}, "O1", "R1")
+	st := b.XB.By(b.XB.Header(hotline.KindInquiry, hotlinetest.Epoch, hotlinetest.To("XA")),
+		&hotline.Inquiry{Questions: []string{"Is this yours?"}, Indicators: []string{"SMB service scan"},
+			Networks: []string{"198.51.100.7/32"}}, "O1", "R1")
 	b.Group.Take(st)
 	view := b.Browser.Get("/statement/hotline/" + st.ID.String()).Has("Adopt as our own detection")
 	b.Browser.Get(view.Link("/write/hotline/detection")).Has("198.51.100.7", "SMB service scan")
-	sheet := b.Browser.Post("/write/hotline/detection", "do", "review", "about", st.ID.String(), "text", "").Has("XB reports this in its inquiry " + st.ID.Short())
+	sheet := b.Browser.Post("/write/hotline/detection", "do", "review", "about", st.ID.String(),
+		"text", "").Has("XB reports this in its inquiry " + st.ID.Short())
 	b.Browser.Post(sheet.Link("/sheet/")).Has("detection from XA")
 }

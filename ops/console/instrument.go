@@ -81,7 +81,8 @@ type answer struct {
 
 func newInstrument(s *officer.Session, changed func()) *atomic.Pointer[instrument] {
 	current := new(atomic.Pointer[instrument])
-	current.Store(&instrument{s, &state{Name: s.Settings.Instrument(), changed: changed, current: current, stale: make(chan struct{}, 1), grown: make(chan struct{}, 1), published: true}})
+	current.Store(&instrument{s, &state{Name: s.Settings.Instrument(), changed: changed, current: current,
+		stale: make(chan struct{}, 1), grown: make(chan struct{}, 1), published: true}})
 	return current
 }
 
@@ -183,7 +184,9 @@ func (i *instrument) event(e *desk.Event) {
 
 // isOpen reports whether the duty of a page is still open. A page without a duty counts as open.
 func (p *picture) isOpen(page *desk.Event) bool {
-	return page.Duty == 0 || p.Status != nil && slices.ContainsFunc(p.Status.Duties, func(d desk.DutyView) bool { return d.Class == page.Duty && d.Subject == page.ID })
+	return page.Duty == 0 || p.Status != nil && slices.ContainsFunc(p.Status.Duties, func(d desk.DutyView) bool {
+		return d.Class == page.Duty && d.Subject == page.ID
+	})
 }
 
 func (i *instrument) lost(err error) {
@@ -256,7 +259,8 @@ func (i *instrument) name(ctx context.Context, next *picture) {
 		if err != nil || st.Header.Re == nil || len(st.Header.To) == 0 {
 			continue
 		}
-		next.Answers = slices.Insert(slices.Clone(next.Answers), 0, answer{By: i.AuthorName(st), At: v.Item.Time, Subject: *st.Header.Re, From: st.Header.To[0]})
+		next.Answers = slices.Insert(slices.Clone(next.Answers), 0,
+			answer{By: i.AuthorName(st), At: v.Item.Time, Subject: *st.Header.Re, From: st.Header.To[0]})
 	}
 	next.Answers = next.Answers[:min(len(next.Answers), maxAnswers)]
 }

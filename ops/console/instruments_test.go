@@ -20,7 +20,9 @@ func TestNewDocumentsNeedNoRestart(t *testing.T) {
 	b := newBed(t, "L1")
 	page := b.XA.Page(2)
 	late := b.XA.Key(keys.Ed25519, "XA-L9")
-	page.Officers = append(page.Officers, hotline.Officer{Name: "XA-L9", Key: late.Public(), Roles: []hotline.Role{hotline.Liaison}, From: hotlinetest.Epoch, Until: hotlinetest.Expiry})
+	page.Officers = append(page.Officers,
+		hotline.Officer{Name: "XA-L9", Key: late.Public(), Roles: []hotline.Role{hotline.Liaison},
+			From: hotlinetest.Epoch, Until: hotlinetest.Expiry})
 	revoked := slices.IndexFunc(page.Officers, func(o hotline.Officer) bool { return o.Name == "XA-L2" })
 	page.Officers[revoked].Revoked = hotlinetest.Epoch
 	slices.SortFunc(page.Officers, func(x, y hotline.Officer) int { return strings.Compare(x.Name, y.Name) })
@@ -59,9 +61,11 @@ func TestOneBoardForSeveralInstruments(t *testing.T) {
 // comes before one for the other seat.
 func TestOwnSeatRingsFirst(t *testing.T) {
 	c := new(Console)
-	for _, d := range []desk.DutyView{{Seat: hotline.Diplomatic, Precedence: hotline.Flash}, {Seat: hotline.Technical, Precedence: hotline.Routine}} {
+	for _, d := range []desk.DutyView{{Seat: hotline.Diplomatic, Precedence: hotline.Flash},
+		{Seat: hotline.Technical, Precedence: hotline.Routine}} {
 		d.Class, d.Status = hotline.DutyAcknowledge, hotline.Actual
-		s := &officer.Session{Settings: &officer.Settings{Name: d.Seat.String()}, Self: &hotline.Officer{Seat: hotline.Technical, Roles: []hotline.Role{hotline.Liaison}}}
+		s := &officer.Session{Settings: &officer.Settings{Name: d.Seat.String()},
+			Self: &hotline.Officer{Seat: hotline.Technical, Roles: []hotline.Role{hotline.Liaison}}}
 		i := newInstrument(s, func() {})
 		i.Load().picture = picture{Status: &desk.StatusView{Duties: []desk.DutyView{d}}, Urgent: &received{Duty: d}}
 		c.current = append(c.current, i)

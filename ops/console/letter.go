@@ -24,10 +24,13 @@ type letter struct {
 }
 
 // letterOf makes the letter of a statement. write prints its fields.
-func letterOf(b *codebook.Book, id hotline.ID, h *hotline.Header, body hotline.Body, write func(*officer.Sheet)) *letter {
-	l := &letter{Header: h, ID: id, Facts: officer.FactsOf(body), Words: strings.TrimSpace(officer.TextOf(body)), Language: officer.LanguageOf(body)}
+func letterOf(b *codebook.Book, id hotline.ID, h *hotline.Header, body hotline.Body,
+	write func(*officer.Sheet)) *letter {
+	l := &letter{Header: h, ID: id, Facts: officer.FactsOf(body), Words: strings.TrimSpace(officer.TextOf(body)),
+		Language: officer.LanguageOf(body)}
 	if f := l.Facts; f != nil {
-		l.Summary = b.Text("console.facts", "party", string(h.From), "nature", b.Fact("nature", int(f.Nature)), "category", b.Fact("category", int(f.Category)),
+		l.Summary = b.Text("console.facts", "party", string(h.From), "nature", b.Fact("nature", int(f.Nature)),
+			"category", b.Fact("category", int(f.Category)),
 			"relation", b.Fact("relation", int(f.Relation)), "state", b.Fact("state", int(f.State)))
 		var sectors []string
 		for _, n := range f.Sectors {
@@ -62,5 +65,6 @@ func (l *letter) Status() string { return strings.ToLower(l.Header.Status.String
 
 // saysInWords reports whether a field holds the free text, which stands above the fields.
 func (l *letter) saysInWords(row officer.Row) bool {
-	return slices.Contains([]string{"text", "note", "questions"}, row.Label) && strings.TrimSpace(codebook.WithoutIsolates(row.Value)) == l.Words
+	return slices.Contains([]string{"text", "note", "questions"}, row.Label) &&
+		strings.TrimSpace(codebook.WithoutIsolates(row.Value)) == l.Words
 }

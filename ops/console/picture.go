@@ -113,7 +113,8 @@ func sharePicture(r *request) (*view, error) {
 		return nil, err
 	}
 	m := i.Share(of, officer.Everybody)
-	says := r.Text("write.sign-send", "officer", i.Self.Name, "kind", r.Kind(m.Kind), "parties", officer.JoinParties(m.To))
+	says := r.Text("write.sign-send", "officer", i.Self.Name, "kind", r.Kind(m.Kind), "parties",
+		officer.JoinParties(m.To))
 	return r.confirm(i, m, says, nil)
 }
 

@@ -30,7 +30,8 @@ func TestPictureOfAWeek(t *testing.T) {
 	}
 	b.Pass(7 * 24 * time.Hour)
 	view := b.Browser.Get(b.Until("/board", `href="/picture"`).Link("/picture")).Has("Week 2025-12-29 to 2026-01-04", "sent nothing")
-	sheet := b.Browser.Post(view.Link("/picture/hotline"), "week", "2025-12-29").Has("attack, no single sector: 5", "unstated, energy: 6", "fewer than 5 of each other nature")
+	sheet := b.Browser.Post(view.Link("/picture/hotline"), "week", "2025-12-29").Has("attack, no single sector: 5",
+		"unstated, energy: 6", "fewer than 5 of each other nature")
 	b.Browser.Post(sheet.Link("/sheet/"), "passphrase", passphrase).Has("picture of a week from XA")
 	text := b.Browser.Get("/picture").Has("attack, no single sector: 5", "unstated, energy: 6", "11").Text
 	if strings.Count(text, "sent nothing") != 1 {

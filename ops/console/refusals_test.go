@@ -16,7 +16,8 @@ import (
 )
 
 // wrongAnswers are refused by some question of each form.
-var wrongAnswers = []string{"", "?", "0001-01-01T00:00", "9999-01-01T00:00", "XA", "ZZ", "XA-O1", "XA-X9", "01234567", strings.Repeat("word ", 5000), "10.0.0.1/8", "a\u202eb"}
+var wrongAnswers = []string{"", "?", "0001-01-01T00:00", "9999-01-01T00:00", "XA", "ZZ", "XA-O1",
+	"XA-X9", "01234567", strings.Repeat("word ", 5000), "10.0.0.1/8", "a\u202eb"}
 
 // Promise: an officer reads every refusal of every form in the language of the console. Each
 // question of each form gets each wrong answer; the English refusal is the measure.
@@ -128,7 +129,8 @@ func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 // faceless lists the files of package officer with English refusals: no view of the console shows
 // them.
 var faceless = map[string]string{
-	"archive.go": "before the console opens", "console.go": "before the console opens", "agent.go": "commands alone use the agent", "session.go": "before the console opens", "settings.go": "before the console opens", "trial.go": "hotline setup tries a line",
+	"archive.go": "before the console opens", "console.go": "before the console opens", "agent.go": "commands alone use the agent",
+	"session.go": "before the console opens", "settings.go": "before the console opens", "trial.go": "hotline setup tries a line",
 	"instruments.go": "before the console opens",
 	"suspend.go":     "only a command suspends a key",
 	"envelope.go":    "hotline envelope writes and reads envelopes",

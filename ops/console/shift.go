@@ -23,7 +23,8 @@ func shiftView(r *request) (*view, error) {
 		if p.Status == nil {
 			continue
 		}
-		s := shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Successors(), Open: officer.OpenWork(r.Book, p.Status)}
+		s := shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Successors(),
+			Open: officer.OpenWork(r.Book, p.Status)}
 		if p.Lost == nil && p.Status.Drafts > 0 {
 			// the board tells the causes for which others cannot be shown
 			drafts, _ := i.waitingDrafts(r)
@@ -46,7 +47,8 @@ func handOver(r *request) (*view, error) {
 	}
 	to := r.PostFormValue("to")
 	m, err := i.Fill(r.Context(), officer.FormOf(hotline.KindHandover), "",
-		officer.Answers{"releaser": {to}, "text": {officer.Typed(r.PostFormValue("text"))}, "language": {string(r.Language())}})
+		officer.Answers{"releaser": {to}, "text": {officer.Typed(r.PostFormValue("text"))},
+			"language": {string(r.Language())}})
 	if err != nil {
 		return nil, err
 	}

@@ -37,7 +37,8 @@ func TestBothOfficersSignTheHandover(t *testing.T) {
 	other := b.Colleague("L2")
 	b.Group.Take(b.XB.Text(hotlinetest.Epoch+30_000, "XA", "How are you?"))
 	form := b.Until("/shift", "ACTUAL IMMEDIATE acknowledge XB")
-	sheet := b.Browser.Post(form.Link("/shift/"), "to", "XA-L2", "text", "One text waits.\r\nAll else is quiet.").Has("I, XA-L1, hand over the desk to XA-L2.", "All else is quiet.")
+	sheet := b.Browser.Post(form.Link("/shift/"), "to", "XA-L2", "text",
+		"One text waits.\r\nAll else is quiet.").Has("I, XA-L1, hand over the desk to XA-L2.", "All else is quiet.")
 	draft := b.Browser.Post(sheet.Link("/sheet/")).Has("waits for XA-L2")
 	if b.Group.submits.Load() != 0 {
 		t.Fatal("one signature was enough")

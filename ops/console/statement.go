@@ -59,7 +59,8 @@ func statementView(r *request) (*view, error) {
 	if err := i.MarkRetracted(r.Context(), &v.Item); err != nil && i.Warn != nil {
 		i.Warn(err)
 	}
-	f := &followed{Instrument: i.Name, Item: &v.Item, Answers: r.answers(i, &st.Header), Adoptable: i.Adoptable(st), File: r.arrived(i, body)}
+	f := &followed{Instrument: i.Name, Item: &v.Item, Answers: r.answers(i, &st.Header),
+		Adoptable: i.Adoptable(st), File: r.arrived(i, body)}
 	f.Owed = v.Item.Ack != nil && !v.Item.Ack.Acknowledged && i.mayAcknowledge(v.Item.Ack.Seats)
 	var count *hotline.Count
 	if _, ok := body.(*hotline.Question); ok {
@@ -89,7 +90,8 @@ func draftView(r *request, i *instrument, id string, missing error) (*view, erro
 		return nil, missing
 	}
 	d := &list[n]
-	f := &followed{Instrument: i.Name, Draft: d, WaitsFor: i.Author(r.Book, i.Party(), d.Next()), Mine: d.Next() == i.Self.Key.ID(),
+	f := &followed{Instrument: i.Name, Draft: d, WaitsFor: i.Author(r.Book, i.Party(), d.Next()),
+		Mine:   d.Next() == i.Self.Key.ID(),
 		Author: slices.Contains(d.Statement.Header.Authors, i.Self.Key.ID())}
 	f.File, f.Overtaken = r.arrived(i, d.Body), i.Overtaken(r.Context(), r.Book, &d.Statement.Header)
 	f.Letter = letterOf(r.Book, d.Statement.ID, &d.Statement.Header, d.Body, func(p *officer.Sheet) {
@@ -121,7 +123,8 @@ func releaseView(r *request) (*view, error) {
 	if err != nil {
 		return nil, err
 	}
-	args := []string{"officer", i.Self.Name, "kind", r.Kind(d.Statement.Header.Kind), "parties", officer.JoinParties(d.Whole().Header.To)}
+	args := []string{"officer", i.Self.Name, "kind", r.Kind(d.Statement.Header.Kind), "parties",
+		officer.JoinParties(d.Whole().Header.To)}
 	if len(d.Statement.Header.To) == 0 {
 		return r.confirmDraft(i, d, r.write("sign-log", args...))
 	}

@@ -48,8 +48,9 @@ type language struct {
 	Name string // in itself
 }
 
-var languageNames = map[codebook.Language]string{codebook.Arabic: "العربية", codebook.Chinese: "中文", codebook.English: "English",
-	codebook.French: "Français", codebook.Russian: "Русский", codebook.Spanish: "Español"}
+var languageNames = map[codebook.Language]string{codebook.Arabic: "العربية", codebook.Chinese: "中文",
+	codebook.English: "English",
+	codebook.French:  "Français", codebook.Russian: "Русский", codebook.Spanish: "Español"}
 
 // Direction returns the direction of the reader's language for HTML.
 func (f *frame) Direction() string {
@@ -94,7 +95,8 @@ type answered struct {
 const shownFor = 10 * time.Minute
 
 func (c *Console) frame(r *request, v *view) *frame {
-	f := &frame{view: v, Language: r.Language(), Notice: r.Notice(), Path: r.URL.Path, Several: len(c.current) > 1, Locked: c.lock.isClosed(), Closed: c.Closed,
+	f := &frame{view: v, Language: r.Language(), Notice: r.Notice(), Path: r.URL.Path,
+		Several: len(c.current) > 1, Locked: c.lock.isClosed(), Closed: c.Closed,
 		Now: hotline.Time(c.Now().UnixMilli())}
 	for _, l := range codebook.Languages {
 		f.Languages = append(f.Languages, language{l, languageNames[l]})
@@ -146,7 +148,8 @@ func loadTemplates() map[codebook.Language]*templates {
 }
 
 func loadLanguage(b *codebook.Book) *templates {
-	base := template.Must(template.New("base.html").Funcs(functions(b)).ParseFS(embedded, "html/base.html", "html/parts.html"))
+	base := template.Must(template.New("base.html").Funcs(functions(b)).ParseFS(embedded, "html/base.html",
+		"html/parts.html"))
 	names, err := fs.Glob(embedded, "html/*.html")
 	if err != nil {
 		panic("console: " + err.Error())

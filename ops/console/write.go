@@ -231,7 +231,8 @@ func (r *request) preview(i *instrument, m *officer.Message, l codebook.Language
 		return "", err
 	}
 	st := &hotline.Statement{Header: u.Header, Signed: 1}
-	letter := letterOf(codebook.Open(l), st.ID, &st.Header, u.Body, func(p *officer.Sheet) { i.WriteStatement(p, st, u.Body) })
+	letter := letterOf(codebook.Open(l), st.ID, &st.Header, u.Body,
+		func(p *officer.Sheet) { i.WriteStatement(p, st, u.Body) })
 	var b strings.Builder
 	err = r.console.books[l].views["form"].ExecuteTemplate(&b, "preview", letter)
 	return template.HTML(b.String()), err

@@ -35,7 +35,8 @@ func TestBegunFormOutlivesTheConsole(t *testing.T) {
 		t.Fatalf("after a restart: %+v", list)
 	}
 	b.Browser.Get("/write").Has("Left open")
-	sheet := b.Browser.Post(place, "do", "review", "to", "XB", "text", "A whole sentence.").Has("I, XA-O1, sign this text and send it to XB.", "A whole sentence.")
+	sheet := b.Browser.Post(place, "do", "review", "to", "XB", "text",
+		"A whole sentence.").Has("I, XA-O1, sign this text and send it to XB.", "A whole sentence.")
 	if len(later.list()) != 1 {
 		t.Error("the form is gone before the signature")
 	}
@@ -53,7 +54,8 @@ func TestWrongAnswerStaysInTheForm(t *testing.T) {
 	if got.Status != 422 {
 		t.Errorf("status %d", got.Status)
 	}
-	for _, path := range []string{"/write/hotline/laundry", "/write/hotline/line-test", "/write/other/text", "/write/hotline/reply?about=<script>"} {
+	for _, path := range []string{"/write/hotline/laundry", "/write/hotline/line-test", "/write/other/text",
+		"/write/hotline/reply?about=<script>"} {
 		if got := b.Browser.Get(path); got.Status < 400 || strings.Contains(got.Text, "<script>") {
 			t.Errorf("%s: %d", path, got.Status)
 		}
@@ -65,7 +67,8 @@ func TestWrongAnswerStaysInTheForm(t *testing.T) {
 func TestPreviewInEveryLanguage(t *testing.T) {
 	b := newBed(t, "O1")
 	for _, l := range codebook.Languages {
-		got := b.Browser.Post("/write/hotline/text", "do", "keep", "to", "XB", "text", "Words <b>of</b> the author.", "precedence", "IMMEDIATE", "preview", string(l))
+		got := b.Browser.Post("/write/hotline/text", "do", "keep", "to", "XB", "text",
+			"Words <b>of</b> the author.", "precedence", "IMMEDIATE", "preview", string(l))
 		_, shown, _ := strings.Cut(got.Text, `id="shown"`)
 		for _, text := range []string{codebook.Open(l).Word("precedence", "IMMEDIATE"), "Words &lt;b&gt;of&lt;/b&gt; the author."} {
 			if !strings.Contains(shown, text) {
@@ -80,7 +83,8 @@ func TestPreviewInEveryLanguage(t *testing.T) {
 func TestBegunFormsAreBounded(t *testing.T) {
 	l := newUnsentForms(t.TempDir())
 	for n := range maxUnsent + 3 {
-		u := &unsent{Instrument: "hotline", Kind: "reply", About: strings.Repeat("a", n+8), Answers: officer.Answers{}, At: hotline.Time(n + 1)}
+		u := &unsent{Instrument: "hotline", Kind: "reply", About: strings.Repeat("a", n+8),
+			Answers: officer.Answers{}, At: hotline.Time(n + 1)}
 		if err := l.put(u); err != nil {
 			t.Fatal(err)
 		}

@@ -44,7 +44,8 @@ func (r *reader) precedence(path, text string, missing hotline.Precedence) hotli
 
 func (r *reader) head() {
 	in, out := &r.in, r.out
-	out.Name, out.Language, out.Scenario, out.Lead = in.Name, in.Language, in.Scenario, hotline.Party(strict.Party(in.Lead))
+	out.Name, out.Language, out.Scenario, out.Lead = in.Name, in.Language, in.Scenario,
+		hotline.Party(strict.Party(in.Lead))
 	if !plainName.MatchString(in.Name) {
 		r.Fault("name", "name %q is not 1 to 32 of a-z, 0-9 and -, beginning with a letter", in.Name)
 	}
@@ -130,7 +131,8 @@ func (r *reader) step(path string, i int, x *Step) {
 		r.Fault(path+".id", "there is a step %s already", x.ID)
 	}
 	if !ok {
-		r.Fault(path+".do", "%q is nothing that can be done; known are %s", x.Do, list(slices.Sorted(maps.Keys(actions))))
+		r.Fault(path+".do", "%q is nothing that can be done; known are %s", x.Do,
+			list(slices.Sorted(maps.Keys(actions))))
 		return
 	}
 	if !slices.Contains(r.out.Parties(), x.Party) {
@@ -151,7 +153,8 @@ func (r *reader) step(path string, i int, x *Step) {
 	if known.words && strings.TrimSpace(x.Text) == "" {
 		r.Fault(path, "%s needs a text", x.Do)
 	}
-	if len(x.Text) > hotline.MaxText/2 || x.Do == Alert && len(strings.Fields(x.Text)) > hotline.MaxAlertWords-2 || x.Do == Inquiry && len(x.Text) > 1900 {
+	if len(x.Text) > hotline.MaxText/2 || x.Do == Alert && len(strings.Fields(x.Text)) > hotline.MaxAlertWords-2 ||
+		x.Do == Inquiry && len(x.Text) > 1900 {
 		r.Fault(path+".text", "the text is too long for %s", x.Do)
 	}
 	r.reference(path, x)
@@ -174,7 +177,8 @@ func (r *reader) reference(path string, x *Step) {
 	switch {
 	case allowed != nil && !slices.Contains(allowed, of.Do):
 		r.Fault(path+".of", "%s refers to %s, and %s is %s", x.Do, list(allowed), of.ID, of.Do)
-	case x.Do == Reply && !slices.Contains(r.out.To(of), x.Party), allowed == nil && of.Party != x.Party && !slices.Contains(r.out.To(of), x.Party):
+	case x.Do == Reply && !slices.Contains(r.out.To(of), x.Party), allowed == nil && of.Party != x.Party &&
+		!slices.Contains(r.out.To(of), x.Party):
 		r.Fault(path+".of", "%s is not sent to %s", of.ID, x.Party)
 	case allowed == nil && of.Do.Kind() != 0 && !of.Do.Kind().Rules().Delivered, of.Do == Silence:
 		r.Fault(path+".of", "%s of step %s, which sends nothing to another party", x.Do, of.ID)
@@ -186,7 +190,8 @@ func (r *reader) reference(path string, x *Step) {
 func (r *reader) expectations() {
 	for i := range r.in.Expect {
 		in, path := &r.in.Expect[i], fmt.Sprintf("expect[%d]", i)
-		x := Expectation{Of: in.Of, From: hotline.Party(strict.Party(in.From)), Is: Event(in.Is), Within: r.duration(path+".within", in.Within, 0),
+		x := Expectation{Of: in.Of, From: hotline.Party(strict.Party(in.From)), Is: Event(in.Is),
+			Within:     r.duration(path+".within", in.Within, 0),
 			Precedence: r.precedence(path+".precedence", in.Precedence, 0)}
 		r.expectation(path, &x)
 		r.out.Expect = append(r.out.Expect, x)

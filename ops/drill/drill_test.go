@@ -31,7 +31,8 @@ func TestExampleIsAScript(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Name != "spring-line" || s.Lead != "XA" || !slices.Equal(s.With, []hotline.Party{"XB"}) || len(s.Steps) != 10 || len(s.Expect) != 6 {
+	if s.Name != "spring-line" || s.Lead != "XA" || !slices.Equal(s.With, []hotline.Party{"XB"}) ||
+		len(s.Steps) != 10 || len(s.Expect) != 6 {
 		t.Errorf("%+v", s)
 	}
 	if x := s.Step("w1"); x.Precedence != hotline.Flash || x.At != 10*60_000 || !slices.Equal(s.To(x), s.With) {
@@ -98,7 +99,9 @@ func TestScriptsAreStrict(t *testing.T) {
 			continue
 		}
 		at := line(c.old)
-		if !slices.ContainsFunc(faults, func(f strict.Fault) bool { return f.Line <= at && f.Line >= at-6 && strings.Contains(f.Text, c.want) }) {
+		if !slices.ContainsFunc(faults, func(f strict.Fault) bool {
+			return f.Line <= at && f.Line >= at-6 && strings.Contains(f.Text, c.want)
+		}) {
 			t.Errorf("%s: %v, want line %d or its table's", c.now, err, at)
 		}
 	}
@@ -149,7 +152,8 @@ func ledgerOf(s *drill.Script) *drill.Record {
 		}
 		r.Statements = append(r.Statements, st)
 	}
-	r := &drill.Record{Party: "XA", Case: hotline.CaseID{Party: "XA", ID: id("d1")}, T0: t0, Adopted: t0 + 10, Assessed: t0 + 300_010, Now: t0 + 2*3600_000}
+	r := &drill.Record{Party: "XA", Case: hotline.CaseID{Party: "XA", ID: id("d1")}, T0: t0,
+		Adopted: t0 + 10, Assessed: t0 + 300_010, Now: t0 + 2*3600_000}
 	for _, x := range s.Steps {
 		if x.Do == drill.Silence {
 			continue
@@ -162,8 +166,9 @@ func ledgerOf(s *drill.Script) *drill.Record {
 		add(r, x.ID, re)
 	}
 	s1 := id("s1")
-	r.Statements = append(r.Statements, drill.Statement{ID: hotline.ID{9}, Kind: hotline.KindEscalation, From: "XB", To: []hotline.Party{"XA"}, Re: &s1,
-		Precedence: hotline.Flash, At: t0 + 4300_000, Received: map[hotline.Party]hotline.Time{"XA": t0 + 4300_100}})
+	r.Statements = append(r.Statements,
+		drill.Statement{ID: hotline.ID{9}, Kind: hotline.KindEscalation, From: "XB", To: []hotline.Party{"XA"}, Re: &s1,
+			Precedence: hotline.Flash, At: t0 + 4300_000, Received: map[hotline.Party]hotline.Time{"XA": t0 + 4300_100}})
 	return r
 }
 
@@ -188,13 +193,24 @@ func TestEvaluationFollowsTheLedger(t *testing.T) {
 		passed bool
 	}{
 		{"all in time", func(*drill.Record) {}, "[met met met met met met]", true},
-		{"acknowledged at the last moment", func(r *drill.Record) { find(r, "k1").At = find(r, "w1").Received["XB"] + 599_999 }, "[met met met met met met]", true},
-		{"acknowledged when the time is over", func(r *drill.Record) { find(r, "k1").At = find(r, "w1").Received["XB"] + 600_000 }, "[met met late met met met]", true},
-		{"acknowledged by hand", func(r *drill.Record) { find(r, "k1").Script, find(r, "k1").Step = "", "" }, "[met met met met met met]", true},
-		{"another exercise's mark", func(r *drill.Record) { find(r, "w1").Script = "000000000000" }, "[missing missing missing met met met]", false},
+		{"acknowledged at the last moment", func(r *drill.Record) {
+			find(r, "k1").At = find(r, "w1").Received["XB"] + 599_999
+		}, "[met met met met met met]", true},
+		{"acknowledged when the time is over", func(r *drill.Record) {
+			find(r, "k1").At = find(r, "w1").Received["XB"] + 600_000
+		}, "[met met late met met met]", true},
+		{"acknowledged by hand", func(r *drill.Record) {
+			find(r, "k1").Script, find(r, "k1").Step = "", ""
+		}, "[met met met met met met]", true},
+		{"another exercise's mark", func(r *drill.Record) { find(r, "w1").Script = "000000000000" },
+			"[missing missing missing met met met]", false},
 		{"never acknowledged", func(r *drill.Record) { drop(r, "k1") }, "[met met missing met met met]", false},
-		{"not yet acknowledged", func(r *drill.Record) { drop(r, "k1"); r.Now = find(r, "w1").Received["XB"] + 1000 }, "[met met open met met met]", false},
-		{"other precedence", func(r *drill.Record) { find(r, "w1").Precedence = hotline.Routine }, "[missing met missing met met met]", false},
+		{"not yet acknowledged", func(r *drill.Record) {
+			drop(r, "k1")
+			r.Now = find(r, "w1").Received["XB"] + 1000
+		}, "[met met open met met met]", false},
+		{"other precedence", func(r *drill.Record) { find(r, "w1").Precedence = hotline.Routine },
+			"[missing met missing met met met]", false},
 		{"an interim reply is no answer", func(r *drill.Record) { find(r, "r1").Interim = true }, "[met met met met missing met]", false},
 		{"never inquired", func(r *drill.Record) { drop(r, "q1") }, "[met met met missing missing met]", false},
 		{"seen from XB", func(r *drill.Record) { r.Party = "XB" }, "[unseen met met met met met]", true},
@@ -208,7 +224,8 @@ func TestEvaluationFollowsTheLedger(t *testing.T) {
 		for _, x := range v.Results {
 			got = append(got, x.Outcome)
 		}
-		if fmt.Sprint(got) != c.want || v.Passed != c.passed || v.AllMet != (c.want == "[met met met met met met]" || c.name == "seen from XB") {
+		if fmt.Sprint(got) != c.want || v.Passed != c.passed ||
+			v.AllMet != (c.want == "[met met met met met met]" || c.name == "seen from XB") {
 			t.Errorf("%s: %v passed %v all met %v, want %s %v", c.name, got, v.Passed, v.AllMet, c.want, c.passed)
 		}
 	}
@@ -224,7 +241,8 @@ func TestWithoutAScriptTheTermsJudge(t *testing.T) {
 	terms, _ := hotline.Profile("crisis")
 	v := drill.Evaluate(nil, ledgerOf(s), &terms)
 	missing := slices.DeleteFunc(slices.Clone(v.Results), func(r drill.Result) bool { return r.Outcome == drill.Met })
-	if len(v.Results) != 9 || len(missing) != 1 || missing[0].Is != drill.Acknowledged || !strings.HasPrefix(missing[0].Of, "supplement ") || v.AllMet {
+	if len(v.Results) != 9 || len(missing) != 1 || missing[0].Is != drill.Acknowledged ||
+		!strings.HasPrefix(missing[0].Of, "supplement ") || v.AllMet {
 		t.Errorf("%+v", v)
 	}
 }

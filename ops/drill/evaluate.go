@@ -100,7 +100,8 @@ type Evaluation struct {
 // Evaluate judges a record by a script, from the record alone. With a nil script every sent
 // statement must be received and acknowledged, and every inquiry answered, within the terms.
 func Evaluate(s *Script, r *Record, terms *hotline.Terms) *Evaluation {
-	v := &Evaluation{Party: r.Party, Case: r.Case, Status: hotline.Exercise, T0: r.T0, Adopted: r.Adopted, Assessed: r.Assessed, Ways: ways(r), Results: []Result{}}
+	v := &Evaluation{Party: r.Party, Case: r.Case, Status: hotline.Exercise, T0: r.T0, Adopted: r.Adopted,
+		Assessed: r.Assessed, Ways: ways(r), Results: []Result{}}
 	pass := Pass{OnTime: 100}
 	if s == nil {
 		v.Results = byTerms(r, terms)
@@ -280,7 +281,8 @@ func ways(r *Record) []Way {
 			if r.Party != st.From && r.Party != to || st.Kind == hotline.KindAcknowledgement {
 				continue
 			}
-			list = append(list, Way{Step: st.Step, ID: st.ID, Kind: st.Kind, Precedence: st.Precedence, From: st.From, To: to, Tendered: st.At,
+			list = append(list, Way{Step: st.Step, ID: st.ID, Kind: st.Kind, Precedence: st.Precedence,
+				From: st.From, To: to, Tendered: st.At,
 				Received: st.Received[to], Acknowledged: r.answered(st, to, hotline.KindAcknowledgement)})
 		}
 	}

@@ -267,7 +267,8 @@ const announced = "Script, SHA-256: "
 
 // Announce returns the text of the announcement.
 func (s *Script) Announce() string {
-	return "Exercise " + s.Name + ", led by " + string(s.Lead) + ". Every statement of it bears the status EXERCISE.\n\n" +
+	return "Exercise " + s.Name + ", led by " + string(s.Lead) +
+		". Every statement of it bears the status EXERCISE.\n\n" +
 		strings.TrimSpace(s.Scenario) + "\n\n" + announced + hex.EncodeToString(s.Digest[:])
 }
 

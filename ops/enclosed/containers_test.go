@@ -151,7 +151,8 @@ var wrappers = map[string]func([]byte) []byte{
 		return []byte(head + text + "> " + strings.ReplaceAll(encoded("base64", b), "\n", "\n> ") + "\r\n\r\nRegards")
 	},
 	"bounce": func(b []byte) []byte {
-		return []byte(head + text + "--- the mail ---\r\n" + mailOf(fmt.Sprint("b", len(b)), attachment(bin, "quoted-printable", "inline", b)))
+		return []byte(head + text + "--- the mail ---\r\n" + mailOf(fmt.Sprint("b", len(b)),
+			attachment(bin, "quoted-printable", "inline", b)))
 	},
 }
 

@@ -37,7 +37,8 @@ func encoded(name string, file []byte) string {
 }
 
 func attachment(kind, encoding, disposition string, file []byte) string {
-	return fmt.Sprintf("Content-Type: %s\r\nContent-Transfer-Encoding: %s\r\nContent-Disposition: %s\r\n\r\n%s", kind, encoding, disposition, encoded(encoding, file))
+	return fmt.Sprintf("Content-Type: %s\r\nContent-Transfer-Encoding: %s\r\nContent-Disposition: %s\r\n\r\n%s",
+		kind, encoding, disposition, encoded(encoding, file))
 }
 
 func multipart(kind, border string, parts ...string) string {
@@ -111,23 +112,26 @@ func TestEnvelopesComeOutUnchanged(t *testing.T) {
 	mixed := func(parts ...string) string { return head + multipart("mixed", "one", parts...) }
 	signed := mixed(text, plain)
 	for name, content := range map[string]string{
-		"the envelope alone":       string(one),
-		"a line end behind it":     string(one) + "\r\n",
-		"a zip archive":            string(zipped(t, one)),
-		"base64":                   mixed(text, plain),
-		"quoted-printable":         mixed(text, attachment(bin, "quoted-printable", "attachment", one)),
-		"another name and type":    mixed(text, attachment(`image/jpeg; name="photo.jpg"`, "base64", "inline", one)),
-		"a name that is not ASCII": mixed(text, attachment(bin, "base64", "attachment; filename*=utf-8''r%C3%A9ponse; filename=\"r\xc3\xa9ponse\"", one)),
-		"nested parts":             mixed(multipart("alternative", "two", text, multipart("related", "three", text, plain))),
-		"a forwarded mail":         mixed(text, "Content-Type: message/rfc822\r\n\r\n"+head+multipart("mixed", "two", text, plain)),
-		"a mail saved as a file":   mixed(text, attachment(bin, "base64", "attachment; filename=a.eml", []byte(mixed(text, plain)))),
-		"the footer of a list":     mixed(text, plain, text),
-		"nothing but the file":     head + plain,
-		"a mailbox of one mail":    "From duty@xd.test Thu Dec 24 03:40:00 2026\r\n" + mixed(text, plain),
-		"a part cut off at last":   strings.TrimSuffix(mixed(text, plain, text), "words\r\n\r\n--one--\r\n"),
-		"a zip archive in a mail":  mixed(text, attachment("application/zip", "base64", "attachment; filename=a.zip", zipped(t, one))),
-		"winmail.dat":              mixed(text, attachment("application/ms-tnef", "base64", "attachment; filename=winmail.dat", winmail(one))),
-		"a signature around a mail": head + attachment("application/pkcs7-mime; smime-type=signed-data", "base64", "attachment; filename=smime.p7m",
+		"the envelope alone":    string(one),
+		"a line end behind it":  string(one) + "\r\n",
+		"a zip archive":         string(zipped(t, one)),
+		"base64":                mixed(text, plain),
+		"quoted-printable":      mixed(text, attachment(bin, "quoted-printable", "attachment", one)),
+		"another name and type": mixed(text, attachment(`image/jpeg; name="photo.jpg"`, "base64", "inline", one)),
+		"a name that is not ASCII": mixed(text,
+			attachment(bin, "base64", "attachment; filename*=utf-8''r%C3%A9ponse; filename=\"r\xc3\xa9ponse\"", one)),
+		"nested parts":            mixed(multipart("alternative", "two", text, multipart("related", "three", text, plain))),
+		"a forwarded mail":        mixed(text, "Content-Type: message/rfc822\r\n\r\n"+head+multipart("mixed", "two", text, plain)),
+		"a mail saved as a file":  mixed(text, attachment(bin, "base64", "attachment; filename=a.eml", []byte(mixed(text, plain)))),
+		"the footer of a list":    mixed(text, plain, text),
+		"nothing but the file":    head + plain,
+		"a mailbox of one mail":   "From duty@xd.test Thu Dec 24 03:40:00 2026\r\n" + mixed(text, plain),
+		"a part cut off at last":  strings.TrimSuffix(mixed(text, plain, text), "words\r\n\r\n--one--\r\n"),
+		"a zip archive in a mail": mixed(text, attachment("application/zip", "base64", "attachment; filename=a.zip", zipped(t, one))),
+		"winmail.dat": mixed(text,
+			attachment("application/ms-tnef", "base64", "attachment; filename=winmail.dat", winmail(one))),
+		"a signature around a mail": head + attachment("application/pkcs7-mime; smime-type=signed-data",
+			"base64", "attachment; filename=smime.p7m",
 			signedInPieces([]byte(signed))),
 		"an unknown wrapper": "\x01\x02" + signed[strings.Index(signed, "Content-Type:"):] + "\x00\x00signature",
 		"two envelopes":      mixed(text, plain, attachment(bin, "base64", "attachment", two)),
@@ -156,7 +160,8 @@ func TestRefusalNamesTheContent(t *testing.T) {
 		`the mail from "Duty <duty@xd.test>", "réponse"`: head + "Auto-Submitted: auto-replied\r\n" + text,
 		`"réponse", but "encrypted.p7m"`:                 head + multipart("mixed", "one", text, attachment(bin, "base64", "attachment; filename=encrypted.p7m", []byte("0\x80"))),
 		"no envelope in the file":                        "",
-		"an envelope is incomplete or damaged":           head + multipart("mixed", "one", text, attachment(bin, "base64", "attachment", half)),
+		"an envelope is incomplete or damaged": head + multipart("mixed", "one", text,
+			attachment(bin, "base64", "attachment", half)),
 	} {
 		if list, err := Envelopes(fileOf(t, []byte(content))); len(list) > 0 || err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%d envelopes, %v, want %s", len(list), err, want)

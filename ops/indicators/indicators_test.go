@@ -17,9 +17,12 @@ import (
 // sample returns an alert with indicators of every sort, and texts that mean something in JSON, in
 // patterns and in HTML.
 func sample() *Report {
-	return &Report{ID: strings.Repeat("ab", 32), Party: "XA", Time: time.Date(2026, 12, 18, 3, 40, 0, 0, time.UTC), TLP: hotline.TLPAmberStrict,
-		Title: "Alert abababab of XA", Text: "We look into it. <b>'\"\\ \u2028 </b>", Language: "en", Labels: []string{"status:actual", "category:cybercrime"},
-		Indicators: []string{"198.51.100.23", "198.51.100[.]23", "2001:DB8:a::7", "hxxps://host[.]example/a'b", "Mail.Example.org", "post@example.org",
+	return &Report{ID: strings.Repeat("ab", 32), Party: "XA", Time: time.Date(2026, 12, 18, 3, 40, 0, 0, time.UTC),
+		TLP:   hotline.TLPAmberStrict,
+		Title: "Alert abababab of XA", Text: "We look into it. <b>'\"\\ \u2028 </b>", Language: "en",
+		Labels: []string{"status:actual", "category:cybercrime"},
+		Indicators: []string{"198.51.100.23", "198.51.100[.]23", "2001:DB8:a::7", "hxxps://host[.]example/a'b",
+			"Mail.Example.org", "post@example.org",
 			"D41D8CD98F00B204E9800998ECF8427E", "scheduled task \"upd\" <x>"},
 		Networks: []string{"198.51.100.0/24", "2001:db8:a::/48"}}
 }
@@ -75,7 +78,8 @@ func TestEventIsSoundMISP(t *testing.T) {
 		t.Errorf("%d attributes", len(list))
 	}
 	for _, a := range list {
-		check("Attribute", a.(map[string]any), []string{"uuid", "type", "category", "distribution", "timestamp", "value", "comment"}, []string{"to_ids"})
+		check("Attribute", a.(map[string]any), []string{"uuid", "type", "category", "distribution", "timestamp", "value", "comment"},
+			[]string{"to_ids"})
 	}
 }
 
@@ -114,7 +118,8 @@ func TestWrittenReportsHoldEverything(t *testing.T) {
 		}
 		walk(v)
 		text := strings.Join(all, "\n")
-		for _, want := range []string{r.Title, r.Text, r.Indicators[7], "198.51.100.23", "198.51.100.0/24", "2001:db8:a::7", "https://host.example/a", "mail.example.org",
+		for _, want := range []string{r.Title, r.Text, r.Indicators[7], "198.51.100.23", "198.51.100.0/24",
+			"2001:db8:a::7", "https://host.example/a", "mail.example.org",
 			"post@example.org", "d41d8cd98f00b204e9800998ecf8427e", "cybercrime", "XA"} {
 			if !strings.Contains(text, want) {
 				t.Errorf("%s lacks %q", format, want)
@@ -208,7 +213,8 @@ func TestOtherFilesAreRefused(t *testing.T) {
 // FuzzRead defends the desk against a report that makes the reader panic.
 func FuzzRead(f *testing.F) {
 	for _, format := range []string{STIX, MISP} {
-		data, err := Write(format, &Report{Party: "XA", Time: time.Unix(1.8e9, 0), TLP: hotline.TLPRed, Indicators: []string{"198.51.100.23"}})
+		data, err := Write(format,
+			&Report{Party: "XA", Time: time.Unix(1.8e9, 0), TLP: hotline.TLPRed, Indicators: []string{"198.51.100.23"}})
 		if err != nil {
 			f.Fatal(err)
 		}

@@ -65,8 +65,10 @@ var mispExercise = map[string]string{"exercise": "exercise:generic", "test": `ex
 // author's text as a comment.
 func (r *Report) event() ([]byte, error) {
 	at := strconv.FormatInt(r.modified(time.Second).Unix(), 10)
-	e := mispEvent{UUID: r.name("event"), Info: r.title(), Date: r.Time.UTC().Format("2006-01-02"), Timestamp: at, ThreatLevel: mispUndefined, Analysis: mispOngoing,
-		Distribution: mispOwnTeam, Author: mispTeam{r.Party, uuid("hotline:party:" + r.Party)}, Attributes: []mispAttribute{}, Tags: []mispTag{{mispLabel(r.TLP)}}}
+	e := mispEvent{UUID: r.name("event"), Info: r.title(), Date: r.Time.UTC().Format("2006-01-02"),
+		Timestamp: at, ThreatLevel: mispUndefined, Analysis: mispOngoing,
+		Distribution: mispOwnTeam, Author: mispTeam{r.Party, uuid("hotline:party:" + r.Party)},
+		Attributes: []mispAttribute{}, Tags: []mispTag{{mispLabel(r.TLP)}}}
 	for _, l := range r.Labels {
 		name, word, _ := strings.Cut(l, ":")
 		e.Tags = append(e.Tags, mispTag{"hotline:" + name + `="` + word + `"`})

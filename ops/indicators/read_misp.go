@@ -244,7 +244,8 @@ func (r *mispReader) interpret() {
 // claim interprets the attributes of a group by their relations.
 func (g *mispGroup) claim(c *collector, victims map[loose]bool) claim {
 	k, object := claim{origin: g.origin}, cmp.Or(g.object, new(mispPart))
-	k.tlp, k.void = stricter(k.tlp, tlpIn(append(object.tags(), string(object.Comment))...)), cmp.Or(k.void, object.void())
+	k.tlp, k.void = stricter(k.tlp, tlpIn(append(object.tags(), string(object.Comment))...)),
+		cmp.Or(k.void, object.void())
 	k.edited(firstTime(object.Timestamp))
 	k.saw(firstTime(object.FirstSeen))
 	var began, other time.Time

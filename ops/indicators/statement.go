@@ -12,13 +12,15 @@ import (
 // so at the beginning of its title.
 func Of(st *hotline.Statement, facts *hotline.Facts, text, language string) *Report {
 	h := &st.Header
-	r := &Report{ID: st.ID.String(), Party: string(h.From), Time: time.UnixMilli(int64(h.Issued)), TLP: h.TLP, Language: language,
+	r := &Report{ID: st.ID.String(), Party: string(h.From), Time: time.UnixMilli(int64(h.Issued)),
+		TLP: h.TLP, Language: language,
 		Title:      fmt.Sprintf("%s %s of %s", h.Kind, st.ID.Short(), h.From),
 		Indicators: facts.Indicators, Networks: facts.Networks}
 	if h.Status != hotline.Actual {
 		r.Title = h.Status.String() + ": " + r.Title
 	}
-	r.Labels = []string{"status:" + strings.ToLower(h.Status.String()), "precedence:" + strings.ToLower(h.Precedence.String())}
+	r.Labels = []string{"status:" + strings.ToLower(h.Status.String()),
+		"precedence:" + strings.ToLower(h.Precedence.String())}
 	add := func(name string, code int) {
 		if words := hotline.FactCodes[name]; code >= 1 && code <= len(words) {
 			r.Labels = append(r.Labels, name+":"+words[code-1])
@@ -32,7 +34,8 @@ func Of(st *hotline.Statement, facts *hotline.Facts, text, language string) *Rep
 	for _, s := range facts.Sectors {
 		add("sector", int(s))
 	}
-	for _, part := range []struct{ name, text string }{{"", text}, {"Measures: ", facts.Measures}, {"Help: ", facts.Help}} {
+	for _, part := range []struct{ name, text string }{{"", text}, {"Measures: ", facts.Measures},
+		{"Help: ", facts.Help}} {
 		if part.text != "" {
 			r.Text = strings.TrimSpace(r.Text + "\n\n" + part.name + part.text)
 		}

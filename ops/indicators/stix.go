@@ -69,16 +69,22 @@ var stixMarkings = map[hotline.TLP]string{
 // STIX has a pattern for, and a report that refers to them and has all texts.
 func (r *Report) bundle() ([]byte, error) {
 	at := r.Time.UTC().Format(stixTime)
-	author := stixObject{Type: "identity", SpecVersion: stixVersion, ID: "identity--" + uuid("hotline:party:"+r.Party), Created: stixMarkedAt, Modified: stixMarkedAt,
+	author := stixObject{Type: "identity", SpecVersion: stixVersion, ID: "identity--" + uuid("hotline:party:"+r.Party),
+		Created: stixMarkedAt, Modified: stixMarkedAt,
 		Name: r.Party, IdentityClass: "organization"}
-	marking := stixObject{Type: "marking-definition", SpecVersion: stixVersion, ID: stixMarkings[r.TLP], Created: stixMarkedAt, Name: r.TLP.String(),
-		Extensions: map[string]stixMarked{stixExtension: {"property-extension", strings.ToLower(strings.TrimPrefix(r.TLP.String(), "TLP:"))}}}
+	marking := stixObject{Type: "marking-definition", SpecVersion: stixVersion, ID: stixMarkings[r.TLP],
+		Created: stixMarkedAt, Name: r.TLP.String(),
+		Extensions: map[string]stixMarked{stixExtension: {"property-extension",
+			strings.ToLower(strings.TrimPrefix(r.TLP.String(), "TLP:"))}}}
 	own := func(kind, part string) stixObject {
-		return stixObject{Type: kind, SpecVersion: stixVersion, ID: kind + "--" + r.name(part), CreatedBy: author.ID, Created: at,
-			Modified: r.modified(time.Millisecond).UTC().Format(stixTime), Revoked: !r.Retracted.IsZero(), Markings: []string{marking.ID}}
+		return stixObject{Type: kind, SpecVersion: stixVersion, ID: kind + "--" + r.name(part),
+			CreatedBy: author.ID, Created: at,
+			Modified: r.modified(time.Millisecond).UTC().Format(stixTime), Revoked: !r.Retracted.IsZero(),
+			Markings: []string{marking.ID}}
 	}
 	report := own("report", "report")
-	report.Name, report.Description, report.Language, report.Labels, report.Published = r.title(), r.Text, r.Language, r.Labels, at
+	report.Name, report.Description, report.Language, report.Labels, report.Published = r.title(),
+		r.Text, r.Language, r.Labels, at
 	report.ReportTypes, report.ObjectRefs = []string{"indicator"}, []string{author.ID}
 	objects := []stixObject{author, marking}
 	for _, o := range r.observables() {

@@ -32,7 +32,8 @@ type calendar struct {
 func (r *reader) rota(i int, from, until int64) hotline.Rota {
 	x := &r.Rotas[i]
 	zone, _ := time.LoadLocation(x.Zone) // check has proved that the zone loads
-	c := &calendar{r: r, x: x, path: fmt.Sprintf("rota[%d]", i), zone: zone, people: x.people(), from: from, until: until}
+	c := &calendar{r: r, x: x, path: fmt.Sprintf("rota[%d]", i), zone: zone, people: x.people(),
+		from: from, until: until}
 	slots := c.slots()
 	if !c.fills(slots) {
 		return hotline.Rota{}
@@ -40,7 +41,8 @@ func (r *reader) rota(i int, from, until int64) hotline.Rota {
 	slots = c.covered(slots)
 	out := hotline.Rota{Name: x.Name, Zone: x.Zone, People: c.people, Watches: c.watches(slots)}
 	if n := len(out.Watches); n > hotline.MaxWatches {
-		r.Fault("days", "rota %s changes %d times, at most %d can be signed: take fewer days", x.Name, n, hotline.MaxWatches)
+		r.Fault("days", "rota %s changes %d times, at most %d can be signed: take fewer days", x.Name,
+			n, hotline.MaxWatches)
 	}
 	return out
 }
@@ -120,7 +122,8 @@ func (c *calendar) at(path string, day time.Time, minute int, told map[string]bo
 		if len(found) > 1 {
 			what = "comes twice"
 		}
-		c.r.Fault(path, "%s %s in %s, where the clocks are changed: let the watch change at another hour", wall.Format("2006-01-02 15:04"), what, c.x.Zone)
+		c.r.Fault(path, "%s %s in %s, where the clocks are changed: let the watch change at another hour",
+			wall.Format("2006-01-02 15:04"), what, c.x.Zone)
 	}
 	return t
 }
@@ -138,8 +141,10 @@ func (c *calendar) fills(slots []slot) bool {
 			c.hole(before, slots, covered, s.from)
 			return false
 		case before >= 0 && s.from < covered:
-			c.r.Fault(path, "rota %s: overlaps the shift on line %d, from %s to %s: put both people into one shift, or use overlap", c.x.Name,
-				c.r.Line(fmt.Sprintf("%s.shift[%d]", c.path, slots[before].shift)), c.show(s.from), c.show(min(covered, s.until)))
+			c.r.Fault(path, "rota %s: overlaps the shift on line %d, from %s to %s: put both people into one shift, or use overlap",
+				c.x.Name,
+				c.r.Line(fmt.Sprintf("%s.shift[%d]", c.path, slots[before].shift)), c.show(s.from),
+				c.show(min(covered, s.until)))
 			return false
 		}
 		covered, before = s.until, i

@@ -74,7 +74,9 @@ func (r *reader) checkOfficers() {
 			r.Fault(path+".name", "%s stands on line %d already", o.Name, r.Line(fmt.Sprintf("officer[%d].name", j)))
 		}
 		if len(o.Channels) == 0 || len(o.Channels) > hotline.MaxChannels {
-			r.Fault(path+".channels", "%s has %d channels: give 1 to %d in the order of use, or no page reaches this officer", o.Name, len(o.Channels), hotline.MaxChannels)
+			r.Fault(path+".channels",
+				"%s has %d channels: give 1 to %d in the order of use, or no page reaches this officer",
+				o.Name, len(o.Channels), hotline.MaxChannels)
 		}
 		for j, c := range o.Channels {
 			if _, ok := r.Channels[c]; !ok {
@@ -141,8 +143,10 @@ func (r *reader) checkRota(i int) {
 	} else if j := slices.IndexFunc(r.Rotas[:i], func(y rotaFile) bool { return y.Name == x.Name }); j >= 0 {
 		r.Fault(path+".name", "rota %s stands on line %d already", x.Name, r.Line(fmt.Sprintf("rota[%d]", j)))
 	}
-	if zone, err := time.LoadLocation(x.Zone); err != nil || x.Zone == "" || x.Zone == "Local" || len(x.Zone) > hotline.MaxZoneName {
-		r.Fault(path+".zone", "rota %s: zone %q is no time zone: write an IANA name, as Europe/Zurich or Etc/UTC", x.Name, x.Zone)
+	if zone, err := time.LoadLocation(x.Zone); err != nil || x.Zone == "" || x.Zone == "Local" ||
+		len(x.Zone) > hotline.MaxZoneName {
+		r.Fault(path+".zone", "rota %s: zone %q is no time zone: write an IANA name, as Europe/Zurich or Etc/UTC",
+			x.Name, x.Zone)
 	} else if x.Weeks > 1 {
 		first := x.Begins.AsTime(zone)
 		if x.Begins.Year == 0 || first.Weekday() != time.Monday {
@@ -164,7 +168,8 @@ func (r *reader) checkRota(i int) {
 	if d, err := duration(x.Overlap); err != nil || d%time.Minute != 0 {
 		r.Fault(path+".overlap", "rota %s: overlap %q is to be whole minutes, as 15m", x.Name, x.Overlap)
 	} else if d > shortest {
-		r.Fault(path+".overlap", "rota %s: the overlap of %s is longer than a shift of %s", x.Name, span(d), span(shortest))
+		r.Fault(path+".overlap", "rota %s: the overlap of %s is longer than a shift of %s", x.Name,
+			span(d), span(shortest))
 	}
 	for j := range x.Covers {
 		r.checkCover(x, fmt.Sprintf("%s.cover[%d]", path, j), &x.Covers[j])
@@ -258,7 +263,8 @@ func (r *reader) checkUse() {
 	for i := range r.Rotas {
 		x := &r.Rotas[i]
 		if !used[x.Name] {
-			r.Fault(fmt.Sprintf("rota[%d].name", i), "rota %s stands on no rung: name it in targets or remove it", x.Name)
+			r.Fault(fmt.Sprintf("rota[%d].name", i),
+				"rota %s stands on no rung: name it in targets or remove it", x.Name)
 		}
 		for _, name := range x.people() {
 			used[name] = true
@@ -270,7 +276,8 @@ func (r *reader) checkUse() {
 	}
 	for i, o := range r.Officers {
 		if !used[o.Name] {
-			r.Fault(fmt.Sprintf("officer[%d].name", i), "%s stands on no rung and in no rota: no page would reach this officer", o.Name)
+			r.Fault(fmt.Sprintf("officer[%d].name", i),
+				"%s stands on no rung and in no rota: no page would reach this officer", o.Name)
 		}
 	}
 }

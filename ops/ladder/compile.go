@@ -94,7 +94,8 @@ func (r *reader) writeOut(l *hotline.Ladder, in Setting) {
 	l.Until = l.From + hotline.Time(r.Days)*24*60*minute
 	switch {
 	case l.From > in.Now:
-		r.Fault("from", "the rotas begin only at %s: until then everybody in them would be woken; submit it then, or leave from out", utc(l.From))
+		r.Fault("from", "the rotas begin only at %s: until then everybody in them would be woken; submit it then, or leave from out",
+			utc(l.From))
 	case l.Until <= in.Now:
 		r.Fault("days", "the rotas ended at %s: write a later from, or more days", utc(l.Until))
 	case l.From <= 0:
@@ -121,7 +122,8 @@ func (r *reader) checkDirectory(l *hotline.Ladder, in Setting) {
 		case at.Revoked != 0 || in.Now < at.From || in.Now >= at.Until:
 			r.Fault(path, "the key of %s is not in force", o.Name)
 		case at.Until < l.Until:
-			r.Fault(path, "the key of %s ends on %s, before the rotas do: take fewer days, or renew the key first", o.Name, utc(at.Until))
+			r.Fault(path, "the key of %s ends on %s, before the rotas do: take fewer days, or renew the key first",
+				o.Name, utc(at.Until))
 		}
 	}
 	if r.Sound() {
@@ -132,7 +134,8 @@ func (r *reader) checkDirectory(l *hotline.Ladder, in Setting) {
 
 // mayAct notes a fault if, at any time, no officer on the side's first rung has the role and the
 // seat for the duty: the page would wake only officers without the right to act.
-func (r *reader) mayAct(l *hotline.Ladder, d *hotline.Directory, side string, rung hotline.Rung, kind hotline.Kind, seat hotline.Seats, verb string) {
+func (r *reader) mayAct(l *hotline.Ladder, d *hotline.Directory, side string, rung hotline.Rung,
+	kind hotline.Kind, seat hotline.Seats, verb string) {
 	roles := kind.Rules().Authors[0]
 	able := func(t hotline.Time) bool {
 		return slices.ContainsFunc(l.OnCall(rung.Targets, t), func(name string) bool {
@@ -169,7 +172,8 @@ func (r *reader) climbs(l *hotline.Ladder, side string, rungs []hotline.Rung) {
 	for i := 1; i < len(rungs) && rungs[i].Permille <= hotline.Deadline; i++ {
 		same := func(t hotline.Time) bool {
 			before := l.OnCall(rungs[i-1].Targets, t)
-			return !slices.ContainsFunc(l.OnCall(rungs[i].Targets, t), func(name string) bool { return !slices.Contains(before, name) })
+			return !slices.ContainsFunc(l.OnCall(rungs[i].Targets, t),
+				func(name string) bool { return !slices.Contains(before, name) })
 		}
 		var since hotline.Time
 		for j, t := range times[:len(times)-1] {
@@ -177,7 +181,8 @@ func (r *reader) climbs(l *hotline.Ladder, side string, rungs []hotline.Rung) {
 				since = t
 			}
 			if same(t) && (len(r.Rotas) == 0 || times[j+1]-since > hotline.Time(handover.Milliseconds())) {
-				r.Fault(fmt.Sprintf("%s[%d].targets", side, i), "%s rung %d: %s wakes only officers of the rung before: name a further officer, or let that rung repeat",
+				r.Fault(fmt.Sprintf("%s[%d].targets", side, i),
+					"%s rung %d: %s wakes only officers of the rung before: name a further officer, or let that rung repeat",
 					side, i+1, when(l, since))
 				break
 			}
@@ -218,7 +223,8 @@ func (r *reader) checkTerms(name string, t *termFile, terms *hotline.Terms) {
 		case is == 0:
 			r.Fault("term."+name+".duty", "the convention in force gives %s no term for %s", t.Duty, t.Precedence)
 		default:
-			r.Fault("term."+name+".is", "the convention in force gives %s %s for %s, not %s", t.Duty, span(millis(is)), t.Precedence, span(d))
+			r.Fault("term."+name+".is", "the convention in force gives %s %s for %s, not %s", t.Duty,
+				span(millis(is)), t.Precedence, span(d))
 		}
 	}
 }
@@ -235,7 +241,8 @@ func (r *reader) sound(l *hotline.Ladder) error {
 		return Faults{{Line: 1, Text: err.Error()}}
 	}
 	if n := len(hotline.MustMarshal(&whole)); n > maxBody {
-		return Faults{{Line: r.Line("days"), Text: fmt.Sprintf("the ladder is %d bytes when it is signed, at most %d: take fewer days", n, maxBody)}}
+		return Faults{{Line: r.Line("days"),
+			Text: fmt.Sprintf("the ladder is %d bytes when it is signed, at most %d: take fewer days", n, maxBody)}}
 	}
 	return nil
 }

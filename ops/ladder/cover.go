@@ -36,7 +36,8 @@ func (t coverTime) in(zone *time.Location) time.Time {
 	if t.zoned {
 		return t.at
 	}
-	return time.Date(t.at.Year(), t.at.Month(), t.at.Day(), t.at.Hour(), t.at.Minute(), t.at.Second(), t.at.Nanosecond(), zone)
+	return time.Date(t.at.Year(), t.at.Month(), t.at.Day(), t.at.Hour(), t.at.Minute(), t.at.Second(),
+		t.at.Nanosecond(), zone)
 }
 
 func (r *reader) checkCover(x *rotaFile, path string, c *coverFile) {
@@ -80,7 +81,8 @@ func (c *calendar) covered(slots []slot) (out []slot) {
 		slices.Sort(cuts)
 		cuts = slices.Compact(cuts)
 		for i, from := range cuts[:len(cuts)-1] {
-			active := slices.DeleteFunc(slices.Clone(covers), func(x *cover) bool { return from < x.from || from >= x.until })
+			active := slices.DeleteFunc(slices.Clone(covers),
+				func(x *cover) bool { return from < x.from || from >= x.until })
 			part := slot{from: from, until: cuts[i+1], shift: s.shift}
 			part.people = c.staff(part, active)
 			out = append(out, part)
@@ -106,7 +108,8 @@ func (c *calendar) covers() (list []*cover) {
 	}
 	for j := range c.x.Covers {
 		if x, path := &c.x.Covers[j], fmt.Sprintf("%s.cover[%d]", c.path, j); !x.over {
-			list = append(list, &cover{coverFile: x, path: path, from: minute(path+".from", x.From), until: minute(path+".until", x.Until)})
+			list = append(list, &cover{coverFile: x, path: path, from: minute(path+".from", x.From),
+				until: minute(path+".until", x.Until)})
 		}
 	}
 	return list
@@ -165,7 +168,8 @@ func (c *calendar) standIn(name string, s slot, active []*cover) (last *cover) {
 			return last
 		}
 	}
-	c.refuse(last, ".by", "%s and %s are both absent on %s: name an officer who is there", last.Absent, last.By, c.show(s.from))
+	c.refuse(last, ".by", "%s and %s are both absent on %s: name an officer who is there", last.Absent,
+		last.By, c.show(s.from))
 	return last
 }
 

@@ -38,8 +38,9 @@ func TestCoversApplyTogether(t *testing.T) {
 		covers []string
 		want   string // at noon and at 22:00 of the 10th, and at noon of the 11th and the 12th
 	}{
-		"a swap":                   {[]string{"L1 L2" + day, "L2 L1" + day}, "L2 L1 L1 L1"},
-		"a swap of single shifts":  {[]string{"L1 L2 2027-02-10 2027-02-10", "L2 L1 2027-02-10T19:00:00 2027-02-11T07:00:00"}, "L2 L1 L1 L1"},
+		"a swap": {[]string{"L1 L2" + day, "L2 L1" + day}, "L2 L1 L1 L1"},
+		"a swap of single shifts": {[]string{"L1 L2 2027-02-10 2027-02-10", "L2 L1 2027-02-10T19:00:00 2027-02-11T07:00:00"},
+			"L2 L1 L1 L1"},
 		"a cover of a cover":       {[]string{"L1 L3" + week, "L3 O1" + day}, "O1 L2 L3 L3"},
 		"the stand-in is ill":      {[]string{"L1 L2" + week, "L2 L3" + day}, "L3 L3 L2 L2"},
 		"back from leave one day":  {[]string{"L1 L3" + week, "L3 L1" + day}, "L1 L2 L3 L3"},

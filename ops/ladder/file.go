@@ -170,7 +170,8 @@ var dayNames = []string{"monday", "tuesday", "wednesday", "thursday", "friday", 
 // role puts the role name of this party's officer into capital letters. Other names stay as they
 // are.
 func (r *reader) role(name *string) {
-	if up := strict.Party(*name); strings.HasPrefix(up, r.Party+"-") && !slices.ContainsFunc(r.Rotas, func(x rotaFile) bool { return x.Name == *name }) {
+	if up := strict.Party(*name); strings.HasPrefix(up, r.Party+"-") &&
+		!slices.ContainsFunc(r.Rotas, func(x rotaFile) bool { return x.Name == *name }) {
 		*name = up
 	}
 }

@@ -135,7 +135,8 @@ func TestExampleIsGood(t *testing.T) {
 		}
 	}
 	in.Directory.OfficerByName("XA-L2").Seat, in.Seat = hotline.Diplomatic, hotline.Technical
-	if _, err := ladder.Compile(text, in); err == nil || !strings.Contains(err.Error(), "at 2026-12-01 18:15Z: that needs the role liaison in the technical seat") {
+	if _, err := ladder.Compile(text, in); err == nil ||
+		!strings.Contains(err.Error(), "at 2026-12-01 18:15Z: that needs the role liaison in the technical seat") {
 		t.Errorf("the night of the technical seat wakes an officer of the diplomatic one: %v", err)
 	}
 }
@@ -182,7 +183,8 @@ func good(t *testing.T, old string, replaced ...string) *hotline.Ladder {
 // clock, before and after each change of the clocks, on both hemispheres. No minute is lost or
 // given twice.
 func TestWatchesFollowTheClocksOfTheirZone(t *testing.T) {
-	for _, zone := range []string{"Europe/Zurich", "America/New_York", "Pacific/Auckland", "Australia/Lord_Howe", "Asia/Kathmandu", "Etc/UTC", "Pacific/Apia"} {
+	for _, zone := range []string{"Europe/Zurich", "America/New_York", "Pacific/Auckland",
+		"Australia/Lord_Howe", "Asia/Kathmandu", "Etc/UTC", "Pacific/Apia"} {
 		loc, err := time.LoadLocation(zone)
 		if err != nil {
 			t.Fatal(err)
@@ -314,11 +316,13 @@ func TestLeaveThatIsOverIsNoFault(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	gone := strings.Replace(string(text), "[[rota.shift]]", "[[rota.cover]]\nabsent = \"XA-L8\"\nby = \"XA-L9\"\nfrom = 2027-01-01T07:00:00\nuntil = 2027-01-02T07:00:00\n\n[[rota.shift]]", 1)
+	gone := strings.Replace(string(text), "[[rota.shift]]",
+		"[[rota.cover]]\nabsent = \"XA-L8\"\nby = \"XA-L9\"\nfrom = 2027-01-01T07:00:00\nuntil = 2027-01-02T07:00:00\n\n[[rota.shift]]", 1)
 	if _, err := ladder.Compile([]byte(gone), setting()); err != nil {
 		t.Error(err)
 	}
-	if _, err := ladder.Compile([]byte(strings.ReplaceAll(gone, "2027-01", "2027-03")), setting()); err == nil || !strings.Contains(err.Error(), "XA-L8") {
+	if _, err := ladder.Compile([]byte(strings.ReplaceAll(gone, "2027-01", "2027-03")), setting()); err == nil ||
+		!strings.Contains(err.Error(), "XA-L8") {
 		t.Errorf("a leave of XA-L8, who has no shift: %v", err)
 	}
 }
@@ -327,7 +331,8 @@ func TestLeaveThatIsOverIsNoFault(t *testing.T) {
 // moment.
 func TestWatchEndsAtMidnightWhereClocksChange(t *testing.T) {
 	for _, c := range []struct{ zone, end string }{
-		{"Africa/Cairo", "2027-04-29 22:00"}, {"Asia/Beirut", "2027-03-27 22:00"}, {"America/Santiago", "2027-09-05 04:00"}, {"America/Havana", "2027-11-07 04:00"},
+		{"Africa/Cairo", "2027-04-29 22:00"}, {"Asia/Beirut", "2027-03-27 22:00"},
+		{"America/Santiago", "2027-09-05 04:00"}, {"America/Havana", "2027-11-07 04:00"},
 	} {
 		text, err := os.ReadFile("testdata/good.toml")
 		if err != nil {
@@ -352,7 +357,8 @@ func TestWatchEndsAtMidnightWhereClocksChange(t *testing.T) {
 			tail = "[[owing]]" + tail
 		}
 		shift := func(days []string, officer string) string {
-			return fmt.Sprintf("[[rota.shift]]\ndays = [%q]\nfrom = \"00:00\"\nuntil = \"24:00\"\nofficers = [%q]\n\n", strings.Join(days, "\", \""), officer)
+			return fmt.Sprintf("[[rota.shift]]\ndays = [%q]\nfrom = \"00:00\"\nuntil = \"24:00\"\nofficers = [%q]\n\n",
+				strings.Join(days, "\", \""), officer)
 		}
 		file := strings.ReplaceAll(strings.Replace(head, "Europe/Zurich", c.zone, 1)+shift([]string{before}, "XA-L1")+shift(others, "XA-L2"), `\"`, `"`) + tail
 		in := ladder.Setting{Now: at(c.end) - 3*24*3600_000}

@@ -18,7 +18,8 @@ type climbing struct {
 
 var duties = []climbing{
 	{duty: hotline.DutyAssess, term: func(t *hotline.Terms, _ hotline.Precedence) int64 { return t.Assess }},
-	{duty: hotline.DutyAlert, term: func(t *hotline.Terms, p hotline.Precedence) int64 { return min(t.Alert.At(p), t.AlertCap) }},
+	{duty: hotline.DutyAlert,
+		term: func(t *hotline.Terms, p hotline.Precedence) int64 { return min(t.Alert.At(p), t.AlertCap) }},
 	{duty: hotline.DutyRatify, term: func(t *hotline.Terms, _ hotline.Precedence) int64 { return t.Ratify }},
 	{duty: hotline.DutySupplement, term: supplement},
 	{duty: hotline.DutyProgress, term: progress},
@@ -113,7 +114,8 @@ func steps(l *hotline.Ladder, c *climbing, term int64, at hotline.Time) []Step {
 		if c.late && r.Permille < hotline.Deadline {
 			continue
 		}
-		s := Step{Due: at + hotline.Time(term*int64(r.Permille)/hotline.Deadline), Office: r.Office, Overdue: r.Permille == hotline.Deadline}
+		s := Step{Due: at + hotline.Time(term*int64(r.Permille)/hotline.Deadline), Office: r.Office,
+			Overdue: r.Permille == hotline.Deadline}
 		if r.Repeat > 0 {
 			s.Again = max(hotline.MinRepeatPause.Milliseconds(), term*int64(r.Repeat)/hotline.Deadline)
 		}

@@ -24,7 +24,8 @@ type side struct {
 func (r *reader) rungs(name string, in []rungFile, t *termFile, duties []hotline.Duty) []hotline.Rung {
 	s := &side{r: r, name: name, in: in}
 	if len(in) == 0 || len(in) > hotline.MaxRungs {
-		r.Fault(name+"[0]", "%s has %d rungs: give 1 to %d, each with the officers to wake", name, len(in), hotline.MaxRungs)
+		r.Fault(name+"[0]", "%s has %d rungs: give 1 to %d, each with the officers to wake", name,
+			len(in), hotline.MaxRungs)
 		return nil
 	}
 	if t != nil {
@@ -84,7 +85,8 @@ func (s *side) rung(i int, before []hotline.Rung) hotline.Rung {
 	case place > hotline.MaxPermille:
 		s.fault(i, s.key(i), "it stands at %d permille of the term, at most %d", place, hotline.MaxPermille)
 	case i > 0 && before[i-1].Permille >= place:
-		s.fault(i, s.key(i), "it stands at %d permille, not above the %d of the rung before", out.Permille, before[i-1].Permille)
+		s.fault(i, s.key(i), "it stands at %d permille, not above the %d of the rung before",
+			out.Permille, before[i-1].Permille)
 	}
 	s.checkTargets(i)
 	out.Repeat = s.repeat(i)
@@ -175,11 +177,13 @@ func (s *side) repeat(i int) uint64 {
 	case err != nil || in.Repeat == "":
 		s.fault(i, "repeat", "repeat %q is no length of time, as 60s", in.Repeat)
 	case d < hotline.MinRepeatPause:
-		s.fault(i, "repeat", "repeat %s is shorter than %s: people could not answer between", span(d), hotline.MinRepeatPause)
+		s.fault(i, "repeat", "repeat %s is shorter than %s: people could not answer between", span(d),
+			hotline.MinRepeatPause)
 	case s.term == 0:
 		s.measured(i, "repeat")
 	case permille < hotline.MinRepeat || permille > hotline.MaxPermille:
-		s.fault(i, "repeat", "repeat %s is not between a hundredth of the term of %s and ten times as much", span(d), span(s.term))
+		s.fault(i, "repeat", "repeat %s is not between a hundredth of the term of %s and ten times as much",
+			span(d), span(s.term))
 	default:
 		return uint64(permille)
 	}
@@ -207,10 +211,14 @@ func (s *side) checkDeadline(rungs []hotline.Rung) {
 	if marked >= 0 && len(s.after) > 0 {
 		switch d := s.after[marked]; {
 		case d > s.term:
-			s.fault(marked, "delay", "the delays up to the deadline come to %s, longer than the term of %s that they serve", span(d), span(s.term))
+			s.fault(marked, "delay",
+				"the delays up to the deadline come to %s, longer than the term of %s that they serve",
+				span(d), span(s.term))
 			return
 		case d < s.term:
-			s.fault(marked, "delay", "the delays up to the deadline come to %s, and the term that they serve is %s: %s are missing", span(d), span(s.term), span(s.term-d))
+			s.fault(marked, "delay",
+				"the delays up to the deadline come to %s, and the term that they serve is %s: %s are missing",
+				span(d), span(s.term), span(s.term-d))
 			return
 		}
 	}
@@ -237,7 +245,8 @@ func (s *side) checkBeginning(rungs []hotline.Rung) {
 func (s *side) checkRepeats(rungs []hotline.Rung) {
 	for i := range rungs[:len(rungs)-1] {
 		if wait := rungs[i+1].Permille - rungs[i].Permille; rungs[i].Repeat >= wait {
-			s.fault(i, "repeat", "it never repeats: the next rung follows after %s", span(s.term*time.Duration(wait)/hotline.Deadline))
+			s.fault(i, "repeat", "it never repeats: the next rung follows after %s",
+				span(s.term*time.Duration(wait)/hotline.Deadline))
 		}
 	}
 }

@@ -51,7 +51,8 @@ func (a *act) rest(m *Message) *Message {
 	}
 	reached := func(p hotline.Party) bool { return slices.Contains(known, p) }
 	part := *m
-	part.To, part.Notify = slices.DeleteFunc(slices.Clone(m.To), reached), slices.DeleteFunc(slices.Clone(m.Notify), reached)
+	part.To, part.Notify = slices.DeleteFunc(slices.Clone(m.To), reached),
+		slices.DeleteFunc(slices.Clone(m.Notify), reached)
 	if len(part.To)+len(part.Notify) == 0 {
 		return nil
 	}

@@ -16,7 +16,8 @@ func TestOldActsAreForgotten(t *testing.T) {
 	for name, age := range map[string]time.Duration{"old": 2 * hotline.SubmitWindow, "today": time.Hour} {
 		path := filepath.Join(filepath.Dir(a.path), name)
 		at := time.Now().Add(-age)
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, nil, 0o600), os.Chtimes(path, at, at)); err != nil {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, nil, 0o600),
+			os.Chtimes(path, at, at)); err != nil {
 			t.Fatal(err)
 		}
 	}

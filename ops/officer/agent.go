@@ -38,7 +38,8 @@ const (
 )
 
 // errAgentGone says that no agent holds the key any more.
-var errAgentGone = Refuse(CodeLocked, "run the command again and give the passphrase", "the key is locked: the agent that held it has ended")
+var errAgentGone = Refuse(CodeLocked, "run the command again and give the passphrase",
+	"the key is locked: the agent that held it has ended")
 
 // CodeLocked means that a sitting is over: the agent signs no statement any more.
 const CodeLocked hotline.Code = "locked"
@@ -233,7 +234,9 @@ func (k *agentKey) ask(r agentRequest) (*agentReply, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	var reply agentReply
-	if err := errors.Join(k.conn.SetDeadline(time.Now().Add(agentWait)), json.NewEncoder(k.conn).Encode(r)); err != nil || !k.lines.Scan() {
+	if err := errors.Join(k.conn.SetDeadline(time.Now().Add(agentWait)),
+		json.NewEncoder(k.conn).Encode(r)); err != nil ||
+		!k.lines.Scan() {
 		return nil, errAgentGone
 	}
 	if err := json.Unmarshal(k.lines.Bytes(), &reply); err != nil {
@@ -257,7 +260,8 @@ func (k *agentKey) Sign(msg []byte) ([]byte, error) {
 		return nil, err
 	}
 	if reply.Locked {
-		return nil, Refuse(CodeLocked, "run the command again and give the passphrase", "the key is locked: the sitting is over")
+		return nil, Refuse(CodeLocked, "run the command again and give the passphrase",
+			"the key is locked: the sitting is over")
 	}
 	return reply.Signature, nil
 }

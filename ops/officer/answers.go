@@ -44,7 +44,8 @@ func codeOf(name, word string, words []string) (uint8, error) {
 // notOneOf refuses an answer that is none of the choices. A console shows the choices beside the
 // question.
 func notOneOf(name, answer string, choices []string) error {
-	return &Failure{Effect: Invalid, Field: name, Code: CodeUsage, Text: fmt.Sprintf("%q is not one of %s", answer, strings.Join(choices, ", ")), name: "choose"}
+	return &Failure{Effect: Invalid, Field: name, Code: CodeUsage,
+		Text: fmt.Sprintf("%q is not one of %s", answer, strings.Join(choices, ", ")), name: "choose"}
 }
 
 // ParsePrecedence reads the word of a precedence.
@@ -217,7 +218,8 @@ func (a Answers) set(v reflect.Value, name string) (err error) {
 func fromJSON(text []byte, b hotline.Body) error {
 	var loose map[string]any
 	if err := json.Unmarshal(text, &loose); err != nil {
-		return Refuse(hotline.CodeMalformed, "write the body as one JSON object: hotline show ID --json prints one", "%v", err)
+		return Refuse(hotline.CodeMalformed, "write the body as one JSON object: hotline show ID --json prints one",
+			"%v", err)
 	}
 	if err := numberCodes(loose); err != nil {
 		return Refuse(hotline.CodeMalformed, "correct the word: hotline codebook lists the codes", "%v", err)

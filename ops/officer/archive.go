@@ -51,14 +51,16 @@ const (
 func (s *Session) openArchive(o *Options) (*desk.Client, error) {
 	settings := s.Settings
 	if settings.Sealing == "" {
-		return nil, Refuse(CodeKey, correctSettings, "%s keeps no log, and sealing is missing in the settings: the path of the party's sealing key", s.Party())
+		return nil, Refuse(CodeKey, correctSettings,
+			"%s keeps no log, and sealing is missing in the settings: the path of the party's sealing key", s.Party())
 	}
 	pass, err := keys.Passphrase(settings.SealingPassphrase, o.Ask)
 	if err != nil {
 		return nil, err
 	}
 	defer clear(pass)
-	a := &archive{dir: settings.Archive, party: s.Party(), now: s.Time, files: files.Open(filepath.Join(settings.Archive, fileDir))}
+	a := &archive{dir: settings.Archive, party: s.Party(), now: s.Time,
+		files: files.Open(filepath.Join(settings.Archive, fileDir))}
 	if a.sealing, err = keys.LoadSealing(settings.Sealing, keys.PurposeSealing, pass); err != nil {
 		return nil, err
 	}
@@ -155,7 +157,8 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 		b := hotline.ThisBuild()
 		return send(&desk.Reply{Build: &b})
 	}
-	return hotline.Refuse(hotline.CodeNotFound, "%s keeps no log and has no nodes, so nothing here answers this", a.party)
+	return hotline.Refuse(hotline.CodeNotFound, "%s keeps no log and has no nodes, so nothing here answers this",
+		a.party)
 }
 
 // read reads the statements that another officer has added. A damaged one keeps its number and no
@@ -194,7 +197,8 @@ func (a *archive) path(number int) string { return filepath.Join(a.dir, fmt.Spri
 func (a *archive) add(x archived) (number int, err error) {
 	for {
 		if len(a.list) >= hotline.MaxArchive {
-			return 0, hotline.Refuse(hotline.CodeTooLarge, "%s holds %d statements: name another archive in the settings", a.dir, hotline.MaxArchive)
+			return 0, hotline.Refuse(hotline.CodeTooLarge,
+				"%s holds %d statements: name another archive in the settings", a.dir, hotline.MaxArchive)
 		}
 		number = len(a.list) + 1
 		err := keys.Write(a.path(number), hotline.MustMarshal(&x.Archived))
@@ -245,11 +249,14 @@ func (a *archive) status(who *desk.Officer) (*desk.Reply, error) {
 	for _, f := range a.ready().Findings {
 		alarms = append(alarms, f.String())
 	}
-	v := &desk.StatusView{Alarms: alarms, Party: a.party, Node: who.Name, Role: "leader", Leader: who.Name, Size: uint64(len(a.list)), Drafts: uint64(drafts), Time: now, Clock: now, Convention: c.ID,
+	v := &desk.StatusView{Alarms: alarms, Party: a.party, Node: who.Name, Role: "leader", Leader: who.Name,
+		Size: uint64(len(a.list)), Drafts: uint64(drafts), Time: now, Clock: now, Convention: c.ID,
 		ConventionVersion: c.Version, Directory: a.docs.Directory(a.party).Number, Parties: uint64(len(c.Parties))}
 	for _, p := range a.docs.Parties() {
 		if p != a.party {
-			v.Peers = append(v.Peers, desk.PeerView{Party: p, Link: desk.LinkNone, Outbox: uint64(len(a.waitingFor(p))), Directory: a.docs.Directory(p).Number})
+			v.Peers = append(v.Peers,
+				desk.PeerView{Party: p, Link: desk.LinkNone, Outbox: uint64(len(a.waitingFor(p))),
+					Directory: a.docs.Directory(p).Number})
 		}
 	}
 	v.SetDuties(a.duties())
@@ -261,7 +268,8 @@ func (a *archive) duties() (list []desk.DutyView) {
 	for _, x := range a.list {
 		if h := &x.st.Header; a.owed(&x) {
 			_, left := a.acknowledgedBy(a.party, x.st)
-			list = append(list, desk.DutyView{Class: hotline.DutyAcknowledge, Subject: x.st.ID, Case: x.st.InCase(), Peer: h.From, Precedence: h.Precedence,
+			list = append(list, desk.DutyView{Class: hotline.DutyAcknowledge, Subject: x.st.ID,
+				Case: x.st.InCase(), Peer: h.From, Precedence: h.Precedence,
 				Status: h.Status, Opened: x.At, Deadline: a.deadline(&x), Overdue: now > a.deadline(&x), Seat: left})
 		}
 	}
@@ -300,9 +308,12 @@ func (a *archive) sendDocuments(r *desk.DocumentsRequest, send func(*desk.Reply)
 func (a *archive) publish(raw []byte) error {
 	// Our own statements would be sealed to a key that this machine lacks.
 	d, err := hotline.ProveDirectory(raw, a.docs.Conventions)
-	if err == nil && d.Party == a.party && !d.KeepsLog() && d.Number > a.docs.Newest(a.party) && d.Sealing != a.sealing.Public() {
+	if err == nil && d.Party == a.party && !d.KeepsLog() && d.Number > a.docs.Newest(a.party) &&
+		d.Sealing != a.sealing.Public() {
 		if _, err := a.rotated.Key(keys.PurposeSealing, d.Sealing.ID()); err != nil {
-			return hotline.Refuse(hotline.CodeDocument, "directory %d names a new sealing key, and %v: copy it there as hotline key rotate says, then import again", d.Number, err)
+			return hotline.Refuse(hotline.CodeDocument,
+				"directory %d names a new sealing key, and %v: copy it there as hotline key rotate says, then import again",
+				d.Number, err)
 		}
 	}
 	if err := a.docs.Add(raw); err != nil {
@@ -326,7 +337,8 @@ func (a *archive) submit(raw []byte) (*desk.Reply, error) {
 		return &desk.Reply{Submit: v}, nil
 	}
 	if !st.Complete() {
-		return nil, hotline.Refuse(hotline.CodeMissingAuthor, "%d of %d authors have signed", st.Signed, len(st.Header.Authors))
+		return nil, hotline.Refuse(hotline.CodeMissingAuthor, "%d of %d authors have signed", st.Signed,
+			len(st.Header.Authors))
 	}
 	if err := a.judge(st); err != nil {
 		return nil, err
@@ -356,7 +368,9 @@ func (a *archive) judge(st *hotline.Statement) error {
 	}
 	if h.Kind == hotline.KindAcknowledgement {
 		if n := a.find(*h.Re); n == 0 || !a.owed(&a.list[n-1]) {
-			return Refuse(hotline.CodeNotOwed, fmt.Sprintf("hotline envelope write %s DIR writes the file again", h.To[0]), "statement %s is acknowledged already", h.Re.Short())
+			return Refuse(hotline.CodeNotOwed,
+				fmt.Sprintf("hotline envelope write %s DIR writes the file again", h.To[0]),
+				"statement %s is acknowledged already", h.Re.Short())
 		}
 	}
 	return st.Verify(a.keysOf(h.From))
@@ -468,7 +482,8 @@ func (a *archive) inbox(r *desk.InboxRequest) *desk.InboxView {
 func (a *archive) item(number int) desk.InboxItem {
 	x := &a.list[number-1]
 	h := &x.st.Header
-	it := desk.InboxItem{Index: uint64(number), Time: x.At, ID: x.st.ID, Kind: h.Kind, From: h.From, To: h.To, Case: x.st.InCase(), Re: h.Re,
+	it := desk.InboxItem{Index: uint64(number), Time: x.At, ID: x.st.ID, Kind: h.Kind, From: h.From,
+		To: h.To, Case: x.st.InCase(), Re: h.Re,
 		Precedence: h.Precedence, Status: h.Status, Direction: desk.Kept, Verdict: h.Verdict}
 	switch {
 	case h.From != a.party:
@@ -499,7 +514,8 @@ func (a *archive) numberOf(digits string) (number int, err error) {
 			continue
 		}
 		if number > 0 {
-			return 0, hotline.Refuse(hotline.CodeReference, "several statements' ids begin with %s; give more digits", digits)
+			return 0, hotline.Refuse(hotline.CodeReference,
+				"several statements' ids begin with %s; give more digits", digits)
 		}
 		number = i + 1
 	}

@@ -22,7 +22,8 @@ func (a *archive) waitingFor(p hotline.Party) (numbers []int) {
 	oldest := a.now() - hotline.Time(hotline.SettledMemory.Milliseconds())
 	for i := range a.list {
 		h := &a.list[i].st.Header
-		if done, _ := a.acknowledgedBy(p, a.list[i].st); h.From == a.party && slices.Contains(h.To, p) && h.Issued > oldest && !done {
+		if done, _ := a.acknowledgedBy(p, a.list[i].st); h.From == a.party && slices.Contains(h.To, p) &&
+			h.Issued > oldest && !done {
 			numbers = append(numbers, i+1)
 		}
 	}
@@ -40,7 +41,8 @@ func (a *archive) outgoing(r *desk.OutgoingRequest, send func(*desk.Reply) error
 			return err
 		}
 		if h := &a.list[number-1].st.Header; h.From != a.party || !slices.Contains(h.To, r.To) {
-			return hotline.Refuse(hotline.CodeReference, "%s %s is no own statement to %s", h.Kind, a.list[number-1].st.ID.Short(), r.To)
+			return hotline.Refuse(hotline.CodeReference, "%s %s is no own statement to %s", h.Kind,
+				a.list[number-1].st.ID.Short(), r.To)
 		}
 		numbers = []int{number}
 	}
@@ -67,7 +69,8 @@ func itemOf(st *hotline.Statement) desk.EnvelopeItem {
 
 // seal returns an envelope with a statement and the newest own directory.
 func (a *archive) seal(st *hotline.Statement, to hotline.Party) ([]byte, error) {
-	head := hotline.EnvelopeHead{From: a.party, To: to, Convention: a.docs.Convention().ID, Precedence: st.Header.Precedence}
+	head := hotline.EnvelopeHead{From: a.party, To: to, Convention: a.docs.Convention().ID,
+		Precedence: st.Header.Precedence}
 	content := &hotline.EnvelopeContent{Documents: [][]byte{a.docs.Directory(a.party).Raw}, Statement: st.Raw}
 	return hotline.SealEnvelope(head, content, a.docs.Directory(to).Sealing)
 }
@@ -109,7 +112,8 @@ func (a *archive) incoming(raw []byte) (*desk.Reply, error) {
 			err = a.judge(x.st)
 		}
 	default:
-		err = hotline.Refuse(hotline.CodeReceipt, "the envelope holds receipts, and %s keeps no log that they could be for", a.party)
+		err = hotline.Refuse(hotline.CodeReceipt,
+			"the envelope holds receipts, and %s keeps no log that they could be for", a.party)
 	}
 	if err != nil {
 		return nil, err
@@ -136,7 +140,8 @@ func (a *archive) delivered(d *hotline.Delivery) (*hotline.Statement, error) {
 		return nil, err
 	}
 	from := st.Header.From
-	i := slices.IndexFunc(a.docs.Directories[from], func(x *hotline.SignedDirectory) bool { return x.Number == sender.Sent.Directory })
+	i := slices.IndexFunc(a.docs.Directories[from],
+		func(x *hotline.SignedDirectory) bool { return x.Number == sender.Sent.Directory })
 	if i < 0 {
 		return nil, hotline.Refuse(hotline.CodeNeed, "directory %d of %s is not here", sender.Sent.Directory, from)
 	}
@@ -164,7 +169,8 @@ func (s *Session) writeOut(ctx context.Context, st *hotline.Statement) (files []
 	for _, p := range st.Header.To {
 		list, err := s.WriteEnvelopes(ctx, p, st.ID.String(), dir)
 		if err != nil {
-			return files, follow(Explain(err), "the statement is signed and kept here: hotline envelope write "+string(p)+" DIR writes its file")
+			return files, follow(Explain(err),
+				"the statement is signed and kept here: hotline envelope write "+string(p)+" DIR writes its file")
 		}
 		files = append(files, list...)
 	}

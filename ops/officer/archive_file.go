@@ -38,7 +38,8 @@ func (a *archive) listFiles(send func(*desk.Reply) error) error {
 		body, err := OpenBody(x.st, raw, blind)
 		if e, ok := body.(*hotline.Evidence); err == nil && ok && e.File != nil && e.File.Sealed != nil {
 			held, whole := a.files.Held(e.File.Sealed.Hash)
-			v := &desk.FileView{Statement: x.st.ID, From: x.st.Header.From, Since: x.At, Name: e.File.Name, Size: e.File.Size, TLP: e.File.TLP,
+			v := &desk.FileView{Statement: x.st.ID, From: x.st.Header.From, Since: x.At, Name: e.File.Name,
+				Size: e.File.Size, TLP: e.File.TLP,
 				Sealed: e.File.Sealed.Hash, Total: e.File.Sealed.Size, Held: held, Whole: whole}
 			if err := send(&desk.Reply{File: v}); err != nil {
 				return err

@@ -11,7 +11,8 @@ import (
 func (a *archive) ready() *ready.Report {
 	report := ready.Check(a.docs.Facts(a.party, a.now()))
 	if n := len(a.damaged); n > 0 {
-		f := ready.BadDocument.Finding(fmt.Sprintf("%d files of the archive are damaged; the first is %s", n, a.damaged[0]))
+		f := ready.BadDocument.Finding(fmt.Sprintf("%d files of the archive are damaged; the first is %s",
+			n, a.damaged[0]))
 		f.Fix = "bring them back from a copy"
 		after := slices.IndexFunc(report.Findings, func(f ready.Finding) bool { return f.Severity != ready.Broken })
 		if after < 0 {

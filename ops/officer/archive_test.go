@@ -46,8 +46,10 @@ func offline(t *testing.T) (a, d *hotlinetest.Party, homes []string) {
 		sealing, err := d.Sealing.Encrypt(keys.PurposeSealing, []byte("only for tests"), keys.TestnetCost())
 		must(err)
 		must(keys.Write(filepath.Join(home, "sealing.key"), sealing))
-		must(os.WriteFile(filepath.Join(home, SettingsFile), fmt.Appendf(nil, "party = 'XD'\nofficer = '%s'\nkey = 'officer.key'\nsealing = 'sealing.key'\n"+
-			"passphrase = 'file:../pass'\nsealing_passphrase = 'file:../pass'\narchive = '../archive'\nconvention = '%s'\n", name, c.ID), 0o600))
+		must(os.WriteFile(filepath.Join(home, SettingsFile),
+			fmt.Appendf(nil, "party = 'XD'\nofficer = '%s'\nkey = 'officer.key'\nsealing = 'sealing.key'\n"+
+				"passphrase = 'file:../pass'\nsealing_passphrase = 'file:../pass'\narchive = '../archive'\nconvention = '%s'\n",
+				name, c.ID), 0o600))
 		homes = append(homes, home)
 	}
 	return a, d, homes
@@ -97,7 +99,8 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	alert := hotlinetest.NewJournal(a, at).Send(a.Alert(at, assessment, []hotline.Party{"XD"}), at)
 	content := &hotline.EnvelopeContent{Documents: [][]byte{a.Directory(1).Raw},
 		Delivery: &hotline.Delivery{Statement: alert.Statement.Raw, Sender: alert.Sender, Tender: alert.Tender}}
-	raw, err := hotline.SealEnvelope(hotline.EnvelopeHead{From: "XA", To: "XD", Convention: a.Convention.ID, Precedence: hotline.Flash}, content, d.Sealing.Public())
+	raw, err := hotline.SealEnvelope(hotline.EnvelopeHead{From: "XA", To: "XD", Convention: a.Convention.ID, Precedence: hotline.Flash},
+		content, d.Sealing.Public())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,7 +111,8 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	ctx := t.Context()
 	liaison := openHome(t, homes[1])
 	for _, want := range []string{EnvelopeTaken, EnvelopeKnown} {
-		if list, files, err := liaison.ReadEnvelopes(ctx, []string{stick}, stick); err != nil || len(list) != 1 || list[0].Result != want || len(files) > 0 {
+		if list, files, err := liaison.ReadEnvelopes(ctx, []string{stick}, stick); err != nil ||
+			len(list) != 1 || list[0].Result != want || len(files) > 0 {
 			t.Fatalf("%+v, %v, %v", list, files, err)
 		}
 	}
@@ -138,7 +142,8 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	if err != nil || len(sent.Files) != 1 {
 		t.Fatalf("%+v, %v", sent, err)
 	}
-	if ack := opened(t, a, sent.Files[0].File); ack.Header.Kind != hotline.KindAcknowledgement || *ack.Header.Re != st.ID || ack.Verify(d.Keys) != nil {
+	if ack := opened(t, a, sent.Files[0].File); ack.Header.Kind != hotline.KindAcknowledgement ||
+		*ack.Header.Re != st.ID || ack.Verify(d.Keys) != nil {
 		t.Errorf("the file holds %+v", ack.Header)
 	}
 	if _, err := liaison.Deliver(ctx, m); err == nil || Explain(err).Code != string(hotline.CodeNotOwed) {

@@ -141,9 +141,11 @@ func (c *Cases) add(items []desk.InboxItem) {
 			f = &CaseFile{ID: *it.Case}
 			c.files[f.ID] = f
 		}
-		n, found := slices.BinarySearchFunc(f.Entries, it.Index, func(e CaseEntry, index uint64) int { return int(int64(e.Index) - int64(index)) })
+		n, found := slices.BinarySearchFunc(f.Entries, it.Index,
+			func(e CaseEntry, index uint64) int { return int(int64(e.Index) - int64(index)) })
 		if !found {
-			f.Entries = slices.Insert(f.Entries, n, CaseEntry{it.Index, it.Time, it.ID, it.Kind, it.Precedence, it.Status, it.From})
+			f.Entries = slices.Insert(f.Entries, n,
+				CaseEntry{it.Index, it.Time, it.ID, it.Kind, it.Precedence, it.Status, it.From})
 			if it.Kind == hotline.KindRetract {
 				f.retractions = append(f.retractions, *it)
 			}

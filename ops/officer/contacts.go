@@ -9,7 +9,8 @@ import (
 
 // SendContacts tells parties how to reach the own party by voice. to may be Everybody.
 func (s *Session) SendContacts(ctx context.Context, points []hotline.ContactPoint, to []hotline.Party) (*Sent, error) {
-	m := &Message{Kind: hotline.KindContacts, Status: hotline.Actual, Precedence: hotline.Routine, To: to, Body: &hotline.Contacts{Points: points}}
+	m := &Message{Kind: hotline.KindContacts, Status: hotline.Actual, Precedence: hotline.Routine,
+		To: to, Body: &hotline.Contacts{Points: points}}
 	s.everybody(m)
 	return s.Deliver(ctx, m)
 }

@@ -44,17 +44,21 @@ func (s *Session) Questions(ctx context.Context, limit uint64) ([]Counted, error
 }
 
 // CountQuestion finds a question and counts the positions on it.
-func (s *Session) CountQuestion(ctx context.Context, id string) (*desk.ShowView, *hotline.Statement, *hotline.Question, *hotline.Count, error) {
+func (s *Session) CountQuestion(ctx context.Context,
+	id string) (*desk.ShowView, *hotline.Statement, *hotline.Question, *hotline.Count, error) {
 	v, st, body, err := s.Read(ctx, id)
 	if err != nil {
 		return nil, nil, nil, nil, err
 	}
 	if st.Header.Kind != hotline.KindQuestion {
-		return nil, nil, nil, nil, Say(hotline.CodeReference, "hotline question list lists the questions", "no-question", "id", st.ID.Short(), "kind", st.Header.Kind)
+		return nil, nil, nil, nil, Say(hotline.CodeReference, "hotline question list lists the questions",
+			"no-question", "id", st.ID.Short(), "kind", st.Header.Kind)
 	}
 	asks, ok := body.(*hotline.Question)
 	if !ok {
-		return nil, nil, nil, nil, Say(hotline.CodeUnreadable, "hotline show "+st.ID.Short()+" says why", "unread-question", "id", st.ID.Short())
+		return nil, nil, nil, nil,
+			Say(hotline.CodeUnreadable, "hotline show "+st.ID.Short()+" says why", "unread-question",
+				"id", st.ID.Short())
 	}
 	about := []hotline.ID{st.ID}
 	// A position may arrive before the question, over another line.
@@ -105,7 +109,8 @@ func TakesSides(k hotline.Kind) bool { return k == hotline.KindPosition || k == 
 
 // Count counts the positions on a question. about holds the ids of the statements that
 // hotline.CountPositions needs.
-func (s *Session) Count(ctx context.Context, st *hotline.Statement, asks *hotline.Question, about []hotline.ID) (*hotline.Count, error) {
+func (s *Session) Count(ctx context.Context, st *hotline.Statement, asks *hotline.Question,
+	about []hotline.ID) (*hotline.Count, error) {
 	var said []hotline.Said
 	for _, id := range about {
 		v, x, body, err := s.Read(ctx, id.String())
@@ -121,10 +126,14 @@ func (s *Session) Count(ctx context.Context, st *hotline.Statement, asks *hotlin
 
 // CountSaid counts the positions on a question among statements of its case. It leaves out those
 // without a valid signature.
-func (s *Session) CountSaid(st *hotline.Statement, asks *hotline.Question, said []hotline.Said) (*hotline.Count, error) {
-	i := slices.IndexFunc(s.Documents.Conventions, func(c *hotline.SignedConvention) bool { return c.Version == st.Header.ConventionVersion })
+func (s *Session) CountSaid(st *hotline.Statement, asks *hotline.Question,
+	said []hotline.Said) (*hotline.Count, error) {
+	i := slices.IndexFunc(s.Documents.Conventions, func(c *hotline.SignedConvention) bool {
+		return c.Version == st.Header.ConventionVersion
+	})
 	if i < 0 {
-		return nil, Say(hotline.CodeNeed, "hotline documents lists the versions", "no-version", "version", st.Header.ConventionVersion)
+		return nil, Say(hotline.CodeNeed, "hotline documents lists the versions", "no-version",
+			"version", st.Header.ConventionVersion)
 	}
 	said = slices.DeleteFunc(slices.Clone(said), func(x hotline.Said) bool {
 		if x.Statement.ID == st.ID {
@@ -147,10 +156,12 @@ func (s *Session) Said(v *desk.ShowView, st *hotline.Statement, body hotline.Bod
 		x.Generation, x.Index = s.Directory().Generation, v.Item.Index
 	}
 	for _, r := range v.Receipts {
-		x.Seen = append(x.Seen, hotline.Sighting{Party: r.Party, Generation: r.Generation, Index: r.Index, Time: r.Time})
+		x.Seen = append(x.Seen, hotline.Sighting{Party: r.Party, Generation: r.Generation, Index: r.Index,
+			Time: r.Time})
 	}
 	if v.Item.Direction == desk.Received {
-		x.Seen = append(x.Seen, hotline.Sighting{Party: s.Party(), Generation: s.Directory().Generation, Index: v.Item.Index, Time: v.Item.Time})
+		x.Seen = append(x.Seen, hotline.Sighting{Party: s.Party(), Generation: s.Directory().Generation,
+			Index: v.Item.Index, Time: v.Item.Time})
 	}
 	return x
 }
@@ -213,7 +224,8 @@ func (p *Sheet) choice(b *hotline.Position) string {
 // QuestionLines returns a question in two lines: its id, its author and its first words, then its
 // closing time and its count.
 func (p *Sheet) QuestionLines(q *Counted) []string {
-	return []string{p.Short(strings.Join([]string{q.ID.Short(), p.Isolate(string(q.From)), p.FirstWords(q.Asks)}, "  "), 0),
+	return []string{p.Short(strings.Join([]string{q.ID.Short(), p.Isolate(string(q.From)), p.FirstWords(q.Asks)},
+		"  "), 0),
 		"    " + p.Label("closes") + " " + p.Clock(q.Count.Closes) + "; " + p.total(q.Count)}
 }
 
@@ -223,7 +235,8 @@ func (p *Sheet) total(n *hotline.Count) string {
 	if n.Undecided {
 		return p.Say("share-undecided", "parties", strconv.Itoa(n.Parties), "need", strconv.Itoa(n.Needed))
 	}
-	return p.Say("count", "count", strconv.Itoa(n.For), "parties", strconv.Itoa(n.Parties), "need", strconv.Itoa(n.Needed))
+	return p.Say("count", "count", strconv.Itoa(n.For), "parties", strconv.Itoa(n.Parties), "need",
+		strconv.Itoa(n.Needed))
 }
 
 // stand returns a position with its reasons, its proof, and the cause for which it does not count.

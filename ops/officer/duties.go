@@ -20,7 +20,8 @@ func SideOf(d hotline.Duty) Side {
 	switch {
 	case d == hotline.DutyDeliver, d == hotline.DutyAwait, d.AwaitsReport():
 		return Theirs
-	case d == hotline.DutyLineTest, d == hotline.DutyLineReply, d == hotline.DutyLineAnswered, d == hotline.DutyLineHeard, d == hotline.DutyWatchTest:
+	case d == hotline.DutyLineTest, d == hotline.DutyLineReply, d == hotline.DutyLineAnswered,
+		d == hotline.DutyLineHeard, d == hotline.DutyWatchTest:
 		return Line
 	}
 	return Ours

@@ -38,9 +38,11 @@ type WrittenEnvelope struct {
 // WriteEnvelopes writes an envelope to dir for each statement without a receipt of party to. An id,
 // or its first digits, limits this to one statement. An older envelope with the same name is
 // replaced: the content is the same.
-func (s *Session) WriteEnvelopes(ctx context.Context, to hotline.Party, id, dir string) (list []WrittenEnvelope, err error) {
+func (s *Session) WriteEnvelopes(ctx context.Context, to hotline.Party,
+	id, dir string) (list []WrittenEnvelope, err error) {
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
-		return nil, Refuse(CodeFile, "hotline envelope write PARTY DIR needs a directory that exists", "there is no directory %s", dir)
+		return nil, Refuse(CodeFile, "hotline envelope write PARTY DIR needs a directory that exists",
+			"there is no directory %s", dir)
 	}
 	err = s.outgoing(ctx, &desk.OutgoingRequest{To: to, ID: id}, func(v *desk.OutgoingView) error {
 		e, err := hotline.ParseEnvelope(v.Envelope)
@@ -104,7 +106,8 @@ func tooOld(err error) error {
 	if !errors.As(err, &r) || r.Code != hotline.CodeMalformed || !strings.HasPrefix(r.Text, "not strict cbor") {
 		return err
 	}
-	return Refuse(hotline.CodeVersion, "update hotlined on the nodes of your group", "the program of the node that answers is too old for this request")
+	return Refuse(hotline.CodeVersion, "update hotlined on the nodes of your group",
+		"the program of the node that answers is too old for this request")
 }
 
 func writeEnvelope(dir string, f hotline.EnvelopeFile) (string, error) {
@@ -137,7 +140,8 @@ const (
 )
 
 // envelopeWords holds the sentence for each result.
-var envelopeWords = map[string]string{EnvelopeTaken: "envelope-taken", EnvelopeKnown: "envelope-known", EnvelopeRejected: "envelope-rejected",
+var envelopeWords = map[string]string{EnvelopeTaken: "envelope-taken", EnvelopeKnown: "envelope-known",
+	EnvelopeRejected:  "envelope-rejected",
 	EnvelopeReceipted: "envelope-receipted", EnvelopeRefused: "envelope-refused",
 	EnvelopeFile: "envelope-file", EnvelopeUnknown: "envelope-unknown", EnvelopeOther: "envelope-other",
 	EnvelopeSkipped: "envelope-skipped"}
@@ -157,7 +161,8 @@ type openedFile struct {
 // ReadEnvelopes hands envelopes to the group, the most urgent first, and writes the receipts for
 // their senders to the directory answers. A path is a file, or a directory that is searched for
 // envelopes. A file that fails keeps no other back. files holds the paths of the answers.
-func (s *Session) ReadEnvelopes(ctx context.Context, paths []string, answers string) (list []EnvelopeOutcome, files []string, err error) {
+func (s *Session) ReadEnvelopes(ctx context.Context, paths []string,
+	answers string) (list []EnvelopeOutcome, files []string, err error) {
 	opened, err := openFiles(paths)
 	if err != nil {
 		return nil, nil, err
@@ -187,7 +192,8 @@ func (s *Session) handIn(ctx context.Context, opened []*openedFile) error {
 	for round := range 2 {
 		// the second round takes the statements that needed documents of a later envelope
 		for _, f := range opened {
-			if f.head.To != s.Party() || round > 0 && hotline.CodeOf(f.err) != hotline.CodeNeed && hotline.CodeOf(f.err) != hotline.CodeBusy {
+			if f.head.To != s.Party() || round > 0 && hotline.CodeOf(f.err) != hotline.CodeNeed &&
+				hotline.CodeOf(f.err) != hotline.CodeBusy {
 				continue
 			}
 			if f.path != path {
@@ -231,11 +237,13 @@ func openFiles(paths []string) (list []*openedFile, err error) {
 		names = append(names, found...)
 	}
 	if len(names) > maxEnvelopes {
-		return nil, Refuse(hotline.CodeTooLarge, "move half of them to another directory and run hotline envelope read DIR for each",
+		return nil, Refuse(hotline.CodeTooLarge,
+			"move half of them to another directory and run hotline envelope read DIR for each",
 			"%d files, at most %d at once", len(names), maxEnvelopes)
 	}
 	for _, name := range names {
-		expected := slices.Contains(paths, name) || strings.Contains(strings.ToLower(filepath.Base(name)), hotline.EnvelopeSuffix)
+		expected := slices.Contains(paths, name) ||
+			strings.Contains(strings.ToLower(filepath.Base(name)), hotline.EnvelopeSuffix)
 		list = append(list, openFile(name, expected)...)
 	}
 	place := func(f *openedFile) hotline.Precedence { return cmp.Or(f.head.Precedence, hotline.Routine+1) }
@@ -253,7 +261,8 @@ func openFile(path string, expected bool) (list []*openedFile) {
 		case !info.Mode().IsRegular():
 			return []*openedFile{{path: path, skipped: true, err: errors.New("not a regular file")}}
 		case info.Size() > enclosed.MaxFile:
-			return []*openedFile{{path: path, skipped: true, err: fmt.Errorf("larger than %d MiB", enclosed.MaxFile>>20)}}
+			return []*openedFile{{path: path, skipped: true,
+				err: fmt.Errorf("larger than %d MiB", enclosed.MaxFile>>20)}}
 		}
 	}
 	c := enclosed.Read(path)
@@ -336,14 +345,16 @@ func (s *Session) answer(opened []*openedFile, dir string) (paths []string, err 
 	receipts, highest := map[hotline.Party][][]byte{}, map[hotline.Party]hotline.Precedence{}
 	for _, f := range opened {
 		from := f.head.From
-		if f.view == nil || len(f.view.Receipt) == 0 || slices.ContainsFunc(receipts[from], func(r []byte) bool { return bytes.Equal(r, f.view.Receipt) }) {
+		if f.view == nil || len(f.view.Receipt) == 0 ||
+			slices.ContainsFunc(receipts[from], func(r []byte) bool { return bytes.Equal(r, f.view.Receipt) }) {
 			continue
 		}
 		receipts[from] = append(receipts[from], f.view.Receipt)
 		highest[from] = min(cmp.Or(highest[from], hotline.Routine), f.head.Precedence)
 	}
 	for _, p := range s.Documents.Parties() {
-		files, err := hotline.SealReceipts(s.Directory(), s.Documents.Directory(p), s.Convention().ID, highest[p], receipts[p])
+		files, err := hotline.SealReceipts(s.Directory(), s.Documents.Directory(p), s.Convention().ID,
+			highest[p], receipts[p])
 		if err != nil {
 			return paths, err
 		}
@@ -363,7 +374,8 @@ func (p *Sheet) envelopeLine(it *desk.EnvelopeItem) string {
 	if it.Kind == 0 {
 		return p.Isolate(it.ID.Short())
 	}
-	return p.Sign(it.Status) + " " + p.Isolate(it.ID.Short()) + "  " + p.Column("precedence", p.Precedence(it.Precedence)) + " " +
+	return p.Sign(it.Status) + " " + p.Isolate(it.ID.Short()) + "  " +
+		p.Column("precedence", p.Precedence(it.Precedence)) + " " +
 		p.Column("status", p.Status(it.Status)) + " " + p.Column("kind", p.Kind(it.Kind))
 }
 
@@ -375,7 +387,8 @@ func (p *Sheet) WriteOutgoing(to hotline.Party, list []WrittenEnvelope, now hotl
 	}
 	for i := range list {
 		v := &list[i]
-		line := p.envelopeLine(&v.Statement) + " " + p.Say("envelope-since", "time", p.Clock(v.Tendered), "span", Span(time.Duration(now-v.Tendered)*time.Millisecond))
+		line := p.envelopeLine(&v.Statement) + " " + p.Say("envelope-since", "time", p.Clock(v.Tendered),
+			"span", Span(time.Duration(now-v.Tendered)*time.Millisecond))
 		if v.File != "" {
 			line += "  " + p.Isolate(OneLine(v.File))
 		}

@@ -37,7 +37,8 @@ func (s *Session) BackUpFiles(ctx context.Context, dir string, keep bool) (kept,
 }
 
 // BackUpNewFiles is BackUpFiles, but fetches no file that the directory previous holds undamaged.
-func (s *Session) BackUpNewFiles(ctx context.Context, dir, previous string, keep bool) (kept, left []desk.FileView, err error) {
+func (s *Session) BackUpNewFiles(ctx context.Context, dir, previous string,
+	keep bool) (kept, left []desk.FileView, err error) {
 	list, err := s.Files(ctx)
 	if err != nil || !keep {
 		return nil, list, err

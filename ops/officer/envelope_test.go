@@ -41,7 +41,8 @@ func TestEnvelopesAreReadOneByOne(t *testing.T) {
 // envelope does not hide a damaged one in the same file.
 func TestEveryFileOfADirectoryIsAccountedFor(t *testing.T) {
 	head := hotline.EnvelopeHead{From: "XB", To: "XA", Precedence: hotline.Flash}
-	whole := hotline.MustMarshal(&hotline.Envelope{Format: "hotline-envelope/1", Head: head, Sealed: make([]byte, keys.SealOverhead+16<<10)})
+	whole := hotline.MustMarshal(&hotline.Envelope{Format: "hotline-envelope/1", Head: head,
+		Sealed: make([]byte, keys.SealOverhead+16<<10)})
 	dir := t.TempDir()
 	for name, content := range map[string][]byte{
 		"1.envelope.txt": whole, "2.bin": slices.Concat(whole, whole[:99]), "3.envelope.txt": nil, "letter.txt": nil, ".hidden": whole,
@@ -73,7 +74,8 @@ func TestEveryFileOfADirectoryIsAccountedFor(t *testing.T) {
 // Promise: every attachment of a mail is read or named, and one with a damaged start is refused.
 func TestEveryAttachmentIsAccountedFor(t *testing.T) {
 	head := hotline.EnvelopeHead{From: "XB", To: "XA", Precedence: hotline.Flash}
-	whole := hotline.MustMarshal(&hotline.Envelope{Format: "hotline-envelope/1", Head: head, Sealed: make([]byte, keys.SealOverhead+16<<10)})
+	whole := hotline.MustMarshal(&hotline.Envelope{Format: "hotline-envelope/1", Head: head,
+		Sealed: make([]byte, keys.SealOverhead+16<<10)})
 	flipped := slices.Clone(whole)
 	flipped[3] ^= 0xff
 	mail := "From: a@example.org\nContent-Type: multipart/mixed; boundary=b\n\n--b\n\nwords\n"

@@ -50,7 +50,8 @@ func (f *Failure) Error() string {
 // Write prints the failure as one line of printable text, or as one JSON object.
 func (f *Failure) Write(w io.Writer, asJSON bool) {
 	if asJSON {
-		line, err := json.Marshal(map[string]*Failure{"error": {Code: f.Code, Text: hotline.Printable(f.Text), Next: hotline.Printable(f.Next)}})
+		line, err := json.Marshal(map[string]*Failure{"error": {Code: f.Code, Text: hotline.Printable(f.Text),
+			Next: hotline.Printable(f.Next)}})
 		if err == nil {
 			fmt.Fprintf(w, "%s\n", line)
 			return
@@ -126,13 +127,15 @@ func (f *Failure) In(b *codebook.Book) (text, next, detail string) {
 	case f.Field != "" && f.Code == string(hotline.CodeMalformed):
 		text, detail = b.First("failure.usage"), f.Text
 	default:
-		text, detail = b.First(codebook.Key("refusal."+f.Code), codebook.Key("failure."+f.Code), "failure.other"), f.Text
+		text, detail = b.First(codebook.Key("refusal."+f.Code), codebook.Key("failure."+f.Code),
+			"failure.other"), f.Text
 	}
 	technical := f.Effect >= Unreachable || f.Code == string(codePassphrase)
 	if detail != "" && b.Language() == codebook.English && !technical {
 		text, detail = detail, ""
 	}
-	return codebook.Sentence(text), b.First(codebook.Key("next."+f.name), codebook.Key("next."+f.Code), "next.other"), detail
+	return codebook.Sentence(text),
+		b.First(codebook.Key("next."+f.name), codebook.Key("next."+f.Code), "next.other"), detail
 }
 
 // Wrong returns the failure of an answer that cannot be understood. field is the name of the
@@ -215,17 +218,21 @@ func Explain(err error) *Failure {
 		return keyRefused("the group does not accept this key: it was suspended, removed or replaced, has ended, " +
 			"or its directory is not imported yet")
 	case errors.Is(err, desk.ErrNoAnswer):
-		return &Failure{Effect: Unreachable, Code: string(codeUnreachable), Text: OneLine(err.Error()), name: "no-answer",
+		return &Failure{Effect: Unreachable, Code: string(codeUnreachable), Text: OneLine(err.Error()),
+			name: "no-answer",
 			Next: "nothing was changed: try again in a minute; hotline card has the numbers to call meanwhile"}
 	case errors.Is(err, desk.ErrUnreachable):
 		return &Failure{Effect: Unreachable, Code: string(codeUnreachable), Text: OneLine(err.Error()),
 			Next: "nothing was done: check the network, then try again; hotline card has the numbers to call meanwhile"}
 	case errors.Is(err, desk.ErrAnswer):
-		return &Failure{Effect: Unreachable, Code: string(codeAnswer), Text: OneLine(err.Error()), Next: "tell a technician"}
+		return &Failure{Effect: Unreachable, Code: string(codeAnswer), Text: OneLine(err.Error()),
+			Next: "tell a technician"}
 	case errors.Is(err, context.Canceled):
-		return &Failure{Code: string(CodeStopped), Text: "stopped", Next: "hotline inbox shows the statements that were entered"}
+		return &Failure{Code: string(CodeStopped), Text: "stopped",
+			Next: "hotline inbox shows the statements that were entered"}
 	case refused && groupMoves[r.Code] != "":
-		return &Failure{Code: string(r.Code), Text: OneLine(strings.Replace(err.Error(), r.Error(), r.Text, 1)), Next: groupMoves[r.Code]}
+		return &Failure{Code: string(r.Code), Text: OneLine(strings.Replace(err.Error(), r.Error(), r.Text, 1)),
+			Next: groupMoves[r.Code]}
 	}
 	return ExplainFile(err)
 }
@@ -257,7 +264,8 @@ func ExplainFile(err error) *Failure {
 		add(codePassphrase, "see --passphrase")
 	case errors.Is(err, fs.ErrExist):
 		add(codeExists, "nothing is ever overwritten: choose another place, or move the old file away")
-	case errors.Is(err, keys.ErrPurpose), errors.Is(err, keys.ErrFile), errors.Is(err, keys.ErrKey), errors.Is(err, keys.ErrCost):
+	case errors.Is(err, keys.ErrPurpose), errors.Is(err, keys.ErrFile), errors.Is(err, keys.ErrKey),
+		errors.Is(err, keys.ErrCost):
 		add(CodeKey, "name the right key file")
 	case errors.Is(err, fs.ErrNotExist):
 		add(CodeFile, "check the name")

@@ -78,7 +78,8 @@ func sealFile(to *os.File, path string, f *hotline.File) (*hotline.SealedFile, e
 		return nil, err
 	}
 	plain, outer := sha256.New(), sha256.New()
-	if err := seal.SealFile(io.MultiWriter(to, outer), io.TeeReader(io.LimitReader(src, int64(f.Size)+1), plain), key); err != nil {
+	if err := seal.SealFile(io.MultiWriter(to, outer), io.TeeReader(io.LimitReader(src, int64(f.Size)+1), plain),
+		key); err != nil {
 		return nil, err
 	}
 	if hotline.ID(plain.Sum(nil)) != f.Hash {
@@ -100,7 +101,8 @@ func (s *Session) upload(ctx context.Context, src io.ReaderAt, f *hotline.Sealed
 		if _, err := src.ReadAt(part, int64(held)); err != nil {
 			return err
 		}
-		r, err := s.Client.Do(ctx, &desk.Request{Keep: &desk.KeepRequest{Name: f.Hash, Size: f.Size, From: held, Piece: part}})
+		r, err := s.Client.Do(ctx,
+			&desk.Request{Keep: &desk.KeepRequest{Name: f.Hash, Size: f.Size, From: held, Piece: part}})
 		if err != nil {
 			return err
 		}
@@ -182,7 +184,9 @@ func (s *Session) fileOf(ctx context.Context, id string) (*hotline.Statement, *h
 	}
 	if hotline.CodeOf(err) == hotline.CodeNotFound {
 		list, other := s.Drafts(ctx)
-		if i := slices.IndexFunc(list, func(d Draft) bool { return strings.HasPrefix(d.Statement.ID.String(), id) }); other == nil && i >= 0 {
+		if i := slices.IndexFunc(list, func(d Draft) bool {
+			return strings.HasPrefix(d.Statement.ID.String(), id)
+		}); other == nil && i >= 0 {
 			st, body, err = list[i].Statement, list[i].Body, nil
 		}
 	}
@@ -192,9 +196,12 @@ func (s *Session) fileOf(ctx context.Context, id string) (*hotline.Statement, *h
 	e, ok := body.(*hotline.Evidence)
 	switch {
 	case !ok || e.File == nil:
-		return nil, nil, Say(hotline.CodeReference, "hotline file list lists the files", "names-no-file", "id", st.ID.Short())
+		return nil, nil, Say(hotline.CodeReference, "hotline file list lists the files", "names-no-file",
+			"id", st.ID.Short())
 	case e.File.Sealed == nil:
-		return nil, nil, Say(hotline.CodeNotFound, "hotline send text --to "+string(st.Header.From)+" asks for the file", "file-stays", "id", st.ID.Short(), "party", st.Header.From)
+		return nil, nil, Say(hotline.CodeNotFound,
+			"hotline send text --to "+string(st.Header.From)+" asks for the file",
+			"file-stays", "id", st.ID.Short(), "party", st.Header.From)
 	}
 	return st, e.File, nil
 }
@@ -243,10 +250,12 @@ func (s *Session) download(ctx context.Context, to *os.File, f *hotline.SealedFi
 
 // takePieces writes the pieces of a sealed file, and reports whether they have its hash. With
 // verify the node first reads its file again.
-func (s *Session) takePieces(ctx context.Context, to *os.File, f *hotline.SealedFile, verify bool) (same bool, err error) {
+func (s *Session) takePieces(ctx context.Context, to *os.File, f *hotline.SealedFile,
+	verify bool) (same bool, err error) {
 	h := sha256.New()
 	for held := uint64(0); held < f.Size; {
-		r, err := s.Client.Do(ctx, &desk.Request{Piece: &desk.PieceRequest{Name: f.Hash, From: held, Verify: verify && held == 0}})
+		r, err := s.Client.Do(ctx,
+			&desk.Request{Piece: &desk.PieceRequest{Name: f.Hash, From: held, Verify: verify && held == 0}})
 		if err != nil {
 			return false, err
 		}
@@ -254,7 +263,8 @@ func (s *Session) takePieces(ctx context.Context, to *os.File, f *hotline.Sealed
 			return false, fmt.Errorf("%w: no piece of the file", desk.ErrAnswer)
 		}
 		if len(r.Piece.Bytes) == 0 {
-			return false, Say(hotline.CodeBusy, "hotline file list shows the progress", "file-waits", "held", Bytes(held), "size", Bytes(f.Size))
+			return false, Say(hotline.CodeBusy, "hotline file list shows the progress", "file-waits",
+				"held", Bytes(held), "size", Bytes(f.Size))
 		}
 		h.Write(r.Piece.Bytes)
 		if _, err := to.Write(r.Piece.Bytes); err != nil {
@@ -328,5 +338,6 @@ func (p *Sheet) Part(f *desk.FileView) string {
 
 // FileLine returns a line for a file: statement, author, arrived part, label and name.
 func (p *Sheet) FileLine(f *desk.FileView) string {
-	return p.Short(strings.Join([]string{f.Statement.Short(), p.Isolate(string(f.From)), p.Part(f), p.Isolate(f.TLP.String()), p.Isolate(OneLine(f.Name))}, "  "), 0)
+	return p.Short(strings.Join([]string{f.Statement.Short(), p.Isolate(string(f.From)), p.Part(f),
+		p.Isolate(f.TLP.String()), p.Isolate(OneLine(f.Name))}, "  "), 0)
 }

@@ -30,7 +30,8 @@ func TestCourierCarriesTheFile(t *testing.T) {
 	}
 	operator := openHome(t, homes[0])
 	in := hotlinetest.CaseOf(a.Detection(hotlinetest.Epoch))
-	m := &Message{Kind: hotline.KindEvidence, Status: hotline.Exercise, Precedence: hotline.Routine, To: []hotline.Party{"XA"}, Case: &in, File: path,
+	m := &Message{Kind: hotline.KindEvidence, Status: hotline.Exercise, Precedence: hotline.Routine,
+		To: []hotline.Party{"XA"}, Case: &in, File: path,
 		Body: &hotline.Evidence{Obtained: 1, Text: "Packets"}}
 	var err error
 	if m.Body.(*hotline.Evidence).File, err = nameFile("attached", path); err != nil {

@@ -196,7 +196,8 @@ func (s *Session) about(ctx context.Context, f *Form, m *Message, name string) (
 		if err != nil {
 			return nil, err
 		}
-		m.Status, m.Precedence, m.Case, m.Re, m.Assessed = opening.Header.Status, opening.Header.Precedence, in, &in.ID, s.Time()
+		m.Status, m.Precedence, m.Case, m.Re, m.Assessed = opening.Header.Status, opening.Header.Precedence,
+			in, &in.ID, s.Time()
 		return nil, nil
 	case f.To == Assessed:
 		return s.aboutAssessment(ctx, m, name)
@@ -214,12 +215,15 @@ func (s *Session) aboutStatement(ctx context.Context, f *Form, m *Message, name 
 	}
 	h := &st.Header
 	if f.Kind == hotline.KindRatification && (h.Kind != hotline.KindAlert || h.From != s.Party()) {
-		return nil, Say(hotline.CodeReference, "hotline inbox --kind alert lists the alerts", "not-own-alert", "id", st.ID.Short(), "kind", h.Kind, "party", h.From)
+		return nil, Say(hotline.CodeReference, "hotline inbox --kind alert lists the alerts",
+			"not-own-alert", "id", st.ID.Short(), "kind", h.Kind, "party", h.From)
 	}
 	if f.Kind == hotline.KindRetract && st.InCase() != nil && !f.takes(&v.Item, h.From == s.Party()) {
-		return nil, Say(hotline.CodeReference, "hotline send text says it in your words", "not-retractable", "id", st.ID.Short(), "kind", h.Kind, "party", h.From)
+		return nil, Say(hotline.CodeReference, "hotline send text says it in your words", "not-retractable",
+			"id", st.ID.Short(), "kind", h.Kind, "party", h.From)
 	}
-	m.Re, m.Case, m.Status, m.Precedence, m.TLP = &st.ID, st.InCase(), h.Status, hotline.UsualPrecedence(f.Kind, h.Precedence), h.TLP
+	m.Re, m.Case, m.Status, m.Precedence, m.TLP = &st.ID, st.InCase(), h.Status,
+		hotline.UsualPrecedence(f.Kind, h.Precedence), h.TLP
 	if h.From != s.Party() { // our words take neither a wide label nor the facts of another party
 		m.TLP = stricter(m.TLP, hotline.TLPAmber)
 		if FactsOf(body) != nil {
@@ -233,13 +237,18 @@ func (s *Session) aboutStatement(ctx context.Context, f *Form, m *Message, name 
 		m.To = []hotline.Party{h.From}
 	case Everyone:
 		if f.Kind == hotline.KindPosition && h.Kind != hotline.KindQuestion {
-			return nil, Say(hotline.CodeReference, "hotline question list lists the questions", "no-question", "id", st.ID.Short(), "kind", h.Kind)
+			return nil, Say(hotline.CodeReference, "hotline question list lists the questions",
+				"no-question", "id", st.ID.Short(), "kind", h.Kind)
 		}
-		m.To = s.Reachable(slices.DeleteFunc(append(slices.Clone(h.To), h.From), func(p hotline.Party) bool { return p == s.Party() }))
+		m.To = s.Reachable(slices.DeleteFunc(append(slices.Clone(h.To), h.From),
+			func(p hotline.Party) bool { return p == s.Party() }))
 	case OwnLog:
-		i := slices.IndexFunc(v.Late, func(late desk.LateView) bool { return late.Subject == st.ID && late.Reason == "" })
+		i := slices.IndexFunc(v.Late, func(late desk.LateView) bool {
+			return late.Subject == st.ID && late.Reason == ""
+		})
 		if i < 0 {
-			return nil, Say(hotline.CodeNotOwed, "hotline show "+st.ID.Short()+" lists the overdue duties", "no-overdue", "id", st.ID.Short())
+			return nil, Say(hotline.CodeNotOwed, "hotline show "+st.ID.Short()+" lists the overdue duties",
+				"no-overdue", "id", st.ID.Short())
 		}
 		m.Cause = v.Late[i].Entry + 1
 	}
@@ -262,27 +271,31 @@ func (s *Session) aboutAssessment(ctx context.Context, m *Message, name string) 
 		return nil, err
 	}
 	if found == nil {
-		return nil, Say(hotline.CodeNotOwed, "hotline assess "+in.ID.Short()+" judges the case", "no-assessment", "case", in)
+		return nil, Say(hotline.CodeNotOwed, "hotline assess "+in.ID.Short()+" judges the case",
+			"no-assessment", "case", in)
 	}
 	_, st, body, err := s.Read(ctx, found.ID.String())
 	if err != nil {
 		return nil, err
 	}
 	if FactsOf(body) == nil {
-		return nil, Say(hotline.CodeUnreadable, "hotline show "+st.ID.Short()+" says why", "unread-assessment", "id", st.ID.Short())
+		return nil, Say(hotline.CodeUnreadable, "hotline show "+st.ID.Short()+" says why",
+			"unread-assessment", "id", st.ID.Short())
 	}
 	_, opening, err := s.Find(ctx, in.ID.String())
 	if err != nil {
 		return nil, err
 	}
 	h := &st.Header
-	m.Status, m.Precedence, m.To, m.Case, m.Re, m.Detected, m.Assessed = h.Status, h.Precedence, to, in, &st.ID, opening.Header.Detected, h.Assessed
+	m.Status, m.Precedence, m.To, m.Case, m.Re, m.Detected, m.Assessed = h.Status, h.Precedence, to,
+		in, &st.ID, opening.Header.Detected, h.Assessed
 	return body, nil
 }
 
 // named returns the newest NOTIFIABLE assessment of a case, or nil, and the parties that it names
 // together with the assessments before it, back to a retraction or an assessment BELOW-THRESHOLD.
-func (s *Session) named(ctx context.Context, in *hotline.CaseID) (newest *hotline.Statement, to []hotline.Party, err error) {
+func (s *Session) named(ctx context.Context,
+	in *hotline.CaseID) (newest *hotline.Statement, to []hotline.Party, err error) {
 	err = s.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true}, func(it *desk.InboxItem) (bool, error) {
 		switch {
 		case it.Case == nil || *it.Case != *in || it.From != s.Party():
@@ -310,7 +323,8 @@ func (s *Session) leaveOutNamed(ctx context.Context, m *Message) error {
 		return nil
 	}
 	_, before, err := s.named(ctx, m.Case)
-	others := slices.DeleteFunc(slices.Clone(m.Notify), func(p hotline.Party) bool { return slices.Contains(before, p) })
+	others := slices.DeleteFunc(slices.Clone(m.Notify),
+		func(p hotline.Party) bool { return slices.Contains(before, p) })
 	if len(others) > 0 {
 		m.Notify = others
 	}
@@ -370,7 +384,9 @@ func (f *Form) header(m *Message, a Answers) (err error) {
 	}
 	m.Notify, err = a.parties("notify")
 	tlp := Answers{"tlp": {strings.TrimPrefix(strings.ToUpper(a.Text("tlp")), "TLP:")}}
-	return errors.Join(err, choose(a, "status", statusWords, &m.Status), choose(a, "precedence", precedenceWords, &m.Precedence), choose(a, "seat", seatWords, &m.Seats), choose(tlp, "tlp", tlpWords, &m.TLP))
+	return errors.Join(err, choose(a, "status", statusWords, &m.Status),
+		choose(a, "precedence", precedenceWords, &m.Precedence), choose(a, "seat", seatWords, &m.Seats),
+		choose(tlp, "tlp", tlpWords, &m.TLP))
 }
 
 // enoughSigners refuses a message that needs a second officer and names none.
@@ -404,7 +420,8 @@ func (s *Session) judge(m *Message, a Answers) error {
 		for i, q := range c.Questions {
 			fmt.Fprintf(&list, " (%d) %s", i+1, q)
 		}
-		return SayWrong("answer", "answers-needed", "count", len(given), "questions", len(c.Questions), "list", strings.TrimSpace(list.String()))
+		return SayWrong("answer", "answers-needed", "count", len(given), "questions", len(c.Questions),
+			"list", strings.TrimSpace(list.String()))
 	}
 	for _, text := range given {
 		n, err := codeOf("answer", text, []string{"yes", "no"})
@@ -435,7 +452,8 @@ func (s *Session) dateDetection(m *Message, a Answers) (err error) {
 func (s *Session) Acknowledge(v *desk.ShowView, st *hotline.Statement, note *hotline.Note) (*Message, error) {
 	h := &st.Header
 	if v.Item.Direction != desk.Received || v.Item.Code != "" {
-		return nil, Say(hotline.CodeNotOwed, "hotline ack offers the statements that wait", "not-accepted", "kind", h.Kind, "id", st.ID.Short())
+		return nil, Say(hotline.CodeNotOwed, "hotline ack offers the statements that wait", "not-accepted",
+			"kind", h.Kind, "id", st.ID.Short())
 	}
 	if v.Item.Ack != nil && v.Item.Ack.Acknowledged {
 		next := "nothing more is to be done"
@@ -447,9 +465,11 @@ func (s *Session) Acknowledge(v *desk.ShowView, st *hotline.Statement, note *hot
 	seats := s.Self.Among(h.Seats)
 	if v.Item.Ack != nil && v.Item.Ack.Seats != 0 {
 		if seats = s.Self.Among(v.Item.Ack.Seats); seats == 0 {
-			return nil, Say(hotline.CodeRole, "hotline documents lists the officers with their seats", "other-seat", "seat", codebook.Key("seat."+v.Item.Ack.Seats.String()), "officer", s.Self.Name)
+			return nil, Say(hotline.CodeRole, "hotline documents lists the officers with their seats",
+				"other-seat", "seat", codebook.Key("seat."+v.Item.Ack.Seats.String()), "officer", s.Self.Name)
 		}
 	}
-	return &Message{Kind: hotline.KindAcknowledgement, Seats: seats, Status: h.Status, Precedence: h.Precedence, TLP: h.TLP, To: []hotline.Party{h.From}, Case: st.InCase(),
+	return &Message{Kind: hotline.KindAcknowledgement, Seats: seats, Status: h.Status, Precedence: h.Precedence,
+		TLP: h.TLP, To: []hotline.Party{h.From}, Case: st.InCase(),
 		Re: &st.ID, Body: note}, nil
 }

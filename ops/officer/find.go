@@ -27,7 +27,8 @@ func ask[V any](ctx context.Context, s *Session, req *desk.Request, pick func(*d
 
 // Status returns the state of the group, its lines and its duties.
 func (s *Session) Status(ctx context.Context) (*desk.StatusView, error) {
-	return ask(ctx, s, &desk.Request{Status: &desk.StatusRequest{}}, func(r *desk.Reply) *desk.StatusView { return r.Status })
+	return ask(ctx, s, &desk.Request{Status: &desk.StatusRequest{}},
+		func(r *desk.Reply) *desk.StatusView { return r.Status })
 }
 
 // minDrift is the least difference between two clocks that counts. A slow network delays an answer
@@ -48,12 +49,14 @@ func (s *Session) Ladder(ctx context.Context) (*hotline.Ladder, error) { return 
 
 // LadderOf gets the ladder in force for a seat, or for the party as a whole.
 func (s *Session) LadderOf(ctx context.Context, seat hotline.Seats) (*hotline.Ladder, error) {
-	return ask(ctx, s, &desk.Request{Ladder: &desk.LadderRequest{Seat: seat}}, func(r *desk.Reply) *hotline.Ladder { return r.Ladder })
+	return ask(ctx, s, &desk.Request{Ladder: &desk.LadderRequest{Seat: seat}},
+		func(r *desk.Reply) *hotline.Ladder { return r.Ladder })
 }
 
 // LogProof returns the proof that a statement stands in the own log. The caller verifies the proof.
 func (s *Session) LogProof(ctx context.Context, id string) (*desk.ProofView, error) {
-	return ask(ctx, s, &desk.Request{Proof: &desk.ProofRequest{ID: id}}, func(r *desk.Reply) *desk.ProofView { return r.Proof })
+	return ask(ctx, s, &desk.Request{Proof: &desk.ProofRequest{ID: id}},
+		func(r *desk.Reply) *desk.ProofView { return r.Proof })
 }
 
 // Inbox returns at most limit statements before an entry of the log, the newest first; before 0
@@ -85,7 +88,8 @@ func (s *Session) Search(ctx context.Context, visit func(*desk.InboxItem) (more 
 
 // search is Search among the statements that a request chooses. The group may add others: nodes of
 // a release without suite 2 cannot choose.
-func (s *Session) search(ctx context.Context, r desk.InboxRequest, visit func(*desk.InboxItem) (more bool, err error)) error {
+func (s *Session) search(ctx context.Context, r desk.InboxRequest,
+	visit func(*desk.InboxItem) (more bool, err error)) error {
 	r.Limit = cmp.Or(r.Limit, hotline.MaxDeskInbox) // of the first answer
 	for seen := 0; seen < searchDepth; {
 		v, err := s.inbox(ctx, &r)
@@ -130,7 +134,9 @@ func (s *Session) Waiting(ctx context.Context) ([]desk.DutyView, error) {
 func (s *Session) WaitingIn(v *desk.StatusView) []desk.DutyView {
 	var list []desk.DutyView
 	for _, d := range v.Waiting() {
-		if i := slices.IndexFunc(list, func(x desk.DutyView) bool { return x.Subject == d.Subject && x.Peer == d.Peer }); i >= 0 {
+		if i := slices.IndexFunc(list, func(x desk.DutyView) bool {
+			return x.Subject == d.Subject && x.Peer == d.Peer
+		}); i >= 0 {
 			list[i].Seat |= d.Seat
 		} else {
 			list = append(list, d)
@@ -166,7 +172,8 @@ func (s *Session) UrgentFirst(ctx context.Context, list []desk.InboxItem, limit 
 }
 
 // putFirst puts the statements of open duties before the rest of a list, and adds at most limit.
-func (s *Session) putFirst(ctx context.Context, open []desk.DutyView, list []desk.InboxItem, limit uint64) ([]desk.InboxItem, error) {
+func (s *Session) putFirst(ctx context.Context, open []desk.DutyView, list []desk.InboxItem,
+	limit uint64) ([]desk.InboxItem, error) {
 	var first []desk.InboxItem
 	rest := slices.Clone(list)
 	for i := range open {
@@ -194,7 +201,8 @@ func (s *Session) putFirst(ctx context.Context, open []desk.DutyView, list []des
 
 // waitingItem returns all that the duty to acknowledge a statement tells of the statement.
 func waitingItem(d *desk.DutyView) desk.InboxItem {
-	return desk.InboxItem{Time: d.Opened, ID: d.Subject, From: d.Peer, Case: d.Case, Precedence: d.Precedence, Status: d.Status, Direction: desk.Received,
+	return desk.InboxItem{Time: d.Opened, ID: d.Subject, From: d.Peer, Case: d.Case, Precedence: d.Precedence,
+		Status: d.Status, Direction: desk.Received,
 		Ack: &desk.AckView{Deadline: d.Deadline, Overdue: d.Overdue, Seats: d.Seat}}
 }
 
@@ -204,7 +212,8 @@ func (s *Session) Find(ctx context.Context, id string) (*desk.ShowView, *hotline
 	if err := CheckID(id); err != nil {
 		return nil, nil, err
 	}
-	v, err := ask(ctx, s, &desk.Request{Show: &desk.ShowRequest{ID: id}}, func(r *desk.Reply) *desk.ShowView { return r.Show })
+	v, err := ask(ctx, s, &desk.Request{Show: &desk.ShowRequest{ID: id}},
+		func(r *desk.Reply) *desk.ShowView { return r.Show })
 	if err != nil {
 		return nil, nil, err
 	}
@@ -245,13 +254,14 @@ func (s *Session) FindCase(ctx context.Context, name string) (*hotline.Statement
 	if hotline.CodeOf(err) == hotline.CodeNotFound && len(id) == 2*len(hotline.ID{}) {
 		// a shorter id could begin several cases
 		missing := err
-		err = s.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true}, func(it *desk.InboxItem) (more bool, err error) {
-			if it.Case == nil || it.Case.ID.String() != id {
-				return true, nil
-			}
-			_, st, err = s.Find(ctx, it.ID.String())
-			return false, err
-		})
+		err = s.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
+			func(it *desk.InboxItem) (more bool, err error) {
+				if it.Case == nil || it.Case.ID.String() != id {
+					return true, nil
+				}
+				_, st, err = s.Find(ctx, it.ID.String())
+				return false, err
+			})
 		if st == nil && err == nil {
 			err = missing
 		}
@@ -261,7 +271,8 @@ func (s *Session) FindCase(ctx context.Context, name string) (*hotline.Statement
 	}
 	in := st.InCase()
 	if in == nil {
-		return nil, nil, Say(hotline.CodeCase, "hotline inbox --kind detection,alert lists statements of cases", "no-case", "kind", st.Header.Kind, "id", st.ID.Short())
+		return nil, nil, Say(hotline.CodeCase, "hotline inbox --kind detection,alert lists statements of cases",
+			"no-case", "kind", st.Header.Kind, "id", st.ID.Short())
 	}
 	return st, in, nil
 }
@@ -292,7 +303,8 @@ func (s *Session) Hits(ctx context.Context) (list []hotline.Hit, lost uint64, er
 // Hit finds a waiting hit by the beginning of its key.
 func (s *Session) Hit(ctx context.Context, prefix string) (*hotline.Hit, error) {
 	if len(prefix) < hotline.MinIDDigits || !lowerHex(prefix) {
-		return nil, follow(SayWrong("", "no-key", "answer", prefix, "least", hotline.MinIDDigits), "hotline triage lists the keys")
+		return nil, follow(SayWrong("", "no-key", "answer", prefix, "least", hotline.MinIDDigits),
+			"hotline triage lists the keys")
 	}
 	list, _, err := s.Hits(ctx)
 	if err != nil {
@@ -346,7 +358,8 @@ func PlainID(text string) string {
 func CheckID(text string) error {
 	id := statementOf(text)
 	if n := len(id); n < hotline.MinIDDigits || n > 2*len(hotline.ID{}) || !lowerHex(id) {
-		return follow(SayWrong("", "no-id", "answer", id, "least", hotline.MinIDDigits, "most", 2*len(hotline.ID{})), "hotline inbox lists the ids")
+		return follow(SayWrong("", "no-id", "answer", id, "least", hotline.MinIDDigits, "most", 2*len(hotline.ID{})),
+			"hotline inbox lists the ids")
 	}
 	return nil
 }

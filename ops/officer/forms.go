@@ -44,7 +44,8 @@ var Forms = []Form{
 	{hotline.KindAlert, "CASE", "The obligatory first notice: coded facts and at most 200 words",
 		"Signs an alert for a case that was assessed NOTIFIABLE. Addressees, precedence and coded facts are those of the assessment unless\n" +
 			"you give others. An ACTUAL alert needs a second officer, the releaser, who signs the draft with hotline release. A\n" +
-			"releaser may send an ACTUAL FLASH alert alone, to be ratified, if the terms say so; EXERCISE and TEST need one officer.", Assessed},
+			"releaser may send an ACTUAL FLASH alert alone, to be ratified, if the terms say so; EXERCISE and TEST need one officer.",
+		Assessed},
 	{hotline.KindText, "", "Free text in your own language; the other side acknowledges it", "", Chosen},
 	{hotline.KindRatification, "ALERT", "Confirm, as an authority, a FLASH alert that one officer released", "", Same},
 	{hotline.KindSupplement, "ALERT", "More about an alert: the second of the staged reports",
@@ -55,7 +56,8 @@ var Forms = []Form{
 		"The coded facts are those that the addressees were told last, unless you give others. A final report closes the case, so it never\n" +
 			"assumes that the event goes on: give --state, or --ended, which means the state ended.", Same},
 	{hotline.KindInformation, "", "A notice without obligation; opens a case, or says more in one", "", Chosen},
-	{hotline.KindAdvanceNotice, "", "Announce an activity that looks like an attack: a scan, a takedown, an exercise, with its window", "", Chosen},
+	{hotline.KindAdvanceNotice, "",
+		"Announce an activity that looks like an attack: a scan, a takedown, an exercise, with its window", "", Chosen},
 	{hotline.KindThirdPartyReport, "", "Report an observation that concerns others", "", Chosen},
 	{hotline.KindAssistanceRequest, "", "Ask for technical, legal or financial help, or for training", "", Chosen},
 	{hotline.KindAssistanceResponse, "REQUEST", "Approve or deny a request for assistance, or say that it is pending",
@@ -65,11 +67,14 @@ var Forms = []Form{
 	{hotline.KindDispute, "STATEMENT", "Object, as an authority, to a statement of another party",
 		"It changes no clock. Retracting it ends it.", Sender},
 	{hotline.KindSuspension, "", "Suspend, as an authority, your party's part in a case or on a line, or resume it",
-		"The disposition is suspended or resumed; with a case it concerns that case alone. It stops no clock: the record goes on.", Chosen},
+		"The disposition is suspended or resumed; with a case it concerns that case alone. It stops no clock: the record goes on.",
+		Chosen},
 	{hotline.KindLateReason, "STATEMENT", "Say why a duty about a statement was overdue; it stays overdue",
 		"hotline show of any statement of the case lists the overdue duties without a reason.", OwnLog},
-	{hotline.KindHandover, "", "Pass the desk, or a case to the other seat, with another liaison or operator as releaser",
-		"With a case, the open and later duties of this case wake the officers of the seat that takes the case. No deadline moves.", OwnLog},
+	{hotline.KindHandover, "",
+		"Pass the desk, or a case to the other seat, with another liaison or operator as releaser",
+		"With a case, the open and later duties of this case wake the officers of the seat that takes the case. No deadline moves.",
+		OwnLog},
 	{hotline.KindInquiry, "", "Ask another party to explain or to confirm; it owes a reply",
 		"KEY is that of a hit that hotline triage shows as seen from a party. The inquiry then goes to this party, with the addresses, the rules that\n" +
 			"matched and a question; your answers replace these.", Chosen},
@@ -77,14 +82,18 @@ var Forms = []Form{
 		"The disposition is interim or final; after interim another term begins.", Sender},
 	{hotline.KindQuestion, "", "Ask parties, as an authority, for their position",
 		"The first option is the proposal, and the share is the share of all parties that it needs. No log holds an outcome: hotline question\n" +
-			"show counts the positions. A question about the repeated lapses of one party takes the record of its duties from the own log.", Chosen},
+			"show counts the positions. A question about the repeated lapses of one party takes the record of its duties from the own log.",
+		Chosen},
 	{hotline.KindPosition, "QUESTION", "Give, as an authority, the position of your party on a question",
 		"The position goes to every party that has the question. Your party may give another position later; the last one before the question\n" +
 			"closes counts.", Everyone},
-	{hotline.KindEvidence, "STATEMENT", "Show facts, indicators or the hash of a file to the parties that have a statement",
+	{hotline.KindEvidence, "STATEMENT",
+		"Show facts, indicators or the hash of a file to the parties that have a statement",
 		"The evidence names a file by its SHA-256, its size and its TLP label. An attached file follows, sealed to the\n" +
-			"readers of the evidence: hotline file list shows the arrived part. A file under --named stays on this machine.", Everyone},
-	{hotline.KindRetract, "STATEMENT", "Take back an own statement, towards all of its addressees; it stays in every log",
+			"readers of the evidence: hotline file list shows the arrived part. A file under --named stays on this machine.",
+		Everyone},
+	{hotline.KindRetract, "STATEMENT",
+		"Take back an own statement, towards all of its addressees; it stays in every log",
 		"A party that the assessment names and that was not told yet must still be told, if need be by the automatic alert. To end that duty,\n" +
 			"assess the case below the threshold.", Same},
 }
@@ -122,24 +131,29 @@ func (f *Form) Fields() []Field {
 	add(chosen, "to", "", "addressee, may be given again")
 	add(f.To == Assessed, "to", "", "other addressees than the assessment names")
 	add(f.Kind == hotline.KindEvidence, "to", "", "other addressees than the parties that have the statement")
-	add(f.Kind == hotline.KindEvidence, "named", "", "file that stays on this machine: the evidence names it by its hash")
+	add(f.Kind == hotline.KindEvidence, "named", "",
+		"file that stays on this machine: the evidence names it by its hash")
 	add(chosen, "status", "", status+"; default: that of the case, or ACTUAL")
 	if f.To != OwnLog {
-		add(true, "tlp", "AMBER", "RED, AMBER+STRICT, AMBER, GREEN or CLEAR; a stricter label of the case replaces the default")
+		add(true, "tlp", "AMBER",
+			"RED, AMBER+STRICT, AMBER, GREEN or CLEAR; a stricter label of the case replaces the default")
 	}
 	switch {
 	case f.Kind == hotline.KindDetection:
 		add(true, "status", "ACTUAL", status)
 		add(true, "precedence", "IMMEDIATE", precedence)
-		add(true, "tlp", "AMBER", "label of the case: RED, AMBER+STRICT or AMBER; a stricter label of the hit or inquiry replaces the default")
-		add(true, "detected", "", "time of the first sight, as 2026-01-31T12:00:00Z; default: the hit's first event, or now")
+		add(true, "tlp", "AMBER",
+			"label of the case: RED, AMBER+STRICT or AMBER; a stricter label of the hit or inquiry replaces the default")
+		add(true, "detected", "",
+			"time of the first sight, as 2026-01-31T12:00:00Z; default: the hit's first event, or now")
 	case f.Kind == hotline.KindText:
 		add(true, "precedence", "PRIORITY", precedence)
 	case f.To != OwnLog || judges:
 		add(true, "precedence", "", precedence+"; default: "+f.usualPrecedence())
 	}
 	add(chosen && rules.Case == hotline.May, "case", "", "id of any statement of the case it belongs to")
-	add(f.Kind == hotline.KindHandover, "case", "", "id of any statement of the case to pass to the other seat; default: none, the desk passes")
+	add(f.Kind == hotline.KindHandover, "case", "",
+		"id of any statement of the case to pass to the other seat; default: none, the desk passes")
 	add(rules.Seats != hotline.Never, "seat", "", seatHelp(f.Kind))
 	add(chosen && rules.Re == hotline.May, "re", "", "id of the statement it answers")
 	add(len(rules.Authors) == 2, "releaser", "", "role name of the officer who signs after you")
@@ -173,7 +187,8 @@ func bodyFields(body reflect.Type, list []Field) []Field {
 		name := answerName(f)
 		if !slices.ContainsFunc(list, func(have Field) bool { return have.Name == name }) {
 			many := f.Type.Kind() == reflect.Slice
-			list = append(list, Field{Name: name, Help: answerHelp(name), Many: many, Commas: many && !slices.Contains(phrases, name), Body: true})
+			list = append(list, Field{Name: name, Help: answerHelp(name), Many: many, Commas: many &&
+				!slices.Contains(phrases, name), Body: true})
 		}
 		if name == "question" {
 			list = append(list, Field{Name: "text", Help: "another question", Body: true})
@@ -201,7 +216,8 @@ func answerName(f reflect.StructField) string {
 	return name
 }
 
-var answerNames = map[string]string{"sectors": "sector", "indicators": "indicator", "networks": "network", "help": "help-offered", "from": "begins",
+var answerNames = map[string]string{"sectors": "sector", "indicators": "indicator", "networks": "network",
+	"help": "help-offered", "from": "begins",
 	"questions": "question", "forms": "form", "subject": "text", "options": "option", "file": "attached"}
 
 func answerHelp(name string) string {
@@ -214,8 +230,10 @@ func answerHelp(name string) string {
 
 // codeWords lists the words of each coded answer, by number from 1.
 var codeWords = map[string][]string{"nature": hotline.FactCodes["nature"], "category": hotline.FactCodes["category"],
-	"relation": hotline.FactCodes["relation"], "sector": hotline.FactCodes["sector"], "actor": hotline.FactCodes["actor"],
-	"state": hotline.FactCodes["state"], "activity": hotline.Activities, "form": hotline.AssistanceForms, "matter": hotline.FactCodes["matter"],
+	"relation": hotline.FactCodes["relation"], "sector": hotline.FactCodes["sector"],
+	"actor": hotline.FactCodes["actor"],
+	"state": hotline.FactCodes["state"], "activity": hotline.Activities, "form": hotline.AssistanceForms,
+	"matter":     hotline.FactCodes["matter"],
 	"confidence": hotline.FactCodes["confidence"], "obtained": hotline.FactCodes["obtained"]}
 
 // answerHelps holds a hint for each answer of a body. The words of a coded answer follow the hint.

@@ -16,7 +16,8 @@ import (
 
 // sampleOf returns an answer that a field accepts.
 func sampleOf(f *Form, x Field) string {
-	samples := map[string]string{"to": "XB", "notify": "XB", "concerned": "XC", "answer": "yes", "status": "TEST", "precedence": "FLASH", "tlp": "TLP:RED", "seat": "technical",
+	samples := map[string]string{"to": "XB", "notify": "XB", "concerned": "XC", "answer": "yes",
+		"status": "TEST", "precedence": "FLASH", "tlp": "TLP:RED", "seat": "technical",
 		"verdict": "notifiable", "network": "198.51.100.0/24", "share": "2/3", "choice": "2", "attached": "forms_test.go"}
 	switch {
 	case samples[x.Name] != "":
@@ -65,7 +66,8 @@ func TestFormsFillTheWholeBody(t *testing.T) {
 // Promise: each kind that officers sign has a form, or a command that is more than a form.
 func TestEveryKindOfOfficersHasAForm(t *testing.T) {
 	for _, r := range hotline.Kinds() {
-		other := slices.Contains([]hotline.Kind{hotline.KindAcknowledgement, hotline.KindLadder, hotline.KindContacts, hotline.KindPicture, hotline.KindNetworks}, r.Kind)
+		other := slices.Contains([]hotline.Kind{hotline.KindAcknowledgement, hotline.KindLadder,
+			hotline.KindContacts, hotline.KindPicture, hotline.KindNetworks}, r.Kind)
 		if r.Class == hotline.ByOfficers && (FormOf(r.Kind) == nil) != other {
 			t.Errorf("%s: form %v", r.Name, FormOf(r.Kind))
 		}
@@ -96,13 +98,15 @@ func TestWrongAnswerIsNamed(t *testing.T) {
 // Promise: facts that an officer does not give are those of the named statement, and without one
 // they are not assessed.
 func TestFactsComeFromTheNamedStatement(t *testing.T) {
-	alert := &hotline.Alert{Facts: hotline.Facts{Nature: 1, Category: 4, Relation: 1, Sectors: []uint16{1}, Actor: 1, State: 1, Measures: "Two hosts are isolated."}}
+	alert := &hotline.Alert{Facts: hotline.Facts{Nature: 1, Category: 4, Relation: 1, Sectors: []uint16{1},
+		Actor: 1, State: 1, Measures: "Two hosts are isolated."}}
 	f := FormOf(hotline.KindFinal)
 	b, err := f.readBody(Answers{"text": {"Over."}, "state": {"ended"}}, alert)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := b.(*hotline.Final); got.Facts.Category != 4 || got.Facts.State == 1 || got.Facts.Measures != alert.Facts.Measures || got.Measures != "" {
+	if got := b.(*hotline.Final); got.Facts.Category != 4 || got.Facts.State == 1 ||
+		got.Facts.Measures != alert.Facts.Measures || got.Measures != "" {
 		t.Errorf("%+v", got)
 	}
 	if b, err = f.readBody(Answers{"text": {"Over."}}, nil); err != nil || b.(*hotline.Final).Facts.Nature != 3 {
@@ -140,7 +144,8 @@ func TestTimesLieOnTheirSideOfNow(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, coming := range map[string]bool{"closes": true, "proposed": true, "until": true, "wanted": true, "began": false, "detected": false, "ended": false} {
+	for name, coming := range map[string]bool{"closes": true, "proposed": true, "until": true,
+		"wanted": true, "began": false, "detected": false, "ended": false} {
 		before, after := Answers{name: {"2026-12-24 01:00"}}.timely(now), Answers{name: {"2026-12-24 18:00"}}.timely(now)
 		if (before != nil) != coming || (after != nil) == coming {
 			t.Errorf("%s: before now %v, after now %v", name, before, after)
@@ -150,7 +155,8 @@ func TestTimesLieOnTheirSideOfNow(t *testing.T) {
 		body := reflect.TypeOf(Forms[i].Kind.Rules().Body()).Elem()
 		for j := range body.NumField() {
 			name := answerName(body.Field(j))
-			if body.Field(j).Type == reflect.TypeFor[hotline.Time]() && name != "begins" && !slices.Contains(slices.Concat(pastTimes, comingTimes), name) {
+			if body.Field(j).Type == reflect.TypeFor[hotline.Time]() && name != "begins" &&
+				!slices.Contains(slices.Concat(pastTimes, comingTimes), name) {
 				t.Errorf("%s: say whether the time --%s lies in the past", Forms[i].Kind, name)
 			}
 		}

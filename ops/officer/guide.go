@@ -44,7 +44,8 @@ type Guide struct {
 func (s *Session) MaySign(f *Form) bool {
 	rules := f.Kind.Rules()
 	c := s.Convention()
-	return s.Self.Has(rules.Authors[0]...) && rules.Suite <= c.Suite && c.Excludes(s.Party(), &hotline.Header{Kind: f.Kind}) == ""
+	return s.Self.Has(rules.Authors[0]...) && rules.Suite <= c.Suite &&
+		c.Excludes(s.Party(), &hotline.Header{Kind: f.Kind}) == ""
 }
 
 // Guide returns the questions of a form, with the answers that follow from the subject. about names
@@ -164,7 +165,8 @@ func (s *Session) usual(g *Guide, named hotline.Body, given Answers) Answers {
 
 // propose adds the answers for coded facts.
 func (a Answers) propose(f *hotline.Facts) {
-	for name, code := range map[string]uint8{"nature": f.Nature, "category": f.Category, "relation": f.Relation, "actor": f.Actor, "state": f.State} {
+	for name, code := range map[string]uint8{"nature": f.Nature, "category": f.Category,
+		"relation": f.Relation, "actor": f.Actor, "state": f.State} {
 		if words := codeWords[name]; code > 0 && int(code) <= len(words) {
 			a[name] = []string{words[code-1]}
 		}
@@ -229,7 +231,9 @@ func (s *Session) shape(g *Guide, q *Question, given Answers) {
 		}
 		if h := g.Message.Hit; h != nil && len(h.SeenFrom()) > 0 {
 			from := h.SeenFrom()
-			q.Choices = slices.DeleteFunc(q.Choices, func(c Choice) bool { return !slices.Contains(from, hotline.Party(c.Answer)) })
+			q.Choices = slices.DeleteFunc(q.Choices, func(c Choice) bool {
+				return !slices.Contains(from, hotline.Party(c.Answer))
+			})
 		}
 		q.Must = !below && (q.Name == "notify" || g.To == Chosen)
 	case "status":
@@ -243,7 +247,9 @@ func (s *Session) shape(g *Guide, q *Question, given Answers) {
 		s.shapeSeat(g, q, given)
 	case "tlp":
 		for _, word := range g.Message.labels() {
-			q.Choices = append(q.Choices, Choice{Answer: word, Text: codebook.Key("tlp.tlp-" + strings.ToLower(strings.ReplaceAll(word, "+", "-")))})
+			q.Choices = append(q.Choices,
+				Choice{Answer: word, Text: codebook.Key("tlp.tlp-" +
+					strings.ToLower(strings.ReplaceAll(word, "+", "-")))})
 		}
 	case "releaser":
 		q.Choices, q.Must = s.releasers(rules), !s.alone(g, given)
@@ -257,7 +263,8 @@ func (s *Session) shape(g *Guide, q *Question, given Answers) {
 			q.Choices = q.Choices[:1]
 		}
 	case "answer":
-		q.Asks, q.Choices = s.Convention().Questions, []Choice{{Answer: "yes", Text: "say.yes"}, {Answer: "no", Text: "say.no"}}
+		q.Asks, q.Choices = s.Convention().Questions,
+			[]Choice{{Answer: "yes", Text: "say.yes"}, {Answer: "no", Text: "say.no"}}
 		q.Must = len(q.Asks) > 0
 	case "choice":
 		if of, ok := g.Body.(*hotline.Question); ok {
@@ -320,7 +327,9 @@ func sensible(name string, words []string, given Answers) []string {
 	case "actor":
 		return words[:1]
 	case "category":
-		return slices.DeleteFunc(slices.Clone(words), func(w string) bool { return w == "terrorist-use" || w == "cybercrime" })
+		return slices.DeleteFunc(slices.Clone(words), func(w string) bool {
+			return w == "terrorist-use" || w == "cybercrime"
+		})
 	}
 	return words
 }
@@ -355,7 +364,9 @@ func (s *Session) releasers(rules *hotline.Rules) []Choice {
 	list := []Choice{}
 	now := s.Time()
 	for _, o := range s.Directory().Officers {
-		same := !rules.SameRole || slices.ContainsFunc(s.Self.Roles, func(r hotline.Role) bool { return o.Has(r) && slices.Contains(rules.Authors[1], r) })
+		same := !rules.SameRole || slices.ContainsFunc(s.Self.Roles, func(r hotline.Role) bool {
+			return o.Has(r) && slices.Contains(rules.Authors[1], r)
+		})
 		if o.Name != s.Self.Name && o.InForce(now) && same && o.Has(rules.Authors[1]...) {
 			list = append(list, Choice{Answer: o.Name})
 		}
@@ -366,7 +377,8 @@ func (s *Session) releasers(rules *hotline.Rules) []Choice {
 // alone reports whether one officer suffices for the statement as answered so far.
 func (s *Session) alone(g *Guide, given Answers) bool {
 	m := *g.Message
-	if choose(given, "status", statusWords, &m.Status) != nil || choose(given, "precedence", precedenceWords, &m.Precedence) != nil {
+	if choose(given, "status", statusWords, &m.Status) != nil ||
+		choose(given, "precedence", precedenceWords, &m.Precedence) != nil {
 		return false
 	}
 	return s.enoughSigners(&m) == nil

@@ -26,7 +26,8 @@ func OpenWork(b *codebook.Book, v *desk.StatusView) string {
 			if SideOf(d.Class) != side {
 				continue
 			}
-			parts := []string{b.Status(d.Status), b.Precedence(d.Precedence), b.Duty(d.Class), string(d.Peer), d.Subject.Short(),
+			parts := []string{b.Status(d.Status), b.Precedence(d.Precedence), b.Duty(d.Class),
+				string(d.Peer), d.Subject.Short(),
 				b.Say("by", "time", time.UnixMilli(int64(d.Deadline)).UTC().Format("2006-01-02 15:04")+" UTC")}
 			line := "- " + strings.Join(strings.Fields(strings.Join(parts, " ")), " ")
 			if size += len(line) + 1; size > maxOpenWork {

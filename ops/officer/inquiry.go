@@ -23,7 +23,8 @@ func (s *Session) Propose(ctx context.Context, f *Form, about string, given Answ
 		return nil, err
 	}
 	if d := s.Asked(ctx, []hotline.Hit{*h})[h.Key]; d != nil {
-		return nil, Say(hotline.CodeDuplicate, "hotline withdraw "+d.Statement.ID.Short()+" takes the question back", "asked-already", "id", d.Statement.ID.Short())
+		return nil, Say(hotline.CodeDuplicate, "hotline withdraw "+d.Statement.ID.Short()+" takes the question back",
+			"asked-already", "id", d.Statement.ID.Short())
 	}
 	if from := h.SeenFrom(); len(from) > 1 && given.Text("to") == "" {
 		return nil, SayWrong("to", "claimed", "parties", JoinParties(from))
@@ -54,8 +55,10 @@ func (a Answers) proposeInquiry(h *hotline.Hit, language string) {
 	if h.Port != 0 {
 		traffic += " " + b.Say("hit-port", "port", strconv.Itoa(int(h.Port)))
 	}
-	question := b.Text("write.seen-question", "first", Clock(hotline.Time(h.First)), "last", Clock(hotline.Time(h.Last)),
-		"count", strconv.FormatUint(h.Count, 10), "sources", strconv.FormatUint(uint64(h.FromTotal), 10), "traffic", traffic)
+	question := b.Text("write.seen-question", "first", Clock(hotline.Time(h.First)), "last",
+		Clock(hotline.Time(h.Last)),
+		"count", strconv.FormatUint(h.Count, 10), "sources", strconv.FormatUint(uint64(h.FromTotal), 10),
+		"traffic", traffic)
 	a["question"], a["language"] = []string{codebook.WithoutIsolates(question)}, []string{string(b.Language())}
 }
 
@@ -82,7 +85,8 @@ func (s *Session) adoptInquiry(ctx context.Context, m *Message, name string) err
 	}
 	q, ok := body.(*hotline.Inquiry)
 	if !ok || st.Header.From == s.Party() {
-		return Say(hotline.CodeReference, "hotline triage lists the hits", "not-adoptable", "kind", st.Header.Kind, "id", st.ID.Short())
+		return Say(hotline.CodeReference, "hotline triage lists the hits", "not-adoptable", "kind",
+			st.Header.Kind, "id", st.ID.Short())
 	}
 	territory, err := sensor.NewPrefixes(s.Settings.Prefixes)
 	if err != nil {
@@ -95,7 +99,8 @@ func (s *Session) adoptInquiry(ctx context.Context, m *Message, name string) err
 
 // Adoptable reports whether a statement is an inquiry that this officer can adopt as a detection.
 func (s *Session) Adoptable(st *hotline.Statement) bool {
-	return st.Header.Kind == hotline.KindInquiry && st.Header.From != s.Party() && s.MaySign(FormOf(hotline.KindDetection))
+	return st.Header.Kind == hotline.KindInquiry && st.Header.From != s.Party() &&
+		s.MaySign(FormOf(hotline.KindDetection))
 }
 
 // settleHit takes a hit out of triage after a statement other than a detection has been sent about
@@ -111,7 +116,8 @@ func (s *Session) settleHit(ctx context.Context, key string) {
 func (d *Draft) asksAbout(h *hotline.Hit) bool {
 	q, ok := d.Body.(*hotline.Inquiry)
 	from := h.SeenFrom()
-	if !ok || len(from) == 0 || slices.ContainsFunc(d.Statement.Header.To, func(p hotline.Party) bool { return !slices.Contains(from, p) }) {
+	if !ok || len(from) == 0 ||
+		slices.ContainsFunc(d.Statement.Header.To, func(p hotline.Party) bool { return !slices.Contains(from, p) }) {
 		return false
 	}
 	return !slices.ContainsFunc(hosts(h.From), func(n string) bool { return !slices.Contains(q.Networks, n) })
@@ -151,7 +157,8 @@ func (s *Session) settleAsked(ctx context.Context, d *Draft) {
 func (s *Session) TriageLine(p *Sheet, h *hotline.Hit, asked *Draft) string {
 	line := p.HitLine(h)
 	if asked != nil {
-		line += "; " + p.Say("hit-asked", "id", asked.Statement.ID.Short(), "officer", s.Author(p.Book, s.Party(), asked.Next()))
+		line += "; " + p.Say("hit-asked", "id", asked.Statement.ID.Short(), "officer",
+			s.Author(p.Book, s.Party(), asked.Next()))
 	}
 	return line
 }

@@ -121,7 +121,8 @@ func unlock(path, source string, ask func(string) ([]byte, error)) (key *keys.Pr
 		if pass, err = keys.Passphrase(source, ask); err != nil {
 			return nil, nil, err
 		}
-		if key, err = keys.Load(path, keys.PurposeOfficer, pass); !errors.Is(err, keys.ErrDecrypt) || source != "prompt" {
+		if key, err = keys.Load(path, keys.PurposeOfficer, pass); !errors.Is(err, keys.ErrDecrypt) ||
+			source != "prompt" {
 			break
 		}
 	}

@@ -156,16 +156,17 @@ func (s *Session) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotli
 // newestOfOpener returns the newest statement with content by the party that opened a case, or
 // nil. It tells the label of a case whose detection stays in that party's log.
 func (s *Session) newestOfOpener(ctx context.Context, in *hotline.CaseID) (st *hotline.Statement, err error) {
-	err = s.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true}, func(it *desk.InboxItem) (more bool, err error) {
-		if !inCase(it, in) || it.From != in.Party {
-			return true, nil
-		}
-		if r := it.Kind.Rules(); r == nil || !r.Sealed && it.Kind != hotline.KindAutomaticAlert || !r.OpensAck {
-			return true, nil
-		}
-		_, st, err = s.Find(ctx, it.ID.String())
-		return false, err
-	})
+	err = s.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
+		func(it *desk.InboxItem) (more bool, err error) {
+			if !inCase(it, in) || it.From != in.Party {
+				return true, nil
+			}
+			if r := it.Kind.Rules(); r == nil || !r.Sealed && it.Kind != hotline.KindAutomaticAlert || !r.OpensAck {
+				return true, nil
+			}
+			_, st, err = s.Find(ctx, it.ID.String())
+			return false, err
+		})
 	return st, err
 }
 

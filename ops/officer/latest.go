@@ -13,7 +13,8 @@ import (
 // newest first. take reports whether a statement replaces the older ones of its party. The order of
 // signing decides, not the order of arrival: an envelope can bring an old statement after a newer
 // one. A statement without a valid signature is left out, and keeps no other back.
-func (s *Session) latest(ctx context.Context, k hotline.Kind, since hotline.Time, take func(it *desk.InboxItem, body hotline.Body) (replaces bool)) error {
+func (s *Session) latest(ctx context.Context, k hotline.Kind, since hotline.Time,
+	take func(it *desk.InboxItem, body hotline.Body) (replaces bool)) error {
 	return s.latestOrSkipped(ctx, k, since, func(*desk.InboxItem, error) {}, take)
 }
 
@@ -23,38 +24,40 @@ func (s *Session) latestOrSkipped(ctx context.Context, k hotline.Kind, since hot
 	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (replaces bool),
 ) error {
 	signed := map[hotline.Party]hotline.Time{} // of the statement that replaces the older ones
-	return s.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since}, func(it *desk.InboxItem) (bool, error) {
-		if it.Time < since {
-			return false, nil
-		}
-		if it.Kind != k || it.Time < signed[it.From] { // no newer one was signed before that time
+	return s.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
+		func(it *desk.InboxItem) (bool, error) {
+			if it.Time < since {
+				return false, nil
+			}
+			if it.Kind != k || it.Time < signed[it.From] {
+				// no newer one was signed before that time
+				return true, nil
+			}
+			if it.Code != "" {
+				skip(it, fmt.Errorf("our group rejected it: %s", it.Code))
+				return true, nil
+			}
+			v, st, body, err := s.Read(ctx, it.ID.String())
+			if err == nil {
+				err = s.Verify(st)
+			}
+			unreadable := err == nil && body == nil
+			if unreadable {
+				err = errors.New(OneLine(v.Unreadable))
+			}
+			if unreadable || concernsOne(err) {
+				skip(it, err)
+				s.warn(leftOut(it.Kind, it.ID, it.From, err))
+				return true, nil
+			}
+			if err != nil {
+				return false, err
+			}
+			if st.Header.Issued > signed[it.From] && take(it, body) {
+				signed[it.From] = st.Header.Issued
+			}
 			return true, nil
-		}
-		if it.Code != "" {
-			skip(it, fmt.Errorf("our group rejected it: %s", it.Code))
-			return true, nil
-		}
-		v, st, body, err := s.Read(ctx, it.ID.String())
-		if err == nil {
-			err = s.Verify(st)
-		}
-		unreadable := err == nil && body == nil
-		if unreadable {
-			err = errors.New(OneLine(v.Unreadable))
-		}
-		if unreadable || concernsOne(err) {
-			skip(it, err)
-			s.warn(leftOut(it.Kind, it.ID, it.From, err))
-			return true, nil
-		}
-		if err != nil {
-			return false, err
-		}
-		if st.Header.Issued > signed[it.From] && take(it, body) {
-			signed[it.From] = st.Header.Issued
-		}
-		return true, nil
-	})
+		})
 }
 
 // leftOut returns the warning about a statement that a list leaves out; nil: there is no cause.
@@ -70,7 +73,8 @@ func leftOut(k hotline.Kind, id hotline.ID, from hotline.Party, cause error) err
 func concernsOne(err error) bool {
 	var own *Failure // a check on this machine
 	var r *hotline.Refusal
-	return errors.As(err, &own) || desk.Decided(err) || errors.Is(err, desk.ErrAnswer) || errors.As(err, &r) && r.Code == hotline.CodeInternal
+	return errors.As(err, &own) || desk.Decided(err) || errors.Is(err, desk.ErrAnswer) ||
+		errors.As(err, &r) && r.Code == hotline.CodeInternal
 }
 
 // warn tells of a trouble that stops nothing; nil: there is none.

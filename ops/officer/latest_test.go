@@ -23,8 +23,10 @@ type shortLog struct {
 
 // take logs a statement at a time, rejected if code is set.
 func (l *shortLog) take(at hotline.Time, code hotline.Code, st *hotline.Statement) {
-	v := &desk.ShowView{Raw: st.Raw, Item: desk.InboxItem{Index: uint64(len(l.list) + 1), Time: at, ID: st.ID, Kind: st.Header.Kind, From: st.Header.From, To: st.Header.To,
-		Case: st.InCase(), Re: st.Header.Re, Status: st.Header.Status, Direction: desk.Received, Code: code}}
+	v := &desk.ShowView{Raw: st.Raw,
+		Item: desk.InboxItem{Index: uint64(len(l.list) + 1), Time: at, ID: st.ID, Kind: st.Header.Kind,
+			From: st.Header.From, To: st.Header.To,
+			Case: st.InCase(), Re: st.Header.Re, Status: st.Header.Status, Direction: desk.Received, Code: code}}
 	if blind, body, err := st.OpenSealed(l.of.Sealing); err == nil {
 		v.Blind, v.Body = blind[:], body
 	}
@@ -60,12 +62,15 @@ func (l *shortLog) session(t *testing.T) (s *Session, b, c *hotlinetest.Party) {
 	draft := hotlinetest.Draft(hotlinetest.Terms("crisis"), l.of, b, c)
 	draft.Suite = hotline.Suite2
 	docs := new(ceremony.Documents)
-	for _, raw := range [][]byte{hotlinetest.Amend(nil, draft, l.of, b, c).Raw, l.of.Directory(1).Raw, b.Directory(1).Raw, c.Directory(1).Raw} {
+	for _, raw := range [][]byte{hotlinetest.Amend(nil, draft, l.of, b, c).Raw, l.of.Directory(1).Raw,
+		b.Directory(1).Raw, c.Directory(1).Raw} {
 		if err := docs.Add(raw); err != nil {
 			t.Fatal(err)
 		}
 	}
-	s = &Session{Settings: &Settings{Party: "XA"}, Documents: docs, Now: func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch) + 3600_000) },
+	s = &Session{Settings: &Settings{Party: "XA"}, Documents: docs, Now: func() time.Time {
+		return time.UnixMilli(int64(hotlinetest.Epoch) + 3600_000)
+	},
 		Client: desk.Local(desk.Officer{Name: "XA-L1", Roles: hotline.Roles}, l)}
 	t.Cleanup(s.Close)
 	return s, b, c
@@ -79,7 +84,8 @@ func TestNewestNumbersCount(t *testing.T) {
 	s, b, c := l.session(t)
 	at := hotlinetest.Epoch
 	numbers := func(p *hotlinetest.Party, issued hotline.Time, number string) *hotline.Statement {
-		return p.By(p.Header(hotline.KindContacts, issued, hotlinetest.To("XA")), &hotline.Contacts{Points: []hotline.ContactPoint{{Office: "desk", Number: number}}}, "L1")
+		return p.By(p.Header(hotline.KindContacts, issued, hotlinetest.To("XA")),
+			&hotline.Contacts{Points: []hotline.ContactPoint{{Office: "desk", Number: number}}}, "L1")
 	}
 	l.take(at+2000, "", numbers(c, at+1000, "+00 3"))
 	l.take(at+3000, "", numbers(b, at+2000, "+00 2"))
@@ -103,8 +109,11 @@ func TestOneBadMemberHidesNoOther(t *testing.T) {
 	s.Warn = func(err error) { said = append(said, err.Error()) }
 	at := hotlinetest.Epoch
 	for _, p := range []*hotlinetest.Party{b, c} {
-		l.take(at, "", p.By(p.Header(hotline.KindContacts, at, hotlinetest.To("XA")), &hotline.Contacts{Points: []hotline.ContactPoint{{Office: "desk", Number: "+00 1"}}}, "L1"))
-		l.take(at, "", p.By(p.Header(hotline.KindQuestion, at, hotlinetest.To("XA")), &hotline.Question{Matter: 4, Text: "Do we meet?", Options: []string{"Yes", "No"}, Closes: at + 1e9, Share: hotline.Share{Num: 1, Den: 2}}, "A1"))
+		l.take(at, "", p.By(p.Header(hotline.KindContacts, at, hotlinetest.To("XA")),
+			&hotline.Contacts{Points: []hotline.ContactPoint{{Office: "desk", Number: "+00 1"}}}, "L1"))
+		l.take(at, "", p.By(p.Header(hotline.KindQuestion, at, hotlinetest.To("XA")),
+			&hotline.Question{Matter: 4, Text: "Do we meet?", Options: []string{"Yes", "No"},
+				Closes: at + 1e9, Share: hotline.Share{Num: 1, Den: 2}}, "A1"))
 	}
 	for _, bad := range l.list[2:] { // of XC
 		bad.Raw = []byte{1}
@@ -115,7 +124,8 @@ func TestOneBadMemberHidesNoOther(t *testing.T) {
 	if list, err := s.Questions(t.Context(), 10); err != nil || len(list) != 1 {
 		t.Errorf("%d questions, %v", len(list), err)
 	}
-	hit := hotline.Hit{Key: strings.Repeat("a", 64), Sensor: "edge", Source: "suricata", First: 1, Last: 1, Count: 1, Signatures: []string{"scan"}, From: []string{"203.0.113.7"}, FromTotal: 1,
+	hit := hotline.Hit{Key: strings.Repeat("a", 64), Sensor: "edge", Source: "suricata", First: 1,
+		Last: 1, Count: 1, Signatures: []string{"scan"}, From: []string{"203.0.113.7"}, FromTotal: 1,
 		Protocol: "TCP", Direction: hotline.HitInbound, Evidence: hotline.HitObserved}
 	l.hits = []hotline.Hit{{Key: strings.Repeat("b", 64)}, hit}
 	if list, _, err := s.Hits(t.Context()); err != nil || len(list) != 1 {
@@ -124,7 +134,8 @@ func TestOneBadMemberHidesNoOther(t *testing.T) {
 	if len(said) != 3 {
 		t.Errorf("the officer hears %q", said)
 	}
-	l.duties = []desk.DutyView{{Class: hotline.DutyAcknowledge, Subject: hotline.ID{1}, Peer: "XB"}, {Class: hotline.DutyLineTest, Subject: hotline.ID{2}, Overdue: true}}
+	l.duties = []desk.DutyView{{Class: hotline.DutyAcknowledge, Subject: hotline.ID{1}, Peer: "XB"},
+		{Class: hotline.DutyLineTest, Subject: hotline.ID{2}, Overdue: true}}
 	if list, err := s.UrgentFirst(t.Context(), nil, 10); err != nil || len(list) != 1 || list[0].Ack == nil {
 		t.Errorf("waiting: %+v, %v", list, err)
 	}
@@ -139,10 +150,13 @@ func TestPositionBeforeItsQuestionCounts(t *testing.T) {
 	l := new(shortLog)
 	s, b, c := l.session(t)
 	at := hotlinetest.Epoch
-	alert := b.By(b.Header(hotline.KindInquiry, at, hotlinetest.To("XA", "XC")), &hotline.Inquiry{Questions: []string{"Is this yours?"}}, "O1", "R1")
-	asks := &hotline.Question{Matter: 1, Text: "Is it the same attack?", Options: []string{"Yes", "No"}, Closes: at + 1e6, Share: hotline.Share{Num: 1, Den: 3}}
+	alert := b.By(b.Header(hotline.KindInquiry, at, hotlinetest.To("XA", "XC")),
+		&hotline.Inquiry{Questions: []string{"Is this yours?"}}, "O1", "R1")
+	asks := &hotline.Question{Matter: 1, Text: "Is it the same attack?", Options: []string{"Yes", "No"},
+		Closes: at + 1e6, Share: hotline.Share{Num: 1, Den: 3}}
 	question := b.By(b.Header(hotline.KindQuestion, at+1000, hotlinetest.To("XA", "XC"), hotlinetest.In(*alert.InCase())), asks, "A1")
-	position := c.By(c.Header(hotline.KindPosition, at+2000, hotlinetest.To("XA", "XB"), hotlinetest.In(*alert.InCase()), hotlinetest.Re(question.ID)), &hotline.Position{Choice: 1, Confidence: 3}, "A1")
+	position := c.By(c.Header(hotline.KindPosition, at+2000, hotlinetest.To("XA", "XB"),
+		hotlinetest.In(*alert.InCase()), hotlinetest.Re(question.ID)), &hotline.Position{Choice: 1, Confidence: 3}, "A1")
 	l.take(at+500, "", alert)
 	l.take(at+3000, "", position)
 	l.take(at+4000, "", question)

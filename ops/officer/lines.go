@@ -25,7 +25,8 @@ func (p *Sheet) ItemLine(it *desk.InboxItem) string {
 		route += "→" + JoinParties(it.To)
 	}
 	parts := []string{p.Sign(it.Status) + " " + p.Isolate(it.ID.Short()), p.Isolate(p.Clock(it.Time)),
-		p.Column("direction", p.Word(codebook.Directions, string(it.Direction))) + " " + p.Column("precedence", p.Precedence(it.Precedence)) + " " +
+		p.Column("direction", p.Word(codebook.Directions, string(it.Direction))) + " " +
+			p.Column("precedence", p.Precedence(it.Precedence)) + " " +
 			p.Column("status", p.Status(it.Status)) + " " + p.Column("kind", p.Kind(it.Kind)) + " " + p.Isolate(route)}
 	if it.Retracted != nil {
 		parts = append(parts, p.Word(codebook.Stages, "retracted"))
@@ -77,7 +78,8 @@ func (p *Sheet) ofSeat(seat hotline.Seats) string {
 // DraftLine returns a draft as one line.
 func (p *Sheet) DraftLine(h *hotline.Header, id hotline.ID, since hotline.Time, waitsFor string) string {
 	return strings.Join([]string{p.Sign(h.Status) + " " + p.Isolate(id.Short()), p.Isolate(p.Clock(since)),
-		p.Column("precedence", p.Precedence(h.Precedence)) + " " + p.Column("status", p.Status(h.Status)) + " " + p.Column("kind", p.Kind(h.Kind)) + " → " +
+		p.Column("precedence", p.Precedence(h.Precedence)) + " " + p.Column("status", p.Status(h.Status)) +
+			" " + p.Column("kind", p.Kind(h.Kind)) + " → " +
 			p.parties(h.To), p.Say("draft-waits", "officer", waitsFor)}, "  ")
 }
 
@@ -101,7 +103,8 @@ func (p *Sheet) DutyLine(d *desk.DutyView, now hotline.Time) string {
 		line += ", " + p.Say("due", "time", p.Clock(d.Deadline), "span", Span(left))
 	}
 	if n := d.Next; n != nil && n.Office != "" {
-		line += "; " + p.Say("then", "office", p.Word(codebook.Offices, OneLine(n.Office)), "targets", OneLine(strings.Join(n.Targets, " ")), "time", p.Clock(n.Due))
+		line += "; " + p.Say("then", "office", p.Word(codebook.Offices, OneLine(n.Office)), "targets",
+			OneLine(strings.Join(n.Targets, " ")), "time", p.Clock(n.Due))
 	}
 	return line
 }
@@ -151,7 +154,8 @@ func (p *Sheet) EventLine(e *desk.Event) string {
 
 // HitLine returns a sensor hit as one line.
 func (p *Sheet) HitLine(h *hotline.Hit) string {
-	text := p.Word(codebook.HitDirections, h.Direction.String()) + " " + p.Word(codebook.HitEvidence, h.Evidence.String())
+	text := p.Word(codebook.HitDirections, h.Direction.String()) + " " +
+		p.Word(codebook.HitEvidence, h.Evidence.String())
 	if from := h.SeenFrom(); from != nil {
 		text = p.Say("seen-from", "parties", JoinParties(from)) + ", " + text
 	}
@@ -187,13 +191,15 @@ func firstOf(list []string, total uint) string {
 
 // Sentence returns the coded facts of a party's statement as a sentence.
 func (p *Sheet) Sentence(from hotline.Party, f *hotline.Facts) string {
-	return p.Text("console.facts", "party", string(from), "nature", p.Fact("nature", int(f.Nature)), "category", p.Fact("category", int(f.Category)),
+	return p.Text("console.facts", "party", string(from), "nature", p.Fact("nature", int(f.Nature)),
+		"category", p.Fact("category", int(f.Category)),
 		"relation", p.Fact("relation", int(f.Relation)), "state", p.Fact("state", int(f.State)))
 }
 
 // Title names a statement in one line: status, precedence, kind, sender and first words.
 func (p *Sheet) Title(h *hotline.Header, body hotline.Body) string {
-	line := p.Signed(h.Status) + " " + p.Precedence(h.Precedence) + " " + p.Kind(h.Kind) + " " + p.Say("of", "party", string(h.From))
+	line := p.Signed(h.Status) + " " + p.Precedence(h.Precedence) + " " + p.Kind(h.Kind) + " " +
+		p.Say("of", "party", string(h.From))
 	if words := p.FirstWords(body); words != "" {
 		line += ": " + words
 	}
@@ -251,7 +257,8 @@ func (s *Session) FactsLine(p *Sheet, st *hotline.Statement, body hotline.Body) 
 	}
 	for _, name := range []string{"Text", "Note"} {
 		if text := reflect.ValueOf(body).Elem().FieldByName(name); text.IsValid() && text.String() != "" {
-			add(strings.ToLower(name), p.Isolate(Cut(OneLine(strings.Join(strings.Fields(text.String()), " ")), factsColumns)))
+			add(strings.ToLower(name),
+				p.Isolate(Cut(OneLine(strings.Join(strings.Fields(text.String()), " ")), factsColumns)))
 		}
 	}
 	return strings.Join(parts, "; ")
@@ -263,7 +270,8 @@ func (p *Sheet) WriteSent(x *Sent) {
 	h, v := &x.Statement.Header, x.Place
 	if v == nil {
 		id := x.Statement.ID.Short()
-		fmt.Fprintf(p, "draft %s of %s waits for %s: hotline release %s  %s\n", id, h.Kind, x.WaitsFor.Name, id, p.Signed(h.Status))
+		fmt.Fprintf(p, "draft %s of %s waits for %s: hotline release %s  %s\n", id, h.Kind,
+			x.WaitsFor.Name, id, p.Signed(h.Status))
 		return
 	}
 	if x.Kept {

@@ -154,7 +154,8 @@ func (s *Session) halted(signed [][]byte, i int, cause error) error {
 		}
 		return cause
 	}
-	return hotline.Refuse(hotline.CodeUnknown, "the last %d of %d statements of this act wait on this machine: %s", len(signed)-i, len(signed), OneLine(cause.Error()))
+	return hotline.Refuse(hotline.CodeUnknown, "the last %d of %d statements of this act wait on this machine: %s",
+		len(signed)-i, len(signed), OneLine(cause.Error()))
 }
 
 // Whole returns the statement as its author signs it, with the addressees of all its parts.
@@ -199,5 +200,6 @@ func (d *Draft) says(h *hotline.Header, body hotline.Body) bool {
 func (d *Draft) sameBut(x *Draft) bool {
 	a, b := d.Statement.Header, x.Statement.Header
 	a.To, a.Commitment, a.Peer = b.To, b.Commitment, b.Peer
-	return len(a.To) > 0 && d.Statement.Signed == x.Statement.Signed && reflect.DeepEqual(a, b) && reflect.DeepEqual(d.Body, x.Body)
+	return len(a.To) > 0 && d.Statement.Signed == x.Statement.Signed && reflect.DeepEqual(a, b) &&
+		reflect.DeepEqual(d.Body, x.Body)
 }

@@ -138,13 +138,18 @@ func (s *Session) prepare(ctx context.Context, m *Message, issued hotline.Time) 
 		return nil, wrongInput(err)
 	}
 	if slices.Contains(m.To, s.Party()) || slices.Contains(m.Notify, s.Party()) {
-		return nil, Say(hotline.CodeWrongAddressee, "hotline documents lists the other parties", "own-party", "party", s.Party())
+		return nil, Say(hotline.CodeWrongAddressee, "hotline documents lists the other parties",
+			"own-party", "party", s.Party())
 	}
 	convention, rules := s.Convention(), m.Kind.Rules()
-	h := hotline.Header{Kind: m.Kind, Status: m.Status, Precedence: m.Precedence, TLP: cmp.Or(m.TLP, hotline.TLPAmber), From: s.Party(), To: partySet(m.To),
-		Authors: []keys.ID{s.Self.Key.ID()}, Convention: convention.ID, ConventionVersion: convention.Version, Directory: s.Directory().Number,
-		Case: m.Case, Re: m.Re, Issued: issued, Detected: m.Detected, Assessed: m.Assessed, Verdict: m.Verdict, Notify: partySet(m.Notify),
-		Answers: m.Answers, Always: m.Always, Reason: m.Reason, Disposition: m.Disposition, Cause: m.Cause, Seats: m.Seats}
+	h := hotline.Header{Kind: m.Kind, Status: m.Status, Precedence: m.Precedence,
+		TLP: cmp.Or(m.TLP, hotline.TLPAmber), From: s.Party(), To: partySet(m.To),
+		Authors: []keys.ID{s.Self.Key.ID()}, Convention: convention.ID, ConventionVersion: convention.Version,
+		Directory: s.Directory().Number,
+		Case:      m.Case, Re: m.Re, Issued: issued, Detected: m.Detected, Assessed: m.Assessed,
+		Verdict: m.Verdict, Notify: partySet(m.Notify),
+		Answers: m.Answers, Always: m.Always, Reason: m.Reason, Disposition: m.Disposition, Cause: m.Cause,
+		Seats: m.Seats}
 	if m.Cosigner != nil {
 		h.Authors = append(h.Authors, m.Cosigner.Key.ID())
 	}
@@ -171,7 +176,8 @@ func (s *Session) refuseDrafted(ctx context.Context, u *Unsigned) error {
 	drafts, _ := s.Drafts(ctx) // a draft that cannot be read here stops no warning
 	for i := range drafts {
 		if d := &drafts[i]; d.says(&u.Header, u.Body) {
-			return Say(hotline.CodeDuplicate, "hotline withdraw "+d.Statement.ID.Short()+" takes it back", "drafted-already", "id", d.Statement.ID.Short())
+			return Say(hotline.CodeDuplicate, "hotline withdraw "+d.Statement.ID.Short()+" takes it back",
+				"drafted-already", "id", d.Statement.ID.Short())
 		}
 	}
 	return nil
@@ -209,11 +215,14 @@ func (s *Session) seal(h *hotline.Header, body []byte) ([]byte, error) {
 		directory := s.Documents.Directory(p)
 		switch {
 		case c.Member(p) == nil && h.Kind == hotline.KindAcknowledgement:
-			return nil, Say(hotline.CodeWrongAddressee, "no statement of "+string(p)+" needs an acknowledgement", "party-left", "party", p, "version", c.Version)
+			return nil, Say(hotline.CodeWrongAddressee, "no statement of "+string(p)+" needs an acknowledgement",
+				"party-left", "party", p, "version", c.Version)
 		case c.Member(p) == nil:
-			return nil, Say(hotline.CodeWrongAddressee, "leave "+string(p)+" out", "party-unknown", "party", p, "version", c.Version)
+			return nil, Say(hotline.CodeWrongAddressee, "leave "+string(p)+" out", "party-unknown",
+				"party", p, "version", c.Version)
 		case directory == nil:
-			return nil, Say(hotline.CodeWrongAddressee, "hotline documents import FILE publishes it", "no-directory", "party", p)
+			return nil, Say(hotline.CodeWrongAddressee, "hotline documents import FILE publishes it",
+				"no-directory", "party", p)
 		}
 		switch code := c.Excludes(p, h); code {
 		case hotline.CodeObserver:

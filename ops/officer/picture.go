@@ -93,7 +93,8 @@ func (s *Session) loggedSightings(ctx context.Context, since hotline.Time) (dete
 		}
 		switch b := body.(type) {
 		case nil:
-			return false, Say(hotline.CodeUnreadable, "hotline documents lists the roles: ask an officer who reads bodies",
+			return false, Say(hotline.CodeUnreadable,
+				"hotline documents lists the roles: ask an officer who reads bodies",
 				"not-countable", "id", it.ID.Short(), "why", OneLine(v.Unreadable))
 		case *hotline.Assessment:
 			if _, newer := assessed[*st.InCase()]; !newer {
@@ -125,7 +126,8 @@ func (s *Session) needsPicture() error {
 	if s.HasPicture() {
 		return nil
 	}
-	return Say(hotline.CodeUnknownKind, "hotline convention new --output FILE drafts a version; choose suite 2", "no-picture", "version", s.Convention().Version)
+	return Say(hotline.CodeUnknownKind, "hotline convention new --output FILE drafts a version; choose suite 2",
+		"no-picture", "version", s.Convention().Version)
 }
 
 // MayShare reports whether this officer can sign a picture under the convention in force.
@@ -153,7 +155,8 @@ func (s *Session) Pictures(ctx context.Context, week hotline.Time) ([]PartyPictu
 		at[list[i].Party] = &list[i]
 	}
 	skip := func(it *desk.InboxItem, why error) {
-		if of := at[it.From]; of != nil && of.Picture == nil && of.Unreadable == "" && it.Time >= (&hotline.Picture{Week: week}).End() {
+		if of := at[it.From]; of != nil && of.Picture == nil && of.Unreadable == "" &&
+			it.Time >= (&hotline.Picture{Week: week}).End() {
 			of.Unreadable = OneLine(why.Error())
 		}
 	}

@@ -133,7 +133,8 @@ func factWords(f *hotline.Facts) map[string]any {
 		return fmt.Sprint(n)
 	}
 	out := Plain(f).(map[string]any)
-	for name, n := range map[string]uint8{"nature": f.Nature, "category": f.Category, "relation": f.Relation, "actor": f.Actor, "state": f.State} {
+	for name, n := range map[string]uint8{"nature": f.Nature, "category": f.Category, "relation": f.Relation,
+		"actor": f.Actor, "state": f.State} {
 		out[name] = word(name, int(n))
 	}
 	var sectors []string

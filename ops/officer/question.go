@@ -116,7 +116,8 @@ func (s *Session) complete(ctx context.Context, m *Message, named hotline.Body) 
 
 // addRecord puts the duties of the party concerned into a question about repeated lapses.
 func (s *Session) addRecord(ctx context.Context, q *hotline.Question) (err error) {
-	if q.Matter != hotline.RepeatedLapses || len(q.Concerned) != 1 || s.Record == nil || q.Record != nil && len(q.Record.Duties) > 0 {
+	if q.Matter != hotline.RepeatedLapses || len(q.Concerned) != 1 || s.Record == nil ||
+		q.Record != nil && len(q.Record.Duties) > 0 {
 		return nil
 	}
 	until := s.Time()

@@ -15,7 +15,8 @@ import (
 // language, free text as its author wrote it. WriteMeaning ends the sheet.
 func (s *Session) WriteStatement(p *Sheet, st *hotline.Statement, body hotline.Body) {
 	h := &st.Header
-	title := []string{p.Sign(h.Status) + " " + strings.ToUpper(p.Kind(h.Kind)), p.Status(h.Status), p.Precedence(h.Precedence), p.Isolate(h.TLP.String())}
+	title := []string{p.Sign(h.Status) + " " + strings.ToUpper(p.Kind(h.Kind)), p.Status(h.Status),
+		p.Precedence(h.Precedence), p.Isolate(h.TLP.String())}
 	if !st.ID.IsZero() { // a statement without a signature has none
 		title = append(title, p.Isolate(st.ID.String()))
 	}
@@ -185,7 +186,8 @@ func (p *Sheet) bodyField(name, language string, value any) {
 	case *hotline.Record:
 		p.Field(name, p.record(v))
 	case *hotline.File:
-		text := fmt.Sprintf("%s\nSHA-256 %s\n%s, %s", p.Isolate(OneLine(v.Name)), v.Hash, Bytes(v.Size), p.Isolate(v.TLP.String()))
+		text := fmt.Sprintf("%s\nSHA-256 %s\n%s, %s", p.Isolate(OneLine(v.Name)), v.Hash, Bytes(v.Size),
+			p.Isolate(v.TLP.String()))
 		if v.Sealed != nil {
 			text += "\n" + p.Say("file-follows")
 		}
@@ -272,7 +274,8 @@ func (p *Sheet) record(r *hotline.Record) string {
 	lines := []string{p.Clock(r.From) + " – " + p.Clock(r.Until)}
 	for i := range r.Duties {
 		d := &r.Duties[i]
-		text, args := "recorded", []string{"duty", p.Duty(d.Duty) + " " + d.Subject.Short(), "due", p.Clock(d.Due), "done", p.Clock(d.Done)}
+		text, args := "recorded",
+			[]string{"duty", p.Duty(d.Duty) + " " + d.Subject.Short(), "due", p.Clock(d.Due), "done", p.Clock(d.Done)}
 		switch late := d.LateBy(); {
 		case d.Done == 0:
 			text = "recorded-undone"
@@ -323,7 +326,8 @@ func (p *Sheet) points(list []hotline.ContactPoint) string {
 func (p *Sheet) rungs(list []hotline.Rung) string {
 	var lines []string
 	for _, r := range list {
-		lines = append(lines, p.Say("rung", "office", p.Word(codebook.Offices, r.Office), "targets", strings.Join(r.Targets, " "),
+		lines = append(lines, p.Say("rung", "office", p.Word(codebook.Offices, r.Office), "targets",
+			strings.Join(r.Targets, " "),
 			"permille", strconv.FormatUint(r.Permille, 10)))
 	}
 	return strings.Join(lines, "\n")

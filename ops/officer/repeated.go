@@ -27,8 +27,10 @@ var reports = []hotline.Kind{hotline.KindDetection, hotline.KindAlert, hotline.K
 
 // Header returns the choices of a message as the header that Prepare completes.
 func (m *Message) Header() hotline.Header {
-	return hotline.Header{Kind: m.Kind, Status: m.Status, Precedence: m.Precedence, TLP: m.TLP, To: partySet(m.To), Notify: partySet(m.Notify), Case: m.Case, Re: m.Re,
-		Detected: m.Detected, Verdict: m.Verdict, Answers: m.Answers, Always: m.Always, Reason: m.Reason, Disposition: m.Disposition, Seats: m.Seats}
+	return hotline.Header{Kind: m.Kind, Status: m.Status, Precedence: m.Precedence, TLP: m.TLP,
+		To: partySet(m.To), Notify: partySet(m.Notify), Case: m.Case, Re: m.Re,
+		Detected: m.Detected, Verdict: m.Verdict, Answers: m.Answers, Always: m.Always, Reason: m.Reason,
+		Disposition: m.Disposition, Seats: m.Seats}
 }
 
 // Reported returns a failure that names an earlier report of the same event, sent or drafted; nil:
@@ -86,19 +88,21 @@ func (s *Session) sameEvent(x *hotline.Header, text hotline.Body, h *hotline.Hea
 
 // reported returns a failure that names the newest own statement of a kind for which same returns
 // true.
-func (s *Session) reported(ctx context.Context, k hotline.Kind, same func(*hotline.Header, hotline.Body) bool) (found error) {
+func (s *Session) reported(ctx context.Context, k hotline.Kind,
+	same func(*hotline.Header, hotline.Body) bool) (found error) {
 	opened, since := 0, s.Time()-hotline.Time(repeatSpan.Milliseconds())
-	_ = s.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since}, func(it *desk.InboxItem) (bool, error) {
-		if it.Kind != k || it.From != s.Party() {
-			return it.Time >= since, nil
-		}
-		opened++
-		_, st, body, err := s.Read(ctx, it.ID.String())
-		if err == nil && same(&st.Header, body) {
-			found = repeated("hotline show "+it.ID.Short()+" shows the first one", k, it.ID, it.Time)
-		}
-		return found == nil && opened < mostReports && it.Time >= since, nil
-	})
+	_ = s.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
+		func(it *desk.InboxItem) (bool, error) {
+			if it.Kind != k || it.From != s.Party() {
+				return it.Time >= since, nil
+			}
+			opened++
+			_, st, body, err := s.Read(ctx, it.ID.String())
+			if err == nil && same(&st.Header, body) {
+				found = repeated("hotline show "+it.ID.Short()+" shows the first one", k, it.ID, it.Time)
+			}
+			return found == nil && opened < mostReports && it.Time >= since, nil
+		})
 	return found
 }
 

@@ -17,7 +17,8 @@ func TestSecondReportNamesTheFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	seen := func(status hotline.Status, words string) *Message {
-		return &Message{Kind: hotline.KindDetection, Status: status, Precedence: hotline.Flash, Detected: first.Time(), Body: &hotline.Detection{Text: words}}
+		return &Message{Kind: hotline.KindDetection, Status: status, Precedence: hotline.Flash,
+			Detected: first.Time(), Body: &hotline.Detection{Text: words}}
 	}
 	told := func(what string, s *Session, m *Message, want bool) {
 		t.Helper()
@@ -42,8 +43,10 @@ func TestSecondReportNamesTheFirst(t *testing.T) {
 
 	in := &hotline.CaseID{Party: first.Party(), ID: sent.Statement.ID}
 	alert := func(in *hotline.CaseID, urgency hotline.Precedence, words string) *Message {
-		return &Message{Kind: hotline.KindAlert, Status: hotline.Actual, Precedence: urgency, To: []hotline.Party{"XA"}, Case: in, Assessed: first.Time(),
-			Cosigner: first.Directory().OfficerByName("XD-R1"), Body: &hotline.Alert{Facts: hotline.Facts{Nature: 1, Category: 1, Relation: 1, Actor: 1, State: 1}, Text: words}}
+		return &Message{Kind: hotline.KindAlert, Status: hotline.Actual, Precedence: urgency,
+			To: []hotline.Party{"XA"}, Case: in, Assessed: first.Time(),
+			Cosigner: first.Directory().OfficerByName("XD-R1"),
+			Body:     &hotline.Alert{Facts: hotline.Facts{Nature: 1, Category: 1, Relation: 1, Actor: 1, State: 1}, Text: words}}
 	}
 	if _, err := first.Deliver(ctx, alert(in, hotline.Immediate, "A worm")); err != nil {
 		t.Fatal(err)

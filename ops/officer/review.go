@@ -81,7 +81,8 @@ func (s *Session) Review(ctx context.Context, from hotline.Party, note *hotline.
 	g.SetLimit(reviewWorkers)
 	for i := range duties {
 		g.Go(func() (err error) {
-			if read[i], err = s.readContent(reading, &duties[i], note); read[i] != nil || err != nil && !concernsOne(err) {
+			if read[i], err = s.readContent(reading, &duties[i], note); read[i] != nil ||
+				err != nil && !concernsOne(err) {
 				return err
 			}
 			id := duties[i].Subject.Short()

@@ -91,7 +91,8 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	s.warn(s.Documents.Fault())
 	own := s.Directory()
 	if own == nil {
-		return nil, Refuse(hotline.CodeNeed, missingDirectory, "%s holds no directory of %s", s.Settings.Documents, s.Party())
+		return nil, Refuse(hotline.CodeNeed, missingDirectory, "%s holds no directory of %s",
+			s.Settings.Documents, s.Party())
 	}
 	if s.Key, err = openKey(s.Settings, &o); err != nil {
 		return nil, err
@@ -169,7 +170,8 @@ func Local(home string, now func() time.Time) (*Session, error) {
 		s.Self = own.ActingOfficer(own.OfficerByName(s.Settings.Officer), s.Time())
 	}
 	if s.Self == nil {
-		return nil, Refuse(hotline.CodeNeed, missingDirectory, "%s holds no directory that lists %s", s.Settings.Documents, s.Settings.Officer)
+		return nil, Refuse(hotline.CodeNeed, missingDirectory, "%s holds no directory that lists %s",
+			s.Settings.Documents, s.Settings.Officer)
 	}
 	return s, nil
 }
@@ -189,11 +191,13 @@ func (s *Session) Identify() error {
 	own := s.Directory()
 	s.Self = own.ActingOfficer(own.Officer(s.Key.Public().ID()), s.Time())
 	if s.Self == nil {
-		return Refuse(hotline.CodeUnknownKey, groupMoves[hotline.CodeUnknownKey], "directory %d of %s does not hold the key in %s",
+		return Refuse(hotline.CodeUnknownKey, groupMoves[hotline.CodeUnknownKey],
+			"directory %d of %s does not hold the key in %s",
 			own.Number, own.Party, s.Settings.Key)
 	}
 	if s.Self.Name != s.Settings.Officer {
-		return Refuse(CodeKey, correctSettings, "the key in %s belongs to %s, the settings say %s", s.Settings.Key, s.Self.Name, s.Settings.Officer)
+		return Refuse(CodeKey, correctSettings, "the key in %s belongs to %s, the settings say %s",
+			s.Settings.Key, s.Self.Name, s.Settings.Officer)
 	}
 	return nil
 }

@@ -65,7 +65,9 @@ func loadSettings(home string) (*Settings, error) {
 	path := filepath.Join(home, SettingsFile)
 	text, err := ceremony.ReadFile(path, maxSettings)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, Refuse(CodeFile, "hotline setup makes a party with its officers; --home names the directory of settings that exist", "%s does not exist", path)
+		return nil, Refuse(CodeFile,
+			"hotline setup makes a party with its officers; --home names the directory of settings that exist",
+			"%s does not exist", path)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("settings: %w", err)
@@ -93,7 +95,8 @@ func loadSettings(home string) (*Settings, error) {
 
 // parseSettings refuses unknown keys: they are usually misspelt.
 func parseSettings(text []byte) (*Settings, error) {
-	s := &Settings{Passphrase: "prompt", SealingPassphrase: "prompt", Documents: "documents", Archive: "archive", Sitting: "12h"}
+	s := &Settings{Passphrase: "prompt", SealingPassphrase: "prompt", Documents: "documents",
+		Archive: "archive", Sitting: "12h"}
 	if _, err := strict.Read(text, maxSettings, s); err != nil {
 		return nil, err
 	}
@@ -108,7 +111,8 @@ func parseSettings(text []byte) (*Settings, error) {
 	case s.Documents == "":
 		return nil, errors.New("documents is empty: the directory of signed documents")
 	case strings.Trim(s.Name, instrumentLetters) != "" || len(s.Name) > maxInstrument:
-		return nil, fmt.Errorf("instrument %q is no short name: at most %d small letters, digits and hyphens", s.Name, maxInstrument)
+		return nil, fmt.Errorf("instrument %q is no short name: at most %d small letters, digits and hyphens",
+			s.Name, maxInstrument)
 	}
 	pin, err := strict.ID(s.Convention)
 	if err != nil {
@@ -122,7 +126,8 @@ func parseSettings(text []byte) (*Settings, error) {
 	}
 	for _, n := range s.Node {
 		name, addr, ok := strings.Cut(n, "=")
-		if a, err := netip.ParseAddrPort(addr); !ok || err != nil || a.Port() == 0 || !strings.HasPrefix(name, s.Party+"-") {
+		if a, err := netip.ParseAddrPort(addr); !ok || err != nil || a.Port() == 0 ||
+			!strings.HasPrefix(name, s.Party+"-") {
 			return nil, fmt.Errorf("node %q is not NAME=IP:port, as %s-1=192.0.2.1:4870", n, s.Party)
 		}
 	}

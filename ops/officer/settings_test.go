@@ -33,15 +33,16 @@ func TestSettingsIsStrict(t *testing.T) {
 	}
 	change := func(old, now string) string { return strings.Replace(goodSettings, old, now, 1) }
 	for name, c := range map[string]struct{ text, want string }{
-		"unknown key":      {goodSettings + "pasphrase = \"prompt\"\n", `line 5: unknown key "pasphrase"`},
-		"not TOML":         {goodSettings + "x", "line 5"},
-		"wrong type":       {change(`"XA-O1.key"`, "7"), "line 3"},
-		"party":            {change(`party = "XA"`, `party = "X A"`), `party "X A"`},
-		"no party":         {change(`party = "XA"`, ""), `party ""`},
-		"other's officer":  {change(`"XA-O1"`, `"XB-O1"`), `officer "XB-O1" is no role name of XA`},
-		"no key":           {change(`key = "XA-O1.key"`, ""), "key is missing"},
-		"no convention":    {change("00112233", ""), "write its 64 hexadecimal digits"},
-		"no pin":           {change("00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff", strings.Repeat("0", 64)), "no convention has that id"},
+		"unknown key":     {goodSettings + "pasphrase = \"prompt\"\n", `line 5: unknown key "pasphrase"`},
+		"not TOML":        {goodSettings + "x", "line 5"},
+		"wrong type":      {change(`"XA-O1.key"`, "7"), "line 3"},
+		"party":           {change(`party = "XA"`, `party = "X A"`), `party "X A"`},
+		"no party":        {change(`party = "XA"`, ""), `party ""`},
+		"other's officer": {change(`"XA-O1"`, `"XB-O1"`), `officer "XB-O1" is no role name of XA`},
+		"no key":          {change(`key = "XA-O1.key"`, ""), "key is missing"},
+		"no convention":   {change("00112233", ""), "write its 64 hexadecimal digits"},
+		"no pin": {change("00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff", strings.Repeat("0", 64)),
+			"no convention has that id"},
 		"node without key": {goodSettings + "node = [\"127.0.0.1:4870\"]\n", "is not NAME=IP:port"},
 		"node by name":     {goodSettings + "node = [\"XA-1=localhost:4870\"]\n", "is not NAME=IP:port"},
 		"other's node":     {goodSettings + "node = [\"XB-1=127.0.0.1:4870\"]\n", "is not NAME=IP:port"},
@@ -74,7 +75,8 @@ func TestSettingsPaths(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if p.Key != "/keys/XA-O1.key" || p.Documents != filepath.Join(home, "documents") || p.Passphrase != "file:"+filepath.Join(home, "pass") {
+	if p.Key != "/keys/XA-O1.key" || p.Documents != filepath.Join(home, "documents") ||
+		p.Passphrase != "file:"+filepath.Join(home, "pass") {
 		t.Errorf("%+v", p)
 	}
 	if _, err := loadSettings(filepath.Join(home, "nowhere")); err == nil || !strings.Contains(err.Error(), SettingsFile) {
@@ -89,7 +91,8 @@ func TestPlainNamesWhatIsCoded(t *testing.T) {
 	hotlinetest.Convention(hotlinetest.Terms("crisis"), party, hotlinetest.NewParty("XB", "plain"))
 	st := party.Detection(hotlinetest.Epoch + 1)
 	got := Plain(st.Header).(map[string]any)
-	for name, want := range map[string]any{"kind": "detection", "status": "ACTUAL", "precedence": "IMMEDIATE", "tlp": "TLP:AMBER", "from": "XA",
+	for name, want := range map[string]any{"kind": "detection", "status": "ACTUAL", "precedence": "IMMEDIATE",
+		"tlp": "TLP:AMBER", "from": "XA",
 		"issued": hotlinetest.Epoch + 1, "convention": party.Convention.ID.String()} {
 		if got[name] != want {
 			t.Errorf("%s: %v, want %v", name, got[name], want)

@@ -59,17 +59,20 @@ func (s *Session) WriteProofs(p *Sheet, v *desk.ShowView, st *hotline.Statement)
 // writePlaces prints the places of a statement in the logs, and the state of its acknowledgement.
 func (p *Sheet) writePlaces(v *desk.ShowView) {
 	number := func(n uint64) string { return strconv.FormatUint(n, 10) }
-	p.Field("here", p.Say("here", "index", number(v.Item.Index), "time", p.Clock(v.Item.Time), "direction", p.Word(codebook.Directions, string(v.Item.Direction))))
+	p.Field("here", p.Say("here", "index", number(v.Item.Index), "time", p.Clock(v.Item.Time),
+		"direction", p.Word(codebook.Directions, string(v.Item.Direction))))
 	for _, m := range []struct {
 		mark hotline.Marks
 		code string
-	}{{hotline.MarkTimeUnproven, "time-unproven"}, {hotline.MarkSkewed, "skewed"}, {hotline.MarkRevokedSince, "revoked-since"}} {
+	}{{hotline.MarkTimeUnproven, "time-unproven"}, {hotline.MarkSkewed, "skewed"},
+		{hotline.MarkRevokedSince, "revoked-since"}} {
 		if v.Marks&m.mark != 0 {
 			p.Field("mark", p.Word(codebook.Marks, m.code))
 		}
 	}
 	place := func(name string, c *hotline.Claims) {
-		p.Field(name, p.Say(name, "index", number(c.Index), "log", fmt.Sprintf("%s/%d", c.Party, c.Generation), "time", p.Clock(c.Time), "voters", number(c.Voters)))
+		p.Field(name, p.Say(name, "index", number(c.Index), "log", fmt.Sprintf("%s/%d", c.Party, c.Generation),
+			"time", p.Clock(c.Time), "voters", number(c.Voters)))
 	}
 	if v.Tender != nil {
 		place("tender", v.Tender)
@@ -87,7 +90,8 @@ func (p *Sheet) writePlaces(v *desk.ShowView) {
 		if a.Awaited != 0 {
 			p.Field("seat", p.awaited(a.Awaited))
 		}
-		p.named(p.Isolate(string(a.Party)), p.Say("addressee", "stage", p.Word(codebook.Stages, string(a.Stage)), "sequence", number(a.Sequence)))
+		p.named(p.Isolate(string(a.Party)),
+			p.Say("addressee", "stage", p.Word(codebook.Stages, string(a.Stage)), "sequence", number(a.Sequence)))
 	}
 	command := "  (" + p.Isolate("hotline ack "+v.Item.ID.Short()) + ")"
 	if a := v.Item.Ack; a != nil && a.Seats != 0 {
@@ -111,7 +115,8 @@ func (p *Sheet) writeWay(v *desk.ShowView) {
 		if w.Answer != "" {
 			answer = p.Refusal(w.Answer)
 		}
-		p.Field("way", p.Say("passed-on", "party", string(w.By), "time", p.Clock(w.Time), "to", string(w.To), "answer", answer))
+		p.Field("way", p.Say("passed-on", "party", string(w.By), "time", p.Clock(w.Time), "to",
+			string(w.To), "answer", answer))
 	}
 }
 
@@ -158,7 +163,8 @@ func (p *Sheet) WriteCase(v *desk.ShowView) {
 // late returns an overdue duty with the time when it was done and the reason, as far as they are
 // known.
 func (p *Sheet) late(l *desk.LateView) string {
-	parts := []string{p.Duty(l.Class) + " " + p.Isolate(strings.TrimSpace(l.Subject.Short()+" "+string(l.Peer))) + p.ofSeat(l.Seat),
+	parts := []string{p.Duty(l.Class) + " " + p.Isolate(strings.TrimSpace(l.Subject.Short()+" "+string(l.Peer))) +
+		p.ofSeat(l.Seat),
 		p.Say("overdue-since", "time", p.Clock(l.Due)), p.Say("at-entry", "index", strconv.FormatUint(l.Entry, 10))}
 	if l.Done != 0 {
 		parts = append(parts, p.Say("done", "time", p.Clock(l.Done)))

@@ -30,7 +30,8 @@ func (p *Sheet) WriteStatus(v *desk.StatusView) {
 	if v.Leader == "" {
 		leader = p.Say("nobody")
 	}
-	line := p.Say("node", "party", string(v.Party), "node", v.Node, "member", p.Word(codebook.Members, v.Role), "leader", leader,
+	line := p.Say("node", "party", string(v.Party), "node", v.Node, "member", p.Word(codebook.Members, v.Role),
+		"leader", leader,
 		"voters", strings.Join(v.Voters, " "))
 	if len(v.Learners) > 0 {
 		line += ", " + p.Say("learning", "learners", strings.Join(v.Learners, " "))
@@ -46,8 +47,10 @@ func (p *Sheet) WriteStatus(v *desk.StatusView) {
 	if v.Observer {
 		p.Line(p.Say("observes", "party", string(v.Party)))
 	}
-	p.Line(p.Say("log", "generation", number(v.Generation), "size", number(v.Size), "time", p.Clock(v.Time), "root", v.Root.Short()))
-	p.Line(p.Say("documents", "convention", v.Convention.Short(), "version", number(v.ConventionVersion), "directory", number(v.Directory),
+	p.Line(p.Say("log", "generation", number(v.Generation), "size", number(v.Size), "time",
+		p.Clock(v.Time), "root", v.Root.Short()))
+	p.Line(p.Say("documents", "convention", v.Convention.Short(), "version", number(v.ConventionVersion),
+		"directory", number(v.Directory),
 		"ladder", number(v.Ladder)))
 	p.writeSuite(v)
 	p.WriteWitnesses(v.Cosigned, v.Size, v.Parties, v.Clock)
@@ -76,14 +79,17 @@ func (p *Sheet) writeDesk(v *desk.StatusView) {
 			continue
 		}
 		if l.Observer {
-			p.Line(p.Say("line-observer", "party", Pad(string(l.Party), 8), "link", p.Column("link", p.Word(codebook.Links, string(l.Link)))))
+			p.Line(p.Say("line-observer", "party", Pad(string(l.Party), 8), "link",
+				p.Column("link", p.Word(codebook.Links, string(l.Link)))))
 			continue
 		}
-		p.Line(p.Say("line", "party", Pad(string(l.Party), 8), "link", p.Column("link", p.Word(codebook.Links, string(l.Link))),
+		p.Line(p.Say("line", "party", Pad(string(l.Party), 8), "link",
+			p.Column("link", p.Word(codebook.Links, string(l.Link))),
 			"outbox", number(l.Outbox), "tested", Clock(l.Tested), "missed", number(l.Missed)))
 	}
 	for _, post := range v.Posts {
-		p.Line(p.Say("post", "role", p.Word(codebook.Roles, string(post.Role)), "officer", post.Officer, "time", p.Clock(post.Since)))
+		p.Line(p.Say("post", "role", p.Word(codebook.Roles, string(post.Role)), "officer", post.Officer,
+			"time", p.Clock(post.Since)))
 	}
 	p.writeDuties(v)
 	for _, text := range v.Alarms {
@@ -95,15 +101,18 @@ func (p *Sheet) writeDesk(v *desk.StatusView) {
 // WriteLines prints a row for each line, its alarms, and a row for the path to each node.
 func (p *Sheet) WriteLines(v *Lines) {
 	number := func(n uint64) string { return strconv.FormatUint(n, 10) }
-	rows := [][]string{{p.Say("column-party"), p.Say("column-state"), p.Say("column-sent"), p.Say("column-answered"), p.Say("column-ms"),
-		p.Say("column-heard"), p.Say("column-missed"), p.Say("column-there"), p.Say("column-here"), p.Say("column-confirmed")}}
+	rows := [][]string{{p.Say("column-party"), p.Say("column-state"), p.Say("column-sent"),
+		p.Say("column-answered"), p.Say("column-ms"),
+		p.Say("column-heard"), p.Say("column-missed"), p.Say("column-there"), p.Say("column-here"),
+		p.Say("column-confirmed")}}
 	for i := range v.Lines {
 		l := &v.Lines[i]
 		trip := ""
 		if l.Tested != 0 {
 			trip = number(l.RoundTrip)
 		}
-		rows = append(rows, []string{string(l.Party), p.Word(codebook.Links, string(l.Link)), Clock(l.Asked), Clock(l.Tested), trip, Clock(l.Heard),
+		rows = append(rows, []string{string(l.Party), p.Word(codebook.Links, string(l.Link)),
+			Clock(l.Asked), Clock(l.Tested), trip, Clock(l.Heard),
 			number(l.Missed), person(l.There), person(l.Here), Clock(l.Confirmed)})
 	}
 	p.table(rows)
@@ -114,7 +123,8 @@ func (p *Sheet) WriteLines(v *Lines) {
 	}
 	p.Line()
 	p.Line(p.Say("line-paths", "node", v.Node))
-	rows = [][]string{{p.Say("column-node"), p.Say("column-state"), p.Say("column-since"), p.Say("column-ms"), p.Say("column-clock"), p.Say("column-tests"),
+	rows = [][]string{{p.Say("column-node"), p.Say("column-state"), p.Say("column-since"),
+		p.Say("column-ms"), p.Say("column-clock"), p.Say("column-tests"),
 		p.Say("column-failed"), p.Say("column-newest")}}
 	for i := range v.Lines {
 		for _, x := range v.Lines[i].Nodes {
@@ -133,7 +143,8 @@ func (p *Sheet) path(x *desk.NodeView) []string {
 	if x.Greeted != 0 {
 		ahead = fmt.Sprintf("%+d", x.Ahead)
 	}
-	return []string{x.Node, p.Word(codebook.Links, string(x.Link)), Clock(x.Since), trip, ahead, strconv.FormatUint(x.Taken, 10),
+	return []string{x.Node, p.Word(codebook.Links, string(x.Link)), Clock(x.Since), trip, ahead,
+		strconv.FormatUint(x.Taken, 10),
 		strconv.FormatUint(x.Failed, 10), Clock(x.TakenAt)}
 }
 
@@ -153,7 +164,8 @@ func (p *Sheet) WriteWitnesses(v *desk.CosignedView, total, parties uint64, now 
 	} else {
 		p.Line(p.Say("cosigned", "size", strconv.FormatUint(v.Size, 10), "total", strconv.FormatUint(total, 10)))
 		for _, w := range v.By {
-			line := p.Say("witness", "party", string(w.Party), "time", p.Clock(w.At), "span", Span(time.Duration(max(now-w.At, 0))*time.Millisecond))
+			line := p.Say("witness", "party", string(w.Party), "time", p.Clock(w.At), "span",
+				Span(time.Duration(max(now-w.At, 0))*time.Millisecond))
 			if w.Observer {
 				line += ", " + p.Say("independent")
 			}

@@ -15,8 +15,10 @@ type Subject struct {
 }
 
 // fulfils holds the kind of the form that fulfils a duty of this party.
-var fulfils = map[hotline.Duty]hotline.Kind{hotline.DutyAssess: hotline.KindAssessment, hotline.DutyAlert: hotline.KindAlert, hotline.DutyRatify: hotline.KindRatification,
-	hotline.DutySupplement: hotline.KindSupplement, hotline.DutyProgress: hotline.KindProgress, hotline.DutyFinal: hotline.KindFinal, hotline.DutyReply: hotline.KindReply,
+var fulfils = map[hotline.Duty]hotline.Kind{hotline.DutyAssess: hotline.KindAssessment,
+	hotline.DutyAlert: hotline.KindAlert, hotline.DutyRatify: hotline.KindRatification,
+	hotline.DutySupplement: hotline.KindSupplement, hotline.DutyProgress: hotline.KindProgress,
+	hotline.DutyFinal: hotline.KindFinal, hotline.DutyReply: hotline.KindReply,
 	hotline.DutyConsult: hotline.KindReply, hotline.DutyAssist: hotline.KindAssistanceResponse}
 
 // FormFor returns the form that fulfils a duty, or nil.
@@ -110,7 +112,8 @@ func (s *Session) referable(ctx context.Context, f *Form, duties []desk.DutyView
 
 // earliest returns the time when the oldest of some cases was opened, or limit if that is earlier.
 // cases holds a statement of each case, or zero for one that was opened after limit.
-func (s *Session) earliest(ctx context.Context, cases map[hotline.CaseID]hotline.ID, limit hotline.Time) (hotline.Time, error) {
+func (s *Session) earliest(ctx context.Context, cases map[hotline.CaseID]hotline.ID,
+	limit hotline.Time) (hotline.Time, error) {
 	for _, id := range cases {
 		if id.IsZero() {
 			continue
@@ -187,7 +190,8 @@ func (f *Form) takes(it *desk.InboxItem, own bool) bool {
 	case hotline.KindDispute:
 		return !own && it.Case != nil && it.Kind.Rules().OpensAck
 	case hotline.KindRetract:
-		return own && it.Case != nil && it.Kind.Rules().OpensAck && it.Kind.Rules().Class == hotline.ByOfficers && it.Kind != hotline.KindRetract
+		return own && it.Case != nil && it.Kind.Rules().OpensAck && it.Kind.Rules().Class == hotline.ByOfficers &&
+			it.Kind != hotline.KindRetract
 	}
 	return false
 }

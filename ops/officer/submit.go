@@ -121,7 +121,8 @@ func (s *Session) hand(ctx context.Context, req *desk.SubmitRequest) (*desk.Subm
 // settle submits the request that stands at path, and removes the file once the outcome is known. A
 // request that was sent before may stand in the ledger: then only an answer of the ledger is an
 // outcome, not a busy or unreachable node.
-func (s *Session) settle(ctx context.Context, path string, req *desk.SubmitRequest, before bool) (*desk.SubmitView, error) {
+func (s *Session) settle(ctx context.Context, path string, req *desk.SubmitRequest,
+	before bool) (*desk.SubmitView, error) {
 	place, err := s.hand(ctx, req)
 	if err != nil && before && !desk.Decided(err) && hotline.CodeOf(err) != hotline.CodeUnknown {
 		err = hotline.Refuse(hotline.CodeUnknown, "%s", OneLine(err.Error()))
@@ -230,7 +231,8 @@ func (s *Session) openDraft(v *desk.DraftView) (*Draft, error) {
 // distrust returns the failure of a draft that does not verify.
 func distrust(id hotline.ID, cause error) *Failure {
 	code := hotline.CodeOf(cause)
-	return Explain(Say(code, "tell a technician; hotline withdraw "+id.Short()+" removes it", "bad-draft", "id", id.Short(), "cause", codebook.Key("refusal."+string(code))))
+	return Explain(Say(code, "tell a technician; hotline withdraw "+id.Short()+" removes it",
+		"bad-draft", "id", id.Short(), "cause", codebook.Key("refusal."+string(code))))
 }
 
 // findDraft finds a waiting draft by the beginning of its id, and returns the draft with its
@@ -241,12 +243,14 @@ func (s *Session) findDraft(ctx context.Context, id string) (*Draft, error) {
 	if err != nil {
 		return nil, err
 	}
-	d, err := only(list, id, "hotline release lists the drafts that wait", func(d *Draft) string { return d.Statement.ID.String() })
+	d, err := only(list, id, "hotline release lists the drafts that wait",
+		func(d *Draft) string { return d.Statement.ID.String() })
 	if isMissing(err) {
 		if i := slices.IndexFunc(bad, func(d *BadDraft) bool { return strings.HasPrefix(d.ID.String(), id) }); i >= 0 {
 			err = bad[i]
 		} else if _, st, unsent := s.Find(ctx, id); unsent == nil {
-			err = Say(hotline.CodeDuplicate, "hotline retract "+st.ID.Short()+" takes it back", "sent-already", "id", st.ID.Short())
+			err = Say(hotline.CodeDuplicate, "hotline retract "+st.ID.Short()+" takes it back",
+				"sent-already", "id", st.ID.Short())
 		}
 	}
 	if err != nil {
@@ -268,7 +272,8 @@ func (s *Session) Withdraw(ctx context.Context, id string) (first hotline.ID, er
 		return first, err
 	}
 	for _, part := range append([]*Draft{d}, d.Further...) {
-		if _, err := s.Client.Do(ctx, &desk.Request{Withdraw: &desk.WithdrawRequest{ID: part.Statement.ID}}); err != nil {
+		if _, err := s.Client.Do(ctx,
+			&desk.Request{Withdraw: &desk.WithdrawRequest{ID: part.Statement.ID}}); err != nil {
 			return first, err
 		}
 	}
@@ -282,13 +287,16 @@ func (s *Session) Draft(ctx context.Context, id string) (*Draft, error) {
 		return nil, err
 	}
 	if next := d.Next(); next != s.Self.Key.ID() {
-		return nil, Say(hotline.CodeMissingAuthor, "ask that officer to run hotline release", "draft-of", "officer", s.Author(codebook.Open(codebook.English), s.Party(), next))
+		return nil, Say(hotline.CodeMissingAuthor, "ask that officer to run hotline release", "draft-of",
+			"officer", s.Author(codebook.Open(codebook.English), s.Party(), next))
 	}
 	if d.Expired(s.Time()) {
-		return nil, Say(hotline.CodeStale, "hotline withdraw "+d.Statement.ID.Short()+" removes it; then draft it anew", "old-draft", "id", d.Statement.ID.Short())
+		return nil, Say(hotline.CodeStale, "hotline withdraw "+d.Statement.ID.Short()+" removes it; then draft it anew",
+			"old-draft", "id", d.Statement.ID.Short())
 	}
 	if d.Body == nil {
-		return nil, Say(hotline.CodeUnreadable, "ask an officer whose role reads bodies to run hotline release", "unread-draft", "id", d.Statement.ID.Short())
+		return nil, Say(hotline.CodeUnreadable, "ask an officer whose role reads bodies to run hotline release",
+			"unread-draft", "id", d.Statement.ID.Short())
 	}
 	return d, nil
 }
@@ -297,7 +305,8 @@ func (s *Session) Draft(ctx context.Context, id string) (*Draft, error) {
 // refuses a draft that was withdrawn while this officer read it. The same release again, after a
 // lost answer, returns the place of the statement.
 func (s *Session) Release(ctx context.Context, d *Draft) (*Sent, error) {
-	if _, err := s.findDraft(ctx, d.Statement.ID.String()); err != nil && Explain(err).Code != string(hotline.CodeDuplicate) {
+	if _, err := s.findDraft(ctx, d.Statement.ID.String()); err != nil &&
+		Explain(err).Code != string(hotline.CodeDuplicate) {
 		return nil, err
 	}
 	signed, err := s.CountersignAll(d)
@@ -319,7 +328,8 @@ func (s *Session) cosigner(name string) (*hotline.Officer, error) {
 	own := s.Directory()
 	switch o := own.OfficerByName(name); {
 	case o == nil:
-		return nil, Say(hotline.CodeUnknownKey, "hotline documents lists the names", "no-officer", "number", own.Number, "party", own.Party, "officer", name)
+		return nil, Say(hotline.CodeUnknownKey, "hotline documents lists the names", "no-officer",
+			"number", own.Number, "party", own.Party, "officer", name)
 	case o.Name == s.Self.Name:
 		return nil, Say(hotline.CodeSameOfficer, secondOfficer, "signs-already", "officer", name)
 	default:

@@ -57,5 +57,6 @@ func (a sighting) sameHit(b sighting) bool {
 	if a.first != b.first || a.nature != b.nature {
 		return false
 	}
-	return len(a.sources) == 0 || slices.ContainsFunc(a.sources, func(n string) bool { return slices.Contains(b.sources, n) })
+	return len(a.sources) == 0 ||
+		slices.ContainsFunc(a.sources, func(n string) bool { return slices.Contains(b.sources, n) })
 }

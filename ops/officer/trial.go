@@ -26,7 +26,9 @@ const trialPause = 200 * time.Millisecond
 // both logs. Nothing is sent while the line is down. The wait ends with ctx.
 func (s *Session) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) {
 	if d := s.Documents.Directory(to); d != nil && !d.KeepsLog() {
-		return nil, Refuse(hotline.CodeWrongAddressee, fmt.Sprintf("hotline envelope write %s DIR writes what waits for it", to), "%s has no nodes, and so no line", to)
+		return nil, Refuse(hotline.CodeWrongAddressee,
+			fmt.Sprintf("hotline envelope write %s DIR writes what waits for it", to),
+			"%s has no nodes, and so no line", to)
 	}
 	for {
 		v, err := s.Status(ctx)
@@ -37,10 +39,14 @@ func (s *Session) TryLine(ctx context.Context, to hotline.Party) (*Trial, error)
 			break
 		}
 		if !sleep.For(ctx, trialPause) {
-			return nil, Refuse(codeUnreachable, "check that its nodes run and that both firewalls let UDP through: hotline line shows each path", "the line to %s is down, and no test was sent", to)
+			return nil, Refuse(codeUnreachable,
+				"check that its nodes run and that both firewalls let UDP through: hotline line shows each path",
+				"the line to %s is down, and no test was sent", to)
 		}
 	}
-	m, err := s.Fill(ctx, FormOf(hotline.KindText), "", Answers{"to": {string(to)}, "status": {"TEST"}, "precedence": {"ROUTINE"}, "text": {"Test of the line. Please acknowledge."}})
+	m, err := s.Fill(ctx, FormOf(hotline.KindText), "",
+		Answers{"to": {string(to)}, "status": {"TEST"}, "precedence": {"ROUTINE"},
+			"text": {"Test of the line. Please acknowledge."}})
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +70,8 @@ func (s *Session) TryLine(ctx context.Context, to hotline.Party) (*Trial, error)
 		// The pause adds to the result, so it is a small fraction of the time so far. A watch would
 		// be less exact: a follower emits the event only after the leader's next heartbeat.
 		if !sleep.For(ctx, min(max(s.Now().Sub(begin)/20, time.Millisecond), trialPause)) {
-			return nil, Refuse(codeUnreachable, "hotline show "+t.ID.Short()+" tells when it arrives", "%s has not confirmed the test yet", to)
+			return nil, Refuse(codeUnreachable, "hotline show "+t.ID.Short()+" tells when it arrives",
+				"%s has not confirmed the test yet", to)
 		}
 	}
 }

@@ -19,7 +19,8 @@ const (
 )
 
 // errAlone means that a node is cut off from its group: it hears of no alarm.
-var errAlone = Refuse(hotline.CodeNotLeader, groupMoves[hotline.CodeNotLeader], "the node has no leader and hears of no alarm")
+var errAlone = Refuse(hotline.CodeNotLeader, groupMoves[hotline.CodeNotLeader],
+	"the node has no leader and hears of no alarm")
 
 // Watch calls event for each event of the group, until ctx ends. When the node of a stream goes
 // away, falls silent or loses its group, Watch begins another stream, at another node if there is

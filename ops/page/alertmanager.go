@@ -102,7 +102,8 @@ func alertOf(n *Notice) alert {
 	case Test:
 		ends = n.At.Add(time.Second) // a test opens no lasting alert: it must wake no person
 	}
-	x := alert{Labels: map[string]string{"alertname": "Hotline"}, Annotations: map[string]string{}, StartsAt: utc(begins), EndsAt: utc(ends)}
+	x := alert{Labels: map[string]string{"alertname": "Hotline"}, Annotations: map[string]string{},
+		StartsAt: utc(begins), EndsAt: utc(ends)}
 	if n.Event == Test {
 		x.Labels["alertname"] = "HotlineChannelTest"
 	}

@@ -36,7 +36,8 @@ func alertmanagerServer(t *testing.T, id identity, route, user, password string)
 	if err != nil {
 		t.Fatal(err)
 	}
-	web := write(t, "web.yml", fmt.Appendf(nil, "tls_server_config: {cert_file: %q, key_file: %q}\nbasic_auth_users: {%s: %q}\n", id.cert, id.key, user, hash))
+	web := write(t, "web.yml",
+		fmt.Appendf(nil, "tls_server_config: {cert_file: %q, key_file: %q}\nbasic_auth_users: {%s: %q}\n", id.cert, id.key, user, hash))
 	target, notified := receiver(t, id, http.StatusOK)
 	conf := write(t, "alertmanager.yml", fmt.Appendf(nil, `
 %s
@@ -53,7 +54,8 @@ receivers: [{name: duty, webhook_configs: [{url: %q, send_resolved: true, http_c
 func TestAlertmanagerMergesAndCloses(t *testing.T) {
 	id := newIdentity(t)
 	url, notified := alertmanagerServer(t, id, hasty, "hotline", "a long word")
-	p := openOne(t, config.Page{Kind: "alertmanager", URL: url + "/", CA: id.cert, User: "hotline", Password: "file:" + write(t, "word", []byte("a long word"))})
+	p := openOne(t, config.Page{Kind: "alertmanager", URL: url + "/", CA: id.cert, User: "hotline",
+		Password: "file:" + write(t, "word", []byte("a long word"))})
 	n := alarm()
 	untilTaken(t, p, n)
 	first := <-notified
@@ -67,8 +69,10 @@ func TestAlertmanagerMergesAndCloses(t *testing.T) {
 		t.Fatalf("three messages of one key are %d alerts: %+v", len(alerts), alerts)
 	}
 	a := alerts[0]
-	if a.Labels["alertname"] != "Hotline" || a.Labels["key"] != n.Key || a.Labels["status"] != "ACTUAL" || a.Labels["precedence"] != "FLASH" ||
-		a.Labels["office"] != "director" || a.Annotations["targets"] != "XB-A1 XB-A2" || !strings.HasPrefix(a.Annotations["summary"], "ACTUAL [!] FLASH") {
+	if a.Labels["alertname"] != "Hotline" || a.Labels["key"] != n.Key || a.Labels["status"] != "ACTUAL" ||
+		a.Labels["precedence"] != "FLASH" ||
+		a.Labels["office"] != "director" || a.Annotations["targets"] != "XB-A1 XB-A2" ||
+		!strings.HasPrefix(a.Annotations["summary"], "ACTUAL [!] FLASH") {
 		t.Errorf("the alert is %+v", a)
 	}
 	if left := time.Until(a.EndsAt); left > alertLife || left < alertLife-patience {
@@ -120,7 +124,8 @@ func TestEachRepetitionIsHeardThroughAlertmanager(t *testing.T) {
 		t.Fatal("RUNBOOK.md shows no route")
 	}
 	url, notified := alertmanagerServer(t, id, "route:"+route, "hotline", "a long word")
-	p := openOne(t, config.Page{Kind: "alertmanager", URL: url, CA: id.cert, User: "hotline", Password: "file:" + write(t, "word", []byte("a long word"))})
+	p := openOne(t, config.Page{Kind: "alertmanager", URL: url, CA: id.cert, User: "hotline",
+		Password: "file:" + write(t, "word", []byte("a long word"))})
 	untilTaken(t, p, alarm())
 	for n := uint64(0); n < 3; n++ {
 		if n > 0 {
@@ -155,7 +160,8 @@ func TestEachRepetitionIsHeardThroughAlertmanager(t *testing.T) {
 func TestAlertmanagerClosesThoughItsClockIsBehind(t *testing.T) {
 	id := newIdentity(t)
 	url, notified := alertmanagerServer(t, id, hasty, "hotline", "a long word")
-	p := openOne(t, config.Page{Kind: "alertmanager", URL: url, CA: id.cert, User: "hotline", Password: "file:" + write(t, "word", []byte("a long word"))})
+	p := openOne(t, config.Page{Kind: "alertmanager", URL: url, CA: id.cert, User: "hotline",
+		Password: "file:" + write(t, "word", []byte("a long word"))})
 	for key, open := range map[string]time.Duration{"new": 0, "old": time.Hour} {
 		n := alarm()
 		n.Key, n.Since = key, time.Now().Add(-open)

@@ -33,7 +33,8 @@ type mailer struct {
 
 // mailAuth are the ways to authenticate, the best first. The last two show the password to the
 // server; the library uses them only over TLS.
-var mailAuth = []mail.SMTPAuthType{mail.SMTPAuthSCRAMSHA256, mail.SMTPAuthSCRAMSHA1, mail.SMTPAuthPlain, mail.SMTPAuthLogin}
+var mailAuth = []mail.SMTPAuthType{mail.SMTPAuthSCRAMSHA256, mail.SMTPAuthSCRAMSHA1, mail.SMTPAuthPlain,
+	mail.SMTPAuthLogin}
 
 func newMail(c *config.Page, trust *x509.CertPool) (Channel, error) {
 	host, port, err := net.SplitHostPort(c.Server)
@@ -57,7 +58,8 @@ func newMail(c *config.Page, trust *x509.CertPool) (Channel, error) {
 	m.domain = m.from[strings.LastIndexByte(m.from, '@')+1:]
 	// Addresses and text are ASCII. Some relays accept a mail with SMTPUTF8 and later bounce it,
 	// because the next server lacks SMTPUTF8.
-	m.options = []mail.Option{mail.WithPort(number), mail.WithTimeout(c.AttemptTimeout()), mail.WithoutSMTPUTF8(), mail.WithoutNoop()}
+	m.options = []mail.Option{mail.WithPort(number), mail.WithTimeout(c.AttemptTimeout()),
+		mail.WithoutSMTPUTF8(), mail.WithoutNoop()}
 	switch c.TLS {
 	case "starttls":
 		m.security = tlsConfig(trust, host)
@@ -73,7 +75,8 @@ func newMail(c *config.Page, trust *x509.CertPool) (Channel, error) {
 		if err != nil {
 			return nil, fmt.Errorf("password: %w", err)
 		}
-		m.options = append(m.options, mail.WithUsername(c.User), mail.WithPassword(password), mail.WithOpportunisticSMTPAuth(mailAuth...))
+		m.options = append(m.options, mail.WithUsername(c.User), mail.WithPassword(password),
+			mail.WithOpportunisticSMTPAuth(mailAuth...))
 	}
 	// A test client proves the options now, at the start of the node, not at the first page.
 	_, err = mail.NewClient(host, m.options...)
@@ -106,8 +109,9 @@ func (m *mailer) connect(ctx context.Context) (client *mail.Client, done func(),
 	if err != nil {
 		return nil, nil, err
 	}
-	client, err = mail.NewClient(m.host, append(m.options[:len(m.options):len(m.options)], mail.WithHELO(greeting(conn)), mail.WithDialContextFunc(
-		func(ctx context.Context, _, _ string) (net.Conn, error) { return m.secure(ctx, conn) }))...)
+	client, err = mail.NewClient(m.host,
+		append(m.options[:len(m.options):len(m.options)], mail.WithHELO(greeting(conn)), mail.WithDialContextFunc(
+			func(ctx context.Context, _, _ string) (net.Conn, error) { return m.secure(ctx, conn) }))...)
 	if err == nil {
 		err = client.DialWithContext(ctx)
 	}

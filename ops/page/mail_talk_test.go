@@ -179,7 +179,8 @@ func TestMailAsksForNothingThatItDoesNotNeed(t *testing.T) {
 	c.From = "hotline@ämter.example"
 	try(t, openOne(t, c), alarm(), hotline.PageTaken)
 	mail := s.took(t, "duty@xn--bcher-kva.example")
-	if !strings.Contains(mail.data, "To: <duty@xn--bcher-kva.example>") || strings.ContainsFunc(mail.data, func(r rune) bool { return r > '~' }) {
+	if !strings.Contains(mail.data, "To: <duty@xn--bcher-kva.example>") ||
+		strings.ContainsFunc(mail.data, func(r rune) bool { return r > '~' }) {
 		t.Errorf("the mail is no plain ASCII for that domain:\n%s", mail.data)
 	}
 	close(lines)

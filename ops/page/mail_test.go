@@ -56,7 +56,8 @@ func TestMailReachesARealServer(t *testing.T) {
 			if err := json.Unmarshal([]byte(s.line(t)), &got); err != nil {
 				t.Fatal(err)
 			}
-			if got.From != c.From || strings.Join(got.To, " ") != strings.Join(c.To, " ") || got.TLS != (mode != "none") || got.User != user {
+			if got.From != c.From || strings.Join(got.To, " ") != strings.Join(c.To, " ") ||
+				got.TLS != (mode != "none") || got.User != user {
 				t.Errorf("the server took %+v", got)
 			}
 			checkMail(t, got.Data, &n)
@@ -108,7 +109,8 @@ func checkMail(t *testing.T, data string, n *Notice) {
 		t.Errorf("date %v, %v", at, err)
 	}
 	_, body, _ := strings.Cut(data, "\r\n\r\n")
-	for _, line := range []string{"status: ACTUAL", "precedence: FLASH", "duty: acknowledge", "peer: XA", "overdue: yes", "office: director",
+	for _, line := range []string{"status: ACTUAL", "precedence: FLASH", "duty: acknowledge", "peer: XA",
+		"overdue: yes", "office: director",
 		"targets: XB-A1 XB-A2", "case: XA/1234", "statement: abcd", "key: " + n.Key, "due: " + utc(n.Due)} {
 		if !strings.Contains(body, line+"\r\n") {
 			t.Errorf("the mail does not say %q:\n%s", line, body)

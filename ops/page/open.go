@@ -41,7 +41,8 @@ func Unseen(list []config.Page) []string {
 	for i := range list {
 		if list[i].Kind == "alertmanager" {
 			all = append(all, fmt.Sprintf("page channel %s: the routes of Alertmanager cannot be seen from here; by its defaults a page waits up to 5 minutes, "+
-				"and rings again after 4 hours: set the route of the runbook (Wake people), and try it with an EXERCISE", list[i].Name))
+				"and rings again after 4 hours: set the route of the runbook (Wake people), and try it with an EXERCISE",
+				list[i].Name))
 		}
 	}
 	return all

@@ -133,7 +133,8 @@ type field struct{ name, value string }
 
 func (n *Notice) fields() []field {
 	mark := codebook.MarkOf(n.Status)
-	list := []field{{"event", string(n.Event)}, {"status", n.Status.String()}, {"sign", mark.Sign}, {"colour", mark.Colour}, {"precedence", n.Precedence.String()}, {"party", string(n.Party)},
+	list := []field{{"event", string(n.Event)}, {"status", n.Status.String()}, {"sign", mark.Sign},
+		{"colour", mark.Colour}, {"precedence", n.Precedence.String()}, {"party", string(n.Party)},
 		{"node", n.Node}, {"duty", n.Duty}, {"seat", n.seat()}, {"peer", string(n.Peer)}, {"due", utc(n.Due)}}
 	if n.Waiting > 0 {
 		list = append(list, field{"waiting", strconv.Itoa(n.Waiting)})
@@ -141,7 +142,8 @@ func (n *Notice) fields() []field {
 	if n.Overdue {
 		list = append(list, field{"overdue", "yes"})
 	}
-	list = append(list, field{"office", n.Office}, field{"targets", strings.Join(n.Targets, " ")}, field{"case", n.Case},
+	list = append(list, field{"office", n.Office}, field{"targets", strings.Join(n.Targets, " ")},
+		field{"case", n.Case},
 		field{"statement", n.Statement}, field{"channel", n.Channel}, field{"key", n.Key}, field{"id", n.ID()})
 	var filled []field
 	for _, f := range list {
@@ -187,9 +189,12 @@ func (n *Notice) JSON() []byte {
 		targets = []string{}
 	}
 	mark := codebook.MarkOf(n.Status)
-	b, err := json.Marshal(wire{Event: n.Event, ID: n.ID(), Key: n.Key, Repeat: n.Repeat, Summary: n.Line(), Party: n.Party, Node: n.Node,
-		Status: n.Status.String(), Sign: mark.Sign, Colour: mark.Colour, Precedence: n.Precedence.String(), Duty: n.Duty, Seat: n.Seat, Peer: n.Peer, Case: n.Case, Statement: n.Statement,
-		Office: n.Office, Targets: targets, Due: utc(n.Due), Overdue: n.Overdue, Waiting: n.Waiting, Channel: n.Channel, At: utc(n.At)})
+	b, err := json.Marshal(wire{Event: n.Event, ID: n.ID(), Key: n.Key, Repeat: n.Repeat, Summary: n.Line(),
+		Party: n.Party, Node: n.Node,
+		Status: n.Status.String(), Sign: mark.Sign, Colour: mark.Colour, Precedence: n.Precedence.String(),
+		Duty: n.Duty, Seat: n.Seat, Peer: n.Peer, Case: n.Case, Statement: n.Statement,
+		Office: n.Office, Targets: targets, Due: utc(n.Due), Overdue: n.Overdue, Waiting: n.Waiting,
+		Channel: n.Channel, At: utc(n.At)})
 	if err != nil {
 		panic("page: a notice of plain text cannot be encoded: " + err.Error())
 	}

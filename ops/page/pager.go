@@ -41,7 +41,8 @@ type lane struct {
 }
 
 func newLane(name string, c Channel, timeout time.Duration) *lane {
-	return &lane{name: name, channel: c, timeout: timeout, slots: make(chan struct{}, attemptsAtOnce), flash: make(chan struct{}, flashAtOnce)}
+	return &lane{name: name, channel: c, timeout: timeout, slots: make(chan struct{}, attemptsAtOnce),
+		flash: make(chan struct{}, flashAtOnce)}
 }
 
 func newPager(lanes []*lane) *Pager { return &Pager{lanes: lanes} }
@@ -91,7 +92,8 @@ func (p *Pager) Last() []Attempt {
 // Deliver returns "" if every round failed, if ctx ended, if enough is closed after a round (nil:
 // never), or after one round if this node has none of the channels. It calls tried after each
 // attempt.
-func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, order []string, tried func(Attempt)) string {
+func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, order []string,
+	tried func(Attempt)) string {
 	wait := firstPause
 	for round := 1; ; round++ {
 		for _, name := range order {

@@ -269,7 +269,8 @@ func TestEveryChannelIsTestedDaily(t *testing.T) {
 		wg.Go(func() {
 			p.KeepTesting(ctx, Tests{
 				Notice: func(e Event, channel string) Notice {
-					return Notice{Key: "test-" + channel, Event: e, Party: "XA", Node: "XA-1", Status: hotline.Test, Precedence: hotline.Routine, Channel: channel}
+					return Notice{Key: "test-" + channel, Event: e, Party: "XA", Node: "XA-1",
+						Status: hotline.Test, Precedence: hotline.Routine, Channel: channel}
 				},
 				Last:   func(name string) time.Time { return last[name] },
 				Tested: locked(note(&results)),

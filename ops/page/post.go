@@ -50,7 +50,8 @@ func (p *Post) Send(ctx context.Context, to, subject, text, name string, file []
 	msg.SetDate()
 	msg.SetMessageID()
 	msg.SetBodyString(mail.TypeTextPlain, text, mail.WithPartEncoding(mail.NoEncoding))
-	if err := msg.AttachReader(name, bytes.NewReader(file), mail.WithFileContentType(mail.TypeAppOctetStream)); err != nil {
+	if err := msg.AttachReader(name, bytes.NewReader(file),
+		mail.WithFileContentType(mail.TypeAppOctetStream)); err != nil {
 		return err
 	}
 	client, done, err := p.mailer.connect(ctx)

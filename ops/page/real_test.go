@@ -113,8 +113,9 @@ func newIdentity(t *testing.T) identity {
 	if err != nil {
 		t.Fatal(err)
 	}
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "page test"}, NotBefore: time.Now().Add(-time.Hour),
-		NotAfter: time.Now().Add(time.Hour), IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, IsCA: true, BasicConstraintsValid: true,
+	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "page test"},
+		NotBefore: time.Now().Add(-time.Hour),
+		NotAfter:  time.Now().Add(time.Hour), IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, IsCA: true, BasicConstraintsValid: true,
 		KeyUsage: x509.KeyUsageDigitalSignature | x509.KeyUsageCertSign, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}
 	cert, err := x509.CreateCertificate(rand.Reader, template, template, k.Public(), k)
 	if err != nil {
@@ -175,7 +176,8 @@ func try(t *testing.T, p *Pager, n Notice, want hotline.PageResult) Attempt {
 
 // alarm returns a notice with every field filled: a FLASH without acknowledgement.
 func alarm() Notice {
-	return Notice{Key: "00112233445566778899aabbccddeeff", Event: Due, Party: "XB", Node: "XB-1", Status: hotline.Actual, Precedence: hotline.Flash,
+	return Notice{Key: "00112233445566778899aabbccddeeff", Event: Due, Party: "XB", Node: "XB-1",
+		Status: hotline.Actual, Precedence: hotline.Flash,
 		Duty: "acknowledge", Peer: "XA", Case: "XA/1234", Statement: "abcd", Office: "director", Targets: []string{"XB-A1", "XB-A2"},
 		Due: time.Now().Add(-time.Minute), Overdue: true}
 }

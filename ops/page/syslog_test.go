@@ -41,7 +41,8 @@ func syslogServer(t *testing.T, id identity, security string) (addr string, line
 		if found, err := filepath.Glob("/usr/lib/*/rsyslog/lmnsd_gtls.so"); err != nil || len(found) == 0 {
 			missing(t, "rsyslog-gnutls")
 		}
-		global += fmt.Sprintf(" defaultNetstreamDriverCAFile=%q defaultNetstreamDriverCertFile=%q defaultNetstreamDriverKeyFile=%q", id.cert, id.cert, id.key)
+		global += fmt.Sprintf(" defaultNetstreamDriverCAFile=%q defaultNetstreamDriverCertFile=%q defaultNetstreamDriverKeyFile=%q",
+			id.cert, id.cert, id.key)
 		driver = `streamDriver.name="gtls" streamDriver.mode="1" streamDriver.authMode="anon"`
 	}
 	conf := write(t, "rsyslog.conf", fmt.Appendf(nil, `global(%s)

@@ -59,7 +59,8 @@ func hookSigner(text string) (func([]byte) string, error) {
 	raw, ok := strings.CutPrefix(text, "whsec_")
 	key, err := base64.StdEncoding.DecodeString(raw)
 	if !ok || err != nil || len(key) < minHookSecret || len(key) > maxHookSecret {
-		return nil, fmt.Errorf("secret: write whsec_ and base64 of %d to %d random bytes, or whsk_ and base64 of an Ed25519 secret key", minHookSecret, maxHookSecret)
+		return nil, fmt.Errorf("secret: write whsec_ and base64 of %d to %d random bytes, or whsk_ and base64 of an Ed25519 secret key",
+			minHookSecret, maxHookSecret)
 	}
 	return func(content []byte) string {
 		m := hmac.New(sha256.New, key)

@@ -161,7 +161,8 @@ func TestWebhookThatIsNotTakenHasFailed(t *testing.T) {
 // Promise: a secret that cannot sign is an error at the start of the node, not at the first page.
 func TestBadSecretsAreFoundAtTheStart(t *testing.T) {
 	for _, text := range []string{"word", "whsec_short", "whsec_" + base64.StdEncoding.EncodeToString(make([]byte, 23)),
-		"whsec_" + base64.StdEncoding.EncodeToString(make([]byte, 65)), "whsk_" + base64.StdEncoding.EncodeToString(make([]byte, 33)), "whsk_%%"} {
+		"whsec_" + base64.StdEncoding.EncodeToString(make([]byte, 65)),
+		"whsk_" + base64.StdEncoding.EncodeToString(make([]byte, 33)), "whsk_%%"} {
 		c := config.Page{Name: "hook", Kind: "webhook", URL: "https://127.0.0.1:1", Secret: "file:" + write(t, "secret", []byte(text))}
 		if _, err := Open([]config.Page{c}); err == nil || !strings.Contains(err.Error(), "page channel hook: secret: ") {
 			t.Errorf("%q: %v", text, err)

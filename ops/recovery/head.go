@@ -39,7 +39,8 @@ func (h *Head) Verify(party hotline.Party, convention hotline.ID, log []keys.Pub
 		if c, err = h.signed(party, convention, key); err != nil {
 			continue
 		}
-		if c.Origin != tlog.Origin(string(party), h.Generation) || c.Size != h.Size || string(c.Root[:]) != string(h.Root) {
+		if c.Origin != tlog.Origin(string(party), h.Generation) || c.Size != h.Size ||
+			string(c.Root[:]) != string(h.Root) {
 			return hotline.Refuse(hotline.CodeReceipt, "head and proof do not match")
 		}
 		return nil

@@ -185,7 +185,8 @@ func BenchmarkNoise(b *testing.B) {
 // followAll follows a file to its end and returns the keys of the hits that ring. The probe is read
 // once for each part of the file.
 func followAll(b testing.TB, path string, probe io.Reader) map[string]bool {
-	f, err := OpenFeed(FeedConfig{Source: SourceSuricata, Path: path, State: filepath.Join(b.TempDir(), "state"), Territory: territoryXA(b)})
+	f, err := OpenFeed(FeedConfig{Source: SourceSuricata, Path: path, State: filepath.Join(b.TempDir(), "state"),
+		Territory: territoryXA(b)})
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -54,7 +54,8 @@ func parseCountries(data []byte) (*Countries, error) {
 	if err := table.Verify(); err != nil {
 		return nil, err
 	}
-	c := &Countries{table: table, name: clean(table.Metadata.DatabaseType, hotline.MaxHitName), built: table.Metadata.BuildTime().UnixMilli()}
+	c := &Countries{table: table, name: clean(table.Metadata.DatabaseType, hotline.MaxHitName),
+		built: table.Metadata.BuildTime().UnixMilli()}
 	if c.name == "" || c.built <= 0 {
 		return nil, fmt.Errorf("it says neither what it is nor when it was built")
 	}
@@ -65,7 +66,8 @@ func parseCountries(data []byte) (*Countries, error) {
 // network is registered; "" if the table has neither. Tables differ in where they write them.
 func (c *Countries) of(addr netip.Addr) string {
 	found := c.table.Lookup(addr)
-	for _, path := range [][]any{{"country", "iso_code"}, {"country_code"}, {"country"}, {"registered_country", "iso_code"}} {
+	for _, path := range [][]any{{"country", "iso_code"}, {"country_code"}, {"country"},
+		{"registered_country", "iso_code"}} {
 		var code string
 		if found.DecodePath(&code, path...) == nil && isCountry(code) {
 			return code

@@ -82,7 +82,8 @@ func mmdb(t testing.TB, entries map[string][]byte) []byte {
 	}
 	out = slices.Concat(out, make([]byte, 16), data, []byte("\xab\xcd\xefMaxMind.com"), mmdbHead(mmdbMap, 9))
 	for _, m := range [][]byte{
-		mmdbString("binary_format_major_version"), mmdbNumber(mmdbUint16, 2), mmdbString("binary_format_minor_version"), mmdbNumber(mmdbUint16, 0),
+		mmdbString("binary_format_major_version"), mmdbNumber(mmdbUint16, 2), mmdbString("binary_format_minor_version"),
+		mmdbNumber(mmdbUint16, 0),
 		mmdbString("build_epoch"), mmdbNumber(mmdbUint64, 1767225600), mmdbString("database_type"), mmdbString("Example-Country"),
 		mmdbString("description"), slices.Concat(mmdbHead(mmdbMap, 1), mmdbString("en"), mmdbString("for tests")),
 		mmdbString("ip_version"), mmdbNumber(mmdbUint16, 6), mmdbString("languages"), {0, 4},

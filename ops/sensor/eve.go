@@ -48,11 +48,14 @@ type rule struct {
 func newEVE(opt *Options) *eve {
 	d := &eve{opt: opt, rules: make(map[string]rule)}
 	l := &d.line
-	d.fields = fields{"timestamp": &l.timestamp, "flow_id": &l.flowID, "event_type": &l.eventType, "host": &l.host, "src_ip": &l.srcIP, "src_port": &l.srcPort,
-		"dest_ip": &l.destIP, "dest_port": &l.destPort, "proto": &l.proto, "alert": &l.alert, "event": &l.event, "message": &l.message,
+	d.fields = fields{"timestamp": &l.timestamp, "flow_id": &l.flowID, "event_type": &l.eventType,
+		"host": &l.host, "src_ip": &l.srcIP, "src_port": &l.srcPort,
+		"dest_ip": &l.destIP, "dest_port": &l.destPort, "proto": &l.proto, "alert": &l.alert,
+		"event": &l.event, "message": &l.message,
 		"log": &l.log, "MESSAGE": &l.journal}
 	a := &d.alert
-	d.inner = fields{"action": &a.action, "gid": &a.gid, "signature_id": &a.id, "signature": &a.signature, "category": &a.category, "source": &a.source, "target": &a.target}
+	d.inner = fields{"action": &a.action, "gid": &a.gid, "signature_id": &a.id, "signature": &a.signature,
+		"category": &a.category, "source": &a.source, "target": &a.target}
 	return d
 }
 
@@ -165,7 +168,8 @@ func (d *eve) observe() (*observation, error) {
 	l := &d.line
 	stamp, protocol := r.text(&l.timestamp), r.text(&l.proto)
 	from, to := r.text(&l.srcIP), r.text(&l.destIP)
-	d.seen = observation{flow: r.number(&l.flowID, math.MaxUint64), fromPort: uint16(r.number(&l.srcPort, math.MaxUint16)),
+	d.seen = observation{flow: r.number(&l.flowID, math.MaxUint64),
+		fromPort: uint16(r.number(&l.srcPort, math.MaxUint16)),
 		destPort: uint16(r.number(&l.destPort, math.MaxUint16)), sensor: d.opt.Sensor, nature: hotline.HitAttack}
 	if r.err != nil {
 		return nil, r.err
@@ -287,7 +291,8 @@ func (d *eve) ruleOf(a *eveAlert, r *reading) rule {
 	if known, ok := d.rules[string(d.digest)]; ok && len(a.signature.raw) > len(`""`) {
 		return known
 	}
-	signature, category := clean(r.text(&a.signature), hotline.MaxHitText), clean(r.text(&a.category), hotline.MaxHitText)
+	signature, category := clean(r.text(&a.signature), hotline.MaxHitText),
+		clean(r.text(&a.category), hotline.MaxHitText)
 	if r.err != nil {
 		return rule{}
 	}

@@ -74,7 +74,8 @@ type Feed struct {
 // its hits have the same keys as before.
 func OpenFeed(c FeedConfig) (*Feed, error) {
 	if c.Source != SourceSuricata && c.Source != SourceIntelMQ {
-		return nil, fmt.Errorf("sensor: %s writes whole files and none that grows: read them with hotline detect", c.Source)
+		return nil, fmt.Errorf("sensor: %s writes whole files and none that grows: read them with hotline detect",
+			c.Source)
 	}
 	if c.Options.MaxHits == 0 {
 		c.Options.MaxHits = MaxOpenHits
@@ -107,7 +108,9 @@ func (f *Feed) Poll(now time.Time) (hits []hotline.Hit, more bool, err error) {
 			return nil, false, err
 		}
 		more, err = f.tail.read(readAtOnce, func(line []byte, long bool) {
-			f.records.take(line, long, func(raw []byte, long bool) { f.report.take(f.records.first, raw, long, f.d, f.g) })
+			f.records.take(line, long, func(raw []byte, long bool) {
+				f.report.take(f.records.first, raw, long, f.d, f.g)
+			})
 		})
 		f.g.flush()
 		f.count()
@@ -295,14 +298,16 @@ type savedHit struct {
 }
 
 func (f *Feed) save(now time.Time) error {
-	st := feedState{Version: stateVersion, Source: f.cfg.Source, Path: f.cfg.Path, places: f.tail.places(), Hits: []savedHit{}}
+	st := feedState{Version: stateVersion, Source: f.cfg.Source, Path: f.cfg.Path, places: f.tail.places(),
+		Hits: []savedHit{}}
 	for _, a := range f.g.all {
 		var ports []uint16
 		if len(a.ports) <= hotline.MaxHitAddresses {
 			ports = slices.Sorted(maps.Keys(a.ports))
 		}
-		st.Hits = append(st.Hits, savedHit{groupID: a.id, Anchor: a.anchor, Touched: a.touched, Told: a.told, Dirty: a.dirty, Lines: a.lines,
-			Totals: [3]uint{a.total(0), a.total(1), a.total(2)}, Ports: ports, Remarks: a.remarks, Hit: a.hit})
+		st.Hits = append(st.Hits,
+			savedHit{groupID: a.id, Anchor: a.anchor, Touched: a.touched, Told: a.told, Dirty: a.dirty, Lines: a.lines,
+				Totals: [3]uint{a.total(0), a.total(1), a.total(2)}, Ports: ports, Remarks: a.remarks, Hit: a.hit})
 	}
 	data, err := json.Marshal(&st)
 	if err != nil {
@@ -333,7 +338,8 @@ func (f *Feed) load() error {
 	if err == nil {
 		err = json.Unmarshal(data, &st)
 	}
-	if err == nil && (st.Version != stateVersion || st.Source != f.cfg.Source || st.Path != f.cfg.Path || st.Position.Offset < 0 || len(st.Hits) > len(f.g.rooms)*f.g.opt.MaxHits) {
+	if err == nil && (st.Version != stateVersion || st.Source != f.cfg.Source || st.Path != f.cfg.Path ||
+		st.Position.Offset < 0 || len(st.Hits) > len(f.g.rooms)*f.g.opt.MaxHits) {
 		err = fmt.Errorf("it is of version %d, source %q, file %s", st.Version, st.Source, st.Path)
 	}
 	for i := range st.Hits {
@@ -342,8 +348,10 @@ func (f *Feed) load() error {
 		}
 	}
 	if err != nil {
-		f.g.all, f.g.open, f.g.rooms = nil, make(map[opening]*aggregate), [2]room{{spare: maxDistinct}, {spare: maxDistinct}}
-		return fmt.Errorf("sensor position in %s cannot be used, the feed is read from its beginning: %w", f.cfg.State, err)
+		f.g.all, f.g.open, f.g.rooms = nil, make(map[opening]*aggregate),
+			[2]room{{spare: maxDistinct}, {spare: maxDistinct}}
+		return fmt.Errorf("sensor position in %s cannot be used, the feed is read from its beginning: %w",
+			f.cfg.State, err)
 	}
 	f.saved = st.places
 	if one, ok := f.tail.(*follower); ok && len(st.Files) > 0 {
@@ -357,7 +365,8 @@ func (f *Feed) load() error {
 func (g *gatherer) restore(s *savedHit) error {
 	a := &aggregate{
 		id:     s.groupID,
-		anchor: s.Anchor, touched: s.Touched, told: s.Told, dirty: s.Dirty, lines: s.Lines, base: s.Totals, remarks: s.Remarks, hit: s.Hit,
+		anchor: s.Anchor, touched: s.Touched, told: s.Told, dirty: s.Dirty, lines: s.Lines, base: s.Totals,
+		remarks: s.Remarks, hit: s.Hit,
 		from: make(map[netip.Addr]struct{}), to: make(map[netip.Addr]struct{}), ports: make(map[uint16]struct{}),
 	}
 	a.room = g.room(&a.id)

@@ -68,9 +68,12 @@ func TestLookTellsTheNewestLines(t *testing.T) {
 	flow := `{"event_type":"flow"}` + "\n"
 	for _, step := range []struct{ more, want string }{
 		{flow, "1 lines, no alert among them"},
-		{alertLine("2026-11-20T10:00:00.1Z", 1, "203.0.113.5", "198.51.100.5", 22, "ET SCAN x", ""), "1 alerts since 2026-11-20 10:00 UTC, 0 hits left your territory"},
-		{alertLine("2026-11-20T10:01:00.1Z", 2, "198.51.100.5", "203.0.113.5", 22, "ET SCAN x", ""), "2 alerts since 2026-11-20 10:00 UTC, 1 hits left your territory"},
-		{alertLine("2026-11-20T10:02:00.1Z", 3, "10.0.0.1", "203.0.113.5", 22, "ET SCAN x", ""), "3 alerts since 2026-11-20 10:00 UTC, 1 hits left your territory, 1 may have left it"},
+		{alertLine("2026-11-20T10:00:00.1Z", 1, "203.0.113.5", "198.51.100.5", 22, "ET SCAN x", ""),
+			"1 alerts since 2026-11-20 10:00 UTC, 0 hits left your territory"},
+		{alertLine("2026-11-20T10:01:00.1Z", 2, "198.51.100.5", "203.0.113.5", 22, "ET SCAN x", ""),
+			"2 alerts since 2026-11-20 10:00 UTC, 1 hits left your territory"},
+		{alertLine("2026-11-20T10:02:00.1Z", 3, "10.0.0.1", "203.0.113.5", 22, "ET SCAN x", ""),
+			"3 alerts since 2026-11-20 10:00 UTC, 1 hits left your territory, 1 may have left it"},
 		{"no JSON\n", "; 1 of 5 lines cannot be read, such as: not an EVE object"},
 	} {
 		s.append(s.path, step.more)

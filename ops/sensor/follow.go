@@ -139,7 +139,8 @@ func isRotated(name, base string) bool {
 	if !ok && ext != "" && strings.HasPrefix(name, stem) && strings.HasSuffix(name, ext) && len(name) > len(base) {
 		mark, ok = name[len(stem):len(name)-len(ext)], true
 	}
-	return ok && (mark == ".old" || (len(mark) > 1 && strings.ContainsAny(mark[:1], ".-_") && strings.Trim(mark, "0123456789.-_:TZ") == ""))
+	return ok && (mark == ".old" ||
+		(len(mark) > 1 && strings.ContainsAny(mark[:1], ".-_") && strings.Trim(mark, "0123456789.-_:TZ") == ""))
 }
 
 // siblings returns the rotated files of path that changed after a time, oldest first.

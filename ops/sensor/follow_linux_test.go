@@ -20,7 +20,8 @@ func TestFollowPassesOverAForbiddenFile(t *testing.T) {
 	s.rename()
 	s.write(5)
 	state := filepath.Dir(s.state)
-	if err := errors.Join(os.Chmod(s.path+".1", 0), os.Chmod(s.path, 0o644), os.Chmod(s.state, 0o644), os.Chmod(state, 0o777), os.Chmod(filepath.Dir(state), 0o755)); err != nil {
+	if err := errors.Join(os.Chmod(s.path+".1", 0), os.Chmod(s.path, 0o644), os.Chmod(s.state, 0o644),
+		os.Chmod(state, 0o777), os.Chmod(filepath.Dir(state), 0o755)); err != nil {
 		t.Fatal(err)
 	}
 	if os.Geteuid() == 0 {

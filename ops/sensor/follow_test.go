@@ -72,7 +72,8 @@ func (s *rotation) alerts(n int) string {
 	var b strings.Builder
 	for range n {
 		s.written++
-		b.WriteString(alertLine("2026-11-20T10:00:00.1Z", s.written, fmt.Sprintf("198.51.100.%d", s.written%5), "203.0.113.5", 22, "ET SCAN x", ""))
+		b.WriteString(alertLine("2026-11-20T10:00:00.1Z", s.written, fmt.Sprintf("198.51.100.%d", s.written%5),
+			"203.0.113.5", 22, "ET SCAN x", ""))
 	}
 	return b.String()
 }
@@ -269,7 +270,8 @@ func TestFollowSurvivesAnything(t *testing.T) {
 		s.poll(true)
 		for range 40 {
 			n := r.IntN(10)
-			story = append(story, []string{"write", "write", "write", "poll", "poll", "poll, no commit", "rename", "copytruncate", "restart", "crash"}[n])
+			story = append(story, []string{"write", "write", "write", "poll", "poll", "poll, no commit",
+				"rename", "copytruncate", "restart", "crash"}[n])
 			switch n {
 			case 0, 1, 2:
 				s.write(1 + r.IntN(30))
@@ -302,7 +304,8 @@ func TestFollowSurvivesAnything(t *testing.T) {
 			total += int(h.Count)
 		}
 		if total != s.written || s.gaps+s.feed.Stats().Gaps != 0 {
-			t.Fatalf("seed %d: %d of %d alerts in %d hits, %d gaps: %s", seed, total, s.written, len(s.queue), s.gaps+s.feed.Stats().Gaps, strings.Join(story, ", "))
+			t.Fatalf("seed %d: %d of %d alerts in %d hits, %d gaps: %s", seed, total, s.written,
+				len(s.queue), s.gaps+s.feed.Stats().Gaps, strings.Join(story, ", "))
 		}
 		for key, n := range s.rang {
 			if n != 1 || len(s.queue) > 5 {
@@ -366,7 +369,9 @@ func TestFollowReadsAllBeforeItLeaves(t *testing.T) {
 				t.Fatal("the renamed file is not about to be left")
 			}
 			s.append(s.path+".1", late(s))
-			if _, err := s.feed.tail.(*follower).leave(func(line []byte, long bool) { s.feed.report.take(1, line, long, s.feed.d, s.feed.g) }); err != nil {
+			if _, err := s.feed.tail.(*follower).leave(func(line []byte, long bool) {
+				s.feed.report.take(1, line, long, s.feed.d, s.feed.g)
+			}); err != nil {
 				t.Fatal(err)
 			}
 			s.settle()
@@ -560,8 +565,10 @@ func TestFollowIsBounded(t *testing.T) {
 	s := newRotation(t)
 	var b strings.Builder
 	for i := range MaxOpenHits + 50 {
-		b.WriteString(alertLine("2026-11-20T10:00:00.1Z", i+1, fmt.Sprintf("198.51.100.%d", i%250), "203.0.113.5", 22, fmt.Sprintf("XA FAMILY%d x", i/250), ""))
-		b.WriteString(alertLine("2026-11-20T10:00:00.1Z", i+1e6, fmt.Sprintf("203.0.113.%d", i%250), "198.51.100.5", 22, "ET SCAN inbound", ""))
+		b.WriteString(alertLine("2026-11-20T10:00:00.1Z", i+1, fmt.Sprintf("198.51.100.%d", i%250),
+			"203.0.113.5", 22, fmt.Sprintf("XA FAMILY%d x", i/250), ""))
+		b.WriteString(alertLine("2026-11-20T10:00:00.1Z", i+1e6, fmt.Sprintf("203.0.113.%d", i%250),
+			"198.51.100.5", 22, "ET SCAN inbound", ""))
 	}
 	s.append(s.path, strings.ReplaceAll(b.String(), "Misc Attack", ""))
 	s.settle()
@@ -583,7 +590,8 @@ func FuzzFeedState(f *testing.F) {
 		if err := os.WriteFile(filepath.Join(dir, "state"), data, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(path, []byte(alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.5", "203.0.113.5", 22, "ET SCAN x", "")), 0o600); err != nil {
+		if err := os.WriteFile(path, []byte(alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.5", "203.0.113.5", 22, "ET SCAN x", "")),
+			0o600); err != nil {
 			t.Fatal(err)
 		}
 		feed, err := OpenFeed(FeedConfig{Source: SourceSuricata, Path: path, State: filepath.Join(dir, "state"), Territory: territoryXA(t)})
@@ -615,8 +623,10 @@ func FuzzFeedState(f *testing.F) {
 // older part of this one.
 func TestOnlyRotatedFilesAreTakenForThem(t *testing.T) {
 	for name, want := range map[string]bool{
-		"eve.json.1": true, "eve.json-20261122": true, "eve.json.2026-11-22T10:00:00Z": true, "eve.json.old": true, "eve.1.json": true, "eve-20261122.json": true,
-		"eve.json": false, "eve.json.1.gz": false, "eve.json.lock": false, "eve-stats.json": false, "eve.json-": false, "eve2.json": false, "fast.log.1": false, "eve.jsonT": false,
+		"eve.json.1": true, "eve.json-20261122": true, "eve.json.2026-11-22T10:00:00Z": true,
+		"eve.json.old": true, "eve.1.json": true, "eve-20261122.json": true,
+		"eve.json": false, "eve.json.1.gz": false, "eve.json.lock": false, "eve-stats.json": false,
+		"eve.json-": false, "eve2.json": false, "fast.log.1": false, "eve.jsonT": false,
 	} {
 		if isRotated(name, "eve.json") != want {
 			t.Errorf("%s is taken for a rotated eve.json: %v", name, !want)

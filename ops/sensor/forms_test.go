@@ -116,12 +116,14 @@ func TestFormsOfIntelMQ(t *testing.T) {
 		t.Errorf("a nested event: %+v", h)
 	}
 	blank := strings.Replace(intelMQLine("scanner", "x", "198.51.100.23", "192.0.2.17", ""), "01T00", "01 00", 1)
-	if h := readFrom(t, SourceIntelMQ, strings.NewReader(blank), territoryXA(t), Options{}).Hits; len(h) != 1 || h[0].First != 1767225605000 {
+	if h := readFrom(t, SourceIntelMQ, strings.NewReader(blank), territoryXA(t), Options{}).Hits; len(h) != 1 ||
+		h[0].First != 1767225605000 {
 		t.Errorf("a blank in the time: %+v", h)
 	}
 	victim := strings.Replace(intelMQLine("ddos", "amplification-ddos-victim", "198.51.100.77", "", `,"destination.port":389`), `"destination.ip":"",`, "", 1)
 	h = readFrom(t, SourceIntelMQ, strings.NewReader(victim), territoryXA(t), Options{}).Hits
-	if len(h) != 1 || h[0].Direction != hotline.HitInbound || h[0].Nature != hotline.HitAttack || h[0].To[0] != "198.51.100.77" || !noted(h[0], "names no attacker") {
+	if len(h) != 1 || h[0].Direction != hotline.HitInbound || h[0].Nature != hotline.HitAttack ||
+		h[0].To[0] != "198.51.100.77" || !noted(h[0], "names no attacker") {
 		t.Errorf("a victim: %+v", h)
 	}
 }
@@ -166,7 +168,8 @@ func TestSavedFeedsGiveTheSameHits(t *testing.T) {
 	for source, text := range line {
 		want := readFrom(t, source, strings.NewReader(text), territoryXA(t), Options{Sweep: 1}).Hits
 		for name, form := range map[string]string{
-			"byte order mark": "\ufeff" + text, "UTF-16": wide(binary.LittleEndian, text), "UTF-16, big end first": wide(binary.BigEndian, text), "CRLF": strings.ReplaceAll(text, "\n", "\r\n"),
+			"byte order mark": "\ufeff" + text, "UTF-16": wide(binary.LittleEndian, text),
+			"UTF-16, big end first": wide(binary.BigEndian, text), "CRLF": strings.ReplaceAll(text, "\n", "\r\n"),
 			"port as text": port.ReplaceAllString(text, `$1"22"`), "protocol as text": strings.Replace(strings.Replace(text, `"proto":6`, `"proto":"6"`, 1), `{"`, `{ "`, 1), "port with a point": port.ReplaceAllString(text, "${1}22.0"),
 			"Latin-1": strings.Replace(text, "{", "{\"label\":\"Z\xfcrich\",", 1),
 		} {
@@ -176,7 +179,8 @@ func TestSavedFeedsGiveTheSameHits(t *testing.T) {
 			}
 		}
 	}
-	r := readFrom(t, SourceSuricata, strings.NewReader(strings.Replace(line[SourceSuricata], "ET SCAN x", "ET SCAN \xe9x", 1)), territoryXA(t), Options{})
+	r := readFrom(t, SourceSuricata, strings.NewReader(strings.Replace(line[SourceSuricata], "ET SCAN x", "ET SCAN \xe9x", 1)),
+		territoryXA(t), Options{})
 	if len(r.Hits) != 1 || r.Hits[0].Signatures[0] != "ET SCAN ?x" {
 		t.Errorf("a signature in Latin-1: %+v", r)
 	}
@@ -186,7 +190,8 @@ func TestSavedFeedsGiveTheSameHits(t *testing.T) {
 func TestAlertWithoutARuleBorrowsNone(t *testing.T) {
 	line := alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.5", "203.0.113.5", 22, "ET SCAN x", "")
 	bare := `{"timestamp":"2026-11-20T10:00:01Z","event_type":"alert","src_ip":"198.51.100.6","dest_ip":"203.0.113.5","proto":"TCP"}` + "\n"
-	alone, after := read(t, strings.NewReader(bare), territoryXA(t), Options{}), read(t, strings.NewReader(line+bare), territoryXA(t), Options{})
+	alone, after := read(t, strings.NewReader(bare), territoryXA(t), Options{}),
+		read(t, strings.NewReader(line+bare), territoryXA(t), Options{})
 	if len(alone.Hits) != 1 || !reflect.DeepEqual(hitsFrom(after, "198.51.100.6"), alone.Hits) {
 		t.Errorf("%+v, alone %+v", after.Hits, alone.Hits)
 	}

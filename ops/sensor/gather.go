@@ -238,8 +238,9 @@ func (g *gatherer) newAggregate(id groupID, e *event) *aggregate {
 		from: make(map[netip.Addr]struct{}), to: make(map[netip.Addr]struct{}), ports: make(map[uint16]struct{}),
 		hit: hotline.Hit{
 			Key: id.key(g.source, at), Source: g.source, Sensor: id.Sensor, First: at, Last: at, Nature: id.Nature,
-			Direction: id.Direction, RolesConfirmed: id.Named, Protocol: id.Protocol, Evidence: id.Evidence, DestinationKnown: id.Known,
-			Territory: g.territory.Digest(), To: []string{},
+			Direction: id.Direction, RolesConfirmed: id.Named, Protocol: id.Protocol, Evidence: id.Evidence,
+			DestinationKnown: id.Known,
+			Territory:        g.territory.Digest(), To: []string{},
 		},
 	}
 }
@@ -273,7 +274,8 @@ func (g *gatherer) add(a *aggregate, e *event) {
 
 // show counts an address of a hit. It returns the list of shown addresses, with this one if there
 // is room.
-func (g *gatherer) show(a *aggregate, list []string, set map[netip.Addr]struct{}, addr netip.Addr, hint string) []string {
+func (g *gatherer) show(a *aggregate, list []string, set map[netip.Addr]struct{}, addr netip.Addr,
+	hint string) []string {
 	if _, known := set[addr]; known {
 		return list
 	}
@@ -350,8 +352,10 @@ func (a *aggregate) total(i int) uint {
 // close returns the hit with its totals, hint and notes.
 func (g *gatherer) close(a *aggregate) hotline.Hit {
 	h := a.hit
-	h.From, h.To, h.Signatures, h.Flows = slices.Clone(h.From), slices.Clone(h.To), slices.Clone(h.Signatures), slices.Clone(h.Flows)
-	h.FromTotal, h.ToTotal, h.PortTotal = max(a.total(0), uint(len(h.From))), max(a.total(1), uint(len(h.To))), a.total(2)
+	h.From, h.To, h.Signatures, h.Flows = slices.Clone(h.From), slices.Clone(h.To), slices.Clone(h.Signatures),
+		slices.Clone(h.Flows)
+	h.FromTotal, h.ToTotal, h.PortTotal = max(a.total(0), uint(len(h.From))), max(a.total(1), uint(len(h.To))),
+		a.total(2)
 	if h.Port = 0; h.PortTotal == 1 && len(a.ports) == 1 && a.remarks&remarkInexact == 0 {
 		for port := range a.ports {
 			h.Port = port

@@ -140,7 +140,8 @@ func direction(from, to side) hotline.HitDirection {
 // stands before the text.
 func (id groupID) key(source string, first int64) string {
 	h := sha256.New()
-	for _, part := range []string{"hotline/hit/1", source, id.Sensor, id.Family, id.Protocol, id.From.String(), id.Dest.String()} {
+	for _, part := range []string{"hotline/hit/1", source, id.Sensor, id.Family, id.Protocol,
+		id.From.String(), id.Dest.String()} {
 		h.Write(binary.BigEndian.AppendUint32(nil, uint32(len(part))))
 		h.Write([]byte(part))
 	}
@@ -151,7 +152,8 @@ func (id groupID) key(source string, first int64) string {
 	if id.Known {
 		flags |= 2
 	}
-	for _, number := range []uint64{uint64(id.Direction), uint64(id.Evidence), uint64(id.Nature), uint64(id.Measure), uint64(id.Port), flags, uint64(first)} {
+	for _, number := range []uint64{uint64(id.Direction), uint64(id.Evidence), uint64(id.Nature),
+		uint64(id.Measure), uint64(id.Port), flags, uint64(first)} {
 		h.Write(binary.BigEndian.AppendUint64(nil, number))
 	}
 	return hex.EncodeToString(h.Sum(nil))

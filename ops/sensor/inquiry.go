@@ -19,11 +19,16 @@ const SourceInquiry = "inquiry"
 // holds the addresses among its networks and indicators that lie in the territory, or all of them
 // if none does, or 0.0.0.0 if there are none. Notes name the wider networks. arrived is the time at
 // which our log took the inquiry.
-func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hotline.Inquiry, territory *Prefixes) *hotline.Hit {
+func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hotline.Inquiry,
+	territory *Prefixes) *hotline.Hit {
 	key := sha256.Sum256([]byte("hotline/inquiry/1" + id.String()))
-	h := &hotline.Hit{Key: hex.EncodeToString(key[:]), Source: SourceInquiry, Sensor: string(from), First: int64(arrived), Last: int64(arrived), Count: 1,
-		Direction: hotline.HitUnconfirmed, RolesConfirmed: true, To: []string{}, Protocol: "UNKNOWN", Evidence: hotline.HitObserved, Nature: hotline.HitAttack,
-		Territory: territory.Digest(), Notes: []string{fmt.Sprintf("%s reports this in its inquiry %s, which arrived at the given time: no sensor of ours saw it", from, id.Short())}}
+	h := &hotline.Hit{Key: hex.EncodeToString(key[:]), Source: SourceInquiry, Sensor: string(from),
+		First: int64(arrived), Last: int64(arrived), Count: 1,
+		Direction: hotline.HitUnconfirmed, RolesConfirmed: true, To: []string{}, Protocol: "UNKNOWN",
+		Evidence: hotline.HitObserved, Nature: hotline.HitAttack,
+		Territory: territory.Digest(),
+		Notes: []string{fmt.Sprintf("%s reports this in its inquiry %s, which arrived at the given time: no sensor of ours saw it",
+			from, id.Short())}}
 	for _, text := range q.Indicators {
 		if text = clean(text, hotline.MaxHitText); text != "" {
 			h.Signatures = appendNew(h.Signatures, text, hotline.MaxHitTotal)
@@ -33,14 +38,16 @@ func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hot
 		h.Signatures = []string{"inquiry without indicators"}
 	} else if n > hotline.MaxHitSignatures {
 		h.Signatures = h.Signatures[:hotline.MaxHitSignatures]
-		h.Notes = append(h.Notes, fmt.Sprintf("only %d of the inquiry's %d indicators are listed", len(h.Signatures), n))
+		h.Notes = append(h.Notes,
+			fmt.Sprintf("only %d of the inquiry's %d indicators are listed", len(h.Signatures), n))
 	}
 	hosts, wide := askedAbout(q, territory)
 	all := slices.Concat(hosts.own, hosts.other)
 	switch {
 	case len(all) == 0:
 		all = []string{netip.IPv4Unspecified().String()}
-		h.Notes = append(h.Notes, "no single source was recognised in the inquiry: 0.0.0.0 stands for an unknown address")
+		h.Notes = append(h.Notes,
+			"no single source was recognised in the inquiry: 0.0.0.0 stands for an unknown address")
 	case len(hosts.own) > 0:
 		h.Direction, all = hotline.HitOutbound, hosts.own
 		if n := len(hosts.other); n > 0 {

@@ -23,8 +23,10 @@ type intelMQ struct {
 func newIntelMQ(opt *Options) *intelMQ {
 	d := &intelMQ{opt: opt, flat: fields{}}
 	for _, name := range []string{
-		"time.source", "time.observation", "feed.name", "classification.taxonomy", "classification.type", "classification.identifier",
-		"source.ip", "source.port", "source.geolocation.cc", "destination.ip", "destination.port", "destination.geolocation.cc", "protocol.transport",
+		"time.source", "time.observation", "feed.name", "classification.taxonomy", "classification.type",
+		"classification.identifier",
+		"source.ip", "source.port", "source.geolocation.cc", "destination.ip", "destination.port",
+		"destination.geolocation.cc", "protocol.transport",
 	} {
 		d.flat[name] = new(member)
 	}
@@ -79,8 +81,9 @@ func (d *intelMQ) decode(raw []byte) (*observation, error) {
 	stamp, observed := text("time.source"), text("time.observation")
 	from, to := text("source.ip"), text("destination.ip")
 	kind, identifier := text("classification.type"), text("classification.identifier")
-	d.seen = observation{named: true, fromPort: number("source.port"), port: number("destination.port"), destPort: number("destination.port"),
-		sensor: d.opt.Sensor, protocol: clean(strings.ToUpper(text("protocol.transport")), hotline.MaxHitName)}
+	d.seen = observation{named: true, fromPort: number("source.port"), port: number("destination.port"),
+		destPort: number("destination.port"),
+		sensor:   d.opt.Sensor, protocol: clean(strings.ToUpper(text("protocol.transport")), hotline.MaxHitName)}
 	o := &d.seen
 	if o.sensor == "" {
 		o.sensor = clean(text("feed.name"), hotline.MaxHitName)
@@ -141,8 +144,9 @@ func country(text string) string {
 // Incident Taxonomy, as IntelMQ writes them). All others are other misuse.
 var (
 	infectedTypes = []string{"infected-system", "system-compromise", "botnet-drone"}
-	exposureTypes = []string{"ddos-amplifier", "information-disclosure", "potentially-unwanted-accessible", "vulnerable-system", "weak-crypto"}
-	listedTypes   = []string{"blacklist"}
+	exposureTypes = []string{"ddos-amplifier", "information-disclosure", "potentially-unwanted-accessible",
+		"vulnerable-system", "weak-crypto"}
+	listedTypes = []string{"blacklist"}
 )
 
 // takeClass sets the nature of an event. A denial of service out of a service that answers every
@@ -158,7 +162,8 @@ func (d *intelMQ) takeClass(o *observation, kind, identifier string) error {
 	is := func(list []string) bool { return slices.Contains(list, kind) }
 	flood := kind == "ddos" || kind == "dos"
 	switch {
-	case flood && !o.from.IsUnspecified() && (holdsWord(identifier, "amplif", "reflect") || (o.protocol == "UDP" && d.opt.reflects(o.fromPort))):
+	case flood && !o.from.IsUnspecified() &&
+		(holdsWord(identifier, "amplif", "reflect") || (o.protocol == "UDP" && d.opt.reflects(o.fromPort))):
 		o.nature, o.named = hotline.HitReflector, false
 	case is(infectedTypes) || holdsWord(identifier, "sinkhole"):
 		o.nature = hotline.HitInfected

@@ -76,7 +76,8 @@ func (r *Report) summary(opt *Options) string {
 	}
 	text := fmt.Sprintf("%d lines, no alert among them", r.Lines)
 	if first != 0 {
-		text = fmt.Sprintf("%d alerts since %s UTC, %d hits left your territory", r.Events, time.UnixMilli(first).UTC().Format("2006-01-02 15:04"), outbound)
+		text = fmt.Sprintf("%d alerts since %s UTC, %d hits left your territory", r.Events,
+			time.UnixMilli(first).UTC().Format("2006-01-02 15:04"), outbound)
 		if unsure > 0 {
 			text += fmt.Sprintf(", %d may have left it", unsure)
 		}

@@ -121,7 +121,8 @@ func networksOfRow(row []string, party hotline.Party) ([]netip.Prefix, error) {
 			return netipx.IPRangeFrom(first, end).Prefixes(), nil
 		}
 	}
-	return nil, fmt.Errorf("%q and %q are not an IPv4 address and a number of addresses: download the statistics again", start, value)
+	return nil, fmt.Errorf("%q and %q are not an IPv4 address and a number of addresses: download the statistics again",
+		start, value)
 }
 
 // Summarise returns the fewest networks with the same public addresses, sorted. Networks for local

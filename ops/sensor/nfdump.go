@@ -45,7 +45,8 @@ func (d *flows) decode(raw []byte) (*observation, error) {
 		return nil, errNothing
 	}
 	o := &d.seen
-	*o = observation{sensor: d.g.opt.Sensor, fromPort: rec.fromPort, port: rec.toPort, destPort: rec.toPort, remarks: remarkFlows}
+	*o = observation{sensor: d.g.opt.Sensor, fromPort: rec.fromPort, port: rec.toPort, destPort: rec.toPort,
+		remarks: remarkFlows}
 	if o.from, err = parseEnd("source address", rec.from); err != nil {
 		return nil, err
 	}
@@ -63,7 +64,8 @@ func (d *flows) decode(raw []byte) (*observation, error) {
 		return nil, errNoFlags
 	case rec.proto == "TCP" && strings.Contains(rec.flags, "S") && !strings.Contains(rec.flags, "A"):
 		d.attempt(o)
-	case rec.proto == "UDP" && d.g.opt.reflects(rec.fromPort) && rec.packets > 0 && rec.bytes/rec.packets >= minReply && d.g.side(o.to) != sideInside:
+	case rec.proto == "UDP" && d.g.opt.reflects(rec.fromPort) && rec.packets > 0 &&
+		rec.bytes/rec.packets >= minReply && d.g.side(o.to) != sideInside:
 		d.reply(o)
 	default:
 		return nil, errNothing
@@ -95,14 +97,17 @@ func (d *flows) reply(o *observation) {
 // milliseconds without leading zeros.
 func (d *flows) record(raw []byte) (rec flowRecord, err error) {
 	var typ, first, older, received, proto, flags, from4, from6, to4, to6, fromPort, toPort, packets, size member
-	err = d.scan.read(raw, fields{"type": &typ, "first": &first, "t_first": &older, "received": &received, "proto": &proto, "tcp_flags": &flags,
-		"src4_addr": &from4, "src6_addr": &from6, "dst4_addr": &to4, "dst6_addr": &to6, "src_port": &fromPort, "dst_port": &toPort,
+	err = d.scan.read(raw, fields{"type": &typ, "first": &first, "t_first": &older, "received": &received,
+		"proto": &proto, "tcp_flags": &flags,
+		"src4_addr": &from4, "src6_addr": &from6, "dst4_addr": &to4, "dst6_addr": &to6, "src_port": &fromPort,
+		"dst_port":   &toPort,
 		"in_packets": &packets, "in_bytes": &size})
 	if err != nil {
 		return rec, fmt.Errorf("not a flow record: %w", err)
 	}
 	var r reading
-	rec = flowRecord{typ: r.text(&typ), first: r.text(&first), received: r.text(&received), proto: transport(&proto, &r), flags: r.text(&flags),
+	rec = flowRecord{typ: r.text(&typ), first: r.text(&first), received: r.text(&received),
+		proto: transport(&proto, &r), flags: r.text(&flags),
 		from: cmp.Or(r.text(&from4), r.text(&from6)), to: cmp.Or(r.text(&to4), r.text(&to6)),
 		fromPort: uint16(r.number(&fromPort, math.MaxUint16)), toPort: uint16(r.number(&toPort, math.MaxUint16)),
 		packets: r.number(&packets, math.MaxUint64), bytes: r.number(&size, math.MaxUint64)}

@@ -144,13 +144,15 @@ func (m *member) uint(limit uint64) (uint64, error) {
 	case '"':
 		digits = bytes.Trim(digits, `" `)
 	}
-	if whole, fraction, ok := bytes.Cut(digits, []byte{'.'}); ok && len(whole) > 0 && len(bytes.Trim(fraction, "0")) == 0 {
+	if whole, fraction, ok := bytes.Cut(digits, []byte{'.'}); ok && len(whole) > 0 &&
+		len(bytes.Trim(fraction, "0")) == 0 {
 		digits = whole
 	}
 	var v uint64
 	for _, c := range digits {
 		if m.kind != '0' && m.kind != '"' || c < '0' || c > '9' || v > (limit-uint64(c-'0'))/10 {
-			return 0, fmt.Errorf("%s %s is not a whole number up to %d", clean(string(m.name), hotline.MaxHitName), clean(string(m.raw), hotline.MaxHitName), limit)
+			return 0, fmt.Errorf("%s %s is not a whole number up to %d", clean(string(m.name), hotline.MaxHitName),
+				clean(string(m.raw), hotline.MaxHitName), limit)
 		}
 		v = v*10 + uint64(c-'0')
 	}

@@ -289,7 +289,8 @@ func TestHostileLinesAreCountedAndSkipped(t *testing.T) {
 			feed := line + strings.TrimSuffix(bad, "\n") + "\n" + line
 			r := readFrom(t, source, strings.NewReader(feed), territoryXA(t), Options{Sweep: 1})
 			if r.Lines != 3 || r.Broken != 1 || r.Events != 2 || len(r.Hits) != 1 {
-				t.Errorf("%s, %s: %d lines, %d broken, %d events, %d hits: %+v", source, what, r.Lines, r.Broken, r.Events, len(r.Hits), r.Problems)
+				t.Errorf("%s, %s: %d lines, %d broken, %d events, %d hits: %+v", source, what, r.Lines,
+					r.Broken, r.Events, len(r.Hits), r.Problems)
 			}
 		}
 	}
@@ -304,7 +305,8 @@ func TestRecordsAreFoundInAnyLayout(t *testing.T) {
 	for name, feed := range map[string]string{
 		"array": "[" + one + "," + one + "]", "pretty": "[\n" + pretty + ",\n" + pretty + "\n]\n", "lines": one + "\n" + one, "braces in a text": strings.Replace(one, `"type"`, `"x":"}{\"","type"`, 1) + one,
 	} {
-		if r := readFrom(t, SourceNfdump, strings.NewReader(feed), territoryXA(t), Options{Sweep: 1}); r.Lines != 2 || r.Events != 2 || r.Broken != 0 {
+		if r := readFrom(t, SourceNfdump, strings.NewReader(feed), territoryXA(t), Options{Sweep: 1}); r.Lines != 2 ||
+			r.Events != 2 || r.Broken != 0 {
 			t.Errorf("%s: %+v", name, r)
 		}
 	}

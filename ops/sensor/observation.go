@@ -76,7 +76,8 @@ var remarkTexts = []struct {
 
 // natureRemarks are the remarks for hits that are no attacks.
 var natureRemarks = map[hotline.HitNature]remark{
-	hotline.HitReflector: remarkReflector, hotline.HitInfected: remarkInfected, hotline.HitExposure: remarkExposure, hotline.HitOther: remarkOther,
+	hotline.HitReflector: remarkReflector, hotline.HitInfected: remarkInfected, hotline.HitExposure: remarkExposure,
+	hotline.HitOther: remarkOther,
 }
 
 // observation is one line or record, checked and reduced to what an event needs. An address that

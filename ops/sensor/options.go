@@ -63,7 +63,8 @@ const (
 // Tor nodes, 3CORESec, trackers of command servers, and the former Russian Business Network list.
 func DefaultLists() []string {
 	return []string{
-		"ET CINS", "ET DROP", "ET COMPROMISED", "ET TOR", "ET 3CORESec", "ET CNC Shadowserver", "ET CNC Feodo", "ET RBN",
+		"ET CINS", "ET DROP", "ET COMPROMISED", "ET TOR", "ET 3CORESec", "ET CNC Shadowserver",
+		"ET CNC Feodo", "ET RBN",
 	}
 }
 
@@ -76,7 +77,8 @@ func DefaultAttacks() []string {
 // DefaultReflectorPorts are UDP services that have been used for amplification (US-CERT alert
 // TA14-017A).
 func DefaultReflectorPorts() []uint16 {
-	return []uint16{17, 19, 53, 69, 111, 123, 137, 161, 389, 520, 1900, 3283, 3702, 5093, 5353, 10001, 11211, 27960, 37810}
+	return []uint16{17, 19, 53, 69, 111, 123, 137, 161, 389, 520, 1900, 3283, 3702, 5093, 5353, 10001,
+		11211, 27960, 37810}
 }
 
 // Options of one reading. The zero value is useful. A nil list means the default, an empty one
@@ -146,16 +148,20 @@ func (o *Options) Settle() error {
 		}
 	}
 	if o.PartyThreshold < 1 || o.PartyThreshold > MaxPartyThreshold {
-		return fmt.Errorf("sensor: party_threshold %d is out of bounds: choose 1 to %d", o.PartyThreshold, MaxPartyThreshold)
+		return fmt.Errorf("sensor: party_threshold %d is out of bounds: choose 1 to %d", o.PartyThreshold,
+			MaxPartyThreshold)
 	}
-	for name, list := range map[string][]string{"lists": o.Lists, "signatures": o.Signatures, "ignore": o.Ignore, "attacks": o.Attacks} {
+	for name, list := range map[string][]string{"lists": o.Lists, "signatures": o.Signatures,
+		"ignore": o.Ignore, "attacks": o.Attacks} {
 		if len(list) > MaxRules || slices.Contains(list, "") {
 			return fmt.Errorf("sensor: %s has %d texts, or an empty one: name up to %d", name, len(list), MaxRules)
 		}
 	}
 	for i, key := range o.Merge {
-		if !slices.Contains([]string{MergeFamily, MergePort, MergeDestination}, key) || slices.Contains(o.Merge[:i], key) {
-			return fmt.Errorf("sensor: merge %q is unknown or stands twice: choose from %s, %s, %s", key, MergeFamily, MergePort, MergeDestination)
+		if !slices.Contains([]string{MergeFamily, MergePort, MergeDestination}, key) ||
+			slices.Contains(o.Merge[:i], key) {
+			return fmt.Errorf("sensor: merge %q is unknown or stands twice: choose from %s, %s, %s",
+				key, MergeFamily, MergePort, MergeDestination)
 		}
 	}
 	if clean(o.Sensor, hotline.MaxHitName) != o.Sensor {

@@ -46,8 +46,11 @@ func OpenParties(dir string, self hotline.Party) (*Parties, error) {
 	if err != nil {
 		return nil, fmt.Errorf("networks of parties: %w", err)
 	}
-	if !slices.ContainsFunc(files, func(f fs.DirEntry) bool { return strings.EqualFold(filepath.Ext(f.Name()), partyExt) }) {
-		return nil, fmt.Errorf("networks of parties: %s holds no file such as XB%s: put one there for each party", dir, partyExt)
+	if !slices.ContainsFunc(files, func(f fs.DirEntry) bool {
+		return strings.EqualFold(filepath.Ext(f.Name()), partyExt)
+	}) {
+		return nil, fmt.Errorf("networks of parties: %s holds no file such as XB%s: put one there for each party",
+			dir, partyExt)
 	}
 	p := &Parties{counts: map[hotline.Party]int{}}
 	var failed error
@@ -60,7 +63,8 @@ func OpenParties(dir string, self hotline.Party) (*Parties, error) {
 		case hotline.Party(code) == self || !strings.EqualFold(ext, partyExt):
 			p.skipped = append(p.skipped, f.Name())
 		case !isCountry(code):
-			err = fmt.Errorf("%s is not named after a party: rename it to a code of two capital letters and %s", name, partyExt)
+			err = fmt.Errorf("%s is not named after a party: rename it to a code of two capital letters and %s",
+				name, partyExt)
 		default:
 			if err = p.read(name, code); err != nil {
 				err = fmt.Errorf("%s: %w", name, err)
@@ -168,7 +172,8 @@ func (p *Parties) of(addr netip.Addr) (codes string) {
 // parties. Many sources then make one hit, and a person asks their party once. An address list
 // alone gives no reason to ask.
 func (g *gatherer) seenFrom(e *event, id *groupID) {
-	if id.Direction != hotline.HitInbound || id.Evidence != hotline.HitObserved || !slices.Contains(g.opt.Natures, id.Nature) {
+	if id.Direction != hotline.HitInbound || id.Evidence != hotline.HitObserved ||
+		!slices.Contains(g.opt.Natures, id.Nature) {
 		return
 	}
 	if codes := g.opt.Parties.of(e.from); codes != "" {

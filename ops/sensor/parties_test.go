@@ -47,7 +47,8 @@ func inbound(signature string, sources ...string) string {
 // few of them, address lists alone, and sources that no party lists stay out.
 func TestAttacksOfAPartyMakeOneHit(t *testing.T) {
 	parties, err := partyFiles(t, map[string]string{
-		"XA.txt": "198.51.100.0/24 # ministry\r\n\r\n2001:db8:a::/48\r\n", "XC.txt": "198.51.100.128/25\n192.0.2.0/24\n", "XB.txt": "203.0.113.0/24\n"})
+		"XA.txt": "198.51.100.0/24 # ministry\r\n\r\n2001:db8:a::/48\r\n", "XC.txt": "198.51.100.128/25\n192.0.2.0/24\n",
+		"XB.txt": "203.0.113.0/24\n"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -132,7 +133,8 @@ func TestAFollowedFeedKeepsThePartyOfAHit(t *testing.T) {
 	}
 	first := poll(inbound("ET SCAN b", "198.51.100.3"))
 	second := poll(inbound("ET SCAN b", "198.51.100.4"))
-	if len(first) != 1 || len(second) != 1 || first[0].Key != second[0].Key || second[0].Count != 4 || !slices.Equal(second[0].SeenFrom(), []hotline.Party{"XA"}) {
+	if len(first) != 1 || len(second) != 1 || first[0].Key != second[0].Key || second[0].Count != 4 ||
+		!slices.Equal(second[0].SeenFrom(), []hotline.Party{"XA"}) {
 		t.Errorf("first %+v, then %+v", first, second)
 	}
 }
@@ -162,7 +164,8 @@ func TestNetworksOfPartiesNameTheirFaults(t *testing.T) {
 // networks.
 func TestSummariseKeepsTheAddresses(t *testing.T) {
 	var list []netip.Prefix
-	for _, text := range []string{"198.51.100.64/26", "203.0.113.0/25", "198.51.100.0/26", "192.168.0.0/16", "198.51.100.128/25", "203.0.113.7/32", "2001:db8:1::/48", "203.0.114.0/24"} {
+	for _, text := range []string{"198.51.100.64/26", "203.0.113.0/25", "198.51.100.0/26", "192.168.0.0/16",
+		"198.51.100.128/25", "203.0.113.7/32", "2001:db8:1::/48", "203.0.114.0/24"} {
 		list = append(list, netip.MustParsePrefix(text))
 	}
 	got := fmt.Sprint(Summarise(list))

@@ -98,7 +98,8 @@ var localUse = []netip.Prefix{
 // isPublic reports whether addr identifies one network of the public Internet. The documentation
 // networks of RFC 5737 and RFC 3849 count as public, so that exercises behave like the real thing.
 func isPublic(addr netip.Addr) bool {
-	if addr.IsPrivate() || addr.IsLoopback() || addr.IsMulticast() || addr.IsLinkLocalUnicast() || addr.IsUnspecified() {
+	if addr.IsPrivate() || addr.IsLoopback() || addr.IsMulticast() || addr.IsLinkLocalUnicast() ||
+		addr.IsUnspecified() {
 		return false
 	}
 	for _, prefix := range localUse {

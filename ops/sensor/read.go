@@ -236,13 +236,16 @@ func (r *Report) close(g *gatherer) {
 	r.Refused = g.refused
 	r.Merged = r.Events - r.Refused - r.Below - len(r.Hits)
 	if noise := r.Refused - g.lost; noise > 0 {
-		r.limit(fmt.Sprintf("%d events that ring nowhere are left out: there are more than %d such hits", noise, g.opt.MaxHits))
+		r.limit(fmt.Sprintf("%d events that ring nowhere are left out: there are more than %d such hits",
+			noise, g.opt.MaxHits))
 	}
 	if g.lost > 0 {
-		r.limit(fmt.Sprintf("%d events that would ring are left out: there are more than %d such hits: read the feed in parts", g.lost, g.opt.MaxHits))
+		r.limit(fmt.Sprintf("%d events that would ring are left out: there are more than %d such hits: read the feed in parts",
+			g.lost, g.opt.MaxHits))
 	}
 	if r.noFlags > 0 {
-		r.limit(fmt.Sprintf("%d TCP records have no flags: sweeps cannot be seen in them; have the exporter send TCP flags", r.noFlags))
+		r.limit(fmt.Sprintf("%d TCP records have no flags: sweeps cannot be seen in them; have the exporter send TCP flags",
+			r.noFlags))
 	}
 }
 

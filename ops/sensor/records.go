@@ -57,7 +57,8 @@ func (r *records) cut(line []byte) bool {
 // whole reports whether a line looks like exactly one record: the usual case, which needs no search
 // for braces.
 func whole(line []byte) bool {
-	return len(line) > 1 && line[0] == '{' && line[len(line)-1] == '}' && !bytes.Contains(line, []byte("}{")) && !bytes.Contains(line, []byte("},{"))
+	return len(line) > 1 && line[0] == '{' && line[len(line)-1] == '}' && !bytes.Contains(line, []byte("}{")) &&
+		!bytes.Contains(line, []byte("},{"))
 }
 
 // split calls found for each JSON object that ends in this line. It counts braces outside of

@@ -37,7 +37,8 @@ func TestRulesDecideWhatCounts(t *testing.T) {
 		}
 	}
 	for want, opt := range map[string]Options{
-		"threshold 5000": {Threshold: 5000}, "sweep -1": {Sweep: -1}, "merge \"colour\"": {Merge: []string{"colour"}}, "twice": {Merge: []string{MergePort, MergePort}}, "ignore has": {Ignore: []string{""}},
+		"threshold 5000": {Threshold: 5000}, "sweep -1": {Sweep: -1}, "merge \"colour\"": {Merge: []string{"colour"}},
+		"twice": {Merge: []string{MergePort, MergePort}}, "ignore has": {Ignore: []string{""}},
 	} {
 		if err := opt.Settle(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want an error with %q, got %v", want, err)
@@ -60,7 +61,8 @@ func TestWhatOnlyLooksLikeAnAttackIsTold(t *testing.T) {
 		{SourceSuricata, udp("ET EXPLOIT Example worm from source port 53"), hotline.HitAttack},
 		{SourceSuricata, strings.Replace(udp("ET DOS DNS Amplification"), `"src_port":53`, `"src_port":5353`, 1), hotline.HitReflector},
 		{SourceSuricata, strings.Replace(udp("ET DOS DNS Amplification"), `"src_port":53`, `"src_port":4444`, 1), hotline.HitAttack},
-		{SourceSuricata, alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.5", "203.0.113.5", 80, "ET MALWARE Known Sinkhole Contact", ""), hotline.HitInfected},
+		{SourceSuricata, alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.5", "203.0.113.5", 80, "ET MALWARE Known Sinkhole Contact", ""),
+			hotline.HitInfected},
 		{SourceIntelMQ, intelMQLine("ddos", "ntp-amplification", "198.51.100.5", "203.0.113.5", ""), hotline.HitReflector},
 		{SourceIntelMQ, intelMQLine("ddos", "botnet", "198.51.100.5", "203.0.113.5", `,"source.port":123`), hotline.HitReflector},
 		{SourceIntelMQ, intelMQLine("ddos", "botnet", "198.51.100.5", "203.0.113.5", `,"source.port":4444`), hotline.HitAttack},
@@ -85,12 +87,15 @@ func TestFlowsNeedManyOfAKind(t *testing.T) {
 	for i := range DefaultSweep - 1 {
 		feed.WriteString(flowLine("198.51.100.5", fmt.Sprintf("203.0.113.%d", i), 6, 40000, 502, "......S.", 1, 40))
 	}
-	if r := readFrom(t, SourceNfdump, strings.NewReader(feed.String()), territoryXA(t), Options{}); len(r.Hits) != 0 || r.Below != DefaultSweep-1 {
+	if r := readFrom(t, SourceNfdump, strings.NewReader(feed.String()), territoryXA(t), Options{}); len(r.Hits) != 0 ||
+		r.Below != DefaultSweep-1 {
 		t.Errorf("attempts below the threshold: %+v", r)
 	}
 	for name, line := range map[string]string{
-		"completed": flowLine("198.51.100.5", "203.0.113.5", 6, 40000, 443, "...AP.SF", 9, 900), "from outside": flowLine("203.0.113.5", "198.51.100.5", 6, 40000, 502, "......S.", 1, 40),
-		"a small answer": flowLine("198.51.100.5", "203.0.113.5", 17, 53, 4000, "........", 1, 118), "a query": flowLine("198.51.100.5", "203.0.113.5", 17, 4000, 53, "........", 1, 1400),
+		"completed":                   flowLine("198.51.100.5", "203.0.113.5", 6, 40000, 443, "...AP.SF", 9, 900),
+		"from outside":                flowLine("203.0.113.5", "198.51.100.5", 6, 40000, 502, "......S.", 1, 40),
+		"a small answer":              flowLine("198.51.100.5", "203.0.113.5", 17, 53, 4000, "........", 1, 118),
+		"a query":                     flowLine("198.51.100.5", "203.0.113.5", 17, 4000, 53, "........", 1, 1400),
 		"an answer that stays inside": flowLine("198.51.100.5", "198.51.100.6", 17, 53, 4000, "........", 1, 1400),
 	} {
 		if r := readFrom(t, SourceNfdump, strings.NewReader(line), territoryXA(t), Options{Sweep: 1, Reflectors: 1}); r.Skipped != 1 {

@@ -364,7 +364,8 @@ func TestReadingIsBounded(t *testing.T) {
 		feed.WriteString(alertLine("2026-11-20T10:00:00.1Z", i+1, fmt.Sprintf("198.51.100.%d", i), "203.0.113.5", 22, "x", ""))
 	}
 	r = read(t, strings.NewReader(feed.String()), territoryXA(t), Options{MaxHits: 4})
-	if len(r.Hits) != 4 || r.Refused != 2 || len(r.Problems) != 1 || !strings.Contains(r.Problems[0].Text, "2 events that would ring are left out") {
+	if len(r.Hits) != 4 || r.Refused != 2 || len(r.Problems) != 1 ||
+		!strings.Contains(r.Problems[0].Text, "2 events that would ring are left out") {
 		t.Errorf("%d hits, %d refused, %+v", len(r.Hits), r.Refused, r.Problems)
 	}
 }

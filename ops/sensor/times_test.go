@@ -30,7 +30,8 @@ func TestTimeBeyondAllClocksIsBroken(t *testing.T) {
 func TestLinesOfTwoTimesInTurnAreTwoHits(t *testing.T) {
 	s := newRotation(t)
 	for i := range 6 {
-		s.append(s.path, alertLine(fmt.Sprintf("2026-11-%dT10:00:0%d.1Z", 18+i%2, i), i+1, "198.51.100.7", "203.0.113.5", 22, "ET SCAN x", ""))
+		s.append(s.path, alertLine(fmt.Sprintf("2026-11-%dT10:00:0%d.1Z", 18+i%2, i), i+1, "198.51.100.7",
+			"203.0.113.5", 22, "ET SCAN x", ""))
 	}
 	s.settle()
 	if len(s.queue) != 2 {
@@ -48,7 +49,8 @@ func TestLinesOfTwoTimesInTurnAreTwoHits(t *testing.T) {
 func TestThresholdIsReachedByTurns(t *testing.T) {
 	var text strings.Builder
 	for i := range 6 {
-		text.WriteString(alertLine(fmt.Sprintf("2026-11-%dT10:00:0%d.1Z", 18+i%2, i), i+1, "198.51.100.7", "203.0.113.5", 22, "ET SCAN x", ""))
+		text.WriteString(alertLine(fmt.Sprintf("2026-11-%dT10:00:0%d.1Z", 18+i%2, i), i+1, "198.51.100.7",
+			"203.0.113.5", 22, "ET SCAN x", ""))
 	}
 	r, err := ReadSuricata(strings.NewReader(text.String()), territoryXA(t), Options{Threshold: 3})
 	if err != nil || len(r.Hits) != 2 || r.Below != 0 {

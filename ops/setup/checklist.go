@@ -55,7 +55,8 @@ func (c *Ceremony) checklist() string {
 		line("      officer %s (%s)\n        %s", o.Name, duties, oneLine(o.Key))
 	}
 	line("\nAfter the ceremony")
-	line("[ ] The root key (%s, or its token) lies in safe ______________ and on no machine with a network.", ceremony.RootKeyFile)
+	line("[ ] The root key (%s, or its token) lies in safe ______________ and on no machine with a network.",
+		ceremony.RootKeyFile)
 	line("[ ] Its tested spare copy (a token has none) lies in another building, in safe ______________ .")
 	line("[ ] Its passphrase or PIN lies in another safe ______________ .")
 	line("[ ] A copy of the folder %s lies in safe ______________ : no backup of a node holds keys.", ceremony.GroupDir)
@@ -66,7 +67,8 @@ func (c *Ceremony) checklist() string {
 		line("[ ] Folder %s went to that officer, and the officer has changed the passphrase.", o.Name)
 	}
 	if !directory.KeepsLog() {
-		line("[ ] The disk of the officers' machine is encrypted: it holds the key that opens envelopes to %s.", c.party)
+		line("[ ] The disk of the officers' machine is encrypted: it holds the key that opens envelopes to %s.",
+			c.party)
 	}
 	line("\nKeeper of the root key ______________________   Keeper of its passphrase ______________________")
 	return b.String()

@@ -30,7 +30,8 @@ func (c *Ceremony) agree() error {
 		return c.begin(path)
 	}
 	v := c.docs.Convention()
-	c.People.Tell("    %s, version %d, of %s\n    id %s", v.Name, v.Version, strings.Join(members(&v.Convention), ", "), v.ID)
+	c.People.Tell("    %s, version %d, of %s\n    id %s", v.Name, v.Version,
+		strings.Join(members(&v.Convention), ", "), v.ID)
 	return nil
 }
 
@@ -52,14 +53,16 @@ func (c *Ceremony) begin(path string) error {
 		return err
 	}
 	if len(roots) == 0 {
-		c.People.Tell("    To practise without another party, open a second terminal and run: testnet partner %s", c.path(PublicDir))
+		c.People.Tell("    To practise without another party, open a second terminal and run: testnet partner %s",
+			c.path(PublicDir))
 		return c.handOver("A convention needs another party: its root key, or its draft, is not here yet.")
 	}
 	p := ceremony.Proposal{Suite: c.Given.Suite}
 	if c.page.Post != "" {
 		p.Suite = hotline.Suite2
 	}
-	if p.Name, err = c.answer(c.Given.Name, Question{Flag: "name", Usual: "Early warning", Text: "Name of the new convention"}); err != nil {
+	if p.Name, err = c.answer(c.Given.Name,
+		Question{Flag: "name", Usual: "Early warning", Text: "Name of the new convention"}); err != nil {
 		return err
 	}
 	if p.Profile, err = c.answer(c.Given.Profile, Question{Flag: "profile", Usual: "crisis", Check: checkProfile,
@@ -102,10 +105,12 @@ func (c *Ceremony) signDraft(d *ceremony.ConventionDraft, path string) error {
 	if err != nil {
 		return err
 	}
-	c.People.Tell("    %s, version %d, of %s, valid from %s\n    hash %s\n    The text is %s: read it.", d.Convention.Name, d.Convention.Version,
+	c.People.Tell("    %s, version %d, of %s, valid from %s\n    hash %s\n    The text is %s: read it.",
+		d.Convention.Name, d.Convention.Version,
 		strings.Join(members(&d.Convention), ", "), clock(d.Convention.ValidFrom), hash, path)
 	if slices.Contains(d.WaitsFor(), string(c.party)) {
-		if err := c.mustAgree(fmt.Sprintf("Does every party read the same hash, and does %s sign this convention?", c.party)); err != nil {
+		if err := c.mustAgree(fmt.Sprintf("Does every party read the same hash, and does %s sign this convention?",
+			c.party)); err != nil {
 			return err
 		}
 		root, err := c.openRoot()
@@ -167,12 +172,14 @@ func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
 		return nil, fmt.Errorf("%s: %w", c.path(PageFile), err)
 	}
 	preview := c.docs.Preview(d, c.time())
-	c.People.Tell("    Directory %d of %s. This machine's clock says %s.\n%s", d.Number, c.party, clock(c.time()), preview)
+	c.People.Tell("    Directory %d of %s. This machine's clock says %s.\n%s", d.Number, c.party,
+		clock(c.time()), preview)
 	if err := preview.Err(); err != nil && !c.Given.LockOut {
 		return nil, err
 	}
 	if held != nil && held.Issued > c.time() {
-		c.People.Tell("    WARNING: directory %d was issued later, on %s: check this clock.", held.Number, clock(held.Issued))
+		c.People.Tell("    WARNING: directory %d was issued later, on %s: check this clock.",
+			held.Number, clock(held.Issued))
 	}
 	for _, k := range d.ListedKeys() {
 		if held == nil || len(held.Uses()[k.Key.ID()]) == 0 {
@@ -182,7 +189,8 @@ func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
 	if fault := ceremony.Warning(d); fault != "" {
 		c.People.Tell("    WARNING: %s.", fault)
 	}
-	if err := c.mustAgree(fmt.Sprintf("These are the keys of directory %d. Does %s sign it?", d.Number, c.party)); err != nil {
+	if err := c.mustAgree(fmt.Sprintf("These are the keys of directory %d. Does %s sign it?", d.Number,
+		c.party)); err != nil {
 		return nil, err
 	}
 	root, err := c.openRoot()
@@ -202,7 +210,8 @@ func (c *Ceremony) sameAsSigned(held *hotline.SignedDirectory) error {
 	if slices.Equal(entriesOf(page), entriesOf(&held.Directory)) {
 		return nil
 	}
-	return officer.Refuse(hotline.CodeOldNumber, fmt.Sprintf("write number = %d in the file, and run the same command again", held.Number+1),
+	return officer.Refuse(hotline.CodeOldNumber,
+		fmt.Sprintf("write number = %d in the file, and run the same command again", held.Number+1),
 		"%s was changed, but directory %d is signed already", c.path(PageFile), held.Number)
 }
 

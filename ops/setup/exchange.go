@@ -28,7 +28,8 @@ func (c *Ceremony) takeFolders() error {
 			from = filepath.Join(from, PublicDir)
 		}
 		if c.isOwn(from) {
-			return hotline.Refuse(hotline.CodeDocument, "%s is the public folder of %s itself: name that of another party", from, c.party)
+			return hotline.Refuse(hotline.CodeDocument,
+				"%s is the public folder of %s itself: name that of another party", from, c.party)
 		}
 		if _, err := ceremony.LoadChain([]string{c.path(PublicDir), from}, hotline.ID{}); err != nil {
 			return err
@@ -37,7 +38,8 @@ func (c *Ceremony) takeFolders() error {
 		for _, kind := range []struct {
 			pattern string
 			take    func(path string) (int, error)
-		}{{"*" + ceremony.PublicExt, c.takeRoot}, {"*" + ceremony.DocumentExt, c.takeDocument}, {DraftFile, c.takeDraft}} {
+		}{{"*" + ceremony.PublicExt, c.takeRoot}, {"*" + ceremony.DocumentExt, c.takeDocument},
+			{DraftFile, c.takeDraft}} {
 			n, err := takeAll(from, kind.pattern, kind.take)
 			if err != nil {
 				return err
@@ -83,7 +85,8 @@ func takeAll(dir, pattern string, take func(path string) (int, error)) (taken in
 		return 0, err
 	}
 	if len(files) > maxPublic {
-		return 0, hotline.Refuse(hotline.CodeTooLarge, "%s holds %d files %s: name the public folder of a party", dir, len(files), pattern)
+		return 0, hotline.Refuse(hotline.CodeTooLarge, "%s holds %d files %s: name the public folder of a party",
+			dir, len(files), pattern)
 	}
 	for _, file := range files {
 		if strings.HasPrefix(file, ".") { // some systems write one beside each file of a stick
@@ -184,18 +187,21 @@ func (c *Ceremony) isSigned(d *ceremony.ConventionDraft) bool {
 }
 
 // mergeDraft adds the signatures of another copy to a draft.
-func mergeDraft(own string, ours *ceremony.ConventionDraft, path string, theirs *ceremony.ConventionDraft) (int, error) {
+func mergeDraft(own string, ours *ceremony.ConventionDraft, path string,
+	theirs *ceremony.ConventionDraft) (int, error) {
 	a, errA := ours.Hash()
 	b, errB := theirs.Hash()
 	if err := errors.Join(errA, errB); err != nil {
 		return 0, err
 	}
 	if a != b {
-		return 0, hotline.Refuse(hotline.CodeDocument, "%s and %s differ: agree on one of them, and remove the other in its party's folder", own, path)
+		return 0, hotline.Refuse(hotline.CodeDocument,
+			"%s and %s differ: agree on one of them, and remove the other in its party's folder", own, path)
 	}
 	added := 0
 	for i := range ours.Signers {
-		if len(ours.Signers[i].Signature) == 0 && i < len(theirs.Signers) && theirs.Signers[i].Root == ours.Signers[i].Root && len(theirs.Signers[i].Signature) > 0 {
+		if len(ours.Signers[i].Signature) == 0 && i < len(theirs.Signers) &&
+			theirs.Signers[i].Root == ours.Signers[i].Root && len(theirs.Signers[i].Signature) > 0 {
 			ours.Signers[i].Signature = theirs.Signers[i].Signature
 			added++
 		}

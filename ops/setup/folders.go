@@ -130,7 +130,8 @@ func (c *Ceremony) fillNode(public string) error {
 }
 
 func (c *Ceremony) nodeSettings(name string, addr netip.AddrPort) nodeText {
-	return nodeText{Party: string(c.party), Node: name, Data: folderData, Listen: listenAddress(addr), Documents: documentsDir,
+	return nodeText{Party: string(c.party), Node: name, Data: folderData, Listen: listenAddress(addr),
+		Documents:  documentsDir,
 		Convention: c.docs.Convention().ID.String(), Keys: keysText{Dir: keysDir, Passphrase: folderPassphrase},
 		Metrics: metricsText{Listen: fmt.Sprintf("127.0.0.1:%d", addr.Port())}}
 }
@@ -189,7 +190,8 @@ func (c *Ceremony) fillOfficer(public string) error {
 			return err
 		}
 	}
-	if err := createText(filepath.Join(dir, officer.SettingsFile), "# Settings of an officer's machine: hotline --help explains them.\n\n", settings); err != nil {
+	if err := createText(filepath.Join(dir, officer.SettingsFile),
+		"# Settings of an officer's machine: hotline --help explains them.\n\n", settings); err != nil {
 		return err
 	}
 	if err := c.docs.Store(filepath.Join(dir, documentsDir)); err != nil {
@@ -200,7 +202,8 @@ func (c *Ceremony) fillOfficer(public string) error {
 		return err
 	}
 	if !held {
-		c.People.Tell("    %s: the home of officer %s, who holds the key elsewhere: write its place in %s", dir, name, filepath.Join(dir, officer.SettingsFile))
+		c.People.Tell("    %s: the home of officer %s, who holds the key elsewhere: write its place in %s",
+			dir, name, filepath.Join(dir, officer.SettingsFile))
 		return nil
 	}
 	c.People.Tell("    %s: the home of officer %s", dir, name)

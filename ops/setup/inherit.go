@@ -57,7 +57,8 @@ func (c *Ceremony) chooseModel(r Replacement) (*model, error) {
 		return err
 	}
 	place, err := c.answer(r.Settings, Question{Flag: "settings", Usual: usual, Check: read,
-		Text: "Copy of " + packaged.folders + "/NAME from the machine of this or another node, for its settings and page channels"})
+		Text: "Copy of " + packaged.folders +
+			"/NAME from the machine of this or another node, for its settings and page channels"})
 	if err == nil {
 		err = read(place)
 	}
@@ -81,7 +82,8 @@ func (c *Ceremony) readModel(place string) (*model, error) {
 		return nil, fmt.Errorf("%s: %w", m.file, err)
 	}
 	if pin := m.cfg.Pin(); m.cfg.Party != string(c.party) || !pin.IsZero() && pin != c.docs.Convention().ID {
-		return nil, fmt.Errorf("%s belongs to another party or convention: bring the settings of a node of %s", m.file, c.party)
+		return nil, fmt.Errorf("%s belongs to another party or convention: bring the settings of a node of %s",
+			m.file, c.party)
 	}
 	return m, nil
 }
@@ -114,7 +116,8 @@ func (c *Ceremony) inherit(m *model, name string, addr netip.AddrPort) error {
 	for _, p := range cfg.Pages {
 		channels = append(channels, p.Name)
 	}
-	c.People.Tell("    %s takes the settings of %s from %s\n    page channels: %s; sensors: %d", name, m.cfg.Node, m.file,
+	c.People.Tell("    %s takes the settings of %s from %s\n    page channels: %s; sensors: %d", name,
+		m.cfg.Node, m.file,
 		cmp.Or(strings.Join(channels, ", "), none), len(cfg.Sensors))
 	return keys.Replace(c.path(name, ConfigFile), text, 0o600)
 }
@@ -234,7 +237,8 @@ func machineNeeds(dir string) (steps []Step, err error) {
 	need := func(file, what string) {
 		if credential, ok := strings.CutPrefix(file, "credential:"); ok {
 			steps = append(steps, Step{Text: fmt.Sprintf("Put %s/%s there, with mode 600: %s. Add the line "+
-				"LoadCredential=%[2]s:%[4]s/%[1]s/%[2]s under [Service]:", cfg.Node, credential, what, packaged.folders),
+				"LoadCredential=%[2]s:%[4]s/%[1]s/%[2]s under [Service]:", cfg.Node, credential, what,
+				packaged.folders),
 				Command: "systemctl edit hotlined@" + cfg.Node})
 			return
 		}

@@ -46,7 +46,8 @@ func (c *Ceremony) makeKeys() error {
 	}
 	c.party = hotline.Party(root.Name)
 	if given := strict.Party(c.Given.Party); given != "" && given != root.Name {
-		return hotline.Refuse(hotline.CodeDocument, "%s is the folder of %s, not of %s: name another folder", c.Dir, root.Name, given)
+		return hotline.Refuse(hotline.CodeDocument, "%s is the folder of %s, not of %s: name another folder",
+			c.Dir, root.Name, given)
 	}
 	c.People.Tell("    root key of %s: %s", c.party, root.Fingerprint())
 	if err := c.share(string(c.party)+ceremony.PublicExt, root); err != nil {
@@ -273,8 +274,9 @@ func (c *Ceremony) makeAdded() error {
 			}
 			continue
 		}
-		addr, err := c.answer(strings.Join(c.Given.Nodes, " "), Question{Flag: "node", Usual: ownAddress(), Check: checkNodes,
-			Text: "Address of the new node " + name + ", as other parties reach it"})
+		addr, err := c.answer(strings.Join(c.Given.Nodes, " "),
+			Question{Flag: "node", Usual: ownAddress(), Check: checkNodes,
+				Text: "Address of the new node " + name + ", as other parties reach it"})
 		if err != nil {
 			return err
 		}
@@ -302,8 +304,9 @@ func (c *Ceremony) usualOfficers() string {
 }
 
 func (c *Ceremony) makeOfficers() (list []officerText, err error) {
-	given, err := c.answer(strings.Join(c.Given.Officers, " "), Question{Flag: "officer", Usual: c.usualOfficers(), Check: c.checkOfficers,
-		Text: "Officers with their roles, parted by blanks. An alert needs two people: an operator writes it, a releaser releases it"})
+	given, err := c.answer(strings.Join(c.Given.Officers, " "),
+		Question{Flag: "officer", Usual: c.usualOfficers(), Check: c.checkOfficers,
+			Text: "Officers with their roles, parted by blanks. An alert needs two people: an operator writes it, a releaser releases it"})
 	if err != nil {
 		return nil, err
 	}
@@ -392,8 +395,9 @@ func withPort(addr string) string {
 const usualPort = 4870
 
 func (c *Ceremony) makeNodes() (list []string, err error) {
-	given, err := c.answer(strings.Join(c.Given.Nodes, " "), Question{Flag: "node", Usual: ownAddress(), Check: checkNodes,
-		Text: "Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks"})
+	given, err := c.answer(strings.Join(c.Given.Nodes, " "),
+		Question{Flag: "node", Usual: ownAddress(), Check: checkNodes,
+			Text: "Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks"})
 	if err != nil {
 		return nil, err
 	}

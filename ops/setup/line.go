@@ -29,7 +29,8 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 	}
 	if len(r.Started) == 0 {
 		c.People.Tell("    No node was started here.")
-		r.Next = fmt.Sprintf("When its nodes run, any officer tests the line:\n\n    hotline --home HOME line %s --test", lines[0])
+		r.Next = fmt.Sprintf("When its nodes run, any officer tests the line:\n\n    hotline --home HOME line %s --test",
+			lines[0])
 		return nil
 	}
 	home, err := c.operatorHome()
@@ -89,7 +90,8 @@ func (c *Ceremony) testLine(ctx context.Context, s *officer.Session, p hotline.P
 		return err
 	}
 	r.Tested = append(r.Tested, string(p))
-	c.People.Tell("    The line to %s works: a TEST became entry %d of its log, and the receipt was here after %v.", p, t.Receipt, t.Took.Round(time.Millisecond))
+	c.People.Tell("    The line to %s works: a TEST became entry %d of its log, and the receipt was here after %v.",
+		p, t.Receipt, t.Took.Round(time.Millisecond))
 	return nil
 }
 

@@ -81,7 +81,8 @@ func (c *Ceremony) tellChange() error {
 	if err != nil {
 		return err
 	}
-	c.People.Tell("    A technician or authority gives directory %d to the group that runs:\n\n    hotline --home HOME documents import %s\n", d.Number, strict.Shell(c.path(PublicDir, name)))
+	c.People.Tell("    A technician or authority gives directory %d to the group that runs:\n\n    hotline --home HOME documents import %s\n",
+		d.Number, strict.Shell(c.path(PublicDir, name)))
 	if len(c.page.Nodes) > 1 {
 		c.People.Tell("    A group that has never run needs no import. Start each of its nodes once with: hotline node start NODE --new-group")
 	}

@@ -43,8 +43,9 @@ func (c *Ceremony) askNetworks() error {
 	if there, err := exists(c.path(NetworksFile)); err != nil || there {
 		return err
 	}
-	list, err := c.answer(strings.Join(c.Given.Networks, " "), Question{Flag: "network", Usual: none, Check: checkNetworks,
-		Text: "Networks of the party, parted by blanks, like 198.51.100.0/24. They tell whether an attack comes from your own territory"})
+	list, err := c.answer(strings.Join(c.Given.Networks, " "),
+		Question{Flag: "network", Usual: none, Check: checkNetworks,
+			Text: "Networks of the party, parted by blanks, like 198.51.100.0/24. They tell whether an attack comes from your own territory"})
 	if err != nil {
 		return err
 	}

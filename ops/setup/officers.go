@@ -67,7 +67,8 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 	r.Next = append(r.Next, c.handHome(name)...)
 	if c.page.Post == "" {
 		r.Next = append(r.Next, Step{Text: "If the party has a ladder of its own, " + name +
-			" is paged only once it names them. An authority adds the name, and runs:", Command: "hotline ladder submit FILE"})
+			" is paged only once it names them. An authority adds the name, and runs:",
+			Command: "hotline ladder submit FILE"})
 	}
 	return r, nil
 }
@@ -150,7 +151,8 @@ func (c *Ceremony) renew(given Renewal) error {
 			return officer.Wrong("until", "%v", err)
 		}
 		if until = time.UnixMilli(int64(t)).UTC(); !until.After(c.Now()) {
-			return officer.Wrong("until", "%s is past by this machine's clock, which says %s", clock(t), clock(c.time()))
+			return officer.Wrong("until", "%s is past by this machine's clock, which says %s", clock(t),
+				clock(c.time()))
 		}
 	}
 	for _, name := range given.Names {
@@ -206,7 +208,8 @@ func (c *Ceremony) noOfficer(name string) error {
 	for _, o := range c.page.Officers {
 		names = append(names, nameOf(o.Key))
 	}
-	return officer.Refuse(hotline.CodeNotFound, "name one of "+strings.Join(names, ", "), "%s has no officer %s", c.party, name)
+	return officer.Refuse(hotline.CodeNotFound, "name one of "+strings.Join(names, ", "),
+		"%s has no officer %s", c.party, name)
 }
 
 // unchanged returns errNoChange if c.page lists the nodes and officers of the signed directory.
@@ -216,7 +219,8 @@ func (c *Ceremony) unchanged() error {
 	if err != nil || !slices.Equal(entriesOf(d), entriesOf(&held.Directory)) {
 		return err
 	}
-	c.People.Tell("    Directory %d of %s says so already. This machine's clock says %s.", held.Number, c.party, clock(c.time()))
+	c.People.Tell("    Directory %d of %s says so already. This machine's clock says %s.", held.Number,
+		c.party, clock(c.time()))
 	return errNoChange
 }
 

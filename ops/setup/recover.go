@@ -27,7 +27,8 @@ func (c *Ceremony) CloseLog(file string, absent []hotline.Party) (*Changed, erro
 	if err != nil {
 		return nil, err
 	}
-	changed.Next = []Step{{Text: "Carry the folder " + c.path(PublicDir) + " to the node on which the recovery began, and run there:",
+	changed.Next = []Step{{Text: "Carry the folder " + c.path(PublicDir) +
+		" to the node on which the recovery began, and run there:",
 		Command: "hotlined recover --documents " + PublicDir}}
 	return changed, nil
 }
@@ -66,8 +67,10 @@ func (c *Ceremony) lastHead(r *recovery.Record) (*recovery.Head, error) {
 		return nil, officer.Refuse(hotline.CodeDocument, "name the folder of that party with --dir",
 			"the file is about %s, not %s", r.Party, c.party)
 	case r.Generation != held.Generation && r.Generation+1 != held.Generation:
-		return nil, officer.Refuse(hotline.CodeOldNumber, "use the newest file of hotlined recover, and the newest folder of the party",
-			"the file is about generation %d, but directory %d has generation %d", r.Generation, held.Number, held.Generation)
+		return nil, officer.Refuse(hotline.CodeOldNumber,
+			"use the newest file of hotlined recover, and the newest folder of the party",
+			"the file is about generation %d, but directory %d has generation %d", r.Generation,
+			held.Number, held.Generation)
 	case r.Last() == nil:
 		return nil, officer.Refuse(hotline.CodeNeed, "run hotlined recover on the node again",
 			"no head of generation %d is proven, so there is none to close it at", r.Generation)
@@ -89,7 +92,8 @@ func (c *Ceremony) lastHead(r *recovery.Record) (*recovery.Head, error) {
 func (c *Ceremony) confirmAbsent(absent, confirmed []hotline.Party) error {
 	for _, p := range confirmed {
 		if !slices.Contains(absent, p) {
-			return officer.Refuse(hotline.CodeNotFound, "leave out this --absent", "%q is not a party whose answer is missing", p)
+			return officer.Refuse(hotline.CodeNotFound, "leave out this --absent",
+				"%q is not a party whose answer is missing", p)
 		}
 	}
 	for _, p := range absent {
@@ -110,7 +114,8 @@ func carryRecovered(from, to string) error {
 		return nil
 	}
 	if list, _ := os.ReadDir(to); len(list) > 0 {
-		return fmt.Errorf("%s was recovered, but the service has data in %s: move away the one that must not run", from, to)
+		return fmt.Errorf("%s was recovered, but the service has data in %s: move away the one that must not run",
+			from, to)
 	}
 	next := to + ".next" // the two may be on different file systems
 	if err := os.RemoveAll(next); err != nil {

@@ -185,7 +185,9 @@ func (c *Ceremony) afterReplacement(name, path string) ([]Step, error) {
 		return nil, fmt.Errorf("the directories in %s do not show which node replaces %s", c.path(PublicDir), name)
 	}
 	nodes := c.docs.Directory(c.party).Nodes
-	survivor := nodes[slices.IndexFunc(nodes, func(n hotline.Node) bool { return n.Name != next.Name || len(nodes) == 1 })].Name
+	survivor := nodes[slices.IndexFunc(nodes, func(n hotline.Node) bool {
+		return n.Name != next.Name || len(nodes) == 1
+	})].Name
 	configOf := func(node string) string { return filepath.ToSlash(filepath.Join(packaged.folders, node, ConfigFile)) }
 	stop := Step{Text: "If the machine of " + name + " still works, stop that node for good. Run there:",
 		Command: "systemctl disable --now hotlined@" + name}

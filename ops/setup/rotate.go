@@ -28,7 +28,8 @@ func (c *Ceremony) RotateKeys() (*Changed, error) {
 	if !c.docs.Directory(c.party).KeepsLog() {
 		file := keys.PurposeSealing + ceremony.KeyExt
 		r.Next = slices.Insert(r.Next, 0, Step{
-			Text:    "Carry " + filepath.Join(set, file) + " to each officer's home that has left this machine. Run there:",
+			Text: "Carry " + filepath.Join(set, file) +
+				" to each officer's home that has left this machine. Run there:",
 			Command: fmt.Sprintf("install -D -m 600 %s HOME/%s/sealing-%d.key", file, ceremony.KeyringDir, r.Number)})
 		return r, nil
 	}
@@ -44,7 +45,8 @@ func (c *Ceremony) RotateKeys() (*Changed, error) {
 func (c *Ceremony) makeNextKeys() error {
 	file := c.path(ceremony.GroupDir, passphraseFile)
 	if there, err := exists(file); err != nil || !there { // a new passphrase would fit no node
-		return errors.Join(err, officer.Refuse(hotline.CodeNeed, "copy the file passphrase from the folder of a node to there",
+		return errors.Join(err, officer.Refuse(hotline.CodeNeed,
+			"copy the file passphrase from the folder of a node to there",
 			"%s is missing", file))
 	}
 	pass, err := c.groupPassphrase()
@@ -52,7 +54,8 @@ func (c *Ceremony) makeNextKeys() error {
 		return err
 	}
 	// The page may name a folder outside group/, and is about to forget it.
-	if _, err := ceremony.OpenKeyring(c.path(ceremony.GroupDir), pass).Add(ceremony.OpenKeyring(c.page.Group, pass), c.needsKey); err != nil {
+	if _, err := ceremony.OpenKeyring(c.path(ceremony.GroupDir), pass).Add(ceremony.OpenKeyring(c.page.Group, pass),
+		c.needsKey); err != nil {
 		return err
 	}
 	c.page.Group = c.path(ceremony.GroupDir, strconv.FormatUint(c.page.Number, 10))
@@ -128,7 +131,8 @@ func (c *Ceremony) retiredKeys() (list []retiredKey) {
 func (c *Ceremony) retiredKey(number uint64) (retiredKey, error) {
 	newest := c.docs.Directory(c.party)
 	if !newest.KeepsLog() {
-		return retiredKey{}, officer.Refuse(hotline.CodeDocument, "to erase old bodies, remove the key's files from the officers' homes yourself",
+		return retiredKey{}, officer.Refuse(hotline.CodeDocument,
+			"to erase old bodies, remove the key's files from the officers' homes yourself",
 			"%s keeps no log, so nothing can tell whether the key is still needed, or record its destruction", c.party)
 	}
 	var choices []string
@@ -147,7 +151,8 @@ func (c *Ceremony) retiredKey(number uint64) (retiredKey, error) {
 	if len(choices) == 0 {
 		next = "replace the key first with hotline key rotate"
 	}
-	return retiredKey{}, officer.Refuse(hotline.CodeDocument, next, "directory %d of %s names no retired sealing key", number, c.party)
+	return retiredKey{}, officer.Refuse(hotline.CodeDocument, next, "directory %d of %s names no retired sealing key",
+		number, c.party)
 }
 
 // DestroyKey signs a directory that orders the retired sealing key of an earlier directory
@@ -188,13 +193,15 @@ func (c *Ceremony) FinishDestruction(number uint64) (*Changed, error) {
 		return nil, err
 	}
 	if !c.docs.Directory(c.party).Destroys(k.id) {
-		return nil, officer.Refuse(hotline.CodeNeed, "run the command without --finish first", "no directory orders the key %x destroyed", k.id[:8])
+		return nil, officer.Refuse(hotline.CodeNeed, "run the command without --finish first",
+			"no directory orders the key %x destroyed", k.id[:8])
 	}
 	own := c.docs.Of(c.party)
 	order := own[slices.IndexFunc(own, func(d *hotline.SignedDirectory) bool { return d.Destroys(k.id) })].Number
 	c.People.Tell("    This deletes the key %x here for good. This machine cannot see whether the nodes have accepted "+
 		"the order, and they refuse it while they need the key.\n    Yes, or --yes, takes for granted that the import of "+
-		"directory %d or a later one printed \"published\", and that hotlined ready names no key-not-destroyed.", k.id[:8], order)
+		"directory %d or a later one printed \"published\", and that hotlined ready names no key-not-destroyed.",
+		k.id[:8], order)
 	if err := c.mustAgree("Have the nodes accepted the order?"); err != nil {
 		return nil, err
 	}

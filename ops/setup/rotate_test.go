@@ -45,7 +45,8 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 		t.Error("a key is removed without an order")
 	}
 	for range 2 {
-		if r := doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.DestroyKey(1) }); r.Number != 4 || len(r.Changes) != 1 {
+		if r := doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.DestroyKey(1) }); r.Number != 4 ||
+			len(r.Changes) != 1 {
 			t.Errorf("directory %d with changes %q", r.Number, r.Changes)
 		}
 	}

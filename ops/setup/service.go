@@ -25,7 +25,8 @@ type services struct {
 	user    string // runs the services
 }
 
-var packaged = services{systemd: "/run/systemd/system", folders: "/etc/hotline", data: "/var/lib/hotline", user: "hotline"}
+var packaged = services{systemd: "/run/systemd/system", folders: "/etc/hotline", data: "/var/lib/hotline",
+	user: "hotline"}
 
 // startService puts the folder to its place as a service, and starts hotlined@NAME.
 func (n *Node) startService(ctx context.Context, cfg *config.Config, places services) error {
@@ -96,7 +97,8 @@ func install(from, to, data string) error {
 		}
 		if name == ConfigFile {
 			text = []byte(strings.NewReplacer("data = '"+folderData+"'", "data = '"+data+"'",
-				"passphrase = '"+folderPassphrase+"'", "passphrase = 'credential:"+passphraseFile+"'").Replace(string(text)))
+				"passphrase = '"+folderPassphrase+"'",
+				"passphrase = 'credential:"+passphraseFile+"'").Replace(string(text)))
 		}
 		return keys.Create(target, text, 0o600)
 	})

@@ -62,7 +62,8 @@ func TestNodeBecomesAService(t *testing.T) {
 		t.Errorf("the service starts without the data that was recovered in the folder: %v", err)
 	}
 	got, err := os.ReadFile(calls)
-	if want := "hotlined check --config " + filepath.Join(dir, "etc", "XA-1", ConfigFile) + "\nsystemctl enable --now hotlined@XA-1\n"; err != nil || string(got) != want {
+	if want := "hotlined check --config " + filepath.Join(dir, "etc", "XA-1", ConfigFile) +
+		"\nsystemctl enable --now hotlined@XA-1\n"; err != nil || string(got) != want {
 		t.Errorf("%v, calls:\n%swant:\n%s", err, got, want)
 	}
 }

@@ -211,7 +211,8 @@ func (c *Ceremony) openRoot() (keys.Signer, error) {
 	}
 	path := c.rootKeyPath()
 	if there, err := exists(path); !token.IsAddress(path) && (err != nil || !there) {
-		return nil, errors.Join(err, fmt.Errorf("%s is not here, and the next step needs a signature of the root key: bring its medium, and name the file or token with --root-key", path))
+		return nil, errors.Join(err,
+			fmt.Errorf("%s is not here, and the next step needs a signature of the root key: bring its medium, and name the file or token with --root-key", path))
 	}
 	pass, err := c.People.Secret("passphrase of the root key", false)
 	if err != nil {

@@ -154,7 +154,8 @@ func TestWrongFolderChangesNothing(t *testing.T) {
 	a, b := setUp(t, false)
 	other, _ := setUp(t, false)
 	before := names(t, filepath.Join(a, PublicDir))
-	c := Ceremony{Dir: a, Given: Answers{From: []string{filepath.Join(other, PublicDir)}, NoStart: true}, People: &crowd{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
+	c := Ceremony{Dir: a, Given: Answers{From: []string{filepath.Join(other, PublicDir)}, NoStart: true},
+		People: &crowd{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
 	if _, err := c.Run(t.Context()); hotline.CodeOf(err) != hotline.CodeConvention {
 		t.Errorf("documents of another convention: %v", err)
 	}
@@ -218,7 +219,8 @@ func TestNextDirectoryFollowsThePageFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	first, d := docs.Directories["XB"][0], docs.Directory("XB")
-	if d.Number != 2 || d.Node("XB-2") != nil || d.Node("XB-4") == nil || d.OfficerByName("XB-O1") != nil || d.OfficerByName("XB-O2") == nil {
+	if d.Number != 2 || d.Node("XB-2") != nil || d.Node("XB-4") == nil || d.OfficerByName("XB-O1") != nil ||
+		d.OfficerByName("XB-O2") == nil {
 		t.Errorf("directory %d: nodes %v, officers %v", d.Number, d.Nodes, d.Officers)
 	}
 	if d.Node("XB-1").Key != first.Node("XB-1").Key || d.OfficerByName("XB-R1").Key != first.OfficerByName("XB-R1").Key {
@@ -320,7 +322,8 @@ func TestPartyJoinsAConvention(t *testing.T) {
 	if r := run(t, a, public(c), false); r.Waits != "" {
 		t.Errorf("XA waits: %s", r.Waits)
 	}
-	if docs, err = ceremony.LoadDocuments(filepath.Join(a, "XA-1", documentsDir), hotline.ID{}); err != nil || docs.Convention().Version != 2 || docs.Directory("XC") == nil {
+	if docs, err = ceremony.LoadDocuments(filepath.Join(a, "XA-1", documentsDir), hotline.ID{}); err != nil ||
+		docs.Convention().Version != 2 || docs.Directory("XC") == nil {
 		t.Errorf("the folder of XA's node lacks version 2 or the directory of XC: %v", err)
 	}
 }

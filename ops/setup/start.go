@@ -47,7 +47,8 @@ func (c *Ceremony) start(ctx context.Context, r *Result) error {
 		}
 		dir := c.path(node.Name)
 		if len(c.page.Nodes) > 1 || !slices.Contains(ownIPs(), addr.Addr()) {
-			c.People.Tell("    Carry %s to the machine with the address %s, and run there, once: %s", dir, addr.Addr(), c.startCommand(node.Name))
+			c.People.Tell("    Carry %s to the machine with the address %s, and run there, once: %s",
+				dir, addr.Addr(), c.startCommand(node.Name))
 			continue
 		}
 		n := Node{Dir: dir, Program: c.Program, Tell: c.People.Tell}

@@ -40,7 +40,8 @@ func TestKeysInTokens(t *testing.T) {
 		t.Fatal(err)
 	}
 	with := func(root string, from ...string) (*Result, error) {
-		c := Ceremony{Dir: a, Given: Answers{Party: "XA", RootKey: root, From: from, NoStart: true}, People: &tokenPeople{crowd{t: t}}, Now: time.Now, Cost: keys.TestnetCost()}
+		c := Ceremony{Dir: a, Given: Answers{Party: "XA", RootKey: root, From: from, NoStart: true},
+			People: &tokenPeople{crowd{t: t}}, Now: time.Now, Cost: keys.TestnetCost()}
 		return c.Run(t.Context())
 	}
 	if _, err := with(root); err != nil {

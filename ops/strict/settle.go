@@ -36,7 +36,8 @@ func (f *File) settle(text []byte, into reflect.Type) []byte {
 			edits = append(edits, v)
 		case reflect.PointerTo(t).Implements(readerType):
 			if (v.kind == unstable.Integer || v.kind == unstable.Float) && v.text != "0" {
-				f.Fault(path, "%s is the number %s without a unit: write it in quotes with its unit, like \"20s\" or \"1h30m\"", path, v.text)
+				f.Fault(path, "%s is the number %s without a unit: write it in quotes with its unit, like \"20s\" or \"1h30m\"",
+					path, v.text)
 			}
 			if slices.Contains(dateKinds, v.kind) { // the decoder hands only strings to such a type
 				v.text = `"` + v.text + `"`

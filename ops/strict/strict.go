@@ -196,7 +196,8 @@ func (f *File) locateValue(p *unstable.Parser, table string, e *unstable.Node) {
 		if keys.IsLast() {
 			// The decoder refuses a repeated key only in the same letter case.
 			if before, ok := f.values[path]; ok && before.key != string(keys.Node().Data) {
-				f.faults = append(f.faults, Fault{line, fmt.Sprintf("%s stands on line %d already: remove one", keys.Node().Data, before.line)})
+				f.faults = append(f.faults,
+					Fault{line, fmt.Sprintf("%s stands on line %d already: remove one", keys.Node().Data, before.line)})
 			}
 			key = string(keys.Node().Data)
 		} else if _, ok := f.values[path]; !ok {

@@ -95,8 +95,9 @@ func TestTimeIsTheSameInEveryZone(t *testing.T) {
 		if time.Local, err = time.LoadLocation(zone); err != nil {
 			t.Skip(err)
 		}
-		for text, want := range map[string]string{"'2027-01-01T09:00:00+01:00'": "2027-01-01T08:00:00Z", "2027-01-01T09:00:00+01:00": "2027-01-01T08:00:00Z",
-			"2027-03-28T02:30:00": "2027-03-28T02:30:00Z", "2027-01-01": "2027-01-01T00:00:00Z"} {
+		for text, want := range map[string]string{"'2027-01-01T09:00:00+01:00'": "2027-01-01T08:00:00Z",
+			"2027-01-01T09:00:00+01:00": "2027-01-01T08:00:00Z",
+			"2027-03-28T02:30:00":       "2027-03-28T02:30:00Z", "2027-01-01": "2027-01-01T00:00:00Z"} {
 			var got notes
 			if _, err := strict.Read([]byte("since = "+text), 1<<10, &got); err != nil || got.Since.UTC().Format(time.RFC3339) != want {
 				t.Errorf("in %s %s is %v (%v), want %s", zone, text, got.Since, err, want)
@@ -135,7 +136,8 @@ func TestValuesAreReadAsPeopleTypeThem(t *testing.T) {
 	if got := strict.Party(" xb\u00a0"); got != "XB" {
 		t.Errorf("party %q", got)
 	}
-	for text, zoned := range map[string]bool{"2026-12-18 14:00": false, "2026-12-18T23:00+09:00": true, "2026-12-18 14:00 UTC": true, "2026-12-18t14:00:00z": true} {
+	for text, zoned := range map[string]bool{"2026-12-18 14:00": false, "2026-12-18T23:00+09:00": true,
+		"2026-12-18 14:00 UTC": true, "2026-12-18t14:00:00z": true} {
 		if at, z, err := strict.Time(text); err != nil || at.Format(time.RFC3339) != "2026-12-18T14:00:00Z" || z != zoned {
 			t.Errorf("%q is %v, %t, %v", text, at, z, err)
 		}
@@ -147,7 +149,8 @@ func TestValuesAreReadAsPeopleTypeThem(t *testing.T) {
 	if id, err := strict.ID(digits); err != nil || id[31] != 0xab {
 		t.Errorf("id %x, %v", id, err)
 	}
-	for text, want := range map[string]time.Duration{"2 d": 48 * time.Hour, "1 h 30 min": 90 * time.Minute, "1H": time.Hour, "500ms": 500 * time.Millisecond, "0": 0} {
+	for text, want := range map[string]time.Duration{"2 d": 48 * time.Hour, "1 h 30 min": 90 * time.Minute,
+		"1H": time.Hour, "500ms": 500 * time.Millisecond, "0": 0} {
 		if d, err := strict.Duration(text); err != nil || d != want {
 			t.Errorf("%q is %v, %v", text, d, err)
 		}

@@ -22,7 +22,8 @@ func Text(b []byte) ([]byte, error) {
 		for r, n := utf8.DecodeRune(b); r != utf8.RuneError || n != 1; r, n = utf8.DecodeRune(b[at:]) {
 			at += n
 		}
-		return nil, Faults{{lineAt(b, at), fmt.Sprintf("the byte %#02x is no letter in UTF-8: save the file again with the encoding UTF-8", b[at])}}
+		return nil, Faults{{lineAt(b, at),
+			fmt.Sprintf("the byte %#02x is no letter in UTF-8: save the file again with the encoding UTF-8", b[at])}}
 	}
 	if bytes.IndexByte(b, '\r') >= 0 {
 		b = bytes.ReplaceAll(b, []byte("\r\n"), []byte("\n"))
@@ -93,7 +94,8 @@ func plain(text []byte) ([]byte, error) {
 			out.WriteByte(' ')
 		case strings.ContainsRune(quotes, r):
 			if line := lineAt(text, at); len(faults) == 0 || faults[len(faults)-1].Line != line {
-				faults = append(faults, Fault{line, fmt.Sprintf("%c is a typographic quotation mark: write the straight mark \" in its place", r)})
+				faults = append(faults, Fault{line,
+					fmt.Sprintf("%c is a typographic quotation mark: write the straight mark \" in its place", r)})
 			}
 		default:
 			out.Write(text[at : at+n])

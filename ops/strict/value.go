@@ -44,7 +44,8 @@ func Shell(word string) string {
 }
 
 // spokenUnits replaces written-out units by the short ones of package time.
-var spokenUnits = strings.NewReplacer("days", "d", "day", "d", "hours", "h", "hour", "h", "minutes", "m", "minute", "m", "min", "m",
+var spokenUnits = strings.NewReplacer("days", "d", "day", "d", "hours", "h", "hour", "h", "minutes",
+	"m", "minute", "m", "min", "m",
 	"seconds", "s", "second", "s", "sec", "s")
 
 // days matches whole days at the beginning of a duration.
@@ -69,7 +70,8 @@ func Duration(text string) (time.Duration, error) {
 }
 
 // moments are the accepted forms of a time. The first withOffset forms have an offset from UTC.
-var moments = []string{"2006-01-02T15:04:05Z07:00", "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05Z0700", "2006-01-02T15:04Z0700",
+var moments = []string{"2006-01-02T15:04:05Z07:00", "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05Z0700",
+	"2006-01-02T15:04Z0700",
 	"2006-01-02T15:04:05", "2006-01-02T15:04", "2006-01-02"}
 
 const withOffset = 4
@@ -89,7 +91,8 @@ func Time(text string) (t time.Time, zoned bool, err error) {
 			return t.UTC(), i < withOffset || named, nil
 		}
 	}
-	return time.Time{}, false, fmt.Errorf("%q is no time: write year, month and day first, like 2026-12-18T14:00:00Z", text)
+	return time.Time{}, false,
+		fmt.Errorf("%q is no time: write year, month and day first, like 2026-12-18T14:00:00Z", text)
 }
 
 // ID reads 64 hexadecimal digits, in small or capital letters.

@@ -78,7 +78,8 @@ func Start(dir string) (*Browser, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &Browser{driver: exec.Command("node", "driver.mjs", path), done: make(chan struct{}), waiting: make(map[int]chan reply)}
+	b := &Browser{driver: exec.Command("node", "driver.mjs", path), done: make(chan struct{}),
+		waiting: make(map[int]chan reply)}
 	b.driver.Dir, b.driver.Stderr = dir, os.Stderr
 	if b.in, err = b.driver.StdinPipe(); err != nil {
 		return nil, err

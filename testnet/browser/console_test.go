@@ -30,8 +30,9 @@ func TestConsole(t *testing.T) {
 // flash sends a FLASH of XA to XB.
 func (b *bed) flash(t *testing.T, text string) {
 	t.Helper()
-	_, _, err := b.officer("XA-L1").Say(t.Context(), testnet.Letter{Kind: hotline.KindText, Precedence: hotline.Flash, To: []hotline.Party{"XB"},
-		Body: &hotline.Note{Language: "en", Text: text}})
+	_, _, err := b.officer("XA-L1").Say(t.Context(),
+		testnet.Letter{Kind: hotline.KindText, Precedence: hotline.Flash, To: []hotline.Party{"XB"},
+			Body: &hotline.Note{Language: "en", Text: text}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -161,7 +162,8 @@ func (b *bed) noScript(t *testing.T, entry string) {
 // party acknowledges it, all by keyboard alone. The operator's page follows the alert, from the
 // draft to the acknowledgement, without a key.
 func (b *bed) keyboard(t *testing.T, writes, releases, answers string) {
-	operator, releaser, liaison := b.enter(t, "XA-O1", writes, browser.Look{}), b.enter(t, "XA-R1", releases, browser.Look{}), b.enter(t, "XB-L1", answers, browser.Look{})
+	operator, releaser, liaison := b.enter(t, "XA-O1", writes, browser.Look{}),
+		b.enter(t, "XA-R1", releases, browser.Look{}), b.enter(t, "XB-L1", answers, browser.Look{})
 	operator.follow(`nav a[href="/write"]`)
 	operator.reach(`main a[href="/write/hotline/detection"]`)
 	operator.renew()
@@ -178,7 +180,8 @@ func (b *bed) keyboard(t *testing.T, writes, releases, answers string) {
 	for n := range testnet.DemoQuestions() {
 		operator.write(fmt.Sprintf("#answer-%d", n), "yes")
 	}
-	for _, answer := range [][2]string{{"verdict", "NOTIFIABLE"}, {"nature", "attack"}, {"category", "other"}, {"relation", "origin"}, {"state", "ongoing"}} {
+	for _, answer := range [][2]string{{"verdict", "NOTIFIABLE"}, {"nature", "attack"}, {"category", "other"},
+		{"relation", "origin"}, {"state", "ongoing"}} {
 		operator.write("#f-"+answer[0], answer[1])
 	}
 	operator.sign()

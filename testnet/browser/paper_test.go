@@ -28,7 +28,8 @@ func TestPagesToPrint(t *testing.T) {
 	pages := map[string]string{"audit": strings.ReplaceAll(string(audited), "<details>", "<details open>"), "review": string(reviewed)}
 	docs := new(ceremony.Documents)
 	one, two := hotlinetest.NewParty("XA", "paper"), hotlinetest.NewParty("XB", "paper")
-	for _, raw := range [][]byte{hotlinetest.Convention(hotlinetest.Terms("crisis"), one, two).Raw, one.Directory(1).Raw, two.Directory(1).Raw} {
+	for _, raw := range [][]byte{hotlinetest.Convention(hotlinetest.Terms("crisis"), one, two).Raw,
+		one.Directory(1).Raw, two.Directory(1).Raw} {
 		if err := docs.Add(raw); err != nil {
 			t.Fatal(err)
 		}

@@ -117,15 +117,18 @@ func (b *bed) assembly() *hotline.Statement {
 		return st
 	}
 	question := say(b.Parties[1], "A1", testnet.Letter{Kind: hotline.KindQuestion, Body: &hotline.Question{Matter: 1, Language: "en",
-		Text: "Do the networks of XC take part in the attack on the power stations of XB?", Options: []string{"Yes, by our own sensors", "No", "Not known"},
-		Closes: hotline.Time(time.Now().Add(time.Hour).UnixMilli()), Share: hotline.Share{Num: 2, Den: 3}, Concerned: []hotline.Party{"XC"}}})
+		Text:    "Do the networks of XC take part in the attack on the power stations of XB?",
+		Options: []string{"Yes, by our own sensors", "No", "Not known"},
+		Closes:  hotline.Time(time.Now().Add(time.Hour).UnixMilli()), Share: hotline.Share{Num: 2, Den: 3},
+		Concerned: []hotline.Party{"XC"}}})
 	for _, p := range b.Parties {
 		b.holds(p, question.ID.String())
 	}
 	list := []*hotline.Statement{}
 	for i := range manyPieces {
 		list = append(list, say(b.Parties[i%manyParties], "O1", testnet.Letter{Kind: hotline.KindEvidence, Case: question.InCase(),
-			Body: &hotline.Evidence{Obtained: 1, Language: "en", Text: "Our sensors saw flows from these networks to the control network."}}))
+			Body: &hotline.Evidence{Obtained: 1, Language: "en",
+				Text: "Our sensors saw flows from these networks to the control network."}}))
 	}
 	for i, p := range b.Parties {
 		list = append(list, say(p, "A1", testnet.Letter{Kind: hotline.KindPosition, Case: question.InCase(), Re: &question.ID,

@@ -68,7 +68,8 @@ func (b *bed) share() (s shared) {
 	if err := os.WriteFile(file, []byte("198.51.100.23,203.0.113.10\n"), 0o600); err != nil {
 		b.Fatal(err)
 	}
-	s.question = b.hotline("XA-A1", "question", "ask", "--to", "XB", "--matter", "joint-assessment", "--text", "Do we judge this attack together?",
+	s.question = b.hotline("XA-A1", "question", "ask", "--to", "XB", "--matter", "joint-assessment",
+		"--text", "Do we judge this attack together?",
 		"--option", "Yes, this week", "--option", "No", "--share", "2/3", "--closes", time.Now().Add(time.Hour).UTC().Format(time.RFC3339))
 	b.hotline("XA-A1", "position", s.question, "--choice", "1", "--confidence", "high", "--text", "Our sensors saw the attack too.")
 	draft := b.hotline("XA-O1", "send", "evidence", s.question, "--text", "Flows to your control network.", "--obtained", "sensors",
@@ -76,7 +77,8 @@ func (b *bed) share() (s shared) {
 	s.evidence = b.hotline("XA-R1", "release", draft, "--yes")
 	picture := hotline.PictureOf(hotline.LastWeek(hotline.Time(time.Now().UnixMilli())),
 		[]hotline.SeenCount{{Nature: hotline.HitAttack, Count: 12}, {Nature: hotline.HitAttack, Sector: 5, Count: 40}})
-	_, _, err := b.officer("XA-R1").Say(b.Context(), testnet.Letter{Kind: hotline.KindPicture, Precedence: hotline.Routine, To: []hotline.Party{"XB"}, Body: picture})
+	_, _, err := b.officer("XA-R1").Say(b.Context(),
+		testnet.Letter{Kind: hotline.KindPicture, Precedence: hotline.Routine, To: []hotline.Party{"XB"}, Body: picture})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -96,7 +98,8 @@ func (b *bed) views(t *testing.T, liaison, operator, authority string) {
 		t.Parallel()
 		p := b.enter(t, "XB-L1", liaison, browser.Look{Dark: true})
 		p.see(rings)
-		p.looks(append(p.walk("/", func(path string) bool { return !isForm(path) }), "/statement/hotline/"+s.question, "/statement/hotline/"+s.evidence))
+		p.looks(append(p.walk("/", func(path string) bool { return !isForm(path) }),
+			"/statement/hotline/"+s.question, "/statement/hotline/"+s.evidence))
 	})
 	t.Run("Authority", func(t *testing.T) {
 		t.Parallel()
@@ -109,7 +112,9 @@ func (b *bed) views(t *testing.T, liaison, operator, authority string) {
 		list := p.walk("/write", isForm)
 		p.looks(slices.DeleteFunc(slices.Clone(list), func(subjects string) bool {
 			// one list of subjects stands for all
-			return subjects != "/write/hotline/detection" && slices.ContainsFunc(list, func(form string) bool { return strings.HasPrefix(form, subjects+"?") })
+			return subjects != "/write/hotline/detection" && slices.ContainsFunc(list, func(form string) bool {
+				return strings.HasPrefix(form, subjects+"?")
+			})
 		}))
 	})
 }

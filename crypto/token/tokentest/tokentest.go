@@ -61,7 +61,8 @@ func New(t testing.TB) string {
 		t.Fatal(err)
 	}
 	for _, label := range []string{Root, Officer} {
-		out, err := exec.Command("softhsm2-util", "--init-token", "--free", "--label", label, "--pin", PIN, "--so-pin", PIN).CombinedOutput()
+		out, err := exec.Command("softhsm2-util", "--init-token", "--free", "--label", label, "--pin",
+			PIN, "--so-pin", PIN).CombinedOutput()
 		if err != nil {
 			t.Fatalf("softhsm2-util: %v: %s", err, out)
 		}

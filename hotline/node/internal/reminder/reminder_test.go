@@ -38,7 +38,8 @@ func TestPagesAreFew(t *testing.T) {
 		{"broken for a day", day, always(down), true, 6},
 		{"flapping for an hour", time.Hour, while(func(at time.Duration) bool { return at%(5*time.Minute) < 3*time.Minute }), true, 1},
 		{"no channel takes the page", time.Hour, always(down), false, 59},
-		{"fixed, and broken again an hour later", 2 * time.Hour, while(func(at time.Duration) bool { return at%time.Hour < 5*time.Minute }), true, 2},
+		{"fixed, and broken again an hour later", 2 * time.Hour,
+			while(func(at time.Duration) bool { return at%time.Hour < 5*time.Minute }), true, 2},
 		{"another fault soon after a page", 7 * time.Minute, func(at time.Duration) []ready.Finding {
 			if at < 3*time.Minute {
 				return []ready.Finding{ready.NoLeader.Finding("none")}
