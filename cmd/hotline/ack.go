@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// newAckCmd signs that a person has a statement.
+// newAckCmd returns the command with which an officer signs that they have seen a statement.
 func newAckCmd(a *app) *cobra.Command {
 	var note hotline.Note
 	var seat, from string
@@ -78,9 +78,9 @@ func (s *session) acknowledgeAll(ctx context.Context, from hotline.Party, note *
 	if err != nil {
 		return err
 	}
-	p := s.sheet(s.err)
+	p := s.newPrinter(s.err)
 	p.WriteReview(s.Describe(p, r))
-	if err := s.ask(p.Say("review-confirm") + " "); err != nil {
+	if err := s.confirmYes(p.Say("review-confirm") + " "); err != nil {
 		return err
 	}
 	ids, err := s.AcknowledgeAll(ctx, r)
@@ -89,7 +89,7 @@ func (s *session) acknowledgeAll(ctx context.Context, from hotline.Party, note *
 		return err
 	}
 	view := map[string]any{"from": string(from), "statements": officer.Plain(ids)}
-	return s.show(view, func(w io.Writer) { s.sheet(w).Line(s.acknowledgedLine(r, ids)) })
+	return s.show(view, func(w io.Writer) { s.newPrinter(w).Line(s.acknowledgedLine(r, ids)) })
 }
 
 func (s *session) acknowledgedLine(r *officer.Review, ids []hotline.ID) string {
@@ -100,7 +100,8 @@ func (s *session) acknowledgedLine(r *officer.Review, ids []hotline.ID) string {
 // ask, the officer first reads the statement and confirms.
 func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note, seats hotline.Seats, ask bool) error {
 	v, st, body, err := s.Read(ctx, id)
-	if err != nil && (ask || st == nil) { // a person can have a statement without its body
+	if err != nil && (ask || st == nil) {
+		// A statement whose body cannot be read can still be acknowledged.
 		return err
 	}
 	m, err := s.Acknowledge(v, st, note)
@@ -110,7 +111,7 @@ func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note
 	m.Seats = cmp.Or(seats, m.Seats)
 	h := &st.Header
 	if ask {
-		p := s.sheet(s.err)
+		p := s.newPrinter(s.err)
 		s.WriteStatement(p, st, body)
 		p.WriteMeaning(h, body, nil)
 		mine := m.Header()
@@ -122,12 +123,12 @@ func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note
 	if err != nil {
 		return err
 	}
-	view := placeOf(sent)
+	view := sentFields(sent)
 	view["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": officer.Plain(h.Kind),
 		"from": string(h.From), "status": officer.Plain(h.Status),
-		"precedence": officer.Plain(h.Precedence), "words": s.sheet(s.out).FirstWords(body)}
+		"precedence": officer.Plain(h.Precedence), "words": s.newPrinter(s.out).FirstWords(body)}
 	return s.show(view, func(w io.Writer) {
-		p := s.sheet(w)
+		p := s.newPrinter(w)
 		p.WriteSent(sent)
 		p.Line("  "+p.Say("acknowledged"), p.Title(h, body))
 	})

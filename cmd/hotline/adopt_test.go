@@ -46,18 +46,18 @@ func TestWatchAdoptsAnInquiry(t *testing.T) {
 		Item: desk.InboxItem{ID: st.ID, Kind: st.Header.Kind, From: "XB", Time: hotlinetest.Epoch, Direction: desk.Received}}
 	d := desk.DutyView{Class: hotline.DutyAcknowledge, Status: hotline.Actual, Precedence: hotline.Immediate, Peer: "XB", Subject: st.ID}
 	w := &screen{watch: &watch{session: s, open: []desk.DutyView{d}}}
-	w.show(t.Context(), 0)
+	w.selectStatement(t.Context(), 0)
 	if text := strings.Join(w.frame(79, 24), "\n"); !strings.Contains(text, "d adopt") {
 		t.Errorf("the key is not shown:\n%s", text)
 	}
-	w.press(t.Context(), "d")
+	w.handleInput(t.Context(), "d")
 	if text := strings.Join(w.frame(79, 24), "\n"); len(sent) != 0 || !strings.Contains(text, "sign this detection") ||
 		!strings.Contains(text, "198.51.100.7") {
 		t.Errorf("%d statements were sent:\n%s", len(sent), text)
 	}
-	w.press(t.Context(), "\r")
-	if len(sent) != 1 || sent[0].Header.Kind != hotline.KindDetection || !strings.Contains(w.said, "entry 9") {
-		t.Errorf("%d statements were sent; %s", len(sent), w.said)
+	w.handleInput(t.Context(), "\r")
+	if len(sent) != 1 || sent[0].Header.Kind != hotline.KindDetection || !strings.Contains(w.lastResult, "entry 9") {
+		t.Errorf("%d statements were sent; %s", len(sent), w.lastResult)
 	}
 }
 

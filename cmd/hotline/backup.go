@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// newBackupCmd fetches a backup of the group, with which a party goes on without its disks.
+// newBackupCmd returns the command that fetches a backup, from which a party that has lost its
+// disks can be restored.
 func newBackupCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "backup DIR",
@@ -23,7 +24,7 @@ func newBackupCmd(a *app) *cobra.Command {
 			"documents to DIR, which must not exist. No key is in it: keep the key directories of the nodes apart from it. hotlined restore\n" +
 			"makes a data directory from it.\n\n" +
 			previousHelp + "\n\n" +
-			"The files that follow evidence are left out. With --files, for an authority, they lie in DIR/files: after a restore,\n" +
+			"The files that follow evidence are left out. With --files, for an authority, they go to DIR/files: after a restore,\n" +
 			"hotline envelope read DIR/files gives them to the group.",
 		Args: cobra.ExactArgs(1),
 	}
@@ -52,7 +53,7 @@ func newBackupCmd(a *app) *cobra.Command {
 				fmt.Fprintf(w, "files that follow evidence: %d in %s\n", len(kept), filepath.Join(args[0], "files"))
 			}
 			if err != nil {
-				// a technician sees no files, and a node of the released version has none
+				// technicians may not list files, and older nodes have none
 				fmt.Fprintln(w, "files that follow evidence are not in it: an authority can add them with --files")
 			} else if len(left) > 0 {
 				fmt.Fprintf(w, "files that follow evidence and are not in it: %d; --files adds each that has arrived in full\n",

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/ops/card"
 )
 
-// newCardCmd prints the cards that hang beside the telephone. It needs no node: people read a card
-// when the node is dead.
+// newCardCmd returns the command that prints the emergency cards. It contacts no node, because the
+// cards are for the case that the nodes are down.
 func newCardCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "card [duty | PARTY]",
@@ -20,7 +20,7 @@ func newCardCmd(a *app) *cobra.Command {
 			"party has the steps for a dead line or a dead own daemon: numbers to call, words to say, and entries to make afterwards. It needs no node.\n\n" +
 			"Offices come from the verified directories. Numbers come from contacts.toml in the home directory, and from hotline contacts fetch:\n\n" +
 			"  [[contact]]                  # in the order in which to call, at most 4 of one party\n" +
-			"  party = \"XB\"                 # the own party too: numbers in the own house\n" +
+			"  party = \"XB\"                 # our party too, for internal numbers\n" +
 			"  office = \"duty desk\"         # an office, not a name\n" +
 			"  number = \"+00 0 0100\"\n" +
 			"  hours = \"always\"             # left out: always\n" +

@@ -124,7 +124,7 @@ func TestWatchTellsTheFactsOfAnAutomaticAlert(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p := s.sheet(s.out)
+		p := s.newPrinter(s.out)
 		line := s.FactsLine(p, alert, says)
 		for _, want := range []string{p.Say("not-released"), "XA-O1", p.Fact("nature", 1),
 			p.Fact("relation", 1), p.Fact("state", 1), "Two pumps stopped. Call the plant."} {

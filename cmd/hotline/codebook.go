@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// newCodebookCmd prints the codebook for its reviewers.
+// newCodebookCmd returns the command that prints the translations for review.
 func newCodebookCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "codebook [GROUP]",
@@ -25,7 +25,7 @@ func newCodebookCmd(a *app) *cobra.Command {
 				keys = keysOf(keys, args[0])
 			}
 			if len(keys) == 0 {
-				return usage("%q is not one of %s", args[0], strings.Join(groups(a.book().Keys()), ", "))
+				return usage("%q is not one of %s", args[0], strings.Join(codebookGroups(a.book().Keys()), ", "))
 			}
 			return a.showCodebook(keys)
 		},
@@ -42,8 +42,8 @@ func keysOf(keys []codebook.Key, group string) []codebook.Key {
 	return list
 }
 
-// groups lists the groups of sorted keys.
-func groups(keys []codebook.Key) []string {
+// codebookGroups returns the distinct codebook groups of keys, which must be sorted.
+func codebookGroups(keys []codebook.Key) []string {
 	var list []string
 	for _, k := range keys {
 		group, _, _ := strings.Cut(string(k), ".")
@@ -62,7 +62,7 @@ func (a *app) showCodebook(keys []codebook.Key) error {
 	}
 	view := map[string]any{"language": b.Language(), "texts": texts, "digest": b.Digest(), "reviewed": b.Reviewed()}
 	return a.show(view, func(w io.Writer) {
-		p := a.sheet(w)
+		p := a.newPrinter(w)
 		for _, k := range keys {
 			fmt.Fprintf(w, "%s\n  %s\n", k, p.Isolate(b.Text(k)))
 			if b != english {

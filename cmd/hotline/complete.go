@@ -11,15 +11,15 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// completionTime bounds the requests for one completion: a shell waits for them.
+// completionTime is the timeout of a shell completion. It is short because the shell blocks on it.
 const completionTime = 2 * time.Second
 
-// completeAnswers completes the flags of a form with the answers that the documents on this machine
-// allow.
+// completeAnswers registers shell completion for the flags of a form. The choices come from the
+// local convention and directories.
 func (a *app) completeAnswers(cmd *cobra.Command, f *officer.Form) {
 	for _, field := range f.Fields() {
 		a.complete(cmd, field.Name, func(s *officer.Session) (list []cobra.Completion) {
-			for _, q := range s.Choices(f, answers(cmd)) {
+			for _, q := range s.Choices(f, answersFromFlags(cmd)) {
 				for _, c := range q.Choices {
 					text := a.book().Text(c.Text)
 					switch {
@@ -36,8 +36,7 @@ func (a *app) completeAnswers(cmd *cobra.Command, f *officer.Form) {
 	}
 }
 
-// complete completes a flag from the documents on this machine. Without them there is no
-// completion.
+// complete registers shell completion for one flag, with choices from the local documents.
 func (a *app) complete(cmd *cobra.Command, flag string, choices func(*officer.Session) []cobra.Completion) {
 	err := cmd.RegisterFlagCompletionFunc(flag,
 		func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
@@ -118,7 +117,7 @@ func (a *app) draftIDs(ctx context.Context, s *officer.Session) (list []cobra.Co
 
 // newestIDs returns the newest statements of the log.
 func (a *app) newestIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
-	v, err := s.List(ctx, new(officer.Filter), mostOffered, 0)
+	v, err := s.List(ctx, new(officer.Filter), maxMenuItems, 0)
 	if err != nil {
 		return nil, err
 	}

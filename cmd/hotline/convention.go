@@ -146,7 +146,7 @@ func newConventionNewCmd(a *app) *cobra.Command {
 	}
 	f.add(cmd)
 	out := cmd.Flags().StringP("output", "o", "", "the draft to write")
-	required(cmd, "output")
+	markRequired(cmd, "output")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		p, err := f.proposal(cmd)
 		if err != nil {
@@ -174,7 +174,8 @@ func newConventionNewCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// lastVersion verifies the versions before and returns the newest, or nil if no path was given.
+// lastVersion verifies the earlier versions of the convention and returns the newest, or nil if
+// paths is empty.
 func lastVersion(paths []string) (*hotline.SignedConvention, error) {
 	documents, err := ceremony.LoadChain(paths, hotline.ID{})
 	if err != nil {
@@ -186,10 +187,11 @@ func lastVersion(paths []string) (*hotline.SignedConvention, error) {
 	return documents.Convention(), nil
 }
 
-// draftView is the progress of a draft.
+// draftView shows who has signed a draft convention so far.
 type draftView struct {
-	Draft    string   `json:"draft"`
-	Document string   `json:"document,omitempty"` // after the last signature
+	Draft string `json:"draft"`
+	// path of the finished document; set after the last signature
+	Document string   `json:"document,omitempty"`
 	Version  uint64   `json:"version"`
 	Hash     string   `json:"hash"`
 	From     int64    `json:"valid_from"`
@@ -229,7 +231,7 @@ func loadConventionDraft(path string) (*ceremony.ConventionDraft, error) {
 	return d, nil
 }
 
-// finishFlags hold the place of the document and the versions before it.
+// finishFlags name the output file and the earlier versions of the convention.
 type finishFlags struct {
 	before []string
 	out    string
@@ -268,7 +270,7 @@ func newConventionSignCmd(a *app) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 	}
 	key := cmd.Flags().String("key", "", "the root key file of the party")
-	required(cmd, "key")
+	markRequired(cmd, "key")
 	f.add(cmd)
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		d, err := loadConventionDraft(args[0])
@@ -290,7 +292,7 @@ func newConventionSignCmd(a *app) *cobra.Command {
 		}
 		document, err := f.finish(d, args[0])
 		if err != nil {
-			return errors.Join(fmt.Errorf("%s bears every signature, but no document was written (hotline convention finish)",
+			return errors.Join(fmt.Errorf("%s has every signature, but no document was written (hotline convention finish)",
 				args[0]), err)
 		}
 		return a.showDraft(d, args[0], document)

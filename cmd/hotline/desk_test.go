@@ -87,7 +87,7 @@ func runScenes(t *testing.T, dir string, terms hotline.Terms) {
 					t.Error(err)
 				}
 			})
-			return s.begin(env)
+			return s.setup(env)
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "capture": capture,
 			"await": await, "stop": stop, "shorten": shorten, "follow": follow,
@@ -96,9 +96,9 @@ func runScenes(t *testing.T, dir string, terms hotline.Terms) {
 	})
 }
 
-// begin starts the network and watches both sides from the first moment, so that no event is
+// setup starts the network and watches both sides from the first moment, so that no event is
 // missed.
-func (s *scene) begin(env *testscript.Env) error {
+func (s *scene) setup(env *testscript.Env) error {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	example, err := filepath.Abs("../../ops/deploy/drill.example.toml")
@@ -285,7 +285,7 @@ func TestUnknownOutcomeIsAskedAgainWithTheSameID(t *testing.T) {
 		}
 		return send(&desk.Reply{Submit: &desk.SubmitView{ID: st.ID, Index: 9, Existing: true}})
 	}))
-	err := s.fill(ctx, detection, "", seen)
+	err := s.sendForm(ctx, detection, "", seen)
 	if f := officer.Explain(err); f.Effect != officer.Unknown || f.Code != string(hotline.CodeUnknown) ||
 		!strings.Contains(f.Next, "hotline retry") {
 		t.Fatalf("%+v", err)
@@ -401,7 +401,7 @@ func TestUnreachedRetryForgetsNothing(t *testing.T) {
 		giveUp()
 		return hotline.Refuse(hotline.CodeUnknown, "no majority answered")
 	}))
-	_ = s.fill(ctx, detection, "", seen)
+	_ = s.sendForm(ctx, detection, "", seen)
 	s.Client.Close()
 	if f := officer.Explain(s.retry(t.Context())); f.Effect != officer.Unknown || len(s.unsettled(t)) != 1 {
 		t.Errorf("effect %d, %s; %d kept", f.Effect, f.Error(), len(s.unsettled(t)))
@@ -424,7 +424,7 @@ func TestRetryTellsItsCodeOnce(t *testing.T) {
 		giveUp.Store(cancel)
 		return ctx
 	}
-	_ = s.fill(within(), detection, "", seen)
+	_ = s.sendForm(within(), detection, "", seen)
 	f := officer.Explain(s.retry(within()))
 	if f.Effect != officer.Unknown || strings.Count(f.Error(), string(hotline.CodeUnknown)) != 1 {
 		t.Errorf("effect %d, %s", f.Effect, f.Error())
@@ -444,7 +444,7 @@ func TestUnknownGoesBeforeOtherFailures(t *testing.T) {
 func TestEveryQuestionIsAnswered(t *testing.T) {
 	s := &app{in: strings.NewReader("y\nyes\nn\n" + strings.Repeat("y", 2*maxAnswer)), err: io.Discard}
 	for i, want := range []bool{true, true, false, false} {
-		if err := s.ask("sign? "); (err == nil) != want {
+		if err := s.confirmYes("sign? "); (err == nil) != want {
 			t.Errorf("answer %d: %v", i+1, err)
 		}
 	}
@@ -490,10 +490,10 @@ func TestDrillStepIsEnteredOnce(t *testing.T) {
 	p := newPlayer(s, x, &notice{until: s.Time() + 1<<40}, true)
 	p.consent = func(context.Context) error { return nil }
 	for range 3 {
-		if err := p.look(t.Context()); err != nil {
+		if err := p.refresh(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if _, over, err := p.next(t.Context()); err != nil || over {
+		if _, over, err := p.playNext(t.Context()); err != nil || over {
 			t.Fatalf("%v, over %t", err, over)
 		}
 	}
@@ -533,7 +533,7 @@ func TestDrillPlaysNoStepWithoutLeave(t *testing.T) {
 		p.known = drill.Record{Party: "XA", Case: *p.in, T0: s.Time() - hotline.Time(x.Last()),
 			Now: s.Time(), Statements: []drill.Statement{
 				{ID: detection, Script: x.Short(), Step: first.ID, Kind: first.Do.Kind(), From: "XA"}}}
-		_, over, err := p.next(t.Context())
+		_, over, err := p.playNext(t.Context())
 		if f := (*officer.Failure)(nil); over != c.over || (err != nil) != (c.code != "") ||
 			errors.As(err, &f) && f.Code != string(c.code) || len(submitted) > 0 {
 			t.Errorf("%s: over %t, %v, %d statements", name, over, err, len(submitted))
@@ -568,7 +568,7 @@ func TestRefusedSubmissionIsForgotten(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, _ func(*desk.Reply) error) error {
 		return hotline.Refuse(hotline.CodeStale, "too old")
 	}))
-	err := s.fill(t.Context(), detection, "", seen)
+	err := s.sendForm(t.Context(), detection, "", seen)
 	if f := officer.Explain(err); f.Effect != officer.Refused || f.Code != "stale" {
 		t.Errorf("%+v", f)
 	}

@@ -19,14 +19,15 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// hitsAtOnce bounds the hits of one request: the group commits them one by one and must be done
-// within the time of one.
-const hitsAtOnce = 64
+// hitBatchSize limits the hits per request. The group commits them one by one, and must finish
+// within the request's timeout.
+const hitBatchSize = 64
 
-// newDetectCmd enters a detection in the officer's own words, or the hits of a sensor's feed.
+// newDetectCmd returns the command that enters a detection by hand, or imports hits from a sensor's
+// file.
 func newDetectCmd(a *app) *cobra.Command {
 	form := officer.FormOf(hotline.KindDetection)
-	var f feeding
+	var f feedFlags
 	cmd := &cobra.Command{
 		Use:   "detect --text TEXT | detect --from suricata|intelmq|nfdump|stix|misp FILE|-",
 		Short: "Enter an own detection, or put a sensor's hits into the triage queue",
@@ -40,12 +41,12 @@ func newDetectCmd(a *app) *cobra.Command {
 			"others. The group answers with a receipt that its service key has signed. A reporter is told nothing else.",
 		Args: cobra.MaximumNArgs(1),
 	}
-	addAnswers(cmd, form)
+	addAnswerFlags(cmd, form)
 	ofText := map[string]bool{}
 	cmd.Flags().VisitAll(func(x *pflag.Flag) { ofText[x.Name] = true })
 	f.flags(cmd)
 	cmd.PreRunE = func(_ *cobra.Command, args []string) (err error) {
-		for name := range answers(cmd) {
+		for name := range answersFromFlags(cmd) {
 			switch own := cmd.LocalFlags().Lookup(name) != nil; {
 			case own && !ofText[name] && name != "from" && f.from == "":
 				return usage("--%s applies only to a feed: leave it out, or give --from and a file", name)
@@ -54,31 +55,31 @@ func newDetectCmd(a *app) *cobra.Command {
 			}
 		}
 		switch {
-		case f.from == "" && len(args) == 0 && answers(cmd).Text("text") != "":
-			return form.Check("", answers(cmd))
-		case f.from == "" || answers(cmd).Text("text") != "" || len(args) != 1:
+		case f.from == "" && len(args) == 0 && answersFromFlags(cmd).Text("text") != "":
+			return form.Check("", answersFromFlags(cmd))
+		case f.from == "" || answersFromFlags(cmd).Text("text") != "" || len(args) != 1:
 			return usage("give either --text, or --from and a file")
 		}
-		return f.settle()
+		return f.validate()
 	}
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		if f.from == "" {
-			return s.fill(ctx, form, "", answers(cmd))
+			return s.sendForm(ctx, form, "", answersFromFlags(cmd))
 		}
-		return s.feed(ctx, args[0], &f)
+		return s.importFeed(ctx, args[0], &f)
 	})
 	return cmd
 }
 
-// feeding is how a feed is to be read.
-type feeding struct {
+// feedFlags holds the flags that control how a sensor's file is imported.
+type feedFlags struct {
 	from, place, countries, zone string
 	natures                      []string
 	all                          bool
 	opt                          sensor.Options
 }
 
-func (f *feeding) flags(cmd *cobra.Command) {
+func (f *feedFlags) flags(cmd *cobra.Command) {
 	set := cmd.Flags()
 	set.StringVar(&f.from, "from", "", "kind of feed: "+strings.Join(sensor.Sources(), ", "))
 	set.StringVar(&f.place, "private", "", "private addresses in the feed are inside or outside the territory")
@@ -94,11 +95,11 @@ func (f *feeding) flags(cmd *cobra.Command) {
 	set.BoolVar(&f.all, "all", false, "put hits of every direction and nature into the queue")
 }
 
-// queues reports whether a hit goes into the triage queue.
-func (f *feeding) queues(h *hotline.Hit) bool { return f.all || f.opt.Rings(h) }
+// shouldQueue reports whether a hit goes into the triage queue.
+func (f *feedFlags) shouldQueue(h *hotline.Hit) bool { return f.all || f.opt.Rings(h) }
 
-// settle turns the flags into options.
-func (f *feeding) settle() error {
+// validate validates the flags and derives the sensor options from them.
+func (f *feedFlags) validate() error {
 	if !slices.Contains(sensor.Sources(), f.from) {
 		return usage("--from: %q is no feed that is known; known are %s", f.from, strings.Join(sensor.Sources(), ", "))
 	}
@@ -134,8 +135,8 @@ func (f *feeding) settle() error {
 	return nil
 }
 
-// feed reads a sensor's file and queues its hits.
-func (s *session) feed(ctx context.Context, path string, how *feeding) error {
+// importFeed reads a sensor's file and queues its hits.
+func (s *session) importFeed(ctx context.Context, path string, how *feedFlags) error {
 	territory, err := sensor.NewPrefixes(s.Settings.Prefixes)
 	if err != nil {
 		return err
@@ -155,11 +156,11 @@ func (s *session) feed(ctx context.Context, path string, how *feeding) error {
 	}
 	var list []hotline.Hit
 	for _, h := range report.Hits {
-		if how.queues(&h) {
+		if how.shouldQueue(&h) {
 			list = append(list, h)
 		}
 	}
-	taken, receipts, sendErr := s.queue(ctx, list)
+	taken, receipts, sendErr := s.queueHits(ctx, list)
 	view := map[string]any{"lines": report.Lines, "alerts": report.Events, "merged": report.Merged,
 		"skipped": report.Skipped,
 		"broken":  report.Broken, "refused": report.Refused, "below": report.Below,
@@ -167,16 +168,16 @@ func (s *session) feed(ctx context.Context, path string, how *feeding) error {
 		"left_out": len(report.Hits) - len(list), "no_offset": report.NoOffset, "zone": how.opt.Zone.String(),
 		"problems": officer.Plain(report.Problems), "receipts": officer.Plain(receipts),
 		"omitted": officer.Plain(report.Omitted)}
-	err = s.show(view, func(w io.Writer) { writeFeed(s.sheet(w), &report, how, list, taken, receipts) })
+	err = s.show(view, func(w io.Writer) { writeFeed(s.newPrinter(w), &report, how, list, taken, receipts) })
 	if sendErr == nil && err == nil {
-		return unread(&report, how.from)
+		return checkFeedReadable(&report, how.from)
 	}
 	return errors.Join(sendErr, err)
 }
 
-// unread refuses a feed that holds no event and more broken lines than sound ones: it is damaged,
-// or of another kind.
-func unread(r *sensor.Report, kind string) error {
+// checkFeedReadable returns an error if a file has no events and more invalid lines than valid
+// ones. Such a file is damaged or in another format.
+func checkFeedReadable(r *sensor.Report, kind string) error {
 	if r.Events > 0 || r.Broken <= r.Skipped {
 		return nil
 	}
@@ -191,9 +192,9 @@ func unread(r *sensor.Report, kind string) error {
 		"%d of %d lines cannot be read as %s%s", r.Broken, r.Lines, kind, cause)
 }
 
-func writeFeed(p *officer.Sheet, r *sensor.Report, how *feeding, list []hotline.Hit, taken int,
+func writeFeed(p *officer.Sheet, r *sensor.Report, how *feedFlags, list []hotline.Hit, taken int,
 	receipts []signedReceipt) {
-	var keys []string // of the queued hits, from the group
+	var keys []string // keys that the group assigned to the queued hits
 	for i := range receipts {
 		keys = append(keys, receipts[i].Keys...)
 	}
@@ -207,7 +208,7 @@ func writeFeed(p *officer.Sheet, r *sensor.Report, how *feeding, list []hotline.
 	writeLeftOut(p, r.Hits, how)
 	writeOmitted(p, r.Omitted)
 	for _, broken := range r.Problems {
-		if broken.Line > 0 { // a part of a report has no line
+		if broken.Line > 0 { // errors in a report's sections have no line number
 			fmt.Fprintf(p, "line %d: ", broken.Line)
 		}
 		fmt.Fprintln(p, officer.OneLine(broken.Text))
@@ -234,15 +235,15 @@ func writeFeed(p *officer.Sheet, r *sensor.Report, how *feeding, list []hotline.
 		r.Lines, r.Events, r.Merged, r.Skipped, r.Broken, len(r.Hits), taken, len(r.Hits)-len(list))
 }
 
-// omittedShown limits the lines about addresses without a hit.
+// omittedShown limits how many skipped addresses are listed.
 const omittedShown = 40
 
 // writeLeftOut names the hits that do not go into the queue, each with its reason.
-func writeLeftOut(p *officer.Sheet, hits []hotline.Hit, how *feeding) {
-	hits = slices.DeleteFunc(slices.Clone(hits), func(h hotline.Hit) bool { return how.queues(&h) })
+func writeLeftOut(p *officer.Sheet, hits []hotline.Hit, how *feedFlags) {
+	hits = slices.DeleteFunc(slices.Clone(hits), func(h hotline.Hit) bool { return how.shouldQueue(&h) })
 	for _, h := range hits[:min(len(hits), omittedShown)] {
 		reason := "it did not leave your territory"
-		if !how.queues(&hotline.Hit{Direction: hotline.HitOutbound, Nature: h.Nature}) {
+		if !how.shouldQueue(&hotline.Hit{Direction: hotline.HitOutbound, Nature: h.Nature}) {
 			reason = "--nature does not name " + h.Nature.String()
 		}
 		p.Line("left out ("+reason+")", p.HitLine(&h))
@@ -269,18 +270,18 @@ func writeOmitted(w io.Writer, list []sensor.Omission) {
 	}
 }
 
-// signedReceipt is a receipt for hits, with the signed bytes.
+// signedReceipt is the group's receipt for a batch of hits, with its signed encoding.
 type signedReceipt struct {
 	hotline.HitReceipt
 	Raw []byte `json:"raw"`
 }
 
-// queue puts hits into triage, in requests that fit a message. It returns the number of queued hits
-// and the group's receipts.
-func (s *session) queue(ctx context.Context, list []hotline.Hit) (taken int, receipts []signedReceipt, err error) {
+// queueHits puts hits into triage, in requests that fit a message. It returns the number of queued
+// hits and the group's receipts.
+func (s *session) queueHits(ctx context.Context, list []hotline.Hit) (taken int, receipts []signedReceipt, err error) {
 	for taken < len(list) {
 		n, size := 0, 0
-		for taken+n < len(list) && n < hitsAtOnce {
+		for taken+n < len(list) && n < hitBatchSize {
 			size += len(hotline.MustMarshal(&list[taken+n]))
 			if n > 0 && size > hotline.MaxDeskMessage/2 {
 				break
@@ -290,7 +291,7 @@ func (s *session) queue(ctx context.Context, list []hotline.Hit) (taken int, rec
 		part := list[taken : taken+n]
 		r, err := s.Client.Do(ctx, &desk.Request{Hits: &desk.HitsRequest{Hits: part}})
 		if r != nil && r.Hits != nil && r.Hits.Taken > 0 {
-			receipt, bad := s.receiptFor(part[:min(n, int(r.Hits.Taken))], r.Hits.Receipt)
+			receipt, bad := s.verifyHitReceipt(part[:min(n, int(r.Hits.Taken))], r.Hits.Receipt)
 			if bad != nil {
 				return taken, receipts, errors.Join(err, bad)
 			}
@@ -307,8 +308,8 @@ func (s *session) queue(ctx context.Context, list []hotline.Hit) (taken int, rec
 	return taken, receipts, nil
 }
 
-// receiptFor checks that the group has signed for exactly these hits.
-func (s *session) receiptFor(hits []hotline.Hit, raw []byte) (*signedReceipt, error) {
+// verifyHitReceipt checks that the group has signed for exactly these hits.
+func (s *session) verifyHitReceipt(hits []hotline.Hit, raw []byte) (*signedReceipt, error) {
 	r, err := hotline.OpenHitReceipt(raw, s.Directory().Service)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", desk.ErrAnswer, err)

@@ -22,17 +22,17 @@ func newDirectoryCmd(a *app) *cobra.Command {
 		newDirectoryVerifyCmd(a), newDirectoryShowCmd(a))
 }
 
-// pageFlags hold the content of a page file, given as flags.
-type pageFlags struct {
+// directoryFlags are the flags that describe a directory, as an alternative to a TOML file.
+type directoryFlags struct {
 	party, offset, group, from, until, confirmed, closed, post string
 	number, generation                                         uint64
 	nodes, officers                                            []string
 }
 
-func (f *pageFlags) add(cmd *cobra.Command) {
+func (f *directoryFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.party, "party", "", "code of the party")
-	flags.Uint64Var(&f.number, "number", 1, "number of the page; each is above the one before")
+	flags.Uint64Var(&f.number, "number", 1, "number of the directory; each is above the one before")
 	flags.Uint64Var(&f.generation, "generation", 1, "generation of the party's log")
 	flags.StringVar(&f.closed, "closed", "",
 		"SIZE:ROOT, the last head of the generation before, which a later one than the first closes")
@@ -50,10 +50,10 @@ func (f *pageFlags) add(cmd *cobra.Command) {
 		"until when the officers' keys are good (as before; for a new key, in five years)")
 }
 
-func (f *pageFlags) page() (*ceremony.Page, error) {
+func (f *directoryFlags) draft() (*ceremony.Page, error) {
 	p := &ceremony.Page{Party: f.party, Number: f.number, Generation: f.generation, Closed: f.closed,
 		Group: f.group, Nodes: f.nodes, Post: f.post}
-	if f.post != "" && f.generation == 1 { // the default
+	if f.post != "" && f.generation == 1 { // generation 1 is the flag's default
 		p.Generation = 0
 	}
 	if err := p.SetUTCOffset(f.offset); err != nil {
@@ -104,7 +104,7 @@ a page file, or from flags. A page file is TOML; paths in it are taken from wher
   # person = ""              # salted SHA-256 of the person's name`
 
 func newDirectoryNewCmd(a *app) *cobra.Command {
-	var f pageFlags
+	var f directoryFlags
 	cmd := &cobra.Command{
 		Use:   "new [PAGE] -o DRAFT",
 		Short: "Draft the next page of a party's directory",
@@ -115,24 +115,24 @@ func newDirectoryNewCmd(a *app) *cobra.Command {
 	out := cmd.Flags().StringP("output", "o", "", "the draft to write")
 	documents := cmd.Flags().StringArray("convention", nil,
 		"documents with the directory before, whose dates are kept (repeat; the folder public beside PAGE)")
-	required(cmd, "output")
+	markRequired(cmd, "output")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		var p *ceremony.Page
 		var err error
 		switch {
 		case len(args) == 1 && (f.party != "" || f.group != "" || len(f.nodes)+len(f.officers) > 0):
-			return usage("give a page file or flags, not both")
+			return usage("give a directory file or flags, not both")
 		case len(args) == 1:
 			p, err = ceremony.LoadPage(args[0])
 		case f.party == "" || f.group == "":
-			return usage("give a page file, or --party and --group")
+			return usage("give a directory file, or --party and --group")
 		default:
-			p, err = f.page()
+			p, err = f.draft()
 		}
 		if err != nil {
 			return err
 		}
-		held, err := directoryBefore(p, *documents, args)
+		held, err := previousDirectory(p, *documents, args)
 		if err != nil {
 			return err
 		}
@@ -144,18 +144,18 @@ func newDirectoryNewCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		a.warnOf(d)
+		a.warnAboutDirectory(d)
 		if err := ceremony.WriteDraft(*out, text); err != nil {
 			return err
 		}
-		return a.showPage(d, *out, "draft")
+		return a.showDirectory(d, *out, "draft")
 	}
 	return cmd
 }
 
-// directoryBefore returns the directory that a page follows, or nil. Without documents it looks in
-// the public folder beside the page file, where setup keeps them.
-func directoryBefore(p *ceremony.Page, documents, pageFile []string) (*hotline.SignedDirectory, error) {
+// previousDirectory returns the directory that the draft p succeeds, or nil. If no documents are
+// given, it looks in the public folder next to the draft, where setup keeps them.
+func previousDirectory(p *ceremony.Page, documents, pageFile []string) (*hotline.SignedDirectory, error) {
 	if len(documents) == 0 && len(pageFile) == 1 {
 		public := filepath.Join(filepath.Dir(pageFile[0]), setup.PublicDir)
 		if info, err := os.Stat(public); err == nil && info.IsDir() {
@@ -169,15 +169,16 @@ func directoryBefore(p *ceremony.Page, documents, pageFile []string) (*hotline.S
 	return known.Directory(hotline.Party(p.Party)), nil
 }
 
-// warnOf tells the keeper of the root key a fault of a directory before the signature.
-func (a *app) warnOf(d *hotline.Directory) {
+// warnAboutDirectory prints problems of a directory, so that the holder of the root key sees them
+// before signing.
+func (a *app) warnAboutDirectory(d *hotline.Directory) {
 	if fault := ceremony.Warning(d); fault != "" {
 		fmt.Fprintf(a.err, "hotline: warning: %s\n", fault)
 	}
 }
 
-// pageView is one page in few words.
-type pageView struct {
+// directoryView summarises a directory or its draft.
+type directoryView struct {
 	File     string `json:"file"`
 	Party    string `json:"party"`
 	Number   uint64 `json:"number"`
@@ -186,12 +187,12 @@ type pageView struct {
 	Hash     string `json:"hash"`
 }
 
-func (a *app) showPage(d *hotline.Directory, path, state string) error {
+func (a *app) showDirectory(d *hotline.Directory, path, state string) error {
 	hash, err := contentHash(d)
 	if err != nil {
 		return err
 	}
-	v := pageView{File: path, Party: string(d.Party), Number: d.Number, Nodes: len(d.Nodes),
+	v := directoryView{File: path, Party: string(d.Party), Number: d.Number, Nodes: len(d.Nodes),
 		Officers: len(d.Officers), Hash: hash}
 	return a.show(v, func(w io.Writer) {
 		fmt.Fprintf(w, "%s: %s of directory %d of %s: %d node(s), %d officer(s)\nhash of the content %s\n",
@@ -211,7 +212,7 @@ func contentHash(d *hotline.Directory) (string, error) {
 func newDirectorySignCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sign DRAFT --key ROOT.key --convention FILE",
-		Short: "Sign a page with the party's root key",
+		Short: "Sign a directory with the party's root key",
 		Long: "Signs a draft and verifies the result against the documents given with --convention: files, or a directory of documents.\n" +
 			"Give the party's earlier pages and the other parties' pages too, and a number that is not above the last one, or a key that\n" +
 			"stands elsewhere already, is refused here and not later by every other party.",
@@ -222,7 +223,7 @@ func newDirectorySignCmd(a *app) *cobra.Command {
 		"the convention and other documents: files, or a directory (repeat)")
 	out := cmd.Flags().StringP("output", "o", "", "the document (directory-PARTY-NUMBER.cbor beside the draft)")
 	lockOut := cmd.Flags().Bool("lock-out", false, lockOutHelp)
-	required(cmd, "key", "convention")
+	markRequired(cmd, "key", "convention")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		text, err := ceremony.ReadFile(args[0], ceremony.MaxDraft)
 		if err != nil {
@@ -232,7 +233,7 @@ func newDirectorySignCmd(a *app) *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("%s: %w", args[0], err)
 		}
-		a.warnOf(d)
+		a.warnAboutDirectory(d)
 		known, err := ceremony.LoadChain(*documents, hotline.ID{})
 		if err != nil {
 			return err
@@ -261,7 +262,7 @@ func newDirectorySignCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.showPage(d, path, "document")
+		return a.showDirectory(d, path, "document")
 	}
 	return cmd
 }
@@ -269,12 +270,12 @@ func newDirectorySignCmd(a *app) *cobra.Command {
 func newDirectoryVerifyCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify FILE --convention FILE",
-		Short: "Verify a page against the convention and other pages",
+		Short: "Verify a directory against the convention and earlier directories",
 		Args:  cobra.ExactArgs(1),
 	}
 	documents := cmd.Flags().StringArray("convention", nil,
 		"the convention and other documents: files, or a directory (repeat)")
-	required(cmd, "convention")
+	markRequired(cmd, "convention")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		raw, err := ceremony.ReadFile(args[0], hotline.MaxDocument)
 		if err != nil {
@@ -292,7 +293,7 @@ func newDirectoryVerifyCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.showGood(goodView{File: args[0], Kind: "directory", Party: string(d.Party), Number: d.Number,
+		return a.showVerified(verifiedView{File: args[0], Kind: "directory", Party: string(d.Party), Number: d.Number,
 			Convention: known.Convention().ID.String(), Hash: hash})
 	}
 	return cmd
@@ -301,7 +302,7 @@ func newDirectoryVerifyCmd(a *app) *cobra.Command {
 func newDirectoryShowCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show FILE",
-		Short: "Show a page or a draft of one, without verifying it",
+		Short: "Show a directory or a draft of one, without verifying it",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			data, err := ceremony.ReadFile(args[0], ceremony.MaxDraft)

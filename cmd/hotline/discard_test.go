@@ -69,8 +69,8 @@ func TestOptionSurvivesTheQuestions(t *testing.T) {
 	}))
 	s.in = strings.NewReader("First?\n")
 	given := officer.Answers{"text": {"Second?"}, "to": {"XB"}, "status": {"TEST"}, "precedence": {"ROUTINE"}}
-	p := s.sheet(s.err)
-	u, _, err := s.answerAll(t.Context(), p, officer.FormOf(hotline.KindInquiry), "", given, given, false)
+	p := s.newPrinter(s.err)
+	u, _, err := s.promptAnswers(t.Context(), p, officer.FormOf(hotline.KindInquiry), "", given, given, false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,10 +84,10 @@ func TestLongListSaysSo(t *testing.T) {
 	var out strings.Builder
 	s := &session{app: &app{in: strings.NewReader("+\n17\n"), err: &out}}
 	var lines []string
-	for i := range mostOffered + 5 {
+	for i := range maxMenuItems + 5 {
 		lines = append(lines, fmt.Sprintf("alert-%d", i+1))
 	}
-	i, _, err := s.pick(s.sheet(&out), "Which?", "", lines)
+	i, _, err := s.pickFromMenu(s.newPrinter(&out), "Which?", "", lines)
 	shown := out.String()
 	if err != nil || i != 16 || !strings.Contains(shown, "Not shown yet: 5.") || !strings.Contains(shown, "alert-20") {
 		t.Errorf("chose %d, error %v, after %s", i, err, shown)
@@ -106,7 +106,7 @@ func TestOverlongAnswerIsNotCut(t *testing.T) {
 // Promise: the list of questions says that there are older ones.
 func TestQuestionListSaysThatItIsCut(t *testing.T) {
 	v := new(desk.InboxView)
-	for i := range uint64(mostQuestions + 1) {
+	for i := range uint64(maxQuestionsListed + 1) {
 		v.Items = append(v.Items, desk.InboxItem{Index: 100 - i, Kind: hotline.KindQuestion})
 	}
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// documentView is one document, or the draft of one.
+// documentView summarises a convention or directory, signed or draft.
 type documentView struct {
 	File  string `json:"file"`
 	Kind  string `json:"kind"`
@@ -34,7 +34,7 @@ func (v *documentView) write(w io.Writer) {
 	}
 	fmt.Fprintf(w, "%s: %s of a %s\nhash of the content %s\n", v.File, state, v.Kind, v.Hash)
 	if len(v.Signed) > 0 {
-		fmt.Fprintf(w, "bears the signature of %s (not verified here)\n", strings.Join(v.Signed, ", "))
+		fmt.Fprintf(w, "has the signature of %s (not verified here)\n", strings.Join(v.Signed, ", "))
 	}
 	if len(v.Missing) > 0 {
 		fmt.Fprintf(w, "waits for the signature of %s\n", strings.Join(v.Missing, ", "))
@@ -86,7 +86,7 @@ func viewConvention(path string) (*documentView, error) {
 		}
 	}
 	if strangers > 0 {
-		v.Signed = append(v.Signed, fmt.Sprintf("%d root key(s) that do not stand in this version", strangers))
+		v.Signed = append(v.Signed, fmt.Sprintf("%d root key(s) that are not in this version", strangers))
 	}
 	return v, v.fill(d.Content())
 }
@@ -115,7 +115,7 @@ func newConventionVerifyCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if *pin != "" && id.IsZero() { // any convention would fit
+		if *pin != "" && id.IsZero() { // a zero id would match any convention
 			return officer.Refuse(hotline.CodeDocument, "give the id that you know from elsewhere",
 				"--id: %s is the id of no convention", *pin)
 		}
@@ -127,7 +127,7 @@ func newConventionVerifyCmd(a *app) *cobra.Command {
 			return verifyDraft(args[0])
 		}
 		if _, _, err := ceremony.InspectConvention(raw); err != nil {
-			// a directory is a document too
+			// name the file, which may be a directory rather than a convention
 			return fmt.Errorf("%s: %w", args[0], err)
 		}
 		earlier, err := ceremony.LoadChain(*before, id)
@@ -143,13 +143,14 @@ func newConventionVerifyCmd(a *app) *cobra.Command {
 			i = len(earlier.Conventions) - 1
 		}
 		c := earlier.Conventions[i]
-		return a.showGood(goodView{File: args[0], Kind: "convention", Convention: c.ID.String(),
+		return a.showVerified(verifiedView{File: args[0], Kind: "convention", Convention: c.ID.String(),
 			Number: c.Version, Hash: c.Hash.String()})
 	}
 	return cmd
 }
 
-// verifyDraft refuses every draft. A complete draft must become a document first.
+// verifyDraft always fails, with an error that says what the draft still needs. Only finished
+// documents can be verified.
 func verifyDraft(path string) error {
 	d, err := loadConventionDraft(path)
 	if err != nil {
@@ -163,11 +164,11 @@ func verifyDraft(path string) error {
 			hotline.Refuse(hotline.CodeMissingAuthor, "the signature of %s is missing", strings.Join(missing, ", ")))
 	}
 	return officer.Refuse(hotline.CodeDocument, "hotline convention finish DRAFT writes the document",
-		"%s bears every signature, but is only a draft", path)
+		"%s has every signature, but is only a draft", path)
 }
 
-// goodView is a document that was verified.
-type goodView struct {
+// verifiedView is the output for a document that passed verification.
+type verifiedView struct {
 	File       string `json:"file"`
 	Kind       string `json:"kind"`
 	Party      string `json:"party,omitempty"`
@@ -176,7 +177,7 @@ type goodView struct {
 	Hash       string `json:"hash,omitempty"`
 }
 
-func (a *app) showGood(v goodView) error {
+func (a *app) showVerified(v verifiedView) error {
 	return a.show(v, func(w io.Writer) {
 		if v.Kind == "directory" {
 			fmt.Fprintf(w, "%s: good: directory %d of %s\nconvention %s\n", v.File, v.Number, v.Party, v.Convention)

@@ -55,8 +55,9 @@ func (s *session) documents() any {
 		"questions":   c.Questions, "always": c.Always, "witnesses": c.WitnessesOf(s.Party())}
 }
 
-// witnessWords names the witnesses of the own log, and those that are independent of every pair.
-func (s *session) witnessWords(c *hotline.SignedConvention, self hotline.Party) string {
+// describeWitnesses lists the witnesses of our log, and those that are independent of every pair of
+// parties.
+func (s *session) describeWitnesses(c *hotline.SignedConvention, self hotline.Party) string {
 	list := slices.DeleteFunc(c.WitnessesOf(self), func(p hotline.Party) bool {
 		d := s.Documents.Directory(p)
 		return d != nil && !d.KeepsLog()
@@ -80,7 +81,7 @@ func (s *session) writeDocuments(w io.Writer) {
 	c := s.Convention()
 	fmt.Fprintf(w, "convention %s %q, version %d in force of %d, terms %s\n", c.ID, c.Name, c.Version,
 		len(s.Documents.Conventions), c.Terms.Profile)
-	fmt.Fprintf(w, "  %s\n", s.witnessWords(c, s.Party()))
+	fmt.Fprintf(w, "  %s\n", s.describeWitnesses(c, s.Party()))
 	for i, q := range c.Questions {
 		fmt.Fprintf(w, "  question %d: %s\n", i+1, q)
 	}

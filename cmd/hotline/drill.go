@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// Codes of failures that only exercises have.
+// Error codes of the drill commands.
 const (
 	// the exercise is not announced, or a party has not acknowledged the announcement
 	codeConsent  hotline.Code = "consent"
@@ -43,8 +43,8 @@ cases and duties of its own. People are woken as by the real thing, and told so 
 	return cmd
 }
 
-// unusable returns the failure of a script or case that cannot be judged.
-func unusable(next, format string, args ...any) error {
+// errUnusable returns the error for a script or case that cannot be evaluated.
+func errUnusable(next, format string, args ...any) error {
 	return &officer.Failure{Effect: officer.Invalid, Code: string(codeUnusable), Text: fmt.Sprintf(format, args...),
 		Next: next}
 }
@@ -53,11 +53,11 @@ func unusable(next, format string, args ...any) error {
 func loadScript(path string) (*drill.Script, error) {
 	text, err := ceremony.ReadFile(path, drill.MaxFile)
 	if err != nil {
-		return nil, unusable("check the name", "%v", err)
+		return nil, errUnusable("check the name", "%v", err)
 	}
 	s, err := drill.Read(text)
 	if err != nil {
-		return nil, unusable("correct the script", "%s: %v", path, err)
+		return nil, errUnusable("correct the script", "%s: %v", path, err)
 	}
 	return s, nil
 }
@@ -73,7 +73,7 @@ func newDrillCheckCmd(a *app) *cobra.Command {
 			view := map[string]any{"name": s.Name, "lead": s.Lead, "with": s.With,
 				"digest": fmt.Sprintf("%x", s.Digest), "lasts_ms": int64(s.Lasts),
 				"steps": officer.Plain(s.Steps), "expect": officer.Plain(s.Expect), "pass": officer.Plain(s.Pass)}
-			return a.show(view, func(w io.Writer) { a.writeScript(a.sheet(w), s) })
+			return a.show(view, func(w io.Writer) { a.writeScript(a.newPrinter(w), s) })
 		},
 	}
 }
@@ -93,13 +93,13 @@ func (a *app) writeScript(p *officer.Sheet, s *drill.Script) {
 		fmt.Fprintln(p, strings.TrimRight(line, " "))
 	}
 	for _, x := range s.Expect {
-		fmt.Fprintln(p, "  expects "+expected(&x))
+		fmt.Fprintln(p, "  expects "+describeExpectation(&x))
 	}
 	fmt.Fprintf(p, "  suffices: %d %% on time, at most %d missing\n", s.Pass.OnTime, s.Pass.Missing)
 }
 
-// expected returns an expectation in words.
-func expected(x *drill.Expectation) string {
+// describeExpectation describes what a drill script expects, for the evaluation.
+func describeExpectation(x *drill.Expectation) string {
 	line := fmt.Sprintf("%s %s by %s", x.Of, x.Is, x.From)
 	if x.Is == drill.Replied || x.Is == drill.Escalated {
 		line = fmt.Sprintf("%s to be %s by %s", x.Of, x.Is, x.From)
@@ -132,7 +132,7 @@ func newDrillAnnounceCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		begins, err := a.moment(from)
+		begins, err := a.parseTime(from)
 		if err != nil || begins == 0 {
 			return usage("--from %q is no time as 2026-12-01T09:00:00Z", from)
 		}
@@ -145,7 +145,7 @@ func newDrillAnnounceCmd(a *app) *cobra.Command {
 				return officer.Refuse(hotline.CodeWrongSender, "have them announce it",
 					"%s leads the exercise %s", x.Lead, x.Name)
 			}
-			return s.deliver(ctx, &officer.Message{Kind: hotline.KindAdvanceNotice, Status: hotline.Actual,
+			return s.signAndSend(ctx, &officer.Message{Kind: hotline.KindAdvanceNotice, Status: hotline.Actual,
 				Precedence: urgency, To: x.With,
 				Body: &hotline.AdvanceNotice{Activity: exerciseActivity, From: begins,
 					Until: begins + hotline.Time(x.Lasts), Networks: x.Facts.Networks,
@@ -162,8 +162,8 @@ func newDrillRunCmd(a *app) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		Long: "Refuses to begin, or to go on, without the announcement of this very file, within its window, acknowledged by every other party. Plays the\n" +
 			"steps of your own party that your role may sign, each at its time and after the statement that it refers to; the other steps are\n" +
-			"other people's, at their own machines. Asks before each signature, unless --yes. A step that stands in the ledger is not played\n" +
-			"again, so a run that broke off goes on when it is begun anew. When everything expected is decided it prints the evaluation.\n\n" +
+			"other people's, at their own machines. Asks before each signature, unless --yes. A step that is already in the log is not played\n" +
+			"again, so a run that broke off goes on when it is started again. When everything expected is decided it prints the evaluation.\n\n" +
 			"Exit codes: 0 everything expected was met, 1 not everything or refused, 2 the script is unusable.",
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask before each step")
@@ -173,11 +173,11 @@ func newDrillRunCmd(a *app) *cobra.Command {
 			return err
 		}
 		return a.withSession(func(ctx context.Context, s *session, _ []string) error {
-			n, err := s.consented(ctx, x)
+			n, err := s.findAnnouncement(ctx, x)
 			if err != nil {
 				return err
 			}
-			return s.play(ctx, x, n, yes)
+			return s.playDrill(ctx, x, n, yes)
 		})(cmd, args)
 	}
 	return cmd
@@ -207,15 +207,15 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 				return err
 			}
 			if st.Header.Status != hotline.Exercise {
-				return unusable("name a case of an EXERCISE", "case %s is %s", in, st.Header.Status)
+				return errUnusable("name a case of an EXERCISE", "case %s is %s", in, st.Header.Status)
 			}
-			o := &record{session: s, script: x, in: in}
-			if err := o.look(ctx); err != nil {
+			o := &drillRecord{session: s, script: x, in: in}
+			if err := o.refresh(ctx); err != nil {
 				return err
 			}
-			if x != nil && !o.bears(x) {
-				return unusable("give the file that was announced",
-					"no statement of case %s bears the mark of this script, %s", in, x.Short())
+			if x != nil && !o.hasScriptMark(x) {
+				return errUnusable("give the file that was announced",
+					"no statement of case %s carries the mark of this script, %s", in, x.Short())
 			}
 			return s.showEvaluation(o.evaluate())
 		})(cmd, args)
@@ -225,7 +225,7 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 
 // showEvaluation prints an evaluation. It returns an error unless every expectation is met.
 func (s *session) showEvaluation(v *drill.Evaluation) error {
-	err := s.show(officer.Plain(v), func(w io.Writer) { writeEvaluation(s.sheet(w), v) })
+	err := s.show(officer.Plain(v), func(w io.Writer) { writeEvaluation(s.newPrinter(w), v) })
 	if err == nil && !v.AllMet {
 		err = officer.Refuse(codeNotMet, "read the evaluation, and talk about it with the others",
 			"%d of %d expectations are met", v.OnTime, v.Judged)
@@ -237,27 +237,27 @@ func writeEvaluation(p *officer.Sheet, v *drill.Evaluation) {
 	p.Line(p.Sign(hotline.Exercise)+" "+p.Status(hotline.Exercise), p.Isolate(strings.TrimSpace(v.Name+" "+v.Script)),
 		p.Isolate("case "+v.Case.String()),
 		p.Isolate("by the ledger of "+string(v.Party)))
-	fmt.Fprintf(p, "  T0 %s  adopted %s  assessed %s\n", instant(v.T0), instant(v.Adopted), instant(v.Assessed))
+	fmt.Fprintf(p, "  T0 %s  adopted %s  assessed %s\n", formatMillis(v.T0), formatMillis(v.Adopted), formatMillis(v.Assessed))
 	for i := range v.Ways {
 		w := &v.Ways[i]
 		fmt.Fprintf(p, "  %-8s %s %s %s→%s  tendered %s  received %s", w.Step, w.Precedence, w.Kind,
-			w.From, w.To, instant(w.Tendered), instant(w.Received))
+			w.From, w.To, formatMillis(w.Tendered), formatMillis(w.Received))
 		if w.Kind.Rules().OpensAck {
-			fmt.Fprintf(p, "  acknowledged %s", instant(w.Acknowledged))
+			fmt.Fprintf(p, "  acknowledged %s", formatMillis(w.Acknowledged))
 		}
 		fmt.Fprintln(p)
 	}
 	for i := range v.Results {
 		x := &v.Results[i]
-		line := fmt.Sprintf("  %-8s %s", strings.ToUpper(string(x.Outcome)), expected(&x.Expectation))
+		line := fmt.Sprintf("  %-8s %s", strings.ToUpper(string(x.Outcome)), describeExpectation(&x.Expectation))
 		if x.At != 0 {
-			line += ": " + instant(x.At)
+			line += ": " + formatMillis(x.At)
 		}
 		if x.Outcome == drill.Late {
 			line += fmt.Sprintf(", late by %s", time.Duration(x.LateBy)*time.Millisecond)
 		}
 		if x.Due != 0 && x.Outcome != drill.Met {
-			line += ", due " + instant(x.Due)
+			line += ", due " + formatMillis(x.Due)
 		}
 		if x.Why != "" {
 			line += " (" + x.Why + ")"
@@ -273,8 +273,8 @@ func writeEvaluation(p *officer.Sheet, v *drill.Evaluation) {
 	p.WriteNotice()
 }
 
-// instant returns a time in UTC to the millisecond, as expectations have it.
-func instant(t hotline.Time) string {
+// formatMillis formats t in UTC with milliseconds, the precision of a script's expectations.
+func formatMillis(t hotline.Time) string {
 	if t == 0 {
 		return "-"
 	}

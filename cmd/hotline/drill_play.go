@@ -14,41 +14,41 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// lookAgain is the longest wait between two looks into the ledger: an event may be missed.
-const lookAgain = 5 * time.Second
+// pollInterval is the interval at which the log is polled, in case an event was missed.
+const pollInterval = 5 * time.Second
 
-// player plays the own steps of one exercise.
+// player performs our party's steps of a scripted exercise.
 type player struct {
-	record
-	notice *notice
-	yes    bool            // do not ask
-	passed map[string]bool // steps of other officers that were named to the player
-	played map[string]bool // entered steps; the record may show them later
+	drillRecord
+	notice    *notice
+	yes       bool            // sign without asking
+	announced map[string]bool // steps of other officers that were already announced
+	played    map[string]bool // steps already submitted, which the log may not show yet
 
-	// refuses when consent or window has ended (SPEC §6.13 rule 3)
+	// fails once consent is withdrawn or the exercise's window has closed (SPEC §6.13 rule 3)
 	consent func(context.Context) error
 }
 
 func newPlayer(s *session, x *drill.Script, n *notice, yes bool) *player {
-	return &player{record: record{session: s, script: x, since: n.index}, notice: n, yes: yes,
-		passed: map[string]bool{}, played: map[string]bool{},
+	return &player{drillRecord: drillRecord{session: s, script: x, since: n.index}, notice: n, yes: yes,
+		announced: map[string]bool{}, played: map[string]bool{},
 		consent: func(ctx context.Context) error {
-			_, err := s.consented(ctx, x)
+			_, err := s.findAnnouncement(ctx, x)
 			return err
 		}}
 }
 
-// play runs until every expectation is decided and no own step is left, or the window is over. Then
-// it evaluates.
-func (s *session) play(ctx context.Context, x *drill.Script, n *notice, yes bool) error {
+// playDrill performs our steps until all are done and every expectation is decided, or until the
+// exercise's window closes. It then prints the evaluation.
+func (s *session) playDrill(ctx context.Context, x *drill.Script, n *notice, yes bool) error {
 	p := newPlayer(s, x, n, yes)
-	heard, stop := s.hear(ctx)
+	heard, stop := s.subscribe(ctx)
 	defer stop()
 	for {
-		if err := p.look(ctx); err != nil {
+		if err := p.refresh(ctx); err != nil {
 			return err
 		}
-		wait, over, err := p.next(ctx)
+		wait, over, err := p.playNext(ctx)
 		if err != nil {
 			return err
 		}
@@ -59,7 +59,7 @@ func (s *session) play(ctx context.Context, x *drill.Script, n *notice, yes bool
 			}
 			return s.showEvaluation(p.evaluate())
 		}
-		timer := time.NewTimer(min(wait, lookAgain))
+		timer := time.NewTimer(min(wait, pollInterval))
 		select {
 		case <-heard:
 		case <-timer.C:
@@ -71,8 +71,9 @@ func (s *session) play(ctx context.Context, x *drill.Script, n *notice, yes bool
 	}
 }
 
-// hear sends a signal after events of the group. stop ends the watch and waits for the end.
-func (s *session) hear(ctx context.Context) (heard <-chan struct{}, stop func()) {
+// subscribe returns a channel that is signalled after each event of the group. stop cancels the
+// subscription and waits for its goroutine.
+func (s *session) subscribe(ctx context.Context) (heard <-chan struct{}, stop func()) {
 	ring := make(chan struct{}, 1)
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
@@ -82,7 +83,7 @@ func (s *session) hear(ctx context.Context) (heard <-chan struct{}, stop func())
 			case ring <- struct{}{}:
 			default:
 			}
-		}, func(error) {}) // a run looks again without events
+		}, func(error) {}) // errors are ignored because the player also polls
 	})
 	return ring, func() {
 		cancel()
@@ -90,32 +91,32 @@ func (s *session) hear(ctx context.Context) (heard <-chan struct{}, stop func())
 	}
 }
 
-// next plays the first own step that is due. It returns the wait until the next one, and whether
-// the exercise is over.
-func (p *player) next(ctx context.Context) (wait time.Duration, over bool, err error) {
-	now, wait := p.Time(), lookAgain
+// playNext performs the first of our steps that is due. It returns the time until the following
+// step, and whether the exercise is over.
+func (p *player) playNext(ctx context.Context) (wait time.Duration, over bool, err error) {
+	now, wait := p.Time(), pollInterval
 	if now >= p.notice.until {
 		return 0, true, nil
 	}
-	// a step may wait in vain for another party's statement until patience
+	// patience is how long to wait for a statement from another party that a step depends on.
 	left, patience := false, hotline.Time(0)
 	for i := range p.script.Steps {
 		x := &p.script.Steps[i]
-		if x.Party != p.Party() || p.known.Find(p.script, x) != nil || !p.mine(x) {
+		if x.Party != p.Party() || p.known.Find(p.script, x) != nil || !p.maySign(x) {
 			continue
 		}
 		if p.played[x.ID] {
 			left = true
 			continue
 		}
-		due, ready := p.due(x, now)
+		due, ready := p.dueTime(x, now)
 		if !ready {
 			patience = max(patience, p.known.T0+hotline.Time(x.At+p.script.Grace))
 			continue
 		}
 		left = true
 		if due <= now {
-			return 0, false, p.do(ctx, x)
+			return 0, false, p.submitStep(ctx, x)
 		}
 		wait = min(wait, time.Duration(due-now)*time.Millisecond)
 	}
@@ -129,35 +130,35 @@ func (p *player) next(ctx context.Context) (wait time.Duration, over bool, err e
 	return wait, v.Open == 0 && p.known.Now >= max(p.script.End(v), patience), nil
 }
 
-// mine reports whether the officer may sign a step. It names each step of another officer once.
-func (p *player) mine(x *drill.Step) bool {
+// maySign reports whether this officer may sign a step. If not, it says so, once per step.
+func (p *player) maySign(x *drill.Step) bool {
 	kind := x.Do.Kind()
 	if kind != 0 && p.Self.Has(kind.Rules().Authors[0]...) {
 		return true
 	}
-	if p.passed[x.ID] || x.Do == drill.Silence && p.in == nil {
+	if p.announced[x.ID] || x.Do == drill.Silence && p.in == nil {
 		return false
 	}
-	p.passed[x.ID] = true
+	p.announced[x.ID] = true
 	if x.Do == drill.Silence {
-		p.say("%s: nobody of %s is to acknowledge %s; your ladder is to climb", x.ID, x.Party, x.Of)
+		p.logf("%s: nobody of %s is to acknowledge %s; your ladder is to climb", x.ID, x.Party, x.Of)
 		return false
 	}
-	p.say("%s: %s is for another officer of %s: %s", x.ID, x.Do, x.Party,
+	p.logf("%s: %s is for another officer of %s: %s", x.ID, x.Do, x.Party,
 		strings.Join(hotline.Strings(kind.Rules().Authors[0]), " or "))
 	return false
 }
 
-// say prints a line on standard error. The standard output is for the evaluation.
-func (p *player) say(format string, args ...any) {
-	sh := p.sheet(p.err)
+// logf prints progress to standard error, leaving standard output to the evaluation.
+func (p *player) logf(format string, args ...any) {
+	sh := p.newPrinter(p.err)
 	fmt.Fprintf(p.err, "%s %s  %s  %s\n", sh.Sign(hotline.Exercise), sh.Status(hotline.Exercise),
 		officer.Clock(p.Time()), officer.OneLine(fmt.Sprintf(format, args...)))
 }
 
-// due returns the time of a step. A step is ready once the exercise has begun here and the
+// dueTime returns the time of a step. A step is ready once the exercise has begun here and the
 // statement that it refers to has arrived.
-func (p *player) due(x *drill.Step, now hotline.Time) (at hotline.Time, ready bool) {
+func (p *player) dueTime(x *drill.Step, now hotline.Time) (at hotline.Time, ready bool) {
 	if x.Do == drill.Detect {
 		return now, true
 	}
@@ -167,16 +168,16 @@ func (p *player) due(x *drill.Step, now hotline.Time) (at hotline.Time, ready bo
 	return p.known.T0 + hotline.Time(x.At), true
 }
 
-// do signs and submits the statement of a step.
-func (p *player) do(ctx context.Context, x *drill.Step) error {
+// submitStep signs and submits the statement of a step.
+func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 	if x.Do == drill.Detect && p.Time()+hotline.Time(p.script.Last()) >= p.notice.until {
 		return officer.Refuse(codeConsent, "announce another window: hotline drill announce FILE",
 			"the window ends at %s, before the last step", officer.Clock(p.notice.until))
 	}
 	if !p.yes {
 		h := p.message(x).Header()
-		p.writeReaders(ctx, p.sheet(p.err), &h, nil)
-		if err := p.ask(fmt.Sprintf("%s: sign this %s of the EXERCISE %s as %s? [y/N] ", x.ID, x.Do,
+		p.writeReaders(ctx, p.newPrinter(p.err), &h, nil)
+		if err := p.confirmYes(fmt.Sprintf("%s: sign this %s of the EXERCISE %s as %s? [y/N] ", x.ID, x.Do,
 			p.script.Name, p.Self.Name)); err != nil {
 			return err
 		}
@@ -190,7 +191,7 @@ func (p *player) do(ctx context.Context, x *drill.Step) error {
 		return err
 	}
 	p.played[x.ID] = true
-	p.say("%s: %s %s is entry %d of the log", x.ID, x.Do, sent.Place.ID.Short(), sent.Place.Index)
+	p.logf("%s: %s %s is entry %d of the log", x.ID, x.Do, sent.Place.ID.Short(), sent.Place.Index)
 	return nil
 }
 

@@ -11,21 +11,21 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// notice is the announcement of an exercise, as it stands in the own ledger.
+// notice is the advance notice of an exercise, as recorded in our log.
 type notice struct {
 	index       uint64
 	from, until hotline.Time
 }
 
-// consented finds the announcement of a script. It refuses unless every other party has
+// findAnnouncement finds the announcement of a script. It refuses unless every other party has
 // acknowledged the announcement and the window is open.
-func (s *session) consented(ctx context.Context, x *drill.Script) (*notice, error) {
+func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*notice, error) {
 	if !slices.Contains(x.Parties(), s.Party()) {
 		return nil, officer.Refuse(hotline.CodeWrongSender,
 			"give another script: hotline drill check FILE names the parties", "%s takes no part in the exercise %s",
 			s.Party(), x.Name)
 	}
-	gone := map[hotline.ID]hotline.Kind{} // statements that a newer one retracts or disputes
+	gone := map[hotline.ID]hotline.Kind{} // statements that were later retracted or disputed
 	var found desk.InboxItem
 	var n *notice
 	err := s.Search(ctx, func(it *desk.InboxItem) (more bool, err error) {
@@ -36,7 +36,7 @@ func (s *session) consented(ctx context.Context, x *drill.Script) (*notice, erro
 		if it.Kind == hotline.KindAdvanceNotice && it.From == x.Lead && it.Code == "" &&
 			it.Status == hotline.Actual && gone[it.ID] != hotline.KindRetract {
 			found = *it
-			n, err = s.announces(ctx, it, x)
+			n, err = s.openAnnouncement(ctx, it, x)
 		}
 		return n == nil, err
 	})
@@ -46,17 +46,17 @@ func (s *session) consented(ctx context.Context, x *drill.Script) (*notice, erro
 	if n == nil {
 		return nil, officer.Refuse(codeConsent,
 			"ask an operator of "+string(x.Lead)+" to announce it: hotline drill announce FILE",
-			"no announcement of this very script (SHA-256 %x) stands in the ledger", x.Digest)
+			"no announcement of this exact script (SHA-256 %x) is in the log", x.Digest)
 	}
 	if gone[found.ID] == hotline.KindDispute {
 		return nil, officer.Refuse(codeConsent, "settle the dispute first: hotline inbox --kind dispute lists it",
 			"the announcement %s is disputed", found.ID.Short())
 	}
-	return n, s.mayBegin(x, &found, n)
+	return n, s.checkConsent(x, &found, n)
 }
 
-// announces opens an advance notice, and returns nil if it is not of this script.
-func (s *session) announces(ctx context.Context, it *desk.InboxItem, x *drill.Script) (*notice, error) {
+// openAnnouncement decrypts an advance notice and returns it if it announces script x, or else nil.
+func (s *session) openAnnouncement(ctx context.Context, it *desk.InboxItem, x *drill.Script) (*notice, error) {
 	_, st, body, err := s.Read(ctx, it.ID.String())
 	if err != nil {
 		return nil, err
@@ -71,8 +71,9 @@ func (s *session) announces(ctx context.Context, it *desk.InboxItem, x *drill.Sc
 	return &notice{index: it.Index, from: a.From, until: a.Until}, nil
 }
 
-// mayBegin refuses while a party has not acknowledged the announcement, and outside of its window.
-func (s *session) mayBegin(x *drill.Script, it *desk.InboxItem, n *notice) error {
+// checkConsent returns an error unless every party has acknowledged the exercise's announcement and
+// its window is open.
+func (s *session) checkConsent(x *drill.Script, it *desk.InboxItem, n *notice) error {
 	if s.Party() != x.Lead && (it.Ack == nil || !it.Ack.Acknowledged) {
 		return officer.Refuse(codeConsent, "hotline ack "+it.ID.Short(),
 			"nobody of %s has acknowledged the announcement %s", s.Party(), it.ID.Short())
@@ -90,32 +91,32 @@ func (s *session) mayBegin(x *drill.Script, it *desk.InboxItem, n *notice) error
 	return nil
 }
 
-// record gathers the statements of one exercise from the own ledger.
-type record struct {
+// drillRecord collects the statements of one exercise from our log.
+type drillRecord struct {
 	*session
-	script *drill.Script // nil: only the case counts
-	// nil: the exercise has not begun here; the mark of the script will name the case
+	script *drill.Script // nil if the exercise is identified by its case alone
+	// nil until the exercise's first statement, which carries the script's mark, is found
 	in    *hotline.CaseID
-	since uint64 // the exercise has no entry before this one
+	since uint64 // log index before which the exercise has no entries
 
-	walked uint64 // the newest entry that was read
-	known  drill.Record
-	places map[hotline.ID]int // in known.Statements
+	walked  uint64 // index of the newest entry read so far
+	known   drill.Record
+	indexOf map[hotline.ID]int // index of each statement in known.Statements
 }
 
-// look reads new statements, and asks again for sent statements that lack a receipt.
-func (o *record) look(ctx context.Context) error {
+// refresh reads new statements, and asks again for sent statements that lack a receipt.
+func (o *drillRecord) refresh(ctx context.Context) error {
 	v, err := o.Status(ctx)
 	if err != nil {
 		return err
 	}
 	o.known.Party, o.known.Now = o.Party(), v.Clock
-	fresh, err := o.fresh(ctx)
+	fresh, err := o.unreadStatements(ctx)
 	if err != nil {
 		return err
 	}
 	if o.in == nil {
-		if err := o.begin(ctx, fresh); err != nil || o.in == nil {
+		if err := o.findCase(ctx, fresh); err != nil || o.in == nil {
 			return err
 		}
 	}
@@ -123,15 +124,15 @@ func (o *record) look(ctx context.Context) error {
 	for i := range o.known.Statements {
 		st := &o.known.Statements[i]
 		if st.From == o.Party() && len(st.Received) < len(st.To) {
-			if err := o.take(ctx, st.ID); err != nil {
+			if err := o.addStatement(ctx, st.ID); err != nil {
 				return err
 			}
 		}
 	}
 	for i := range fresh {
 		it := &fresh[i]
-		if _, ok := o.places[it.ID]; !ok && (it.ID == o.in.ID || it.Case != nil && *it.Case == *o.in) {
-			if err := o.take(ctx, it.ID); err != nil {
+		if _, ok := o.indexOf[it.ID]; !ok && (it.ID == o.in.ID || it.Case != nil && *it.Case == *o.in) {
+			if err := o.addStatement(ctx, it.ID); err != nil {
 				return err
 			}
 		}
@@ -140,8 +141,8 @@ func (o *record) look(ctx context.Context) error {
 	return nil
 }
 
-// fresh returns the unread statements of exercises, the oldest first.
-func (o *record) fresh(ctx context.Context) (list []desk.InboxItem, err error) {
+// unreadStatements returns the exercise statements not read yet, oldest first.
+func (o *drillRecord) unreadStatements(ctx context.Context) (list []desk.InboxItem, err error) {
 	err = o.Search(ctx, func(it *desk.InboxItem) (more bool, err error) {
 		if it.Index <= max(o.walked, o.since) {
 			return false, nil
@@ -155,8 +156,9 @@ func (o *record) fresh(ctx context.Context) (list []desk.InboxItem, err error) {
 	return list, err
 }
 
-// begin finds the case by the mark in the first statement of the leading party.
-func (o *record) begin(ctx context.Context, fresh []desk.InboxItem) error {
+// findCase finds the exercise's case: the leading party's first statement carries the script's
+// mark.
+func (o *drillRecord) findCase(ctx context.Context, fresh []desk.InboxItem) error {
 	for i := range fresh {
 		it := &fresh[i]
 		if it.From != o.script.Lead {
@@ -174,8 +176,8 @@ func (o *record) begin(ctx context.Context, fresh []desk.InboxItem) error {
 	return nil
 }
 
-// take reads one statement with its times.
-func (o *record) take(ctx context.Context, id hotline.ID) error {
+// addStatement fetches one statement and adds it, with its times, to the record.
+func (o *drillRecord) addStatement(ctx context.Context, id hotline.ID) error {
 	v, st, body, err := o.Read(ctx, id.String())
 	if err != nil {
 		return err
@@ -198,22 +200,22 @@ func (o *record) take(ctx context.Context, id hotline.ID) error {
 			x.Received[r.Party] = r.Time
 		}
 	}
-	o.times(h, &v.Item)
-	if i, ok := o.places[st.ID]; ok {
+	o.addTimes(h, &v.Item)
+	if i, ok := o.indexOf[st.ID]; ok {
 		o.known.Statements[i] = x
 		return nil
 	}
-	if o.places == nil {
-		o.places = map[hotline.ID]int{}
+	if o.indexOf == nil {
+		o.indexOf = map[hotline.ID]int{}
 	}
-	o.places[st.ID] = len(o.known.Statements)
+	o.indexOf[st.ID] = len(o.known.Statements)
 	o.known.Statements = append(o.known.Statements, x)
 	return nil
 }
 
-// times records the times of detection, adoption and assessment, from entries of the own ledger or
+// addTimes records when the incident was detected, adopted and assessed, from our log entries or
 // from a received header.
-func (o *record) times(h *hotline.Header, it *desk.InboxItem) {
+func (o *drillRecord) addTimes(h *hotline.Header, it *desk.InboxItem) {
 	r := &o.known
 	if r.T0 == 0 {
 		r.T0 = h.Detected
@@ -228,11 +230,11 @@ func (o *record) times(h *hotline.Header, it *desk.InboxItem) {
 	}
 }
 
-// bears reports whether any statement bears the mark of a script.
-func (o *record) bears(x *drill.Script) bool {
+// hasScriptMark reports whether any statement of the exercise carries the mark of script x.
+func (o *drillRecord) hasScriptMark(x *drill.Script) bool {
 	return slices.ContainsFunc(o.known.Statements, func(st drill.Statement) bool { return st.Script == x.Short() })
 }
 
-func (o *record) evaluate() *drill.Evaluation {
+func (o *drillRecord) evaluate() *drill.Evaluation {
 	return drill.Evaluate(o.script, &o.known, &o.Documents.ConventionAt(o.known.Now).Terms)
 }

@@ -17,7 +17,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// newEnvelopeCmd makes the verbs that carry statements and receipts as files while a line is down.
+// newEnvelopeCmd returns the commands that carry statements and receipts as files while a line is
+// down.
 func newEnvelopeCmd(a *app) *cobra.Command {
 	cmd := newGroupCmd("envelope", "Carry statements and receipts by hand while a line is down",
 		newEnvelopeWriteCmd(a), newEnvelopeReadCmd(a), newEnvelopeStatusCmd(a))
@@ -49,7 +50,7 @@ func newEnvelopeWriteCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.show(officer.Plain(list), func(w io.Writer) { s.sheet(w).WriteOutgoing(to, list, s.Time()) })
+		return s.show(officer.Plain(list), func(w io.Writer) { s.newPrinter(w).WriteOutgoing(to, list, s.Time()) })
 	})
 	return cmd
 }
@@ -69,7 +70,7 @@ func newEnvelopeReadCmd(a *app) *cobra.Command {
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		dir := answers
 		if dir == "" {
-			dir = besideOf(args[0])
+			dir = dirOf(args[0])
 		}
 		list, files, err := s.ReadEnvelopes(ctx, args, dir)
 		tried := slices.DeleteFunc(slices.Clone(list),
@@ -83,26 +84,27 @@ func newEnvelopeReadCmd(a *app) *cobra.Command {
 		}
 		view := map[string]any{"envelopes": officer.Plain(list), "answers": append([]string{}, files...)}
 		return errors.Join(s.show(view, func(w io.Writer) {
-			p := s.sheet(w)
+			p := s.newPrinter(w)
 			p.WriteIncoming(list, files)
 			if s.Offline() {
 				p.Line(p.Say("envelope-next"))
 			}
-		}), err, refusedOf(tried))
+		}), err, refusedEnvelopesError(tried))
 	})
 	return cmd
 }
 
-// besideOf returns the directory at a path, or the directory that holds the file.
-func besideOf(path string) string {
+// dirOf returns path if it is a directory, or else its parent.
+func dirOf(path string) string {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return path
 	}
 	return filepath.Dir(path)
 }
 
-// refusedOf returns a failure that names the envelopes that were not taken, or nil.
-func refusedOf(list []officer.EnvelopeOutcome) error {
+// refusedEnvelopesError returns an error that names the refused envelopes, or nil if there are
+// none.
+func refusedEnvelopesError(list []officer.EnvelopeOutcome) error {
 	var names []string
 	var first officer.EnvelopeOutcome
 	for _, o := range list {
@@ -125,7 +127,7 @@ func refusedOf(list []officer.EnvelopeOutcome) error {
 	case first.Code == hotline.CodeNotOwed:
 		next = "nothing more is to be done: the log has another answer already"
 	case first.Code == hotline.CodeStale:
-		next = "ask the sender to sign it anew"
+		next = "ask the sender to sign it again"
 	}
 	if len(names) < len(list) {
 		next += "; the others are done"
@@ -146,13 +148,13 @@ func newEnvelopeStatusCmd(a *app) *cobra.Command {
 			}
 			peers := v.Peers
 			if len(args) == 1 {
-				if peers = only(v.Peers, hotline.Party(strict.Party(args[0]))); len(peers) == 0 {
+				if peers = filterPeer(v.Peers, hotline.Party(strict.Party(args[0]))); len(peers) == 0 {
 					return officer.Refuse(hotline.CodeNotFound, "see hotline line", "there is no line to %q", args[0])
 				}
 			}
 			all := []any{}
 			var text strings.Builder
-			p := s.sheet(&text)
+			p := s.newPrinter(&text)
 			for i := range peers {
 				if peers[i].Observer {
 					continue

@@ -43,7 +43,7 @@ func TestReadingNamesTheFaultOfTheOwnGroup(t *testing.T) {
 	}))
 	path := envelopeFile(t)
 	list, _, err := s.ReadEnvelopes(t.Context(), []string{path}, filepath.Dir(path))
-	if f := officer.Explain(errors.Join(err, refusedOf(list))); f.Code != string(hotline.CodeBehind) ||
+	if f := officer.Explain(errors.Join(err, refusedEnvelopesError(list))); f.Code != string(hotline.CodeBehind) ||
 		!strings.Contains(f.Next, "technician") {
 		t.Errorf("the officer reads: %v", f)
 	}
@@ -76,7 +76,7 @@ func TestFailureNamesFewFiles(t *testing.T) {
 	for i := range 4096 {
 		list = append(list, officer.EnvelopeOutcome{File: fmt.Sprintf("stick/%04d.envelope", i), Result: officer.EnvelopeRefused})
 	}
-	if text := refusedOf(list).Error(); len(text) > 400 {
+	if text := refusedEnvelopesError(list).Error(); len(text) > 400 {
 		t.Errorf("a line of %d bytes", len(text))
 	}
 }

@@ -16,18 +16,18 @@ const (
 	exitUsage       = 2
 	exitUnreachable = 3
 	exitUnknown     = 4
-	exitInterrupted = 130 // as a shell reports a program that an interrupt ended
+	exitInterrupted = 130 // 128 + SIGINT, as shells report it
 )
 
 var exitCodes = map[officer.Effect]int{officer.Refused: exitRefused, officer.Invalid: exitUsage,
 	officer.Unreachable: exitUnreachable, officer.Unknown: exitUnknown}
 
-// failureOf returns the failure of a command and the exit code. The flag of a wrong answer is
-// named, and the help text of the command.
+// failureOf maps a command's error to a Failure and an exit code. For a usage error, it names the
+// offending flag and points to the command's help.
 func failureOf(cmd *cobra.Command, err error) (*officer.Failure, int) {
 	f := *officer.ExplainFile(err)
 	if text := err.Error(); strings.HasPrefix(text, "unknown command") || strings.HasPrefix(text, "required flag") {
-		// errors of cobra have no type
+		// cobra's usage errors have no type of their own
 		f = officer.Failure{Effect: officer.Invalid, Code: officer.CodeUsage, Text: text}
 	}
 	if f.Effect == officer.Invalid && f.Next == "" {
@@ -39,10 +39,10 @@ func failureOf(cmd *cobra.Command, err error) (*officer.Failure, int) {
 	return &f, exitCodes[f.Effect]
 }
 
-// usage returns the failure of a command line that cannot be understood.
+// usage returns a usage error.
 func usage(format string, args ...any) error { return officer.Wrong("", format, args...) }
 
-// inFile names the file, if any, of a refused body.
+// inFile adds the file name, if there is one, to an error about a statement's body.
 func inFile(path string, err error) error {
 	var f *officer.Failure
 	if path == "" || !errors.As(err, &f) || f.Field != "" {

@@ -72,7 +72,7 @@ func newExportCmd(a *app) *cobra.Command {
 			fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[0], c.Size, c.Origin,
 				hotline.ID(c.Root).Short())
 			previous.write(w, c.Size)
-			s.sheet(w).WriteWitnesses(by, c.Size, uint64(len(s.Convention().Parties)), s.Time())
+			s.newPrinter(w).WriteWitnesses(by, c.Size, uint64(len(s.Convention().Parties)), s.Time())
 		})
 	})
 	return cmd

@@ -24,7 +24,7 @@ func newFileListCmd(a *app) *cobra.Command {
 			return err
 		}
 		return s.show(map[string]any{"files": officer.Plain(files)}, func(w io.Writer) {
-			p := s.sheet(w)
+			p := s.newPrinter(w)
 			for i := range files {
 				fmt.Fprintln(p, p.FileLine(&files[i]))
 			}
@@ -56,7 +56,7 @@ func newFileSaveCmd(a *app) *cobra.Command {
 			return err
 		}
 		return s.show(officer.Plain(f), func(w io.Writer) {
-			p := s.sheet(w)
+			p := s.newPrinter(w)
 			fmt.Fprintln(p, p.Say("file-saved", "file", p.Isolate(f.Path), "size", officer.Bytes(f.Size),
 				"party", p.Isolate(string(f.From)), "id", f.Statement.Short()))
 		})

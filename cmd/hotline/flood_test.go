@@ -86,19 +86,19 @@ func (f *flooded) handle(_ context.Context, r *desk.Request, send func(*desk.Rep
 // bell of its own. An older node's answer still shows that party first.
 func TestFloodIsOneRow(t *testing.T) {
 	s, f := newFlooded(t)
-	p := s.sheet(io.Discard)
+	p := s.newPrinter(io.Discard)
 	lines, err := s.InboxLines(t.Context(), p, []desk.InboxItem{f.waiting[200].Item}, 30)
 	if err != nil || len(lines) != 3 || !strings.Contains(lines[0], "XC") ||
 		!strings.Contains(lines[2], "210; overdue: 0  (hotline ack --from XB)") {
 		t.Errorf("inbox: %q, %v", lines, err)
 	}
 	w := &watch{session: s}
-	w.look(t.Context())
+	w.refresh(t.Context())
 	if line := w.countdown(); !strings.Contains(line, "open: 211") || !strings.Contains(line, "from XC") {
 		t.Errorf("watch: %s", line)
 	}
 	for _, peer := range []hotline.Party{"XB", "XC"} {
-		w.event(t.Context(), &desk.Event{Type: desk.EventPage, Peer: peer, Status: hotline.Actual, Precedence: hotline.Flash})
+		w.handleEvent(t.Context(), &desk.Event{Type: desk.EventPage, Peer: peer, Status: hotline.Actual, Precedence: hotline.Flash})
 		if rang := strings.Contains(fmt.Sprint(s.out), "\a"); rang != (peer == "XC") {
 			t.Errorf("after a page about %s the bell rang: %t", peer, rang)
 		}
@@ -158,18 +158,18 @@ func TestWatchShowsAllOfAReview(t *testing.T) {
 	}
 	w := &watch{session: s}
 	w.screen = &screen{watch: w, out: os.Stdout}
-	w.look(t.Context())
+	w.refresh(t.Context())
 	var seen strings.Builder
 	press := func(keys ...string) {
 		for _, key := range keys {
-			w.screen.press(t.Context(), key)
+			w.screen.handleInput(t.Context(), key)
 			seen.WriteString(strings.Join(w.screen.frame(79, 24), "\n"))
 		}
 	}
 	if press("n", "m", "a"); w.screen.panel != panelPages {
 		t.Fatalf("the first page offers the signature:\n%s", &seen)
 	}
-	for !w.screen.reviewed() {
+	for !w.screen.atReviewEnd() {
 		press(" ")
 	}
 	for _, line := range w.screen.pages {
@@ -178,6 +178,6 @@ func TestWatchShowsAllOfAReview(t *testing.T) {
 		}
 	}
 	if press("a", "\r"); w.count != 1 {
-		t.Errorf("%d statements wait: %s", w.count, w.screen.said)
+		t.Errorf("%d statements wait: %s", w.count, w.screen.lastResult)
 	}
 }

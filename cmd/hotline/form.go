@@ -15,34 +15,35 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// verbs holds the commands of forms that do not stand below send.
-var verbs = map[hotline.Kind]string{hotline.KindDetection: "adopt", hotline.KindAssessment: "assess",
+// topLevelCommands names the kinds that have a top-level command. All other kinds are subcommands
+// of send.
+var topLevelCommands = map[hotline.Kind]string{hotline.KindDetection: "adopt", hotline.KindAssessment: "assess",
 	hotline.KindInquiry: "inquire",
 	hotline.KindReply:   "reply", hotline.KindRetract: "retract", hotline.KindQuestion: "ask",
 	hotline.KindPosition: "position"}
 
-// newFormCmds makes a command for each form: those in verbs, and send with the others below.
+// newFormCmds returns a command for each form: the top-level ones in verbs, and send with the rest.
 func newFormCmds(a *app) []*cobra.Command {
 	send := newGroupCmd("send", "Sign a statement for another party, or draft it for a second officer")
 	send.Long = send.Short +
 		".\n\nOn a terminal, send alone asks which kind you want to send, and each kind asks for the answers that you do not give."
 	help := send.RunE
 	send.RunE = func(cmd *cobra.Command, args []string) error {
-		if !a.asks() {
+		if !a.interactive() {
 			return help(cmd, args)
 		}
 		return a.withSession(func(ctx context.Context, s *session, _ []string) error {
-			f, err := s.chooseForm(s.sheet(s.err))
+			f, err := s.chooseForm(s.newPrinter(s.err))
 			if err != nil {
 				return err
 			}
-			return s.lead(ctx, f, "", officer.Answers{})
+			return s.promptForm(ctx, f, "", officer.Answers{})
 		})(cmd, args)
 	}
 	list := []*cobra.Command{send}
 	for i := range officer.Forms {
 		f := &officer.Forms[i]
-		switch verb := verbs[f.Kind]; {
+		switch verb := topLevelCommands[f.Kind]; {
 		case f.Kind == hotline.KindQuestion:
 			list = append(list, newQuestionCmd(a, newFormCmd(a, verb, f)))
 		case verb != "":
@@ -62,8 +63,8 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 	}
 	var file string
 	var below bool
-	a.takeSubject(cmd, f)
-	addAnswers(cmd, f)
+	a.addSubjectArg(cmd, f)
+	addAnswerFlags(cmd, f)
 	a.completeAnswers(cmd, f)
 	if f.Kind == hotline.KindAssessment {
 		cmd.Flags().BoolVar(&below, "below", false, "the same as --verdict below-threshold")
@@ -73,9 +74,10 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 	}
 	var given officer.Answers
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
-		given = answers(cmd)
+		given = answersFromFlags(cmd)
 		for _, name := range []string{"attached", "named"} {
-			// a script's empty variable must not leave the evidence without its file
+			// An empty value, as from an unset shell variable, must not send evidence without its
+			// file.
 			if list, set := given[name]; set && list[0] == "" {
 				return usage("--%s names no file", name)
 			}
@@ -93,7 +95,7 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 		return checkIDs(cmd, args)
 	}
 	run := a.withSession(func(ctx context.Context, s *session, args []string) error {
-		return s.fillOrLead(ctx, f, strings.Join(args, ""), given, file == "" && a.asks())
+		return s.sendOrPrompt(ctx, f, strings.Join(args, ""), given, file == "" && a.interactive())
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if file != "" {
@@ -103,8 +105,8 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 			}
 			given["body"] = []string{string(text)}
 		}
-		err := f.Check(strings.Join(args, ""), given) // before the officer types a passphrase
-		if a.asks() && file == "" && (err == nil || lacks(err, given)) {
+		err := f.Check(strings.Join(args, ""), given) // Validate before asking for a passphrase.
+		if a.interactive() && file == "" && (err == nil || isMissingAnswer(err, given)) {
 			err = a.checkChoices(f, given)
 		}
 		if err != nil {
@@ -115,8 +117,9 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 	return cmd
 }
 
-// takeSubject sets the argument of a form's command. At a terminal the officer may leave it out.
-func (a *app) takeSubject(cmd *cobra.Command, f *officer.Form) {
+// addSubjectArg declares the command's positional argument: the hit, case or statement that the
+// form refers to. At a terminal it is optional.
+func (a *app) addSubjectArg(cmd *cobra.Command, f *officer.Form) {
 	switch {
 	case f.Kind == hotline.KindDetection:
 		cmd.Use, cmd.Args = cmd.Use+" KEY | "+cmd.Use+" INQUIRY | "+cmd.Use+" --text TEXT", cobra.MaximumNArgs(1)
@@ -125,7 +128,7 @@ func (a *app) takeSubject(cmd *cobra.Command, f *officer.Form) {
 	case f.About != "":
 		cmd.Use += " " + f.About
 		cmd.Args = func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 && a.asks() {
+			if len(args) == 0 && a.interactive() {
 				return nil
 			}
 			return cobra.ExactArgs(1)(cmd, args)
@@ -140,48 +143,48 @@ func (a *app) takeSubject(cmd *cobra.Command, f *officer.Form) {
 	}
 }
 
-// fillOrLead fills a form. With asks, the officer is asked for each answer that the form lacks.
-func (s *session) fillOrLead(ctx context.Context, f *officer.Form, about string, given officer.Answers,
+// sendOrPrompt sends a form with the given answers. If asks is set, it prompts for missing ones.
+func (s *session) sendOrPrompt(ctx context.Context, f *officer.Form, about string, given officer.Answers,
 	asks bool) error {
 	if asks && about == "" && f.About != "" && f.Kind != hotline.KindDetection ||
-		asks && lacks(f.Check(about, given), given) {
-		return s.lead(ctx, f, about, given)
+		asks && isMissingAnswer(f.Check(about, given), given) {
+		return s.promptForm(ctx, f, about, given)
 	}
-	err := s.fill(ctx, f, about, given)
-	if asks && lacks(err, given) {
-		return s.lead(ctx, f, about, given)
+	err := s.sendForm(ctx, f, about, given)
+	if asks && isMissingAnswer(err, given) {
+		return s.promptForm(ctx, f, about, given)
 	}
 	return err
 }
 
-// fill makes the statement of a form, signs and sends it.
-func (s *session) fill(ctx context.Context, f *officer.Form, about string, given officer.Answers) error {
+// sendForm makes the statement of a form, signs and sends it.
+func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, given officer.Answers) error {
 	given, err := s.Propose(ctx, f, about, given)
 	if err != nil {
 		return err
 	}
 	m, err := s.Fill(ctx, f, about, given)
 	assumed := f.Kind == hotline.KindAssessment && given.Text("state") == ""
-	if !s.asks() && assumesState(f, given, err) {
+	if !s.interactive() && assumesState(f, given, err) {
 		given["state"], assumed = []string{"ongoing"}, true
 		m, err = s.Fill(ctx, f, about, given)
 	}
 	if err != nil {
 		return err
 	}
-	h, p := m.Header(), s.sheet(s.err)
+	h, p := m.Header(), s.newPrinter(s.err)
 	p.WriteCautions(m)
 	writeSentence(p, s.Voteless(ctx, p.Book, &h))
 	if m.Cosigner != nil {
 		h.Authors = []keys.ID{s.Self.Key.ID(), m.Cosigner.Key.ID()}
 	}
-	if err := s.agreeToLabel(ctx, &h, m.Hit); err != nil {
+	if err := s.confirmLabel(ctx, &h, m.Hit); err != nil {
 		return err
 	}
-	if err := s.agreeToRepeat(ctx, &h, m.Body, m.Hit, s.asks()); err != nil {
+	if err := s.confirmRepeat(ctx, &h, m.Body, m.Hit, s.interactive()); err != nil {
 		return err
 	}
-	if err := s.deliver(ctx, m); err != nil {
+	if err := s.signAndSend(ctx, m); err != nil {
 		return err
 	}
 	if assumed {
@@ -207,9 +210,9 @@ func assumesState(f *officer.Form, given officer.Answers, err error) bool {
 	return false
 }
 
-// lacks reports whether a form was refused for an answer that was not given: a person at a terminal
-// is asked for it.
-func lacks(err error, given officer.Answers) bool {
+// isMissingAnswer reports whether err is about a missing answer, which an officer at a terminal can
+// be prompted for.
+func isMissingAnswer(err error, given officer.Answers) bool {
 	var f *officer.Failure
 	if !errors.As(err, &f) {
 		return false
@@ -218,7 +221,8 @@ func lacks(err error, given officer.Answers) bool {
 		f.Code == string(hotline.CodeMissingAuthor) && given.Text("releaser") == ""
 }
 
-// checkChoices refuses an answer that the documents on this machine rule out.
+// checkChoices refuses answers that the local convention and directories rule out, such as an
+// unknown party.
 func (a *app) checkChoices(f *officer.Form, given officer.Answers) error {
 	s, err := officer.Local(a.home, a.now)
 	if err != nil {
@@ -227,8 +231,8 @@ func (a *app) checkChoices(f *officer.Form, given officer.Answers) error {
 	return s.CheckChoices(f, given)
 }
 
-// addAnswers adds a flag for each answer of a form.
-func addAnswers(cmd *cobra.Command, f *officer.Form) {
+// addAnswerFlags adds a flag for each answer of a form.
+func addAnswerFlags(cmd *cobra.Command, f *officer.Form) {
 	flags := cmd.Flags()
 	for _, x := range f.Fields() {
 		switch {
@@ -242,8 +246,8 @@ func addAnswers(cmd *cobra.Command, f *officer.Form) {
 	}
 }
 
-// answers returns the flags that were given.
-func answers(cmd *cobra.Command) officer.Answers {
+// answersFromFlags returns the flags that were given.
+func answersFromFlags(cmd *cobra.Command) officer.Answers {
 	given := officer.Answers{}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if list, ok := f.Value.(pflag.SliceValue); ok {
@@ -255,13 +259,13 @@ func answers(cmd *cobra.Command) officer.Answers {
 	return given
 }
 
-// maxBodyFile bounds the file of a body, in bytes.
+// maxBodyFile limits the size of a file that holds a statement's body.
 const maxBodyFile = 256 << 10
 
 // checkIDs reads the arguments of a command as ids or cases, and refuses others.
 func checkIDs(_ *cobra.Command, args []string) error {
 	for i := range args {
-		args[i] = officer.PlainID(args[i]) // the command gets the same list
+		args[i] = officer.PlainID(args[i]) // in place, so that the command sees the normalised ids
 		if err := officer.CheckID(args[i]); err != nil {
 			return err
 		}

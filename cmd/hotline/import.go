@@ -56,8 +56,8 @@ func newImportCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// imported is the outcome of one file.
-type imported struct {
+// importResult is the result of importing one document.
+type importResult struct {
 	Document string `json:"document"`
 	File     string `json:"file"`
 	Outcome  string `json:"outcome"`
@@ -67,15 +67,16 @@ type imported struct {
 	preview *ready.Preview
 }
 
-// publish hands documents in. One that fails keeps no other back: the error is the first.
+// publish submits documents to the group. It continues after a failure, and returns the first
+// error.
 func (s *session) publish(ctx context.Context, list []ceremony.Gathered, lockOut bool) error {
 	known, err := s.Published(ctx)
 	if err != nil {
 		return err
 	}
-	results, failed := []imported{}, error(nil)
+	results, failed := []importResult{}, error(nil)
 	for _, f := range list {
-		r, err := imported{File: f.Path}, f.Err
+		r, err := importResult{File: f.Path}, f.Err
 		if err == nil {
 			if err = s.publishOne(ctx, f.Statement.Raw, known, lockOut, &r); err != nil {
 				err = fmt.Errorf("%s: %w", f.Path, err)
@@ -90,13 +91,13 @@ func (s *session) publish(ctx context.Context, list []ceremony.Gathered, lockOut
 		}
 		results = append(results, r)
 		if err != nil && f.Err == nil && !desk.Decided(err) {
-			break // the group takes no document now
+			break // the remaining documents would fail in the same way
 		}
 	}
 	return cmp.Or(s.show(results, func(w io.Writer) { writeImported(w, results) }), failed)
 }
 
-func (s *session) publishOne(ctx context.Context, raw []byte, known [][]byte, lockOut bool, r *imported) (err error) {
+func (s *session) publishOne(ctx context.Context, raw []byte, known [][]byte, lockOut bool, r *importResult) (err error) {
 	if r.Document, err = ceremony.DocumentName(raw); err != nil {
 		return err
 	}
@@ -109,7 +110,7 @@ func (s *session) publishOne(ctx context.Context, raw []byte, known [][]byte, lo
 	return err
 }
 
-func writeImported(w io.Writer, results []imported) {
+func writeImported(w io.Writer, results []importResult) {
 	for _, r := range results {
 		outcome := r.Outcome
 		if r.Why != "" {

@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// choosing holds the options of inbox that choose statements.
-type choosing struct {
+// inboxFlags holds the filter flags of the inbox command.
+type inboxFlags struct {
 	kinds        []string
 	party, since string
 	lineTests    bool
@@ -25,15 +25,15 @@ type choosing struct {
 // newInboxCmd lists statements.
 func newInboxCmd(a *app) *cobra.Command {
 	var limit, before uint64
-	var by choosing
-	var filter *officer.Filter // nil: every statement of the log
+	var by inboxFlags
+	var filter *officer.Filter // nil matches every statement
 	cmd := &cobra.Command{
 		Use:   "inbox",
 		Short: "List the statements in the ledger: those that wait for an acknowledgement by urgency, then the newest",
 		Long: "Lists first the statements that wait for an acknowledgement: ACTUAL before the rest, then the higher precedence, then the newest. The other\n" +
-			"statements follow, the newest first. With --before all of the page stands in the order of the log, the newest first.\n\n" +
+			"statements follow, the newest first. With --before the whole list is in log order, the newest first.\n\n" +
 			"Among equally urgent statements the parties take turns, and many of one case or sender are one row. --party lists each of them.\n\n" +
-			"Line tests are left out unless you ask for them with --line-tests or --kind. With --json all statements stand in the order of the log, line\n" +
+			"Line tests are left out unless you ask for them with --line-tests or --kind. With --json all statements are in log order, line\n" +
 			"tests too, unless an option chooses some.",
 		Example: "  hotline inbox --kind alert,inquiry --party XB --since 2h",
 		Args:    cobra.NoArgs,
@@ -66,18 +66,18 @@ func newInboxCmd(a *app) *cobra.Command {
 		switch {
 		case before != 0 || s.json:
 		case by.kinds != nil || by.party+by.since != "":
-			// the officer wants these alone, and each of them
+			// list all statements that match, without a limit
 			items, err = s.UrgentFirst(ctx, items, 0)
 		default:
 			items = nil
-			lines, err = s.InboxLines(ctx, s.sheet(s.out), view.Items, limit)
+			lines, err = s.InboxLines(ctx, s.newPrinter(s.out), view.Items, limit)
 		}
 		if err != nil {
 			return err
 		}
 		s.markRetracted(ctx, pointers(items)...)
 		return s.show(officer.Plain(view), func(w io.Writer) {
-			p := s.sheet(w)
+			p := s.newPrinter(w)
 			for _, line := range lines {
 				p.Line(line)
 			}
@@ -93,7 +93,7 @@ func newInboxCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-func (c *choosing) flags(a *app, cmd *cobra.Command) {
+func (c *inboxFlags) flags(a *app, cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringSliceVar(&c.kinds, "kind", nil, "only these kinds, as alert,inquiry")
 	flags.StringVar(&c.party, "party", "", "only those from or to this party")
@@ -111,8 +111,8 @@ func (c *choosing) flags(a *app, cmd *cobra.Command) {
 	})
 }
 
-// filter reads the options.
-func (c *choosing) filter(now time.Time) (*officer.Filter, error) {
+// filter builds the inbox filter from the flags.
+func (c *inboxFlags) filter(now time.Time) (*officer.Filter, error) {
 	f := &officer.Filter{Party: hotline.Party(strict.Party(c.party)), LineTests: c.lineTests}
 	for _, name := range c.kinds {
 		k, ok := hotline.KindByName(strings.ToLower(strings.TrimSpace(name)))

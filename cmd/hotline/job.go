@@ -14,12 +14,12 @@ const jobHelp = `
 Run it in the party's folder, on the machine with the root key. It shows what changes and asks
 before it signs. If it is interrupted, run the same command again. It ends with the next commands.`
 
-// guided makes cmd a job on a party's folder. It adds the flags that all jobs share, and prints the
-// result of do with its next steps.
-func (a *app) guided(cmd *cobra.Command,
+// guidedJob turns cmd into a guided job on a party's setup folder. It adds the flags that all jobs
+// share, and prints the result of do with the next steps.
+func (a *app) guidedJob(cmd *cobra.Command,
 	do func(c *setup.Ceremony, args []string) (*setup.Changed, error)) *cobra.Command {
 	c := &setup.Ceremony{}
-	p := &people{app: a}
+	p := &prompter{app: a}
 	flags := cmd.Flags()
 	flags.StringVar(&c.Dir, "dir", ".", "the party's folder, as hotline setup made it")
 	flags.StringVar(&c.Given.RootKey, "root-key", "", "file or token of the root key, if it is not DIR/root.key")
@@ -47,10 +47,10 @@ func (a *app) guided(cmd *cobra.Command,
 	return cmd
 }
 
-func (p *people) writeChanged(w io.Writer, r *setup.Changed) {
+func (p *prompter) writeChanged(w io.Writer, r *setup.Changed) {
 	fmt.Fprintf(w, "\nDirectory %d of %s is signed. Next:\n", r.Number, r.Party)
 	for i, step := range r.Next {
-		fmt.Fprintf(w, "\n%s\n", p.fit(fmt.Sprintf("%d. %s", i+1, step.Text)))
+		fmt.Fprintf(w, "\n%s\n", p.wrap(fmt.Sprintf("%d. %s", i+1, step.Text)))
 		if step.Command != "" {
 			fmt.Fprintf(w, "\n    %s\n", step.Command)
 		}

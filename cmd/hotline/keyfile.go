@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// keyView is one key as people and scripts see it.
+// keyView is the text and JSON output for a public key.
 type keyView struct {
 	Name        string `json:"name,omitempty"`
 	Purpose     string `json:"purpose"`
@@ -32,8 +32,8 @@ func viewKey(k *ceremony.PublicKey) keyView {
 		Fingerprint: k.Fingerprint(), Key: id.String()}
 }
 
-// line shows a key with its fingerprint below: forty characters that two people read to each other.
-func (v keyView) line(w io.Writer) {
+// print prints the key and its fingerprint, which two people compare by reading it aloud.
+func (v keyView) print(w io.Writer) {
 	place := v.Purpose
 	if v.Name != "" {
 		place = v.Name + " " + place
@@ -44,10 +44,10 @@ func (v keyView) line(w io.Writer) {
 	fmt.Fprintf(w, "%s (%s)\n  %s\n", place, v.Algorithm, v.Fingerprint)
 }
 
-// showMade shows a new key and the next step of its owner.
-func (a *app) showMade(k *ceremony.PublicKey, next string, args ...any) error {
+// showNewKey prints a newly generated key and what its owner should do next.
+func (a *app) showNewKey(k *ceremony.PublicKey, next string, args ...any) error {
 	return a.show(viewKey(k), func(w io.Writer) {
-		viewKey(k).line(w)
+		viewKey(k).print(w)
 		fmt.Fprintf(w, "\n"+next, args...)
 	})
 }
@@ -83,7 +83,7 @@ func newKeyShowCmd(a *app) *cobra.Command {
 			views := []keyView{}
 			for _, path := range args {
 				if token.IsAddress(path) {
-					k, err := inToken(path)
+					k, err := readTokenKey(path)
 					if err != nil {
 						return err
 					}
@@ -100,15 +100,15 @@ func newKeyShowCmd(a *app) *cobra.Command {
 			}
 			return a.show(views, func(w io.Writer) {
 				for _, v := range views {
-					v.line(w)
+					v.print(w)
 				}
 			})
 		},
 	}
 }
 
-// inToken returns the key of an address as the token shows it.
-func inToken(address string) (keyView, error) {
+// readTokenKey reads the public key at a PKCS#11 URI from the hardware token.
+func readTokenKey(address string) (keyView, error) {
 	a, err := token.ParseAddress(address)
 	if err != nil {
 		return keyView{}, err
@@ -125,7 +125,7 @@ func inToken(address string) (keyView, error) {
 func newKeyPassphraseCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "passphrase FILE -o NEW",
-		Short: "Write a private key file anew under another passphrase",
+		Short: "Change the passphrase of a private key file",
 		Long: "The old file stays as it is, for nothing is ever overwritten: destroy it once the new one is in its place.\n" +
 			"--passphrase opens the old file, --new-passphrase locks the new one.",
 		Args: cobra.ExactArgs(1),
@@ -133,7 +133,7 @@ func newKeyPassphraseCmd(a *app) *cobra.Command {
 	out := cmd.Flags().StringP("output", "o", "", "the new key file")
 	next := cmd.Flags().String("new-passphrase", "prompt", "where the new passphrase comes from")
 	cost := kdfFlag(cmd)
-	required(cmd, "output")
+	markRequired(cmd, "output")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c, err := cost()
 		if err != nil {
@@ -157,9 +157,8 @@ func newKeyPassphraseCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// required marks flags without which a verb means nothing. That a name is misspelt here is a fault
-// of the program.
-func required(cmd *cobra.Command, names ...string) {
+// markRequired marks flags as required. It panics on an unknown name, which is a programming error.
+func markRequired(cmd *cobra.Command, names ...string) {
 	for _, name := range names {
 		if err := cmd.MarkFlagRequired(name); err != nil {
 			panic(err)
@@ -170,7 +169,7 @@ func required(cmd *cobra.Command, names ...string) {
 // loadRoot opens a root key, in a file or in a token, with the passphrase of --passphrase.
 func (a *app) loadRoot(place string) (keys.Signer, error) {
 	if _, err := os.Stat(place); err != nil && !token.IsAddress(place) {
-		// before the question for a passphrase
+		// fail before asking for a passphrase
 		return nil, err
 	}
 	pass, err := a.oldPassphrase()

@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// newLadderCmd shows and changes the escalation of overdue duties.
+// newLadderCmd returns the commands that show and change who is paged when a duty is overdue.
 func newLadderCmd(a *app) *cobra.Command {
 	cmd := newGroupCmd("ladder", "Show, check and submit the escalation of duties", newLadderShowCmd(a),
 		newLadderCheckCmd(a), newLadderSubmitCmd(a))
@@ -44,8 +44,8 @@ hotline status warns two weeks before.`
 	return cmd
 }
 
-// ladderSetting returns the own directory and the terms in force, by which a ladder's file is
-// judged. Without settings it returns neither.
+// ladderSetting returns our directory and the convention's terms, against which a ladder file is
+// checked. It returns the zero value on a machine without a profile.
 func (a *app) ladderSetting(t hotline.Time, seat string) (in ladder.Setting, err error) {
 	in.Now, in.Seat = t, hotline.SeatsByName(seat)
 	if _, err := os.Stat(filepath.Join(a.home, officer.SettingsFile)); errors.Is(err, fs.ErrNotExist) {
@@ -127,7 +127,7 @@ func newLadderShowCmd(a *app) *cobra.Command {
 		return s.showLadder(l, &s.Convention().Terms, *at, *watches)
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if _, err := a.moment(*at); err != nil {
+		if _, err := a.parseTime(*at); err != nil {
 			return usage("--at %q is no time as 2026-12-24T22:00:00Z", *at)
 		}
 		if len(args) == 0 {
@@ -139,7 +139,7 @@ func newLadderShowCmd(a *app) *cobra.Command {
 		}
 		if *at != "" && in.Terms == nil {
 			return officer.Refuse(hotline.CodeNeed, "give the settings of an officer with --home",
-				"the terms stand in the convention, and there are no settings here")
+				"the terms are in the convention, and there are no settings here")
 		}
 		l, err := loadLadder(args[0], in)
 		if err != nil {
@@ -150,8 +150,8 @@ func newLadderShowCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// moment reads a time that was given in words or digits; nothing means this moment.
-func (a *app) moment(text string) (hotline.Time, error) {
+// parseTime parses a time, absolute or in words. The empty string means now.
+func (a *app) parseTime(text string) (hotline.Time, error) {
 	if text == "" || text == "now" {
 		return hotline.Time(a.now().UnixMilli()), nil
 	}
@@ -162,7 +162,7 @@ func (a *app) showLadder(l *hotline.Ladder, terms *hotline.Terms, at string, wat
 	if at == "" {
 		return a.show(officer.Plain(l), func(w io.Writer) { writeLadder(w, l, watches) })
 	}
-	t, err := a.moment(at)
+	t, err := a.parseTime(at)
 	if err != nil {
 		return err
 	}
@@ -197,13 +197,13 @@ func newLadderSubmitCmd(a *app) *cobra.Command {
 			}
 			l.Number = before.Number + 1
 		}
-		return s.deliver(ctx, &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual,
+		return s.signAndSend(ctx, &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual,
 			Precedence: hotline.Routine, Seats: seat, Body: l})
 	})
 	return cmd
 }
 
-// seatFlag adds the flag --seat for one seat. The command refuses another word before it runs.
+// seatFlag adds a --seat flag, which is validated before the command runs.
 func seatFlag(cmd *cobra.Command, help string) *string {
 	name := cmd.Flags().String("seat", "", help)
 	cmd.PreRunE = func(*cobra.Command, []string) error {

@@ -23,7 +23,7 @@ func newLineCmd(a *app) *cobra.Command {
 		Long: "Shows each line in one row: whether it is up, silent (a connection that answers nothing) or down; the newest own line test that\n" +
 			"was sent and the newest that was answered, and how long that took through both ledgers; the newest test of the other side; own\n" +
 			"tests in a row without an answer; the person who last acknowledged a TEST there and here; and when the other side last confirmed\n" +
-			"its contact data. An alarm that rings stands below. Then the path to each node, as the node that answers sees it: clock is how\n" +
+			"its contact data. Active alarms follow. Then the path to each node, as the node that answers sees it: clock is how\n" +
 			"far the other clock is ahead, and tests are those that entered there while this node led its group.\n\n" +
 			"With a person's test: answer a watch-test as any statement that waits, with hotline ack ID.\n\n" +
 			"--test sends a TEST text to PARTY now and waits for the receipt, half a minute at most. The people there see the TEST and acknowledge it.",
@@ -38,19 +38,19 @@ func newLineCmd(a *app) *cobra.Command {
 			}
 			lines := officer.Lines{Node: v.Node, Clock: v.Clock, Lines: v.Peers}
 			if len(args) == 1 {
-				if lines.Lines = only(v.Peers, hotline.Party(strict.Party(args[0]))); len(lines.Lines) == 0 {
+				if lines.Lines = filterPeer(v.Peers, hotline.Party(strict.Party(args[0]))); len(lines.Lines) == 0 {
 					return officer.Refuse(hotline.CodeNotFound, "hotline line lists the lines",
 						"there is no line to %q", args[0])
 				}
 			}
-			return s.show(officer.Plain(&lines), func(w io.Writer) { s.sheet(w).WriteLines(&lines) })
+			return s.show(officer.Plain(&lines), func(w io.Writer) { s.newPrinter(w).WriteLines(&lines) })
 		}),
 	}
 	cmd.Flags().BoolVar(&test, "test", false, "send a TEST to PARTY and wait for its receipt")
 	return cmd
 }
 
-// testLineWait bounds the wait for a line and a receipt.
+// testLineWait is the timeout for a line test's connection and receipt.
 const testLineWait = 30 * time.Second
 
 func (s *session) testLine(ctx context.Context, args []string) error {
@@ -71,7 +71,7 @@ func (s *session) testLine(ctx context.Context, args []string) error {
 	})
 }
 
-func only(peers []desk.PeerView, p hotline.Party) []desk.PeerView {
+func filterPeer(peers []desk.PeerView, p hotline.Party) []desk.PeerView {
 	for i := range peers {
 		if peers[i].Party == p {
 			return peers[i : i+1]

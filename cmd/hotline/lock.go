@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/ops/setup"
 )
 
-// newLockCmd ends a sitting.
+// newLockCmd returns the command that makes the agent forget the unlocked key.
 func newLockCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "lock",
@@ -43,13 +43,13 @@ func newLockCmd(a *app) *cobra.Command {
 	}
 }
 
-// agentVerb is the hidden command that holds the key of a sitting.
-const agentVerb = "agent"
+// agentCommand is the hidden command that runs the agent, which keeps the unlocked key in memory.
+const agentCommand = "agent"
 
 // newAgentCmd reads a passphrase from the standard input, and holds the key for other commands.
 func newAgentCmd(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: agentVerb, Hidden: true, Short: "Hold the key for a sitting; commands start this by themselves",
+		Use: agentCommand, Hidden: true, Short: "Hold the key for a sitting; commands start this by themselves",
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			protectMemory()
@@ -67,9 +67,9 @@ func newAgentCmd(a *app) *cobra.Command {
 	}
 }
 
-// keepKey starts an agent that holds the key, and returns once the agent does. The agent outlives
-// this command.
-func (a *app) keepKey(passphrase []byte) error {
+// startAgent starts an agent that holds the key, and returns once the agent does. The agent
+// outlives this command.
+func (a *app) startAgent(passphrase []byte) error {
 	program, err := os.Executable()
 	if err != nil {
 		return err
@@ -78,7 +78,7 @@ func (a *app) keepKey(passphrase []byte) error {
 	if err != nil {
 		return err
 	}
-	agent := exec.Cmd{Path: program, Args: []string{os.Args[0], agentVerb, "--home", home}, Dir: "/"}
+	agent := exec.Cmd{Path: program, Args: []string{os.Args[0], agentCommand, "--home", home}, Dir: "/"}
 	setup.Detach(&agent)
 	in, err := agent.StdinPipe()
 	if err != nil {

@@ -1,8 +1,9 @@
-// Command hotline is the command line for people. Parties and officers make keys and sign documents
-// with it, offline; officers work at the desk of their own group with it (package officer).
+// Command hotline is the command-line tool for officers and technicians. It makes keys and signs
+// documents offline, and connects an officer to their party's nodes (see package officer).
 //
-// Every command has --json. Exit codes: 0 done, 1 refused (standard error has the rule and the next
-// move), 2 usage, 3 no node reached, 4 outcome unknown, 130 broken off at a question.
+// Every command takes --json. The exit codes are 0 for success, 1 for a refusal (standard error
+// gives the rule and a hint), 2 for a usage error, 3 if no node was reached, 4 if the outcome is
+// unknown, and 130 after an interrupt at a prompt.
 package main
 
 import (
@@ -24,17 +25,17 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// app holds the surroundings and the global options of a command. Commands read no other clock and
-// no other terminal: tests replace the fields.
+// app holds the global flags, the clock and the standard streams. Commands use no others, so that
+// tests can replace them.
 type app struct {
-	brought [][]byte // documents that the command imports: officer.Options.Brought
+	brought [][]byte // documents being imported, for officer.Options.Brought
 
 	in         io.Reader
-	lines      *bufio.Reader // of in, from the first question on
+	lines      *bufio.Reader // buffers in; created at the first prompt
 	out        io.Writer
 	err        io.Writer
 	now        func() time.Time
-	secret     func(label string) ([]byte, error) // asks for a passphrase without showing it
+	secret     func(label string) ([]byte, error) // prompts for a passphrase with echo off
 	json       bool                               // --json
 	home       string                             // --home
 	lang       string                             // --lang
@@ -57,15 +58,15 @@ func run(args []string) int {
 	return code
 }
 
-// newRoot makes the command tree over the standard streams.
+// newRoot returns the command tree, connected to the standard streams.
 func newRoot() *cobra.Command {
 	a := &app{in: os.Stdin, out: os.Stdout, err: os.Stderr, now: time.Now, secret: askTerminal}
 	root := &cobra.Command{
 		Use:   "hotline",
 		Short: "Warn another party, be warned, and keep a record that both can prove",
 		Long: "hotline makes keys and documents (party, officer, node, convention, directory, key) without any network, and lets\n" +
-			"officers work at the desk of their own group (all other verbs; see profile.toml below).\n\n" +
-			"An error is one line, hotline: CODE: text; next move, or with --json one object. Exit codes:\n\n" +
+			"officers work at the desk of their own group (all other commands; see profile.toml below).\n\n" +
+			"An error is one line, hotline: CODE: text; hint, or with --json one object. Exit codes:\n\n" +
 			"  0  done\n" +
 			"  1  refused: the code says by which rule, and nothing was done\n" +
 			"  2  the command line cannot be understood\n" +
@@ -97,12 +98,12 @@ func newRoot() *cobra.Command {
 	flags := root.PersistentFlags()
 	flags.BoolVar(&a.json, "json", false, "print one JSON value instead of text")
 	flags.StringVar(&a.home, "home", defaultHome(), "directory of this officer's settings and documents")
-	// one help text on every machine
+	// keep the help text the same on every machine
 	flags.Lookup("home").DefValue = "$HOTLINE_HOME, or hotline in the user's configuration directory"
 	flags.StringVar(&a.lang, "lang", cmp.Or(os.Getenv(languageVariable), string(codebook.English)),
 		"language in which codes are shown: "+languageList()+
 			"; hotline codebook says whether a native legal reader has confirmed it")
-	// one help text on every machine
+	// likewise
 	flags.Lookup("lang").DefValue = "$" + languageVariable + ", or en"
 	root.PersistentPreRunE = func(*cobra.Command, []string) error { return a.checkLanguage() }
 	flags.StringVar(&a.passphrase, "passphrase", "prompt",
@@ -120,8 +121,8 @@ func newRoot() *cobra.Command {
 	return root
 }
 
-// checkArguments turns the errors of argument checks into usage errors, and an unknown verb below a
-// group of verbs too.
+// checkArguments makes wrong arguments and unknown subcommands exit as usage errors, for cmd and
+// all commands below it.
 func checkArguments(cmd *cobra.Command) {
 	refuseSecondValues(cmd)
 	if check := cmd.Args; check != nil {
@@ -129,7 +130,7 @@ func checkArguments(cmd *cobra.Command) {
 			if err := check(cmd, args); err != nil {
 				return usage("%v", err)
 			}
-			return readOptions(cmd, os.Stdin, os.Stderr)
+			return normalizeFlags(cmd, os.Stdin, os.Stderr)
 		}
 	}
 	for _, child := range cmd.Commands() {
@@ -137,7 +138,7 @@ func checkArguments(cmd *cobra.Command) {
 	}
 }
 
-// newGroupCmd makes a verb that only holds other verbs.
+// newGroupCmd returns a command that only groups subcommands.
 func newGroupCmd(use, short string, verbs ...*cobra.Command) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: use, Short: short, Args: cobra.NoArgs,
@@ -173,7 +174,7 @@ func (a *app) show(v any, text func(w io.Writer)) error {
 	return nil
 }
 
-// oldPassphrase returns the passphrase of keys that exist.
+// oldPassphrase returns the passphrase that unlocks existing keys.
 func (a *app) oldPassphrase() ([]byte, error) { return keys.Passphrase(a.passphrase, a.secret) }
 
 var (
@@ -181,8 +182,7 @@ var (
 	errEmpty  = errors.New("the passphrase is empty")
 )
 
-// newPassphrase returns a passphrase for keys that are made. At a terminal it is asked for twice,
-// under label.
+// newPassphrase returns the passphrase for new keys. At a terminal it prompts twice, with label.
 func (a *app) newPassphrase(source, label string) ([]byte, error) {
 	return keys.Passphrase(source, func(string) ([]byte, error) {
 		first, err := a.secret("new " + label)

@@ -9,11 +9,11 @@ import (
 	"example.org/hotline/ops/manual"
 )
 
-// newManCmd writes the man pages of all verbs.
+// newManCmd returns the command that generates the man pages.
 func newManCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "man DIR",
-		Short: "Write the man pages of all verbs into a directory",
+		Short: "Write the man pages of all commands into a directory",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dir := args[0]

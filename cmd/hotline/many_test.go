@@ -22,14 +22,14 @@ func sixty() (codes []hotline.Party) {
 	return codes
 }
 
-// clerk is a group that keeps drafts and statements.
-type clerk struct {
+// fakeGroup is a group that keeps drafts and statements.
+type fakeGroup struct {
 	mu           sync.Mutex
 	drafts, sent []*hotline.Statement
 	tries, busy  int // the busy-th submission is put off; 0: none
 }
 
-func (c *clerk) Handle(_ context.Context, _ desk.Officer, req *desk.Request, send func(*desk.Reply) error) error {
+func (c *fakeGroup) Handle(_ context.Context, _ desk.Officer, req *desk.Request, send func(*desk.Reply) error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
@@ -78,14 +78,14 @@ func (c *clerk) Handle(_ context.Context, _ desk.Officer, req *desk.Request, sen
 }
 
 // held returns the drafts and the statements that the group keeps.
-func (c *clerk) held() (drafts, sent []*hotline.Statement) {
+func (c *fakeGroup) held() (drafts, sent []*hotline.Statement) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.drafts, c.sent
 }
 
 // check fails unless the sent statements reach each other party once.
-func (c *clerk) check(t *testing.T) {
+func (c *fakeGroup) check(t *testing.T) {
 	t.Helper()
 	_, sent := c.held()
 	var told []hotline.Party
@@ -108,9 +108,9 @@ var toAll = officer.Answers{"to": {officer.Everybody}, "activity": {"exercise"},
 // Promise: where the group takes only a part of an act, hotline retry sends the rest, and no party
 // is told twice.
 func TestRetryFinishesAnAct(t *testing.T) {
-	c := &clerk{busy: 2}
+	c := &fakeGroup{busy: 2}
 	s := sessionAt(t, c, sixty()...)
-	err := s.fill(t.Context(), officer.FormOf(hotline.KindAdvanceNotice), "", toAll)
+	err := s.sendForm(t.Context(), officer.FormOf(hotline.KindAdvanceNotice), "", toAll)
 	if f := officer.Explain(err); f.Effect != officer.Unknown || !strings.Contains(f.Next, "hotline retry") {
 		t.Errorf("after a part the officer reads %v", err)
 	}
@@ -128,15 +128,15 @@ func TestSameCommandGoesOn(t *testing.T) {
 		"inquiry":        {"to": {officer.Everybody}, "question": {"Who has seen this?"}, "releaser": {"XA-R1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := &clerk{busy: 2}
+			c := &fakeGroup{busy: 2}
 			s := sessionAt(t, c, sixty()...)
 			var said []string
 			s.Warn = func(err error) { said = append(said, err.Error()) }
 			f := officer.FormOf(kindNamed(t, name))
-			if err := s.fill(t.Context(), f, "", given); officer.Explain(err).Effect != officer.Unknown {
+			if err := s.sendForm(t.Context(), f, "", given); officer.Explain(err).Effect != officer.Unknown {
 				t.Errorf("after a part the officer reads %v", err)
 			}
-			if err := s.fill(t.Context(), f, "", given); err != nil {
+			if err := s.sendForm(t.Context(), f, "", given); err != nil {
 				t.Fatal(err)
 			}
 			if len(said) != 1 || !strings.Contains(said[0], "Parties that have it: 24 (") {
@@ -163,7 +163,7 @@ func TestSameCommandGoesOn(t *testing.T) {
 // Promise: one judgement names every party of the convention once, with as many assessments as it
 // takes, and so the group can warn all of them.
 func TestOneJudgementNamesEveryParty(t *testing.T) {
-	c := new(clerk)
+	c := new(fakeGroup)
 	s := sessionAt(t, c, sixty()...)
 	m := &officer.Message{Kind: hotline.KindAssessment, Status: hotline.Actual, Precedence: hotline.Flash,
 		Notify: append(sixty(), "XB"), Case: &hotline.CaseID{Party: "XA", ID: hotline.ID{1}},
@@ -193,9 +193,9 @@ func kindNamed(t *testing.T, name string) hotline.Kind {
 
 // Promise: a text without a case, which can go to one party alone, reaches every party too.
 func TestTextReachesEveryParty(t *testing.T) {
-	c := new(clerk)
+	c := new(fakeGroup)
 	s := sessionAt(t, c, "XC", "XD")
-	if err := s.fill(t.Context(), officer.FormOf(hotline.KindText), "",
+	if err := s.sendForm(t.Context(), officer.FormOf(hotline.KindText), "",
 		officer.Answers{"to": {officer.Everybody}, "text": {"Are you there?"}}); err != nil {
 		t.Fatal(err)
 	}
@@ -206,9 +206,9 @@ func TestTextReachesEveryParty(t *testing.T) {
 
 // Promise: one act tells every party of the convention once, with as many statements as it takes.
 func TestOneActReachesEveryParty(t *testing.T) {
-	c := new(clerk)
+	c := new(fakeGroup)
 	s := sessionAt(t, c, sixty()...)
-	if err := s.fill(t.Context(), officer.FormOf(hotline.KindAdvanceNotice), "", toAll); err != nil {
+	if err := s.sendForm(t.Context(), officer.FormOf(hotline.KindAdvanceNotice), "", toAll); err != nil {
 		t.Fatal(err)
 	}
 	c.check(t)
@@ -219,11 +219,11 @@ func TestOneActReachesEveryParty(t *testing.T) {
 
 // Promise: one release sends all drafts of one act, and no draft with other words.
 func TestOneReleaseReachesEveryParty(t *testing.T) {
-	c := new(clerk)
+	c := new(fakeGroup)
 	s := sessionAt(t, c, sixty()...)
 	ask := func(to, question string) {
 		t.Helper()
-		err := s.fill(t.Context(), officer.FormOf(hotline.KindInquiry), "",
+		err := s.sendForm(t.Context(), officer.FormOf(hotline.KindInquiry), "",
 			officer.Answers{"to": {to}, "question": {question}, "releaser": {"XA-R1"}})
 		if err != nil {
 			t.Fatal(err)

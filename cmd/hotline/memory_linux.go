@@ -2,7 +2,6 @@ package main
 
 import "golang.org/x/sys/unix"
 
-// protectMemory keeps other processes of the same user from reading this process's memory, and its
-// memory out of core files.
-// fails only on a kernel without it
+// protectMemory keeps other processes of the same user from reading this process's memory, and
+// disables core dumps. The call fails only if the kernel lacks the feature.
 func protectMemory() { _ = unix.Prctl(unix.PR_SET_DUMPABLE, 0, 0, 0, 0) }

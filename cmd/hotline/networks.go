@@ -46,7 +46,7 @@ func newNetworksSendCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// ownNetworks returns the networks in the named file, or those of the settings.
+// ownNetworks returns our party's networks from the named file, or else from the profile.
 func (s *session) ownNetworks(args []string) (list []netip.Prefix, err error) {
 	if len(args) > 0 {
 		if list, err = sensor.ReadNetworksOf(args[0], s.Party()); err != nil {

@@ -33,7 +33,7 @@ func newNodeReplaceCmd(a *app) *cobra.Command {
 	flags.StringVar(&r.Address, "addr", "", "IP:port of the new machine; with --yes the default is that of NODE")
 	flags.StringVar(&r.Settings, "settings", "", "folder or hotlined.toml of a node, as it is on its machine")
 	flags.BoolVar(&r.WithoutChannels, "without-channels", false, "accept settings without a page channel")
-	return a.guided(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.guidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		r.Node = args[0]
 		return c.ReplaceNode(r)
 	})
@@ -52,7 +52,7 @@ func newNodeNewCmd(a *app) *cobra.Command {
 	group := cmd.Flags().String("group", "", "directory with the keys of the group, as hotline party init makes it")
 	dir := cmd.Flags().String("dir", "", "the key directory to make")
 	cost := kdfFlag(cmd)
-	required(cmd, "addr", "group", "dir")
+	markRequired(cmd, "addr", "group", "dir")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c, err := cost()
 		if err != nil {
@@ -66,7 +66,7 @@ func newNodeNewCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.showMade(k, "%s holds all keys of the node. Hand %s to the keeper of the directory.\n",
+		return a.showNewKey(k, "%s holds all keys of the node. Hand %s to the keeper of the directory.\n",
 			*dir, filepath.Join(*dir, k.Name+ceremony.PublicExt))
 	}
 	return cmd
@@ -87,7 +87,7 @@ func newNodeStartCmd(a *app) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, stop := commandContext(cmd)
 		defer stop()
-		n := setup.Node{Dir: args[0], NewGroup: newGroup, Tell: (&people{app: a}).Tell}
+		n := setup.Node{Dir: args[0], NewGroup: newGroup, Tell: (&prompter{app: a}).Tell}
 		return n.Start(ctx)
 	}
 	return cmd

@@ -36,7 +36,7 @@ func (l shelf) Handle(_ context.Context, _ desk.Officer, req *desk.Request, send
 // Promise: a list of networks that takes several statements arrives whole. An incomplete list, an
 // older part that arrives after a newer list, and the list of a party that has left change nothing.
 func TestLongListOfNetworksArrivesWhole(t *testing.T) {
-	c := &clerk{}
+	c := &fakeGroup{}
 	from := sessionAt(t, c)
 	clock := hotlinetest.Epoch
 	from.Now = func() time.Time { clock++; return time.UnixMilli(int64(clock)) }

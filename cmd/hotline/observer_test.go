@@ -58,7 +58,7 @@ func TestObserverIsShownAsOne(t *testing.T) {
 	}
 	for _, l := range codebook.Languages {
 		var out strings.Builder
-		p := observedSeat(t, l, "XC").sheet(&out)
+		p := observedSeat(t, l, "XC").newPrinter(&out)
 		p.WriteStatus(&desk.StatusView{Party: "XC", Generation: 1, Observer: true,
 			Peers: []desk.PeerView{{Party: "XA", Link: desk.LinkUp}, {Party: "XD", Link: desk.LinkUp, Observer: true}}})
 		for _, want := range []string{p.Say("observes", "party", "XC"),

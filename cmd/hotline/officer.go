@@ -35,7 +35,7 @@ func newOfficerNewCmd(a *app) *cobra.Command {
 		"make the key in a token: pkcs11:token=LABEL;object=LABEL?module-path=FILE; the passphrase is its PIN")
 	existing := cmd.Flags().Bool("existing", false, "with --token: use the key that the token already holds")
 	cost := kdfFlag(cmd)
-	required(cmd, "dir")
+	markRequired(cmd, "dir")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if *existing && (*place == "" || cmd.Flags().Changed("alg")) {
 			return usage("--existing needs --token, and takes no --alg: the key has its algorithm")
@@ -50,7 +50,7 @@ func newOfficerNewCmd(a *app) *cobra.Command {
 		}
 		if *place != "" {
 			if !cmd.Flags().Changed("alg") {
-				alg = 0 // the best one of the token
+				alg = 0 // let the token choose its best algorithm
 			}
 			return a.newOfficerInToken(*dir, strict.Party(args[0]), *place, alg, *existing)
 		}
@@ -62,7 +62,7 @@ func newOfficerNewCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.showMade(k, "Hand %s to the keeper of the directory, and read the fingerprint to each other.\n",
+		return a.showNewKey(k, "Hand %s to the keeper of the directory, and read the fingerprint to each other.\n",
 			filepath.Join(*dir, k.Name+ceremony.PublicExt))
 	}
 	return cmd
@@ -90,6 +90,6 @@ func (a *app) newOfficerInToken(dir, name, place string, alg keys.Algorithm, exi
 	if err := setup.NoteToken(dir, name, place); err != nil {
 		return err
 	}
-	return a.showMade(k, "Hand %s to the keeper of the directory, and read the fingerprint to each other.\nIn %s of this officer write\n\n  key = \"%s\"\n",
+	return a.showNewKey(k, "Hand %s to the keeper of the directory, and read the fingerprint to each other.\nIn %s of this officer write\n\n  key = \"%s\"\n",
 		filepath.Join(dir, name+ceremony.PublicExt), officer.SettingsFile, place)
 }

@@ -24,7 +24,7 @@ func newOfficerAddCmd(a *app) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	public := cmd.Flags().String("public", "", "public file of a key that the officer has made")
-	return a.guided(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.guidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		return c.AddOfficer(args[0], *public)
 	})
 }
@@ -37,7 +37,7 @@ func newOfficerRemoveCmd(a *app) *cobra.Command {
 		Example: "  hotline officer remove XA-L2 --dir XA",
 		Args:    cobra.MinimumNArgs(1),
 	}
-	return a.guided(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.guidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		return c.RemoveOfficers(args)
 	})
 }
@@ -55,7 +55,7 @@ func newOfficerRenewCmd(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&given.Until, "until", "", "end of the keys, like 2031-06-30 (in five years)")
 	cmd.Flags().BoolVar(&given.NewKey, "new-key", false, "make new keys; the old ones stop working")
 	cmd.Flags().StringVar(&given.Public, "public", "", "public file of a new key that the officer has made")
-	return a.guided(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.guidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		if given.Names = args; given.Public != "" && len(args) != 1 {
 			return nil, usage("--public is the key of one officer: name exactly one")
 		}
@@ -75,10 +75,10 @@ func newOfficerSuspendCmd(a *app) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 		RunE: a.withSession(func(ctx context.Context, s *session, args []string) error {
 			name := strict.Party(args[0])
-			if !yes && s.asks() {
-				p := s.sheet(s.err)
+			if !yes && s.interactive() {
+				p := s.newPrinter(s.err)
 				writeSentence(p, p.Say("suspend-means", "officer", name))
-				if err := s.ask(p.Say("suspend-confirm") + " "); err != nil {
+				if err := s.confirmYes(p.Say("suspend-confirm") + " "); err != nil {
 					return err
 				}
 			}

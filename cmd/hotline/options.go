@@ -16,9 +16,9 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// readerOf returns the function that reads a value of an option as files are read; nil: the value
-// stays as given.
-func readerOf(option string) func(string) (string, error) {
+// normalizerFor returns the function that normalises a flag's value by the same rules as values in
+// files, or nil if the flag is taken verbatim.
+func normalizerFor(option string) func(string) (string, error) {
 	switch option {
 	case "to", "notify":
 		return func(s string) (string, error) {
@@ -36,7 +36,7 @@ func readerOf(option string) func(string) (string, error) {
 		return func(s string) (string, error) {
 			t, _, err := strict.Time(s)
 			if err != nil {
-				return s, nil // the verb refuses it, or knows the word
+				return s, nil // the command refuses it, or knows it as a keyword
 			}
 			return t.Format(time.RFC3339Nano), nil
 		}
@@ -44,7 +44,7 @@ func readerOf(option string) func(string) (string, error) {
 		return func(s string) (string, error) {
 			p, err := strict.Network(s)
 			if err != nil {
-				return s, nil // the verb refuses it
+				return s, nil // the command refuses it
 			}
 			return p.String(), nil
 		}
@@ -57,16 +57,16 @@ func readerOf(option string) func(string) (string, error) {
 	return nil
 }
 
-// readOptions gives every set option the form that the command expects. --text - reads in. notes
-// gets a line for each time without a zone.
-func readOptions(cmd *cobra.Command, in io.Reader, notes io.Writer) error {
+// normalizeFlags normalises the value of every flag that is set. "--text -" is read from in. For
+// each time without a zone, it writes the assumed zone to notes.
+func normalizeFlags(cmd *cobra.Command, in io.Reader, notes io.Writer) error {
 	var all []error
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		read := readerOf(f.Name)
+		read := normalizerFor(f.Name)
 		if read == nil || f.Name == "from" && cmd.Name() == "detect" {
 			return
 		}
-		if err := readOption(f, read, in, notes); err != nil {
+		if err := normalizeFlag(f, read, in, notes); err != nil {
 			all = append(all, fmt.Errorf("--%s: %w", f.Name, err))
 		}
 	})
@@ -76,7 +76,7 @@ func readOptions(cmd *cobra.Command, in io.Reader, notes io.Writer) error {
 	return nil
 }
 
-func readOption(f *pflag.Flag, read func(string) (string, error), in io.Reader, notes io.Writer) error {
+func normalizeFlag(f *pflag.Flag, read func(string) (string, error), in io.Reader, notes io.Writer) error {
 	if list, ok := f.Value.(pflag.SliceValue); ok {
 		texts := list.GetSlice()
 		for i := range texts {
@@ -93,7 +93,7 @@ func readOption(f *pflag.Flag, read func(string) (string, error), in io.Reader, 
 	}
 	if f.Name == "text" {
 		var err error
-		if given, err = wordsFrom(given, in); err != nil {
+		if given, err = readTextFlag(given, in); err != nil {
 			return err
 		}
 	}
@@ -142,8 +142,8 @@ func refuseSecondValues(cmd *cobra.Command) {
 	cmd.PersistentFlags().VisitAll(wrap)
 }
 
-// wordsFrom returns the words of --text, or the standard input for -.
-func wordsFrom(given string, in io.Reader) (string, error) {
+// readTextFlag returns the words of --text, or the standard input for -.
+func readTextFlag(given string, in io.Reader) (string, error) {
 	if path, ok := strings.CutPrefix(given, "@"); ok {
 		if _, err := os.Stat(path); err == nil {
 			return "", fmt.Errorf("%q would be sent as it stands: write --text - and give the file as standard input", given)

@@ -29,7 +29,7 @@ func newPartyInitCmd(a *app) *cobra.Command {
 	group := cmd.Flags().String("group-passphrase", "",
 		"where the passphrase of the group's keys comes from, if not from --passphrase")
 	cost := kdfFlag(cmd)
-	required(cmd, "dir")
+	markRequired(cmd, "dir")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c, err := cost()
 		if err != nil {
@@ -57,7 +57,7 @@ func newPartyInitCmd(a *app) *cobra.Command {
 		}
 		return a.show(views, func(w io.Writer) {
 			for _, v := range views {
-				v.line(w)
+				v.print(w)
 			}
 			fmt.Fprintf(w, "\nKeep %s offline; hand on %s. The keys in %s go to the nodes (hotline node new).\n",
 				filepath.Join(*dir, ceremony.RootKeyFile), filepath.Join(*dir, "root"+ceremony.PublicExt),

@@ -10,14 +10,14 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// newPictureCmd makes the group of commands about the shared picture. Alone it shows the own
-// counts, and sends nothing.
+// newPictureCmd returns the commands for the shared situation picture. Without a subcommand it
+// shows our counts and sends nothing.
 func newPictureCmd(a *app) *cobra.Command {
 	var week string
 	cmd := newGroupCmd("picture",
 		"Count the events that your party saw in a week, and share the counts with all parties",
 		newPictureSendCmd(a, &week), newPictureShowCmd(a, &week))
-	cmd.Long = "picture alone shows the own counts exactly as they would be sent, and sends nothing. It counts the events of a week that is over, by\n" +
+	cmd.Long = "picture alone shows your party's counts exactly as they would be sent, and sends nothing. It counts the events of a week that is over, by\n" +
 		"nature and sector: those of the hits in triage, of ACTUAL detections, and of hits that your party inquired about.\n" +
 		"A count below 5 could point at a single victim and is never sent."
 	cmd.PersistentFlags().StringVar(&week, "week", "",
@@ -28,7 +28,7 @@ func newPictureCmd(a *app) *cobra.Command {
 			return err
 		}
 		return s.show(map[string]any{"picture": officer.PlainBody(of)},
-			func(w io.Writer) { s.sheet(w).WritePicture(of) })
+			func(w io.Writer) { s.newPrinter(w).WritePicture(of) })
 	})
 	return cmd
 }
@@ -36,7 +36,7 @@ func newPictureCmd(a *app) *cobra.Command {
 func newPictureSendCmd(a *app, week *string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "send",
-		Short: "Read the own counts, sign them, and send them to the other parties",
+		Short: "Read your party's counts, sign them, and send them to the other parties",
 		Long: "Shows the counts, asks, and sends exactly these counts, sealed to the addressees. They replace the counts that your party sent about the\n" +
 			"week before. No option skips the question. A party that does not want to take part sends nothing.",
 		Args: cobra.NoArgs,
@@ -47,14 +47,14 @@ func newPictureSendCmd(a *app, week *string) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		p := s.sheet(s.err)
+		p := s.newPrinter(s.err)
 		p.WritePicture(of)
 		m := s.Share(of, partyCodes(*to)...)
 		h := m.Header()
 		if err := s.confirm(ctx, p, &h, nil); err != nil {
 			return err
 		}
-		return s.deliver(ctx, m)
+		return s.signAndSend(ctx, m)
 	})
 	return cmd
 }
@@ -82,7 +82,7 @@ func newPictureShowCmd(a *app, week *string) *cobra.Command {
 			parties = append(parties, view)
 		}
 		return s.show(map[string]any{"week": int64(of), "parties": parties}, func(w io.Writer) {
-			p := s.sheet(w)
+			p := s.newPrinter(w)
 			for i := range list {
 				p.Line(p.PictureLine(&list[i]))
 			}
@@ -92,7 +92,7 @@ func newPictureShowCmd(a *app, week *string) *cobra.Command {
 	return cmd
 }
 
-// ownPicture counts the own events in the week of a day.
+// ownPicture counts our events in the week that contains day.
 func (s *session) ownPicture(ctx context.Context, day string) (*hotline.Picture, error) {
 	week, err := officer.WeekOf(day, s.Time())
 	if err != nil {

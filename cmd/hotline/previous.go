@@ -15,8 +15,8 @@ const previousHelp = "With --previous only new entries are fetched. The others c
 
 // previousLog is an earlier backup or full export, whose entries need not be fetched again.
 type previousLog struct {
-	dir    string // "": none
-	reused uint64 // entries
+	dir    string // empty if --previous was not given
+	reused uint64 // number of entries taken from dir
 }
 
 func previousFlag(cmd *cobra.Command) *previousLog {
@@ -25,7 +25,7 @@ func previousFlag(cmd *cobra.Command) *previousLog {
 	return p
 }
 
-// reuse gives w the entries that the earlier directory holds undamaged.
+// reuse copies the undamaged entries of the earlier directory to w.
 func (p *previousLog) reuse(ctx context.Context, s *session, w *tlog.ArchiveWriter) error {
 	if p.dir == "" {
 		return nil

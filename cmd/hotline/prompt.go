@@ -31,7 +31,7 @@ func askTerminal(label string) ([]byte, error) {
 		return nil, fmt.Errorf("read from the terminal: %w", err)
 	}
 	fmt.Fprintf(tty, "%s: ", label)
-	pass, err := atQuestion(func() { _ = term.Restore(int(tty.Fd()), before) },
+	pass, err := readInterruptibly(func() { _ = term.Restore(int(tty.Fd()), before) },
 		func() ([]byte, error) { return term.ReadPassword(int(tty.Fd())) })
 	fmt.Fprintln(tty)
 	if err != nil {
@@ -40,10 +40,9 @@ func askTerminal(label string) ([]byte, error) {
 	return pass, nil
 }
 
-// atQuestion returns the answer that read reads from a terminal. An interrupt runs tidy and ends
-// the program: nothing can end a read from a terminal, and the context of a command ends only its
-// network requests.
-func atQuestion(tidy func(), read func() ([]byte, error)) ([]byte, error) {
+// readInterruptibly calls read, which blocks on the terminal. On an interrupt it runs tidy and
+// exits the program, because a terminal read cannot be cancelled through a context.
+func readInterruptibly(tidy func(), read func() ([]byte, error)) ([]byte, error) {
 	broken, over := make(chan os.Signal, 1), make(chan struct{})
 	signal.Notify(broken, syscall.SIGINT, syscall.SIGTERM)
 	defer signal.Stop(broken)
@@ -61,10 +60,10 @@ func atQuestion(tidy func(), read func() ([]byte, error)) ([]byte, error) {
 	return read()
 }
 
-// maxAnswer bounds an answer in bytes. A terminal takes no longer line.
+// maxAnswer limits a typed answer, in bytes. It is the size of the terminal driver's line buffer.
 const maxAnswer = 4096
 
-// writeReaders says who may come to read a statement, and what should give its signer pause. hit is
+// writeReaders prints who will be able to read a statement, and any warnings for its signer. hit is
 // the hit that the statement is about, or nil.
 func (s *session) writeReaders(ctx context.Context, p *officer.Sheet, h *hotline.Header, hit *hotline.Hit) {
 	cautions := []string{s.Overtaken(ctx, p.Book, h), s.WiderLabel(ctx, p.Book, h, hit),
@@ -76,7 +75,8 @@ func (s *session) writeReaders(ctx context.Context, p *officer.Sheet, h *hotline
 
 // writeSentence prints a text that may be empty, within the width of the terminal.
 func writeSentence(p *officer.Sheet, text string) {
-	if p.Columns > 0 && !strings.Contains(text, "\u2068") { // an isolate must not span lines
+	if p.Columns > 0 && !strings.Contains(text, "\u2068") {
+		// a Unicode bidi isolate must not span lines
 		text = strings.Join(officer.Wrap(text, max(p.Columns-1, 10)), "\n")
 	}
 	if text != "" {
@@ -87,28 +87,28 @@ func writeSentence(p *officer.Sheet, text string) {
 // confirm names the readers of a statement, and asks whether to sign and send it.
 func (s *session) confirm(ctx context.Context, p *officer.Sheet, h *hotline.Header, hit *hotline.Hit) error {
 	s.writeReaders(ctx, p, h, hit)
-	return s.ask(p.Say("confirm", "kind", p.Kind(h.Kind), "officer", s.Self.Name) + " ")
+	return s.confirmYes(p.Say("confirm", "kind", p.Kind(h.Kind), "officer", s.Self.Name) + " ")
 }
 
-// ask returns an error unless the standard input answers y or yes.
-func (a *app) ask(question string) error {
+// confirmYes returns an error unless the standard input answers y or yes.
+func (a *app) confirmYes(question string) error {
 	answer, err := a.readLine(question)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return err
 	}
-	return agreed(answer)
+	return checkYes(answer)
 }
 
-// agreed returns an error unless the answer is y or yes.
-func agreed(answer string) error {
+// checkYes returns an error unless the answer is y or yes.
+func checkYes(answer string) error {
 	if answer = strings.ToLower(answer); answer != "y" && answer != "yes" {
 		return officer.Refuse(officer.CodeStopped, "nothing was signed", "not confirmed")
 	}
 	return nil
 }
 
-// line asks and returns the answer, or ended if the input has ended before it.
-func (a *app) line(question string, ended error) (string, error) {
+// readLineOr prompts for one line. At end of input it returns the error ended.
+func (a *app) readLineOr(question string, ended error) (string, error) {
 	answer, err := a.readLine(question)
 	if !errors.Is(err, io.EOF) {
 		return answer, err
@@ -119,14 +119,15 @@ func (a *app) line(question string, ended error) (string, error) {
 	return answer, nil
 }
 
-// readLine prints a question and returns one line of the standard input, without blanks around it.
-// A terminal cuts a long line without a word, so a line that reaches maxAnswer is asked for again.
+// readLine prints a question and returns one trimmed line of standard input. Terminals truncate
+// long lines silently, so it asks again if the line reaches maxAnswer.
 func (a *app) readLine(question string) (string, error) {
 	if a.lines == nil {
-		a.lines = bufio.NewReaderSize(a.in, maxAnswer) // one for all questions: it reads ahead
+		// shared by all prompts, because it reads ahead
+		a.lines = bufio.NewReaderSize(a.in, maxAnswer)
 	}
 	read := func() ([]byte, error) {
-		return atQuestion(func() { fmt.Fprintln(a.err) }, func() ([]byte, error) { return a.lines.ReadSlice('\n') })
+		return readInterruptibly(func() { fmt.Fprintln(a.err) }, func() ([]byte, error) { return a.lines.ReadSlice('\n') })
 	}
 	for {
 		fmt.Fprint(a.err, question)
@@ -144,9 +145,9 @@ func (a *app) readLine(question string) (string, error) {
 	}
 }
 
-// asks reports whether a person can answer questions: input and errors are a terminal, and no
-// program reads the output as JSON.
-func (a *app) asks() bool {
+// interactive reports whether a person can answer questions: input and errors are a terminal, and
+// no program reads the output as JSON.
+func (a *app) interactive() bool {
 	for _, stream := range []any{a.in, a.err} {
 		if f, ok := stream.(*os.File); !ok || !term.IsTerminal(int(f.Fd())) {
 			return false

@@ -140,7 +140,7 @@ func (s *session) handOut(x *provenEntry, f *proofFile) error {
 	told := map[string]any{"origin": x.head.Origin, "index": v.Index, "size": x.head.Size,
 		"leaf": hex.EncodeToString(x.leaf[:]), "witnesses": officer.Plain(x.by), "proof": string(v.Proof)}
 	return s.show(told, func(io.Writer) {
-		p := s.sheet(words)
+		p := s.newPrinter(words)
 		p.Line(p.Say("proven", "index", strconv.FormatUint(v.Index, 10), "log", x.head.Origin, "size",
 			strconv.FormatUint(x.head.Size, 10)))
 		p.Line(p.Say("leaf", "leaf", hex.EncodeToString(x.leaf[:])))

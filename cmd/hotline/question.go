@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// newQuestionCmd makes the group of commands about questions. ask is the command of the form.
+// newQuestionCmd returns the commands for questions to the convention, with ask among them.
 func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 	show := &cobra.Command{
 		Use:   "show ID",
@@ -28,7 +28,7 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 		view := map[string]any{"header": officer.Plain(st.Header), "body": officer.PlainBody(asks),
 			"signatures": s.Proof(st), "count": count}
 		return s.show(view, func(w io.Writer) {
-			p := s.sheet(w)
+			p := s.newPrinter(w)
 			s.WriteStatement(p, st, asks)
 			p.WriteProof(s.Proof(st))
 			p.WriteCount(count, s.Time())
@@ -39,14 +39,14 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 		show, newQuestionListCmd(a))
 }
 
-// mostQuestions bounds the questions of one list.
-const mostQuestions = 30
+// maxQuestionsListed limits how many questions are listed.
+const maxQuestionsListed = 30
 
-// noteOlderQuestions says so if the log holds more questions than one list.
+// noteOlderQuestions tells the officer if the list of questions was truncated.
 func (s *session) noteOlderQuestions(ctx context.Context) error {
-	v, err := s.List(ctx, &officer.Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, mostQuestions, 0)
+	v, err := s.List(ctx, &officer.Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, maxQuestionsListed, 0)
 	if err == nil && v.More {
-		p := s.sheet(s.err)
+		p := s.newPrinter(s.err)
 		before := strconv.FormatUint(v.Items[len(v.Items)-1].Index, 10)
 		p.Line(p.Say("older", "flag", "hotline inbox --kind question --before "+before))
 	}
@@ -56,7 +56,7 @@ func (s *session) noteOlderQuestions(ctx context.Context) error {
 func newQuestionListCmd(a *app) *cobra.Command {
 	list := &cobra.Command{Use: "list", Short: "List the newest questions with their counts", Args: cobra.NoArgs}
 	list.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		questions, err := s.Questions(ctx, mostQuestions)
+		questions, err := s.Questions(ctx, maxQuestionsListed)
 		if err != nil {
 			return err
 		}
@@ -68,7 +68,7 @@ func newQuestionListCmd(a *app) *cobra.Command {
 			counts = append(counts, questions[i].Count)
 		}
 		return s.show(map[string]any{"questions": counts}, func(w io.Writer) {
-			p := s.sheet(w)
+			p := s.newPrinter(w)
 			for i := range questions {
 				for _, line := range p.QuestionLines(&questions[i]) {
 					p.Line(line)

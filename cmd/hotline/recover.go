@@ -39,7 +39,7 @@ func newRecoverSignCmd(a *app) *cobra.Command {
 	}
 	names := cmd.Flags().StringSlice("absent", nil,
 		"a party that has not answered, and for which we do not wait (repeat)")
-	return a.guided(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+	return a.guidedJob(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
 		var absent []hotline.Party
 		for _, name := range *names {
 			absent = append(absent, hotline.Party(strict.Party(name)))
@@ -56,7 +56,7 @@ func newRecoverFinishCmd(a *app) *cobra.Command {
 			"sends each other party a text that names the lost entries. FILE keeps the progress: after a\n" +
 			"failure, run the same command again.",
 	}
-	p := &people{app: a}
+	p := &prompter{app: a}
 	cmd.Flags().BoolVar(&p.yes, "yes", false, "ask nothing")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		r, err := recovery.Read(args[0])
@@ -69,8 +69,8 @@ func newRecoverFinishCmd(a *app) *cobra.Command {
 				"the file is about generation %d of %s, but generation %d of %s runs", r.Generation,
 				r.Party, own.Generation, own.Party)
 		}
-		// A ladder that is out of date must not keep the others from being told.
-		if err := errors.Join(s.setLaddersAgain(ctx, p, r), s.tellLoss(ctx, p, r, args[0])); err != nil {
+		// An outdated ladder must not prevent telling the other parties about the loss.
+		if err := errors.Join(s.setLaddersAgain(ctx, p, r), s.reportLoss(ctx, p, r, args[0])); err != nil {
 			return err
 		}
 		return s.show(map[string]any{"generation": own.Generation, "told": hotline.Strings(r.Told)}, func(w io.Writer) {
@@ -81,8 +81,9 @@ func newRecoverFinishCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-func (s *session) setLaddersAgain(ctx context.Context, p *people, r *recovery.Record) error {
-	// Seats come first: once the party has a ladder, it shows for a seat that has none.
+func (s *session) setLaddersAgain(ctx context.Context, p *prompter, r *recovery.Record) error {
+	// Set the seats' ladders first: afterwards, the party's ladder would be shown for a seat
+	// without one.
 	for _, old := range slices.Backward(r.Ladders) {
 		l := new(hotline.Ladder)
 		if err := hotline.Unmarshal(old.Body, l, len(old.Body)); err != nil {
@@ -114,7 +115,7 @@ func (s *session) setLaddersAgain(ctx context.Context, p *people, r *recovery.Re
 	return nil
 }
 
-func (p *people) mustAgree(text string) error {
+func (p *prompter) mustAgree(text string) error {
 	yes, err := p.Agree(text)
 	if err == nil && !yes {
 		return officer.Refuse(officer.CodeStopped, "run the same command again to go on from here", "not confirmed")
@@ -122,8 +123,9 @@ func (p *people) mustAgree(text string) error {
 	return err
 }
 
-// tellLoss sends the lost range to each party that can get a text and has not got this one.
-func (s *session) tellLoss(ctx context.Context, p *people, r *recovery.Record, file string) error {
+// reportLoss sends the range of lost log entries to each party that accepts texts and has not been
+// told yet.
+func (s *session) reportLoss(ctx context.Context, p *prompter, r *recovery.Record, file string) error {
 	own, c := s.Directory(), s.Convention()
 	loss := r.String()
 	if own.Generation > r.Generation {

@@ -36,7 +36,7 @@ func newReleaseCmd(a *app) *cobra.Command {
 		switch {
 		case len(args) == 1:
 			d, err = s.Draft(ctx, args[0])
-		case a.asks():
+		case a.interactive():
 			d, err = s.chooseDraft(ctx)
 		}
 		if err != nil {
@@ -45,7 +45,7 @@ func newReleaseCmd(a *app) *cobra.Command {
 		if d == nil {
 			return s.listDrafts(ctx)
 		}
-		p, st := s.sheet(s.err), d.Whole()
+		p, st := s.newPrinter(s.err), d.Whole()
 		s.WriteStatement(p, st, d.Body)
 		p.WriteMeaning(&st.Header, d.Body, nil)
 		if yes {
@@ -53,7 +53,7 @@ func newReleaseCmd(a *app) *cobra.Command {
 		} else if err := s.confirm(ctx, p, &st.Header, nil); err != nil {
 			return err
 		}
-		if err := s.agreeToRepeat(ctx, &d.Statement.Header, d.Body, nil, !yes && a.asks()); err != nil {
+		if err := s.confirmRepeat(ctx, &d.Statement.Header, d.Body, nil, !yes && a.interactive()); err != nil {
 			return err
 		}
 		sent, err := s.Release(ctx, d)
@@ -89,7 +89,7 @@ func (s *session) listDrafts(ctx context.Context) error {
 	}
 	list = slices.DeleteFunc(list, func(d officer.Draft) bool { return d.Expired(s.Time()) })
 	return s.show(view, func(w io.Writer) {
-		p := s.sheet(w)
+		p := s.newPrinter(w)
 		for i := range list {
 			d := &list[i]
 			p.Line(p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since, s.Author(english, s.Party(), d.Next())))

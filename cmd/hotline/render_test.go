@@ -108,7 +108,7 @@ func TestEveryKindIsRendered(t *testing.T) {
 			body := r.Body()
 			fill(t, reflect.ValueOf(body).Elem())
 			out := new(strings.Builder)
-			p := s.sheet(out)
+			p := s.newPrinter(out)
 			p.WriteBody(body)
 			if text := out.String(); text == "" || raw.MatchString(text) {
 				t.Errorf("%s in %s:\n%s", r.Name, l, text)

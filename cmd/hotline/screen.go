@@ -22,57 +22,60 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// panel is the content of a watch's screen.
+// panel identifies what the full-screen watch currently shows.
 type panel uint8
 
 const (
-	panelAlarm  panel = iota // the chosen statement, and the newest events
+	panelAlarm  panel = iota // the selected statement and the latest events
 	panelSign                // the statement that Enter signs
-	panelUnlock              // the question for the passphrase, after the end of a sitting
+	panelUnlock              // the passphrase prompt, after the key was locked
 	panelPages               // the whole case, or the help
-	panelLeave               // the question whether to leave
+	panelLeave               // the prompt to confirm quitting
 )
 
 const (
-	leastHeight = 10 // of a screen in lines
-	newestLines = 50 // kept events
+	leastHeight = 10 // minimum height of the terminal, in lines
+	newestLines = 50 // events kept for display
 	escape      = "\x1b"
-	wholeScreen = escape + "[?1049h" // leaves the terminal's earlier lines as they are
+	// switches to the alternate screen, which preserves the scrollback
+	wholeScreen = escape + "[?1049h"
 	backAgain   = escape + "[?1049l"
 )
 
-// screen shows a watch on a whole terminal, and takes keys. Only its reader runs in another
-// goroutine.
+// screen is the full-screen terminal interface of hotline watch. Only the keyboard reader runs in a
+// goroutine of its own.
 type screen struct {
 	*watch
 	out  *os.File
-	tty  *os.File // the same terminal, opened again: its reads can be ended
+	tty  *os.File // the terminal, reopened so that a blocked read can be cancelled
 	old  *term.State
 	keys chan string
-	stop context.CancelFunc // of the reader
+	stop context.CancelFunc // stops the keyboard reader
 	wait sync.WaitGroup
 
 	panel  panel
-	chosen *chosen
-	mine   *officer.Message // the acknowledgement, or the detection, of panelSign and panelUnlock
-	pass   []byte           // typed so far in panelUnlock
-	pages  []string         // lines of panelPages
-	from   int              // first shown line of pages
-	said   string           // outcome of the last act
-	newest []string         // events, the newest last
+	chosen *selection
+	// the acknowledgement or detection that panelSign and panelUnlock will sign
+	pending    *officer.Message
+	pass       []byte   // typed so far in panelUnlock
+	pages      []string // lines of panelPages
+	from       int      // first shown line of pages
+	lastResult string   // result of the officer's last action
+	newest     []string // events, the newest last
 
-	readers []string        // who may read mine
-	review  *officer.Review // shown by panelPages, then signed in place of mine; nil: none
-	height  int             // lines of the panel in the last frame
+	readers []string // who will be able to read the pending statement
+	// statements to acknowledge together; if not nil, signed instead of the pending statement
+	review *officer.Review
+	height int // lines of the panel in the last frame
 }
 
-// chosen is the statement that the screen shows.
-type chosen struct {
+// selection is the statement currently selected on the screen.
+type selection struct {
 	duty desk.DutyView
 	view *desk.ShowView
-	st   *hotline.Statement // nil: the group does not show the statement
+	st   *hotline.Statement // nil if the group withholds the statement
 	body hotline.Body
-	why  error // st or body is missing
+	why  error // why the statement or its body is missing
 }
 
 // openScreen takes over the terminal. close gives it back.
@@ -93,14 +96,14 @@ func openScreen(ctx context.Context, w *watch, out *os.File) (*screen, error) {
 			if err != nil {
 				return
 			}
-			pass(ctx, s.keys, string(b[:n]))
+			sendCtx(ctx, s.keys, string(b[:n]))
 		}
 	})
 	return s, nil
 }
 
-// firstKey returns the first key of a read. The rest is dropped, so that a pasted text signs
-// nothing.
+// firstKey returns the first keystroke of the input. The rest is discarded, so that pasted text
+// cannot sign anything.
 func firstKey(typed string) string {
 	if strings.HasPrefix(typed, escape) {
 		return typed
@@ -114,7 +117,7 @@ func firstKey(typed string) string {
 func (s *screen) close() {
 	s.stop()
 	if s.tty.SetReadDeadline(time.Unix(1, 0)) == nil {
-		// else the end of the program ends the reader
+		// otherwise the reader ends with the process
 		s.wait.Wait()
 	}
 	_ = s.tty.Close()
@@ -122,15 +125,15 @@ func (s *screen) close() {
 	_ = term.Restore(int(s.out.Fd()), s.old)
 }
 
-// add keeps a line of the watch.
-func (s *screen) add(line string) {
+// addLine appends a line to the list of recent events.
+func (s *screen) addLine(line string) {
 	s.newest = append(s.newest, strings.Split(line, "\n")...)
 	s.newest = slices.Clone(s.newest[max(0, len(s.newest)-newestLines):])
 }
 
-// news adds a line for one event, with the officer's own time. The line of an acknowledgement names
-// its officer.
-func (s *screen) news(ctx context.Context, e *desk.Event) {
+// addEvent adds a line for an event, with the local time. An acknowledgement's line names its
+// officer.
+func (s *screen) addEvent(ctx context.Context, e *desk.Event) {
 	p := officer.NewSheet(s.out, s.book())
 	p.Zone = time.Local
 	shown := *e
@@ -144,14 +147,14 @@ func (s *screen) news(ctx context.Context, e *desk.Event) {
 				s.AuthorName(st), "id", st.Header.Re.Short(), "party", string(st.Header.To[0]))
 		}
 	}
-	s.add(line)
+	s.addLine(line)
 }
 
-// choose shows the most urgent statement, unless the officer is reading another one that still
-// waits.
-func (s *screen) choose(ctx context.Context) {
-	if s.panel == panelSign && s.review == nil && s.duty(s.chosen.duty.Subject) < 0 {
-		s.panel, s.mine = panelAlarm, nil // another officer was faster
+// selectMostUrgent shows the most urgent statement, unless the officer is reading another one that
+// still waits.
+func (s *screen) selectMostUrgent(ctx context.Context) {
+	if s.panel == panelSign && s.review == nil && s.dutyIndex(s.chosen.duty.Subject) < 0 {
+		s.panel, s.pending = panelAlarm, nil // another officer has acknowledged it first
 	}
 	if s.panel != panelAlarm {
 		return
@@ -160,58 +163,58 @@ func (s *screen) choose(ctx context.Context) {
 		s.chosen = nil
 		return
 	}
-	s.show(ctx, 0)
+	s.selectStatement(ctx, 0)
 }
 
-// duty returns the place of a statement among the open acknowledgements, or -1.
-func (s *screen) duty(id hotline.ID) int {
+// dutyIndex returns the index of statement id among those awaiting acknowledgement, or -1.
+func (s *screen) dutyIndex(id hotline.ID) int {
 	return slices.IndexFunc(s.open, func(d desk.DutyView) bool { return d.Subject == id })
 }
 
-// show reads an open statement.
-func (s *screen) show(ctx context.Context, i int) {
+// selectStatement fetches and selects the i-th statement that awaits acknowledgement.
+func (s *screen) selectStatement(ctx context.Context, i int) {
 	d := s.open[i]
 	if s.chosen != nil && s.chosen.duty.Subject == d.Subject && s.chosen.st != nil {
 		s.chosen.duty = d
 		return
 	}
-	c := &chosen{duty: d}
+	c := &selection{duty: d}
 	c.view, c.st, c.body, c.why = s.Read(ctx, d.Subject.String())
 	s.chosen = c
 }
 
-// press acts on typed keys. It reports whether the watch goes on.
-func (s *screen) press(ctx context.Context, typed string) bool {
+// handleInput handles keyboard input. It returns false if the officer quits.
+func (s *screen) handleInput(ctx context.Context, typed string) bool {
 	key := firstKey(typed)
 	if key == "\x03" { // Ctrl-C
 		return false
 	}
 	switch s.panel {
 	case panelUnlock:
-		s.unlock(ctx, typed)
+		s.handlePassphraseInput(ctx, typed)
 	case panelSign:
-		s.agree(ctx, key)
+		s.handleSignKey(ctx, key)
 	case panelPages:
-		s.turn(ctx, key)
+		s.handlePagerKey(ctx, key)
 	case panelLeave:
 		if key == "\r" {
 			return false
 		}
 		s.back(ctx)
 	default:
-		s.command(ctx, key)
+		s.handleAlarmKey(ctx, key)
 	}
 	return true
 }
 
 func (s *screen) back(ctx context.Context) {
 	s.panel, s.review = panelAlarm, nil
-	s.choose(ctx)
+	s.selectMostUrgent(ctx)
 }
 
-// command is a key of the first panel.
-func (s *screen) command(ctx context.Context, key string) {
-	s.said = ""
+// handleAlarmKey handles a key on the alarm panel.
+func (s *screen) handleAlarmKey(ctx context.Context, key string) {
+	s.lastResult = ""
 	switch key {
 	case "a":
 		if s.chosen == nil || s.chosen.st == nil {
@@ -219,49 +222,49 @@ func (s *screen) command(ctx context.Context, key string) {
 		}
 		m, err := s.Acknowledge(s.chosen.view, s.chosen.st, new(hotline.Note))
 		if err != nil {
-			s.said = officer.Explain(err).Error()
+			s.lastResult = officer.Explain(err).Error()
 			return
 		}
-		s.offer(ctx, m)
+		s.showForSigning(ctx, m)
 	case "d":
 		if s.chosen == nil || s.chosen.st == nil || !s.Adoptable(s.chosen.st) {
 			return
 		}
 		m, err := s.Fill(ctx, officer.FormOf(hotline.KindDetection), s.chosen.st.ID.String(), officer.Answers{})
 		if err != nil {
-			s.said = officer.Explain(err).Error()
+			s.lastResult = officer.Explain(err).Error()
 			return
 		}
 		h := m.Header()
 		if first := s.Reported(ctx, &h, m.Body); first != nil {
-			s.said, _, _ = officer.Explain(first).In(s.book())
+			s.lastResult, _, _ = officer.Explain(first).In(s.book())
 		}
-		s.offer(ctx, m)
+		s.showForSigning(ctx, m)
 	case "o":
 		if s.chosen != nil && s.chosen.st != nil {
-			s.panel, s.from, s.pages = panelPages, 0, s.story(ctx)
+			s.panel, s.from, s.pages = panelPages, 0, s.detailLines(ctx)
 		}
 	case "m":
 		s.openReview(ctx)
 	case "n":
 		if s.chosen != nil && len(s.open) > 0 {
-			s.show(ctx, (s.duty(s.chosen.duty.Subject)+1)%len(s.open))
+			s.selectStatement(ctx, (s.dutyIndex(s.chosen.duty.Subject)+1)%len(s.open))
 		}
 	case "?", "h":
-		s.panel, s.from, s.pages = panelPages, 0, s.help()
+		s.panel, s.from, s.pages = panelPages, 0, s.helpLines()
 	case "q":
 		s.panel = panelLeave
 	}
 }
 
-// offer shows a message for the officer's signature.
-func (s *screen) offer(ctx context.Context, m *officer.Message) {
+// showForSigning shows a message for the officer's signature.
+func (s *screen) showForSigning(ctx context.Context, m *officer.Message) {
 	h := m.Header()
-	s.panel, s.mine, s.readers = panelSign, m, s.Readers(ctx, s.book(), &h)
+	s.panel, s.pending, s.readers = panelSign, m, s.Readers(ctx, s.book(), &h)
 }
 
-// agree signs and sends the statement after Enter. Any other key goes back.
-func (s *screen) agree(ctx context.Context, key string) {
+// handleSignKey handles a key on the signing panel: Enter signs and sends, any other key goes back.
+func (s *screen) handleSignKey(ctx context.Context, key string) {
 	if key != "\r" {
 		s.back(ctx)
 		return
@@ -275,42 +278,43 @@ func (s *screen) send(ctx context.Context) {
 		s.sendReview(ctx)
 		return
 	}
-	sent, err := s.Deliver(ctx, s.mine)
+	sent, err := s.Deliver(ctx, s.pending)
 	switch {
-	case err == nil && s.mine.Kind == hotline.KindDetection:
-		s.said = s.book().Kind(s.mine.Kind) + " " + sent.Statement.ID.Short() + ": " +
+	case err == nil && s.pending.Kind == hotline.KindDetection:
+		s.lastResult = s.book().Kind(s.pending.Kind) + " " + sent.Statement.ID.Short() + ": " +
 			s.book().Text("console.step-logged", "index", strconv.FormatUint(sent.Place.Index, 10))
 	case err == nil:
-		s.said = s.book().Text("terminal.acknowledged", "id", s.chosen.duty.Subject.Short(), "party",
+		s.lastResult = s.book().Text("terminal.acknowledged", "id", s.chosen.duty.Subject.Short(), "party",
 			string(s.chosen.duty.Peer), "index",
-			strconv.FormatUint(sent.Place.Index, 10), "time", s.sheet(s.out).Clock(sent.Place.Time))
+			strconv.FormatUint(sent.Place.Index, 10), "time", s.newPrinter(s.out).Clock(sent.Place.Time))
 	case officer.Explain(err).Code == string(officer.CodeLocked):
 		s.panel = panelUnlock
 		return
 	default:
-		s.said = officer.Explain(err).Error()
+		s.lastResult = officer.Explain(err).Error()
 	}
-	s.mine, s.panel = nil, panelAlarm
-	s.look(ctx)
+	s.pending, s.panel = nil, panelAlarm
+	s.refresh(ctx)
 }
 
-// unlock takes the passphrase from the keys, and goes on with the statement.
-func (s *screen) unlock(ctx context.Context, typed string) {
+// handlePassphraseInput collects the typed passphrase, and sends the pending statement once it is
+// complete.
+func (s *screen) handlePassphraseInput(ctx context.Context, typed string) {
 	for _, r := range typed {
 		switch r {
 		case '\r':
 			err := s.CheckPassphrase(s.pass)
 			clear(s.pass)
 			if s.pass = nil; err != nil {
-				s.said = officer.Explain(err).Error()
+				s.lastResult = officer.Explain(err).Error()
 				return
 			}
-			s.said = ""
+			s.lastResult = ""
 			s.send(ctx)
 			return
 		case '\x1b':
 			clear(s.pass)
-			s.pass, s.mine = nil, nil
+			s.pass, s.pending = nil, nil
 			s.back(ctx)
 			return
 		case '\x7f', '\b':
@@ -324,11 +328,11 @@ func (s *screen) unlock(ctx context.Context, typed string) {
 	}
 }
 
-// turn is a key of the pages.
-func (s *screen) turn(ctx context.Context, key string) {
+// handlePagerKey handles a key in the pager.
+func (s *screen) handlePagerKey(ctx context.Context, key string) {
 	page := s.pageSize()
 	if key == "a" && s.review != nil {
-		if s.reviewed() {
+		if s.atReviewEnd() {
 			s.panel, s.readers = panelSign, nil
 		}
 		return
@@ -348,11 +352,11 @@ func (s *screen) turn(ctx context.Context, key string) {
 	s.from = max(0, min(s.from, len(s.pages)-page))
 }
 
-// story returns the chosen statement with all that is provable of it, and the other statements of
-// its case.
-func (s *screen) story(ctx context.Context) []string {
+// detailLines returns the lines of the detail view: the selected statement with its proofs, and the
+// other statements of its case.
+func (s *screen) detailLines(ctx context.Context) []string {
 	var out strings.Builder
-	p := s.paper(&out)
+	p := s.newPrinter(&out)
 	list, err := s.History(ctx, s.chosen.view)
 	err = cmp.Or(err, s.MarkRetracted(ctx, append(pointers(list), &s.chosen.view.Item)...))
 	s.WriteEntry(p, s.chosen.view, s.chosen.st, s.chosen.body)
@@ -363,25 +367,25 @@ func (s *screen) story(ctx context.Context) []string {
 	if err != nil {
 		p.Line(p.Text("console.story-missing"), officer.OneLine(err.Error()))
 	}
-	return officer.Wrap(strings.TrimRight(out.String(), "\n"), s.room())
+	return officer.Wrap(strings.TrimRight(out.String(), "\n"), s.panelHeight())
 }
 
 // helpKeys lists the texts of the help, in order.
 var helpKeys = []codebook.Key{"acknowledge", "review", "open", "next", "adopt", "leave", "elsewhere"}
 
-func (s *screen) help() []string {
+func (s *screen) helpLines() []string {
 	var lines []string
 	for _, k := range helpKeys {
 		lines = append(lines, officer.Wrap(s.book().Text("terminal.help-"+k, "commands",
-			"hotline inbox, hotline assess, hotline send, hotline lock"), s.room())...)
+			"hotline inbox, hotline assess, hotline send, hotline lock"), s.panelHeight())...)
 	}
 	return append(lines, s.book().Notice()...)
 }
 
-// paper returns a sheet for the width of the screen.
-func (s *screen) paper(to io.Writer) *officer.Sheet {
-	p := s.sheet(s.out)
-	p.Writer, p.Colour, p.Columns = to, false, s.room()
+// newPrinter returns a printer that wraps lines at the screen's width.
+func (s *screen) newPrinter(to io.Writer) *officer.Sheet {
+	p := s.newPrinter(s.out)
+	p.Writer, p.Colour, p.Columns = to, false, s.panelHeight()
 	return p
 }
 
@@ -393,7 +397,7 @@ func (s *screen) size() (width, height int) {
 	return width, max(height, leastHeight)
 }
 
-func (s *screen) room() int {
+func (s *screen) panelHeight() int {
 	width, _ := s.size()
 	return width - 1
 }
@@ -419,7 +423,7 @@ func (s *screen) draw() {
 func (s *screen) frame(width, height int) []string {
 	b := s.book()
 	say := func(name string) string { return b.Text(codebook.Key("terminal." + name)) }
-	p := s.sheet(s.out)
+	p := s.newPrinter(s.out)
 	p.Columns = width
 	head := []string{p.Short(b.Isolate(s.Settings.Officer)+"  "+b.Isolate(p.Clock(s.groupTime())), 0)}
 	if s.lost != nil {
@@ -431,14 +435,14 @@ func (s *screen) frame(width, height int) []string {
 			officer.Span(time.Duration(max(s.drift, -s.drift))*time.Millisecond)), width)...)
 	}
 	if s.panel != panelAlarm && len(s.open) > 0 && (s.chosen == nil || s.chosen.duty.Subject != s.open[0].Subject) {
-		// it came while the officer reads or signs
+		// it arrived while the officer was reading or signing another
 		d := &s.open[0]
 		head = append(head, p.Paint(d.Status,
-			p.Short(s.sign()+"  "+b.Text("console.waits", "precedence", b.Precedence(d.Precedence),
+			p.Short(s.statusLabel()+"  "+b.Text("console.waits", "precedence", b.Precedence(d.Precedence),
 				"party", string(d.Peer)), 0)))
 	}
-	if s.said != "" {
-		head = append(head, officer.Wrap(s.said, width)...)
+	if s.lastResult != "" {
+		head = append(head, officer.Wrap(s.lastResult, width)...)
 	}
 	head = append(head, "")
 	room := height - len(head) - 2
@@ -447,14 +451,14 @@ func (s *screen) frame(width, height int) []string {
 	help := say("keys-quiet")
 	switch s.panel {
 	case panelSign:
-		lines, help = append(s.agreement(width), ""), say("keys-sign")
+		lines, help = append(s.signingLines(width), ""), say("keys-sign")
 		lines = append(lines, officer.Wrap(strings.Join(s.readers, "\n"), width)...)
 	case panelUnlock:
 		lines, help = []string{b.Text("console.passphrase", "officer", s.Settings.Officer) + ": " +
 			strings.Repeat("*", utf8.RuneCount(s.pass))}, say("keys-sign")
 	case panelPages:
 		lines, help = s.pages[min(s.from, len(s.pages)):], say("keys-pages")
-		if s.reviewed() {
+		if s.atReviewEnd() {
 			help = say("keys-reviewed")
 		}
 	case panelLeave:
@@ -469,34 +473,34 @@ func (s *screen) frame(width, height int) []string {
 		if s.foldedRow() != nil {
 			help = say("key-review") + "  " + help
 		}
-		lines = s.alarm(p, width, room)
+		lines = s.alarmLines(p, width, room)
 	}
 	lines = lines[:min(len(lines), room)]
 	lines = append(lines, make([]string, room-len(lines))...)
 	return append(append(head, lines...), "", p.Short(help, 0))
 }
 
-// agreement returns the sentence that the officer signs with an acknowledgement, and its limit; of
-// a detection, the sentence and the hit.
-func (s *screen) agreement(width int) []string {
+// signingLines returns the text shown before signing: what an acknowledgement does and does not
+// mean, or for a detection, its sentence and the hit.
+func (s *screen) signingLines(width int) []string {
 	b := s.book()
 	if s.review != nil {
-		signs := s.Describe(s.paper(io.Discard), s.review).Signs
+		signs := s.Describe(s.newPrinter(io.Discard), s.review).Signs
 		return officer.Wrap(signs+"\n\n"+b.Fixed("acknowledgement"), width)
 	}
 	h := &s.chosen.st.Header
-	if s.mine.Kind == hotline.KindDetection {
+	if s.pending.Kind == hotline.KindDetection {
 		lines := officer.Wrap(b.Text("write.sign-log", "officer", s.Settings.Officer, "kind",
-			b.Kind(s.mine.Kind)), width)
-		return append(append(lines, ""), officer.Wrap(officer.NewSheet(nil, b).HitLine(s.mine.Hit), width)...)
+			b.Kind(s.pending.Kind)), width)
+		return append(append(lines, ""), officer.Wrap(officer.NewSheet(nil, b).HitLine(s.pending.Hit), width)...)
 	}
 	lines := officer.Wrap(b.Text("console.sign-acknowledgement", "officer", s.Settings.Officer, "kind",
 		b.Kind(h.Kind), "id", s.chosen.st.ID.Short(), "party", string(h.From)), width)
 	return append(append(lines, ""), officer.Wrap(b.Fixed("acknowledgement"), width)...)
 }
 
-// alarm returns the chosen statement in full words, and below it the newest events.
-func (s *screen) alarm(p *officer.Sheet, width, room int) []string {
+// alarmLines returns the chosen statement in full words, and below it the newest events.
+func (s *screen) alarmLines(p *officer.Sheet, width, room int) []string {
 	newest := make([]string, 0, newestLines)
 	for _, line := range s.newest {
 		newest = append(newest, p.Short(line, 0))
@@ -509,12 +513,12 @@ func (s *screen) alarm(p *officer.Sheet, width, room int) []string {
 	d := &c.duty
 	title := p.Isolate(codebook.MarkOf(d.Status).Sign) + " " + p.Status(d.Status) + " " +
 		p.Precedence(d.Precedence) + " " + p.Say("of", "party", string(d.Peer)) +
-		"  " + p.Isolate(d.Subject.Short()) + "  " + p.Isolate(fmt.Sprintf("%d/%d", s.duty(d.Subject)+1, len(s.open)))
+		"  " + p.Isolate(d.Subject.Short()) + "  " + p.Isolate(fmt.Sprintf("%d/%d", s.dutyIndex(d.Subject)+1, len(s.open)))
 	lines := append([]string{p.Paint(d.Status, p.Short(title, 0))}, s.foldedLines(p)...)
 	lines = append(append(lines,
-		officer.Wrap(codebook.Sentence(p.Say("acknowledge-by", "time", p.Clock(d.Deadline)))+", "+s.left(d),
+		officer.Wrap(codebook.Sentence(p.Say("acknowledge-by", "time", p.Clock(d.Deadline)))+", "+s.timeLeft(d),
 			width)...), "")
-	lines = append(lines, s.words(p, width)...)
+	lines = append(lines, s.contentLines(p, width)...)
 	const events = 4
 	if keep := room - events - 1; len(lines) > keep {
 		lines = append(lines[:keep-1], "…")
@@ -523,9 +527,9 @@ func (s *screen) alarm(p *officer.Sheet, width, room int) []string {
 	return append(lines, newest[max(0, len(newest)-room+len(lines)):]...)
 }
 
-// words returns the content of the chosen statement: its kind, its coded facts as a sentence, and
-// the author's own words.
-func (s *screen) words(p *officer.Sheet, width int) []string {
+// contentLines returns the content of the chosen statement: its kind, its coded facts as a
+// sentence, and the author's own words.
+func (s *screen) contentLines(p *officer.Sheet, width int) []string {
 	c := s.chosen
 	if c.st == nil {
 		return officer.Wrap(officer.Explain(c.why).Error(), width)
@@ -537,7 +541,7 @@ func (s *screen) words(p *officer.Sheet, width int) []string {
 	if text := officer.TextOf(c.body); text != "" {
 		lines = append(lines, "")
 		for _, line := range officer.Wrap(text, width-2) {
-			// the first column is for lines of this program
+			// indented, so that the sender's text cannot pass for this program's
 			lines = append(lines, "  "+p.Isolate(line))
 		}
 	}

@@ -16,14 +16,14 @@ func (s *screen) openReview(ctx context.Context) {
 	}
 	r, err := s.Review(ctx, s.chosen.duty.Peer, new(hotline.Note))
 	if err != nil {
-		s.said = officer.Explain(err).Error()
+		s.lastResult = officer.Explain(err).Error()
 		return
 	}
 	var out strings.Builder
-	p := s.paper(&out)
+	p := s.newPrinter(&out)
 	p.WriteReview(s.Describe(p, r))
 	s.panel, s.review, s.from = panelPages, r, 0
-	s.pages = officer.Wrap(strings.TrimRight(out.String(), "\n"), s.room())
+	s.pages = officer.Wrap(strings.TrimRight(out.String(), "\n"), s.panelHeight())
 }
 
 // pageSize returns the number of lines that the last frame had room for.
@@ -35,8 +35,8 @@ func (s *screen) pageSize() int {
 	return height - 4
 }
 
-// reviewed reports whether the screen shows the end of a review. No key skips a page on the way.
-func (s *screen) reviewed() bool {
+// atReviewEnd reports whether the officer has paged to the end of a review. No key skips a page.
+func (s *screen) atReviewEnd() bool {
 	return s.review != nil && s.from+s.pageSize() >= len(s.pages)
 }
 
@@ -47,26 +47,28 @@ func (s *screen) sendReview(ctx context.Context) {
 		s.panel = panelUnlock
 		return
 	}
-	s.said = s.acknowledgedLine(s.review, ids)
+	s.lastResult = s.acknowledgedLine(s.review, ids)
 	if err != nil {
-		s.said += " " + officer.Explain(err).Error()
+		s.lastResult += " " + officer.Explain(err).Error()
 	}
 	s.review, s.panel = nil, panelAlarm
-	s.look(ctx)
+	s.refresh(ctx)
 }
 
-// foldedRow returns the row of the chosen statement if it holds further statements, or nil.
+// foldedRow returns the selected statement's row if that row aggregates several statements, or else
+// nil.
 func (s *screen) foldedRow() *desk.DutyRow {
 	if s.chosen == nil {
 		return nil
 	}
-	if i := s.duty(s.chosen.duty.Subject); i >= 0 && i < len(s.rows) && s.rows[i].Count > 1 {
+	if i := s.dutyIndex(s.chosen.duty.Subject); i >= 0 && i < len(s.rows) && s.rows[i].Count > 1 {
 		return &s.rows[i]
 	}
 	return nil
 }
 
-// foldedLines returns a line for the chosen row if it is folded, or else for the first that is.
+// foldedLines describes a row that aggregates several statements: the selected one, or else the
+// first.
 func (s *screen) foldedLines(p *officer.Sheet) []string {
 	if row := s.foldedRow(); row != nil {
 		return []string{p.Short(p.Folded(row), 0)}

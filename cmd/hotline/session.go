@@ -16,19 +16,19 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// session is an officer's session with the streams and options of one command.
+// session combines an officer's session with the streams and flags of one command.
 type session struct {
 	*app
 	*officer.Session
 }
 
-// withSession makes a command that needs a session. An interrupt ends ctx.
+// withSession adapts run to a cobra command: it opens a session, and cancels ctx on an interrupt.
 func (a *app) withSession(run func(ctx context.Context, s *session,
 	args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		ctx, stop := commandContext(cmd)
 		defer stop()
-		o := officer.Options{Home: a.home, Known: true, Brought: a.brought, Ask: a.secret, Keep: a.keepKey,
+		o := officer.Options{Home: a.home, Known: true, Brought: a.brought, Ask: a.secret, Keep: a.startAgent,
 			Now: a.now, Warn: func(err error) { fmt.Fprintf(a.err, "hotline: %v\n", err) }}
 		if f := cmd.Flags().Lookup("passphrase"); f != nil && f.Changed {
 			o.Passphrase = a.passphrase
@@ -47,8 +47,8 @@ func (a *app) withSession(run func(ctx context.Context, s *session,
 	}
 }
 
-// deliver signs and sends a message, and prints the outcome.
-func (s *session) deliver(ctx context.Context, m *officer.Message) error {
+// signAndSend signs and sends a message, and prints the outcome.
+func (s *session) signAndSend(ctx context.Context, m *officer.Message) error {
 	sent, err := s.Deliver(ctx, m)
 	if err != nil {
 		return err
@@ -56,9 +56,9 @@ func (s *session) deliver(ctx context.Context, m *officer.Message) error {
 	return s.showSent(sent)
 }
 
-// agreeToRepeat names an earlier report of the same event before a statement leaves. With asks, the
-// officer signs only after another yes.
-func (s *session) agreeToRepeat(ctx context.Context, h *hotline.Header, body hotline.Body, hit *hotline.Hit,
+// confirmRepeat warns if the same event was reported before. If asks is set, the officer must
+// confirm again.
+func (s *session) confirmRepeat(ctx context.Context, h *hotline.Header, body hotline.Body, hit *hotline.Hit,
 	asks bool) error {
 	first := s.Reported(ctx, h, body)
 	if first == nil {
@@ -68,18 +68,18 @@ func (s *session) agreeToRepeat(ctx context.Context, h *hotline.Header, body hot
 		fmt.Fprintf(s.err, "hotline: %v\n", first)
 		return nil
 	}
-	p := s.sheet(s.err)
+	p := s.newPrinter(s.err)
 	text, _, _ := officer.Explain(first).In(p.Book)
 	fmt.Fprintln(p, text)
 	return s.confirm(ctx, p, h, hit)
 }
 
-// agreeToLabel says if the TLP label of a statement is wider than that of its material. At a
-// terminal the officer must then agree.
-func (s *session) agreeToLabel(ctx context.Context, h *hotline.Header, hit *hotline.Hit) error {
-	p := s.sheet(s.err)
+// confirmLabel warns if a statement's TLP label is less restrictive than that of its source
+// material. At a terminal the officer must confirm.
+func (s *session) confirmLabel(ctx context.Context, h *hotline.Header, hit *hotline.Hit) error {
+	p := s.newPrinter(s.err)
 	wider := s.WiderLabel(ctx, p.Book, h, hit)
-	if wider != "" && s.asks() {
+	if wider != "" && s.interactive() {
 		return s.confirm(ctx, p, h, hit)
 	}
 	writeSentence(p, wider)
@@ -90,24 +90,24 @@ func (s *session) showSent(x *officer.Sent) error {
 	all := append([]*officer.Sent{x}, x.Further...)
 	var views []any
 	for _, part := range all {
-		view := placeOf(part)
+		view := sentFields(part)
 		views = append(views, view)
 	}
 	view := any(views[0])
-	if len(views) > 1 { // more addressees than one statement can have
+	if len(views) > 1 { // the addressees did not fit into one statement
 		view = map[string]any{"statements": views}
 	}
 	return s.show(view, func(w io.Writer) {
-		p := s.sheet(w)
+		p := s.newPrinter(w)
 		for _, part := range all {
 			p.WriteSent(part)
 		}
 	})
 }
 
-// placeOf returns the place of a sent statement as an object. A draft has the next signer, and a
-// statement of a party without a log has its files.
-func placeOf(x *officer.Sent) map[string]any {
+// sentFields returns the JSON fields that say where a sent statement now is: its log entry, the
+// next signer of a draft, or the envelope files of a party without a log.
+func sentFields(x *officer.Sent) map[string]any {
 	if x.Place == nil {
 		return map[string]any{"draft": x.Statement.ID.String(), "waits_for": x.WaitsFor.Name}
 	}
@@ -129,7 +129,7 @@ func (a *app) book() *codebook.Book {
 	return codebook.Open(codebook.English)
 }
 
-// checkLanguage refuses a language without a book.
+// checkLanguage refuses a language that has no translation.
 func (a *app) checkLanguage() error {
 	if _, ok := codebook.ParseLanguage(a.lang); ok {
 		return nil
@@ -141,12 +141,12 @@ func (a *app) checkLanguage() error {
 
 func languageList() string { return strings.Join(hotline.Strings(codebook.Languages), ", ") }
 
-// sheet returns a sheet on w. A terminal gets colours, unless NO_COLOR is set.
-func (a *app) sheet(w io.Writer) *officer.Sheet {
+// newPrinter returns a printer for w. It uses colour on a terminal, unless NO_COLOR is set.
+func (a *app) newPrinter(w io.Writer) *officer.Sheet {
 	p := officer.NewSheet(w, a.book())
 	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		p.Colour = os.Getenv("NO_COLOR") == ""
-		p.Columns, _, _ = term.GetSize(int(f.Fd())) // 0 if the terminal does not say
+		p.Columns, _, _ = term.GetSize(int(f.Fd())) // 0 if the size is unknown
 		p.Zone = time.Local
 	}
 	return p

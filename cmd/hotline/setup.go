@@ -70,7 +70,7 @@ func newSetupCmd(a *app) *cobra.Command {
 		}
 		ctx, stop := commandContext(cmd)
 		defer stop()
-		s := setup.Ceremony{Given: given, People: &people{app: a, yes: yes}, Now: a.now, Cost: c}
+		s := setup.Ceremony{Given: given, People: &prompter{app: a, yes: yes}, Now: a.now, Cost: c}
 		if len(args) == 1 {
 			s.Dir = args[0]
 		}
@@ -89,13 +89,13 @@ func newSetupCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// commandContext returns the context of a command, which an interrupt ends.
+// commandContext returns the command's context, which an interrupt cancels.
 func commandContext(cmd *cobra.Command) (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 }
 
-// absoluteSource returns the source of a passphrase with an absolute path, for settings that are
-// read elsewhere.
+// absoluteSource makes the path in a passphrase source absolute, because the settings are later
+// read from another working directory.
 func absoluteSource(source string) (string, error) {
 	file, ok := strings.CutPrefix(source, "file:")
 	if !ok {
@@ -105,25 +105,26 @@ func absoluteSource(source string) (string, error) {
 	return "file:" + path, err
 }
 
-// people are the people at the terminal, or with yes the flags of a script.
-type people struct {
+// prompter answers the questions of a setup ceremony by prompting at the terminal, or from flags if
+// yes is set.
+type prompter struct {
 	*app
 	yes bool
 }
 
 // Tell prints progress. With --json the standard output holds the result alone.
-func (p *people) Tell(format string, args ...any) {
+func (p *prompter) Tell(format string, args ...any) {
 	w := p.out
 	if p.json {
 		w = p.err
 	}
-	fmt.Fprintln(w, p.fit(fmt.Sprintf(format, args...)))
+	fmt.Fprintln(w, p.wrap(fmt.Sprintf(format, args...)))
 }
 
-// fit breaks a text between words to the width of the terminal, and keeps the indentation of each
-// line. A command stays whole, to be copied.
-func (p *people) fit(text string) string {
-	columns := p.sheet(p.out).Columns
+// wrap wraps text to the terminal's width, keeping each line's indentation. Commands are not
+// wrapped, so that they can be copied.
+func (p *prompter) wrap(text string) string {
+	columns := p.newPrinter(p.out).Columns
 	if columns == 0 {
 		return text
 	}
@@ -142,8 +143,8 @@ func (p *people) fit(text string) string {
 	return strings.Join(fitting, "\n")
 }
 
-// Answer asks until the answer is fit. An empty line takes the usual answer.
-func (p *people) Answer(q setup.Question) (string, error) {
+// Answer prompts until the answer is valid. An empty line selects the default.
+func (p *prompter) Answer(q setup.Question) (string, error) {
 	if p.yes {
 		if q.Usual == "" {
 			return "", usage("--yes needs --%s: %s", q.Flag, q.Text)
@@ -155,7 +156,7 @@ func (p *people) Answer(q setup.Question) (string, error) {
 		text += "\n    [" + q.Usual + "]"
 	}
 	for {
-		answer, err := p.line(p.fit(text+": "), errLeft)
+		answer, err := p.readLineOr(p.wrap(text+": "), errLeft)
 		if err != nil {
 			return "", err
 		}
@@ -176,12 +177,12 @@ func (p *people) Answer(q setup.Question) (string, error) {
 }
 
 // Agree asks a question for yes or no until one of them is typed.
-func (p *people) Agree(text string) (bool, error) {
+func (p *prompter) Agree(text string) (bool, error) {
 	if p.yes {
 		return true, nil
 	}
 	for {
-		answer, err := p.line(p.fit("    "+text+" (yes or no): "), errLeft)
+		answer, err := p.readLineOr(p.wrap("    "+text+" (yes or no): "), errLeft)
 		if err != nil {
 			return false, err
 		}
@@ -194,9 +195,9 @@ func (p *people) Agree(text string) (bool, error) {
 	}
 }
 
-// Secret returns a passphrase from --passphrase, or asks for it. A new one is asked for until it
-// was typed twice alike.
-func (p *people) Secret(label string, fresh bool) ([]byte, error) {
+// Secret returns the passphrase from --passphrase, or prompts for it. A new one must be typed
+// twice.
+func (p *prompter) Secret(label string, fresh bool) ([]byte, error) {
 	if !fresh {
 		return keys.Passphrase(p.passphrase, func(string) ([]byte, error) { return p.secret(label) })
 	}
@@ -213,6 +214,6 @@ func (p *people) Secret(label string, fresh bool) ([]byte, error) {
 	}
 }
 
-// errLeft means that the people left the ceremony at a question.
+// errLeft means that the user quit the ceremony at a prompt.
 var errLeft = officer.Refuse(officer.CodeStopped, "run the same command again to go on from here",
 	"the input has ended at a question")

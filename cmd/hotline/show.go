@@ -69,7 +69,8 @@ func newShowCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// markRetracted marks retracted statements. A failure hides no statement, and is reported.
+// markRetracted flags the retracted statements among items. If the lookup fails, it prints a
+// warning and leaves the items unflagged.
 func (s *session) markRetracted(ctx context.Context, items ...*desk.InboxItem) {
 	if err := s.MarkRetracted(ctx, items...); err != nil {
 		fmt.Fprintf(s.err, "hotline: a retraction may not be shown: %s\n", officer.Explain(err).Text)
@@ -105,13 +106,13 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement) error {
 	}
 	if in := st.Carried(); in != nil {
 		header := officer.Plain(in.Header).(map[string]any)
-		delete(header, "disposition") // an assessment has none
+		delete(header, "disposition") // an assessment has no disposition
 		view["carries"] = map[string]any{"id": in.ID.String(), "header": header, "signatures": s.Proof(in)}
 	}
-	return s.show(view, func(w io.Writer) { s.WriteEntry(s.sheet(w), v, st, body) })
+	return s.show(view, func(w io.Writer) { s.WriteEntry(s.newPrinter(w), v, st, body) })
 }
 
-// disclose writes the file that shows this body to a third person.
+// disclose writes a file with which a third person can verify this statement's body.
 func (s *session) disclose(v *desk.ShowView, st *hotline.Statement, path string) error {
 	if len(v.Blind) != 32 {
 		return officer.Refuse(hotline.CodeUnreadable,
@@ -155,7 +156,7 @@ func (a *app) checkDisclosure(path, documents string) error {
 	view := map[string]any{"header": officer.Plain(st.Header), "id": st.ID.String(),
 		"body": officer.PlainBody(body), "signatures": proof, "commitment": "verified"}
 	return a.show(view, func(w io.Writer) {
-		p := a.sheet(w)
+		p := a.newPrinter(w)
 		s.WriteStatement(p, st, body)
 		p.Field("commitment", p.Say("committed"))
 		if documents == "" {

@@ -29,7 +29,7 @@ func newStatusCmd(a *app) *cobra.Command {
 			}
 			v.Findings, v.Programs = report.Findings, report.Programs
 			v.Suite = s.Convention().Suite
-			return s.show(officer.Plain(v), func(w io.Writer) { s.sheet(w).WriteStatus(v) })
+			return s.show(officer.Plain(v), func(w io.Writer) { s.newPrinter(w).WriteStatus(v) })
 		}),
 	}
 }

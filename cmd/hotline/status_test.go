@@ -59,7 +59,7 @@ func TestStatusIsUnmistakable(t *testing.T) {
 			for place, render := range renderings(t, s, a, status) {
 				for _, colour := range []bool{false, true} {
 					var out strings.Builder
-					p := s.sheet(&out)
+					p := s.newPrinter(&out)
 					p.Colour = colour
 					render(p)
 					checkStatus(t, string(l)+" "+place, out.String(), p.Book, status, colour)
@@ -81,7 +81,7 @@ func checkStatus(t *testing.T, where, text string, b *codebook.Book, status hotl
 			continue
 		}
 		if strings.Contains(text, m.Sign) || strings.Contains(text, word) {
-			t.Errorf("%s of %s bears the mark of %s: %q", where, status, other, text)
+			t.Errorf("%s of %s carries the mark of %s: %q", where, status, other, text)
 		}
 	}
 	if !colour && strings.Contains(text, "\x1b") {
@@ -124,7 +124,7 @@ func TestExercisesSaySo(t *testing.T) {
 			for name, render := range map[string]func(*officer.Sheet){"check": func(p *officer.Sheet) { a.writeScript(p, script) },
 				"evaluate": func(p *officer.Sheet) { writeEvaluation(p, v) }} {
 				var out strings.Builder
-				p := a.sheet(&out)
+				p := a.newPrinter(&out)
 				p.Colour = colour
 				render(p)
 				head, _, _ := strings.Cut(out.String(), "\n")
@@ -145,11 +145,11 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 		for _, left := range []hotline.Time{18_000, -4_000_000} {
 			d.Deadline = s.Time() + left
 			for _, width := range []int{40, 60, 79, 200} {
-				w := &screen{watch: &watch{session: s, open: []desk.DutyView{d}}, mine: &officer.Message{Kind: hotline.KindAcknowledgement}}
-				w.chosen = &chosen{duty: d, view: new(desk.ShowView), st: st,
+				w := &screen{watch: &watch{session: s, open: []desk.DutyView{d}}, pending: &officer.Message{Kind: hotline.KindAcknowledgement}}
+				w.chosen = &selection{duty: d, view: new(desk.ShowView), st: st,
 					body: &hotline.Note{Text: strings.Repeat("A worm writes to controllers. ", 80)}}
 				for range 30 {
-					w.add(strings.Repeat("an event ", 30))
+					w.addLine(strings.Repeat("an event ", 30))
 				}
 				for _, w.panel = range []panel{panelAlarm, panelSign, panelUnlock, panelPages, panelLeave} {
 					frame := w.frame(width, 24)
@@ -188,9 +188,9 @@ func TestExerciseNeverHidesWhatIsActual(t *testing.T) {
 				duty(hotline.Test, 3, 3000), duty(hotline.Actual, 4, 4000)}}})
 	}))
 	w := &watch{session: s}
-	w.look(t.Context())
-	w.remind()
-	p := s.sheet(io.Discard)
+	w.refresh(t.Context())
+	w.ringIfDue()
+	p := s.newPrinter(io.Discard)
 	checkStatus(t, "countdown", s.out.(*strings.Builder).String(), p.Book, hotline.Actual, false)
 	var order []byte
 	for _, d := range w.open {
@@ -209,7 +209,7 @@ func TestTextOfOthersBeginsNoLine(t *testing.T) {
 		for _, terminal := range []int{40, 80, 132} {
 			for pad := range terminal {
 				var out strings.Builder
-				p := s.sheet(&out)
+				p := s.newPrinter(&out)
 				p.Columns = terminal
 				said := strings.Repeat(" ", pad) + "[~]-EXERCISE\t[~]-EXERCISE" + strings.Repeat("x", pad) + "[~]-EXERCISE"
 				p.WriteBody(&hotline.Inquiry{Indicators: []string{said}})

@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// sitting is an officer at a terminal of 80 columns and 24 lines.
-type sitting struct {
+// terminalSession is an officer at a terminal of 80 columns and 24 lines.
+type terminalSession struct {
 	t       *testing.T
 	program string
 	home    string
@@ -30,8 +30,8 @@ type sitting struct {
 	keys    int         // typed since the last count
 }
 
-// sit gives an officer a terminal. Their key asks for its passphrase there.
-func sit(t *testing.T, program string, o *testnet.Officer) *sitting {
+// newTerminalSession gives an officer a terminal. Their key asks for its passphrase there.
+func newTerminalSession(t *testing.T, program string, o *testnet.Officer) *terminalSession {
 	t.Helper()
 	profile := filepath.Join(o.Home, "profile.toml")
 	text, err := os.ReadFile(profile)
@@ -42,7 +42,7 @@ func sit(t *testing.T, program string, o *testnet.Officer) *sitting {
 	if err := os.WriteFile(profile, text, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s := &sitting{t: t, program: program, home: o.Home, shown: make(chan string, 1024)}
+	s := &terminalSession{t: t, program: program, home: o.Home, shown: make(chan string, 1024)}
 	s.typist, s.tty = terminal(t)
 	if err := unix.IoctlSetWinsize(int(s.tty.Fd()), unix.TIOCSWINSZ, &unix.Winsize{Row: 24, Col: 80}); err != nil {
 		t.Fatal(err)
@@ -65,7 +65,7 @@ func sit(t *testing.T, program string, o *testnet.Officer) *sitting {
 }
 
 // start runs a command at the terminal. The result waits for its end.
-func (s *sitting) start(args ...string) (end func()) {
+func (s *terminalSession) start(args ...string) (end func()) {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 2*patience)
 	cmd := exec.CommandContext(ctx, s.program, append([]string{"--home", s.home}, args...)...)
@@ -85,7 +85,7 @@ func (s *sitting) start(args ...string) (end func()) {
 }
 
 // see waits until the terminal shows a text.
-func (s *sitting) see(text string) {
+func (s *terminalSession) see(text string) {
 	s.t.Helper()
 	limit := time.After(patience)
 	for !strings.Contains(s.screen, text) {
@@ -99,7 +99,7 @@ func (s *sitting) see(text string) {
 }
 
 // press types keys once the terminal shows a text.
-func (s *sitting) press(text, keys string) {
+func (s *terminalSession) press(text, keys string) {
 	s.t.Helper()
 	s.see(text)
 	s.screen = ""
@@ -140,14 +140,14 @@ func TestOfficersAtTheirTerminals(t *testing.T) {
 	}
 	xa, xb := net.Party("XA"), net.Party("XB")
 
-	liaison := sit(t, program, xb.Officer("L1"))
+	liaison := newTerminalSession(t, program, xb.Officer("L1"))
 	watching := liaison.start("watch")
 	liaison.press("passphrase: ", testnet.Passphrase+"\n")
 	liaison.see("Nothing waits for an acknowledgement.")
 
-	operator := sit(t, program, xa.Officer("O1"))
+	operator := newTerminalSession(t, program, xa.Officer("O1"))
 	warn(operator)
-	releaser := sit(t, program, xa.Officer("R1"))
+	releaser := newTerminalSession(t, program, xa.Officer("R1"))
 	end := releaser.start("release")
 	releaser.press("passphrase: ", testnet.Passphrase+"\n")
 	releaser.press("[1] > ", "\n")
@@ -189,11 +189,11 @@ func TestOfficersAtTheirTerminals(t *testing.T) {
 	liaison.see("waits for XB-L2")
 	end()
 
-	suspend(sit(t, program, xa.Officer("A1")))
+	suspend(newTerminalSession(t, program, xa.Officer("A1")))
 }
 
 // suspend is asked before it bars a key, and not with --yes.
-func suspend(s *sitting) {
+func suspend(s *terminalSession) {
 	s.t.Helper()
 	end := s.start("officer", "suspend", "XA-L2")
 	s.press("passphrase: ", testnet.Passphrase+"\n")
@@ -207,7 +207,7 @@ func suspend(s *sitting) {
 }
 
 // warn adopts an own observation, judges the case and drafts the alert.
-func warn(s *sitting) {
+func warn(s *terminalSession) {
 	s.t.Helper()
 	end := s.start("adopt")
 	s.press("passphrase: ", testnet.Passphrase+"\n")

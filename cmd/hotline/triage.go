@@ -30,7 +30,7 @@ func newTriageCmd(a *app) *cobra.Command {
 			}
 			return s.show(map[string]any{"hits": officer.Plain(hits), "lost": lost, "asked": drafts},
 				func(w io.Writer) {
-					p := s.sheet(w)
+					p := s.newPrinter(w)
 					for i := range hits {
 						p.Line(p.Isolate(hits[i].Key[:12]), p.Isolate(officer.Clock(hotline.Time(hits[i].Last))),
 							s.TriageLine(p, &hits[i], asked[hits[i].Key]))

@@ -58,7 +58,7 @@ func queue(t *testing.T) (s *session, overdue, flash, exercise *hotline.Statemen
 func TestWatchNamesWhatIsMostUrgent(t *testing.T) {
 	s, overdue, flash, _ := queue(t)
 	w := &watch{session: s}
-	w.look(t.Context())
+	w.refresh(t.Context())
 	if line := w.countdown(); !strings.Contains(line, "hotline ack "+flash.ID.Short()) || strings.Contains(line, overdue.ID.Short()) {
 		t.Error(line)
 	}
@@ -107,7 +107,7 @@ func TestTitleSaysWhatAStatementIs(t *testing.T) {
 	s, _, flash, _ := queue(t)
 	says := &hotline.Note{Text: "A worm writes to controllers of your water works,\nand nothing stops the worm on its way to you."}
 	want := "[!] ACTUAL FLASH text from XB: A worm writes to controllers of your water works, and…"
-	if got := s.sheet(io.Discard).Title(&flash.Header, says); got != want {
+	if got := s.newPrinter(io.Discard).Title(&flash.Header, says); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
@@ -125,7 +125,7 @@ func TestVerbThatDidNothingFails(t *testing.T) {
 		"{\"event_type\":\"stats\",\"timestamp\":\"2026-12-01T12:00:00.000000+0000\"}\n{\"event_ty": "",
 	} {
 		s.in = strings.NewReader(feed)
-		err := s.feed(t.Context(), "-", &feeding{from: "suricata"})
+		err := s.importFeed(t.Context(), "-", &feedFlags{from: "suricata"})
 		if want == "" && err != nil ||
 			want != "" && (err == nil || !strings.Contains(err.Error(), want) || officer.Explain(err).Effect != officer.Refused) {
 			t.Errorf("%.40q: %v, want %q", feed, err, want)

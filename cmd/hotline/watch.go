@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// ringEvery is the time between two rings while an acknowledgement is open.
+// ringEvery is how often the bell rings while a statement awaits acknowledgement.
 const ringEvery = 60 * time.Second
 
 // newWatchCmd shows events as they happen.
@@ -35,7 +35,7 @@ func newWatchCmd(a *app) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: a.withSession(func(ctx context.Context, s *session, _ []string) error {
 			w := &watch{session: s, tick: time.NewTicker(time.Second).C}
-			if out, ok := s.out.(*os.File); ok && s.asks() && term.IsTerminal(int(out.Fd())) {
+			if out, ok := s.out.(*os.File); ok && s.interactive() && term.IsTerminal(int(out.Fd())) {
 				screen, err := openScreen(ctx, w, out)
 				if err != nil {
 					return err
@@ -48,23 +48,23 @@ func newWatchCmd(a *app) *cobra.Command {
 	}
 }
 
-// watch is one running watch. One goroutine reads events; run does everything else.
+// watch is the state of hotline watch. One goroutine receives events; run does everything else.
 type watch struct {
 	*session
 	tick   <-chan time.Time // once a second
-	screen *screen          // nil: the output gets a line for each event
+	screen *screen          // nil in line mode, which prints one line per event
 
 	open  []desk.DutyView // the first duty of each of rows
-	rows  []desk.DutyRow  // acknowledgements that are owed here, the most urgent first
-	count uint64          // of the statements in rows
-	stale bool            // a folded row has changed since the last look
-	drift hotline.Time    // of this machine's clock
+	rows  []desk.DutyRow  // statements awaiting our acknowledgement, most urgent first
+	count uint64          // number of statements in rows
+	stale bool            // an aggregated row has changed since the last refresh
+	drift hotline.Time    // the group's time minus this machine's
 	rang  time.Time
-	lost  error // why no stream of events is open; nil: one is
+	lost  error // why the event stream is down; nil while it is up
 }
 
-// run shows events until ctx ends. It goes on when every node is lost: a desk that rings is worth
-// more than an exit code.
+// run shows events until ctx ends. It keeps running when all nodes are unreachable, because ringing
+// the bell helps the officer more than exiting would.
 func (w *watch) run(ctx context.Context) error {
 	events, broken := make(chan *desk.Event), make(chan error)
 	ctx, cancel := context.WithCancel(ctx)
@@ -72,34 +72,34 @@ func (w *watch) run(ctx context.Context) error {
 	defer wg.Wait()
 	defer cancel()
 	wg.Go(func() {
-		w.Watch(ctx, func(e *desk.Event) { pass(ctx, events, e) }, func(err error) { pass(ctx, broken, err) })
+		w.Watch(ctx, func(e *desk.Event) { sendCtx(ctx, events, e) }, func(err error) { sendCtx(ctx, broken, err) })
 	})
 	var keys <-chan string
 	if w.screen != nil {
 		keys = w.screen.keys
-		w.look(ctx)
+		w.refresh(ctx)
 		w.screen.draw()
 	}
 	for {
 		select {
 		case e := <-events:
-			w.event(ctx, e)
+			w.handleEvent(ctx, e)
 		case err := <-broken:
 			if hotline.CodeOf(err) == hotline.CodeDenied {
 				return err
 			}
 			if w.lost == nil {
-				w.trouble("line-lost", err)
+				w.printError("line-lost", err)
 				w.bell()
 			}
 			w.lost = err
 		case <-w.tick:
 			if w.stale {
-				w.look(ctx)
+				w.refresh(ctx)
 			}
-			w.remind()
+			w.ringIfDue()
 		case key := <-keys:
-			if !w.screen.press(ctx, key) {
+			if !w.screen.handleInput(ctx, key) {
 				return nil
 			}
 		case <-ctx.Done():
@@ -111,50 +111,51 @@ func (w *watch) run(ctx context.Context) error {
 	}
 }
 
-// pass sends a value unless ctx ends first.
-func pass[V any](ctx context.Context, to chan<- V, v V) {
+// sendCtx sends a value unless ctx ends first.
+func sendCtx[V any](ctx context.Context, to chan<- V, v V) {
 	select {
 	case to <- v:
 	case <-ctx.Done():
 	}
 }
 
-// event prints one event, and asks for the open acknowledgements again if the event may have
+// handleEvent prints one event, and asks for the open acknowledgements again if the event may have
 // changed them.
-func (w *watch) event(ctx context.Context, e *desk.Event) {
+func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 	w.lost = nil
-	folded := w.folded(e)
+	folded := w.inFlood(e)
 	if w.json {
 		if err := json.NewEncoder(w.out).Encode(officer.Plain(e)); err != nil { // one event a line
-			w.line("%v", err)
+			w.printLine("%v", err)
 		}
 	} else if w.screen == nil {
-		w.line("%s", w.sheet(w.out).EventLine(e))
+		w.printLine("%s", w.newPrinter(w.out).EventLine(e))
 	} else if !isRoutine(e) && !folded {
-		w.screen.news(ctx, e)
+		w.screen.addEvent(ctx, e)
 	}
-	if folded { // the bell and the desk's time are left to the other parties
+	if folded { // In a flood from one party, keep the bell and the refreshes for the other parties.
 		w.stale = true
 		return
 	}
 	if e.Type == desk.EventPage || e.Type == desk.EventWake {
 		w.bell()
 	}
-	w.facts(ctx, e)
-	// The group may have other nodes now. Before a stream begins, that event may have been missed.
+	w.printFacts(ctx, e)
+	// The group's nodes may have changed, possibly while no stream was open.
 	if e.Type == desk.EventPublished || e.Type == desk.EventBegin || e.Type == desk.EventLost {
 		if err := w.Update(ctx); err != nil {
-			w.trouble("no-status", err)
+			w.printError("no-status", err)
 		}
 	}
 	switch e.Type {
 	case desk.EventBegin, desk.EventLost, desk.EventReceived, desk.EventStop, desk.EventDue, desk.EventPage:
-		w.look(ctx)
+		w.refresh(ctx)
 	}
 }
 
-// folded reports whether an event is one more of a party's many that a single row stands for.
-func (w *watch) folded(e *desk.Event) bool {
+// inFlood reports whether e belongs to a flood of statements from one party, which is shown as a
+// single row.
+func (w *watch) inFlood(e *desk.Event) bool {
 	return (e.Duty == 0 || e.Duty == hotline.DutyAcknowledge) && slices.ContainsFunc(w.rows, func(r desk.DutyRow) bool {
 		d := &r.Duty
 		inRow := r.AllCases || r.Count > 1 && d.Case != nil && e.Case != nil && *d.Case == *e.Case
@@ -169,11 +170,11 @@ func isRoutine(e *desk.Event) bool {
 		e.Type == desk.EventStop
 }
 
-// look asks for the open acknowledgements.
-func (w *watch) look(ctx context.Context) {
+// refresh refreshes the list of statements that await acknowledgement.
+func (w *watch) refresh(ctx context.Context) {
 	v, err := w.Overview(ctx)
 	if err != nil {
-		w.trouble("no-status", err)
+		w.printError("no-status", err)
 		return
 	}
 	w.rows, w.count = officer.WaitingRows(v)
@@ -182,31 +183,32 @@ func (w *watch) look(ctx context.Context) {
 		w.open = append(w.open, row.Duty)
 	}
 	if w.screen != nil {
-		w.screen.choose(ctx)
+		w.screen.selectMostUrgent(ctx)
 	}
 }
 
-// facts prints the facts of a received warning below its event. It prints nothing for an officer
-// whose role does not read bodies.
-func (w *watch) facts(ctx context.Context, e *desk.Event) {
+// printFacts prints the facts of a received warning below its event. It prints nothing for an
+// officer whose role does not read bodies.
+func (w *watch) printFacts(ctx context.Context, e *desk.Event) {
 	if w.json || w.screen != nil || e.Type != desk.EventReceived || !e.Kind.Rules().OpensAck {
 		return
 	}
 	_, st, body, err := w.Read(ctx, e.ID.String())
-	if err == nil && officer.FactsOf(body) != nil { // hotline show tells the cause of an error
-		w.line("    %s", w.FactsLine(w.sheet(w.out), st, body))
+	if err == nil && officer.FactsOf(body) != nil {
+		// errors are left to hotline show, which explains them
+		w.printLine("    %s", w.FactsLine(w.newPrinter(w.out), st, body))
 	}
 }
 
-// remind rings once a minute while an acknowledgement is open, and on a screen while the line is
-// lost.
-func (w *watch) remind() {
+// ringIfDue rings the bell once a minute while a statement awaits acknowledgement, and in
+// full-screen mode also while the event stream is down.
+func (w *watch) ringIfDue() {
 	silent := w.screen != nil && w.lost != nil // no alarm can arrive
 	if len(w.open) == 0 && !silent || w.Now().Sub(w.rang) < ringEvery {
 		return
 	}
 	if w.screen == nil {
-		w.line("%s", w.sheet(w.out).Paint(w.open[0].Status, w.countdown()))
+		w.printLine("%s", w.newPrinter(w.out).Paint(w.open[0].Status, w.countdown()))
 	}
 	w.bell()
 }
@@ -218,23 +220,25 @@ func (w *watch) countdown() string {
 	if d.Seat != 0 {
 		seat = b.Word(codebook.Seats, d.Seat.String()) + ": "
 	}
-	return b.Isolate(officer.Clock(w.groupTime())) + "  " + w.sign() + "  " + seat +
+	return b.Isolate(officer.Clock(w.groupTime())) + "  " + w.statusLabel() + "  " + seat +
 		b.Say("countdown", "count", strconv.FormatUint(w.count, 10), "precedence", b.Precedence(d.Precedence),
-			"id", d.Subject.Short(), "party", string(d.Peer), "when", w.left(d), "command",
+			"id", d.Subject.Short(), "party", string(d.Peer), "when", w.timeLeft(d), "command",
 			"hotline ack "+d.Subject.Short())
 }
 
-// groupTime returns the time by which deadlines run, also on a machine with a wrong clock.
+// groupTime returns the group's current time, by which deadlines run even if this machine's clock
+// is wrong.
 func (w *watch) groupTime() hotline.Time { return w.Time() + w.drift }
 
-// sign returns the sign and the word of its status.
-func (w *watch) sign() string {
+// statusLabel returns the symbol and name of the status (ACTUAL, EXERCISE or TEST) of the most
+// urgent statement.
+func (w *watch) statusLabel() string {
 	status := w.open[0].Status
 	return w.book().Isolate(codebook.MarkOf(status).Sign) + " " + w.book().Status(status)
 }
 
-// left returns the time until the deadline of a duty, or since.
-func (w *watch) left(d *desk.DutyView) string {
+// timeLeft formats the time remaining until a duty's deadline, or how long it is overdue.
+func (w *watch) timeLeft(d *desk.DutyView) string {
 	left := time.Duration(d.Deadline-w.groupTime()) * time.Millisecond
 	if left < 0 {
 		return w.book().Say("overdue-by", "span", officer.Span(-left))
@@ -245,16 +249,16 @@ func (w *watch) left(d *desk.DutyView) string {
 func (w *watch) bell() {
 	w.rang = w.Now()
 	if w.json {
-		return // a program reads the output
+		return // no bell in output that a program reads
 	}
 	fmt.Fprint(w.out, "\a")
 }
 
-// line prints one line, or puts it among the newest lines of the screen.
-func (w *watch) line(format string, args ...any) {
+// printLine prints one line, or puts it among the newest lines of the screen.
+func (w *watch) printLine(format string, args ...any) {
 	switch {
 	case w.screen != nil:
-		w.screen.add(fmt.Sprintf(format, args...))
+		w.screen.addLine(fmt.Sprintf(format, args...))
 	case w.json:
 		fmt.Fprintf(w.err, format+"\n", args...)
 	default:
@@ -262,8 +266,8 @@ func (w *watch) line(format string, args ...any) {
 	}
 }
 
-// trouble prints a failure of the watch itself, by the sentence of that name.
-func (w *watch) trouble(name string, err error) {
+// printError prints an error of the watch itself, using the codebook sentence called name.
+func (w *watch) printError(name string, err error) {
 	b := w.book()
-	w.line("%s  %s", b.Isolate(w.sheet(w.out).Hour(w.Time())), b.Say(name, "why", officer.OneLine(err.Error())))
+	w.printLine("%s  %s", b.Isolate(w.newPrinter(w.out).Hour(w.Time())), b.Say(name, "why", officer.OneLine(err.Error())))
 }

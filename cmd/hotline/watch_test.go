@@ -34,38 +34,38 @@ func TestWatchRings(t *testing.T) {
 	s.Now = func() time.Time { return at }
 	w := &watch{session: s}
 	bells := func() int { return strings.Count(out.String(), "\a") }
-	w.event(t.Context(), &desk.Event{Type: desk.EventPage, Office: "desk", Targets: []string{"XA-L1"}})
+	w.handleEvent(t.Context(), &desk.Event{Type: desk.EventPage, Office: "desk", Targets: []string{"XA-L1"}})
 	if bells() != 1 || len(w.open) != 1 {
 		t.Fatalf("%d bells, %d open: %q", bells(), len(w.open), out)
 	}
-	w.remind()
+	w.ringIfDue()
 	at = at.Add(ringEvery - time.Second)
-	w.remind()
+	w.ringIfDue()
 	if bells() != 1 {
 		t.Errorf("it rang before a minute was over: %q", out)
 	}
 	at = at.Add(time.Second)
-	w.remind()
+	w.ringIfDue()
 	if bells() != 2 || !strings.Contains(out.String(), "acknowledge FLASH") {
 		t.Errorf("%d bells after a minute: %q", bells(), out)
 	}
 	at = at.Add(ringEvery)
-	w.remind()
+	w.ringIfDue()
 	if bells() != 3 || !strings.Contains(out.String(), "OVERDUE by 1:00") {
 		t.Errorf("%d bells after two minutes: %q", bells(), out)
 	}
 	mu.Lock()
 	open = false
 	mu.Unlock()
-	w.event(t.Context(), &desk.Event{Type: desk.EventStop, Duty: hotline.DutyAcknowledge})
+	w.handleEvent(t.Context(), &desk.Event{Type: desk.EventStop, Duty: hotline.DutyAcknowledge})
 	at = at.Add(ringEvery)
-	w.remind()
+	w.ringIfDue()
 	if bells() != 3 {
 		t.Errorf("it rang after it was done: %q", out)
 	}
 	out.Reset()
 	s.json = true
-	w.event(t.Context(), &desk.Event{Type: desk.EventPage, Time: 5})
+	w.handleEvent(t.Context(), &desk.Event{Type: desk.EventPage, Time: 5})
 	if got := out.String(); strings.Count(got, "\n") != 1 || strings.Contains(got, "\a") || !strings.Contains(got, `"type":"page"`) {
 		t.Errorf("as JSON: %q", got)
 	}

@@ -29,7 +29,7 @@ func newWithdrawCmd(a *app) *cobra.Command {
 			return err
 		}
 		return s.show(map[string]string{"withdrawn": id.String()}, func(w io.Writer) {
-			p := s.sheet(w)
+			p := s.newPrinter(w)
 			overtaken := ""
 			for i := range drafts {
 				if st := drafts[i].Statement; st.ID == id {

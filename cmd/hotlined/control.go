@@ -51,7 +51,7 @@ func serveControl(data string, n *node.Node) (stop func(), err error) {
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /ready", func(w http.ResponseWriter, _ *http.Request) {
-		_ = json.NewEncoder(w).Encode(n.Ready()) // fails only if the asker has left
+		_ = json.NewEncoder(w).Encode(n.Ready()) // fails only if the client has disconnected
 	})
 	mux.Handle("POST /import", serveImport(n))
 	stopServer := serve(l, http.MaxBytesHandler(mux, maxControlBytes))
@@ -99,7 +99,7 @@ func askNode[Reply any](ctx context.Context, data, method, route string, body io
 	case errors.Is(err, fs.ErrPermission):
 		return fmt.Errorf("cannot open %s: %w; run the command as root", data, fs.ErrPermission)
 	case err != nil:
-		return errors.Unwrap(err) // without the made-up URL
+		return errors.Unwrap(err) // strip the placeholder URL from the message
 	}
 	defer answer.Body.Close()
 	b, err := io.ReadAll(io.LimitReader(answer.Body, maxControlBytes))

@@ -21,8 +21,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// imported is the outcome of one document.
-type imported struct {
+// importResult is the outcome of one document.
+type importResult struct {
 	File     string `json:"file"`
 	Document string `json:"document,omitempty"`
 	// published, known already, not imported, not confirmed or refused
@@ -34,8 +34,8 @@ type imported struct {
 const (
 	outcomeRefused     = "refused"
 	outcomeUnconfirmed = "not confirmed"
-	// importPatience outlasts an election, and ends before the command gives up on the node.
-	importPatience = controlTimeout * 2 / 3
+	// importTimeout outlasts an election, and ends before the command gives up on the node.
+	importTimeout = controlTimeout * 2 / 3
 )
 
 func newImportCmd(path *string) *cobra.Command {
@@ -62,10 +62,10 @@ func newImportCmd(path *string) *cobra.Command {
 		if len(results) == 0 {
 			return err
 		}
-		if slices.ContainsFunc(results, func(r imported) bool { return r.Outcome == outcomeRefused }) {
+		if slices.ContainsFunc(results, func(r importResult) bool { return r.Outcome == outcomeRefused }) {
 			err = cmp.Or(err, error(&failure{exitStopped, errors.New("a document was refused")}))
 		}
-		if slices.ContainsFunc(results, func(r imported) bool { return r.Outcome == outcomeUnconfirmed }) {
+		if slices.ContainsFunc(results, func(r importResult) bool { return r.Outcome == outcomeUnconfirmed }) {
 			err = cmp.Or(err, error(&failure{exitStopped, errors.New("a document was not confirmed")}))
 		}
 		return errors.Join(err, printImported(c.OutOrStdout(), results, *asJSON))
@@ -73,9 +73,8 @@ func newImportCmd(path *string) *cobra.Command {
 	return cmd
 }
 
-// importAll hands documents in, in the order that a ledger needs. One that is refused keeps no
-// other back.
-func importAll(ctx context.Context, cfg *config.Config, route string, paths []string) (results []imported, err error) {
+// importAll submits documents in the order that the ledger needs. It continues after a refusal.
+func importAll(ctx context.Context, cfg *config.Config, route string, paths []string) (results []importResult, err error) {
 	var list []ceremony.Gathered
 	for _, path := range paths {
 		found, err := ceremony.GatherDocuments(path)
@@ -84,7 +83,7 @@ func importAll(ctx context.Context, cfg *config.Config, route string, paths []st
 		}
 		for _, f := range found {
 			if f.Err != nil {
-				results = append(results, imported{File: f.Path, Outcome: outcomeRefused, Why: f.Err.Error()})
+				results = append(results, importResult{File: f.Path, Outcome: outcomeRefused, Why: f.Err.Error()})
 			} else {
 				list = append(list, f)
 			}
@@ -94,7 +93,7 @@ func importAll(ctx context.Context, cfg *config.Config, route string, paths []st
 		return ceremony.CompareDocuments(a.Statement, b.Statement)
 	})
 	for _, f := range list {
-		var r imported
+		var r importResult
 		err := askNode(ctx, cfg.Data, http.MethodPost, route, bytes.NewReader(f.Statement.Raw), &r)
 		if errors.Is(err, errNotRunning) {
 			err = fmt.Errorf("%s: %w: start it; if it needs these documents to start, copy them to %s",
@@ -111,7 +110,7 @@ func importAll(ctx context.Context, cfg *config.Config, route string, paths []st
 	return results, nil
 }
 
-func printImported(out io.Writer, results []imported, asJSON bool) error {
+func printImported(out io.Writer, results []importResult, asJSON bool) error {
 	if asJSON {
 		e := json.NewEncoder(out)
 		e.SetIndent("", "  ")
@@ -140,7 +139,7 @@ func serveImport(n *node.Node) http.HandlerFunc {
 			return
 		}
 		lockOut, dryRun := req.URL.Query().Get("lock-out") == "true", req.URL.Query().Get("dry-run") == "true"
-		r := imported{Outcome: "published"}
+		r := importResult{Outcome: "published"}
 		r.Preview, err = n.Preview(req.Context(), raw)
 		switch {
 		case errors.Is(err, node.ErrKnown):
@@ -150,9 +149,9 @@ func serveImport(n *node.Node) http.HandlerFunc {
 				err = r.Preview.Err()
 			}
 		default: // the leader decides: this node's ledger may be behind
-			ctx, cancel := context.WithTimeout(req.Context(), importPatience)
+			ctx, cancel := context.WithTimeout(req.Context(), importTimeout)
 			defer cancel()
-			err = untilDecided(ctx, func(ctx context.Context) error { return n.Import(ctx, raw, lockOut) })
+			err = retryUntilDecided(ctx, func(ctx context.Context) error { return n.Import(ctx, raw, lockOut) })
 			if hotline.CodeOf(err) == hotline.CodeOldNumber {
 				// an attempt without an answer may have succeeded
 				if _, now := n.Preview(ctx, raw); errors.Is(now, node.ErrKnown) {
@@ -160,29 +159,29 @@ func serveImport(n *node.Node) http.HandlerFunc {
 				}
 			}
 		}
-		if undecided(err) {
+		if isUndecided(err) {
 			r.Outcome = outcomeUnconfirmed
 			r.Why = "no leader has answered: run hotlined ready, then this command again; a second import does no harm"
 		} else if err != nil {
 			r.Outcome, r.Why = outcomeRefused, err.Error()
 		}
-		_ = json.NewEncoder(w).Encode(r) // fails only if the asker has left
+		_ = json.NewEncoder(w).Encode(r) // fails only if the client has disconnected
 	}
 }
 
-// undecided reports whether the group has neither taken nor refused a document.
-func undecided(err error) bool {
+// isUndecided reports whether err leaves it unknown if the group accepted a document.
+func isUndecided(err error) bool {
 	code := hotline.CodeOf(err)
 	return code == hotline.CodeUnknown || code == hotline.CodeNotLeader || code == hotline.CodeBusy
 }
 
-// untilDecided hands a document in until the group decides or ctx ends.
-func untilDecided(ctx context.Context, handIn func(context.Context) error) error {
+// retryUntilDecided retries handIn until the group accepts or refuses the document, or ctx ends.
+func retryUntilDecided(ctx context.Context, handIn func(context.Context) error) error {
 	for {
 		attempt, cancel := context.WithTimeout(ctx, hotline.GroupExchange)
 		err := handIn(attempt)
 		cancel()
-		if !undecided(err) || !sleep.For(ctx, hotline.DeskRetry) {
+		if !isUndecided(err) || !sleep.For(ctx, hotline.DeskRetry) {
 			return err
 		}
 	}

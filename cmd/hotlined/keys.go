@@ -49,7 +49,7 @@ func addKeys(out io.Writer, path, folder string) error {
 		fmt.Fprintln(out, "added", file)
 	}
 	if len(added) > 0 && os.Geteuid() == 0 { // the service could not open root's files
-		err = errors.Join(err, give(filepath.Join(cfg.Keys.Dir, ceremony.KeyringDir), ownerOf(info)))
+		err = errors.Join(err, chownRootFiles(filepath.Join(cfg.Keys.Dir, ceremony.KeyringDir), ownerOf(info)))
 	}
 	switch {
 	case err != nil:

@@ -91,7 +91,7 @@ func newRoot() *cobra.Command {
 			Short: "say that the group is new; once on each node of a group of several, before its first run",
 			Args:  cobra.NoArgs,
 			RunE: func(c *cobra.Command, _ []string) error {
-				return mark(c.OutOrStdout(), path, node.Found, "may found its group when it runs")
+				return markDataDir(c.OutOrStdout(), path, node.Found, "may found its group when it runs")
 			}},
 		newReadyCmd(&path), newImportCmd(&path), newKeysCmd(&path), newRecoverCmd(&path),
 		newRestoreCmd(&path), manual.Command("8"),
@@ -195,9 +195,9 @@ func printFiles(out io.Writer, cfg *config.Config) error {
 	return nil
 }
 
-// mark marks the data directory of the configured node by a function of package node, and prints
-// the effect.
-func mark(out io.Writer, path string, by func(*config.Config) error, effect string) error {
+// markDataDir loads the configuration, calls by to write a marker into the node's data directory,
+// and prints effect.
+func markDataDir(out io.Writer, path string, by func(*config.Config) error, effect string) error {
 	cfg, _, err := packaged.load(path)
 	if err != nil {
 		return err
@@ -241,7 +241,7 @@ func run(path string) error {
 	}
 	log := logger(cfg.Log)
 	n, err := node.Open(cfg,
-		node.Options{Passphrase: pass, Logger: log, Fatal: func(err error) { stopAtOnce(log, err, os.Exit) }})
+		node.Options{Passphrase: pass, Logger: log, Fatal: func(err error) { exitFatal(log, err, os.Exit) }})
 	if err != nil {
 		return &failure{exitUsage, err}
 	}
@@ -251,7 +251,7 @@ func run(path string) error {
 		return errors.Join(err, n.Close())
 	}
 	stopControl, err := serveControl(cfg.Data, n)
-	if err != nil { // warnings matter more than the commands that need the socket
+	if err != nil { // run without the control socket: delivering warnings matters more
 		log.Error("hotlined ready cannot reach this node: its control socket did not open", "why", err)
 		stopControl = func() {}
 	}
@@ -270,13 +270,13 @@ func run(path string) error {
 	return nil
 }
 
-// lastWords bounds the wait for the log before the process ends.
-const lastWords = time.Second
+// fatalLogTimeout is how long a fatal stop waits for its log message to be written.
+const fatalLogTimeout = time.Second
 
-// stopAtOnce logs the reason and ends the process without cleaning up. The cause may be a stalled
+// exitFatal logs the reason and ends the process without cleaning up. The cause may be a stalled
 // disk, which would block a clean stop, and the log too, while the group waits for the node's end.
-func stopAtOnce(log *slog.Logger, why error, exit func(code int)) {
-	time.AfterFunc(lastWords, func() { exit(exitStopped) })
+func exitFatal(log *slog.Logger, why error, exit func(code int)) {
+	time.AfterFunc(fatalLogTimeout, func() { exit(exitStopped) })
 	log.Error("the process must stop", "why", why)
 	exit(exitStopped)
 }
@@ -321,7 +321,7 @@ func serveHTTP(addr string, n *node.Node) (stop func(), err error) {
 			return
 		}
 		fmt.Fprintln(w, "ok")
-		for _, f := range n.Ready().Findings { // this process still serves
+		for _, f := range n.Ready().Findings { // findings do not make this process unhealthy
 			if f.Code == ready.NodeSilent || f.Code == ready.DiskFull {
 				fmt.Fprintln(w, f)
 			}

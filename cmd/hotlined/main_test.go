@@ -190,7 +190,7 @@ func TestProcessThatMustStopEnds(t *testing.T) {
 	var stopping sync.WaitGroup
 	defer stopping.Wait()
 	defer close(jam.Free)
-	stopping.Go(func() { stopAtOnce(slog.New(jam), errors.New("stalled"), func(code int) { codes <- code }) })
+	stopping.Go(func() { exitFatal(slog.New(jam), errors.New("stalled"), func(code int) { codes <- code }) })
 	if code := <-codes; code != exitStopped {
 		t.Errorf("ended with %d, want %d", code, exitStopped)
 	}

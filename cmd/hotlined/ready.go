@@ -56,7 +56,7 @@ func readiness(ctx context.Context, path string) (*ready.Report, error) {
 	f := ready.NotRunning.Finding(fmt.Sprintf("%s cannot be asked: %v", cfg.Node, err))
 	f.About = []string{cfg.Node}
 	if r, _ := recovery.In(cfg.Data); r.Unfinished() {
-		// the node's start names an unreadable record
+		// an unreadable record is reported when the node starts
 		f = ready.Recovering.Finding(r.State())
 	}
 	return &ready.Report{Party: hotline.Party(cfg.Party), Node: cfg.Node, Findings: []ready.Finding{f}}, nil

@@ -36,16 +36,17 @@ Exit codes: 0 the node can be started; 1 other people must act first; 2 an error
 
 // recoverJob is one run of hotlined recover.
 type recoverJob struct {
-	order    recovery.Order
-	file     string // the copy of the record that people carry
+	order recovery.Order
+	// copy of the recovery record, which people carry to the root key and to an authority
+	file     string
 	noLadder bool
 
 	cfg  *config.Config
 	path string
 }
 
-// recovered is the result of a run.
-type recovered struct {
+// recoverResult is the result of a run.
+type recoverResult struct {
 	Stage  recovery.Stage   `json:"stage"`
 	File   string           `json:"file,omitempty"`
 	Record *recovery.Record `json:"record,omitempty"`
@@ -110,8 +111,8 @@ func (j *recoverJob) forgetLadder(out io.Writer) error {
 	return os.Remove(filepath.Join(j.cfg.Data, recovery.File))
 }
 
-func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recovered, error) {
-	r := &recovered{Stage: recovery.Opened}
+func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResult, error) {
+	r := &recoverResult{Stage: recovery.Opened}
 	var err error
 	if r.Record, err = recovery.In(j.cfg.Data); err != nil {
 		return nil, err
@@ -135,12 +136,12 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recovered, e
 	}
 	r.Next = j.steps(r)
 	if running {
-		r.Next = r.Next[1:] // the first starts the node
+		r.Next = r.Next[1:] // the first step, starting the node, is done
 	}
 	return r, nil
 }
 
-func (j *recoverJob) advance(ctx context.Context, r *recovered, progress io.Writer) error {
+func (j *recoverJob) advance(ctx context.Context, r *recoverResult, progress io.Writer) error {
 	if j.order.Wait <= 0 {
 		return errors.New("--wait must be a time such as 30s or 10m")
 	}
@@ -153,9 +154,10 @@ func (j *recoverJob) advance(ctx context.Context, r *recovered, progress io.Writ
 		return err
 	}
 	j.order.Asking = func() { fmt.Fprintf(progress, "The other parties have up to %v to answer.\n", j.order.Wait) }
-	var failed error // root's files must go to the service after a failure too
+	// files written as root must be handed to the service's user even after a failure
+	var failed error
 	err = packaged.writeData(j.cfg, func(cfg *config.Config) error {
-		if r.Stage, r.Record, failed = node.Recover(ctx, cfg, j.order, pass); missing(cfg.Data) {
+		if r.Stage, r.Record, failed = node.Recover(ctx, cfg, j.order, pass); fileMissing(cfg.Data) {
 			return failed
 		}
 		return nil
@@ -167,13 +169,14 @@ func (j *recoverJob) advance(ctx context.Context, r *recovered, progress io.Writ
 	return err
 }
 
-// writeCopy writes the file that people carry. It keeps an authority's progress in that file.
-func (j *recoverJob) writeCopy(r *recovered) error {
+// writeCopy writes the portable copy of the recovery record, preserving any progress that an
+// authority has noted in it.
+func (j *recoverJob) writeCopy(r *recoverResult) error {
 	if r.File = j.file; r.File == "" {
 		r.File = "recovery-" + j.cfg.Party + ".json"
 	}
 	carried := *r.Record
-	if !missing(r.File) {
+	if !fileMissing(r.File) {
 		old, err := recovery.Read(r.File)
 		if err != nil {
 			return fmt.Errorf("%w: name another file with --out", err)
@@ -198,13 +201,13 @@ func (j *recoverJob) stopCommand() string {
 // startedPath returns the configuration's path after hotline node start, which installs the folder
 // where systemd runs.
 func (j *recoverJob) startedPath() string {
-	if missing("/run/systemd/system") {
+	if fileMissing("/run/systemd/system") {
 		return j.path
 	}
 	return filepath.Join(filepath.Dir(packaged.config), j.cfg.Node, filepath.Base(packaged.config))
 }
 
-func (j *recoverJob) steps(r *recovered) []step {
+func (j *recoverJob) steps(r *recoverResult) []step {
 	again := "hotlined recover --config " + strict.Shell(j.path)
 	start := step{"Start this node:", "hotline node start " + strict.Shell(filepath.Dir(j.path))}
 	join := step{"On each other node of the group, if there are any (a folder from before a key rotation first needs " +
@@ -249,7 +252,7 @@ func (j *recoverJob) steps(r *recovered) []step {
 	return append(list, check, step{"Take a backup of the new generation:", "hotline backup DIR"})
 }
 
-func (r *recovered) print(w io.Writer, cfg *config.Config) {
+func (r *recoverResult) print(w io.Writer, cfg *config.Config) {
 	if record := r.Record; record != nil {
 		for _, p := range slices.Sorted(maps.Keys(record.Heads)) {
 			if h := record.Heads[p]; h != nil {

@@ -18,7 +18,7 @@ func newRestoreCmd(path *string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "restore", Short: "make the node's data directory from a backup", Args: cobra.NoArgs,
 		Long: "restore --from DIR verifies a backup that hotline backup has made and writes the data directory of this node from it, which\n" +
-			"must be absent or empty. The node then starts its group anew: it signs nothing before every other party has said which head of\n" +
+			"must be absent or empty. The node then founds its group again: it signs nothing before every other party has said which head of\n" +
 			"the log it holds. If one holds a newer head than the backup, the node never signs on this log.\n\n" +
 			"restore --confirm-without-peers ends the waiting when there is a party that cannot be asked. Only a person can know that nothing\n" +
 			"was signed after the backup.",
@@ -30,7 +30,7 @@ func newRestoreCmd(path *string) *cobra.Command {
 	cmd.MarkFlagsOneRequired("from", "confirm-without-peers")
 	cmd.RunE = func(c *cobra.Command, _ []string) error {
 		if confirm {
-			return mark(c.OutOrStdout(), *path, node.ConfirmWithoutPeers,
+			return markDataDir(c.OutOrStdout(), *path, node.ConfirmWithoutPeers,
 				"signs from its next start on without having heard every party")
 		}
 		return restore(c.OutOrStdout(), *path, from)

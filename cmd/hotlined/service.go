@@ -22,7 +22,7 @@ import (
 
 const defaultConfig = "/etc/hotline/hotlined.toml"
 
-// layout is where the unit hotlined@.service keeps its nodes.
+// layout holds the paths that the systemd unit hotlined@.service uses.
 type layout struct {
 	config string // the default configuration; each node has a folder beside it
 	data   string // holds the data directory of each node
@@ -34,15 +34,15 @@ var packaged = layout{config: defaultConfig, data: "/var/lib/hotline", user: "ho
 // owner is a user and a group.
 type owner struct{ uid, gid int }
 
-// load reads a configuration and returns it with its path. If the default file does not exist,
-// the machine's only node is meant.
+// load reads a configuration and returns it with its path. If the default file does not exist, it
+// uses that of the machine's only node.
 func (l layout) load(path string) (*config.Config, string, error) {
-	if path == l.config && missing(path) {
+	if path == l.config && fileMissing(path) {
 		nodes, _ := os.ReadDir(filepath.Dir(path)) // without any, Load names the missing file
 		var found []string
 		for _, e := range nodes {
 			file := filepath.Join(filepath.Dir(path), e.Name(), filepath.Base(path))
-			if e.IsDir() && !missing(file) {
+			if e.IsDir() && !fileMissing(file) {
 				found = append(found, file)
 			}
 		}
@@ -61,7 +61,7 @@ func (l layout) load(path string) (*config.Config, string, error) {
 	return cfg, path, err
 }
 
-func missing(path string) bool {
+func fileMissing(path string) bool {
 	_, err := os.Stat(path)
 	return errors.Is(err, fs.ErrNotExist)
 }
@@ -85,7 +85,7 @@ func borrowCredentials(cfg *config.Config, path string) (files []string, err err
 		if err != nil {
 			return nil, err
 		}
-		if missing(file) {
+		if fileMissing(file) {
 			return nil, fmt.Errorf("outside the service, %s is read from %s, which does not exist: "+
 				"put the secret there with mode 600, or set CREDENTIALS_DIRECTORY", *source, file)
 		}
@@ -140,21 +140,21 @@ func (l layout) writeData(cfg *config.Config, write func(*config.Config) error) 
 		return write(cfg)
 	}
 	made := filepath.Clean(cfg.Data) // the topmost directory that write may make
-	for missing(filepath.Dir(made)) {
+	for fileMissing(filepath.Dir(made)) {
 		made = filepath.Dir(made)
 	}
 	if err := write(cfg); err != nil {
 		return err
 	}
-	if err := give(made, o); err != nil {
+	if err := chownRootFiles(made, o); err != nil {
 		return fmt.Errorf("%s is written, but not given to the node's user: %w: run chown -R %d:%d %s",
 			cfg.Data, err, o.uid, o.gid, strict.Shell(made))
 	}
 	return nil
 }
 
-// give makes o the owner of root's files in dir. It follows no link out of dir.
-func give(dir string, o owner) error {
+// chownRootFiles changes the owner of root's files in dir to o. It follows no symlink out of dir.
+func chownRootFiles(dir string, o owner) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return err
@@ -179,7 +179,8 @@ func (l layout) warn(out io.Writer, cfg *config.Config, path string, credentials
 		return
 	}
 	for _, file := range credentials {
-		if name := filepath.Base(file); name != "passphrase" { // the unit loads that one
+		if name := filepath.Base(file); name != "passphrase" {
+			// the unit loads only the credential named passphrase
 			fmt.Fprintf(out, "the service needs LoadCredential=%s:%s (systemctl edit hotlined@%s)\n",
 				name, file, cfg.Node)
 		}
@@ -192,7 +193,7 @@ func (l layout) warn(out io.Writer, cfg *config.Config, path string, credentials
 		}
 	}
 	if folder := filepath.Dir(path); folder != filepath.Dir(l.config) {
-		if info, err := os.Stat(folder); err == nil && !allows(info, o, 0) {
+		if info, err := os.Stat(folder); err == nil && !modeAllows(info, o, 0) {
 			report(folder, read)
 			return
 		}
@@ -206,7 +207,7 @@ func (l layout) warn(out io.Writer, cfg *config.Config, path string, credentials
 // firstDenied returns the first file at or below top whose mode denies o the rights in need.
 func firstDenied(top string, o owner, need fs.FileMode) (denied string) {
 	_ = filepath.WalkDir(top, func(name string, _ fs.DirEntry, _ error) error {
-		if info, err := os.Stat(name); err == nil && !allows(info, o, need) {
+		if info, err := os.Stat(name); err == nil && !modeAllows(info, o, need) {
 			denied = name
 			return fs.SkipAll
 		}
@@ -215,8 +216,8 @@ func firstDenied(top string, o owner, need fs.FileMode) (denied string) {
 	return denied
 }
 
-// allows reports whether a file's mode gives o the rights in need, and entry to a directory.
-func allows(info fs.FileInfo, o owner, need fs.FileMode) bool {
+// modeAllows reports whether a file's mode gives o the rights in need, and entry to a directory.
+func modeAllows(info fs.FileInfo, o owner, need fs.FileMode) bool {
 	mode := info.Mode().Perm()
 	if info.IsDir() {
 		need |= 1

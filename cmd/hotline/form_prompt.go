@@ -15,13 +15,13 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// mostOffered limits the lines of a list that are shown at once.
-const mostOffered = 15
+// maxMenuItems limits how many choices a prompt lists at once.
+const maxMenuItems = 15
 
-// lead asks for the answers that a form lacks, shows the whole statement, and signs and sends it
-// once the officer agrees.
-func (s *session) lead(ctx context.Context, f *officer.Form, about string, given officer.Answers) error {
-	p := s.sheet(s.err)
+// promptForm prompts for the missing answers of a form, shows the whole statement, and signs and
+// sends it once the officer agrees.
+func (s *session) promptForm(ctx context.Context, f *officer.Form, about string, given officer.Answers) error {
+	p := s.newPrinter(s.err)
 	if f.About != "" && about == "" {
 		var err error
 		if about, err = s.chooseSubject(ctx, p, f); err != nil {
@@ -30,7 +30,7 @@ func (s *session) lead(ctx context.Context, f *officer.Form, about string, given
 	}
 	options := maps.Clone(given)
 	for more := false; ; {
-		u, hit, err := s.answerAll(ctx, p, f, about, options, given, more)
+		u, hit, err := s.promptAnswers(ctx, p, f, about, options, given, more)
 		if err != nil {
 			return err
 		}
@@ -39,7 +39,7 @@ func (s *session) lead(ctx context.Context, f *officer.Form, about string, given
 		s.WriteStatement(p, st, u.Body)
 		p.WriteMeaning(&st.Header, u.Body, nil)
 		s.writeReaders(ctx, p, &st.Header, hit)
-		answer, err := s.answer(p.Say("confirm", "kind", p.Kind(f.Kind), "officer", s.Self.Name) +
+		answer, err := s.promptLine(p.Say("confirm", "kind", p.Kind(f.Kind), "officer", s.Self.Name) +
 			"  " + p.Text("terminal.more") + " ")
 		if err != nil {
 			return err
@@ -47,10 +47,10 @@ func (s *session) lead(ctx context.Context, f *officer.Form, about string, given
 		if more = answer == "+"; more {
 			continue
 		}
-		if err := agreed(answer); err != nil {
+		if err := checkYes(answer); err != nil {
 			return err
 		}
-		if err := s.agreeToRepeat(ctx, &st.Header, u.Body, hit, true); err != nil {
+		if err := s.confirmRepeat(ctx, &st.Header, u.Body, hit, true); err != nil {
 			return err
 		}
 		signed, err := s.SignAll(u)
@@ -69,10 +69,10 @@ func (s *session) lead(ctx context.Context, f *officer.Form, about string, given
 	}
 }
 
-// answerAll asks until the form makes a statement. With more, the officer also gets the questions
-// that need no answer. options holds the answers of the command line; given holds these and the
+// promptAnswers prompts until the answers make a valid statement. If more is set, it also asks the
+// optional questions. options holds the answers from the command line; given holds those and the
 // typed ones.
-func (s *session) answerAll(ctx context.Context, p *officer.Sheet, f *officer.Form, about string,
+func (s *session) promptAnswers(ctx context.Context, p *officer.Sheet, f *officer.Form, about string,
 	options, given officer.Answers, more bool) (*officer.Unsigned, *hotline.Hit, error) {
 	asked, refused := map[string]bool{}, ""
 	for {
@@ -82,17 +82,17 @@ func (s *session) answerAll(ctx context.Context, p *officer.Sheet, f *officer.Fo
 		}
 		i := slices.IndexFunc(g.Questions, func(q officer.Question) bool {
 			_, known := given[q.Name]
-			return q.Name == refused || !asked[q.Name] && (more || !known && wanted(g, &q))
+			return q.Name == refused || !asked[q.Name] && (more || !known && alwaysAsked(g, &q))
 		})
 		if i >= 0 {
 			q := &g.Questions[i]
 			asked[q.Name], refused = true, ""
-			if given[q.Name], err = s.question(p, q); err != nil {
+			if given[q.Name], err = s.promptQuestion(p, q); err != nil {
 				return nil, nil, err
 			}
 			continue
 		}
-		u, hit, err := s.prepare(ctx, g, about, options, given)
+		u, hit, err := s.buildStatement(ctx, g, about, options, given)
 		var wrong *officer.Failure
 		if !errors.As(err, &wrong) ||
 			!slices.ContainsFunc(g.Questions, func(q officer.Question) bool { return q.Name == wrong.Field }) {
@@ -103,9 +103,10 @@ func (s *session) answerAll(ctx context.Context, p *officer.Sheet, f *officer.Fo
 	}
 }
 
-// prepare makes the statement of the answers. A question without an answer takes the proposed one.
-// An option counts even if the form has no question for it, so that it is used or refused.
-func (s *session) prepare(ctx context.Context, g *officer.Guide, about string,
+// buildStatement builds the statement from the answers, using the default for each unanswered
+// question. It passes on options for which the form has no question, so that they are used or
+// refused, never dropped.
+func (s *session) buildStatement(ctx context.Context, g *officer.Guide, about string,
 	options, given officer.Answers) (*officer.Unsigned, *hotline.Hit, error) {
 	all := officer.Answers{}
 	maps.Copy(all, options)
@@ -127,17 +128,17 @@ func (s *session) prepare(ctx context.Context, g *officer.Guide, about string,
 	return u, m.Hit, err
 }
 
-// wanted reports whether a question is put to every officer: it needs an answer, or holds the
-// officer's own words, or opens an exchange.
-func wanted(g *officer.Guide, q *officer.Question) bool {
+// alwaysAsked reports whether q is always asked: it is required, takes the officer's free text, or
+// opens an exchange.
+func alwaysAsked(g *officer.Guide, q *officer.Question) bool {
 	return q.Must || q.Name == "text" || q.Name == "note" || q.Name == "precedence" && g.Subject == nil ||
 		q.Name == "case" && g.Kind == hotline.KindHandover
 }
 
-// question asks until the answer fits.
-func (s *session) question(p *officer.Sheet, q *officer.Question) ([]string, error) {
+// promptQuestion prompts for the answer to q until it is valid.
+func (s *session) promptQuestion(p *officer.Sheet, q *officer.Question) ([]string, error) {
 	if len(q.Asks) > 0 {
-		return s.decide(p, q)
+		return s.promptDecision(p, q)
 	}
 	if len(q.Choices) == 1 && q.Must {
 		q.Usual = []string{q.Choices[0].Answer}
@@ -148,11 +149,11 @@ func (s *session) question(p *officer.Sheet, q *officer.Question) ([]string, err
 		fmt.Fprintf(p, "  %2d  %s\n", i+1, choiceText(p, c))
 	}
 	for {
-		answer, err := s.answer(prompt(p, q))
+		answer, err := s.promptLine(promptText(p, q))
 		if err != nil {
 			return nil, err
 		}
-		list, wrong := read(q, answer)
+		list, wrong := parseAnswer(q, answer)
 		switch {
 		case wrong != "":
 			fmt.Fprintln(p, p.Text("terminal.no-answer", "answer", p.Isolate(wrong)))
@@ -166,14 +167,13 @@ func (s *session) question(p *officer.Sheet, q *officer.Question) ([]string, err
 	}
 }
 
-// answer asks a question and returns the officer's line. At the end of the input nothing is signed.
-func (a *app) answer(question string) (string, error) {
-	return a.line(question, officer.Refuse(officer.CodeStopped, "nothing was signed", "the input ended at a question"))
+// promptLine prompts for one line. At end of input it returns an error, so that nothing is signed.
+func (a *app) promptLine(question string) (string, error) {
+	return a.readLineOr(question, officer.Refuse(officer.CodeStopped, "nothing was signed", "the input ended at a question"))
 }
 
-// prompt returns the beginning of the line on which the officer answers: the proposed answer, which
-// an empty line takes.
-func prompt(p *officer.Sheet, q *officer.Question) string {
+// promptText returns the input prompt for q. It shows the default, which an empty line accepts.
+func promptText(p *officer.Sheet, q *officer.Question) string {
 	text := ""
 	if q.Many && len(q.Choices) > 1 {
 		text = p.Text("terminal.several") + " "
@@ -184,7 +184,7 @@ func prompt(p *officer.Sheet, q *officer.Question) string {
 	return text + "> "
 }
 
-// choiceText returns an answer for people. A coded answer shows its text in the reader's language.
+// choiceText returns the label of a choice, in the reader's language if it is a code.
 func choiceText(p *officer.Sheet, c officer.Choice) string {
 	if c.Text == "" {
 		return p.Isolate(cmp.Or(c.Words, c.Answer))
@@ -192,9 +192,9 @@ func choiceText(p *officer.Sheet, c officer.Choice) string {
 	return p.Text(c.Text)
 }
 
-// read returns the answers in a typed line, or the part that is none. An empty line takes the
-// proposed answers.
-func read(q *officer.Question, line string) (list []string, wrong string) {
+// parseAnswer parses a typed line into answers to q, or returns the part that is invalid. An empty
+// line selects the defaults.
+func parseAnswer(q *officer.Question, line string) (list []string, wrong string) {
 	if line == "" {
 		return q.Usual, ""
 	}
@@ -205,7 +205,7 @@ func read(q *officer.Question, line string) (list []string, wrong string) {
 	for _, part := range parts {
 		if len(q.Choices) == 0 {
 			text, err := part, error(nil)
-			if read := readerOf(q.Name); read != nil {
+			if read := normalizerFor(q.Name); read != nil {
 				text, err = read(part)
 			}
 			if err != nil {
@@ -231,11 +231,11 @@ func read(q *officer.Question, line string) (list []string, wrong string) {
 	return list, ""
 }
 
-// decide asks the convention's decision questions.
-func (s *session) decide(p *officer.Sheet, q *officer.Question) (list []string, err error) {
+// promptDecision asks the convention's decision questions.
+func (s *session) promptDecision(p *officer.Sheet, q *officer.Question) (list []string, err error) {
 	for i, text := range q.Asks {
 		for {
-			answer, err := s.answer(fmt.Sprintf("%d. %s %s ", i+1, p.Isolate(text), p.Text("terminal.yes-no")))
+			answer, err := s.promptLine(fmt.Sprintf("%d. %s %s ", i+1, p.Isolate(text), p.Text("terminal.yes-no")))
 			if err != nil {
 				return nil, err
 			}
@@ -249,8 +249,8 @@ func (s *session) decide(p *officer.Sheet, q *officer.Question) (list []string, 
 	return list, nil
 }
 
-// nextWithout returns the next move where a form has no subject.
-func nextWithout(f *officer.Form) string {
+// noSubjectHint returns the hint for a form that has no hit, case or statement to refer to.
+func noSubjectHint(f *officer.Form) string {
 	switch f.Kind {
 	case hotline.KindAssessment:
 		return "hotline adopt begins a case"
@@ -260,8 +260,8 @@ func nextWithout(f *officer.Form) string {
 	return "hotline inbox lists the statements"
 }
 
-// chooseSubject asks which statement, case or hit a form is about. "" means none, where a form may
-// go without.
+// chooseSubject asks which statement, case or hit a form refers to. It returns "" if that is
+// optional and the officer chose none.
 func (s *session) chooseSubject(ctx context.Context, p *officer.Sheet, f *officer.Form) (string, error) {
 	var ids, lines []string
 	if f.Kind == hotline.KindDetection {
@@ -285,7 +285,7 @@ func (s *session) chooseSubject(ctx context.Context, p *officer.Sheet, f *office
 			ids, lines = append(ids, list[i].ID.String()), append(lines, line)
 		}
 		if len(ids) == 0 {
-			return "", officer.Refuse(hotline.CodeNotFound, nextWithout(f), "no case or statement waits for this")
+			return "", officer.Refuse(hotline.CodeNotFound, noSubjectHint(f), "no case or statement waits for this")
 		}
 	}
 	if len(ids) == 0 {
@@ -296,7 +296,7 @@ func (s *session) chooseSubject(ctx context.Context, p *officer.Sheet, f *office
 		own = p.Text("terminal.own-words") + " "
 	}
 	for {
-		i, typed, err := s.pick(p, p.Text("write.subject"), own, lines)
+		i, typed, err := s.pickFromMenu(p, p.Text("write.subject"), own, lines)
 		if err != nil || i >= 0 {
 			return append(ids, "")[max(i, 0)], err
 		}
@@ -309,20 +309,20 @@ func (s *session) chooseSubject(ctx context.Context, p *officer.Sheet, f *office
 	}
 }
 
-// pick shows lines with numbers under a title, and returns the place of the chosen one; an empty
-// answer chooses the first. For another answer it returns -1 and the answer.
-func (s *session) pick(p *officer.Sheet, title, hint string, lines []string) (int, string, error) {
+// pickFromMenu shows a numbered menu and returns the index of the choice; an empty answer selects
+// the first. For anything but a number on the menu it returns -1 and the answer.
+func (s *session) pickFromMenu(p *officer.Sheet, title, hint string, lines []string) (int, string, error) {
 	fmt.Fprintln(p, title)
 	typed := "+"
 	for shown := 0; typed == "+"; {
-		for end := min(len(lines), shown+mostOffered); shown < end; shown++ {
+		for end := min(len(lines), shown+maxMenuItems); shown < end; shown++ {
 			fmt.Fprintf(p, "  %2d  %s\n", shown+1, p.Short(lines[shown], 6))
 		}
 		if rest := len(lines) - shown; rest > 0 {
 			fmt.Fprintln(p, p.Text("terminal.further", "count", strconv.Itoa(rest)))
 		}
 		var err error
-		if typed, err = s.answer(hint + "[1] > "); err != nil {
+		if typed, err = s.promptLine(hint + "[1] > "); err != nil {
 			return -1, "", err
 		}
 	}
@@ -337,14 +337,14 @@ func (s *session) chooseForm(p *officer.Sheet) (*officer.Form, error) {
 	var list []*officer.Form
 	fmt.Fprintln(p, p.Text("write.choose"))
 	for i := range officer.Forms {
-		if f := &officer.Forms[i]; verbs[f.Kind] == "" && s.MaySign(f) {
+		if f := &officer.Forms[i]; topLevelCommands[f.Kind] == "" && s.MaySign(f) {
 			list = append(list, f)
 			fmt.Fprintf(p, "  %2d  %s\n", len(list),
 				p.Short(officer.Pad(f.Kind.String(), 22)+p.Text(codebook.Key("write.does-"+f.Kind.String())), 6))
 		}
 	}
 	for {
-		answer, err := s.answer("> ")
+		answer, err := s.promptLine("> ")
 		if err != nil {
 			return nil, err
 		}
@@ -365,7 +365,7 @@ func (s *session) chooseDraft(ctx context.Context) (*officer.Draft, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := s.sheet(s.err)
+	p := s.newPrinter(s.err)
 	var ids, lines []string
 	for i := range all {
 		if d := &all[i]; d.Next() == s.Self.Key.ID() && !d.Expired(s.Time()) {
@@ -377,7 +377,7 @@ func (s *session) chooseDraft(ctx context.Context) (*officer.Draft, error) {
 		return nil, nil
 	}
 	for {
-		if i, _, err := s.pick(p, p.Text("console.waits-for-you"), "", lines); err != nil || i >= 0 {
+		if i, _, err := s.pickFromMenu(p, p.Text("console.waits-for-you"), "", lines); err != nil || i >= 0 {
 			if err != nil {
 				return nil, err
 			}
