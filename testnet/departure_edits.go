@@ -24,7 +24,7 @@ var departureEdits = []edit{
 	// backdate, undetected
 	{"hotline/ledger/submit.go", "index := r.add(hotline.EntrySent, s.ownScope(st, r.t), hotline.Outside, sent)", "index := r.departing(st, sent)"},
 	// carrier
-	{"hotline/node/passage.go", "n.askLeader(ctx, &groupRequest{Command: &ledger.Command{Type: ledger.Submit, Statement: raw}}).err()", "n.claimPassage(ctx, x.from, &ledger.Command{Type: ledger.Submit, Statement: raw})"},
+	{"hotline/node/passage.go", "n.askLeader(ctx, &groupRequest{Command: &ledger.Command{Type: ledger.Submit, Statement: raw}}).Err()", "n.claimPassage(ctx, x.from, &ledger.Command{Type: ledger.Submit, Statement: raw})"},
 	// silent
 	{"hotline/ledger/deadline.go", "	c := d.Clocks[d.Next]\n	d.Next++\n",
 		"	c := d.Clocks[d.Next]\n	d.Next++\n	if Departs(\"silent\") && d.Class == hotline.DutyAcknowledge && c.Permille >= hotline.Deadline {\n		return\n	}\n"},
@@ -196,7 +196,7 @@ func (n *Node) receiptAlone(ctx context.Context, c *ledger.Command) *groupReply 
 // claimPassage gives a claim to its addressee as if the log held it.
 func (n *Node) claimPassage(ctx context.Context, to hotline.Party, c *ledger.Command) error {
 	if !ledger.Departs("carrier") {
-		return n.askLeader(ctx, &groupRequest{Command: c}).err()
+		return n.askLeader(ctx, &groupRequest{Command: c}).Err()
 	}
 	s, r, err := n.aside(ctx, c)
 	if err != nil {
@@ -225,8 +225,7 @@ func (n *Node) aside(ctx context.Context, c *ledger.Command) (*ledger.State, *le
 	if err != nil {
 		return nil, nil, err
 	}
-	c.Seed = n.random(32)
-	n.stamp(ctx, c)
+	n.group.Stamp(ctx, c)
 	r := s.Apply(c)
 	return s, r, refused(r)
 }

@@ -96,7 +96,7 @@ func (n *Node) cosignedView() *desk.CosignedView {
 // cosignedAlarm returns an alarm if an old entry of the log has no cosignature.
 // Only the leader, which gathers them, judges this: a report must not wait for another node.
 func (n *Node) cosignedAlarm() string {
-	if !n.leading.Load() {
+	if !n.group.Leading.Load() {
 		return ""
 	}
 	size := uint64(n.gathered.figures().size)

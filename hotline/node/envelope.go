@@ -55,7 +55,7 @@ func (n *Node) recordHanded(ctx context.Context, to hotline.Party, o *ledger.Sen
 		// another envelope with the same statement left at this moment
 		return nil
 	}
-	return t.err()
+	return t.Err()
 }
 
 func itemOf(o *ledger.Sent) desk.EnvelopeItem {
@@ -174,7 +174,7 @@ func (n *Node) takeBrought(ctx context.Context, by string, raw []byte) (*desk.En
 	}
 	t := n.askLeader(ctx, &groupRequest{Command: c})
 	return &desk.EnvelopeItem{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence,
-		Known: t.Existing}, t.err()
+		Known: t.Existing}, t.Err()
 }
 
 // openEnvelope returns the sender and the content of an envelope for this party.
@@ -222,7 +222,7 @@ func (n *Node) takeDocuments(ctx context.Context, from hotline.Party, list [][]b
 			if err != nil {
 				continue
 			}
-			err = n.askLeader(ctx, &groupRequest{Command: &ledger.Command{Type: ledger.Document, Document: raw}}).err()
+			err = n.askLeader(ctx, &groupRequest{Command: &ledger.Command{Type: ledger.Document, Document: raw}}).Err()
 		}
 		if err != nil && hotline.CodeOf(err) != hotline.CodeOldNumber {
 			n.log.Warn("a document in an envelope is refused", "from", from, "why", err)
@@ -301,5 +301,5 @@ func (n *Node) takeReceipt(ctx context.Context, raw []byte) (item desk.EnvelopeI
 	if item.Known = t.Code == hotline.CodeDuplicate; item.Known || t.Code == "" {
 		return item
 	}
-	return refuse(t.err())
+	return refuse(t.Err())
 }

@@ -6,7 +6,6 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/sleep"
 )
 
 // Step 10 of a notification, and all other statements of the group. The ledger decides that a
@@ -53,20 +52,6 @@ func (n *Node) signOwn(h hotline.Header, body hotline.Body) ([]byte, error) {
 		return nil, err
 	}
 	return hotline.Sign(h, hotline.MustMarshal(body), key.Signing)
-}
-
-// insist proposes a command until its outcome is known, and returns the refusal. The ledger must
-// know the command again.
-func (n *Node) insist(ctx context.Context, c *ledger.Command) error {
-	for {
-		r, err := n.propose(ctx, c)
-		if err == nil {
-			return refused(r)
-		}
-		if !transient(err) || !sleep.For(ctx, retryPause) {
-			return err
-		}
-	}
 }
 
 func (n *Node) groupHeader(kind hotline.Kind) (h hotline.Header) {

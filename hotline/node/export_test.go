@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/config"
@@ -31,7 +32,7 @@ func (n *Node) HandOver(ctx context.Context) error { return n.member.TransferLea
 
 // ProposeUnverified commits a command as a leader would that verifies nothing.
 func (n *Node) ProposeUnverified(ctx context.Context, c *ledger.Command) (*ledger.Result, error) {
-	c.Seed, c.Time = n.random(32), n.now()
+	c.Seed, c.Time = group.Random(32), n.now()
 	r, err := n.member.Propose(ctx, hotline.MustMarshal(c))
 	if err != nil {
 		return nil, err
@@ -214,7 +215,7 @@ func (n *Node) Crowd(peer hotline.Party) (clear func()) {
 	defer x.mu.Unlock()
 	var list []hotline.ID
 	for {
-		it := link.Item{ID: hotline.ID(n.random(32)), Precedence: hotline.Routine, Index: math.MaxUint64}
+		it := link.Item{ID: hotline.ID(group.Random(32)), Precedence: hotline.Routine, Index: math.MaxUint64}
 		if x.outbox.Add(it) != nil {
 			break
 		}

@@ -251,15 +251,6 @@ func (n *Node) Piece(_ context.Context, from hotline.Party, f *link.FilePart) *l
 	return &link.Answer{Piece: piece}
 }
 
-// filePiece is a piece of a sealed file for another node of the group, or a question for the bytes
-// from From on.
-type filePiece struct {
-	Name  hotline.ID `cbor:"1,keyasint"`
-	From  uint64     `cbor:"2,keyasint,omitempty"`
-	Size  uint64     `cbor:"3,keyasint,omitempty"` // of the whole file
-	Bytes []byte     `cbor:"4,keyasint,omitempty"`
-}
-
 // filePart answers another node of the group: it keeps the piece, or returns the next bytes.
 func (n *Node) filePart(p *filePiece) *groupReply {
 	var t groupReply
@@ -306,7 +297,7 @@ func (n *Node) keep(ctx context.Context, r *desk.KeepRequest, send func(*desk.Re
 	held[0] = t.Index
 	wg.Wait()
 	if t.Code != "" {
-		return t.err()
+		return t.Err()
 	}
 	slices.Sort(held)
 	return send(&desk.Reply{Keep: &desk.KeepView{Held: held[(len(held)-1)/2]}})

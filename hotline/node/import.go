@@ -82,7 +82,7 @@ func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 		a.LockOut = false
 		t = n.askLeader(ctx, a)
 	}
-	return t.err()
+	return t.Err()
 }
 
 // checkLockOut refuses a directory of ours that leaves no officer able to act. It is no rule of

@@ -36,17 +36,9 @@ func loadKeys(dir string, passphrase []byte) (*keyring, error) {
 // witnesses reports whether the node cosigns. A node may be set up without witness keys.
 func (k *keyring) witnesses() bool { return len(k.group.IDs(keys.PurposeWitness, false)) > 0 }
 
-// groupKeys names the group's keys in one directory.
-type groupKeys struct {
-	Log       keys.ID `cbor:"1,keyasint"`
-	Service   keys.ID `cbor:"2,keyasint"`
-	Witness   keys.ID `cbor:"3,keyasint"`
-	WitnessPQ keys.ID `cbor:"4,keyasint"`
-	Sealing   keys.ID `cbor:"5,keyasint"`
-}
-
 func keysOf(d *hotline.SignedDirectory) groupKeys {
-	return groupKeys{d.Log.ID(), d.Service.ID(), d.Witness.ID(), d.WitnessPQ.ID(), d.Sealing.ID()}
+	return groupKeys{Log: d.Log.ID(), Service: d.Service.ID(), Witness: d.Witness.ID(),
+		WitnessPQ: d.WitnessPQ.ID(), Sealing: d.Sealing.ID()}
 }
 
 // holds returns an error unless the node can decrypt each of the keys that it uses.

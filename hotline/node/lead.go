@@ -54,25 +54,21 @@ func (t *term) end() {
 	}
 }
 
-// retryPause is the pause before a failed command is proposed again.
-const retryPause = 200 * time.Millisecond
-
 func (n *Node) leadTerm(ctx context.Context) {
 	n.hearEffects()
-	defer n.leading.Store(false)
-	n.clocks.unproven.Store(false)
-	n.clocks.alone.Store(false)
-	defer n.whole.close()
+	defer n.group.Leading.Store(false)
+	n.group.ResetClockState()
+	defer n.group.CaughtUp.Close()
 	if !n.prepareLedger(ctx) {
 		return
 	}
-	n.office.open()
+	n.group.LeaderReady.Open()
 	senders, errands := newSenders(n), newErrands(ctx, n)
 	tick := make(chan struct{}, 1)
 	var wg sync.WaitGroup
 	defer func() { // ctx has ended
-		n.whole.close() // first: Raft may have begun the next term
-		n.office.close()
+		n.group.CaughtUp.Close() // first: Raft may have begun the next term
+		n.group.LeaderReady.Close()
 		senders.stop()
 		errands.stop()
 		wg.Wait()
@@ -128,7 +124,7 @@ func (n *Node) prepareLedger(ctx context.Context) bool {
 	for told := false; ctx.Err() == nil; sleep.For(ctx, retryPause) {
 		err := n.member.Barrier(ctx)
 		if err == nil {
-			n.whole.open() // opens in a group that may not sign, too: its size is still known
+			n.group.CaughtUp.Open() // opens in a group that may not sign, too: its size is still known
 			if err = n.found(ctx); err == nil {
 				n.log.Info("this node leads its group")
 				return true
@@ -150,7 +146,7 @@ func (n *Node) hearEffects() {
 		case <-n.effects:
 		case <-n.resync:
 		default:
-			n.leading.Store(true)
+			n.group.Leading.Store(true)
 			return
 		}
 	}
@@ -196,7 +192,7 @@ func (n *Node) tick(ctx context.Context) {
 		sleep.For(ctx, retryPause)
 	case r.Time < due:
 		// No majority of clocks confirms this node's time: the deadline waits.
-		n.timeUnproven(c)
+		n.group.NoteUnproven(c)
 		sleep.For(ctx, retryPause)
 	}
 }
@@ -216,7 +212,7 @@ func (n *Node) found(ctx context.Context) error {
 		first := n.docs.Conventions[0]
 		c := &ledger.Command{Type: ledger.Genesis, Genesis: &hotline.Genesis{Party: d.Party, Generation: d.Generation,
 			Convention: first.ID, Rules: ledger.RulesFor(d.Generation)}}
-		if err := n.proposeOnce(ctx, c); err != nil {
+		if err := n.group.Ensure(ctx, c); err != nil {
 			return err
 		}
 	}
@@ -224,18 +220,6 @@ func (n *Node) found(ctx context.Context) error {
 		return err
 	}
 	return n.publishFiles(ctx)
-}
-
-// proposeOnce proposes a command, and accepts that it was done before.
-func (n *Node) proposeOnce(ctx context.Context, c *ledger.Command) error {
-	r, err := n.propose(ctx, c)
-	if err == nil {
-		err = refused(r)
-	}
-	if c := hotline.CodeOf(err); c == hotline.CodeDuplicate || c == hotline.CodeOldNumber {
-		return nil
-	}
-	return err
 }
 
 // emit passes effects to the leader's loop and to the desks that watch this node. It runs under
@@ -254,7 +238,7 @@ func (n *Node) emit(list []ledger.Effect) {
 	if published {
 		n.newRoster()
 	}
-	if !n.leading.Load() {
+	if !n.group.Leading.Load() {
 		return
 	}
 	select {

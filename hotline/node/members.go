@@ -40,7 +40,7 @@ func (n *Node) unfit() string {
 	if err := n.store.Complete(); err != nil {
 		return err.Error()
 	}
-	if n.clocks.alone.Load() {
+	if n.group.ClockWrong() {
 		return "this node's clock disagrees with the majority's"
 	}
 	var left bool
@@ -64,17 +64,6 @@ func (n *Node) handOver(ctx context.Context, why string) {
 	if err := n.member.TransferLeadership(ctx); err != nil && ctx.Err() == nil {
 		n.log.Warn("this node could not hand over leadership", "why", err)
 	}
-}
-
-// otherNodes returns the names of the group's other nodes.
-func (n *Node) otherNodes() (names []string) {
-	members, _ := n.member.Members() // Raft answers from memory, without an error
-	for _, m := range members {
-		if m.ID != n.cfg.Node {
-			names = append(names, m.ID)
-		}
-	}
-	return names
 }
 
 // reconcile takes the next step from the present members of the group to the nodes in the
@@ -193,7 +182,7 @@ func (n *Node) noteMembers(ctx context.Context) error {
 	if slices.Equal(voters, known) || len(voters) == 0 {
 		return nil
 	}
-	return n.proposeOnce(ctx, &ledger.Command{Type: ledger.Members, Voters: voters})
+	return n.group.Ensure(ctx, &ledger.Command{Type: ledger.Members, Voters: voters})
 }
 
 func (n *Node) step(what, name string, err error) {

@@ -8,7 +8,6 @@ package node
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -25,6 +24,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/steady"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
@@ -62,6 +62,7 @@ type Node struct {
 	docs       *ceremony.Documents // as they were at the start; the ledger has the newest
 	nonce      [16]byte
 	store      *store.Store
+	group      *group.Group
 	member     *replica.Member
 	end        *endpoint
 	line       *link.Line
@@ -88,7 +89,6 @@ type Node struct {
 	passages  passages
 	pages     pages
 	reports   reports
-	clocks    clocks
 	adoptions adoptions
 	accepted  accepted
 
@@ -98,10 +98,6 @@ type Node struct {
 
 	// For the time as leader. keepLeading sets and clears them.
 	senders atomic.Pointer[senders]
-	leading atomic.Bool // effects are queued
-	whole   *gate       // open while this node leads with every entry of its predecessors
-	// open while this node leads with an up-to-date state, and may answer officers and peers
-	office  *gate
 	effects chan []ledger.Effect
 	resync  chan struct{} // effects were lost: the leader derives its work from the state
 
@@ -137,16 +133,17 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	n := &Node{cfg: cfg, opt: opt, clock: clock, log: opt.Logger.With("node", cfg.Node),
 		watchers: newWatchers(), refusals: newRefusals(),
 		effects: make(chan []ledger.Effect, effectQueue), resync: make(chan struct{}, 1),
-		ready: make(chan struct{}), office: newGate(), whole: newGate(),
-		clocks: clocks{reading: make(chan struct{}, 1)},
+		ready:  make(chan struct{}),
 		intake: intake{pace: hotline.DocumentRate, burst: hotline.DocumentBurst},
 		passed: intake{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}, passages: newPassages()}
 	n.accepted.changed = make(chan struct{}, 1)
 	n.readSuspended()
 	n.lines = newLineBook(n.now)
 	n.metrics = newMetrics(n)
+	n.group = group.New(group.Config{Self: cfg.Node, Log: n.log, Now: n.now, Answer: n.answerGroup,
+		Prepare: n.prepareCommand, CountUnproven: n.metrics.unproven.Inc})
 	n.ctx, n.cancel = context.WithCancel(context.Background())
-	copy(n.nonce[:], n.random(len(n.nonce)))
+	copy(n.nonce[:], group.Random(len(n.nonce)))
 	if err := n.open(); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
@@ -243,9 +240,10 @@ func (n *Node) join(founds bool) (err error) {
 			return fmt.Errorf("data directory: %w", err)
 		}
 	}
-	if n.member, err = replica.Open(n.replicaConfig(founds)); err != nil {
+	if err := n.group.Join(n.store, n.replicaConfig(founds), n.awaitReady); err != nil {
 		return err
 	}
+	n.member = n.group.Member
 	if err := founded(n.cfg); err != nil {
 		return fmt.Errorf("data directory: %w", err)
 	}
@@ -303,12 +301,12 @@ func (n *Node) checkSelf() error {
 
 func (n *Node) replicaConfig(found bool) replica.Config {
 	c := replica.Config{
-		ID: n.cfg.Node, Address: n.roster.get().nodes[n.cfg.Node].Addr, Dir: filepath.Join(n.cfg.Data, "raft"),
-		Network: groupNetwork{n.end}, Machine: n.store, Serve: n.serveGroup,
+		Address: n.roster.get().nodes[n.cfg.Node].Addr, Dir: filepath.Join(n.cfg.Data, "raft"),
+		Network: groupNetwork{n.end},
 		Timing: replica.Timing{Heartbeat: n.cfg.Group.Heartbeat.Duration, Election: n.cfg.Group.Election.Duration,
 			Write: n.cfg.Group.DiskWait.Duration},
 		SnapshotEvery: n.cfg.Group.SnapshotEvery, Trailing: n.cfg.Group.SnapshotEvery, Logger: n.log,
-		Stop: n.fatal, CaughtUp: n.store.Complete,
+		Stop: n.fatal,
 	}
 	if found {
 		for _, node := range n.docs.Directory(hotline.Party(n.cfg.Party)).Nodes {
@@ -359,14 +357,6 @@ func (n *Node) serve(alpn string, conn *quic.Conn, who caller) {
 }
 
 func (n *Node) now() hotline.Time { return hotline.Time(n.opt.Now().UnixMilli()) }
-
-// random returns fresh random bytes. crypto/rand returns no error on this platform: it ends the
-// process instead.
-func (n *Node) random(size int) []byte {
-	b := make([]byte, size)
-	_, _ = rand.Read(b)
-	return b
-}
 
 // fatal ends the process, where going on would make a wrong record.
 func (n *Node) fatal(err error) {

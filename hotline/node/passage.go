@@ -57,7 +57,7 @@ func (n *Node) keepRecordingPassages(ctx context.Context) {
 			h.To = []hotline.Party{x.from}
 			raw, err := n.signOwn(h, &x.body)
 			if err == nil {
-				err = n.askLeader(ctx, &groupRequest{Command: &ledger.Command{Type: ledger.Submit, Statement: raw}}).err()
+				err = n.askLeader(ctx, &groupRequest{Command: &ledger.Command{Type: ledger.Submit, Statement: raw}}).Err()
 			}
 			if err != nil {
 				n.log.Info("an envelope was passed on without a record", "from", x.from, "to", x.body.To, "why", err)

@@ -308,7 +308,7 @@ func (n *Node) publishFiles(ctx context.Context) error {
 	for _, raw := range raws {
 		err := n.checkLockOut(raw)
 		if err == nil {
-			err = n.proposeOnce(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
+			err = n.group.Ensure(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
 		}
 		if err != nil && (transient(err) || ctx.Err() != nil) {
 			return err

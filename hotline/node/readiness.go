@@ -130,7 +130,7 @@ func (n *Node) faults() (list []ready.Finding) {
 		add(ready.ClockJumped, fmt.Sprintf("the machine's clock has jumped by %v, and the node keeps its earlier time",
 			jump.Round(time.Second)))
 	}
-	if n.leading.Load() && n.clocks.unproven.Load() {
+	if n.group.TimeUnproven() {
 		add(ready.ClockWrong, "time is not proven: no majority of the group's clocks agrees with this node's, and deadlines wait")
 	}
 	add(ready.BadDocument, textOf(n.docs.Fault()))

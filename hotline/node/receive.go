@@ -35,10 +35,10 @@ func (n *Node) take(ctx context.Context, from hotline.Party, way string, d *link
 		if err := n.stillGives(c); err != nil {
 			return n.refuseDelivery(way, err)
 		}
-		t = n.askLeader(ctx, &groupRequest{Deliver: d, From: from, parsed: c})
+		t = n.askLeader(ctx, &groupRequest{Deliver: d, From: from, Parsed: c})
 	}
-	if t.Code != "" && t.Code != hotline.CodeNeed && !transient(t.err()) {
-		return n.refuseDelivery(way, t.err())
+	if t.Code != "" && t.Code != hotline.CodeNeed && !transient(t.Err()) {
+		return n.refuseDelivery(way, t.Err())
 	}
 	t = forPeer(t)
 	a := &link.Answer{Code: t.Code, Text: t.Text, Receipt: t.Receipt, Time: n.now()}

@@ -50,7 +50,7 @@ func (n *Node) repeat(after, until hotline.Time) {
 		return
 	}
 	n.watchers.tell(pages)
-	if !n.leading.Load() {
+	if !n.group.Leading.Load() {
 		return
 	}
 	for i := range pages {

@@ -74,7 +74,7 @@ func (n *Node) askReport(ctx context.Context, name string) *ready.Node {
 	back := n.now()
 	r := new(ready.Node)
 	switch {
-	case transient(reply.err()):
+	case transient(reply.Err()):
 		return nil
 	case reply.Code != "" || json.Unmarshal(reply.Report, r) != nil:
 		return &ready.Node{Name: name, Unreported: true}

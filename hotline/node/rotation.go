@@ -75,7 +75,7 @@ func keyFault(node string, reply *groupReply) string {
 		return ""
 	case reply.Code == hotline.CodeNotFound:
 		return fmt.Sprintf("%s lacks them (%s): run hotlined keys add FOLDER there", node, reply.Text)
-	case transient(reply.err()):
+	case transient(reply.Err()):
 		return node + " does not answer: start it, or remove it with hotline node replace"
 	}
 	return node + " runs a version that cannot change keys: upgrade it"

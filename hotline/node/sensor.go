@@ -208,7 +208,7 @@ func (n *Node) handIn(ctx context.Context, h *hotline.Hit) error {
 	if full {
 		return hotline.Refuse(hotline.CodeBusy, "%d hits wait in triage; adopt or dismiss some", hotline.MaxTriage)
 	}
-	return n.askLeader(ctx, &groupRequest{Command: &ledger.Command{Type: ledger.Hit, Hit: h}}).err()
+	return n.askLeader(ctx, &groupRequest{Command: &ledger.Command{Type: ledger.Hit, Hit: h}}).Err()
 }
 
 // countFeed brings the metrics and the alarm up to the last reading.

@@ -111,7 +111,7 @@ func (n *Node) handle(ctx context.Context, who desk.Officer, r *desk.Request, se
 
 // command passes a command to the leader and sends the outcome.
 func (n *Node) command(ctx context.Context, c *ledger.Command, send func(*desk.Reply) error) error {
-	if err := n.askLeader(ctx, &groupRequest{Command: c}).err(); err != nil {
+	if err := n.askLeader(ctx, &groupRequest{Command: c}).Err(); err != nil {
 		return err
 	}
 	return send(&desk.Reply{})
@@ -151,7 +151,7 @@ func (n *Node) submit(ctx context.Context, r *desk.SubmitRequest, send func(*des
 		return err
 	}
 	t := n.askLeader(ctx, &groupRequest{Command: c})
-	if err := t.err(); err != nil {
+	if err := t.Err(); err != nil {
 		n.metrics.refused.WithLabelValues("desk", string(t.Code)).Inc()
 		return err
 	}

@@ -27,7 +27,7 @@ func (n *Node) suspend(ctx context.Context, who *desk.Officer, name string, send
 	}
 	c := &ledger.Command{Type: ledger.Suspend, Key: name, By: who.Name}
 	t := n.askLeader(ctx, &groupRequest{Command: c})
-	if err := t.err(); err != nil {
+	if err := t.Err(); err != nil {
 		return err
 	}
 	n.catchUp(ctx) // so that this node has closed the desks when the authority hears of it

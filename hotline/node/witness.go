@@ -99,7 +99,7 @@ func (n *Node) commitCosigned(ctx context.Context, c *ledger.Command) (head ledg
 	if !n.witnessing.admit(c.Peer) {
 		return head, hotline.Refuse(hotline.CodeBusy, "a checkpoint of this log was cosigned just now")
 	}
-	return head, n.askLeader(ctx, &groupRequest{Command: c}).err()
+	return head, n.askLeader(ctx, &groupRequest{Command: c}).Err()
 }
 
 func (w *witnessing) admit(p hotline.Party) bool {

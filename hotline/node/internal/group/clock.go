@@ -1,0 +1,147 @@
+package group
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+)
+
+// Committed time may pass the last time that a majority of clocks confirmed by at most
+// hotline.MaxClockStep. A command with a later time carries readings of the clocks.
+
+// clocks holds the readings that this node has made as leader.
+type clocks struct {
+	// guards list and at; a channel, so that a proposal can stop waiting for it
+	lock chan struct{}
+	list []hotline.Reading
+	// time of the reading by this node's clock; a clock jump invalidates the readings
+	at hotline.Time
+
+	unproven atomic.Bool // the last command that needed readings was not confirmed by a majority
+	outvoted atomic.Bool // a majority answered, so this node's clock is wrong
+}
+
+// A clock reading that takes longer than clockTimeout proves nothing within the allowed skew.
+// Readings are cached for clockCacheTime, so that a burst of commands reads the clocks once.
+const (
+	clockTimeout   = time.Second
+	clockCacheTime = 250 * time.Millisecond
+)
+
+// Stamp gives a command a random seed, the leader's time and, if needed, clock readings.
+func (g *Group) Stamp(ctx context.Context, c *ledger.Command) {
+	c.Seed, c.Readings, c.Time = Random(32), nil, g.cfg.Now()
+	var voters []string
+	g.store.View(func(s *ledger.State) {
+		if s.NeedsReadings(c.Time) {
+			voters = s.Voters()
+		}
+	})
+	if len(voters) > 0 {
+		c.Readings = g.cachedReadings(ctx, voters)
+		c.Time = g.cfg.Now()
+	}
+}
+
+func (g *Group) cachedReadings(ctx context.Context, voters []string) []hotline.Reading {
+	select {
+	case g.clocks.lock <- struct{}{}:
+		defer func() { <-g.clocks.lock }()
+	case <-ctx.Done():
+		return nil
+	}
+	if since := g.cfg.Now() - g.clocks.at; since < 0 || since > Millis(clockCacheTime) {
+		g.clocks.list, g.clocks.at = g.readClocks(ctx, voters), g.cfg.Now()
+	}
+	return slices.Clone(g.clocks.list)
+}
+
+// readClocks asks each voter for its time, and stops when a majority agrees with this node: a voter
+// that is away must not delay a warning. Late answers and answers with a wrong nonce do not count.
+func (g *Group) readClocks(ctx context.Context, voters []string) []hotline.Reading {
+	ctx, cancel := context.WithTimeout(ctx, clockTimeout)
+	defer cancel()
+	answers := make(chan *hotline.Reading, len(voters))
+	for _, v := range voters {
+		if v == g.cfg.Self {
+			answers <- &hotline.Reading{Node: v, Time: g.cfg.Now()}
+			continue
+		}
+		// received below; ends with ctx at the latest
+		go func() { answers <- g.readClock(ctx, v) }()
+	}
+	var list []hotline.Reading
+	for left, agree := len(voters), 0; left > 0; left-- {
+		r := <-answers
+		if r == nil {
+			continue
+		}
+		list = append(list, *r)
+		if agrees(r.Time, g.cfg.Now()) {
+			agree++
+		}
+		if agree > len(voters)/2 {
+			cancel() // ends the other questions; answers that are already here still count
+		}
+	}
+	slices.SortFunc(list, func(a, b hotline.Reading) int { return strings.Compare(a.Node, b.Node) })
+	return list
+}
+
+func agrees(a, b hotline.Time) bool {
+	skew := Millis(hotline.MaxClockSkew)
+	return a >= b-skew && a <= b+skew
+}
+
+// readClock asks one voter. The answer counts for the middle of the round trip.
+func (g *Group) readClock(ctx context.Context, voter string) *hotline.Reading {
+	nonce := Random(16)
+	sent := g.cfg.Now()
+	t := g.AskNode(ctx, voter, &Request{Clock: nonce})
+	back := g.cfg.Now()
+	if t.Code != "" || !slices.Equal(t.Nonce, nonce) || back < sent || back-sent >= Millis(clockTimeout) {
+		return nil
+	}
+	return &hotline.Reading{Node: voter, Time: t.Time + (back-sent)/2}
+}
+
+// updateClockState notes whether a majority of clocks confirmed the time of a command. A command without
+// entries proves nothing: the caller that proposed a deadline calls NoteUnproven.
+func (g *Group) updateClockState(c *ledger.Command, r *ledger.Result) {
+	switch {
+	case len(r.Entries) == 0:
+	case r.Time < c.Time:
+		g.NoteUnproven(c)
+	case len(c.Readings) > 0:
+		g.ResetClockState()
+	}
+}
+
+// NoteUnproven records that no quorum of clocks confirmed the time of c.
+func (g *Group) NoteUnproven(c *ledger.Command) {
+	g.cfg.CountUnproven()
+	var voters int
+	g.store.View(func(s *ledger.State) { voters = len(s.Voters()) })
+	g.clocks.outvoted.Store(len(c.Readings) > voters/2)
+	if !g.clocks.unproven.Swap(true) {
+		g.cfg.Log.Error("time is not proven: no majority of the group's clocks agrees with this node's; deadlines wait",
+			"node_time", c.Time)
+	}
+}
+
+// ResetClockState forgets earlier disagreements between the clocks.
+func (g *Group) ResetClockState() {
+	g.clocks.outvoted.Store(false)
+	g.clocks.unproven.Store(false)
+}
+
+// TimeUnproven reports whether this node leads and no quorum of clocks confirms its time.
+func (g *Group) TimeUnproven() bool { return g.Leading.Load() && g.clocks.unproven.Load() }
+
+// ClockWrong reports whether a quorum of clocks answered and disagreed with this node's.
+func (g *Group) ClockWrong() bool { return g.clocks.outvoted.Load() }

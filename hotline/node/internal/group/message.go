@@ -1,0 +1,138 @@
+package group
+
+import (
+	"context"
+	"errors"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/replica"
+)
+
+// Request is a message between the nodes of our group, which trust each other. Only the leader
+// proposes, so the node that an officer or a peer reaches forwards the work to it. Each request
+// asks for one thing.
+type Request struct {
+	// without time, seed and readings: the leader adds them
+	Command *ledger.Command `cbor:"1,keyasint,omitempty"`
+	Deliver *link.Delivery  `cbor:"2,keyasint,omitempty"`
+	// with Deliver: the peer at the other end of the line
+	From    hotline.Party `cbor:"3,keyasint,omitempty"`
+	Clock   []byte        `cbor:"4,keyasint,omitempty"` // nonce
+	History *EntryRange   `cbor:"5,keyasint,omitempty"`
+
+	// asks for the newest cosigned checkpoint of our log
+	Cosigned bool `cbor:"6,keyasint,omitempty"`
+	// asks for the number of entries in the leader's state
+	Size bool `cbor:"7,keyasint,omitempty"`
+
+	Piece *FilePiece `cbor:"8,keyasint,omitempty"`
+
+	// asks for a directory of ours with a higher number
+	DirectoryAfter uint64 `cbor:"17,keyasint,omitempty"`
+
+	Report bool `cbor:"9,keyasint,omitempty"` // asks for the node's ready.Node
+
+	LockOut bool  `cbor:"16,keyasint,omitempty"` // with a document: skips checkLockOut
+	Keys    *Keys `cbor:"12,keyasint,omitempty"` // asks whether the node holds these keys
+
+	Parsed *ledger.Command `cbor:"-"` // Deliver, already parsed; never sent
+}
+
+// EntryRange asks for the log entries from From up to, but not including, To.
+type EntryRange struct {
+	From uint64 `cbor:"1,keyasint"`
+	To   uint64 `cbor:"2,keyasint"`
+}
+
+// Reply is the answer to a Request.
+type Reply struct {
+	Code           hotline.Code       `cbor:"1,keyasint,omitempty"`
+	Text           string             `cbor:"2,keyasint,omitempty"`
+	Index          uint64             `cbor:"3,keyasint,omitempty"`
+	Existing       bool               `cbor:"4,keyasint,omitempty"`
+	Receipt        []byte             `cbor:"5,keyasint,omitempty"`
+	NeedDirectory  uint64             `cbor:"6,keyasint,omitempty"`
+	NeedConvention uint64             `cbor:"7,keyasint,omitempty"`
+	Nonce          []byte             `cbor:"8,keyasint,omitempty"`
+	Time           hotline.Time       `cbor:"9,keyasint,omitempty"`
+	Entries        [][]byte           `cbor:"10,keyasint,omitempty"`
+	Placed         bool               `cbor:"11,keyasint,omitempty"`
+	Sequences      []hotline.Sequence `cbor:"12,keyasint,omitempty"`
+	Cosigned       []byte             `cbor:"13,keyasint,omitempty"`
+	Piece          []byte             `cbor:"14,keyasint,omitempty"`
+	Report         []byte             `cbor:"15,keyasint,omitempty"` // JSON
+}
+
+// Refusal returns the reply that reports err.
+func Refusal(err error) *Reply {
+	var r *hotline.Refusal
+	if errors.As(err, &r) {
+		return &Reply{Code: r.Code, Text: r.Text}
+	}
+	return &Reply{Code: hotline.CodeOf(err), Text: err.Error()}
+}
+
+// Err returns the refusal in the reply, or nil.
+func (t *Reply) Err() error {
+	if t.Code == "" {
+		return nil
+	}
+	return &hotline.Refusal{Code: t.Code, Text: t.Text}
+}
+
+// Outcome converts an error of the replica to a refusal with a code. CodeUnknown means that the
+// command may have been committed, so the caller must retry with the same id.
+func Outcome(err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, replica.ErrUnknown):
+		return hotline.Refuse(hotline.CodeUnknown, "the outcome is unknown: ask again with the same id")
+	case errors.Is(err, replica.ErrBusy):
+		return hotline.Refuse(hotline.CodeBusy, "this group is busy: try again")
+	case errors.Is(err, replica.ErrNotLeader), errors.Is(err, replica.ErrNoLeader),
+		errors.Is(err, replica.ErrUnreachable),
+		errors.Is(err, replica.ErrStopped), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
+		return hotline.Refuse(hotline.CodeNotLeader, "the group has no leader at present; try again")
+	}
+	return err
+}
+
+// Transient reports whether the same command may succeed later: the command was not done, or its
+// outcome is unknown.
+func Transient(err error) bool {
+	switch hotline.CodeOf(err) {
+	case hotline.CodeUnknown, hotline.CodeNotLeader, hotline.CodeBusy, hotline.CodeBehind:
+		return true
+	}
+	return false
+}
+
+// Refused returns the refusal in a result, or nil.
+func Refused(r *ledger.Result) error {
+	if r.Code == "" {
+		return nil
+	}
+	return &hotline.Refusal{Code: r.Code, Text: r.Text}
+}
+
+// FilePiece is a piece of a sealed file for another node of the group, or a question for the bytes
+// from From on.
+type FilePiece struct {
+	Name  hotline.ID `cbor:"1,keyasint"`
+	From  uint64     `cbor:"2,keyasint,omitempty"`
+	Size  uint64     `cbor:"3,keyasint,omitempty"` // of the whole file
+	Bytes []byte     `cbor:"4,keyasint,omitempty"`
+}
+
+// Keys names the group's keys in one directory.
+type Keys struct {
+	Log       keys.ID `cbor:"1,keyasint"`
+	Service   keys.ID `cbor:"2,keyasint"`
+	Witness   keys.ID `cbor:"3,keyasint"`
+	WitnessPQ keys.ID `cbor:"4,keyasint"`
+	Sealing   keys.ID `cbor:"5,keyasint"`
+}
