@@ -97,20 +97,16 @@ func (s *session) export(ctx context.Context, dir string, previous *previousLog,
 	if err := previous.reuse(ctx, s, tiles); err != nil {
 		return c, nil, err
 	}
-	note, cosigned, err := s.fetch(ctx, tiles)
+	log, err := s.logVerifier().Fetch(ctx, s.Client, tiles)
 	if err != nil {
 		return c, nil, err
 	}
-	if c, err = s.checkLog(tiles, note); err != nil {
-		return c, nil, err
-	}
-	if by, err = s.checkCosigned(tiles, cosigned); err != nil {
-		return c, nil, err
-	}
+	c, by = log.Checkpoint, log.View
 	own := s.Directory()
 	head := audit.Head{Format: audit.FormatVersion, Kind: audit.Full, Party: own.Party,
 		Generation: own.Generation, Convention: s.Convention().ID.String(), Size: c.Size}
-	files := map[string][]byte{audit.FileHead: head.Encode(), audit.FileCheckpoint: note, audit.FileCosigned: cosigned}
+	files := map[string][]byte{audit.FileHead: head.Encode(), audit.FileCheckpoint: log.Note,
+		audit.FileCosigned: log.Cosigned}
 	if err := tiles.Finish(); err != nil {
 		return c, nil, err
 	}
@@ -126,70 +122,6 @@ func (s *session) export(ctx context.Context, dir string, previous *previousLog,
 		return c, by, write(full, dir)
 	}
 	return c, by, os.Rename(full, dir)
-}
-
-// fetch streams the entries that the tiles lack. It returns the checkpoint, and the newest cosigned
-// one, or nil.
-func (s *session) fetch(ctx context.Context, tiles *tlog.ArchiveWriter) (note, cosigned []byte, err error) {
-	err = s.Client.Stream(ctx, &desk.Request{Export: &desk.ExportRequest{From: tiles.Size()}},
-		func(r *desk.Reply) error {
-			e := r.Export
-			if e != nil && (len(e.Checkpoint) > 0 || e.Size < tiles.Size()) {
-				if err := tiles.Extends(e.Size); err != nil {
-					return err
-				}
-			}
-			if e == nil || note != nil || e.From != tiles.Size() || e.From+uint64(len(e.Entries)) > e.Size {
-				return fmt.Errorf("%w: entries out of order", desk.ErrAnswer)
-			}
-			if len(e.Checkpoint) > 0 {
-				note, cosigned = e.Checkpoint, e.Cosigned
-			}
-			return tiles.Append(e.Entries...)
-		})
-	if err == nil && note == nil {
-		err = fmt.Errorf("%w: the export ends without a checkpoint", desk.ErrAnswer)
-	}
-	return note, cosigned, err
-}
-
-// ownCheckpoint reads a checkpoint that the own log key signed.
-func (s *session) ownCheckpoint(note []byte) (tlog.Checkpoint, error) {
-	own := s.Directory()
-	return tlog.ParseCheckpoint(note, tlog.Origin(string(own.Party), own.Generation), own.Log)
-}
-
-// checkCosigned checks that the cosigned checkpoint is of this log, and returns its witnesses; nil:
-// none yet.
-func (s *session) checkCosigned(tiles *tlog.ArchiveWriter, note []byte) (*desk.CosignedView, error) {
-	if note == nil {
-		return nil, nil
-	}
-	c, err := s.ownCheckpoint(note)
-	if err != nil {
-		return nil, fmt.Errorf("%w: cosigned checkpoint: %w", desk.ErrAnswer, err)
-	}
-	if root, err := tiles.RootAt(c.Size); err != nil || root != c.Root {
-		return nil, fmt.Errorf("%w: the cosigned checkpoint of size %d is of another history", desk.ErrAnswer, c.Size)
-	}
-	by, err := s.cosignedBy(note, c)
-	if err != nil {
-		return nil, fmt.Errorf("%w: cosigned checkpoint: %w", desk.ErrAnswer, err)
-	}
-	return s.cosignedView(c.Size, by), nil
-}
-
-// checkLog checks that the log key signed these entries.
-func (s *session) checkLog(tiles *tlog.ArchiveWriter, note []byte) (tlog.Checkpoint, error) {
-	c, err := s.ownCheckpoint(note)
-	if err != nil {
-		return c, fmt.Errorf("%w: %w", desk.ErrAnswer, err)
-	}
-	if c.Size != tiles.Size() || c.Root != tiles.Root() {
-		return c, fmt.Errorf("%w: %d entries are not the tree of size %d that the log key signed",
-			desk.ErrAnswer, tiles.Size(), c.Size)
-	}
-	return c, nil
 }
 
 // tempBeside makes a temporary directory beside dir, and dir's parents if they are missing.

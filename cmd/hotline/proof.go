@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"encoding/hex"
-	"fmt"
 	"io"
 	"strconv"
 
@@ -42,33 +41,29 @@ func newProofCmd(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&f.entry, "entry", "", "write the bytes of the entry to this file")
 	cmd.Flags().BoolVar(&f.wait, "wait", false, "ask again until a cosigned checkpoint covers the entry")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
-		p, err := s.proof(ctx, args[0], f.wait)
+		v, err := s.proof(ctx, args[0], f.wait)
 		if err != nil {
 			return err
 		}
-		return s.handOut(p, &f)
+		log, err := s.logVerifier().VerifyProof(args[0], v)
+		if err != nil {
+			return err
+		}
+		return s.handOut(v, log, &f)
 	})
 	return cmd
 }
 
-// provenEntry is a statement's entry with a proof that was verified.
-type provenEntry struct {
-	view *desk.ProofView
-	leaf tlog.Hash
-	head tlog.Checkpoint
-	by   []hotline.Cosigned
-}
-
-// proof gets the proof of a statement and verifies it, waiting for a cosigned checkpoint if it is
-// told to.
-func (s *session) proof(ctx context.Context, id string, wait bool) (*provenEntry, error) {
+// proof asks the node for the inclusion proof of a statement. With wait it retries until a cosigned
+// checkpoint covers the entry.
+func (s *session) proof(ctx context.Context, id string, wait bool) (*desk.ProofView, error) {
 	for {
 		v, err := s.LogProof(ctx, id)
 		switch {
 		case err != nil:
 			return nil, err
 		case len(v.Proof) > 0:
-			return s.verifyProof(id, v)
+			return v, nil
 		case !wait:
 			return nil, officer.Refuse(hotline.CodeBusy,
 				"ask again later, or with --wait: hotline status shows the newest checkpoint",
@@ -80,42 +75,10 @@ func (s *session) proof(ctx context.Context, id string, wait bool) (*provenEntry
 	}
 }
 
-// verifyProof believes the node in nothing: the entry holds the statement that was asked for, and
-// the proof leads from it to a checkpoint of the own log.
-func (s *session) verifyProof(id string, v *desk.ProofView) (*provenEntry, error) {
-	wrong := func(err error) error { return fmt.Errorf("%w: %w", desk.ErrAnswer, err) }
-	_, st, err := hotline.StatementIn(v.Entry)
-	if err != nil {
-		return nil, wrong(err)
-	}
-	p, err := tlog.ParseProof(v.Proof)
-	if err != nil {
-		return nil, wrong(err)
-	}
-	if !officer.HasID(st, id) || p.Index != v.Index {
-		return nil, wrong(fmt.Errorf("it is of %s at entry %d", st.ID, p.Index))
-	}
-	own, x := s.Directory(), &provenEntry{view: v, leaf: tlog.LeafHash(v.Entry)}
-	if x.head, err = p.Verify(x.leaf, tlog.Origin(string(own.Party), own.Generation), own.Log); err != nil {
-		return nil, wrong(err)
-	}
-	if x.by, err = s.cosignedBy(p.Checkpoint, x.head); err != nil {
-		return nil, wrong(err)
-	}
-	return x, nil
-}
-
-// cosignedBy returns the witnesses that have cosigned a checkpoint of the own log, by the local
-// documents.
-func (s *session) cosignedBy(note []byte, c tlog.Checkpoint) ([]hotline.Cosigned, error) {
-	list, _, err := hotline.CosignedBy(note, c, s.Documents.AllDirectories())
-	return list, err
-}
-
 // handOut writes the proof, and the entry if a file is named for it. Words for people go to
 // standard error where the proof goes to standard output.
-func (s *session) handOut(x *provenEntry, f *proofFile) error {
-	v := x.view
+func (s *session) handOut(v *desk.ProofView, log *officer.VerifiedLog, f *proofFile) error {
+	head, leaf := log.Checkpoint, tlog.LeafHash(v.Entry)
 	for _, file := range []struct {
 		path string
 		b    []byte
@@ -137,23 +100,18 @@ func (s *session) handOut(x *provenEntry, f *proofFile) error {
 	if _, err := proof.Write(v.Proof); err != nil {
 		return err
 	}
-	told := map[string]any{"origin": x.head.Origin, "index": v.Index, "size": x.head.Size,
-		"leaf": hex.EncodeToString(x.leaf[:]), "witnesses": officer.Plain(x.by), "proof": string(v.Proof)}
+	told := map[string]any{"origin": head.Origin, "index": v.Index, "size": head.Size,
+		"leaf": hex.EncodeToString(leaf[:]), "witnesses": officer.Plain(log.Witnesses), "proof": string(v.Proof)}
 	return s.show(told, func(io.Writer) {
 		p := s.newPrinter(words)
-		p.Line(p.Say("proven", "index", strconv.FormatUint(v.Index, 10), "log", x.head.Origin, "size",
-			strconv.FormatUint(x.head.Size, 10)))
-		p.Line(p.Say("leaf", "leaf", hex.EncodeToString(x.leaf[:])))
-		p.WriteWitnesses(s.cosignedView(x.head.Size, x.by), x.head.Size, uint64(len(s.Convention().Parties)), s.Time())
+		p.Line(p.Say("proven", "index", strconv.FormatUint(v.Index, 10), "log", head.Origin, "size",
+			strconv.FormatUint(head.Size, 10)))
+		p.Line(p.Say("leaf", "leaf", hex.EncodeToString(leaf[:])))
+		p.WriteWitnesses(log.View, head.Size, uint64(len(s.Convention().Parties)), s.Time())
 	})
 }
 
-// cosignedView returns the witnesses of a checkpoint in the form of the desk.
-func (s *session) cosignedView(size uint64, by []hotline.Cosigned) *desk.CosignedView {
-	v, c := &desk.CosignedView{Size: size}, s.Convention()
-	for _, w := range by {
-		v.By = append(v.By, desk.WitnessView{Party: w.Party, At: hotline.Time(w.Seconds * 1000),
-			Observer: c.Observes(w.Party)})
-	}
-	return v
+func (s *session) logVerifier() officer.LogVerifier {
+	return officer.LogVerifier{Directory: s.Directory(), Convention: s.Convention(),
+		Directories: s.Documents.AllDirectories()}
 }

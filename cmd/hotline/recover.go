@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -186,39 +185,10 @@ func newRecoverExportCmd(a *app) *cobra.Command {
 	}
 }
 
-func exportBackup(backup, dir string) (c tlog.Checkpoint, err error) {
+func exportBackup(backup, dir string) (tlog.Checkpoint, error) {
 	note, err := ceremony.ReadFile(filepath.Join(backup, hotline.BackupCheckpoint), tlog.MaxCheckpoint)
 	if err != nil {
-		return c, err
+		return tlog.Checkpoint{}, err
 	}
-	if c, err = tlog.ClaimedCheckpoint(note); err != nil {
-		return c, fmt.Errorf("%s: %w", backup, err)
-	}
-	archive, err := tlog.OpenArchive(os.DirFS(backup), c.Size)
-	if err != nil {
-		return c, fmt.Errorf("%s: %w", backup, err)
-	}
-	tmp, err := tempBeside(dir)
-	if err != nil {
-		return c, err
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
-	store, err := tlog.Open(tmp)
-	if err != nil {
-		return c, err
-	}
-	defer func() { err = errors.Join(err, store.Close()) }()
-	for raw, err := range archive.Entries(0, c.Size) {
-		if err == nil {
-			err = store.Append(raw)
-		}
-		if err != nil {
-			return c, fmt.Errorf("%s: %w", backup, err)
-		}
-	}
-	if store.Root() != c.Root {
-		return c, hotline.Refuse(hotline.CodeMalformed,
-			"the entries in %s do not have the root of its checkpoint", backup)
-	}
-	return c, audit.WriteFull(dir, store, note, nil)
+	return audit.WriteFromBackup(dir, backup, note)
 }
