@@ -9,6 +9,7 @@ const departureVariable = "HOTLINE_DEPARTURE"
 var departureEdits = []edit{
 	{"hotline/ledger/departure.go", "", departingLedger},
 	{"hotline/node/departure.go", "", departingNode},
+	{"hotline/node/peers.go", "func (n *Node) wirePeers() {\n", "func (n *Node) wirePeers() {\n	thisNode = n\n"},
 
 	// The process says when it is up, as the nodes of a testnet do.
 	{"cmd/hotlined/main.go", "	log.Info(\"node is up\",", "	fmt.Println(\"" + upLine + "\")\n	log.Info(\"node is up\","},
@@ -17,14 +18,14 @@ var departureEdits = []edit{
 
 	// rewrite, two-logs
 	{"hotline/node/submit.go", "return n.export(ctx, r.Export, send)", "return n.exportTo(ctx, who.Name, r.Export, send)"},
-	{"hotline/node/deliver.go", "p, err := n.tenderFor(a.Index)", "p, err := n.tenderTo(x.peer, a.Index)"},
+	{"hotline/node/deliver.go", "p, err := x.prover.signTender(a.Index)", "p, err := thisNode.tenderTo(x.peer, a.Index)"},
 	// two-logs, unlogged
-	{"hotline/node/receive.go", "	receipt, err := n.receiptFor(i)\n", "	receipt, err := n.receiptOf(i)\n"},
-	{"hotline/node/receive.go", "	r, err := n.propose(ctx, c)\n", "	if drops(c) {\n		return n.receiptAlone(ctx, c)\n	}\n	r, err := n.propose(ctx, c)\n"},
+	{"hotline/node/receive.go", "	receipt, err := rv.prover.signReceipt(i)\n", "	receipt, err := thisNode.receiptOf(i)\n"},
+	{"hotline/node/receive.go", "	r, err := rv.group.Propose(ctx, c)\n", "	if drops(c) {\n		return thisNode.receiptAlone(ctx, c)\n	}\n	r, err := rv.group.Propose(ctx, c)\n"},
 	// backdate, undetected
 	{"hotline/ledger/submit.go", "index := r.add(hotline.EntrySent, s.ownScope(st, r.t), hotline.Outside, sent)", "index := r.departing(st, sent)"},
 	// carrier
-	{"hotline/node/passage.go", "n.askLeader(ctx, &groupRequest{Command: &ledger.Command{Type: ledger.Submit, Statement: raw}}).Err()", "n.claimPassage(ctx, x.from, &ledger.Command{Type: ledger.Submit, Statement: raw})"},
+	{"hotline/node/passage.go", "p.group.Commit(ctx, &ledger.Command{Type: ledger.Submit, Statement: raw}).Err()", "thisNode.claimPassage(ctx, x.from, &ledger.Command{Type: ledger.Submit, Statement: raw})"},
 	// silent
 	{"hotline/ledger/deadline.go", "	c := d.Clocks[d.Next]\n	d.Next++\n",
 		"	c := d.Clocks[d.Next]\n	d.Next++\n	if Departs(\"silent\") && d.Class == hotline.DutyAcknowledge && c.Permille >= hotline.Deadline {\n		return\n	}\n"},
@@ -89,6 +90,9 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
+// thisNode lets the patched components reach the one node of the process.
+var thisNode *Node
+
 // secondLog returns the first entries of the second log.
 func (n *Node) secondLog(size uint64) (list [][]byte, err error) {
 	var before hotline.Time
@@ -141,16 +145,16 @@ func (n *Node) convention() (id hotline.ID) {
 // seesSecond says to whom the second log is shown.
 func seesSecond(p hotline.Party) bool { return ledger.Departs("two-logs") && p == "XC" }
 
-func (n *Node) tenderTo(p hotline.Party, i uint64) (*parcel, error) {
-	d, err := n.tenderFor(i)
+func (n *Node) tenderTo(p hotline.Party, i uint64) (*hotline.Delivery, error) {
+	d, err := n.prover.signTender(i)
 	if err == nil && seesSecond(p) {
-		d.tender, err = n.anew(d.tender)
+		d.Tender, err = n.anew(d.Tender)
 	}
 	return d, err
 }
 
 func (n *Node) receiptOf(i uint64) ([]byte, error) {
-	raw, err := n.receiptFor(i)
+	raw, err := n.prover.signReceipt(i)
 	if err != nil {
 		return nil, err
 	}
@@ -235,7 +239,7 @@ func (n *Node) exportTo(ctx context.Context, who string, r *desk.ExportRequest, 
 	if !ledger.Departs("rewrite") && !(ledger.Departs("two-logs") && strings.HasSuffix(who, "-A1")) {
 		return n.export(ctx, r, send)
 	}
-	c, _, err := n.checkpoint()
+	c, _, err := n.prover.signCheckpoint()
 	if err != nil {
 		return err
 	}

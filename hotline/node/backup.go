@@ -68,7 +68,7 @@ func (n *Node) captureBackup() (b *hotline.Backup, state []byte, err error) {
 	if b.Size == 0 {
 		return nil, nil, hotline.Refuse(hotline.CodeNotFound, "the log is empty")
 	}
-	if err := n.agree(b.Size, b.Root); err != nil {
+	if err := n.prover.checkRoot(b.Size, b.Root); err != nil {
 		return nil, nil, err
 	}
 	b.State = sha256.Sum256(state)

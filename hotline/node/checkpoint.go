@@ -142,7 +142,7 @@ func (n *Node) nextRound(a *asking) bool {
 	if weighty <= a.covered {
 		return false
 	}
-	c, note, err := n.checkpoint()
+	c, note, err := n.prover.signCheckpoint()
 	if err != nil {
 		return false
 	}

@@ -9,7 +9,7 @@ import (
 
 // export streams the log up to the size that this node can sign now.
 func (n *Node) export(ctx context.Context, r *desk.ExportRequest, send func(*desk.Reply) error) error {
-	c, note, err := n.checkpoint()
+	c, note, err := n.prover.signCheckpoint()
 	if err != nil {
 		return err
 	}

@@ -6,12 +6,9 @@ import (
 	"errors"
 	"log/slog"
 	"math"
-	"net"
 	"os"
 	"path/filepath"
 	"time"
-
-	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
@@ -44,7 +41,7 @@ func (n *Node) ProposeUnverified(ctx context.Context, c *ledger.Command) (*ledge
 var SetProcessors = setProcessors
 
 // Recheck opens the newest bodies again, as a new leader does.
-func (n *Node) Recheck(ctx context.Context) { n.recheck(ctx, n.store.Size()) }
+func (n *Node) Recheck(ctx context.Context) { n.bodies.recheck(ctx, n.store.Size()) }
 
 // Verified returns the number of entries with verified signatures.
 func (n *Node) Verified() uint64 { return n.verified.Load() }
@@ -58,7 +55,7 @@ func (n *Node) Agree(f func(*tlog.Hash)) error {
 		return err
 	}
 	f(&root)
-	return n.agree(size, root)
+	return n.prover.checkRoot(size, root)
 }
 
 // ScrubAt makes a node read its ledger files from its start on, again and again.
@@ -192,25 +189,25 @@ func (r *Rebuilt) Mark(text string) error {
 }
 
 // ReceiptFor returns this party's receipt for entry i.
-func (n *Node) ReceiptFor(i uint64) ([]byte, error) { return n.receiptFor(i) }
+func (n *Node) ReceiptFor(i uint64) ([]byte, error) { return n.prover.signReceipt(i) }
 
 // TakeReceipt handles a receipt as the answer of a peer to own entry i, and reports whether the
 // delivery to the peer is settled.
 func (n *Node) TakeReceipt(peer hotline.Party, id hotline.ID, i uint64, receipt []byte) (bool, error) {
-	p, err := n.tenderFor(i)
+	p, err := n.prover.signTender(i)
 	if err != nil {
 		return false, err
 	}
-	return n.senders.Load().to(peer).receipted(link.Attempt{Item: link.Item{ID: id, Index: i}}, p, receipt) == link.Receipted, nil
+	return n.deliverer.current.Load().senderFor(peer).commitReceipt(link.Attempt{Item: link.Item{ID: id, Index: i}}, p, receipt) == link.Receipted, nil
 }
 
 // Crowd fills the outbox towards a peer with statements that are none, and returns
 // how they are taken out again, once another has found no place.
 func (n *Node) Crowd(peer hotline.Party) (clear func()) {
-	for n.senders.Load() == nil && n.ctx.Err() == nil { // its term may just have begun
+	for n.deliverer.current.Load() == nil && n.ctx.Err() == nil { // its term may just have begun
 		sleep.For(n.ctx, time.Millisecond)
 	}
-	x := n.senders.Load().to(peer)
+	x := n.deliverer.current.Load().senderFor(peer)
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	var list []hotline.ID
@@ -222,7 +219,7 @@ func (n *Node) Crowd(peer hotline.Party) (clear func()) {
 		list = append(list, it.ID)
 	}
 	return func() {
-		for !x.s.full.Load() && n.ctx.Err() == nil {
+		for !x.pool.full.Load() && n.ctx.Err() == nil {
 			sleep.For(n.ctx, time.Millisecond)
 		}
 		x.mu.Lock()
@@ -232,22 +229,6 @@ func (n *Node) Crowd(peer hotline.Party) (clear func()) {
 		}
 	}
 }
-
-// CrowdDoor opens connections at the node's door, from one address, until it refuses
-// the next one, and returns their number. end gives them up.
-func (n *Node) CrowdDoor(from net.IP, proven bool) (places int, end func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	for {
-		if _, err := n.end.door.enter(ctx,
-			&quic.ClientInfo{RemoteAddr: &net.UDPAddr{IP: from, Port: 1}, AddrVerified: proven}); err != nil {
-			return places, cancel
-		}
-		places++
-	}
-}
-
-// TellBuffers logs a line if the kernel gives a socket smaller buffers than QUIC wants.
-var TellBuffers = tellBuffers
 
 // RaftIndex is the last entry of the member's Raft log.
 func (n *Node) RaftIndex() uint64 { return n.member.Stats().Last }
@@ -259,12 +240,12 @@ func (n *Node) OpenGateway(c config.Envelopes) (look func(context.Context) []str
 	if err != nil {
 		return nil, err
 	}
-	return func(ctx context.Context) []string { g.look(ctx); return g.alarms() }, nil
+	return func(ctx context.Context) []string { g.Poll(ctx); return g.Alarms() }, nil
 }
 
 // Relayed takes an answer that another party brings for a statement to a peer.
 func (n *Node) Relayed(ctx context.Context, to hotline.Party, id hotline.ID, by hotline.Party, envelope []byte) {
-	n.relayed(ctx, lateStatement{outgoing: outgoing{to, id}}, by, envelope)
+	n.relay.acceptReceipt(ctx, lateStatement{addressedID: addressedID{to, id}}, by, envelope)
 }
 
 // ReadClocks replaces the machine's wall and monotonic clocks.

@@ -30,9 +30,9 @@ func (n *Node) answerGroup(ctx context.Context, a *groupRequest) *groupReply {
 	case a.Deliver != nil:
 		c := a.Parsed
 		if c == nil {
-			c = received(a.Deliver)
+			c = receiveCommand(a.Deliver)
 		}
-		return n.receive(ctx, a.From, c)
+		return n.receiver.commit(ctx, a.From, c)
 	case len(a.Clock) > 0:
 		return &groupReply{Nonce: a.Clock, Time: n.now()}
 	case a.History != nil:
@@ -40,7 +40,7 @@ func (n *Node) answerGroup(ctx context.Context, a *groupRequest) *groupReply {
 	case a.DirectoryAfter != 0:
 		return n.directoryAfter(a.DirectoryAfter)
 	case a.Piece != nil:
-		return n.filePart(a.Piece)
+		return n.files.ServeMember(a.Piece)
 	case a.Keys != nil:
 		if err := n.keys.holds(*a.Keys); err != nil {
 			return &groupReply{Code: hotline.CodeNotFound, Text: err.Error()}

@@ -63,7 +63,7 @@ func (n *Node) leadTerm(ctx context.Context) {
 		return
 	}
 	n.group.LeaderReady.Open()
-	senders, errands := newSenders(n), newErrands(ctx, n)
+	senders, errands := n.deliverer.startTerm(n.ctx), newErrands(ctx, n)
 	tick := make(chan struct{}, 1)
 	var wg sync.WaitGroup
 	defer func() { // ctx has ended
@@ -80,8 +80,8 @@ func (n *Node) leadTerm(ctx context.Context) {
 	wg.Go(func() { n.keepMembers(ctx) })
 	wg.Go(func() { n.keepPaging(ctx) })
 	wg.Go(func() { n.keepPagingSuspensions(ctx) })
-	wg.Go(func() { n.keepReading(ctx) })
-	wg.Go(func() { n.keepRelaying(ctx) })
+	wg.Go(func() { n.bodies.run(ctx) })
+	wg.Go(func() { n.relay.run(ctx) })
 	wg.Go(func() { n.keepCheckpoints(ctx) })
 	n.carryOut(ctx, senders, errands, tick)
 }

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/group"
 )
 
 // The state of the lines to peers (SPEC §6.12). The results of line tests are in the ledger, the
@@ -78,7 +79,7 @@ func (b *lineBook) keep(peers []link.Peer) {
 func (b *lineBook) greeted(p hotline.Party, name string, a *link.Answer, roundTrip time.Duration) {
 	now := b.now()
 	b.note(p, name, func(x *nodeSeen) {
-		x.ahead, x.greeted = a.Time-(now-millis(roundTrip)/2), now
+		x.ahead, x.greeted = a.Time-(now-group.Millis(roundTrip)/2), now
 	})
 }
 
@@ -119,24 +120,13 @@ func (b *lineBook) tested(p hotline.Party, name string, took bool, at hotline.Ti
 	})
 }
 
-// lineTurn returns the number, counted from 1, that chooses the peer's node for a line test. The
-// tests of one party are two intervals apart.
-func (n *Node) lineTurn(at hotline.Time) (turn uint64) {
-	n.store.View(func(s *ledger.State) {
-		if c := s.Convention(at); c != nil && c.Terms.LineTest > 0 {
-			turn = uint64(at/hotline.Time(2*c.Terms.LineTest)) + 1
-		}
-	})
-	return turn
-}
-
 // maxLinkError bounds the text in bytes that tells a desk why a path is down.
 const maxLinkError = 120
 
-func (n *Node) nodeViews(p link.PeerStatus) []desk.NodeView {
+func (b *lineBook) nodeViews(p link.PeerStatus) []desk.NodeView {
 	list := make([]desk.NodeView, 0, len(p.Nodes))
 	for _, x := range p.Nodes {
-		seen := n.lines.seen(p.Party, x.Node)
+		seen := b.seen(p.Party, x.Node)
 		list = append(list, desk.NodeView{Node: x.Node, Link: desk.LinkState(x.State),
 			Since: hotline.Time(x.Since.UnixMilli()),
 			RTT:   uint64(x.RTT.Microseconds()), Ahead: int64(seen.ahead), Greeted: seen.greeted,
@@ -167,68 +157,57 @@ func linePart(s *ledger.State, v *desk.PeerView) {
 }
 
 // lineCollector computes the metrics of lines and contacts at each request.
-type lineCollector struct{ n *Node }
+type lineCollector struct {
+	party string
+	read  func() (peers []desk.PeerView, confirmed hotline.Time) // confirmed: our own contact data
+}
 
-func lineFigure(name, help string, labels ...string) *prometheus.Desc {
+func lineDesc(name, help string, labels ...string) *prometheus.Desc {
 	return prometheus.NewDesc("hotline_"+name, help, labels, nil)
 }
 
 var (
-	figureUp = lineFigure("line_up",
+	descUp = lineDesc("line_up",
 		"1 while this node has a connection to the peer's node on which hellos are answered.", "peer", "node")
-	figureSilent = lineFigure("line_silent",
+	descSilent = lineDesc("line_silent",
 		"1 while this node has a connection to the peer's node on which hellos are not answered.", "peer", "node")
-	figureSince = lineFigure("line_since_seconds",
+	descSince = lineDesc("line_since_seconds",
 		"When the connection to the peer's node came or went, in seconds since 1970.", "peer", "node")
-	figureRTT = lineFigure("line_rtt_seconds", "Smoothed round trip of packets to the peer's node; 0 while down.",
+	descRTT = lineDesc("line_rtt_seconds", "Smoothed round trip of packets to the peer's node; 0 while down.",
 		"peer", "node")
-	figureAhead = lineFigure("line_clock_ahead_seconds",
+	descAhead = lineDesc("line_clock_ahead_seconds",
 		"How far the clock of the peer's node is ahead of this one's, by its newest hello.", "peer", "node")
-	figureTested = lineFigure("line_tested_seconds",
+	descTested = lineDesc("line_tested_seconds",
 		"Newest own line test that was answered, in seconds since 1970; 0 if none.", "peer")
-	figureTrip = lineFigure("line_round_trip_seconds",
+	descTrip = lineDesc("line_round_trip_seconds",
 		"From that test to its reply, through both ledgers.", "peer")
-	figureHeard = lineFigure("line_heard_seconds",
+	descHeard = lineDesc("line_heard_seconds",
 		"Newest line test of the peer, in seconds since 1970; 0 if none.", "peer")
-	figureMissed = lineFigure("line_missed", "Own line tests without reply, in a row.", "peer")
-	figureRings  = lineFigure("line_alarm",
+	descMissed = lineDesc("line_missed", "Own line tests without reply, in a row.", "peer")
+	descRings  = lineDesc("line_alarm",
 		"1 while the alarm of a direction rings: answered (own tests) or heard (the peer's).", "peer", "direction")
-	figureManned = lineFigure("watch_test_seconds",
+	descManned = lineDesc("watch_test_seconds",
 		"When a person here, or there, last acknowledged a TEST, in seconds since 1970; 0 if never.", "peer", "side")
-	figureConfirmed = lineFigure("contacts_confirmed_seconds",
+	descConfirmed = lineDesc("contacts_confirmed_seconds",
 		"When a party's directory last confirmed its contact data, in seconds since 1970; 0 if never.", "party")
 )
 
 // Describe implements prometheus.Collector.
 func (c *lineCollector) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{figureUp, figureSilent, figureSince, figureRTT, figureAhead,
-		figureTested, figureTrip, figureHeard,
-		figureMissed, figureRings, figureManned, figureConfirmed} {
+	for _, d := range []*prometheus.Desc{descUp, descSilent, descSince, descRTT, descAhead,
+		descTested, descTrip, descHeard,
+		descMissed, descRings, descManned, descConfirmed} {
 		out <- d
 	}
 }
 
 // Collect implements prometheus.Collector.
 func (c *lineCollector) Collect(out chan<- prometheus.Metric) {
-	n := c.n
-	if n.line == nil || n.store == nil {
-		return
-	}
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
-	var peers []desk.PeerView
-	var own hotline.Time
-	lines := n.lineStatus()
-	n.store.View(func(s *ledger.State) {
-		for _, p := range lines {
-			peers = append(peers, n.peerView(s, p))
-		}
-		if d := s.Directory(s.Self()); d != nil {
-			own = d.Confirmed
-		}
-	})
-	gauge(figureConfirmed, seconds(own), n.cfg.Party)
+	peers, own := c.read()
+	gauge(descConfirmed, seconds(own), c.party)
 	for i := range peers {
 		collectPeer(&peers[i], gauge)
 	}
@@ -237,27 +216,27 @@ func (c *lineCollector) Collect(out chan<- prometheus.Metric) {
 func collectPeer(p *desk.PeerView, gauge func(*prometheus.Desc, float64, ...string)) {
 	peer := string(p.Party)
 	for _, x := range p.Nodes {
-		gauge(figureUp, truth(x.Link == desk.LinkUp && p.Link == desk.LinkUp), peer, x.Node)
-		gauge(figureSilent, truth(x.Link == desk.LinkSilent), peer, x.Node)
-		gauge(figureSince, seconds(x.Since), peer, x.Node)
-		gauge(figureRTT, float64(x.RTT)/1e6, peer, x.Node)
+		gauge(descUp, truth(x.Link == desk.LinkUp && p.Link == desk.LinkUp), peer, x.Node)
+		gauge(descSilent, truth(x.Link == desk.LinkSilent), peer, x.Node)
+		gauge(descSince, seconds(x.Since), peer, x.Node)
+		gauge(descRTT, float64(x.RTT)/1e6, peer, x.Node)
 		if x.Greeted != 0 {
-			gauge(figureAhead, float64(x.Ahead)/1000, peer, x.Node)
+			gauge(descAhead, float64(x.Ahead)/1000, peer, x.Node)
 		}
 	}
-	gauge(figureTested, seconds(p.Tested), peer)
-	gauge(figureTrip, float64(p.RoundTrip)/1000, peer)
-	gauge(figureHeard, seconds(p.Heard), peer)
-	gauge(figureMissed, float64(p.Missed), peer)
+	gauge(descTested, seconds(p.Tested), peer)
+	gauge(descTrip, float64(p.RoundTrip)/1000, peer)
+	gauge(descHeard, seconds(p.Heard), peer)
+	gauge(descMissed, float64(p.Missed), peer)
 	rings := map[hotline.Duty]bool{}
 	for _, d := range p.Rings {
 		rings[d] = true
 	}
-	gauge(figureRings, truth(rings[hotline.DutyLineAnswered]), peer, "answered")
-	gauge(figureRings, truth(rings[hotline.DutyLineHeard]), peer, "heard")
-	gauge(figureManned, seconds(p.Here.At), peer, "here")
-	gauge(figureManned, seconds(p.There.At), peer, "there")
-	gauge(figureConfirmed, seconds(p.Confirmed), peer)
+	gauge(descRings, truth(rings[hotline.DutyLineAnswered]), peer, "answered")
+	gauge(descRings, truth(rings[hotline.DutyLineHeard]), peer, "heard")
+	gauge(descManned, seconds(p.Here.At), peer, "here")
+	gauge(descManned, seconds(p.There.At), peer, "there")
+	gauge(descConfirmed, seconds(p.Confirmed), peer)
 }
 
 func seconds(t hotline.Time) float64 { return float64(t) / 1000 }

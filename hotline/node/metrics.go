@@ -56,7 +56,7 @@ func newMetrics(n *Node) *metrics {
 	m.lineTests = counter("line_tests_total",
 		"Attempts of this node to deliver a line test, by peer, node of the peer and outcome.", "peer",
 		"node", "outcome")
-	m.registry.MustRegister(&lineCollector{n}, findingCollector{n})
+	m.registry.MustRegister(&lineCollector{n.cfg.Party, n.lineSnapshot}, findingCollector{n})
 	m.witnessed = counter("witnessed_total", "Checkpoints that peers asked this node to cosign, by peer and outcome.",
 		"peer", "outcome")
 	m.cosignatures = counter("cosignatures_total",
@@ -109,7 +109,7 @@ func (m *metrics) gauges(n *Node) {
 		func() float64 {
 			return truth(n.store != nil && n.heads != nil && n.isBehind())
 		})
-	gauge("file_bytes", "Bytes of the sealed files that follow statements, on this node.", n.fileBytes)
+	gauge("file_bytes", "Bytes of the sealed files that follow statements, on this node.", func() float64 { return n.files.TotalBytes() })
 	gauge("duties_open", "Duties that are open.", func() (v float64) {
 		n.viewIfOpen(func(s *ledger.State) { v = float64(len(s.OpenDuties())) })
 		return v

@@ -6,7 +6,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,7 +14,6 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/quic-go/quic-go"
@@ -24,6 +22,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/endpoint"
+	"example.org/hotline/hotline/node/internal/filestore"
+	"example.org/hotline/hotline/node/internal/gateway"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/steady"
 	"example.org/hotline/hotline/replica"
@@ -64,20 +65,19 @@ type Node struct {
 	store      *store.Store
 	group      *group.Group
 	member     *replica.Member
-	end        *endpoint
+	end        *endpoint.Endpoint
 	line       *link.Line
 	lines      *lineBook
 	watchers   *watchers
-	refusals   *refusals
 	metrics    *metrics
 	heads      *heads
 	gathered   *gathered
 	witnessing *witnessing
-	feeds      []*feed  // of the sensors
-	tables     error    // fault of the tables that the feeds share
-	public     *record  // nil: the log is not served over HTTP
-	gateway    *gateway // nil: off
-	shelf      *shelf
+	feeds      []*feed          // of the sensors
+	tables     error            // fault of the tables that the feeds share
+	public     *record          // nil: the log is not served over HTTP
+	gateway    *gateway.Gateway // nil: off
+	files      *filestore.Store
 	ready      chan struct{} // closed when every field above is set
 
 	// Each with a lock of its own.
@@ -85,8 +85,6 @@ type Node struct {
 	desks     desks
 	seen      ownHeads
 	intake    intake
-	passed    intake // envelopes between others
-	passages  passages
 	pages     pages
 	reports   reports
 	adoptions adoptions
@@ -97,9 +95,17 @@ type Node struct {
 	followMu sync.Mutex    // held while line and connections follow a new roster
 
 	// For the time as leader. keepLeading sets and clears them.
-	senders atomic.Pointer[senders]
 	effects chan []ledger.Effect
 	resync  chan struct{} // effects were lost: the leader derives its work from the state
+
+	// Set by wirePeers.
+	prover    prover
+	receiver  receiver
+	deliverer deliverer
+	envelopes envelopes
+	relay     relay
+	passages  passageRecorder
+	bodies    bodyChecker
 
 	// End of the node.
 	ctx    context.Context
@@ -127,15 +133,11 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	}
 	clock := steady.New(opt.readings)
 	opt.Now = clock.Now
-	if opt.Listen == nil {
-		opt.Listen = listenUDP
-	}
 	n := &Node{cfg: cfg, opt: opt, clock: clock, log: opt.Logger.With("node", cfg.Node),
-		watchers: newWatchers(), refusals: newRefusals(),
-		effects: make(chan []ledger.Effect, effectQueue), resync: make(chan struct{}, 1),
+		watchers: newWatchers(),
+		effects:  make(chan []ledger.Effect, effectQueue), resync: make(chan struct{}, 1),
 		ready:  make(chan struct{}),
-		intake: intake{pace: hotline.DocumentRate, burst: hotline.DocumentBurst},
-		passed: intake{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}, passages: newPassages()}
+		intake: intake{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
 	n.accepted.changed = make(chan struct{}, 1)
 	n.readSuspended()
 	n.lines = newLineBook(n.now)
@@ -212,7 +214,6 @@ func (n *Node) prepare(before bool) (founds bool, err error) {
 		return false, err
 	}
 	n.witnessing = newWitnessing(n.cfg.Data)
-	n.shelf = openShelf(fileDir(n.cfg), cmp.Or(n.opt.fileRate, hotline.FileRate))
 	return mayFound(n.cfg, before, len(n.docs.Directory(party).Nodes))
 }
 
@@ -222,17 +223,18 @@ func (n *Node) join(founds bool) (err error) {
 	if n.gateway, err = n.openGateway(n.cfg.Envelopes); err != nil {
 		return err
 	}
-	if n.end, err = listen(n.cfg.Listen, n.opt.Listen, n.keys.tls, &n.roster, n.log, n.countEvent,
-		n.fatal); err != nil {
+	if n.end, err = endpoint.Open(endpoint.Config{Addr: n.cfg.Listen, OpenSocket: n.opt.Listen, Key: n.keys.tls,
+		Roster: &n.roster, Log: n.log, Count: n.countEvent, Fatal: n.fatal}); err != nil {
 		return err
 	}
 	n.line = link.New(link.Config{Party: party, Node: n.cfg.Node, Host: n, Witness: n, Carrier: n,
 		Keeper: n, Dialer: n.end, Logger: n.log,
-		Rate: n.cfg.Limits.PeerRate, Burst: n.cfg.Limits.PeerBurst, Changed: n.pathChanged, Greeted: n.lines.greeted,
+		Rate: n.cfg.Limits.PeerRate, Burst: n.cfg.Limits.PeerBurst, Changed: n.deliverer.pathChanged, Greeted: n.lines.greeted,
 		Taking: n.takesStatements})
+	n.wirePeers()
 	// The socket accepts connections before Raft starts: a member that cannot be reached calls
 	// elections that it cannot win.
-	if err := n.end.start(n.serve); err != nil {
+	if err := n.end.Start(n.serve); err != nil {
 		return err
 	}
 	if founds {
@@ -266,13 +268,13 @@ func (n *Node) join(founds bool) (err error) {
 	n.spawn(n.keepRepeating)
 	n.spawn(n.keepAskingNodes)
 	n.spawn(n.keepReminding)
-	n.spawn(n.keepRecordingPassages)
-	n.spawn(n.keepFiles)
+	n.spawn(n.passages.run)
+	n.spawn(n.files.Run)
 	n.spawn(n.keepTurnover)
 	n.spawn(n.keepIntroducing)
 	n.spawn(n.destroyLoop)
 	if n.gateway != nil {
-		n.spawn(n.gateway.keep)
+		n.spawn(n.gateway.Run)
 	}
 	return nil
 }
@@ -302,7 +304,7 @@ func (n *Node) checkSelf() error {
 func (n *Node) replicaConfig(found bool) replica.Config {
 	c := replica.Config{
 		Address: n.roster.get().nodes[n.cfg.Node].Addr, Dir: filepath.Join(n.cfg.Data, "raft"),
-		Network: groupNetwork{n.end},
+		Network: n.end.Group(),
 		Timing: replica.Timing{Heartbeat: n.cfg.Group.Heartbeat.Duration, Election: n.cfg.Group.Election.Duration,
 			Write: n.cfg.Group.DiskWait.Duration},
 		SnapshotEvery: n.cfg.Group.SnapshotEvery, Trailing: n.cfg.Group.SnapshotEvery, Logger: n.log,
@@ -343,16 +345,16 @@ func (n *Node) awaitReady(ctx context.Context) bool {
 }
 
 // serve handles an accepted connection of a peer or an officer.
-func (n *Node) serve(alpn string, conn *quic.Conn, who caller) {
+func (n *Node) serve(alpn string, conn *quic.Conn, who endpoint.Caller) {
 	if !n.awaitReady(conn.Context()) {
 		_ = conn.CloseWithError(0, "") // the same code ends both conversations
 		return
 	}
 	switch alpn {
 	case link.ALPN, link.ALPN2:
-		n.line.Serve(conn, who.party, who.name)
+		n.line.Serve(conn, who.Party, who.Name)
 	case desk.ALPN:
-		n.serveDesk(conn, who.officer)
+		n.serveDesk(conn, who.Officer)
 	}
 }
 
@@ -383,7 +385,7 @@ func (n *Node) Close() error {
 			n.line.Close()
 		}
 		if n.end != nil {
-			n.end.close()
+			n.end.Close()
 		}
 		n.wg.Wait()
 		n.pages.close()

@@ -2,16 +2,14 @@ package node
 
 import (
 	"context"
-
-	"golang.org/x/time/rate"
+	"iter"
+	"log/slog"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/group"
 )
-
-// A party that passes an envelope on tells the sender by a statement of its group (SPEC §4.39). The
-// answer to the sender never waits for this record.
 
 // passage is one envelope that this party passed on.
 type passage struct {
@@ -19,23 +17,23 @@ type passage struct {
 	body hotline.PassedOn
 }
 
-// passages holds the passages that wait for their record.
-type passages struct {
-	rate  intake // bounds the records for each sender
+// passageRecorder tells the sender of each envelope that we forwarded it, with a statement of our
+// group (SPEC §4.39). It works in the background so that forwarding never waits for a commit.
+type passageRecorder struct {
+	log    *slog.Logger
+	header func(hotline.Kind) hotline.Header
+	sign   func(hotline.Header, hotline.Body) ([]byte, error)
+	group  *group.Group
+
+	rate  intake // limits the records for each sender
 	queue chan passage
-	flash chan struct{} // places for FLASH that envelopes of others take
 }
 
-// passageQueue bounds the passages that wait for the group. Further ones stay without a record.
-const passageQueue = 256
-
-func newPassages() passages {
-	return passages{intake{pace: rate.Every(hotline.PassedOnPause), burst: hotline.PassedOnBurst},
-		make(chan passage, passageQueue), make(chan struct{}, flashOfOthers)}
-}
+// passageQueueSize bounds the passages that wait for the group. Further ones stay without a record.
+const passageQueueSize = 256
 
 // add queues a passage for its record, within the bound for its sender.
-func (p *passages) add(x passage) {
+func (p *passageRecorder) add(x passage) {
 	if !p.rate.admit(x.from) {
 		return
 	}
@@ -45,31 +43,31 @@ func (p *passages) add(x passage) {
 	}
 }
 
-// keepRecordingPassages gives the group a statement for each passage. A group without a leader
+// run gives the group a statement for each passage. A group without a leader
 // records none.
-func (n *Node) keepRecordingPassages(ctx context.Context) {
+func (p *passageRecorder) run(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case x := <-n.passages.queue:
-			h := n.groupHeader(hotline.KindPassedOn)
+		case x := <-p.queue:
+			h := p.header(hotline.KindPassedOn)
 			h.To = []hotline.Party{x.from}
-			raw, err := n.signOwn(h, &x.body)
+			raw, err := p.sign(h, &x.body)
 			if err == nil {
-				err = n.askLeader(ctx, &groupRequest{Command: &ledger.Command{Type: ledger.Submit, Statement: raw}}).Err()
+				err = p.group.Commit(ctx, &ledger.Command{Type: ledger.Submit, Statement: raw}).Err()
 			}
 			if err != nil {
-				n.log.Info("an envelope was passed on without a record", "from", x.from, "to", x.body.To, "why", err)
+				p.log.Info("an envelope was passed on without a record", "from", x.from, "to", x.body.To, "why", err)
 			}
 		}
 	}
 }
 
-// passagesOf returns the claims of other parties that they passed on the own statement at entry i,
+// passagesIn returns the claims of other parties that they passed on the own statement at entry i,
 // as far as they follow soon.
-func (n *Node) passagesOf(i uint64, id hotline.ID) (list []desk.PassedOnView) {
-	for _, content := range n.after(i) {
+func passagesIn(entries iter.Seq2[*hotline.Entry, any], id hotline.ID) (list []desk.PassedOnView) {
+	for _, content := range entries {
 		c, ok := content.(*hotline.Received)
 		if !ok || c.Code != "" {
 			continue

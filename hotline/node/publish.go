@@ -3,15 +3,13 @@ package node
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
-	"fmt"
 	"sync"
-	"time"
+
+	"golang.org/x/time/rate"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
-	"golang.org/x/time/rate"
 )
 
 // Documents prove themselves, so they travel without sequence and receipt. The leader offers new
@@ -59,7 +57,7 @@ func (n *Node) Document(ctx context.Context, from hotline.Party, raw []byte) *li
 	t = forPeer(t)
 	a := &link.Answer{Code: t.Code, Text: t.Text, Time: n.now()}
 	if t.Code == hotline.CodeNeed {
-		a.Need = n.newestDocuments(from, t)
+		a.Need = newestDocuments(n.store, from, t)
 	}
 	return a
 }
@@ -118,124 +116,6 @@ func knownDocument(s *ledger.State, st *hotline.Statement) error {
 		}
 	}
 	return nil
-}
-
-// documentsAfter returns the later versions of the convention and the later own directories, in the
-// order that a peer can take.
-func (n *Node) documentsAfter(convention, directory uint64) [][]byte {
-	var list [][]byte
-	n.store.View(func(s *ledger.State) {
-		for _, c := range s.Conventions() {
-			if c.Version > convention {
-				list = append(list, c.Raw)
-			}
-		}
-		for _, d := range s.Directories(s.Self()) {
-			if d.Number > directory {
-				list = append(list, d.Raw)
-			}
-		}
-	})
-	return list
-}
-
-// feedPause is the shortest time between two answers to the needs of one peer.
-const feedPause = 2 * time.Second
-
-// feed sends the documents that the peer lacks. It returns false during another feed, and for
-// feedPause after its end: a peer that always needs all documents gets them at this pace, not with
-// each statement.
-func (x *sender) feed(ctx context.Context, path int, need *link.Need) bool {
-	x.mu.Lock()
-	hungry := !x.feeding && time.Since(x.fed) >= feedPause
-	x.feeding = x.feeding || hungry
-	x.mu.Unlock()
-	if !hungry {
-		return false
-	}
-	defer func() {
-		x.mu.Lock()
-		x.feeding, x.fed = false, time.Now()
-		x.mu.Unlock()
-	}()
-	n := x.s.n
-	for _, raw := range n.documentsAfter(need.Convention, need.Directory) {
-		a, by, err := n.line.AskAny(ctx, x.peer, path, false, &link.Question{Document: raw})
-		path = by
-		if err != nil || a.Code != "" {
-			n.log.Warn("peer did not take a document that it needs", "peer", x.peer, "why", reason(a, err))
-			return true
-		}
-	}
-	return true
-}
-
-func reason(a *link.Answer, err error) string {
-	if err != nil {
-		return err.Error()
-	}
-	return fmt.Sprintf("%s: %s", a.Code, a.Text)
-}
-
-// offerRetry is the pause before a refused document is offered again.
-const offerRetry = 30 * time.Second
-
-// offerDocuments offers documents until the peer has taken them from this leader. A new document or
-// an open path starts the next try at once.
-func (x *sender) offerDocuments() {
-	retry := time.NewTicker(offerRetry)
-	defer retry.Stop()
-	for {
-		select {
-		case <-x.news:
-		case <-retry.C:
-		case <-x.s.ctx.Done():
-			return
-		}
-		for _, raw := range x.s.n.documentsFor(x.peer) {
-			id := sha256.Sum256(raw)
-			if x.taken[id] {
-				continue
-			}
-			taken, err := x.offerDocument(raw)
-			if err != nil {
-				break // the peer does not answer: the other documents wait too
-			}
-			x.taken[id] = taken
-		}
-	}
-}
-
-// documentsFor returns the documents for a peer (SPEC §5.4): the newest version of the convention,
-// the newest own directory, and the newest directory of each third party.
-func (n *Node) documentsFor(peer hotline.Party) (list [][]byte) {
-	n.store.View(func(s *ledger.State) {
-		versions := s.Conventions()
-		if len(versions) == 0 {
-			return
-		}
-		newest, now := versions[len(versions)-1], s.Convention(n.now())
-		list = append(list, newest.Raw)
-		for _, p := range append([]hotline.Party{s.Self()}, s.Peers()...) {
-			if d := s.Directory(p); d != nil && p != peer && (newest.Member(p) != nil || now.Member(p) != nil) {
-				list = append(list, d.Raw)
-			}
-		}
-	})
-	return list
-}
-
-// offerDocument reports whether the peer has taken a document. A peer that lacks an earlier
-// document says so, and gets it. An error means that the peer did not answer.
-func (x *sender) offerDocument(raw []byte) (taken bool, err error) {
-	a, path, err := x.s.n.line.AskAny(x.s.ctx, x.peer, 0, false, &link.Question{Document: raw})
-	if err != nil {
-		return false, err
-	}
-	if a.Need != nil {
-		x.feed(x.s.ctx, path, a.Need)
-	}
-	return a.Code == "", nil
 }
 
 // Hello answers a peer's greeting. It refuses a peer with another convention, since the peer

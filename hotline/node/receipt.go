@@ -3,11 +3,32 @@ package node
 import (
 	"fmt"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
 )
+
+// prover signs statements about our log: tenders, receipts and checkpoints.
+type prover struct {
+	store     *store.Store
+	maySign   func() error
+	logKey    func() keys.Signer
+	tenderKey func(directory uint64) keys.Signer
+	fatal     func(error)
+}
+
+// checkReady returns an error if this node may not sign, or lacks part of its log.
+func (pr *prover) checkReady() error {
+	if err := pr.maySign(); err != nil {
+		return err
+	}
+	if err := pr.store.Complete(); err != nil {
+		return hotline.Refuse(hotline.CodeBusy, "%v", err)
+	}
+	return nil
+}
 
 // proof is the entry that a tender or receipt signs, with the terms of the signature.
 type proof struct {
@@ -17,27 +38,24 @@ type proof struct {
 	self       hotline.Party
 }
 
-func (n *Node) proofOf(i uint64) (*proof, error) {
-	if err := n.maySign(); err != nil {
+func (pr *prover) proofOf(i uint64) (*proof, error) {
+	if err := pr.checkReady(); err != nil {
 		return nil, err
 	}
-	if err := n.store.Complete(); err != nil {
-		return nil, hotline.Refuse(hotline.CodeBusy, "%v", err)
-	}
-	leaf, err := n.store.Leaf(i)
+	leaf, err := pr.store.Leaf(i)
 	if err != nil {
 		return nil, err
 	}
 	p := &proof{Leaf: leaf}
-	n.store.View(func(s *ledger.State) {
+	pr.store.View(func(s *ledger.State) {
 		p.generation, p.convention, p.self = s.Generation(), s.ConventionID(), s.Self()
 	})
 	return p, nil
 }
 
-// tenderFor signs that entry i holds an own statement. Each call returns the same bytes.
-func (n *Node) tenderFor(i uint64) (d *parcel, err error) {
-	p, err := n.proofOf(i)
+// signTender signs that entry i holds an own statement. Each call returns the same bytes.
+func (pr *prover) signTender(i uint64) (*hotline.Delivery, error) {
+	p, err := pr.proofOf(i)
 	if err != nil {
 		return nil, err
 	}
@@ -51,20 +69,18 @@ func (n *Node) tenderFor(i uint64) (d *parcel, err error) {
 	}
 	c := hotline.Claims{Party: p.self, Generation: p.generation, Statement: st.ID, Index: i,
 		Time: p.Entry.Time, Voters: sent.Voters}
-	tender, err := hotline.SignReceipt(c, p.convention, p.Root, p.Path, n.tenderKey(sent.Directory))
+	tender, err := hotline.SignReceipt(c, p.convention, p.Root, p.Path, pr.tenderKey(sent.Directory))
 	if err != nil {
 		return nil, err
 	}
-	return &parcel{statement: sent.Statement, sender: hotline.MustMarshal(hotline.SenderEntryOf(p.Entry, sent)),
-		tender: tender}, nil
+	return &hotline.Delivery{Statement: sent.Statement, Sender: hotline.MustMarshal(hotline.SenderEntryOf(p.Entry, sent)),
+		Tender: tender}, nil
 }
 
-type parcel struct{ statement, sender, tender []byte }
-
-// receiptFor signs that entry i holds an accepted statement of a peer. Each call returns the
+// signReceipt signs that entry i holds an accepted statement of a peer. Each call returns the
 // same bytes until the log key is replaced.
-func (n *Node) receiptFor(i uint64) ([]byte, error) {
-	p, err := n.proofOf(i)
+func (pr *prover) signReceipt(i uint64) ([]byte, error) {
+	p, err := pr.proofOf(i)
 	if err != nil {
 		return nil, err
 	}
@@ -88,33 +104,30 @@ func (n *Node) receiptFor(i uint64) ([]byte, error) {
 		Time: p.Entry.Time, Voters: rec.Voters,
 		Of: &hotline.Of{Party: st.Header.From, Generation: tender.Generation, Index: tender.Index,
 			Sequence: sender.Sent.SequenceFor(p.self), Salt: p.Entry.Salt, Marks: rec.Marks}}
-	return hotline.SignReceipt(c, p.convention, p.Root, p.Path, n.logKey())
+	return hotline.SignReceipt(c, p.convention, p.Root, p.Path, pr.logKey())
 }
 
-// checkpoint signs the head of the log on this node.
-func (n *Node) checkpoint() (c tlog.Checkpoint, note []byte, err error) {
-	if err := n.maySign(); err != nil {
+// signCheckpoint signs the head of the log on this node.
+func (pr *prover) signCheckpoint() (c tlog.Checkpoint, note []byte, err error) {
+	if err := pr.checkReady(); err != nil {
 		return c, nil, err
 	}
-	if err := n.store.Complete(); err != nil {
-		return c, nil, hotline.Refuse(hotline.CodeBusy, "%v", err)
-	}
-	n.store.View(func(s *ledger.State) {
+	pr.store.View(func(s *ledger.State) {
 		c = tlog.Checkpoint{Origin: tlog.Origin(string(s.Self()), s.Generation()), Size: s.Size(), Root: s.Root()}
 	})
-	if err := n.agree(c.Size, c.Root); err != nil {
+	if err := pr.checkRoot(c.Size, c.Root); err != nil {
 		return c, nil, err
 	}
-	note, err = tlog.SignCheckpoint(c, n.logKey())
+	note, err = tlog.SignCheckpoint(c, pr.logKey())
 	return c, note, err
 }
 
-// agree returns an error unless the files have the root of the state, which is signed next.
-func (n *Node) agree(size uint64, root tlog.Hash) error {
-	files, err := n.store.RootAt(size)
+// checkRoot returns an error unless the files have the root of the state, which is signed next.
+func (pr *prover) checkRoot(size uint64, root tlog.Hash) error {
+	files, err := pr.store.RootAt(size)
 	if err == nil && files != root {
 		err = fmt.Errorf("files and state disagree on the root of size %d; restore this node from its group", size)
-		n.fatal(err) // the process must stop: it could not prove its signatures
+		pr.fatal(err) // the process must stop: it could not prove its signatures
 	}
 	if err != nil {
 		return hotline.Refuse(hotline.CodeInternal, "the root of size %d is not signed: %v", size, err)

@@ -5,52 +5,62 @@ import (
 	"context"
 	"log/slog"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/store"
 )
 
-// Steps 6 and 7 of a notification at the receiver: the leader verifies a statement, commits it, and
-// answers with the receipt.
+// receiver handles statements from peers. Any node may be asked; the leader verifies the statement,
+// commits it, and answers with the receipt.
+type receiver struct {
+	party   hotline.Party
+	store   *store.Store
+	prover  *prover
+	log     *slog.Logger
+	now     func() hotline.Time
+	refused *prometheus.CounterVec
+	group   *group.Group
 
-// Deliver passes a peer's statement to the leader. It implements link.Host.
-func (n *Node) Deliver(ctx context.Context, from hotline.Party, _ string, d *link.Delivery) *link.Answer {
-	return n.take(ctx, from, string(from), d)
+	warnings warningLimiter
 }
 
-// take gives a delivery to the group. Refusals count against way: the party at the other end of the
+// deliver gives a delivery to the group. Refusals count against source: the party at the other end of the
 // line, or the carrier of an envelope. An envelope does not prove its sender.
-func (n *Node) take(ctx context.Context, from hotline.Party, way string, d *link.Delivery) *link.Answer {
-	c := received(d)
+func (rv *receiver) deliver(ctx context.Context, from hotline.Party, source string, d *link.Delivery) *link.Answer {
+	c := receiveCommand(d)
 	st, err := c.ParseStatement()
 	if err != nil {
-		return n.refuseDelivery(way, err)
+		return rv.refuseDelivery(source, err)
 	}
 	if st.Header.From != from {
-		return n.refuseDelivery(way,
+		return rv.refuseDelivery(source,
 			hotline.Refuse(hotline.CodeWrongSender, "a statement of %s came by the line of %s", st.Header.From, from))
 	}
-	t := n.localReceipt(st.ID, d)
+	t := rv.answerFromLog(st.ID, d)
 	if t == nil {
-		if err := n.stillGives(c); err != nil {
-			return n.refuseDelivery(way, err)
+		if err := rv.checkMembership(c); err != nil {
+			return rv.refuseDelivery(source, err)
 		}
-		t = n.askLeader(ctx, &groupRequest{Deliver: d, From: from, Parsed: c})
+		t = rv.group.AskLeader(ctx, &group.Request{Deliver: d, From: from, Parsed: c})
 	}
-	if t.Code != "" && t.Code != hotline.CodeNeed && !transient(t.Err()) {
-		return n.refuseDelivery(way, t.Err())
+	if t.Code != "" && t.Code != hotline.CodeNeed && !group.Transient(t.Err()) {
+		return rv.refuseDelivery(source, t.Err())
 	}
 	t = forPeer(t)
-	a := &link.Answer{Code: t.Code, Text: t.Text, Receipt: t.Receipt, Time: n.now()}
-	a.Leader, _ = n.member.Leader()
+	a := &link.Answer{Code: t.Code, Text: t.Text, Receipt: t.Receipt, Time: rv.now()}
+	a.Leader, _ = rv.group.Leader()
 	if t.Code == hotline.CodeNeed {
-		a.Need = n.newestDocuments(from, t)
+		a.Need = newestDocuments(rv.store, from, t)
 	}
 	return a
 }
 
-// stillGives refuses a statement of a party that has left the convention.
-func (n *Node) stillGives(c *ledger.Command) error {
+// checkMembership refuses a statement of a party that has left the convention.
+func (rv *receiver) checkMembership(c *ledger.Command) error {
 	st, err := c.ParseStatement()
 	if err != nil {
 		return err
@@ -59,40 +69,40 @@ func (n *Node) stillGives(c *ledger.Command) error {
 	if err != nil {
 		return err
 	}
-	n.store.View(func(s *ledger.State) { err = s.StillGives(&st.Header, sender.Time, n.now()) })
+	rv.store.View(func(s *ledger.State) { err = s.StillGives(&st.Header, sender.Time, rv.now()) })
 	return err
 }
 
 // refuseDelivery refuses a statement without an entry, and counts the refusal. Nothing remembers
 // the refused id, or a damaged copy would block the good one.
-func (n *Node) refuseDelivery(way string, err error) *link.Answer {
-	t := refusal(err)
+func (rv *receiver) refuseDelivery(source string, err error) *link.Answer {
+	t := group.Refusal(err)
 	level := slog.LevelDebug // a peer that floods must not fill the daemon's log
-	if n.refusals.say(way, n.now()) {
+	if rv.warnings.allow(source, rv.now()) {
 		level = slog.LevelWarn
 	}
-	n.metrics.refused.WithLabelValues(way, string(t.Code)).Inc()
-	n.log.Log(n.ctx, level, "statement refused", "from", way, "code", t.Code, "why", t.Text)
+	rv.refused.WithLabelValues(source, string(t.Code)).Inc()
+	rv.log.Log(context.Background(), level, "statement refused", "from", source, "code", t.Code, "why", t.Text)
 	t = forPeer(t)
-	return &link.Answer{Code: t.Code, Text: t.Text, Time: n.now()}
+	return &link.Answer{Code: t.Code, Text: t.Text, Time: rv.now()}
 }
 
 // forPeer removes from an answer all that another party must not learn: that this log was set back
 // (SPEC §7.5 rule 8), and faults of this node. The peer keeps its statement and asks again.
-func forPeer(t *groupReply) *groupReply {
+func forPeer(t *group.Reply) *group.Reply {
 	switch t.Code {
 	case hotline.CodeBehind:
-		return &groupReply{Code: hotline.CodeBusy, Text: "this party writes no entries at present: ask again"}
+		return &group.Reply{Code: hotline.CodeBusy, Text: "this party writes no entries at present: ask again"}
 	case hotline.CodeInternal:
-		return &groupReply{Code: t.Code}
+		return &group.Reply{Code: t.Code}
 	}
 	return t
 }
 
 // newestDocuments names the newest documents of this party, so that the peer sends the later ones.
-func (n *Node) newestDocuments(from hotline.Party, t *groupReply) *link.Need {
+func newestDocuments(st *store.Store, from hotline.Party, t *group.Reply) *link.Need {
 	need := &link.Need{}
-	n.store.View(func(s *ledger.State) {
+	st.View(func(s *ledger.State) {
 		need.Convention = uint64(len(s.Conventions()))
 		if t.NeedDirectory > 0 {
 			need.Directory = t.NeedDirectory - 1
@@ -103,100 +113,100 @@ func (n *Node) newestDocuments(from hotline.Party, t *groupReply) *link.Need {
 	return need
 }
 
-// missingDocument names the missing document, also one below the newest: otherwise the sender would
+// needReply names the missing document, also one below the newest: otherwise the sender would
 // send later documents for ever.
-func (n *Node) missingDocument(from hotline.Party, c *ledger.Command, err error) *groupReply {
-	t := refusal(err)
+func (rv *receiver) needReply(from hotline.Party, c *ledger.Command, err error) *group.Reply {
+	t := group.Refusal(err)
 	if sender, err := c.ParseSender(); err == nil {
-		n.store.View(func(s *ledger.State) { t.NeedDirectory, t.NeedConvention = s.Missing(from, sender) })
+		rv.store.View(func(s *ledger.State) { t.NeedDirectory, t.NeedConvention = s.Missing(from, sender) })
 	}
 	return t
 }
 
-// received returns the command for a delivery.
-func received(d *link.Delivery) *ledger.Command {
+// receiveCommand returns the command for a delivery.
+func receiveCommand(d *link.Delivery) *ledger.Command {
 	return &ledger.Command{Type: ledger.Receive, Statement: d.Statement, Sender: d.Sender, Tender: d.Tender}
 }
 
-// receive runs on the leader. It commits a new statement, and answers a known one with its receipt.
-func (n *Node) receive(ctx context.Context, from hotline.Party, c *ledger.Command) *groupReply {
-	r, err := n.propose(ctx, c)
+// commit runs on the leader. It commits a new statement, and answers a known one with its receipt.
+func (rv *receiver) commit(ctx context.Context, from hotline.Party, c *ledger.Command) *group.Reply {
+	r, err := rv.group.Propose(ctx, c)
 	if hotline.CodeOf(err) == hotline.CodeNeed {
-		return n.missingDocument(from, c, err)
+		return rv.needReply(from, c, err)
 	}
 	if err != nil {
-		return refusal(err)
+		return group.Refusal(err)
 	}
 	switch {
 	case r.Code == hotline.CodeDuplicate:
-		return n.repeatReceipt(c)
+		return rv.answerDuplicate(c)
 	case r.Code != "":
-		return &groupReply{Code: r.Code, Text: r.Text, NeedDirectory: r.NeedDirectory, NeedConvention: r.NeedConvention}
+		return &group.Reply{Code: r.Code, Text: r.Text, NeedDirectory: r.NeedDirectory, NeedConvention: r.NeedConvention}
 	case r.Reject != "":
-		return &groupReply{Code: r.Reject, Text: r.Text}
+		return &group.Reply{Code: r.Reject, Text: r.Text}
 	}
-	return n.receipted(r.Index)
+	return rv.receiptReply(r.Index)
 }
 
-// receipted answers an accepted statement with its receipt. If the receipt cannot be made now, the
+// receiptReply answers an accepted statement with its receipt. If the receipt cannot be made now, the
 // sender asks again.
-func (n *Node) receipted(i uint64) *groupReply {
-	receipt, err := n.receiptFor(i)
+func (rv *receiver) receiptReply(i uint64) *group.Reply {
+	receipt, err := rv.prover.signReceipt(i)
 	if err != nil {
-		n.log.Warn("an accepted statement cannot be receipted yet", "entry", i, "why", err)
-		return &groupReply{Code: hotline.CodeBusy, Text: "accepted; the receipt follows: ask again"}
+		rv.log.Warn("an accepted statement cannot be receipted yet", "entry", i, "why", err)
+		return &group.Reply{Code: hotline.CodeBusy, Text: "accepted; the receipt follows: ask again"}
 	}
-	return &groupReply{Receipt: receipt, Index: i}
+	return &group.Reply{Receipt: receipt, Index: i}
 }
 
-// localReceipt answers a statement that is in this node's log with the same bytes, without a
+// answerFromLog answers a statement that is in this node's log with the same bytes, without a
 // question to the group. It returns nil for all other statements.
-func (n *Node) localReceipt(id hotline.ID, d *link.Delivery) *groupReply {
-	i, ok, known := n.store.Find(id)
+func (rv *receiver) answerFromLog(id hotline.ID, d *link.Delivery) *group.Reply {
+	i, ok, known := rv.store.Find(id)
 	if !ok || !known {
 		return nil
 	}
-	rec, err := n.store.Received(i)
+	rec, err := rv.store.Received(i)
 	if err != nil || rec.Code != "" || !bytes.Equal(rec.Statement, d.Statement) || !bytes.Equal(rec.Sender, d.Sender) ||
 		!bytes.Equal(rec.Tender, d.Tender) {
 		return nil
 	}
-	return n.receipted(i)
+	return rv.receiptReply(i)
 }
 
-// repeatReceipt answers a statement that is already in the log with the same receipt. It refuses
+// answerDuplicate answers a statement that is already in the log with the same receipt. It refuses
 // another statement under the same sequence.
-func (n *Node) repeatReceipt(c *ledger.Command) *groupReply {
+func (rv *receiver) answerDuplicate(c *ledger.Command) *group.Reply {
 	st, err := c.ParseStatement()
 	if err != nil {
-		return refusal(err)
+		return group.Refusal(err)
 	}
-	i, ok, known := n.store.Find(st.ID)
+	i, ok, known := rv.store.Find(st.ID)
 	if !known {
-		return &groupReply{Code: hotline.CodeBusy, Text: "this node is still reading its log: ask again"}
+		return &group.Reply{Code: hotline.CodeBusy, Text: "this node is still reading its log: ask again"}
 	}
 	if !ok {
-		return refusal(hotline.Refuse(hotline.CodeDuplicate, "another statement has this sequence"))
+		return group.Refusal(hotline.Refuse(hotline.CodeDuplicate, "another statement has this sequence"))
 	}
-	rec, err := n.store.Received(i)
+	rec, err := rv.store.Received(i)
 	switch {
 	case hotline.CodeOf(err) == hotline.CodeNotFound:
-		return refusal(hotline.Refuse(hotline.CodeDuplicate, "an own statement has this id"))
+		return group.Refusal(hotline.Refuse(hotline.CodeDuplicate, "an own statement has this id"))
 	case err != nil:
-		n.log.Error("an entry cannot be read back", "entry", i, "why", err)
-		return &groupReply{Code: hotline.CodeBusy, Text: "ask again"}
-	case !n.sameSequence(rec, c):
-		return refusal(hotline.Refuse(hotline.CodeDuplicate,
+		rv.log.Error("an entry cannot be read back", "entry", i, "why", err)
+		return &group.Reply{Code: hotline.CodeBusy, Text: "ask again"}
+	case !rv.sameSequence(rec, c):
+		return group.Refusal(hotline.Refuse(hotline.CodeDuplicate,
 			"this statement was tendered under another sequence before"))
 	case rec.Code != "":
-		return &groupReply{Code: rec.Code, Text: "rejected before"}
+		return &group.Reply{Code: rec.Code, Text: "rejected before"}
 	}
-	return n.receipted(i)
+	return rv.receiptReply(i)
 }
 
 // sameSequence reports whether a statement in the log was tendered with the sequence and generation
 // of this command. The index finds only the first entry of an id (SPEC §6.6 rule 4).
-func (n *Node) sameSequence(rec *hotline.Received, c *ledger.Command) bool {
+func (rv *receiver) sameSequence(rec *hotline.Received, c *ledger.Command) bool {
 	type number struct{ generation, sequence uint64 }
 	numberOf := func(c *ledger.Command) number {
 		sender, err := c.ParseSender()
@@ -204,7 +214,7 @@ func (n *Node) sameSequence(rec *hotline.Received, c *ledger.Command) bool {
 		if err != nil || err2 != nil {
 			return number{} // not valid: a sequence begins at 1
 		}
-		return number{tender.Generation, sender.Sent.SequenceFor(hotline.Party(n.cfg.Party))}
+		return number{tender.Generation, sender.Sent.SequenceFor(rv.party)}
 	}
 	return numberOf(c) == numberOf(&ledger.Command{Sender: rec.Sender, Tender: rec.Tender})
 }

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/sleep"
 )
 
@@ -36,14 +37,7 @@ type redelivery struct {
 	refused []hotline.ID
 }
 
-func (r *redelivery) poke() {
-	select {
-	case r.wake <- struct{}{}:
-	default:
-	}
-}
-
-func (r *redelivery) note(opened *hotline.SignedDirectory, waiting int, refused []hotline.ID) {
+func (r *redelivery) setProgress(opened *hotline.SignedDirectory, waiting int, refused []hotline.ID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.opened, r.waiting, r.refused = opened, waiting, refused
@@ -53,15 +47,15 @@ func (x *sender) redeliver() {
 	done := uint64(1) // a first generation has lost nothing
 	for {
 		select {
-		case <-x.again.wake:
-		case <-x.s.ctx.Done():
+		case <-x.redelivery.wake:
+		case <-x.pool.ctx.Done():
 			return
 		}
 		var opened *hotline.SignedDirectory
 		var list []ledger.Sent
-		x.s.n.store.View(func(s *ledger.State) {
+		x.store.View(func(s *ledger.State) {
 			if d := s.Directory(x.peer); d != nil && d.Generation > done {
-				opened, list = forgotten(s, d)
+				opened, list = statementsToRedeliver(s, d)
 			}
 		})
 		if opened != nil {
@@ -73,7 +67,7 @@ func (x *sender) redeliver() {
 
 // forgotten returns the first directory of a peer's generation, and the unacknowledged statements,
 // the most urgent first. The ledger does not say which generation receipted each.
-func forgotten(s *ledger.State, newest *hotline.SignedDirectory) (opened *hotline.SignedDirectory, list []ledger.Sent) {
+func statementsToRedeliver(s *ledger.State, newest *hotline.SignedDirectory) (opened *hotline.SignedDirectory, list []ledger.Sent) {
 	all := s.Directories(newest.Party)
 	opened = all[slices.IndexFunc(all,
 		func(d *hotline.SignedDirectory) bool { return d.Generation == newest.Generation })]
@@ -92,15 +86,14 @@ func forgotten(s *ledger.State, newest *hotline.SignedDirectory) (opened *hotlin
 
 // redeliverAll returns when the peer has receipted or refused each statement, or the term ends.
 func (x *sender) redeliverAll(opened *hotline.SignedDirectory, list []ledger.Sent) {
-	n := x.s.n
 	if len(list) > 0 {
-		n.log.Info("a peer's log is of a later generation; unacknowledged statements are delivered again",
+		x.log.Info("a peer's log is of a later generation; unacknowledged statements are delivered again",
 			"peer", x.peer,
 			"generation", opened.Generation, "closed_at", opened.Closed.Size, "statements", len(list))
 	}
 	var refused []hotline.ID
 	for {
-		x.again.note(opened, len(list), refused)
+		x.redelivery.setProgress(opened, len(list), refused)
 		reachable := true
 		list = slices.DeleteFunc(list, func(o ledger.Sent) bool {
 			if !reachable {
@@ -113,21 +106,20 @@ func (x *sender) redeliverAll(opened *hotline.SignedDirectory, list []ledger.Sen
 			reachable = out != link.Failed
 			return out == link.Receipted || out == link.Refused
 		})
-		x.again.note(opened, len(list), refused)
-		if len(list) == 0 || !sleep.For(x.s.ctx, redeliverPause) {
+		x.redelivery.setProgress(opened, len(list), refused)
+		if len(list) == 0 || !sleep.For(x.pool.ctx, redeliverPause) {
 			return
 		}
 	}
 }
 
 func (x *sender) deliverAgain(o *ledger.Sent, generation uint64) link.Outcome {
-	n := x.s.n
-	p, err := n.tenderFor(o.Index)
+	p, err := x.prover.signTender(o.Index)
 	if err != nil {
 		return link.Failed
 	}
-	q := &link.Question{Deliver: &link.Delivery{Statement: p.statement, Sender: p.sender, Tender: p.tender}}
-	a, path, err := n.line.AskAny(x.s.ctx, x.peer, 0, o.Precedence == hotline.Flash, q)
+	q := &link.Question{Deliver: p}
+	a, path, err := x.line.AskAny(x.pool.ctx, x.peer, 0, o.Precedence == hotline.Flash, q)
 	out := link.OutcomeOf(a, err)
 	switch {
 	case out == link.Receipted:
@@ -136,19 +128,19 @@ func (x *sender) deliverAgain(o *ledger.Sent, generation uint64) link.Outcome {
 			return link.Busy
 		}
 	case out == link.Needed:
-		x.feed(x.s.ctx, path, a.Need)
+		x.sendNeededDocuments(x.pool.ctx, path, a.Need)
 	case out == link.Refused && a.Code == hotline.CodeInternal:
 		return link.Busy
 	case out == link.Refused:
-		n.log.Warn("a peer that lost its log refuses a statement that it had receipted", "peer", x.peer,
+		x.log.Warn("a peer that lost its log refuses a statement that it had receipted", "peer", x.peer,
 			"id", o.ID.Short(), "code", a.Code, "why", a.Text)
 	}
 	return out
 }
 
 // eachRedelivery calls f for each peer with a later generation, while this node leads.
-func (n *Node) eachRedelivery(f func(opened *hotline.SignedDirectory, waiting int, refused []hotline.ID)) {
-	s := n.senders.Load()
+func (dl *deliverer) eachRedelivery(f func(opened *hotline.SignedDirectory, waiting int, refused []hotline.ID)) {
+	s := dl.current.Load()
 	if s == nil {
 		return
 	}
@@ -156,7 +148,7 @@ func (n *Node) eachRedelivery(f func(opened *hotline.SignedDirectory, waiting in
 	all := maps.Clone(s.all)
 	s.mu.Unlock()
 	for _, p := range slices.Sorted(maps.Keys(all)) {
-		r := &all[p].again
+		r := &all[p].redelivery
 		r.mu.Lock()
 		opened, waiting, refused := r.opened, r.waiting, slices.Clone(r.refused)
 		r.mu.Unlock()
@@ -171,9 +163,9 @@ func lossText(opened *hotline.SignedDirectory) string {
 		opened.Party, opened.Generation-1, opened.Closed.Size)
 }
 
-func (n *Node) redeliveryAlarms() (list []string) {
-	n.eachRedelivery(func(opened *hotline.SignedDirectory, waiting int, _ []hotline.ID) {
-		if waiting > 0 && n.now() < opened.Issued+millis(lossWindow) {
+func (dl *deliverer) redeliveryAlarms() (list []string) {
+	dl.eachRedelivery(func(opened *hotline.SignedDirectory, waiting int, _ []hotline.ID) {
+		if waiting > 0 && dl.now() < opened.Issued+group.Millis(lossWindow) {
 			list = append(list, fmt.Sprintf("%s; unacknowledged statements that are being delivered again: %d",
 				lossText(opened), waiting))
 		}
@@ -184,14 +176,14 @@ func (n *Node) redeliveryAlarms() (list []string) {
 // maxSendAgain limits the statements that one finding names.
 const maxSendAgain = 16
 
-func (n *Node) sendAgainAlarms() (list []string) {
-	n.eachRedelivery(func(opened *hotline.SignedDirectory, _ int, refused []hotline.ID) {
+func (dl *deliverer) sendAgainAlarms() (list []string) {
+	dl.eachRedelivery(func(opened *hotline.SignedDirectory, _ int, refused []hotline.ID) {
 		var ids []string
-		n.store.View(func(s *ledger.State) {
+		dl.store.View(func(s *ledger.State) {
 			for _, id := range refused {
 				// The peer can never acknowledge the statement, so only time ends the finding.
 				o := s.Pair(opened.Party).Sent[id]
-				if o != nil && !o.Acknowledged && n.now() < max(opened.Issued, o.Time)+millis(lossWindow) {
+				if o != nil && !o.Acknowledged && dl.now() < max(opened.Issued, o.Time)+group.Millis(lossWindow) {
 					ids = append(ids, id.Short())
 				}
 			}

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/endpoint"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/sleep"
 )
@@ -20,30 +21,12 @@ import (
 // roster lists the keys that may open each conversation. New documents replace the whole roster, so
 // readers never wait.
 type roster struct {
-	byConversation map[string]map[keys.ID]caller
+	byConversation map[string]map[keys.ID]endpoint.Caller
 	nodes          map[string]hotline.Node // of the own party
 	officers       []*hotline.Officer      // ours, without those whose desk is closed
 	suspended      map[keys.ID]string      // our officers with a suspended key
 	peers          []link.Peer
 	closed         []hotline.Party // parties without a line, because one side has left
-}
-
-// caller is the owner of a key.
-type caller struct {
-	party hotline.Party
-	name  string
-
-	officer *hotline.Officer // nil unless the key belongs to an officer
-}
-
-// takes reports whether a newer roster gives an officer less than before: a role is gone, or the
-// key ends sooner.
-func (c caller) takes(now caller) bool {
-	if c.officer == nil || now.officer == nil {
-		return false
-	}
-	gone := func(r hotline.Role) bool { return !slices.Contains(now.officer.Roles, r) }
-	return now.officer.Until < c.officer.Until || slices.ContainsFunc(c.officer.Roles, gone)
 }
 
 type rosterBox struct {
@@ -85,9 +68,9 @@ func (b *rosterBox) invite(guests []hotline.Node) bool {
 
 // newRoster lists the keys of the newest directories.
 func newRoster(self hotline.Party, directories []*hotline.SignedDirectory) *roster {
-	peers := map[keys.ID]caller{}
+	peers := map[keys.ID]endpoint.Caller{}
 	r := &roster{
-		byConversation: map[string]map[keys.ID]caller{link.ALPN: peers, link.ALPN2: peers, replica.ALPN: {},
+		byConversation: map[string]map[keys.ID]endpoint.Caller{link.ALPN: peers, link.ALPN2: peers, replica.ALPN: {},
 			desk.ALPN: {}},
 		nodes: map[string]hotline.Node{},
 	}
@@ -101,7 +84,7 @@ func newRoster(self hotline.Party, directories []*hotline.SignedDirectory) *rost
 		}
 		r.peers = append(r.peers, link.Peer{Party: d.Party, Nodes: d.Nodes})
 		for _, n := range d.Nodes {
-			peers[n.Key.ID()] = caller{party: d.Party, name: n.Name}
+			peers[n.Key.ID()] = endpoint.Caller{Party: d.Party, Name: n.Name}
 		}
 	}
 	slices.SortFunc(r.peers, func(a, b link.Peer) int { return cmp.Compare(a.Party, b.Party) })
@@ -111,12 +94,12 @@ func newRoster(self hotline.Party, directories []*hotline.SignedDirectory) *rost
 func (r *roster) own(d *hotline.SignedDirectory) {
 	for _, n := range d.Nodes {
 		r.nodes[n.Name] = n
-		r.byConversation[replica.ALPN][n.Key.ID()] = caller{party: d.Party, name: n.Name}
+		r.byConversation[replica.ALPN][n.Key.ID()] = endpoint.Caller{Party: d.Party, Name: n.Name}
 	}
 	for i := range d.Officers {
 		o := &d.Officers[i]
 		if o.Revoked == 0 {
-			r.byConversation[desk.ALPN][o.Key.ID()] = caller{d.Party, o.Name, o}
+			r.byConversation[desk.ALPN][o.Key.ID()] = endpoint.Caller{Party: d.Party, Name: o.Name, Officer: o}
 			r.officers = append(r.officers, o)
 		}
 	}
@@ -167,14 +150,31 @@ func (r *roster) move(nodes []hotline.Node) {
 	}
 	for _, n := range nodes {
 		r.nodes[n.Name] = n
-		r.byConversation[replica.ALPN][n.Key.ID()] = caller{name: n.Name}
+		r.byConversation[replica.ALPN][n.Key.ID()] = endpoint.Caller{Name: n.Name}
 	}
 }
 
-// allows returns the owner of a key, and whether the key may hold the conversation.
-func (r *roster) allows(alpn string, key keys.Public) (caller, bool) {
-	c, ok := r.byConversation[alpn][key.ID()]
+// Owner implements endpoint.Roster.
+func (b *rosterBox) Owner(alpn string, key keys.Public) (endpoint.Caller, bool) {
+	c, ok := b.get().byConversation[alpn][key.ID()]
 	return c, ok
+}
+
+// Member implements endpoint.Roster.
+func (b *rosterBox) Member(name string) (hotline.Node, bool) {
+	n, ok := b.get().nodes[name]
+	return n, ok
+}
+
+// HasNode implements endpoint.Roster.
+func (b *rosterBox) HasNode(match func(hotline.Node) bool) bool {
+	r := b.get()
+	for _, n := range r.nodes {
+		if match(n) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(r.peers, func(p link.Peer) bool { return slices.ContainsFunc(p.Nodes, match) })
 }
 
 // nodesOf returns the nodes of a peer. The index of a node is its path (link.Line); a party without
@@ -291,5 +291,5 @@ func (n *Node) follow() {
 	r := n.roster.get()
 	n.line.SetPeers(r.peers)
 	n.lines.keep(r.peers)
-	n.end.follow(r)
+	n.end.Reauthorize()
 }

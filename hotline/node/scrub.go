@@ -45,7 +45,7 @@ func (n *Node) keepScrubbing(ctx context.Context) {
 			n.fatal(fmt.Errorf("ledger files: %w; rebuild this node from its group, or restore a backup", err))
 			return
 		}
-		n.scrubFiles(ctx, p.rate)
+		n.files.Scrub(ctx, p.rate)
 	}
 }
 

@@ -221,7 +221,7 @@ func (n *Node) proofs(i uint64, content any, v *desk.ShowView) {
 		if t, err := hotline.ParseReceipt(c.Tender); err == nil {
 			v.Tender = &t.Claims
 		}
-		if raw, err := n.receiptFor(i); err == nil {
+		if raw, err := n.prover.signReceipt(i); err == nil {
 			if rc, err := hotline.ParseReceipt(raw); err == nil {
 				v.Receipts = append(v.Receipts, rc.Claims)
 			}
@@ -233,16 +233,16 @@ func (n *Node) proofs(i uint64, content any, v *desk.ShowView) {
 		if len(c.Sequences) == 0 {
 			return
 		}
-		if p, err := n.tenderFor(i); err == nil {
-			if t, err := hotline.ParseReceipt(p.tender); err == nil {
+		if p, err := n.prover.signTender(i); err == nil {
+			if t, err := hotline.ParseReceipt(p.Tender); err == nil {
 				v.Tender = &t.Claims
 			}
 		}
 		var last hotline.Time
 		v.Receipts, last = n.receiptsOf(i, v.Item.ID, c)
 		v.Handed = n.handedOver(i, c)
-		if n.recordsPassages() && !v.Item.Kind.ByLineAlone() && n.neededDetour(&v.Item, len(v.Receipts), last) {
-			v.PassedOn = n.passagesOf(i, v.Item.ID)
+		if supportsKind(n.store, n.now(), hotline.KindPassedOn) && !v.Item.Kind.ByLineAlone() && n.neededDetour(&v.Item, len(v.Receipts), last) {
+			v.PassedOn = passagesIn(n.after(i), v.Item.ID)
 		}
 	}
 }

@@ -145,7 +145,7 @@ func bestPath(p link.PeerStatus) desk.LinkState {
 
 func (n *Node) peerView(s *ledger.State, p link.PeerStatus) desk.PeerView {
 	v := desk.PeerView{Party: p.Party, Link: n.linkOf(s, p), Outbox: uint64(len(s.Outbox(p.Party))),
-		Nodes: n.nodeViews(p)}
+		Nodes: n.lines.nodeViews(p)}
 	if pair := s.Pair(p.Party); pair != nil {
 		v.Tested, v.Missed = pair.Tested, pair.Missed
 	}

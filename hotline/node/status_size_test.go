@@ -23,7 +23,7 @@ func TestLargestStatusFitsAMessage(t *testing.T) {
 				link.NodeStatus{Node: fmt.Sprintf("%s-%d", p.Party, k), State: link.StateDown,
 					LastError: strings.Repeat("x", maxLinkError)})
 		}
-		v.Peers = append(v.Peers, desk.PeerView{Party: p.Party, Link: desk.LinkDown, Nodes: n.nodeViews(p),
+		v.Peers = append(v.Peers, desk.PeerView{Party: p.Party, Link: desk.LinkDown, Nodes: n.lines.nodeViews(p),
 			Head: &hotline.PeerHead{Origin: "hotline/" + string(p.Party) + "/1", Size: 1 << 40}})
 	}
 	for range hotline.MaxDeskDuties {

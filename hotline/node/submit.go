@@ -85,19 +85,19 @@ func (n *Node) handle(ctx context.Context, who desk.Officer, r *desk.Request, se
 	case r.Proof != nil:
 		return n.prove(r.Proof, send)
 	case r.Outgoing != nil:
-		return n.outgoing(ctx, &who, r.Outgoing, send)
+		return n.envelopes.export(ctx, &who, r.Outgoing, send)
 	case r.Incoming != nil:
-		v, err := n.incoming(ctx, who.Name, r.Incoming.Envelope)
+		v, err := n.envelopes.Import(ctx, who.Name, r.Incoming.Envelope)
 		if err != nil {
 			return err
 		}
 		return send(&desk.Reply{Incoming: v})
 	case r.Keep != nil:
-		return n.keep(ctx, r.Keep, send)
+		return n.files.Upload(ctx, r.Keep, send)
 	case r.Piece != nil:
-		return n.piece(ctx, r.Piece, send)
+		return n.files.Read(ctx, r.Piece, send)
 	case r.Files != nil:
-		return n.listFiles(send)
+		return n.files.List(send)
 	case r.Build != nil:
 		b := hotline.ThisBuild()
 		return send(&desk.Reply{Build: &b})

@@ -191,7 +191,7 @@ func (n *Node) introduce(ctx context.Context, peer hotline.Party, d *hotline.Sig
 		return false // readiness reports the line
 	}
 	if a.Need != nil {
-		for _, raw := range n.documentsAfter(a.Need.Convention, a.Need.Directory) {
+		for _, raw := range documentsAfter(n.store, a.Need.Convention, a.Need.Directory) {
 			if _, path, err = n.line.AskAny(ctx, peer, path, false, &link.Question{Document: raw}); err != nil {
 				break
 			}

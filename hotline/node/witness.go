@@ -54,7 +54,7 @@ func (n *Node) Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *
 	a := &link.Answer{Code: t.Code, Text: t.Text, Cosignature: lines, Time: n.now()}
 	switch t.Code {
 	case hotline.CodeNeed:
-		a.Need = n.newestDocuments(from, t)
+		a.Need = newestDocuments(n.store, from, t)
 	case hotline.CodeConflict:
 		n.store.View(func(s *ledger.State) { a.Head = cosignedHead(s, from) })
 	case hotline.CodeInconsistent:

@@ -110,6 +110,11 @@ func (g *Group) AskLeader(ctx context.Context, a *Request) *Reply {
 	}
 }
 
+// Commit asks the leader to propose a command.
+func (g *Group) Commit(ctx context.Context, c *ledger.Command) *Reply {
+	return g.AskLeader(ctx, &Request{Command: c})
+}
+
 // AskNode sends a request to another node of the group.
 func (g *Group) AskNode(ctx context.Context, name string, a *Request) *Reply {
 	b, err := hotline.Marshal(a)

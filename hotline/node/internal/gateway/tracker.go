@@ -1,4 +1,4 @@
-package node
+package gateway
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/ops/enclosed"
 )
 
@@ -21,7 +22,7 @@ type dropBox interface {
 	// list returns the files that may hold envelopes which are not taken yet.
 	list() ([]droppedFile, error)
 	// putAway keeps a file off the list after the log has its envelopes.
-	putAway(f droppedFile) error
+	markImported(f droppedFile) error
 	// dismiss reports whether a file that cannot be taken needs neither a retry nor an alarm, and
 	// then keeps it off the list.
 	dismiss(a *arrival) bool
@@ -61,18 +62,18 @@ func (d inDir) list() (list []droppedFile, err error) {
 	return list, err
 }
 
-func (d inDir) putAway(f droppedFile) error { return os.Remove(filepath.Join(string(d), f.name)) }
-func (inDir) dismiss(*arrival) bool         { return false }
-func (inDir) flush() error                  { return nil }
+func (d inDir) markImported(f droppedFile) error { return os.Remove(filepath.Join(string(d), f.name)) }
+func (inDir) dismiss(*arrival) bool              { return false }
+func (inDir) flush() error                       { return nil }
 
 // arrivals tracks the files of a drop box. A file that cannot be taken stays there and blocks no
 // other. It is read again when it changes, or after as long as it has already waited.
-type arrivals struct {
+type fileTracker struct {
 	dropBox
-	dir    string
-	stay   string              // begins the alarm about files that stay
-	advice string              // ends this alarm, before the directory
-	left   map[string]*arrival // files that stay, by key
+	dir         string
+	alarmPrefix string              // begins the alarm about files that stay
+	advice      string              // ends this alarm, before the directory
+	stuck       map[string]*arrival // files that stay, by key
 }
 
 // arrival is a file with envelopes.
@@ -86,14 +87,16 @@ type arrival struct {
 }
 
 // final reports whether err is a verdict on a file, as opposed to a failure of this node or group.
-func final(err error) bool { return !transient(err) && hotline.CodeOf(err) != hotline.CodeInternal }
+func isPermanent(err error) bool {
+	return !group.Transient(err) && hotline.CodeOf(err) != hotline.CodeInternal
+}
 
-// read returns the next files, and reports whether more are due. New files come first.
-func (d *arrivals) read(now time.Time) (list []*arrival, more bool, err error) {
-	due, err := d.due(now)
+// readBatch returns the next files, and reports whether more are due. New files come first.
+func (d *fileTracker) readBatch(now time.Time) (list []*arrival, more bool, err error) {
+	due, err := d.dueFiles(now)
 	envelopes := 0
 	for i, a := range due {
-		if envelopes >= gatewayAtOnce || i == gatewayFiles {
+		if envelopes >= batchSize || i == maxFiles {
 			return list, true, err
 		}
 		if a.content = (enclosed.Content{None: a.misnamed}); a.misnamed == nil {
@@ -105,12 +108,12 @@ func (d *arrivals) read(now time.Time) (list []*arrival, more bool, err error) {
 	return list, false, err
 }
 
-// due returns the files to read now, and forgets files that are gone.
-func (d *arrivals) due(now time.Time) (list []*arrival, err error) {
+// dueFiles returns the files to read now, and forgets files that are gone.
+func (d *fileTracker) dueFiles(now time.Time) (list []*arrival, err error) {
 	files, err := d.list()
-	there := make(map[string]*arrival, len(d.left))
+	there := make(map[string]*arrival, len(d.stuck))
 	for _, f := range files {
-		a := d.left[f.key]
+		a := d.stuck[f.key]
 		if a == nil || a.info.Size() != f.info.Size() || !a.info.ModTime().Equal(f.info.ModTime()) {
 			list = append(list, &arrival{droppedFile: f, since: now})
 			continue
@@ -124,7 +127,7 @@ func (d *arrivals) due(now time.Time) (list []*arrival, err error) {
 			list = append(list, a)
 		}
 	}
-	d.left = there
+	d.stuck = there
 	if errors.Is(err, fs.ErrNotExist) {
 		err = fmt.Errorf("%w: make the directory, or correct hotlined.toml", err)
 	}
@@ -132,51 +135,51 @@ func (d *arrivals) due(now time.Time) (list []*arrival, err error) {
 	return list, err
 }
 
-// settle puts a taken file away, and keeps any other one for a later attempt. news reports whether
+// recordResult puts a taken file away, and keeps any other one for a later attempt. report reports whether
 // the log must name a file that stays.
-func (d *arrivals) settle(a *arrival, now time.Time) (news bool) {
+func (d *fileTracker) recordResult(a *arrival, now time.Time) (report bool) {
 	defer func() { a.content = enclosed.Content{} }()
 	if a.err == nil {
-		a.err = d.putAway(a.droppedFile)
+		a.err = d.markImported(a.droppedFile)
 	}
-	if a.err == nil || final(a.err) && d.dismiss(a) {
-		delete(d.left, a.key)
+	if a.err == nil || isPermanent(a.err) && d.dismiss(a) {
+		delete(d.stuck, a.key)
 		return a.err != nil && a.content.None == nil && !a.logged
 	}
 	waited := now.Sub(a.since)
-	wait := max(waited, gatewayPause)
-	if transient(a.err) { // the group takes the envelope as soon as it can
-		wait = min(wait, gatewayArrival)
+	wait := max(waited, pollInterval)
+	if group.Transient(a.err) { // the group takes the envelope as soon as it can
+		wait = min(wait, gracePeriod)
 	}
 	a.next = now.Add(wait)
-	d.left[a.key] = a
-	news = !a.logged && waited >= gatewayArrival
-	a.logged = a.logged || news
-	return news
+	d.stuck[a.key] = a
+	report = !a.logged && waited >= gracePeriod
+	a.logged = a.logged || report
+	return report
 }
 
 // maxReasons bounds the files that an alarm names.
 const maxReasons = 3
 
-// fault returns an error about the files that have waited for longer than an arrival takes. It
-// names the oldest ones.
-func (d *arrivals) fault(now time.Time) error {
-	stay := slices.DeleteFunc(slices.Collect(maps.Values(d.left)),
-		func(a *arrival) bool { return now.Sub(a.since) < gatewayArrival })
-	if len(stay) == 0 {
+// stuckFilesError returns an error about the files that have waited for longer than an arrival takes. It
+// mailNames the oldest ones.
+func (d *fileTracker) stuckFilesError(now time.Time) error {
+	stuck := slices.DeleteFunc(slices.Collect(maps.Values(d.stuck)),
+		func(a *arrival) bool { return now.Sub(a.since) < gracePeriod })
+	if len(stuck) == 0 {
 		return nil
 	}
-	slices.SortFunc(stay, func(a, b *arrival) int {
+	slices.SortFunc(stuck, func(a, b *arrival) int {
 		return cmp.Or(a.since.Compare(b.since), cmp.Compare(a.name, b.name))
 	})
-	for _, a := range stay {
-		a.alarmed = final(a.err)
+	for _, a := range stuck {
+		a.alarmed = isPermanent(a.err)
 	}
 	var reasons []string
-	for _, a := range stay[:min(len(stay), maxReasons)] {
+	for _, a := range stuck[:min(len(stuck), maxReasons)] {
 		reasons = append(reasons, a.name+": "+a.err.Error())
 	}
-	return fmt.Errorf("%d %s: %s; %s %s", len(stay), d.stay, strings.Join(reasons, "; "), d.advice, d.dir)
+	return fmt.Errorf("%d %s: %s; %s %s", len(stuck), d.alarmPrefix, strings.Join(reasons, "; "), d.advice, d.dir)
 }
 
 // precedence returns the highest of the envelopes in a file.

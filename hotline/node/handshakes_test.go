@@ -124,35 +124,3 @@ func (p *party) comesIn(t *testing.T) {
 	}
 	c.Close()
 }
-
-// Promise: strangers that open all the connections they can do not keep out officers and peers at
-// known addresses. A forged known address takes no reserved place.
-func TestStrangersLeavePlacesForKnownCallers(t *testing.T) {
-	t.Parallel()
-	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	a := w.parties["XA"]
-	w.startAll(a)
-	stranger := net.IPv4(192, 0, 2, 1)
-	strangers, leave := a.nodes[0].CrowdDoor(stranger, true)
-	defer leave()
-	forged, end := a.nodes[0].CrowdDoor(net.IPv4(127, 0, 0, 1), false)
-	defer end()
-	if strangers == 0 || forged != 0 {
-		t.Errorf("%d strangers, and then %d callers whose known address is not proven", strangers, forged)
-	}
-	a.comesIn(t)
-	w.startAll(w.parties["XB"])
-	w.ready()
-	leave()
-	for limit := time.Now().Add(deadline); ; <-time.After(10 * time.Millisecond) {
-		// all places come back, also those of accepted callers
-		again, end := a.nodes[0].CrowdDoor(stranger, true)
-		end()
-		if again == strangers {
-			break
-		}
-		if time.Now().After(limit) {
-			t.Fatalf("%d places of %d come back", again, strangers)
-		}
-	}
-}

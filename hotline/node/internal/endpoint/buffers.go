@@ -1,4 +1,4 @@
-package node
+package endpoint
 
 import (
 	"log/slog"
@@ -9,8 +9,8 @@ import (
 // wantedBuffer is the size of socket buffers that QUIC asks the kernel for.
 const wantedBuffer = 7 << 20
 
-// tellBuffers logs a line if the kernel gives a socket smaller buffers.
-func tellBuffers(log *slog.Logger, socket net.PacketConn) {
+// warnOfSmallBuffers logs a line if the kernel gives a socket smaller buffers.
+func warnOfSmallBuffers(log *slog.Logger, socket net.PacketConn) {
 	s, ok := socket.(syscall.Conn)
 	if !ok {
 		return

@@ -1,4 +1,4 @@
-package node
+package gateway
 
 import (
 	"errors"
@@ -17,7 +17,7 @@ import (
 
 // maildir is the mailbox for answers (https://cr.yp.to/proto/maildir.html), which the node shares
 // with people's mail programs. Neither the place of a mail nor its flags say whether the node has
-// read it: an IMAP server moves unread mail to cur, and a person may open, file or delete a mail
+// readBatch it: an IMAP server moves unread mail to cur, and a person may open, file or delete a mail
 // first. So the node reads every mail once, and records which ones it is done with.
 //
 // A mail whose envelopes are taken is marked as seen. Any other stays unread and raises an alarm
@@ -49,8 +49,8 @@ func (m mailName) key() string {
 	return filepath.Join(filepath.Dir(filepath.Dir(string(m))), unique)
 }
 
-// filed reports whether the mail is deleted, or in a folder other than the inbox.
-func (m mailName) filed() bool {
+// archived reports whether the mail is deleted, or in a folder other than the inbox.
+func (m mailName) archived() bool {
 	_, flags := m.split()
 	return strings.HasPrefix(string(m), ".") || strings.Contains(flags, flagTrashed)
 }
@@ -58,13 +58,13 @@ func (m mailName) filed() bool {
 // unread reports whether the mail waits for a person in the inbox.
 func (m mailName) unread() bool {
 	_, flags := m.split()
-	return !m.filed() && !strings.Contains(flags, flagSeen)
+	return !m.archived() && !strings.Contains(flags, flagSeen)
 }
 
 // list returns the unread mails, and the other ones that the node has not read yet.
 func (m *maildir) list() (list []droppedFile, err error) {
 	loadErr := m.load()
-	names, err := m.names()
+	names, err := m.mailNames()
 	present := make(map[string]bool, len(names))
 	for _, name := range names {
 		key := name.key()
@@ -101,14 +101,14 @@ func (m *maildir) withoutBacklog(list []droppedFile) []droppedFile {
 	return slices.DeleteFunc(list, func(f droppedFile) bool {
 		old := !mailName(f.name).unread() && newest.Sub(f.info.ModTime()) > hotline.SettledMemory
 		if old {
-			m.finish(f.key)
+			m.markDone(f.key)
 		}
 		return old
 	})
 }
 
-// names returns the mails of the inbox, then those of the Maildir++ folders.
-func (m *maildir) names() (names []mailName, failed error) {
+// mailNames returns the mails of the inbox, then those of the Maildir++ folders.
+func (m *maildir) mailNames() (names []mailName, failed error) {
 	entries, err := os.ReadDir(m.dir)
 	if err != nil {
 		return nil, err
@@ -135,13 +135,13 @@ func (m *maildir) names() (names []mailName, failed error) {
 	return names, failed
 }
 
-func (m *maildir) putAway(f droppedFile) error {
+func (m *maildir) markImported(f droppedFile) error {
 	if name := mailName(f.name); name.unread() {
-		if _, err := m.mark(name, true); err != nil {
+		if _, err := m.setSeen(name, true); err != nil {
 			return err
 		}
 	}
-	m.finish(f.key)
+	m.markDone(f.key)
 	return nil
 }
 
@@ -152,18 +152,18 @@ func (m *maildir) dismiss(a *arrival) bool {
 	if name.unread() {
 		return false
 	}
-	if a.alarmed || a.content.None != nil || name.filed() {
-		m.finish(a.key)
+	if a.alarmed || a.content.None != nil || name.archived() {
+		m.markDone(a.key)
 		return true
 	}
-	if renamed, err := m.mark(name, false); err == nil { // otherwise the alarm comes all the same
+	if renamed, err := m.setSeen(name, false); err == nil { // otherwise the alarm comes all the same
 		a.name = renamed
 	}
 	return false
 }
 
-// mark sets or clears the seen flag of a mail in the inbox, and returns its new name.
-func (m *maildir) mark(name mailName, seen bool) (string, error) {
+// setSeen sets or clears the seen flag of a mail in the inbox, and returns its new name.
+func (m *maildir) setSeen(name mailName, seen bool) (string, error) {
 	unique, old := name.split()
 	flags := []byte(strings.ReplaceAll(old, flagSeen, ""))
 	if seen {
@@ -174,7 +174,7 @@ func (m *maildir) mark(name mailName, seen bool) (string, error) {
 	return renamed, os.Rename(filepath.Join(m.dir, string(name)), filepath.Join(m.dir, renamed))
 }
 
-func (m *maildir) finish(key string) { m.done[key], m.dirty = true, true }
+func (m *maildir) markDone(key string) { m.done[key], m.dirty = true, true }
 
 // load reads the record once. Without it mails are read again, which the log ignores.
 func (m *maildir) load() error {

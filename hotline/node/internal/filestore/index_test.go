@@ -1,4 +1,4 @@
-package node
+package filestore
 
 import (
 	"os"
@@ -11,16 +11,17 @@ import (
 // Promise: the files of a party fill no more than its room. A withdrawn draft and a file that an
 // operator has removed make room for others. A file goes to author and addressees of its statement
 // alone.
-func TestFilesHaveTheirRoom(t *testing.T) {
+func TestFilesStayWithinTheQuota(t *testing.T) {
 	dir := t.TempDir()
-	s := openShelf(dir, hotline.FileRate)
+	store := New(Config{Dir: dir})
+	s := &store.index
 	tag := func(id byte, size uint64, to ...hotline.Party) *fileTag {
 		return &fileTag{by: "XA", to: to, since: 1, file: hotline.File{Sealed: &hotline.SealedFile{Hash: hotline.ID{id}, Size: size}}}
 	}
 	keeps := func(when string, want ...byte) {
 		t.Helper()
 		var got []byte
-		for _, k := range s.kept() {
+		for _, k := range s.withinQuota() {
 			got = append(got, k.name()[0])
 		}
 		if string(got) != string(want) {
@@ -34,12 +35,12 @@ func TestFilesHaveTheirRoom(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, hotline.ID{1}.String()+".removed"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.clean()
+	s.dropRemoved(store.folder.Removed)
 	keeps("removed by an operator", 2, 3)
 	s.update(nil, 0)
 	keeps("withdrawn", 2)
 	for party, want := range map[hotline.Party]bool{"XA": true, "XB": true, "XC": false} {
-		if got := s.gives(party, hotline.ID{2}); got != want {
+		if got := s.mayRead(party, hotline.ID{2}); got != want {
 			t.Errorf("the file goes to %s: %v", party, got)
 		}
 	}

@@ -1,0 +1,130 @@
+package node
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/store"
+)
+
+// documentsAfter returns the later versions of the convention and the later own directories, in the
+// order that a peer can take.
+func documentsAfter(st *store.Store, convention, directory uint64) [][]byte {
+	var list [][]byte
+	st.View(func(s *ledger.State) {
+		for _, c := range s.Conventions() {
+			if c.Version > convention {
+				list = append(list, c.Raw)
+			}
+		}
+		for _, d := range s.Directories(s.Self()) {
+			if d.Number > directory {
+				list = append(list, d.Raw)
+			}
+		}
+	})
+	return list
+}
+
+// documentsInterval is the shortest time between two answers to the needs of one peer.
+const documentsInterval = 2 * time.Second
+
+// sendNeededDocuments sends the documents that the peer lacks. It returns false during another feed, and for
+// documentsInterval after its end: a peer that always needs all documents gets them at this pace, not with
+// each statement.
+func (x *sender) sendNeededDocuments(ctx context.Context, path int, need *link.Need) bool {
+	x.mu.Lock()
+	due := !x.sendingDocuments && time.Since(x.documentsSent) >= documentsInterval
+	x.sendingDocuments = x.sendingDocuments || due
+	x.mu.Unlock()
+	if !due {
+		return false
+	}
+	defer func() {
+		x.mu.Lock()
+		x.sendingDocuments, x.documentsSent = false, time.Now()
+		x.mu.Unlock()
+	}()
+	for _, raw := range documentsAfter(x.store, need.Convention, need.Directory) {
+		a, by, err := x.line.AskAny(ctx, x.peer, path, false, &link.Question{Document: raw})
+		path = by
+		if err != nil || a.Code != "" {
+			x.log.Warn("peer did not take a document that it needs", "peer", x.peer, "why", failureText(a, err))
+			return true
+		}
+	}
+	return true
+}
+
+func failureText(a *link.Answer, err error) string {
+	if err != nil {
+		return err.Error()
+	}
+	return fmt.Sprintf("%s: %s", a.Code, a.Text)
+}
+
+// offerRetry is the pause before a refused document is offered again.
+const offerRetry = 30 * time.Second
+
+// offerDocuments offers documents until the peer has taken them from this leader. A new document or
+// an open path starts the next try at once.
+func (x *sender) offerDocuments() {
+	retry := time.NewTicker(offerRetry)
+	defer retry.Stop()
+	for {
+		select {
+		case <-x.documentsChanged:
+		case <-retry.C:
+		case <-x.pool.ctx.Done():
+			return
+		}
+		for _, raw := range x.documentsFor(x.peer) {
+			id := sha256.Sum256(raw)
+			if x.accepted[id] {
+				continue
+			}
+			taken, err := x.offerDocument(raw)
+			if err != nil {
+				break // the peer does not answer: the other documents wait too
+			}
+			x.accepted[id] = taken
+		}
+	}
+}
+
+// documentsFor returns the documents for a peer (SPEC §5.4): the newest version of the convention,
+// the newest own directory, and the newest directory of each third party.
+func (dl *deliverer) documentsFor(peer hotline.Party) (list [][]byte) {
+	dl.store.View(func(s *ledger.State) {
+		versions := s.Conventions()
+		if len(versions) == 0 {
+			return
+		}
+		newest, now := versions[len(versions)-1], s.Convention(dl.now())
+		list = append(list, newest.Raw)
+		for _, p := range append([]hotline.Party{s.Self()}, s.Peers()...) {
+			if d := s.Directory(p); d != nil && p != peer && (newest.Member(p) != nil || now.Member(p) != nil) {
+				list = append(list, d.Raw)
+			}
+		}
+	})
+	return list
+}
+
+// offerDocument reports whether the peer has taken a document. A peer that lacks an earlier
+// document says so, and gets it. An error means that the peer did not answer.
+func (x *sender) offerDocument(raw []byte) (taken bool, err error) {
+	a, path, err := x.line.AskAny(x.pool.ctx, x.peer, 0, false, &link.Question{Document: raw})
+	if err != nil {
+		return false, err
+	}
+	if a.Need != nil {
+		x.sendNeededDocuments(x.pool.ctx, path, a.Need)
+	}
+	return a.Code == "", nil
+}

@@ -1,0 +1,323 @@
+// Package endpoint owns a node's UDP socket and authenticates the QUIC connections on it. Peers,
+// officers and the other nodes of our group share the socket: ALPN selects the protocol, and the
+// caller's TLS key must be on the roster for that protocol. TLS names, certificate chains and
+// session tickets are ignored (SPEC §9.3).
+package endpoint
+
+import (
+	"context"
+	"crypto/sha256"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/quic-go/quic-go"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/replica"
+)
+
+// closeUnknown is the application error for a key that may not hold a conversation here.
+const closeUnknown quic.ApplicationErrorCode = 0x10
+
+// acceptQueueSize bounds the connections from the own group that wait for the replica.
+const acceptQueueSize = 16
+
+// Caller is the owner of a TLS key.
+type Caller struct {
+	Party   hotline.Party
+	Name    string
+	Officer *hotline.Officer // nil unless the key belongs to an officer
+}
+
+// losesRights reports whether c is an officer who has lost a role in a newer roster, or whose key
+// expires sooner there.
+func (c Caller) losesRights(now Caller) bool {
+	if c.Officer == nil || now.Officer == nil {
+		return false
+	}
+	gone := func(r hotline.Role) bool { return !slices.Contains(now.Officer.Roles, r) }
+	return now.Officer.Until < c.Officer.Until || slices.ContainsFunc(c.Officer.Roles, gone)
+}
+
+// Roster says who may connect. Its answers change with the directories; call
+// [Endpoint.Reauthorize] after each change.
+type Roster interface {
+	// Owner returns the owner of a key, and whether the key may use the protocol.
+	Owner(alpn string, key keys.Public) (Caller, bool)
+	// Member returns a node of our group by name.
+	Member(name string) (hotline.Node, bool)
+	// HasNode reports whether any node of our group or of a peer matches.
+	HasNode(match func(hotline.Node) bool) bool
+}
+
+// Config holds what an Endpoint needs.
+type Config struct {
+	Addr       string
+	OpenSocket func(*net.UDPAddr) (net.PacketConn, error) // nil means net.ListenUDP
+	Key        *keys.Private
+	Roster     Roster
+	Log        *slog.Logger
+	Count      func(event string) // counts a refused connection in the metrics
+	Fatal      func(error)        // stops the process
+}
+
+// Endpoint accepts and dials authenticated connections on one socket.
+type Endpoint struct {
+	cfg        Config
+	socket     net.PacketConn
+	transport  *quic.Transport
+	listener   *quic.Listener
+	cert       tls.Certificate
+	handshakes handshakeLimiter
+
+	group chan inbound // accepted connections from our group
+	serve func(alpn string, conn *quic.Conn, who Caller)
+
+	ctx    context.Context
+	cancel context.CancelFunc
+	wg     sync.WaitGroup
+
+	mu   sync.Mutex
+	open map[*quic.Conn]peerKey // accepted connections, and all connections within the group
+}
+
+// peerKey is the proven key at the far end of a connection, with its owner at that time.
+type peerKey struct {
+	alpn string
+	key  keys.Public
+	who  Caller
+}
+
+type inbound struct {
+	conn *quic.Conn
+	name string
+}
+
+// Open binds the socket. No connection is accepted before [Endpoint.Start].
+func Open(c Config) (*Endpoint, error) {
+	if c.OpenSocket == nil {
+		c.OpenSocket = func(a *net.UDPAddr) (net.PacketConn, error) { return net.ListenUDP("udp", a) }
+	}
+	cert, err := c.Key.Certificate()
+	if err != nil {
+		return nil, fmt.Errorf("tls certificate: %w", err)
+	}
+	udp, err := net.ResolveUDPAddr("udp", c.Addr)
+	if err != nil {
+		return nil, fmt.Errorf("listen address: %w", err)
+	}
+	socket, err := c.OpenSocket(udp)
+	if err != nil {
+		return nil, fmt.Errorf("cannot listen on udp %s: %w; is another daemon running", c.Addr, err)
+	}
+	seed, err := c.Key.Sign([]byte("hotline stateless reset key"))
+	if err != nil {
+		return nil, errors.Join(err, socket.Close())
+	}
+	// The reset key is derived from the long-term key: after a restart at the same address, peers
+	// learn at once that their old connection is dead.
+	reset := quic.StatelessResetKey(sha256.Sum256(seed))
+	e := &Endpoint{cfg: c, socket: socket, cert: cert, group: make(chan inbound, acceptQueueSize),
+		open: map[*quic.Conn]peerKey{}, handshakes: handshakeLimiter{roster: c.Roster, count: c.Count}}
+	e.transport = desk.Transport(socket)
+	e.transport.StatelessResetKey = &reset
+	e.handshakes.install(e.transport)
+	e.ctx, e.cancel = context.WithCancel(context.Background())
+	return e, nil
+}
+
+// Start begins to accept connections. serve is called on a goroutine of its own for each connection
+// of a peer or an officer.
+func (e *Endpoint) Start(serve func(alpn string, conn *quic.Conn, who Caller)) error {
+	e.serve = serve
+	allow := func(cs tls.ConnectionState, peer keys.Public) error {
+		if _, ok := e.cfg.Roster.Owner(cs.NegotiatedProtocol, peer); !ok {
+			e.cfg.Count("unauthenticated")
+			return fmt.Errorf("this key may not hold the conversation %q", cs.NegotiatedProtocol)
+		}
+		return nil
+	}
+	ln, err := e.transport.Listen(keys.ServerTLS(e.cert,
+		[]string{link.ALPN2, link.ALPN, replica.ALPN, desk.ALPN}, allow),
+		serverConfig())
+	if err != nil {
+		return err
+	}
+	e.listener = ln
+	warnOfSmallBuffers(e.cfg.Log, e.socket)
+	e.wg.Go(e.accept)
+	return nil
+}
+
+// serverConfig returns one configuration for three conversations: the largest number of streams, and
+// the longest idle time. The side that dials has the idle time of its conversation, and keeps the
+// connection alive.
+func serverConfig() *quic.Config {
+	c := replica.QUICConfig()
+	l := link.QUICConfig()
+	c.MaxIncomingStreams = max(c.MaxIncomingStreams, l.MaxIncomingStreams)
+	c.MaxIdleTimeout, c.KeepAlivePeriod = l.MaxIdleTimeout, 0
+	c.Allow0RTT = false
+	return c
+}
+
+func (e *Endpoint) accept() {
+	for {
+		conn, err := e.listener.Accept(e.ctx)
+		if e.ctx.Err() != nil {
+			return // after close
+		}
+		if err != nil {
+			// The process must stop. QUIC gives up a socket at the first read error: this node
+			// would be deaf while its deadlines run on.
+			e.cfg.Fatal(fmt.Errorf("the udp socket on %s has failed: %w", e.socket.LocalAddr(), err))
+			return
+		}
+		e.handshakes.finish(conn)
+		cs := conn.ConnectionState().TLS
+		key, err := keys.PeerKey(cs)
+		if err != nil {
+			_ = conn.CloseWithError(closeUnknown, "no key")
+			continue
+		}
+		who, _ := e.cfg.Roster.Owner(cs.NegotiatedProtocol, key)
+		e.track(conn, peerKey{cs.NegotiatedProtocol, key, who})
+		// The second look comes after keep: from now on, follow ends the connection when a new
+		// roster no longer allows its key.
+		now, ok := e.cfg.Roster.Owner(cs.NegotiatedProtocol, key)
+		if !ok || who.losesRights(now) {
+			_ = conn.CloseWithError(closeUnknown, "unknown key")
+			continue
+		}
+		e.handshakes.remember(conn.RemoteAddr())
+		e.dispatch(cs.NegotiatedProtocol, conn, who)
+	}
+}
+
+// track lists a connection until its end.
+func (e *Endpoint) track(conn *quic.Conn, who peerKey) {
+	e.mu.Lock()
+	e.open[conn] = who
+	e.mu.Unlock()
+	context.AfterFunc(conn.Context(), func() {
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		delete(e.open, conn)
+	})
+}
+
+// Reauthorize ends the connection of each key that the new roster no longer allows, because a stolen key
+// must not keep an old session. It also ends the connections of officers that have lost a right:
+// they connect again.
+func (e *Endpoint) Reauthorize() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for conn, who := range e.open {
+		now, ok := e.cfg.Roster.Owner(who.alpn, who.key)
+		if ok && !who.who.losesRights(now) {
+			continue
+		}
+		code := closeUnknown
+		switch {
+		case ok:
+			code = desk.CloseEnd
+		case who.alpn == desk.ALPN:
+			code = desk.CloseDenied
+		}
+		// follow runs under Apply and must not wait here. Close ends the goroutine at the latest.
+		go func() { _ = conn.CloseWithError(code, "this key is not in force any more") }()
+	}
+}
+
+func (e *Endpoint) dispatch(alpn string, conn *quic.Conn, who Caller) {
+	if alpn == replica.ALPN {
+		select {
+		case e.group <- inbound{conn, who.Name}:
+		default:
+			_ = conn.CloseWithError(closeUnknown, "busy")
+		}
+		return
+	}
+	e.wg.Go(func() { e.serve(alpn, conn, who) })
+}
+
+func (e *Endpoint) dial(ctx context.Context, alpn []string, addr string, key keys.Public,
+	cfg *quic.Config) (*quic.Conn, error) {
+	udp, err := net.ResolveUDPAddr("udp", addr)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	pin := func(peer keys.Public) error {
+		if peer != key {
+			return errors.New("the key at this address is not the one in the directory")
+		}
+		return nil
+	}
+	return e.transport.Dial(ctx, udp, keys.ClientTLSFor(e.cert, alpn, pin), cfg)
+}
+
+const dialTimeout = 3 * time.Second
+
+// Dial opens a connection to a peer's node. It implements link.Dialer.
+func (e *Endpoint) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error) {
+	return e.dial(ctx, []string{link.ALPN2, link.ALPN}, n.Addr, n.Key, link.QUICConfig())
+}
+
+// GroupNetwork implements the replica's network on the endpoint.
+type GroupNetwork struct{ e *Endpoint }
+
+// Group returns the network over which Raft reaches the other nodes of our group.
+func (e *Endpoint) Group() GroupNetwork { return GroupNetwork{e} }
+
+// Dial opens a connection to a node of the own group, at its address in the directory. The address
+// in Raft's configuration may be older.
+func (g GroupNetwork) Dial(ctx context.Context, member, _ string) (*quic.Conn, error) {
+	n, ok := g.e.cfg.Roster.Member(member)
+	if !ok {
+		return nil, fmt.Errorf("node %s is not in the directory in force", member)
+	}
+	conn, err := g.e.dial(ctx, []string{replica.ALPN}, n.Addr, n.Key, replica.QUICConfig())
+	if err != nil {
+		return nil, err
+	}
+	g.e.track(conn, peerKey{alpn: replica.ALPN, key: n.Key})
+	if now, _ := g.e.cfg.Roster.Member(member); now.Key != n.Key {
+		_ = conn.CloseWithError(closeUnknown, "this key is not in force any more")
+		return nil, fmt.Errorf("the key of node %s has just changed", member)
+	}
+	return conn, nil
+}
+
+// Accept returns the next connection from a node of the own group.
+func (g GroupNetwork) Accept(ctx context.Context) (*quic.Conn, string, error) {
+	select {
+	case in := <-g.e.group:
+		return in.conn, in.name, nil
+	case <-ctx.Done():
+		return nil, "", ctx.Err()
+	case <-g.e.ctx.Done():
+		return nil, "", net.ErrClosed
+	}
+}
+
+// Close ends all connections, closes the socket and waits for the handlers.
+func (e *Endpoint) Close() {
+	e.cancel()
+	if e.listener != nil {
+		_ = e.listener.Close()
+	}
+	_ = e.transport.Close()
+	_ = e.socket.Close()
+	e.wg.Wait()
+}

@@ -1,0 +1,139 @@
+package filestore
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/files"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/group"
+)
+
+// sweepInterval is the time between two searches for files that no tag names.
+const sweepInterval = time.Hour
+
+// refreshTags reads the new statements and the drafts. It returns false while the files of the log are
+// incomplete.
+func (s *Store) refreshTags(ctx context.Context) bool {
+	if s.Ledger.Complete() != nil {
+		return false
+	}
+	var drafts []ledger.DraftItem
+	var size uint64 // of the same moment: a draft that has become a statement is among the entries
+	s.Ledger.View(func(st *ledger.State) { drafts, size = st.Drafts(), st.Size() })
+	oldest := s.Now() - group.Millis(hotline.FileMemory)
+	if !s.started {
+		s.scanned, s.started = s.FirstSince(oldest), true
+	}
+	if !s.scanLog(ctx, size) {
+		return false
+	}
+	var tags []*fileTag
+	for _, d := range drafts {
+		if t := s.tagOf(d.Raw, d.Since); t != nil {
+			t.to = nil
+			tags = append(tags, t)
+		}
+	}
+	s.index.update(tags, oldest)
+	if time.Since(s.swept) >= sweepInterval {
+		s.index.dropRemoved(s.folder.Removed)
+		s.removeOrphans()
+		s.swept = time.Now()
+	}
+	return true
+}
+
+// scanLog adds the tags of the unread entries below size, oldest first.
+func (s *Store) scanLog(ctx context.Context, size uint64) bool {
+	var found []uint64
+	for rest := size; rest > s.scanned; {
+		list, below, err := s.Ledger.Newest([]hotline.Kind{hotline.KindEvidence}, false, rest)
+		if err != nil || ctx.Err() != nil {
+			return false
+		}
+		found, rest = append(found, list...), below
+	}
+	for _, i := range slices.Backward(found) {
+		if i < s.scanned {
+			continue
+		}
+		raw, err := s.Ledger.Entry(i)
+		if err != nil || ctx.Err() != nil {
+			return false
+		}
+		if t := s.tagOfEntry(raw); t != nil {
+			s.index.add(t)
+		}
+		s.scanned = i + 1
+	}
+	s.scanned = max(s.scanned, size)
+	return true
+}
+
+// tagOfEntry returns the tag of the statement in an entry, or nil.
+func (s *Store) tagOfEntry(raw []byte) *fileTag {
+	e, content, err := hotline.DecodeEntry(raw)
+	if err != nil {
+		return nil
+	}
+	switch c := content.(type) {
+	case *hotline.Sent:
+		return s.tagOf(c.Statement, e.Time)
+	case *hotline.Brought:
+		return s.tagOf(c.Statement, e.Time)
+	case *hotline.Received:
+		if c.Code == "" {
+			return s.tagOf(c.Statement, e.Time)
+		}
+	}
+	return nil
+}
+
+// tagOf returns the tag of a statement that this party can read, or nil.
+func (s *Store) tagOf(raw []byte, since hotline.Time) *fileTag {
+	st, err := hotline.Parse(raw)
+	if err != nil || st.Header.Kind != hotline.KindEvidence {
+		return nil
+	}
+	blind, sealed, err := s.OpenSealed(st)
+	if err != nil {
+		return nil
+	}
+	body, err := st.Disclose(blind, sealed)
+	if err != nil {
+		return nil
+	}
+	f := body.(*hotline.Evidence).File
+	if f == nil || f.Sealed == nil {
+		return nil
+	}
+	return &fileTag{by: st.Header.From, to: slices.Clone(st.Header.To), statement: st.ID, since: since, file: *f}
+}
+
+// removeOrphans removes the files that no tag names. A new file may wait for its statement.
+func (s *Store) removeOrphans() {
+	for _, f := range s.orphans() {
+		if time.Since(f.Changed) < hotline.FileOrphan {
+			continue
+		}
+		if err := s.folder.Remove(&f); err != nil {
+			s.Log.Warn("an old sealed file cannot be removed", "why", err)
+		}
+	}
+}
+
+// orphans returns the files that neither a statement nor a draft names.
+func (s *Store) orphans() []files.Info {
+	list, err := s.folder.List()
+	if err != nil {
+		s.Log.Warn("the sealed files cannot be listed", "why", err)
+	}
+	named := map[hotline.ID]bool{}
+	for _, t := range s.index.withinQuota() {
+		named[t.name()] = true
+	}
+	return slices.DeleteFunc(list, func(f files.Info) bool { return named[f.Name] })
+}

@@ -1,0 +1,398 @@
+// Package gateway exchanges envelopes as files or mail where there is no direct line, for example
+// across a one-way link (SPEC §9.7).
+//
+// An external program collects files from the directory "out" and drops files from other parties
+// into "in". The gateway deletes a file from "in" once the ledger has its content and the receipt
+// is in "out"; any other file stays. For parties without a log, the gateway can also send envelopes
+// through a mail server and read the replies from a Maildir (SPEC §5.5).
+package gateway
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/store"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/page"
+)
+
+// Bounds of a gateway.
+const (
+	pollInterval = 2 * time.Second // between two looks at the directory
+	maxFiles     = 1024            // in "out", and read at one look
+	batchSize    = 64              // envelopes taken or mailed at one look
+	// a file that cannot be taken may still be incomplete for this time
+	gracePeriod = time.Minute
+)
+
+// Envelopes seals outgoing statements and passes incoming envelopes to the group.
+type Envelopes interface {
+	// Import commits the content of an envelope. by names who brought it.
+	Import(ctx context.Context, by string, raw []byte) (*desk.IncomingView, error)
+	// Pending returns the statements that await a party's receipt.
+	Pending(to hotline.Party) ([]ledger.Sent, error)
+	// Seal returns the envelope for our statement at a log index.
+	Seal(to hotline.Party, index uint64, withDocuments bool) ([]byte, error)
+	// RecordHandover logs that an envelope has left for a party without a log.
+	RecordHandover(ctx context.Context, to hotline.Party, o *ledger.Sent, by string) error
+}
+
+// Config holds what a Gateway needs.
+type Config struct {
+	Settings  config.Envelopes
+	Channels  []config.Page // Settings.Mail names one of them
+	Party     hotline.Party
+	Node      string
+	Envelopes Envelopes
+	Store     *store.Store
+	Log       *slog.Logger
+	Now       func() time.Time
+}
+
+// Gateway imports and exports envelopes by polling directories.
+type Gateway struct {
+	Config
+	out  string
+	post *page.Post // nil if mail is off
+
+	// Used by Poll only.
+	sources []*fileTracker
+	written map[outgoing]hotline.Time // when each pending statement was last sent
+	backoff map[string]mailBackoff    // by address; the key "" suspends all mail
+
+	mu    sync.Mutex
+	fault string // text of the current alarm, if any
+}
+
+func (g *Gateway) nowMillis() hotline.Time { return hotline.Time(g.Now().UnixMilli()) }
+
+// outgoing is a statement that waits for a party's receipt.
+type outgoing struct {
+	to hotline.Party
+	id hotline.ID
+}
+
+// Open makes the directories of a gateway. It returns nil if the configuration names none.
+func Open(cfg Config) (*Gateway, error) {
+	c := cfg.Settings
+	if c.Dir == "" {
+		return nil, nil
+	}
+	g := &Gateway{Config: cfg, out: filepath.Join(c.Dir, "out"), written: map[outgoing]hotline.Time{},
+		backoff: map[string]mailBackoff{}}
+	var err error
+	if g.post, err = newMailer(c.Mail, cfg.Channels); err != nil {
+		return nil, fmt.Errorf("envelopes: %w", err)
+	}
+	in := filepath.Join(c.Dir, "in")
+	g.sources = append(g.sources, &fileTracker{dropBox: inDir(in), dir: in, alarmPrefix: "files are not taken",
+		advice: "remove each when its cause is settled, from"})
+	if c.Maildir != "" {
+		g.sources = append(g.sources,
+			&fileTracker{dropBox: &maildir{dir: c.Maildir, record: filepath.Join(c.Dir, "mails-read")},
+				dir: c.Maildir, alarmPrefix: "mails wait for a person", advice: "open each with a mail program:"})
+	}
+	for _, dir := range []string{in, g.out} {
+		if err := os.MkdirAll(dir, 0o770); err != nil {
+			// without the umask of the packaged service, the gateway's program may be another user
+			// of the group
+			return nil, fmt.Errorf("directory of envelopes: %w", err)
+		}
+	}
+	return g, nil
+}
+
+// Run looks at the directories until ctx ends.
+func (g *Gateway) Run(ctx context.Context) {
+	for ctx.Err() == nil {
+		if more := g.Poll(ctx); !more {
+			sleep.For(ctx, pollInterval)
+		}
+	}
+}
+
+// Poll takes the envelopes that have come, and writes or mails due envelopes. more reports whether
+// some are left for the next look.
+func (g *Gateway) Poll(ctx context.Context) (more bool) {
+	var errs []error
+	for _, d := range g.sources {
+		left, err := g.importFrom(ctx, d)
+		more = more || left
+		errs = append(errs, err, d.stuckFilesError(g.Now()))
+	}
+	left, err := g.sendDue(ctx)
+	err = errors.Join(append(errs, err)...)
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.fault = ""
+	if err != nil {
+		g.fault = "gateway: " + strings.ReplaceAll(err.Error(), "\n", "; ")
+	}
+	return more || left
+}
+
+// Alarms returns the fault of the gateway, if any. g may be nil.
+func (g *Gateway) Alarms() []string {
+	if g == nil {
+		return nil
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.fault == "" {
+		return nil
+	}
+	return []string{g.fault}
+}
+
+// importFrom takes the envelopes of the next files in a directory, the most urgent first, writes
+// their receipts to "out", and then puts the files away.
+func (g *Gateway) importFrom(ctx context.Context, d *fileTracker) (more bool, err error) {
+	list, more, err := d.readBatch(g.Now())
+	slices.SortStableFunc(list, func(a, b *arrival) int { return cmp.Compare(a.precedence(), b.precedence()) })
+	receipts := map[hotline.Party][][]byte{}
+	for _, a := range list {
+		a.err = decisiveError(append(g.importFile(ctx, a.content.Envelopes, receipts), a.content.Faults...), a.content.None)
+	}
+	var unanswered error
+	for from, list := range receipts {
+		unanswered = errors.Join(unanswered, g.writeReceipts(from, list))
+	}
+	for _, a := range list {
+		if len(a.content.Envelopes) > 0 {
+			a.err = cmp.Or(unanswered, a.err) // the envelopes are taken again, for their receipts
+		}
+		if news := d.recordResult(a, g.Now()); news {
+			g.Log.Warn("a file is not taken", "file", filepath.Join(d.dir, a.name), "why", a.err)
+		}
+	}
+	return more, errors.Join(err, unanswered, d.flush())
+}
+
+// importFile takes the envelopes of one file, and returns the failures. An envelope of ours is none if
+// the file also holds its addressee's answer: a reply may have the original mail attached.
+func (g *Gateway) importFile(ctx context.Context, envelopes [][]byte,
+	receipts map[hotline.Party][][]byte) (failures []error) {
+	answered := map[hotline.Party]bool{}
+	returned := map[hotline.Party]error{}
+	for _, raw := range envelopes {
+		e, err := hotline.ParseEnvelope(raw)
+		if err != nil {
+			failures = append(failures, err)
+			continue
+		}
+		switch err := g.importEnvelope(ctx, raw, receipts); {
+		case err == nil:
+			answered[e.Head.From] = true
+		case e.Head.From == g.Party:
+			returned[e.Head.To] = err
+		default:
+			failures = append(failures, err)
+		}
+	}
+	for _, to := range slices.Sorted(maps.Keys(returned)) {
+		if !answered[to] {
+			failures = append(failures, returned[to])
+		}
+	}
+	return failures
+}
+
+// decisiveError returns the failure that decides what happens to a file: one that a retry may cure
+// comes first. Without failures it returns none.
+func decisiveError(failures []error, none error) error {
+	if len(failures) == 0 {
+		return none
+	}
+	err := failures[max(0, slices.IndexFunc(failures, func(err error) bool { return !isPermanent(err) }))]
+	if len(failures) > 1 {
+		return fmt.Errorf("%w (and %d more: hotline envelope read FILE lists them)", err, len(failures)-1)
+	}
+	return err
+}
+
+// importEnvelope gives an envelope to the group, and adds the receipt for the sender of a statement.
+func (g *Gateway) importEnvelope(ctx context.Context, raw []byte, receipts map[hotline.Party][][]byte) error {
+	v, err := g.Envelopes.Import(ctx, g.Node, raw)
+	if err != nil {
+		return err
+	}
+	for _, r := range v.Receipted {
+		if r.Code != "" {
+			return hotline.Refuse(r.Code, "receipt for %s: %s", r.ID.Short(), r.Text)
+		}
+	}
+	if len(v.Receipt) > 0 {
+		receipts[v.From] = append(receipts[v.From], v.Receipt)
+	}
+	return nil
+}
+
+// writeReceipts writes receipts for a party to "out".
+func (g *Gateway) writeReceipts(to hotline.Party, receipts [][]byte) error {
+	if files, err := os.ReadDir(g.out); err != nil || len(files) >= maxFiles {
+		return errors.Join(err, g.errOutboxFull())
+	}
+	var own, peer *hotline.SignedDirectory
+	var convention hotline.ID
+	g.Store.View(func(s *ledger.State) {
+		own, peer, convention = s.Directory(s.Self()), s.Directory(to), s.ConventionID()
+	})
+	files, err := hotline.SealReceipts(own, peer, convention, hotline.Flash, receipts)
+	if err != nil {
+		return err
+	}
+	for _, f := range files {
+		if err := keys.Replace(filepath.Join(g.out, f.Name), f.Raw, 0o660); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// pendingStatement is a statement that waits for a party's receipt, or to be handed over to a party without a
+// log.
+type pendingStatement struct {
+	*ledger.Sent
+	outgoing
+	noLog bool // the party keeps no log
+}
+
+// sendDue writes or mails an envelope for each statement that has waited long enough for a
+// receipt, the most urgent first. A statement that cannot leave keeps no other back. more reports
+// whether some are left for the next look.
+func (g *Gateway) sendDue(ctx context.Context) (more bool, err error) {
+	files, err := os.ReadDir(g.out)
+	if err != nil {
+		return false, err
+	}
+	list, err := g.pendingStatements()
+	if err != nil {
+		return false, err
+	}
+	maps.DeleteFunc(g.backoff, func(_ string, h mailBackoff) bool { return !g.Now().Before(h.until) })
+	var failed, full error
+	sent := 0
+	for i := range list {
+		x := &list[i]
+		address := g.mailAddress(x.to)
+		if !g.isDue(x) || g.inBackoff(address) {
+			continue
+		}
+		if more = sent == batchSize; more {
+			break
+		}
+		if address == "" && len(files)+sent >= maxFiles {
+			full = g.errOutboxFull()
+			continue
+		}
+		if err := g.send(ctx, x, address); err == nil {
+			sent++
+			g.written[x.outgoing] = g.nowMillis()
+		} else if !g.inBackoff(address) {
+			failed = err
+		}
+	}
+	return more, errors.Join(full, failed, g.mailErrors(), g.recordHandovers(ctx, list))
+}
+
+// pendingStatements returns the statements for all parties, the most urgent first, and forgets those that
+// wait no longer.
+func (g *Gateway) pendingStatements() (list []pendingStatement, err error) {
+	written := map[outgoing]hotline.Time{}
+	for _, p := range g.parties() {
+		noLog := false
+		g.Store.View(func(s *ledger.State) { noLog = !s.KeepsLog(p) })
+		waiting, err := g.Envelopes.Pending(p)
+		if err != nil {
+			return nil, err
+		}
+		for i := range waiting {
+			x := pendingStatement{&waiting[i], outgoing{p, waiting[i].ID}, noLog}
+			if at, ok := g.written[x.outgoing]; ok {
+				written[x.outgoing] = at
+			}
+			list = append(list, x)
+		}
+	}
+	g.written = written
+	slices.SortStableFunc(list, func(a, b pendingStatement) int { return a.Urgency().Compare(b.Urgency()) })
+	return list, nil
+}
+
+// isDue reports whether an envelope is to be written now.
+func (g *Gateway) isDue(x *pendingStatement) bool {
+	now, due := g.nowMillis(), x.Time
+	if !x.noLog { // the line may still bring the receipt
+		due += hotline.Time(g.Settings.After.Milliseconds())
+	}
+	last, before := g.written[x.outgoing]
+	again := !before || now < last || now-last >= hotline.Time(g.Settings.Again.Milliseconds())
+	return !x.Receipted && now >= due && again
+}
+
+// recordHandovers records the envelopes that have left for parties without a log. A group that records
+// nothing now does so at a later look.
+func (g *Gateway) recordHandovers(ctx context.Context, list []pendingStatement) error {
+	for i := range list {
+		x := &list[i]
+		if _, written := g.written[x.outgoing]; !x.noLog || x.Receipted || !written {
+			continue
+		}
+		head := hotline.EnvelopeHead{From: g.Party, To: x.to, Precedence: x.Precedence}
+		if _, err := os.Lstat(filepath.Join(g.out, head.FileOf(x.ID.Short(), nil).Name)); err == nil {
+			continue // the gateway's program has not taken the file yet
+		}
+		if err := g.Envelopes.RecordHandover(ctx, x.to, x.Sent, g.Node); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (g *Gateway) errOutboxFull() error {
+	return fmt.Errorf("%s holds %d files: the gateway must take them away", g.out, maxFiles)
+}
+
+// parties returns the parties that the gateway reaches.
+func (g *Gateway) parties() (list []hotline.Party) {
+	g.Store.View(func(s *ledger.State) {
+		for _, p := range s.Peers() {
+			if len(g.Settings.Parties) == 0 || slices.Contains(g.Settings.Parties, string(p)) {
+				list = append(list, p)
+			}
+		}
+	})
+	return list
+}
+
+// send writes the envelope of a pendingStatement to "out", or mails it to an address.
+func (g *Gateway) send(ctx context.Context, x *pendingStatement, address string) error {
+	raw, err := g.Envelopes.Seal(x.to, x.Index, true)
+	if err != nil {
+		return err
+	}
+	e, err := hotline.ParseEnvelope(raw)
+	if err != nil {
+		return err
+	}
+	f := e.Head.FileOf(x.ID.Short(), raw)
+	if address != "" {
+		return g.mail(ctx, address, subjectOf(&e.Head), &f)
+	}
+	return keys.Replace(filepath.Join(g.out, f.Name), f.Raw, 0o660)
+}

@@ -1,0 +1,80 @@
+package gateway
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/page"
+)
+
+// newMailer returns the post of the mail channel that the configuration names, or nil.
+func newMailer(name string, channels []config.Page) (*page.Post, error) {
+	i := slices.IndexFunc(channels, func(p config.Page) bool { return name != "" && p.Name == name })
+	if i < 0 {
+		return nil, nil
+	}
+	return page.NewPost(&channels[i])
+}
+
+// mailBackoff is the reason for which an address gets no mail until a time.
+type mailBackoff struct {
+	until time.Time
+	why   error
+}
+
+// mail gives a file to the mail server. After a refused address this address gets no mail for a
+// minute, and after a failure of the server no address.
+func (g *Gateway) mail(ctx context.Context, to, subject string, f *hotline.EnvelopeFile) error {
+	err := g.post.Send(ctx, to, subject, mailBody, f.Name, f.Raw)
+	if err == nil {
+		return nil
+	}
+	err = fmt.Errorf("mail to %s: %w", to, err)
+	if !page.Refused(err) {
+		to = ""
+	}
+	g.backoff[to] = mailBackoff{g.Now().Add(gracePeriod), err}
+	return err
+}
+
+func (g *Gateway) inBackoff(address string) bool {
+	return address != "" && (g.backoff[address].why != nil || g.backoff[""].why != nil)
+}
+
+func (g *Gateway) mailErrors() (err error) {
+	for _, address := range slices.Sorted(maps.Keys(g.backoff)) {
+		err = errors.Join(err, g.backoff[address].why)
+	}
+	return err
+}
+
+// mailBody tells the reader of a mail what to do with its attachment.
+const mailBody = "Save the attached file on the officers' machine, and open it there:\r\n\r\n    hotline envelope read FILE\r\n\r\n" +
+	"Send the files that hotline names back to this address, each as an attachment.\r\n"
+
+func subjectOf(h *hotline.EnvelopeHead) string {
+	return fmt.Sprintf("%s hotline %s: envelope for %s", h.Precedence, h.From, h.To)
+}
+
+// mailAddress returns the address to which this gateway mails the envelopes of a party without a
+// log, or "".
+func (g *Gateway) mailAddress(p hotline.Party) (to string) {
+	if g.post == nil {
+		return ""
+	}
+	g.Store.View(func(s *ledger.State) {
+		if d := s.Directory(p); d != nil && !d.KeepsLog() {
+			if a, err := config.MailAddress(d.Post); err == nil {
+				to = a
+			}
+		}
+	})
+	return to
+}
