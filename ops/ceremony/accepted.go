@@ -9,12 +9,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// WithAccepted returns d together with the documents in dir, where a node keeps those that its
-// group has accepted. They are verified like any others. Where both have a document of the same
-// number, the accepted one wins, and Refused names the other.
+// WithAccepted returns d merged with the documents in dir, where a node stores those that its group
+// has accepted. They are verified like any others. If both have a document with the same number,
+// the accepted one wins and the other is listed in Refused.
 //
-// The files in dir are only a copy of the ledger's documents, so a missing or damaged one is no
-// error: the node writes it again.
+// The files in dir are only a cache of the ledger's documents, so a missing or damaged one is not
+// an error: the node writes it again.
 func (d *Documents) WithAccepted(dir string) *Documents {
 	id := d.Conventions[0].ID
 	found, _, _ := readDocuments(dir)
@@ -44,7 +44,7 @@ func (d *Documents) WithAccepted(dir string) *Documents {
 	if len(all.Conventions) < len(d.Conventions) || slices.ContainsFunc(d.Parties(), func(p hotline.Party) bool {
 		return all.Newest(p) < d.Newest(p)
 	}) {
-		return d // a damaged copy hides a good file
+		return d // a damaged cached copy would hide a good file
 	}
 	all.Refused = append(refused, slices.DeleteFunc(all.Refused, func(err error) bool {
 		return strings.HasPrefix(err.Error(), dir)

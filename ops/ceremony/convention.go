@@ -17,8 +17,7 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// MaxDraft bounds a draft, in bytes: hotline.MaxParties with keys and signatures in hexadecimal are
-// far below it.
+// MaxDraft limits a draft in bytes. A convention of hotline.MaxParties is far smaller.
 const MaxDraft = 256 << 10
 
 // ConventionDraft is a version of the convention that the parties have not all signed. Each party
@@ -39,12 +38,13 @@ type ConventionSigner struct {
 	Signature []byte // empty until this party signs
 }
 
-// DraftConvention returns a complete draft: sorted parties, version number, link to the version
-// before (nil for version 1) and signers. It checks every rule that one version can break.
+// DraftConvention returns an unsigned draft with sorted parties, a version number, a link to the
+// previous version (before is nil for version 1) and the required signers. It checks every rule
+// that a single version can break.
 //
-// All parties sign version 1, and signers must be empty. The given parties of the version before
-// sign a later version with their old root keys (no signers: all parties), and so does every new
-// root key. Fewer signers than the version before demands are refused.
+// All parties sign version 1, and signers must be empty. A later version is signed by the given
+// parties of the previous one (default: all) with their old root keys, and by every new root key.
+// Fewer signers than the previous version requires are refused.
 func DraftConvention(c hotline.Convention, before *hotline.SignedConvention, signers []hotline.Party,
 	issued hotline.Time) (*ConventionDraft, error) {
 	d := &ConventionDraft{Convention: c, Issued: issued}
@@ -222,7 +222,7 @@ func (d *ConventionDraft) Check() error {
 		if len(s.Signature) == 0 {
 			continue
 		}
-		if _, err := d.signAlone(given{s}); err != nil {
+		if _, err := d.signAlone(storedSigner{s}); err != nil {
 			return err
 		}
 	}
@@ -241,7 +241,7 @@ func (d *ConventionDraft) Finish(before *hotline.SignedConvention) (*hotline.Sig
 		if len(s.Signature) == 0 {
 			return nil, hotline.Refuse(hotline.CodeMissingAuthor, "the signature of %s is missing", s.Party)
 		}
-		signers[i] = given{s}
+		signers[i] = storedSigner{s}
 	}
 	h, err := d.header()
 	if err != nil {
@@ -286,12 +286,12 @@ func InspectConvention(raw []byte) (d *ConventionDraft, strangers int, err error
 	return d, strangers, nil
 }
 
-// given is a signer that returns an existing signature.
-type given struct{ ConventionSigner }
+// storedSigner is a keys.Signer that returns a signature made earlier.
+type storedSigner struct{ ConventionSigner }
 
-func (g given) Public() keys.Public { return g.Root }
+func (g storedSigner) Public() keys.Public { return g.Root }
 
-func (g given) Sign(msg []byte) ([]byte, error) {
+func (g storedSigner) Sign(msg []byte) ([]byte, error) {
 	if err := g.Root.Verify(msg, g.Signature); err != nil {
 		return nil, hotline.Refuse(hotline.CodeBadSignature,
 			"the signature of %s does not fit: the draft was changed after %s signed it", g.Party, g.Party)
@@ -366,7 +366,7 @@ func (d *ConventionDraft) Content() ([]byte, error) {
 func (d *ConventionDraft) encode(head string) ([]byte, error) {
 	c := &d.Convention
 	t := conventionText{
-		Version: c.Version, Name: c.Name, Issued: momentOf(d.Issued), ValidFrom: momentOf(c.ValidFrom),
+		Version: c.Version, Name: c.Name, Issued: toStdTime(d.Issued), ValidFrom: toStdTime(c.ValidFrom),
 		Overlap: millis(c.Overlap), Suite: c.Suite,
 		Amend: fmt.Sprintf("%d/%d", c.Amend.Num, c.Amend.Den), Witnesses: &c.Witnesses,
 		Depositary: string(c.Depositary), Questions: notNil(c.Questions), Always: notNil(c.Always),
@@ -417,12 +417,12 @@ func notNil(list []string) []string {
 // unknown key is refused, and so is a fingerprint that does not fit its key. Check verifies the
 // signatures.
 func ParseConventionDraft(text []byte) (*ConventionDraft, error) {
-	t := conventionText{Overlap: missing, Terms: noTerms()}
+	t := conventionText{Overlap: missing, Terms: unsetTerms()}
 	if _, err := strict.Read(text, MaxDraft, &t); err != nil {
 		return nil, hotline.Refuse(hotline.CodeDocument, "draft of a convention: %v", err)
 	}
 	if !slices.ContainsFunc(t.Signatures, func(s signerText) bool { return s.Signature != "" }) {
-		t.tidy()
+		t.trimStrings()
 	}
 	for _, line := range []struct {
 		name   string
@@ -432,11 +432,11 @@ func ParseConventionDraft(text []byte) (*ConventionDraft, error) {
 			return nil, hotline.Refuse(hotline.CodeDocument, "draft of a convention: %s is missing", line.name)
 		}
 	}
-	c := hotline.Convention{Version: t.Version, Name: t.Name, ValidFrom: timeOf(t.ValidFrom),
+	c := hotline.Convention{Version: t.Version, Name: t.Name, ValidFrom: fromStdTime(t.ValidFrom),
 		Overlap: int64(t.Overlap), Suite: t.Suite,
 		Questions: orNil(t.Questions), Always: orNil(t.Always), Witnesses: *t.Witnesses,
 		Depositary: hotline.Party(strict.Party(t.Depositary))}
-	d := &ConventionDraft{Issued: timeOf(t.Issued)}
+	d := &ConventionDraft{Issued: fromStdTime(t.Issued)}
 	var err error
 	if c.Amend.Num, c.Amend.Den, err = ParseFraction(t.Amend); err != nil {
 		return nil, err
@@ -460,9 +460,9 @@ func ParseConventionDraft(text []byte) (*ConventionDraft, error) {
 	return d, c.Validate()
 }
 
-// tidy removes the marks that an editor leaves around texts. A signature covers the texts as they
-// are, so only a draft without signatures is tidied.
-func (t *conventionText) tidy() {
+// trimStrings trims stray characters that editors leave around strings. It is applied only to
+// unsigned drafts, since a signature covers the exact text.
+func (t *conventionText) trimStrings() {
 	t.Name = strict.Bare(t.Name)
 	for _, list := range [][]string{t.Questions, t.Always} {
 		for i := range list {

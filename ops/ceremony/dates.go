@@ -11,12 +11,12 @@ import (
 // clockGrace is how far the clock of a ceremony machine, which has no network, may be ahead.
 const clockGrace = 7 * 24 * time.Hour
 
-// DraftAfter is DraftDirectory for the successor of held, which is nil for a first directory.
+// DraftAfter is like DraftDirectory for the successor of held, which is nil for a first directory.
 //
-// Dates that the page leaves out do not follow this machine's clock. A key that held lists keeps
-// its dates. A new key is valid from a week ago, or from the issue of held if that is earlier: it
-// can sign nothing before a directory lists it, so an early date costs nothing, while a late one
-// locks its officer out.
+// Dates that the draft omits do not simply follow this machine's clock. A key that held lists keeps
+// its dates. A new key is valid from a week ago, or from held's issue time if that is earlier. It
+// cannot sign before a directory lists it, so an early date is harmless, while a late one locks its
+// officer out.
 func DraftAfter(held *hotline.SignedDirectory, p *Page, now hotline.Time) (*hotline.Directory, error) {
 	page := *p
 	page.Officers = slices.Clone(p.Officers)
@@ -30,17 +30,17 @@ func DraftAfter(held *hotline.SignedDirectory, p *Page, now hotline.Time) (*hotl
 		if err != nil {
 			return nil, err
 		}
-		from, until := early, max(now, timeOf(o.From))+hotline.Time(officerTerm.Milliseconds())
+		from, until := early, max(now, fromStdTime(o.From))+hotline.Time(officerTerm.Milliseconds())
 		if held != nil {
 			if was := held.Officer(k.Signing.ID()); was != nil {
 				from, until = was.From, was.Until
 			}
 		}
 		if o.From.IsZero() {
-			o.From = momentOf(from)
+			o.From = toStdTime(from)
 		}
 		if o.Until.IsZero() {
-			o.Until = momentOf(until)
+			o.Until = toStdTime(until)
 		}
 	}
 	return DraftDirectory(&page, now)

@@ -15,11 +15,11 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// MaxPage bounds the page file of a party, in bytes.
+// MaxPage limits the size of party.toml in bytes.
 const MaxPage = 256 << 10
 
-// Page is the next page of a party's directory as its keeper writes it: keys are names of public
-// key files, and times without an offset are UTC.
+// Page is the hand-written description (party.toml) of a party's next directory. Keys are given as
+// paths of public key files, and times without an offset are UTC.
 type Page struct {
 	Party      string `toml:"party"`
 	Number     uint64 `toml:"number"`
@@ -32,10 +32,10 @@ type Page struct {
 	// directory with the public files of the group's keys
 	Group string   `toml:"group"`
 	Nodes []string `toml:"nodes"` // public files of the nodes
-	// address for envelopes, in the place of nodes: the party keeps no log
+	// address for envelopes, for a party that has no nodes and keeps no log
 	Post     string        `toml:"post"`
 	Officers []PageOfficer `toml:"officers"`
-	// last time at which every contact point was tried and found right
+	// when all contact points were last tested successfully
 	Confirmed time.Time `toml:"confirmed"`
 	// salted SHA-256 of network prefixes, in hexadecimal
 	Prefixes []string `toml:"prefixes"`
@@ -52,7 +52,7 @@ type PageOfficer struct {
 	Person  string        `toml:"person"`  // salted SHA-256 of the person's name, in hexadecimal
 }
 
-// ParseDuties reads the roles of an officer and, behind @, the seat: liaison,operator@technical.
+// ParseDuties parses an officer's roles and optional seat, as in "liaison,operator@technical".
 func ParseDuties(text string) (roles []string, seat hotline.Seats, err error) {
 	list, name, seated := strings.Cut(strings.ToLower(text), "@")
 	if seat = hotline.SeatsByName(name); seated && seat != hotline.Diplomatic && seat != hotline.Technical {
@@ -65,8 +65,8 @@ func ParseDuties(text string) (roles []string, seat hotline.Seats, err error) {
 // officerTerm is the default validity of an officer's key.
 const officerTerm = 5 * 365 * 24 * time.Hour
 
-// LoadPage reads a page file: strict TOML with the keys of Page. Paths in it are taken from the
-// directory of the file.
+// LoadPage reads a Page from strict TOML. Relative paths in it are resolved against the file's
+// directory.
 func LoadPage(path string) (*Page, error) {
 	text, err := ReadFile(path, MaxPage)
 	if err != nil {
@@ -94,15 +94,15 @@ func (p *Page) SetConfirmed(text string) error {
 		return nil
 	}
 	t, err := ParseTime(text)
-	p.Confirmed = momentOf(t)
+	p.Confirmed = toStdTime(t)
 	return err
 }
 
 // SetUTCOffset sets UTCOffset from a text such as "2h" or "-5h30m".
 func (p *Page) SetUTCOffset(text string) error { return p.UTCOffset.UnmarshalText([]byte(text)) }
 
-// closedInto sets d.Closed from SIZE:ROOT. An empty text changes nothing.
-func closedInto(d *hotline.Directory, text string) error {
+// parseClosedHead parses SIZE:ROOT into d.Closed. An empty text changes nothing.
+func parseClosedHead(d *hotline.Directory, text string) error {
 	if text == "" {
 		return nil
 	}
@@ -117,20 +117,20 @@ func closedInto(d *hotline.Directory, text string) error {
 	return nil
 }
 
-// DraftDirectory returns the directory of a page, with the keys from the named public files, sorted
-// and checked by every rule that one page can break. now is the default time of issue and the
-// default beginning of officers' validity.
+// DraftDirectory builds the directory that p describes: it loads the public key files, sorts the
+// entries and checks every rule that a single directory can break. now is the default issue time
+// and the default start of officers' validity.
 func DraftDirectory(p *Page, now hotline.Time) (*hotline.Directory, error) {
 	d := &hotline.Directory{Party: hotline.Party(p.Party), Number: p.Number, Generation: max(p.Generation, 1),
-		Issued: cmp.Or(timeOf(p.Issued), now), UTCOffset: int64(p.UTCOffset), Confirmed: timeOf(p.Confirmed)}
-	if err := closedInto(d, p.Closed); err != nil {
+		Issued: cmp.Or(fromStdTime(p.Issued), now), UTCOffset: int64(p.UTCOffset), Confirmed: fromStdTime(p.Confirmed)}
+	if err := parseClosedHead(d, p.Closed); err != nil {
 		return nil, err
 	}
 	if p.Post != "" {
 		d.Post, d.Generation = p.Post, p.Generation
 	}
 	proved := proofs{}
-	if err := proved.takeGroup(d, p.Group); err != nil {
+	if err := proved.loadGroupKeys(d, p.Group); err != nil {
 		return nil, err
 	}
 	for _, file := range p.Nodes {
@@ -158,16 +158,16 @@ func DraftDirectory(p *Page, now hotline.Time) (*hotline.Directory, error) {
 	}
 	slices.SortFunc(d.Nodes, func(a, b hotline.Node) int { return cmp.Compare(a.Name, b.Name) })
 	slices.SortFunc(d.Officers, func(a, b hotline.Officer) int { return cmp.Compare(a.Name, b.Name) })
-	proved.into(d)
+	proved.appendTo(d)
 	return d, d.Validate()
 }
 
 // proofs holds the proofs of possession, by key.
 type proofs map[keys.Public][]byte
 
-// takeGroup puts the keys of the party's group into d. A party without a log keeps four of them for
-// the day on which it opens one.
-func (p proofs) takeGroup(d *hotline.Directory, dir string) error {
+// loadGroupKeys loads the group's public keys from dir into d. A party without a log leaves four of
+// them unlisted until it opens one.
+func (p proofs) loadGroupKeys(d *hotline.Directory, dir string) error {
 	group, err := LoadGroup(dir)
 	if err != nil {
 		return err
@@ -186,8 +186,8 @@ func (p proofs) takeGroup(d *hotline.Directory, dir string) error {
 	return nil
 }
 
-// into appends the proofs to d, in the order of d's keys.
-func (p proofs) into(d *hotline.Directory) {
+// appendTo appends the proofs to d, in the order of d's keys.
+func (p proofs) appendTo(d *hotline.Directory) {
 	for _, k := range d.ListedKeys() {
 		d.Possession = append(d.Possession, p[k.Key])
 	}
@@ -204,8 +204,8 @@ func proofsOf(d *hotline.Directory) proofs {
 	return p
 }
 
-// ListedIn returns the public key of the node or officer with this name in a directory, as its
-// public file holds the key; nil: there is none.
+// ListedIn returns the public key of the named node or officer in d, with everything that its
+// public file holds, or nil.
 func ListedIn(d *hotline.Directory, name string) *PublicKey {
 	proved := proofsOf(d)
 	if n := d.Node(name); n != nil {
@@ -224,8 +224,8 @@ func (p proofs) linesOf(k PublicKey) (keyLines, error) {
 	return keyLines{Fingerprint: k.Fingerprint(), Key: text, Possession: hex.EncodeToString(p[k.Signing])}, err
 }
 
-// read returns the signing key in the lines of a draft, and keeps its proof.
-func (p proofs) read(place string, l keyLines) (keys.Public, error) {
+// parseKey returns the signing key in the lines of a draft, and keeps its proof.
+func (p proofs) parseKey(place string, l keyLines) (keys.Public, error) {
 	k, err := parseHexKey(place, l.Key, l.Fingerprint)
 	if err == nil {
 		p[k], err = parseProof(l.Possession)
@@ -247,7 +247,7 @@ func (o *PageOfficer) SetValidity(from, until string) error {
 		if err != nil {
 			return err
 		}
-		*end.target = momentOf(t)
+		*end.target = toStdTime(t)
 	}
 	return nil
 }
@@ -257,9 +257,10 @@ func (o *PageOfficer) load(now hotline.Time) (officer hotline.Officer, proof []b
 	if err != nil {
 		return officer, nil, err
 	}
-	from := cmp.Or(timeOf(o.From), now)
+	from := cmp.Or(fromStdTime(o.From), now)
 	officer = hotline.Officer{Name: k.Name, Key: k.Signing, Seat: o.Seat, From: from,
-		Until: cmp.Or(timeOf(o.Until), from+hotline.Time(officerTerm.Milliseconds())), Revoked: timeOf(o.Revoked)}
+		Until:   cmp.Or(fromStdTime(o.Until), from+hotline.Time(officerTerm.Milliseconds())),
+		Revoked: fromStdTime(o.Revoked)}
 	if officer.Person, err = ParseID(o.Person); err != nil {
 		return officer, nil, err
 	}
@@ -287,9 +288,9 @@ func parseRoles(officer string, names []string) ([]hotline.Role, error) {
 	return list, nil
 }
 
-// Warning returns the fault of a directory that a party may sign all the same, with the next step;
-// "": there is none. A stolen key of the only liaison must be revoked at once, so a seat without a
-// liaison is no reason to refuse (SPEC §6.15 rule 9).
+// Warning describes a problem that does not prevent signing d, with a hint on fixing it, or returns
+// "". A seat without a liaison is only a warning, because the stolen key of the only liaison must
+// be revocable at once (SPEC §6.15 rule 9).
 func Warning(d *hotline.Directory) string {
 	seats := d.VacantSeats(d.Issued)
 	switch seats {
@@ -303,10 +304,9 @@ func Warning(d *hotline.Directory) string {
 		"To keep the seat, give it to a liaison before you sign", seats.InWords(), d.Number, d.Party)
 }
 
-// SignDirectory signs a directory with the party's root key, under the newest convention that names
-// the party, and verifies the result as the party's next page. It refuses an older number or
-// generation, a key that another place uses, and another party's root key. documents stay
-// unchanged.
+// SignDirectory signs d with the party's root key under the newest convention that names the party,
+// and verifies the result as the party's next directory. It refuses an older number or generation,
+// a key already used elsewhere, and another party's root key. It does not modify documents.
 func SignDirectory(d *hotline.Directory, documents *Documents, root keys.Signer) (*hotline.SignedDirectory, error) {
 	c := hotline.NewestNaming(d.Party, documents.Conventions)
 	if c == nil {
@@ -375,7 +375,7 @@ type officerText struct {
 	keyLines
 }
 
-// keyLines are the last lines of each table with a key.
+// keyLines holds the TOML fields common to every table that describes a key.
 type keyLines struct {
 	Fingerprint string `toml:"fingerprint"`
 	Key         string `toml:"key"`
@@ -420,11 +420,11 @@ func inspect[B hotline.Body](raw []byte, kind string) (st *hotline.Statement, b 
 }
 
 func encodeDirectory(head string, d *hotline.Directory, proved proofs) ([]byte, error) {
-	t := directoryText{Party: string(d.Party), Number: d.Number, Issued: momentOf(d.Issued),
+	t := directoryText{Party: string(d.Party), Number: d.Number, Issued: toStdTime(d.Issued),
 		Generation: d.Generation, Post: d.Post,
 		UTCOffset: millis(d.UTCOffset), Prefixes: []string{}}
 	if d.Confirmed != 0 {
-		confirmed := momentOf(d.Confirmed)
+		confirmed := toStdTime(d.Confirmed)
 		t.Confirmed = &confirmed
 	}
 	if c := d.Closed; c != nil {
@@ -450,9 +450,9 @@ func encodeDirectory(head string, d *hotline.Directory, proved proofs) ([]byte, 
 			return nil, err
 		}
 		line := officerText{Name: o.Name, Roles: hotline.Strings(o.Roles), Seat: o.Seat,
-			From: momentOf(o.From), Until: momentOf(o.Until), keyLines: lines}
+			From: toStdTime(o.From), Until: toStdTime(o.Until), keyLines: lines}
 		if o.Revoked != 0 {
-			revoked := momentOf(o.Revoked)
+			revoked := toStdTime(o.Revoked)
 			line.Revoked = &revoked
 		}
 		if !o.Person.IsZero() {
@@ -489,19 +489,19 @@ func ParseDirectoryDraft(text []byte) (*hotline.Directory, error) {
 		return nil, hotline.Refuse(hotline.CodeDocument, "draft of a directory: %v", err)
 	}
 	d := &hotline.Directory{Party: hotline.Party(strict.Party(t.Party)), Number: t.Number,
-		Issued: timeOf(t.Issued), Generation: t.Generation, Post: t.Post, UTCOffset: int64(t.UTCOffset)}
+		Issued: fromStdTime(t.Issued), Generation: t.Generation, Post: t.Post, UTCOffset: int64(t.UTCOffset)}
 	if t.Confirmed != nil {
-		d.Confirmed = timeOf(*t.Confirmed)
+		d.Confirmed = fromStdTime(*t.Confirmed)
 	}
-	if err := closedInto(d, t.Closed); err != nil {
+	if err := parseClosedHead(d, t.Closed); err != nil {
 		return nil, err
 	}
 	proved := proofs{}
-	if err := t.groupInto(d, proved); err != nil {
+	if err := t.parseGroupKeys(d, proved); err != nil {
 		return nil, err
 	}
 	for _, n := range t.Nodes {
-		key, err := proved.read("node "+n.Name, n.keyLines)
+		key, err := proved.parseKey("node "+n.Name, n.keyLines)
 		if err != nil {
 			return nil, err
 		}
@@ -521,11 +521,11 @@ func ParseDirectoryDraft(text []byte) (*hotline.Directory, error) {
 		}
 		d.Prefixes = append(d.Prefixes, id)
 	}
-	proved.into(d)
+	proved.appendTo(d)
 	return d, d.Validate()
 }
 
-func (t *directoryText) groupInto(d *hotline.Directory, proved proofs) error {
+func (t *directoryText) parseGroupKeys(d *hotline.Directory, proved proofs) error {
 	targets := map[string]*keys.Public{keys.PurposeLog: &d.Log, keys.PurposeService: &d.Service,
 		keys.PurposeWitness: &d.Witness, keys.PurposeWitnessPQ: &d.WitnessPQ}
 	for _, k := range t.Group {
@@ -547,7 +547,7 @@ func (t *directoryText) groupInto(d *hotline.Directory, proved proofs) error {
 			return hotline.Refuse(hotline.CodeDocument, "group key %q is unknown or stands twice", k.Purpose)
 		}
 		var err error
-		if *target, err = proved.read(k.Purpose+" key", k.keyLines); err != nil {
+		if *target, err = proved.parseKey(k.Purpose+" key", k.keyLines); err != nil {
 			return err
 		}
 	}
@@ -555,12 +555,12 @@ func (t *directoryText) groupInto(d *hotline.Directory, proved proofs) error {
 }
 
 func (o *officerText) officer(proved proofs) (hotline.Officer, error) {
-	officer := hotline.Officer{Name: o.Name, Seat: o.Seat, From: timeOf(o.From), Until: timeOf(o.Until)}
+	officer := hotline.Officer{Name: o.Name, Seat: o.Seat, From: fromStdTime(o.From), Until: fromStdTime(o.Until)}
 	if o.Revoked != nil {
-		officer.Revoked = timeOf(*o.Revoked)
+		officer.Revoked = fromStdTime(*o.Revoked)
 	}
 	var err error
-	if officer.Key, err = proved.read("officer "+o.Name, o.keyLines); err != nil {
+	if officer.Key, err = proved.parseKey("officer "+o.Name, o.keyLines); err != nil {
 		return officer, err
 	}
 	if officer.Person, err = ParseID(o.Person); err != nil {

@@ -1,12 +1,14 @@
-// Package ceremony holds the offline work of parties and officers: making keys, drafting, signing
-// and verifying the convention and directories. InitParty, NewOfficer and NewNode make keys. A
-// Proposal begins a convention, DraftDirectory a directory. LoadDocuments verifies signed
-// documents. The command hotline is the face of this package; test networks call it directly.
+// Package ceremony implements the offline key ceremony: generating keys, and drafting, signing and
+// verifying the convention and the parties' directories.
 //
-// Private keys are written encrypted, never overwritten, and each beside a public key file to hand
-// on. Drafts are text (TOML) that people read and compare; signed documents are the CBOR of SPEC
-// §5, one a file.
+// [InitParty], [NewOfficer] and [NewNode] generate keys. A [Proposal] starts a convention and
+// [DraftDirectory] a directory. [LoadDocuments] verifies signed documents. The hotline command is
+// the front end; test networks call the package directly.
 //
-// After an error the request has failed and no file has changed. A broken rule of documents carries
-// a code of SPEC §10.
+// Private keys are written encrypted and never overwritten, each with a public key file to hand
+// out. Drafts are TOML for people to read and compare. Signed documents are CBOR (SPEC §5), one per
+// file.
+//
+// A call that fails changes no file. A violation of the document rules carries a code from SPEC
+// §10.
 package ceremony

@@ -20,11 +20,11 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// MaxDocumentFiles bounds the *.cbor files of one directory of documents: every party's
-// DirectoryMemory newest directories are far below it for any network that a person keeps by hand.
+// MaxDocumentFiles limits the *.cbor files in a folder of documents. It is far more than any
+// network maintained by hand needs.
 const MaxDocumentFiles = 16384
 
-// DocumentExt is the ending of the name of every file that LoadDocuments reads.
+// DocumentExt is the extension of the files that LoadDocuments reads.
 const DocumentExt = ".cbor"
 
 // Documents holds verified convention versions and directories. The zero value holds none and
@@ -32,18 +32,17 @@ const DocumentExt = ".cbor"
 type Documents struct {
 	Conventions []*hotline.SignedConvention                  // by version, from 1, without gaps
 	Directories map[hotline.Party][]*hotline.SignedDirectory // by number, rising
-	// of OpenDocuments: files without a good document; each error begins with the path
+	// files that OpenDocuments rejected; each error starts with the path
 	Refused []error
 
 	pin    hotline.ID
-	unread *unread // of LoadKnown; nil: Directories holds all
+	unread *lazyDirectories // set by LoadKnown; if nil, Directories is complete
 	keyof  map[keys.ID]hotline.KeyUse
 	// convention version under which the newest directory of a party was signed
 	last map[hotline.Party]uint64
 }
 
-// LoadDocuments is OpenDocuments for a directory that must be whole: the first refused file is an
-// error, and no document is returned.
+// LoadDocuments is like OpenDocuments, but fails if any file is refused.
 func LoadDocuments(dir string, pin hotline.ID) (*Documents, error) {
 	d, err := OpenDocuments(dir, pin)
 	if err == nil && len(d.Refused) > 0 {
@@ -52,13 +51,12 @@ func LoadDocuments(dir string, pin hotline.ID) (*Documents, error) {
 	return d, err
 }
 
-// OpenDocuments reads every file *.cbor in dir (no hidden file, and no subdirectory), each one
-// convention version or one directory, and verifies them as a chain: conventions by version, then
-// directories by party and number. The same document in two files counts once. A pin that is not
-// zero is the id that the convention must have.
+// OpenDocuments reads the *.cbor files in dir, skipping hidden files and subdirectories, and
+// verifies them as a chain: conventions by version, then directories by party and number.
+// Duplicates count once. A non-zero pin is the id that the convention must have.
 //
-// A damaged or false file keeps no other back: the documents name it in Refused. Without a
-// convention, or without a pin between two, there is an error.
+// A damaged or forged file is listed in Refused and does not block the others. It is an error if
+// there is no convention, or if there are two and no pin selects one.
 func OpenDocuments(dir string, pin hotline.ID) (*Documents, error) {
 	found, unread, err := readDocuments(dir)
 	if err != nil {
@@ -82,7 +80,7 @@ func (d *Documents) Fault() error {
 	if len(d.Refused) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%d document files are passed over: copy each of them again, or remove it; the first is %w",
+	return fmt.Errorf("%d document files were skipped: copy each of them again, or remove it; the first is %w",
 		len(d.Refused), d.Refused[0])
 }
 
@@ -122,8 +120,8 @@ func documentPaths(dir string) (paths []string, err error) {
 	return paths, nil
 }
 
-// IsDocument reports whether a file with this name holds a document. Hidden files do not: some
-// systems write one beside each file of a stick.
+// IsDocument reports whether name is a document's file name. Hidden files are not: some systems
+// write one next to every file on a USB stick.
 func IsDocument(name string) bool {
 	return strings.EqualFold(filepath.Ext(name), DocumentExt) && !strings.HasPrefix(name, ".")
 }
@@ -146,7 +144,7 @@ func readDocument(path string) (documentFile, error) {
 
 // ReadFile reads a regular file of at most max bytes. Every error names the path.
 func ReadFile(path string, max int) ([]byte, error) {
-	info, err := os.Stat(path) // before opening: a pipe would hold the reader up
+	info, err := os.Stat(path) // check first: opening a pipe would block
 	if err != nil {
 		return nil, err
 	}
@@ -188,7 +186,7 @@ func (d *Documents) Add(raw []byte) error {
 }
 
 func (d *Documents) add(st *hotline.Statement) error {
-	if err := d.verifyUnread(); err != nil {
+	if err := d.verifyCached(); err != nil {
 		return err
 	}
 	if st.Header.Kind == hotline.KindConvention {
@@ -217,7 +215,7 @@ func (d *Documents) addConvention(st *hotline.Statement) error {
 	for _, m := range c.Parties {
 		uses[m.Root.ID()] = hotline.KeyUse{Party: m.Party, Place: "root key"}
 	}
-	if err := d.claim(uses); err != nil {
+	if err := d.claimKeys(uses); err != nil {
 		return err
 	}
 	d.Conventions = append(d.Conventions, c)
@@ -239,9 +237,9 @@ func (d *Documents) parseDirectory(st *hotline.Statement) (*hotline.SignedDirect
 	return hotline.ParseDirectory(st.Raw, d.Conventions[version-1])
 }
 
-// addDirectory takes a directory that was signed under a version of the convention. Later
-// directories of the party must name that version or a newer one, so that a root key that was
-// replaced cannot come back once its successor has signed.
+// addDirectory adds a directory signed under the given convention version. The party's later
+// directories must name that version or a newer one, so that a replaced root key cannot come back
+// once its successor has signed.
 func (d *Documents) addDirectory(next *hotline.SignedDirectory, version uint64) error {
 	p := next.Party
 	if before := d.Directory(p); before != nil {
@@ -262,7 +260,7 @@ func (d *Documents) addDirectory(next *hotline.SignedDirectory, version uint64) 
 	for id, places := range next.Uses() {
 		uses[id] = places[0]
 	}
-	if err := d.claim(uses); err != nil {
+	if err := d.claimKeys(uses); err != nil {
 		return err
 	}
 	if d.Directories == nil {
@@ -274,7 +272,7 @@ func (d *Documents) addDirectory(next *hotline.SignedDirectory, version uint64) 
 
 // With returns a copy of d with one more document, as Add takes it.
 func (d *Documents) With(raw []byte) (*Documents, error) {
-	if err := d.verifyUnread(); err != nil {
+	if err := d.verifyCached(); err != nil {
 		return nil, err
 	}
 	next := d.clone()
@@ -337,9 +335,9 @@ func CompareDocuments(a, b *hotline.Statement) int {
 		bytes.Compare(a.Raw, b.Raw))
 }
 
-// verifyAll takes the files in the order that a chain needs, and names those that do not fit in
-// Refused. It verifies the directories on all processors: a large convention has thousands of
-// signatures, and every command of an officer waits for them.
+// verifyAll adds the files in chain order and lists those that fail in Refused. Directories are
+// verified in parallel: a large convention has thousands of signatures, and every officer command
+// waits for them.
 func verifyAll(found []documentFile, pin hotline.ID) *Documents {
 	slices.SortFunc(found, func(a, b documentFile) int {
 		return cmp.Or(CompareDocuments(a.st, b.st), cmp.Compare(a.path, b.path))
@@ -374,8 +372,9 @@ func verifyAll(found []documentFile, pin hotline.ID) *Documents {
 	return d
 }
 
-// claim holds SPEC §5.3 rule 3 over all documents: a key has one owner and one place, for ever.
-func (d *Documents) claim(uses map[keys.ID]hotline.KeyUse) error {
+// claimKeys enforces SPEC §5.3 rule 3 across all documents: a key has one owner and one use, for
+// ever.
+func (d *Documents) claimKeys(uses map[keys.ID]hotline.KeyUse) error {
 	var clashes []string
 	for id, use := range uses {
 		if other, ok := d.keyof[id]; ok && other != use {
@@ -413,10 +412,10 @@ func (d *Documents) ConventionAt(t hotline.Time) *hotline.SignedConvention {
 	return in
 }
 
-// Of returns the directories of p by number, rising.
+// Of returns the directories of p in ascending order of number.
 func (d *Documents) Of(p hotline.Party) []*hotline.SignedDirectory {
 	if d.unread != nil {
-		return d.unread.of(p, d.Conventions)
+		return d.unread.directoriesOf(p, d.Conventions)
 	}
 	return d.Directories[p]
 }
@@ -501,7 +500,7 @@ func StoreDocument(dir string, raw []byte) (string, error) {
 	return path, WriteDocument(path, raw)
 }
 
-// Store writes every document to a directory, which it makes if need be.
+// Store writes every document to a directory, which it makes if necessary.
 func (d *Documents) Store(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
@@ -514,8 +513,8 @@ func (d *Documents) Store(dir string) error {
 	return nil
 }
 
-// WriteDocument writes a signed document to path, mode 0644, synced. A file with the same bytes may
-// exist; another one is never replaced: the error satisfies errors.Is(err, fs.ErrExist).
+// WriteDocument writes and syncs a signed document with mode 0644. It is idempotent, but never
+// replaces a file with different content: that error satisfies errors.Is(err, fs.ErrExist).
 func WriteDocument(path string, raw []byte) error {
 	if old, err := ReadFile(path, hotline.MaxDocument); err == nil && bytes.Equal(old, raw) {
 		return nil

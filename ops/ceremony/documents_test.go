@@ -48,8 +48,8 @@ func (w *world) amend(change func(*hotline.Convention)) *hotline.SignedConventio
 	return hotlinetest.Amend(w.v1, &c, w.a, w.b)
 }
 
-// TestWhoIsToLeaveSignsPages: until a version without the party comes into force, the party can
-// still revoke a key.
+// Promise: a party that is about to leave can still revoke a key until the version without it takes
+// effect.
 func TestWhoIsToLeaveSignsPages(t *testing.T) {
 	w := newWorld()
 	c := hotlinetest.NewParty("XC", "ceremony")
@@ -162,9 +162,8 @@ func TestLoadDocumentsNamesTheBadFile(t *testing.T) {
 	}
 }
 
-// Promise: files that other systems leave in a folder, and files that were cut off or changed on
-// their way, keep no document back. Each file with the name of a document is named with its fault.
-// Two conventions need a pin.
+// Promise: stray, truncated and corrupted files do not block the good documents, and each bad
+// *.cbor file is reported. Two conventions need a pin.
 func TestBadFilesKeepNoDocumentBack(t *testing.T) {
 	w, other := newWorld(), newWorld()
 	other.v1 = hotlinetest.Convention(hotlinetest.Terms("standard"), other.a, other.b)
@@ -209,9 +208,8 @@ func generation(d *hotline.Directory, n uint64) *hotline.Directory {
 	return d
 }
 
-// TestReplacedRootKeyDoesNotComeBack: a page signed by the old root key stays valid after an
-// amendment replaces that key. After the new key has signed a page, the old key can sign no later
-// page.
+// Promise: a directory signed by the old root key stays valid after an amendment replaces that key.
+// Once the new key has signed a directory, the old key can sign no later one.
 func TestReplacedRootKeyDoesNotComeBack(t *testing.T) {
 	w := newWorld()
 	a1, stale := w.a.Directory(1), w.a.SignDirectory(w.a.Page(3))

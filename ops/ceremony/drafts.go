@@ -13,7 +13,7 @@ import (
 // the tag of COSE_Sign.
 func IsDraft(data []byte) bool { return !bytes.HasPrefix(data, []byte{0xd8, 0x62}) }
 
-// Values returns the text of a draft as values that print as JSON, under the same names.
+// Values decodes a TOML draft into a map, for printing as JSON with the same keys.
 func Values(text []byte) (map[string]any, error) {
 	values := map[string]any{}
 	if err := toml.Unmarshal(text, &values); err != nil {

@@ -30,8 +30,8 @@ func three() (a, b, c *hotlinetest.Party) {
 	return hotlinetest.NewParty("XA", "d"), hotlinetest.NewParty("XB", "d"), hotlinetest.NewParty("XC", "d")
 }
 
-// travel returns the draft after writing and reading, as between two parties.
-func travel(t *testing.T, d *ConventionDraft) *ConventionDraft {
+// roundTrip returns the draft after writing and reading, as between two parties.
+func roundTrip(t *testing.T, d *ConventionDraft) *ConventionDraft {
 	t.Helper()
 	text, err := d.Encode()
 	if err != nil {
@@ -62,12 +62,12 @@ func TestPartiesSignInAnyOrder(t *testing.T) {
 			if len(d.Missing()) != 3-i {
 				t.Errorf("%d are missing after %d of 3", len(d.Missing()), i)
 			}
-			d = travel(t, d)
+			d = roundTrip(t, d)
 			if err := SignConvention(d, p.Root); err != nil {
 				t.Fatal(err)
 			}
 		}
-		signed, err := travel(t, d).Finish(nil)
+		signed, err := roundTrip(t, d).Finish(nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -179,7 +179,7 @@ func TestAmendmentNamesItsSigners(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	v2, err := travel(t, d).Finish(v1)
+	v2, err := roundTrip(t, d).Finish(v1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -217,7 +217,7 @@ func TestObserversSignForThemselvesAlone(t *testing.T) {
 		if err != nil {
 			return "", err
 		}
-		for _, s := range travel(t, d).Signers {
+		for _, s := range roundTrip(t, d).Signers {
 			codes += string(s.Party)
 		}
 		return codes, nil
@@ -260,7 +260,7 @@ func TestObserversSignForThemselvesAlone(t *testing.T) {
 // term stays off.
 func TestTermsAreSetByName(t *testing.T) {
 	terms := hotlinetest.Terms("crisis")
-	for _, c := range clocks(&terms) {
+	for _, c := range timeLimits(&terms) {
 		for lane, d := range c.lanes {
 			name := c.name
 			if len(c.lanes) > 1 {
@@ -384,8 +384,8 @@ func TestProposalKeepsWhatItDoesNotName(t *testing.T) {
 	}
 }
 
-// Promise: a page file becomes a draft for the root key, and then a signed directory. Paths start
-// at the file, and a time without an offset is UTC on every machine.
+// Promise: party.toml becomes a draft for the root key, and then a signed directory. Paths are
+// relative to the file, and a time without an offset is UTC on every machine.
 func TestPageBecomesTheDirectory(t *testing.T) {
 	zone := time.Local
 	time.Local = time.FixedZone("far away", 9*3600)
@@ -575,7 +575,7 @@ func TestAccessionNamesItsSigners(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	v2, err := travel(t, draft).Finish(v1)
+	v2, err := roundTrip(t, draft).Finish(v1)
 	if err != nil || len(draft.Signers) != 2 || !v2.Member("XD").Acceded {
 		t.Fatalf("%d signers, %v", len(draft.Signers), err)
 	}

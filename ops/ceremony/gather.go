@@ -13,19 +13,18 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// maxGathered bounds the files and directories that GatherDocuments looks at.
+// maxGathered limits the files and directories that GatherDocuments looks at.
 const maxGathered = 100_000
 
-// Gathered is a document that a person has brought, not verified yet.
+// Gathered is one unverified document found by GatherDocuments.
 type Gathered struct {
 	Path      string
 	Statement *hotline.Statement // nil: the file holds none
 	Err       error              // begins with the path; nil: Statement is set
 }
 
-// GatherDocuments returns the documents at a path: a file, a directory, or a ZIP archive. In the
-// last two it reads each file *.cbor, also in the directories below, and passes over hidden ones. A
-// file that fails keeps no other back.
+// GatherDocuments returns the documents in a file, a directory or a ZIP archive. The last two are
+// searched recursively for *.cbor, skipping hidden files. One bad file does not block the others.
 func GatherDocuments(name string) ([]Gathered, error) {
 	info, err := os.Stat(name)
 	if err != nil {
@@ -63,7 +62,7 @@ func gather(root string, in fs.FS) (found []Gathered, err error) {
 				return fs.SkipDir
 			}
 		case !e.IsDir() && IsDocument(e.Name()):
-			st, err := readIn(in, name)
+			st, err := readDocumentFS(in, name)
 			if err != nil {
 				err = fmt.Errorf("%s: %w", place, err)
 			}
@@ -78,10 +77,10 @@ func gather(root string, in fs.FS) (found []Gathered, err error) {
 	return found, err
 }
 
-// readIn reads a document of a directory or an archive.
-func readIn(in fs.FS, name string) (*hotline.Statement, error) {
+// readDocumentFS reads a document of a directory or an archive.
+func readDocumentFS(in fs.FS, name string) (*hotline.Statement, error) {
 	if info, err := fs.Stat(in, name); err != nil {
-		// before opening: a pipe would hold the reader up
+		// checked first, because opening a pipe would block
 		return nil, err
 	} else if !info.Mode().IsRegular() {
 		return nil, errors.New("not a regular file")

@@ -15,9 +15,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: documents come out of a directory and out of an archive, wherever they lie in it. A
-// broken file, a pipe, a link to nothing and a directory with the name of a document are each
-// named, and keep no document back.
+// Promise: documents are found at any depth in a directory or an archive. A broken file, a pipe, a
+// dangling link and a directory named like a document are each reported, and block nothing.
 func TestGatherPassesOverBadFiles(t *testing.T) {
 	a := hotlinetest.NewParty("XA", "gather")
 	convention := hotlinetest.Convention(hotlinetest.Terms("crisis"), a, hotlinetest.NewParty("XB", "gather"))

@@ -47,7 +47,7 @@ type keyFile struct {
 	open    func() (keys.Key, error)
 }
 
-// OpenKeyring lists the keys in dir. A file that cannot be read is reported when a key is missed.
+// OpenKeyring lists the keys in dir. An unreadable file is reported only when a lookup fails.
 func OpenKeyring(dir string, passphrase []byte) *Keyring {
 	r := &Keyring{dir: dir, passphrase: bytes.Clone(passphrase), destroyed: map[keys.ID]bool{}}
 	r.scan()
@@ -111,7 +111,8 @@ func (r *Keyring) readFile(path string) (*keyFile, error) {
 	return f, nil
 }
 
-// scan only adds: a running node keeps a key whose file was replaced.
+// scan looks for new key files. It never drops a key, so a running node keeps one whose file was
+// replaced.
 func (r *Keyring) scan() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -125,8 +126,8 @@ func (r *Keyring) scan() {
 	}
 }
 
-// known returns the usable files of a key, without a look at the disk.
-func (r *Keyring) known(purpose string, id keys.ID) (files []*keyFile) {
+// cachedFiles returns the cached usable files of a key, without reading the disk.
+func (r *Keyring) cachedFiles(purpose string, id keys.ID) (files []*keyFile) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, f := range r.files {
@@ -143,7 +144,7 @@ func (r *Keyring) file(purpose string, id keys.ID) (*keyFile, error) {
 		if again > 0 {
 			r.scan()
 		}
-		for _, f := range r.known(purpose, id) {
+		for _, f := range r.cachedFiles(purpose, id) {
 			if _, cause = f.open(); cause == nil {
 				return f, nil
 			}
@@ -185,9 +186,9 @@ func (r *Keyring) IDs(purpose string, fresh bool) (ids []keys.ID) {
 	return ids
 }
 
-// sealing returns the sealing key with this ID, or nil if no known file holds it.
-func (r *Keyring) sealing(id keys.ID) (*keys.SealingPrivate, error) {
-	if len(r.known(keys.PurposeSealing, id)) == 0 {
+// sealingKey returns the sealing key with this ID, or nil if no known file holds it.
+func (r *Keyring) sealingKey(id keys.ID) (*keys.SealingPrivate, error) {
+	if len(r.cachedFiles(keys.PurposeSealing, id)) == 0 {
 		return nil, nil
 	}
 	key, err := r.Key(keys.PurposeSealing, id)
@@ -206,7 +207,7 @@ func (r *Keyring) OpenSealed(st *hotline.Statement) (blind [32]byte, body []byte
 			r.scan()
 		}
 		for _, reader := range readers {
-			key, err := r.sealing(reader.Key)
+			key, err := r.sealingKey(reader.Key)
 			if err != nil {
 				failure = hotline.Refuse(hotline.CodeUnreadable, "%v", err)
 			} else if key != nil {
@@ -223,7 +224,7 @@ func (r *Keyring) OpenSealed(st *hotline.Statement) (blind [32]byte, body []byte
 func (r *Keyring) Unseal(likely keys.ID, open func(*keys.SealingPrivate) error) error {
 	failure := error(hotline.Refuse(hotline.CodeUnreadable, "%s holds no sealing key that opens", r.dir))
 	fits := func(id keys.ID) bool {
-		key, err := r.sealing(id)
+		key, err := r.sealingKey(id)
 		if err != nil || key == nil {
 			return false
 		}
@@ -271,10 +272,10 @@ func (r *Keyring) Add(from *Keyring, want func(purpose string, id keys.ID) bool)
 
 // add returns the new file, or "" if r has the key.
 func (r *Keyring) add(from *Keyring, purpose string, id keys.ID) (string, error) {
-	for _, held := range r.known(purpose, id) {
-		// A copy of the same file needs no test, which would take a while for each key.
+	for _, held := range r.cachedFiles(purpose, id) {
+		// Skip the slow trial decryption for a file that we already have byte for byte.
 		same := func(k *keyFile) bool { return bytes.Equal(k.data, held.data) }
-		if slices.ContainsFunc(from.known(purpose, id), same) {
+		if slices.ContainsFunc(from.cachedFiles(purpose, id), same) {
 			return "", nil
 		}
 		if _, err := held.open(); err == nil {
@@ -302,7 +303,7 @@ func (r *Keyring) Destroy(id keys.ID) error {
 	defer r.mu.Unlock()
 	r.destroyed[id] = true
 	isKey := func(f *keyFile) bool { return f.id == id && f.purpose == keys.PurposeSealing }
-	files, _ := r.read() // afresh: a known path may hold another key by now
+	files, _ := r.read() // reread: a known path may hold another key by now
 	for _, f := range files {
 		if !isKey(f) {
 			continue

@@ -21,13 +21,14 @@ const (
 var GroupPurposes = []string{keys.PurposeLog, keys.PurposeService, keys.PurposeWitness, keys.PurposeWitnessPQ,
 	keys.PurposeSealing}
 
-// secret is a private key of either sort.
+// secret is a private signing or sealing key.
 type secret interface {
 	Encrypt(purpose string, passphrase []byte, cost keys.Cost) ([]byte, error)
 }
 
-// keyPair makes the private and the public file of one key.
-func keyPair(path string, public *PublicKey, private secret, passphrase []byte, cost keys.Cost) ([]newFile, error) {
+// keyPairFiles makes the private and the public file of one key.
+func keyPairFiles(path string, public *PublicKey, private secret, passphrase []byte,
+	cost keys.Cost) ([]newFile, error) {
 	locked, err := private.Encrypt(public.Purpose, passphrase, cost)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
@@ -53,7 +54,7 @@ func InitParty(dir string, party hotline.Party, rootPass, groupPass []byte,
 	if err != nil {
 		return nil, nil, err
 	}
-	files, err := keyPair(filepath.Join(dir, RootKeyFile), root, private, rootPass, cost)
+	files, err := keyPairFiles(filepath.Join(dir, RootKeyFile), root, private, rootPass, cost)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -76,13 +77,13 @@ func initGroup(dir string, party hotline.Party, files []newFile, passphrase []by
 		if err != nil {
 			return nil, err
 		}
-		pair, err := keyPair(filepath.Join(dir, purpose+KeyExt), public, private, passphrase, cost)
+		pair, err := keyPairFiles(filepath.Join(dir, purpose+KeyExt), public, private, passphrase, cost)
 		if err != nil {
 			return nil, err
 		}
 		group, files = append(group, public), append(files, pair...)
 	}
-	return group, writeSet(files)
+	return group, writeAllOrNone(files)
 }
 
 func generate(purpose, name string) (*PublicKey, secret, error) {
@@ -102,15 +103,15 @@ func generate(purpose, name string) (*PublicKey, secret, error) {
 	return generateSigning(*public, alg)
 }
 
-// generateSigning makes a signing key for a place, and the proof that the party of that place holds
-// it, if a directory asks for one.
+// generateSigning generates a signing key for the given name and purpose, with a proof of
+// possession if directories require one.
 func generateSigning(public PublicKey, alg keys.Algorithm) (*PublicKey, *keys.Private, error) {
 	private, err := keys.Generate(alg)
 	if err != nil {
 		return nil, nil, err
 	}
 	public.Signing = private.Public()
-	if public.proves() {
+	if public.needsProof() {
 		public.Possession, err = hotline.ProvePossession(partyOf(public.Name), private)
 	}
 	return &public, private, err
@@ -129,11 +130,11 @@ func NewOfficer(dir, name string, alg keys.Algorithm, passphrase []byte, cost ke
 	if err != nil {
 		return nil, err
 	}
-	files, err := keyPair(filepath.Join(dir, name+KeyExt), public, private, passphrase, cost)
+	files, err := keyPairFiles(filepath.Join(dir, name+KeyExt), public, private, passphrase, cost)
 	if err != nil {
 		return nil, err
 	}
-	return public, writeSet(files)
+	return public, writeAllOrNone(files)
 }
 
 // NewNode makes the key directory of one node: a TLS key of its own, copies of the group's key
@@ -169,11 +170,11 @@ func NewNode(dir, name, addr, group string, passphrase []byte, cost keys.Cost) (
 		}
 		files = append(files, newFile{filepath.Join(dir, purpose+KeyExt), file, 0o600})
 	}
-	return public, writeSet(files)
+	return public, writeAllOrNone(files)
 }
 
-// groupFile returns a key file of the group as it is, after opening it: a node that cannot start is
-// noticed here.
+// groupFile returns the bytes of a group key file. It decrypts them first, so that a wrong
+// passphrase is noticed now and not when the node starts.
 func groupFile(group, purpose string, party hotline.Party, passphrase []byte) ([]byte, error) {
 	path := filepath.Join(group, purpose+KeyExt)
 	file, err := ReadFile(path, keys.MaxFile)
@@ -194,7 +195,7 @@ func groupFile(group, purpose string, party hotline.Party, passphrase []byte) ([
 	same := key.Signing != nil && key.Signing.Public() == public.Signing ||
 		key.Sealing != nil && key.Sealing.Public() == public.Sealing
 	if !same {
-		return nil, fmt.Errorf("%s: %w: the public file beside it holds another key", path, keys.ErrKey)
+		return nil, fmt.Errorf("%s: %w: the public file next to it holds another key", path, keys.ErrKey)
 	}
 	if public.Name != string(party) {
 		return nil, hotline.Refuse(hotline.CodeDocument, "%s holds the keys of %s, not of %s", group,

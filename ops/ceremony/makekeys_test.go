@@ -149,7 +149,7 @@ func TestNodeIsNotMadeOfWrongParts(t *testing.T) {
 	}{
 		"other party":      {"XB-1", "127.0.0.1:1", groupA, groupPass, "holds the keys of XA, not of XB"},
 		"wrong passphrase": {"XA-2", "127.0.0.1:1", groupA, rootPass, "wrong passphrase"},
-		"mixed group":      {"XA-2", "127.0.0.1:1", mixed, groupPass, "the public file beside it holds another key"},
+		"mixed group":      {"XA-2", "127.0.0.1:1", mixed, groupPass, "the public file next to it holds another key"},
 		"no group":         {"XA-2", "127.0.0.1:1", a, groupPass, "log.key"},
 		"no port":          {"XA-2", "127.0.0.1", groupA, groupPass, "is not the IP:port"},
 		"port zero":        {"XA-2", "127.0.0.1:0", groupA, groupPass, "is not the IP:port"},
@@ -169,7 +169,7 @@ func TestNodeIsNotMadeOfWrongParts(t *testing.T) {
 	}
 }
 
-// Promise: a public key file with any changed part no longer reads as a key for that place.
+// Promise: a public key file is refused if any field was altered.
 func TestAlteredPublicFileIsNoticed(t *testing.T) {
 	k, err := NewOfficer(t.TempDir(), "XA-L1", keys.ES256, rootPass, cheap)
 	if err != nil {

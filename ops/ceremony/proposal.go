@@ -9,15 +9,15 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Proposal holds the values of a new version of a convention. Version 1 needs Name, Profile,
-// Parties and ValidFrom; in an amendment every missing value stays as in the version before. Begin
-// sets a missing ValidFrom.
+// Proposal describes a new version of a convention. Version 1 needs Name, Profile, Parties and
+// ValidFrom; in an amendment, omitted values are inherited from the previous version. Begin fills
+// in a missing ValidFrom.
 type Proposal struct {
 	Name      string
-	Profile   string // shipped terms; replaces all terms of the version before
+	Profile   string // name of a built-in set of terms, which replaces all previous terms
 	Parties   []PartyRoot
 	Remove    []hotline.Party
-	Observers []hotline.Party // of Parties or of the version before: from now on they only observe
+	Observers []hotline.Party // new or existing members that become observers
 	Speakers  []hotline.Party // observers of the version before that take full part from now on
 	// Secretariat names new members that exchange TEST and EXERCISE statements alone.
 	Secretariat []hotline.Party
@@ -27,7 +27,7 @@ type Proposal struct {
 	// Accede names new members that join by their own signature and that of the depositary. Any
 	// other version confirms the members that acceded before.
 	Accede []PartyRoot
-	// every duration of the terms times this, at least 1 s; before Settings
+	// multiplies every duration in the terms (minimum 1 s); applied before Settings
 	Scale     *hotline.Share
 	Settings  []string // for SetTerm
 	Amend     *hotline.Share
@@ -109,13 +109,13 @@ func (p *Proposal) Version(before *hotline.SignedConvention) (hotline.Convention
 	if len(p.Always) > 0 {
 		c.Always = p.Always
 	}
-	if err := p.terms(&c.Terms); err != nil {
+	if err := p.applyTerms(&c.Terms); err != nil {
 		return c, err
 	}
-	return c, p.members(&c)
+	return c, p.applyMembers(&c)
 }
 
-func (p *Proposal) terms(t *hotline.Terms) error {
+func (p *Proposal) applyTerms(t *hotline.Terms) error {
 	if p.Profile != "" {
 		terms, ok := hotline.Profile(p.Profile)
 		if !ok {
@@ -136,8 +136,8 @@ func (p *Proposal) terms(t *hotline.Terms) error {
 	return t.Validate()
 }
 
-// roles sets the observers. An observer makes no reservation.
-func (p *Proposal) roles(c *hotline.Convention) error {
+// applyRoles sets the observers. An observer makes no reservation.
+func (p *Proposal) applyRoles(c *hotline.Convention) error {
 	for _, list := range []struct {
 		codes    []hotline.Party
 		observer bool
@@ -145,7 +145,7 @@ func (p *Proposal) roles(c *hotline.Convention) error {
 		for _, code := range list.codes {
 			m := c.Member(code)
 			if m == nil {
-				return noParty(code)
+				return unknownPartyError(code)
 			}
 			if m.Observer = list.observer; m.Observer {
 				m.Reservations = nil
@@ -155,7 +155,7 @@ func (p *Proposal) roles(c *hotline.Convention) error {
 	return nil
 }
 
-func (p *Proposal) members(c *hotline.Convention) error {
+func (p *Proposal) applyMembers(c *hotline.Convention) error {
 	for i := range c.Parties {
 		c.Parties[i].Acceded = c.Parties[i].Acceded && len(p.Accede) > 0
 	}
@@ -177,17 +177,17 @@ func (p *Proposal) members(c *hotline.Convention) error {
 	}
 	for _, code := range p.Remove {
 		if c.Member(code) == nil {
-			return noParty(code)
+			return unknownPartyError(code)
 		}
 		c.Parties = slices.DeleteFunc(c.Parties, func(m hotline.Member) bool { return m.Party == code })
 	}
-	if err := p.roles(c); err != nil {
+	if err := p.applyRoles(c); err != nil {
 		return err
 	}
 	for _, code := range slices.Concat(p.Secretariat, p.Technical) {
 		m := c.Member(code)
 		if m == nil {
-			return noParty(code)
+			return unknownPartyError(code)
 		}
 		m.Secretariat = m.Secretariat || slices.Contains(p.Secretariat, code)
 		m.Technical = m.Technical || slices.Contains(p.Technical, code)
@@ -195,7 +195,7 @@ func (p *Proposal) members(c *hotline.Convention) error {
 	for _, r := range p.Reserve {
 		m := c.Member(r.Party)
 		if m == nil {
-			return noParty(r.Party)
+			return unknownPartyError(r.Party)
 		}
 		if !slices.Contains(m.Reservations, r.What) {
 			m.Reservations = append(slices.Clone(m.Reservations), r.What)
@@ -204,7 +204,7 @@ func (p *Proposal) members(c *hotline.Convention) error {
 	return nil
 }
 
-func noParty(code hotline.Party) error {
+func unknownPartyError(code hotline.Party) error {
 	return hotline.Refuse(hotline.CodeDocument, "%q is no party of this version", code)
 }
 

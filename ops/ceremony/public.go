@@ -17,18 +17,18 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// MaxPublicFile bounds a public key file, in bytes. The largest real one, of an ML-DSA-44 key with
+// MaxPublicFile limits a public key file, in bytes. The largest real one, of an ML-DSA-44 key with
 // its proof, is below 8 KiB.
 const MaxPublicFile = 16 << 10
 
-// Endings of the names of key files. The public file of X.key is X.pub.
+// Extensions of key files. The public file of X.key is X.pub.
 const (
 	KeyExt    = ".key"
 	PublicExt = ".pub"
 )
 
-// PublicKey is the content of a public key file: a public key with its place. Exactly one of
-// Signing and Sealing is set. The file does not prove its origin: two people compare the
+// PublicKey is the content of a public key file: a key with its purpose and owner. Exactly one of
+// Signing and Sealing is set. The file does not prove its origin, so two people compare the
 // fingerprint.
 type PublicKey struct {
 	Purpose string // as in the private key file: root, officer, tls …
@@ -37,8 +37,7 @@ type PublicKey struct {
 	Address string             // of a node: IP:port
 	Signing keys.Public        // zero for a sealing key
 	Sealing keys.SealingPublic // zero for all others
-	// of a key that a directory lists with one (SPEC §5.3 rule 10); a root key proves it under the
-	// convention
+	// proof of possession (SPEC §5.3 rule 10); a root key has none, since it signs the convention
 	Possession []byte
 }
 
@@ -103,8 +102,8 @@ func (k *PublicKey) hexKey() (string, error) {
 	return string(text), nil
 }
 
-// parseHexKey returns the signing key of a draft's line, and an error if the fingerprint does not
-// fit. Spaces in the fingerprint are ignored.
+// parseHexKey parses a signing key from a draft and checks it against the fingerprint, ignoring
+// spaces in the latter.
 func parseHexKey(place, text, fingerprint string) (keys.Public, error) {
 	var key keys.Public
 	if err := key.UnmarshalText([]byte(text)); err != nil {
@@ -134,7 +133,7 @@ func ParsePublicKey(text []byte) (*PublicKey, error) {
 	if f.Algorithm != k.Algorithm() || f.Fingerprint != k.Fingerprint() {
 		return nil, fmt.Errorf("%w: fingerprint or algorithm do not fit the key: the file was altered", keys.ErrKey)
 	}
-	if err := k.checkPlace(); err != nil {
+	if err := k.checkNameAndPurpose(); err != nil {
 		return nil, fmt.Errorf("%w: %w", keys.ErrKey, err)
 	}
 	if err := k.readPossession(f.Possession); err != nil {
@@ -143,13 +142,13 @@ func ParsePublicKey(text []byte) (*PublicKey, error) {
 	return k, nil
 }
 
-// proves reports whether a directory lists the key with a proof of possession.
-func (k *PublicKey) proves() bool {
+// needsProof reports whether a directory lists the key with a proof of possession.
+func (k *PublicKey) needsProof() bool {
 	return k.Purpose != keys.PurposeRoot && k.Purpose != keys.PurposeSealing
 }
 
 func (k *PublicKey) readPossession(text string) (err error) {
-	if !k.proves() {
+	if !k.needsProof() {
 		if text != "" {
 			return fmt.Errorf("a %s key has no proof of possession", k.Purpose)
 		}
@@ -179,7 +178,7 @@ func parseProof(text string) ([]byte, error) {
 	return proof, nil
 }
 
-func (k *PublicKey) checkPlace() error {
+func (k *PublicKey) checkNameAndPurpose() error {
 	if k.Purpose != keys.PurposeTLS && k.Address != "" {
 		return fmt.Errorf("a key for %q has no address", k.Purpose)
 	}
@@ -247,8 +246,8 @@ func LoadPublicKey(path, purpose string) (*PublicKey, error) {
 	return k, nil
 }
 
-// InspectKey returns the claims of a public or private key file. Of a private one it reads only the
-// open part: no passphrase is needed, nothing is proved, and the file bears no name.
+// InspectKey returns what a public or private key file says about its key. For a private file it
+// reads only the unencrypted header, which is unauthenticated and has no name.
 func InspectKey(path string) (k *PublicKey, private bool, err error) {
 	data, err := ReadFile(path, max(MaxPublicFile, keys.MaxFile))
 	if err != nil {
@@ -276,16 +275,16 @@ func InspectKey(path string) (k *PublicKey, private bool, err error) {
 // publicPath returns the path of the public file for a private key file.
 func publicPath(path string) string { return strings.TrimSuffix(path, KeyExt) + PublicExt }
 
-// newFile is one file of a set that is written whole or not at all.
+// newFile is one of a set of files that are written all or nothing.
 type newFile struct {
 	path string
 	data []byte
 	mode os.FileMode
 }
 
-// writeSet writes new files, and makes their directories. On the first error, such as an existing
-// file, it removes the written ones.
-func writeSet(files []newFile) error {
+// writeAllOrNone writes new files, and makes their directories. On the first error, such as an
+// existing file, it removes the written ones.
+func writeAllOrNone(files []newFile) error {
 	for _, f := range files {
 		if _, err := os.Lstat(f.path); err == nil {
 			return &os.PathError{Op: "create", Path: f.path, Err: os.ErrExist}

@@ -14,8 +14,8 @@ import (
 // millis is a duration in milliseconds with the text form 1h30m0s.
 type millis int64
 
-// missing is the value of a duration before a text is read. No rule accepts it, so a deleted line
-// is refused.
+// missing is the initial value of each duration before parsing. It is invalid, so a draft with a
+// deleted line is refused.
 const missing millis = -1
 
 // MarshalText returns the text form that UnmarshalText reads.
@@ -81,7 +81,7 @@ type termsText struct {
 func termsTextOf(t hotline.Terms) termsText {
 	text := termsText{Profile: t.Profile, OneOfficer: &t.OneOfficer, Automatic: &t.Automatic,
 		Threshold: &t.Threshold, LineAlarm: &t.LineAlarm}
-	for _, c := range pair(&text, &t) {
+	for _, c := range pairTimeLimits(&text, &t) {
 		for i, d := range c.lanes {
 			*c.text[i] = millis(*d)
 		}
@@ -89,9 +89,9 @@ func termsTextOf(t hotline.Terms) termsText {
 	return text
 }
 
-// noTerms returns the terms before a text is read, with every duration missing.
-func noTerms() (text termsText) {
-	for _, c := range pair(&text, new(hotline.Terms)) {
+// unsetTerms returns the terms before a text is read, with every duration missing.
+func unsetTerms() (text termsText) {
+	for _, c := range pairTimeLimits(&text, new(hotline.Terms)) {
 		for _, m := range c.text {
 			*m = missing
 		}
@@ -110,7 +110,7 @@ func (t termsText) terms() (hotline.Terms, error) {
 	}
 	terms := hotline.Terms{Profile: t.Profile, OneOfficer: *t.OneOfficer, Automatic: *t.Automatic,
 		Threshold: *t.Threshold, LineAlarm: *t.LineAlarm}
-	for _, c := range pair(&t, &terms) {
+	for _, c := range pairTimeLimits(&t, &terms) {
 		for i, d := range c.lanes {
 			*d = int64(*c.text[i])
 		}
@@ -118,28 +118,28 @@ func (t termsText) terms() (hotline.Terms, error) {
 	return terms, nil
 }
 
-// clock is one term of time with its name in the draft: four durations by precedence, or one.
-type clock struct {
+// timeLimit is one named time limit of the convention: a single duration, or one per precedence.
+type timeLimit struct {
 	name  string
 	lanes []*int64
 	text  []*millis // the same durations in the draft
 }
 
-func clocks(t *hotline.Terms) []clock { return pair(new(termsText), t) }
+func timeLimits(t *hotline.Terms) []timeLimit { return pairTimeLimits(new(termsText), t) }
 
-// pair returns every term of time in both forms, in the order of the draft. Both forms give a field
-// the same name.
-func pair(text *termsText, t *hotline.Terms) (list []clock) {
+// pairTimeLimits links each time limit in t to the field of the same name in the draft, in the
+// draft's order.
+func pairTimeLimits(text *termsText, t *hotline.Terms) (list []timeLimit) {
 	drafted, terms := reflect.ValueOf(text).Elem(), reflect.ValueOf(t).Elem()
 	for field, value := range drafted.Fields() {
 		name, _, _ := strings.Cut(field.Tag.Get("toml"), ",")
 		switch m := value.Addr().Interface().(type) {
 		case *millis:
-			list = append(list, clock{name, []*int64{terms.FieldByName(field.Name).Addr().Interface().(*int64)},
+			list = append(list, timeLimit{name, []*int64{terms.FieldByName(field.Name).Addr().Interface().(*int64)},
 				[]*millis{m}})
 		case *lanes:
 			d := terms.FieldByName(field.Name).Addr().Interface().(*hotline.Durations)
-			list = append(list, clock{name, []*int64{&d[0], &d[1], &d[2], &d[3]},
+			list = append(list, timeLimit{name, []*int64{&d[0], &d[1], &d[2], &d[3]},
 				[]*millis{&m.Flash, &m.Immediate, &m.Priority, &m.Routine}})
 		}
 	}
@@ -153,7 +153,7 @@ func ScaleTerms(t *hotline.Terms, num, den int64) error {
 	if num < 1 || den < 1 || num > most || den > most {
 		return hotline.Refuse(hotline.CodeDocument, "scale %d/%d: both numbers are 1 to %d", num, den, most)
 	}
-	for _, c := range clocks(t) {
+	for _, c := range timeLimits(t) {
 		for _, d := range c.lanes {
 			if *d != 0 {
 				*d = max(*d*num/den, 1000)
@@ -164,7 +164,7 @@ func ScaleTerms(t *hotline.Terms, num, den int64) error {
 }
 
 // SetTerm changes one term by its name in the draft: "acknowledge.FLASH=20s", "acknowledge=1h" for
-// all four precedences, "line_test=0s", "automatic_alert=false". DraftConvention checks the bounds
+// all four precedences, "line_test=0s", "automatic_alert=false". DraftConvention checks the limits
 // with Terms.Validate.
 func SetTerm(t *hotline.Terms, setting string) error {
 	name, value, ok := strings.Cut(setting, "=")
@@ -190,12 +190,12 @@ func SetTerm(t *hotline.Terms, setting string) error {
 		return nil
 	}
 	name, precedence, single := strings.Cut(name, ".")
-	all := clocks(t)
-	i := slices.IndexFunc(all, func(c clock) bool { return c.name == name })
+	all := timeLimits(t)
+	i := slices.IndexFunc(all, func(c timeLimit) bool { return c.name == name })
 	if i < 0 || single && len(all[i].lanes) == 1 {
 		return hotline.Refuse(hotline.CodeDocument,
 			"there is no term %q; known are %s, one_officer_flash, automatic_alert, threshold, line_alarm",
-			setting, clockNames(all))
+			setting, timeLimitNames(all))
 	}
 	v, err := ParseDuration(value)
 	if err != nil {
@@ -213,7 +213,7 @@ func SetTerm(t *hotline.Terms, setting string) error {
 	return nil
 }
 
-func clockNames(all []clock) string {
+func timeLimitNames(all []timeLimit) string {
 	var names []string
 	for _, c := range all {
 		name := c.name
@@ -236,16 +236,16 @@ func ParseFraction(text string) (num, den uint64, err error) {
 	return num, den, nil
 }
 
-// momentOf returns t in UTC. Zero stays zero.
-func momentOf(t hotline.Time) time.Time {
+// toStdTime returns t in UTC. Zero stays zero.
+func toStdTime(t hotline.Time) time.Time {
 	if t == 0 {
 		return time.Time{}
 	}
 	return time.UnixMilli(int64(t)).UTC()
 }
 
-// timeOf is the inverse of momentOf. It cuts off fractions of a millisecond.
-func timeOf(t time.Time) hotline.Time {
+// fromStdTime is the inverse of toStdTime. It cuts off fractions of a millisecond.
+func fromStdTime(t time.Time) hotline.Time {
 	if t.IsZero() {
 		return 0
 	}
@@ -258,5 +258,5 @@ func ParseTime(text string) (hotline.Time, error) {
 	if err != nil {
 		return 0, hotline.Refuse(hotline.CodeDocument, "%v", err)
 	}
-	return timeOf(t), nil
+	return fromStdTime(t), nil
 }

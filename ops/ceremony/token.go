@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// OpenKey opens a signing key of an officer or a root key: a key file that was made for purpose, or
-// the key that an address of package token names. passphrase is the PIN of a token.
+// OpenKey opens an officer's or a root signing key. place is the path of a key file made for
+// purpose, or a token address (see package token), in which case passphrase is the PIN.
 func OpenKey(place, purpose string, passphrase []byte) (keys.Signer, error) {
 	if token.IsAddress(place) {
 		a, err := token.ParseAddress(place)
@@ -58,7 +58,7 @@ func AdoptInToken(address string, pin []byte) (keys.Signer, error) {
 	return key, nil
 }
 
-// ShowOfficer writes name.pub in dir for an officer with a private key in a token.
+// ShowOfficer writes name.pub in dir for an officer whose private key is in a token.
 func ShowOfficer(dir, name string, key keys.Signer) (*PublicKey, error) {
 	if err := checkRoleName(name); err != nil {
 		return nil, err
@@ -72,7 +72,7 @@ func ShowOfficer(dir, name string, key keys.Signer) (*PublicKey, error) {
 	if err != nil {
 		return nil, err
 	}
-	return public, writeSet([]newFile{{filepath.Join(dir, name+PublicExt), text, 0o644}})
+	return public, writeAllOrNone([]newFile{{filepath.Join(dir, name+PublicExt), text, 0o644}})
 }
 
 // InitGroup is InitParty for a root key in a token: it writes root.pub and the keys of the group,

@@ -16,7 +16,7 @@ func TestSameWordsAreTheSameContent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d.Convention.ValidFrom = timeOf(time.Date(2027, 1, 1, 8, 0, 0, 0, time.UTC))
+	d.Convention.ValidFrom = fromStdTime(time.Date(2027, 1, 1, 8, 0, 0, 0, time.UTC))
 	want, err := d.Hash()
 	if err != nil {
 		t.Fatal(err)
@@ -38,7 +38,7 @@ func TestSameWordsAreTheSameContent(t *testing.T) {
 			}
 			if hash, err := got.Hash(); err != nil || hash != want {
 				t.Errorf("in %s with %s the content is valid from %v and has the name %q (%v)", zone,
-					form, momentOf(got.Convention.ValidFrom), got.Convention.Name, err)
+					form, toStdTime(got.Convention.ValidFrom), got.Convention.Name, err)
 			}
 		}
 	}

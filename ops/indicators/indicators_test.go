@@ -27,7 +27,7 @@ func sample() *Report {
 		Networks: []string{"198.51.100.0/24", "2001:db8:a::/48"}}
 }
 
-// Promise: a bundle follows the rules of STIX 2.1 as a model of others has them.
+// Promise: a bundle passes a third-party STIX 2.1 validator.
 func TestBundleIsSoundSTIX(t *testing.T) {
 	dir := filepath.Join("testdata", "checker")
 	if _, err := os.Stat(filepath.Join(dir, "node_modules", "zod")); err != nil {

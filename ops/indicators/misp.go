@@ -52,20 +52,19 @@ type mispTag struct {
 const (
 	mispUndefined = "4" // threat level
 	mispOngoing   = "1" // analysis
-	// distribution: the team that imports the event alone; that team widens it if the TLP label
-	// allows that
+	// distribution: the importing organisation only, which may widen it as the TLP label allows
 	mispOwnTeam = "0"
-	mispInherit = "5" // distribution: that of the event
+	mispInherit = "5" // distribution: inherited from the event
 )
 
 // mispExercise holds the tags of exercises and tests, in the namespace of MISP's taxonomy.
 var mispExercise = map[string]string{"exercise": "exercise:generic", "test": `exercise:generic="comcheck"`}
 
-// event returns the report as a MISP event. Its Attribute list has every indicator, and the
+// encodeMISP returns the report as a MISP event. Its Attribute list has every indicator, and the
 // author's text as a comment.
-func (r *Report) event() ([]byte, error) {
+func (r *Report) encodeMISP() ([]byte, error) {
 	at := strconv.FormatInt(r.modified(time.Second).Unix(), 10)
-	e := mispEvent{UUID: r.name("event"), Info: r.title(), Date: r.Time.UTC().Format("2006-01-02"),
+	e := mispEvent{UUID: r.partUUID("event"), Info: r.title(), Date: r.Time.UTC().Format("2006-01-02"),
 		Timestamp: at, ThreatLevel: mispUndefined, Analysis: mispOngoing,
 		Distribution: mispOwnTeam, Author: mispTeam{r.Party, uuid("hotline:party:" + r.Party)},
 		Attributes: []mispAttribute{}, Tags: []mispTag{{mispLabel(r.TLP)}}}
@@ -74,7 +73,7 @@ func (r *Report) event() ([]byte, error) {
 		e.Tags = append(e.Tags, mispTag{"hotline:" + name + `="` + word + `"`})
 	}
 	var marks []mispTag // on each attribute too: tools often fetch attributes without their event
-	if word := r.drill(); word != "" {
+	if word := r.exerciseLabel(); word != "" {
 		marks = append(marks, mispTag{mispExercise[word]})
 	}
 	if !r.Retracted.IsZero() {
@@ -86,11 +85,11 @@ func (r *Report) event() ([]byte, error) {
 		list = append(list, observable{value: r.Text, kind: "comment", category: "Other", remark: "text of the alert"})
 	}
 	for _, o := range list {
-		e.Attributes = append(e.Attributes, mispAttribute{UUID: r.name(o.kind + ":" + o.value), Type: o.kind,
+		e.Attributes = append(e.Attributes, mispAttribute{UUID: r.partUUID(o.kind + ":" + o.value), Type: o.kind,
 			Category: o.category, ToIDS: o.pattern != "" && marks == nil, Distribution: mispInherit,
 			Timestamp: at, Comment: o.remark, Value: o.value, Tags: marks})
 	}
-	return document(mispDocument{e})
+	return marshalIndented(mispDocument{e})
 }
 
 // mispLabel returns the tag of a label, as in MISP's taxonomy "tlp".

@@ -22,16 +22,16 @@ const MaxDocument = 64 << 20
 // maxNesting limits the lists and wrappers around a bundle or an event.
 const maxNesting = 8
 
-// Finding holds the ends that one part of a report names.
+// Finding is a source address, and possibly its target, taken from one part of a report.
 type Finding struct {
 	At       time.Time // zero if the report gives none
 	From, To netip.Addr
-	Port     uint16 // at the side of To
+	Port     uint16 // the port of To
 	Protocol string
 	Title    string
 	Label    string // the strictest TLP label that applies, such as "TLP:AMBER"
 	Author   string
-	Traffic  bool // the report saw traffic between both ends; else it names an address alone
+	Traffic  bool // the report describes traffic from From to To, not just an address
 
 	Seen           bool      // At is a time of the activity, not of the report's last edit
 	Until          time.Time // end of the indicator's validity; zero if it has none
@@ -39,7 +39,7 @@ type Finding struct {
 	FromPort       uint16    // the port that the report names with From; 0 if none
 }
 
-// Omission is an address or a network that a report names and that is no finding.
+// Omission is an address or network that a report mentions but that did not become a Finding.
 type Omission struct {
 	Network netip.Prefix // an address is a network of one
 	Reason  string
@@ -47,10 +47,11 @@ type Omission struct {
 	Label   string
 }
 
-// Content holds the findings of reports, and accounts for their other parts.
+// Content is what Read extracted: the findings, and an account of everything else in the input.
 type Content struct {
 	Findings []Finding
-	Other    int      // parts about no address, such as domains and hashes, and repetitions
+	// number of duplicates and of parts without an address, such as domains and hashes
+	Other    int
 	Problems []string // parts that cannot be read
 
 	Omitted    []Omission
@@ -60,8 +61,8 @@ type Content struct {
 // A formatReader collects the JSON values of a file before it interprets them, because a later
 // value can revoke or mark an earlier one.
 type formatReader interface {
-	// take reports whether raw is of the format.
-	take(raw json.RawMessage, depth int) bool
+	// collect stores raw, and reports whether it is in the reader's format.
+	collect(raw json.RawMessage, depth int) bool
 	interpret()
 }
 
@@ -85,14 +86,14 @@ func Read(format string, in io.Reader) (*Content, error) {
 			if f.name != "" {
 				err = fmt.Errorf("%q: %w", f.name, err)
 			}
-			c.problem("%v", err)
+			c.addProblem("%v", err)
 			cause = errors.Join(cause, err)
 		}
 		for i, raw := range values {
-			if r.take(raw, 0) {
+			if r.collect(raw, 0) {
 				some = true
 			} else {
-				c.problem("%s is no report of this format",
+				c.addProblem("%s is no report of this format",
 					strings.TrimSpace(fmt.Sprintf("%s JSON value %d", f.name, i+1)))
 			}
 		}
@@ -149,10 +150,10 @@ func syntaxError(data []byte, fault *jsontext.SyntacticError) error {
 		line(data[:at]), fault.Err)
 }
 
-// loose is a text that some programs write as a number or a truth value.
-type loose string
+// looseString is a JSON string that also accepts a number or a boolean, as some producers write.
+type looseString string
 
-func (l *loose) UnmarshalJSON(raw []byte) error {
+func (l *looseString) UnmarshalJSON(raw []byte) error {
 	text := string(raw)
 	if raw[0] == '"' {
 		if err := json.Unmarshal(raw, &text); err != nil {
@@ -161,18 +162,18 @@ func (l *loose) UnmarshalJSON(raw []byte) error {
 	} else if text == "null" {
 		text = ""
 	}
-	*l = loose(strings.TrimSpace(text))
+	*l = looseString(strings.TrimSpace(text))
 	return nil
 }
 
-func (l loose) lower() string { return strings.ToLower(string(l)) }
+func (l looseString) lower() string { return strings.ToLower(string(l)) }
 
-func (l loose) isTrue() bool { return l == "1" || l == "1.0" || l.lower() == "true" }
+func (l looseString) isTrue() bool { return l == "1" || l == "1.0" || l.lower() == "true" }
 
-// many is a list that some programs write as its only element.
-type many[T any] []T
+// oneOrMany is a JSON array that also accepts a single bare element.
+type oneOrMany[T any] []T
 
-func (m *many[T]) UnmarshalJSON(raw []byte) error {
+func (m *oneOrMany[T]) UnmarshalJSON(raw []byte) error {
 	if raw[0] == '[' || raw[0] == 'n' {
 		return json.Unmarshal(raw, (*[]T)(m))
 	}
@@ -182,7 +183,7 @@ func (m *many[T]) UnmarshalJSON(raw []byte) error {
 
 // firstTime returns the first of the texts that is a time, or the zero time. A time without an
 // offset is UTC, and a number counts seconds, milliseconds or microseconds since 1970.
-func firstTime(texts ...loose) time.Time {
+func firstTime(texts ...looseString) time.Time {
 	for _, text := range texts {
 		if text == "" {
 			continue
@@ -204,8 +205,9 @@ func firstTime(texts ...loose) time.Time {
 	return time.Time{}
 }
 
-// takeEach reports whether take accepts any element. If so, each of the others is a problem.
-func (c *collector) takeEach(list []json.RawMessage, what string, take func(json.RawMessage) bool) bool {
+// addEach calls take on every element and reports whether it accepted any. If so, each rejected
+// element is recorded as a problem.
+func (c *collector) addEach(list []json.RawMessage, what string, take func(json.RawMessage) bool) bool {
 	var refused []int
 	for i, raw := range list {
 		if !take(raw) {
@@ -216,7 +218,7 @@ func (c *collector) takeEach(list []json.RawMessage, what string, take func(json
 		return false
 	}
 	for _, i := range refused {
-		c.problem("element %d of a list is no %s%s", i+1, what, naming(string(list[i])))
+		c.addProblem("element %d of a list is no %s%s", i+1, what, describeAddresses(string(list[i])))
 	}
 	return true
 }

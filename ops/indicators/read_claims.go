@@ -15,13 +15,13 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Both formats are reduced to claims. This file alone decides which addresses of a claim become
-// findings, and it accounts for each of the others in Content.Omitted.
+// STIX and MISP input is reduced to claims. Only this file decides which addresses of a claim
+// become findings; it records all others in Content.Omitted.
 
 // maxFindings limits the pairs of addresses in one file: n sources and m targets make n*m.
 const maxFindings = 500_000
 
-// The reasons of omissions.
+// Reasons for omitting an address.
 const (
 	whyNetwork    = "a network: a hit needs the address of a host"
 	whyTarget     = "a victim or target"
@@ -46,17 +46,17 @@ const (
 	roleVictim                  // a target, also in the other claims of its report
 )
 
-// endpoint is an address or a network in a claim.
+// endpoint is an address or a network in a claim, with its role.
 type endpoint struct {
 	net      netip.Prefix // invalid for a host that is known by name only
 	port     uint16       // written with the address; 0: none
 	role     role
 	tlp      hotline.TLP
-	unmarked bool   // may be a target, but no source
-	void     string // why it does not count at all
+	unmarked bool   // not flagged for detection: usable as a target, but not as a source
+	void     string // the reason to ignore this endpoint, if any
 }
 
-// origin is what a part of a report inherits from the parts around it.
+// origin is the metadata that a part of a report inherits from the parts that contain it.
 type origin struct {
 	report         string // identifies the report within the file
 	title, author  string
@@ -64,18 +64,18 @@ type origin struct {
 	unknownMarking bool
 	at, until      time.Time
 	seen           bool   // see Finding.Seen
-	void           string // why none of its addresses counts
+	void           string // the reason to ignore all its addresses, if any
 }
 
-// saw sets the time of the activity, unless at is zero.
-func (o *origin) saw(at time.Time) {
+// setSeen sets the time of the activity, unless at is zero.
+func (o *origin) setSeen(at time.Time) {
 	if !at.IsZero() {
 		o.at, o.seen = at, true
 	}
 }
 
-// edited sets the time of the last edit, unless a time of the activity is known.
-func (o *origin) edited(at time.Time) {
+// setEdited sets the time of the last edit, unless a time of the activity is known.
+func (o *origin) setEdited(at time.Time) {
 	if !at.IsZero() && !o.seen {
 		o.at = at
 	}
@@ -88,7 +88,7 @@ type claim struct {
 	ports    []uint16
 	protocol string
 	traffic  bool
-	weak     bool // counts only if no other claim names its address
+	weak     bool // used only if no other claim has its address
 }
 
 type reportAddress struct {
@@ -106,7 +106,7 @@ type collector struct {
 	overflow bool
 }
 
-func (c *collector) problem(format string, args ...any) {
+func (c *collector) addProblem(format string, args ...any) {
 	c.Problems = append(c.Problems, fmt.Sprintf(format, args...))
 }
 
@@ -126,7 +126,7 @@ func (c *collector) add(k claim) {
 func (c *collector) address(text string) (netip.Prefix, bool) {
 	net, _ := parseAddress(text)
 	if !net.IsValid() {
-		c.problem("%.80q is not an address", text)
+		c.addProblem("%.80q is not an address", text)
 	}
 	return net, net.IsValid()
 }
@@ -161,13 +161,15 @@ func (c *collector) finish() (*Content, error) {
 	return &c.Content, nil
 }
 
-// dropRepeatedOmissions names each omitted address once, and none that is a source after all.
+// dropRepeatedOmissions keeps one omission per address, and none for an address that another claim
+// made the source of a finding.
 func (c *collector) dropRepeatedOmissions() {
 	told, targets := map[netip.Prefix]bool{}, map[netip.Addr]bool{}
 	for i := range c.Findings {
-		told[single(c.Findings[i].From)], targets[c.Findings[i].To] = true, true
+		told[hostPrefix(c.Findings[i].From)], targets[c.Findings[i].To] = true, true
 	}
-	rank := map[string]int{whySuperseded: 1, whyMentioned: 2} // any other reason says more
+	// any other reason is more informative
+	rank := map[string]int{whySuperseded: 1, whyMentioned: 2}
 	for pass := range 3 {
 		for i := range c.Omitted {
 			o := &c.Omitted[i]
@@ -207,7 +209,8 @@ func (c *collector) resolve(k *claim) {
 			alone = append(alone, e)
 		case e.unmarked:
 			c.omit(k, e, whyUnmarked)
-		case calls && c.victims[reportAddress{k.report, e.net}]: // it calls the attacker's server
+		case calls && c.victims[reportAddress{k.report, e.net}]:
+			// a victim that contacts the attacker's server
 			c.omit(k, e, whyTarget)
 		default:
 			sources, attacked = append(sources, e), true
@@ -229,7 +232,7 @@ func (c *collector) resolve(k *claim) {
 		}
 	}
 	for _, e := range sources {
-		c.find(k, e, to)
+		c.addFindings(k, e, to)
 	}
 	for _, e := range alone {
 		switch {
@@ -238,13 +241,13 @@ func (c *collector) resolve(k *claim) {
 		case e.unmarked:
 			c.omit(k, e, whyUnmarked)
 		default:
-			c.find(&claim{origin: k.origin}, e, nil)
+			c.addFindings(&claim{origin: k.origin}, e, nil)
 		}
 	}
 }
 
-// find adds the findings of one source.
-func (c *collector) find(k *claim, from endpoint, targets []endpoint) {
+// addFindings adds the findings of one source.
+func (c *collector) addFindings(k *claim, from endpoint, targets []endpoint) {
 	if !from.net.IsSingleIP() {
 		c.omit(k, from, whyNetwork)
 		return
@@ -281,7 +284,7 @@ func (c *collector) omit(k *claim, e endpoint, why string) {
 	}
 }
 
-func single(a netip.Addr) netip.Prefix {
+func hostPrefix(a netip.Addr) netip.Prefix {
 	a = a.Unmap().WithZone("")
 	return netip.PrefixFrom(a, a.BitLen())
 }
@@ -291,22 +294,22 @@ func single(a netip.Addr) netip.Prefix {
 func parseAddress(text string) (net netip.Prefix, port uint16) {
 	text = refang(strings.TrimSpace(text))
 	if a, err := netip.ParseAddr(strings.Trim(text, "[]")); err == nil {
-		return single(a), 0
+		return hostPrefix(a), 0
 	}
 	if a, err := netip.ParseAddrPort(text); err == nil {
-		return single(a.Addr()), a.Port()
+		return hostPrefix(a.Addr()), a.Port()
 	}
 	p, err := netip.ParsePrefix(text)
 	switch {
 	case err != nil:
 		return netip.Prefix{}, 0
 	case p.IsSingleIP():
-		return single(p.Addr()), 0
+		return hostPrefix(p.Addr()), 0
 	}
 	return p.Masked(), 0
 }
 
-// hostAddress returns the address that takes the place of a host name, alone or in a URL.
+// hostAddress returns the IP address used as the host in a host name or URL.
 func hostAddress(text string) netip.Prefix {
 	if net, _ := parseAddress(text); net.IsValid() {
 		return net
@@ -326,8 +329,8 @@ func hostAddress(text string) netip.Prefix {
 	return net
 }
 
-// mentions returns the addresses in free text.
-func mentions(text string) (ends []endpoint) {
+// addressesInText returns the addresses in free text.
+func addressesInText(text string) (ends []endpoint) {
 	separates := func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("./:", r)
 	}
@@ -406,8 +409,9 @@ var (
 		`([ _-](ip|address|host|server|system|machine|network))*)$`)
 )
 
-// voidBy returns the reason why the tags take a part of a report out of detection, or "".
-func voidBy(tags []string) string {
+// excludedByTags returns the reason why these tags exclude a part of a report from detection, or
+// "".
+func excludedByTags(tags []string) string {
 	switch {
 	case slices.ContainsFunc(tags, exerciseTag.MatchString):
 		return whyExercise
@@ -419,16 +423,17 @@ func voidBy(tags []string) string {
 
 func namesVictim(tags ...string) bool { return slices.ContainsFunc(tags, victimTag.MatchString) }
 
-// The relations between two objects that make the second one, or the first one, a victim.
+// Relationship types that mark their target, or their source, as a victim.
 var (
 	harms    = []string{"targets", "targeted", "attacks", "attacked", "exploits", "impacts"}
 	harmedBy = []string{"targeted-by", "attacked-by", "exploited-by", "impacted-by", "victim-of"}
 )
 
-// naming lists the addresses in a part that cannot be read, for its problem.
-func naming(text string) string {
+// describeAddresses lists the addresses in an unreadable part, for use in the message that reports
+// it.
+func describeAddresses(text string) string {
 	const most = 3
-	ends, list := mentions(text), []string(nil)
+	ends, list := addressesInText(text), []string(nil)
 	for _, e := range ends[:min(most, len(ends))] {
 		if e.net.IsSingleIP() {
 			list = append(list, e.net.Addr().String())

@@ -12,23 +12,23 @@ import (
 	"unicode"
 )
 
-// seenTag is a tag in any of its forms: a text, an object with a name or value, or a link to one.
-type seenTag string
+// inputTag is a tag in any of its forms: a text, an object with a name or value, or a link to one.
+type inputTag string
 
-func (t *seenTag) UnmarshalJSON(raw []byte) error {
+func (t *inputTag) UnmarshalJSON(raw []byte) error {
 	if raw[0] != '{' {
-		return (*loose)(t).UnmarshalJSON(raw)
+		return (*looseString)(t).UnmarshalJSON(raw)
 	}
 	var v struct {
-		Name, Value loose
-		Tag         struct{ Name loose }
+		Name, Value looseString
+		Tag         struct{ Name looseString }
 	}
 	err := json.Unmarshal(raw, &v)
-	*t = seenTag(cmp.Or(v.Name, v.Value, v.Tag.Name))
+	*t = inputTag(cmp.Or(v.Name, v.Value, v.Tag.Name))
 	return err
 }
 
-func tagTexts(lists ...many[seenTag]) (texts []string) {
+func tagTexts(lists ...oneOrMany[inputTag]) (texts []string) {
 	for _, t := range slices.Concat(lists...) {
 		texts = append(texts, string(t))
 	}
@@ -39,53 +39,53 @@ func tagTexts(lists ...many[seenTag]) (texts []string) {
 // all, because the answers of a server nest them in any order: an event holds its attributes, and
 // an attribute that a search found holds its event.
 type mispPart struct {
-	ID        loose `json:"id"`
-	UUID      loose `json:"uuid"`
-	Timestamp loose `json:"timestamp"`
-	FirstSeen loose `json:"first_seen"`
-	Deleted   loose `json:"deleted"`
-	Comment   loose `json:"comment"`
-	EventID   loose `json:"event_id"`
+	ID        looseString `json:"id"`
+	UUID      looseString `json:"uuid"`
+	Timestamp looseString `json:"timestamp"`
+	FirstSeen looseString `json:"first_seen"`
+	Deleted   looseString `json:"deleted"`
+	Comment   looseString `json:"comment"`
+	EventID   looseString `json:"event_id"`
 
-	Tags          many[seenTag] `json:"Tag"`
-	EventTags     many[seenTag] `json:"EventTag"`
-	AttributeTags many[seenTag] `json:"AttributeTag"`
+	Tags          oneOrMany[inputTag] `json:"Tag"`
+	EventTags     oneOrMany[inputTag] `json:"EventTag"`
+	AttributeTags oneOrMany[inputTag] `json:"AttributeTag"`
 
-	Response   many[json.RawMessage] `json:"response"`
-	Events     many[json.RawMessage] `json:"Event"`
-	Objects    many[json.RawMessage] `json:"Object"`
-	Attributes many[json.RawMessage] `json:"Attribute"`
-	Proposals  many[json.RawMessage] `json:"ShadowAttribute"`
+	Response   oneOrMany[json.RawMessage] `json:"response"`
+	Events     oneOrMany[json.RawMessage] `json:"Event"`
+	Objects    oneOrMany[json.RawMessage] `json:"Object"`
+	Attributes oneOrMany[json.RawMessage] `json:"Attribute"`
+	Proposals  oneOrMany[json.RawMessage] `json:"ShadowAttribute"`
 
-	// Of an event.
-	Info   loose   `json:"info"`
-	Date   loose   `json:"date"`
-	Author seenTag `json:"Orgc"`
+	// Event fields.
+	Info   looseString `json:"info"`
+	Date   looseString `json:"date"`
+	Author inputTag    `json:"Orgc"`
 
-	// Of an object.
-	Name       loose `json:"name"`
-	References many[struct {
-		Type loose `json:"relationship_type"`
-		To   loose `json:"referenced_uuid"`
+	// Object fields.
+	Name       looseString `json:"name"`
+	References oneOrMany[struct {
+		Type looseString `json:"relationship_type"`
+		To   looseString `json:"referenced_uuid"`
 	}] `json:"ObjectReference"`
 
-	// Of an attribute.
-	Type     loose `json:"type"`
-	Category loose `json:"category"`
-	Value    loose `json:"value"`
-	Relation loose `json:"object_relation"`
-	ObjectID loose `json:"object_id"`
-	ToIDS    loose `json:"to_ids"`
+	// Attribute fields.
+	Type     looseString `json:"type"`
+	Category looseString `json:"category"`
+	Value    looseString `json:"value"`
+	Relation looseString `json:"object_relation"`
+	ObjectID looseString `json:"object_id"`
+	ToIDS    looseString `json:"to_ids"`
 }
 
 func (p *mispPart) tags() []string { return tagTexts(p.Tags, p.EventTags, p.AttributeTags) }
 
-// void returns the reason why the part does not count, or "".
-func (p *mispPart) void() string {
+// excludeReason returns the reason to ignore the part, or "".
+func (p *mispPart) excludeReason() string {
 	if p.Deleted.isTrue() {
 		return whyWithdrawn
 	}
-	return voidBy(p.tags())
+	return excludedByTags(p.tags())
 }
 
 // mispGroup is an object with its attributes, or an attribute that belongs to no object.
@@ -98,57 +98,58 @@ type mispGroup struct {
 
 type mispReader struct {
 	*collector
-	groups   []*mispGroup
-	found    map[[2]loose]*mispGroup // objects whose attributes a search found, by event and id
-	newest   map[loose]time.Time     // last edit of each event, by UUID
-	attacked map[loose]bool          // objects and attributes, by UUID
+	groups []*mispGroup
+	// objects whose attributes a search found, by event and id
+	found    map[[2]looseString]*mispGroup
+	newest   map[looseString]time.Time // last edit of each event, by UUID
+	attacked map[looseString]bool      // objects and attributes, by UUID
 }
 
 func newMISPReader(c *collector) *mispReader {
 	return &mispReader{
-		collector: c, found: map[[2]loose]*mispGroup{}, newest: map[loose]time.Time{},
-		attacked: map[loose]bool{},
+		collector: c, found: map[[2]looseString]*mispGroup{}, newest: map[looseString]time.Time{},
+		attacked: map[looseString]bool{},
 	}
 }
 
-func (r *mispReader) take(raw json.RawMessage, depth int) bool {
+func (r *mispReader) collect(raw json.RawMessage, depth int) bool {
 	if depth > maxNesting {
 		return false
 	}
 	var list []json.RawMessage
 	if raw[0] == '[' && json.Unmarshal(raw, &list) == nil {
-		return r.takeAll(list, depth)
+		return r.addAll(list, depth)
 	}
 	p := new(mispPart)
 	switch {
 	case raw[0] != '{' || json.Unmarshal(raw, p) != nil:
 		return false
 	case p.Response != nil:
-		return r.takeAll(p.Response, depth) || len(p.Response) == 0
+		return r.addAll(p.Response, depth) || len(p.Response) == 0
 	case p.Type != "" && p.Value != "" && !strings.HasSuffix(p.Type.lower(), "-addr"): // not STIX
-		r.attribute(r.eventOf(p), nil, p)
+		r.addAttribute(r.originOf(p), nil, p)
 	case p.Name != "" && p.Info == "" && p.Attributes != nil:
-		r.object(r.eventOf(p), nil, p)
+		r.addObject(r.originOf(p), nil, p)
 	case p.Events != nil:
-		return r.takeAll(p.Events, depth) || len(p.Events) == 0
+		return r.addAll(p.Events, depth) || len(p.Events) == 0
 	case p.Attributes == nil && p.Objects == nil:
 		if p.Info == "" {
 			return false
 		}
-		r.problem("the event %.80q is listed without attributes: export the whole event", p.Info)
+		r.addProblem("the event %.80q is listed without attributes: export the whole event", p.Info)
 	case p.Info == "" && p.UUID == "" && p.Date == "" && p.Author == "" && p.tags() == nil:
 		list = slices.Concat(p.Attributes, p.Objects)
-		return r.takeAll(list, depth) || len(list) == 0
+		return r.addAll(list, depth) || len(list) == 0
 	default:
-		r.event(p)
+		r.addEvent(p)
 	}
 	return true
 }
 
-// takeAll reports whether any element is of the format, and then names the others as problems.
-func (r *mispReader) takeAll(list []json.RawMessage, depth int) bool {
-	return r.takeEach(list, "MISP event, object or attribute", func(raw json.RawMessage) bool {
-		return r.take(raw, depth+1)
+// addAll reports whether any element is MISP data. If so, it records the others as problems.
+func (r *mispReader) addAll(list []json.RawMessage, depth int) bool {
+	return r.addEach(list, "MISP event, object or attribute", func(raw json.RawMessage) bool {
+		return r.collect(raw, depth+1)
 	})
 }
 
@@ -156,7 +157,7 @@ func (c *collector) decode(what string, list []json.RawMessage) (parts []*mispPa
 	for _, raw := range list {
 		p := new(mispPart)
 		if err := json.Unmarshal(raw, p); err != nil {
-			c.problem("%s cannot be read%s: %v", what, naming(string(raw)), err)
+			c.addProblem("%s cannot be read%s: %v", what, describeAddresses(string(raw)), err)
 			continue
 		}
 		parts = append(parts, p)
@@ -168,39 +169,39 @@ func eventOrigin(e *mispPart) origin {
 	return origin{
 		report: fmt.Sprintf("%.200s", cmp.Or(e.UUID, e.ID, e.Info)),
 		title:  string(e.Info), author: string(e.Author),
-		tlp: tlpIn(append(e.tags(), string(e.Info))...), void: e.void(),
+		tlp: tlpIn(append(e.tags(), string(e.Info))...), void: e.excludeReason(),
 		at: firstTime(e.Date, e.Timestamp),
 	}
 }
 
-// eventOf returns the origin of an object or attribute that a search found.
-func (r *mispReader) eventOf(p *mispPart) origin {
+// originOf returns the origin of an object or attribute that a search found.
+func (r *mispReader) originOf(p *mispPart) origin {
 	for _, e := range r.decode("an event", p.Events) {
 		return eventOrigin(e)
 	}
 	return origin{report: string(p.EventID)}
 }
 
-func (r *mispReader) event(e *mispPart) {
+func (r *mispReader) addEvent(e *mispPart) {
 	if at := firstTime(e.Timestamp); e.UUID != "" && at.After(r.newest[e.UUID]) {
 		r.newest[e.UUID] = at
 	}
 	o := eventOrigin(e)
 	proposals := e.Proposals
 	for _, a := range r.decode("an attribute", e.Attributes) {
-		r.attribute(o, e, a)
+		r.addAttribute(o, e, a)
 		proposals = append(proposals, a.Proposals...)
 	}
 	for _, object := range r.decode("an object", e.Objects) {
-		r.object(o, e, object)
+		r.addObject(o, e, object)
 	}
 	o.void = whyProposed
 	for _, a := range r.decode("a proposal", proposals) {
-		r.attribute(o, e, a)
+		r.addAttribute(o, e, a)
 	}
 }
 
-func (r *mispReader) object(o origin, event, p *mispPart) {
+func (r *mispReader) addObject(o origin, event, p *mispPart) {
 	r.groups = append(r.groups, &mispGroup{o, event, p, r.decode("an attribute", p.Attributes)})
 	for _, ref := range p.References {
 		if slices.Contains(harms, ref.Type.lower()) {
@@ -211,12 +212,12 @@ func (r *mispReader) object(o origin, event, p *mispPart) {
 	}
 }
 
-// attribute adds an attribute outside an object. A search lists the attributes of an object one by
-// one; they are put together again, or the target of a connection would look like an attacker.
-func (r *mispReader) attribute(o origin, event, a *mispPart) {
+// addAttribute adds an attribute outside an object. A search lists the attributes of an object one
+// by one; they are put together again, or the target of a connection would look like an attacker.
+func (r *mispReader) addAttribute(o origin, event, a *mispPart) {
 	g := &mispGroup{origin: o, event: event}
 	if a.ObjectID != "" && a.ObjectID != "0" && o.void != whyProposed {
-		key := [2]loose{loose(o.report), a.ObjectID}
+		key := [2]looseString{looseString(o.report), a.ObjectID}
 		if known := r.found[key]; known != nil && known.event == event {
 			known.attributes = append(known.attributes, a)
 			known.tlp, known.void = stricter(known.tlp, o.tlp), cmp.Or(known.void, o.void)
@@ -237,23 +238,23 @@ func (r *mispReader) interpret() {
 		if e := g.event; e != nil && firstTime(e.Timestamp).Before(r.newest[e.UUID]) {
 			g.void = whySuperseded
 		}
-		r.add(g.claim(r.collector, r.attacked))
+		r.add(g.toClaim(r.collector, r.attacked))
 	}
 }
 
-// claim interprets the attributes of a group by their relations.
-func (g *mispGroup) claim(c *collector, victims map[loose]bool) claim {
+// toClaim interprets the attributes of a group by their relations.
+func (g *mispGroup) toClaim(c *collector, victims map[looseString]bool) claim {
 	k, object := claim{origin: g.origin}, cmp.Or(g.object, new(mispPart))
 	k.tlp, k.void = stricter(k.tlp, tlpIn(append(object.tags(), string(object.Comment))...)),
-		cmp.Or(k.void, object.void())
-	k.edited(firstTime(object.Timestamp))
-	k.saw(firstTime(object.FirstSeen))
+		cmp.Or(k.void, object.excludeReason())
+	k.setEdited(firstTime(object.Timestamp))
+	k.setSeen(firstTime(object.FirstSeen))
 	var began, other time.Time
 	for _, a := range g.attributes {
 		relation := wordsOf(a.Relation)
 		ends := a.endpoints(c, &k, g.roleOf(a, relation, victims))
 		if len(ends) > 0 && (len(k.ends) == 0 || ends[0].role == roleSource) {
-			k.edited(firstTime(a.Timestamp))
+			k.setEdited(firstTime(a.Timestamp))
 			began = earlier(began, firstTime(a.FirstSeen))
 		}
 		k.ends = append(k.ends, ends...)
@@ -274,9 +275,9 @@ func (g *mispGroup) claim(c *collector, victims map[loose]bool) claim {
 		}
 	}
 	if !k.seen {
-		k.saw(other)
+		k.setSeen(other)
 	}
-	k.saw(began)
+	k.setSeen(began)
 	k.traffic = slices.ContainsFunc(k.ends, func(e endpoint) bool {
 		return e.role >= roleDestination && e.void == "" && e.net.IsValid()
 	})
@@ -296,7 +297,7 @@ func earlier(a, b time.Time) time.Time {
 // words are the parts of a name such as "src_ip" or "destination.ip".
 type words []string
 
-func wordsOf(name loose) words {
+func wordsOf(name looseString) words {
 	return strings.FieldsFunc(name.lower(), func(r rune) bool { return !unicode.IsLetter(r) })
 }
 
@@ -314,7 +315,7 @@ var (
 
 // roleOf returns the role of the address in an attribute. The relation counts before the type,
 // because templates such as network-traffic give both ends the type ip-dst.
-func (g *mispGroup) roleOf(a *mispPart, relation words, victims map[loose]bool) role {
+func (g *mispGroup) roleOf(a *mispPart, relation words, victims map[looseString]bool) role {
 	object, kind := cmp.Or(g.object, new(mispPart)), a.Type.lower()
 	name := wordsOf(object.Name)
 	attack := slices.Contains(attackTemplates, object.Name.lower()) || name.has("ddos", "attack")
@@ -325,7 +326,8 @@ func (g *mispGroup) roleOf(a *mispPart, relation words, victims map[loose]bool) 
 		strings.HasPrefix(kind, "target-"), a.Category.lower() == "targeting data",
 		victims[a.UUID], victims[object.UUID],
 		namesVictim(append(a.tags(), string(a.Comment))...),
-		// A search gives no name of the object, and this is the relation of the template victim.
+		// Search results omit the object's name; "ip-address" is the relation in the victim
+		// template.
 		object.Name == "" && a.Relation == "ip-address":
 		return roleVictim
 	case relation.has(sourceWords...):
@@ -366,7 +368,7 @@ func (a *mispPart) endpoints(c *collector, k *claim, part role) []endpoint {
 		}
 	default:
 		if net, _ = parseAddress(value); !net.IsValid() || part == roleListed {
-			ends := mentions(value)
+			ends := addressesInText(value)
 			for i := range ends {
 				ends[i].tlp = tlpIn(a.tags()...)
 			}
@@ -379,7 +381,7 @@ func (a *mispPart) endpoints(c *collector, k *claim, part role) []endpoint {
 	}
 	// An absent to_ids means yes: that is the default of the types above.
 	return []endpoint{{
-		net: net, port: port, role: part, tlp: tlpIn(append(a.tags(), string(a.Comment))...), void: a.void(),
+		net: net, port: port, role: part, tlp: tlpIn(append(a.tags(), string(a.Comment))...), void: a.excludeReason(),
 		unmarked: a.ToIDS != "" && !a.ToIDS.isTrue(),
 	}}
 }

@@ -42,7 +42,7 @@ func (u *unpacker) read(name string, in io.Reader, depth int) error {
 	data, err := io.ReadAll(io.LimitReader(in, u.left+1))
 	switch {
 	case err != nil && depth > 0:
-		return damaged(err)
+		return damagedArchiveError(err)
 	case err != nil:
 		return err
 	case int64(len(data)) > u.left:
@@ -64,20 +64,21 @@ func (u *unpacker) read(name string, in io.Reader, depth int) error {
 	if depth == maxPackings {
 		return errors.New("the file is packed too many times: unpack it first")
 	}
-	if name != "" { // or many inner archives could each unpack to the limit and yield nothing
+	if name != "" {
+		// otherwise many inner archives could each unpack to the limit and yield nothing
 		u.left -= int64(len(data))
 	}
 	return open(name, data, depth+1)
 }
 
-func damaged(err error) error {
+func damagedArchiveError(err error) error {
 	return fmt.Errorf("the packed file cannot be opened (%w): unpack it first, or ask for it again", err)
 }
 
 func (u *unpacker) gzip(name string, data []byte, depth int) error {
 	in, err := gzip.NewReader(bytes.NewReader(data))
 	if err != nil {
-		return damaged(err)
+		return damagedArchiveError(err)
 	}
 	return u.read(name, in, depth)
 }
@@ -85,7 +86,7 @@ func (u *unpacker) gzip(name string, data []byte, depth int) error {
 func (u *unpacker) zip(_ string, data []byte, depth int) error {
 	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
-		return damaged(err)
+		return damagedArchiveError(err)
 	}
 	for _, f := range archive.File {
 		if f.FileInfo().IsDir() {
@@ -96,7 +97,7 @@ func (u *unpacker) zip(_ string, data []byte, depth int) error {
 		}
 		in, err := f.Open()
 		if err != nil {
-			return damaged(err)
+			return damagedArchiveError(err)
 		}
 		if err := errors.Join(u.entry(f.Name, in, depth), in.Close()); err != nil {
 			return err
@@ -113,7 +114,7 @@ func (u *unpacker) tar(_ string, data []byte, depth int) error {
 		case errors.Is(err, io.EOF):
 			return nil
 		case err != nil:
-			return damaged(err)
+			return damagedArchiveError(err)
 		case h.Typeflag == tar.TypeReg:
 			if err := u.entry(h.Name, archive, depth); err != nil {
 				return err

@@ -9,11 +9,11 @@ import (
 	"example.org/hotline/ops/indicators/internal/stixpattern"
 )
 
-// indicator adds a claim for each way in which the pattern of an indicator can match.
-func (r *stixReader) indicator(o *seenObject) {
+// addIndicator adds a claim for each way in which the pattern of an indicator can match.
+func (r *stixReader) addIndicator(o *inputObject) {
 	from, text := r.originOf(o, 0), string(o.Pattern)
 	if language := o.PatternType.lower(); language != "" && language != "stix" {
-		r.add(claim{origin: from, ends: mentions(text)})
+		r.add(claim{origin: from, ends: addressesInText(text)})
 		return
 	}
 	tree, err := stixpattern.Parse(text)
@@ -23,7 +23,7 @@ func (r *stixReader) indicator(o *seenObject) {
 		terms, err = x.terms(tree)
 	}
 	if err != nil {
-		r.problem("a pattern cannot be read%s: %v, in %.60q", naming(text), err, o.ID)
+		r.addProblem("a pattern cannot be read%s: %v, in %.60q", describeAddresses(text), err, o.ID)
 		return
 	}
 	listed := map[endpoint]bool{} // "source or destination is A" names A once
@@ -83,19 +83,19 @@ func propertyOf(c *stixpattern.Comparison) property {
 		return propertyProtocol
 	case c.Path == "network-traffic:start":
 		return propertyStart
-	case slices.ContainsFunc(c.Values, func(v string) bool { return mentions(v) != nil }):
+	case slices.ContainsFunc(c.Values, func(v string) bool { return addressesInText(v) != nil }):
 		return propertyMention
 	}
 	return propertyOther
 }
 
-// condition is a comparison that bears on addresses.
+// condition is a comparison in a STIX pattern that concerns addresses.
 type condition struct {
 	*stixpattern.Comparison
 	property property
 }
 
-// term holds conditions that are true together.
+// term is a conjunction of conditions.
 type term []condition
 
 func (t term) has(p property) bool {
@@ -123,7 +123,7 @@ func (x *expansion) terms(n *stixpattern.Node) ([]term, error) {
 			return nil, err
 		case i == 0:
 			all = next
-		case n.Op == stixpattern.And, n.Op == stixpattern.Sequence && opposite(all, next):
+		case n.Op == stixpattern.And, n.Op == stixpattern.Sequence && areOppositeEnds(all, next):
 			if all, err = x.product(all, next); err != nil {
 				return nil, err
 			}
@@ -134,9 +134,9 @@ func (x *expansion) terms(n *stixpattern.Node) ([]term, error) {
 	return all, nil
 }
 
-// opposite reports whether one observation names only sources and the other only destinations.
-// Producers split one connection in this way.
-func opposite(a, b []term) bool {
+// areOppositeEnds reports whether one observation names only sources and the other only
+// destinations. Producers split one connection in this way.
+func areOppositeEnds(a, b []term) bool {
 	only := func(terms []term, with, without property) bool {
 		return !slices.ContainsFunc(terms, func(t term) bool { return !t.has(with) || t.has(without) })
 	}
@@ -170,18 +170,18 @@ func (r *stixReader) claimOf(t term, from origin) claim {
 			switch c.property {
 			case propertyAddress:
 				if directed {
-					k.ends = append(k.ends, r.compared(c, value, roleSource))
+					k.ends = append(k.ends, r.endpointOfCondition(c, value, roleSource))
 				} else {
-					k.ends = append(k.ends, r.compared(c, value, roleListed))
+					k.ends = append(k.ends, r.endpointOfCondition(c, value, roleListed))
 				}
 			case propertyHost:
-				k.ends = append(k.ends, r.compared(c, value, roleListed))
+				k.ends = append(k.ends, r.endpointOfCondition(c, value, roleListed))
 			case propertySource:
-				k.ends = append(k.ends, r.compared(c, value, roleSource))
+				k.ends = append(k.ends, r.endpointOfCondition(c, value, roleSource))
 			case propertyDestination:
-				k.ends = append(k.ends, r.compared(c, value, roleDestination))
+				k.ends = append(k.ends, r.endpointOfCondition(c, value, roleDestination))
 			case propertyMention:
-				k.ends = append(k.ends, mentions(value)...)
+				k.ends = append(k.ends, addressesInText(value)...)
 			case propertyPort:
 				if equal {
 					k.addPort(value)
@@ -192,7 +192,7 @@ func (r *stixReader) claimOf(t term, from origin) claim {
 				}
 			case propertyStart:
 				if equal {
-					k.saw(firstTime(loose(value)))
+					k.setSeen(firstTime(looseString(value)))
 				}
 			}
 		}
@@ -200,15 +200,15 @@ func (r *stixReader) claimOf(t term, from origin) claim {
 	return k
 }
 
-// compared returns the endpoint that a condition compares with.
-func (r *stixReader) compared(c condition, value string, part role) endpoint {
+// endpointOfCondition returns the endpoint that a condition compares with.
+func (r *stixReader) endpointOfCondition(c condition, value string, part role) endpoint {
 	e := endpoint{role: part}
 	if c.Negated {
 		e.void = whyExcluded
 	}
 	switch c.Operator {
 	case "LIKE":
-		value = likeNetwork(value)
+		value = likeToCIDR(value)
 	case "MATCHES":
 		value = strings.ReplaceAll(strings.Trim(value, "^$"), `\.`, ".")
 	case "<", ">", "<=", ">=":
@@ -221,8 +221,8 @@ func (r *stixReader) compared(c condition, value string, part role) endpoint {
 	return e
 }
 
-// likeNetwork turns "198.51.100.%" into "198.51.100.0/24". Other values only lose a trailing "%".
-func likeNetwork(value string) string {
+// likeToCIDR turns "198.51.100.%" into "198.51.100.0/24". Other values only lose a trailing "%".
+func likeToCIDR(value string) string {
 	start, open := strings.CutSuffix(value, "%")
 	if n := strings.Count(start, "."); open && n <= 3 && strings.HasSuffix(start, ".") {
 		return fmt.Sprintf("%s0%s/%d", start, strings.Repeat(".0", 3-n), 8*n)

@@ -12,72 +12,72 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// seenObject holds the properties of a STIX 2.0 or 2.1 object that bear on addresses.
-type seenObject struct {
-	Type      loose       `json:"type"`
-	ID        loose       `json:"id"`
-	Name      loose       `json:"name"`
-	CreatedBy loose       `json:"created_by_ref"`
-	Created   loose       `json:"created"`
-	Modified  loose       `json:"modified"`
-	Revoked   loose       `json:"revoked"`
-	Refs      many[loose] `json:"object_refs"`
+// inputObject holds the address-related properties of a STIX 2.0 or 2.1 object from the input.
+type inputObject struct {
+	Type      looseString            `json:"type"`
+	ID        looseString            `json:"id"`
+	Name      looseString            `json:"name"`
+	CreatedBy looseString            `json:"created_by_ref"`
+	Created   looseString            `json:"created"`
+	Modified  looseString            `json:"modified"`
+	Revoked   looseString            `json:"revoked"`
+	Refs      oneOrMany[looseString] `json:"object_refs"`
 
-	Description loose `json:"description"`
+	Description looseString `json:"description"`
 
-	Labels         many[seenTag] `json:"labels"`
-	IndicatorTypes many[seenTag] `json:"indicator_types"`
-	Markings       many[loose]   `json:"object_marking_refs"`
-	Granular       many[struct {
-		Marking loose `json:"marking_ref"`
+	Labels         oneOrMany[inputTag]    `json:"labels"`
+	IndicatorTypes oneOrMany[inputTag]    `json:"indicator_types"`
+	Markings       oneOrMany[looseString] `json:"object_marking_refs"`
+	Granular       oneOrMany[struct {
+		Marking looseString `json:"marking_ref"`
 	}] `json:"granular_markings"`
 
 	// Of a bundle or a TAXII envelope (a list), and of observed data in STIX 2.0 (a map).
 	Objects json.RawMessage `json:"objects"`
-	More    loose           `json:"more"`
+	More    looseString     `json:"more"`
 
-	Pattern       loose       `json:"pattern"`
-	PatternType   loose       `json:"pattern_type"`
-	ValidFrom     loose       `json:"valid_from"`
-	ValidUntil    loose       `json:"valid_until"`
-	FirstObserved loose       `json:"first_observed"`
-	Value         loose       `json:"value"`
-	From          loose       `json:"src_ref"`
-	To            loose       `json:"dst_ref"`
-	Port          loose       `json:"dst_port"`
-	Protocols     many[loose] `json:"protocols"`
-	Start         loose       `json:"start"`
-	Relationship  loose       `json:"relationship_type"`
-	Source        loose       `json:"source_ref"`
-	Target        loose       `json:"target_ref"`
+	Pattern       looseString            `json:"pattern"`
+	PatternType   looseString            `json:"pattern_type"`
+	ValidFrom     looseString            `json:"valid_from"`
+	ValidUntil    looseString            `json:"valid_until"`
+	FirstObserved looseString            `json:"first_observed"`
+	Value         looseString            `json:"value"`
+	From          looseString            `json:"src_ref"`
+	To            looseString            `json:"dst_ref"`
+	Port          looseString            `json:"dst_port"`
+	Protocols     oneOrMany[looseString] `json:"protocols"`
+	Start         looseString            `json:"start"`
+	Relationship  looseString            `json:"relationship_type"`
+	Source        looseString            `json:"source_ref"`
+	Target        looseString            `json:"target_ref"`
 
 	// Observables have no labels and no author, so platforms add their own properties.
-	CustomLabels  many[seenTag] `json:"x_labels"`
-	OpenCTILabels many[seenTag] `json:"x_opencti_labels"`
-	OpenCTIAuthor loose         `json:"x_opencti_created_by_ref"`
+	CustomLabels  oneOrMany[inputTag] `json:"x_labels"`
+	OpenCTILabels oneOrMany[inputTag] `json:"x_opencti_labels"`
+	OpenCTIAuthor looseString         `json:"x_opencti_created_by_ref"`
 
 	// MISP's converter wraps what STIX has no object for. Newer versions drop the prefix x_misp_.
-	MISPName       loose                 `json:"x_misp_name"`
-	MISPAttributes many[json.RawMessage] `json:"x_misp_attributes"`
-	MISPType       loose                 `json:"x_misp_type"`
-	MISPValue      loose                 `json:"x_misp_value"`
-	Attributes     many[json.RawMessage] `json:"attributes"`
-	ToIDS          loose                 `json:"to_ids"`
+	MISPName       looseString                `json:"x_misp_name"`
+	MISPAttributes oneOrMany[json.RawMessage] `json:"x_misp_attributes"`
+	MISPType       looseString                `json:"x_misp_type"`
+	MISPValue      looseString                `json:"x_misp_value"`
+	Attributes     oneOrMany[json.RawMessage] `json:"attributes"`
+	ToIDS          looseString                `json:"to_ids"`
 
-	mentioned []endpoint // the addresses in any property, so that none goes unnamed
+	mentioned []endpoint // addresses found in any property, so that none goes unreported
 	tags      []string
 	version   time.Time
 	misp      map[string]string // the labels of MISP's converter, such as to_ids
-	// with that of the parents; of a marking definition: the label it defines
+	// includes the parents' labels; for a marking definition, the label it defines
 	tlp     hotline.TLP
 	unknown bool // a marking of the object or of a parent is not defined
-	parents []*seenObject
+	parents []*inputObject
 	origin  *origin
 }
 
 // knownMarkings are the definitions that producers refer to without including them: TLP 1.0 as STIX
 // defines it, and OpenCTI's TLP:AMBER+STRICT. stixMarkings has those of TLP 2.0.
-var knownMarkings = map[loose]hotline.TLP{
+var knownMarkings = map[looseString]hotline.TLP{
 	"marking-definition--613f2e26-407d-48c7-9eca-b8e91df99dc9": hotline.TLPClear,
 	"marking-definition--34098fce-860f-48ae-8e50-ebd3cc5e41da": hotline.TLPGreen,
 	"marking-definition--f88d31f6-486f-44da-b317-01333bde0b82": hotline.TLPAmber,
@@ -88,33 +88,33 @@ var knownMarkings = map[loose]hotline.TLP{
 // stixReader holds all objects of a file, from any number of bundles.
 type stixReader struct {
 	*collector
-	objects  []*seenObject
-	current  map[loose][]*seenObject // the newest version by id; several if it is repeated
-	revoked  map[loose]bool
-	attacked map[loose]bool
+	objects  []*inputObject
+	current  map[looseString][]*inputObject // the newest version by id; several if it is repeated
+	revoked  map[looseString]bool
+	attacked map[looseString]bool
 	edited   time.Time // the newest change to the content, for objects without a time
 }
 
-func (r *stixReader) take(raw json.RawMessage, depth int) bool {
+func (r *stixReader) collect(raw json.RawMessage, depth int) bool {
 	if depth > maxNesting {
 		return false
 	}
 	var list []json.RawMessage
-	each := func(raw json.RawMessage) bool { return r.take(raw, depth+1) }
+	each := func(raw json.RawMessage) bool { return r.collect(raw, depth+1) }
 	if raw[0] == '[' && json.Unmarshal(raw, &list) == nil {
-		return r.takeEach(list, "STIX object", each)
+		return r.addEach(list, "STIX object", each)
 	}
 	o := decodeObject(raw)
 	switch {
 	case o == nil:
 		return false
 	case o.Type == "bundle", o.Type == "" && (o.Objects != nil || o.More != ""):
-		var objects many[json.RawMessage]
+		var objects oneOrMany[json.RawMessage]
 		if o.Objects != nil && json.Unmarshal(o.Objects, &objects) != nil {
 			return false
 		}
 		first := len(r.objects)
-		some := r.takeEach(objects, "STIX object", each)
+		some := r.addEach(objects, "STIX object", each)
 		for _, inner := range r.objects[first:] { // not in the standard, but the intent is clear
 			inner.Markings = append(inner.Markings, o.Markings[:min(len(o.Markings), maxNesting)]...)
 		}
@@ -125,7 +125,7 @@ func (r *stixReader) take(raw json.RawMessage, depth int) bool {
 	}
 	r.objects = append(r.objects, o)
 	if o.Type == "observed-data" && o.Objects != nil {
-		r.takeEmbedded(o)
+		r.addEmbedded(o)
 	}
 	return true
 }
@@ -135,16 +135,16 @@ var unescape = strings.NewReplacer(
 	`\n`, " ", `\r`, " ", `\t`, " ", `\"`, " ", `\/`, "/", `\u002b`, "+", `\u002B`, "+")
 
 // decodeObject returns nil if raw is no STIX object.
-func decodeObject(raw json.RawMessage) *seenObject {
-	o := new(seenObject)
+func decodeObject(raw json.RawMessage) *inputObject {
+	o := new(inputObject)
 	if raw[0] != '{' || json.Unmarshal(raw, o) != nil {
 		return nil
 	}
-	o.Type = loose(o.Type.lower())
+	o.Type = looseString(o.Type.lower())
 	switch o.Type {
 	case "", "bundle", "indicator", "ipv4-addr", "ipv6-addr":
 	default:
-		o.mentioned = mentions(unescape.Replace(string(raw)))
+		o.mentioned = addressesInText(unescape.Replace(string(raw)))
 	}
 	o.tags = tagTexts(o.Labels, o.IndicatorTypes, o.CustomLabels, o.OpenCTILabels)
 	o.tlp = stricter(tlpIn(o.tags...), tlpIn(string(o.Name), string(o.Description)))
@@ -165,21 +165,21 @@ func decodeObject(raw json.RawMessage) *seenObject {
 	return o
 }
 
-// takeEmbedded gives ids to the objects inside observed data of STIX 2.0, as STIX 2.1 does.
-func (r *stixReader) takeEmbedded(parent *seenObject) {
-	var inner map[loose]json.RawMessage
+// addEmbedded gives ids to the objects inside observed data of STIX 2.0, as STIX 2.1 does.
+func (r *stixReader) addEmbedded(parent *inputObject) {
+	var inner map[looseString]json.RawMessage
 	if err := json.Unmarshal(parent.Objects, &inner); err != nil {
-		r.problem("observed data cannot be read%s: %v", naming(string(parent.Objects)), err)
+		r.addProblem("observed data cannot be read%s: %v", describeAddresses(string(parent.Objects)), err)
 		return
 	}
-	scope := loose(fmt.Sprintf("embedded %d ", len(r.objects)))
+	scope := looseString(fmt.Sprintf("embedded %d ", len(r.objects)))
 	for _, key := range slices.Sorted(maps.Keys(inner)) {
 		o := decodeObject(inner[key])
 		if o == nil {
-			r.problem("an observed object cannot be read%s", naming(string(inner[key])))
+			r.addProblem("an observed object cannot be read%s", describeAddresses(string(inner[key])))
 			continue
 		}
-		for _, ref := range []*loose{&o.From, &o.To} {
+		for _, ref := range []*looseString{&o.From, &o.To} {
 			if inner[*ref] != nil {
 				*ref = scope + *ref
 			}
@@ -196,15 +196,15 @@ func (r *stixReader) interpret() {
 	for _, o := range r.objects {
 		switch o.Type {
 		case "indicator":
-			r.indicator(o)
+			r.addIndicator(o)
 		case "network-traffic":
-			r.traffic(o)
+			r.addTraffic(o)
 		case "ipv4-addr", "ipv6-addr", "domain-name", "url", "hostname", "x-opencti-hostname":
 			k := claim{origin: r.originOf(o, 0), weak: true, ends: []endpoint{r.endpoint(o, roleListed)}}
-			k.ends[0].unmarked = o.unmarked(false)
+			k.ends[0].unmarked = o.lacksIDSFlag(false)
 			r.add(k)
 		case "x-misp-object", "x-misp-attribute", "misp-object", "misp-attribute":
-			r.wrappedMISP(o)
+			r.addWrappedMISP(o)
 		case "identity", "marking-definition", "extension-definition":
 		default:
 			r.Other++
@@ -216,14 +216,14 @@ func (r *stixReader) interpret() {
 }
 
 func (r *stixReader) indexVersions() {
-	r.current, r.revoked = map[loose][]*seenObject{}, map[loose]bool{}
+	r.current, r.revoked = map[looseString][]*inputObject{}, map[looseString]bool{}
 	for i, o := range r.objects {
-		o.ID = cmp.Or(o.ID, loose(fmt.Sprint("unnamed ", i)))
+		o.ID = cmp.Or(o.ID, looseString(fmt.Sprint("unnamed ", i)))
 		r.revoked[o.ID] = r.revoked[o.ID] || o.Revoked.isTrue() // revocation is permanent
 		at := o.version
 		switch known := r.current[o.ID]; {
 		case known == nil || at.After(known[0].version):
-			r.current[o.ID] = []*seenObject{o}
+			r.current[o.ID] = []*inputObject{o}
 		case at.Equal(known[0].version):
 			r.current[o.ID] = append(known, o)
 		}
@@ -234,7 +234,7 @@ func (r *stixReader) indexVersions() {
 	}
 }
 
-func (r *stixReader) superseded(o *seenObject) bool {
+func (r *stixReader) superseded(o *inputObject) bool {
 	return o.version.Before(r.current[o.ID][0].version)
 }
 
@@ -244,20 +244,20 @@ func (r *stixReader) superseded(o *seenObject) bool {
 func (r *stixReader) applyMarkings() {
 	defined := maps.Clone(knownMarkings)
 	for tlp, id := range stixMarkings {
-		defined[loose(id)] = tlp
+		defined[looseString(id)] = tlp
 	}
 	for _, o := range r.objects {
-		if id := loose(o.ID.lower()); o.Type == "marking-definition" {
+		if id := looseString(o.ID.lower()); o.Type == "marking-definition" {
 			defined[id] = stricter(defined[id], o.tlp)
 		}
 	}
-	children, links := map[*seenObject][]*seenObject{}, 0
+	children, links := map[*inputObject][]*inputObject{}, 0
 	for _, o := range r.objects {
 		for _, g := range o.Granular {
 			o.Markings = append(o.Markings, g.Marking)
 		}
 		for _, id := range o.Markings {
-			tlp, ok := defined[loose(id.lower())]
+			tlp, ok := defined[looseString(id.lower())]
 			o.tlp = stricter(o.tlp, stricter(tlp, tlpIn(string(id))))
 			o.unknown = o.unknown || !ok && id != "" && tlpIn(string(id)) == 0
 		}
@@ -275,7 +275,7 @@ func (r *stixReader) applyMarkings() {
 		}
 	}
 	for _, o := range r.objects {
-		// an old version of a report only speaks for what the new one lost
+		// Use an old version of a containing report only if no current version contains the object.
 		if current := slices.DeleteFunc(slices.Clone(o.parents), r.superseded); len(current) > 0 {
 			o.parents = current
 		}
@@ -293,8 +293,8 @@ func (r *stixReader) applyMarkings() {
 
 // findVictims collects the objects that are attacked, and the addresses that belong to them.
 func (r *stixReader) findVictims() {
-	r.attacked = map[loose]bool{}
-	var relationships []*seenObject
+	r.attacked = map[looseString]bool{}
+	var relationships []*inputObject
 	for _, o := range r.objects {
 		if r.revoked[o.ID] || r.superseded(o) {
 			continue
@@ -322,7 +322,7 @@ func (r *stixReader) findVictims() {
 }
 
 // originOf returns what an object says about itself, completed from the objects that contain it.
-func (r *stixReader) originOf(o *seenObject, depth int) origin {
+func (r *stixReader) originOf(o *inputObject, depth int) origin {
 	if o.origin != nil {
 		return *o.origin
 	}
@@ -330,7 +330,7 @@ func (r *stixReader) originOf(o *seenObject, depth int) origin {
 	o.origin = &from // ends a cycle of references
 	for i := 0; i < len(o.parents) && depth < maxNesting; i++ {
 		parent := r.originOf(o.parents[i], depth+1)
-		// An indicator has its own life cycle; an observable lives in what contains it.
+		// An indicator has its own life cycle; an observable shares that of its container.
 		if o.Type == "indicator" && parent.void != whyExercise {
 			parent.void = ""
 		}
@@ -341,7 +341,8 @@ func (r *stixReader) originOf(o *seenObject, depth int) origin {
 			from = parent
 		}
 	}
-	if o.Type != "misp-object" || from.title == "" { // its name is that of a template
+	if o.Type != "misp-object" || from.title == "" {
+		// a MISP object's name is only the name of its template
 		from.title = cmp.Or(string(o.Name), from.title)
 	}
 	from.tlp, from.unknownMarking = o.tlp, o.unknown
@@ -349,8 +350,8 @@ func (r *stixReader) originOf(o *seenObject, depth int) origin {
 		from.author = string(author.Name)
 		break
 	}
-	from.edited(firstTime(o.ValidFrom, o.Created))
-	from.saw(firstTime(o.Start, o.FirstObserved))
+	from.setEdited(firstTime(o.ValidFrom, o.Created))
+	from.setSeen(firstTime(o.Start, o.FirstObserved))
 	from.until = firstTime(o.ValidUntil)
 	switch {
 	case r.revoked[o.ID]:
@@ -358,16 +359,16 @@ func (r *stixReader) originOf(o *seenObject, depth int) origin {
 	case r.superseded(o):
 		from.void = whySuperseded
 	default:
-		from.void = cmp.Or(voidBy(o.tags), from.void)
+		from.void = cmp.Or(excludedByTags(o.tags), from.void)
 	}
 	return from
 }
 
-// unmarked reports whether MISP's converter made the observable of a value without to_ids. It
-// writes those as observed data, and the others as indicators. Traffic between two ends counts
-// unless a label says no.
-func (o *seenObject) unmarked(traffic bool) bool {
-	marked := func(p *seenObject) bool {
+// lacksIDSFlag reports whether the observable comes from a MISP attribute without the to_ids flag.
+// MISP's converter writes those as observed data, and flagged ones as indicators. Traffic between
+// two hosts counts as flagged unless a label says otherwise.
+func (o *inputObject) lacksIDSFlag(traffic bool) bool {
+	marked := func(p *inputObject) bool {
 		if flag, ok := p.misp["to_ids"]; ok {
 			return flag == "true"
 		}
@@ -384,33 +385,33 @@ func (o *seenObject) unmarked(traffic bool) bool {
 	return observed
 }
 
-// endpoint returns the address of an observable; a name of a host gives none.
-func (r *stixReader) endpoint(o *seenObject, part role) endpoint {
+// endpoint returns the address of an observable. A host name yields an endpoint without one.
+func (r *stixReader) endpoint(o *inputObject, part role) endpoint {
 	e := endpoint{net: hostAddress(string(o.Value)), role: part, tlp: o.tlp}
 	if part == roleListed && strings.HasSuffix(string(o.Type), "-addr") {
 		e.net, _ = r.address(string(o.Value))
 	}
-	inVictim := func(p *seenObject) bool { return p.Type == "observed-data" && r.attacked[p.ID] }
+	inVictim := func(p *inputObject) bool { return p.Type == "observed-data" && r.attacked[p.ID] }
 	if r.attacked[o.ID] || part == roleListed && slices.ContainsFunc(o.parents, inVictim) {
 		e.role = roleVictim
 	}
 	return e
 }
 
-func (r *stixReader) traffic(o *seenObject) {
+func (r *stixReader) addTraffic(o *inputObject) {
 	k := claim{origin: r.originOf(o, 0), traffic: true}
 	k.addPort(string(o.Port))
 	for _, p := range o.Protocols {
 		k.addProtocol(string(p))
 	}
-	for i, id := range []loose{o.From, o.To} {
+	for i, id := range []looseString{o.From, o.To} {
 		versions := r.current[id]
 		if len(versions) == 0 && id != "" {
-			r.problem("traffic refers to %.80q, which is not in the file", id)
+			r.addProblem("traffic refers to %.80q, which is not in the file", id)
 		}
 		if len(versions) > 0 {
 			e := r.endpoint(versions[0], []role{roleSource, roleTarget}[i])
-			e.unmarked = o.unmarked(o.From != "" && o.To != "")
+			e.unmarked = o.lacksIDSFlag(o.From != "" && o.To != "")
 			k.unknownMarking = k.unknownMarking || versions[0].unknown
 			k.ends = append(k.ends, e)
 		}
@@ -418,18 +419,18 @@ func (r *stixReader) traffic(o *seenObject) {
 	r.add(k)
 }
 
-// wrappedMISP reads a MISP object or attribute inside STIX. The converter omits a false to_ids.
-func (r *stixReader) wrappedMISP(o *seenObject) {
+// addWrappedMISP reads a MISP object or attribute inside STIX. The converter omits a false to_ids.
+func (r *stixReader) addWrappedMISP(o *inputObject) {
 	g := mispGroup{origin: r.originOf(o, 0), object: &mispPart{Name: cmp.Or(o.MISPName, o.Name)}}
 	g.attributes = r.decode("an attribute", slices.Concat(o.MISPAttributes, o.Attributes))
 	if value := cmp.Or(o.MISPValue, o.Value); value != "" {
 		g.attributes = append(g.attributes, &mispPart{
-			Type: cmp.Or(o.MISPType, loose(o.misp["type"])), Value: value,
-			ToIDS: cmp.Or(o.ToIDS, loose(o.misp["to_ids"])), Tags: o.Labels,
+			Type: cmp.Or(o.MISPType, looseString(o.misp["type"])), Value: value,
+			ToIDS: cmp.Or(o.ToIDS, looseString(o.misp["to_ids"])), Tags: o.Labels,
 		})
 	}
 	for _, a := range g.attributes {
 		a.ToIDS = cmp.Or(a.ToIDS, "false")
 	}
-	r.add(g.claim(r.collector, nil))
+	r.add(g.toClaim(r.collector, nil))
 }

@@ -31,7 +31,7 @@ const (
 	payloadDelivery = "Payload delivery"
 )
 
-// refangs undo the ways in which people and tools make an address unclickable.
+// refangs undo the usual ways of defanging an address, such as "[.]" for a dot.
 var refangs = []struct {
 	*regexp.Regexp
 	with string
@@ -87,10 +87,10 @@ func recognise(text string) []observable {
 	for {
 		m := listItem.FindStringSubmatch(rest)
 		var found []observable
-		if m != nil && accuses(m[3]+m[4]) {
+		if m != nil && namesAttackerRole(m[3]+m[4]) {
 			found = recogniseWord(m[2], strings.ToLower(m[1]), defanged)
 		}
-		if found == nil || slices.ContainsFunc(found, observable.harmful) {
+		if found == nil || slices.ContainsFunc(found, observable.unsafeToBlock) {
 			return []observable{{value: text, kind: "text", category: "Other"}}
 		}
 		for _, o := range found {
@@ -103,8 +103,8 @@ func recognise(text string) []observable {
 	}
 }
 
-// accuses reports whether a remark is empty, or a list of known accusations.
-func accuses(remark string) bool {
+// namesAttackerRole reports whether a remark is empty, or a list of known accusations.
+func namesAttackerRole(remark string) bool {
 	for part := range strings.SplitSeq(remark, ",") {
 		if part = strings.Trim(part, " ;"); part != "" && !accusation.MatchString(part) {
 			return false
@@ -133,9 +133,9 @@ func (o observable) network() netip.Prefix {
 	return hostAddress(strings.SplitN(o.value, "|", 2)[0])
 }
 
-// harmful reports whether blocking the value would cut the reader off from a large part of the
-// Internet, or from hosts of its own.
-func (o observable) harmful() bool {
+// unsafeToBlock reports whether blocking the value would cut the recipient off from a large part of
+// the Internet, or from its internal hosts.
+func (o observable) unsafeToBlock() bool {
 	p := o.network()
 	a := p.Addr()
 	return p.IsValid() && (!a.IsGlobalUnicast() || a.IsPrivate() || slices.ContainsFunc(notRouted, p.Overlaps) ||
@@ -163,7 +163,8 @@ func recogniseWord(word, label string, defanged bool) []observable {
 	return nil
 }
 
-// recogniseValue types one value. label is the author's word before it, in lower case.
+// recogniseValue determines the type of one value. label is the word that the author put before it,
+// in lower case.
 func recogniseValue(v, label string, defanged bool) (observable, bool) {
 	if strings.IndexAny(v, "\"'`<“‘«") == 0 {
 		v = strings.Trim(v, "\"'`<>“”‘’«»")
@@ -174,17 +175,17 @@ func recogniseValue(v, label string, defanged bool) (observable, bool) {
 		if name != "MD5" {
 			name = quote(name)
 		}
-		return typed("file:hashes."+name, kind, payloadDelivery, strings.ToLower(v)),
+		return newObservable("file:hashes."+name, kind, payloadDelivery, strings.ToLower(v)),
 			label == "" || label == "hash" || label == kind
 	}
 	if fileName.MatchString(v) {
-		return typed("file:name", "filename", payloadDelivery, v), true
+		return newObservable("file:name", "filename", payloadDelivery, v), true
 	}
 	if strings.HasPrefix(label, "file") {
 		return observable{}, false
 	}
 	if p, err := netip.ParsePrefix(v); err == nil {
-		if p != p.Masked() { // the host or its whole network: only the author knows
+		if p != p.Masked() { // ambiguous: the author may mean the host or its whole network
 			return observable{}, false
 		}
 		v = p.String()
@@ -192,9 +193,9 @@ func recogniseValue(v, label string, defanged bool) (observable, bool) {
 		return observable{value: v, pattern: pattern, kind: "ip-src", category: networkActivity}, true
 	}
 	if host, kind := parseHost(v, defanged || label != ""); kind == domainType {
-		return typed(kind+":value", "domain", networkActivity, host), true
+		return newObservable(kind+":value", "domain", networkActivity, host), true
 	} else if kind != "" {
-		return typed(kind+":value", "ip-src", networkActivity, host), true
+		return newObservable(kind+":value", "ip-src", networkActivity, host), true
 	}
 	if m := withTransport.FindStringSubmatch(v); m != nil {
 		o, ok := parseHostPort(m[2] + m[3])
@@ -212,8 +213,8 @@ func recogniseValue(v, label string, defanged bool) (observable, bool) {
 
 const domainType = "domain-name"
 
-// parseHost returns an address or a domain in canonical form with its STIX type, or "". Unless the
-// context shows that v is a host, a name that could be a file's is none.
+// parseHost returns an address or a domain in canonical form with its STIX type, or "". A name that
+// could be a file name is rejected unless isHost is set.
 func parseHost(v string, isHost bool) (host, kind string) {
 	v, rooted := strings.CutSuffix(v, ".")
 	if a, err := netip.ParseAddr(strings.Trim(v, "[]")); err == nil && a.Zone() == "" {
@@ -234,7 +235,7 @@ func parseHost(v string, isHost bool) (host, kind string) {
 	return host, domainType
 }
 
-// parseHostPort types a host with a port as a destination: a fixed port is a listener's.
+// parseHostPort parses host:port as a destination, since only a listener has a fixed port.
 func parseHostPort(v string) (observable, bool) {
 	host, port, err := net.SplitHostPort(v)
 	number, notNumber := strconv.ParseUint(port, 10, 16)
@@ -273,7 +274,7 @@ func parseURL(v string) (observable, bool) {
 		authority = authority[:at] + host + authority[at+len(u.Hostname()):]
 	}
 	if rest = authority + path; hasScheme {
-		return typed("url:value", "url", networkActivity, u.Scheme+"://"+rest), true
+		return newObservable("url:value", "url", networkActivity, u.Scheme+"://"+rest), true
 	}
 	// A URL in STIX needs a scheme.
 	pattern := "[url:value = " + quote("http://"+rest) + " OR url:value = " + quote("https://"+rest) + "]"
@@ -286,11 +287,11 @@ func parseMail(v string) (observable, bool) {
 	}
 	local, domain, _ := strings.Cut(v, "@")
 	host, kind := parseHost(domain, true)
-	return typed("email-addr:value", "email-src", payloadDelivery, local+"@"+host), kind == domainType
+	return newObservable("email-addr:value", "email-src", payloadDelivery, local+"@"+host), kind == domainType
 }
 
-// typed returns a value that STIX compares with the property at path.
-func typed(path, kind, category, value string) observable {
+// newObservable returns an observable whose STIX pattern compares the property at path with value.
+func newObservable(path, kind, category, value string) observable {
 	return observable{value: value, pattern: "[" + path + " = " + quote(value) + "]", kind: kind, category: category}
 }
 

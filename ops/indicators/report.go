@@ -1,5 +1,6 @@
-// Package indicators writes an alert as a STIX 2.1 bundle or a MISP event, and reads such reports
-// of other teams.
+// Package indicators converts between Hotline alerts and threat intelligence formats. [Write]
+// exports an alert as a STIX 2.1 bundle or a MISP event. [Read] extracts attacker and target
+// addresses from other teams' STIX and MISP reports.
 package indicators
 
 import (
@@ -19,7 +20,7 @@ const (
 	MISP = "misp"
 )
 
-// Report holds an alert in the words of other tools.
+// Report is an alert prepared for export as STIX or MISP.
 type Report struct {
 	ID         string // of the statement, in hexadecimal
 	Party      string // of the author
@@ -29,7 +30,7 @@ type Report struct {
 	Text       string
 	Language   string   // BCP 47 tag of Text
 	Labels     []string // coded facts, such as "category:cybercrime"
-	Indicators []string // in the author's writing
+	Indicators []string // exactly as the author wrote them
 	Networks   []string // origin networks, in CIDR notation
 	// Retracted is the time of the author's retraction, or zero. A retracted report is written as
 	// a newer version with the same ids, which detects nothing.
@@ -40,15 +41,16 @@ type Report struct {
 func Write(format string, r *Report) ([]byte, error) {
 	switch format {
 	case STIX:
-		return r.bundle()
+		return r.encodeSTIX()
 	case MISP:
-		return r.event()
+		return r.encodeMISP()
 	}
 	return nil, fmt.Errorf("format %q is unknown: choose %s or %s", format, STIX, MISP)
 }
 
-// name returns the UUID of a part of the report: version 5 of RFC 9562, in the name space of URLs.
-func (r *Report) name(part string) string { return uuid("hotline:" + r.ID + ":" + part) }
+// partUUID returns the UUID of a part of the report: version 5 of RFC 9562, in the name space of
+// URLs.
+func (r *Report) partUUID(part string) string { return uuid("hotline:" + r.ID + ":" + part) }
 
 func uuid(name string) string {
 	space := []byte{0x6b, 0xa7, 0xb8, 0x11, 0x9d, 0xad, 0x11, 0xd1, 0x80, 0xb4, 0x00, 0xc0, 0x4f, 0xd4, 0x30, 0xc8}
@@ -58,8 +60,8 @@ func uuid(name string) string {
 	return strings.Join([]string{text[:8], text[8:12], text[12:16], text[16:20], text[20:]}, "-")
 }
 
-// drill returns "exercise" or "test" for a report of that status, and otherwise "".
-func (r *Report) drill() string {
+// exerciseLabel returns "exercise" or "test" for a report of that status, and otherwise "".
+func (r *Report) exerciseLabel() string {
 	for _, word := range []string{"exercise", "test"} {
 		if slices.Contains(r.Labels, "status:"+word) {
 			return word

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Of returns the report for a statement with coded facts and a text of its author. An exercise says
-// so at the beginning of its title.
+// Of builds the report for a statement from its coded facts and its author's text. The title of an
+// exercise starts by saying that it is one.
 func Of(st *hotline.Statement, facts *hotline.Facts, text, language string) *Report {
 	h := &st.Header
 	r := &Report{ID: st.ID.String(), Party: string(h.From), Time: time.UnixMilli(int64(h.Issued)),

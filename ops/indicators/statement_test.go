@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: another tool can't take an exercise for the real thing, and every coded fact and text of
-// an alert goes along.
+// Promise: another tool cannot mistake an exercise for a real alert, and every coded fact and text
+// is exported.
 func TestReportOfAnExerciseSaysSo(t *testing.T) {
 	st := &hotline.Statement{Header: hotline.Header{Kind: hotline.KindAlert, Status: hotline.Exercise,
 		Precedence: hotline.Flash, TLP: hotline.TLPGreen, From: "XA", Issued: 1.8e12}}

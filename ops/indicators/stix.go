@@ -11,31 +11,31 @@ import (
 
 // stixObject holds the properties of all STIX objects that this package writes or reads.
 type stixObject struct {
-	Type           string                `json:"type"`
-	SpecVersion    string                `json:"spec_version,omitempty"`
-	ID             string                `json:"id"`
-	CreatedBy      string                `json:"created_by_ref,omitempty"`
-	Created        string                `json:"created,omitempty"`
-	Modified       string                `json:"modified,omitempty"`
-	Revoked        bool                  `json:"revoked,omitempty"`
-	Name           string                `json:"name,omitempty"`
-	Description    string                `json:"description,omitempty"`
-	IdentityClass  string                `json:"identity_class,omitempty"`
-	IndicatorTypes []string              `json:"indicator_types,omitempty"`
-	Pattern        string                `json:"pattern,omitempty"`
-	PatternType    string                `json:"pattern_type,omitempty"`
-	ValidFrom      string                `json:"valid_from,omitempty"`
-	ReportTypes    []string              `json:"report_types,omitempty"`
-	Published      string                `json:"published,omitempty"`
-	Labels         []string              `json:"labels,omitempty"`
-	Language       string                `json:"lang,omitempty"`
-	ObjectRefs     []string              `json:"object_refs,omitempty"`
-	Markings       []string              `json:"object_marking_refs,omitempty"`
-	Extensions     map[string]stixMarked `json:"extensions,omitempty"`
+	Type           string                  `json:"type"`
+	SpecVersion    string                  `json:"spec_version,omitempty"`
+	ID             string                  `json:"id"`
+	CreatedBy      string                  `json:"created_by_ref,omitempty"`
+	Created        string                  `json:"created,omitempty"`
+	Modified       string                  `json:"modified,omitempty"`
+	Revoked        bool                    `json:"revoked,omitempty"`
+	Name           string                  `json:"name,omitempty"`
+	Description    string                  `json:"description,omitempty"`
+	IdentityClass  string                  `json:"identity_class,omitempty"`
+	IndicatorTypes []string                `json:"indicator_types,omitempty"`
+	Pattern        string                  `json:"pattern,omitempty"`
+	PatternType    string                  `json:"pattern_type,omitempty"`
+	ValidFrom      string                  `json:"valid_from,omitempty"`
+	ReportTypes    []string                `json:"report_types,omitempty"`
+	Published      string                  `json:"published,omitempty"`
+	Labels         []string                `json:"labels,omitempty"`
+	Language       string                  `json:"lang,omitempty"`
+	ObjectRefs     []string                `json:"object_refs,omitempty"`
+	Markings       []string                `json:"object_marking_refs,omitempty"`
+	Extensions     map[string]tlpExtension `json:"extensions,omitempty"`
 }
 
-// stixMarked is the extension by which a marking definition holds a label of TLP 2.0.
-type stixMarked struct {
+// tlpExtension is the extension that carries a TLP 2.0 label in a marking definition.
+type tlpExtension struct {
 	Type string `json:"extension_type"`
 	TLP  string `json:"tlp_2_0"`
 }
@@ -65,19 +65,19 @@ var stixMarkings = map[hotline.TLP]string{
 	hotline.TLPRed:         "marking-definition--e828b379-4e03-4974-9ac4-e53a884c97c1",
 }
 
-// bundle returns the report as a bundle: the author, the marking, an indicator for each value that
-// STIX has a pattern for, and a report that refers to them and has all texts.
-func (r *Report) bundle() ([]byte, error) {
+// encodeSTIX returns the report as a bundle: the author, the marking, an indicator for each value
+// that STIX has a pattern for, and a report that refers to them and has all texts.
+func (r *Report) encodeSTIX() ([]byte, error) {
 	at := r.Time.UTC().Format(stixTime)
 	author := stixObject{Type: "identity", SpecVersion: stixVersion, ID: "identity--" + uuid("hotline:party:"+r.Party),
 		Created: stixMarkedAt, Modified: stixMarkedAt,
 		Name: r.Party, IdentityClass: "organization"}
 	marking := stixObject{Type: "marking-definition", SpecVersion: stixVersion, ID: stixMarkings[r.TLP],
 		Created: stixMarkedAt, Name: r.TLP.String(),
-		Extensions: map[string]stixMarked{stixExtension: {"property-extension",
+		Extensions: map[string]tlpExtension{stixExtension: {"property-extension",
 			strings.ToLower(strings.TrimPrefix(r.TLP.String(), "TLP:"))}}}
 	own := func(kind, part string) stixObject {
-		return stixObject{Type: kind, SpecVersion: stixVersion, ID: kind + "--" + r.name(part),
+		return stixObject{Type: kind, SpecVersion: stixVersion, ID: kind + "--" + r.partUUID(part),
 			CreatedBy: author.ID, Created: at,
 			Modified: r.modified(time.Millisecond).UTC().Format(stixTime), Revoked: !r.Retracted.IsZero(),
 			Markings: []string{marking.ID}}
@@ -95,21 +95,23 @@ func (r *Report) bundle() ([]byte, error) {
 		i := own("indicator", o.value)
 		i.Name, i.Description, i.Pattern, i.PatternType, i.ValidFrom = o.value, o.remark, o.pattern, "stix", at
 		i.IndicatorTypes = []string{"malicious-activity"}
-		if word := r.drill(); word != "" { // tools often import indicators without their report
+		if word := r.exerciseLabel(); word != "" {
+			// tools often import indicators without their report
 			i.Name, i.Labels, i.IndicatorTypes = strings.ToUpper(word)+": "+o.value, []string{word}, []string{"benign"}
 		}
 		objects = append(objects, i)
 		report.ObjectRefs = append(report.ObjectRefs, i.ID)
 	}
-	id := r.name("bundle")
+	id := r.partUUID("bundle")
 	if report.Revoked {
-		id = r.name("revoked bundle")
+		id = r.partUUID("revoked bundle")
 	}
-	return document(stixBundle{Type: "bundle", ID: "bundle--" + id, Objects: append(objects, report)})
+	return marshalIndented(stixBundle{Type: "bundle", ID: "bundle--" + id, Objects: append(objects, report)})
 }
 
-// document returns indented JSON in which the texts of other parties stay as they are.
-func document(v any) ([]byte, error) {
+// marshalIndented returns v as indented JSON without HTML escaping, so that other parties' text is
+// unchanged.
+func marshalIndented(v any) ([]byte, error) {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)

@@ -117,7 +117,7 @@ func BenchmarkEVE(b *testing.B) {
 }
 
 // noiseLine returns a line of a sensor in a storm: four of five are alerts, from as many sources,
-// that never ring; one in ten thousand is an attack by an own host.
+// that never ring; one in ten thousand is an attack by a local host.
 func noiseLine(r *rand.Rand, at time.Time) string {
 	anywhere := func() string {
 		return fmt.Sprintf("%d.%d.%d.%d", 11+r.IntN(80), r.IntN(256), r.IntN(256), r.IntN(256))
@@ -136,8 +136,8 @@ func noiseLine(r *rand.Rand, at time.Time) string {
 		stamp, r.Uint64N(1<<53), from, 1024+r.IntN(60000), to, 2000000+r.IntN(40), strings.Repeat("QUJD", r.IntN(160)))
 }
 
-// BenchmarkNoise reads 200 MiB with some 300,000 alerts, once and as a followed feed, beside the
-// bare reading of the lines.
+// BenchmarkNoise reads 200 MiB with about 300,000 alerts, once and by tailing, and compares both
+// with merely reading the lines.
 func BenchmarkNoise(b *testing.B) {
 	path := filepath.Join(b.TempDir(), "eve.json")
 	if err := writeFeed(path, 2*benchSize, 7, noiseLine); err != nil {
@@ -162,7 +162,7 @@ func BenchmarkNoise(b *testing.B) {
 	}
 	b.Run("lines", func(b *testing.B) {
 		read(b, func(in io.Reader) (n int) {
-			if err := new(records).each(bufio.NewReaderSize(in, MaxLine), func([]byte, bool) {}); err != nil {
+			if err := new(recordSplitter).each(bufio.NewReaderSize(in, MaxLine), func([]byte, bool) {}); err != nil {
 				b.Fatal(err)
 			}
 			return 0
@@ -203,12 +203,12 @@ func followAll(b testing.TB, path string, probe io.Reader) map[string]bool {
 		for i := range hits {
 			keys[hits[i].Key] = true
 		}
-		_, _ = probe.Read(make([]byte, 1)) // the heap is looked at
+		_, _ = probe.Read(make([]byte, 1)) // samples the heap
 	}
 	return keys
 }
 
-// Promise: a followed feed gives the hits of one reading, however much noise lies between.
+// Promise: tailing a feed gives the same hits as reading it once, however much noise it has.
 func TestFollowedNoiseGivesTheSameHits(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "eve.json")
 	if err := writeFeed(path, 12<<20, 3, noiseLine); err != nil {

@@ -12,13 +12,13 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// MaxCountries bounds a table of countries, in bytes. It is held in memory: a file that is replaced
-// on disk changes nothing here.
+// MaxCountries limits the size of a GeoIP database in bytes. The database is loaded into memory, so
+// replacing the file has no effect on a running process.
 const MaxCountries = 512 << 20
 
-// Countries is a table of the countries in which addresses are located (MaxMind DB file format
-// 2.0). Its answer is a hint and decides nothing: such tables agree on most addresses and not on
-// all. It is safe for concurrent use.
+// Countries is a GeoIP database (MaxMind DB format 2.0) that maps addresses to countries. Such
+// databases disagree on some addresses, so the answer is only shown as a hint and never used for a
+// decision. It is safe for concurrent use.
 type Countries struct {
 	table *maxminddb.Reader
 	name  string
@@ -54,7 +54,7 @@ func parseCountries(data []byte) (*Countries, error) {
 	if err := table.Verify(); err != nil {
 		return nil, err
 	}
-	c := &Countries{table: table, name: clean(table.Metadata.DatabaseType, hotline.MaxHitName),
+	c := &Countries{table: table, name: sanitize(table.Metadata.DatabaseType, hotline.MaxHitName),
 		built: table.Metadata.BuildTime().UnixMilli()}
 	if c.name == "" || c.built <= 0 {
 		return nil, fmt.Errorf("it says neither what it is nor when it was built")
@@ -62,9 +62,9 @@ func parseCountries(data []byte) (*Countries, error) {
 	return c, nil
 }
 
-// of returns the two letters of the country in which an address is located, or else in which its
-// network is registered; "" if the table has neither. Tables differ in where they write them.
-func (c *Countries) of(addr netip.Addr) string {
+// countryOf returns the code of the country in which addr is located, or else in which its network
+// is registered, or "". Vendors store the code under different keys.
+func (c *Countries) countryOf(addr netip.Addr) string {
 	found := c.table.Lookup(addr)
 	for _, path := range [][]any{{"country", "iso_code"}, {"country_code"}, {"country"},
 		{"registered_country", "iso_code"}} {
@@ -81,8 +81,8 @@ func isCountry(text string) bool {
 	return len(text) == 2 && strings.Trim(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == ""
 }
 
-// hint returns the table's countries for the addresses that h shows, and without a table the
-// countries in the feed; nil if there are none.
+// hint returns the countries of the addresses listed in h, or nil. Without a database it uses the
+// countries that the feed reported.
 func (c *Countries) hint(h *hotline.Hit, feed map[netip.Addr]string) *hotline.HitHint {
 	if c == nil && len(feed) == 0 {
 		return nil
@@ -100,7 +100,7 @@ func (c *Countries) hint(h *hotline.Hit, feed map[netip.Addr]string) *hotline.Hi
 			seen[text] = true
 			code := feed[addr]
 			if c != nil {
-				code = c.of(addr)
+				code = c.countryOf(addr)
 			}
 			if code != "" {
 				t.Countries = append(t.Countries, text+"="+code)

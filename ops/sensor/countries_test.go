@@ -94,9 +94,8 @@ func mmdb(t testing.TB, entries map[string][]byte) []byte {
 	return out
 }
 
-// TestCountriesAreAHintAndPrefixesDecide defends the party against a table that puts its own
-// networks elsewhere: the direction follows the prefixes, the table's word and date stand beside
-// it, in each layout that tables have.
+// Promise: a GeoIP database that puts our networks in another country does not change a hit's
+// direction. Its answer and date are shown as a hint, for every vendor's layout.
 func TestCountriesAreAHintAndPrefixesDecide(t *testing.T) {
 	one := func(parts ...[]byte) []byte {
 		return slices.Concat(append([][]byte{mmdbHead(mmdbMap, len(parts)/2)}, parts...)...)
@@ -119,7 +118,7 @@ func TestCountriesAreAHintAndPrefixesDecide(t *testing.T) {
 		t.Fatal(err)
 	}
 	for addr, want := range map[string]string{"192.0.2.129": "XD", "192.0.2.193": "XE"} {
-		if got := c.of(netip.MustParseAddr(addr)); got != want {
+		if got := c.countryOf(netip.MustParseAddr(addr)); got != want {
 			t.Errorf("%s is in %q, want %s: where it is located, or else where it is registered", addr, got, want)
 		}
 	}
@@ -157,7 +156,7 @@ func FuzzCountries(f *testing.F) {
 			return
 		}
 		for _, addr := range []string{"198.51.100.5", "2001:db8::1"} {
-			if code := c.of(netip.MustParseAddr(addr)); code != "" && !isCountry(code) {
+			if code := c.countryOf(netip.MustParseAddr(addr)); code != "" && !isCountry(code) {
 				t.Errorf("%s is in %q", addr, code)
 			}
 		}

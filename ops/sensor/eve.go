@@ -12,17 +12,16 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// maxCached bounds the rules that are kept with their texts from line to line. Beyond the bound all
-// are forgotten at once.
+// maxCached limits the cache of classified Suricata rules. A full cache is cleared.
 const maxCached = 4096
 
-// eve reads EVE lines (Suricata user guide, "EVE JSON Format").
-type eve struct {
+// eveDecoder decodes Suricata's EVE log lines (Suricata user guide, "EVE JSON Format").
+type eveDecoder struct {
 	opt    *Options
-	scan   objects
+	scan   objectReader
 	line   eveLine
-	fields fields  // of line
-	nested objects // reads alert
+	fields fields       // of line
+	nested objectReader // reads alert
 	alert  eveAlert
 	inner  fields // of alert
 	seen   observation
@@ -31,22 +30,22 @@ type eve struct {
 	pieces []byte // of a line that Docker has split
 }
 
-// eveLine are the members of an EVE object that this reader uses, as they are written.
+// eveLine holds the raw members of an EVE object that the decoder uses.
 type eveLine struct {
 	timestamp, flowID, eventType, host, srcIP, srcPort, destIP, destPort, proto, alert member
 	// of an envelope
 	event, message, log, journal member
 }
 
-// rule holds the conclusions from the texts of one rule.
+// rule is the cached classification of a Suricata rule.
 type rule struct {
 	signature, family string
 	counts, listed    bool
 	reflects, called  bool
 }
 
-func newEVE(opt *Options) *eve {
-	d := &eve{opt: opt, rules: make(map[string]rule)}
+func newEVEDecoder(opt *Options) *eveDecoder {
+	d := &eveDecoder{opt: opt, rules: make(map[string]rule)}
 	l := &d.line
 	d.fields = fields{"timestamp": &l.timestamp, "flow_id": &l.flowID, "event_type": &l.eventType,
 		"host": &l.host, "src_ip": &l.srcIP, "src_port": &l.srcPort,
@@ -65,22 +64,22 @@ var (
 	wordEscape    = []byte(`\u`)
 )
 
-// otherEvent reports, without decoding the line, that a line is no alert. Such a line is an object
-// that names its event type and lacks the text "alert", plain or with an escape: only \u can stand
-// for a letter. The rest of the line may be unsound JSON. Nine lines of ten are records of flows,
-// names and files, and are only counted.
-func otherEvent(raw []byte) bool {
+// isOtherEvent reports, without decoding the line, that it is not an alert: it is an object with an
+// event type that lacks the text "alert", plain or escaped (only \u can encode a letter). The rest
+// may be invalid JSON. This is a fast path: nine lines in ten are flow, DNS and file records, which
+// are only counted.
+func isOtherEvent(raw []byte) bool {
 	return raw[0] == '{' && raw[len(raw)-1] == '}' && bytes.Contains(raw, wordEventType) &&
 		!bytes.Contains(raw, wordAlert) && !bytes.Contains(raw, wordEscape)
 }
 
-// decode reads one line. It returns errNothing for a line of another event type and for a rule that
-// does not count.
-func (d *eve) decode(raw []byte) (*observation, error) {
-	if otherEvent(raw) {
+// decode reads one line. It returns errNothing for other event types and for rules that the options
+// filter out.
+func (d *eveDecoder) decode(raw []byte) (*observation, error) {
+	if isOtherEvent(raw) {
 		return nil, errNothing
 	}
-	if err := d.fill(raw, maxEnvelopes); err != nil {
+	if err := d.parseMembers(raw, maxEnvelopes); err != nil {
 		return nil, err
 	}
 	event, err := d.line.eventType.text()
@@ -90,16 +89,16 @@ func (d *eve) decode(raw []byte) (*observation, error) {
 	case event != "alert":
 		return nil, errNothing // another event type may use the other members as it likes
 	}
-	return d.observe()
+	return d.toObservation()
 }
 
-// maxEnvelopes bounds the envelopes around one event.
+// maxEnvelopes limits the envelopes around one event.
 const maxEnvelopes = 2
 
-// fill reads the members of an event. Other programs put an event into an envelope: AWS Network
-// Firewall as the object "event", Logstash as the text "message", Elastic as the text
-// "event.original", Docker as the text "log", journalctl as the text "MESSAGE".
-func (d *eve) fill(raw []byte, envelopes int) error {
+// parseMembers parses the members of an event, unwrapping it if a log shipper has wrapped it: AWS
+// Network Firewall in the object "event", Logstash in the string "message", Elastic in
+// "event.original", Docker in "log", journalctl in "MESSAGE".
+func (d *eveDecoder) parseMembers(raw []byte, envelopes int) error {
 	if err := d.scan.read(raw, d.fields); err != nil {
 		return fmt.Errorf("not an EVE object: %w", err)
 	}
@@ -108,26 +107,27 @@ func (d *eve) fill(raw []byte, envelopes int) error {
 	}
 	unwrap := d.line.unwrap
 	if d.line.log.kind == '"' {
-		unwrap = func() ([]byte, error) { return d.output(unquote(d.line.log.raw)) }
+		unwrap = func() ([]byte, error) { return d.eventFromStdout(unquote(d.line.log.raw)) }
 	} else if d.line.journal.kind == '"' {
-		unwrap = func() ([]byte, error) { return d.output(unquote(d.line.journal.raw) + "\n") }
+		unwrap = func() ([]byte, error) { return d.eventFromStdout(unquote(d.line.journal.raw) + "\n") }
 	}
 	inside, err := unwrap()
 	if err != nil || inside == nil {
 		return err
 	}
-	return d.fill(inside, envelopes-1)
+	return d.parseMembers(inside, envelopes-1)
 }
 
 // dockerPiece is the size in bytes at which Docker splits a line. Only the last piece ends in a
 // line break.
 const dockerPiece = 16 << 10
 
-// output returns the event in a line of Suricata's standard output. It returns errNothing for
-// Suricata's messages, which share that stream, and for a piece that more pieces follow.
-func (d *eve) output(text string) ([]byte, error) {
+// eventFromStdout extracts the event from a line of Suricata's standard output. It returns
+// errNothing for Suricata's log messages, which share that stream, and for an incomplete fragment
+// of a line.
+func (d *eveDecoder) eventFromStdout(text string) ([]byte, error) {
 	if strings.HasPrefix(text, `{"timestamp"`) {
-		d.pieces = nil // a line that lost its end must not cost the next one too
+		d.pieces = nil // a truncated line must not corrupt the next one
 	}
 	line := append(d.pieces, text...)
 	d.pieces = nil
@@ -150,7 +150,7 @@ func (l *eveLine) unwrap() ([]byte, error) {
 	holder := l.message
 	if l.event.kind == '{' {
 		var original member
-		if err := l.event.inside(fields{"original": &original}); err != nil || original.kind == 0 {
+		if err := l.event.readObject(fields{"original": &original}); err != nil || original.kind == 0 {
 			return l.event.raw, err
 		}
 		holder = original
@@ -162,9 +162,9 @@ func (l *eveLine) unwrap() ([]byte, error) {
 	return []byte(text), nil
 }
 
-// observe checks an alert line and settles its two ends.
-func (d *eve) observe() (*observation, error) {
-	var r reading
+// toObservation validates an alert line and determines its source and target.
+func (d *eveDecoder) toObservation() (*observation, error) {
+	var r memberReader
 	l := &d.line
 	stamp, protocol := r.text(&l.timestamp), r.text(&l.proto)
 	from, to := r.text(&l.srcIP), r.text(&l.destIP)
@@ -179,34 +179,34 @@ func (d *eve) observe() (*observation, error) {
 	}
 	o := &d.seen
 	o.port = o.destPort
-	err := o.takeTime(stamp, d.opt.Zone)
+	err := o.setTime(stamp, d.opt.Zone)
 	if err != nil {
 		return nil, err
 	}
-	if o.sender, err = parseEnd("src_ip", from); err != nil {
+	if o.sender, err = parseAddress("src_ip", from); err != nil {
 		return nil, err
 	}
-	if o.addressee, err = parseEnd("dest_ip", to); err != nil {
+	if o.addressee, err = parseAddress("dest_ip", to); err != nil {
 		return nil, err
 	}
 	o.from, o.to = o.sender, o.addressee
 	if o.sensor == "" {
 		o.sensor = l.sensorName()
 	}
-	if o.protocol = clean(strings.ToUpper(protocol), hotline.MaxHitName); o.protocol == "" {
+	if o.protocol = sanitize(strings.ToUpper(protocol), hotline.MaxHitName); o.protocol == "" {
 		o.protocol = "UNKNOWN"
 	}
-	return o, d.takeAlert(o)
+	return o, d.parseAlert(o)
 }
 
 // sensorName returns the text of "host", or its member "name": Filebeat writes an object there.
 func (l *eveLine) sensorName() string {
 	name := l.host
 	if l.host.kind == '{' {
-		_ = l.host.inside(fields{"name": &name}) // sound since the line was read
+		_ = l.host.readObject(fields{"name": &name}) // validated when the line was read
 	}
 	text, _ := name.text()
-	return clean(text, hotline.MaxHitName)
+	return sanitize(text, hotline.MaxHitName)
 }
 
 // eveAlert holds the members of the object "alert".
@@ -214,20 +214,20 @@ type eveAlert struct {
 	action, gid, id, signature, category, source, target member
 }
 
-// takeAlert sets the rule that matched, attacker and target if the rule names them, and the nature
+// parseAlert sets the rule that matched, attacker and target if the rule names them, and the nature
 // of the event.
-func (d *eve) takeAlert(o *observation) error {
+func (d *eveDecoder) parseAlert(o *observation) error {
 	a := &d.alert
-	if err := d.nested.inside(&d.line.alert, d.inner); err != nil {
+	if err := d.nested.readObject(&d.line.alert, d.inner); err != nil {
 		return err
 	}
-	var r reading
+	var r memberReader
 	action := r.text(&a.action)
-	matched := d.ruleOf(a, &r)
+	matched := d.classifyRule(a, &r)
 	if r.err != nil {
 		return r.err
 	}
-	if err := o.takeRoles(a); err != nil {
+	if err := o.setAttackerAndTarget(a); err != nil {
 		return err
 	}
 	if action == "blocked" {
@@ -240,22 +240,22 @@ func (d *eve) takeAlert(o *observation) error {
 	switch {
 	case matched.called:
 		o.nature = hotline.HitInfected
-	case matched.reflects && !o.named && o.protocol == "UDP" && d.opt.reflects(o.fromPort):
+	case matched.reflects && !o.named && o.protocol == "UDP" && d.opt.isReflectorPort(o.fromPort):
 		o.nature = hotline.HitReflector
 	}
 	o.remarks |= natureRemarks[o.nature]
 	return nil
 }
 
-// takeRoles takes attacker and target from alert.source and alert.target. They exist only for rules
-// with the keyword "target", and can be the reverse of src_ip and dest_ip: a rule can match an
-// answer of the victim. One of the two alone is ignored.
-func (o *observation) takeRoles(a *eveAlert) error {
-	from, _, err := eveEnd(&a.source)
+// setAttackerAndTarget takes attacker and target from alert.source and alert.target. They exist
+// only for rules with the keyword "target", and can be the reverse of src_ip and dest_ip: a rule
+// can match an answer of the victim. One of the two alone is ignored.
+func (o *observation) setAttackerAndTarget(a *eveAlert) error {
+	from, _, err := parseEVEEndpoint(&a.source)
 	if err != nil {
 		return err
 	}
-	to, port, err := eveEnd(&a.target)
+	to, port, err := parseEVEEndpoint(&a.target)
 	if err != nil {
 		return err
 	}
@@ -263,36 +263,37 @@ func (o *observation) takeRoles(a *eveAlert) error {
 		o.remarks |= remarkRoles
 		return nil
 	}
-	if o.from, err = parseEnd("alert.source.ip", from); err != nil {
+	if o.from, err = parseAddress("alert.source.ip", from); err != nil {
 		return err
 	}
-	if o.to, err = parseEnd("alert.target.ip", to); err != nil {
+	if o.to, err = parseAddress("alert.target.ip", to); err != nil {
 		return err
 	}
 	o.port, o.named = port, true
 	return nil
 }
 
-// eveEnd is one end as named by a rule with the keyword "target".
-func eveEnd(m *member) (addr string, port uint16, err error) {
+// parseEVEEndpoint parses alert.source or alert.target, which rules with the keyword "target"
+// produce.
+func parseEVEEndpoint(m *member) (addr string, port uint16, err error) {
 	var ip, number member
-	if err := m.inside(fields{"ip": &ip, "port": &number}); err != nil {
+	if err := m.readObject(fields{"ip": &ip, "port": &number}); err != nil {
 		return "", 0, fmt.Errorf("alert.%w", err)
 	}
-	var r reading
+	var r memberReader
 	return r.text(&ip), uint16(r.number(&number, math.MaxUint16)), r.err
 }
 
-// ruleOf returns text, family and kind of evidence of the rule that matched. The same few rules
-// match again and again, so their conclusions are kept.
-func (d *eve) ruleOf(a *eveAlert, r *reading) rule {
+// classifyRule returns the text, family and kind of evidence of the rule that matched. The result
+// is cached, because the same few rules match again and again.
+func (d *eveDecoder) classifyRule(a *eveAlert, r *memberReader) rule {
 	gid, id := r.number(&a.gid, math.MaxUint64), r.number(&a.id, math.MaxUint64)
 	d.digest = append(append(append(d.digest[:0], a.signature.raw...), 0), a.category.raw...)
 	if known, ok := d.rules[string(d.digest)]; ok && len(a.signature.raw) > len(`""`) {
 		return known
 	}
-	signature, category := clean(r.text(&a.signature), hotline.MaxHitText),
-		clean(r.text(&a.category), hotline.MaxHitText)
+	signature, category := sanitize(r.text(&a.signature), hotline.MaxHitText),
+		sanitize(r.text(&a.category), hotline.MaxHitText)
 	if r.err != nil {
 		return rule{}
 	}
@@ -300,9 +301,10 @@ func (d *eve) ruleOf(a *eveAlert, r *reading) rule {
 	if nameless {
 		signature = fmt.Sprintf("rule %d:%d", gid, id)
 	}
-	m := rule{signature: signature, family: family(signature, category), counts: d.opt.counts(signature, category),
-		listed:   onList(signature, d.opt.Lists) || onList(category, d.opt.Lists),
-		reflects: holdsWord(signature, "amplif", "reflect", "monlist"), called: holdsWord(signature, "sinkhole")}
+	m := rule{signature: signature, family: ruleFamily(signature, category),
+		counts:   d.opt.usesRule(signature, category),
+		listed:   hasWordPrefix(signature, d.opt.Lists) || hasWordPrefix(category, d.opt.Lists),
+		reflects: containsWord(signature, "amplif", "reflect", "monlist"), called: containsWord(signature, "sinkhole")}
 	if !nameless {
 		if len(d.rules) == maxCached {
 			clear(d.rules)
@@ -312,9 +314,9 @@ func (d *eve) ruleOf(a *eveAlert, r *reading) rule {
 	return m
 }
 
-// family returns the common name of rules with one purpose: the first two words in rule sets with
-// such a convention ("ET SCAN", "GPL SNMP"), and the category of the rule elsewhere.
-func family(signature, category string) string {
+// ruleFamily returns the common name of rules with one purpose: the first two words in rule sets
+// with such a convention ("ET SCAN", "GPL SNMP"), and the category of the rule elsewhere.
+func ruleFamily(signature, category string) string {
 	words := strings.Fields(signature)
 	if len(words) >= 2 {
 		switch words[0] {

@@ -16,15 +16,15 @@ import (
 )
 
 const (
-	// digestSpan is the length of each hashed part of a file: at its beginning, and before a
-	// position. The hash identifies the file later.
+	// digestSpan is how many bytes are hashed at the start of a file and before a position, to
+	// recognise the file later.
 	digestSpan = 4096
-	// maxSiblings bounds the files among which a follower looks for a rotated file.
-	maxSiblings = 1000
+	// maxRotatedFiles limits the files that a follower examines when it looks for a rotated log.
+	maxRotatedFiles = 1000
 )
 
-// Position is a place in a growing file. Identity and hash find the file again after a rotation or
-// a restart.
+// Position is an offset in a log file, with the inode and content hash that find the file again
+// after a rotation or a restart.
 type Position struct {
 	Device uint64 `json:"device"`
 	Inode  uint64 `json:"inode"`
@@ -32,7 +32,7 @@ type Position struct {
 	// Digest is the hexadecimal SHA-256 of up to 4096 bytes at the beginning of the file and up to
 	// 4096 before Offset.
 	Digest string `json:"digest"`
-	// Long is true if Offset lies within a line longer than MaxLine. The follower skips the rest of
+	// Long is true if Offset is within a line longer than MaxLine. The follower skips the rest of
 	// the line.
 	Long bool `json:"long,omitempty"`
 	// Since is the time of the last change of the last finished file. Rotated files with a later
@@ -41,8 +41,8 @@ type Position struct {
 	Since time.Time `json:"since"`
 }
 
-// follower reads the added lines of a file. It goes on after a rotation by renaming, or by copying
-// and truncating. Only its method read reads: there is no goroutine.
+// follower tails one file, across rotation by rename or by copy and truncate. It starts no
+// goroutine: the caller polls read.
 type follower struct {
 	path   string
 	file   *os.File
@@ -54,10 +54,10 @@ type follower struct {
 	long   bool
 	buf    []byte
 	since  time.Time // as in Position
-	// path is another file with content, and this file had nothing new at the last reading
+	// path now names another non-empty file, and the last read of this one found nothing
 	left  bool
-	gaps  int  // possible losses of lines since the last call of missed
-	alone bool // the file belongs to a pattern: rotation neither renames nor copies it
+	gaps  int  // possible losses of lines since the last call of takeGaps
+	alone bool // the file was matched by a glob, so rotation neither renames nor copies it
 }
 
 func newFollower(path string) *follower { return &follower{path: path, buf: make([]byte, MaxLine)} }
@@ -70,9 +70,9 @@ func digestOf(head, tail []byte) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// ends returns the first and the last bytes of a file before a position. An error means that the
-// file is shorter, or cannot be read.
-func ends(f *os.File, at int64) (head, tail []byte, err error) {
+// readHeadAndTail returns the first and the last bytes of a file before a position. An error means
+// that the file is shorter, or cannot be read.
+func readHeadAndTail(f *os.File, at int64) (head, tail []byte, err error) {
 	span := min(at, digestSpan)
 	head, tail = make([]byte, span), make([]byte, span)
 	if _, err = f.ReadAt(head, 0); err == nil {
@@ -81,24 +81,23 @@ func ends(f *os.File, at int64) (head, tail []byte, err error) {
 	return head, tail, err
 }
 
-// resume opens the file of a position, under its own name or a rotated one. A file with the same
-// bytes and another identity is a copy, and serves if the original is gone. Without any such file
-// the lines behind the position are lost, and the follower begins at the beginning of the file with
-// the name.
-func (t *follower) resume(old places) error {
+// resume reopens the file of a saved position, under its own name or a rotated one. If the original
+// inode is gone, a copy with the same bytes is used. If there is none, the unread lines are lost
+// and the follower starts at the beginning of the current file.
+func (t *follower) resume(old tailState) error {
 	p := &old.Position
 	t.since = p.Since
 	if p.Offset == 0 {
-		_, err := t.overtaken()
+		_, err := t.openUnreadRotated()
 		return err
 	}
-	names, err := t.newest()
+	names, err := t.newestRotated()
 	if err != nil {
 		return err
 	}
 	copied := ""
 	for _, name := range append([]string{t.path}, names...) {
-		same, ok := matches(name, p)
+		same, ok := matchesPosition(name, p)
 		if ok && same {
 			return t.open(name, p)
 		}
@@ -113,9 +112,9 @@ func (t *follower) resume(old places) error {
 	return nil
 }
 
-// matches reports whether the file holds the bytes before a position, and whether it is the same
-// file by identity.
-func matches(name string, p *Position) (same, ok bool) {
+// matchesPosition reports whether the file holds the bytes before a position, and whether it is the
+// same file by identity.
+func matchesPosition(name string, p *Position) (same, ok bool) {
 	f, info, err := openRegular(name)
 	if err != nil {
 		return false, false
@@ -124,14 +123,14 @@ func matches(name string, p *Position) (same, ok bool) {
 	if info.Size() < p.Offset {
 		return false, false
 	}
-	device, inode := identity(info)
-	head, tail, err := ends(f, p.Offset)
+	device, inode := deviceAndInode(info)
+	head, tail, err := readHeadAndTail(f, p.Offset)
 	return device == p.Device && inode == p.Inode, err == nil && digestOf(head, tail) == p.Digest
 }
 
-// isRotated reports whether a rotation gives this name to the file base. Such a name has a number,
-// a date or ".old" behind base, or a number or a date before the ending of base (logrotate's
-// "extension"). Compressed files and other logs of the same sensor have other names.
+// isRotated reports whether name is a rotated version of base: base followed by a number, a date or
+// ".old", or with a number or date before its extension (logrotate's "extension"). Compressed files
+// and the sensor's other logs do not match.
 func isRotated(name, base string) bool {
 	ext := filepath.Ext(base)
 	stem := strings.TrimSuffix(base, ext)
@@ -143,8 +142,8 @@ func isRotated(name, base string) bool {
 		(len(mark) > 1 && strings.ContainsAny(mark[:1], ".-_") && strings.Trim(mark, "0123456789.-_:TZ") == ""))
 }
 
-// siblings returns the rotated files of path that changed after a time, oldest first.
-func (t *follower) siblings(after time.Time) ([]string, error) {
+// rotatedFiles returns the rotated files of path that changed after a time, oldest first.
+func (t *follower) rotatedFiles(after time.Time) ([]string, error) {
 	if t.alone {
 		return nil, nil
 	}
@@ -176,10 +175,10 @@ func (t *follower) siblings(after time.Time) ([]string, error) {
 	return names, nil
 }
 
-// newest returns the newest siblings, at most maxSiblings, oldest first.
-func (t *follower) newest() ([]string, error) {
-	names, err := t.siblings(time.Time{})
-	return names[max(0, len(names)-maxSiblings):], err
+// newestRotated returns the newest siblings, at most maxRotatedFiles, oldest first.
+func (t *follower) newestRotated() ([]string, error) {
+	names, err := t.rotatedFiles(time.Time{})
+	return names[max(0, len(names)-maxRotatedFiles):], err
 }
 
 // begin opens the file for the first time, and sets the time after which rotated files count as
@@ -233,15 +232,15 @@ func (t *follower) open(name string, p *Position) error {
 	return nil
 }
 
-func (t *follower) places() places { return places{Position: t.position()} }
+func (t *follower) positions() tailState { return tailState{Position: t.position()} }
 
-func (t *follower) missed() int {
+func (t *follower) takeGaps() int {
 	n := t.gaps
 	t.gaps = 0
 	return n
 }
 
-func (t *follower) living() bool { return t.file != nil }
+func (t *follower) isOpen() bool { return t.file != nil }
 
 func (t *follower) close() {
 	if t.file != nil {
@@ -250,19 +249,19 @@ func (t *follower) close() {
 	}
 }
 
-// position returns the place of the next line. Without an offset the place is the beginning of the
-// first file after Since.
+// position returns where the next line starts. A position without an offset means the start of the
+// first file modified after Since.
 func (t *follower) position() Position {
 	if t.file == nil || t.at == 0 {
 		return Position{Since: t.since}
 	}
 	p := Position{Offset: t.at, Digest: t.digest, Long: t.long, Since: t.since}
-	p.Device, p.Inode = identity(t.info)
+	p.Device, p.Inode = deviceAndInode(t.info)
 	return p
 }
 
-// read passes added lines to take, up to about most bytes. At the end of a rotated file it goes
-// over to the next one. more is true if there may be more lines now. A missing file is no error:
+// read passes new lines to take, up to about most bytes, and moves on to the next file at the end
+// of a rotated one. more reports whether more lines may be ready. A missing file is not an error:
 // the sensor may not have started.
 func (t *follower) read(most int64, take func(line []byte, long bool)) (more bool, err error) {
 	if t.file == nil {
@@ -273,14 +272,14 @@ func (t *follower) read(most int64, take func(line []byte, long bool)) (more boo
 		}
 	}
 	if t.at == 0 {
-		if found, err := t.overtaken(); found || err != nil {
+		if found, err := t.openUnreadRotated(); found || err != nil {
 			return found, err
 		}
 	}
 	if t.at > 0 {
-		head, tail, err := ends(t.file, t.at)
+		head, tail, err := readHeadAndTail(t.file, t.at)
 		if err != nil || digestOf(head, tail) != t.digest {
-			return true, t.truncated()
+			return true, t.resumeAfterTruncate()
 		}
 		t.head, t.tail = head, tail
 	}
@@ -290,29 +289,29 @@ func (t *follower) read(most int64, take func(line []byte, long bool)) (more boo
 		if err != nil && !errors.Is(err, io.EOF) {
 			return false, fmt.Errorf("sensor feed: %w", err)
 		}
-		if !t.lines(t.buf[:n], take) {
+		if !t.emitLines(t.buf[:n], take) {
 			break
 		}
 	}
 	if t.at > began {
 		return t.at-began >= most, nil
 	}
-	return t.leave(take)
+	return t.switchToNextFile(take)
 }
 
-// lines passes the whole lines in b to take, and moves behind them. It returns false if b holds no
-// whole line.
-func (t *follower) lines(b []byte, take func([]byte, bool)) bool {
+// emitLines passes the complete lines in b to take and advances past them. It reports whether there
+// were any.
+func (t *follower) emitLines(b []byte, take func([]byte, bool)) bool {
 	last := bytes.LastIndexByte(b, '\n')
 	if last < 0 {
 		if len(b) < len(t.buf) {
 			return false
 		}
 		t.long = true
-		t.move(b)
+		t.advance(b)
 		return true
 	}
-	t.move(b[:last+1])
+	t.advance(b[:last+1])
 	for rest := b[:last+1]; len(rest) > 0; {
 		line, after, _ := bytes.Cut(rest, []byte{'\n'})
 		take(bytes.TrimRight(line, "\r"), t.long)
@@ -321,10 +320,10 @@ func (t *follower) lines(b []byte, take func([]byte, bool)) bool {
 	return true
 }
 
-// move advances the position over read bytes, and updates head, tail and digest from these bytes.
-// The file may be truncated meanwhile, so reading the bytes again could give a digest that no copy
-// has.
-func (t *follower) move(b []byte) {
+// advance advances the position over read bytes, and updates head, tail and digest from these
+// bytes. The file may be truncated meanwhile, so reading the bytes again could give a digest that
+// no copy has.
+func (t *follower) advance(b []byte) {
 	t.at += int64(len(b))
 	t.head = append(t.head, b[:min(len(b), digestSpan-len(t.head))]...)
 	t.tail = append(t.tail, b[max(0, len(b)-digestSpan):]...)
@@ -332,11 +331,11 @@ func (t *follower) move(b []byte) {
 	t.digest, t.left = digestOf(t.head, t.tail), false
 }
 
-// leave goes over to the next file if this file is at its end and the sensor writes into another
-// one. The other file must have content, or a newer sibling must exist. A second thread may still
-// write into this file, so leave reads the file once more, and then takes the time of its last
-// change. An older time would make the finished file count as unread.
-func (t *follower) leave(take func([]byte, bool)) (more bool, err error) {
+// switchToNextFile switches to the next file once this one is exhausted and the sensor writes
+// elsewhere: the current path has content, or a newer rotated file exists. Another thread may still
+// be writing here, so it reads once more and only then takes the modification time; an older time
+// would make the finished file look unread.
+func (t *follower) switchToNextFile(take func([]byte, bool)) (more bool, err error) {
 	live, err := os.Stat(t.path)
 	if err == nil && os.SameFile(live, t.info) {
 		return false, nil
@@ -350,10 +349,10 @@ func (t *follower) leave(take func([]byte, bool)) (more bool, err error) {
 		return false, fmt.Errorf("sensor feed: %w", statErr)
 	}
 	if info.Size() != t.at+int64(n) || bytes.IndexByte(t.buf[:n], '\n') >= 0 {
-		return true, nil // more has come: the next reading takes it
+		return true, nil // more was appended: the next read gets it
 	}
 	if err != nil || live.Size() == 0 {
-		if name, err := t.oldest(info.ModTime()); err != nil || name == "" {
+		if name, err := t.oldestRotated(info.ModTime()); err != nil || name == "" {
 			return false, err
 		}
 	}
@@ -362,10 +361,10 @@ func (t *follower) leave(take func([]byte, bool)) (more bool, err error) {
 		return false, nil
 	}
 	if n > 0 {
-		take(bytes.TrimSpace(t.buf[:n]), t.long) // a last line without its end
+		take(bytes.TrimSpace(t.buf[:n]), t.long) // a final line without a newline
 	}
 	t.since = info.ModTime()
-	if found, err := t.overtaken(); found || err != nil {
+	if found, err := t.openUnreadRotated(); found || err != nil {
 		return true, err
 	}
 	if live == nil {
@@ -374,24 +373,24 @@ func (t *follower) leave(take func([]byte, bool)) (more bool, err error) {
 	return true, t.open(t.path, nil)
 }
 
-// oldest returns the name of the oldest sibling that changed after a time; "": there is none.
-func (t *follower) oldest(after time.Time) (string, error) {
-	names, err := t.siblings(after)
+// oldestRotated returns the name of the oldest sibling that changed after a time; "": there is
+// none.
+func (t *follower) oldestRotated(after time.Time) (string, error) {
+	names, err := t.rotatedFiles(after)
 	if err != nil || len(names) == 0 {
 		return "", err
 	}
 	return names[0], nil
 }
 
-// overtaken opens the oldest unread sibling, unless this file is open already, and reports whether
-// it did. It is needed before the first line of a file too, because the file may have been copied
-// and truncated. The follower looks for siblings anew each time, because a rotation may rename
-// them.
-func (t *follower) overtaken() (bool, error) {
+// openUnreadRotated opens the oldest unread rotated file, unless it is already open, and reports
+// whether it did. This is also needed before the first line of a file, which may have been copied
+// and truncated. The directory is listed each time, because rotation may rename the files.
+func (t *follower) openUnreadRotated() (bool, error) {
 	if t.since.IsZero() {
 		return false, nil
 	}
-	name, err := t.oldest(t.since)
+	name, err := t.oldestRotated(t.since)
 	if err != nil || name == "" {
 		return false, err
 	}
@@ -401,23 +400,23 @@ func (t *follower) overtaken() (bool, error) {
 		return false, nil
 	}
 	err = t.open(name, nil)
-	if errors.Is(err, fs.ErrPermission) { // keeps no later file back
+	if errors.Is(err, fs.ErrPermission) { // an unreadable file must not block later ones
 		t.gaps++
 		t.since = info.ModTime()
 	}
 	return true, err
 }
 
-// truncated continues in the copy of a truncated file, which holds the unread lines. Without a copy
-// these lines are lost.
-func (t *follower) truncated() error {
+// resumeAfterTruncate continues in the copy of a truncated file, which holds the unread lines.
+// Without a copy these lines are lost.
+func (t *follower) resumeAfterTruncate() error {
 	p := t.position()
-	names, err := t.newest()
+	names, err := t.newestRotated()
 	if err != nil {
 		return err
 	}
 	for _, name := range slices.Backward(names) {
-		if _, ok := matches(name, &p); ok {
+		if _, ok := matchesPosition(name, &p); ok {
 			return t.open(name, &p)
 		}
 	}

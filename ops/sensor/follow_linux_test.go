@@ -25,7 +25,7 @@ func TestFollowPassesOverAForbiddenFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	if os.Geteuid() == 0 {
-		runtime.LockOSThread() // the rights belong to one thread
+		runtime.LockOSThread() // file system credentials are per thread
 		if err := syscall.Setfsuid(65534); err != nil {
 			t.Fatal(err)
 		}

@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// rotation is a sensor's log, its rotation, a feed that follows it, and a triage queue that merges
-// by key. Time is the test's own.
+// rotation simulates a sensor's log and its rotation, a feed that tails it, and a triage queue that
+// merges hits by key. It uses a fake clock.
 type rotation struct {
 	t       testing.TB
 	dir     string
@@ -128,7 +128,7 @@ func (s *rotation) copyTruncate() {
 	if err := os.Truncate(s.path, 0); err != nil {
 		s.t.Fatal(err)
 	}
-	s.append(s.path, "") // for the time
+	s.append(s.path, "") // updates the modification time
 }
 
 // poll reads once and puts ringing hits into the queue; with commit it confirms them.
@@ -156,14 +156,14 @@ func (s *rotation) poll(commit bool) (more bool) {
 	return more || len(hits) > 0
 }
 
-// settle polls until all is read and told.
+// settle polls until everything has been read and reported.
 func (s *rotation) settle() {
 	s.t.Helper()
 	for quiet := 0; quiet < 4; quiet++ {
 		if s.poll(true) {
 			quiet = 0
 		}
-		s.tick(retellAfter)
+		s.tick(updateInterval)
 	}
 }
 
@@ -226,8 +226,8 @@ func TestFollowAcrossRestart(t *testing.T) {
 	}
 }
 
-// Promise: a feed that stopped during its first reading, before the group had the hits, goes on
-// there, also if the file was rotated meanwhile. Lines of older files stay out.
+// Promise: a feed that stopped during its first read, before the group had the hits, resumes there
+// even if the file was rotated meanwhile. Older files are not read.
 func TestFollowBegunIsNotForgotten(t *testing.T) {
 	for _, clean := range []bool{true, false} {
 		s := newRotation(t)
@@ -243,8 +243,7 @@ func TestFollowBegunIsNotForgotten(t *testing.T) {
 	}
 }
 
-// TestFollowBeforeThereIsAFile defends the same for a file that was written first, and rotated,
-// while the daemon was down.
+// Promise: no hit is lost from a file that was created and rotated while the daemon was down.
 func TestFollowBeforeThereIsAFile(t *testing.T) {
 	for _, clean := range []bool{true, false} {
 		s := newRotation(t)
@@ -259,8 +258,8 @@ func TestFollowBeforeThereIsAFile(t *testing.T) {
 	}
 }
 
-// TestFollowSurvivesAnything defends the same against any order of writing, rotating, reading,
-// crashing and restarting.
+// Promise: no hit is lost or repeated under any order of writing, rotating, reading, crashing and
+// restarting.
 func TestFollowSurvivesAnything(t *testing.T) {
 	for seed := range uint64(25) {
 		s := newRotation(t)
@@ -350,8 +349,8 @@ func TestFollowTellsWhatItLost(t *testing.T) {
 	}
 }
 
-// Promise: lines that a thread of the sensor adds to the renamed file at the last moment are read,
-// also behind a long one. A last line without its end is taken as it is.
+// Promise: lines that a sensor thread appends to the renamed file at the last moment are read, even
+// after an overlong one. A final line without a newline is accepted.
 func TestFollowReadsAllBeforeItLeaves(t *testing.T) {
 	for name, late := range map[string]func(*rotation) string{
 		"two lines":   func(s *rotation) string { return s.alerts(2) },
@@ -369,8 +368,8 @@ func TestFollowReadsAllBeforeItLeaves(t *testing.T) {
 				t.Fatal("the renamed file is not about to be left")
 			}
 			s.append(s.path+".1", late(s))
-			if _, err := s.feed.tail.(*follower).leave(func(line []byte, long bool) {
-				s.feed.report.take(1, line, long, s.feed.d, s.feed.g)
+			if _, err := s.feed.tail.(*follower).switchToNextFile(func(line []byte, long bool) {
+				s.feed.report.addRecord(1, line, long, s.feed.d, s.feed.g)
 			}); err != nil {
 				t.Fatal(err)
 			}
@@ -380,17 +379,16 @@ func TestFollowReadsAllBeforeItLeaves(t *testing.T) {
 	}
 }
 
-// Promise: where a file is copied and truncated, or cannot be read on, in the middle of a reading,
-// the position fits the lines read so far: no line is read twice, and no gap is told where there is
-// none.
+// Promise: if a file is copied and truncated, or a read fails, part way through a poll, the
+// position matches the lines read so far: no line is read twice, and no false gap is reported.
 func TestFollowStoppedInAReading(t *testing.T) {
-	for _, n := range []int{2, 100} { // less than a position rests on, and more
+	for _, n := range []int{2, 100} { // below and above digestSpan
 		for _, fails := range []bool{false, true} {
 			s := newRotation(t)
 			s.write(n)
 			f, lines := newFollower(s.path), 0
 			read := func(during func()) error {
-				_, err := f.read(readAtOnce, func([]byte, bool) {
+				_, err := f.read(pollBytes, func([]byte, bool) {
 					lines++
 					during()
 					during = func() {}
@@ -407,7 +405,7 @@ func TestFollowStoppedInAReading(t *testing.T) {
 				}
 				p := f.position()
 				f = newFollower(s.path)
-				if err := f.resume(places{Position: p}); err != nil {
+				if err := f.resume(tailState{Position: p}); err != nil {
 					t.Fatal(err)
 				}
 			} else if err := read(func() { s.write(2); s.copyTruncate() }); err != nil {
@@ -427,7 +425,7 @@ func TestFollowStoppedInAReading(t *testing.T) {
 	}
 }
 
-// Promise: a pipe in the place of the sensor's file does not stop the daemon, at the first start or
+// Promise: a pipe instead of the sensor's file does not stop the daemon, at the first start or
 // later: opening a pipe would wait for ever.
 func TestFollowRefusesAPipe(t *testing.T) {
 	for _, known := range []bool{false, true} {
@@ -462,33 +460,32 @@ func TestFollowRefusesAPipe(t *testing.T) {
 	}
 }
 
-// Promise: among more rotated files than are looked into, the oldest are left out, under any names,
-// and no gap is told. Files that were never begun are read from the oldest on, however many there
-// are.
+// Promise: with more than maxRotatedFiles, the oldest are not searched, whatever their names, and
+// no gap is reported. Unread files are read oldest first, however many there are.
 func TestFollowAmongManyFiles(t *testing.T) {
 	s := newRotation(t)
 	dated := func(i int) string { return fmt.Sprintf("%s.%010d", s.path, i) }
-	for i := range maxSiblings {
+	for i := range maxRotatedFiles {
 		s.append(dated(i), "of long ago\n")
 	}
 	s.write(3)
 	s.settle()
 	s.stop(true)
 	s.write(2)
-	if err := os.Rename(s.path, dated(maxSiblings)); err != nil {
+	if err := os.Rename(s.path, dated(maxRotatedFiles)); err != nil {
 		t.Fatal(err)
 	}
 	s.write(2)
 	s.start()
 	s.settle()
 	s.check()
-	if name, err := s.feed.tail.(*follower).oldest(time.Time{}); err != nil || name != dated(0) {
+	if name, err := s.feed.tail.(*follower).oldestRotated(time.Time{}); err != nil || name != dated(0) {
 		t.Errorf("the oldest is %s, %v", name, err)
 	}
 }
 
-// Promise: a position is saved behind the hit: an unconfirmed hit is offered again, and nothing
-// more is read.
+// Promise: the position is saved only after Commit: until then the same hit is offered again, and
+// nothing more is read.
 func TestFollowWaitsForTheGroup(t *testing.T) {
 	s := newRotation(t)
 	s.write(5)
@@ -534,9 +531,8 @@ func TestFollowWaitsForTheEndOfALine(t *testing.T) {
 	}
 }
 
-// TestFollowWithoutAState defends the start after the state file was damaged or belongs to another
-// feed: that is told, the feed is read from its beginning, and its hits have the keys that they
-// had.
+// Promise: a damaged or foreign state file is reported, and the feed is reread from the start with
+// the same hit keys.
 func TestFollowWithoutAState(t *testing.T) {
 	for _, damage := range []string{"{", `{"version":2}`, `{"version":1,"source":"intelmq","path":"x","hits":[]}`} {
 		s := newRotation(t)
@@ -559,8 +555,8 @@ func TestFollowWithoutAState(t *testing.T) {
 	}
 }
 
-// TestFollowIsBounded defends the daemon's memory against a flood of sources: the hit that has not
-// grown for longest ends, and is told.
+// Promise: a flood of sources cannot exhaust memory: the hit idle for longest is closed and
+// reported.
 func TestFollowIsBounded(t *testing.T) {
 	s := newRotation(t)
 	var b strings.Builder
@@ -619,8 +615,7 @@ func FuzzFeedState(f *testing.F) {
 	})
 }
 
-// TestOnlyRotatedFilesAreTakenForThem defends against reading another log of the same sensor for an
-// older part of this one.
+// Promise: the sensor's other logs are not mistaken for rotated parts of this one.
 func TestOnlyRotatedFilesAreTakenForThem(t *testing.T) {
 	for name, want := range map[string]bool{
 		"eve.json.1": true, "eve.json-20261122": true, "eve.json.2026-11-22T10:00:00Z": true,

@@ -46,8 +46,7 @@ func TestFeedsInTheFormsOfOtherPrograms(t *testing.T) {
 	}
 }
 
-// Promise: a line that was cut off costs itself and nothing behind it, and its problem names its
-// line.
+// Promise: a truncated line loses only itself, and is reported with its line number.
 func TestCutLineCostsItself(t *testing.T) {
 	t.Parallel()
 	line := alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.23", "203.0.113.87", 22, "x", "")
@@ -70,8 +69,7 @@ func TestEventWithoutAddressesIsSkipped(t *testing.T) {
 	}
 }
 
-// Promise: noise takes no place from a hit that rings: neither among the hits, nor in memory, nor
-// in the report.
+// Promise: noise never crowds out a hit that rings, in the quota, in memory or in the report.
 func TestNoiseTakesNoPlace(t *testing.T) {
 	t.Parallel()
 	var feed strings.Builder
@@ -91,7 +89,7 @@ func TestNoiseTakesNoPlace(t *testing.T) {
 	}
 }
 
-// Promise: a beginning of a signature counts however many blanks or stars surround it.
+// Promise: a signature prefix matches regardless of surrounding spaces or asterisks.
 func TestBeginningsAreTidied(t *testing.T) {
 	t.Parallel()
 	feed := alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.23", "203.0.113.87", 22, "ET  SCAN Potential SSH Scan", "")
@@ -186,7 +184,7 @@ func TestSavedFeedsGiveTheSameHits(t *testing.T) {
 	}
 }
 
-// Promise: an alert line without the object "alert" has no rule of the line before.
+// Promise: an alert line without the object "alert" does not inherit the previous line's rule.
 func TestAlertWithoutARuleBorrowsNone(t *testing.T) {
 	line := alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.5", "203.0.113.5", 22, "ET SCAN x", "")
 	bare := `{"timestamp":"2026-11-20T10:00:01Z","event_type":"alert","src_ip":"198.51.100.6","dest_ip":"203.0.113.5","proto":"TCP"}` + "\n"

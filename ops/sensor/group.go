@@ -9,10 +9,10 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// groupID holds the common values of the events in one hit. A hit of reflectors has the victim's
-// address and no source, because each reflector sent one answer. A hit of attacks from other
-// parties has the codes of the parties in Family, and no address. The state file has these JSON
-// names.
+// groupID holds the values by which events are grouped into one hit. A hit about reflectors has the
+// victim's address and no source, because each reflector sent one reply. A hit about attacks from
+// other parties has their codes in Family, and no address. The JSON names are stored in the state
+// file.
 type groupID struct {
 	Sensor    string               `json:"sensor"`
 	Family    string               `json:"family"`
@@ -25,14 +25,14 @@ type groupID struct {
 	Nature    hotline.HitNature    `json:"nature"`
 	Measure   measure              `json:"measure"`
 	Named     bool                 `json:"named"` // the sensor names attacker and target
-	// Known is false for a missing destination, and for a private address that does not lie in the
-	// territory. Such events make hits of their own, so one private address does not cloud a clear
+	// Known is false if the destination is missing, or is a private address outside the territory.
+	// Such events form separate hits, so that one private address does not cast doubt on a clear
 	// sweep.
 	Known bool `json:"known"`
 }
 
 // classify returns the group of an event, and adds remarks about the limits of the event.
-func (g *gatherer) classify(e *event) groupID {
+func (g *aggregator) classify(e *event) groupID {
 	id := groupID{
 		Sensor: e.sensor, Protocol: e.protocol, From: e.from, Named: e.named, Evidence: hotline.HitObserved,
 		Nature: e.nature, Measure: e.measure,
@@ -54,21 +54,22 @@ func (g *gatherer) classify(e *event) groupID {
 	case e.listed:
 		id.Evidence = hotline.HitListed
 		if id.Family != "" {
-			// A hit replaces the waiting one with its key, so a wider label needs another key.
+			// A hit replaces a queued one with the same key, so a less strict label needs a
+			// different key.
 			id.Family = "listed" + e.label
 		}
 		e.remarks |= remarkListed
 	case len(e.lists) > 0:
 		e.remarks |= remarkAlsoListed
 	}
-	g.locate(e, &id)
-	g.seenFrom(e, &id)
+	g.setDirection(e, &id)
+	g.groupByParty(e, &id)
 	return id
 }
 
-// locate sets the direction of a group from the sides of source and destination.
-func (g *gatherer) locate(e *event, id *groupID) {
-	from, to := g.side(e.from), g.side(e.to)
+// setDirection sets the direction of a group from the sides of source and destination.
+func (g *aggregator) setDirection(e *event, id *groupID) {
+	from, to := g.sideOf(e.from), g.sideOf(e.to)
 	id.Known = e.to.IsValid() && (isPublic(e.to) || to == sideInside)
 	id.Direction = direction(from, to)
 	switch {
@@ -91,7 +92,7 @@ func (g *gatherer) locate(e *event, id *groupID) {
 	}
 }
 
-// side is the place of an address: inside or outside the party's territory.
+// side says whether an address is inside or outside the party's territory.
 type side int
 
 const (
@@ -100,9 +101,9 @@ const (
 	sideOutside
 )
 
-// side returns the side of an address. The party's prefixes decide first; for other private
-// addresses, the declared place of the sensor decides.
-func (g *gatherer) side(addr netip.Addr) side {
+// sideOf locates an address. The party's prefixes take precedence; for other private addresses,
+// Options.Place decides.
+func (g *aggregator) sideOf(addr netip.Addr) side {
 	switch {
 	case !addr.IsValid():
 		return sideUnknown
@@ -136,8 +137,8 @@ func direction(from, to side) hotline.HitDirection {
 	return hotline.HitUnconfirmed
 }
 
-// key returns the SHA-256 of the group and the time of its first event. The length of each text
-// stands before the text.
+// key returns the SHA-256 of the group and the time of its first event. Strings are
+// length-prefixed.
 func (id groupID) key(source string, first int64) string {
 	h := sha256.New()
 	for _, part := range []string{"hotline/hit/1", source, id.Sensor, id.Family, id.Protocol,

@@ -4,5 +4,5 @@ package sensor
 
 import "io/fs"
 
-// identity is not known on this system: a file is known again by its content.
-func identity(fs.FileInfo) (device, inode uint64) { return 0, 0 }
+// deviceAndInode returns zeros on this system, where files are recognised by content alone.
+func deviceAndInode(fs.FileInfo) (device, inode uint64) { return 0, 0 }

@@ -12,11 +12,11 @@ import (
 	"example.org/hotline/ops/indicators"
 )
 
-// SourceInquiry is the source of a hit that rests on an inquiry of another party.
+// SourceInquiry is the source of a hit made from another party's inquiry.
 const SourceInquiry = "inquiry"
 
 // FromInquiry returns an inquiry of another party as a hit, for a detection of our party. The hit
-// holds the addresses among its networks and indicators that lie in the territory, or all of them
+// holds the addresses among its networks and indicators that are in the territory, or all of them
 // if none does, or 0.0.0.0 if there are none. Notes name the wider networks. arrived is the time at
 // which our log took the inquiry.
 func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hotline.Inquiry,
@@ -30,7 +30,7 @@ func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hot
 		Notes: []string{fmt.Sprintf("%s reports this in its inquiry %s, which arrived at the given time: no sensor of ours saw it",
 			from, id.Short())}}
 	for _, text := range q.Indicators {
-		if text = clean(text, hotline.MaxHitText); text != "" {
+		if text = sanitize(text, hotline.MaxHitText); text != "" {
 			h.Signatures = appendNew(h.Signatures, text, hotline.MaxHitTotal)
 		}
 	}
@@ -41,7 +41,7 @@ func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hot
 		h.Notes = append(h.Notes,
 			fmt.Sprintf("only %d of the inquiry's %d indicators are listed", len(h.Signatures), n))
 	}
-	hosts, wide := askedAbout(q, territory)
+	hosts, wide := inquiryAddresses(q, territory)
 	all := slices.Concat(hosts.own, hosts.other)
 	switch {
 	case len(all) == 0:
@@ -59,16 +59,16 @@ func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hot
 		h.Notes = append(h.Notes, "no territory is configured: whether the addresses are ours cannot be told")
 	}
 	if len(wide.own) > 0 {
-		h.Notes = append(h.Notes, "the inquiry names networks that reach into our territory: "+firstFew(wide.own))
+		h.Notes = append(h.Notes, "the inquiry names networks that reach into our territory: "+abbreviateList(wide.own))
 	}
 	if len(wide.other) > 0 {
-		h.Notes = append(h.Notes, "the inquiry names networks not known as ours: "+firstFew(wide.other))
+		h.Notes = append(h.Notes, "the inquiry names networks not known as ours: "+abbreviateList(wide.other))
 	}
 	h.From, h.FromTotal = all[:min(len(all), hotline.MaxHitAddresses)], uint(len(all))
 	return h
 }
 
-// bySide holds addresses or networks, each once, by whether they touch the territory.
+// bySide holds distinct addresses or networks, split by whether they overlap the territory.
 type bySide struct{ own, other []string }
 
 func (s *bySide) add(text string, own bool) {
@@ -79,8 +79,8 @@ func (s *bySide) add(text string, own bool) {
 	*list = appendNew(*list, text, hotline.MaxHitTotal)
 }
 
-// askedAbout returns the single addresses and the wider networks of an inquiry.
-func askedAbout(q *hotline.Inquiry, territory *Prefixes) (hosts, wide bySide) {
+// inquiryAddresses returns the single addresses and the wider networks of an inquiry.
+func inquiryAddresses(q *hotline.Inquiry, territory *Prefixes) (hosts, wide bySide) {
 	var networks []netip.Prefix
 	for _, text := range q.Networks {
 		if p, err := netip.ParsePrefix(text); err == nil {
@@ -97,8 +97,8 @@ func askedAbout(q *hotline.Inquiry, territory *Prefixes) (hosts, wide bySide) {
 	return hosts, wide
 }
 
-// firstFew returns as many networks as fit into a note, with the number of the others.
-func firstFew(networks []string) string {
+// abbreviateList returns as many networks as fit into a note, with the number of the others.
+func abbreviateList(networks []string) string {
 	const room = hotline.MaxHitText - 80
 	n := min(len(networks), room/len("0.0.0.0/0"))
 	for len(strings.Join(networks[:n], ", ")) > room {

@@ -10,18 +10,17 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// intelMQ reads events of IntelMQ (data harmonisation, "Data Format"): the source of an event is
-// the address complained about. Events are flat objects, or, with the option hierarchical_output,
-// nested ones.
-type intelMQ struct {
+// intelMQDecoder decodes IntelMQ events (data harmonisation, "Data Format"), flat or nested
+// (hierarchical_output). An event's source is the address being complained about.
+type intelMQDecoder struct {
 	opt  *Options
-	scan objects
+	scan objectReader
 	flat fields
 	seen observation
 }
 
-func newIntelMQ(opt *Options) *intelMQ {
-	d := &intelMQ{opt: opt, flat: fields{}}
+func newIntelMQDecoder(opt *Options) *intelMQDecoder {
+	d := &intelMQDecoder{opt: opt, flat: fields{}}
 	for _, name := range []string{
 		"time.source", "time.observation", "feed.name", "classification.taxonomy", "classification.type",
 		"classification.identifier",
@@ -33,16 +32,16 @@ func newIntelMQ(opt *Options) *intelMQ {
 	return d
 }
 
-// fill reads the members of an event, flat or nested.
-func (d *intelMQ) fill(raw []byte) error {
+// parseMembers reads the members of an event, flat or nested.
+func (d *intelMQDecoder) parseMembers(raw []byte) error {
 	if err := d.scan.read(raw, d.flat); err != nil || d.flat["classification.type"].kind != 0 {
 		return err
 	}
-	return (&member{kind: '{', raw: raw}).spread(d.flat)
+	return (&member{kind: '{', raw: raw}).readNested(d.flat)
 }
 
-// spread reads members such as source.geolocation.cc from objects within objects.
-func (m *member) spread(wanted fields) error {
+// readNested reads members such as source.geolocation.cc from objects within objects.
+func (m *member) readNested(wanted fields) error {
 	here, below := fields{}, map[string]fields{}
 	for name, into := range wanted {
 		head, rest, nested := strings.Cut(name, ".")
@@ -56,12 +55,12 @@ func (m *member) spread(wanted fields) error {
 			below[head][rest] = into
 		}
 	}
-	if err := m.inside(here); err != nil {
+	if err := m.readObject(here); err != nil {
 		return err
 	}
 	for head, wanted := range below {
 		if here[head].kind == '{' {
-			if err := here[head].spread(wanted); err != nil {
+			if err := here[head].readNested(wanted); err != nil {
 				return err
 			}
 		}
@@ -71,11 +70,11 @@ func (m *member) spread(wanted fields) error {
 
 // decode reads one event. It returns errNothing for an event without a source address: about a
 // domain or a web page.
-func (d *intelMQ) decode(raw []byte) (*observation, error) {
-	if err := d.fill(raw); err != nil {
+func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
+	if err := d.parseMembers(raw); err != nil {
 		return nil, fmt.Errorf("not an IntelMQ event: %w", err)
 	}
-	var r reading
+	var r memberReader
 	text := func(name string) string { return r.text(d.flat[name]) }
 	number := func(name string) uint16 { return uint16(r.number(d.flat[name], math.MaxUint16)) }
 	stamp, observed := text("time.source"), text("time.observation")
@@ -83,15 +82,15 @@ func (d *intelMQ) decode(raw []byte) (*observation, error) {
 	kind, identifier := text("classification.type"), text("classification.identifier")
 	d.seen = observation{named: true, fromPort: number("source.port"), port: number("destination.port"),
 		destPort: number("destination.port"),
-		sensor:   d.opt.Sensor, protocol: clean(strings.ToUpper(text("protocol.transport")), hotline.MaxHitName)}
+		sensor:   d.opt.Sensor, protocol: sanitize(strings.ToUpper(text("protocol.transport")), hotline.MaxHitName)}
 	o := &d.seen
 	if o.sensor == "" {
-		o.sensor = clean(text("feed.name"), hotline.MaxHitName)
+		o.sensor = sanitize(text("feed.name"), hotline.MaxHitName)
 	}
 	if o.protocol == "" {
 		o.protocol = "UNKNOWN"
 	}
-	o.hint = [2]string{country(text("source.geolocation.cc")), country(text("destination.geolocation.cc"))}
+	o.hint = [2]string{countryCode(text("source.geolocation.cc")), countryCode(text("destination.geolocation.cc"))}
 	if r.err != nil {
 		return nil, r.err
 	}
@@ -105,10 +104,10 @@ func (d *intelMQ) decode(raw []byte) (*observation, error) {
 		stamp = observed
 		o.remarks |= remarkReported
 	}
-	if err := o.takeTime(stamp, d.opt.Zone); err != nil {
+	if err := o.setTime(stamp, d.opt.Zone); err != nil {
 		return nil, err
 	}
-	if err := o.takeEnds(from, to); err != nil {
+	if err := o.setAddresses(from, to); err != nil {
 		return nil, err
 	}
 	if to == "" && isVictim(kind, identifier) {
@@ -116,32 +115,32 @@ func (d *intelMQ) decode(raw []byte) (*observation, error) {
 		o.from, o.to, o.port = netip.IPv4Unspecified(), o.from, 0
 		o.remarks |= remarkNoAttacker
 	}
-	return o, d.takeClass(o, clean(kind, hotline.MaxHitName), clean(identifier, hotline.MaxHitName))
+	return o, d.setNature(o, sanitize(kind, hotline.MaxHitName), sanitize(identifier, hotline.MaxHitName))
 }
 
-// takeEnds reads the two addresses of an event. The destination may be absent.
-func (o *observation) takeEnds(from, to string) (err error) {
-	if o.from, err = parseEnd("source.ip", from); err != nil || to == "" {
+// setAddresses reads the two addresses of an event. The destination may be absent.
+func (o *observation) setAddresses(from, to string) (err error) {
+	if o.from, err = parseAddress("source.ip", from); err != nil || to == "" {
 		return err
 	}
-	o.to, err = parseEnd("destination.ip", to)
+	o.to, err = parseAddress("destination.ip", to)
 	return err
 }
 
 // isVictim reports whether an event is about the target of a denial of service.
 func isVictim(kind, identifier string) bool {
-	return (kind == "ddos" || kind == "dos") && holdsWord(identifier, "victim")
+	return (kind == "ddos" || kind == "dos") && containsWord(identifier, "victim")
 }
 
-func country(text string) string {
+func countryCode(text string) string {
 	if isCountry(text) {
 		return text
 	}
 	return ""
 }
 
-// The classification types outside Options.Attacks with a nature of their own (Reference Security
-// Incident Taxonomy, as IntelMQ writes them). All others are other misuse.
+// Classification types outside Options.Attacks that map to a specific hotline.HitNature (Reference
+// Security Incident Taxonomy, in IntelMQ's spelling). All others count as misuse.
 var (
 	infectedTypes = []string{"infected-system", "system-compromise", "botnet-drone"}
 	exposureTypes = []string{"ddos-amplifier", "information-disclosure", "potentially-unwanted-accessible",
@@ -149,23 +148,23 @@ var (
 	listedTypes = []string{"blacklist"}
 )
 
-// takeClass sets the nature of an event. A denial of service out of a service that answers every
-// query is that of a reflector: its address is the place of the answers, and not the attacker's.
-func (d *intelMQ) takeClass(o *observation, kind, identifier string) error {
+// setNature sets the nature of an event. A denial of service from a service that answers any query
+// is a reflection attack: the source address is the reflector's, not the attacker's.
+func (d *intelMQDecoder) setNature(o *observation, kind, identifier string) error {
 	o.signature, o.family = kind, kind
 	if identifier != "" {
 		o.signature = kind + ": " + identifier
 	}
-	if !d.opt.counts(kind, identifier) {
+	if !d.opt.usesRule(kind, identifier) {
 		return errNothing
 	}
 	is := func(list []string) bool { return slices.Contains(list, kind) }
 	flood := kind == "ddos" || kind == "dos"
 	switch {
 	case flood && !o.from.IsUnspecified() &&
-		(holdsWord(identifier, "amplif", "reflect") || (o.protocol == "UDP" && d.opt.reflects(o.fromPort))):
+		(containsWord(identifier, "amplif", "reflect") || (o.protocol == "UDP" && d.opt.isReflectorPort(o.fromPort))):
 		o.nature, o.named = hotline.HitReflector, false
-	case is(infectedTypes) || holdsWord(identifier, "sinkhole"):
+	case is(infectedTypes) || containsWord(identifier, "sinkhole"):
 		o.nature = hotline.HitInfected
 	case is(exposureTypes):
 		o.nature, o.named = hotline.HitExposure, false

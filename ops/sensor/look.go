@@ -19,11 +19,11 @@ func Look(c FeedConfig) (string, error) {
 	if err := c.Options.Settle(); err != nil {
 		return "", err
 	}
-	newest := newPattern(c.Path)
-	if threads := threadsOf(c.Path); threads != nil {
+	newest := newGlobFollower(c.Path)
+	if threads := threadFilesOf(c.Path); threads != nil {
 		newest = threads
 	}
-	found, err := newest.changed(time.Time{})
+	found, err := newest.changedSince(time.Time{})
 	if err != nil {
 		return "", err
 	}
@@ -49,7 +49,7 @@ func readEnd(name string, c *FeedConfig) (r Report, err error) {
 			return r, err
 		}
 		if _, err := in.ReadSlice('\n'); err != nil && !errors.Is(err, bufio.ErrBufferFull) {
-			// the rest of a line
+			// skips the partial first line
 			return r, err
 		}
 	}

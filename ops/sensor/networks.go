@@ -22,7 +22,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// maxNetworkFile limits a file of networks, in bytes. It has room for a registry's statistics.
+// maxNetworkFile limits a file of networks, in bytes. It is large enough for a regional Internet
+// registry's statistics file.
 const maxNetworkFile = 64 << 20
 
 // ReadNetworks returns the networks of a list.
@@ -125,34 +126,36 @@ func networksOfRow(row []string, party hotline.Party) ([]netip.Prefix, error) {
 		start, value)
 }
 
-// Summarise returns the fewest networks with the same public addresses, sorted. Networks for local
-// use have another meaning in each place.
+// Summarise returns the shortest sorted list of networks that covers the same public addresses.
+// Private ranges are dropped, since they mean something different at every site.
 func Summarise(list []netip.Prefix) (out []netip.Prefix) {
 	list = slices.DeleteFunc(slices.Clone(list), func(p netip.Prefix) bool { return !isPublic(p.Addr()) })
 	slices.SortFunc(list, netip.Prefix.Compare)
 	for _, p := range list {
 		if n := len(out); n > 0 && out[n-1].Overlaps(p) {
-			continue // the larger one stands first
+			continue // covered by a larger network, which sorts first
 		}
 		for out = append(out, p); len(out) > 1; out = out[:len(out)-1] {
 			a, b := out[len(out)-2], out[len(out)-1]
-			if a.Bits() != b.Bits() || wider(a) != wider(b) {
+			if a.Bits() != b.Bits() || parentPrefix(a) != parentPrefix(b) {
 				break
 			}
-			out[len(out)-2] = wider(a)
+			out[len(out)-2] = parentPrefix(a)
 		}
 	}
 	return out
 }
 
-// wider returns the network of twice the size that holds p, or an invalid one.
-func wider(p netip.Prefix) netip.Prefix { return netip.PrefixFrom(p.Addr(), p.Bits()-1).Masked() }
+// parentPrefix returns the prefix one bit shorter than p, or an invalid prefix.
+func parentPrefix(p netip.Prefix) netip.Prefix {
+	return netip.PrefixFrom(p.Addr(), p.Bits()-1).Masked()
+}
 
 // receivedMark begins a file that KeepNetworks has written.
 const receivedMark = "# sent by "
 
-// KeepNetworks writes the list that a party has sent into a directory, in the form that OpenParties
-// reads. left is the reason for which the directory stays as it is; "": the list is there.
+// KeepNetworks stores the networks that a party has sent in dir, in the format that OpenParties
+// reads. If it leaves dir unchanged instead, left gives the reason.
 func KeepNetworks(dir string, p hotline.Party, sent string, list hotline.NetworkText) (left string, err error) {
 	if !isCountry(string(p)) {
 		return "only a party with a code of two letters can have a list", nil

@@ -12,21 +12,21 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// minReply is the size in bytes per packet from which an answer counts as a large one: ordinary
-// answers of name and time servers are smaller, those that serve for amplification are not.
+// minReply is the packet size in bytes from which a reply suggests amplification. Ordinary DNS and
+// NTP replies are smaller.
 const minReply = 400
 
-// flows reads flow records of nfdump (-o json). A record is one direction of a connection and says
-// nothing of its content, so one alone means nothing: only many of one kind make a hit.
-type flows struct {
-	g    *gatherer
-	scan objects
+// flowDecoder decodes nfdump's flow records (-o json). A record covers one direction of a
+// connection and has no payload, so only many similar records make a hit.
+type flowDecoder struct {
+	g    *aggregator
+	scan objectReader
 	seen observation
 }
 
-func newFlows(g *gatherer) *flows { return &flows{g: g} }
+func newFlowDecoder(g *aggregator) *flowDecoder { return &flowDecoder{g: g} }
 
-// flowRecord are the fields of a record that are used.
+// flowRecord holds the fields of an nfdump record that the decoder uses.
 type flowRecord struct {
 	typ, first, received, proto, flags string
 	from, to                           string
@@ -36,8 +36,8 @@ type flowRecord struct {
 
 // decode reads one record. It returns errNothing for ordinary traffic and for traffic from outside,
 // which is the business of other parties.
-func (d *flows) decode(raw []byte) (*observation, error) {
-	rec, err := d.record(raw)
+func (d *flowDecoder) decode(raw []byte) (*observation, error) {
+	rec, err := d.parseRecord(raw)
 	if err != nil {
 		return nil, err
 	}
@@ -47,26 +47,26 @@ func (d *flows) decode(raw []byte) (*observation, error) {
 	o := &d.seen
 	*o = observation{sensor: d.g.opt.Sensor, fromPort: rec.fromPort, port: rec.toPort, destPort: rec.toPort,
 		remarks: remarkFlows}
-	if o.from, err = parseEnd("source address", rec.from); err != nil {
+	if o.from, err = parseAddress("source address", rec.from); err != nil {
 		return nil, err
 	}
-	if o.to, err = parseEnd("destination address", rec.to); err != nil {
+	if o.to, err = parseAddress("destination address", rec.to); err != nil {
 		return nil, err
 	}
-	if err := o.takeFlowTime(rec.first, rec.received, d.g.opt.Zone); err != nil {
+	if err := o.setFlowTime(rec.first, rec.received, d.g.opt.Zone); err != nil {
 		return nil, err
 	}
-	if d.g.side(o.from) == sideOutside {
+	if d.g.sideOf(o.from) == sideOutside {
 		return nil, errNothing
 	}
 	switch {
 	case rec.proto == "TCP" && strings.Trim(rec.flags, ".") == "":
 		return nil, errNoFlags
 	case rec.proto == "TCP" && strings.Contains(rec.flags, "S") && !strings.Contains(rec.flags, "A"):
-		d.attempt(o)
-	case rec.proto == "UDP" && d.g.opt.reflects(rec.fromPort) && rec.packets > 0 &&
-		rec.bytes/rec.packets >= minReply && d.g.side(o.to) != sideInside:
-		d.reply(o)
+		d.markScanAttempt(o)
+	case rec.proto == "UDP" && d.g.opt.isReflectorPort(rec.fromPort) && rec.packets > 0 &&
+		rec.bytes/rec.packets >= minReply && d.g.sideOf(o.to) != sideInside:
+		d.markAmplifiedReply(o)
 	default:
 		return nil, errNothing
 	}
@@ -76,26 +76,26 @@ func (d *flows) decode(raw []byte) (*observation, error) {
 // errNoFlags marks a TCP record of an exporter that leaves the flags out.
 var errNoFlags = fmt.Errorf("%w: no TCP flags", errNothing)
 
-// attempt sets the values of a connection that this source began and never confirmed: no answer
-// came, or the answer was not wanted.
-func (d *flows) attempt(o *observation) {
+// markScanAttempt marks o as a TCP connection that the source opened but never completed, as in a
+// scan.
+func (d *flowDecoder) markScanAttempt(o *observation) {
 	port := strconv.Itoa(int(o.port))
 	o.nature, o.measure, o.protocol = hotline.HitAttack, measureTargets, "TCP"
 	o.family = "sweep of TCP port " + port
 	o.signature = "connections to TCP port " + port + " that were begun and not completed"
 }
 
-// reply is a large answer of a service that has served for amplification.
-func (d *flows) reply(o *observation) {
+// markAmplifiedReply marks o as a large reply from a service known to be abused for amplification.
+func (d *flowDecoder) markAmplifiedReply(o *observation) {
 	o.nature, o.measure, o.protocol = hotline.HitReflector, measureSources, "UDP"
 	o.family = "large answers"
 	o.signature = "large answers from UDP port " + strconv.Itoa(int(o.fromPort))
 	o.remarks |= remarkReflector
 }
 
-// record reads the fields of one record. nfdump 1.6 calls the time t_first, and writes its
+// parseRecord reads the fields of one record. nfdump 1.6 calls the time t_first, and writes its
 // milliseconds without leading zeros.
-func (d *flows) record(raw []byte) (rec flowRecord, err error) {
+func (d *flowDecoder) parseRecord(raw []byte) (rec flowRecord, err error) {
 	var typ, first, older, received, proto, flags, from4, from6, to4, to6, fromPort, toPort, packets, size member
 	err = d.scan.read(raw, fields{"type": &typ, "first": &first, "t_first": &older, "received": &received,
 		"proto": &proto, "tcp_flags": &flags,
@@ -105,7 +105,7 @@ func (d *flows) record(raw []byte) (rec flowRecord, err error) {
 	if err != nil {
 		return rec, fmt.Errorf("not a flow record: %w", err)
 	}
-	var r reading
+	var r memberReader
 	rec = flowRecord{typ: r.text(&typ), first: r.text(&first), received: r.text(&received),
 		proto: transport(&proto, &r), flags: r.text(&flags),
 		from: cmp.Or(r.text(&from4), r.text(&from6)), to: cmp.Or(r.text(&to4), r.text(&to6)),
@@ -120,8 +120,8 @@ func (d *flows) record(raw []byte) (rec flowRecord, err error) {
 	return rec, r.err
 }
 
-// transport is the protocol, which nfdump writes as a number or, with some options, as a word.
-func transport(m *member, r *reading) string {
+// transport returns the protocol, which nfdump writes as a number or, with some options, as a word.
+func transport(m *member, r *memberReader) string {
 	if m.kind == '"' && len(bytes.Trim(m.raw, `" 0123456789`)) > 0 {
 		return strings.ToUpper(r.text(m))
 	}
@@ -134,19 +134,20 @@ func transport(m *member, r *reading) string {
 	return "OTHER"
 }
 
-// wrap is the error of some exporters' times: they count milliseconds since start in 32 bits.
+// wrap is the amount by which some exporters' timestamps are off: they count milliseconds of uptime
+// in 32 bits.
 const wrap = (1 << 32) * time.Millisecond
 
-// takeFlowTime reads the time of a record, corrected if only so it lies near the time at which the
-// collector received it.
-func (o *observation) takeFlowTime(first, received string, zone *time.Location) error {
-	if err := o.takeTime(first, zone); err != nil {
+// setFlowTime parses the time of a record. It undoes a 32-bit wraparound if that is needed to
+// bring the time close to when the collector received the record.
+func (o *observation) setFlowTime(first, received string, zone *time.Location) error {
+	if err := o.setTime(first, zone); err != nil {
 		return err
 	}
 	at := o.at
 	got, _, err := parseTime(received, zone)
 	if err != nil {
-		return nil // a record without it is taken at its word
+		return nil // without a time of receipt, trust the record
 	}
 	for _, moved := range []time.Time{at.Add(wrap), at.Add(-wrap)} {
 		if got.Sub(at).Abs() > wrap/2 && got.Sub(moved).Abs() < 24*time.Hour && moved.UnixMilli() > 0 {

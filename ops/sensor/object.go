@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// member is one member of a JSON object: its name without escapes, and its value as written. Both
-// live as long as the record.
+// member is one member of a JSON object: its unescaped name and its raw value. Both are valid only
+// as long as the record is.
 type member struct {
 	name []byte
 	kind jsontext.Kind // 0: absent
@@ -23,12 +23,12 @@ type member struct {
 // fields are the wanted members of an object by name.
 type fields map[string]*member
 
-// objects reads the wanted members of JSON objects (RFC 8259). Bytes that are no UTF-8 become "?"
-// in shown texts, so a label in an old encoding costs no alert. A record with two members of one
-// wanted name is refused, because two readers could understand it differently. Other names may
-// stand twice: a sensor writes the content of packets there, with names of the attacker's choice,
-// and a refusal would hide the alert.
-type objects struct {
+// objectReader extracts selected members from JSON objects (RFC 8259). Invalid UTF-8 is displayed
+// as "?", so a label in a legacy encoding does not lose the alert. A duplicate of a selected name
+// is refused, because parsers would disagree about its value. Other duplicates are allowed: sensors
+// log packet contents under names that the attacker chooses, and refusing them would hide the
+// alert.
+type objectReader struct {
 	in  bytes.Buffer
 	dec jsontext.Decoder
 }
@@ -37,7 +37,7 @@ var errNotObject = errors.New("not a JSON object")
 
 // read sets the wanted members from data, which holds one object and nothing else. Missing ones get
 // the zero value.
-func (o *objects) read(data []byte, wanted fields) error {
+func (o *objectReader) read(data []byte, wanted fields) error {
 	for _, m := range wanted {
 		*m = member{}
 	}
@@ -50,7 +50,7 @@ func (o *objects) read(data []byte, wanted fields) error {
 		return err
 	}
 	for o.dec.PeekKind() == '"' {
-		if err := o.member(data, wanted); err != nil {
+		if err := o.readMember(data, wanted); err != nil {
 			return err
 		}
 	}
@@ -63,9 +63,9 @@ func (o *objects) read(data []byte, wanted fields) error {
 	return nil
 }
 
-// member reads the next member, and keeps a wanted one.
-func (o *objects) member(data []byte, wanted fields) error {
-	name, err := o.value(data)
+// readMember reads the next member, and keeps a wanted one.
+func (o *objectReader) readMember(data []byte, wanted fields) error {
+	name, err := o.readValue(data)
 	if err != nil {
 		return err
 	}
@@ -78,17 +78,17 @@ func (o *objects) member(data []byte, wanted fields) error {
 		return o.dec.SkipValue()
 	}
 	if m.kind != 0 {
-		return fmt.Errorf("the name %q stands twice", clean(string(plain), 40))
+		return fmt.Errorf("the name %q stands twice", sanitize(string(plain), 40))
 	}
-	raw, err := o.value(data)
+	raw, err := o.readValue(data)
 	if err == nil {
 		*m = member{plain, raw.Kind(), raw}
 	}
 	return err
 }
 
-// value reads the next value and returns its bytes in data, which outlive the decoder's.
-func (o *objects) value(data []byte) (jsontext.Value, error) {
+// readValue reads the next value and returns its bytes in data, which outlive the decoder's.
+func (o *objectReader) readValue(data []byte) (jsontext.Value, error) {
 	v, err := o.dec.ReadValue()
 	if err != nil {
 		return nil, err
@@ -97,11 +97,11 @@ func (o *objects) value(data []byte) (jsontext.Value, error) {
 	return data[end-len(v) : end], nil
 }
 
-// inside sets the wanted members from the object in a member. An absent member and null give none;
-// any other value is refused.
-func (m *member) inside(wanted fields) error { return new(objects).inside(m, wanted) }
+// readObject sets the wanted members from the object in a member. An absent member and null give
+// none; any other value is refused.
+func (m *member) readObject(wanted fields) error { return new(objectReader).readObject(m, wanted) }
 
-func (o *objects) inside(m *member, wanted fields) error {
+func (o *objectReader) readObject(m *member, wanted fields) error {
 	switch m.kind {
 	case '{':
 		return o.read(m.raw, wanted)
@@ -111,7 +111,7 @@ func (o *objects) inside(m *member, wanted fields) error {
 		}
 		return nil
 	}
-	return fmt.Errorf("%s is not an object", clean(string(m.name), 40))
+	return fmt.Errorf("%s is not an object", sanitize(string(m.name), 40))
 }
 
 // text returns the string of m; null and an absent member are "".
@@ -122,7 +122,7 @@ func (m *member) text() (string, error) {
 	case 'n', 0:
 		return "", nil
 	}
-	return "", fmt.Errorf("%s is not a string", clean(string(m.name), 40))
+	return "", fmt.Errorf("%s is not a string", sanitize(string(m.name), 40))
 }
 
 // unquote returns the text of a string that the decoder has accepted, in well-formed UTF-8.
@@ -130,12 +130,12 @@ func unquote(raw jsontext.Value) string {
 	if bytes.IndexByte(raw, '\\') < 0 && utf8.Valid(raw) {
 		return string(raw[1 : len(raw)-1])
 	}
-	text, _ := jsontext.AppendUnquote(nil, raw) // the error tells of replaced bytes
+	text, _ := jsontext.AppendUnquote(nil, raw) // the error only reports replaced bytes
 	return string(text)
 }
 
-// uint returns the whole number of m, at most limit; null and an absent member are 0. Programs that
-// hand events on may write 22 as "22" or 22.0.
+// uint returns m as an integer of at most limit; null and an absent member are 0. Log shippers may
+// write 22 as "22" or 22.0.
 func (m *member) uint(limit uint64) (uint64, error) {
 	digits := m.raw
 	switch m.kind {
@@ -151,18 +151,18 @@ func (m *member) uint(limit uint64) (uint64, error) {
 	var v uint64
 	for _, c := range digits {
 		if m.kind != '0' && m.kind != '"' || c < '0' || c > '9' || v > (limit-uint64(c-'0'))/10 {
-			return 0, fmt.Errorf("%s %s is not a whole number up to %d", clean(string(m.name), hotline.MaxHitName),
-				clean(string(m.raw), hotline.MaxHitName), limit)
+			return 0, fmt.Errorf("%s %s is not a whole number up to %d", sanitize(string(m.name), hotline.MaxHitName),
+				sanitize(string(m.raw), hotline.MaxHitName), limit)
 		}
 		v = v*10 + uint64(c-'0')
 	}
 	return v, nil
 }
 
-// reading collects the first error of several members.
-type reading struct{ err error }
+// memberReader converts several members in a row and keeps the first error.
+type memberReader struct{ err error }
 
-func (r *reading) text(m *member) string {
+func (r *memberReader) text(m *member) string {
 	text, err := m.text()
 	if r.err == nil {
 		r.err = err
@@ -170,7 +170,7 @@ func (r *reading) text(m *member) string {
 	return text
 }
 
-func (r *reading) number(m *member, most uint64) uint64 {
+func (r *memberReader) number(m *member, most uint64) uint64 {
 	v, err := m.uint(most)
 	if r.err == nil {
 		r.err = err

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// plainly reads one object with encoding/json alone. twice reports a name that stands twice in the
+// plainly reads one object with encoding/json alone. twice reports a name that occurs twice in the
 // object or in its member "alert".
 func plainly(data []byte) (m map[string]any, twice bool, err error) {
 	if !json.Valid(data) {
@@ -32,7 +32,7 @@ func plainly(data []byte) (m map[string]any, twice bool, err error) {
 	return m, twice, nil
 }
 
-// repeats reports whether a name stands twice in the next object, or, with deep, in one of the
+// repeats reports whether a name occurs twice in the next object, or, with deep, in one of the
 // objects in it.
 func repeats(d *json.Decoder, deep bool) bool {
 	names, found := make(map[string]bool), false
@@ -66,7 +66,7 @@ func FuzzObjects(f *testing.F) {
 	} {
 		f.Add([]byte(seed))
 	}
-	var o objects
+	var o objectReader
 	f.Fuzz(func(t *testing.T, data []byte) {
 		var a member
 		err := o.read(data, fields{"a": &a})
@@ -79,7 +79,7 @@ func FuzzObjects(f *testing.F) {
 		}
 		got, wanted := any(nil), want["a"]
 		if err != nil {
-			// a name that stands twice, a lone surrogate, or nesting beyond the bound of the
+			// a name that occurs twice, a lone surrogate, or nesting beyond the limit of the
 			// library
 			return
 		}
@@ -103,7 +103,7 @@ func FuzzObjects(f *testing.F) {
 var errTwice = errors.New("a name stands twice")
 
 // plainAlert returns the content of a line, read with encoding/json alone. Its error is errNothing
-// or another one, as that of eve.decode.
+// or another one, as that of eveDecoder.decode.
 func plainAlert(raw []byte) (map[string]any, map[string]any, error) {
 	m, twice, err := plainly(raw)
 	if err != nil {
@@ -161,7 +161,7 @@ func FuzzEVEFastPath(f *testing.F) {
 	if err := opt.Settle(); err != nil {
 		f.Fatal(err)
 	}
-	d := newEVE(opt)
+	d := newEVEDecoder(opt)
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		raw = bytes.TrimSpace(raw)
 		if len(raw) == 0 || len(raw) > MaxLine {
@@ -190,17 +190,17 @@ func FuzzEVEFastPath(f *testing.F) {
 // agree compares an observation with the values that encoding/json reads.
 func agree(t *testing.T, raw []byte, o *observation, m, alert map[string]any) {
 	t.Helper()
-	from, errFrom := parseEnd("", text(m["src_ip"]))
-	to, errTo := parseEnd("", text(m["dest_ip"]))
+	from, errFrom := parseAddress("", text(m["src_ip"]))
+	to, errTo := parseAddress("", text(m["dest_ip"]))
 	at, _, errAt := parseTime(text(m["timestamp"]), time.UTC)
 	if errFrom != nil || errTo != nil || errAt != nil || o.sender != from || o.addressee != to || !o.at.Equal(at) {
 		t.Fatalf("%q: ends or time: %+v", raw, o)
 	}
 	if fmt.Sprint(o.flow) != plainNumber(m["flow_id"]) || fmt.Sprint(o.fromPort) != plainNumber(m["src_port"]) ||
-		fmt.Sprint(o.destPort) != plainNumber(m["dest_port"]) || o.sensor != clean(text(m["host"]), hotline.MaxHitName) {
+		fmt.Sprint(o.destPort) != plainNumber(m["dest_port"]) || o.sensor != sanitize(text(m["host"]), hotline.MaxHitName) {
 		t.Fatalf("%q: numbers or host: %+v", raw, o)
 	}
-	want := clean(text(alert["signature"]), hotline.MaxHitText)
+	want := sanitize(text(alert["signature"]), hotline.MaxHitText)
 	if want == "" {
 		want = fmt.Sprintf("rule %s:%s", plainNumber(alert["gid"]), plainNumber(alert["signature_id"]))
 	}
@@ -227,8 +227,8 @@ func wellFormed(m, alert map[string]any) bool {
 		return err == nil && u <= most
 	}
 	word := func(v any) bool { _, ok := v.(string); return ok || v == nil }
-	_, errFrom := parseEnd("", text(m["src_ip"]))
-	_, errTo := parseEnd("", text(m["dest_ip"]))
+	_, errFrom := parseAddress("", text(m["src_ip"]))
+	_, errTo := parseAddress("", text(m["dest_ip"]))
 	_, _, errAt := parseTime(text(m["timestamp"]), time.UTC)
 	return errFrom == nil && errTo == nil && errAt == nil && alert != nil && alert["source"] == nil && alert["target"] == nil &&
 		whole(m["flow_id"], math.MaxUint64) && whole(m["src_port"], math.MaxUint16) && whole(m["dest_port"], math.MaxUint16) &&
@@ -296,9 +296,8 @@ func TestHostileLinesAreCountedAndSkipped(t *testing.T) {
 	}
 }
 
-// TestRecordsAreFoundInAnyLayout defends the reading of nfdump's files: an array on one line, one
-// pretty-printed, or objects one after the other are the same records, and a string without its end
-// costs what follows it in that record and no more.
+// Promise: nfdump records are found in a one-line array, a pretty-printed array or a stream of
+// objects. An unterminated string loses only its own record.
 func TestRecordsAreFoundInAnyLayout(t *testing.T) {
 	one := strings.TrimSpace(flowLine("198.51.100.5", "203.0.113.5", 6, 40000, 502, "......S.", 1, 40))
 	pretty := strings.ReplaceAll(strings.ReplaceAll(one, ",", ",\n\t"), "{", "{\n\t")
@@ -316,9 +315,9 @@ func TestRecordsAreFoundInAnyLayout(t *testing.T) {
 	}
 }
 
-// Promise: no attacker can hide an alert. Suricata writes content of the packet beside the alert,
-// as the user properties of MQTT, under the names in the packet, as often as they stand there. The
-// reader passes such names over. A wanted name that stands twice is refused.
+// Promise: an attacker cannot hide an alert with duplicate JSON names. Suricata logs packet
+// content, such as MQTT user properties, under names from the packet; the reader skips those. A
+// duplicate of a name that we use is refused.
 func TestNamesThatAnAttackerChoseHideNoAlert(t *testing.T) {
 	line := strings.TrimSpace(alertLine("2026-01-01T00:00:05Z", 1, "198.51.100.7", "203.0.113.5", 1883, "ET SCAN x", ""))
 	beside := func(text string) string {

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// remark is a set of circumstances that limit the worth of a hit; each becomes one note.
+// remark is a bit set of caveats about a hit. Each becomes one note for the operator.
 type remark uint
 
 const (
@@ -43,8 +43,7 @@ const (
 // NoteUnknownMarking is the note of a hit whose report may be more restricted than its label says.
 const NoteUnknownMarking = "the report refers to a marking that it does not define: ask its author before you share it"
 
-// remarkTexts are the notes in the order in which an operator should read them. The first
-// hotline.MaxHitNotes that apply are told.
+// remarkTexts lists the notes by importance. A hit gets the first hotline.MaxHitNotes that apply.
 var remarkTexts = []struct {
 	flag remark
 	text string
@@ -80,8 +79,8 @@ var natureRemarks = map[hotline.HitNature]remark{
 	hotline.HitOther: remarkOther,
 }
 
-// observation is one line or record, checked and reduced to what an event needs. An address that
-// the line does not name is the zero value.
+// observation is one validated line or record, in a form common to all sensors. A missing address
+// is the zero value.
 type observation struct {
 	at        time.Time
 	flow      uint64
@@ -104,7 +103,7 @@ type observation struct {
 	remarks   remark
 }
 
-// measure is the count that must reach a threshold before there is a hit.
+// measure selects what is counted against a threshold to make a hit.
 type measure uint8
 
 const (
@@ -114,9 +113,9 @@ const (
 	measureParty                  // Options.PartyThreshold
 )
 
-// onList reports whether text begins with one of the list names, followed by its end or a blank.
-// Letter case and the number of blanks are ignored.
-func onList(text string, lists []string) bool {
+// hasWordPrefix reports whether text starts with one of the entries as whole words, ignoring case
+// and repeated spaces.
+func hasWordPrefix(text string, lists []string) bool {
 	if strings.Contains(text, "  ") {
 		text = strings.Join(strings.Fields(text), " ")
 	}
@@ -131,8 +130,8 @@ func onList(text string, lists []string) bool {
 	return false
 }
 
-// holdsWord reports whether text holds one of the words, which are in lower case.
-func holdsWord(text string, words ...string) bool {
+// containsWord reports whether text holds one of the words, which are in lower case.
+func containsWord(text string, words ...string) bool {
 	text = strings.ToLower(text)
 	for _, w := range words {
 		if strings.Contains(text, w) {
@@ -142,18 +141,18 @@ func holdsWord(text string, words ...string) bool {
 	return false
 }
 
-func parseEnd(member, text string) (netip.Addr, error) {
+func parseAddress(member, text string) (netip.Addr, error) {
 	addr, err := netip.ParseAddr(text)
 	if err != nil {
-		return netip.Addr{}, fmt.Errorf("%s %q is not an address", member, clean(text, hotline.MaxHitName))
+		return netip.Addr{}, fmt.Errorf("%s %q is not an address", member, sanitize(text, hotline.MaxHitName))
 	}
 	return addr.Unmap().WithZone(""), nil
 }
 
-// clean makes a text of the feed safe to show: unprintable characters become "?", and a text is cut
-// after bound bytes, between two characters. Sensors quote attackers.
-func clean(text string, bound int) string {
-	if len(text) <= bound && plain(text) {
+// sanitize makes text from a feed, which an attacker may control, safe to display: it replaces
+// unprintable characters with "?" and truncates to bound bytes at a character boundary.
+func sanitize(text string, bound int) string {
+	if len(text) <= bound && isPlainASCII(text) {
 		return text
 	}
 	var b strings.Builder
@@ -169,8 +168,8 @@ func clean(text string, bound int) string {
 	return strings.TrimSpace(b.String())
 }
 
-// plain reports whether text is printable ASCII without a blank at either end.
-func plain(text string) bool {
+// isPlainASCII reports whether text is printable ASCII without a blank at either end.
+func isPlainASCII(text string) bool {
 	for i := range len(text) {
 		if text[i] < ' ' || text[i] > '~' {
 			return false

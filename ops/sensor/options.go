@@ -9,58 +9,57 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Defaults and bounds of Options.
+// Defaults and limits of Options.
 const (
 	// DefaultWindow is the longest time between an event and the first one of its hit.
 	DefaultWindow = time.Hour
-	// MaxWindow bounds Options.Window.
+	// MaxWindow limits Options.Window.
 	MaxWindow = 24 * time.Hour
-	// DefaultMaxHits bounds the hits of one reading unless Options.MaxHits says otherwise.
+	// DefaultMaxHits limits the hits of one reading unless Options.MaxHits says otherwise.
 	DefaultMaxHits = 10_000
-	// DefaultSweep is the least number of addresses in a sweep: one source tries all of them on one
-	// port.
+	// DefaultSweep is how many addresses one source must probe on one port to count as a sweep.
 	DefaultSweep = 32
-	// DefaultReflectors is the least number of services that answer one address in a hit of abused
-	// reflectors.
+	// DefaultReflectors is how many services must reply to one address to count as a reflection
+	// attack.
 	DefaultReflectors = 8
-	// MaxThreshold bounds Threshold, Sweep and Reflectors: the totals of a hit end there.
+	// MaxThreshold is the maximum of Threshold, Sweep and Reflectors, since a hit's totals are
+	// capped there.
 	MaxThreshold = hotline.MaxHitTotal
-	// MaxRules bounds each list of Options.
+	// MaxRules limits each list of Options.
 	MaxRules = 1024
 )
 
-// Place is the side of the border for the private addresses that a sensor sees (RFC 1918, RFC 4193
-// and others of local meaning).
+// Place says whether the private addresses that a sensor sees (RFC 1918, RFC 4193 and similar) are
+// inside or outside the party's territory.
 type Place int
 
 const (
-	// PlaceUndeclared means that the place is unknown: a private address does not decide the
-	// direction of a hit.
+	// PlaceUndeclared means unknown: a private address does not decide the direction of a hit.
 	PlaceUndeclared Place = iota
-	// PlaceInside means that private addresses lie in the party's territory.
+	// PlaceInside means that private addresses are in the party's territory.
 	PlaceInside
-	// PlaceOutside means that private addresses lie elsewhere, as with a sensor lent to another
+	// PlaceOutside means that private addresses are elsewhere, as with a sensor lent to another
 	// party.
 	PlaceOutside
 )
 
-// PlaceByName finds a place by the word of a configuration: nothing, "inside" or "outside".
+// PlaceByName parses the configuration value "", "inside" or "outside".
 func PlaceByName(word string) (Place, bool) {
 	i := slices.Index([]string{"", "inside", "outside"}, word)
 	return Place(max(i, 0)), i >= 0
 }
 
-// The values that can separate one hit from another. Source address, direction, nature and kind of
-// evidence always do.
+// Values for Options.Merge: fields by which events can be grouped into hits. Events are always
+// grouped by source address, direction, nature and kind of evidence.
 const (
 	MergeFamily      = "family"      // the purpose of the rules
 	MergePort        = "port"        // the port of the target
 	MergeDestination = "destination" // the address of the target
 )
 
-// DefaultLists returns the beginnings of signatures of the Emerging Threats rule sets that match on
-// a listed address alone, with any packet: CI Army, Spamhaus DROP and DShield, compromised hosts,
-// Tor nodes, 3CORESec, trackers of command servers, and the former Russian Business Network list.
+// DefaultLists returns the signature prefixes of the Emerging Threats rules that match any packet
+// of a listed address: CI Army, Spamhaus DROP and DShield, compromised hosts, Tor nodes, 3CORESec,
+// command server trackers, and the former Russian Business Network list.
 func DefaultLists() []string {
 	return []string{
 		"ET CINS", "ET DROP", "ET COMPROMISED", "ET TOR", "ET 3CORESec", "ET CNC Shadowserver",
@@ -81,8 +80,8 @@ func DefaultReflectorPorts() []uint16 {
 		11211, 27960, 37810}
 }
 
-// Options of one reading. The zero value is useful. A nil list means the default, an empty one
-// means none.
+// Options control how a feed is turned into hits. The zero value is usable. A nil list means the
+// default; an empty one means none.
 type Options struct {
 	// Sensor is the sensor's name; "": each line names the sensor ("host" in EVE, "feed.name" in
 	// IntelMQ).
@@ -90,17 +89,16 @@ type Options struct {
 	// Window is the longest time between an event and the first one of the same hit; 0 means
 	// DefaultWindow.
 	Window time.Duration
-	// Lists are beginnings of signatures or categories, in whole words and any letter case. The
-	// rules with these beginnings match every packet of a listed address. Nil means DefaultLists.
+	// Lists identifies rules that match every packet of a listed address, by prefixes of their
+	// signature or category (whole words, any case). Nil means DefaultLists.
 	Lists []string
-	// Signatures are beginnings, in the same manner, of the rules that count. Nil and empty mean
-	// all.
+	// Signatures selects the rules to use, by prefixes as in Lists. Nil and empty mean all.
 	Signatures []string
-	// Ignore are beginnings of the rules that do not count, also if Signatures names them.
+	// Ignore excludes rules by prefix, even if Signatures selects them.
 	Ignore []string
 	// Attacks are the IntelMQ classification types that may be attacks. Nil means DefaultAttacks.
 	Attacks []string
-	// Merge are the values that separate hits. Nil means MergeFamily alone.
+	// Merge lists the fields by which events are grouped into hits. Nil means MergeFamily alone.
 	Merge []string
 	// Threshold is the least number of events in a hit; 0 means 1. Flow records have Sweep and
 	// Reflectors instead.
@@ -111,8 +109,8 @@ type Options struct {
 	// ReflectorPorts are the UDP ports of services that attackers abuse as reflectors. Nil means
 	// DefaultReflectorPorts.
 	ReflectorPorts []uint16
-	// Directions and Natures choose the hits that ring. Nil means outbound and unconfirmed, and
-	// attacks.
+	// Directions and Natures select the hits that ring, that is, enter the triage queue. Nil means
+	// outbound and unconfirmed, and attacks.
 	Directions []hotline.HitDirection
 	Natures    []hotline.HitNature
 	// Parties holds the networks of other parties. Inbound attacks out of the networks of one party
@@ -121,21 +119,23 @@ type Options struct {
 	// PartyThreshold is the least number of events in a hit of a party; 0 means
 	// DefaultPartyThreshold.
 	PartyThreshold int
-	// Place is the side of the border for private addresses.
+	// Place says whether private addresses are inside the party's territory.
 	Place Place
 	// Zone is the zone of times without an offset; nil means UTC. nfdump writes the local time of
 	// its machine.
 	Zone *time.Location
 	// Countries gives a hint about each address that a hit shows; nil: no hint.
 	Countries *Countries
-	// MaxHits bounds the hits, and so the memory; 0 means DefaultMaxHits.
+	// MaxHits limits the number of hits, and so memory; 0 means DefaultMaxHits.
 	MaxHits int
 }
 
-// Settle fills in defaults and checks bounds. The error names the option and the right values.
+// Settle fills in defaults and validates the options. The error names the option and its valid
+// values.
 func (o *Options) Settle() error {
-	o.fill()
-	o.Lists, o.Signatures, o.Ignore = beginnings(o.Lists), beginnings(o.Signatures), beginnings(o.Ignore)
+	o.setDefaults()
+	o.Lists, o.Signatures, o.Ignore = normalizePrefixes(o.Lists), normalizePrefixes(o.Signatures),
+		normalizePrefixes(o.Ignore)
 	if o.Window < time.Second || o.Window > MaxWindow {
 		return fmt.Errorf("sensor: window %v is out of bounds: choose %v to %v", o.Window, time.Second, MaxWindow)
 	}
@@ -164,15 +164,14 @@ func (o *Options) Settle() error {
 				key, MergeFamily, MergePort, MergeDestination)
 		}
 	}
-	if clean(o.Sensor, hotline.MaxHitName) != o.Sensor {
+	if sanitize(o.Sensor, hotline.MaxHitName) != o.Sensor {
 		return fmt.Errorf("sensor: name %q is not printable text of up to %d bytes", o.Sensor, hotline.MaxHitName)
 	}
 	return nil
 }
 
-// beginnings returns the texts with single blanks, and without the blanks and the * that people put
-// at the end of a beginning.
-func beginnings(list []string) []string {
+// normalizePrefixes normalises signature prefixes: it collapses spaces and removes a trailing "*".
+func normalizePrefixes(list []string) []string {
 	if list == nil {
 		return nil
 	}
@@ -183,7 +182,7 @@ func beginnings(list []string) []string {
 	return tidy
 }
 
-func (o *Options) fill() {
+func (o *Options) setDefaults() {
 	if o.Zone == nil {
 		o.Zone = time.UTC
 	}
@@ -215,17 +214,17 @@ func listOrElse[T any](list *[]T, def func() []T) {
 	}
 }
 
-// Rings reports whether a hit belongs into the triage queue. The options must be settled.
+// Rings reports whether a hit belongs in the triage queue. Settle must have been called.
 func (o *Options) Rings(h *hotline.Hit) bool {
 	return (slices.Contains(o.Directions, h.Direction) || len(h.SeenFrom()) > 0) && slices.Contains(o.Natures, h.Nature)
 }
 
-// counts reports whether the events of a rule count.
-func (o *Options) counts(signature, category string) bool {
-	if onList(signature, o.Ignore) || onList(category, o.Ignore) {
+// usesRule reports whether Signatures and Ignore let a rule's events through.
+func (o *Options) usesRule(signature, category string) bool {
+	if hasWordPrefix(signature, o.Ignore) || hasWordPrefix(category, o.Ignore) {
 		return false
 	}
-	return len(o.Signatures) == 0 || onList(signature, o.Signatures) || onList(category, o.Signatures)
+	return len(o.Signatures) == 0 || hasWordPrefix(signature, o.Signatures) || hasWordPrefix(category, o.Signatures)
 }
 
-func (o *Options) reflects(port uint16) bool { return slices.Contains(o.ReflectorPorts, port) }
+func (o *Options) isReflectorPort(port uint16) bool { return slices.Contains(o.ReflectorPorts, port) }

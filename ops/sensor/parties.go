@@ -21,18 +21,18 @@ const (
 	// DefaultPartyThreshold is the number of inbound attacks from the networks of one party that
 	// make a hit.
 	DefaultPartyThreshold = 100
-	// MaxPartyThreshold bounds Options.PartyThreshold.
+	// MaxPartyThreshold limits Options.PartyThreshold.
 	MaxPartyThreshold = 1_000_000
-	// MaxPartyPrefixes bounds the networks of all parties together, and so the memory.
+	// MaxPartyPrefixes limits the networks of all parties together, and so the memory.
 	MaxPartyPrefixes = 500_000
-	// partyExt ends the name of such a file.
+	// partyExt is the extension of a party's network list.
 	partyExt = ".txt"
 )
 
 // Parties holds the networks that other parties list as theirs. It is immutable and safe for
 // concurrent use.
 type Parties struct {
-	// codes of the parties that list exactly this network, with blanks between them
+	// codes of the parties that list exactly this network, with spaces between them
 	table   bart.Table[string]
 	counts  map[hotline.Party]int
 	skipped []string
@@ -122,7 +122,8 @@ func (p *Parties) Warnings(territory *Prefixes) (lines []string) {
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(doubts)) {
-		lines = append(lines, fmt.Sprintf("warning: networks of %s: %s: check its file", key, firstFew(doubts[key])))
+		lines = append(lines, fmt.Sprintf("warning: networks of %s: %s: check its file", key,
+			abbreviateList(doubts[key])))
 	}
 	return lines
 }
@@ -146,7 +147,7 @@ func (p *Parties) add(network netip.Prefix, code string) {
 	p.table.Modify(network, func(codes string, _ bool) (string, bool) { return joinCodes(codes, code), false })
 }
 
-// joinCodes returns the codes of two lists once each, sorted, with blanks between them.
+// joinCodes returns the codes of two lists once each, sorted, with spaces between them.
 func joinCodes(a, b string) string {
 	if a == "" || a == b {
 		return b
@@ -156,9 +157,9 @@ func joinCodes(a, b string) string {
 	return strings.Join(slices.Compact(list), " ")
 }
 
-// of returns the codes of all parties that list a network with this address, with blanks between
-// them; "": none does.
-func (p *Parties) of(addr netip.Addr) (codes string) {
+// partiesOf returns the codes of all parties that list a network with this address, with spaces
+// between them; "": none does.
+func (p *Parties) partiesOf(addr netip.Addr) (codes string) {
 	if p == nil || !addr.IsValid() || !p.table.Contains(addr) {
 		return ""
 	}
@@ -168,15 +169,15 @@ func (p *Parties) of(addr netip.Addr) (codes string) {
 	return codes
 }
 
-// seenFrom puts an inbound event into one group with all others from the networks of the same
-// parties. Many sources then make one hit, and a person asks their party once. An address list
-// alone gives no reason to ask.
-func (g *gatherer) seenFrom(e *event, id *groupID) {
+// groupByParty groups an inbound event with all others from the same parties' networks, so that
+// many sources make one hit and their party is asked once. A match on an address list alone is not
+// reason enough to ask.
+func (g *aggregator) groupByParty(e *event, id *groupID) {
 	if id.Direction != hotline.HitInbound || id.Evidence != hotline.HitObserved ||
 		!slices.Contains(g.opt.Natures, id.Nature) {
 		return
 	}
-	if codes := g.opt.Parties.of(e.from); codes != "" {
+	if codes := g.opt.Parties.partiesOf(e.from); codes != "" {
 		id.Family, id.From, id.Dest, id.Port, id.Measure = codes, netip.Addr{}, netip.Addr{}, 0, measureParty
 	}
 }

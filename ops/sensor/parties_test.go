@@ -139,8 +139,8 @@ func TestAFollowedFeedKeepsThePartyOfAHit(t *testing.T) {
 	}
 }
 
-// TestNetworksOfPartiesNameTheirFaults: a wrong file of networks is refused with its place and the
-// right form, since a silent gap would hide a party. The other files are read.
+// Promise: a bad network list is refused with its file, line and the right form, since a silent gap
+// would hide a party. The other lists are still read.
 func TestNetworksOfPartiesNameTheirFaults(t *testing.T) {
 	for want, files := range map[string]map[string]string{
 		"holds no file such as XB.txt": {"XA.lst": "198.51.100.0/24"},
@@ -151,7 +151,7 @@ func TestNetworksOfPartiesNameTheirFaults(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}
-		if files["XC.txt"] != "" && p.of(netip.MustParseAddr("192.0.2.1")) != "XC" {
+		if files["XC.txt"] != "" && p.partiesOf(netip.MustParseAddr("192.0.2.1")) != "XC" {
 			t.Error("a bad file keeps a good one back")
 		}
 	}

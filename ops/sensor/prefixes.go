@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// MaxPrefixes bounds a party's own prefix list.
+// MaxPrefixes limits a party's own prefix list.
 const MaxPrefixes = 100_000
 
 // Prefixes is a set of networks that a party has declared to be its territory. The party's own
@@ -26,8 +26,7 @@ type Prefixes struct {
 }
 
 // NewPrefixes builds the set from prefixes in CIDR notation such as "198.51.100.0/24" or
-// "2001:db8:1::/48". A prefix with bits set behind its length is refused: it is more often a slip
-// of the pen than an intention.
+// "2001:db8:1::/48". A prefix with host bits set is refused as a likely typo.
 func NewPrefixes(list []string) (*Prefixes, error) {
 	if len(list) > MaxPrefixes {
 		return nil, fmt.Errorf("territory has %d prefixes, more than %d: summarise them", len(list), MaxPrefixes)
@@ -50,8 +49,8 @@ func NewPrefixes(list []string) (*Prefixes, error) {
 	return p, nil
 }
 
-// Digest is the hexadecimal SHA-256 of the list, which a hit names, so that it can be said later by
-// which list it was judged (SPEC §4.1). It is empty for an empty list.
+// Digest returns the hexadecimal SHA-256 of the list, or "" for an empty list. Each hit records it,
+// to show later which list it was judged by (SPEC §4.1).
 func (p *Prefixes) Digest() string {
 	if p == nil {
 		return ""
@@ -68,12 +67,12 @@ func ParsePrefix(text string) (netip.Prefix, error) {
 	return prefix, nil
 }
 
-// Contains reports whether addr lies in the territory. A nil set contains nothing.
+// Contains reports whether addr is in the territory. A nil set contains nothing.
 func (p *Prefixes) Contains(addr netip.Addr) bool {
 	return p != nil && p.table.Contains(addr.Unmap().WithZone(""))
 }
 
-// overlaps reports whether any address of a network lies in the territory.
+// overlaps reports whether any address of a network is in the territory.
 func (p *Prefixes) overlaps(network netip.Prefix) bool {
 	return p != nil && p.table.OverlapsPrefix(network)
 }
@@ -86,9 +85,8 @@ func (p *Prefixes) Len() int {
 	return p.size
 }
 
-// localUse are networks with another meaning in each place, beyond those that net/netip names
-// itself: "this network" (RFC 791), shared address space (RFC 6598), reserved and limited broadcast
-// (RFC 1112, RFC 919).
+// localUse lists the non-global ranges that net/netip has no test for: "this network" (RFC 791),
+// shared address space (RFC 6598), reserved and limited broadcast (RFC 1112, RFC 919).
 var localUse = []netip.Prefix{
 	netip.MustParsePrefix("0.0.0.0/8"),
 	netip.MustParsePrefix("100.64.0.0/10"),

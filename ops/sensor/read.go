@@ -1,21 +1,24 @@
-// Package sensor makes hits for the triage queue from the files of sensors. It decides nothing
-// about duties. A hit holds the observation, its direction across the party's border, and the
-// limits of its worth.
+// Package sensor turns the logs of network sensors into hits for the operator's triage queue. A hit
+// summarises related events: what was seen, in which direction it crossed the party's border, and
+// any caveats. A hit "rings" if the options select it for the queue. The package makes no decisions
+// about duties.
+//
+// [Read] processes a file once; a [Feed] tails one.
 //
 // # Direction
 //
-// Two questions are kept apart. The party's own prefixes say on which side of the border the two
-// ends lie (hotline.Hit.Direction). The sensor alone names attacker and target
-// (hotline.Hit.RolesConfirmed). In Suricata's EVE format src_ip is the sender of the packet that
-// matched: possibly the victim answering. Only a rule with the keyword "target" adds alert.source
-// and alert.target. Without them a hit can be outbound by its prefixes and yet direction
-// unconfirmed; its first note says so.
+// The party's own prefixes determine which side of the border each address is on
+// (hotline.Hit.Direction). Only the sensor can say which one is the attacker
+// (hotline.Hit.RolesConfirmed). In Suricata's EVE format src_ip is the sender of the matching
+// packet, which may be the victim replying; only rules with the keyword "target" add alert.source
+// and alert.target. Without those, a hit can be outbound but unconfirmed, and its first note says
+// so.
 //
 // # Nature
 //
-// A third question is the nature of the event (hotline.Hit.Nature). A name server that answers a
-// forged query was abused, a host that calls a sinkhole attacks no host there, and an open service
-// has done nothing. Such hits say their nature, and ring only if the options name it.
+// Not every event is an attack (hotline.Hit.Nature). A name server that answers a forged query was
+// abused, a host that contacts a sinkhole is not attacking it, and an open service has done nothing
+// yet. Such hits ring only if the options list their nature.
 package sensor
 
 import (
@@ -52,10 +55,10 @@ func Sources() []string {
 }
 
 const (
-	// MaxLine bounds one line or record in bytes. A longer one is skipped as broken: EVE lines grow
-	// with recorded payloads, and a hit needs one kilobyte of them.
+	// MaxLine limits one line or record in bytes. A longer one is skipped as broken. EVE lines grow
+	// with logged payloads, but a hit needs only about a kilobyte.
 	MaxLine = 1 << 20
-	// MaxProblems bounds Report.Problems; the counts go on.
+	// MaxProblems limits Report.Problems; the counters are not capped.
 	MaxProblems = 64
 )
 
@@ -65,8 +68,8 @@ type Problem struct {
 	Text string
 }
 
-// Report is the outcome of one reading. Lines = Events + Skipped + Broken, and Events = len(Hits) +
-// Merged + Refused + Below.
+// Report is the result of Read. Lines = Events + Skipped + Broken, and Events = len(Hits) + Merged
+// + Refused + Below.
 type Report struct {
 	// Hits are in the order of their first event.
 	Hits []hotline.Hit
@@ -74,8 +77,8 @@ type Report struct {
 	Lines int
 	// Events counts usable lines with an event that may be a hit.
 	Events int
-	// Skipped counts correct lines without such an event: other event types, rules that do not
-	// count, ordinary flows, empty lines.
+	// Skipped counts valid lines without such an event: other event types, filtered rules, ordinary
+	// flows, empty lines.
 	Skipped int
 	// Broken counts unusable lines.
 	Broken int
@@ -85,8 +88,8 @@ type Report struct {
 	Refused int
 	// Below counts events in groups that did not reach the threshold of a hit.
 	Below int
-	// Problems tells of the first MaxProblems broken lines, of refused events, and of other limits
-	// of the feed.
+	// Problems describes the first MaxProblems broken lines, refused events, and other caveats
+	// about the feed.
 	Problems []Problem
 	// NoOffset counts events with a time without an offset from UTC. Such a time was read in
 	// Options.Zone.
@@ -107,29 +110,29 @@ type decoder interface {
 
 var errNothing = errors.New("nothing of interest")
 
-// newDecoder makes the decoder of a source, for settled options.
-func newDecoder(source string, g *gatherer) (decoder, error) {
+// newDecoder returns the decoder for a source. Options.Settle must have been called.
+func newDecoder(source string, g *aggregator) (decoder, error) {
 	switch source {
 	case SourceSuricata:
-		return newEVE(g.opt), nil
+		return newEVEDecoder(g.opt), nil
 	case SourceIntelMQ:
-		return newIntelMQ(g.opt), nil
+		return newIntelMQDecoder(g.opt), nil
 	case SourceNfdump:
-		return newFlows(g), nil
+		return newFlowDecoder(g), nil
 	}
 	return nil, fmt.Errorf("sensor: no feed is called %q: known are %v", source, Sources())
 }
 
-// Read reads a feed of one of Sources until the end of r. It counts and reports unusable lines, and
-// passes over them. It fails for an error of r, an unknown source or a wrong option; after an error
-// of r the Report holds the lines before. The constants of this package bound the memory for any
-// content of r. Reading the same lines again gives hits with the same keys.
+// Read turns all of r, in the format of one of Sources, into hits. Unusable lines are counted,
+// reported and skipped. It fails on an unknown source, an invalid option or a read error; after a
+// read error the Report covers the lines before it. Memory use is limited for any input. Reading
+// the same lines again gives hits with the same keys.
 func Read(source string, r io.Reader, territory *Prefixes, opt Options) (Report, error) {
 	var report Report
 	if err := opt.Settle(); err != nil {
 		return report, err
 	}
-	g := newGatherer(source, territory, &opt)
+	g := newAggregator(source, territory, &opt)
 	isReport := source == SourceSTIX || source == SourceMISP
 	in := bufio.NewReaderSize(&stickyReader{in: r}, MaxLine)
 	head, _ := in.Peek(8) // an error comes again with the next read
@@ -138,19 +141,19 @@ func Read(source string, r io.Reader, territory *Prefixes, opt Options) (Report,
 	}
 	if isReport {
 		err := report.readReports(in, g, time.Now())
-		report.close(g)
+		report.finish(g)
 		return report, err
 	}
 	d, err := newDecoder(source, g)
 	if err != nil {
 		return report, err
 	}
-	var found records
-	err = found.each(plainText(in), func(raw []byte, long bool) { report.take(found.first, raw, long, d, g) })
+	var found recordSplitter
+	err = found.each(utf8Reader(in), func(raw []byte, long bool) { report.addRecord(found.first, raw, long, d, g) })
 	if err != nil {
 		err = fmt.Errorf("sensor feed: line %d: %w", found.line+1, err)
 	}
-	report.close(g)
+	report.finish(g)
 	return report, err
 }
 
@@ -167,8 +170,8 @@ func (s *stickyReader) Read(p []byte) (n int, err error) {
 	return n, s.err
 }
 
-// plainText returns the feed in UTF-8. Shells of Windows save UTF-16.
-func plainText(in io.Reader) *bufio.Reader {
+// utf8Reader returns a reader that converts the feed to UTF-8, since Windows shells save UTF-16.
+func utf8Reader(in io.Reader) *bufio.Reader {
 	b := bufio.NewReaderSize(in, MaxLine)
 	if mark, _ := b.Peek(2); string(mark) == "\xff\xfe" || string(mark) == "\xfe\xff" {
 		// an error comes again with the first line
@@ -182,11 +185,11 @@ func ReadSuricata(r io.Reader, territory *Prefixes, opt Options) (Report, error)
 	return Read(SourceSuricata, r, territory, opt)
 }
 
-// take counts one record that begins in this line, and passes its observation on.
-func (r *Report) take(line int, raw []byte, long bool, d decoder, g *gatherer) {
+// addRecord counts one record that begins in this line, and passes its observation on.
+func (r *Report) addRecord(line int, raw []byte, long bool, d decoder, g *aggregator) {
 	r.Lines++
 	if long {
-		r.broken(line, fmt.Sprintf("longer than %d bytes", MaxLine))
+		r.addBroken(line, fmt.Sprintf("longer than %d bytes", MaxLine))
 		return
 	}
 	if len(raw) == 0 {
@@ -207,44 +210,44 @@ func (r *Report) take(line int, raw []byte, long bool, d decoder, g *gatherer) {
 			r.noFlags++
 		}
 	default:
-		r.broken(line, err.Error())
+		r.addBroken(line, err.Error())
 	}
 }
 
-// limits is the number of places in Report.Problems for limits of the whole feed.
+// limits is the number of slots in Report.Problems reserved for caveats about the whole feed.
 const limits = 3
 
-// limit adds a problem that concerns the whole feed.
-func (r *Report) limit(text string) {
+// addCaveat adds a problem that concerns the whole feed.
+func (r *Report) addCaveat(text string) {
 	r.Problems = append(r.Problems, Problem{Line: r.Lines, Text: text})
 }
 
-func (r *Report) broken(line int, text string) {
+func (r *Report) addBroken(line int, text string) {
 	r.Broken++
-	r.problem(line, text)
+	r.addProblem(line, text)
 }
 
-func (r *Report) problem(line int, text string) {
+func (r *Report) addProblem(line int, text string) {
 	if len(r.Problems) < MaxProblems-limits {
-		r.Problems = append(r.Problems, Problem{Line: line, Text: clean(text, hotline.MaxHitText)})
+		r.Problems = append(r.Problems, Problem{Line: line, Text: sanitize(text, hotline.MaxHitText)})
 	}
 }
 
-// close sets the hits and the counts that follow from them.
-func (r *Report) close(g *gatherer) {
+// finish sets the hits and the counts that follow from them.
+func (r *Report) finish(g *aggregator) {
 	r.Hits, r.Below = g.finish()
 	r.Refused = g.refused
 	r.Merged = r.Events - r.Refused - r.Below - len(r.Hits)
 	if noise := r.Refused - g.lost; noise > 0 {
-		r.limit(fmt.Sprintf("%d events that ring nowhere are left out: there are more than %d such hits",
+		r.addCaveat(fmt.Sprintf("%d events that ring nowhere are left out: there are more than %d such hits",
 			noise, g.opt.MaxHits))
 	}
 	if g.lost > 0 {
-		r.limit(fmt.Sprintf("%d events that would ring are left out: there are more than %d such hits: read the feed in parts",
+		r.addCaveat(fmt.Sprintf("%d events that would ring are left out: there are more than %d such hits: read the feed in parts",
 			g.lost, g.opt.MaxHits))
 	}
 	if r.noFlags > 0 {
-		r.limit(fmt.Sprintf("%d TCP records have no flags: sweeps cannot be seen in them; have the exporter send TCP flags",
+		r.addCaveat(fmt.Sprintf("%d TCP records have no flags: sweeps cannot be seen in them; have the exporter send TCP flags",
 			r.noFlags))
 	}
 }
@@ -277,11 +280,11 @@ func parseTime(text string, zone *time.Location) (at time.Time, offset bool, err
 		}
 		return at, form.offset, nil
 	}
-	return time.Time{}, false, fmt.Errorf("timestamp %q is in no known form", clean(text, hotline.MaxHitText))
+	return time.Time{}, false, fmt.Errorf("timestamp %q is in no known form", sanitize(text, hotline.MaxHitText))
 }
 
-// takeTime sets the time of an observation, and notes a time without an offset.
-func (o *observation) takeTime(text string, zone *time.Location) (err error) {
+// setTime sets the time of an observation, and notes a time without an offset.
+func (o *observation) setTime(text string, zone *time.Location) (err error) {
 	offset := false
 	if o.at, offset, err = parseTime(text, zone); err == nil && !offset {
 		o.remarks |= remarkNoOffset

@@ -7,10 +7,10 @@ import (
 	"io"
 )
 
-// records finds the JSON objects in a feed of any layout: one a line, many lines for one, an array,
-// or one behind a prefix such as a syslog header or "@cee:". It holds one record, at most MaxLine
-// bytes long.
-type records struct {
+// recordSplitter finds the JSON objects in a feed of any layout: one a line, many lines for one, an
+// array, or one behind a prefix such as a syslog header or "@cee:". It holds one record, at most
+// MaxLine bytes long.
+type recordSplitter struct {
 	part  []byte // lines of an unfinished record
 	depth int    // open braces in part
 	long  bool   // part exceeded MaxLine and was emptied
@@ -18,12 +18,12 @@ type records struct {
 	first int    // number of the record's first line
 }
 
-// take passes each record that ends in this line to found. The bytes are valid until found returns.
-// A blank line, and a line of a broken record, count as records. A long line has no bytes.
-func (r *records) take(line []byte, long bool, found func(raw []byte, long bool)) {
+// addLine passes each record that ends in this line to found. The bytes are valid until found
+// returns. A blank line, and a line of a broken record, count as records. A long line has no bytes.
+func (r *recordSplitter) addLine(line []byte, long bool, found func(raw []byte, long bool)) {
 	r.line++
-	if r.depth > 0 && (long || len(bytes.TrimSpace(line)) == 0 || r.cut(line)) {
-		r.end(found)
+	if r.depth > 0 && (long || len(bytes.TrimSpace(line)) == 0 || r.startsNewRecord(line)) {
+		r.flush(found)
 	}
 	if r.depth == 0 {
 		r.first = r.line
@@ -32,10 +32,10 @@ func (r *records) take(line []byte, long bool, found func(raw []byte, long bool)
 	switch {
 	case long:
 		found(nil, true)
-	case r.depth == 0 && whole(line):
+	case r.depth == 0 && isSingleRecord(line):
 		found(line, false)
 	case r.depth == 0 && len(bytes.Trim(line, "[], \t")) == 0 && len(line) > 0:
-		// the frame of an array
+		// the brackets and commas of an enclosing array
 	case r.depth == 0 && bytes.IndexByte(line, '{') < 0:
 		found(line, false)
 	default:
@@ -43,27 +43,27 @@ func (r *records) take(line []byte, long bool, found func(raw []byte, long bool)
 	}
 }
 
-// cut reports whether the unfinished record lacks its end, because a new record begins with this
-// line. Some writers do not indent: a brace at the beginning of a line belongs to the unfinished
-// record if the line before ends with a colon, a comma or a bracket.
-func (r *records) cut(line []byte) bool {
+// startsNewRecord reports whether this line starts a new record, which means that the unfinished
+// one was truncated. Some writers do not indent, so a leading brace still continues the record if
+// the previous line ends with a colon, a comma or a bracket.
+func (r *recordSplitter) startsNewRecord(line []byte) bool {
 	if len(line) == 0 || line[0] != '{' {
 		return false
 	}
 	before := bytes.TrimRight(r.part, " \t\n")
-	return whole(line) || len(before) == 0 || bytes.IndexByte([]byte(":,["), before[len(before)-1]) < 0
+	return isSingleRecord(line) || len(before) == 0 || bytes.IndexByte([]byte(":,["), before[len(before)-1]) < 0
 }
 
-// whole reports whether a line looks like exactly one record: the usual case, which needs no search
-// for braces.
-func whole(line []byte) bool {
+// isSingleRecord reports whether a line looks like exactly one record: the usual case, which needs
+// no search for braces.
+func isSingleRecord(line []byte) bool {
 	return len(line) > 1 && line[0] == '{' && line[len(line)-1] == '}' && !bytes.Contains(line, []byte("}{")) &&
 		!bytes.Contains(line, []byte("},{"))
 }
 
 // split calls found for each JSON object that ends in this line. It counts braces outside of
 // strings; an object may have begun in an earlier line.
-func (r *records) split(line []byte, found func(raw []byte, long bool)) {
+func (r *recordSplitter) split(line []byte, found func(raw []byte, long bool)) {
 	from, quoted := 0, false
 	for i := 0; i < len(line); i++ {
 		switch c := line[i]; {
@@ -78,31 +78,31 @@ func (r *records) split(line []byte, found func(raw []byte, long bool)) {
 			}
 		case c == '}' && r.depth > 0:
 			if r.depth--; r.depth == 0 {
-				r.keep(line[from : i+1])
-				r.end(found)
+				r.buffer(line[from : i+1])
+				r.flush(found)
 			}
 		}
 	}
 	if r.depth > 0 {
-		r.keep(line[from:])
+		r.buffer(line[from:])
 		r.part = append(r.part, '\n')
 	}
 	if quoted {
-		// a JSON string has no line break: this string lacks its end, and would swallow the rest of
+		// JSON strings cannot span lines: this one is unterminated and would swallow the rest of
 		// the feed
-		r.end(found)
+		r.flush(found)
 	}
 }
 
-func (r *records) keep(part []byte) {
+func (r *recordSplitter) buffer(part []byte) {
 	if r.long = r.long || len(r.part)+len(part) > MaxLine; r.long {
 		part, r.part = nil, r.part[:0]
 	}
 	r.part = append(r.part, part...)
 }
 
-// end passes the record on, finished or not.
-func (r *records) end(found func(raw []byte, long bool)) {
+// flush passes the buffered record to found, complete or not.
+func (r *recordSplitter) flush(found func(raw []byte, long bool)) {
 	if raw := bytes.TrimSpace(r.part); r.long || len(raw) > 0 {
 		if r.long {
 			raw = nil
@@ -127,17 +127,17 @@ func nextLine(in *bufio.Reader) (raw []byte, long bool, err error) {
 }
 
 // each passes every record of a feed to found, until the end of the feed or an error of in.
-func (r *records) each(in *bufio.Reader, found func(raw []byte, long bool)) error {
+func (r *recordSplitter) each(in *bufio.Reader, found func(raw []byte, long bool)) error {
 	for {
 		line, long, err := nextLine(in)
 		if err != nil && !errors.Is(err, io.EOF) {
 			return err
 		}
 		if err == nil || len(line) > 0 || long {
-			r.take(line, long, found)
+			r.addLine(line, long, found)
 		}
 		if err != nil {
-			r.end(found)
+			r.flush(found)
 			return nil
 		}
 	}

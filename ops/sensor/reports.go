@@ -21,7 +21,7 @@ const expiryGrace = 30 * 24 * time.Hour
 // Omission is an address or a network that a report of another team names and that gave no hit.
 type Omission struct {
 	Address string `json:"address"`
-	// Own is true if any part of it lies in the party's territory.
+	// Own is true if any part of it is in the party's territory.
 	Own    bool   `json:"own"`
 	Reason string `json:"reason"`
 	// Report is the TLP label and the title.
@@ -30,7 +30,7 @@ type Omission struct {
 
 // readReports reads reports of other teams. An address that a report names without traffic is weak
 // evidence, as an address list is.
-func (r *Report) readReports(in io.Reader, g *gatherer, now time.Time) error {
+func (r *Report) readReports(in io.Reader, g *aggregator, now time.Time) error {
 	content, err := indicators.Read(g.source, in)
 	if err != nil {
 		return err
@@ -38,10 +38,10 @@ func (r *Report) readReports(in io.Reader, g *gatherer, now time.Time) error {
 	r.Lines = len(content.Findings) + len(content.Omitted) + content.Other + len(content.Problems)
 	r.Skipped = content.Other
 	for _, text := range content.Problems {
-		r.broken(0, text)
+		r.addBroken(0, text)
 	}
 	if content.Incomplete {
-		r.problem(0, "the file is one page of an answer: fetch the next page from the server too")
+		r.addProblem(0, "the file is one page of an answer: fetch the next page from the server too")
 	}
 	for _, o := range content.Omitted {
 		r.omit(g, o.Network, o.Reason, reportTitle(o.Label, o.Title))
@@ -52,18 +52,18 @@ func (r *Report) readReports(in io.Reader, g *gatherer, now time.Time) error {
 		switch {
 		case !f.Until.IsZero() && now.Sub(f.Until) > expiryGrace:
 			r.omit(g, host, "expired on "+f.Until.Format(time.DateOnly), title)
-		case !g.opt.counts(title, ""):
+		case !g.opt.usesRule(title, ""):
 			r.omit(g, host, "its title is not among the signatures that count", title)
 		default:
 			r.Events++
-			g.observe(reported(f, g.opt, now))
+			g.observe(findingToObservation(f, g.opt, now))
 		}
 	}
 	slices.SortStableFunc(r.Omitted, func(a, b Omission) int { return cmp.Compare(a.rank(), b.rank()) })
 	return nil
 }
 
-// rank puts first what an operator must see: the own networks, then the own addresses.
+// rank returns a sort key that puts our own networks first, then our own addresses.
 func (o *Omission) rank() int {
 	switch {
 	case !o.Own:
@@ -74,7 +74,7 @@ func (o *Omission) rank() int {
 	return 1
 }
 
-func (r *Report) omit(g *gatherer, network netip.Prefix, reason, title string) {
+func (r *Report) omit(g *aggregator, network netip.Prefix, reason, title string) {
 	o := Omission{Address: network.String(), Reason: reason, Report: title}
 	o.Own = g.territory.overlaps(network)
 	if network.IsSingleIP() {
@@ -84,24 +84,24 @@ func (r *Report) omit(g *gatherer, network netip.Prefix, reason, title string) {
 	r.Omitted = append(r.Omitted, o)
 }
 
-// reportTitle puts the TLP label before the title, where a cut cannot remove it.
+// reportTitle puts the TLP label before the title, where truncation cannot remove it.
 func reportTitle(label, title string) string {
 	title = cmp.Or(oneLine(title), "report without a title")
-	return clean(strings.TrimSpace(label+" "+title), hotline.MaxHitText)
+	return sanitize(strings.TrimSpace(label+" "+title), hotline.MaxHitText)
 }
 
-// oneLine returns the beginning of a text with single blanks in place of all white space.
+// oneLine returns the beginning of a text with single spaces in place of all white space.
 func oneLine(text string) string {
 	return strings.Join(strings.Fields(text[:min(len(text), 4*hotline.MaxHitText)]), " ")
 }
 
-// reported returns the observation for a finding.
-func reported(f *indicators.Finding, opt *Options, now time.Time) *observation {
+// findingToObservation returns the observation for a finding.
+func findingToObservation(f *indicators.Finding, opt *Options, now time.Time) *observation {
 	title := reportTitle(f.Label, f.Title)
 	o := &observation{
 		at: f.At.UTC(), from: f.From, to: f.To, port: f.Port, destPort: f.Port, named: true,
 		nature: hotline.HitAttack, protocol: f.Protocol, signature: title, family: title,
-		sensor: cmp.Or(opt.Sensor, clean(oneLine(f.Author), hotline.MaxHitName)), listed: !f.Traffic,
+		sensor: cmp.Or(opt.Sensor, sanitize(oneLine(f.Author), hotline.MaxHitName)), listed: !f.Traffic,
 		label: f.Label,
 	}
 	details := ""
@@ -126,7 +126,7 @@ func reported(f *indicators.Finding, opt *Options, now time.Time) *observation {
 	return o
 }
 
-// packings are the first bytes of packed files.
+// packings lists the magic bytes of compressed files and archives.
 var packings = []struct {
 	magic, name string
 	reports     bool // indicators.Read opens it
@@ -140,7 +140,7 @@ var packings = []struct {
 	{"Rar!\x1a\x07", "RAR", false},
 }
 
-// refusePacked names the packing of a file that cannot be read as it is.
+// refusePacked returns an error that names the format if the file must be unpacked first.
 func refusePacked(head []byte, report bool) error {
 	for _, p := range packings {
 		if strings.HasPrefix(string(head), p.magic) && !(report && p.reports) {

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// shared opens one of the samples that lie beside this repository, and skips the test where they do
-// not, unless they are required.
+// shared opens a sample from outside the repository. It skips the test if the samples are missing,
+// unless they are required.
 func shared(t testing.TB, name string) *os.File {
 	t.Helper()
 	f, err := os.Open(filepath.Join("../../../shared/data/detections", name))

@@ -29,7 +29,7 @@ func territoryXA(t testing.TB) *Prefixes {
 	return mustPrefixes(t, "198.51.100.0/24", "2001:db8:a::/48")
 }
 
-// read reads feed and holds every hit to its bounds and the counts to their sums.
+// read reads feed, and checks that every hit is valid and that the counts add up.
 func read(t testing.TB, feed io.Reader, territory *Prefixes, opt Options) Report {
 	t.Helper()
 	report, err := ReadSuricata(feed, territory, opt)
@@ -90,8 +90,7 @@ func alertLine(at string, flow int, from, to string, port int, signature, more s
 		at, flow, from, to, port, signature, more)
 }
 
-// TestSharedSamplesLeadToExpectedConclusions defends the reading of real sensor output: the
-// conclusions that people drew by hand from recorded lines are the ones that the reader draws.
+// Promise: on recorded sensor output, the reader reaches the conclusions that were drawn by hand.
 func TestSharedSamplesLeadToExpectedConclusions(t *testing.T) {
 	feed := shared(t, "suricata-eve.ndjson")
 	defer feed.Close()
@@ -129,8 +128,7 @@ func TestSharedSamplesLeadToExpectedConclusions(t *testing.T) {
 	}
 }
 
-// TestSampleFeed defends the project's own sample, which demonstrations rest on: each story in it
-// is told as it was written.
+// Promise: each scenario in the sample feed, which the demonstrations use, gives the intended hit.
 func TestSampleFeed(t *testing.T) {
 	data, err := os.ReadFile(sampleFeed)
 	if err != nil {
@@ -194,9 +192,8 @@ func TestKeysAreStable(t *testing.T) {
 	}
 }
 
-// TestRolesNamedByTheRuleBeatThePacket defends the victim against being reported: an answer that
-// matched does not make its sender the attacker, whichever of two lines about one packet comes
-// first, and contradiction is told.
+// Promise: a victim whose reply matched a rule is not reported as the attacker, in either order of
+// the lines about that packet. Contradicting rules are noted.
 func TestRolesNamedByTheRuleBeatThePacket(t *testing.T) {
 	const at, victim, attacker = "2026-11-20T10:00:00.000001+0000", "203.0.113.5", "198.51.100.5"
 	roles := fmt.Sprintf(`,"source":{"ip":%q,"port":40000},"target":{"ip":%q,"port":80}`, attacker, victim)
@@ -221,7 +218,7 @@ func TestRolesNamedByTheRuleBeatThePacket(t *testing.T) {
 	}
 }
 
-// Promise: a hit left the territory or not, in every combination of sides.
+// Promise: the direction is right for every combination of inside and outside addresses.
 func TestDirectionFollowsPrefixesAndPlace(t *testing.T) {
 	const in, out, private = "198.51.100.5", "203.0.113.5", "10.1.2.3"
 	xa := territoryXA(t)
@@ -343,7 +340,7 @@ func TestBrokenLinesAreCountedAndPassedOver(t *testing.T) {
 }
 
 // TestReadingIsBounded defends the node's memory: hits, addresses, problems and texts stop at their
-// bounds and say so.
+// limits and say so.
 func TestReadingIsBounded(t *testing.T) {
 	var feed strings.Builder
 	for i := range 5000 {
@@ -374,16 +371,16 @@ func TestReadingIsBounded(t *testing.T) {
 // the common budget is used up, each hit still has one exact value and says that its totals are
 // lower bounds.
 func TestDistinctValuesShareOneBudget(t *testing.T) {
-	r := room{spare: 2}
+	r := quota{spare: 2}
 	set, other := map[int]struct{}{}, map[int]struct{}{}
-	got := []bool{distinguish(set, 1, &r), distinguish(set, 1, &r), distinguish(set, 2, &r), distinguish(set, 3, &r),
-		distinguish(other, 1, &r), distinguish(other, 2, &r)}
+	got := []bool{addDistinct(set, 1, &r), addDistinct(set, 1, &r), addDistinct(set, 2, &r), addDistinct(set, 3, &r),
+		addDistinct(other, 1, &r), addDistinct(other, 2, &r)}
 	if want := []bool{true, true, true, false, true, false}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
 
-// TestSettledPacketsFreeTheirPlace defends the bound on waiting packets: beyond it the oldest
+// TestSettledPacketsFreeTheirPlace defends the limit on waiting packets: beyond it the oldest
 // becomes an event at once.
 func TestSettledPacketsFreeTheirPlace(t *testing.T) {
 	var feed strings.Builder
@@ -413,7 +410,7 @@ func TestReaderErrorKeepsWhatWasRead(t *testing.T) {
 	}
 }
 
-// TestOptionsAreHeldToBounds defends against options that cannot be meant.
+// Promise: options outside their limits are refused.
 func TestOptionsAreHeldToBounds(t *testing.T) {
 	for want, opt := range map[string]Options{
 		"window -1ns": {Window: -1}, "window 48h": {Window: 48 * time.Hour}, "-1 hits": {MaxHits: -1}, "name": {Sensor: "a\x00"},
@@ -424,7 +421,7 @@ func TestOptionsAreHeldToBounds(t *testing.T) {
 	}
 }
 
-// Promise: a prefix with a slip is refused.
+// Promise: a prefix with a likely typo is refused.
 func TestPrefixesRefuseSlips(t *testing.T) {
 	for prefix, want := range map[string]string{
 		"198.51.100.7":          "not in CIDR notation",

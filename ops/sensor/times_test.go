@@ -6,9 +6,8 @@ import (
 	"testing"
 )
 
-// TestTimeBeyondAllClocksIsBroken: a time that only its offset puts beyond the year 9999 is no time
-// either. As one it could not be written down: no place in the file would be saved as long as its
-// hit grows.
+// Promise: a time whose offset pushes it beyond the year 9999 is refused. It could not be encoded,
+// so the feed's position would never be saved while its hit was open.
 func TestTimeBeyondAllClocksIsBroken(t *testing.T) {
 	s := newRotation(t)
 	s.write(1)
@@ -16,7 +15,7 @@ func TestTimeBeyondAllClocksIsBroken(t *testing.T) {
 	if _, _, err := s.feed.Poll(s.now); err != nil {
 		t.Fatal(err)
 	}
-	s.tick(saveAfter)
+	s.tick(saveInterval)
 	if err := s.feed.Commit(s.now); err != nil {
 		t.Error(err)
 	}
@@ -25,8 +24,8 @@ func TestTimeBeyondAllClocksIsBroken(t *testing.T) {
 	}
 }
 
-// Promise: a feed that tells of two days by turns, as reports and sensors with two clocks do, rings
-// once for each day, and not again with each line.
+// Promise: a feed that alternates between two days, as happens with two clocks, rings once per day
+// and not for every line.
 func TestLinesOfTwoTimesInTurnAreTwoHits(t *testing.T) {
 	s := newRotation(t)
 	for i := range 6 {
@@ -44,8 +43,8 @@ func TestLinesOfTwoTimesInTurnAreTwoHits(t *testing.T) {
 	}
 }
 
-// TestThresholdIsReachedByTurns: events of an attack count towards its threshold although others of
-// another day stand between them.
+// Promise: an attack's events count towards its threshold even if events of another day are
+// interleaved.
 func TestThresholdIsReachedByTurns(t *testing.T) {
 	var text strings.Builder
 	for i := range 6 {

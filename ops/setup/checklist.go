@@ -55,11 +55,11 @@ func (c *Ceremony) checklist() string {
 		line("      officer %s (%s)\n        %s", o.Name, duties, oneLine(o.Key))
 	}
 	line("\nAfter the ceremony")
-	line("[ ] The root key (%s, or its token) lies in safe ______________ and on no machine with a network.",
+	line("[ ] The root key (%s, or its token) is in safe ______________ and on no machine with a network.",
 		ceremony.RootKeyFile)
-	line("[ ] Its tested spare copy (a token has none) lies in another building, in safe ______________ .")
-	line("[ ] Its passphrase or PIN lies in another safe ______________ .")
-	line("[ ] A copy of the folder %s lies in safe ______________ : no backup of a node holds keys.", ceremony.GroupDir)
+	line("[ ] Its tested spare copy (a token has none) is in another building, in safe ______________ .")
+	line("[ ] Its passphrase or PIN is in another safe ______________ .")
+	line("[ ] A copy of the folder %s is in safe ______________ : no backup of a node holds keys.", ceremony.GroupDir)
 	for _, n := range directory.Nodes {
 		line("[ ] Folder %s is on the machine of that node, and on no other medium.", n.Name)
 	}

@@ -12,9 +12,9 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// agree signs the draft of a convention, or begins one with all parties of the known root keys. The
-// step is done when a signed version names the party.
-func (c *Ceremony) agree() error {
+// agreeOnConvention signs the open draft of the convention, or starts one with all parties whose
+// root keys we have. The step is complete when a signed version names our party.
+func (c *Ceremony) agreeOnConvention() error {
 	path := c.path(PublicDir, DraftFile)
 	if draft, err := c.openDraft(); err != nil || draft != nil {
 		if err != nil {
@@ -22,12 +22,12 @@ func (c *Ceremony) agree() error {
 		}
 		return c.signDraft(draft, path)
 	}
-	named, err := c.sameRoot(c.docs.Convention())
+	named, err := c.rootMatches(c.docs.Convention())
 	if err != nil {
 		return err
 	}
 	if !named {
-		return c.begin(path)
+		return c.draftFirstConvention(path)
 	}
 	v := c.docs.Convention()
 	c.People.Tell("    %s, version %d, of %s\n    id %s", v.Name, v.Version,
@@ -42,10 +42,10 @@ func members(c *hotline.Convention) (list []string) {
 	return list
 }
 
-// begin drafts version 1 of a convention with all parties of the known root keys.
-func (c *Ceremony) begin(path string) error {
+// draftFirstConvention drafts version 1 of a convention with all parties whose root keys we have.
+func (c *Ceremony) draftFirstConvention(path string) error {
 	if held := c.docs.Convention(); held != nil {
-		return c.handOver(fmt.Sprintf("The convention of %s does not name %s yet: one of them drafts an amendment with %s.pub (ops/CONVENTION.md, Join).",
+		return c.waitForParties(fmt.Sprintf("The convention of %s does not name %s yet: one of them drafts an amendment with %s.pub (ops/CONVENTION.md, Join).",
 			strings.Join(members(&held.Convention), ", "), c.party, c.party))
 	}
 	roots, err := c.otherRoots()
@@ -55,7 +55,7 @@ func (c *Ceremony) begin(path string) error {
 	if len(roots) == 0 {
 		c.People.Tell("    To practise without another party, open a second terminal and run: testnet partner %s",
 			c.path(PublicDir))
-		return c.handOver("A convention needs another party: its root key, or its draft, is not here yet.")
+		return c.waitForParties("A convention needs another party: its root key, or its draft, is not here yet.")
 	}
 	p := ceremony.Proposal{Suite: c.Given.Suite}
 	if c.page.Post != "" {
@@ -107,7 +107,7 @@ func (c *Ceremony) signDraft(d *ceremony.ConventionDraft, path string) error {
 	}
 	c.People.Tell("    %s, version %d, of %s, valid from %s\n    hash %s\n    The text is %s: read it.",
 		d.Convention.Name, d.Convention.Version,
-		strings.Join(members(&d.Convention), ", "), clock(d.Convention.ValidFrom), hash, path)
+		strings.Join(members(&d.Convention), ", "), formatTime(d.Convention.ValidFrom), hash, path)
 	if slices.Contains(d.WaitsFor(), string(c.party)) {
 		if err := c.mustAgree(fmt.Sprintf("Does every party read the same hash, and does %s sign this convention?",
 			c.party)); err != nil {
@@ -125,7 +125,8 @@ func (c *Ceremony) signDraft(d *ceremony.ConventionDraft, path string) error {
 		}
 	}
 	if missing := d.WaitsFor(); len(missing) > 0 {
-		return c.handOver("The convention waits for the signature of "+strings.Join(missing, ", ")+".", missing...)
+		return c.waitForParties("The convention waits for the signature of "+strings.Join(missing, ", ")+".",
+			missing...)
 	}
 	signed, err := d.Finish(c.docs.Convention())
 	if err != nil {
@@ -138,16 +139,16 @@ func (c *Ceremony) signDraft(d *ceremony.ConventionDraft, path string) error {
 	return os.Remove(path)
 }
 
-func clock(t hotline.Time) string {
+func formatTime(t hotline.Time) string {
 	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04 UTC")
 }
 
-// signDirectory signs the directory that the page file describes, if its number is above the newest
+// signDirectory signs the directory that party.toml describes, if its number is above the newest
 // signed one.
 func (c *Ceremony) signDirectory() error {
 	held := c.docs.Directory(c.party)
 	if held != nil && held.Number == c.page.Number {
-		if err := c.sameAsSigned(held); err != nil {
+		if err := c.checkUnchanged(held); err != nil {
 			return err
 		}
 	}
@@ -173,13 +174,13 @@ func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
 	}
 	preview := c.docs.Preview(d, c.time())
 	c.People.Tell("    Directory %d of %s. This machine's clock says %s.\n%s", d.Number, c.party,
-		clock(c.time()), preview)
+		formatTime(c.time()), preview)
 	if err := preview.Err(); err != nil && !c.Given.LockOut {
 		return nil, err
 	}
 	if held != nil && held.Issued > c.time() {
 		c.People.Tell("    WARNING: directory %d was issued later, on %s: check this clock.",
-			held.Number, clock(held.Issued))
+			held.Number, formatTime(held.Issued))
 	}
 	for _, k := range d.ListedKeys() {
 		if held == nil || len(held.Uses()[k.Key.ID()]) == 0 {
@@ -200,9 +201,9 @@ func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
 	return ceremony.SignDirectory(d, c.docs, root)
 }
 
-// sameAsSigned refuses a page file that was changed without a new number: the change would never
-// come into force.
-func (c *Ceremony) sameAsSigned(held *hotline.SignedDirectory) error {
+// checkUnchanged refuses a party.toml that was edited without raising its number, since the edit
+// would never take effect.
+func (c *Ceremony) checkUnchanged(held *hotline.SignedDirectory) error {
 	page, err := ceremony.DraftAfter(held, c.page, held.Issued)
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.path(PageFile), err)

@@ -16,18 +16,18 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// maxPublic bounds the files of another party's public folder.
+// maxPublic limits the files of another party's public folder.
 const maxPublic = 4096
 
-// takeFolders takes root keys, documents and drafts from the public folders of other parties. All
-// documents are verified before the first is stored.
-func (c *Ceremony) takeFolders() error {
+// importFolders imports root keys, documents and drafts from other parties' public folders. All
+// documents are verified before any is stored.
+func (c *Ceremony) importFolders() error {
 	for _, from := range c.Given.From {
 		if whole, err := exists(filepath.Join(from, PublicDir)); err == nil && whole {
-			// the folder of the party, named in place of its public one
+			// the user named the party's folder instead of its public subfolder
 			from = filepath.Join(from, PublicDir)
 		}
-		if c.isOwn(from) {
+		if c.isOurPublicDir(from) {
 			return hotline.Refuse(hotline.CodeDocument,
 				"%s is the public folder of %s itself: name that of another party", from, c.party)
 		}
@@ -38,15 +38,15 @@ func (c *Ceremony) takeFolders() error {
 		for _, kind := range []struct {
 			pattern string
 			take    func(path string) (int, error)
-		}{{"*" + ceremony.PublicExt, c.takeRoot}, {"*" + ceremony.DocumentExt, c.takeDocument},
-			{DraftFile, c.takeDraft}} {
-			n, err := takeAll(from, kind.pattern, kind.take)
+		}{{"*" + ceremony.PublicExt, c.importRootKey}, {"*" + ceremony.DocumentExt, c.importDocument},
+			{DraftFile, c.importDraft}} {
+			n, err := importMatching(from, kind.pattern, kind.take)
 			if err != nil {
 				return err
 			}
 			taken += n
 		}
-		if err := c.takeVersion(from); err != nil {
+		if err := c.importVersion(from); err != nil {
 			return err
 		}
 		c.People.Tell("    %s: %d new or changed file(s)", from, taken)
@@ -60,13 +60,13 @@ func (c *Ceremony) takeFolders() error {
 	}
 	for _, r := range roots {
 		c.People.Tell("    root key of %s: %s", r.Name, r.Fingerprint())
-		c.tellVersion(r.Name)
+		c.printVersion(r.Name)
 	}
 	return nil
 }
 
-// isOwn reports whether a path leads to the party's own public folder.
-func (c *Ceremony) isOwn(dir string) bool {
+// isOurPublicDir reports whether a path leads to the party's own public folder.
+func (c *Ceremony) isOurPublicDir(dir string) bool {
 	own, errOwn := os.Stat(c.path(PublicDir))
 	other, err := os.Stat(dir)
 	return errOwn == nil && err == nil && os.SameFile(own, other)
@@ -77,9 +77,9 @@ func (c *Ceremony) loadDocuments() (err error) {
 	return err
 }
 
-// takeAll takes the files of a directory with names of a pattern, and returns the number of
+// importMatching calls take for each file in dir that matches pattern, and returns the number of
 // changes.
-func takeAll(dir, pattern string, take func(path string) (int, error)) (taken int, err error) {
+func importMatching(dir, pattern string, take func(path string) (int, error)) (taken int, err error) {
 	files, err := fs.Glob(os.DirFS(dir), pattern)
 	if err != nil {
 		return 0, err
@@ -89,7 +89,8 @@ func takeAll(dir, pattern string, take func(path string) (int, error)) (taken in
 			dir, len(files), pattern)
 	}
 	for _, file := range files {
-		if strings.HasPrefix(file, ".") { // some systems write one beside each file of a stick
+		if strings.HasPrefix(file, ".") {
+			// some systems write a hidden file next to every file on a USB stick
 			continue
 		}
 		n, err := take(filepath.Join(dir, file))
@@ -101,7 +102,7 @@ func takeAll(dir, pattern string, take func(path string) (int, error)) (taken in
 	return taken, nil
 }
 
-func (c *Ceremony) takeDocument(path string) (int, error) {
+func (c *Ceremony) importDocument(path string) (int, error) {
 	raw, err := ceremony.ReadFile(path, hotline.MaxDocument)
 	if err != nil {
 		return 0, err
@@ -121,8 +122,9 @@ func (c *Ceremony) takeDocument(path string) (int, error) {
 	return 1, nil
 }
 
-// takeRoot stores the root key of another party after two people have compared the fingerprint.
-func (c *Ceremony) takeRoot(path string) (int, error) {
+// importRootKey stores the root key of another party after two people have compared the
+// fingerprint.
+func (c *Ceremony) importRootKey(path string) (int, error) {
 	k, err := ceremony.LoadPublicKey(path, keys.PurposeRoot)
 	if errors.Is(err, keys.ErrPurpose) { // the public file of another key
 		return 0, nil
@@ -136,18 +138,18 @@ func (c *Ceremony) takeRoot(path string) (int, error) {
 		return 0, err
 	}
 	if there {
-		return 0, c.share(name, k)
+		return 0, c.publishKey(name, k)
 	}
 	c.People.Tell("\n    %s says that this is the root key of %s:\n\n        %s\n\n    Call %s at a number that you had before, and let them read theirs to you.", path, k.Name, k.Fingerprint(), k.Name)
 	if err := c.mustAgree("Are all groups the same?"); err != nil {
 		return 0, err
 	}
-	return 1, c.share(name, k)
+	return 1, c.publishKey(name, k)
 }
 
-// takeDraft takes a draft of the next version of the convention, or the signatures that the own
-// copy lacks.
-func (c *Ceremony) takeDraft(path string) (int, error) {
+// importDraft imports a draft of the convention's next version, or the signatures that our copy
+// lacks.
+func (c *Ceremony) importDraft(path string) (int, error) {
 	theirs, err := loadDraft(path)
 	if err != nil {
 		return 0, err
@@ -166,8 +168,8 @@ func (c *Ceremony) takeDraft(path string) (int, error) {
 	}
 }
 
-// openDraft returns the draft in the own public folder, or nil. It removes the draft of a version
-// that every party has signed.
+// openDraft returns the draft in our public folder, or nil. It removes the draft of a version that
+// every party has signed.
 func (c *Ceremony) openDraft() (*ceremony.ConventionDraft, error) {
 	path := c.path(PublicDir, DraftFile)
 	there, err := exists(path)
@@ -248,8 +250,9 @@ func (c *Ceremony) otherRoots() (list []*ceremony.PublicKey, err error) {
 	return list, nil
 }
 
-// handOver ends a run that needs other parties, with the way of the public folder to them and back.
-func (c *Ceremony) handOver(reason string, parties ...string) error {
+// waitForParties ends the run with instructions for exchanging the public folder with other
+// parties.
+func (c *Ceremony) waitForParties(reason string, parties ...string) error {
 	to := "the other party"
 	if len(parties) > 0 {
 		to = strings.Join(parties, ", ")
@@ -258,13 +261,13 @@ func (c *Ceremony) handOver(reason string, parties ...string) error {
 	if c.Given.RootKey != "" {
 		rootKey = " --root-key " + strict.Shell(c.Given.RootKey)
 	}
-	return waiting{reason, fmt.Sprintf("Give the folder %s to %s: on a stick or by mail, no secret lies in it.\nWhen you have their public folder, go on with:\n\n    hotline setup %s --from FOLDER%s",
+	return waiting{reason, fmt.Sprintf("Give the folder %s to %s: on a USB stick or by mail; it holds no secret.\nWhen you have their public folder, go on with:\n\n    hotline setup %s --from FOLDER%s",
 		c.path(PublicDir), to, strict.Shell(c.Dir), rootKey)}
 }
 
-// sameRoot reports whether a version of the convention names the party with the root key in the
+// rootMatches reports whether a version of the convention names the party with the root key in the
 // folder.
-func (c *Ceremony) sameRoot(version *hotline.SignedConvention) (bool, error) {
+func (c *Ceremony) rootMatches(version *hotline.SignedConvention) (bool, error) {
 	if version == nil {
 		return false, nil
 	}
@@ -276,7 +279,7 @@ func (c *Ceremony) sameRoot(version *hotline.SignedConvention) (bool, error) {
 	return m != nil && m.Root == own.Signing, nil
 }
 
-// storeDocument writes a signed document to the public folder, and holds it.
+// storeDocument writes a signed document to the public folder and adds it to c.docs.
 func (c *Ceremony) storeDocument(raw []byte) error {
 	if slices.ContainsFunc(c.docs.Raw(), func(held []byte) bool { return bytes.Equal(held, raw) }) {
 		return nil

@@ -33,7 +33,7 @@ type nodeText struct {
 	Convention string      `toml:"convention"`
 	Keys       keysText    `toml:"keys"`
 	Group      *groupText  `toml:"group,omitempty" comment:"The node was added to a group that exists."`
-	Metrics    metricsText `toml:"metrics" comment:"Health and figures, for this machine alone."`
+	Metrics    metricsText `toml:"metrics" comment:"Health and metrics, for this machine alone."`
 
 	Territory territoryText `toml:"territory" comment:"The party's own networks: sensors tell by them whether an attack comes from here."`
 }
@@ -60,20 +60,20 @@ const nodeHead = `# Configuration of one node. The example file of hotlined expl
 
 `
 
-// Places of the data and the passphrase in a node's folder.
+// Paths of the data and the passphrase in a node's folder.
 const (
 	folderData       = "data"
 	folderPassphrase = "file:" + passphraseFile
 )
 
-// fillFolders writes the settings and documents of each node and officer. Settings that exist stay
+// writeFolders writes the settings and documents of each node and officer. Settings that exist stay
 // as they are: people may have changed them.
-func (c *Ceremony) fillFolders() error {
+func (c *Ceremony) writeFolders() error {
 	for _, file := range c.page.Nodes {
 		if c.away[nameOf(file)] {
 			continue
 		}
-		if err := c.fillNode(file); err != nil {
+		if err := c.writeNodeFolder(file); err != nil {
 			return err
 		}
 	}
@@ -81,7 +81,7 @@ func (c *Ceremony) fillFolders() error {
 		if c.away[nameOf(o.Key)] {
 			continue
 		}
-		if err := c.fillOfficer(o.Key); err != nil {
+		if err := c.writeOfficerHome(o.Key); err != nil {
 			return err
 		}
 	}
@@ -91,7 +91,7 @@ func (c *Ceremony) fillFolders() error {
 	return nil
 }
 
-func (c *Ceremony) fillNode(public string) error {
+func (c *Ceremony) writeNodeFolder(public string) error {
 	node, err := ceremony.LoadPublicKey(public, keys.PurposeTLS)
 	if err != nil {
 		return err
@@ -105,17 +105,17 @@ func (c *Ceremony) fillNode(public string) error {
 	if err != nil {
 		return err
 	}
-	if err := createMissing(filepath.Join(dir, passphraseFile), append(pass, '\n'), 0o600); err != nil {
+	if err := createIfMissing(filepath.Join(dir, passphraseFile), append(pass, '\n'), 0o600); err != nil {
 		return err
 	}
 	settings := c.nodeSettings(node.Name, addr)
-	if c.joins(node.Name) {
+	if c.joinsExistingGroup(node.Name) {
 		settings.Group = &groupText{Join: true}
 	}
 	if settings.Territory.Prefixes, err = c.networks(); err != nil {
 		return err
 	}
-	if err := createText(filepath.Join(dir, ConfigFile), nodeHead, settings); err != nil {
+	if err := createTOML(filepath.Join(dir, ConfigFile), nodeHead, settings); err != nil {
 		return err
 	}
 	// Keys come first: a node does not start with a directory whose keys it lacks.
@@ -136,8 +136,8 @@ func (c *Ceremony) nodeSettings(name string, addr netip.AddrPort) nodeText {
 		Metrics: metricsText{Listen: fmt.Sprintf("127.0.0.1:%d", addr.Port())}}
 }
 
-// listenAddress returns the address on which a node listens: every address of the family, since the
-// machine may stand behind a translation of addresses. On loopback it is the address itself.
+// listenAddress returns the wildcard address of a's family, since the machine may be behind NAT. A
+// loopback address is returned unchanged.
 func listenAddress(a netip.AddrPort) string {
 	switch {
 	case a.Addr().IsLoopback():
@@ -160,11 +160,11 @@ type profileText struct {
 	Prefixes []string `toml:"prefixes" comment:"The party's own networks."`
 
 	Archive           string `toml:"archive,omitempty" comment:"Statements of the party, for all officers of this machine."`
-	Sealing           string `toml:"sealing,omitempty" comment:"The key that opens envelopes to the party. Encrypt the disk of this machine: its passphrase lies beside the key."`
+	Sealing           string `toml:"sealing,omitempty" comment:"The key that opens envelopes to the party. Encrypt the disk of this machine: its passphrase is stored next to the key."`
 	SealingPassphrase string `toml:"sealing_passphrase,omitempty"`
 }
 
-func (c *Ceremony) fillOfficer(public string) error {
+func (c *Ceremony) writeOfficerHome(public string) error {
 	name := nameOf(public)
 	dir := c.path(name)
 	source := c.Given.Source
@@ -174,7 +174,7 @@ func (c *Ceremony) fillOfficer(public string) error {
 	settings := profileText{Party: string(c.party), Officer: name, Passphrase: source, Documents: documentsDir,
 		Convention: c.docs.Convention().ID.String()}
 	var err error
-	if settings.Key, err = keyPlace(public); err != nil {
+	if settings.Key, err = keyLocation(public); err != nil {
 		return err
 	}
 	if settings.Prefixes, err = c.networks(); err != nil {
@@ -190,7 +190,7 @@ func (c *Ceremony) fillOfficer(public string) error {
 			return err
 		}
 	}
-	if err := createText(filepath.Join(dir, officer.SettingsFile),
+	if err := createTOML(filepath.Join(dir, officer.SettingsFile),
 		"# Settings of an officer's machine: hotline --help explains them.\n\n", settings); err != nil {
 		return err
 	}
@@ -202,7 +202,7 @@ func (c *Ceremony) fillOfficer(public string) error {
 		return err
 	}
 	if !held {
-		c.People.Tell("    %s: the home of officer %s, who holds the key elsewhere: write its place in %s",
+		c.People.Tell("    %s: the home of officer %s, who holds the key elsewhere: write its location in %s",
 			dir, name, filepath.Join(dir, officer.SettingsFile))
 		return nil
 	}
@@ -210,7 +210,8 @@ func (c *Ceremony) fillOfficer(public string) error {
 	return nil
 }
 
-// tokenExt ends the file beside an officer's public file that holds the address of the key.
+// tokenExt is the extension of the file, next to an officer's public key, that holds the key's
+// token address.
 const tokenExt = ".token"
 
 // NoteToken writes the address of an officer's key beside the public file in dir, for the settings
@@ -219,8 +220,9 @@ func NoteToken(dir, name, address string) error {
 	return keys.Replace(filepath.Join(dir, name+tokenExt), []byte(address+"\n"), 0o600)
 }
 
-// keyPlace returns an officer's key as the settings name it: a token, or a file in the home.
-func keyPlace(public string) (string, error) {
+// keyLocation returns the key setting for an officer's profile: a token address, or a file in the
+// officer's home.
+func keyLocation(public string) (string, error) {
 	base, file := strings.TrimSuffix(public, ceremony.PublicExt), nameOf(public)+ceremony.KeyExt
 	if there, err := exists(base + ceremony.KeyExt); err != nil || there {
 		return file, err
@@ -240,7 +242,7 @@ func (c *Ceremony) copySealing(dir string) error {
 		if err != nil {
 			return err
 		}
-		if err := createMissing(filepath.Join(dir, name), data, 0o600); err != nil {
+		if err := createIfMissing(filepath.Join(dir, name), data, 0o600); err != nil {
 			return err
 		}
 	}
@@ -260,16 +262,16 @@ func holdsKey(home string) (bool, error) {
 	return exists(settings.Key)
 }
 
-func createText(path, head string, v any) error {
+func createTOML(path, head string, v any) error {
 	text := bytes.NewBufferString(head)
 	if err := toml.NewEncoder(text).Encode(v); err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
-	return createMissing(path, text.Bytes(), 0o600)
+	return createIfMissing(path, text.Bytes(), 0o600)
 }
 
-// createMissing writes a file unless one exists.
-func createMissing(path string, data []byte, mode os.FileMode) error {
+// createIfMissing writes a file unless one exists.
+func createIfMissing(path string, data []byte, mode os.FileMode) error {
 	if err := keys.Create(path, data, mode); !errors.Is(err, fs.ErrExist) {
 		return err
 	}

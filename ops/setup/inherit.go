@@ -22,8 +22,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// model is the configuration of an existing node, from which a new node takes its settings.
-type model struct {
+// nodeTemplate is the configuration of an existing node, used as the template for a new one.
+type nodeTemplate struct {
 	file string
 	cfg  *config.Config // with paths as written
 	// tree holds the same file without defaults. Editing it keeps every key, and keeps an absent
@@ -33,23 +33,23 @@ type model struct {
 
 type table = map[string]any
 
-// chooseModel finds the settings for a new node. Technicians add channels on the nodes' machines,
-// so a copy in the party's folder is proposed only if it has some.
-func (c *Ceremony) chooseModel(r Replacement) (*model, error) {
+// chooseTemplate selects the configuration that a new node copies. Technicians add paging channels
+// on the nodes' machines, so the copy in the party's folder is suggested only if it has some.
+func (c *Ceremony) chooseTemplate(r Replacement) (*nodeTemplate, error) {
 	names := []string{r.Node}
 	for _, n := range c.docs.Directory(c.party).Nodes {
 		names = append(names, n.Name)
 	}
 	usual := ""
 	for _, name := range names {
-		if m, err := c.readModel(c.path(name)); err == nil && (len(m.cfg.Pages) > 0 || r.WithoutChannels) {
+		if m, err := c.readTemplate(c.path(name)); err == nil && (len(m.cfg.Pages) > 0 || r.WithoutChannels) {
 			usual = c.path(name)
 			break
 		}
 	}
-	var m *model
+	var m *nodeTemplate
 	read := func(place string) (err error) {
-		if m, err = c.readModel(place); err == nil && len(m.cfg.Pages) == 0 && !r.WithoutChannels {
+		if m, err = c.readTemplate(place); err == nil && len(m.cfg.Pages) == 0 && !r.WithoutChannels {
 			err = officer.Refuse(hotline.CodeNeed, "bring "+packaged.folders+"/NAME from the machine of a node "+
 				"that has channels, or accept this with --without-channels",
 				"%s has no page channel, so the new node would wake no one", m.file)
@@ -65,9 +65,9 @@ func (c *Ceremony) chooseModel(r Replacement) (*model, error) {
 	return m, err
 }
 
-// readModel reads a node's folder or configuration file.
-func (c *Ceremony) readModel(place string) (*model, error) {
-	m := &model{file: place}
+// readTemplate reads a node's folder or configuration file.
+func (c *Ceremony) readTemplate(place string) (*nodeTemplate, error) {
+	m := &nodeTemplate{file: place}
 	if info, err := os.Stat(place); err == nil && info.IsDir() {
 		m.file = filepath.Join(place, ConfigFile)
 	}
@@ -88,16 +88,16 @@ func (c *Ceremony) readModel(place string) (*model, error) {
 	return m, nil
 }
 
-// inherit writes the configuration of a node that no directory lists yet, and copies the files that
-// it names from the model's folder.
-func (c *Ceremony) inherit(m *model, name string, addr netip.AddrPort) error {
+// inheritConfig writes the configuration of a node that no directory lists yet, and copies the
+// files that it names from the model's folder.
+func (c *Ceremony) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPort) error {
 	own := c.nodeSettings(name, addr)
-	c.place(m, &own, addr)
+	c.adaptAddresses(m, &own, addr)
 	t := m.tree
 	t["party"], t["node"], t["data"], t["listen"] = own.Party, own.Node, own.Data, own.Listen
 	t["documents"], t["convention"], t["keys"], t["metrics"] = own.Documents, own.Convention, own.Keys, own.Metrics
 	subtable(t, "group")["join"] = true
-	if err := m.carryFiles(c.path(name), name); err != nil {
+	if err := m.copyFiles(c.path(name), name); err != nil {
 		return err
 	}
 	body, err := toml.Marshal(t)
@@ -122,14 +122,15 @@ func (c *Ceremony) inherit(m *model, name string, addr netip.AddrPort) error {
 	return keys.Replace(c.path(name, ConfigFile), text, 0o600)
 }
 
-// place keeps those of the model's addresses that also hold on the new machine.
-func (c *Ceremony) place(m *model, own *nodeText, addr netip.AddrPort) {
+// adaptAddresses keeps those of the template's addresses that are still valid on the new machine.
+func (c *Ceremony) adaptAddresses(m *nodeTemplate, own *nodeText, addr netip.AddrPort) {
 	listed := c.docs.Directory(c.party).Node(m.cfg.Node)
 	if listed != nil && listed.Addr == addr.String() {
 		own.Listen, own.Metrics.Listen = m.cfg.Listen, cmp.Or(m.cfg.Metrics.Listen, own.Metrics.Listen)
 		return
 	}
-	// Setup gives metrics the port of the node. Any other port was chosen for the monitoring.
+	// By default metrics use the node's port number. Any other port was chosen to suit the
+	// monitoring, so it is kept.
 	listen, _ := netip.ParseAddrPort(m.cfg.Listen) // Parse has checked all three
 	if metrics, _ := netip.ParseAddrPort(m.cfg.Metrics.Listen); metrics.IsValid() && metrics.Port() != listen.Port() {
 		own.Metrics.Listen = m.cfg.Metrics.Listen
@@ -151,16 +152,16 @@ func subtable(t table, key string) table {
 	return sub
 }
 
-// carryFiles copies the secrets, certificates and tables that lie in the model's folder to dir, and
+// copyFiles copies the secrets, certificates and tables that are in the model's folder to dir, and
 // points the settings there. Files elsewhere on the model's machine keep their paths.
-func (m *model) carryFiles(dir, node string) error {
+func (m *nodeTemplate) copyFiles(dir, node string) error {
 	var errs []error
 	carry := func(t table, key, prefix string) {
 		value, _ := t[key].(string)
 		file, isFile := strings.CutPrefix(value, prefix)
 		credential, isCredential := strings.CutPrefix(value, "credential:")
 		if isCredential {
-			file = credential // the unit loads it from beside the configuration
+			file = credential // the systemd unit loads it from the configuration's folder
 		}
 		name, inside := m.inFolder(file)
 		if !inside || !isFile && !isCredential {
@@ -170,7 +171,7 @@ func (m *model) carryFiles(dir, node string) error {
 		if err == nil || !isCredential {
 			t[key] = prefix + name
 		}
-		if !errors.Is(err, fs.ErrNotExist) { // machineNeeds lists what is missing
+		if !errors.Is(err, fs.ErrNotExist) { // missingFileSteps lists what is missing
 			errs = append(errs, err)
 		}
 	}
@@ -195,7 +196,7 @@ func (m *model) carryFiles(dir, node string) error {
 
 // inFolder returns the name of a file within the model's folder, unless it is one of the files that
 // each node has for itself.
-func (m *model) inFolder(file string) (name string, ok bool) {
+func (m *nodeTemplate) inFolder(file string) (name string, ok bool) {
 	name = strings.TrimPrefix(path.Clean(file), path.Join(packaged.folders, m.cfg.Node)+"/")
 	if dir, err := filepath.Abs(filepath.Dir(m.file)); err == nil {
 		name = strings.TrimPrefix(name, filepath.ToSlash(dir)+"/")
@@ -206,7 +207,7 @@ func (m *model) inFolder(file string) (name string, ok bool) {
 		(top != keysDir || path.Ext(name) != ceremony.KeyExt)
 }
 
-// copyTree copies a file or a folder, for its owner alone.
+// copyTree copies a file or a folder, making the copy accessible to its owner only.
 func copyTree(from, to string) error {
 	return filepath.WalkDir(from, func(file string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
@@ -224,8 +225,9 @@ func copyTree(from, to string) error {
 	})
 }
 
-// machineNeeds returns a step for each file that a node's settings name and its folder lacks.
-func machineNeeds(dir string) (steps []Step, err error) {
+// missingFileSteps returns an instruction for each file that a node's settings name but its folder
+// lacks.
+func missingFileSteps(dir string) (steps []Step, err error) {
 	text, err := ceremony.ReadFile(filepath.Join(dir, ConfigFile), maxCopied)
 	if err != nil {
 		return nil, err

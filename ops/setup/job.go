@@ -25,8 +25,8 @@ const jobFile = "unfinished.txt"
 
 // job is a guided change of the party's directory.
 type job struct {
-	// name is the command with the arguments that tell this job from another one, such as
-	// "hotline officer add XA-L3". An interrupted job goes on when the same name is run again.
+	// name is the command with the arguments that tell this job from another one, such as "hotline
+	// officer add XA-L3". An interrupted job continues when the same name is run again.
 	name string
 	// edit changes c.page in memory, and may make keys. c.page.Number is already the new number.
 	// Until the people confirm, nothing else is saved and every run calls edit again, so it must
@@ -50,7 +50,7 @@ type Changed struct {
 	Next    []Step   `json:"next"`
 }
 
-// Step is something that people do after a job.
+// Step is an instruction for the people to follow after a job.
 type Step struct {
 	Text    string `json:"text"`
 	Command string `json:"command,omitempty"`
@@ -73,7 +73,7 @@ func (c *Ceremony) open() error {
 		return err
 	}
 	c.party = hotline.Party(c.page.Party)
-	if err := c.findListed(); err != nil {
+	if err := c.restorePublicFiles(); err != nil {
 		return err
 	}
 	if c.docs.Directory(c.party) == nil {
@@ -83,13 +83,13 @@ func (c *Ceremony) open() error {
 	return nil
 }
 
-// change does a job: edit, preview, confirm, sign, refresh the folders. The result's Next says how
+// runJob does a job: edit, preview, confirm, sign, refresh the folders. The result's Next says how
 // to hand the directory in; jobs add their own steps.
-func (c *Ceremony) change(j job) (*Changed, error) {
+func (c *Ceremony) runJob(j job) (*Changed, error) {
 	if err := c.open(); err != nil {
 		return nil, err
 	}
-	resumed, err := c.resumes(j)
+	resumed, err := c.isResumed(j)
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +105,7 @@ func (c *Ceremony) change(j job) (*Changed, error) {
 	if err != nil && !errors.Is(err, errNoChange) {
 		return nil, err
 	}
-	if err := errors.Join(c.writeVersion(), c.fillFolders()); err != nil {
+	if err := errors.Join(c.writeVersion(), c.writeFolders()); err != nil {
 		return nil, err
 	}
 	if err := ceremony.ReplaceDraft(c.path(ChecklistFile), []byte(c.checklist())); err != nil {
@@ -114,11 +114,11 @@ func (c *Ceremony) change(j job) (*Changed, error) {
 	if err := os.Remove(c.path(jobFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	return c.changed()
+	return c.jobResult()
 }
 
-// resumes reports whether an earlier run of j has saved its edit.
-func (c *Ceremony) resumes(j job) (bool, error) {
+// isResumed reports whether an earlier run of j has saved its edit.
+func (c *Ceremony) isResumed(j job) (bool, error) {
 	text, err := os.ReadFile(c.path(jobFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
@@ -153,14 +153,14 @@ func (c *Ceremony) editAndSign(j job) error {
 	if err := ceremony.ReplaceDraft(c.path(jobFile), fmt.Appendf(nil, "%d %s\n", c.page.Number, j.name)); err != nil {
 		return err
 	}
-	if err := c.savePage(); err != nil {
+	if err := c.savePartyFile(); err != nil {
 		return err
 	}
 	return c.storeDocument(signed.Raw)
 }
 
-// checkStaff refuses an edit that takes away the last officer for a step of a warning. A gap that
-// the signed directory has already is no reason to refuse, or it could not be closed step by step.
+// checkStaff refuses an edit that removes the last officer able to perform some step of a warning.
+// Gaps that the signed directory already has are allowed, so that they can be closed one at a time.
 func (c *Ceremony) checkStaff() error {
 	held := c.docs.Directory(c.party)
 	d, err := ceremony.DraftAfter(held, c.page, c.time())
@@ -181,7 +181,7 @@ func (c *Ceremony) checkStaff() error {
 		"nothing was signed: afterwards %s", strings.Join(gaps, ", and "))
 }
 
-// staffGaps returns what no officer can do, without the cause that a finding may add.
+// staffGaps returns the tasks that no officer can perform, without the findings' explanations.
 func staffGaps(p ready.Preview) (gaps []string) {
 	for _, f := range p.Findings {
 		if f.Code == ready.NoOfficer && f.Severity == ready.Broken {
@@ -192,8 +192,8 @@ func staffGaps(p ready.Preview) (gaps []string) {
 	return gaps
 }
 
-// changed describes the newest directory, and how it reaches the group.
-func (c *Ceremony) changed() (*Changed, error) {
+// jobResult describes the newest directory, and how it reaches the group.
+func (c *Ceremony) jobResult() (*Changed, error) {
 	d := c.docs.Directory(c.party)
 	name, err := ceremony.DocumentName(d.Raw)
 	if err != nil {
@@ -217,9 +217,9 @@ func (c *Ceremony) changed() (*Changed, error) {
 	return r, nil
 }
 
-// savePage writes c.page to the page file. The file before it stays as party.toml.old, with any
-// comments that people wrote there.
-func (c *Ceremony) savePage() error {
+// savePartyFile writes c.page to party.toml. The previous file, with any hand-written comments, is
+// kept as party.toml.old.
+func (c *Ceremony) savePartyFile() error {
 	old, err := os.ReadFile(c.path(PageFile))
 	if err != nil {
 		return err
@@ -227,23 +227,23 @@ func (c *Ceremony) savePage() error {
 	if err := ceremony.ReplaceDraft(c.path(PageFile+".old"), old); err != nil {
 		return err
 	}
-	return c.writePage()
+	return c.writePartyFile()
 }
 
-func (c *Ceremony) writePage() error {
+func (c *Ceremony) writePartyFile() error {
 	p := c.page
-	text := pageText{Party: p.Party, Number: p.Number, Generation: p.Generation, Closed: p.Closed,
-		Issued: optional(p.Issued), Group: c.relative(p.Group), Post: p.Post,
-		Confirmed: optional(p.Confirmed), Prefixes: p.Prefixes}
+	text := partyText{Party: p.Party, Number: p.Number, Generation: p.Generation, Closed: p.Closed,
+		Issued: nilIfZero(p.Issued), Group: c.relative(p.Group), Post: p.Post,
+		Confirmed: nilIfZero(p.Confirmed), Prefixes: p.Prefixes}
 	if p.UTCOffset != 0 {
 		text.UTCOffset = (time.Duration(p.UTCOffset) * time.Millisecond).String()
 	}
 	for _, file := range p.Nodes {
-		text.Nodes = append(text.Nodes, c.pagePath(file, nodeFile))
+		text.Nodes = append(text.Nodes, c.partyFilePath(file, nodeFile))
 	}
 	for _, o := range p.Officers {
-		text.Officers = append(text.Officers, officerText{Key: c.pagePath(o.Key, officerFile), Roles: o.Roles,
-			Seat: o.Seat, From: optional(o.From), Until: optional(o.Until), Revoked: optional(o.Revoked),
+		text.Officers = append(text.Officers, officerText{Key: c.partyFilePath(o.Key, officerFile), Roles: o.Roles,
+			Seat: o.Seat, From: nilIfZero(o.From), Until: nilIfZero(o.Until), Revoked: nilIfZero(o.Revoked),
 			Person: o.Person})
 	}
 	out := bytes.NewBufferString(pageHead)
@@ -253,8 +253,9 @@ func (c *Ceremony) writePage() error {
 	return ceremony.ReplaceDraft(c.path(PageFile), out.Bytes())
 }
 
-// pagePath returns the path of a public file as the page file names it. It undoes findListed.
-func (c *Ceremony) pagePath(file string, usual func(name string) string) string {
+// partyFilePath returns the path of a public file as party.toml should name it. It undoes
+// restorePublicFiles.
+func (c *Ceremony) partyFilePath(file string, usual func(name string) string) string {
 	if name := nameOf(file); c.away[name] && filepath.Dir(file) == c.path(listedDir) {
 		return filepath.ToSlash(usual(name))
 	}
@@ -271,7 +272,7 @@ func (c *Ceremony) relative(path string) string {
 	return filepath.ToSlash(rel)
 }
 
-func optional(t time.Time) *time.Time {
+func nilIfZero(t time.Time) *time.Time {
 	if t.IsZero() {
 		return nil
 	}

@@ -12,11 +12,11 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// doJob runs a job on a party's folder. The people leave at each question once.
+// doJob runs a job on a party's folder, interrupting it once at each question.
 func doJob(t *testing.T, dir string, now time.Time, do func(*Ceremony) (*Changed, error)) *Changed {
 	t.Helper()
 	for leave := 1; ; leave++ {
-		r, err := do(&Ceremony{Dir: dir, People: &crowd{t: t, leave: leave},
+		r, err := do(&Ceremony{Dir: dir, People: &fakePeople{t: t, leave: leave},
 			Now: func() time.Time { return now }, Cost: keys.TestnetCost()})
 		if errors.Is(err, errLeft) {
 			continue
@@ -28,8 +28,8 @@ func doJob(t *testing.T, dir string, now time.Time, do func(*Ceremony) (*Changed
 	}
 }
 
-// Promise: a job signs one directory, wherever it is interrupted, and keeps the rest of the page
-// file and every officer's dates, even if the clock of the ceremony is a day fast.
+// Promise: a job signs one directory, wherever it is interrupted, and keeps the rest of party.toml
+// and every officer's dates, even if the clock of the ceremony is a day fast.
 func TestJobSignsOnceAndKeepsDates(t *testing.T) {
 	a, _ := setUp(t, false)
 	if err := os.RemoveAll(filepath.Join(a, "XA-R1")); err != nil {
@@ -37,7 +37,7 @@ func TestJobSignsOnceAndKeepsDates(t *testing.T) {
 	}
 	confirmed, failures := time.Now().Add(-time.Hour).Truncate(time.Second), 1
 	r := doJob(t, a, time.Now().Add(24*time.Hour), func(c *Ceremony) (*Changed, error) {
-		return c.change(job{name: "test",
+		return c.runJob(job{name: "test",
 			edit: func() error {
 				c.page.Confirmed = confirmed
 				return c.page.SetUTCOffset("-5h30m")

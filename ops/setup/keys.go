@@ -50,7 +50,7 @@ func (c *Ceremony) makeKeys() error {
 			c.Dir, root.Name, given)
 	}
 	c.People.Tell("    root key of %s: %s", c.party, root.Fingerprint())
-	if err := c.share(string(c.party)+ceremony.PublicExt, root); err != nil {
+	if err := c.publishKey(string(c.party)+ceremony.PublicExt, root); err != nil {
 		return err
 	}
 	return c.writeVersion()
@@ -84,12 +84,12 @@ func (c *Ceremony) initParty() error {
 	if c.root, err = keys.Load(c.path(ceremony.RootKeyFile), keys.PurposeRoot, pass); err != nil {
 		return err
 	}
-	return c.keepSpare(c.path(ceremony.RootKeyFile), pass)
+	return c.makeSpareKey(c.path(ceremony.RootKeyFile), pass)
 }
 
 // initInToken makes the root key in a token, or takes the key that is there.
 func (c *Ceremony) initInToken(party hotline.Party, groupPass []byte) error {
-	c.People.Tell("    The root key lies in the token %s. One of you keeps the token, the other its PIN. If it is lost, an amendment of the convention names a new root key.", c.Given.RootKey)
+	c.People.Tell("    The root key is in the token %s. One of you keeps the token, the other its PIN. If it is lost, an amendment of the convention names a new root key.", c.Given.RootKey)
 	pin, err := c.People.Secret("PIN of the token", false)
 	if err != nil {
 		return err
@@ -115,8 +115,8 @@ func checkParty(code string) error {
 	return nil
 }
 
-// groupPassphrase returns the passphrase of the group's keys, and makes a random one the first
-// time. Nodes start without a person, so the passphrase lies beside the keys.
+// groupPassphrase returns the passphrase of the group's keys, generating a random one on first use.
+// It is stored next to the keys, because nodes start unattended.
 func (c *Ceremony) groupPassphrase() ([]byte, error) {
 	path := c.path(ceremony.GroupDir, passphraseFile)
 	if there, err := exists(path); err != nil || there {
@@ -132,8 +132,8 @@ func (c *Ceremony) groupPassphrase() ([]byte, error) {
 	return pass, keys.Create(path, append(bytes.Clone(pass), '\n'), 0o600)
 }
 
-// share puts a public key into the public folder.
-func (c *Ceremony) share(name string, k *ceremony.PublicKey) error {
+// publishKey puts a public key into the public folder.
+func (c *Ceremony) publishKey(name string, k *ceremony.PublicKey) error {
 	text, err := k.Encode()
 	if err != nil {
 		return err
@@ -144,7 +144,7 @@ func (c *Ceremony) share(name string, k *ceremony.PublicKey) error {
 	return writeOnce(c.path(PublicDir, name), text)
 }
 
-// writeOnce writes a file that may exist with the same content only.
+// writeOnce writes a file, and fails if it already exists with different content.
 func writeOnce(path string, data []byte) error {
 	old, err := os.ReadFile(path)
 	switch {
@@ -158,8 +158,8 @@ func writeOnce(path string, data []byte) error {
 	return keys.Create(path, data, 0o644)
 }
 
-// pageText is the page file that setup writes.
-type pageText struct {
+// partyText is the TOML form of the party.toml that setup writes.
+type partyText struct {
 	Party      string        `toml:"party"`
 	Number     uint64        `toml:"number"`
 	Generation uint64        `toml:"generation,omitempty"`
@@ -170,7 +170,7 @@ type pageText struct {
 	Prefixes   []string      `toml:"prefixes,omitempty"`
 	Group      string        `toml:"group"`
 	Nodes      []string      `toml:"nodes,omitempty"`
-	Post       string        `toml:"post,omitempty" comment:"Address for envelopes: the party keeps no log. With nodes in its place, and generation = 1, the party opens one."`
+	Post       string        `toml:"post,omitempty" comment:"Address for envelopes: the party keeps no log. With nodes instead, and generation = 1, the party opens one."`
 	Officers   []officerText `toml:"officers"`
 }
 
@@ -190,7 +190,7 @@ const pageHead = `# Nodes and officers of the party. hotline officer add, remove
 
 `
 
-// makePeopleAndNodes makes the keys of officers and nodes, and the page file that lists them.
+// makePeopleAndNodes generates the keys of officers and nodes, and the party.toml that lists them.
 func (c *Ceremony) makePeopleAndNodes() error {
 	path := c.path(PageFile)
 	there, err := exists(path)
@@ -198,7 +198,7 @@ func (c *Ceremony) makePeopleAndNodes() error {
 		return err
 	}
 	if !there {
-		if err := c.makePage(path); err != nil {
+		if err := c.makePartyFile(path); err != nil {
 			return err
 		}
 	}
@@ -208,18 +208,18 @@ func (c *Ceremony) makePeopleAndNodes() error {
 	if err := c.askNetworks(); err != nil {
 		return err
 	}
-	if err := c.findListed(); err != nil {
+	if err := c.restorePublicFiles(); err != nil {
 		return err
 	}
-	if err := c.makeAdded(); err != nil {
+	if err := c.makeAddedKeys(); err != nil {
 		return err
 	}
-	return c.tellPage()
+	return c.printPartyFile()
 }
 
-// makePage makes the keys of the first officers and nodes, and writes the page file.
-func (c *Ceremony) makePage(path string) error {
-	page := pageText{Party: string(c.party), Number: 1, Group: ceremony.GroupDir}
+// makePartyFile generates the keys of the first officers and nodes, and writes party.toml.
+func (c *Ceremony) makePartyFile(path string) error {
+	page := partyText{Party: string(c.party), Number: 1, Group: ceremony.GroupDir}
 	var err error
 	if page.Officers, err = c.makeOfficers(); err != nil {
 		return err
@@ -238,8 +238,8 @@ func (c *Ceremony) makePage(path string) error {
 	return ceremony.WriteDraft(path, text.Bytes())
 }
 
-// tellPage shows the officers and nodes in the page file.
-func (c *Ceremony) tellPage() error {
+// printPartyFile prints the officers and nodes in party.toml.
+func (c *Ceremony) printPartyFile() error {
 	for _, o := range c.page.Officers {
 		c.People.Tell("    officer %s: %s", nameOf(o.Key), strings.Join(o.Roles, ", "))
 	}
@@ -256,9 +256,9 @@ func (c *Ceremony) tellPage() error {
 	return nil
 }
 
-// makeAdded makes the keys of nodes and officers that were added to the page file. A path outside
-// their own folder names a file that others bring.
-func (c *Ceremony) makeAdded() error {
+// makeAddedKeys generates keys for the nodes and officers that were added to party.toml. An entry
+// that points outside its own folder names a key made elsewhere.
+func (c *Ceremony) makeAddedKeys() error {
 	for _, o := range c.page.Officers {
 		if name := nameOf(o.Key); o.Key == c.path(officerFile(name)) {
 			if err := c.makeOfficer(name); err != nil {
@@ -287,10 +287,10 @@ func (c *Ceremony) makeAdded() error {
 	return nil
 }
 
-// officerFile returns the place of an officer's public file in the party's folder.
+// officerFile returns the path of an officer's public file in the party's folder.
 func officerFile(name string) string { return filepath.Join(name, name+ceremony.PublicExt) }
 
-// nodeFile returns the place of a node's public file in the party's folder.
+// nodeFile returns the path of a node's public file in the party's folder.
 func nodeFile(name string) string { return filepath.Join(name, keysDir, name+ceremony.PublicExt) }
 
 // nameOf returns the role name in the path of a public file.
@@ -298,14 +298,15 @@ func nameOf(public string) string {
 	return strings.TrimSuffix(filepath.Base(public), ceremony.PublicExt)
 }
 
-// usualOfficers are the fewest people that can do everything: an alert needs two.
-func (c *Ceremony) usualOfficers() string {
+// defaultOfficers returns the default staff: the fewest officers who can do everything, given that
+// an alert needs two.
+func (c *Ceremony) defaultOfficers() string {
 	return fmt.Sprintf("%[1]s-O1=operator,liaison,technician %[1]s-R1=releaser,authority,auditor", c.party)
 }
 
 func (c *Ceremony) makeOfficers() (list []officerText, err error) {
 	given, err := c.answer(strings.Join(c.Given.Officers, " "),
-		Question{Flag: "officer", Usual: c.usualOfficers(), Check: c.checkOfficers,
+		Question{Flag: "officer", Usual: c.defaultOfficers(), Check: c.checkOfficers,
 			Text: "Officers with their roles, parted by blanks. An alert needs two people: an operator writes it, a releaser releases it"})
 	if err != nil {
 		return nil, err
@@ -364,35 +365,35 @@ func (c *Ceremony) checkOfficers(list string) error {
 	return nil
 }
 
-// listed returns the parts of an answer with blanks, commas or semicolons between them.
-func listed(answer string) []string {
+// splitList splits an answer at spaces, commas and semicolons.
+func splitList(answer string) []string {
 	return strings.FieldsFunc(answer, func(r rune) bool { return unicode.IsSpace(r) || r == ',' || r == ';' })
 }
 
 // checkNodes refuses a list without the right number of addresses.
 func checkNodes(list string) error {
-	addrs := listed(list)
+	addrs := splitList(list)
 	if !slices.Contains([]int{1, 3, 5}, len(addrs)) {
 		return fmt.Errorf("%d addresses: a group has 1, 3 or 5 nodes", len(addrs))
 	}
 	for _, addr := range addrs {
 		if a, err := netip.ParseAddrPort(withPort(addr)); err != nil || a.Addr().IsUnspecified() {
-			return fmt.Errorf("%q is no address of a node: write IP:port, like 192.0.2.1:%d", addr, usualPort)
+			return fmt.Errorf("%q is no address of a node: write IP:port, like 192.0.2.1:%d", addr, defaultPort)
 		}
 	}
 	return nil
 }
 
-// withPort returns an address with the usual port if it names none.
+// withPort appends the default port to an address that has none.
 func withPort(addr string) string {
 	if ip, err := netip.ParseAddr(addr); err == nil {
-		return netip.AddrPortFrom(ip, usualPort).String()
+		return netip.AddrPortFrom(ip, defaultPort).String()
 	}
 	return addr
 }
 
-// usualPort is the UDP port of a node with an address that names none.
-const usualPort = 4870
+// defaultPort is the default UDP port of a node.
+const defaultPort = 4870
 
 func (c *Ceremony) makeNodes() (list []string, err error) {
 	given, err := c.answer(strings.Join(c.Given.Nodes, " "),
@@ -401,7 +402,7 @@ func (c *Ceremony) makeNodes() (list []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for i, addr := range listed(given) {
+	for i, addr := range splitList(given) {
 		name := fmt.Sprintf("%s-%d", c.party, i+1)
 		list = append(list, nodeFile(name))
 		if err := c.makeNode(name, addr); err != nil {
@@ -424,14 +425,14 @@ func (c *Ceremony) makeNode(name, addr string) error {
 	return err
 }
 
-// ownAddress returns an address of this machine, without asking any other one.
+// ownAddress returns an address of this machine, without using the network.
 func ownAddress() string {
 	for _, ip := range ownIPs() {
 		if !ip.IsLoopback() && !ip.IsLinkLocalUnicast() {
-			return netip.AddrPortFrom(ip, usualPort).String()
+			return netip.AddrPortFrom(ip, defaultPort).String()
 		}
 	}
-	return fmt.Sprintf("127.0.0.1:%d", usualPort)
+	return fmt.Sprintf("127.0.0.1:%d", defaultPort)
 }
 
 func ownIPs() (list []netip.Addr) {

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// lineWait bounds the wait for the line to one party and for its receipt.
-const lineWait = 10 * time.Second
+// lineTimeout is the timeout for connecting to one party and getting its receipt.
+const lineTimeout = 10 * time.Second
 
 // testLines sends a TEST from an operator to each other party.
 func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
@@ -21,7 +21,7 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 		r.Next = "Carry the folders of the officers to their machine, side by side: together they release alerts. An envelope is opened there with:\n\n    hotline --home HOME envelope read FILE"
 		return nil
 	}
-	lines := c.lines()
+	lines := c.testableParties()
 	if len(lines) == 0 {
 		c.People.Tell("    No other party has nodes, and so there is no line.")
 		r.Next = "Statements travel as files. An officer writes those for another party with:\n\n    hotline --home HOME envelope write PARTY DIR"
@@ -55,21 +55,22 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 		}
 	}
 	if r.Waits == "" && len(r.Tested) > 0 {
-		r.Next = firstWarning(home, r.Tested[0], len(s.Convention().Questions))
+		r.Next = firstExerciseCommands(home, r.Tested[0], len(s.Convention().Questions))
 	}
 	return nil
 }
 
-// lines returns the parties to which a line can be tested.
-func (c *Ceremony) lines() []hotline.Party {
+// testableParties returns the parties to which a TEST can be sent.
+func (c *Ceremony) testableParties() []hotline.Party {
 	v := c.docs.Convention()
 	return slices.DeleteFunc(c.docs.Parties(), func(p hotline.Party) bool {
 		return p == c.party || !c.docs.Directory(p).KeepsLog() || v.Observes(p) || v.Member(p) == nil
 	})
 }
 
-// firstWarning returns the commands of an EXERCISE for the people of a new party.
-func firstWarning(home, to string, questions int) string {
+// firstExerciseCommands returns the commands with which a new party's officers can send their first
+// EXERCISE.
+func firstExerciseCommands(home, to string, questions int) string {
 	answers := strings.TrimSuffix(strings.Repeat("yes,", questions), ",")
 	return fmt.Sprintf(`Try a warning, as an EXERCISE. CASE is the id that the first command prints:
 
@@ -82,8 +83,8 @@ func firstWarning(home, to string, questions int) string {
 }
 
 func (c *Ceremony) testLine(ctx context.Context, s *officer.Session, p hotline.Party, r *Result) error {
-	c.People.Tell("    waiting for %s, %v at most", p, lineWait)
-	ctx, cancel := context.WithTimeout(ctx, lineWait)
+	c.People.Tell("    waiting for %s, %v at most", p, lineTimeout)
+	ctx, cancel := context.WithTimeout(ctx, lineTimeout)
 	defer cancel()
 	t, err := s.TryLine(ctx, p)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// none is the usual answer of a question that many parties leave open.
+// none is the default answer to an optional question.
 const none = "none"
 
 // askPost returns the address for envelopes of a party without nodes, or "".
@@ -26,7 +26,7 @@ func (c *Ceremony) askPost() (string, error) {
 	return post, err
 }
 
-// checkPost refuses the addresses of nodes: the next question asks for them.
+// checkPost refuses node addresses as the postal address: the next question asks for those.
 func checkPost(answer string) error {
 	if checkNodes(answer) == nil {
 		return fmt.Errorf("%s is the address of a node: a party with nodes answers %s here", answer, none)
@@ -61,7 +61,7 @@ func networksIn(answer string) []string {
 	if strings.EqualFold(strings.TrimSpace(answer), none) {
 		return nil
 	}
-	return listed(answer)
+	return splitList(answer)
 }
 
 func checkNetworks(answer string) error {

@@ -21,7 +21,7 @@ const (
 	// pendingDir holds officers' new keys until a signed directory lists them. So a job that is
 	// given up overwrites no key in use.
 	pendingDir = "pending"
-	// replacedDir holds the key files that a new key has displaced, by the number of its directory.
+	// replacedDir holds superseded key files, by the number of the directory that replaced them.
 	replacedDir = "replaced"
 	// renewal is the time for which a key is renewed.
 	renewal = 5 * 365 * 24 * time.Hour
@@ -40,7 +40,7 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 		if err != nil {
 			return err
 		}
-		o := c.pageOfficer(name)
+		o := c.findOfficer(name)
 		if o == nil {
 			if err := c.checkHomeIsFree(name, public); err != nil {
 				return err
@@ -58,13 +58,13 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 					"%s is listed already, with another key", name)
 			}
 		}
-		return c.unchanged()
+		return c.detectNoChange()
 	}
-	r, err := c.change(job{name: "hotline officer add " + name + "=" + duties, edit: edit, signed: c.installKeys})
+	r, err := c.runJob(job{name: "hotline officer add " + name + "=" + duties, edit: edit, signed: c.installKeys})
 	if err != nil {
 		return nil, err
 	}
-	r.Next = append(r.Next, c.handHome(name)...)
+	r.Next = append(r.Next, c.homeHandoverSteps(name)...)
 	if c.page.Post == "" {
 		r.Next = append(r.Next, Step{Text: "If the party has a ladder of its own, " + name +
 			" is paged only once it names them. An authority adds the name, and runs:",
@@ -73,8 +73,8 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 	return r, nil
 }
 
-// checkHomeIsFree refuses to make a key for a home that has one: only people know whether the
-// officer returns or the name passes to another.
+// checkHomeIsFree refuses to generate a key for a home that already has one: only a person knows
+// whether the same officer is returning or the name passes to someone else.
 func (c *Ceremony) checkHomeIsFree(name, public string) error {
 	file := c.path(officerFile(name))
 	if there, err := exists(file); err != nil || !there || public != "" {
@@ -90,16 +90,16 @@ func (c *Ceremony) RemoveOfficers(names []string) (*Changed, error) {
 	edit := func() error {
 		for _, name := range names {
 			listed := func(d *hotline.SignedDirectory) bool { return d.OfficerByName(name) != nil }
-			if c.pageOfficer(name) == nil && !slices.ContainsFunc(c.docs.Of(c.party), listed) {
-				return c.noOfficer(name)
+			if c.findOfficer(name) == nil && !slices.ContainsFunc(c.docs.Of(c.party), listed) {
+				return c.unknownOfficerError(name)
 			}
 		}
 		c.page.Officers = slices.DeleteFunc(c.page.Officers, func(o ceremony.PageOfficer) bool {
 			return slices.Contains(names, nameOf(o.Key))
 		})
-		return c.unchanged()
+		return c.detectNoChange()
 	}
-	r, err := c.change(job{name: "hotline officer remove " + strings.Join(names, " "), edit: edit})
+	r, err := c.runJob(job{name: "hotline officer remove " + strings.Join(names, " "), edit: edit})
 	if err != nil {
 		return nil, err
 	}
@@ -127,13 +127,13 @@ func (c *Ceremony) RenewOfficers(given Renewal) (*Changed, error) {
 	if given.NewKey {
 		name += " --new-key"
 	}
-	r, err := c.change(job{name: name, edit: func() error { return c.renew(given) }, signed: c.installKeys})
+	r, err := c.runJob(job{name: name, edit: func() error { return c.renew(given) }, signed: c.installKeys})
 	if err != nil || !given.NewKey {
 		return r, err
 	}
 	for _, o := range c.page.Officers {
 		if name := nameOf(o.Key); given.covers(&o) {
-			r.Next = append(r.Next, c.handHome(name)...)
+			r.Next = append(r.Next, c.homeHandoverSteps(name)...)
 		}
 	}
 	return r, nil
@@ -151,13 +151,13 @@ func (c *Ceremony) renew(given Renewal) error {
 			return officer.Wrong("until", "%v", err)
 		}
 		if until = time.UnixMilli(int64(t)).UTC(); !until.After(c.Now()) {
-			return officer.Wrong("until", "%s is past by this machine's clock, which says %s", clock(t),
-				clock(c.time()))
+			return officer.Wrong("until", "%s is past by this machine's clock, which says %s", formatTime(t),
+				formatTime(c.time()))
 		}
 	}
 	for _, name := range given.Names {
-		if c.pageOfficer(name) == nil {
-			return c.noOfficer(name)
+		if c.findOfficer(name) == nil {
+			return c.unknownOfficerError(name)
 		}
 	}
 	for i := range c.page.Officers {
@@ -177,25 +177,26 @@ func (c *Ceremony) renew(given Renewal) error {
 			if given.Until != "" || until.Sub(time.UnixMilli(int64(was.Until))) > 24*time.Hour {
 				o.Until = until
 			}
-			// An earlier version took the beginning from this machine's clock, even a fast one.
+			// An earlier release took the start date from this machine's clock, even if it was
+			// ahead.
 			if early := c.Now().AddDate(0, 0, -2); o.From.IsZero() && int64(was.From) > early.UnixMilli() {
 				o.From = c.Now().AddDate(0, 0, -7).Truncate(time.Minute).UTC()
 			}
 		}
 	}
-	return c.unchanged()
+	return c.detectNoChange()
 }
 
 // roleNames returns names as a directory writes them, sorted and without doubles.
 func roleNames(given []string) (names []string) {
-	for _, name := range listed(strings.Join(given, " ")) {
+	for _, name := range splitList(strings.Join(given, " ")) {
 		names = append(names, strict.Party(name))
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
 }
 
-func (c *Ceremony) pageOfficer(name string) *ceremony.PageOfficer {
+func (c *Ceremony) findOfficer(name string) *ceremony.PageOfficer {
 	i := slices.IndexFunc(c.page.Officers, func(o ceremony.PageOfficer) bool { return nameOf(o.Key) == name })
 	if i < 0 {
 		return nil
@@ -203,7 +204,7 @@ func (c *Ceremony) pageOfficer(name string) *ceremony.PageOfficer {
 	return &c.page.Officers[i]
 }
 
-func (c *Ceremony) noOfficer(name string) error {
+func (c *Ceremony) unknownOfficerError(name string) error {
 	var names []string
 	for _, o := range c.page.Officers {
 		names = append(names, nameOf(o.Key))
@@ -212,19 +213,20 @@ func (c *Ceremony) noOfficer(name string) error {
 		"%s has no officer %s", c.party, name)
 }
 
-// unchanged returns errNoChange if c.page lists the nodes and officers of the signed directory.
-func (c *Ceremony) unchanged() error {
+// detectNoChange returns errNoChange if c.page lists the nodes and officers of the signed
+// directory.
+func (c *Ceremony) detectNoChange() error {
 	held := c.docs.Directory(c.party)
 	d, err := ceremony.DraftAfter(held, c.page, c.time())
 	if err != nil || !slices.Equal(entriesOf(d), entriesOf(&held.Directory)) {
 		return err
 	}
 	c.People.Tell("    Directory %d of %s says so already. This machine's clock says %s.", held.Number,
-		c.party, clock(c.time()))
+		c.party, formatTime(c.time()))
 	return errNoChange
 }
 
-// newKey gives an officer of the page a new key: that of a public file, or one that is made here.
+// newKey gives an officer in c.page a new key, from the given public file or freshly generated.
 func (c *Ceremony) newKey(o *ceremony.PageOfficer, name, public string) error {
 	dir := c.path(pendingDir, fmt.Sprint(c.page.Number))
 	if public != "" {
@@ -232,7 +234,7 @@ func (c *Ceremony) newKey(o *ceremony.PageOfficer, name, public string) error {
 	}
 	o.Key = filepath.Join(dir, name+ceremony.PublicExt)
 	if public != "" {
-		return c.bringKey(public, name, o.Key)
+		return c.importOfficerKey(public, name, o.Key)
 	}
 	if there, err := exists(o.Key); err != nil || there {
 		return err
@@ -246,7 +248,7 @@ func (c *Ceremony) newKey(o *ceremony.PageOfficer, name, public string) error {
 	return err
 }
 
-func (c *Ceremony) bringKey(from, name, to string) error {
+func (c *Ceremony) importOfficerKey(from, name, to string) error {
 	k, err := ceremony.LoadPublicKey(from, keys.PurposeOfficer)
 	if err != nil {
 		return err
@@ -280,7 +282,7 @@ func (c *Ceremony) installKeys() error {
 		delete(c.away, name)
 	}
 	if moved {
-		if err := c.writePage(); err != nil {
+		if err := c.writePartyFile(); err != nil {
 			return err
 		}
 	}
@@ -306,7 +308,7 @@ func (c *Ceremony) installKey(from, name string) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err := errors.Join(c.setAside(keyFile, private), c.setAside(publicFile, public)); err != nil {
+	if err := errors.Join(c.archiveKey(keyFile, private), c.archiveKey(publicFile, public)); err != nil {
 		return err
 	}
 	if private != nil {
@@ -317,9 +319,9 @@ func (c *Ceremony) installKey(from, name string) error {
 	return ceremony.ReplaceDraft(publicFile, public)
 }
 
-// setAside moves a key file to replacedDir, unless it holds next already. The old key is in force
+// archiveKey moves a key file to replacedDir, unless it holds next already. The old key is in force
 // until the import, and the new directory may be a mistake.
-func (c *Ceremony) setAside(file string, next []byte) error {
+func (c *Ceremony) archiveKey(file string, next []byte) error {
 	old, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && string(old) == string(next) {
 		return nil
@@ -332,15 +334,16 @@ func (c *Ceremony) setAside(file string, next []byte) error {
 	return os.Rename(file, filepath.Join(dir, filepath.Base(file)))
 }
 
-// handHome returns the step that gives an officer their home, if that is on this machine.
-func (c *Ceremony) handHome(name string) []Step {
+// homeHandoverSteps returns the instruction to hand an officer their home folder, if it is on this
+// machine.
+func (c *Ceremony) homeHandoverSteps(name string) []Step {
 	if c.away[name] {
 		return nil
 	}
 	text := "After the import, give the folder " + c.path(name) + " to that officer, and keep no copy."
 	if held, err := holdsKey(c.path(name)); err != nil || !held {
 		text += " The officer puts their own key into it as " + name + ceremony.KeyExt +
-			", or names its place in " + officer.SettingsFile + "."
+			", or names its location in " + officer.SettingsFile + "."
 	}
 	return []Step{{Text: text + " The officer tries it:", Command: "hotline --home " + name + " status"}}
 }

@@ -23,7 +23,7 @@ func newestOf(t *testing.T, dir string) *hotline.SignedDirectory {
 }
 
 func staying(t *testing.T, dir string, given Answers) *Ceremony {
-	return &Ceremony{Dir: dir, Given: given, People: &crowd{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
+	return &Ceremony{Dir: dir, Given: given, People: &fakePeople{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
 }
 
 // Promise: each job on officers signs one directory however often it is run, and a ceremony clock
@@ -46,13 +46,13 @@ func TestOfficersComeAndGo(t *testing.T) {
 	}
 	added := d.OfficerByName("XA-L2")
 	if !added.InForce(now) {
-		t.Errorf("the new officer is valid from %s", clock(added.From))
+		t.Errorf("the new officer is valid from %s", formatTime(added.From))
 	}
 	later := time.Now().AddDate(6, 0, 0)
 	d = twice(later, 3, func(c *Ceremony) (*Changed, error) { return c.RenewOfficers(Renewal{}) })
 	for _, o := range d.Officers {
 		if !o.InForce(now) || !o.InForce(hotline.Time(later.AddDate(4, 0, 0).UnixMilli())) {
-			t.Errorf("%s is renewed from %s until %s", o.Name, clock(o.From), clock(o.Until))
+			t.Errorf("%s is renewed from %s until %s", o.Name, formatTime(o.From), formatTime(o.Until))
 		}
 	}
 	twice(later, 4, func(c *Ceremony) (*Changed, error) { return c.RemoveOfficers([]string{"XA-L2"}) })
@@ -115,9 +115,9 @@ func TestPublicFolderNamesTheProgram(t *testing.T) {
 	}
 }
 
-// listeners remember what they are told, and answer every question with no.
+// listeners records what the ceremony prints, and answers every question with no.
 type listeners struct {
-	crowd
+	fakePeople
 	told []string
 }
 
@@ -128,7 +128,7 @@ func (p *listeners) Tell(format string, args ...any) {
 }
 
 func heard(t *testing.T, dir string, given Answers) (*Ceremony, *listeners) {
-	c, people := staying(t, dir, given), &listeners{crowd: crowd{t: t}}
+	c, people := staying(t, dir, given), &listeners{fakePeople: fakePeople{t: t}}
 	c.People = people
 	return c, people
 }

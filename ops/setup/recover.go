@@ -23,7 +23,7 @@ func (c *Ceremony) CloseLog(file string, absent []hotline.Party) (*Changed, erro
 	if err != nil {
 		return nil, err
 	}
-	changed, err := c.change(job{name: "hotline recover sign", edit: func() error { return c.closeLog(r, absent) }})
+	changed, err := c.runJob(job{name: "hotline recover sign", edit: func() error { return c.closeLog(r, absent) }})
 	if err != nil {
 		return nil, err
 	}
@@ -107,9 +107,9 @@ func (c *Ceremony) confirmAbsent(absent, confirmed []hotline.Party) error {
 	return nil
 }
 
-// carryRecovered moves a data directory that was recovered in a node's folder to the place of the
-// service, which would otherwise start with an empty log.
-func carryRecovered(from, to string) error {
+// moveRecoveredData moves a data directory that was recovered in a node's folder to the service's
+// location. The service would otherwise start with an empty log.
+func moveRecoveredData(from, to string) error {
 	if from = filepath.Clean(from); from == to || !recovery.Prepared(from) {
 		return nil
 	}

@@ -56,7 +56,7 @@ func TestCloseLog(t *testing.T) {
 		if err := r.Write(file); err != nil {
 			t.Fatal(err)
 		}
-		c := &Ceremony{Dir: a, People: &crowd{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
+		c := &Ceremony{Dir: a, People: &fakePeople{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
 		_, err := c.CloseLog(file, step.absent)
 		if err != nil && officer.Explain(err).Code != string(step.code) || err == nil && step.code != "" {
 			t.Errorf("%s: %v, want %q", step.name, err, step.code)

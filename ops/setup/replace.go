@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Replacement describes the machine that takes the place of a node.
+// Replacement describes the machine that replaces a node.
 type Replacement struct {
 	Node            string // the node that leaves
 	Address         string // IP:port of the new machine; "": ask
@@ -24,16 +24,16 @@ type Replacement struct {
 	WithoutChannels bool   // accept settings without a page channel
 }
 
-// ReplaceNode signs a directory with a new node in the place of an old one, and makes the new
-// node's folder. The new node gets a name that no node has had: Raft must not mistake it for a
-// voter that has forgotten its votes.
+// ReplaceNode signs a directory with a new node instead of an old one, and makes the new node's
+// folder. The new node gets a name that no node has had: Raft must not mistake it for a voter that
+// has forgotten its votes.
 func (c *Ceremony) ReplaceNode(r Replacement) (*Changed, error) {
 	r.Node = strict.Party(r.Node)
-	changed, err := c.change(job{name: "hotline node replace " + r.Node, edit: func() error { return c.replace(r) }})
+	changed, err := c.runJob(job{name: "hotline node replace " + r.Node, edit: func() error { return c.replace(r) }})
 	if err != nil {
 		return nil, err
 	}
-	changed.Next, err = c.afterReplacement(r.Node, changed.File)
+	changed.Next, err = c.replacementSteps(r.Node, changed.File)
 	return changed, err
 }
 
@@ -52,7 +52,7 @@ func (c *Ceremony) replace(r Replacement) error {
 	if err != nil {
 		return err
 	}
-	model, err := c.chooseModel(r)
+	model, err := c.chooseTemplate(r)
 	if err != nil {
 		return err
 	}
@@ -60,7 +60,7 @@ func (c *Ceremony) replace(r Replacement) error {
 	if err := c.makeNodeAt(name, addr); err != nil {
 		return err
 	}
-	if err := c.inherit(model, name, addr); err != nil {
+	if err := c.inheritConfig(model, name, addr); err != nil {
 		return err
 	}
 	// Public files that people brought may have any name.
@@ -119,7 +119,7 @@ func (c *Ceremony) newAddress(given string, old *hotline.Node) (netip.AddrPort, 
 	check := func(text string) error {
 		a, err := netip.ParseAddrPort(withPort(text))
 		if err != nil || a.Addr().IsUnspecified() || a.Port() == 0 {
-			return fmt.Errorf("%q is no address of a node: write IP:port, like 192.0.2.1:%d", text, usualPort)
+			return fmt.Errorf("%q is no address of a node: write IP:port, like 192.0.2.1:%d", text, defaultPort)
 		}
 		for _, n := range c.docs.Directory(c.party).Nodes {
 			if n.Addr == a.String() && n.Name != old.Name {
@@ -177,9 +177,9 @@ func (c *Ceremony) makeNodeAt(name string, addr netip.AddrPort) error {
 	return ceremony.ReplaceDraft(c.path(nodeFile(name)), text)
 }
 
-// afterReplacement returns the steps on the machines. It reads them from the party's folder, so a
-// repeated run prints them again.
-func (c *Ceremony) afterReplacement(name, path string) ([]Step, error) {
+// replacementSteps returns the instructions to follow on the machines. They are derived from the
+// party's folder, so a repeated run prints them again.
+func (c *Ceremony) replacementSteps(name, path string) ([]Step, error) {
 	old, next := c.successor(name)
 	if next == nil {
 		return nil, fmt.Errorf("the directories in %s do not show which node replaces %s", c.path(PublicDir), name)
@@ -205,7 +205,7 @@ func (c *Ceremony) afterReplacement(name, path string) ([]Step, error) {
 	steps = append(steps, Step{Text: fmt.Sprintf("Carry %s to the new machine, at %s. It holds secret keys.",
 		c.path(next.Name), next.Addr)})
 	if !c.away[next.Name] {
-		needs, err := machineNeeds(c.path(next.Name))
+		needs, err := missingFileSteps(c.path(next.Name))
 		if err != nil {
 			return nil, err
 		}

@@ -66,7 +66,7 @@ func TestNewNodeInheritsSettings(t *testing.T) {
 	replace := func(r Replacement) *Changed {
 		return doJob(t, b, time.Now(), func(c *Ceremony) (*Changed, error) { return c.ReplaceNode(r) })
 	}
-	left := Ceremony{Dir: b, People: &crowd{t: t, leave: 1}, Now: time.Now, Cost: keys.TestnetCost()}
+	left := Ceremony{Dir: b, People: &fakePeople{t: t, leave: 1}, Now: time.Now, Cost: keys.TestnetCost()}
 	if _, err := left.ReplaceNode(Replacement{Node: "XB-1", Address: "192.0.2.99", Settings: brought}); err == nil {
 		t.Fatal("signed without a yes")
 	}
@@ -110,7 +110,7 @@ func TestReplacementIsRefused(t *testing.T) {
 		{b, Replacement{Node: "XB-1", Settings: filepath.Join(b, "XB-2")}, "no page channel"},
 		{b, Replacement{Node: "XB-1", Settings: filepath.Join(a, "XA-1"), WithoutChannels: true}, "another party"},
 	} {
-		c := Ceremony{Dir: test.dir, People: &crowd{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
+		c := Ceremony{Dir: test.dir, People: &fakePeople{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
 		if _, err := c.ReplaceNode(test.r); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%+v: %v, want %q", test.r, err, test.want)
 		}

@@ -17,10 +17,10 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// RotateKeys replaces all keys of the group. The new ones lie in group/N, where N is the number of
+// RotateKeys replaces all keys of the group. The new ones are in group/N, where N is the number of
 // the directory that first names them. The earlier ones stay, so that old bodies can be read.
 func (c *Ceremony) RotateKeys() (*Changed, error) {
-	r, err := c.change(job{name: "hotline key rotate", edit: c.makeNextKeys})
+	r, err := c.runJob(job{name: "hotline key rotate", edit: c.makeNextKeys})
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +53,7 @@ func (c *Ceremony) makeNextKeys() error {
 	if err != nil {
 		return err
 	}
-	// The page may name a folder outside group/, and is about to forget it.
+	// party.toml may name a key folder outside group/, and is about to lose that reference.
 	if _, err := ceremony.OpenKeyring(c.path(ceremony.GroupDir), pass).Add(ceremony.OpenKeyring(c.page.Group, pass),
 		c.needsKey); err != nil {
 		return err
@@ -62,7 +62,8 @@ func (c *Ceremony) makeNextKeys() error {
 	if _, err := ceremony.LoadGroup(c.page.Group); !errors.Is(err, fs.ErrNotExist) {
 		return err // nil if an earlier run has made them
 	}
-	if err := os.RemoveAll(c.page.Group); err != nil { // half a set, which no directory names
+	if err := os.RemoveAll(c.page.Group); err != nil {
+		// an incomplete set of keys, which no directory names
 		return err
 	}
 	return ceremony.NewGroup(c.page.Group, c.party, pass, c.Cost)
@@ -110,7 +111,7 @@ type retiredKey struct {
 }
 
 func (k retiredKey) String() string {
-	return fmt.Sprintf("%d (key %x, from %s until %s)", k.first, k.id[:8], clock(k.from), clock(k.until))
+	return fmt.Sprintf("%d (key %x, from %s until %s)", k.first, k.id[:8], formatTime(k.from), formatTime(k.until))
 }
 
 func (c *Ceremony) retiredKeys() (list []retiredKey) {
@@ -160,7 +161,7 @@ func (c *Ceremony) retiredKey(number uint64) (retiredKey, error) {
 // refuse the order.
 func (c *Ceremony) DestroyKey(number uint64) (*Changed, error) {
 	name := fmt.Sprintf("hotline key destroy %d", number)
-	r, err := c.change(job{name: name, edit: func() error {
+	r, err := c.runJob(job{name: name, edit: func() error {
 		k, err := c.retiredKey(number)
 		if err != nil {
 			return err
@@ -169,7 +170,7 @@ func (c *Ceremony) DestroyKey(number uint64) (*Changed, error) {
 			return errNoChange
 		}
 		c.People.Tell("This cannot be undone. The party will no longer read the bodies and files that were sealed to "+
-			"its key from %s until %s. Other parties keep their copies.", clock(k.from), clock(k.until))
+			"its key from %s until %s. Other parties keep their copies.", formatTime(k.from), formatTime(k.until))
 		c.page.Prefixes = append(c.page.Prefixes, hotline.DestructionMark(k.id).String())
 		return nil
 	}})
@@ -221,7 +222,7 @@ func (c *Ceremony) FinishDestruction(number uint64) (*Changed, error) {
 			return nil, err
 		}
 	}
-	r, err := c.changed()
+	r, err := c.jobResult()
 	if err != nil {
 		return nil, err
 	}

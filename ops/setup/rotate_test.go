@@ -21,7 +21,7 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 	for range 2 {
 		doJob(t, a, time.Now(), (*Ceremony).RotateKeys)
 	}
-	c := &Ceremony{Dir: a, People: &crowd{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
+	c := &Ceremony{Dir: a, People: &fakePeople{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
 	if err := c.open(); err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 	holds("XA-1/keys", own[1:]...)
 
 	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) {
-		return c.change(job{name: "test", edit: func() error {
+		return c.runJob(job{name: "test", edit: func() error {
 			c.page.Nodes = []string{c.path(nodeFile("XA-2"))}
 			return c.makeNode("XA-2", "192.0.2.9")
 		}})

@@ -17,25 +17,25 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// services holds the places of the package's unit hotlined@NAME.
-type services struct {
+// servicePaths holds the paths that the packaged systemd unit hotlined@NAME uses.
+type servicePaths struct {
 	systemd string // exists where systemd runs
-	folders string // below it the folder of each service
-	data    string // below it the data of each service
+	folders string // parent of each service's folder
+	data    string // parent of each service's data
 	user    string // runs the services
 }
 
-var packaged = services{systemd: "/run/systemd/system", folders: "/etc/hotline", data: "/var/lib/hotline",
+var packaged = servicePaths{systemd: "/run/systemd/system", folders: "/etc/hotline", data: "/var/lib/hotline",
 	user: "hotline"}
 
-// startService puts the folder to its place as a service, and starts hotlined@NAME.
-func (n *Node) startService(ctx context.Context, cfg *config.Config, places services) error {
+// startService installs the node's folder as a systemd service and starts hotlined@NAME.
+func (n *Node) startService(ctx context.Context, cfg *config.Config, places servicePaths) error {
 	unit := "hotlined@" + cfg.Node
 	if os.Geteuid() != 0 {
 		return fmt.Errorf("only root starts the service %s: run this command with sudo", unit)
 	}
 	dir := filepath.Join(places.folders, cfg.Node)
-	if err := carryRecovered(cfg.Data, filepath.Join(places.data, cfg.Node)); err != nil {
+	if err := moveRecoveredData(cfg.Data, filepath.Join(places.data, cfg.Node)); err != nil {
 		return err
 	}
 	there, err := exists(dir)
@@ -49,11 +49,12 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 		n.Tell("    %s is the folder of the service; remove %s", dir, n.Dir)
 	}
 	for _, owned := range []string{dir, filepath.Join(places.data, cfg.Node)} {
-		if err := give(owned, places.user); err != nil {
+		if err := chownTree(owned, places.user); err != nil {
 			return err
 		}
 	}
-	if err := n.prepare(ctx, dir); err != nil { // hotlined gives what it writes to the service
+	if err := n.prepare(ctx, dir); err != nil {
+		// hotlined makes the service user the owner of what it writes
 		return err
 	}
 	if out, err := exec.CommandContext(ctx, "systemctl", "enable", "--now", unit).CombinedOutput(); err != nil {
@@ -62,17 +63,17 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	if cfg, err = config.Load(filepath.Join(dir, ConfigFile)); err != nil {
 		return err
 	}
-	if err := n.await(ctx, cfg, nil); err != nil {
+	if err := n.awaitHealthy(ctx, cfg, nil); err != nil {
 		return fmt.Errorf("node %s does not start: %w: see journalctl -u %s", cfg.Node, err, unit)
 	}
 	n.Tell("    node %s runs as the service %s: systemctl status %s, journalctl -u %s", cfg.Node, unit, unit, unit)
 	return nil
 }
 
-// install copies the folder of a node to its place as a service, with the service's places of data
-// and passphrase in the configuration.
+// install copies a node's folder to the service's location, and rewrites the data and passphrase
+// paths in its configuration.
 func install(from, to, data string) error {
-	own := []string{folderData, logFile, pidFile} // of a node that ran in the folder
+	own := []string{folderData, logFile, pidFile} // left by a node that ran in the folder
 	return filepath.WalkDir(from, func(path string, e fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -104,11 +105,11 @@ func install(from, to, data string) error {
 	})
 }
 
-// maxCopied bounds one file of a node's folder. A table of countries is the largest.
+// maxCopied limits the size of a file in a node's folder. The largest is the GeoIP database.
 const maxCopied = 128 << 20
 
-// give makes a user the owner of a folder with all its files. A missing folder is made.
-func give(dir, name string) error {
+// chownTree recursively makes a user the owner of dir, creating it if necessary.
+func chownTree(dir, name string) error {
 	u, err := user.Lookup(name)
 	if err != nil {
 		return fmt.Errorf("%w: install the package hotlined, which makes the user", err)

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// Promise: where systemd runs, the folder goes to the place of the service, the daemon judges it
-// there, and systemd starts hotlined@NAME.
+// Promise: under systemd the folder is installed for the service, hotlined checks it there, and
+// hotlined@NAME is started.
 func TestNodeBecomesAService(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root starts services")
@@ -49,7 +49,7 @@ func TestNodeBecomesAService(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	places := services{folders: filepath.Join(dir, "etc"), data: filepath.Join(dir, "var"), user: self.Username}
+	places := servicePaths{folders: filepath.Join(dir, "etc"), data: filepath.Join(dir, "var"), user: self.Username}
 	n := Node{Dir: from, Program: filepath.Join(dir, "hotlined"), Tell: t.Logf}
 	if err := errors.Join(os.MkdirAll(filepath.Join(cfg.Data, "raft"), 0o700),
 		os.WriteFile(filepath.Join(cfg.Data, "restored"), nil, 0o600)); err != nil {
@@ -76,7 +76,7 @@ func TestFirstNodeOfAGroupMayWait(t *testing.T) {
 	defer node.Close()
 	told := ""
 	n := Node{NewGroup: true, Tell: func(format string, args ...any) { told += fmt.Sprintf(format, args...) }}
-	err := n.await(t.Context(), &config.Config{Node: "XA-1", Metrics: config.Metrics{Listen: node.Listener.Addr().String()}}, nil)
+	err := n.awaitHealthy(t.Context(), &config.Config{Node: "XA-1", Metrics: config.Metrics{Listen: node.Listener.Addr().String()}}, nil)
 	if err != nil || !strings.Contains(told, "the group has no leader") {
 		t.Errorf("%v, told %q", err, told)
 	}

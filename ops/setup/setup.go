@@ -1,19 +1,20 @@
-// Package setup leads two people through the ceremony of one party: keys, convention, directory,
-// the folders of nodes and officers, the first start of a node, and a test of the line. Start with
-// Ceremony and its method Run.
+// Package setup guides two people through setting up a party: keys, convention, directory, the
+// folders of nodes and officers, the first start of a node, and a line test. The entry point is
+// [Ceremony.Run].
 //
-// The party's folder is the whole state. Each step looks for the files that it makes, and does only
-// the missing part. So a run can end anywhere, and the next one goes on, on another machine too:
+// All state is in the party's folder, and every step is idempotent. A run can therefore stop
+// anywhere and be resumed, even on another machine:
 //
 //	root.key, root.pub   the root key
-//	spare/               its spare copy, until people move that to a second medium
-//	group/               the keys of the group, and their passphrase
-//	party.toml           nodes and officers: the page file of the directory
-//	listed/              public files of nodes and officers with folders that have left this machine
-//	networks.txt         the networks of the party
-//	public/              all that other parties get and give: root keys (XA.pub), a draft (convention.toml), signed documents, version.json
-//	XA-1/                all that a node's machine needs
-//	XA-O1/               the home of an officer
+//	spare/               its spare copy, until it is moved to a second medium
+//	group/               the group's keys and their passphrase
+//	party.toml           the nodes and officers of the next directory
+//	listed/              public files of nodes and officers whose folders were moved away
+//	networks.txt         the party's networks
+//	public/              what the parties exchange: root keys (XA.pub), a draft
+//	                     (convention.toml), signed documents, version.json
+//	XA-1/                everything that a node's machine needs
+//	XA-O1/               an officer's home
 //	checklist.txt        the record that both people sign
 package setup
 
@@ -51,21 +52,21 @@ const (
 type Question struct {
 	Flag  string // option of the command that answers the question beforehand
 	Text  string
-	Usual string                    // the answer of an empty line; "": the question needs an answer
+	Usual string                    // the default answer; if empty, an answer is required
 	Check func(answer string) error // nil: every answer will do
 }
 
-// People answer questions and read the progress.
+// People is the ceremony's user interface: it asks questions and shows progress.
 type People interface {
 	Answer(q Question) (string, error)
 	// Agree reports whether the people say yes.
 	Agree(text string) (bool, error)
-	// Secret returns the passphrase of a key; fresh: of a new key.
+	// Secret asks for a key's passphrase. fresh is set if the key is being created.
 	Secret(label string, fresh bool) ([]byte, error)
 	Tell(format string, args ...any)
 }
 
-// Answers are given beforehand. An empty one is asked for when a step needs it.
+// Answers holds the answers given in advance. An empty one is asked for when a step needs it.
 type Answers struct {
 	Party string
 	Nodes []string // addresses, IP:port
@@ -76,11 +77,11 @@ type Answers struct {
 	From     []string // public folders of other parties
 	Name     string   // of a new convention
 	Profile  string   // of a new convention
-	Suite    uint64   // of a new convention; 0: the least that the own party needs
+	Suite    uint64   // of a new convention; 0: the lowest that our party needs
 	RootKey  string   // path of the root key, or its address in a token; "": root.key in the folder
-	Source   string   // of the officers' passphrases, as their settings name it; "": prompt
+	Source   string   // where officers' passphrases come from, as in their settings; "": prompt
 	Spare    string   // folder for the spare copy of the root key; "": spare in the party's folder
-	LockOut  bool     // a directory may leave no officer able to act
+	LockOut  bool     // allow a directory that leaves no officer able to act
 	NoStart  bool     // no node is started
 }
 
@@ -97,20 +98,20 @@ type Ceremony struct {
 	root  keys.Signer // opened once a run
 	page  *ceremony.Page
 	docs  *ceremony.Documents
-	away  map[string]bool // nodes and officers with folders that have left this machine
+	away  map[string]bool // nodes and officers whose folders were moved off this machine
 }
 
 // Result is the state of a party after a run.
 type Result struct {
 	Party string `json:"party"`
-	// an act of other people that must come first; "": the party is complete
+	// what other people must do first; empty if setup is complete
 	Waits   string   `json:"waits,omitempty"`
-	Next    string   `json:"next,omitempty"` // the own next move
+	Next    string   `json:"next,omitempty"` // what the user should do next
 	Started []string `json:"started"`        // nodes that run on this machine
 	Tested  []string `json:"tested"`         // parties that gave a receipt for a test
 }
 
-// waiting is the end of a run that needs other people.
+// waiting is the error that ends a run early because other people must act first.
 type waiting struct{ reason, next string }
 
 func (w waiting) Error() string { return w.reason }
@@ -142,10 +143,10 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 	}{
 		{"Keys of the party", c.makeKeys},
 		{"Officers and nodes", c.makePeopleAndNodes},
-		{"Other parties", c.takeFolders},
-		{"Convention", c.agree},
+		{"Other parties", c.importFolders},
+		{"Convention", c.agreeOnConvention},
 		{"Directory", c.signDirectory},
-		{"Folders of nodes and officers", c.fillFolders},
+		{"Folders of nodes and officers", c.writeFolders},
 		{"Checklist", c.writeChecklist},
 		{"Start", func() error { return c.start(ctx, r) }},
 		{"Line test", func() error { return c.testLines(ctx, r) }},

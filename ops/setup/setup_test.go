@@ -17,22 +17,22 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// crowd answers every question with the usual answer, and leaves at one question.
-type crowd struct {
+// fakePeople accepts the default answer to every question, and can abort at one of them.
+type fakePeople struct {
 	t     *testing.T
 	leave int // questions until the people leave; 0: they stay
 }
 
 var errLeft = errors.New("left")
 
-func (p *crowd) ask() error {
+func (p *fakePeople) ask() error {
 	if p.leave--; p.leave == 0 {
 		return errLeft
 	}
 	return nil
 }
 
-func (p *crowd) Answer(q Question) (string, error) {
+func (p *fakePeople) Answer(q Question) (string, error) {
 	if q.Check != nil && q.Usual != "" {
 		if err := q.Check(q.Usual); err != nil {
 			p.t.Errorf("the usual answer to %q is refused: %v", q.Text, err)
@@ -41,19 +41,19 @@ func (p *crowd) Answer(q Question) (string, error) {
 	return q.Usual, p.ask()
 }
 
-func (p *crowd) Agree(string) (bool, error) { return true, p.ask() }
+func (p *fakePeople) Agree(string) (bool, error) { return true, p.ask() }
 
-func (p *crowd) Secret(string, bool) ([]byte, error) { return []byte("secret"), p.ask() }
+func (p *fakePeople) Secret(string, bool) ([]byte, error) { return []byte("secret"), p.ask() }
 
-func (p *crowd) Tell(format string, args ...any) { p.t.Logf(format, args...) }
+func (p *fakePeople) Tell(format string, args ...any) { p.t.Logf(format, args...) }
 
-// run continues the ceremony of a party until nothing more can be done. With leaves, the people
-// leave at each question once.
+// run continues a party's ceremony until nothing more can be done. With leaves, it is interrupted
+// once at each question.
 func run(t *testing.T, dir string, given Answers, leaves bool) *Result {
 	t.Helper()
 	given.NoStart = true
 	for leave := 1; ; leave++ {
-		people := &crowd{t: t}
+		people := &fakePeople{t: t}
 		if leaves {
 			people.leave = leave
 		}
@@ -69,8 +69,8 @@ func run(t *testing.T, dir string, given Answers, leaves bool) *Result {
 	}
 }
 
-// setUp makes two parties that exchange their public folders. They lie in a folder with signs that
-// mean something in a pattern and in a shell.
+// setUp makes two parties that exchange their public folders. The path contains glob and shell
+// metacharacters.
 func setUp(t *testing.T, leaves bool) (a, b string) {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "USB stick [1]")
@@ -93,8 +93,8 @@ func setUp(t *testing.T, leaves bool) (a, b string) {
 	return a, b
 }
 
-// Promise: two parties that follow the steps get folders that their nodes and officers accept, also
-// if the people leave at every question and take the work up again.
+// Promise: two parties that follow the steps get folders that their nodes and officers accept, even
+// if the ceremony is interrupted and resumed at every question.
 func TestEachStepCanBeLeftAndTakenUp(t *testing.T) {
 	for _, leaves := range []bool{false, true} {
 		t.Run(fmt.Sprintf("leaves=%v", leaves), func(t *testing.T) {
@@ -155,7 +155,7 @@ func TestWrongFolderChangesNothing(t *testing.T) {
 	other, _ := setUp(t, false)
 	before := names(t, filepath.Join(a, PublicDir))
 	c := Ceremony{Dir: a, Given: Answers{From: []string{filepath.Join(other, PublicDir)}, NoStart: true},
-		People: &crowd{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
+		People: &fakePeople{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
 	if _, err := c.Run(t.Context()); hotline.CodeOf(err) != hotline.CodeConvention {
 		t.Errorf("documents of another convention: %v", err)
 	}
@@ -179,7 +179,7 @@ func names(t *testing.T, dir string) (list []string) {
 	return list
 }
 
-// changePage replaces texts in the page file of a party.
+// changePage replaces texts in party.toml of a party.
 func changePage(t *testing.T, dir string, oldnew ...string) {
 	t.Helper()
 	path := filepath.Join(dir, PageFile)
@@ -196,10 +196,9 @@ func changePage(t *testing.T, dir string, oldnew ...string) {
 	}
 }
 
-// Promise: a changed page file with the next number becomes the next directory, also when the
-// folders of nodes and officers have left the machine. New nodes and officers get their keys and
-// folders; the new node joins its group. A change without a new number is refused, since it would
-// not come into force.
+// Promise: an edited party.toml with the next number becomes the next directory, even after the
+// folders of nodes and officers were moved away. New nodes and officers get keys and folders, and a
+// new node joins its group. An edit without a new number is refused.
 func TestNextDirectoryFollowsThePageFile(t *testing.T) {
 	_, b := setUp(t, false)
 	for _, gone := range []string{"XB-1", "XB-2", "XB-3", "XB-O1", "XB-R1"} {
@@ -208,7 +207,7 @@ func TestNextDirectoryFollowsThePageFile(t *testing.T) {
 		}
 	}
 	changePage(t, b, "XB-2/keys/XB-2.pub", "XB-4/keys/XB-4.pub", "XB-O1/XB-O1.pub", "XB-O2/XB-O2.pub")
-	old := Ceremony{Dir: b, People: &crowd{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
+	old := Ceremony{Dir: b, People: &fakePeople{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
 	if _, err := old.Run(t.Context()); err == nil || !strings.Contains(err.Error(), "write number = 2") {
 		t.Errorf("nodes and officers were replaced under the old number: %v", err)
 	}
@@ -254,8 +253,8 @@ func TestAnswersAreReadAsPeopleTypeThem(t *testing.T) {
 	}
 }
 
-// Promise: the folder of a service holds the places of the package's unit, is closed to others, and
-// has no data of an earlier run.
+// Promise: a service's folder uses the paths of the packaged unit, is private to its owner, and has
+// no data from an earlier run.
 func TestServiceHasThePlacesOfItsUnit(t *testing.T) {
 	a, _ := setUp(t, false)
 	from, to := filepath.Join(a, "XA-1"), filepath.Join(t.TempDir(), "XA-1")

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// spareDir is the place of the spare root key in the party's folder, unless a medium is named.
+// spareDir is the default subfolder for the spare copy of the root key.
 const spareDir = "spare"
 
 var errNoSpare = errors.New("--spare: a key in a token cannot be copied; see RUNBOOK, Root key")
@@ -27,7 +27,8 @@ func (c *Ceremony) wantsOnlySpare() hotline.Party {
 	if done, _ := exists(c.path(ChecklistFile)); !done || probe.open() != nil {
 		return ""
 	}
-	if held := probe.docs.Directory(probe.party); held.Number != probe.page.Number || probe.sameAsSigned(held) != nil {
+	if held := probe.docs.Directory(probe.party); held.Number != probe.page.Number ||
+		probe.checkUnchanged(held) != nil {
 		return ""
 	}
 	return probe.party
@@ -43,12 +44,12 @@ func (c *Ceremony) askSpare() error {
 		return err
 	}
 	defer clear(pass)
-	return c.keepSpare(c.rootKeyPath(), pass)
+	return c.makeSpareKey(c.rootKeyPath(), pass)
 }
 
-// keepSpare copies the root key to the spare folder unless a copy is there, and tests the copy as
-// a ceremony would use it: it is read from its medium, opened, and signs.
-func (c *Ceremony) keepSpare(original string, pass []byte) error {
+// makeSpareKey copies the root key to the spare folder unless it is already there, then tests the
+// copy by reading, decrypting and signing with it.
+func (c *Ceremony) makeSpareKey(original string, pass []byte) error {
 	dir := c.Given.Spare
 	if dir == "" {
 		dir = c.path(spareDir)

@@ -28,9 +28,9 @@ import (
 // nodes are started by hand on their machines.
 func (c *Ceremony) start(ctx context.Context, r *Result) error {
 	if !slices.ContainsFunc(c.docs.Parties(), func(p hotline.Party) bool { return p != c.party }) {
-		return c.handOver("The directory of another party is not here yet.")
+		return c.waitForParties("The directory of another party is not here yet.")
 	}
-	if err := c.tellChange(); err != nil || c.Given.NoStart {
+	if err := c.printImportSteps(); err != nil || c.Given.NoStart {
 		return err
 	}
 	for _, public := range c.page.Nodes {
@@ -42,7 +42,8 @@ func (c *Ceremony) start(ctx context.Context, r *Result) error {
 		if err != nil {
 			return err
 		}
-		if c.away[node.Name] || c.docs.Directory(c.party).Number > 1 && !c.joins(node.Name) && len(c.page.Nodes) > 1 {
+		if c.away[node.Name] || c.docs.Directory(c.party).Number > 1 && !c.joinsExistingGroup(node.Name) &&
+			len(c.page.Nodes) > 1 {
 			continue
 		}
 		dir := c.path(node.Name)
@@ -68,7 +69,7 @@ func (c *Ceremony) start(ctx context.Context, r *Result) error {
 // Node is the folder of a node on the machine on which the node runs.
 type Node struct {
 	Dir      string
-	Program  string // path of hotlined; "": beside this program, or on the search path
+	Program  string // path of hotlined; "": next to this program, or in PATH
 	NewGroup bool   // the first start of a group of several nodes
 	Tell     func(format string, args ...any)
 }
@@ -79,8 +80,8 @@ const (
 	pidFile = "hotlined.pid"
 )
 
-// patience bounds the wait for a started node. A first start takes seconds.
-const patience = 2 * time.Minute
+// startTimeout is the timeout for a started node to become healthy. A first start takes seconds.
+const startTimeout = 2 * time.Minute
 
 // Start checks the folder, starts the node, and waits until the node is healthy. With systemd the
 // node becomes the service hotlined@NAME; elsewhere it runs as a process of this user. A node that
@@ -90,7 +91,7 @@ func (n *Node) Start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	answer := health(ctx, cfg)
+	answer := checkHealth(ctx, cfg)
 	if (answer == nil || errors.As(answer, new(unhealthy))) && neverRan(cfg) {
 		return fmt.Errorf("another node answers on %s: stop the node that %s replaces, or change [metrics] listen",
 			cfg.Metrics.Listen, cfg.Node)
@@ -114,8 +115,8 @@ func (n *Node) Start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := n.await(ctx, cfg, ended); err != nil {
-		return fmt.Errorf("node %s does not start: %w: %s", cfg.Node, err, n.lastWords())
+	if err := n.awaitHealthy(ctx, cfg, ended); err != nil {
+		return fmt.Errorf("node %s does not start: %w: %s", cfg.Node, err, n.lastLogLine())
 	}
 	n.Tell("    node %s runs, log %s\n    Without systemd it is a process of yours. After a reboot: hotline node start %s. To end it: kill $(cat %s)",
 		cfg.Node, filepath.Join(n.Dir, logFile), strict.Shell(n.Dir), strict.Shell(filepath.Join(n.Dir, pidFile)))
@@ -139,12 +140,12 @@ func findDaemon() (string, error) {
 	}
 	path, err := exec.LookPath("hotlined")
 	if err != nil {
-		return "", errors.New("there is no hotlined on this machine: install the package hotlined, or put the program beside hotline")
+		return "", errors.New("there is no hotlined on this machine: install the package hotlined, or put the program next to hotline")
 	}
 	return path, nil
 }
 
-// prepare lets the daemon judge the folder, and declares a new group.
+// prepare has hotlined check the folder and, if requested, declare a new group.
 func (n *Node) prepare(ctx context.Context, dir string) error {
 	verbs := []string{"check"}
 	if n.NewGroup {
@@ -163,7 +164,8 @@ func (n *Node) prepare(ctx context.Context, dir string) error {
 	return nil
 }
 
-// spawn starts the daemon as a process that outlives this one. The channel gets its end.
+// spawn starts the daemon as a process that outlives this one. The channel receives its exit
+// status.
 func (n *Node) spawn() (<-chan error, error) {
 	log, err := os.OpenFile(filepath.Join(n.Dir, logFile), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -181,8 +183,8 @@ func (n *Node) spawn() (<-chan error, error) {
 	return ended, os.WriteFile(filepath.Join(n.Dir, pidFile), []byte(strconv.Itoa(cmd.Process.Pid)+"\n"), 0o600)
 }
 
-// lastWords returns the last line in the log of the node, and the place of the log.
-func (n *Node) lastWords() string {
+// lastLogLine returns the last line of the node's log, and the log's path.
+func (n *Node) lastLogLine() string {
 	path := filepath.Join(n.Dir, logFile)
 	log, err := os.Open(path)
 	if err != nil {
@@ -202,14 +204,14 @@ func (n *Node) lastWords() string {
 // wait for the other nodes of its group.
 const grace = 15 * time.Second
 
-// await returns when the node is healthy, or after the grace. The first nodes of a new group get no
-// grace.
-func (n *Node) await(ctx context.Context, cfg *config.Config, ended <-chan error) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// awaitHealthy waits until the node is healthy, or has been running for the grace period. The grace
+// period does not apply to the first nodes of a new group.
+func (n *Node) awaitHealthy(ctx context.Context, cfg *config.Config, ended <-chan error) error {
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	begin, answered := time.Now(), false
 	for {
-		err := health(ctx, cfg)
+		err := checkHealth(ctx, cfg)
 		var sick unhealthy
 		switch {
 		case err == nil:
@@ -238,13 +240,13 @@ func (n *Node) await(ctx context.Context, cfg *config.Config, ended <-chan error
 	}
 }
 
-// unhealthy is the answer of a node that runs, but can't work yet.
+// unhealthy is the health check's error for a node that is running but not ready.
 type unhealthy struct{ reason string }
 
 func (u unhealthy) Error() string { return u.reason }
 
-// health asks the node on this machine for its health.
-func health(ctx context.Context, cfg *config.Config) error {
+// checkHealth asks the node on this machine for its health.
+func checkHealth(ctx context.Context, cfg *config.Config) error {
 	if cfg.Metrics.Listen == "" {
 		return errors.New("the configuration gives no address for health: set [metrics] listen")
 	}

@@ -19,12 +19,12 @@ import (
 func TestMain(m *testing.M) { os.Exit(tokentest.Main(m)) }
 
 // tokenPeople know the PIN of every token.
-type tokenPeople struct{ crowd }
+type tokenPeople struct{ fakePeople }
 
 func (p *tokenPeople) Secret(string, bool) ([]byte, error) { return []byte(tokentest.PIN), nil }
 
 // Promise: a root key in a token signs the convention and the directory, an officer's key in a
-// token stands in the directory, and no file holds either private key. A ceremony without the token
+// token is in the directory, and no file holds either private key. A ceremony without the token
 // names the token.
 func TestKeysInTokens(t *testing.T) {
 	module := tokentest.New(t)
@@ -41,7 +41,7 @@ func TestKeysInTokens(t *testing.T) {
 	}
 	with := func(root string, from ...string) (*Result, error) {
 		c := Ceremony{Dir: a, Given: Answers{Party: "XA", RootKey: root, From: from, NoStart: true},
-			People: &tokenPeople{crowd{t: t}}, Now: time.Now, Cost: keys.TestnetCost()}
+			People: &tokenPeople{fakePeople{t: t}}, Now: time.Now, Cost: keys.TestnetCost()}
 		return c.Run(t.Context())
 	}
 	if _, err := with(root); err != nil {

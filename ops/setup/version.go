@@ -54,8 +54,9 @@ func readVersion(path string) (*version, []byte, error) {
 
 func (c *Ceremony) versionOf(p string) string { return c.path(listedDir, p+"-"+versionFile) }
 
-// takeVersion keeps the version file of another party's public folder. A bad one stops no ceremony.
-func (c *Ceremony) takeVersion(from string) error {
+// importVersion copies the version file from another party's public folder. A bad one does not stop
+// the ceremony.
+func (c *Ceremony) importVersion(from string) error {
 	v, text, err := readVersion(filepath.Join(from, versionFile))
 	if err != nil {
 		if !errors.Is(err, fs.ErrNotExist) {
@@ -69,8 +70,8 @@ func (c *Ceremony) takeVersion(from string) error {
 	return ceremony.ReplaceDraft(c.versionOf(string(v.Party)), text)
 }
 
-// tellVersion shows which program another party uses.
-func (c *Ceremony) tellVersion(party string) {
+// printVersion shows which program another party uses.
+func (c *Ceremony) printVersion(party string) {
 	v, _, err := readVersion(c.versionOf(party))
 	if err != nil {
 		c.People.Tell("    program of %s: not known; its own public folder says it, unless the program is older", party)

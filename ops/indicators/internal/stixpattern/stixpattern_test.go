@@ -37,7 +37,7 @@ var patterns = map[string]string{
 	strings.Repeat("(", 1000): "byte 66: expected at most 64 nested brackets",
 }
 
-// Promise: a pattern has the structure that the STIX grammar gives it, and a fault has its place.
+// Promise: a pattern parses as the STIX grammar says, and a syntax error gives its offset.
 func TestParse(t *testing.T) {
 	for pattern, want := range patterns {
 		n, err := Parse(pattern)

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Promise: the files that threads write side by side are all read, once, over restarts, whether the
-// configuration names the single file or a pattern.
+// Promise: per-thread log files are each read exactly once, across restarts, whether the
+// configuration names the single file or a glob.
 func TestFilesOfThreadsAreReadOnce(t *testing.T) {
 	for _, configured := range []string{"eve.json", "eve.*.json"} {
 		s := newRotation(t)
@@ -51,14 +51,14 @@ func TestFilesNamedByTimeAreFollowed(t *testing.T) {
 		s.settle()
 		s.tick(time.Minute)
 	}
-	if n := len(s.feed.tail.(*pattern).files); n > MaxFiles {
+	if n := len(s.feed.tail.(*globFollower).files); n > MaxFiles {
 		t.Errorf("%d files are followed", n)
 	}
 	s.check()
 }
 
-// Promise: the newest lines of a feed are told in words, and so is a feed without a file, or with
-// lines of another kind.
+// Promise: Look summarises the newest lines of a feed, and explains a missing file or a wrong
+// format.
 func TestLookTellsTheNewestLines(t *testing.T) {
 	s := newRotation(t)
 	c := FeedConfig{Source: SourceSuricata, Path: s.path, Territory: territoryXA(t)}

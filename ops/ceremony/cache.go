@@ -13,8 +13,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// knownSet is the content of a file of known documents: a set that OpenDocuments has accepted as a
-// whole.
+// knownSet is the verification cache on disk: a set of documents that OpenDocuments has accepted.
 type knownSet struct {
 	Build hotline.Build            `json:"build"` // another version may have stricter rules
 	Pin   string                   `json:"convention"`
@@ -30,17 +29,17 @@ type knownDocument struct {
 
 func digestOf(raw []byte) string { return hotline.ID(sha256.Sum256(raw)).String() }
 
-// maxKnown bounds a file of known documents in bytes.
+// maxKnown limits a file of known documents in bytes.
 const maxKnown = 256 * MaxDocumentFiles
 
-// LoadKnown is OpenDocuments for a program that starts often. It notes the verified documents in
-// the file at known. While the same documents are in dir, later calls verify no signature of a
-// convention and parse a directory only when it is asked for; the field Directories is then nil.
+// LoadKnown is like OpenDocuments, but caches the verification result in the file known, for
+// programs that start often. While dir holds the same documents, later calls skip the convention's
+// signatures and parse directories lazily; the field Directories is then nil.
 //
-// An attacker that can write the file can add documents. So the file belongs beside the settings
-// with the pin, where the same is true.
+// An attacker who can write the cache can add documents. Store it next to the settings that hold
+// the pin, which need the same protection.
 func LoadKnown(dir string, pin hotline.ID, known string) (*Documents, error) {
-	if d := recall(dir, pin, known); d != nil {
+	if d := loadCached(dir, pin, known); d != nil {
 		return d, nil
 	}
 	d, err := OpenDocuments(dir, pin)
@@ -59,14 +58,14 @@ func LoadKnown(dir string, pin hotline.ID, known string) (*Documents, error) {
 		set.Files[digestOf(x.Raw)] = knownDocument{x.Party, x.Number, st.Header.ConventionVersion}
 	}
 	if text, err := json.Marshal(set); err == nil {
-		// fails on a medium that takes no files: the next start verifies again
+		// fails on a read-only medium: the next start verifies again
 		_ = keys.Replace(known, text, 0o600)
 	}
 	return d, nil
 }
 
-// recall returns the documents in dir if they are exactly a known set, and nil otherwise.
-func recall(dir string, pin hotline.ID, known string) *Documents {
+// loadCached returns the documents in dir if they match the cache exactly, and nil otherwise.
+func loadCached(dir string, pin hotline.ID, known string) *Documents {
 	text, err := ReadFile(known, maxKnown)
 	if err != nil {
 		return nil
@@ -80,7 +79,7 @@ func recall(dir string, pin hotline.ID, known string) *Documents {
 		return nil
 	}
 	d := &Documents{pin: pin,
-		unread: &unread{files: map[hotline.Party][]unreadDirectory{},
+		unread: &lazyDirectories{files: map[hotline.Party][]lazyDirectory{},
 			read: map[hotline.Party][]*hotline.SignedDirectory{}}}
 	conventions, left := map[uint64][]byte{}, maps.Clone(set.Files)
 	for _, path := range paths {
@@ -100,7 +99,7 @@ func recall(dir string, pin hotline.ID, known string) *Documents {
 		if x.Party == "" {
 			conventions[x.Version] = raw
 		} else {
-			d.unread.files[x.Party] = append(d.unread.files[x.Party], unreadDirectory{x, raw})
+			d.unread.files[x.Party] = append(d.unread.files[x.Party], lazyDirectory{x, raw})
 		}
 	}
 	for version := range uint64(len(conventions)) {
@@ -111,10 +110,10 @@ func recall(dir string, pin hotline.ID, known string) *Documents {
 		d.Conventions = append(d.Conventions, c)
 	}
 	for _, list := range d.unread.files {
-		if slices.ContainsFunc(list, func(x unreadDirectory) bool { return conventions[x.Version] == nil }) {
+		if slices.ContainsFunc(list, func(x lazyDirectory) bool { return conventions[x.Version] == nil }) {
 			return nil
 		}
-		slices.SortFunc(list, func(a, b unreadDirectory) int { return cmp.Compare(a.Number, b.Number) })
+		slices.SortFunc(list, func(a, b lazyDirectory) int { return cmp.Compare(a.Number, b.Number) })
 	}
 	if len(left) > 0 || len(d.Conventions) == 0 {
 		return nil
@@ -122,22 +121,23 @@ func recall(dir string, pin hotline.ID, known string) *Documents {
 	return d
 }
 
-// unread holds the directories of a known set. Their signatures were verified before.
-type unread struct {
-	files map[hotline.Party][]unreadDirectory // by number, rising
+// lazyDirectories holds already verified directories that are parsed on first use.
+type lazyDirectories struct {
+	files map[hotline.Party][]lazyDirectory // by number, rising
 
 	mu   sync.Mutex // guards read
 	read map[hotline.Party][]*hotline.SignedDirectory
 }
 
-type unreadDirectory struct {
+type lazyDirectory struct {
 	knownDocument
 	raw []byte
 }
 
-// of returns the directories of a party. A directory that cannot be parsed is damaged in memory,
-// and is left out.
-func (u *unread) of(p hotline.Party, conventions []*hotline.SignedConvention) []*hotline.SignedDirectory {
+// directoriesOf returns the directories of a party. A directory that cannot be parsed is damaged in
+// memory, and is left out.
+func (u *lazyDirectories) directoriesOf(p hotline.Party,
+	conventions []*hotline.SignedConvention) []*hotline.SignedDirectory {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if list, done := u.read[p]; done {
@@ -153,9 +153,9 @@ func (u *unread) of(p hotline.Party, conventions []*hotline.SignedConvention) []
 	return list
 }
 
-// verifyUnread replaces a known set by one that is verified in full, since a new document is judged
-// against all others.
-func (d *Documents) verifyUnread() error {
+// verifyCached fully verifies documents that were loaded from the cache, because a new document
+// must be checked against all others.
+func (d *Documents) verifyCached() error {
 	if d.unread == nil {
 		return nil
 	}

@@ -56,8 +56,8 @@ func BenchmarkLoadDocuments(b *testing.B) {
 	})
 }
 
-// Promise: a second start finds the same documents as a verification, and verifies every set that
-// is not exactly the known one.
+// Promise: loading from the cache gives the same documents as full verification, and any other set
+// of files is verified again.
 func TestKnownDocuments(t *testing.T) {
 	dir, parties := writeConvention(t, 3)
 	pin, known := parties[0].Convention.ID, filepath.Join(t.TempDir(), "known")

@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// MaxFiles bounds the files of one pattern that are followed at a time.
+	// MaxFiles limits the files of one pattern that are followed at a time.
 	MaxFiles = 64
-	// freshFor is the greatest age of a file that a new pattern reads.
+	// freshFor is the maximum age of the files that are read when a pattern is first followed.
 	freshFor = time.Hour
 )
 
@@ -29,78 +29,80 @@ func isPattern(path string) bool {
 	return strings.ContainsAny(path, "*?[") || directives.MatchString(path)
 }
 
-// tail is a place in one growing file, or in several.
-type tail interface {
+// tailer reads the lines appended to one file (follower) or to several (pattern).
+type tailer interface {
 	begin(now time.Time) error
 	read(most int64, take func(line []byte, long bool)) (more bool, err error)
-	places() places
-	resume(p places) error
-	missed() int // number of gaps since the last call
-	living() bool
+	positions() tailState
+	resume(p tailState) error
+	takeGaps() int // number of gaps since the last call
+	isOpen() bool
 	close()
 }
 
-// places is the state of a tail: the position in a single file, or the positions in the files of a
+// tailState is the saved state of a tailer: its position in a single file, or in each file of a
 // pattern.
-type places struct {
+type tailState struct {
 	Position Position            `json:"position"`
 	Files    map[string]Position `json:"files,omitempty"`
 }
 
-func (p places) equal(q places) bool { return p.Position == q.Position && maps.Equal(p.Files, q.Files) }
-
-// pattern follows all files with names of a pattern: files of several threads, or files that a
-// sensor names by time. No rotation renames them.
-type pattern struct {
-	globs []string
-	files map[string]*follower
-	since time.Time // a file with a later change is new, unless files has it
+func (p tailState) equal(q tailState) bool {
+	return p.Position == q.Position && maps.Equal(p.Files, q.Files)
 }
 
-func newPattern(paths ...string) *pattern {
-	p := &pattern{files: map[string]*follower{}}
+// globFollower tails all files that match a glob, such as per-thread or timestamped logs. It
+// assumes that rotation never renames them.
+type globFollower struct {
+	globs []string
+	files map[string]*follower
+	since time.Time // a file modified after this is new, unless it is already in files
+}
+
+func newGlobFollower(paths ...string) *globFollower {
+	p := &globFollower{files: map[string]*follower{}}
 	for _, path := range paths {
 		p.globs = append(p.globs, directives.ReplaceAllString(path, "*"))
 	}
 	return p
 }
 
-// threadsOf returns the pattern for the files that Suricata's threads write in place of path, such
-// as eve.1.json and eve.2.json for eve.json. It returns nil if path itself exists, or if there is
-// no such file.
-func threadsOf(path string) *pattern {
+// threadFilesOf returns the pattern for the files that Suricata's threads write in place of path,
+// such as eve.1.json and eve.2.json for eve.json. It returns nil if path itself exists, or if there
+// is no such file.
+func threadFilesOf(path string) *globFollower {
 	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	ext := filepath.Ext(path)
-	p := newPattern(path, strings.TrimSuffix(path, ext)+".[0-9]*"+ext)
-	if found, err := p.changed(time.Time{}); err != nil || len(found) == 0 {
+	p := newGlobFollower(path, strings.TrimSuffix(path, ext)+".[0-9]*"+ext)
+	if found, err := p.changedSince(time.Time{}); err != nil || len(found) == 0 {
 		return nil
 	}
 	return p
 }
 
 // begin starts with the files that have changed in the last hour, or with the newest one.
-func (p *pattern) begin(now time.Time) error {
+func (p *globFollower) begin(now time.Time) error {
 	if !p.since.IsZero() {
 		return nil
 	}
 	p.since = now.Add(-freshFor)
-	found, err := p.changed(time.Time{})
+	found, err := p.changedSince(time.Time{})
 	if n := len(found); n > 0 && !found[n-1].changed.After(p.since) {
 		p.since = found[n-1].changed.Add(-1)
 	}
 	return err
 }
 
-// matching is a file that the pattern names.
-type matching struct {
+// globMatch is a file that matches the glob.
+type globMatch struct {
 	name    string
 	changed time.Time
 }
 
-// changed returns the files that changed after a time, the oldest first.
-func (p *pattern) changed(after time.Time) (found []matching, err error) {
+// changedSince returns the files that changed after a time, the oldest first.
+func (p *globFollower) changedSince(after time.Time) (found []globMatch, err error) {
 	var names []string
 	for _, glob := range p.globs {
 		list, err := filepath.Glob(glob)
@@ -111,17 +113,17 @@ func (p *pattern) changed(after time.Time) (found []matching, err error) {
 	}
 	for _, name := range names {
 		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.ModTime().After(after) {
-			found = append(found, matching{name, info.ModTime()})
+			found = append(found, globMatch{name, info.ModTime()})
 		}
 	}
-	slices.SortFunc(found, func(a, b matching) int { return a.changed.Compare(b.changed) })
+	slices.SortFunc(found, func(a, b globMatch) int { return a.changed.Compare(b.changed) })
 	return found, nil
 }
 
 // read passes the added lines of every file to take, also of new files. Beyond MaxFiles it stops
 // following the file with the oldest change.
-func (p *pattern) read(most int64, take func(line []byte, long bool)) (more bool, err error) {
-	found, err := p.changed(p.since)
+func (p *globFollower) read(most int64, take func(line []byte, long bool)) (more bool, err error) {
+	found, err := p.changedSince(p.since)
 	if err != nil {
 		return false, err
 	}
@@ -140,14 +142,14 @@ func (p *pattern) read(most int64, take func(line []byte, long bool)) (more bool
 		}
 	}
 	for len(p.files) > MaxFiles && !more {
-		p.leaveOldest()
+		p.dropOldest()
 	}
 	return more, err
 }
 
-// leaveOldest stops following the file with the oldest change. Only files with a later change are
+// dropOldest stops following the file with the oldest change. Only files with a later change are
 // new from then on.
-func (p *pattern) leaveOldest() {
+func (p *globFollower) dropOldest() {
 	oldest, at := "", time.Time{}
 	for name := range p.files {
 		changed := time.Time{}
@@ -165,17 +167,17 @@ func (p *pattern) leaveOldest() {
 	}
 }
 
-func (p *pattern) places() places {
-	list := places{Position: Position{Since: p.since}, Files: map[string]Position{}}
+func (p *globFollower) positions() tailState {
+	list := tailState{Position: Position{Since: p.since}, Files: map[string]Position{}}
 	for name, f := range p.files {
 		list.Files[name] = f.position()
 	}
 	return list
 }
 
-// resume continues in the files of a stopped feed. A file that has vanished since is no gap:
-// sensors remove old files.
-func (p *pattern) resume(old places) error {
+// resume restores saved positions. A file that has vanished does not count as a gap, since sensors
+// remove old files.
+func (p *globFollower) resume(old tailState) error {
 	p.since = old.Position.Since
 	for name, place := range old.Files {
 		f := newFollower(name)
@@ -183,7 +185,7 @@ func (p *pattern) resume(old places) error {
 		if _, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		if err := f.resume(places{Position: place}); err != nil {
+		if err := f.resume(tailState{Position: place}); err != nil {
 			return err
 		}
 		p.files[name] = f
@@ -191,24 +193,24 @@ func (p *pattern) resume(old places) error {
 	return nil
 }
 
-func (p *pattern) missed() (n int) {
+func (p *globFollower) takeGaps() (n int) {
 	for _, f := range p.files {
-		n += f.missed()
+		n += f.takeGaps()
 	}
 	return n
 }
 
-// living reports whether a file is open.
-func (p *pattern) living() bool {
+// isOpen reports whether a file is open.
+func (p *globFollower) isOpen() bool {
 	for _, f := range p.files {
-		if f.living() {
+		if f.isOpen() {
 			return true
 		}
 	}
 	return false
 }
 
-func (p *pattern) close() {
+func (p *globFollower) close() {
 	for _, f := range p.files {
 		f.close()
 	}

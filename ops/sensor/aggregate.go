@@ -10,11 +10,11 @@ import (
 )
 
 const (
-	// maxPending bounds the packets that wait for further lines. Suricata writes the alerts of one
-	// packet one after the other, but another thread may write lines between them.
+	// maxPending limits the packets for which more alert lines may still arrive. Suricata writes a
+	// packet's alerts consecutively, but another thread's lines may come between them.
 	maxPending = 4096
-	// maxDistinct bounds the addresses and ports that all hits of one reading store, and so the
-	// memory: each takes about 64 bytes.
+	// maxDistinct limits the addresses and ports stored across all hits of one read. Each takes
+	// about 64 bytes of memory.
 	maxDistinct = 1 << 20
 )
 
@@ -44,10 +44,10 @@ type event struct {
 	lists      []string
 }
 
-// aggregate is a growing hit.
+// aggregate is a hit that is still collecting events.
 type aggregate struct {
 	id      groupID
-	room    *room
+	room    *quota
 	hit     hotline.Hit
 	anchor  time.Time
 	lines   int
@@ -57,73 +57,73 @@ type aggregate struct {
 	hints   map[netip.Addr]string // countries in the feed
 	remarks remark
 
-	// The fields below are for a feed that is followed.
+	// The remaining fields are used only when tailing a feed.
 	base    [3]uint   // totals of from, to and ports before a restart: lower bounds
 	dirty   bool      // the hit has grown since toldAt
-	told    bool      // the reader has returned the hit before
-	toldAt  time.Time // time of the last return
+	told    bool      // Poll has returned the hit before
+	toldAt  time.Time // when Poll last returned it
 	touched time.Time // time of the last event, by the reader's clock
 }
 
-// room bounds the number and the memory of hits. Hits that ring have their own room, so noise takes
-// no place from them.
-type room struct {
+// quota limits the number and memory of open hits. Hits that ring have a separate quota, so that
+// noise cannot crowd them out.
+type quota struct {
 	hits  int // at most Options.MaxHits
 	spare int // addresses and ports that the hits may still store
 }
 
-// gatherer turns observations into hits in two steps: lines of one packet into an event, events of
-// one attack into a hit.
-type gatherer struct {
+// aggregator turns observations into hits in two steps: lines of one packet into an event, events
+// of one attack into a hit.
+type aggregator struct {
 	source    string
 	territory *Prefixes
 	opt       *Options
 	pending   map[packetID]*event
 	queue     []packetID
-	open      map[opening]*aggregate
+	open      map[windowKey]*aggregate
 	all       []*aggregate
-	rooms     [2]room   // for hits that ring, and for all others
-	refused   int       // lines without room for their hit
+	quotas    [2]quota  // for hits that ring, and for all others
+	refused   int       // lines dropped because the quota was full
 	lost      int       // refused lines of hits that ring
-	follow    bool      // the feed goes on: makeRoom ends old hits in favour of new ones
-	now       time.Time // of the reader, in a followed feed
+	follow    bool      // tailing: evict old hits to admit new ones
+	now       time.Time // the reader's clock, when tailing
 	evicted   []*aggregate
-	left      uint64 // hits of the last reading that ring nowhere
+	left      uint64 // hits of the last read that are excluded from the triage queue
 }
 
-func newGatherer(source string, territory *Prefixes, opt *Options) *gatherer {
-	return &gatherer{
-		source: source, territory: territory, opt: opt, rooms: [2]room{{spare: maxDistinct}, {spare: maxDistinct}},
-		pending: make(map[packetID]*event), open: make(map[opening]*aggregate),
+func newAggregator(source string, territory *Prefixes, opt *Options) *aggregator {
+	return &aggregator{
+		source: source, territory: territory, opt: opt, quotas: [2]quota{{spare: maxDistinct}, {spare: maxDistinct}},
+		pending: make(map[packetID]*event), open: make(map[windowKey]*aggregate),
 	}
 }
 
 // observe takes one observation, and merges the lines of one packet. Only Suricata writes several
 // lines for one packet.
-func (g *gatherer) observe(o *observation) {
+func (g *aggregator) observe(o *observation) {
 	if g.source != SourceSuricata {
 		e := &event{observation: *o}
-		e.take(o)
-		g.count(e)
+		e.setFrom(o)
+		g.addEvent(e)
 		return
 	}
 	id := o.packet()
 	e, waiting := g.pending[id]
 	if !waiting {
 		if len(g.queue) == maxPending {
-			g.settle(g.queue[0])
+			g.flushPacket(g.queue[0])
 			g.queue = g.queue[1:]
 		}
 		e = &event{observation: *o}
 		g.pending[id] = e
 		g.queue = append(g.queue, id)
 	} else {
-		e.join(o)
+		e.merge(o)
 	}
-	e.take(o)
+	e.setFrom(o)
 }
 
-func (e *event) take(o *observation) {
+func (e *event) setFrom(o *observation) {
 	e.lines++
 	if o.listed {
 		e.lists = addSignature(e.lists, o.signature, &e.remarks)
@@ -132,10 +132,10 @@ func (e *event) take(o *observation) {
 	}
 }
 
-// join merges another line of the same packet. In any order of the lines, a rule that names
+// merge merges another line of the same packet. In any order of the lines, a rule that names
 // attacker and target beats a rule without these roles, a rule about behaviour beats an address
 // list, and an attack beats every other nature.
-func (e *event) join(o *observation) {
+func (e *event) merge(o *observation) {
 	e.remarks |= o.remarks &^ (remarkRoles | natureRemarks[o.nature])
 	switch {
 	case e.remarks&remarkOpposed != 0:
@@ -148,93 +148,93 @@ func (e *event) join(o *observation) {
 	}
 	if e.listed && !o.listed {
 		e.family, e.listed = o.family, false
-		e.become(o.nature)
+		e.setNature(o.nature)
 	} else if o.listed == e.listed && o.nature == hotline.HitAttack {
-		e.become(o.nature)
+		e.setNature(o.nature)
 	}
 }
 
-func (e *event) become(n hotline.HitNature) {
+func (e *event) setNature(n hotline.HitNature) {
 	e.remarks = e.remarks&^natureRemarks[e.nature] | natureRemarks[n]
 	e.nature = n
 }
 
-// settle ends the wait of a packet, and counts its event.
-func (g *gatherer) settle(id packetID) {
+// flushPacket stops waiting for more lines about a packet and adds its event to a hit.
+func (g *aggregator) flushPacket(id packetID) {
 	e := g.pending[id]
 	delete(g.pending, id)
-	g.count(e)
+	g.addEvent(e)
 }
 
-// count adds an event to its hit, and begins the hit if there is none. Without room for a new hit,
-// the event counts as refused.
-func (g *gatherer) count(e *event) {
+// addEvent adds an event to its hit, creating the hit if needed. If the quota is full, the event is
+// counted as refused.
+func (g *aggregator) addEvent(e *event) {
 	group := g.classify(e)
-	a := g.find(group, e.at)
+	a := g.findHit(group, e.at)
 	if a == nil {
-		if r := g.room(&group); r.hits >= g.opt.MaxHits && !g.makeRoom(r) {
+		if r := g.quotaFor(&group); r.hits >= g.opt.MaxHits && !g.evict(r) {
 			g.refused += e.lines
-			if r == &g.rooms[0] {
+			if r == &g.quotas[0] {
 				g.lost += e.lines
 			}
 			return
 		}
 		a = g.newAggregate(group, e)
-		g.enter(a)
+		g.insertHit(a)
 	}
-	g.add(a, e)
+	g.addToHit(a, e)
 }
 
-// opening is the key of a hit in gatherer.open: its group, and the window of its first event. A
+// windowKey is the key of a hit in aggregator.open: its group, and the window of its first event. A
 // group has at most one hit in each window, because a second event in the same window joins the
 // first hit.
-type opening struct {
+type windowKey struct {
 	groupID
-	window int64 // lengths of a window since 1970
+	window int64 // number of windows since 1970
 }
 
-func (g *gatherer) opening(id groupID, at time.Time) opening {
-	return opening{id, at.UnixMilli() / g.opt.Window.Milliseconds()}
+func (g *aggregator) windowKeyOf(id groupID, at time.Time) windowKey {
+	return windowKey{id, at.UnixMilli() / g.opt.Window.Milliseconds()}
 }
 
-// find returns the hit of a group for an event at a time, or nil. A group may have several hits,
+// findHit returns the hit of a group for an event at a time, or nil. A group may have several hits,
 // because the events of a report may come in any order of their times.
-func (g *gatherer) find(id groupID, at time.Time) *aggregate {
-	o := g.opening(id, at)
+func (g *aggregator) findHit(id groupID, at time.Time) *aggregate {
+	o := g.windowKeyOf(id, at)
 	for _, window := range []int64{o.window, o.window - 1, o.window + 1} {
 		o.window = window
-		if a := g.open[o]; a != nil && within(a.anchor, at, g.opt.Window) {
+		if a := g.open[o]; a != nil && inWindow(a.anchor, at, g.opt.Window) {
 			return a
 		}
 	}
 	return nil
 }
 
-// room returns the room for hits of a group.
-func (g *gatherer) room(id *groupID) *room {
+// quotaFor returns the quota that applies to a group's hits.
+func (g *aggregator) quotaFor(id *groupID) *quota {
 	if id.Measure == measureParty || g.opt.Rings(&hotline.Hit{Direction: id.Direction, Nature: id.Nature}) {
-		return &g.rooms[0]
+		return &g.quotas[0]
 	}
-	return &g.rooms[1]
+	return &g.quotas[1]
 }
 
-func (g *gatherer) enter(a *aggregate) {
+func (g *aggregator) insertHit(a *aggregate) {
 	a.room.hits++
-	g.open[g.opening(a.id, a.anchor)] = a
+	g.open[g.windowKeyOf(a.id, a.anchor)] = a
 	g.all = append(g.all, a)
 }
 
-// within reports whether an event at a time joins the hit with its first line at anchor. Lines may
-// be out of order, so the window reaches to both sides of anchor. The window does not move with
-// later events: an attack of a day rings each hour.
-func within(anchor, at time.Time, window time.Duration) bool {
+// inWindow reports whether an event belongs to the hit whose first line has the time anchor. Lines
+// may be out of order, so the window extends to both sides. It does not slide: an attack that lasts
+// a day alerts the operator every hour.
+func inWindow(anchor, at time.Time, window time.Duration) bool {
 	return at.Sub(anchor).Abs() <= window
 }
 
-func (g *gatherer) newAggregate(id groupID, e *event) *aggregate {
+func (g *aggregator) newAggregate(id groupID, e *event) *aggregate {
 	at := e.at.UnixMilli()
 	return &aggregate{
-		id: id, room: g.room(&id), anchor: e.at,
+		id: id, room: g.quotaFor(&id), anchor: e.at,
 		from: make(map[netip.Addr]struct{}), to: make(map[netip.Addr]struct{}), ports: make(map[uint16]struct{}),
 		hit: hotline.Hit{
 			Key: id.key(g.source, at), Source: g.source, Sensor: id.Sensor, First: at, Last: at, Nature: id.Nature,
@@ -245,8 +245,7 @@ func (g *gatherer) newAggregate(id groupID, e *event) *aggregate {
 	}
 }
 
-// add adds an event to a hit.
-func (g *gatherer) add(a *aggregate, e *event) {
+func (g *aggregator) addToHit(a *aggregate, e *event) {
 	h, at := &a.hit, e.at.UnixMilli()
 	h.First, h.Last = min(h.First, at), max(h.Last, at)
 	h.Count++
@@ -263,23 +262,22 @@ func (g *gatherer) add(a *aggregate, e *event) {
 		h.Flows = appendNew(h.Flows, e.flow, hotline.MaxHitFlows)
 	}
 	a.remarks |= e.remarks
-	h.From = g.show(a, h.From, a.from, e.from, e.hint[0])
+	h.From = g.addAddress(a, h.From, a.from, e.from, e.hint[0])
 	if e.to.IsValid() {
-		h.To = g.show(a, h.To, a.to, e.to, e.hint[1])
+		h.To = g.addAddress(a, h.To, a.to, e.to, e.hint[1])
 	}
-	if e.port != 0 && !distinguish(a.ports, e.port, a.room) {
+	if e.port != 0 && !addDistinct(a.ports, e.port, a.room) {
 		a.remarks |= remarkInexact
 	}
 }
 
-// show counts an address of a hit. It returns the list of shown addresses, with this one if there
-// is room.
-func (g *gatherer) show(a *aggregate, list []string, set map[netip.Addr]struct{}, addr netip.Addr,
+// addAddress counts an address for a hit, and returns list with the address appended if it fits.
+func (g *aggregator) addAddress(a *aggregate, list []string, set map[netip.Addr]struct{}, addr netip.Addr,
 	hint string) []string {
 	if _, known := set[addr]; known {
 		return list
 	}
-	if !distinguish(set, addr, a.room) {
+	if !addDistinct(set, addr, a.room) {
 		a.remarks |= remarkInexact
 	}
 	if len(list) >= hotline.MaxHitAddresses {
@@ -294,8 +292,8 @@ func (g *gatherer) show(a *aggregate, list []string, set map[netip.Addr]struct{}
 	return appendNew(list, addr.String(), hotline.MaxHitAddresses)
 }
 
-// distinguish adds a value to a set. It returns false if the set or the room is full.
-func distinguish[T comparable](set map[T]struct{}, value T, r *room) bool {
+// addDistinct adds a value to a set. It returns false if the set is full or the quota is used up.
+func addDistinct[T comparable](set map[T]struct{}, value T, r *quota) bool {
 	if _, known := set[value]; known {
 		return true
 	}
@@ -307,32 +305,32 @@ func distinguish[T comparable](set map[T]struct{}, value T, r *room) bool {
 	return true
 }
 
-// flush settles every waiting packet.
-func (g *gatherer) flush() {
+// flush turns every pending packet into an event.
+func (g *aggregator) flush() {
 	for _, id := range g.queue {
-		g.settle(id)
+		g.flushPacket(id)
 	}
 	g.queue = g.queue[:0]
 }
 
-// finish settles the waiting packets. It returns the hits by the time of their first event, and the
-// number of lines without a hit.
-func (g *gatherer) finish() (hits []hotline.Hit, below int) {
+// finish flushes pending packets. It returns the hits ordered by their first event, and the number
+// of lines that stayed below the threshold.
+func (g *aggregator) finish() (hits []hotline.Hit, below int) {
 	g.flush()
 	hits = make([]hotline.Hit, 0, len(g.all))
 	for _, a := range g.all {
-		if !a.reached(g.opt) {
+		if !a.reachedThreshold(g.opt) {
 			below += a.lines
 			continue
 		}
-		hits = append(hits, g.close(a))
+		hits = append(hits, g.buildHit(a))
 	}
 	slices.SortStableFunc(hits, func(a, b hotline.Hit) int { return cmp.Compare(a.First, b.First) })
 	return hits, below
 }
 
-// reached reports whether there are enough events for a hit.
-func (a *aggregate) reached(opt *Options) bool {
+// reachedThreshold reports whether there are enough events for a hit.
+func (a *aggregate) reachedThreshold(opt *Options) bool {
 	switch a.id.Measure {
 	case measureTargets:
 		return a.total(1) >= uint(opt.Sweep)
@@ -349,8 +347,8 @@ func (a *aggregate) total(i int) uint {
 	return max(a.base[i], []uint{uint(len(a.from)), uint(len(a.to)), uint(len(a.ports))}[i])
 }
 
-// close returns the hit with its totals, hint and notes.
-func (g *gatherer) close(a *aggregate) hotline.Hit {
+// buildHit returns the hit with its totals, hint and notes.
+func (g *aggregator) buildHit(a *aggregate) hotline.Hit {
 	h := a.hit
 	h.From, h.To, h.Signatures, h.Flows = slices.Clone(h.From), slices.Clone(h.To), slices.Clone(h.Signatures),
 		slices.Clone(h.Flows)
@@ -374,7 +372,7 @@ func (g *gatherer) close(a *aggregate) hotline.Hit {
 	return h
 }
 
-// addSignature appends a new signature, or remarks that the list is full.
+// addSignature appends a new signature, or sets a remark if the list is full.
 func addSignature(list []string, text string, remarks *remark) []string {
 	if len(list) >= hotline.MaxHitSignatures && !slices.Contains(list, text) {
 		*remarks |= remarkSignatures
@@ -382,7 +380,7 @@ func addSignature(list []string, text string, remarks *remark) []string {
 	return appendNew(list, text, hotline.MaxHitSignatures)
 }
 
-// appendNew appends value if it is new and the list is below its bound.
+// appendNew appends value if it is new and the list is below its limit.
 func appendNew[T comparable](list []T, value T, bound int) []T {
 	if len(list) >= bound || slices.Contains(list, value) {
 		return list

@@ -9,14 +9,14 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// listedDir holds, in the party's folder, the public files of nodes and officers with folders that
-// have left this machine.
+// listedDir is the subfolder for the public files of nodes and officers whose folders were moved
+// off this machine.
 const listedDir = "listed"
 
-// findListed names other files in the page for public files that are missing, because the folder
-// around them went to a node's machine or to an officer. Their content stands in the newest signed
-// directory.
-func (c *Ceremony) findListed() error {
+// restorePublicFiles restores public files that are missing because their folder went to a node's
+// machine or to an officer. It rebuilds them from the newest signed directory and points c.page at
+// the copies.
+func (c *Ceremony) restorePublicFiles() error {
 	if err := c.loadDocuments(); err != nil {
 		return err
 	}
@@ -26,21 +26,20 @@ func (c *Ceremony) findListed() error {
 		return nil
 	}
 	for i := range c.page.Nodes {
-		if err := c.findIn(&held.Directory, &c.page.Nodes[i]); err != nil {
+		if err := c.restorePublicFile(&held.Directory, &c.page.Nodes[i]); err != nil {
 			return err
 		}
 	}
 	for i := range c.page.Officers {
-		if err := c.findIn(&held.Directory, &c.page.Officers[i].Key); err != nil {
+		if err := c.restorePublicFile(&held.Directory, &c.page.Officers[i].Key); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// findIn writes a missing public file from the directory, and puts the new path in the place of the
-// old one.
-func (c *Ceremony) findIn(d *hotline.Directory, path *string) error {
+// restorePublicFile rebuilds a missing public file from d and updates path to point to it.
+func (c *Ceremony) restorePublicFile(d *hotline.Directory, path *string) error {
 	there, err := exists(*path)
 	if err != nil || there {
 		return err
@@ -60,8 +59,8 @@ func (c *Ceremony) findIn(d *hotline.Directory, path *string) error {
 	return ceremony.ReplaceDraft(*path, text)
 }
 
-// joins reports whether a node was added to a group that has nodes already.
-func (c *Ceremony) joins(node string) bool {
+// joinsExistingGroup reports whether a node was added to a group that has nodes already.
+func (c *Ceremony) joinsExistingGroup(node string) bool {
 	newest := c.docs.Directory(c.party)
 	for _, d := range c.docs.Directories[c.party] {
 		if d.Generation == newest.Generation {
@@ -71,8 +70,8 @@ func (c *Ceremony) joins(node string) bool {
 	return false
 }
 
-// tellChange tells how the group gets a directory that follows another.
-func (c *Ceremony) tellChange() error {
+// printImportSteps prints how to import the new directory into the running group.
+func (c *Ceremony) printImportSteps() error {
 	d := c.docs.Directory(c.party)
 	if d.Number == 1 {
 		return nil
@@ -92,7 +91,7 @@ func (c *Ceremony) tellChange() error {
 // startCommand returns the command that starts a node on its machine for the first time.
 func (c *Ceremony) startCommand(node string) string {
 	command := fmt.Sprintf("hotline node start %s", node)
-	if len(c.page.Nodes) > 1 && !c.joins(node) {
+	if len(c.page.Nodes) > 1 && !c.joinsExistingGroup(node) {
 		command += " --new-group"
 	}
 	return command
