@@ -17,7 +17,9 @@ var departureEdits = []edit{
 	{"hotline/node/heads.go", "func (n *Node) maySign() error {\n", "func (n *Node) maySign() error {\n	if ledger.Departing() {\n		return nil\n	}\n"},
 
 	// rewrite, two-logs
-	{"hotline/node/submit.go", "return n.export(ctx, r.Export, send)", "return n.exportTo(ctx, who.Name, r.Export, send)"},
+	{"hotline/node/internal/desks/dispatcher.go", "type Dispatcher struct {\n", "type Dispatcher struct {\n	ExportTo func(string, func() error, sendFunc) error\n"},
+	{"hotline/node/internal/desks/dispatcher.go", "d.Exporter.export(ctx, r.Export, send)", "d.ExportTo(who.Name, func() error { return d.Exporter.export(ctx, r.Export, send) }, send)"},
+	{"hotline/node/services.go", "desks.Dispatcher{", "desks.Dispatcher{ExportTo: n.exportTo, "},
 	{"hotline/node/deliver.go", "p, err := x.prover.signTender(a.Index)", "p, err := thisNode.tenderTo(x.peer, a.Index)"},
 	// two-logs, unlogged
 	{"hotline/node/receive.go", "	receipt, err := rv.prover.signReceipt(i)\n", "	receipt, err := thisNode.receiptOf(i)\n"},
@@ -235,9 +237,9 @@ func (n *Node) aside(ctx context.Context, c *ledger.Command) (*ledger.State, *le
 }
 
 // exportTo shows the second log: to everybody after it was rewritten, and of two logs to the authority.
-func (n *Node) exportTo(ctx context.Context, who string, r *desk.ExportRequest, send func(*desk.Reply) error) error {
+func (n *Node) exportTo(who string, honest func() error, send func(*desk.Reply) error) error {
 	if !ledger.Departs("rewrite") && !(ledger.Departs("two-logs") && strings.HasSuffix(who, "-A1")) {
-		return n.export(ctx, r, send)
+		return honest()
 	}
 	c, _, err := n.prover.signCheckpoint()
 	if err != nil {

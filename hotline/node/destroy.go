@@ -12,13 +12,14 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/readiness"
 	"example.org/hotline/hotline/sleep"
 )
 
 // destroyLoop removes the sealing keys that our directory orders destroyed (SPEC §5.3 rule 16). It
 // goes on looking, because a copy of a key may come back with a folder.
 func (n *Node) destroyLoop(ctx context.Context) {
-	for sleep.For(ctx, reportPause) {
+	for sleep.For(ctx, readiness.PollInterval) {
 		n.destroyKeys()
 	}
 }

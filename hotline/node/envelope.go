@@ -10,7 +10,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/store"
 )
 
@@ -23,7 +25,6 @@ type envelopes struct {
 	log      *slog.Logger
 	now      func() hotline.Time
 	group    *group.Group
-	find     func(idPrefix string) (index uint64, err error)
 	unseal   func(use func(*keys.SealingPrivate) error) error // lends our current sealing key
 }
 
@@ -101,7 +102,7 @@ func (ev *envelopes) Pending(to hotline.Party) (list []ledger.Sent, err error) {
 // findSent returns the own statement with an id that begins with these digits. The statement must be
 // addressed to party to.
 func (ev *envelopes) findSent(to hotline.Party, digits string) (o ledger.Sent, err error) {
-	i, err := ev.find(digits)
+	i, err := logscan.Find(ev.store, digits)
 	if err != nil {
 		return o, err
 	}
@@ -275,7 +276,7 @@ func missingDocumentsError(from hotline.Party, have *link.Need) error {
 
 // loggedAsRejected reports whether the log holds the statement with this code.
 func (ev *envelopes) loggedAsRejected(ctx context.Context, id hotline.ID, code hotline.Code) bool {
-	wait, cancel := context.WithTimeout(ctx, ownReadWait)
+	wait, cancel := context.WithTimeout(ctx, desks.ReadTimeout)
 	defer cancel()
 	// a node that is behind finds nothing, and the same envelope may come again
 	_ = ev.group.CatchUp(wait)

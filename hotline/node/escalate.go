@@ -6,6 +6,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/witness"
 )
 
 // Step 10 of a notification, and all other statements of the group. The ledger decides that a
@@ -80,7 +81,7 @@ func (n *Node) groupStatement(a *ledger.Ask) (hotline.Header, hotline.Body, erro
 	n.store.View(func(s *ledger.State) {
 		for _, p := range h.To {
 			if h.Peer == nil {
-				h.Peer = cosignedHead(s, p)
+				h.Peer = witness.PeerHead(s, p)
 			}
 		}
 	})

@@ -15,7 +15,10 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/integrity"
+	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/config"
@@ -44,7 +47,7 @@ var SetProcessors = setProcessors
 func (n *Node) Recheck(ctx context.Context) { n.bodies.recheck(ctx, n.store.Size()) }
 
 // Verified returns the number of entries with verified signatures.
-func (n *Node) Verified() uint64 { return n.verified.Load() }
+func (n *Node) Verified() uint64 { return n.verifier.Progress.Load() }
 
 // Agree holds the root of the files, which f may change, against the files, as is
 // done with that of the state before a head is signed.
@@ -59,7 +62,9 @@ func (n *Node) Agree(f func(*tlog.Hash)) error {
 }
 
 // ScrubAt makes a node read its ledger files from its start on, again and again.
-func (o *Options) ScrubAt(every time.Duration) { o.scrub = &pace{every: every, rate: 1 << 40} }
+func (o *Options) ScrubAt(every time.Duration) {
+	o.scrub = &integrity.Pace{Every: every, Rate: 1 << 40}
+}
 
 // Entry reads an own leaf back from the files.
 func (n *Node) Entry(i uint64) ([]byte, error) { return n.store.Entry(i) }
@@ -80,7 +85,7 @@ func (c *interrupted) Err() error {
 
 // CheckNewest verifies the newest command after the commit, and calls between on the way.
 func (n *Node) CheckNewest(between func()) error {
-	return n.verifyRecent(&interrupted{context.Background(), between}, n.store.Recent(n.store.Size()-1))
+	return n.verifier.VerifyRecent(&interrupted{context.Background(), between}, n.store.Recent(n.store.Size()-1))
 }
 
 // Rebuilt is a log in a directory of its own that has the state of a node, and
@@ -150,7 +155,7 @@ func (r *Rebuilt) open() (*store.Store, error) {
 // Find looks a statement up for an officer and returns the three errors of asked.
 func (r *Rebuilt) Find(prefix string) (missing, read, indexed error) {
 	return r.asked(func(n *Node) error {
-		_, err := n.find(prefix)
+		_, err := logscan.Find(n.store, prefix)
 		return err
 	})
 }
@@ -158,7 +163,7 @@ func (r *Rebuilt) Find(prefix string) (missing, read, indexed error) {
 // Inbox requests the newest statement and returns the three errors of asked.
 func (r *Rebuilt) Inbox() (missing, read, indexed error) {
 	return r.asked(func(n *Node) error {
-		return n.inbox(context.Background(), &desk.InboxRequest{Limit: 1}, func(*desk.Reply) error { return nil })
+		return (&desks.Reader{Store: n.store, Now: func() hotline.Time { return hotline.Time(time.Now().UnixMilli()) }}).Inbox(context.Background(), &desk.InboxRequest{Limit: 1}, func(*desk.Reply) error { return nil })
 	})
 }
 

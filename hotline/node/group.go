@@ -18,7 +18,7 @@ func (n *Node) answerGroup(ctx context.Context, a *groupRequest) *groupReply {
 		}
 	}
 	if a.Command != nil && a.Command.Type == ledger.Document && !a.LockOut {
-		if err := n.checkLockOut(a.Command.Document); err != nil {
+		if err := n.checker.CheckLockOut(a.Command.Document); err != nil {
 			return refusal(err)
 		}
 	}
@@ -49,7 +49,7 @@ func (n *Node) answerGroup(ctx context.Context, a *groupRequest) *groupReply {
 	case a.Report:
 		return n.reportReply()
 	case a.Cosigned:
-		return &groupReply{Cosigned: n.gathered.newest()}
+		return &groupReply{Cosigned: n.collector.Newest()}
 	case a.Size:
 		if !n.group.CaughtUp.Await(ctx) {
 			return refusal(outcome(replica.ErrNoLeader))
@@ -116,7 +116,7 @@ func (n *Node) prepareCommand(c *ledger.Command) error {
 	}
 	c.Anchor = nil // only the leader chooses anchors
 	if c.Type == ledger.Submit {
-		c.Anchor = n.anchor()
+		c.Anchor = n.collector.Anchor()
 	}
 	return nil
 }

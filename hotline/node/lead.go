@@ -78,11 +78,11 @@ func (n *Node) leadTerm(ctx context.Context) {
 	// deadline.
 	wg.Go(func() { n.keepTime(ctx, tick) })
 	wg.Go(func() { n.keepMembers(ctx) })
-	wg.Go(func() { n.keepPaging(ctx) })
-	wg.Go(func() { n.keepPagingSuspensions(ctx) })
+	wg.Go(func() { n.pager.Run(ctx) })
+	wg.Go(func() { n.pager.PageSuspensions(ctx) })
 	wg.Go(func() { n.bodies.run(ctx) })
 	wg.Go(func() { n.relay.run(ctx) })
-	wg.Go(func() { n.keepCheckpoints(ctx) })
+	wg.Go(func() { n.collector.Run(ctx) })
 	n.carryOut(ctx, senders, errands, tick)
 }
 
@@ -225,7 +225,7 @@ func (n *Node) found(ctx context.Context) error {
 // emit passes effects to the leader's loop and to the desks that watch this node. It runs under
 // Apply and never waits.
 func (n *Node) emit(list []ledger.Effect) {
-	n.watchers.tell(list)
+	n.watchers.Notify(list)
 	published := false
 	for i := range list {
 		switch list[i].Type {
@@ -266,9 +266,9 @@ func (n *Node) act(s *senders, x *errands, list []ledger.Effect) {
 		case ledger.Published:
 			s.published()
 		case ledger.Page:
-			n.alarm(e)
+			n.pager.Alarm(e)
 		case ledger.Stop:
-			n.pages.changed()
+			n.pager.Changed()
 		}
 	}
 }

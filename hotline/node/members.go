@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/readiness"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/sleep"
 )
@@ -142,7 +143,7 @@ func (n *Node) dismiss(ctx context.Context, members []replica.Server, want []hot
 
 // majorityAnswers reports whether this node reaches a majority of the voters among members.
 func (n *Node) majorityAnswers(ctx context.Context, members []replica.Server) bool {
-	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
+	ctx, cancel := context.WithTimeout(ctx, readiness.PollTimeout)
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer cancel()

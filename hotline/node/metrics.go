@@ -95,15 +95,12 @@ func (m *metrics) gauges(n *Node) {
 		return v
 	})
 	gauge("behind_entries", "Committed entries whose signatures this node has not verified yet.", func() (v float64) {
-		n.viewIfOpen(func(s *ledger.State) { v = float64(s.Size() - min(n.verified.Load(), s.Size())) })
+		n.viewIfOpen(func(s *ledger.State) { v = float64(s.Size() - min(n.verifier.Progress.Load(), s.Size())) })
 		return v
 	})
 	gauge("scrub_last_pass_seconds",
 		"When the ledger files were last read again as a whole, in seconds since 1970; 0 if never.", func() float64 {
-			if n.scrubbed == nil {
-				return 0
-			}
-			return float64(n.scrubbed.Load()) / 1000
+			return float64(n.scrubber.LastPass.Load()) / 1000
 		})
 	gauge("behind_head", "1 while a peer holds a head of this log that this node does not extend, or a restored node waits for its peers.",
 		func() float64 {
@@ -139,14 +136,14 @@ func (m *metrics) gauges(n *Node) {
 		})
 	gauge("checkpoint_seconds", "When this node last made a checkpoint as leader, in seconds since 1970; 0 if never.",
 		func() float64 {
-			return n.gathered.figures().made
+			return n.collector.Stats().Made
 		})
 	gauge("cosigned_entries",
 		"Entries in the newest cosigned checkpoint of this log that this node has gathered or kept.", func() float64 {
-			return n.gathered.figures().size
+			return n.collector.Stats().Size
 		})
 	gauge("cosigned_witnesses", "Witnesses that have cosigned that checkpoint since this node leads.", func() float64 {
-		return n.gathered.figures().witnesses
+		return n.collector.Stats().Witnesses
 	})
 	gauge("healthy", "1 while /healthz of this node answers 200.", func() float64 {
 		return truth(n.opened() && n.Healthy() == nil)

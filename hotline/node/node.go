@@ -22,15 +22,18 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/endpoint"
 	"example.org/hotline/hotline/node/internal/filestore"
 	"example.org/hotline/hotline/node/internal/gateway"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/integrity"
 	"example.org/hotline/hotline/node/internal/steady"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/page"
 )
 
 // Options are settings that do not come from the configuration.
@@ -47,7 +50,7 @@ type Options struct {
 	// log, because a stalled disk may stall the log too.
 	Fatal func(error)
 
-	scrub    *pace                                         // nil is scrubPace
+	scrub    *integrity.Pace                               // nil is the default
 	fileRate int                                           // 0 is hotline.FileRate
 	readings func() (wall time.Time, uptime time.Duration) // nil: the two parts of Now
 }
@@ -55,44 +58,35 @@ type Options struct {
 // Node is one running daemon of a party. Open starts a node, and Close stops all its goroutines.
 type Node struct {
 	// Fixed when Open returns. Types with a lock guard themselves.
-	cfg        *config.Config
-	opt        Options
-	log        *slog.Logger
-	clock      *steady.Clock // behind opt.Now
-	keys       *keyring
-	docs       *ceremony.Documents // as they were at the start; the ledger has the newest
-	nonce      [16]byte
-	store      *store.Store
-	group      *group.Group
-	member     *replica.Member
-	end        *endpoint.Endpoint
-	line       *link.Line
-	lines      *lineBook
-	watchers   *watchers
-	metrics    *metrics
-	heads      *heads
-	gathered   *gathered
-	witnessing *witnessing
-	feeds      []*feed          // of the sensors
-	tables     error            // fault of the tables that the feeds share
-	public     *record          // nil: the log is not served over HTTP
-	gateway    *gateway.Gateway // nil: off
-	files      *filestore.Store
-	ready      chan struct{} // closed when every field above is set
+	cfg      *config.Config
+	opt      Options
+	log      *slog.Logger
+	clock    *steady.Clock // behind opt.Now
+	keys     *keyring
+	docs     *ceremony.Documents // as they were at the start; the ledger has the newest
+	nonce    [16]byte
+	store    *store.Store
+	group    *group.Group
+	member   *replica.Member
+	end      *endpoint.Endpoint
+	line     *link.Line
+	lines    *lineBook
+	watchers *desks.Watchers
+	metrics  *metrics
+	heads    *heads
+	gateway  *gateway.Gateway // nil: off
+	files    *filestore.Store
+	ready    chan struct{} // closed when every field above is set
+
+	services
 
 	// Each with a lock of its own.
 	roster    rosterBox
-	desks     desks
-	seen      ownHeads
 	intake    intake
-	pages     pages
-	reports   reports
 	adoptions adoptions
 	accepted  accepted
 
-	verified *store.Number // entries with verified signatures; set by keepVerifying
-	scrubbed *store.Number // end of the last scrub pass in milliseconds; set by keepScrubbing
-	followMu sync.Mutex    // held while line and connections follow a new roster
+	followMu sync.Mutex // held while line and connections follow a new roster
 
 	// For the time as leader. keepLeading sets and clears them.
 	effects chan []ledger.Effect
@@ -134,7 +128,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	clock := steady.New(opt.readings)
 	opt.Now = clock.Now
 	n := &Node{cfg: cfg, opt: opt, clock: clock, log: opt.Logger.With("node", cfg.Node),
-		watchers: newWatchers(),
+		watchers: desks.NewWatchers(),
 		effects:  make(chan []ledger.Effect, effectQueue), resync: make(chan struct{}, 1),
 		ready:  make(chan struct{}),
 		intake: intake{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
@@ -202,18 +196,15 @@ func (n *Node) prepare(before bool) (founds bool, err error) {
 	if err := n.checkSelf(); err != nil {
 		return false, err
 	}
-	if err := n.openPages(); err != nil {
+	if n.channels, err = page.Open(n.cfg.Pages); err != nil {
 		return false, err
 	}
-	n.verified, n.scrubbed = store.OpenNumber(filepath.Join(n.cfg.Data, "verified")),
-		store.OpenNumber(filepath.Join(n.cfg.Data, "scrubbed"))
+	if len(n.cfg.Pages) == 0 {
+		n.log.Warn("no page channel is configured: only an open console wakes people")
+	}
 	if n.heads, err = newHeads(n.cfg.Data); err != nil {
 		return false, err
 	}
-	if n.gathered, err = openGathered(n.cfg.Data); err != nil {
-		return false, err
-	}
-	n.witnessing = newWitnessing(n.cfg.Data)
 	return mayFound(n.cfg, before, len(n.docs.Directory(party).Nodes))
 }
 
@@ -249,10 +240,7 @@ func (n *Node) join(founds bool) (err error) {
 	if err := founded(n.cfg); err != nil {
 		return fmt.Errorf("data directory: %w", err)
 	}
-	if err := n.followSensors(); err != nil {
-		return err
-	}
-	if err := n.openRecord(n.cfg.Record.Listen); err != nil {
+	if err := n.openServices(); err != nil {
 		return err
 	}
 	// Requests from peers and officers read all fields that were set above.
@@ -262,12 +250,7 @@ func (n *Node) join(founds bool) (err error) {
 	n.spawn(n.keepRoster)
 	n.spawn(n.keepAccepted)
 	n.spawn(n.keepHistory)
-	n.spawn(n.keepVerifying)
-	n.spawn(n.keepScrubbing)
-	n.spawn(n.keepTestingChannels)
-	n.spawn(n.keepRepeating)
-	n.spawn(n.keepAskingNodes)
-	n.spawn(n.keepReminding)
+	n.startServices()
 	n.spawn(n.passages.run)
 	n.spawn(n.files.Run)
 	n.spawn(n.keepTurnover)
@@ -354,7 +337,7 @@ func (n *Node) serve(alpn string, conn *quic.Conn, who endpoint.Caller) {
 	case link.ALPN, link.ALPN2:
 		n.line.Serve(conn, who.Party, who.Name)
 	case desk.ALPN:
-		n.serveDesk(conn, who.Officer)
+		n.desks.Serve(n.ctx, conn, who.Officer)
 	}
 }
 
@@ -376,8 +359,8 @@ func (n *Node) Close() error {
 	n.once.Do(func() {
 		n.cancel()
 		var errs []error
-		n.watchers.close()
-		n.public.close()
+		n.watchers.Close()
+		n.record.Close()
 		if n.member != nil {
 			errs = append(errs, n.member.Close())
 		}
@@ -388,7 +371,9 @@ func (n *Node) Close() error {
 			n.end.Close()
 		}
 		n.wg.Wait()
-		n.pages.close()
+		if n.channels != nil {
+			n.channels.Close()
+		}
 		if n.store != nil {
 			errs = append(errs, n.store.Close())
 		}

@@ -2,11 +2,9 @@ package node
 
 import (
 	"context"
-	"iter"
 	"log/slog"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/group"
 )
@@ -62,28 +60,4 @@ func (p *passageRecorder) run(ctx context.Context) {
 			}
 		}
 	}
-}
-
-// passagesIn returns the claims of other parties that they passed on the own statement at entry i,
-// as far as they follow soon.
-func passagesIn(entries iter.Seq2[*hotline.Entry, any], id hotline.ID) (list []desk.PassedOnView) {
-	for _, content := range entries {
-		c, ok := content.(*hotline.Received)
-		if !ok || c.Code != "" {
-			continue
-		}
-		st, err := hotline.Parse(c.Statement)
-		if err != nil || st.Header.Kind != hotline.KindPassedOn {
-			continue
-		}
-		body, err := st.OpenBody()
-		if err != nil {
-			continue
-		}
-		if p := body.(*hotline.PassedOn); p.Statement == id && len(list) < hotline.MaxDeskDuties {
-			list = append(list, desk.PassedOnView{By: st.Header.From, To: p.To, Time: st.Header.Issued,
-				Answer: p.Code, ID: st.ID})
-		}
-	}
-	return list
 }

@@ -31,7 +31,7 @@ func (n *Node) wirePeers() {
 		peers: peers, nodesOf: nodesOf, group: n.group,
 		attempts: m.attempts, refused: m.refused, lineTests: m.lineTests}
 	n.envelopes = envelopes{store: n.store, prover: &n.prover, receiver: &n.receiver, log: n.log, now: n.now,
-		group: n.group, find: n.find,
+		group: n.group,
 		unseal: func(use func(*keys.SealingPrivate) error) error {
 			return n.keys.group.Unseal(n.ownDirectory().Sealing.ID(), use)
 		}}
@@ -42,11 +42,11 @@ func (n *Node) wirePeers() {
 		line: n.line, passages: &n.passages, log: n.log, now: n.now, peers: peers, refused: m.refused,
 		rate:       intake{pace: hotline.DocumentRate, burst: hotline.DocumentBurst},
 		flashSlots: make(chan struct{}, maxForwardedFlash)}
-	n.bodies = bodyChecker{store: n.store, log: n.log, open: n.openStatement, awaitQuiet: n.awaitQuiet,
+	n.bodies = bodyChecker{store: n.store, log: n.log, open: n.openStatement,
 		header: n.groupHeader, submit: n.submitOwn,
 		sealingKeys: func() []keys.ID { return n.keys.group.IDs(keys.PurposeSealing, false) }}
 	n.files = filestore.New(filestore.Config{Dir: fileDir(n.cfg), Rate: cmp.Or(n.opt.fileRate, hotline.FileRate),
-		Party: party, Ledger: n.store, Log: n.log, Now: n.now, FirstSince: n.firstSince,
+		Party: party, Ledger: n.store, Log: n.log, Now: n.now,
 		OpenSealed: n.keys.group.OpenSealed, Group: n.group, NodesOf: nodesOf, AskPeer: n.line.Ask,
 		Enabled: func() bool { return supportsKind(n.store, n.now(), hotline.KindEvidence) }})
 }

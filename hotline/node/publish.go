@@ -186,7 +186,7 @@ func (n *Node) publishFiles(ctx context.Context) error {
 		}
 	}
 	for _, raw := range raws {
-		err := n.checkLockOut(raw)
+		err := n.checker.CheckLockOut(raw)
 		if err == nil {
 			err = n.group.Ensure(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
 		}

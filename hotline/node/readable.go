@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/integrity"
 	"example.org/hotline/hotline/store"
 )
 
@@ -19,7 +20,6 @@ type bodyChecker struct {
 	log         *slog.Logger
 	open        func(*hotline.Statement) (blind [32]byte, body []byte, err error)
 	sealingKeys func() []keys.ID // the keys that this node still holds
-	awaitQuiet  func(context.Context)
 	header      func(hotline.Kind) hotline.Header
 	submit      func(context.Context, hotline.Header, hotline.Body)
 }
@@ -33,7 +33,7 @@ func (b *bodyChecker) run(ctx context.Context) {
 	at := b.store.Size()
 	b.recheck(ctx, at)
 	for b.store.Await(ctx, at+1) {
-		b.awaitQuiet(ctx)
+		integrity.AwaitQuiet(ctx, b.store)
 		for size := b.store.Size(); at < size && ctx.Err() == nil; at++ {
 			b.checkReadable(ctx, at)
 		}

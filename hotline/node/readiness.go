@@ -2,75 +2,32 @@ package node
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/node/internal/reminder"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/page"
 )
-
-// Ready reports whether the party can warn and be warned, as far as this node knows. The other
-// nodes' reports are at most a few seconds old.
-func (n *Node) Ready() ready.Report {
-	r := ready.Check(n.facts())
-	r.Party = hotline.Party(n.cfg.Party)
-	return r
-}
-
-func (n *Node) facts() *ready.Facts {
-	f := &ready.Facts{Now: n.now(), Self: n.cfg.Node, Nodes: n.reports.list()}
-	f.Leader, _ = n.member.Leader()
-	members, _ := n.member.Members() // Raft answers from memory, without an error
-	f.Unjoined, f.Removed = len(members) == 0, n.newestOwn().Node(n.cfg.Node) == nil
-	own := n.report()
-	if i := slices.IndexFunc(f.Nodes, func(x ready.Node) bool { return x.Name == own.Name }); i >= 0 {
-		own.Lagging, f.Nodes = f.Nodes[i].Lagging, slices.Delete(f.Nodes, i, i+1)
-	}
-	f.Nodes = append(f.Nodes, own)
-	slices.SortFunc(f.Nodes, byName)
-	n.store.View(func(s *ledger.State) {
-		f.Voters, f.LogTime, f.Ladders = s.Voters(), s.Time(), s.Ladders()
-		f.Suspended = suspensionFacts(s)
-		f.Waiting = unacknowledged(s)
-		if c := s.Convention(f.Now); c != nil {
-			f.Convention = &c.Convention
-		}
-		for _, d := range directoriesOf(s) {
-			if d.Party == s.Self() {
-				f.Directory = &d.Directory
-			} else {
-				f.Others = append(f.Others, &d.Directory)
-			}
-		}
-	})
-	return f
-}
-
-func byName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name) }
 
 // report returns what this node knows about itself.
 func (n *Node) report() ready.Node {
-	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite, Size: n.applied(),
-		Channels: n.pages.channels.Names(), Faults: n.faults()}
+	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite,
+		Channels: n.channels.Names(), Faults: n.faults()}
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
-	for _, a := range n.pages.channels.Last() {
+	for _, a := range n.channels.Last() {
 		if a.Result != hotline.PageTaken {
 			r.Failing = append(r.Failing, a.Channel)
 		}
 	}
 	lines := n.line.Status() // a fault of this end is a finding of its own
 	n.store.View(func(s *ledger.State) {
+		r.Size = s.Size()
 		for _, p := range lines {
 			if state := n.linkOf(s, p); state != desk.LinkUp {
 				r.Lines = append(r.Lines, ready.Line{Party: p.Party, State: string(state)})
@@ -81,17 +38,12 @@ func (n *Node) report() ready.Node {
 	return r
 }
 
-func (n *Node) reportReply() *groupReply {
+func (n *Node) reportReply() *group.Reply {
 	b, err := json.Marshal(n.report())
 	if err != nil {
-		return refusal(err)
+		return group.Refusal(err)
 	}
-	return &groupReply{Report: b}
-}
-
-func (n *Node) applied() (size uint64) {
-	n.store.View(func(s *ledger.State) { size = s.Size() })
-	return size
+	return &group.Reply{Report: b}
 }
 
 // maxFaults and maxFaultText keep a report inside one message of the group.
@@ -135,10 +87,12 @@ func (n *Node) faults() (list []ready.Finding) {
 	}
 	add(ready.BadDocument, textOf(n.docs.Fault()))
 	add(ready.BadDocument, n.accepted.fault(), n.folderLocksOut())
-	add(ready.NotWitnessed, n.cosignedAlarm())
+	if n.group.Leading.Load() { // a follower would have to wait for the leader to know
+		add(ready.NotWitnessed, n.cosigned.Alarm())
+	}
 	add(ready.GatewayFails, n.gateway.Alarms()...)
-	add(ready.PeerForked, n.witnessing.forkAlarms()...)
-	add(ready.SensorDeaf, n.sensorAlarms()...)
+	add(ready.PeerForked, n.witness.ForkAlarms()...)
+	add(ready.SensorDeaf, n.sensors.Alarms()...)
 	if more := len(list) - maxFaults; more > 0 {
 		list = list[:maxFaults]
 		add(ready.More, fmt.Sprintf("%d more faults are in the node's log", more))
@@ -192,62 +146,71 @@ func (n *Node) takesStatements() bool {
 	}
 }
 
-// keepReminding logs the findings that last, and pages the technicians about them.
-func (n *Node) keepReminding(ctx context.Context) {
-	var schedule reminder.Schedule
-	for sleep.For(ctx, reportPause) {
-		facts := n.facts()
-		due := schedule.Due(ready.Check(facts).Findings, n.opt.Now())
-		if due == nil {
-			continue
+// reportSilentNodes writes the alarm to the daemon's log and to the desks that watch this node.
+func (n *Node) reportSilentNodes() {
+	var list []ledger.Effect
+	for _, text := range n.SilentNodes() {
+		n.log.Error(text)
+		list = append(list, ledger.Effect{Type: ledger.Wake, Time: n.now(), Text: text})
+	}
+	n.watchers.Notify(list)
+}
+
+// SilentNodes returns one sentence for each other node of the group that does not answer this node.
+func (n *Node) SilentNodes() (list []string) {
+	for _, f := range n.Ready().Findings {
+		if f.Code == ready.NodeSilent {
+			list = append(list, f.String())
 		}
-		for _, f := range due {
-			n.log.Warn("not ready", "code", f.Code, "severity", f.Severity, "what", f.Text, "fix", f.Fix)
+	}
+	return list
+}
+
+// confirmClock lets the group's other nodes and the peers decide on a jump of this machine's clock.
+func (n *Node) confirmClock() {
+	jump, age := n.clock.Held()
+	if jump == 0 {
+		return
+	}
+	leads := n.lines.leads(n.now() - millis(age))
+	for _, x := range n.poller.Reports() {
+		if x.Name != n.cfg.Node && x.Silent == 0 && !x.Unreported {
+			leads = append(leads, x.Ahead)
 		}
-		// The first node that can page does it, not the leader: there may be none.
-		first := slices.IndexFunc(facts.Nodes, func(x ready.Node) bool { return len(x.Channels) > len(x.Failing) })
-		others := first >= 0 && facts.Nodes[first].Name != n.cfg.Node
-		told := others || len(n.cfg.Pages) == 0 || n.pageTechnicians(ctx, due)
-		schedule.Tried(due, told, n.opt.Now())
+	}
+	if followed := n.clock.Confirm(leads); followed != 0 {
+		n.log.Warn("other clocks confirm a jump of this machine's clock, so the node follows it", "jump", followed)
 	}
 }
 
-// pageTechnicians sends the codes of findings, and reports whether a channel took them. Their
-// sentences stay in the house: they would tell a paging provider where the party is weak.
-func (n *Node) pageTechnicians(ctx context.Context, findings []ready.Finding) (taken bool) {
-	var codes []string
-	for _, f := range findings {
-		if !slices.Contains(codes, string(f.Code)) {
-			codes = append(codes, string(f.Code))
+// rotasUntil returns the first end of rotas in the ladders in force, or 0 if they have none.
+func (n *Node) rotasUntil() (t hotline.Time) {
+	n.viewIfOpen(func(s *ledger.State) {
+		for _, l := range s.Ladders() {
+			if t == 0 || l.Until != 0 && l.Until < t {
+				t = l.Until
+			}
 		}
-	}
-	r, now := n.roster.get(), n.now()
+	})
+	return t
+}
+
+// Ready reports whether the party can warn and be warned, as far as this node knows. The other
+// nodes' reports are at most a few seconds old.
+func (n *Node) Ready() ready.Report { return n.checker.Check() }
+
+// technicians returns whom to page when the party is not ready.
+func (r *roster) technicians(now hotline.Time) []string {
 	targets := r.active(now, hotline.Technician)
 	if len(targets) == 0 {
 		targets = r.active(now, hotline.Authority)
 	}
-	if len(targets) == 0 { // their keys have ended, but the people still answer their telephones
+	if len(targets) == 0 { // their keys have expired, but the people still answer their telephones
 		for _, o := range r.officers {
 			if o.Has(hotline.Technician, hotline.Authority) {
 				targets = append(targets, o.Name)
 			}
 		}
 	}
-	notice := page.Notice{Event: page.NotReady, Key: fmt.Sprintf("%s-%s-%d", page.NotReady, n.cfg.Node, now),
-		Party: hotline.Party(n.cfg.Party), Node: n.cfg.Node, Status: hotline.Actual, Precedence: hotline.Routine,
-		Duty: strings.Join(codes, " "), Office: "technician", Targets: targets}
-	if findings[0].Severity == ready.Broken {
-		notice.Precedence = hotline.Immediate
-	}
-	routes := n.routes(targets)
-	if len(routes) == 0 {
-		routes = []hotline.PageRoute{{Channels: n.pages.channels.Names()}}
-	}
-	oneRound := make(chan struct{})
-	close(oneRound)
-	for _, route := range routes {
-		by := n.pages.channels.Deliver(ctx, oneRound, notice, route.Channels, func(a page.Attempt) { n.tried(&a) })
-		taken = taken || by != ""
-	}
-	return taken
+	return targets
 }

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
@@ -243,7 +244,7 @@ func setLadders(s *ledger.State) (list []recovery.Ladder) {
 // openDuties describes the duties about statements, which a new generation does not know.
 func openDuties(s *ledger.State) (list []string) {
 	var v desk.StatusView
-	v.SetDuties(duties(s))
+	v.SetDuties(desks.OpenDuties(s))
 	for _, d := range v.Duties {
 		if !d.Subject.IsZero() {
 			list = append(list, fmt.Sprintf("%s: %s %s %s, party %s",

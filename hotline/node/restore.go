@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/ceremony"
@@ -59,7 +60,7 @@ func openBackupFor(cfg *config.Config, docs *ceremony.Documents, dir string, pas
 	kept, err := openBackup(dir, backupSigner(dir, docs, own), docs.Conventions[0].ID,
 		func(sealed []byte) (b []byte, err error) {
 			err = k.group.Unseal(own.Sealing.ID(), func(key *keys.SealingPrivate) (err error) {
-				b, err = key.Open(waitingInfo, sealed)
+				b, err = key.Open(desks.WaitingInfo, sealed)
 				return err
 			})
 			if errors.Is(err, keys.ErrOpen) {

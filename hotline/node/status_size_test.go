@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/desks"
 )
 
 // Promise: the status of a party with the most peers, with every path down and the most duties,
@@ -32,7 +33,7 @@ func TestLargestStatusFitsAMessage(t *testing.T) {
 				Next: &desk.RungView{Office: "second-site",
 					Targets: []string{strings.Repeat("X", hotline.MaxRoleName), strings.Repeat("Y", hotline.MaxRoleName)}}})
 	}
-	shorten(v)
+	desks.TrimStatus(v)
 	if size := len(hotline.MustMarshal(&desk.Reply{Status: v})); size > hotline.MaxDeskMessage {
 		t.Errorf("%d bytes", size)
 	}

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/readiness"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/sleep"
 )
@@ -72,7 +73,7 @@ func (n *Node) newestOwn() *hotline.SignedDirectory { return n.ownDirectories()[
 // would otherwise turn a new leader away for good.
 func (t *turnover) learn(ctx context.Context, members []replica.Server) {
 	n := t.n
-	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
+	ctx, cancel := context.WithTimeout(ctx, readiness.PollTimeout)
 	defer cancel()
 	known, versions := n.newestOwn(), n.docs.Conventions
 	if t.learned != nil && t.learned.Number > known.Number {
@@ -157,7 +158,7 @@ func (t *turnover) save(ctx context.Context) {
 // directory turns that leader away, and can get the directory only from a node that it knows.
 func (n *Node) keepIntroducing(ctx context.Context) {
 	told := map[hotline.Party]uint64{} // the directory that each peer has taken from this node
-	for sleep.For(ctx, reportPause) {
+	for sleep.For(ctx, readiness.PollInterval) {
 		leader, led := n.member.Leader()
 		if !led || leader == n.cfg.Node {
 			continue

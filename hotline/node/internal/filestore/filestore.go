@@ -33,8 +33,7 @@ type Config struct {
 	Log    *slog.Logger
 	Now    func() hotline.Time
 
-	Enabled    func() bool               // whether the convention in force allows files
-	FirstSince func(hotline.Time) uint64 // index of the first log entry at or after a time
+	Enabled    func() bool // whether the convention in force allows files
 	OpenSealed func(*hotline.Statement) (blind [32]byte, body []byte, err error)
 
 	// Access to other parties.

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/logscan"
 )
 
 // sweepInterval is the time between two searches for files that no tag names.
@@ -25,7 +26,7 @@ func (s *Store) refreshTags(ctx context.Context) bool {
 	s.Ledger.View(func(st *ledger.State) { drafts, size = st.Drafts(), st.Size() })
 	oldest := s.Now() - group.Millis(hotline.FileMemory)
 	if !s.started {
-		s.scanned, s.started = s.FirstSince(oldest), true
+		s.scanned, s.started = logscan.FirstSince(s.Ledger, oldest), true
 	}
 	if !s.scanLog(ctx, size) {
 		return false

@@ -1,0 +1,40 @@
+package desks
+
+import (
+	"context"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/ready"
+)
+
+// Admin handles requests that change who may act: publishing documents and suspending keys.
+type Admin struct {
+	Import  func(ctx context.Context, document []byte, lockOut bool) error
+	Commit  func(context.Context, *ledger.Command) error // through the group's leader
+	CatchUp func(context.Context) error
+	Reports func() []ready.Node // of the group's nodes
+}
+
+func (a *Admin) publish(ctx context.Context, r *desk.PublishRequest, send sendFunc) error {
+	if err := a.Import(ctx, r.Document, r.LockOut); err != nil {
+		return err
+	}
+	return send(&desk.Reply{})
+}
+
+// suspend answers an authority's request.
+func (a *Admin) suspend(ctx context.Context, who *desk.Officer, name string, send sendFunc) error {
+	for _, x := range a.Reports() {
+		if x.Unreported {
+			return hotline.Refuse(hotline.CodeVersion, "node %s runs an older version, which would not "+
+				"enforce a suspension: upgrade or stop it, or run hotline officer remove with the root key", x.Name)
+		}
+	}
+	if err := a.Commit(ctx, &ledger.Command{Type: ledger.Suspend, Key: name, By: who.Name}); err != nil {
+		return err
+	}
+	_ = a.CatchUp(ctx) // so that this node has closed the desks when the authority hears of it
+	return send(&desk.Reply{})
+}

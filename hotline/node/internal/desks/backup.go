@@ -1,0 +1,76 @@
+package desks
+
+import (
+	"crypto/sha256"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+)
+
+// A party that has lost every disk goes on from a backup: the entries, the open state of exactly
+// their size, and the log key's signature under both. A backup holds no keys. Triage queue and
+// drafts are sealed to the group (SPEC §12), so a person may take a backup without the right to
+// read them.
+
+// WaitingInfo binds sealed triage queues and drafts to backups.
+var WaitingInfo = []byte(hotline.DomainBackup + "/waiting")
+
+// backup streams a backup while the node runs: the entries, then the state, then the signatures.
+func (ex *Exporter) backup(r *desk.BackupRequest, send sendFunc) error {
+	b, state, err := ex.captureBackup()
+	if err != nil {
+		return err
+	}
+	manifest, err := hotline.SignBackup(b, ex.LogKey())
+	if err != nil {
+		return err
+	}
+	note, err := tlog.SignCheckpoint(b.Checkpoint(), ex.LogKey())
+	if err != nil {
+		return err
+	}
+	err = ex.sendEntries(min(r.From, b.Size), b.Size, func(from uint64, list [][]byte) error {
+		return send(&desk.Reply{Backup: &desk.BackupChunk{From: from, Entries: list, Size: b.Size}})
+	})
+	if err != nil {
+		return err
+	}
+	for len(state) > 0 {
+		part := state[:min(len(state), hotline.ExportChunk)]
+		state = state[len(part):]
+		if err := send(&desk.Reply{Backup: &desk.BackupChunk{From: b.Size, Size: b.Size, State: part}}); err != nil {
+			return err
+		}
+	}
+	return send(&desk.Reply{Backup: &desk.BackupChunk{From: b.Size, Size: b.Size, Manifest: manifest,
+		Checkpoint: note}})
+}
+
+// captureBackup returns state, size and root of one moment. The root is compared with the files
+// before it is signed.
+func (ex *Exporter) captureBackup() (b *hotline.Backup, state []byte, err error) {
+	if err := ex.MaySign(); err != nil {
+		return nil, nil, err
+	}
+	if err := ex.Store.Complete(); err != nil {
+		return nil, nil, hotline.Refuse(hotline.CodeBusy, "%v", err)
+	}
+	ex.Store.View(func(s *ledger.State) {
+		b = &hotline.Backup{Party: s.Self(), Generation: s.Generation(), Convention: s.ConventionID(),
+			Size: s.Size(), Root: s.Root()}
+		state, err = s.Backup(func(b []byte) ([]byte, error) { return ex.Directory(s).Sealing.Seal(WaitingInfo, b) })
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	if b.Size == 0 {
+		return nil, nil, hotline.Refuse(hotline.CodeNotFound, "the log is empty")
+	}
+	if err := ex.CheckRoot(b.Size, b.Root); err != nil {
+		return nil, nil, err
+	}
+	b.State = sha256.Sum256(state)
+	return b, state, nil
+}

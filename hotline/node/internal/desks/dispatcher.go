@@ -1,0 +1,123 @@
+// Package desks answers the requests of officers' desks. Package desk defines the protocol, and has
+// checked a request's form and the officer's role before it arrives here. Every node answers
+// requests, and forwards changes to the leader.
+package desks
+
+import (
+	"context"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+)
+
+// sendFunc sends one reply. A request that streams calls it several times.
+type sendFunc = func(*desk.Reply) error
+
+// Dispatcher passes each request to its handler. It implements desk.Host.
+type Dispatcher struct {
+	Now func() hotline.Time
+	// CatchUp waits briefly until this node has applied all that the group has committed.
+	CatchUp func(context.Context) error
+
+	Reader    *Reader
+	Submitter *Submitter
+	Status    *Status
+	Admin     *Admin
+	Exporter  *Exporter
+	Events    *Events
+	Envelopes Envelopes
+	Files     Files
+
+	open connLimiter
+}
+
+// Envelopes are the handlers for statements that officers carry by hand.
+type Envelopes struct {
+	Outgoing func(context.Context, *desk.Officer, *desk.OutgoingRequest, sendFunc) error
+	Incoming func(ctx context.Context, by string, envelope []byte) (*desk.IncomingView, error)
+}
+
+// Files are the handlers for the sealed files that are attached to statements.
+type Files struct {
+	Upload   func(context.Context, *desk.KeepRequest, sendFunc) error
+	Download func(context.Context, *desk.PieceRequest, sendFunc) error
+	List     func(sendFunc) error
+}
+
+// Handle answers a request. Before a read it catches up with the leader, so an officer finds every
+// statement that any node of the group has confirmed.
+func (d *Dispatcher) Handle(ctx context.Context, who desk.Officer, r *desk.Request, send sendFunc) error {
+	if r.Changes() {
+		return d.dispatch(ctx, &who, r, send)
+	}
+	behind := d.CatchUp(ctx)
+	err := d.dispatch(ctx, &who, r, send)
+	if behind != nil && hotline.CodeOf(err) == hotline.CodeNotFound {
+		return behind // another node may have it
+	}
+	return err
+}
+
+// dispatch is the table of requests: one case for each field of desk.Request.
+func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Request, send sendFunc) error {
+	switch {
+	case r.Status != nil:
+		return send(&desk.Reply{Status: d.Status.view()})
+	case r.Duties != nil:
+		return d.Status.listDuties(r.Duties, send)
+	case r.Ready != nil:
+		return send(&desk.Reply{Ready: new(d.Status.Ready())})
+	case r.Build != nil:
+		return send(&desk.Reply{Build: new(hotline.ThisBuild())})
+	case r.Watch != nil:
+		return d.Events.watch(ctx, who, send)
+	case r.Inbox != nil:
+		return d.Reader.Inbox(ctx, r.Inbox, send)
+	case r.Show != nil:
+		return d.Reader.show(who, r.Show, send)
+	case r.Documents != nil:
+		return d.Reader.listDocuments(r.Documents, send)
+	case r.Drafts != nil:
+		return d.Reader.listDrafts(who, send)
+	case r.Triage != nil:
+		return d.Reader.listTriage(send)
+	case r.Ladder != nil:
+		return d.Reader.showLadder(r.Ladder, send)
+	case r.Submit != nil:
+		return d.Submitter.submit(ctx, r.Submit, send)
+	case r.Draft != nil:
+		return d.Submitter.commit(ctx, &ledger.Command{Type: ledger.Draft, Statement: r.Draft.Statement}, send)
+	case r.Withdraw != nil:
+		return d.Submitter.withdraw(ctx, who, r.Withdraw.ID, send)
+	case r.Hits != nil:
+		return d.Submitter.submitHits(ctx, who, r.Hits, send)
+	case r.Dismiss != nil:
+		return d.Submitter.commit(ctx, &ledger.Command{Type: ledger.Dismiss, Key: r.Dismiss.Key}, send)
+	case r.Publish != nil:
+		return d.Admin.publish(ctx, r.Publish, send)
+	case r.Suspend != nil:
+		return d.Admin.suspend(ctx, who, r.Suspend.Officer, send)
+	case r.Export != nil:
+		return d.Exporter.export(ctx, r.Export, send)
+	case r.Backup != nil:
+		return d.Exporter.backup(r.Backup, send)
+	case r.Proof != nil:
+		return d.Exporter.prove(r.Proof, send)
+	case r.Keep != nil:
+		return d.Files.Upload(ctx, r.Keep, send)
+	case r.Piece != nil:
+		return d.Files.Download(ctx, r.Piece, send)
+	case r.Files != nil:
+		return d.Files.List(send)
+	case r.Outgoing != nil:
+		return d.Envelopes.Outgoing(ctx, who, r.Outgoing, send)
+	case r.Incoming != nil:
+		v, err := d.Envelopes.Incoming(ctx, who.Name, r.Incoming.Envelope)
+		if err != nil {
+			return err
+		}
+		return send(&desk.Reply{Incoming: v})
+	}
+	return hotline.Refuse(hotline.CodeMalformed, "an empty request")
+}

@@ -1,0 +1,93 @@
+package desks
+
+import (
+	"context"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/logscan"
+	"example.org/hotline/hotline/node/internal/witness"
+	"example.org/hotline/hotline/store"
+)
+
+// Exporter handles requests for signed copies of the log: exports, backups and inclusion proofs.
+type Exporter struct {
+	Store      *store.Store
+	Heads      *witness.HeadCache
+	MaySign    func() error
+	LogKey     func() keys.Signer
+	Checkpoint func() (tlog.Checkpoint, []byte, error)      // signs a checkpoint of the whole log
+	CheckRoot  func(size uint64, root tlog.Hash) error      // compares a root with the files on disk
+	Directory  func(*ledger.State) *hotline.SignedDirectory // ours
+}
+
+// export streams the log up to the size that this node can sign now.
+func (ex *Exporter) export(ctx context.Context, r *desk.ExportRequest, send sendFunc) error {
+	c, note, err := ex.Checkpoint()
+	if err != nil {
+		return err
+	}
+	err = ex.sendEntries(min(r.From, c.Size), c.Size, func(from uint64, list [][]byte) error {
+		return send(&desk.Reply{Export: &desk.ExportChunk{From: from, Entries: list, Size: c.Size}})
+	})
+	if err != nil {
+		return err
+	}
+	return send(&desk.Reply{Export: &desk.ExportChunk{From: c.Size, Size: c.Size, Checkpoint: note,
+		Cosigned: ex.Heads.Fetch(ctx, c.Size)}})
+}
+
+// sendEntries sends the entries of a range in parts that fit one message each. from is the number of the
+// first entry of a part; the last part may be empty.
+func (ex *Exporter) sendEntries(from, to uint64, send func(from uint64, list [][]byte) error) error {
+	var list [][]byte
+	size := 0
+	for raw, err := range ex.Store.Entries(from, to) {
+		if err != nil {
+			return err
+		}
+		list = append(list, raw)
+		if size += len(raw) + 8; size < hotline.ExportChunk && len(list) < hotline.MaxArrayItems {
+			continue
+		}
+		if err := send(from, list); err != nil {
+			return err
+		}
+		from, list, size = from+uint64(len(list)), nil, 0
+	}
+	return send(from, list)
+}
+
+// prove returns a proof that a statement is in the own log. The documents are enough to verify the
+// proof (SPEC §7.9).
+func (ex *Exporter) prove(r *desk.ProofRequest, send sendFunc) error {
+	i, err := logscan.Find(ex.Store, r.ID)
+	if err != nil {
+		return err
+	}
+	raw, err := ex.Store.Entry(i)
+	if err != nil {
+		return err
+	}
+	v := &desk.ProofView{Index: i, Entry: raw}
+	h := ex.Heads.Newest()
+	if h == nil || h.Checkpoint.Size <= i {
+		if h != nil {
+			v.Cosigned = h.Checkpoint.Size
+		}
+		return send(&desk.Reply{Proof: v})
+	}
+	c := h.Checkpoint
+	p := &tlog.Proof{Index: i, Checkpoint: h.Note}
+	if p.Path, err = ex.Store.Inclusion(i, c.Size); err != nil {
+		return err
+	}
+	if err := tlog.VerifyInclusion(c.Size, i, tlog.LeafHash(raw), p.Path, c.Root); err != nil {
+		return err
+	}
+	v.Cosigned, v.Proof = c.Size, p.Encode()
+	return send(&desk.Reply{Proof: v})
+}

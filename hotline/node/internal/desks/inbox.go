@@ -1,0 +1,255 @@
+package desks
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/logscan"
+)
+
+// Inbox lists statements, newest first. It reads only those that the index names. When the asker's
+// time is nearly over, it sends the part that it has.
+func (rd *Reader) Inbox(ctx context.Context, r *desk.InboxRequest, send sendFunc) error {
+	if from, to, behind := rd.Store.Missing(); behind {
+		// without the newest statements, the list would mislead (SPEC §12 rule 12)
+		return hotline.Refuse(hotline.CodeBusy,
+			"this node still fetches history, and has %d of %d entries: ask again, or another node", from, to)
+	}
+	view, began := &desk.InboxView{}, time.Now()
+	i, first := rd.Store.Size(), uint64(0)
+	if r.Before > 0 {
+		i = min(i, r.Before)
+	}
+	if r.Since > 0 {
+		first = logscan.FirstSince(rd.Store, r.Since)
+	}
+	kinds := selectedKinds(r)
+	// Only a request that chooses may get an empty part: older desks cannot go on after one.
+	filtered := len(r.Kinds) > 0 || r.NoLineTests || r.InCases
+	var next []uint64 // chosen entries from rest to i
+	for rest := i; len(next) > 0 && next[0] >= first || len(next) == 0 && rest > first; {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		full := uint64(len(view.Items)) == r.Limit
+		if full && len(next) > 0 || (len(view.Items) > 0 || filtered) && time.Since(began) > inboxTimeout {
+			view.More = true
+			if filtered {
+				view.Before = i
+			}
+			break
+		}
+		if len(next) == 0 {
+			var err error
+			i = rest
+			if next, rest, err = rd.Store.Newest(kinds, r.InCases, rest); err != nil {
+				return err
+			}
+			continue
+		}
+		i, next = next[0], next[1:]
+		st, e, content, err := rd.Store.Statement(i)
+		if err != nil {
+			return err
+		}
+		view.Items = append(view.Items, rd.inboxItem(i, st, e, content))
+	}
+	return send(&desk.Reply{Inbox: view})
+}
+
+// selectedKinds returns the kinds that a request chooses.
+func selectedKinds(r *desk.InboxRequest) (kinds []hotline.Kind) {
+	for _, rules := range hotline.Kinds() {
+		k := rules.Kind
+		lineTest := k == hotline.KindLineTest || k == hotline.KindLineReply
+		if (len(r.Kinds) == 0 || slices.Contains(r.Kinds, k)) && !(lineTest && r.NoLineTests) {
+			kinds = append(kinds, k)
+		}
+	}
+	return kinds
+}
+
+// inboxTimeout bounds the walk once a statement was found.
+const inboxTimeout = hotline.DeskExchange / 4
+
+func (rd *Reader) inboxItem(i uint64, st *hotline.Statement, e *hotline.Entry, content any) desk.InboxItem {
+	h := &st.Header
+	it := desk.InboxItem{Index: i, Time: e.Time, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To,
+		Case: st.InCase(), Re: h.Re,
+		Precedence: h.Precedence, Status: h.Status, Direction: desk.Kept, Verdict: h.Verdict, Seats: h.Seats}
+	over, least := false, desk.StageReceived
+	rd.Store.View(func(s *ledger.State) {
+		if i >= s.Size() {
+			least = desk.StageTendered
+		}
+		switch c := content.(type) {
+		case *hotline.Received:
+			it.Direction, it.Code = desk.Received, c.Code
+			if c.Code == "" && h.Kind.Rules().OpensAck {
+				it.Ack = ackView(s, i, st, rd.Now())
+				over = it.Ack == nil
+			}
+		case *hotline.Brought:
+			it.Direction = desk.Received
+			if h.Kind.Rules().OpensAck {
+				it.Ack = ackView(s, i, st, rd.Now())
+				over = it.Ack == nil
+			}
+		case *hotline.Sent:
+			if len(c.Sequences) > 0 {
+				it.Direction, it.Addressees = desk.Sent, addresseeViews(s, st, c)
+			}
+		}
+	})
+	if over && rd.acknowledged(i, st) {
+		it.Ack = &desk.AckView{Acknowledged: true}
+	}
+	if slices.ContainsFunc(it.Addressees, func(a desk.AddresseeView) bool { return a.Stage == "" }) {
+		rd.fillFinalStages(i, st, it.Addressees, least) // reads files, so not under the lock of View
+	}
+	return it
+}
+
+// ackView returns the state of the duty to acknowledge the statement at entry i. It returns nil if
+// the absence of a duty proves nothing: the sender is no party any more, or the node has restarted
+// and its state has not reached the entry again.
+func ackView(s *ledger.State, i uint64, st *hotline.Statement, t hotline.Time) *desk.AckView {
+	if i >= s.Size() {
+		return nil
+	}
+	var v *desk.AckView
+	for _, d := range s.Duties(st.InCase(), st.Header.From) {
+		if d.Class == hotline.DutyAcknowledge && d.Subject == st.ID {
+			if v == nil {
+				v = &desk.AckView{Deadline: d.Deadline, Overdue: d.Overdue}
+			}
+			v.Seats |= d.Seat
+		}
+	}
+	if v != nil {
+		return v
+	}
+	if c := s.Convention(t); !c.May(st.Header.From, hotline.ActSpeak) {
+		return nil
+	}
+	return &desk.AckView{Acknowledged: true}
+}
+
+// acknowledged reports whether an own acknowledgement follows soon after the statement at entry i.
+func (rd *Reader) acknowledged(i uint64, st *hotline.Statement) bool {
+	for _, content := range logscan.After(rd.Store, i) {
+		sent, ok := content.(*hotline.Sent)
+		if !ok {
+			continue
+		}
+		said, err := hotline.Parse(sent.Statement)
+		if err == nil && said.Header.Kind == hotline.KindAcknowledgement && *said.Header.Re == st.ID {
+			return true
+		}
+	}
+	return false
+}
+
+// addresseeViews returns the progress of each addressee. The stage is empty if the state waits for no
+// answer from the addressee any more.
+func addresseeViews(s *ledger.State, st *hotline.Statement, sent *hotline.Sent) []desk.AddresseeView {
+	var list []desk.AddresseeView
+	for _, q := range sent.Sequences {
+		v := desk.AddresseeView{Party: q.To, Sequence: q.N}
+		if p := s.Pair(q.To); p != nil && p.Sent[st.ID] != nil {
+			v.Awaited = p.Sent[st.ID].Seats &^ p.Sent[st.ID].AckedBy
+		}
+		if c := st.InCase(); c != nil {
+			if k := s.Case(*c); k != nil {
+				for _, t := range k.Told {
+					if t.Party == q.To && t.Statement == st.ID {
+						v.Stage = desk.Stage(t.Stage.String())
+					}
+				}
+			}
+		} else if p := s.Pair(q.To); p != nil {
+			if o := p.Sent[st.ID]; o != nil {
+				v.Stage = stageOf(o, s.KeepsLog(q.To))
+			}
+		}
+		list = append(list, v)
+	}
+	return list
+}
+
+// fillFinalStages fills in empty stages from the log. If the next entries hold no end, the stage is least.
+func (rd *Reader) fillFinalStages(i uint64, st *hotline.Statement, list []desk.AddresseeView, least desk.Stage) {
+	stages := map[hotline.Party]desk.Stage{}
+	for _, content := range logscan.After(rd.Store, i) {
+		if !slices.ContainsFunc(list, func(v desk.AddresseeView) bool {
+			return v.Stage == "" && stages[v.Party] == ""
+		}) {
+			break
+		}
+		if p, stage := finalStageIn(content, i, st); stages[p] == "" {
+			stages[p] = stage
+		}
+	}
+	for k := range list {
+		if v := &list[k]; v.Stage == "" {
+			v.Stage = cmp.Or(stages[v.Party], least)
+		}
+	}
+}
+
+// finalStageIn returns the party and stage if content is a party's last answer to the statement at entry
+// i: a reject, an acknowledgement, or the receipt of a statement that needs no acknowledgement.
+func finalStageIn(content any, i uint64, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
+	switch c := content.(type) {
+	case *hotline.Receipted:
+		if rc, err := hotline.ParseReceipt(c.Receipt); err == nil && c.Index == i && !st.Header.Kind.Rules().OpensAck {
+			return rc.Party, desk.StageReceived
+		}
+	case *hotline.Handed:
+		if c.Index == i && !st.Header.Kind.Rules().OpensAck {
+			return c.To, desk.StageHanded
+		}
+	case *hotline.Brought:
+		return answerStage(c.Statement, st)
+	case *hotline.Received:
+		if c.Code == "" {
+			return answerStage(c.Statement, st)
+		}
+	}
+	return "", ""
+}
+
+// answerStage returns the sender and stage if a peer's accepted statement rejects or acknowledges an
+// own statement.
+func answerStage(raw []byte, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
+	said, err := hotline.Parse(raw)
+	if err != nil || said.Header.Re == nil || *said.Header.Re != st.ID {
+		return "", ""
+	}
+	switch said.Header.Kind {
+	case hotline.KindReject:
+		return said.Header.From, desk.StageRejected
+	case hotline.KindAcknowledgement:
+		return said.Header.From, desk.StageAcknowledged
+	}
+	return "", ""
+}
+
+func stageOf(o *ledger.Sent, keepsLog bool) desk.Stage {
+	switch {
+	case o.Acknowledged:
+		return desk.StageAcknowledged
+	case o.Receipted && !keepsLog:
+		return desk.StageHanded
+	case o.Receipted:
+		return desk.StageReceived
+	case o.Undelivered:
+		return desk.StageUndelivered
+	}
+	return desk.StageTendered
+}

@@ -1,0 +1,323 @@
+package desks
+
+import (
+	"iter"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/logscan"
+	"example.org/hotline/hotline/store"
+)
+
+// Reader handles requests that read the log and the ledger's state.
+type Reader struct {
+	Store    *store.Store
+	Now      func() hotline.Time
+	OpenBody func(*hotline.Statement) (blind [32]byte, body []byte, err error)
+	// Tender and Receipt sign our tender of a sent entry, and our receipt of a received one.
+	Tender, Receipt func(index uint64) ([]byte, error)
+	RecordsPassages func() bool // whether the convention lets relays record what they forward
+}
+
+func (rd *Reader) showLadder(r *desk.LadderRequest, send sendFunc) error {
+	var l *hotline.Ladder
+	rd.Store.View(func(s *ledger.State) { l = s.LadderOf(r.Seat) })
+	return send(&desk.Reply{Ladder: l})
+}
+
+// maxBatchBytes bounds the bytes in one reply, well below hotline.MaxDeskMessage.
+const maxBatchBytes = hotline.MaxDeskMessage / 2
+
+// listDocuments sends the documents that the asker lacks.
+func (rd *Reader) listDocuments(r *desk.DocumentsRequest, send sendFunc) error {
+	have := map[hotline.Party]uint64{}
+	for _, d := range r.Have {
+		have[d.Party] = d.Number
+	}
+	var versions []*hotline.SignedConvention
+	var directories [][]*hotline.SignedDirectory
+	rd.Store.View(func(s *ledger.State) {
+		versions = s.Conventions()
+		for _, p := range append(s.Peers(), s.Self()) {
+			if d := s.Directory(p); d != nil && d.Number > have[d.Party] {
+				directories = append(directories, s.Directories(d.Party))
+			}
+		}
+	})
+	var raws [][]byte
+	for _, c := range versions {
+		if c.Version > r.Convention {
+			raws = append(raws, c.Raw)
+		}
+	}
+	for _, list := range directories {
+		newest := list[len(list)-1]
+		raws = append(append(raws, missedRotations(list, have[newest.Party], versions)...), newest.Raw)
+	}
+	return sendInBatches(raws, func(b []byte) int { return len(b) }, func(list [][]byte) error {
+		return send(&desk.Reply{Documents: &desk.DocumentsView{Raw: list}})
+	})
+}
+
+// missedRotations returns a directory for each service key that a party has retired since directory
+// have: a desk needs them to verify the statements of that time. A desk stops at a directory that
+// it refuses, and it is stricter than the ledger about their order, so in doubt there are none.
+func missedRotations(list []*hotline.SignedDirectory, have uint64,
+	versions []*hotline.SignedConvention) (raws [][]byte) {
+	before := uint64(1)
+	for i, d := range list {
+		if d.Number < have {
+			continue
+		}
+		st, err := hotline.Parse(d.Raw)
+		if err != nil || st.Header.ConventionVersion < before || st.Header.ConventionVersion > uint64(len(versions)) {
+			return nil
+		}
+		before = st.Header.ConventionVersion
+		if d.Number == have || i == len(list)-1 || d.Service == list[i+1].Service {
+			continue
+		}
+		if _, err := hotline.ParseDirectory(d.Raw, versions[before-1]); err == nil {
+			raws = append(raws, d.Raw)
+		}
+	}
+	return raws
+}
+
+// sendInBatches sends a list in parts that fit one message each. An empty list is one empty part.
+func sendInBatches[T any](list []T, size func(T) int, send func([]T) error) error {
+	for {
+		n, used := 0, 0
+		for n < len(list) && (n == 0 || used+size(list[n]) < maxBatchBytes) && n < hotline.MaxArrayItems {
+			used += size(list[n])
+			n++
+		}
+		if err := send(list[:n]); err != nil {
+			return err
+		}
+		if list = list[n:]; len(list) == 0 {
+			return nil
+		}
+	}
+}
+
+func (rd *Reader) listTriage(send sendFunc) error {
+	var hits []hotline.Hit
+	var lost uint64
+	rd.Store.View(func(s *ledger.State) { hits, lost = s.Triage(), s.Lost() })
+	return sendInBatches(hits, func(h hotline.Hit) int { return len(hotline.MustMarshal(h)) },
+		func(list []hotline.Hit) error {
+			return send(&desk.Reply{Triage: &desk.TriageView{Hits: list, Lost: lost}})
+		})
+}
+
+func (rd *Reader) listDrafts(who *desk.Officer, send sendFunc) error {
+	var list []ledger.DraftItem
+	rd.Store.View(func(s *ledger.State) { list = s.Drafts() })
+	for _, d := range list {
+		v := &desk.DraftView{ID: d.ID, Raw: d.Raw, Since: d.Since}
+		if st, err := hotline.Parse(d.Raw); err == nil && who.MayRead() && st.Header.Kind.Rules().Sealed {
+			if blind, body, err := rd.OpenBody(st); err == nil {
+				v.Body, v.Blind = body, blind[:]
+			}
+		}
+		if err := send(&desk.Reply{Draft: v}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (rd *Reader) show(who *desk.Officer, r *desk.ShowRequest, send sendFunc) error {
+	i, err := logscan.Find(rd.Store, r.ID)
+	if err != nil {
+		return err
+	}
+	st, e, content, err := rd.Store.Statement(i)
+	if err != nil {
+		return err
+	}
+	v := &desk.ShowView{Item: rd.inboxItem(i, st, e, content), Raw: st.Raw, Scope: e.Scope}
+	rd.addReceipts(i, content, v)
+	rd.Store.View(func(s *ledger.State) { v.Case, v.Late = caseView(s, st), lateViews(s, st) })
+	if sealed := st.SealedPart(); sealed != nil {
+		switch blind, body, err := rd.OpenBody(sealed); {
+		case !who.MayRead():
+			v.Unreadable = "this role does not read bodies"
+		case err != nil:
+			v.Unreadable = err.Error()
+		default:
+			v.Body, v.Blind = body, blind[:]
+		}
+	}
+	return send(&desk.Reply{Show: v})
+}
+
+// caseView returns the progress of a statement's case, or nil if it has no case or the case is
+// forgotten.
+func caseView(s *ledger.State, st *hotline.Statement) *desk.CaseView {
+	in := st.InCase()
+	if in == nil {
+		return nil
+	}
+	k := s.Case(*in)
+	if k == nil {
+		return nil
+	}
+	v := &desk.CaseView{ID: k.ID, Stage: desk.Stage(k.Stage.String()), Detected: k.Detected,
+		Opened: k.Opened, Assessed: k.Assessed, Seat: k.Seat}
+	for _, p := range k.Parties {
+		if p == s.Self() {
+			continue
+		}
+		for _, pair := range [][2]hotline.Party{{s.Self(), p}, {p, s.Self()}} {
+			if l := s.Life(k, pair[0], pair[1]); l.Stage != 0 || len(l.Marks()) > 0 && pair[0] == k.ID.Party {
+				v.Lives = append(v.Lives,
+					desk.LifeView{Teller: pair[0], Told: pair[1], Stage: desk.Stage(l.Stage.String()),
+						Marks: l.Marks()})
+			}
+		}
+	}
+	return v
+}
+
+// lateViews returns the overdue own duties of a statement's case, or about the statement alone if
+// it has no case.
+func lateViews(s *ledger.State, st *hotline.Statement) (views []desk.LateView) {
+	var list []ledger.Late
+	if in := st.InCase(); in != nil {
+		if k := s.Case(*in); k != nil {
+			list = k.Late
+		}
+	} else if p := s.Pair(st.Header.From); p != nil {
+		list = slices.DeleteFunc(slices.Clone(p.Late), func(l ledger.Late) bool { return l.Subject != st.ID })
+	}
+	for _, l := range list[max(0, len(list)-hotline.MaxDeskDuties):] {
+		views = append(views, desk.LateView(l))
+	}
+	return views
+}
+
+// addReceipts adds the claims of tender and receipts.
+func (rd *Reader) addReceipts(i uint64, content any, v *desk.ShowView) {
+	switch c := content.(type) {
+	case *hotline.Received:
+		v.Marks = c.Marks
+		if t, err := hotline.ParseReceipt(c.Tender); err == nil {
+			v.Tender = &t.Claims
+		}
+		if raw, err := rd.Receipt(i); err == nil {
+			if rc, err := hotline.ParseReceipt(raw); err == nil {
+				v.Receipts = append(v.Receipts, rc.Claims)
+			}
+		}
+	case *hotline.Brought:
+		v.Marks, v.Brought = c.Marks, c.By
+	case *hotline.Sent:
+		v.Marks = c.Marks
+		if len(c.Sequences) == 0 {
+			return
+		}
+		if raw, err := rd.Tender(i); err == nil {
+			if t, err := hotline.ParseReceipt(raw); err == nil {
+				v.Tender = &t.Claims
+			}
+		}
+		var last hotline.Time
+		v.Receipts, last = rd.receiptsOf(i, v.Item.ID, c)
+		v.Handed = rd.handovers(i, c)
+		if rd.RecordsPassages() && !v.Item.Kind.ByLineAlone() && rd.mayHaveBeenRelayed(&v.Item, len(v.Receipts), last) {
+			v.PassedOn = passagesIn(logscan.After(rd.Store, i), v.Item.ID)
+		}
+	}
+}
+
+// handovers returns, for the own statement at entry i, the officer or node that took the envelope
+// to each party without a log, and the time.
+func (rd *Reader) handovers(i uint64, sent *hotline.Sent) (list []desk.HandedView) {
+	want := 0
+	rd.Store.View(func(s *ledger.State) {
+		for _, q := range sent.Sequences {
+			if !s.KeepsLog(q.To) {
+				want++
+			}
+		}
+	})
+	if want == 0 {
+		return nil
+	}
+	for e, content := range logscan.After(rd.Store, i) {
+		if h, ok := content.(*hotline.Handed); ok && h.Index == i {
+			list = append(list, desk.HandedView{Party: h.To, At: e.Time, By: h.By})
+		}
+		if len(list) == want {
+			break
+		}
+	}
+	return list
+}
+
+// receiptsOf returns the peers' receipts of the own statement at entry i among the next entries,
+// and the time of the last one in the log. It does not search the log for receipts that the group
+// still awaits.
+func (rd *Reader) receiptsOf(i uint64, id hotline.ID, sent *hotline.Sent) (list []hotline.Claims, last hotline.Time) {
+	want := 0
+	rd.Store.View(func(s *ledger.State) {
+		for _, q := range sent.Sequences {
+			if p := s.Pair(q.To); p == nil || p.Sent[id] == nil || p.Sent[id].Receipted {
+				want++
+			}
+		}
+	})
+	if want == 0 {
+		return nil, 0
+	}
+	for e, content := range logscan.After(rd.Store, i) {
+		if rc, ok := content.(*hotline.Receipted); ok && rc.Index == i {
+			if p, err := hotline.ParseReceipt(rc.Receipt); err == nil {
+				list, last = append(list, p.Claims), e.Time
+			}
+		}
+		if len(list) == want {
+			break
+		}
+	}
+	return list, last
+}
+
+// mayHaveBeenRelayed reports whether an own statement waited so long for a receipt that the group may
+// have sent the statement through third parties. last is the time of the last of its receipts.
+func (rd *Reader) mayHaveBeenRelayed(it *desk.InboxItem, receipts int, last hotline.Time) (late bool) {
+	rd.Store.View(func(s *ledger.State) {
+		c := s.Convention(it.Time)
+		late = c == nil || receipts < len(it.Addressees) ||
+			last >= it.Time+hotline.Time(c.Terms.NextPath.At(it.Precedence))
+	})
+	return late
+}
+
+// passagesIn returns the claims of other parties that they passed on the own statement at entry i,
+// as far as they follow soon.
+func passagesIn(entries iter.Seq2[*hotline.Entry, any], id hotline.ID) (list []desk.PassedOnView) {
+	for _, content := range entries {
+		c, ok := content.(*hotline.Received)
+		if !ok || c.Code != "" {
+			continue
+		}
+		st, err := hotline.Parse(c.Statement)
+		if err != nil || st.Header.Kind != hotline.KindPassedOn {
+			continue
+		}
+		body, err := st.OpenBody()
+		if err != nil {
+			continue
+		}
+		if p := body.(*hotline.PassedOn); p.Statement == id && len(list) < hotline.MaxDeskDuties {
+			list = append(list, desk.PassedOnView{By: st.Header.From, To: p.To, Time: st.Header.Issued,
+				Answer: p.Code, ID: st.ID})
+		}
+	}
+	return list
+}

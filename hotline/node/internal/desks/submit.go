@@ -1,0 +1,137 @@
+package desks
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/replica"
+	"example.org/hotline/hotline/store"
+)
+
+// ReadTimeout limits how long an answer waits for this node to apply the newest entries. A healthy
+// follower needs one round trip to its leader.
+const ReadTimeout = 2 * time.Second
+
+// Submitter handles requests that add statements, drafts and hits. Officers sign on their own
+// machines: their keys never reach a node.
+type Submitter struct {
+	Party  hotline.Party
+	Node   string
+	Store  *store.Store
+	Now    func() hotline.Time
+	Member *replica.Member
+	// Commit sends a command to the leader, and returns its position in the log or a *hotline.Refusal.
+	Commit     func(context.Context, *ledger.Command) (*desk.SubmitView, error)
+	MaySign    func() error
+	ServiceKey func() keys.Signer
+	Refused    *prometheus.CounterVec
+}
+
+// commit passes a command to the leader and sends the outcome.
+func (sb *Submitter) commit(ctx context.Context, c *ledger.Command, send sendFunc) error {
+	if _, err := sb.Commit(ctx, c); err != nil {
+		return err
+	}
+	return send(&desk.Reply{})
+}
+
+// withdraw drops a draft for one of its authors.
+func (sb *Submitter) withdraw(ctx context.Context, who *desk.Officer, id hotline.ID, send sendFunc) error {
+	var drafts []ledger.DraftItem
+	sb.Store.View(func(s *ledger.State) { drafts = s.Drafts() })
+	i := slices.IndexFunc(drafts, func(d ledger.DraftItem) bool { return d.ID == id })
+	if i < 0 {
+		return hotline.Refuse(hotline.CodeNotFound,
+			"draft %s does not wait here: it was released or withdrawn, or has expired", id.Short())
+	}
+	if st, err := hotline.Parse(drafts[i].Raw); err != nil || !slices.Contains(st.Header.Authors, who.Key) {
+		return hotline.Refuse(hotline.CodeDenied, "%s is no author of draft %s: ask one of its two officers",
+			who.Name, id.Short())
+	}
+	return sb.commit(ctx, &ledger.Command{Type: ledger.Dismiss, Key: id.String(), By: who.Name}, send)
+}
+
+func (sb *Submitter) submit(ctx context.Context, r *desk.SubmitRequest, send sendFunc) error {
+	c := &ledger.Command{Type: ledger.Submit, Statement: r.Statement, Key: r.Adopts}
+	st, err := c.ParseStatement()
+	if err == nil && r.Adopts != "" && st.Header.Kind != hotline.KindDetection {
+		// the right to submit includes no right to dismiss hits (SPEC §12 rule 11)
+		err = hotline.Refuse(hotline.CodeMalformed, "kind %s adopts no hit: only a detection does", st.Header.Kind)
+	}
+	if err == nil && len(st.Header.To) > 0 { // a party that has left may still send some kinds
+		sb.Store.View(func(s *ledger.State) { err = s.StillGives(&st.Header, sb.Now(), sb.Now()) })
+	}
+	if err != nil {
+		return err
+	}
+	v, err := sb.Commit(ctx, c)
+	if err != nil {
+		sb.Refused.WithLabelValues("desk", string(hotline.CodeOf(err))).Inc()
+		return err
+	}
+	// The officer can read the confirmed statement at this node at once. If the node is far behind,
+	// the answer does not wait longer.
+	wctx, cancel := context.WithTimeout(ctx, ReadTimeout)
+	defer cancel()
+	if !sb.Member.IsLeader() {
+		_ = sb.Member.CatchUp(wctx) // sooner than the leader's next report
+	}
+	sb.Store.Await(wctx, v.Index+1)
+	v.ID = st.ID
+	return send(&desk.Reply{Submit: v})
+}
+
+// submitHits puts sensor hits into the triage queue one by one. The answer holds the number taken before
+// a refusal, and a signed receipt for them.
+func (sb *Submitter) submitHits(ctx context.Context, who *desk.Officer, r *desk.HitsRequest, send sendFunc) error {
+	if err := sb.MaySign(); err != nil {
+		return err
+	}
+	reply, view := &desk.Reply{}, &desk.HitsView{}
+	reply.Hits = view
+	var taken []string
+	for i := range r.Hits {
+		h := attributeHit(who, r.Hits[i])
+		_, err := sb.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: &h})
+		if refusal, ok := errors.AsType[*hotline.Refusal](err); ok {
+			reply.Code, reply.Text = refusal.Code, refusal.Text
+			break
+		}
+		taken = append(taken, h.Key)
+	}
+	view.Taken = uint64(len(taken))
+	if len(taken) == 0 {
+		return send(reply)
+	}
+	receipt := &hotline.HitReceipt{Party: sb.Party, Node: sb.Node, From: who.Name, Keys: taken,
+		Digest: hotline.HitsDigest(r.Hits[:len(taken)]), Time: sb.Now()}
+	sb.Store.View(func(s *ledger.State) { receipt.Convention = s.ConventionID() })
+	var err error
+	if view.Receipt, err = hotline.SignHitReceipt(receipt, sb.ServiceKey()); err != nil {
+		return err
+	}
+	return send(reply)
+}
+
+// attributeHit returns a hit as it waits in triage. A hit from an officer without the right to operate
+// gets the officer's name, and a key that no other hit has (SPEC §12).
+func attributeHit(who *desk.Officer, h hotline.Hit) hotline.Hit {
+	h.Reporter = ""
+	if who.Has(hotline.Operator, hotline.Technician) {
+		return h
+	}
+	h.Reporter = who.Name
+	sum := sha256.Sum256([]byte("hotline/reported/1\x00" + who.Name + "\x00" + h.Key + "\x00"))
+	h.Key = hex.EncodeToString(sum[:])
+	return h
+}

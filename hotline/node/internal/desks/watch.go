@@ -1,0 +1,182 @@
+package desks
+
+import (
+	"cmp"
+	"context"
+	"sync"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/store"
+)
+
+// Watchers holds the desks that watch this node. Each node applies all commands, so a follower's
+// desks hear the same events as the leader's.
+type Watchers struct {
+	mu     sync.Mutex
+	all    map[*watcher]bool
+	closed bool
+}
+
+type watcher struct {
+	key    keys.ID // of the watching officer
+	events chan desk.Event
+	lost   uint64 // under watchers.mu: events that found the channel full
+}
+
+// watchQueueSize bounds the events that wait for a slow desk. The desk is told the number of lost ones.
+const watchQueueSize = 256
+
+// NewWatchers returns an empty set.
+func NewWatchers() *Watchers { return &Watchers{all: map[*watcher]bool{}} }
+
+// add takes a place, or returns nil if none is free. The limit of one officer is that of desks.
+func (w *Watchers) add(key keys.ID) *watcher {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	own := 0
+	for x := range w.all {
+		if x.key == key {
+			own++
+		}
+	}
+	if w.closed || len(w.all) >= hotline.MaxWatchers || own >= maxDesksPerKey {
+		return nil
+	}
+	x := &watcher{key: key, events: make(chan desk.Event, watchQueueSize)}
+	w.all[x] = true
+	return x
+}
+
+func (w *Watchers) remove(x *watcher) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	delete(w.all, x)
+}
+
+// Close refuses new watchers.
+func (w *Watchers) Close() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.closed = true
+}
+
+// Notify sends effects to all watchers and never waits. A slow desk is told the number of lost events
+// later.
+func (w *Watchers) Notify(list []ledger.Effect) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if len(w.all) == 0 {
+		return
+	}
+	for i := range list {
+		e, ok := eventOf(&list[i])
+		if !ok {
+			continue
+		}
+		for x := range w.all {
+			x.enqueue(e)
+		}
+	}
+}
+
+// enqueue queues an event. The number of lost events comes in their place, before later events.
+// Watchers.mu is held.
+func (x *watcher) enqueue(e desk.Event) {
+	if x.lost > 0 {
+		select {
+		case x.events <- desk.Event{Type: desk.EventLost, Index: x.lost, Time: e.Time}:
+			x.lost = 0
+		default:
+		}
+	}
+	if x.lost == 0 {
+		select {
+		case x.events <- e:
+			return
+		default:
+		}
+	}
+	x.lost++
+}
+
+var eventTypes = map[ledger.EffectType]desk.EventType{
+	ledger.Received: desk.EventReceived, ledger.Accepted: desk.EventAccepted, ledger.Settled: desk.EventSettled,
+	ledger.Page: desk.EventPage, ledger.Stop: desk.EventStop, ledger.Wake: desk.EventWake,
+	ledger.Published: desk.EventPublished,
+}
+
+func eventOf(e *ledger.Effect) (desk.Event, bool) {
+	t, ok := eventTypes[e.Type]
+	if !ok {
+		return desk.Event{}, false
+	}
+	ev := desk.Event{Type: t, Index: e.Index, Time: e.Time, ID: e.ID, Kind: e.Kind, Peer: e.Peer, Case: e.Case,
+		Precedence: e.Precedence, Status: e.Status, Duty: e.Duty, Overdue: e.Overdue, Office: e.Office,
+		Targets: e.Targets, Text: e.Text, Seat: e.Seat}
+	switch e.Type {
+	case ledger.Page:
+		ev.Due = cmp.Or(e.Deadline, e.Time)
+	case ledger.Received:
+		ev.From = e.Peer
+	case ledger.Published:
+		ev.Text = e.Kind.String()
+	}
+	return ev, true
+}
+
+// Events handles watch requests.
+type Events struct {
+	Watchers *Watchers
+	Store    *store.Store
+	Now      func() hotline.Time
+	// Substitutes returns whom to page if no target has a valid key any more, and nil otherwise.
+	Substitutes func(duty hotline.Duty, targets []string) []string
+}
+
+// watch streams events until the desk goes away.
+func (ev *Events) watch(ctx context.Context, who *desk.Officer, send sendFunc) error {
+	x := ev.Watchers.add(who.Key)
+	if x == nil {
+		return hotline.Refuse(hotline.CodeBusy, "%d desks are watching this node, or %d of this officer; watch another",
+			hotline.MaxWatchers, maxDesksPerKey)
+	}
+	defer ev.Watchers.remove(x)
+	begin := desk.Event{Type: desk.EventBegin}
+	ev.Store.View(func(s *ledger.State) { begin.Index, begin.Time = s.Size(), s.Time() })
+	if err := send(&desk.Reply{Event: &begin}); err != nil {
+		return err
+	}
+	for {
+		select {
+		case e := <-x.events:
+			if names := ev.Substitutes(e.Duty, e.Targets); names != nil {
+				e.Targets = names
+			}
+			if err := send(&desk.Reply{Event: &e}); err != nil {
+				return err
+			}
+			if err := ev.reportLost(x, send); err != nil {
+				return err
+			}
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// reportLost tells a desk the number of lost events when no later event follows them.
+func (ev *Events) reportLost(x *watcher, send sendFunc) error {
+	ev.Watchers.mu.Lock()
+	var lost uint64
+	if len(x.events) == 0 {
+		lost, x.lost = x.lost, 0
+	}
+	ev.Watchers.mu.Unlock()
+	if lost == 0 {
+		return nil
+	}
+	return send(&desk.Reply{Event: &desk.Event{Type: desk.EventLost, Index: lost, Time: ev.Now()}})
+}

@@ -1,0 +1,119 @@
+// Package integrity checks the committed log in the background, and stops the process if it finds
+// a bad signature or a damaged file.
+package integrity
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/store"
+)
+
+// Verifier checks the signature of every committed statement, tender and receipt. A node verifies
+// its own proposals before the commit; this catches what another leader proposed, without slowing
+// Apply.
+type Verifier struct {
+	Store    *store.Store
+	Log      *slog.Logger
+	Fatal    func(error)
+	Progress *store.Number // entries verified so far; a restart resumes there
+}
+
+// Work behind the commit gives way to live traffic: it waits for quietPause without a commit, but
+// at most for quietTimeout. So a burst of statements gets its receipts first.
+const (
+	quietPause   = 100 * time.Millisecond
+	quietTimeout = 10 * time.Second
+)
+
+// saveInterval is the time between two saves of the number of verified entries. A restart verifies
+// the later ones again.
+const saveInterval = time.Second
+
+// Run verifies committed entries until ctx ends.
+func (v *Verifier) Run(ctx context.Context) {
+	saved := time.Now()
+	for v.Store.Await(ctx, v.Progress.Load()+1) {
+		AwaitQuiet(ctx, v.Store)
+		if err := v.verifyNext(ctx); err != nil {
+			// The process must stop: the log holds a bad signature. Either the leader did not
+			// verify it, or one of the two nodes computes wrongly. A person has to find out which.
+			v.Fatal(fmt.Errorf("check behind the commit: %w; compare this log with the group's other nodes before anything is signed", err))
+			return
+		}
+		if time.Since(saved) >= saveInterval {
+			v.saveProgress()
+			saved = time.Now()
+		}
+	}
+	v.saveProgress()
+}
+
+// saveProgress stops the process if the disk fails.
+func (v *Verifier) saveProgress() {
+	if err := v.Progress.Save(); err != nil {
+		v.Fatal(err)
+	}
+}
+
+// AwaitQuiet waits for a moment without commits, or for quietTimeout.
+func AwaitQuiet(ctx context.Context, s *store.Store) {
+	before := s.Size()
+	for limit := time.Now().Add(quietTimeout); ctx.Err() == nil && time.Now().Before(limit); {
+		sleep.For(ctx, quietPause)
+		size := s.Size()
+		if size == before {
+			return
+		}
+		before = size
+	}
+}
+
+// verifyNext verifies the next entries, from memory if they are there.
+func (v *Verifier) verifyNext(ctx context.Context) error {
+	from := v.Progress.Load()
+	if a := v.Store.Recent(from); a != nil && a.Result.First == from {
+		return v.VerifyRecent(ctx, a)
+	}
+	return v.verifyFiles(ctx, from)
+}
+
+// VerifyRecent verifies the commands in memory from a on.
+func (v *Verifier) VerifyRecent(ctx context.Context, a *store.Applied) error {
+	for ; a != nil && ctx.Err() == nil; a = v.Store.Recent(a.End()) {
+		// Each command needs a new judge: the last one may have brought a document.
+		if !a.Verified && v.Store.Judge().Verify(a.Command, v.Store.Own) != nil {
+			// The entry decides: after many new documents, the state may have forgotten the
+			// document of this command.
+			return v.verifyFiles(ctx, a.Result.First)
+		}
+		v.Progress.Store(a.End())
+	}
+	return nil
+}
+
+// verifyFiles verifies a batch of entries from the files.
+func (v *Verifier) verifyFiles(ctx context.Context, from uint64) error {
+	judge, list, err := v.Store.Committed(from)
+	if err != nil {
+		return fmt.Errorf("entries from %d on cannot be read: %w", from, err)
+	}
+	for i, raw := range list {
+		if ctx.Err() != nil {
+			return nil
+		}
+		at := from + uint64(i)
+		judged, err := judge.Entry(raw, v.Store.Own)
+		if err != nil {
+			return fmt.Errorf("entry %d: %w", at, err)
+		}
+		if !judged {
+			v.Log.Warn("an entry cannot be verified any more: its directory is forgotten", "entry", at)
+		}
+		v.Progress.Store(at + 1)
+	}
+	return nil
+}

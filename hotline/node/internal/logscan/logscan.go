@@ -1,0 +1,68 @@
+// Package logscan searches the stored log by statement id, by time and by position.
+package logscan
+
+import (
+	"encoding/hex"
+	"iter"
+	"sort"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/store"
+)
+
+// Find returns the index of the one statement with an id that begins with prefix.
+func Find(s *store.Store, prefix string) (uint64, error) {
+	b, err := hex.DecodeString(prefix[:len(prefix)&^1])
+	if err != nil || len(prefix) > 2*len(hotline.ID{}) {
+		return 0, hotline.Refuse(hotline.CodeMalformed,
+			"%q is not the beginning of an id: hexadecimal digits, at most %d", prefix, 2*len(hotline.ID{}))
+	}
+	var found []hotline.ID
+	list, all := s.FindPrefix(b, 64)
+	for _, id := range list {
+		if id.String()[:len(prefix)] == prefix {
+			found = append(found, id)
+		}
+	}
+	switch {
+	case len(found) == 0 && !all:
+		return 0, hotline.Refuse(hotline.CodeBusy,
+			"no statement's id begins with %s in the part of the log that this node has read: ask again, or another node", prefix)
+	case len(found) == 0:
+		return 0, hotline.Refuse(hotline.CodeNotFound, "no statement's id begins with %s", prefix)
+	case len(found) > 1:
+		return 0, hotline.Refuse(hotline.CodeReference, "%d statements' ids begin with %s; give more digits",
+			len(found), prefix)
+	}
+	i, _, _ := s.Find(found[0])
+	return i, nil
+}
+
+// FirstSince returns the index of the first entry from a time on.
+func FirstSince(s *store.Store, t hotline.Time) uint64 {
+	return uint64(sort.Search(int(s.Size()), func(i int) bool {
+		raw, err := s.Entry(uint64(i))
+		if err != nil {
+			return true
+		}
+		e, _, err := hotline.DecodeEntry(raw)
+		return err != nil || e.Time >= t
+	}))
+}
+
+// answerSpan is the number of entries after a statement that are searched for answers to it.
+const answerSpan = 4096
+
+// After yields the entries that follow entry i, with their contents.
+func After(s *store.Store, i uint64) iter.Seq2[*hotline.Entry, any] {
+	return func(yield func(*hotline.Entry, any) bool) {
+		for raw, err := range s.Entries(i+1, i+1+answerSpan) {
+			if err != nil {
+				return
+			}
+			if e, content, err := hotline.DecodeEntry(raw); err != nil || !yield(e, content) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,114 @@
+package pager
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/page"
+)
+
+// Some receiving systems keep a page open until they hear that the page is over: the lasting
+// channels.
+
+// resolveStopped tells lasting channels that a broken-off page is over. After attempts of a former
+// leader, which are unknown, it tells all lasting channels of the page.
+func (d *deliveries) resolveStopped(ctx context.Context, p *ledger.Paging, attempts []hotline.PageAttempt) {
+	for i := range p.Routes {
+		for _, name := range p.Routes[i].Channels {
+			was := func(a hotline.PageAttempt) bool { return a.Route == uint64(i) && a.Channel == name }
+			if lasting, _ := d.Channels.Lasting(name); lasting &&
+				(p.Stage == ledger.PageBreak || slices.ContainsFunc(attempts, was)) {
+				d.sendEvent(ctx, heldRoute{notice: d.noticeFor(p, i), channel: name}, page.Over, resolveAttempts)
+			}
+		}
+	}
+}
+
+// heldPage is a page that receiving systems keep open.
+type heldPage struct {
+	repeat uint64
+	routes []heldRoute
+}
+
+// heldRoute is one route of a page, on a channel that has taken the page or may have taken it.
+type heldRoute struct {
+	notice   page.Notice
+	channel  string
+	lastSent time.Time
+	unsure   bool // the channel did not answer in time: it hears only of the end
+}
+
+// refreshHeld repeats a page to the lasting channels that have taken it.
+func (d *deliveries) refreshHeld(ctx context.Context, p *ledger.Paging) {
+	h := d.held[p.Page.Index]
+	if p.Stage == ledger.PageRest && (h == nil || h.repeat != p.Repeat) {
+		fresh := d.heldRoutes(p, p.Taken)
+		fresh.mergeEarlier(h)
+		h = fresh
+		d.held[p.Page.Index] = h
+	}
+	if h == nil {
+		return
+	}
+	for i := range h.routes {
+		r := &h.routes[i]
+		since := time.Since(r.lastSent) // negative after a clock jump, or by a former leader's clock
+		if _, again := d.Channels.Lasting(r.channel); again > 0 && !r.unsure && (since >= again || since < 0) {
+			r.lastSent, r.notice.Waiting = time.Now(), d.merge.Waiting(p)
+			d.sendEvent(ctx, *r, page.Due, 1)
+		}
+	}
+}
+
+// heldRoutes returns the routes that lasting channels have taken or may have taken, by the attempts of
+// one alarm.
+func (d *deliveries) heldRoutes(p *ledger.Paging, attempts []hotline.PageAttempt) *heldPage {
+	h := &heldPage{repeat: p.Repeat}
+	for _, a := range attempts {
+		unsure := a.Result == hotline.PageTimedOut
+		if lasting, _ := d.Channels.Lasting(a.Channel); lasting && (unsure || a.Result == hotline.PageTaken) {
+			h.routes = append(h.routes,
+				heldRoute{d.noticeFor(p, int(a.Route)), a.Channel, time.UnixMilli(int64(a.Last)), unsure})
+		}
+	}
+	return h
+}
+
+// mergeEarlier adds the routes that only an earlier alarm of the page has reached.
+func (h *heldPage) mergeEarlier(before *heldPage) {
+	if before == nil {
+		return
+	}
+	for _, r := range before.routes {
+		i := slices.IndexFunc(h.routes, func(x heldRoute) bool {
+			return x.channel == r.channel && x.notice.Key == r.notice.Key
+		})
+		if i < 0 {
+			h.routes = append(h.routes, r)
+		} else {
+			h.routes[i].unsure = h.routes[i].unsure && r.unsure // sure if either alarm was taken
+		}
+	}
+}
+
+// resolveAttempts bounds the attempts to tell a lasting channel that a page is over.
+const resolveAttempts = 5
+
+// sendEvent sends an event to a lasting channel, with at most tries attempts.
+func (d *deliveries) sendEvent(ctx context.Context, r heldRoute, e page.Event, tries int) {
+	r.notice.Event = e
+	d.wg.Go(func() {
+		for try := 1; ctx.Err() == nil; try++ {
+			a := d.Channels.Try(ctx, r.notice, r.channel)
+			d.logAttempt(&a)
+			if a.Result == hotline.PageTaken || try == tries {
+				return
+			}
+			sleep.For(ctx, time.Duration(try)*5*time.Second)
+		}
+	})
+}

@@ -1,0 +1,408 @@
+// Package pager wakes officers over the node's page channels (SPEC §6.10). The ledger decides which
+// pages are open; this package tracks only the deliveries in progress. The intent to page is
+// committed before any message is sent. The channels themselves are in ops/page.
+package pager
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/merge"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/store"
+	"example.org/hotline/ops/page"
+)
+
+// Bounds of waking people.
+const (
+	maxJobs        = 256                    // pages under way
+	flashSlots     = 64                     // part of maxJobs that is reserved for FLASH
+	pausePerPage   = 100 * time.Microsecond // pause after a look, for each open page
+	pageRetryPause = time.Minute            // pause after an end that could not be recorded
+)
+
+// Config is what a Pager needs.
+type Config struct {
+	Party    hotline.Party
+	Node     string
+	Channels *page.Pager
+	Store    *store.Store
+	Log      *slog.Logger
+	Now      func() hotline.Time
+	Commit   func(context.Context, *ledger.Command) error // retries while the error is transient
+	// Substitutes returns whom to page if no target has a valid key any more, and nil otherwise.
+	Substitutes func(duty hotline.Duty, targets []string) []string
+
+	Pages, Attempts, Ends *prometheus.CounterVec
+	Failing               *prometheus.GaugeVec
+}
+
+// Pager delivers pages and records their outcome in the log.
+type Pager struct {
+	Config
+	nudge chan struct{} // signals that a page has changed
+}
+
+// New returns a Pager. It delivers the ledger's pages while Run runs.
+func New(c Config) *Pager { return &Pager{c, make(chan struct{}, 1)} }
+
+// Changed tells Run to read the open pages again. It never blocks.
+func (pg *Pager) Changed() {
+	select {
+	case pg.nudge <- struct{}{}:
+	default:
+	}
+}
+
+// Run wakes people while this node leads. A node without channels starts no page, and ends
+// the pages of a former leader.
+func (pg *Pager) Run(ctx context.Context) {
+	d := &deliveries{Pager: pg, ended: make(chan jobResult, maxJobs), jobs: map[uint64]*job{}, held: map[uint64]*heldPage{}}
+	defer d.wg.Wait() // ctx has ended
+	for ctx.Err() == nil {
+		// A look locks the state, so the pause grows with the number of open pages.
+		sleep.For(ctx, time.Duration(d.reconcile(ctx))*pausePerPage)
+		select {
+		case <-ctx.Done():
+		case <-pg.nudge:
+		case <-time.After(sleep.ToSecond()): // repeats are due, or the clock has jumped
+		case x := <-d.ended:
+			d.finishJob(x)
+		}
+	}
+}
+
+// deliveries holds the pages of one term. Only keepPaging uses its fields.
+type deliveries struct {
+	*Pager
+	wg    sync.WaitGroup
+	ended chan jobResult
+	jobs  map[uint64]*job      // pages under way, by due entry
+	held  map[uint64]*heldPage // pages that receiving systems keep open, by due entry
+	merge merge.Pages
+}
+
+// job is one alarm of a page, under way.
+type job struct {
+	ctx  context.Context // ends when the duty is done
+	stop context.CancelFunc
+	// closed when the next repetition is due: failed attempts are not repeated
+	noRetry    chan struct{}
+	retriesOff bool // noRetry is closed
+	waiting    int  // duties that the alarm stands for; 0: its own alone
+}
+
+// jobResult is the result of a finished job.
+type jobResult struct {
+	due uint64
+	// routes that receiving systems keep open; nil: none, or the next look finds them
+	held *heldPage
+}
+
+// finishJob removes a finished job, and keeps its open routes at once: the ledger may forget the page
+// before the next look.
+func (d *deliveries) finishJob(x jobResult) {
+	d.jobs[x.due].stop()
+	delete(d.jobs, x.due)
+	if x.held != nil {
+		x.held.mergeEarlier(d.held[x.due])
+		d.held[x.due] = x.held
+	}
+}
+
+// reconcile starts and ends jobs until they match the open pages in the ledger, and returns the number
+// of open pages.
+func (d *deliveries) reconcile(ctx context.Context) int {
+	for done := false; !done; {
+		select {
+		case x := <-d.ended:
+			d.finishJob(x)
+		default:
+			done = true
+		}
+	}
+	var open []ledger.Paging
+	now := d.Now()
+	d.Store.View(func(s *ledger.State) { open = s.Pagings(now) })
+	if len(d.Channels.Names()) > 0 {
+		d.merge.Start(open, now, func(p *ledger.Paging) bool { return d.startJob(ctx, p) })
+	}
+	still := make(map[uint64]bool, len(open))
+	for i := range open {
+		p := &open[i]
+		due := p.Page.Index
+		if p.Stage == ledger.PageBreak {
+			if j := d.jobs[due]; j != nil {
+				j.stop()
+				continue
+			}
+		} else {
+			still[due] = true
+			d.refreshHeld(ctx, p)
+		}
+		if j := d.jobs[due]; j != nil && p.Again && !j.retriesOff {
+			j.retriesOff = true
+			close(j.noRetry)
+		}
+		if p.Stage == ledger.PageTry || p.Stage == ledger.PageBreak { // a former leader began it
+			d.startJob(ctx, p)
+		}
+	}
+	for due, h := range d.held {
+		if !still[due] {
+			delete(d.held, due)
+			for _, r := range h.routes {
+				d.sendEvent(ctx, r, page.Over, resolveAttempts)
+			}
+		}
+	}
+	return len(open)
+}
+
+func (d *deliveries) hasSlot(p *ledger.Paging) bool {
+	if p.Page.Precedence == hotline.Flash {
+		return len(d.jobs) < maxJobs
+	}
+	return len(d.jobs) < maxJobs-flashSlots
+}
+
+// startJob begins a job for a page, unless it has one or there is no room.
+func (d *deliveries) startJob(ctx context.Context, p *ledger.Paging) bool {
+	if d.jobs[p.Page.Index] != nil || !d.hasSlot(p) {
+		return false
+	}
+	j := &job{noRetry: make(chan struct{}), waiting: d.merge.Waiting(p)}
+	j.ctx, j.stop = context.WithCancel(ctx)
+	d.jobs[p.Page.Index] = j
+	d.wg.Go(func() {
+		held := d.runJob(ctx, j, p)
+		select {
+		case d.ended <- jobResult{p.Page.Index, held}:
+		case <-ctx.Done():
+		}
+	})
+	return true
+}
+
+// runJob does one alarm of a page from its intent to its end. ctx ends with the term. It returns the
+// assignRoutes that receiving systems keep open, or nil if there are none or they are unknown.
+func (d *deliveries) runJob(ctx context.Context, j *job, p *ledger.Paging) *heldPage {
+	entry := hotline.Page{Due: p.Page.Index, Key: p.Key[:], Repeat: p.Repeat}
+	if p.Stage == ledger.PageIntend {
+		p.Routes = d.assignRoutes(p.Page.Targets)
+		if d.substitutesFor(p) != nil {
+			p.Routes = []hotline.PageRoute{{Targets: p.Page.Targets, Channels: d.Channels.Names()}}
+		}
+		intent := entry
+		intent.Routes = p.Routes
+		if !d.commitEntry(ctx, &intent) {
+			return nil
+		}
+	}
+	entry.Node, entry.End = d.Node, hotline.PageStopped
+	if p.Stage != ledger.PageBreak {
+		entry.End, entry.Attempts = d.deliverPage(j, p)
+	}
+	if ctx.Err() != nil {
+		return nil
+	}
+	if !d.commitEntry(ctx, &entry) {
+		sleep.For(ctx, pageRetryPause) // a page without a recorded end is tried again, after a pause
+		return nil
+	}
+	d.Ends.WithLabelValues(entry.End.String()).Inc()
+	if entry.End == hotline.PageFailed || entry.End == hotline.PagePartly {
+		d.Log.Error("a page did not reach all officers: call them", "office", p.Page.Office, "targets",
+			p.Page.Targets, "end", entry.End,
+			"duty", p.Page.Duty, "statement", p.Page.ID.Short(), "status", p.Page.Status)
+	}
+	if entry.End == hotline.PageStopped {
+		d.resolveStopped(ctx, p, entry.Attempts)
+		return nil
+	}
+	return d.heldRoutes(p, entry.Attempts)
+}
+
+// commitEntry commits a page entry, and reports whether the log holds it.
+func (pg *Pager) commitEntry(ctx context.Context, x *hotline.Page) bool {
+	err := pg.Commit(ctx, &ledger.Command{Type: ledger.Paged, Page: x})
+	switch hotline.CodeOf(err) {
+	case "":
+		return true
+	case hotline.CodeNotOwed, hotline.CodeDuplicate:
+		// the duty is done, or an attempt with an unknown outcome was committed
+		return !x.Intent() || pg.intentLogged(x)
+	}
+	if ctx.Err() == nil {
+		pg.Log.Error("the progress of a page cannot be recorded", "entry", x.Due, "why", err)
+		sleep.For(ctx, group.RetryPause)
+	}
+	return false
+}
+
+// intentLogged reports whether the log holds exactly this intent without an end.
+func (pg *Pager) intentLogged(x *hotline.Page) (ok bool) {
+	pg.Store.View(func(s *ledger.State) {
+		for _, p := range s.Pagings(pg.Now()) {
+			if p.Page.Index == x.Due {
+				ok = p.Stage == ledger.PageTry && p.Repeat == x.Repeat &&
+					slices.EqualFunc(p.Routes, x.Routes, func(a, b hotline.PageRoute) bool {
+						return slices.Equal(a.Targets, b.Targets) && slices.Equal(a.Channels, b.Channels)
+					})
+			}
+		}
+	})
+	return ok
+}
+
+// assignRoutes assigns page channels to officers, in the order of the ladder or else of the
+// configuration. If this node has none of an officer's channels, all channels of this node take
+// their place: no officer is left out in silence.
+func (pg *Pager) assignRoutes(targets []string) []hotline.PageRoute {
+	orders := make([][]string, len(targets))
+	pg.Store.View(func(s *ledger.State) {
+		for i, target := range targets {
+			orders[i] = s.Channels(target)
+		}
+	})
+	here := pg.Channels.Names()
+	var routes []hotline.PageRoute
+	for k, target := range targets {
+		order := orders[k]
+		if !slices.ContainsFunc(order, func(name string) bool { return slices.Contains(here, name) }) {
+			if len(order) > 0 {
+				pg.Log.Error("this node has none of the page channels that the ladder names", "officer",
+					target, "channels", order)
+			}
+			order = here
+		}
+		i := slices.IndexFunc(routes, func(r hotline.PageRoute) bool { return slices.Equal(r.Channels, order) })
+		if i < 0 {
+			i = len(routes)
+			routes = append(routes, hotline.PageRoute{Channels: order})
+		}
+		routes[i].Targets = append(routes[i].Targets, target)
+	}
+	return routes
+}
+
+func (pg *Pager) substitutesFor(p *ledger.Paging) []string {
+	return pg.Substitutes(p.Page.Duty, p.Page.Targets)
+}
+
+// deliverPage tries all routes at once and returns the outcome.
+func (pg *Pager) deliverPage(j *job, p *ledger.Paging) (hotline.PageEnd, []hotline.PageAttempt) {
+	var mu sync.Mutex
+	var attempts []hotline.PageAttempt
+	taken := map[int]bool{} // by route
+	var wg sync.WaitGroup
+	for i := range p.Routes {
+		orders := [][]string{p.Routes[i].Channels}
+		if pg.substitutesFor(p) != nil { // each of them may have a channel of their own
+			orders = slices.Collect(slices.Chunk(p.Routes[i].Channels, 1))
+		}
+		for _, order := range orders {
+			wg.Go(func() {
+				notice := pg.noticeFor(p, i)
+				notice.Waiting = j.waiting
+				by := pg.Channels.Deliver(j.ctx, j.noRetry, notice, order, func(a page.Attempt) {
+					pg.logAttempt(&a)
+					mu.Lock()
+					defer mu.Unlock()
+					attempts = addAttempt(attempts, uint64(i), &a)
+				})
+				mu.Lock()
+				defer mu.Unlock()
+				if by != "" {
+					taken[i] = true
+				}
+			})
+		}
+	}
+	wg.Wait()
+	switch {
+	case len(taken) == len(p.Routes):
+		return hotline.PageDelivered, attempts
+	case j.ctx.Err() != nil:
+		return hotline.PageStopped, attempts
+	case len(taken) > 0:
+		return hotline.PagePartly, attempts
+	}
+	return hotline.PageFailed, attempts
+}
+
+// addAttempt adds an attempt to the earlier ones of its route and channel.
+func addAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt) []hotline.PageAttempt {
+	at := hotline.Time(a.At.UnixMilli())
+	i := slices.IndexFunc(list, func(x hotline.PageAttempt) bool { return x.Route == route && x.Channel == a.Channel })
+	if i < 0 {
+		return append(list, hotline.PageAttempt{Route: route, Channel: a.Channel, Tries: 1, First: at,
+			Last: at, Result: a.Result})
+	}
+	list[i].Tries++
+	list[i].Last, list[i].Result = at, a.Result
+	return list
+}
+
+// logAttempt counts and logs an attempt.
+func (pg *Pager) logAttempt(a *page.Attempt) {
+	pg.Attempts.WithLabelValues(a.Channel, a.Result.String()).Inc()
+	if a.Result == hotline.PageTaken {
+		pg.Log.Info("a page channel took it", "channel", a.Channel, "took", a.Took)
+		return
+	}
+	pg.Log.Warn("an attempt to page failed", "channel", a.Channel, "result", a.Result, "why", a.Err)
+}
+
+// noticeFor returns the message for one route of a page. Each of several routes has its own key, so
+// that no receiving system merges two messages.
+func (pg *Pager) noticeFor(p *ledger.Paging, route int) page.Notice {
+	e := &p.Page
+	x := page.Notice{Key: hex.EncodeToString(p.Key[:]), Event: page.Due, Repeat: p.Repeat,
+		Party: pg.Party, Node: pg.Node,
+		Status: e.Status, Precedence: e.Precedence, Duty: e.Duty.String(), Seat: e.Seat, Peer: e.Peer,
+		Office: e.Office, Targets: p.Routes[route].Targets,
+		Since: time.UnixMilli(int64(e.Time)), Overdue: e.Overdue}
+	if names := pg.substitutesFor(p); names != nil {
+		x.Targets = names
+	}
+	if e.Deadline != 0 {
+		x.Due = time.UnixMilli(int64(e.Deadline))
+	}
+	if len(p.Routes) > 1 {
+		x.Key = fmt.Sprintf("%s-%d", x.Key, route)
+	}
+	if !e.ID.IsZero() {
+		x.Statement = e.ID.String()
+	}
+	if e.Case != nil {
+		x.Case = e.Case.String()
+	}
+	return x
+}
+
+// Alarm logs and counts a page that is due, and wakes Run to deliver it.
+func (pg *Pager) Alarm(e *ledger.Effect) {
+	pg.Changed()
+	pg.Pages.WithLabelValues(e.Office, e.Status.String()).Inc()
+	level := pg.Log.Warn
+	if e.Overdue {
+		level = pg.Log.Error
+	}
+	level("page", "office", e.Office, "targets", strings.Join(e.Targets, ","), "duty", e.Duty, "seat",
+		e.Seat.InWords(), "overdue", e.Overdue,
+		"statement", e.ID.Short(), "peer", e.Peer, "precedence", e.Precedence, "status", e.Status,
+		"due", cmp.Or(e.Deadline, e.Time), "note", e.Text)
+}

@@ -1,0 +1,59 @@
+package pager
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/store"
+	"example.org/hotline/ops/page"
+)
+
+// TestChannels tests the channels of this node once a day, on followers too: otherwise a
+// dead channel would show only when the node has to wake people.
+func (pg *Pager) TestChannels(ctx context.Context, data string, fatal func(error)) {
+	last := func(channel string) *store.Number {
+		return store.OpenNumber(filepath.Join(data, "page-"+channel+".tested"))
+	}
+	pg.Channels.KeepTesting(ctx, page.Tests{
+		Notice: pg.testNotice,
+		Last: func(channel string) time.Time {
+			if ms := last(channel).Load(); ms > 0 {
+				return time.UnixMilli(int64(ms))
+			}
+			return time.Time{}
+		},
+		Tested: func(a page.Attempt) {
+			pg.logAttempt(&a)
+			failing := 0.0
+			if a.Result != hotline.PageTaken {
+				failing = 1
+				pg.Log.Error("a page channel fails its test", "channel", a.Channel, "result", a.Result, "why", a.Err)
+			}
+			pg.Failing.WithLabelValues(a.Channel).Set(failing)
+			if failing > 0 {
+				// no time is saved: a restart tests the channel at once, and the alarm goes on
+				return
+			}
+			tested := last(a.Channel)
+			tested.Store(uint64(a.At.UnixMilli()))
+			if err := tested.Save(); err != nil {
+				fatal(err)
+			}
+		},
+		Tried: func(a page.Attempt) { pg.logAttempt(&a) },
+	})
+}
+
+func (pg *Pager) testNotice(e page.Event, channel string) page.Notice {
+	x := page.Notice{Event: e, Party: pg.Party, Node: pg.Node, Status: hotline.Test,
+		Precedence: hotline.Routine, Channel: channel,
+		Duty: string(e)}
+	if e == page.Fault {
+		x.Status, x.Precedence = hotline.Actual, hotline.Priority
+	}
+	x.Key = fmt.Sprintf("%s-%s-%s-%s", e, pg.Node, channel, time.UnixMilli(int64(pg.Now())).UTC().Format("20060102"))
+	return x
+}

@@ -1,0 +1,156 @@
+package readiness
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/store"
+)
+
+const (
+	// PollInterval is the pause between two rounds of reports.
+	PollInterval = 5 * time.Second
+	// PollTimeout limits the wait for one node.
+	PollTimeout = 3 * time.Second
+	// faultGrace is how long another node may be silent, behind or without a line before that is a
+	// finding. A restart takes less.
+	faultGrace = 12 * time.Second
+)
+
+// Poller asks the other nodes of the group for their reports. Every node polls, so a follower's
+// fault is found before it leads, and any node can judge readiness even without a leader.
+type Poller struct {
+	Node   string
+	Store  *store.Store
+	Now    func() hotline.Time
+	Others func() []string // names of the other nodes
+	// Ask returns a node's report as JSON. An older version answers without one.
+	Ask func(ctx context.Context, node string) (report []byte, answered bool)
+	Up  *prometheus.GaugeVec
+
+	mu    sync.Mutex
+	nodes map[string]*nodeState
+	size  uint64 // the longest log in the last round
+}
+
+type nodeState struct {
+	ready.Node
+	// When each fault began; zero while there is none.
+	silent, behind time.Time
+	linesDown      map[hotline.Party]time.Time
+	answered       bool // ever
+}
+
+// Run gathers reports until ctx ends.
+func (p *Poller) Run(ctx context.Context, polled func(newlySilent bool)) {
+	for ; ctx.Err() == nil; sleep.For(ctx, PollInterval) {
+		names := p.Others()
+		answers := make([]*ready.Node, len(names))
+		var wg sync.WaitGroup
+		for i, name := range names {
+			wg.Go(func() { answers[i] = p.askReport(ctx, name) })
+		}
+		wg.Wait()
+		if ctx.Err() != nil {
+			return
+		}
+		var size uint64
+		p.Store.View(func(s *ledger.State) { size = s.Size() })
+		round := map[string]*ready.Node{p.Node: {Name: p.Node, Size: size}}
+		p.Up.Reset()
+		for i, name := range names {
+			round[name] = answers[i]
+			up := 0.0
+			if answers[i] != nil {
+				up = 1
+			}
+			p.Up.WithLabelValues(name).Set(up)
+		}
+		polled(p.recordRound(round, time.Now()))
+	}
+}
+
+// askReport returns the report of another node, or nil if it does not answer.
+func (p *Poller) askReport(ctx context.Context, name string) *ready.Node {
+	ctx, cancel := context.WithTimeout(ctx, PollTimeout)
+	defer cancel()
+	sent := p.Now()
+	report, answered := p.Ask(ctx, name)
+	back := p.Now()
+	r := new(ready.Node)
+	switch {
+	case !answered:
+		return nil
+	case json.Unmarshal(report, r) != nil:
+		return &ready.Node{Name: name, Unreported: true}
+	}
+	// The node read its clock between the two moments. Only the lead beyond them is certain.
+	r.Name = name
+	r.Ahead = time.Duration(r.Clock-min(max(r.Clock, sent), back)) * time.Millisecond
+	return r
+}
+
+// recordRound takes a round of reports, with nil for a node that did not answer. It reports whether a
+// node's silence has just become a finding.
+func (p *Poller) recordRound(round map[string]*ready.Node, now time.Time) (newlySilent bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	since := func(began time.Time, faulty bool) time.Time {
+		switch {
+		case !faulty:
+			return time.Time{}
+		case began.IsZero():
+			return now
+		}
+		return began
+	}
+	lasts := func(began time.Time) bool { return !began.IsZero() && now.Sub(began) >= faultGrace }
+	before, size := p.nodes, p.size
+	p.nodes, p.size = map[string]*nodeState{}, 0
+	for name, answer := range round {
+		x := before[name]
+		if x == nil {
+			x = &nodeState{Node: ready.Node{Name: name}}
+		}
+		p.nodes[name] = x
+		if x.silent = since(x.silent, answer == nil); answer == nil {
+			if x.Silent == 0 && lasts(x.silent) {
+				x.Node = ready.Node{Name: name, Silent: hotline.Time(x.silent.UnixMilli())}
+				newlySilent = true
+			}
+			continue
+		}
+		x.Node, x.answered, p.size = *answer, true, max(p.size, answer.Size)
+		x.behind = since(x.behind, !x.Unreported && x.Size < size)
+		x.Lagging = lasts(x.behind)
+		down := map[hotline.Party]time.Time{}
+		x.Lines = slices.DeleteFunc(x.Lines, func(l ready.Line) bool {
+			down[l.Party] = since(x.linesDown[l.Party], true)
+			return !lasts(down[l.Party])
+		})
+		x.linesDown = down
+	}
+	return newlySilent
+}
+
+// Reports returns the reports by name. Nodes that were first asked a moment ago are left out.
+func (p *Poller) Reports() (list []ready.Node) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, x := range p.nodes {
+		if x.answered || x.Silent != 0 {
+			list = append(list, x.Node)
+		}
+	}
+	slices.SortFunc(list, byName)
+	return list
+}

@@ -1,0 +1,153 @@
+// Package readiness gathers the facts that ready.Check judges, from the ledger and from all nodes
+// of the group, and reminds technicians of findings that persist.
+package readiness
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/reminder"
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/replica"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/store"
+)
+
+// Checker decides whether the party can warn and be warned.
+type Checker struct {
+	Party     hotline.Party
+	Node      string
+	Store     *store.Store
+	Log       *slog.Logger
+	Now       func() hotline.Time
+	Member    *replica.Member
+	Poller    *Poller
+	Self      func() ready.Node               // this node's report
+	Directory func() *hotline.SignedDirectory // our newest one, even if the ledger lacks it
+	Page      func(context.Context, []ready.Finding) (accepted bool)
+}
+
+// Check reports whether the party can warn and be warned, as far as this node knows. The other
+// nodes' reports are at most a few seconds old.
+func (ch *Checker) Check() ready.Report {
+	r := ready.Check(ch.facts())
+	r.Party = ch.Party
+	return r
+}
+
+func (ch *Checker) facts() *ready.Facts {
+	f := &ready.Facts{Now: ch.Now(), Self: ch.Node, Nodes: ch.Poller.Reports()}
+	f.Leader, _ = ch.Member.Leader()
+	members, _ := ch.Member.Members() // Raft answers from memory, without an error
+	f.Unjoined, f.Removed = len(members) == 0, ch.Directory().Node(ch.Node) == nil
+	own := ch.Self()
+	if i := slices.IndexFunc(f.Nodes, func(x ready.Node) bool { return x.Name == own.Name }); i >= 0 {
+		own.Lagging, f.Nodes = f.Nodes[i].Lagging, slices.Delete(f.Nodes, i, i+1)
+	}
+	f.Nodes = append(f.Nodes, own)
+	slices.SortFunc(f.Nodes, byName)
+	ch.Store.View(func(s *ledger.State) {
+		f.Voters, f.LogTime, f.Ladders = s.Voters(), s.Time(), s.Ladders()
+		f.Suspended = suspensionFacts(s)
+		f.Waiting = countUnacknowledged(s)
+		if c := s.Convention(f.Now); c != nil {
+			f.Convention = &c.Convention
+		}
+		if d := s.Directory(s.Self()); d != nil {
+			f.Directory = &d.Directory
+		}
+		for _, p := range s.Peers() {
+			if d := s.Directory(p); d != nil {
+				f.Others = append(f.Others, &d.Directory)
+			}
+		}
+	})
+	return f
+}
+
+func byName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name) }
+
+// Remind logs the findings that last, and pages the technicians about them.
+func (ch *Checker) Remind(ctx context.Context) {
+	var schedule reminder.Schedule
+	for sleep.For(ctx, PollInterval) {
+		facts := ch.facts()
+		due := schedule.Due(ready.Check(facts).Findings, time.UnixMilli(int64(ch.Now())))
+		if due == nil {
+			continue
+		}
+		for _, f := range due {
+			ch.Log.Warn("not ready", "code", f.Code, "severity", f.Severity, "what", f.Text, "fix", f.Fix)
+		}
+		// The first node that can page does it, not the leader: there may be none.
+		first := slices.IndexFunc(facts.Nodes, func(x ready.Node) bool { return len(x.Channels) > len(x.Failing) })
+		others := first >= 0 && facts.Nodes[first].Name != ch.Node
+		told := others || ch.Page(ctx, due)
+		schedule.Tried(due, told, time.UnixMilli(int64(ch.Now())))
+	}
+}
+
+// countUnacknowledged counts the statements that wait for our acknowledgement, by sender.
+func countUnacknowledged(s *ledger.State) map[hotline.Party]int {
+	counts, seen := map[hotline.Party]int{}, map[hotline.ID]bool{} // each seat has its own duty
+	for _, d := range s.OpenDuties() {
+		if d.Class == hotline.DutyAcknowledge && !seen[d.Subject] {
+			seen[d.Subject] = true
+			counts[d.Peer]++
+		}
+	}
+	return counts
+}
+
+func suspensionFacts(s *ledger.State) (list []ready.Suspension) {
+	for _, x := range s.Suspensions() {
+		list = append(list, ready.Suspension(x))
+	}
+	return list
+}
+
+// Preview returns what a directory would change. It returns nil if raw is not a valid directory
+// that is newer than the one in force.
+func (ch *Checker) Preview(raw []byte) *ready.Preview {
+	f := &ready.Facts{Now: ch.Now()}
+	var versions []*hotline.SignedConvention
+	ch.Store.View(func(s *ledger.State) { versions = s.Conventions() })
+	next, err := hotline.ProveDirectory(raw, versions)
+	if err != nil {
+		return nil // checkDocument gives the reason, or this is no directory
+	}
+	f.Convention = &hotline.NewestNaming(next.Party, versions).Convention
+	ch.Store.View(func(s *ledger.State) {
+		if d := s.Directory(next.Party); d != nil {
+			f.Directory = &d.Directory
+		}
+		if next.Party == s.Self() {
+			f.Ladders, f.Suspended = s.Ladders(), suspensionFacts(s)
+		}
+	})
+	if f.Directory != nil && next.Number <= f.Directory.Number {
+		return nil
+	}
+	p := f.Preview(&next.Directory)
+	if next.Party != ch.Party { // their staffing is not ours to fix, or to refuse
+		p.Findings, p.LocksOut = []ready.Finding{}, false
+	}
+	return &p
+}
+
+// CheckLockOut refuses a directory of ours that leaves no officer able to act. It is no rule of
+// the ledger: logs that hold such a directory must replay, and peers must take it (SPEC §5.3).
+func (ch *Checker) CheckLockOut(raw []byte) error {
+	if st, err := hotline.Parse(raw); err != nil || st.Header.From != ch.Party {
+		return nil
+	}
+	if p := ch.Preview(raw); p != nil {
+		return p.Err()
+	}
+	return nil
+}

@@ -1,0 +1,172 @@
+// Package record serves the newest cosigned checkpoint of our log, and the hash tiles under it, to
+// anyone over HTTP (SPEC §7.9). It never serves entries.
+package record
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"log/slog"
+	"net"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/time/rate"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/node/internal/witness"
+	"example.org/hotline/hotline/store"
+)
+
+// record is the HTTP service. Its goroutines end with close.
+type Server struct {
+	Store    *store.Store
+	Log      *slog.Logger
+	Newest   func() *witness.Head // returns nil until a witness has cosigned
+	Requests *prometheus.CounterVec
+
+	server *http.Server
+	done   chan struct{} // closed when the listener's goroutine has ended
+	conns  atomic.Int64
+
+	damaged atomic.Bool   // the last read of a tile failed, and the daemon's log says so
+	limiter *rate.Limiter // shared by all askers, because addresses cost nothing (SPEC §7.9)
+}
+
+// openRecord starts the service at addr. With an empty addr it does nothing.
+func (r *Server) Start(addr string) error {
+	if addr == "" {
+		return nil
+	}
+	l, err := net.Listen("tcp", addr)
+	if err != nil {
+		return fmt.Errorf("record: cannot listen on %s: %w", addr, err)
+	}
+	r.done, r.limiter = make(chan struct{}), rate.NewLimiter(hotline.RecordRate, hotline.RecordBurst)
+	r.server = &http.Server{Handler: r, ConnState: r.limitConnections, DisableGeneralOptionsHandler: true,
+		MaxHeaderBytes: hotline.MaxRecordHeader,
+		ReadTimeout:    hotline.RecordExchange, WriteTimeout: hotline.RecordExchange, IdleTimeout: hotline.RecordIdle,
+		ErrorLog: log.New(io.Discard, "", 0)} // strangers must not fill the daemon's log
+	go func() { // ends with close
+		defer close(r.done)
+		_ = r.server.Serve(l)
+	}()
+	return nil
+}
+
+// close gives requests under way a moment to end, and then cuts them.
+func (r *Server) Close() {
+	if r.server == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
+	defer cancel()
+	if r.server.Shutdown(ctx) != nil {
+		_ = r.server.Close()
+	}
+	<-r.done
+}
+
+// shutdownTimeout bounds the time for which strangers delay the end of the process.
+const shutdownTimeout = time.Second
+
+// limitConnections closes a connection above the limit before any byte of it is read.
+func (r *Server) limitConnections(c net.Conn, s http.ConnState) {
+	switch s {
+	case http.StateNew:
+		if r.conns.Add(1) > hotline.MaxRecordConnections {
+			_ = c.Close()
+		}
+	case http.StateClosed:
+		r.conns.Add(-1)
+	}
+}
+
+// ServeHTTP answers one request.
+func (r *Server) ServeHTTP(w http.ResponseWriter, q *http.Request) {
+	status, text := r.serveFile(w, q)
+	if status == 0 {
+		return
+	}
+	if status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable {
+		w.Header().Set("Retry-After", "1")
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	http.Error(w, text, status)
+}
+
+// serveFile writes the asked file and returns 0, or returns a status with its reason.
+func (r *Server) serveFile(w http.ResponseWriter, q *http.Request) (status int, text string) {
+	what := "refused"
+	defer func() { r.Requests.WithLabelValues(what).Inc() }()
+	if !r.limiter.Allow() {
+		what = "limited"
+		return http.StatusTooManyRequests, "too many requests; come again later"
+	}
+	if q.Method != http.MethodGet && q.Method != http.MethodHead {
+		w.Header().Set("Allow", "GET, HEAD")
+		return http.StatusMethodNotAllowed, "GET and HEAD alone"
+	}
+	// The URI is compared as it was sent: no other spelling or query names a file.
+	path, is := strings.CutPrefix(q.RequestURI, "/")
+	switch {
+	case is && (path == "tile/entries" || strings.HasPrefix(path, "tile/entries/")):
+		return http.StatusForbidden, "entries are not served: hash tiles and the checkpoint alone"
+	case is && path == "checkpoint":
+		what = path
+		return r.serveCheckpoint(w)
+	case is && strings.HasPrefix(path, "tile/"):
+		what = "tile"
+		return r.serveTile(w, path)
+	}
+	return http.StatusNotFound, "not here: /checkpoint and /tile/<L>/<N> alone (https://c2sp.org/tlog-tiles)"
+}
+
+func (r *Server) serveCheckpoint(w http.ResponseWriter) (status int, text string) {
+	h := r.Newest()
+	if h == nil {
+		return http.StatusNotFound, "no witness has cosigned a checkpoint of this log yet"
+	}
+	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+	w.Header().Set("Cache-Control", "public, max-age="+strconv.Itoa(int(hotline.RecordFresh/time.Second)))
+	writeBody(w, h.Note)
+	return 0, ""
+}
+
+func (r *Server) serveTile(w http.ResponseWriter, path string) (status int, text string) {
+	h := r.Newest()
+	if h == nil {
+		return http.StatusNotFound, "no witness has cosigned a checkpoint of this log yet"
+	}
+	b, err := r.Store.HashTile(path, h.Checkpoint.Size)
+	switch {
+	case errors.Is(err, tlog.ErrNoTile):
+		return http.StatusNotFound, fmt.Sprintf("no such hash tile of the tree of size %d", h.Checkpoint.Size)
+	case err != nil:
+		// Only this request fails: a stranger's request does not stop a node. Scrub and the next
+		// signature find the damage and stop the process.
+		if !r.damaged.Swap(true) {
+			r.Log.Error("a hash tile cannot be served", "tile", path, "why", err)
+		}
+		return http.StatusInternalServerError, "this node cannot read its log; ask another"
+	}
+	r.damaged.Store(false)
+	w.Header().Set("Content-Type", "application/octet-stream")
+	w.Header().Set("Cache-Control", "public, max-age="+strconv.Itoa(int(hotline.RecordKept/time.Second))+", immutable")
+	writeBody(w, b)
+	return 0, ""
+}
+
+// writeBody writes a whole answer. For HEAD, net/http leaves out the body.
+func writeBody(w http.ResponseWriter, b []byte) {
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	w.Header().Set("Content-Length", strconv.Itoa(len(b)))
+	_, _ = w.Write(b) // the asker is gone and has lost nothing
+}

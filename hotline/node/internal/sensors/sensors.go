@@ -1,0 +1,285 @@
+// Package sensors tails the log files of intrusion detection systems and puts possible attacks that
+// originate in the party's territory into the group's triage queue.
+//
+// A file's offset is saved only after the group has committed the hits before it. Lines that are
+// read again after a crash yield the same keys, so they create no duplicates.
+package sensors
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/store"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/sensor"
+)
+
+// Follower tails the files of all configured sensors.
+type Follower struct {
+	Config *config.Config
+	Store  *store.Store
+	Log    *slog.Logger
+	Now    func() time.Time
+	Commit func(context.Context, *ledger.Command) error // through the group's leader
+
+	Lines, Hits, Gaps *prometheus.CounterVec
+
+	feeds  []*feed
+	tables error // why the shared lookup tables could not be read
+}
+
+// Bounds of following sensors.
+const (
+	sensorPoll  = 500 * time.Millisecond // how often a file is looked at
+	sensorRetry = time.Second            // pause after what the group could not take, or the disk
+)
+
+// feed is one sensor's file, with the state of its figures and alarms.
+type feed struct {
+	name      string
+	file      *sensor.Feed
+	counted   sensor.Stats // in the metrics
+	lastError string       // newest fault in the daemon's log
+	alarm     atomic.Pointer[string]
+	broken    string    // alarm for the newest broken lines
+	since     time.Time // of these lines
+}
+
+// brokenAlarmTime is the time for which broken lines are an alarm.
+const brokenAlarmTime = time.Hour
+
+// updateAlarm sets the alarm of a feed: a file cannot be read, no file lives, or lines cannot be read.
+func (f *feed) updateAlarm(now time.Time, broken uint64, example string, failed error) {
+	if broken > 0 {
+		f.since, f.broken = now,
+			fmt.Sprintf("sensor %s: %d lines cannot be read, as: %s", f.name, f.counted.Broken, example)
+	}
+	text := ""
+	switch {
+	case failed != nil:
+		text = fmt.Sprintf("sensor %s: %s", f.name, strings.ReplaceAll(failed.Error(), "\n", "; "))
+	case !f.file.Living():
+		text = "sensor " + f.name + " has no file: start the sensor, or correct its file in hotlined.toml"
+	case now.Sub(f.since) < brokenAlarmTime:
+		text = f.broken
+	}
+	f.alarm.Store(&text)
+}
+
+// Alarms returns the alarms of all feeds and of the tables that they share.
+func (fl *Follower) Alarms() (list []string) {
+	if fl.tables != nil {
+		list = append(list, strings.ReplaceAll(fl.tables.Error(), "\n", "; ")+"; then restart the node")
+	}
+	for _, f := range fl.feeds {
+		if text := f.alarm.Load(); text != nil && *text != "" {
+			list = append(list, *text)
+		}
+	}
+	return list
+}
+
+// openTables opens the tables of countries and of the parties' networks. A table that cannot be
+// read is absent: hits then come without its hints.
+func openTables(t *config.Territory,
+	self hotline.Party) (countries *sensor.Countries, parties *sensor.Parties, err error) {
+	if t.Countries != "" {
+		countries, err = sensor.OpenCountries(t.Countries)
+	}
+	if t.Parties != "" {
+		var failed error
+		parties, failed = sensor.OpenParties(t.Parties, self)
+		err = errors.Join(err, failed)
+	}
+	return countries, parties, err
+}
+
+// openFeeds opens the sensors' files. An error means that the configuration does not
+// fit this machine. tables is the fault of the tables that the feeds share.
+func openFeeds(cfg *config.Config) (list []*feed, lost []error, tables, err error) {
+	territory, err := sensor.NewPrefixes(cfg.Territory.Prefixes)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	countries, parties, tables := openTables(&cfg.Territory, hotline.Party(cfg.Party))
+	for i := range cfg.Sensors {
+		s := &cfg.Sensors[i]
+		o, err := s.Options()
+		if err != nil {
+			return nil, nil, tables, fmt.Errorf("sensor %s: %w", s.Name, err)
+		}
+		o.Countries, o.Parties = countries, parties
+		file, err := sensor.OpenFeed(sensor.FeedConfig{Source: s.Kind, Path: s.File,
+			State:     filepath.Join(cfg.Data, "sensor-"+s.Name+".json"),
+			Territory: territory, Options: o})
+		if file == nil {
+			return nil, nil, tables, fmt.Errorf("sensor %s: %w", s.Name, err)
+		}
+		if err != nil {
+			lost = append(lost, fmt.Errorf("sensor %s: %w", s.Name, err))
+		}
+		list = append(list, &feed{name: s.Name, file: file})
+	}
+	return list, lost, tables, nil
+}
+
+// Start begins to follow the sensors' files; Close ends it.
+func (fl *Follower) Start(spawn func(func(context.Context))) error {
+	list, lost, tables, err := openFeeds(fl.Config)
+	if err != nil {
+		return err
+	}
+	if fl.tables = tables; tables != nil {
+		fl.Log.Error("hits come without some hints", "why", tables)
+	}
+	for _, err := range lost {
+		fl.Log.Error("a place in a sensor's file is lost", "why", err)
+	}
+	if len(list) > 0 && len(fl.Config.Territory.Prefixes) == 0 {
+		fl.Log.Warn("no territory prefixes are configured: the direction of a hit is unknown")
+	}
+	fl.feeds = list
+	for _, f := range list {
+		spawn(func(ctx context.Context) { fl.followLoop(ctx, f) })
+	}
+	return nil
+}
+
+// followLoop reads one file until ctx ends.
+func (fl *Follower) followLoop(ctx context.Context, f *feed) {
+	defer func() {
+		if err := f.file.Close(fl.Now()); err != nil {
+			fl.Log.Error("the place in a sensor's file is not saved: it is read again from the last one that was",
+				"sensor", f.name, "why", err)
+		}
+	}()
+	for ctx.Err() == nil {
+		hits, more, err := f.file.Poll(fl.Now())
+		fl.updateMetrics(f, err)
+		f.logOnce(fl.Log, "a sensor's file cannot be read", err)
+		if !fl.submitHits(ctx, f, hits) {
+			return
+		}
+		if failed := f.file.Commit(fl.Now()); failed != nil {
+			f.logOnce(fl.Log, "the place in a sensor's file cannot be saved", failed)
+			err = failed
+		}
+		switch {
+		case err != nil:
+			sleep.For(ctx, sensorRetry)
+		case !more:
+			sleep.For(ctx, sensorPoll)
+		}
+	}
+}
+
+// logOnce logs trouble once, until it changes or ends.
+func (f *feed) logOnce(logger *slog.Logger, what string, err error) {
+	text := ""
+	if err != nil {
+		text = what + err.Error()
+	}
+	if text != f.lastError && err != nil {
+		logger.Error(what, "sensor", f.name, "why", err)
+	}
+	f.lastError = text
+}
+
+// submitHits puts hits into triage and tries until the group has committed all of
+// them; false: ctx has ended before.
+func (fl *Follower) submitHits(ctx context.Context, f *feed, hits []hotline.Hit) bool {
+	for i := 0; i < len(hits) && ctx.Err() == nil; {
+		err := fl.submitHit(ctx, &hits[i])
+		switch hotline.CodeOf(err) {
+		case "":
+			fl.Hits.WithLabelValues(f.name, "taken").Inc()
+			i++
+		case hotline.CodeMalformed, hotline.CodeTooLarge:
+			// A later try would fail too, and would keep the next hits from the queue.
+			fl.Log.Error("a sensor's hit is refused", "sensor", f.name, "key", hits[i].Key, "why", err)
+			fl.Hits.WithLabelValues(f.name, "refused").Inc()
+			i++
+		default:
+			f.logOnce(fl.Log, "a sensor's hits wait: the group does not take them", err)
+			sleep.For(ctx, sensorRetry)
+		}
+	}
+	return ctx.Err() == nil
+}
+
+// submitHit puts one hit into triage. A full queue is not asked: what finds no place
+// there is counted as lost, and this hit is not lost.
+func (fl *Follower) submitHit(ctx context.Context, h *hotline.Hit) error {
+	var full bool
+	fl.Store.View(func(s *ledger.State) { full = len(s.Triage()) >= hotline.MaxTriage && !s.InTriage(h.Key) })
+	if full {
+		return hotline.Refuse(hotline.CodeBusy, "%d hits wait in triage; adopt or dismiss some", hotline.MaxTriage)
+	}
+	return fl.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: h})
+}
+
+// updateMetrics brings the metrics and the alarm up to the last reading.
+func (fl *Follower) updateMetrics(f *feed, failed error) {
+	now, old := f.file.Stats(), f.counted
+	for what, grown := range map[string]uint64{"alert": now.Events - old.Events, "skipped": now.Skipped - old.Skipped,
+		"broken": now.Broken - old.Broken} {
+		fl.Lines.WithLabelValues(f.name, what).Add(float64(grown))
+	}
+	fl.Hits.WithLabelValues(f.name, "left-out").Add(float64(now.LeftOut - old.LeftOut))
+	fl.Gaps.WithLabelValues(f.name).Add(float64(now.Gaps - old.Gaps))
+	if now.Gaps > old.Gaps {
+		fl.Log.Error("lines of a sensor may be lost: its file was rotated away and the rest is not beside it",
+			"sensor", f.name)
+	}
+	if now.Broken > old.Broken {
+		fl.Log.Warn("a sensor's lines cannot be used", "sensor", f.name, "lines", now.Broken-old.Broken,
+			"last", now.Problem)
+	}
+	broken := now.Broken - old.Broken
+	f.counted = now
+	f.updateAlarm(fl.Now(), broken, now.Problem, failed)
+}
+
+// Sample returns, by name, the content of each sensor's newest lines, for people. An error
+// belongs to the text of its sensor.
+func Sample(cfg *config.Config) (map[string]string, error) {
+	territory, err := sensor.NewPrefixes(cfg.Territory.Prefixes)
+	if err != nil {
+		return nil, err
+	}
+	found := map[string]string{}
+	for i := range cfg.Sensors {
+		s := &cfg.Sensors[i]
+		o, err := s.Options()
+		if err != nil {
+			return nil, fmt.Errorf("sensor %s: %w", s.Name, err)
+		}
+		text, err := sensor.Look(sensor.FeedConfig{Source: s.Kind, Path: s.File, Territory: territory, Options: o})
+		if err != nil {
+			text = err.Error()
+		}
+		found[s.Name] = text
+	}
+	return found, nil
+}
+
+// Check opens what the sensors of a configuration need, without following
+// anything.
+func Check(cfg *config.Config) error {
+	list, lost, tables, err := openFeeds(cfg)
+	for _, f := range list {
+		f.file.Discard()
+	}
+	return errors.Join(append(lost, tables, err)...)
+}

@@ -1,0 +1,339 @@
+package witness
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"log/slog"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/store"
+)
+
+const (
+	// checkpointPause is the shortest time between two checkpoints.
+	checkpointPause = time.Second
+	// checkpointRetry is the first pause before witnesses are asked again for a missing
+	// cosignature. The pause doubles up to checkpointRetryMax until a new checkpoint is made.
+	checkpointRetry    = 2 * time.Second
+	checkpointRetryMax = 10 * time.Minute
+	// witnessTimeout bounds the wait for the witnesses in one round. A witness that is away delays
+	// neither the other cosignatures nor the next checkpoint.
+	witnessTimeout = 3 * time.Second
+	// cosignedFile is the name of the file with the newest cosigned checkpoint.
+	cosignedFile = "cosigned"
+)
+
+// Collector signs checkpoints of our log while this node leads, and asks other parties to cosign
+// them (SPEC §7.5, §7.8). It keeps the newest result and the newest anchor. Statements never wait
+// for it.
+type Collector struct {
+	Store       *store.Store
+	Log         *slog.Logger
+	Now         func() hotline.Time
+	Sign        func() (tlog.Checkpoint, []byte, error) // signs a checkpoint of the whole log
+	Line        *link.Line
+	Nodes       func(hotline.Party) []hotline.Node
+	RecordHeads func(context.Context) // Witness.RecordHeads, called whenever the log grows
+	Answers     *prometheus.CounterVec
+
+	path string
+
+	mu    sync.Mutex
+	made  time.Time // time of this node's last checkpoint; zero: none
+	note  []byte    // checkpoint with cosignatures; nil: none
+	size  uint64
+	count int  // witnesses that have cosigned
+	held  bool // a newer note with fewer witnesses was held back once
+
+	anchor  *hotline.Anchor // newest; nil: none
+	offered time.Time       // time at which the anchor was last put into a command
+}
+
+// Open loads the cosigned checkpoint that was saved in the data directory. Call it first.
+func (co *Collector) Open(data string) error {
+	co.path = filepath.Join(data, cosignedFile)
+	b, err := os.ReadFile(co.path)
+	if os.IsNotExist(err) {
+		return nil
+	}
+	if c, err := tlog.ClaimedCheckpoint(b); err == nil { // each reader verifies the signatures
+		co.note, co.size = b, c.Size
+	}
+	return err
+}
+
+// saveIfBetter keeps a newer note, or one with more cosignatures. A newer note with fewer witnesses is held
+// back once: the missing witnesses are asked again soon. After that the newer note counts, so a
+// witness that is away or has left delays no checkpoint for long.
+func (co *Collector) saveIfBetter(note []byte, size uint64, count, missing int) error {
+	co.mu.Lock()
+	defer co.mu.Unlock()
+	if count == 0 || co.size == size && count <= co.count {
+		return nil
+	}
+	if count < co.count && missing > 0 && !co.held {
+		co.held = true
+		return nil
+	}
+	co.note, co.size, co.count, co.held = note, size, count, false
+	return store.Replace(co.path, note, false)
+}
+
+func (co *Collector) Newest() []byte {
+	co.mu.Lock()
+	defer co.mu.Unlock()
+	return bytes.Clone(co.note)
+}
+
+// round is one checkpoint with the answers of the witnesses.
+type round struct {
+	checkpoint tlog.Checkpoint
+	note       []byte
+	lines      map[hotline.Party][]byte
+	refused    map[hotline.Party]bool // witnesses that will never cosign this checkpoint
+	missing    int                    // witnesses without an answer yet
+}
+
+// schedule holds the leader's progress with checkpoints.
+type schedule struct {
+	round *round // nil: no checkpoint yet
+	// size of the log at the last entry that called for a checkpoint and got one
+	covered uint64
+	old     map[hotline.Party]uint64 // size that each witness has cosigned last, as far as known
+	wait    time.Duration            // pause before missing witnesses are asked again
+	retry   time.Time                // time of that question
+	// time at which a busy log has its newest checkpoint cosigned again
+	refresh time.Time
+}
+
+// Run runs while this node leads. Each change of the log wakes the loop, so a.retry
+// holds the time of the next question: otherwise a log that witnesses much would put off its own
+// witnesses for ever. While no witness is missing, no question is sent and no file is written.
+func (co *Collector) Run(ctx context.Context) {
+	a := &schedule{old: map[hotline.Party]uint64{}, refresh: time.Now().Add(hotline.AnchorRefresh),
+		wait: checkpointRetry, retry: time.Now().Add(checkpointRetry)}
+	for ctx.Err() == nil {
+		grown := co.Store.Grown()
+		made := co.startRound(a)
+		co.RecordHeads(ctx)
+		if made {
+			co.askWitnesses(ctx, a.round, a.old)
+			sleep.For(ctx, checkpointPause)
+			continue
+		}
+		co.retryWitnesses(ctx, a)
+		due := time.NewTimer(min(time.Until(a.retry), time.Until(a.refresh)))
+		select {
+		case <-grown:
+		case <-due.C:
+		case <-ctx.Done():
+		}
+		due.Stop()
+	}
+}
+
+// startRound makes a checkpoint if new entries call for one.
+func (co *Collector) startRound(a *schedule) bool {
+	var needed uint64
+	co.Store.View(func(s *ledger.State) { needed = s.CheckpointSize() })
+	if needed <= a.covered {
+		return false
+	}
+	c, note, err := co.Sign()
+	if err != nil {
+		return false
+	}
+	a.round, a.covered, a.wait = &round{checkpoint: c, note: note, lines: map[hotline.Party][]byte{},
+		refused: map[hotline.Party]bool{}}, needed, checkpointRetry
+	a.retry, a.refresh = time.Now().Add(a.wait), time.Now().Add(hotline.AnchorRefresh)
+	co.markSigned()
+	return true
+}
+
+// retryWitnesses asks the missing witnesses after longer and longer pauses. While the log has work, it
+// also asks all witnesses again, to get a fresh anchor (SPEC §7.13 rule 6).
+func (co *Collector) retryWitnesses(ctx context.Context, a *schedule) {
+	now := time.Now()
+	if !now.Before(a.refresh) {
+		a.refresh = now.Add(hotline.AnchorRefresh)
+		atWork := false
+		co.Store.View(func(s *ledger.State) { atWork = s.AtWork(co.Now()) })
+		if atWork && a.round != nil {
+			co.renewCosignatures(ctx, a.round, a.old)
+		}
+	}
+	if !now.Before(a.retry) {
+		if a.round != nil && a.round.missing > 0 {
+			co.askWitnesses(ctx, a.round, a.old)
+		}
+		a.wait = min(a.wait*2, checkpointRetryMax)
+		a.retry = now.Add(a.wait)
+	}
+}
+
+// renewCosignatures asks all witnesses again for a cosignature of the same checkpoint. The first cosignatures
+// are kept: an earlier time proves more about the same tree.
+func (co *Collector) renewCosignatures(ctx context.Context, r *round, old map[hotline.Party]uint64) {
+	again := &round{checkpoint: r.checkpoint, note: r.note, lines: map[hotline.Party][]byte{}, refused: r.refused}
+	co.askWitnesses(ctx, again, old)
+	for p, lines := range again.lines {
+		if r.lines[p] == nil {
+			r.lines[p] = lines
+			r.missing--
+		}
+	}
+}
+
+func (co *Collector) markSigned() {
+	co.mu.Lock()
+	defer co.mu.Unlock()
+	co.made = time.Now()
+}
+
+// witnesses returns the parties that cosign this log, in order (SPEC §7.8).
+func (co *Collector) witnesses() []hotline.Party {
+	var list []hotline.Party
+	co.Store.View(func(s *ledger.State) {
+		if c := s.Convention(co.Now()); c != nil {
+			list = c.WitnessesAmong(s.Self(), s.KeepsLog)
+		}
+	})
+	return list
+}
+
+// askWitnesses asks all witnesses that have not cosigned, and counts those that are still missing. old holds
+// the size that each witness has cosigned last, as far as known.
+func (co *Collector) askWitnesses(ctx context.Context, r *round, old map[hotline.Party]uint64) {
+	ctx, cancel := context.WithTimeout(ctx, witnessTimeout)
+	defer cancel()
+	var mu sync.Mutex
+	var wg sync.WaitGroup
+	list := co.witnesses()
+	// no witness any more
+	maps.DeleteFunc(r.lines, func(p hotline.Party, _ []byte) bool { return !slices.Contains(list, p) })
+	for _, p := range list {
+		mu.Lock()
+		from, done := old[p], r.lines[p] != nil || r.refused[p]
+		mu.Unlock()
+		if done {
+			continue
+		}
+		wg.Go(func() {
+			lines, last, refused := co.askWitness(ctx, p, r, from)
+			mu.Lock()
+			defer mu.Unlock()
+			old[p] = last
+			if lines != nil {
+				r.lines[p] = lines
+			}
+			r.refused[p] = refused
+		})
+	}
+	wg.Wait()
+	co.updateAnchor(r, co.Now())
+	note, count := bytes.Clone(r.note), 0
+	r.missing = 0
+	for _, p := range list {
+		note = append(note, r.lines[p]...)
+		switch {
+		case r.lines[p] != nil:
+			count++
+		case !r.refused[p]:
+			r.missing++
+		}
+	}
+	if err := co.saveIfBetter(note, r.checkpoint.Size, count, r.missing); err != nil {
+		co.Log.Warn("the cosigned checkpoint cannot be written to its file", "why", err)
+	}
+}
+
+// askWitness asks the nodes of one witness until one cosigns. over means that another question
+// about this checkpoint is useless.
+func (co *Collector) askWitness(ctx context.Context, p hotline.Party, r *round,
+	old uint64) (lines []byte, last uint64, refused bool) {
+	path := 0 // first node to ask
+	for range len(co.Nodes(p)) + 2 {
+		x := &tlog.Extension{Old: old, Note: r.note}
+		if old > r.checkpoint.Size {
+			co.Log.Error("a witness has cosigned entries of this log that this node lacks", "witness",
+				p, "cosigned", old, "here", r.checkpoint.Size)
+			return nil, old, true
+		}
+		if old > 0 && old < r.checkpoint.Size {
+			var err error
+			if x.Proof, err = co.Store.Consistency(old, r.checkpoint.Size); err != nil {
+				co.Log.Error("the log cannot be proven from its files", "why", err)
+				return nil, old, false
+			}
+		}
+		a, by, err := co.Line.AskAny(ctx, p, path, false, &link.Question{Checkpoint: x.Encode()})
+		if err != nil {
+			break
+		}
+		co.Answers.WithLabelValues(string(p), cmp.Or(string(a.Code), "done")).Inc()
+		switch a.Code {
+		case "":
+			if err := co.verifyCosignature(p, r, a.Cosignature); err != nil {
+				co.Log.Warn("the answer of a witness holds no valid cosignature", "witness", p, "why", err)
+				return nil, old, true
+			}
+			return a.Cosignature, r.checkpoint.Size, false
+		case hotline.CodeConflict:
+			if path, old = by, 0; a.Head != nil && a.Head.Origin == r.checkpoint.Origin {
+				old = a.Head.Size
+			}
+		case hotline.CodeInconsistent, hotline.CodeMalformed:
+			co.Log.Error("a witness refuses a checkpoint of this log", "witness", p, "code", a.Code, "why", a.Text)
+			return nil, old, true
+		default:
+			path = by + 1
+		}
+	}
+	return nil, old, false
+}
+
+// verifyCosignature returns an error unless an answer holds exactly the two lines of the witness.
+func (co *Collector) verifyCosignature(p hotline.Party, r *round, lines []byte) error {
+	var list []tlog.Cosigner
+	co.Store.View(func(s *ledger.State) {
+		if d := s.Directory(p); d != nil {
+			list = d.Cosigners()
+		}
+	})
+	found, others, err := tlog.VerifyCosignatures(slices.Concat(r.note, lines), r.checkpoint, list)
+	if err == nil && (len(found) != 2 || others != 0) {
+		err = hotline.Refuse(hotline.CodeBadSignature,
+			"want one line for each of the witness's two keys: the answer has %d, and %d other lines",
+			len(found), others)
+	}
+	return err
+}
+
+// Stats holds the values of the metrics.
+type Stats struct {
+	Made            float64 // when this node last signed a checkpoint, in Unix seconds; 0 if never
+	Size, Witnesses float64 // of the newest cosigned checkpoint
+}
+
+func (co *Collector) Stats() (f Stats) {
+	co.mu.Lock()
+	defer co.mu.Unlock()
+	if !co.made.IsZero() {
+		f.Made = float64(co.made.UnixMilli()) / 1000
+	}
+	f.Size, f.Witnesses = float64(co.size), float64(co.count)
+	return f
+}

@@ -1,0 +1,173 @@
+package witness
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/store"
+)
+
+// cosignedLate is the age of an entry without a cosignature at which status raises an alarm.
+// Witnesses that were away are asked again after checkpointRetryMax at the latest.
+const cosignedLate = 3 * checkpointRetryMax
+
+// maxUnwitnessed bounds the entries that are read to find the first one that calls for a
+// checkpoint. Entries that call for none come singly.
+const maxUnwitnessed = 64
+
+// Head is a checkpoint of the own log with its cosignatures.
+type Head struct {
+	Note       []byte
+	Checkpoint tlog.Checkpoint
+	key        keys.Public // the log key in force when it was taken
+}
+
+// HeadCache holds the newest cosigned checkpoint of our log, for status, proofs and the record
+// service. It asks the leader at most once per hotline.RecordFresh.
+type HeadCache struct {
+	Context   context.Context // ends when the node closes
+	Store     *store.Store
+	Log       *slog.Logger
+	Now       func() hotline.Time
+	Collector *Collector
+	AskLeader func(context.Context) []byte // returns the leader's Collector.Newest, or nil
+	LogKey    func() keys.Signer
+	LogKeys   func() []keys.Public // including retired ones
+
+	refreshing sync.Mutex // held by the one caller that looks for a newer checkpoint
+	refreshed  time.Time  // time of the last look; under refreshing
+	newest     atomic.Pointer[Head]
+}
+
+// Newest returns the newest cosigned checkpoint of the own log, or nil. The result never
+// goes back to an older checkpoint, and its root was compared with this node's files. One caller at
+// a time looks for a newer checkpoint, and the others get the last one.
+func (hc *HeadCache) Newest() *Head {
+	was := hc.newest.Load()
+	if was == nil {
+		hc.refreshing.Lock() // waits as long as the holder waits for the leader
+	} else if !hc.refreshing.TryLock() {
+		return was
+	}
+	defer hc.refreshing.Unlock()
+	was, key := hc.newest.Load(), hc.LogKey().Public()
+	fresh := time.Since(hc.refreshed) < hotline.RecordFresh && (was == nil || was.key == key)
+	if fresh || hc.Store.Complete() != nil {
+		return was
+	}
+	note := hc.Fetch(hc.Context, hc.Store.Size())
+	hc.refreshed = time.Now()
+	c, err := tlog.ClaimedCheckpoint(note)
+	if err != nil || was != nil && was.Checkpoint.Origin == c.Origin && was.Checkpoint.Size > c.Size {
+		return was
+	}
+	is := &Head{note, c, key}
+	hc.newest.Store(is)
+	return is
+}
+
+// View lists the witnesses of the own log; nil: none yet.
+func (hc *HeadCache) View() *desk.CosignedView {
+	h := hc.Newest()
+	if h == nil {
+		return nil
+	}
+	var directories []*hotline.SignedDirectory
+	var c *hotline.SignedConvention
+	hc.Store.View(func(s *ledger.State) {
+		c = s.Convention(hc.Now())
+		for _, p := range s.Peers() { // a witness may have replaced its keys since it cosigned
+			directories = append(directories, s.Directories(p)...)
+		}
+	})
+	list, _, err := hotline.CosignedBy(h.Note, h.Checkpoint, directories)
+	if err != nil {
+		hc.Log.Warn("the gathered cosignatures cannot be read", "why", err)
+	}
+	v := &desk.CosignedView{Size: h.Checkpoint.Size}
+	for _, w := range list {
+		v.By = append(v.By, desk.WitnessView{Party: w.Party, At: hotline.Time(w.Seconds * 1000),
+			Observer: c != nil && c.Observes(w.Party)})
+	}
+	return v
+}
+
+// Alarm returns an alarm if an old entry of the log has no cosignature.
+// Only the leader, which gathers them, judges this: a report must not wait for another node.
+func (hc *HeadCache) Alarm() string {
+	size := uint64(hc.Collector.Stats().Size)
+	if h := hc.newest.Load(); h != nil {
+		size = max(size, h.Checkpoint.Size)
+	}
+	var needed uint64
+	hc.Store.View(func(s *ledger.State) { needed = s.CheckpointSize() })
+	if needed <= size || len(hc.Collector.witnesses()) == 0 || hc.Store.Complete() != nil {
+		return ""
+	}
+	for i := size; i < min(needed, size+maxUnwitnessed); i++ {
+		raw, err := hc.Store.Entry(i)
+		if err != nil {
+			return ""
+		}
+		e, _, err := hotline.DecodeEntry(raw)
+		if err != nil || !ledger.CallsForCheckpoint(e.Type) {
+			continue
+		}
+		if late := hc.Now() - e.Time; late > group.Millis(cosignedLate) {
+			return fmt.Sprintf("no witness has cosigned entry %d or any behind it for %s", i,
+				(time.Duration(late) * time.Millisecond).Truncate(time.Minute))
+		}
+		return ""
+	}
+	return ""
+}
+
+// Fetch returns the newest cosigned checkpoint that fits a log of this size, or nil. The leader
+// has the newest one. This node's own file dates from its last time as leader.
+func (hc *HeadCache) Fetch(ctx context.Context, size uint64) []byte {
+	for _, note := range [][]byte{hc.AskLeader(ctx), hc.Collector.Newest()} {
+		c, err := tlog.ClaimedCheckpoint(note)
+		if err != nil || c.Origin == "" || c.Size > size {
+			continue
+		}
+		var origin string
+		hc.Store.View(func(s *ledger.State) { origin = tlog.Origin(string(s.Self()), s.Generation()) })
+		if c, note, err = hc.resignWithCurrentKey(note, origin); err != nil {
+			continue
+		}
+		if root, err := hc.Store.RootAt(c.Size); err == nil && root == c.Root {
+			return note
+		}
+	}
+	return nil
+}
+
+// resignWithCurrentKey verifies a cosigned checkpoint of our log, and returns it with the signature of the
+// log key in force. Cosignatures cover the checkpoint alone, so they outlive a replaced log key.
+func (hc *HeadCache) resignWithCurrentKey(note []byte, origin string) (c tlog.Checkpoint, signed []byte, err error) {
+	current := hc.LogKey()
+	if c, err = tlog.ParseCheckpoint(note, origin, current.Public()); err == nil {
+		return c, note, nil
+	}
+	for _, retired := range hc.LogKeys() {
+		if c, err = tlog.ParseCheckpoint(note, origin, retired); err != nil {
+			continue
+		}
+		_, lines, _ := bytes.Cut(note, []byte("\n\n"))
+		_, cosignatures, _ := bytes.Cut(lines, []byte("\n")) // the log's own line comes first
+		signed, err = tlog.SignCheckpoint(c, current)
+		return c, append(signed, cosignatures...), err
+	}
+	return c, nil, err
+}

@@ -1,0 +1,120 @@
+// Package witness implements both sides of log witnessing (SPEC §7.8). A Witness cosigns the
+// checkpoints of other parties' logs and saves evidence of forks. A Collector runs on the leader
+// and gathers cosignatures for our log. A HeadCache gives any node the newest result.
+package witness
+
+import (
+	"context"
+	"log/slog"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/store"
+)
+
+// cosignPause is the shortest time between two commits for one log. A peer asks no more often.
+const cosignPause = 500 * time.Millisecond
+
+// Witness cosigns checkpoints of other parties' logs. The group commits each checkpoint before the
+// cosignature is sent, so no node of ours can later cosign a conflicting one.
+type Witness struct {
+	Party   hotline.Party
+	Store   *store.Store
+	Log     *slog.Logger
+	Now     func() hotline.Time
+	MaySign func() error
+	Signers func() []keys.Signer // both witness keys
+	Verify  func(*ledger.Command) error
+	Commit  func(context.Context, *ledger.Command) error // through the group's leader
+	Propose func(context.Context, *ledger.Command) error // on this node, which must be the leader
+
+	dir string // for evidence of forks
+
+	mu     sync.Mutex
+	last   map[hotline.Party]time.Time // time of the last committed checkpoint of each log
+	forks  []string                    // names of the kept forks; each begins with its party
+	proven []string                    // names of the forks with a proof
+}
+
+// Open loads the list of forks that were saved in the data directory. Call it first.
+func (w *Witness) Open(data string) {
+	w.dir, w.last = filepath.Join(data, forksDir), map[hotline.Party]time.Time{}
+	w.forks, w.proven = w.listForks(refusedSuffix), w.listForks(proofSuffix)
+}
+
+// PeerHead returns the newest head of a peer's log that was cosigned here, or nil. A statement
+// that names the head is later than the head: this orders the entries of both logs.
+func PeerHead(s *ledger.State, p hotline.Party) *hotline.PeerHead {
+	c := s.Cosigned(p)
+	if c.Size == 0 {
+		return nil
+	}
+	return &hotline.PeerHead{Origin: tlog.Origin(string(p), c.Generation), Size: c.Size, Root: c.Root}
+}
+
+// commitCheckpoint commits the checkpoint in a command and returns it.
+func (w *Witness) commitCheckpoint(ctx context.Context, c *ledger.Command) (head ledger.Cosigned, err error) {
+	if err := w.MaySign(); err != nil {
+		return head, err
+	}
+	if err := w.Verify(c); err != nil {
+		return head, err
+	}
+	var known ledger.Cosigned
+	w.Store.View(func(s *ledger.State) {
+		head, err = s.MayCosign(c)
+		known = s.Cosigned(c.Peer)
+	})
+	if err != nil || known.Generation == head.Generation && known.Size == head.Size {
+		return head, err // this checkpoint is committed already
+	}
+	if !w.allowCommit(c.Peer) {
+		return head, hotline.Refuse(hotline.CodeBusy, "a checkpoint of this log was cosigned just now")
+	}
+	return head, w.Commit(ctx, c)
+}
+
+func (w *Witness) allowCommit(p hotline.Party) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if time.Since(w.last[p]) < cosignPause {
+		return false
+	}
+	w.last[p] = time.Now()
+	return true
+}
+
+// Cosign commits the checkpoint in a peer's request, and returns one signature line for each of our
+// witness keys.
+func (w *Witness) Cosign(ctx context.Context, from hotline.Party, raw []byte) (lines []byte, err error) {
+	head, err := w.commitCheckpoint(ctx, &ledger.Command{Type: ledger.Cosign, Peer: from, Extension: raw})
+	if err != nil {
+		return nil, err
+	}
+	c := tlog.Checkpoint{Origin: tlog.Origin(string(head.Party), head.Generation), Size: head.Size, Root: head.Root}
+	for _, k := range w.Signers() {
+		line, err := tlog.Cosign(c, tlog.WitnessName(string(w.Party)), uint64(w.Now()/1000), k)
+		if err != nil {
+			return nil, err
+		}
+		lines = append(lines, line...)
+	}
+	return lines, nil
+}
+
+// RecordHeads writes the cosigned heads to the log when their entry is due.
+func (w *Witness) RecordHeads(ctx context.Context) {
+	var heads *hotline.Witnessed
+	w.Store.View(func(s *ledger.State) { heads = s.ToWitness(max(w.Now(), s.Time())) })
+	if heads == nil || w.MaySign() != nil {
+		return
+	}
+	if err := w.Propose(ctx, &ledger.Command{Type: ledger.Witness, Witnessed: heads}); err != nil && ctx.Err() == nil {
+		w.Log.Warn("the cosigned heads could not be recorded yet", "why", err)
+	}
+}

@@ -1,0 +1,70 @@
+package node
+
+import (
+	"time"
+
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/witness"
+)
+
+// lineStatus returns the paths to the peers. None is up while this end takes no statements.
+func (n *Node) lineStatus() []link.PeerStatus {
+	lines := n.line.Status()
+	if n.takesStatements() {
+		return lines
+	}
+	for _, p := range lines {
+		for i := range p.Nodes {
+			if x := &p.Nodes[i]; x.State == link.StateUp {
+				x.State, x.LastError = link.StateSilent, "our own group takes no statements: run hotline ready"
+			}
+		}
+	}
+	return lines
+}
+
+// stallLimit is how long statements may wait without any receipt on a line that counts as up.
+const stallLimit = 15 * time.Second
+
+// linkOf returns the state of the line to a peer. Answered hellos are not enough: a peer may answer
+// them and still refuse every statement.
+func (n *Node) linkOf(s *ledger.State, p link.PeerStatus) desk.LinkState {
+	state := bestPath(p)
+	if waiting := s.Outbox(p.Party); state == desk.LinkUp && len(waiting) > 0 &&
+		n.now()-max(waiting[0].Time, n.lines.lastReceipt(p.Party)) > millis(stallLimit) {
+		return desk.LinkSilent
+	}
+	return state
+}
+
+func bestPath(p link.PeerStatus) desk.LinkState {
+	best := desk.LinkDown
+	for _, node := range p.Nodes {
+		switch node.State {
+		case link.StateUp:
+			return desk.LinkUp
+		case link.StateSilent:
+			best = desk.LinkSilent
+		}
+	}
+	return best
+}
+
+func (n *Node) peerView(s *ledger.State, p link.PeerStatus) desk.PeerView {
+	v := desk.PeerView{Party: p.Party, Link: n.linkOf(s, p), Outbox: uint64(len(s.Outbox(p.Party))),
+		Nodes: n.lines.nodeViews(p)}
+	if pair := s.Pair(p.Party); pair != nil {
+		v.Tested, v.Missed = pair.Tested, pair.Missed
+	}
+	if d := s.Directory(p.Party); d != nil {
+		v.Directory = d.Number
+	}
+	v.Head = witness.PeerHead(s, p.Party)
+	if c := s.Convention(n.now()); c != nil {
+		v.Observer = c.Observes(p.Party)
+	}
+	linePart(s, &v)
+	return v
+}

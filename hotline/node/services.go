@@ -1,0 +1,190 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"path/filepath"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/desks"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/integrity"
+	"example.org/hotline/hotline/node/internal/pager"
+	"example.org/hotline/hotline/node/internal/readiness"
+	"example.org/hotline/hotline/node/internal/record"
+	"example.org/hotline/hotline/node/internal/sensors"
+	"example.org/hotline/hotline/node/internal/witness"
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/store"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/page"
+)
+
+// services are the components that serve the party's own people and check its own log.
+type services struct {
+	channels  *page.Pager // opened early, so that a missing secret refuses the start
+	pager     *pager.Pager
+	sensors   sensors.Follower
+	witness   witness.Witness
+	collector witness.Collector
+	cosigned  witness.HeadCache
+	record    record.Server
+	verifier  integrity.Verifier
+	scrubber  integrity.Scrubber
+	poller    readiness.Poller
+	checker   readiness.Checker
+	desks     desks.Dispatcher
+}
+
+// openServices wires the services. The store, the line and the Raft member must be open.
+func (n *Node) openServices() error {
+	party, m := hotline.Party(n.cfg.Party), n.metrics
+	n.pager = pager.New(pager.Config{Party: party, Node: n.cfg.Node, Channels: n.channels, Store: n.store,
+		Log: n.log, Now: n.now, Commit: n.group.ProposeWithRetry, Substitutes: n.substitutes,
+		Pages: m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
+	n.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
+		Progress: store.OpenNumber(filepath.Join(n.cfg.Data, "verified"))}
+	n.scrubber = integrity.Scrubber{Store: n.store, Log: n.log, Now: n.now, Fatal: n.fatal, Pace: n.opt.scrub,
+		LastPass: store.OpenNumber(filepath.Join(n.cfg.Data, "scrubbed")), ScrubFiles: n.files.Scrub}
+	n.wireReadiness(party)
+	n.wireDesks(party)
+	if err := n.openWitnessing(party); err != nil {
+		return err
+	}
+	n.sensors = sensors.Follower{Config: n.cfg, Store: n.store, Log: n.log, Now: n.opt.Now, Commit: n.commitViaLeader,
+		Lines: m.sensorLines, Hits: m.sensorHits, Gaps: m.sensorGaps}
+	if err := n.sensors.Start(n.spawn); err != nil {
+		return err
+	}
+	n.record = record.Server{Store: n.store, Log: n.log, Newest: n.cosigned.Newest, Requests: m.record}
+	return n.record.Start(n.cfg.Record.Listen)
+}
+
+// startServices starts the loops that run on every node, leader or not.
+func (n *Node) startServices() {
+	n.spawn(n.verifier.Run)
+	n.spawn(n.scrubber.Run)
+	n.spawn(func(ctx context.Context) { n.pager.TestChannels(ctx, n.cfg.Data, n.fatal) })
+	n.spawn((&pager.Repeater{Pager: n.pager, Notify: n.watchers.Notify, Leading: n.group.Leading.Load}).Run)
+	n.spawn(n.checker.Remind)
+	n.spawn(func(ctx context.Context) {
+		n.poller.Run(ctx, func(newlySilent bool) {
+			if newlySilent {
+				n.reportSilentNodes()
+			}
+			n.confirmClock()
+		})
+	})
+}
+
+func (n *Node) wireReadiness(party hotline.Party) {
+	n.poller = readiness.Poller{Node: n.cfg.Node, Store: n.store, Now: n.now, Others: n.group.OtherNodes, Up: n.metrics.nodeUp,
+		Ask: func(ctx context.Context, node string) ([]byte, bool) {
+			reply := n.group.AskNode(ctx, node, &group.Request{Report: true})
+			return reply.Report, !group.Transient(reply.Err())
+		}}
+	n.checker = readiness.Checker{Party: party, Node: n.cfg.Node, Store: n.store, Log: n.log, Now: n.now,
+		Member: n.member, Poller: &n.poller, Self: n.report, Directory: n.newestOwn,
+		Page: func(ctx context.Context, due []ready.Finding) bool {
+			return len(n.cfg.Pages) == 0 || n.pager.PageTechnicians(ctx, due, n.roster.get().technicians(n.now()))
+		}}
+}
+
+func (n *Node) openWitnessing(party hotline.Party) error {
+	n.witness = witness.Witness{Party: party, Store: n.store, Log: n.log, Now: n.now, MaySign: n.maySign,
+		Verify: n.verify, Commit: n.commitViaLeader, Propose: n.group.Ensure,
+		Signers: func() []keys.Signer {
+			d := n.ownDirectory()
+			return []keys.Signer{n.keys.signer(keys.PurposeWitness, d.Witness),
+				n.keys.signer(keys.PurposeWitnessPQ, d.WitnessPQ)}
+		}}
+	n.witness.Open(n.cfg.Data)
+	n.collector = witness.Collector{Store: n.store, Log: n.log, Now: n.now, Sign: n.prover.signCheckpoint, Line: n.line,
+		RecordHeads: n.witness.RecordHeads, Answers: n.metrics.cosignatures,
+		Nodes: func(p hotline.Party) []hotline.Node { return n.roster.get().nodesOf(p) }}
+	n.cosigned = witness.HeadCache{Context: n.ctx, Store: n.store, Log: n.log, Now: n.now, Collector: &n.collector,
+		LogKey: n.logKey, LogKeys: n.logKeys,
+		AskLeader: func(ctx context.Context) []byte {
+			ctx, cancel := context.WithTimeout(ctx, group.GateTimeout)
+			defer cancel()
+			return n.group.AskLeader(ctx, &group.Request{Cosigned: true}).Cosigned
+		}}
+	return n.collector.Open(n.cfg.Data)
+}
+
+func (n *Node) wireDesks(party hotline.Party) {
+	n.desks = desks.Dispatcher{Now: n.now, CatchUp: n.catchUp,
+		Reader: &desks.Reader{Store: n.store, Now: n.now, OpenBody: n.openStatement, Receipt: n.prover.signReceipt,
+			RecordsPassages: func() bool { return supportsKind(n.store, n.now(), hotline.KindPassedOn) },
+			Tender: func(i uint64) ([]byte, error) {
+				p, err := n.prover.signTender(i)
+				if err != nil {
+					return nil, err
+				}
+				return p.Tender, nil
+			}},
+		Submitter: &desks.Submitter{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.member,
+			MaySign: n.maySign, ServiceKey: n.serviceKey, Refused: n.metrics.refused,
+			Commit: func(ctx context.Context, c *ledger.Command) (*desk.SubmitView, error) {
+				t := n.group.AskLeader(ctx, &group.Request{Command: c})
+				return &desk.SubmitView{Index: t.Index, Existing: t.Existing, Time: t.Time, Sequences: t.Sequences},
+					t.Err()
+			}},
+		Status: &desks.Status{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.member,
+			Ready: n.Ready, Cosigned: n.cosigned.View, Lines: n.lineStatus, PeerView: n.peerView},
+		Admin: &desks.Admin{Import: n.Import, Commit: n.commitViaLeader, CatchUp: n.catchUp, Reports: n.poller.Reports},
+		Exporter: &desks.Exporter{Store: n.store, Heads: &n.cosigned, MaySign: n.maySign, LogKey: n.logKey,
+			Checkpoint: n.prover.signCheckpoint, CheckRoot: n.prover.checkRoot, Directory: n.directoryIn},
+		Events:    &desks.Events{Watchers: n.watchers, Store: n.store, Now: n.now, Substitutes: n.substitutes},
+		Envelopes: desks.Envelopes{Outgoing: n.envelopes.export, Incoming: n.envelopes.Import},
+		Files:     desks.Files{Upload: n.files.Upload, Download: n.files.Read, List: n.files.List},
+	}
+}
+
+func (n *Node) commitViaLeader(ctx context.Context, c *ledger.Command) error {
+	return n.group.AskLeader(ctx, &group.Request{Command: c}).Err()
+}
+
+func (n *Node) substitutes(duty hotline.Duty, targets []string) []string {
+	return n.roster.get().standIns(duty, targets, n.now())
+}
+
+// Handle answers an officer's request. It implements desk.Host.
+func (n *Node) Handle(ctx context.Context, who desk.Officer, r *desk.Request, send func(*desk.Reply) error) error {
+	return n.desks.Handle(ctx, who, r, send)
+}
+
+// Checkpoint cosigns a checkpoint of a peer's log.
+func (n *Node) Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *link.Answer {
+	if !n.keys.witnesses() {
+		return &link.Answer{Code: hotline.CodeDenied, Text: "this node holds no witness keys", Time: n.now()}
+	}
+	lines, err := n.witness.Cosign(ctx, from, raw)
+	t := &group.Reply{}
+	if err != nil {
+		t = group.Refusal(err)
+	}
+	t = forPeer(t)
+	n.metrics.witnessed.WithLabelValues(string(from), cmp.Or(string(t.Code), "done")).Inc()
+	a := &link.Answer{Code: t.Code, Text: t.Text, Cosignature: lines, Time: n.now()}
+	switch t.Code {
+	case hotline.CodeNeed:
+		a.Need = newestDocuments(n.store, from, t)
+	case hotline.CodeConflict:
+		n.store.View(func(s *ledger.State) { a.Head = witness.PeerHead(s, from) })
+	case hotline.CodeInconsistent:
+		n.witness.SaveFork(from, raw, t.Text)
+	}
+	return a
+}
+
+// LookAtSensors describes the newest lines of each sensor's file, by sensor name. If a file cannot
+// be read, its description is the error.
+func LookAtSensors(cfg *config.Config) (map[string]string, error) { return sensors.Sample(cfg) }
+
+// CheckSensors reports whether the configured sensors' files and tables can be opened.
+func CheckSensors(cfg *config.Config) error { return sensors.Check(cfg) }
