@@ -15,8 +15,9 @@ func (c *Convention) accedes(before *SignedConvention) bool {
 	})
 }
 
-// Deciders lists the parties that may decide on the version after c, and returns how many of them
-// must sign: the share of the voters, or the depositary alone if next is an accession.
+// Deciders returns the parties whose signatures count towards adopting next, the version after c,
+// and how many of them must sign. That is the agreed share of the voters, or only the depositary if
+// next is an accession.
 func (c *SignedConvention) Deciders(next *Convention) (list []Party, need int) {
 	if next.accedes(c) {
 		return []Party{c.Depositary}, 1
@@ -25,8 +26,8 @@ func (c *SignedConvention) Deciders(next *Convention) (list []Party, need int) {
 	return list, c.Amend.Of(len(list))
 }
 
-// checkAccession refuses an accession that changes more than the list of members, and a member that
-// loses its vote.
+// checkAccession refuses an accession that changes anything but the member list, and any version
+// that takes away a member's vote.
 func (c *Convention) checkAccession(before *SignedConvention) error {
 	for _, m := range c.Parties {
 		if old := before.Member(m.Party); old != nil && m.Acceded && !old.Acceded {

@@ -31,8 +31,8 @@ const (
 	lineSize  = 64
 )
 
-// ParseAnchor decodes an anchor strictly, so that no two notes mean the same. It verifies no
-// signature.
+// ParseAnchor decodes an anchor strictly, so that each anchor has exactly one encoding. It verifies
+// no signature.
 func ParseAnchor(raw []byte) (*Anchor, error) {
 	if len(raw) > MaxAnchor {
 		return nil, Refuse(CodeMalformed, "anchor of %d bytes, at most %d", len(raw), MaxAnchor)
@@ -58,7 +58,7 @@ func ParseAnchor(raw []byte) (*Anchor, error) {
 		if err != nil {
 			return nil, Refuse(CodeMalformed, "anchor: line %d is not in base64", i+1)
 		}
-		if err := a.line(i, line.Name, b); err != nil {
+		if err := a.addSignatureLine(i, line.Name, b); err != nil {
 			return nil, err
 		}
 		again = append(again, "\u2014 "+line.Name+" "+base64.StdEncoding.EncodeToString(b)+"\n"...)
@@ -69,9 +69,9 @@ func ParseAnchor(raw []byte) (*Anchor, error) {
 	return a, nil
 }
 
-// line adds the next line of the note: first the log's signature, then one cosignature of each
-// witness.
-func (a *Anchor) line(i int, name string, b []byte) error {
+// addSignatureLine parses signature line i of the note. The log's signature comes first, then one
+// cosignature per witness.
+func (a *Anchor) addSignatureLine(i int, name string, b []byte) error {
 	if i == 0 {
 		if name != a.Checkpoint.Origin || len(b) != lineHash+lineSize {
 			return Refuse(CodeMalformed, "anchor: the first line is not the signature of its log")
@@ -96,14 +96,14 @@ func (a *Anchor) line(i int, name string, b []byte) error {
 	return nil
 }
 
-// Own returns the checkpoint with the signature of its log alone.
+// Own returns the checkpoint with only its log's signature, without the cosignatures.
 func (a *Anchor) Own() []byte {
 	// origin, size, root, an empty line, the line of the log
 	lines := bytes.SplitAfterN(a.Raw, []byte("\n"), 6)
 	return bytes.Join(lines[:5], nil)
 }
 
-// Signed checks the signature of the log's own key.
+// Signed verifies the log's signature on the checkpoint.
 func (a *Anchor) Signed(log keys.Public) error {
 	if _, err := tlog.ParseCheckpoint(a.Raw, a.Checkpoint.Origin, log); err != nil {
 		return Refuse(CodeBadSignature, "anchor: %v", err)

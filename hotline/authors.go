@@ -29,7 +29,7 @@ func (d *SignedDirectory) checkOfficers(h *Header, rules *Rules, t Time) error {
 		}
 		roles := rules.Authors[i]
 		if len(h.Authors) < len(rules.Authors) && h.Status == Actual {
-			// a single author needs the role that releases
+			// a sole author must have the releasing role
 			roles = rules.Authors[len(rules.Authors)-1]
 		}
 		switch {

@@ -10,24 +10,24 @@ import (
 // DomainBackup separates the log key's signature of a backup from its other signatures.
 const DomainBackup = "hotline/backup"
 
-// Files of a backup directory, beside the leaves under tile/ and the documents
-// under documents/ (SPEC §7.7).
+// Names of the files in a backup directory. It also holds the log's leaves under tile/ and the
+// documents under documents/ (SPEC §7.7).
 const (
 	BackupManifest   = "manifest"
 	BackupCheckpoint = "checkpoint"
 	BackupState      = "state"
 	BackupDocuments  = "documents"
-	BackupBuild      = "build" // text that names the program that wrote the state
+	BackupBuild      = "build" // text file with the version of the program that wrote the state
 )
 
-// MaxBackupManifest bounds the manifest in bytes; MaxBackupState the state.
+// Size limits, in bytes, of a backup's manifest and state file.
 const (
 	MaxBackupManifest = 1 << 10
 	MaxBackupState    = 1 << 30
 )
 
-// Backup describes the backup of a party's log. The log key signs it, because the checkpoint proves
-// the entries but not the state beside them.
+// Backup is the manifest of a backup of a party's log. The log key signs it, because the checkpoint
+// covers only the entries, not the state file.
 type Backup struct {
 	Party      Party    `cbor:"1,keyasint"`
 	Generation uint64   `cbor:"2,keyasint"`
@@ -69,7 +69,7 @@ func OpenBackup(raw []byte, log keys.Public) (*Backup, error) {
 	return b, nil
 }
 
-// Holds reports whether the manifest names this state.
+// Holds reports whether state matches the hash in the manifest.
 func (b *Backup) Holds(state []byte) bool { return sha256.Sum256(state) == b.State }
 
 // Checkpoint returns the head that the backup's checkpoint must have.

@@ -9,7 +9,8 @@ import (
 	"golang.org/x/mod/module"
 )
 
-// Build names the source of a program. A field is empty if Go did not write it into the program.
+// Build identifies the source code that a program was built from. A field is empty if the Go
+// toolchain did not record it.
 type Build struct {
 	// tag of the source, or Go's name for a commit without a tag
 	Version string `cbor:"1,keyasint" json:"version"`
@@ -30,8 +31,8 @@ func ThisBuild() Build {
 	return buildOf(info)
 }
 
-// buildOf reads commit and date from the settings of a build within a clone. A build by `go install
-// MODULE@VERSION` has none, but the version of an untagged commit holds both.
+// buildOf extracts the commit and date from the VCS settings in info. A build by `go install
+// MODULE@VERSION` has no such settings, but a pseudo-version contains both.
 func buildOf(info *debug.BuildInfo) Build {
 	b := Build{Version: info.Main.Version}
 	if b.Version == "" || b.Version == "(devel)" {
@@ -66,7 +67,7 @@ func (b Build) String() string {
 	return fmt.Sprintf("%s (commit %.12s, %s)", b.Version, b.Commit, b.Date)
 }
 
-// Suites names the suites up to newest: "suites 1, 2".
+// Suites formats the list of suites up to newest, as in "suites 1, 2".
 func Suites(newest uint64) string {
 	text := "suites 1"
 	for s := uint64(Suite2); s <= min(newest, 99); s++ { // another program may claim any number

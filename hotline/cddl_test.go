@@ -36,7 +36,7 @@ type cddlType struct {
 
 // cddlEntry is one line of a group.
 type cddlEntry struct {
-	min, max int // max < 0: no bound
+	min, max int // max < 0: no limit
 	key      *big.Int
 	name     string // a group's name, if typ is a bare name without key
 	typ      *cddlType

@@ -7,9 +7,9 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// The general codec. Signed, logged and sent data is deterministic CBOR (RFC 8949 §4.2.1) with one
-// encoding for each value (SPEC §2). These options alone accept some second encodings, so
-// unmarshalAny also compares bytes.
+// The reflection-based codec. Signed, logged and sent data is deterministic CBOR (RFC 8949 §4.2.1)
+// with exactly one encoding for each value (SPEC §2). These options still accept some non-canonical
+// input, so unmarshalAny also re-encodes and compares.
 var (
 	encoder = mustEncMode(cbor.EncOptions{
 		Sort:          cbor.SortBytewiseLexical,
@@ -19,7 +19,7 @@ var (
 		BigIntConvert: cbor.BigIntConvertReject,
 		IndefLength:   cbor.IndefLengthForbidden,
 		TagsMd:        cbor.TagsForbidden,
-		// null for an absent list would be a second encoding of the empty list.
+		// Encoding a nil list as null would give the empty list two encodings.
 		NilContainers: cbor.NilContainerAsEmpty,
 	})
 	decoder = mustDecMode(cbor.DecOptions{
@@ -55,18 +55,18 @@ func mustDecMode(o cbor.DecOptions) cbor.DecMode {
 	return m
 }
 
-// Marshal returns the one encoding of v.
+// Marshal returns the canonical encoding of v.
 func Marshal(v any) ([]byte, error) {
 	if c, ok := v.(Coded); ok {
 		var out []byte
-		written(c.Written, func(b []byte) { out = bytes.Clone(b) })
+		withEncoding(c.Written, func(b []byte) { out = bytes.Clone(b) })
 		return out, nil
 	}
 	return encoder.Marshal(v)
 }
 
-// MustMarshal is Marshal for values that this program built. An error there is a fault of the
-// program, so it panics.
+// MustMarshal is like Marshal but panics on error. Use it for values that this program built, where
+// an error is a bug.
 func MustMarshal(v any) []byte {
 	b, err := Marshal(v)
 	if err != nil {
@@ -78,16 +78,16 @@ func MustMarshal(v any) []byte {
 // Encodes reports whether b is the encoding of v.
 func Encodes(v any, b []byte) (same bool) {
 	if c, ok := v.(Coded); ok {
-		written(c.Written, func(own []byte) { same = bytes.Equal(own, b) })
+		withEncoding(c.Written, func(own []byte) { same = bytes.Equal(own, b) })
 		return same
 	}
 	own, err := encoder.Marshal(v)
 	return err == nil && bytes.Equal(own, b)
 }
 
-// Unmarshal decodes b into v, a pointer to a zero value. It refuses more than max bytes, every
-// encoding but the one of the value, and unknown fields. Byte strings in v can be parts of b, so
-// neither may be changed. The error has CodeMalformed or CodeTooLarge.
+// Unmarshal decodes b into v, a pointer to a zero value. It refuses more than max bytes,
+// non-canonical encodings and unknown fields. Byte strings in v may alias b, so neither may be
+// modified. The error has CodeMalformed or CodeTooLarge.
 func Unmarshal(b []byte, v any, max int) error {
 	if len(b) > max {
 		return Refuse(CodeTooLarge, "%d bytes, at most %d are allowed", len(b), max)
@@ -98,8 +98,8 @@ func Unmarshal(b []byte, v any, max int) error {
 	return unmarshalAny(b, v)
 }
 
-// unmarshalAny is Unmarshal by the general codec. It encodes the value again and compares the
-// bytes.
+// unmarshalAny decodes with the reflection-based codec. It re-encodes the value and compares the
+// bytes to refuse non-canonical input.
 func unmarshalAny(b []byte, v any) error {
 	if err := decoder.Unmarshal(b, v); err != nil {
 		return Refuse(CodeMalformed, "not strict cbor: %v", err)
@@ -114,7 +114,7 @@ func unmarshalAny(b []byte, v any) error {
 	return nil
 }
 
-// wrap adds a place to an error and keeps its code.
+// wrap prefixes an error with context and preserves its code.
 func wrap(err error, format string, args ...any) error {
 	if err == nil {
 		return nil

@@ -36,11 +36,12 @@ type Convention struct {
 	Questions []string `cbor:"10,keyasint,omitempty" json:"questions,omitempty"`
 	Always    []string `cbor:"11,keyasint,omitempty" json:"always,omitempty"`
 	Witnesses uint64   `cbor:"12,keyasint" json:"witnesses"` // most witnesses per log
-	// Depositary signs accessions; "": a party joins by an amendment alone.
+	// Depositary is the party that signs accessions. If it is empty, a party can join only by
+	// amendment.
 	Depositary Party `cbor:"13,keyasint,omitempty" json:"depositary,omitempty"`
 }
 
-// Member is one member of a convention. Its type decides on its part (SPEC §5.1).
+// Member is one member of a convention. Its type determines what it may do (SPEC §5.1).
 type Member struct {
 	Party        Party       `cbor:"1,keyasint" json:"party"`
 	Root         keys.Public `cbor:"2,keyasint" json:"root"`
@@ -50,11 +51,11 @@ type Member struct {
 	Secretariat bool `cbor:"5,keyasint,omitempty" json:"secretariat,omitempty"`
 	// joined by accession, and has no vote until an amendment confirms the member
 	Acceded bool `cbor:"6,keyasint,omitempty" json:"acceded,omitempty"`
-	// gives and takes information alone, in cases that were opened to it
+	// only exchanges information, and only in cases that others opened to it
 	Technical bool `cbor:"7,keyasint,omitempty" json:"technical,omitempty"`
 }
 
-// Share is the part of the members with a vote that must sign an amendment.
+// Share is the fraction of the voting members that must sign an amendment.
 type Share struct {
 	_   struct{} `cbor:",toarray"`
 	Num uint64   `json:"num"`
@@ -70,15 +71,16 @@ func (s Share) Of(n int) int {
 // with X25519+ML-KEM-768, SHA-256 trees (RFC 9864, RFC 9180).
 const (
 	Suite1 = 1
-	Suite2 = 2 // adds the kinds and the forms of documents that name this suite
+	Suite2 = 2 // adds the statement kinds and document forms marked as suite 2
 
-	MaxSuite = Suite2 // the newest that this program speaks
+	MaxSuite = Suite2 // the newest suite that this program supports
 )
 
 // The reservations that a party may make (SPEC §5.2).
 const (
-	ReserveAutomaticAlert = "automatic-alert" // the group sends none; the lapse is recorded
-	ReserveLineTest       = "line-test"       // the party's pairs run no hourly tests
+	// the group sends no automatic alerts; the missed deadline is still recorded
+	ReserveAutomaticAlert = "automatic-alert"
+	ReserveLineTest       = "line-test" // the party's pairs run no hourly tests
 )
 
 // Durations holds one duration in milliseconds for each precedence: FLASH, IMMEDIATE, PRIORITY,
@@ -113,7 +115,7 @@ type Terms struct {
 	// the group sends an alert that was not released in time
 	Automatic bool `cbor:"13,keyasint" json:"automatic_alert"`
 
-	// Optional terms; 0: no such clock or rule.
+	// The remaining terms are optional; 0 disables the deadline or rule.
 	Supplement int64 `cbor:"14,keyasint,omitempty" json:"supplement"` // alert → supplement
 	// alert or report → next report
 	Progress Durations `cbor:"15,keyasint,omitzero" json:"progress"`
@@ -124,7 +126,7 @@ type Terms struct {
 	Assist Durations `cbor:"18,keyasint,omitzero" json:"assist"`
 	// consult, or interim reply → reply
 	Consult int64 `cbor:"19,keyasint,omitempty" json:"consult"`
-	// answers of yes that make a case notifiable
+	// number of "yes" answers that make a case notifiable
 	Threshold uint64 `cbor:"20,keyasint,omitempty" json:"threshold"`
 	// failed line tests in a row that alarm both desks
 	LineAlarm uint64 `cbor:"21,keyasint,omitempty" json:"line_alarm"`
@@ -134,10 +136,10 @@ type Terms struct {
 	Contacts int64 `cbor:"23,keyasint,omitempty" json:"contacts"`
 }
 
-// maxLineAlarm bounds the failed line tests before an alarm.
+// maxLineAlarm is the largest allowed value of Terms.LineAlarm.
 const maxLineAlarm = 16
 
-// maxAlways bounds the always-notifiable items of a convention.
+// maxAlways limits the always-notifiable items of a convention.
 const maxAlways = 64
 
 const (
@@ -147,8 +149,8 @@ const (
 	day    = 24 * hour
 )
 
-// Instrument returns the decision instrument of the profiles (SPEC §6.11): four questions after IHR
-// Annex 2, and the items that are always notifiable. A convention may have its own.
+// Instrument returns the default decision instrument (SPEC §6.11): four questions modelled on IHR
+// Annex 2, and the items that are always notifiable. A convention may define its own.
 func Instrument() (questions, always []string) {
 	return []string{
 			"Is the effect on a protected service, or on people, serious?",
@@ -198,7 +200,7 @@ func Profile(name string) (Terms, bool) {
 	return Terms{}, false
 }
 
-// Validate demands durations from one second to 90 days. LineTest and every optional duration may
+// Validate requires durations from one second to 90 days. LineTest and every optional duration may
 // be 0, and Contacts may last 366 days.
 func (t *Terms) Validate() error {
 	if err := checkText("profile", t.Profile, 32); err != nil {
@@ -236,7 +238,8 @@ func (t *Terms) Validate() error {
 			one[name+" "+Precedence(i+1).String()] = v
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(one)) { // equal terms get the same refusal
+	for _, name := range slices.Sorted(maps.Keys(one)) {
+		// sorted, so that the error is deterministic
 		if v := one[name]; v < second || v > 90*day {
 			return Refuse(CodeDocument, "terms: %s is %d ms, 1 s to 90 days are allowed", name, v)
 		}
@@ -371,8 +374,8 @@ func (c *Convention) WitnessesAmong(p Party, keepsLog func(Party) bool) []Party 
 	return list[:min(len(list), int(c.Witnesses))]
 }
 
-// Demands reports whether the version after c needs m's own signature: m is new, or its root key or
-// its role changes. c is nil before version 1.
+// Demands reports whether m itself must sign the version after c, because m is new or its root key
+// or role changes. c is nil before version 1.
 func (c *SignedConvention) Demands(m Member) bool {
 	if c == nil {
 		return true
@@ -398,7 +401,7 @@ type SignedConvention struct {
 // ParseConvention decodes one version and verifies it against its predecessor, which is nil for
 // version 1. The result is shared: do not change it.
 func ParseConvention(raw []byte, before *SignedConvention) (*SignedConvention, error) {
-	return provenConventions.prove(raw, before, parseConvention)
+	return provenConventions.getOrVerify(raw, before, parseConvention)
 }
 
 func parseConvention(raw []byte, before *SignedConvention) (*SignedConvention, error) {
@@ -434,10 +437,10 @@ func readConvention(raw []byte, before *SignedConvention) (*SignedConvention, *S
 		return nil, nil, err
 	}
 	c := &SignedConvention{Convention: *body.(*Convention), Hash: ID(sha256.Sum256(st.Payload)), Raw: raw}
-	return c, st, c.follows(before, &st.Header)
+	return c, st, c.checkSuccessorOf(before, &st.Header)
 }
 
-func (c *SignedConvention) follows(before *SignedConvention, h *Header) error {
+func (c *SignedConvention) checkSuccessorOf(before *SignedConvention, h *Header) error {
 	if h.ConventionVersion != c.Version {
 		return Refuse(CodeDocument, "the header has version %d, the convention version %d",
 			h.ConventionVersion, c.Version)
@@ -543,8 +546,8 @@ func ConventionHeader(c *Convention, id ID, signers []keys.Public, from Party, i
 	return h
 }
 
-// OpenSealed opens the sealed body of a statement with a party's sealing key. It also returns the
-// blind, which discloses this one body to others (SPEC §3.6).
+// OpenSealed decrypts the sealed body of a statement with a party's sealing key. It also returns
+// the blinding value, with which this one body can be disclosed to others (SPEC §3.6).
 func (s *Statement) OpenSealed(key *keys.SealingPrivate) (blind [32]byte, body []byte, err error) {
 	h := &s.Header
 	blind, body, err = seal.OpenBody(s.Payload, BodyContext(h.Convention, h.From, h.Status), h.Commitment, key)

@@ -14,10 +14,10 @@ type Cosigned struct {
 	Seconds uint64
 }
 
-// CosignedBy returns the parties that cosigned c in a note, sorted. pages are the directories of
-// the possible witnesses; a party may have several, and both keys must come from one of them.
-// others counts the lines of unknown keys, without the line of c's own log. A bad line of a known
-// key is an error that wraps tlog.ErrCosignature.
+// CosignedBy returns the parties that cosigned c in a note, sorted. pages holds the directories of
+// the possible witnesses; a party may have several, but both of its keys must come from the same
+// one. others counts the signatures by unknown keys, not including that of c's log. An invalid
+// signature by a known key is an error that wraps tlog.ErrCosignature.
 func CosignedBy(note []byte, c tlog.Checkpoint, pages []*SignedDirectory) (list []Cosigned, others int, err error) {
 	own, _, _ := SplitOrigin(c.Origin)
 	var keys []tlog.Cosigner

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Count is the result of a question, worked out from signed statements alone (SPEC §6.14). No log
-// holds the result. Its ids are in hexadecimal.
+// Count is the tally of the positions on a question, computed from signed statements alone (SPEC
+// §6.14). No log stores it. Its ids are in hexadecimal.
 type Count struct {
 	Question string  `json:"question"`
 	Case     string  `json:"case"` // PARTY/ID
@@ -25,10 +25,10 @@ type Count struct {
 	// Unreached lists the other addressees without a position: nothing proves that the question
 	// reached them in time.
 	Unreached []Party `json:"unreached,omitempty"`
-	// Positions lists each position that was given, by party and place in its log.
+	// Positions lists every position that was given, sorted by party and log index.
 	Positions []Stand `json:"positions"`
-	// Undecided reports that the question cannot be counted: the share is not reached by the
-	// positions that are shown, and those that are not shown could reach it.
+	// Undecided is set if the outcome is unknown: the disclosed positions fall short of the share,
+	// but the undisclosed ones could make up the difference.
 	Undecided bool `json:"undecided,omitempty"`
 }
 
@@ -38,47 +38,47 @@ type OptionCount struct {
 	Parties []Party `json:"parties"`
 }
 
-// Stand is one position with its proof.
+// Stand is one party's position on a question, with the evidence of when it was logged.
 type Stand struct {
 	Party      Party      `json:"party"`
 	Statement  string     `json:"statement"`
 	Generation uint64     `json:"generation"` // of the log of Party
 	Index      uint64     `json:"entry"`
 	State      StandState `json:"state"`
-	Position   *Position  `json:"position,omitempty"` // nil: the body is not shown
-	// the earliest; nil: no other party has signed that it logged the position
+	Position   *Position  `json:"position,omitempty"` // nil if the body is not disclosed
+	// earliest record in another party's log; nil if there is none
 	First *Sighting `json:"first,omitempty"`
 
-	issued Time // of a party without a log: its order
+	issued Time // orders the positions of a party without a log
 }
 
 // StandState tells whether a position counts.
 type StandState string
 
-// The states. Only the first position counts.
+// The states of a position. Only a position in the first state listed here counts.
 const (
 	StandCounted StandState = "counted"
 	// no other party logged the position before the question closed
 	StandLate    StandState = "late"
-	StandChanged StandState = "changed" // a later position of the party counts in its place
+	StandChanged StandState = "changed" // replaced by a later position of the same party
 	// the party took the position back before the question closed
 	StandRetracted StandState = "retracted"
 	StandUnread    StandState = "not-shown" // the body is not shown, so no option is known
-	// the question has no such option, or the party's log holds two statements at this place
+	// the question has no such option, or the party's log has two statements at this index
 	StandVoid   StandState = "void"
 	StandNoVote StandState = "no-vote" // the member has no vote
 )
 
-// Sighting is a place in the log of another party that holds a statement. A receipt, or the log
-// itself, is that party's signature for the place.
+// Sighting records where and when another party logged a statement. That party vouches for it by a
+// receipt or by its signed log.
 type Sighting struct {
 	Party      Party  `json:"party"`
 	Generation uint64 `json:"generation"`
 	Index      uint64 `json:"entry"`
-	Time       Time   `json:"time"` // by that log
+	Time       Time   `json:"time"` // according to that log
 }
 
-// Said is a statement that bears on a count, with the places at which it was logged.
+// Said is a statement that may affect a count, with the logs that recorded it.
 type Said struct {
 	Statement  *Statement
 	Body       Body   // nil: not shown
@@ -102,7 +102,7 @@ func CountPositions(question *Statement, asks *Question, c *Convention, said []S
 	}
 	unread := 0
 	for _, p := range append([]Party{h.From}, h.To...) {
-		switch last := n.stands(p, c.May(p, ActVote), question, said); {
+		switch last := n.addPositions(p, c.May(p, ActVote), question, said); {
 		case last != nil && last.State == StandCounted:
 			o := &n.Options[last.Position.Choice-1]
 			o.Parties = append(o.Parties, p)
@@ -136,13 +136,13 @@ func (n *Count) delivered(p Party, question ID, said []Said) bool {
 	answered := func(s Said) bool {
 		h := &s.Statement.Header
 		return h.From == p && (h.Kind == KindAcknowledgement || h.Kind == KindPosition) &&
-			h.Re != nil && *h.Re == question && s.first() != nil && s.first().Time < n.Closes
+			h.Re != nil && *h.Re == question && s.firstSighting() != nil && s.firstSighting().Time < n.Closes
 	}
 	return slices.ContainsFunc(said[i].Seen, logged) || slices.ContainsFunc(said, answered)
 }
 
-// stands adds the positions of a party, and returns the one that speaks for the party, or nil.
-func (n *Count) stands(p Party, votes bool, question *Statement, said []Said) (last *Stand) {
+// addPositions adds p's positions to the count and returns the one that represents p, or nil.
+func (n *Count) addPositions(p Party, votes bool, question *Statement, said []Said) (last *Stand) {
 	var list []Stand
 	back := map[string]bool{}
 	for i := range said {
@@ -151,7 +151,7 @@ func (n *Count) stands(p Party, votes bool, question *Statement, said []Said) (l
 		if h.From != p || h.Re == nil || in == nil || *in != *question.InCase() || h.Status != question.Header.Status {
 			continue
 		}
-		first := s.first()
+		first := s.firstSighting()
 		inTime := first != nil && first.Time < n.Closes
 		if h.Kind == KindRetract && inTime {
 			back[h.Re.String()] = true
@@ -188,7 +188,7 @@ func (n *Count) stands(p Party, votes bool, question *Statement, said []Said) (l
 	switch {
 	case last == nil:
 	case votes:
-		last.State = n.judge(last, list)
+		last.State = n.stateOf(last, list)
 	default:
 		last.State = StandNoVote
 	}
@@ -196,8 +196,8 @@ func (n *Count) stands(p Party, votes bool, question *Statement, said []Said) (l
 	return last
 }
 
-// judge returns the state of the position that speaks for a party.
-func (n *Count) judge(x *Stand, list []Stand) StandState {
+// stateOf decides whether x, the position that represents its party, counts.
+func (n *Count) stateOf(x *Stand, list []Stand) StandState {
 	twice := slices.ContainsFunc(list, func(y Stand) bool {
 		return y.Statement != x.Statement && y.Generation == x.Generation && y.Index == x.Index && y.issued == x.issued
 	})
@@ -210,8 +210,8 @@ func (n *Count) judge(x *Stand, list []Stand) StandState {
 	return StandCounted
 }
 
-// first returns the earliest place in the log of another party, or nil.
-func (s *Said) first() (first *Sighting) {
+// firstSighting returns the earliest record of the statement in another party's log, or nil.
+func (s *Said) firstSighting() (first *Sighting) {
 	for i := range s.Seen {
 		x := &s.Seen[i]
 		if x.Party == s.Statement.Header.From {

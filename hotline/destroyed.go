@@ -6,12 +6,12 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// destructionPrefix fills half an ID, so no salted hash begins with it by chance.
+// destructionPrefix is half as long as an ID, so no salted hash begins with it by chance.
 const destructionPrefix = "hotline/destroy:"
 
-// DestructionMark returns the entry of [Directory.Prefixes] by which a root key orders a retired
-// sealing key destroyed (SPEC §5.3 rule 16). That list is opaque to every ledger, so the order can
-// be recorded under every suite.
+// DestructionMark returns the marker in [Directory.Prefixes] with which a root key orders the
+// destruction of a retired sealing key (SPEC §5.3 rule 16). Ledgers do not interpret that list, so
+// the order can be recorded under any suite.
 func DestructionMark(sealing keys.ID) (mark ID) {
 	n := copy(mark[:], destructionPrefix)
 	copy(mark[n:], sealing[:])

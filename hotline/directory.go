@@ -10,7 +10,7 @@ import (
 )
 
 // KindDirectory carries one party's directory (SPEC §5.3). The party's root key signs it, and its
-// numbers only rise. It travels as a document.
+// numbers only increase. It is distributed as a document, not delivered as a statement.
 var KindDirectory = register(Rules{
 	Kind: 16, Name: "directory", Class: ByRoots,
 	ActualOnly: true,
@@ -57,7 +57,7 @@ type ClosedLog struct {
 	Root ID       `json:"root"`
 }
 
-// validate demands a closed log in every generation except the first.
+// validate requires c to be set in every generation except the first.
 func (c *ClosedLog) validate(generation uint64) error {
 	switch {
 	case (generation > 1) != (c != nil):
@@ -75,8 +75,8 @@ type Node struct {
 	Key  keys.Public `cbor:"3,keyasint" json:"key"`  // Ed25519, TLS
 }
 
-// Officer is a person with a key. Name is a role name. The person's own name stands only in Person,
-// salted and hashed.
+// Officer is a person with a key. Name is a role name. The person's real name appears only in
+// Person, salted and hashed.
 type Officer struct {
 	Name    string      `cbor:"1,keyasint" json:"name"` // XA-L3
 	Key     keys.Public `cbor:"2,keyasint" json:"key"`
@@ -173,7 +173,8 @@ func (d *Directory) checkGroup() error {
 	return nil
 }
 
-// checkWithoutLog demands officers and an address for envelopes, and refuses every part of a group.
+// checkWithoutLog checks the directory of a party without a log: it must list officers and an
+// address for envelopes, and no nodes or group keys.
 func (d *Directory) checkWithoutLog() error {
 	switch {
 	case len(d.Nodes) > 0 || d.Closed != nil || !d.Log.IsZero() || !d.Service.IsZero() ||
@@ -236,14 +237,14 @@ func (o *Officer) validate(p Party) error {
 	return nil
 }
 
-// KeyUse names one holder of a key: the party, and the node, officer or other place in its
-// directory.
+// KeyUse identifies the holder of a key: the party, and the node, officer or function that its
+// directory lists the key for.
 type KeyUse struct {
 	Party Party
 	Place string
 }
 
-// ListedKey is one signing key of a directory, with its place.
+// ListedKey is one signing key of a directory, with its holder.
 type ListedKey struct {
 	Key   keys.Public
 	Place string
@@ -266,7 +267,7 @@ func (d *Directory) ListedKeys() []ListedKey {
 	return list
 }
 
-// Uses returns the places of every signing key.
+// Uses maps each signing key to the holders that the directory lists it for.
 func (d *Directory) Uses() map[keys.ID][]KeyUse {
 	uses := map[keys.ID][]KeyUse{}
 	for _, k := range d.ListedKeys() {
@@ -292,8 +293,8 @@ func (d *Directory) checkKeysOnce() error {
 	return Refuse(CodeDocument, "one key stands twice: %s", names[0])
 }
 
-// checkProofs demands a proof of possession of the right length for each key. verifyProofs verifies
-// them later, after the root key's signature.
+// checkProofs requires a proof of possession of the right length for each key. verifyProofs
+// verifies them later, after the root key's signature.
 func (d *Directory) checkProofs() error {
 	listed := d.ListedKeys()
 	if len(d.Possession) != len(listed) {
@@ -346,7 +347,7 @@ func (d *Directory) Node(name string) *Node {
 	return find(d.Nodes, func(n *Node) bool { return n.Name == name })
 }
 
-// find returns the first element that fits, or nil.
+// find returns a pointer to the first matching element, or nil.
 func find[E any](list []E, fits func(*E) bool) *E {
 	for i := range list {
 		if fits(&list[i]) {
@@ -381,7 +382,7 @@ func (d *SignedDirectory) ServiceID() keys.ID { return d.serviceID }
 // possession. The ledger decides whether the number and the keys fit the directories before. The
 // result is shared: do not change it.
 func ParseDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
-	return provenDirectories.prove(raw, c, parseDirectory)
+	return provenDirectories.getOrVerify(raw, c, parseDirectory)
 }
 
 func parseDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
@@ -389,7 +390,7 @@ func parseDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) {
 	if err != nil {
 		return nil, err
 	}
-	return st.provenDirectory(c)
+	return st.verifiedDirectory(c)
 }
 
 // RereadDirectory parses a directory that ParseDirectory accepted before, such as one from a
@@ -402,11 +403,11 @@ func RereadDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) 
 	if err != nil {
 		return nil, err
 	}
-	return st.directory(c)
+	return st.decodeDirectory(c)
 }
 
-func (st *Statement) provenDirectory(c *SignedConvention) (*SignedDirectory, error) {
-	d, err := st.directory(c)
+func (st *Statement) verifiedDirectory(c *SignedConvention) (*SignedDirectory, error) {
+	d, err := st.decodeDirectory(c)
 	if err != nil {
 		return nil, err
 	}
@@ -416,7 +417,7 @@ func (st *Statement) provenDirectory(c *SignedConvention) (*SignedDirectory, err
 	return d, nil
 }
 
-func (st *Statement) directory(c *SignedConvention) (*SignedDirectory, error) {
+func (st *Statement) decodeDirectory(c *SignedConvention) (*SignedDirectory, error) {
 	if st.Header.Kind != KindDirectory {
 		return nil, Refuse(CodeDocument, "this is a %s, not a directory", st.Header.Kind)
 	}
@@ -451,7 +452,7 @@ func (st *Statement) directory(c *SignedConvention) (*SignedDirectory, error) {
 	case !d.KeepsLog() && !m.Type().May(ActSpeak):
 		return nil, Refuse(CodeDocument, "%s only observes, and an observer keeps a log", d.Party)
 	case !m.Type().May(ActSpeak):
-		if o := d.speaker(); o != nil {
+		if o := d.officerBarredForObservers(); o != nil {
 			return nil, Refuse(CodeDocument,
 				"%s has the roles %v, but officers of the observer %s may only be auditors and technicians",
 				o.Name, o.Roles, d.Party)
@@ -477,9 +478,9 @@ func (st *Statement) directory(c *SignedConvention) (*SignedDirectory, error) {
 	return signed, nil
 }
 
-// NewestNaming returns the newest version of the convention that has p as a member: a party that
-// leaves is a member until then (SPEC §5.3). Without such a version it returns the newest; without
-// any version, nil.
+// NewestNaming returns the newest version of the convention that lists p as a member, so that the
+// directory of a party that has left can still be verified (SPEC §5.3). If no version lists p it
+// returns the newest one, or nil if versions is empty.
 func NewestNaming(p Party, versions []*SignedConvention) *SignedConvention {
 	if len(versions) == 0 {
 		return nil
@@ -512,8 +513,8 @@ func ProveDirectory(raw []byte, versions []*SignedConvention) (*SignedDirectory,
 	return ParseDirectory(raw, c)
 }
 
-// speaker returns an officer with a role that observers must not have, or nil.
-func (d *Directory) speaker() *Officer {
+// officerBarredForObservers returns an officer with a role that observers must not have, or nil.
+func (d *Directory) officerBarredForObservers() *Officer {
 	i := slices.IndexFunc(d.Officers, func(o Officer) bool {
 		return slices.ContainsFunc(o.Roles, func(r Role) bool { return r != Auditor && r != Technician })
 	})

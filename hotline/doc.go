@@ -1,10 +1,11 @@
-// Package hotline holds the things that parties exchange and log, with one encoding and one set of
-// checks each: statements, directories, conventions, entries, tenders and receipts. It uses no
-// clock, network, file or random number, and keeps no state: package ledger decides, package node
-// acts.
+// Package hotline defines the data that parties exchange and log: statements, directories,
+// conventions, log entries, tenders and receipts. Each has one canonical encoding and one set of
+// validation rules. The package uses no clock, network, file or randomness. Package ledger makes
+// the decisions, and package node carries them out.
 //
-// Start with Parse, which reads a signed Statement, and with Sign, which makes one. The kinds of
-// statement are in the files kind_*.go. DecodeEntry reads one entry of a log. ParseConvention and
-// ParseDirectory verify the documents with the keys. Errors are Refusals with a Code. SPEC.md
-// describes every format, limits.go every bound.
+// Start with [Parse], which decodes a signed [Statement], and [Sign], which creates one. The kinds
+// of statement are defined in the files kind_*.go. [DecodeEntry] decodes one log entry.
+// [ParseConvention] and [ParseDirectory] verify the documents that list the keys. Errors are of
+// type [Refusal] and carry a [Code]. SPEC.md specifies every format, and limits.go lists the
+// limits.
 package hotline

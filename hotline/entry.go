@@ -9,23 +9,23 @@ import (
 	"example.org/hotline/crypto/tlog"
 )
 
-// EntryType is the type of a leaf (SPEC §7.2). A number keeps its meaning for ever.
+// EntryType is the type of a log entry (SPEC §7.2). Numbers are never reused.
 type EntryType uint64
 
 // The types of entry.
 const (
 	EntryGenesis   EntryType = 1
-	EntrySent      EntryType = 2 // an own statement, with its sequences if it goes to others
-	EntryReceived  EntryType = 3 // a peer's statement, accepted or rejected by code
-	EntryReceipted EntryType = 4 // a peer's receipt of an own statement
+	EntrySent      EntryType = 2 // a local statement, with a sequence number for each addressee
+	EntryReceived  EntryType = 3 // a peer's statement, accepted or rejected with a code
+	EntryReceipted EntryType = 4 // a peer's receipt of a local statement
 	EntryDue       EntryType = 5 // a deadline that passed, or a rung that was reached
-	EntryClock     EntryType = 6 // readings of a majority that let committed time step
+	EntryClock     EntryType = 6 // clock readings of a quorum that justify a jump in committed time
 	EntryMembers   EntryType = 7
 	EntryRules     EntryType = 8
 	EntryDocument  EntryType = 9 // a convention version or a directory
 )
 
-// Cause separates entries that came from outside from entries that Apply derived.
+// Cause distinguishes entries that record external input from those that Apply derived itself.
 type Cause uint8
 
 // The two causes.
@@ -73,25 +73,25 @@ type Parts struct {
 	Receipt *Receipt     // of a receipted entry
 }
 
-// Marks are facts about an accepted statement that are no reason for a refusal.
+// Marks flag irregularities of a statement that was accepted anyway.
 type Marks uint64
 
 // The marks (SPEC §6.2, §3.7).
 const (
-	MarkTimeUnproven Marks = 1 << iota // no majority of clocks confirmed the time
+	MarkTimeUnproven Marks = 1 << iota // no quorum of the nodes' clocks confirmed the time
 	MarkSkewed                         // the issued time is far from the entry's time
 	MarkRevokedSince                   // the author's key was revoked later
 )
 
-// Sequence is the number of a statement towards one addressee: 1, 2, 3 and so on in each generation
-// of the sender's log.
+// Sequence numbers the statements sent to one addressee. It starts at 1 in each generation of the
+// sender's log.
 type Sequence struct {
 	_  struct{} `cbor:",toarray"`
 	To Party
 	N  uint64
 }
 
-// Genesis opens a log.
+// Genesis is the content of a log's first entry.
 type Genesis struct {
 	Party      Party  `cbor:"1,keyasint"`
 	Generation uint64 `cbor:"2,keyasint"`
@@ -125,7 +125,7 @@ type Received struct {
 // Receipted is the content of EntryReceipted.
 type Receipted struct {
 	Statement ID     `cbor:"1,keyasint"`
-	Index     uint64 `cbor:"2,keyasint"` // of the own EntrySent
+	Index     uint64 `cbor:"2,keyasint"` // of the local EntrySent
 	// as sent with the statement; needed to rebuild the peer's leaf
 	Tender  []byte `cbor:"3,keyasint"`
 	Receipt []byte `cbor:"4,keyasint"`
@@ -134,7 +134,7 @@ type Receipted struct {
 // Duty is the class of a task with a deadline (SPEC §6.3).
 type Duty uint8
 
-// The duties. "Wait" marks a duty that another party fulfils.
+// The duties. Those described as "wait for" are owed by the peer; we only time them.
 const (
 	DutyAssess      Duty = 1 // assess an adopted detection
 	DutyAlert       Duty = 2 // tender an alert
@@ -161,30 +161,30 @@ const (
 	DutyAwaitAssist     Duty = 19
 	DutyAwaitConsult    Duty = 20
 
-	DutyLineAnswered Duty = 21 // wait for the reply to any own line test
+	DutyLineAnswered Duty = 21 // wait for the reply to any local line test
 	DutyLineHeard    Duty = 22 // wait for any line test of the peer
 	DutyWatchTest    Duty = 23 // the next watch test of a pair
-	DutyContacts     Duty = 24 // confirm the contact data in the own directory
+	DutyContacts     Duty = 24 // confirm the contact data in our directory
 )
 
-// Provisional reports whether the peer owes the duty. This ledger only waits; the peer's ledger
-// decides whether the duty was late.
+// Provisional reports whether the peer owes the duty. We only time such a duty; the peer's ledger
+// decides whether it was late.
 func (d Duty) Provisional() bool { return d == DutyAwait || d.AwaitsReport() }
 
 // AwaitsReport reports whether this ledger waits for a report or an answer of the peer.
 func (d Duty) AwaitsReport() bool { return d >= DutyAwaitSupplement && d <= DutyAwaitConsult }
 
-// Recurs reports whether the duty is only the time of the next test of a pair. Such a duty is never
-// overdue.
+// Recurs reports whether the duty merely schedules the next test between two parties. Such a duty
+// is never overdue.
 func (d Duty) Recurs() bool { return d == DutyLineTest || d == DutyWatchTest }
 
-// Owned reports whether a person of this ledger's party owes the duty.
+// Owned reports whether one of our officers owes the duty.
 func (d Duty) Owned() bool {
 	return d <= DutyRatify || d == DutyAcknowledge || d >= DutySupplement && d <= DutyConsult
 }
 
-// Recorded reports whether the duty is owed to another party, which sees whether it was done: a
-// record of lapses can show it (SPEC §4.36).
+// Recorded reports whether the duty is owed to another party. That party sees whether it was done,
+// and can cite it in a record of lapses (SPEC §4.36).
 func (d Duty) Recorded() bool { return d == DutyAcknowledge || d >= DutySupplement && d <= DutyConsult }
 
 func (d Duty) String() string {
@@ -199,15 +199,17 @@ func (d Duty) String() string {
 	return "duty"
 }
 
-// Due is the content of EntryDue. Each clock of a duty fires once.
+// Due is the content of EntryDue, logged when one of a duty's timers (clocks) fires. Each fires
+// once.
 type Due struct {
 	Duty Duty `cbor:"1,keyasint"`
 	// the statement that opened the duty; may be zero
-	Subject  ID       `cbor:"2,keyasint"`
-	Peer     Party    `cbor:"3,keyasint,omitempty"` // the other party, if the duty concerns one
-	Due      Time     `cbor:"4,keyasint"`           // the deadline, not the time of the entry
-	Clock    uint64   `cbor:"5,keyasint"`           // number of the clock within its case or pair
-	Permille uint64   `cbor:"6,keyasint"`           // of the term
+	Subject ID     `cbor:"2,keyasint"`
+	Peer    Party  `cbor:"3,keyasint,omitempty"` // the other party, if the duty concerns one
+	Due     Time   `cbor:"4,keyasint"`           // the deadline, not the time of the entry
+	Clock   uint64 `cbor:"5,keyasint"`           // number of the clock within its case or pair
+	// elapsed part of the duty's term, in thousandths
+	Permille uint64   `cbor:"6,keyasint"`
 	Overdue  bool     `cbor:"7,keyasint,omitempty"` // this clock is the duty's deadline
 	Office   string   `cbor:"8,keyasint,omitempty"` // of the rung, fixed when the duty opened
 	Targets  []string `cbor:"9,keyasint,omitempty"`
@@ -253,8 +255,8 @@ type SenderEntry struct {
 	Sent  Sent // without the statement
 }
 
-// contents returns an empty content for an entry type, or nil.
-func contents(t EntryType) content {
+// newContent returns an empty content value for an entry type, or nil for an unknown type.
+func newContent(t EntryType) content {
 	switch t {
 	case EntryGenesis:
 		return new(Genesis)
@@ -289,7 +291,7 @@ func contents(t EntryType) content {
 // EncodeEntry returns the leaf bytes of an entry.
 func EncodeEntry(t EntryType, at Time, salt [16]byte, scope Scope, cause Cause, content any) (out []byte, err error) {
 	e := Entry{Type: t, Time: at, Salt: salt, Scope: scope, Cause: cause}
-	useEntry(&e, content, func(b []byte, fault error) {
+	withEncodedEntry(&e, content, func(b []byte, fault error) {
 		if err = fault; err == nil {
 			out = bytes.Clone(b)
 		}
@@ -299,7 +301,7 @@ func EncodeEntry(t EntryType, at Time, salt [16]byte, scope Scope, cause Cause, 
 
 // hashEntry returns the leaf hash of an entry.
 func hashEntry(e *Entry, content any) (leaf tlog.Hash, err error) {
-	useEntry(e, content, func(b []byte, fault error) {
+	withEncodedEntry(e, content, func(b []byte, fault error) {
 		if err = fault; err == nil {
 			leaf = tlog.LeafHash(b)
 		}
@@ -307,11 +309,11 @@ func hashEntry(e *Entry, content any) (leaf tlog.Hash, err error) {
 	return leaf, err
 }
 
-// useEntry calls use with the leaf bytes of an entry, or with an error. use must not keep the
-// bytes.
-func useEntry(e *Entry, content any, use func([]byte, error)) {
+// withEncodedEntry encodes an entry and passes the bytes, or the error, to use. use must not retain
+// the bytes.
+func withEncodedEntry(e *Entry, content any, use func([]byte, error)) {
 	var write func(*Wire)
-	if c, ok := content.(Coded); ok { // e has no content: the bytes of c complete it
+	if c, ok := content.(Coded); ok { // e is encoded without content, so append that of c
 		write = func(w *Wire) { e.Written(w); c.Written(w) }
 	} else {
 		b, err := encoder.Marshal(content)
@@ -323,7 +325,7 @@ func useEntry(e *Entry, content any, use func([]byte, error)) {
 		whole.Content = b
 		write = whole.Written
 	}
-	written(write, func(b []byte) {
+	withEncoding(write, func(b []byte) {
 		if len(b) > MaxEntry {
 			use(nil, Refuse(CodeTooLarge, "entry of %d bytes, at most %d", len(b), MaxEntry))
 			return
@@ -354,8 +356,8 @@ func StatementIn(leaf []byte) (*Entry, *Statement, error) {
 	return e, st, err
 }
 
-// DecodeEntry decodes a leaf strictly. The second result is a pointer to the content's type. Byte
-// strings of both results can be parts of b, so neither results nor b may be changed.
+// DecodeEntry decodes a leaf strictly. The second result is a pointer to the entry's typed content.
+// Byte strings in both results may alias b, so none of them may be modified.
 func DecodeEntry(b []byte) (*Entry, any, error) {
 	if len(b) > MaxEntry {
 		return nil, nil, Refuse(CodeTooLarge, "%d bytes, at most %d are allowed", len(b), MaxEntry)
@@ -364,7 +366,7 @@ func DecodeEntry(b []byte) (*Entry, any, error) {
 	if err := read(b, e.Written); err != nil {
 		return nil, nil, err
 	}
-	c := contents(e.Type)
+	c := newContent(e.Type)
 	if c == nil {
 		return nil, nil, Refuse(CodeMalformed, "entry type %d is not known", uint64(e.Type))
 	}
@@ -375,7 +377,7 @@ func DecodeEntry(b []byte) (*Entry, any, error) {
 		return nil, nil, err
 	}
 	var err error
-	if p, ok := c.(carrier); ok {
+	if p, ok := c.(proofCarrier); ok {
 		e.Parts, err = p.parts()
 	} else {
 		err = c.Validate()
@@ -432,7 +434,7 @@ func (s *SenderEntry) Leaf(statement []byte) (tlog.Hash, error) {
 	return hashEntry(&Entry{Type: EntrySent, Time: s.Time, Salt: s.Salt, Scope: s.Scope, Cause: s.Cause}, &sent)
 }
 
-// SenderEntryOf returns an own EntrySent without its statement.
+// SenderEntryOf returns a local EntrySent without its statement.
 func SenderEntryOf(e *Entry, s *Sent) *SenderEntry {
 	sent := *s
 	sent.Statement = nil

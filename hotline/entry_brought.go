@@ -3,7 +3,7 @@ package hotline
 // The entries for statements to and from a party without a log (SPEC §5.5).
 const (
 	EntryBrought EntryType = 12 // a statement of such a party
-	// an own statement on its way to such a party, in the place of a receipt
+	// a local statement was dispatched to such a party, which sends no receipt
 	EntryHanded EntryType = 13
 )
 
@@ -11,18 +11,19 @@ const (
 // ledger at the entry, by which the statement was judged.
 type Brought struct {
 	Statement  []byte `cbor:"1,keyasint"`
-	By         string `cbor:"2,keyasint"` // officer or node of this party that took the envelope in
+	By         string `cbor:"2,keyasint"` // our officer or node that imported the envelope
 	Directory  uint64 `cbor:"3,keyasint"` // of the sender
 	Convention uint64 `cbor:"4,keyasint"`
 	Marks      Marks  `cbor:"5,keyasint,omitempty"`
 }
 
-// Handed is the content of EntryHanded: the word of this party alone that an envelope has left.
+// Handed is the content of EntryHanded: our own, unconfirmed record that an envelope was
+// dispatched.
 type Handed struct {
 	Statement ID     `cbor:"1,keyasint"`
-	Index     uint64 `cbor:"2,keyasint"` // of the own EntrySent
+	Index     uint64 `cbor:"2,keyasint"` // of the local EntrySent
 	To        Party  `cbor:"3,keyasint"`
-	// officer or node of this party that took the envelope away
+	// our officer or node that dispatched the envelope
 	By string `cbor:"4,keyasint"`
 }
 

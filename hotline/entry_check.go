@@ -2,13 +2,13 @@ package hotline
 
 import "slices"
 
-// content is the content of an entry. Validate checks the bounds of SPEC §7.2 for this entry alone;
-// the ledger decides whether the log may hold the entry at its place.
+// content is the typed content of an entry. Validate checks the entry in isolation, against SPEC
+// §7.2; the ledger decides whether it is valid at its index in the log.
 type content interface{ Validate() error }
 
-// carrier is a content with proofs signed by another party. parts does the work of Validate and
-// returns the parsed proofs.
-type carrier interface{ parts() (Parts, error) }
+// proofCarrier is an entry's content that embeds tenders or receipts. parts validates it like
+// Validate and also returns the parsed proofs.
+type proofCarrier interface{ parts() (Parts, error) }
 
 func (e *Entry) validate() error {
 	if e.Time <= 0 {
@@ -31,7 +31,7 @@ func malformed(err error) error {
 // known reports whether m holds only the marks of SPEC §3.7.
 func (m Marks) known() bool { return m <= MarkTimeUnproven|MarkSkewed|MarkRevokedSince }
 
-// Validate demands every field.
+// Validate requires every field.
 func (g *Genesis) Validate() error {
 	if !g.Party.Valid() || g.Generation == 0 || g.Convention.IsZero() || g.Rules == 0 {
 		return Refuse(CodeMalformed, "a genesis needs a party, a generation, a convention and a version of the rules")
@@ -39,7 +39,7 @@ func (g *Genesis) Validate() error {
 	return nil
 }
 
-// Validate checks all fields and demands a statement.
+// Validate checks all fields and requires a statement.
 func (s *Sent) Validate() error {
 	if len(s.Statement) == 0 {
 		return Refuse(CodeMalformed, "a sent entry needs its statement")
@@ -89,7 +89,7 @@ func (r *Received) parts() (p Parts, err error) {
 	return p, wrap(err, "tender")
 }
 
-// Validate demands a statement's id, and checks the form of tender and receipt.
+// Validate requires a statement's id, and checks the form of tender and receipt.
 func (r *Receipted) Validate() error {
 	_, err := r.parts()
 	return err
@@ -143,7 +143,7 @@ func (c *Clock) Validate() error {
 	return checkNodes(names)
 }
 
-// Validate demands 1 to MaxNodes voters, sorted.
+// Validate requires 1 to MaxNodes voters, sorted.
 func (m *Members) Validate() error { return checkNodes(m.Voters) }
 
 func checkNodes(names []string) error {
@@ -169,7 +169,7 @@ func (r *RulesVersion) Validate() error {
 	return nil
 }
 
-// Validate demands a document.
+// Validate requires a document.
 func (d *Document) Validate() error {
 	if len(d.Raw) == 0 {
 		return Refuse(CodeMalformed, "a document entry needs its document")

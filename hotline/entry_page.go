@@ -5,25 +5,24 @@ import (
 	"crypto/sha256"
 )
 
-// EntryPage records a page, the alarm to the people on a rung: first the intent, later the outcome
-// (SPEC §6.10).
+// EntryPage records a page, the alarm sent to the officers on a rung. One entry records the intent
+// to page, a later one the outcome (SPEC §6.10).
 const EntryPage EntryType = 10
 
-// Bounds of page entries.
+// Limits of page entries.
 const (
 	maxPageRoutes   = MaxTargets
 	maxPageAttempts = maxPageRoutes * MaxChannels
 )
 
-// PageKey is the same in all messages about one due entry. A channel that gets two of them can
-// merge them.
+// PageKey identifies all page messages about one due entry, so that a channel can deduplicate them.
 type PageKey [16]byte
 
 // PageKeyOf returns the key of the page for the due entry at index (SPEC §6.10).
 func PageKeyOf(convention ID, party Party, generation, index uint64) (k PageKey) {
-	written(func(w *Wire) {
+	withEncoding(func(w *Wire) {
 		domain := "hotline/page"
-		w.exactly(majorArray, 5)
+		w.exactHead(majorArray, 5)
 		text(&domain, w)
 		convention.Written(w)
 		text(&party, w)
@@ -62,13 +61,13 @@ type PageAttempt struct {
 	Tries   uint64
 	First   Time // by the clock of Node
 	Last    Time
-	Result  PageResult // of the last try
+	Result  PageResult // of the last attempt
 }
 
 // PageEnd says whether a page reached the officers on all its routes.
 type PageEnd uint8
 
-// The ends of a page.
+// The outcomes of a page.
 const (
 	PageDelivered PageEnd = 1 // every route had a channel that accepted the page
 	PagePartly    PageEnd = 2 // some routes had one; all channels of the others failed

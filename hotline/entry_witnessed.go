@@ -8,7 +8,7 @@ import (
 )
 
 // EntryWitnessed lists the checkpoints of other parties that this party cosigned since the last
-// such entry (SPEC §7.8). It proves that the later entries are younger than these checkpoints.
+// such entry (SPEC §7.8). It proves that all later entries were written after these checkpoints.
 const EntryWitnessed EntryType = 11
 
 // Witnessed is the content of EntryWitnessed.
@@ -16,8 +16,8 @@ type Witnessed struct {
 	Heads []WitnessedHead `cbor:"1,keyasint"` // by party, each once
 }
 
-// WitnessedHead is one checkpoint: the note with the signature of its own log alone, which proves
-// the head.
+// WitnessedHead is one checkpoint of another party's log, signed by that log and without
+// cosignatures.
 type WitnessedHead struct {
 	_          struct{} `cbor:",toarray"`
 	Party      Party
@@ -39,7 +39,7 @@ func (h *WitnessedHead) Head() (generation uint64, c tlog.Checkpoint, err error)
 	return generation, c, nil
 }
 
-// Validate checks number and order, and parses each checkpoint.
+// Validate checks the number and order of the checkpoints, and parses each.
 func (w *Witnessed) Validate() error {
 	if len(w.Heads) == 0 || len(w.Heads) > MaxParties {
 		return Refuse(CodeMalformed, "%d checkpoints, 1 to %d are allowed", len(w.Heads), MaxParties)

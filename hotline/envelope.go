@@ -36,7 +36,7 @@ func (d *Delivery) Check() error {
 }
 
 // Envelope carries one delivery, receipts, or the statement of a party without a log (SPEC §9.7).
-// Its parts prove themselves: the envelope has no signature.
+// It is not signed, because everything in it is.
 type Envelope struct {
 	_      struct{} `cbor:",toarray"`
 	Format string   // envelopeFormat
@@ -44,16 +44,17 @@ type Envelope struct {
 	Sealed []byte // EnvelopeContent
 }
 
-// EnvelopeHead is the readable part of an envelope.
+// EnvelopeHead is the unencrypted part of an envelope.
 type EnvelopeHead struct {
 	_          struct{} `cbor:",toarray"`
 	From       Party
 	To         Party
 	Convention ID
-	Precedence Precedence // the highest of the content
+	Precedence Precedence // the highest precedence of anything inside
 }
 
-// EnvelopeContent holds a delivery, receipts or a statement, and the documents that judge them.
+// EnvelopeContent holds a delivery, receipts or a statement, and the documents needed to verify
+// them.
 type EnvelopeContent struct {
 	// the convention version, then the directory; at most two
 	Documents [][]byte  `cbor:"1,keyasint,omitempty"`
@@ -75,8 +76,8 @@ const (
 // EnvelopeSuffix ends the name of a file that holds an envelope.
 const EnvelopeSuffix = ".envelope"
 
-// ByLineAlone reports whether a kind of statement never travels in an envelope: the kind tests the
-// line or the watch at its end, or tells of an envelope.
+// ByLineAlone reports whether statements of this kind must never travel in an envelope, because
+// they test the line or the officers on watch, or report on an envelope.
 func (k Kind) ByLineAlone() bool {
 	return k == KindLineTest || k == KindLineReply || k == KindWatchTest || k == KindPassedOn
 }
@@ -98,11 +99,11 @@ func SealEnvelope(h EnvelopeHead, c *EnvelopeContent, to keys.SealingPublic) ([]
 	return Marshal(&Envelope{Format: envelopeFormat, Head: h, Sealed: sealed})
 }
 
-// info binds the sealed content to its head.
+// info returns the HPKE info string, which binds the sealed content to its head.
 func (h *EnvelopeHead) info() []byte { return MustMarshal([]any{domainEnvelope, *h}) }
 
-// ParseEnvelope returns an envelope with its readable head. The carrier could have changed the
-// head: only Open proves it.
+// ParseEnvelope decodes an envelope without decrypting it. The head is not authenticated until Open
+// succeeds.
 func ParseEnvelope(raw []byte) (*Envelope, error) {
 	e := new(Envelope)
 	if err := Unmarshal(raw, e, MaxEnvelope); err != nil {
@@ -118,8 +119,8 @@ func ParseEnvelope(raw []byte) (*Envelope, error) {
 	return e, nil
 }
 
-// EnvelopesIn returns the envelopes among other bytes, such as a mail program leaves around a file.
-// err is the refusal of the last damaged one.
+// EnvelopesIn finds the envelopes in b, ignoring surrounding bytes such as those that a mail
+// program adds. err describes the last damaged envelope.
 func EnvelopesIn(b []byte) (list [][]byte, err error) {
 	start := append([]byte{0x83}, MustMarshal(envelopeFormat)...)
 	for i := bytes.Index(b, start); i >= 0; i = bytes.Index(b, start) {
@@ -138,8 +139,8 @@ func EnvelopesIn(b []byte) (list [][]byte, err error) {
 	return list, err
 }
 
-// Open returns the content of an envelope. The refusal has CodeUnreadable for another key or a
-// changed byte.
+// Open decrypts an envelope. The error has CodeUnreadable if the key is wrong or the envelope was
+// modified.
 func (e *Envelope) Open(key *keys.SealingPrivate) (*EnvelopeContent, error) {
 	padded, err := key.Open(e.Head.info(), e.Sealed)
 	if err != nil {
@@ -191,16 +192,16 @@ func (c *EnvelopeContent) check(h *EnvelopeHead) error {
 		if err := c.Delivery.Check(); err != nil {
 			return err
 		}
-		return h.fits(c.Delivery.Statement)
+		return h.checkStatement(c.Delivery.Statement)
 	}
 	if len(c.Statement) > 0 {
-		return h.fits(c.Statement)
+		return h.checkStatement(c.Statement)
 	}
 	return nil
 }
 
-// fits returns an error unless the statement may travel in an envelope with this head.
-func (h *EnvelopeHead) fits(statement []byte) error {
+// checkStatement returns an error unless the statement may travel in an envelope with this head.
+func (h *EnvelopeHead) checkStatement(statement []byte) error {
 	st, err := Parse(statement)
 	switch {
 	case err != nil:
@@ -221,7 +222,8 @@ type EnvelopeFile struct {
 	Raw  []byte
 }
 
-// FileOf returns the file for an envelope. what names its content.
+// FileOf pairs an envelope with a file name. what describes the content and becomes part of the
+// name.
 func (h *EnvelopeHead) FileOf(what string, raw []byte) EnvelopeFile {
 	return EnvelopeFile{Name: strings.Join([]string{string(h.From), "to", string(h.To), h.Precedence.String(), what},
 		"-") + EnvelopeSuffix, Raw: raw}

@@ -6,12 +6,12 @@ import (
 )
 
 // Code is the reason of a refusal, on the wire and in entries. A published code keeps its meaning
-// for ever (SPEC §10).
+// forever (SPEC §10).
 type Code string
 
-// The codes. After a colon stands the next step for the other side.
+// The codes. The text after a colon tells the other side what to do.
 const (
-	// not strict CBOR or not the one encoding: fix the encoder
+	// not strict, canonical CBOR: fix the encoder
 	CodeMalformed Code = "malformed"
 	CodeTooLarge  Code = "too-large" // over a limit of SPEC §11: send less
 	// kind outside the closed set: update one of the two sides
@@ -35,7 +35,7 @@ const (
 	CodeWrongAddressee Code = "wrong-addressee" // the statement is addressed to other parties
 	// the sender or an addressee is an observer: leave it out
 	CodeObserver Code = "observer"
-	// the sender or an addressee has no part in the kind: leave it out
+	// the member type of the sender or an addressee excludes this kind: leave it out
 	CodeNoPart Code = "no-part"
 	// the sender is another party than the one on this line
 	CodeWrongSender Code = "wrong-sender"
@@ -57,11 +57,11 @@ const (
 	CodeTender Code = "tender"
 	// receipt does not prove the statement in the receiver's log
 	CodeReceipt Code = "receipt"
-	// the receiver lacks a directory or convention version: send it, then repeat
+	// the receiver lacks a directory or convention version: send it, then retry
 	CodeNeed      Code = "need"
-	CodeBusy      Code = "busy"            // a bound is reached: repeat later
-	CodeNotLeader Code = "not-leader"      // the group has no leader at present: repeat
-	CodeUnknown   Code = "unknown-outcome" // the outcome is unknown: repeat with the same id
+	CodeBusy      Code = "busy"            // a limit is reached: retry later
+	CodeNotLeader Code = "not-leader"      // the group has no leader at present: retry
+	CodeUnknown   Code = "unknown-outcome" // the outcome is unknown: retry with the same id
 	CodeDenied    Code = "denied"          // this key may not make this request
 	CodeNotFound  Code = "not-found"       // no item has this id
 	// a convention or directory breaks the rule in the text
@@ -82,8 +82,8 @@ const (
 	CodeInternal     Code = "internal" // fault of this node: see its log
 )
 
-// wellFormed reports whether c has 1 to 32 of a-z, 0-9 and hyphen. A peer with a later version may
-// send an unknown code, but no code that could rewrite a terminal.
+// wellFormed reports whether c consists of 1 to 32 characters from a-z, 0-9 and hyphen. A newer
+// peer may send an unknown code, but never one with terminal control characters.
 func (c Code) wellFormed() bool {
 	for _, b := range []byte(c) {
 		if (b < 'a' || b > 'z') && (b < '0' || b > '9') && b != '-' {
@@ -93,8 +93,7 @@ func (c Code) wellFormed() bool {
 	return len(c) >= 1 && len(c) <= 32
 }
 
-// Refusal is the error of one request that fails while everything else goes on. It always has a
-// code.
+// Refusal is an error that fails one request and leaves the node running. It always has a code.
 type Refusal struct {
 	Code Code
 	Text string

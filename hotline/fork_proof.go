@@ -14,8 +14,8 @@ import (
 // forkMagic identifies a fork proof (SPEC §7.11).
 const forkMagic = "hotline fork proof/1"
 
-// ErrNoFork means that a well-formed fork proof proves nothing: one append-only log can have both
-// heads.
+// ErrNoFork means that a well-formed fork proof proves nothing, because its two heads are
+// consistent with each other.
 var ErrNoFork = errors.New("no fork")
 
 // ForkProof is a file that proves a fork: a party signed two heads that no append-only log can both
@@ -36,7 +36,7 @@ type SignedHead struct {
 	Leaf    tlog.Hash `cbor:"3,keyasint,omitzero"`
 }
 
-// Fork is the fact that a fork proof proves.
+// Fork describes the fork that a verified proof demonstrates.
 type Fork struct {
 	Convention   *SignedConvention // the last version in the file
 	Party        Party
@@ -51,10 +51,10 @@ type ProvenHead struct {
 	Root      tlog.Hash
 	Claims    *Claims     // of a tender or receipt; nil: a checkpoint
 	Key       keys.Public // log key that signed it
-	Directory uint64      // number of the directory in which the key stands
+	Directory uint64      // number of the directory that lists the key
 }
 
-// Form returns the kind of signed object, for people.
+// Form returns a human-readable name for the kind of signed object.
 func (h *ProvenHead) Form() string {
 	switch {
 	case h.Claims == nil:
@@ -123,7 +123,7 @@ func (h *SignedHead) claim() (*headClaim, error) {
 		return nil, Refuse(CodeMalformed, "%v", err)
 	}
 	// ClaimedCheckpoint accepts a repeated line, so compare the bytes.
-	if alone, err := singly(h.Note); err != nil || len(alone) != 1 || !bytes.Equal(alone[0].Note, h.Note) {
+	if alone, err := splitSignatures(h.Note); err != nil || len(alone) != 1 || !bytes.Equal(alone[0].Note, h.Note) {
 		return nil, Refuse(CodeMalformed, "a checkpoint must have one signature, of its own log")
 	}
 	party, generation, ok := SplitOrigin(c.Origin)
@@ -185,7 +185,7 @@ func (p *ForkProof) Check(pin ID) (*Fork, error) {
 	if at := slices.Index(used, false); at >= 0 {
 		return nil, Refuse(CodeDocument, "no head needs directory %d of %s", directories[at].Number, f.Party)
 	}
-	return f, f.contradict(p.Path)
+	return f, f.checkContradiction(p.Path)
 }
 
 // readDocuments verifies the documents, from version 1 of the convention to the party's
@@ -222,8 +222,8 @@ func (f *Fork) readDocuments(list [][]byte, pin ID) (directories []*SignedDirect
 	return directories, nil
 }
 
-// contradict checks that no append-only log can have both heads.
-func (f *Fork) contradict(path []tlog.Hash) error {
+// checkContradiction returns nil only if no append-only log can have both heads.
+func (f *Fork) checkContradiction(path []tlog.Hash) error {
 	switch order := bytes.Compare(f.Older.Root[:], f.Newer.Root[:]); {
 	case f.Older.Size > f.Newer.Size || f.Older.Size == f.Newer.Size && order > 0:
 		return fmt.Errorf("%w: the older head is not the first", ErrNoFork)
@@ -259,11 +259,11 @@ func MakeForkProof(conventions []*SignedConvention, directories []*SignedDirecto
 	}
 	byNumber := func(a, b *SignedDirectory) int { return cmp.Compare(a.Number, b.Number) }
 	directories = slices.SortedStableFunc(slices.Values(directories), byNumber)
-	first, a, err := one.settle(conventions[0].ID, directories)
+	first, a, err := one.findSigner(conventions[0].ID, directories)
 	if err != nil {
 		return nil, err
 	}
-	second, b, err := two.settle(conventions[0].ID, directories)
+	second, b, err := two.findSigner(conventions[0].ID, directories)
 	if err != nil {
 		return nil, err
 	}
@@ -274,7 +274,7 @@ func MakeForkProof(conventions []*SignedConvention, directories []*SignedDirecto
 	if a.size > b.size || a.size == b.size && bytes.Compare(a.root[:], b.root[:]) > 0 {
 		p.Older, p.Newer = two, one
 	}
-	if p.Documents, err = chainOf(conventions, directories); err != nil {
+	if p.Documents, err = documentChain(conventions, directories); err != nil {
 		return nil, err
 	}
 	if _, err := p.Check(conventions[0].ID); err != nil {
@@ -288,8 +288,9 @@ func MakeForkProof(conventions []*SignedConvention, directories []*SignedDirecto
 	return raw, err
 }
 
-// chainOf puts each directory after the first version of the convention that verifies it.
-func chainOf(conventions []*SignedConvention, directories []*SignedDirectory) (list [][]byte, err error) {
+// documentChain orders the documents for a proof: each directory follows the first version of the
+// convention that verifies it.
+func documentChain(conventions []*SignedConvention, directories []*SignedDirectory) (list [][]byte, err error) {
 	next := 0
 	for _, d := range directories {
 		err := Refuse(CodeNeed, "version 1 of the convention is not known")
@@ -308,13 +309,13 @@ func chainOf(conventions []*SignedConvention, directories []*SignedDirectory) (l
 	return list, nil
 }
 
-// settle returns the directory with the log key of the head, and removes the cosignatures of a
+// findSigner returns the directory whose log key signed the head. It strips the cosignatures from a
 // checkpoint.
-func (h *SignedHead) settle(convention ID, directories []*SignedDirectory) (*SignedDirectory, *headClaim, error) {
+func (h *SignedHead) findSigner(convention ID, directories []*SignedDirectory) (*SignedDirectory, *headClaim, error) {
 	forms := []SignedHead{*h}
 	if len(h.Note) > 0 {
 		var err error
-		if forms, err = singly(h.Note); err != nil {
+		if forms, err = splitSignatures(h.Note); err != nil {
 			return nil, nil, Refuse(CodeMalformed, "%v", err)
 		}
 	}
@@ -333,8 +334,8 @@ func (h *SignedHead) settle(convention ID, directories []*SignedDirectory) (*Sig
 	return nil, nil, Refuse(CodeBadSignature, "a head is not signed with a log key in these directories")
 }
 
-// singly splits a note with several signatures into notes with one signature each.
-func singly(b []byte) (list []SignedHead, err error) {
+// splitSignatures splits a note with several signatures into notes with one signature each.
+func splitSignatures(b []byte) (list []SignedHead, err error) {
 	text, lines, err := tlog.SplitNote(b)
 	for _, l := range lines {
 		list = append(list, SignedHead{Note: fmt.Appendf(nil, "%s\n\u2014 %s %s\n", text, l.Name, l.Base64)})

@@ -152,7 +152,7 @@ func reprove(t *testing.T, r *Receipt) []byte {
 	return append([]byte{0xd2}, MustMarshal(parts)...)
 }
 
-// FuzzParseAnchor: an anchor has one encoding, and its lines are within their bounds.
+// FuzzParseAnchor: an anchor has one encoding, and its lines are within their limits.
 func FuzzParseAnchor(f *testing.F) {
 	w := newWorld()
 	f.Add(anchorOf(f, w, 7, anchorLines(f, w, 7)))

@@ -13,34 +13,34 @@ import (
 	"unicode/utf8"
 )
 
-// Bounds of one Hit. A sensor is not trusted to be brief: a reader that aggregates observations
-// keeps to these, and a node refuses a hit beyond them before it enters the triage queue.
+// Limits of one Hit. Sensor output is untrusted and may be huge. A feed reader aggregates within
+// these limits, and a node refuses a hit that exceeds them before it enters the triage queue.
 const (
-	// MaxHitAddresses bounds From and To each; FromTotal and ToTotal say how many there were.
+	// MaxHitAddresses limits From and To each; FromTotal and ToTotal say how many there were.
 	MaxHitAddresses = 16
-	// MaxHitSignatures bounds Signatures.
+	// MaxHitSignatures limits Signatures.
 	MaxHitSignatures = 8
-	// MaxHitFlows bounds Flows.
+	// MaxHitFlows limits Flows.
 	MaxHitFlows = 16
-	// MaxHitNotes bounds Notes.
+	// MaxHitNotes limits Notes.
 	MaxHitNotes = 10
-	// MaxHitText bounds each signature and each note, in bytes of UTF-8.
+	// MaxHitText limits each signature and each note, in bytes of UTF-8.
 	MaxHitText = 200
-	// MaxHitName bounds Source, Sensor and Protocol, in bytes of UTF-8.
+	// MaxHitName limits Source, Sensor and Protocol, in bytes of UTF-8.
 	MaxHitName = 64
-	// MaxHitTotal bounds FromTotal, ToTotal and PortTotal: a reader stops telling values apart
-	// there, so a total at the bound means "this many or more".
+	// MaxHitTotal limits FromTotal, ToTotal and PortTotal. A feed reader stops counting distinct
+	// values there, so this total means "this many or more".
 	MaxHitTotal = 4096
 	// HitKeyLength is the length of Key: SHA-256 in lower-case hexadecimal.
 	HitKeyLength = 64
-	// MaxHitCountries bounds HitHint.Countries.
+	// MaxHitCountries limits HitHint.Countries.
 	MaxHitCountries = 2 * MaxHitAddresses
 )
 
-// HitDirection tells which side of the party's border the two ends of the traffic are on, by the
-// party's own prefix list alone. It follows the roles that the sensor names (attacker, target),
-// else the sender and the addressee of the packet; Hit.RolesConfirmed separates the two. The codes
-// are signed and keep their meaning for ever.
+// HitDirection says whether the two ends of the traffic are inside or outside the party's networks,
+// according to its own prefix list. The ends are attacker and target if the sensor names them,
+// otherwise the packet's source and destination (see Hit.RolesConfirmed). The values are signed and
+// must never change.
 type HitDirection uint
 
 const (
@@ -53,7 +53,7 @@ const (
 	// HitForeign is from outside to outside: a sensor of the party saw traffic between others.
 	HitForeign HitDirection = 4
 	// HitUnconfirmed means that the direction is unknown: no prefixes are configured, or the
-	// deciding address is a private one behind a sensor without a declared place.
+	// deciding address is private and the sensor's location is not configured.
 	HitUnconfirmed HitDirection = 5
 )
 
@@ -69,10 +69,9 @@ func HitDirectionByName(word string) HitDirection { return byName(word, HitUncon
 type HitEvidence uint
 
 const (
-	// HitObserved rests on the traffic itself: a rule matched.
+	// HitObserved means that a rule matched the traffic itself.
 	HitObserved HitEvidence = 1
-	// HitListed rests on an address-reputation list alone: the address is listed, and its activity
-	// here is unknown.
+	// HitListed means only that the address is on a reputation list; what it did here is unknown.
 	HitListed HitEvidence = 2
 )
 
@@ -80,7 +79,7 @@ const (
 func (e HitEvidence) String() string { return nameOf(e, "evidence-%d", "observed", "listed") }
 
 // HitNature separates a possible attack from traffic that only looks like one. The codes are signed
-// and keep their meaning for ever.
+// and keep their meaning forever.
 type HitNature uint
 
 const (
@@ -119,27 +118,28 @@ func HitNatureByName(word string) (HitNature, bool) {
 	return HitNature(max(i, 0)), i > 0
 }
 
-// HitParties is the Table of a hint that rests on the networks that parties list as theirs.
+// HitParties is the Table of a hint derived from the network lists that the parties publish.
 const HitParties = "parties"
 
-// HitHint holds the countries of a hit's addresses by a table. No decision uses it: tables differ
-// for some addresses, and show only the country in which a network is registered.
+// HitHint holds the countries of a hit's addresses, from a geolocation table. No decision uses it:
+// tables disagree on some addresses, and show only where a network is registered.
 type HitHint struct {
-	// Table names the table, with its date if it is a file; "feed" means the feed's own word, and
-	// HitParties the parties' lists.
+	// Table names the source: a table file with its date, "feed" if the feed supplied the
+	// countries, or HitParties.
 	Table string `cbor:"1,keyasint" json:"table"`
 	// Built is when the table was built, in Unix milliseconds; 0 if it does not say.
 	Built int64 `cbor:"2,keyasint,omitempty" json:"built,omitempty"`
-	// Countries are "ADDRESS=CC". An address stands twice if two parties list its network.
+	// Countries have the form "ADDRESS=CC". An address appears twice if two parties list its
+	// network.
 	Countries []string `cbor:"3,keyasint" json:"countries"`
 }
 
-// Hit is one aggregated sensor observation. It waits in a party's triage queue, which is working
-// state, and becomes an entry only when an officer adopts it. A hit is a machine's remark and never
-// a finding.
+// Hit is one aggregated sensor observation. It waits in a party's triage queue, which is not
+// logged, and becomes a log entry only when an officer adopts it. Until then it is unverified
+// machine output.
 type Hit struct {
-	// Key is the hexadecimal SHA-256 of the event's identity, so that the same material read again
-	// gives the same hit and no second alarm.
+	// Key is the hexadecimal SHA-256 of the fields that identify the event, so that reading the
+	// same input again yields the same hit and no second alarm.
 	Key string `cbor:"1,keyasint" json:"key"`
 	// Source is the kind of feed: "suricata".
 	Source string `cbor:"2,keyasint" json:"source"`
@@ -153,8 +153,8 @@ type Hit struct {
 	Count uint64 `cbor:"6,keyasint" json:"count"`
 	// Direction is judged by the party's prefixes.
 	Direction HitDirection `cbor:"7,keyasint" json:"direction"`
-	// RolesConfirmed is true if the sensor named attacker and target. Otherwise From is only the
-	// sender of the matching packet, possibly the victim with an answer.
+	// RolesConfirmed is true if the sensor named attacker and target. Otherwise From is merely the
+	// source of the matching packet, and could be the victim replying.
 	RolesConfirmed bool `cbor:"8,keyasint" json:"roles_confirmed"`
 	// From and To are addresses in the form of netip.Addr, each at most once, in the order seen.
 	From      []string `cbor:"9,keyasint" json:"from"`
@@ -176,7 +176,7 @@ type Hit struct {
 	DestinationKnown bool `cbor:"18,keyasint" json:"destination_known"`
 	// Flows are the sensor's flow numbers, so that the operator finds the packets again.
 	Flows []uint64 `cbor:"19,keyasint,omitempty" json:"flows,omitempty"`
-	// Notes list the limits of this hit's evidence in words.
+	// Notes are human-readable caveats about this hit's evidence.
 	Notes []string `cbor:"20,keyasint,omitempty" json:"notes,omitempty"`
 	// Nature is 0 if the sensor or reporter does not state it.
 	Nature HitNature `cbor:"21,keyasint,omitempty" json:"nature,omitempty"`
@@ -185,8 +185,8 @@ type Hit struct {
 	Territory string `cbor:"22,keyasint,omitempty" json:"territory,omitempty"`
 	// Hint holds the countries of the addresses; nil without a table.
 	Hint *HitHint `cbor:"23,keyasint,omitempty" json:"hint,omitempty"`
-	// Reporter is the role name of the person or body that handed the hit in, set by the node;
-	// empty for the node's own sensors.
+	// Reporter is the role name of whoever submitted the hit. The node sets it, and leaves it empty
+	// for its own sensors.
 	Reporter string `cbor:"24,keyasint,omitempty" json:"reporter,omitempty"`
 }
 
@@ -240,7 +240,7 @@ func (h *Hit) validateIdentity() error {
 		return fmt.Errorf("reporter %q is no role name", clip(h.Reporter))
 	}
 	for _, name := range []string{h.Source, h.Sensor, h.Protocol} {
-		if err := hitText(name, MaxHitName); err != nil {
+		if err := checkHitText(name, MaxHitName); err != nil {
 			return err
 		}
 	}
@@ -280,10 +280,10 @@ func (h *Hit) validateCodes() error {
 }
 
 func (h *Hit) validateEnds() error {
-	if err := hitAddresses("from", h.From, h.FromTotal, 1); err != nil {
+	if err := checkHitAddresses("from", h.From, h.FromTotal, 1); err != nil {
 		return err
 	}
-	if err := hitAddresses("to", h.To, h.ToTotal, 0); err != nil {
+	if err := checkHitAddresses("to", h.To, h.ToTotal, 0); err != nil {
 		return err
 	}
 	if len(h.Flows) > MaxHitFlows {
@@ -296,10 +296,10 @@ func (h *Hit) validateTexts() error {
 	if len(h.Signatures) == 0 {
 		return errors.New("no signature is given")
 	}
-	if err := hitTexts("signature", h.Signatures, MaxHitSignatures); err != nil {
+	if err := checkHitTexts("signature", h.Signatures, MaxHitSignatures); err != nil {
 		return err
 	}
-	if err := hitTexts("note", h.Notes, MaxHitNotes); err != nil || h.Hint == nil {
+	if err := checkHitTexts("note", h.Notes, MaxHitNotes); err != nil || h.Hint == nil {
 		return err
 	}
 	return h.Hint.validate()
@@ -309,7 +309,7 @@ func (t *HitHint) validate() error {
 	if t.Table == "" || len(t.Countries) == 0 {
 		return errors.New("a hint names no table, or says nothing")
 	}
-	if err := hitText(t.Table, MaxHitName); err != nil {
+	if err := checkHitText(t.Table, MaxHitName); err != nil {
 		return err
 	}
 	if t.Built < 0 || len(t.Countries) > MaxHitCountries {
@@ -328,10 +328,10 @@ func (t *HitHint) validate() error {
 
 func clip(text string) string { return text[:min(len(text), MaxHitName)] }
 
-// hitAddresses checks one end of a hit: from least to MaxHitAddresses canonical addresses, none
-// repeated, and a total that covers them. A report may leave out the addresses concerned, and an
-// exposed service has none.
-func hitAddresses(side string, list []string, total uint, least int) error {
+// checkHitAddresses checks one end of a hit: between least and MaxHitAddresses distinct, canonical
+// addresses, and a total no smaller than their number. The list may be empty in a report that
+// withholds the addresses, and for an exposed service.
+func checkHitAddresses(side string, list []string, total uint, least int) error {
 	if len(list) < least || len(list) > MaxHitAddresses {
 		return fmt.Errorf("%s has %d addresses, want %d to %d", side, len(list), least, MaxHitAddresses)
 	}
@@ -352,7 +352,7 @@ func hitAddresses(side string, list []string, total uint, least int) error {
 	return nil
 }
 
-func hitTexts(what string, list []string, bound int) error {
+func checkHitTexts(what string, list []string, bound int) error {
 	if len(list) > bound {
 		return fmt.Errorf("%d %ss exceed %d", len(list), what, bound)
 	}
@@ -360,16 +360,16 @@ func hitTexts(what string, list []string, bound int) error {
 		if text == "" {
 			return fmt.Errorf("a %s is empty", what)
 		}
-		if err := hitText(text, MaxHitText); err != nil {
+		if err := checkHitText(text, MaxHitText); err != nil {
 			return fmt.Errorf("%s: %w", what, err)
 		}
 	}
 	return nil
 }
 
-// hitText refuses unprintable characters: sensors quote text of attackers, which could deceive a
-// terminal or break a line.
-func hitText(text string, bound int) error {
+// checkHitText refuses unprintable characters. Sensors quote attacker-controlled text, which could
+// manipulate a terminal or inject a line.
+func checkHitText(text string, bound int) error {
 	if len(text) > bound {
 		return fmt.Errorf("text of %d bytes exceeds %d", len(text), bound)
 	}

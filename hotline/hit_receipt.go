@@ -12,22 +12,22 @@ import (
 // signatures.
 const DomainHitReceipt = "hotline/hit-receipt"
 
-// MaxHitReceipt bounds a receipt for hits, in bytes; MaxHitsAtOnce the hits that one receipt names.
+// Limits of a receipt for hits: its size in bytes, and the number of hits in it.
 const (
 	MaxHitReceipt = 16 << 10
 	MaxHitsAtOnce = 128
 )
 
-// HitReceipt proves that hits wait in a party's triage queue, committed by a majority of its group.
-// It promises nothing more: a hit is working state until a person adopts it (SPEC §4.1).
+// HitReceipt proves that a quorum of a party's group has committed hits to its triage queue. It
+// promises nothing more: a hit is not logged until an officer adopts it (SPEC §4.1).
 type HitReceipt struct {
 	Party      Party  `cbor:"1,keyasint" json:"party"`
 	Convention ID     `cbor:"2,keyasint" json:"convention"`
 	Node       string `cbor:"3,keyasint" json:"node"`
 	From       string `cbor:"4,keyasint" json:"from"` // role name of the reporter
-	// of the hits as they wait, in their order
+	// keys of the hits in the queue, in the order submitted
 	Keys   []string `cbor:"5,keyasint" json:"keys"`
-	Digest [32]byte `cbor:"6,keyasint" json:"digest"` // HitsDigest of the hits as handed in
+	Digest [32]byte `cbor:"6,keyasint" json:"digest"` // HitsDigest of the hits as submitted
 	Time   Time     `cbor:"7,keyasint" json:"time"`   // of the node's clock
 }
 
@@ -40,7 +40,7 @@ func (r *HitReceipt) message() []byte {
 	return MustMarshal([]any{DomainHitReceipt, uint64(Protocol), *r})
 }
 
-// HitsDigest returns the SHA-256 of the encoded list of hits, as the reporter hands them in.
+// HitsDigest returns the SHA-256 of the encoded list of hits, as the reporter submits them.
 func HitsDigest(hits []Hit) [32]byte { return sha256.Sum256(MustMarshal(hits)) }
 
 // SignHitReceipt returns a signed receipt for hits.

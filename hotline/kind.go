@@ -6,11 +6,11 @@ import (
 	"slices"
 )
 
-// Kind is the number of a statement's kind. The set is closed, and a number keeps its meaning for
-// ever (SPEC §4).
+// Kind is the number of a statement's kind. The set is closed, and a number keeps its meaning
+// forever (SPEC §4).
 type Kind uint64
 
-// Class tells the signers of a statement: officers, the group, or root keys.
+// Class says who signs a statement: officers, the group, or root keys.
 type Class uint8
 
 // The classes of signers.
@@ -31,7 +31,7 @@ const (
 	Authority  Role = "authority"
 	Auditor    Role = "auditor"
 	Technician Role = "technician"
-	// Reporter may only hand in hits. It is for a body within the party, such as a response team or
+	// Reporter may only submit hits. It is for a body within the party, such as a response team or
 	// a carrier.
 	Reporter Role = "reporter"
 )
@@ -39,17 +39,18 @@ const (
 // Roles lists all roles, in the order of SPEC §5.3.
 var Roles = []Role{Operator, Releaser, Liaison, Authority, Auditor, Technician, Reporter}
 
-// Rules describe one kind to everything but the ledger. The kind_*.go files hold one value per
-// kind, and the table of SPEC §4 is generated from these values.
+// Rules holds the stateless validation rules of one kind of statement; rules that depend on history
+// are in package ledger. The kind_*.go files define one value per kind, and the table in SPEC §4 is
+// generated from them.
 type Rules struct {
 	Kind  Kind
 	Name  string
 	Class Class
-	Suite uint64 // the least suite of a convention that has the kind; 0: Suite1
+	Suite uint64 // first suite that has the kind; 0: Suite1
 	Act   Act    // that sender and addressees need (SPEC §5.1)
 
-	// Authors lists, for a kind ByOfficers, the roles of author 1, author 2 and so on. Each author
-	// needs one of the roles in that place.
+	// Authors lists the permitted roles of each author in turn, for a kind signed ByOfficers. An
+	// author needs one of the roles in its list.
 	Authors [][]Role
 	// OneOfficer reports whether one author is enough where Authors lists two; nil: never.
 	OneOfficer func(*Header) bool
@@ -59,11 +60,11 @@ type Rules struct {
 	// the body is sealed to addressees and sender; otherwise the payload is the open body
 	Sealed    bool
 	OpensAck  bool // opens the receiver's duty to acknowledge
-	Undeliver bool // starts the clock of non-delivery
+	Undeliver bool // a missing receipt is recorded as a non-delivery
 	Rejects   bool // the receiver answers an unacceptable statement with a signed reject
 
 	SameRole bool // all authors need one role in common
-	// without a case: for changes of officers, terms and ladder, which cannot be exercised
+	// must be ACTUAL outside a case: changes of officers, terms and ladder cannot be exercised
 	ActualOnly bool
 	TestOnly   bool // no officer signs it, so it must not alarm people as an ACTUAL statement does
 	MaxSize    int  // of the whole statement; 0: MaxStatement
@@ -76,8 +77,8 @@ type Rules struct {
 	Reason   Presence
 	Detected Presence
 	Assessed Presence
-	Answers  Presence // and the always-notifiable item
-	Seats    Presence // register permits them to officers' kinds that open the duty to acknowledge
+	Answers  Presence // also governs Header.Always
+	Seats    Presence // register allows them for officers' kinds that need an acknowledgement
 	// Dispositions lists the allowed values of a field that must then be set; nil: the field must
 	// not be set.
 	Dispositions []Disposition
@@ -93,15 +94,15 @@ type Body interface{ Validate() error }
 // Presence tells whether a header field must, may or must not be set.
 type Presence uint8
 
-// The presences; the zero value forbids a field.
+// The values of Presence. The zero value forbids the field.
 const (
 	Never Presence = iota
 	May
 	Must
 )
 
-// table holds every kind by number. Package variables fill it before main begins; it never changes
-// after.
+// table holds the rules of every kind. It is filled during package initialization and read-only
+// afterwards.
 var table = map[Kind]*Rules{}
 
 func register(r Rules) Kind {

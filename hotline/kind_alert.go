@@ -8,8 +8,8 @@ import (
 
 // The kinds from a detection to the alert that follows from it.
 
-// KindDetection sets T0: an operator adopts a sensor's hit or enters an own observation (SPEC
-// §4.1). It is sealed to the party itself and stays in the party's own ledger.
+// KindDetection fixes T0, the time of detection: an operator adopts a sensor's hit or enters an
+// observation (SPEC §4.1). It is sealed to the party itself and stays in the party's own ledger.
 var KindDetection = register(Rules{
 	Kind: 1, Name: "detection", Class: ByOfficers, Act: ActAlert,
 	Authors: [][]Role{{Operator}},
@@ -51,7 +51,7 @@ var KindAssessment = register(Rules{
 	Body:    func() Body { return new(Assessment) },
 })
 
-// checkVerdict demands parties to notify with NOTIFIABLE, and none with BELOW-THRESHOLD.
+// checkVerdict requires parties to notify with NOTIFIABLE, and none with BELOW-THRESHOLD.
 func checkVerdict(h *Header) error {
 	switch {
 	case h.Verdict == Notifiable && len(h.Notify) == 0:
@@ -64,8 +64,8 @@ func checkVerdict(h *Header) error {
 	return nil
 }
 
-// Assessment holds the facts for the alert. The answers stand in the header, because the ledger
-// decides on them.
+// Assessment holds the facts for the alert. The answers are in the header, because the ledger needs
+// them and cannot read sealed bodies.
 type Assessment struct {
 	Facts Facts  `cbor:"1,keyasint" json:"facts"`
 	Note  string `cbor:"2,keyasint,omitempty" json:"note,omitempty"`
@@ -123,9 +123,9 @@ var KindRatification = register(Rules{
 	Body: func() Body { return new(Note) },
 })
 
-// KindAutomaticAlert goes out when an officer has signed NOTIFIABLE and no alert was released in
-// time (SPEC §4.8). It carries the officer's signed assessment and nothing else, and is visibly not
-// an officer's word.
+// KindAutomaticAlert is sent when an officer has signed NOTIFIABLE and no alert was released in
+// time (SPEC §4.8). It carries only the officer's signed assessment. The group signs it, so it
+// cannot be mistaken for an alert that an officer released.
 var KindAutomaticAlert = register(Rules{
 	Kind: 8, Name: "automatic-alert", Class: ByGroup, Act: ActAlert,
 	Delivered: true, OpensAck: true, Undeliver: true, Rejects: true,
@@ -178,7 +178,7 @@ func (a *AutomaticAlert) Validate() error {
 	return err
 }
 
-// Facts are the coded facts of an event. The codes are signed; each reader renders them in an own
+// Facts are the coded facts of an event. The codes are signed; each reader displays them in its own
 // language.
 type Facts struct {
 	Nature     uint8    `cbor:"1,keyasint" json:"nature"`
@@ -221,7 +221,7 @@ var FactCodes = map[string][]string{
 	"obtained":   {"sensors", "examination", "affected", "third-party", "public", "other"},
 }
 
-// Validate refuses unknown codes, unsorted sectors, and lists and texts over their bounds.
+// Validate refuses unknown codes, unsorted sectors, and lists and texts over their limits.
 func (f *Facts) Validate() error {
 	for _, c := range []struct {
 		name     string

@@ -11,8 +11,7 @@ var KindContacts = register(Rules{
 	Body: func() Body { return new(Contacts) },
 })
 
-// Contacts lists contact points in the order in which to call. The newest list of a party replaces
-// the lists before.
+// Contacts lists contact points in calling order. A party's newest list replaces its earlier ones.
 type Contacts struct {
 	Points []ContactPoint `cbor:"1,keyasint" json:"points"`
 }
@@ -24,7 +23,7 @@ type ContactPoint struct {
 	Hours  string `cbor:"3,keyasint,omitempty" json:"hours,omitempty"` // "": always
 	// BCP 47 tags, the best spoken first
 	Languages []string `cbor:"4,keyasint,omitempty" json:"spoken,omitempty"`
-	// last successful try; 0: never
+	// last successful test call; 0: never
 	Tried Time  `cbor:"5,keyasint,omitempty" json:"last_reached,omitempty"`
 	Seat  Seats `cbor:"6,keyasint,omitempty" json:"seat,omitempty"` // 0: both
 }

@@ -17,7 +17,7 @@ var KindText = register(Rules{
 	Body: func() Body { return new(Note) },
 })
 
-// KindAcknowledgement is a liaison officer's own signature over the id of one statement (SPEC
+// KindAcknowledgement is a liaison officer's personal signature over the id of one statement (SPEC
 // §4.6). It proves that this person has the statement, and never means agreement or admission.
 var KindAcknowledgement = register(Rules{
 	Kind: 6, Name: "acknowledgement", Class: ByOfficers,
@@ -44,7 +44,8 @@ var KindHandover = register(Rules{
 })
 
 // KindLateReason explains an overdue duty (SPEC §4.32). An operator signs it; it stays in the
-// party's own ledger. Cause names the entry that says overdue; no statement takes that entry back.
+// party's own ledger. Cause refers to the entry that recorded the missed deadline, which no
+// statement can undo.
 var KindLateReason = register(Rules{
 	Kind: 32, Name: "late-reason", Class: ByOfficers,
 	Authors: [][]Role{{Operator}},
@@ -56,8 +57,9 @@ var KindLateReason = register(Rules{
 // LateReasons lists the reasons for a duty done late or not at all (SPEC §10.3).
 var LateReasons = []Code{"facts-unclear", "staff", "technical", "legal", "overload", "oversight", "other"}
 
-// KindSuspension suspends or resumes a party's part in a case or towards one party (SPEC §4.34). An
-// authority signs it. It stops no clock, so it cannot silence the record.
+// KindSuspension suspends or resumes a party's participation in a case or its dealings with one
+// party (SPEC §4.34). An authority signs it. Deadlines keep running, so it cannot be used to keep
+// lapses off the record.
 var KindSuspension = register(Rules{
 	Kind: 34, Name: "suspension", Class: ByOfficers,
 	Authors:   [][]Role{{Authority}},

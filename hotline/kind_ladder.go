@@ -16,11 +16,11 @@ var KindLadder = register(Rules{
 	Body: func() Body { return new(Ladder) },
 })
 
-// Ladder lists the people to wake while a duty is not done. Rungs stand at fractions of the duty's
-// term, so one ladder serves every precedence.
+// Ladder is an escalation policy: whom to wake while a duty is not done. Rungs are placed at
+// fractions of the duty's term, so one ladder serves every precedence.
 //
-// The rotas are written out in UTC for a bounded time: the program that signs a ladder works out
-// daylight saving, and no program that applies it does.
+// Rotas are expanded into UTC watches for a limited period. Only the program that signs a ladder
+// deals with daylight saving time, never the programs that apply it.
 type Ladder struct {
 	Number uint64 `cbor:"1,keyasint" json:"number"`
 	Owing  []Rung `cbor:"2,keyasint" json:"owing"` // assess, alert, ratify
@@ -56,15 +56,15 @@ type Rota struct {
 	Watches []Watch  `json:"watches"` // without a gap from the ladder's From to its Until
 }
 
-// Watch is a time during which the same officers stand at a post.
+// Watch is a shift: a period during which the same officers are on call.
 type Watch struct {
 	_       struct{} `cbor:",toarray"`
 	Minutes uint64   `json:"minutes"`
-	People  uint64   `json:"people"` // bit i stands for person i of the rota; never 0
+	People  uint64   `json:"people"` // bit i is set if person i of the rota is on call; never 0
 }
 
-// Reach lists the channels that wake an officer, the first to try first. A daemon's configuration
-// has the address behind each channel's name; the ladder has none.
+// Reach lists the channels that page an officer, in the order to try them. The ladder holds only
+// their names; the addresses are in each daemon's configuration.
 type Reach struct {
 	_        struct{} `cbor:",toarray"`
 	Officer  string   `json:"officer"`
@@ -77,13 +77,15 @@ const Deadline = 1000
 // MaxPermille is the latest rung: ten times the term.
 const MaxPermille = 10000
 
-// MinRepeat is the shortest time between repeated pages of one rung, in permille of the term.
+// MinRepeat is the shortest interval between repeated pages of one rung, in thousandths of the
+// term.
 const MinRepeat = 10
 
 const minuteTime = Time(60_000)
 
-// Validate demands rising rungs with people on each, a rung at the deadline on both sides, and
-// rotas without a gap. If one officer on a rung has channels, all officers on the rungs need some.
+// Validate requires rungs in increasing order with targets on each, a rung at the deadline in both
+// Owing and Receiving, and rotas without gaps. If any officer on a rung has channels, all of them
+// must.
 func (l *Ladder) Validate() error {
 	if l.Number == 0 {
 		return Refuse(CodeLadder, "a ladder's number begins at 1")
@@ -242,7 +244,7 @@ func (l *Ladder) rota(name string) *Rota {
 	return nil
 }
 
-// Channels returns the channels of an officer, the first to try first; nil if the ladder has none.
+// Channels returns an officer's channels in the order to try them, or nil if the ladder has none.
 func (l *Ladder) Channels(officer string) []string {
 	i, ok := slices.BinarySearchFunc(l.Contacts, officer,
 		func(r Reach, n string) int { return strings.Compare(r.Officer, n) })
@@ -252,8 +254,8 @@ func (l *Ladder) Channels(officer string) []string {
 	return l.Contacts[i].Channels
 }
 
-// People returns every officer that the targets of a rung can mean at any time, in their order,
-// each once.
+// People expands the targets of a rung into every officer who could ever be paged for them, in
+// order and without duplicates.
 func (l *Ladder) People(targets []string) []string {
 	var list []string
 	for _, name := range targets {
@@ -266,15 +268,15 @@ func (l *Ladder) People(targets []string) []string {
 	return list
 }
 
-// OnCall returns the officers that the targets of a rung mean at t. Outside the ladder's time a
-// rota means all of its officers, so that a ladder past its time wakes too many people and never
-// none. An unknown rota means no officer.
+// OnCall expands the targets of a rung into the officers on call at t. Outside the period that the
+// ladder covers, a rota expands to all its officers, so that an expired ladder wakes too many
+// people rather than none. An unknown rota expands to nobody.
 func (l *Ladder) OnCall(targets []string, t Time) []string {
 	var list []string
 	for _, name := range targets {
 		switch r := l.rota(name); {
 		case r != nil:
-			list = appendNew(list, r.at(t-l.From)...)
+			list = appendNew(list, r.onWatchAt(t-l.From)...)
 		case validRoleName(name):
 			list = appendNew(list, name)
 		}
@@ -282,8 +284,8 @@ func (l *Ladder) OnCall(targets []string, t Time) []string {
 	return list
 }
 
-// at returns the officers on watch at a time after the rota's first minute.
-func (r *Rota) at(since Time) []string {
+// onWatchAt returns the officers on watch at the given offset from the start of the rota.
+func (r *Rota) onWatchAt(since Time) []string {
 	if since < 0 {
 		return r.People
 	}
@@ -313,7 +315,7 @@ func appendNew(list []string, names ...string) []string {
 }
 
 // validPlainName accepts names of rotas and channels such as desk-east: 2 to 32 of a-z, 0-9 and
-// hyphen, a letter first. No role name passes.
+// hyphen, starting with a letter. They cannot collide with role names, which are upper case.
 func validPlainName(s string) bool {
 	return len(s) >= 2 && len(s) <= MaxRoleName && s[0] >= 'a' && s[0] <= 'z' &&
 		strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""

@@ -61,7 +61,7 @@ var KindReject = register(Rules{
 	Body: func() Body { return new(Reject) },
 })
 
-// Reject holds the sequence number that the rejected statement used up.
+// Reject holds the sequence number of the rejected statement.
 type Reject struct {
 	Sequence uint64 `cbor:"1,keyasint" json:"sequence"`
 	Text     string `cbor:"2,keyasint,omitempty" json:"text,omitempty"`
@@ -107,7 +107,7 @@ var KindLineTest = register(Rules{
 	Body: func() Body { return new(LineTest) },
 })
 
-// KindLineReply answers a line test over the whole way back (SPEC §4.12).
+// KindLineReply answers a line test, and so tests the return path (SPEC §4.12).
 var KindLineReply = register(Rules{
 	Kind: 12, Name: "line-reply", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true, Re: Must, Cause: Must,
@@ -144,7 +144,7 @@ func (l *LineTest) Validate() error {
 	return nil
 }
 
-// KindPassedOn tells the sender of an envelope that this party passed the envelope on (SPEC §4.39).
+// KindPassedOn tells the sender of an envelope that this party relayed it (SPEC §4.39).
 var KindPassedOn = register(Rules{
 	Kind: 39, Name: "passed-on", Class: ByGroup, Suite: Suite2,
 	Delivered: true, Rejects: true,
@@ -157,11 +157,11 @@ var KindPassedOn = register(Rules{
 	},
 })
 
-// PassedOn is the claim of a party that it passed an envelope on.
+// PassedOn is a party's claim that it relayed an envelope.
 type PassedOn struct {
 	// addressee of the envelope
 	To Party `cbor:"1,keyasint" json:"to"`
-	// by the word of the envelope's sender
+	// as claimed by the envelope's sender
 	Statement ID `cbor:"2,keyasint" json:"statement"`
 	Envelope  ID `cbor:"3,keyasint" json:"envelope"` // SHA-256 of the envelope
 	// the addressee's answer; CodeNoReceipt: none; empty: an envelope came back

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// KindNetworks tells other parties the networks of the party, so that an attack out of them leads
-// to the right party (SPEC §4.41). It is sealed, and no person acknowledges it.
+// KindNetworks publishes the party's IP networks, so that others can trace an attack from them to
+// the right party (SPEC §4.41). It is sealed and needs no acknowledgement.
 var KindNetworks = register(Rules{
 	Kind: 41, Name: "networks", Class: ByOfficers, Suite: Suite2,
 	Authors:   [][]Role{{Operator, Liaison, Authority, Technician}},

@@ -29,23 +29,23 @@ type SeenCount struct {
 	Count  uint64    `json:"count"`  // at least LeastSeen
 }
 
-// week is the length of a week, and firstMonday the begin of the first one after 1970, in
+// week is the length of a week, and firstMonday the start of the first one after 1970, in
 // milliseconds.
 const (
 	week        = 7 * day
 	firstMonday = 4 * day
 )
 
-// WeekOf returns the begin of the week that holds a time: Monday, 00:00 UTC.
+// WeekOf returns the start of the week that holds a time: Monday, 00:00 UTC.
 func WeekOf(t Time) Time { return t - (t-Time(firstMonday))%Time(week) }
 
-// LastWeek returns the begin of the last week that was over at a time.
+// LastWeek returns the start of the last week that was over at a time.
 func LastWeek(t Time) Time { return WeekOf(t) - Time(week) }
 
 // End returns the end of the picture's week.
 func (p *Picture) End() Time { return p.Week + Time(week) }
 
-// Validate checks the week, and the order and the bounds of the counts.
+// Validate checks the week, and the order and the limits of the counts.
 func (p *Picture) Validate() error {
 	if p.Week < Time(firstMonday) || p.Week > LastTime || WeekOf(p.Week) != p.Week {
 		return Refuse(CodeMalformed, "the week does not begin on a Monday at 00:00 UTC")
@@ -66,8 +66,8 @@ func compareSeen(a, b SeenCount) int {
 	return cmp.Or(cmp.Compare(a.Nature, b.Nature), cmp.Compare(a.Sector, b.Sector))
 }
 
-// PictureOf adds up counts for a week. A sum below LeastSeen could point at a single victim: in a
-// sector it is added to sector 0 of its nature, and there it is left out.
+// PictureOf adds up counts for a week. A sum below LeastSeen could identify a single victim, so it
+// is merged into sector 0 of its nature, and omitted if that sum is still too small.
 func PictureOf(week Time, list []SeenCount) *Picture {
 	p := &Picture{Week: week, Seen: []SeenCount{}}
 	sums := map[SeenCount]uint64{}

@@ -2,9 +2,8 @@ package hotline
 
 import "slices"
 
-// The kinds by which parties say together what none of them can say alone: a question, the
-// positions of the parties on it, and evidence. No kind holds an outcome; Count works it out from
-// the positions.
+// The kinds for joint decisions: a question, the parties' positions on it, and evidence. No
+// statement holds the outcome; CountPositions computes it from the positions.
 
 // KindQuestion asks parties for a position (SPEC §4.36). An authority signs it.
 var KindQuestion = register(Rules{
@@ -33,7 +32,7 @@ var KindEvidence = register(Rules{
 	Body: func() Body { return new(Evidence) },
 })
 
-// RepeatedLapses is the matter of a question with a record.
+// RepeatedLapses is the matter code of a question that cites a Record of missed duties.
 const RepeatedLapses = 2
 
 // Question holds the text and its possible answers. The first option is the proposal, and Share is
@@ -177,8 +176,8 @@ func (e *Evidence) Validate() error {
 	return checkTexts(e.Language, field{"text", e.Text})
 }
 
-// File names a file. With Sealed, the file follows the statement; without, the file stays with its
-// author.
+// File describes an attachment. If Sealed is set, the file is transferred after the statement;
+// otherwise it stays with its author.
 type File struct {
 	Name   string      `cbor:"1,keyasint" json:"name"`
 	Hash   ID          `cbor:"2,keyasint" json:"hash"` // SHA-256

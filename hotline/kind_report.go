@@ -104,9 +104,9 @@ func (f *Final) Validate() error {
 	return f.Facts.Validate()
 }
 
-// KindRetract takes back an own statement, which stays in every log (SPEC §4.21). Only the
-// originator retracts a statement, towards all of its addressees. The addressees acknowledge the
-// retraction.
+// KindRetract withdraws an earlier statement, which nevertheless stays in every log (SPEC §4.21).
+// Only the original sender can retract, and must address all the original addressees. They
+// acknowledge the retraction.
 var KindRetract = register(Rules{
 	Kind: 21, Name: "retract", Class: ByOfficers,
 	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: notActual,
@@ -213,7 +213,7 @@ var KindThirdPartyReport = register(Rules{
 type ThirdPartyReport struct {
 	// Relation is the relation to the territory of Concerned
 	Facts Facts `cbor:"1,keyasint" json:"facts"`
-	// sorted, no doubles; need not be parties of the convention
+	// sorted, no duplicates; need not be parties of the convention
 	Concerned []Party `cbor:"2,keyasint" json:"concerned"`
 	Language  string  `cbor:"3,keyasint,omitempty" json:"language,omitempty"`
 	Text      string  `cbor:"4,keyasint,omitempty" json:"text,omitempty"`

@@ -21,7 +21,7 @@ var KindReply = register(Rules{
 	Body: func() Body { return new(Words) },
 })
 
-// maxQuestions bounds the questions of an inquiry, and those of a convention.
+// maxQuestions limits the questions of an inquiry, and those of a convention.
 const maxQuestions = 16
 
 // Inquiry holds the questions and the indicators and networks that they are about.
@@ -113,7 +113,7 @@ var AssistanceForms = []string{"technical", "legal", "financial", "training"}
 
 // AssistanceRequest holds the wanted forms of help, with a text.
 type AssistanceRequest struct {
-	// of AssistanceForms, sorted, without doubles
+	// of AssistanceForms, sorted, without duplicates
 	Forms    []uint16 `cbor:"1,keyasint" json:"forms"`
 	Language string   `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
 	Text     string   `cbor:"3,keyasint" json:"text"`

@@ -2,10 +2,10 @@ package hotline
 
 import "time"
 
-// This file holds every bound of the protocol and the program, in the groups of SPEC §11. Sizes are
-// in bytes.
+// This file lists the limits of the protocol and the program, grouped as in SPEC §11. Sizes are in
+// bytes.
 
-// Bounds of the protocol, equal for all parties.
+// Limits of the protocol, equal for all parties.
 const (
 	MaxStatement = 40 << 10     // a COSE_Sign with its signatures
 	MaxDocument  = MaxStatement // a convention or a directory: both are statements
@@ -13,7 +13,7 @@ const (
 	// an assessment: an automatic alert embeds the whole statement
 	MaxAssessment    = MaxStatement - 1<<10
 	MaxReceipt       = 4 << 10 // a tender or a receipt
-	MaxOwnCheckpoint = 512     // a checkpoint with the signature of its log alone
+	MaxOwnCheckpoint = 512     // a checkpoint without cosignatures
 	// a checkpoint with the signature of its log and MaxAnchorLines cosignatures
 	MaxAnchor     = 1 << 10
 	MaxFrame      = 56 << 10 // one message of a link, padding included
@@ -40,11 +40,11 @@ const (
 	MaxOptions    = 8 // of a question
 	// duties in the record of a question: the question fits MaxStatement with 24 addressees
 	MaxRecorded      = 128
-	MaxContactPoints = 4  // of a party: the places on an outage card
+	MaxContactPoints = 4  // per party: as many as fit on an outage card
 	MaxContactText   = 40 // characters of an office, a number or the hours
 	MaxSpoken        = 6  // languages of a contact point
 	MaxNetworkParts  = 64 // statements of one list of networks: each holds about 900
-	// least events in a count of a picture: a smaller count could point at a single victim
+	// smallest count in a picture: a smaller one could identify a single victim
 	LeastSeen        = 5
 	MaxSeen          = 10_000_000      // events in a count of a picture
 	MaxName          = 200             // an option of a question, and the name of a file
@@ -58,7 +58,7 @@ const (
 	MaxAnchorLines   = 3
 	MaxEnvelope      = 194 << 10 // an envelope (SPEC §9.7)
 	EnvelopeReceipts = 24        // receipts in one envelope
-	// from a receiver's watermark to the highest sequence number that it accepts; above: busy
+	// how far above its watermark a receiver accepts sequence numbers; beyond that it answers busy
 	MaxSequenceGap = 4096
 )
 
@@ -66,12 +66,12 @@ const (
 const (
 	// the end of the year 9999 in Unix milliseconds; sums of later times could overflow
 	LastTime = 253_402_300_799_999
-	// longest lead of committed time over the last time backed by a majority
+	// how far committed time may run ahead of the last time that a quorum confirmed
 	MaxClockStep = 30 * time.Second
-	MaxClockSkew = 2 * time.Second // between the readings of a majority
+	MaxClockSkew = 2 * time.Second // between the readings of a quorum
 	// a larger gap between issued time and entry time marks the statement
 	SkewMark        = 5 * time.Minute
-	SubmitWindow    = 24 * time.Hour       // a ledger refuses own statements issued earlier
+	SubmitWindow    = 24 * time.Hour       // a ledger refuses local statements older than this
 	MaxRotaSpan     = 366 * 24 * time.Hour // time covered by the rotas of a ladder
 	MinRepeatPause  = 10 * time.Second     // between repeated pages of a rung
 	WitnessInterval = time.Hour            // between entries that list cosigned checkpoints
@@ -81,7 +81,7 @@ const (
 	// newest directories of one party in the state, for statements in flight
 	DirectoryMemory = 64
 	DirectoryBurst  = 2 * DirectoryMemory // directories of another party accepted at once
-	DirectoryPace   = 10 * time.Minute    // after a burst: pause before the next directory
+	DirectoryPace   = 10 * time.Minute    // minimum interval between directories after a burst
 	AmendmentLead   = 14 * 24 * time.Hour // from the draft of an amendment to its usual valid-from
 )
 
@@ -92,17 +92,17 @@ const (
 	MaxSettledHits = 1024 // keys of adopted and dismissed hits; the oldest is forgotten first
 	MaxDrafts      = 256  // statements that wait for a second signature
 	MaxDraftsOfOne = 64   // drafts of one first author
-	// statements per peer without a receipt; FlashReserve places are for FLASH alone
+	// statements per peer without a receipt; FlashReserve slots are reserved for FLASH
 	MaxOutbox     = 8192
 	MaxAwaiting   = 65536 // statements per peer without a receipt or without an acknowledgement
 	FlashReserve  = 1024
 	MaxOpenCases  = 65536
 	MaxCasesOfOne = 2048 // open cases of one peer
 	MaxInCase     = 4096 // statements of one peer in one case
-	// statements of one peer without an acknowledgement; FlashReserve places are for FLASH alone
+	// unacknowledged statements from one peer; FlashReserve slots are reserved for FLASH
 	MaxUnanswered = 4096
-	AnswerPlaces  = 2048 // places of MaxOutbox for the group's answers to the peer
-	// rejects and line replies to one peer that wait for a place in its outbox
+	AnswerPlaces  = 2048 // slots of MaxOutbox that the group's automatic answers may use
+	// rejects and line replies to one peer that wait for a slot in its outbox
 	MaxGroupAnswers = 1024
 	// overdue duties of one case or line that a late reason can name
 	MaxLate       = 4096
@@ -117,16 +117,16 @@ const (
 	DocumentRate = 2 // documents per second and node within LinkRate
 	// documents at once: a new member needs every directory and version
 	DocumentBurst = 256
-	// records of passed-on envelopes that a node makes at once for one sender
+	// records of relayed envelopes that a node makes in one burst for one sender
 	PassedOnBurst  = 64
-	PassedOnPause  = 10 * time.Minute // after a burst: pause before the next record
+	PassedOnPause  = 10 * time.Minute // minimum interval between such records after a burst
 	LinkBurst      = 1000
 	LinkStreams    = 256 // per connection
 	LinkInFlight   = 64  // deliveries to one peer at a time; FLASH has FlashInFlight more
 	FlashInFlight  = 16  // for FLASH alone
 	LinkKeepAlive  = 10 * time.Second
-	LinkIdle       = 35 * time.Second // silence of a peer after which its connection ends
-	LinkExchange   = 10 * time.Second // one question and its answer
+	LinkIdle       = 35 * time.Second // idle timeout of a connection to a peer
+	LinkExchange   = 10 * time.Second // timeout of one request and its answer
 	LinkRedialMax  = 15 * time.Second
 	DeskStreams    = 64
 	DeskExchange   = 30 * time.Second
@@ -134,30 +134,30 @@ const (
 	MaxWatchers    = 64
 	MaxDeskInbox   = 100 // items in one answer
 	MaxDeskDuties  = 200 // in one status, most urgent first
-	// hexadecimal digits in the shortest beginning of an id that names a statement
+	// hexadecimal digits in the shortest id prefix that may name a statement
 	MinIDDigits   = 8
 	DeskHandshake = 5 * time.Second
-	// silence of a machine or node after which its connection ends
+	// idle timeout of a desk connection
 	DeskIdle      = 20 * time.Second
 	DeskKeepAlive = 5 * time.Second
 	// time without an acknowledged packet after which a client tries the next node
 	DeskDeaf           = 2 * time.Second
-	DeskRetry          = 500 * time.Millisecond // between rounds while the group has no leader
+	DeskRetry          = 500 * time.Millisecond // between retries while the group has no leader
 	MaxDeskConnections = 256
 	ExportChunk        = 128 << 10
 	GroupExchange      = 10 * time.Second
 	HistoryChunk       = 256 << 10
 )
 
-// Sealed files beside the log (SPEC §9.9), for each node.
+// Limits on sealed files, per node. They are stored outside the log (SPEC §9.9).
 const (
 	// bytes a second from other parties to a node, and as many in the other direction
 	FileRate   = 2 << 20
 	FilesOfOne = 4 << 30             // bytes of sealed files in the statements of one party
-	FileSpare  = 2 << 30             // free bytes that remain on the disk beside a file
-	FilePieces = 8                   // requests of a node for pieces of one file at a time
+	FileSpare  = 2 << 30             // disk space that must stay free after a file is stored
+	FilePieces = 8                   // concurrent requests for pieces of one file
 	FileMemory = 90 * 24 * time.Hour // from the entry of the statement until the file is removed
-	// from a FLASH or IMMEDIATE statement without a receipt until files move again
+	// how long file transfers pause for a FLASH or IMMEDIATE statement without a receipt
 	FileYield  = time.Minute
 	FileOrphan = 24 * time.Hour // until a file without a statement or a draft is removed
 	// of a sealed file, in one message of the desk or of the group
@@ -171,8 +171,8 @@ const (
 	RecordBurst          = 400
 	MaxRecordConnections = 64
 	MaxRecordHeader      = 4 << 10
-	RecordExchange       = 10 * time.Second // one request and its answer
-	RecordIdle           = 30 * time.Second // a connection without requests
+	RecordExchange       = 10 * time.Second // timeout of one request and its answer
+	RecordIdle           = 30 * time.Second // idle timeout of a connection
 	// age at which the service looks for a newer checkpoint
 	RecordFresh = 2 * time.Second
 	RecordKept  = 365 * 24 * time.Hour // life of a tile in a cache; tiles never change

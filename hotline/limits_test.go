@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// TestLimitsFitEachOther: no bound forbids a value that another bound allows.
+// TestLimitsFitEachOther: no limit forbids a value that another bound allows.
 func TestLimitsFitEachOther(t *testing.T) {
 	const heads = 512 // of arrays, maps and numbers around the parts
 	for name, fits := range map[string]bool{

@@ -1,6 +1,6 @@
 package hotline
 
-// MemberType is the part that a member takes in a convention. Each member has one type (SPEC §5.1).
+// MemberType determines what a member of a convention may do. Each member has one type (SPEC §5.1).
 type MemberType uint8
 
 // The member types, in the order of the table in SPEC §5.1.
@@ -9,9 +9,8 @@ const (
 	// joined by accession: no vote until an amendment confirms the member
 	AccededParty
 	ObserverMember  // witnesses and audits
-	SecretariatBody // tries the lines and leads exercises
-	// a response team or a forum of teams: gives and takes information in cases that were opened to
-	// it
+	SecretariatBody // tests the lines and leads exercises
+	// a response team or a forum of teams: exchanges information in cases that others opened to it
 	TechnicalBody
 )
 
@@ -19,16 +18,16 @@ func (t MemberType) String() string {
 	return [...]string{"party", "party that acceded", "observer", "secretariat", "technical community"}[t]
 }
 
-// Act is something that the convention lets a member do. For a statement, the sender and each
-// addressee need the act.
+// Act is a permission that the convention grants to a member type. To exchange a statement, the
+// sender and every addressee need the act of its kind.
 type Act uint8
 
 // The acts, in the order of the table in SPEC §5.1. Each kind of statement belongs to one of the
 // first four.
 const (
-	ActSpeak  Act = iota // exchange statements that keep line and case in order
+	ActSpeak  Act = iota // exchange housekeeping statements about lines and cases
 	ActAlert             // alerts, and the reports that follow them
-	ActAsk               // requests, questions, their answers, and free words
+	ActAsk               // requests, questions, their answers, and free text
 	ActInform            // information, reports on others, evidence
 	// exchange ACTUAL statements; TEST and EXERCISE need no more than ActSpeak
 	ActActual
@@ -41,8 +40,8 @@ func (a Act) String() string {
 	return [...]string{"speak", "alert", "ask", "inform", "ACTUAL", "open cases", "vote", "witness"}[a]
 }
 
-// allowed holds the acts of each member type. It is the table of SPEC §5.1; no other place decides
-// on them.
+// allowed lists the acts of each member type. It is the only implementation of the table in SPEC
+// §5.1.
 var allowed = [...][]Act{
 	FullParty:       {ActSpeak, ActAlert, ActAsk, ActInform, ActActual, ActOpenCase, ActVote, ActWitness},
 	AccededParty:    {ActSpeak, ActAlert, ActAsk, ActInform, ActActual, ActOpenCase, ActWitness},
@@ -112,7 +111,7 @@ func (c *Convention) Speakers() []Party { return c.allowed(0, ActSpeak, true) }
 // Voters lists the members that vote on amendments, in order.
 func (c *Convention) Voters() []Party { return c.allowed(0, ActVote, true) }
 
-// allowed lists the members that may do a, or the others. The list starts at index at and wraps
+// allowed lists the members for which May(a) equals may. The list starts at index at and wraps
 // around.
 func (c *Convention) allowed(at int, a Act, may bool) (list []Party) {
 	for i := range c.Parties {

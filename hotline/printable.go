@@ -7,11 +7,11 @@ import (
 	"unicode/utf8"
 )
 
-// Printable returns a text of others as a terminal and a page may show it. A character that could
-// move, hide or turn the text around it becomes visible, as ⟨U+202E⟩, and so does a byte that is no
-// UTF-8, as ⟨FF⟩. Line breaks stay.
+// Printable makes untrusted text safe to show in a terminal or web page. Characters that could
+// move, hide or reorder the surrounding text are spelled out, as in ⟨U+202E⟩, and so are invalid
+// UTF-8 bytes, as in ⟨FF⟩. Line breaks are kept.
 func Printable(text string) string {
-	if !strings.ContainsFunc(text, hides) && utf8.ValidString(text) {
+	if !strings.ContainsFunc(text, isUnprintable) && utf8.ValidString(text) {
 		return text
 	}
 	var b strings.Builder
@@ -20,7 +20,7 @@ func Printable(text string) string {
 		switch {
 		case r == utf8.RuneError && n == 1:
 			fmt.Fprintf(&b, "⟨%02X⟩", text[0])
-		case hides(r):
+		case isUnprintable(r):
 			fmt.Fprintf(&b, "⟨U+%04X⟩", r)
 		default:
 			b.WriteString(text[:n])
@@ -30,7 +30,7 @@ func Printable(text string) string {
 	return b.String()
 }
 
-// Strings returns codes, such as parties or roles, as plain texts.
+// Strings converts a slice of a string type, such as parties or roles, to []string.
 func Strings[S ~string](codes []S) []string {
 	list := make([]string, len(codes))
 	for i, c := range codes {
@@ -39,9 +39,9 @@ func Strings[S ~string](codes []S) []string {
 	return list
 }
 
-// hides reports whether a character is a control, turns the direction of text, separates lines or
-// paragraphs, or cannot be seen.
-func hides(r rune) bool {
+// isUnprintable reports whether r is a control character, a bidirectional control, a line or
+// paragraph separator, or invisible.
+func isUnprintable(r rune) bool {
 	if r >= ' ' && r < 0x7f || r == '\n' {
 		return false
 	}
@@ -49,8 +49,8 @@ func hides(r rune) bool {
 		unicode.Is(unicode.Other_Default_Ignorable_Code_Point, r)
 }
 
-// ErrorLine returns an error as the one line that a program ends with. Whatever the error repeats
-// of a file, a command line or another party is printable in the line.
+// ErrorLine formats the single error line that a program prints before it exits. Untrusted text
+// quoted in the error is made printable.
 func ErrorLine(program, text string) string {
 	return program + ": " + Printable(strings.Join(strings.Fields(text), " ")) + "\n"
 }

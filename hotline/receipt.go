@@ -11,8 +11,8 @@ import (
 
 // Claims are the protected content of a tender or receipt: a COSE Receipt (RFC 9942) for the entry
 // at Index in the tree of size Index+1 (SPEC §8). The log key in force at that entry signs them.
-// RFC 9942 signs only the root, and one proof verifies under several sizes. So the claims name the
-// index and the time.
+// RFC 9942 signs only the root, and one proof can verify under several tree sizes, so the claims
+// also state the index and the time.
 type Claims struct {
 	Party      Party  `cbor:"1,keyasint"` // owner of the log
 	Generation uint64 `cbor:"2,keyasint"`
@@ -42,7 +42,7 @@ type Receipt struct {
 
 // receiptAAD returns the external additional data of a receipt's signature: [domain, protocol,
 // convention] (SPEC §3.3).
-func receiptAAD(convention ID) []byte { return signedUnder(3, DomainReceipt, convention).b }
+func receiptAAD(convention ID) []byte { return startAAD(3, DomainReceipt, convention).b }
 
 // SignReceipt returns the tender or receipt with these claims. Log signatures are deterministic, so
 // equal arguments give equal bytes.
@@ -180,9 +180,9 @@ func ReceivedScope(self Party, st *Statement) Scope {
 	return PairScope(self, st.Header.From)
 }
 
-// VerifyReceipt checks the receipt of party from for an own statement: the party's log holds
+// VerifyReceipt checks the receipt of party from for a local statement: the party's log holds
 // exactly these bytes under this sequence number (SPEC §8.3). index and generation belong to the
-// own entry; senderEntry and tender were sent with the statement.
+// local entry; senderEntry and tender were sent with the statement.
 func VerifyReceipt(r *Receipt, from Party, st *Statement, index, generation uint64, senderEntry, tender []byte,
 	convention ID, log keys.Public) error {
 	s, err := ParseSenderEntry(senderEntry)

@@ -1,13 +1,13 @@
 package hotline
 
-// Limits of the first release that bind nothing today.
+// Limits that the first release exported and that are no longer enforced.
 const (
-	// MaxRefusals has no use.
+	// MaxRefusals is unused.
 	//
-	// Deprecated: no refusal is remembered.
+	// Deprecated: refusals are not remembered.
 	MaxRefusals = 1024
-	// MaxCommandBatch has no use.
+	// MaxCommandBatch is unused.
 	//
-	// Deprecated: the replica bounds its bundles.
+	// Deprecated: package replica limits its own batches.
 	MaxCommandBatch = 256
 )

@@ -40,7 +40,7 @@ func (s *Seats) UnmarshalText(name []byte) error {
 	return nil
 }
 
-// Each returns the single seats of the set; for the party as a whole, one element 0.
+// Each splits the set into single seats. For the party as a whole it returns one zero element.
 func (s Seats) Each() []Seats {
 	if s == BothSeats {
 		return []Seats{Diplomatic, Technical}
@@ -48,8 +48,8 @@ func (s Seats) Each() []Seats {
 	return []Seats{s}
 }
 
-// AsOne returns the holder of a case that is passed to these seats: a single seat, or 0 for the
-// party as a whole.
+// AsOne returns who holds a case that is passed to these seats: s if it is a single seat, otherwise
+// 0, the party as a whole.
 func (s Seats) AsOne() Seats {
 	if s == BothSeats {
 		return 0
@@ -72,7 +72,7 @@ func (o *Officer) Serves(seats Seats) bool { return o.Among(seats) == seats }
 // VacantSeats returns the seats without a liaison in force at t. Every officer of the party acts
 // for a vacant seat (SPEC §6.15). An observer acknowledges nothing and has no vacant seat.
 func (d *Directory) VacantSeats(t Time) Seats {
-	if d.speaker() == nil {
+	if d.officerBarredForObservers() == nil {
 		return 0
 	}
 	left := BothSeats
@@ -84,14 +84,14 @@ func (d *Directory) VacantSeats(t Time) Seats {
 	return left
 }
 
-// checkSeats refuses an author of an acknowledgement, a ladder or a handover that acts at t for a
-// seat of other officers.
+// checkSeats refuses an acknowledgement, ladder or handover for a seat that its last author may not
+// act for at t.
 func (d *Directory) checkSeats(h *Header, last *Officer, t Time) error {
 	switch {
-	case h.Kind.Rules().OpensAck: // names the seats of its addressees
+	case h.Kind.Rules().OpensAck: // here Seats refers to the addressees, not the author
 		return nil
 	case h.Kind == KindHandover && h.Seats == BothSeats:
-		// returns a case to the party as a whole, for which every officer acts
+		// the case goes back to the whole party, for which any officer may act
 		return nil
 	case last.Serves(h.Seats), last.Serves(h.Seats &^ d.VacantSeats(t)):
 		return nil
@@ -100,7 +100,8 @@ func (d *Directory) checkSeats(h *Header, last *Officer, t Time) error {
 		last.Seat, otherSeat[last.Seat])
 }
 
-// ActingOfficer returns an officer as a member of every seat for which the officer acts at t.
+// ActingOfficer returns o with Seat extended to every seat that o may act for at t, including
+// vacant ones.
 func (d *Directory) ActingOfficer(o *Officer, t Time) *Officer {
 	if o == nil || o.Seat == 0 || o.Seat|d.VacantSeats(t) != BothSeats {
 		return o

@@ -8,12 +8,12 @@ import (
 	"weak"
 )
 
-// A verified document is shared by all ledgers and readers in one process. The verdict follows from
-// the exact bytes of the document and of the version of the convention before it, so a second
-// verification would only repeat the first. A document is forgotten with its last reader.
+// Verified documents are cached and shared by all ledgers and readers in a process. This is safe
+// because the result depends only on the bytes of the document and of the convention version it is
+// verified against. A document is evicted once nothing else refers to it.
 var (
-	provenConventions documents[SignedConvention]
-	provenDirectories documents[SignedDirectory]
+	provenConventions documentCache[SignedConvention]
+	provenDirectories documentCache[SignedDirectory]
 )
 
 // documentKey names a document, and the version of the convention under which it was verified (zero
@@ -28,14 +28,14 @@ func keyOf(raw []byte, under *SignedConvention) documentKey {
 	return k
 }
 
-// documents holds verified documents for as long as anything else holds them.
-type documents[T any] struct {
+// documentCache holds weak references to verified documents.
+type documentCache[T any] struct {
 	mu sync.Mutex
 	by map[documentKey]weak.Pointer[T]
 }
 
-// prove returns a document that was verified before, or verifies its bytes.
-func (s *documents[T]) prove(raw []byte, under *SignedConvention,
+// getOrVerify returns the cached document, or verifies raw and caches the result.
+func (s *documentCache[T]) getOrVerify(raw []byte, under *SignedConvention,
 	verify func([]byte, *SignedConvention) (*T, error)) (*T, error) {
 	k := keyOf(raw, under)
 	if d := s.find(k); d != nil {
@@ -49,13 +49,13 @@ func (s *documents[T]) prove(raw []byte, under *SignedConvention,
 }
 
 // find returns a verified document, or nil.
-func (s *documents[T]) find(k documentKey) *T {
+func (s *documentCache[T]) find(k documentKey) *T {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.by[k].Value()
 }
 
-func (s *documents[T]) add(k documentKey, d *T) {
+func (s *documentCache[T]) add(k documentKey, d *T) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.by == nil {
@@ -65,9 +65,8 @@ func (s *documents[T]) add(k documentKey, d *T) {
 	runtime.AddCleanup(d, s.forget, k)
 }
 
-// forget removes a document that nothing holds any more. Meanwhile the same document may have been
-// added again.
-func (s *documents[T]) forget(k documentKey) {
+// forget evicts a document that was garbage collected, unless it has been added again since.
+func (s *documentCache[T]) forget(k documentKey) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.by[k].Value() == nil {

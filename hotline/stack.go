@@ -3,10 +3,10 @@ package hotline
 // deep is about the stack, in bytes, that decoding and verifying one statement needs.
 const deep = 24 << 10
 
-// Deep grows the stack of the calling goroutine for the decoding and verifying of a statement.
-// Otherwise the runtime doubles a small stack several times and copies it each time. For goroutines
-// that live for one statement this cost 3 % of a busy node's processor time. Call Deep first, while
-// the stack holds nothing to copy.
+// Deep grows the calling goroutine's stack in one step to the size needed to decode and verify a
+// statement. Otherwise the runtime doubles and copies the stack several times, which costs a busy
+// node 3 % of its processor time. Call Deep at the start of a short-lived goroutine, while there is
+// little to copy.
 //
 //go:noinline
 func Deep() {
@@ -15,4 +15,4 @@ func Deep() {
 }
 
 //go:noinline
-func touch(room *[deep]byte) { room[0] = 1 } // so that room is not left out
+func touch(room *[deep]byte) { room[0] = 1 } // keeps the compiler from optimizing room away

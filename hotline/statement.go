@@ -70,8 +70,8 @@ func (c CaseID) String() string { return string(c.Party) + "/" + c.ID.Short() }
 // Key returns the full name of the case, for sorting and for maps.
 func (c CaseID) Key() string { return string(c.Party) + "/" + c.ID.String() }
 
-// Status separates exercises and tests from reality. The header and the external AAD hold it, so a
-// statement never verifies under another status.
+// Status distinguishes real events from exercises and tests. It is part of the header and of the
+// external AAD, so a statement never verifies under another status.
 type Status uint8
 
 // The three statuses (SPEC §3.2).
@@ -83,8 +83,7 @@ const (
 
 func (s Status) String() string { return nameOf(s, "status(%d)", "ACTUAL", "EXERCISE", "TEST") }
 
-// nameOf returns the name of a number by a list that begins with the name of 1, and the text
-// unknown for a number without a name.
+// nameOf returns names[n-1], or n formatted with unknown if there is no such name.
 func nameOf[N ~uint | ~uint8](n N, unknown string, names ...string) string {
 	if n > 0 && uint(n) <= uint(len(names)) {
 		return names[n-1]
@@ -108,7 +107,7 @@ func byName[N interface {
 // StatusByName returns the status with this name, or 0.
 func StatusByName(name string) Status { return byName(name, Test) }
 
-// Precedence orders lanes and deadlines (ACP 121).
+// Precedence is the urgency of a statement. It determines delivery order and deadlines (ACP 121).
 type Precedence uint8
 
 // The four precedences.
@@ -158,9 +157,9 @@ type Disposition uint8
 
 // The dispositions (SPEC §3.2).
 const (
-	Interim    Disposition = 1 // a reply that another one follows
+	Interim    Disposition = 1 // a reply that will be followed by another
 	Conclusive Disposition = 2 // the last reply
-	Approved   Disposition = 3 // of an assistance request, as the next two
+	Approved   Disposition = 3 // this and the next two answer an assistance request
 	Denied     Disposition = 4
 	Pending    Disposition = 5 // not decided yet
 	Suspended  Disposition = 6
@@ -175,7 +174,7 @@ func (d Disposition) String() string {
 func (d Disposition) Concludes() bool { return d != Interim && d != Pending }
 
 // PeerHead is the newest cosigned checkpoint of another party that the author knew. It proves that
-// the statement is younger than the checkpoint.
+// the statement was made after the checkpoint.
 type PeerHead struct {
 	_      struct{} `cbor:",toarray"`
 	Origin string
@@ -183,15 +182,15 @@ type PeerHead struct {
 	Root   [32]byte
 }
 
-// Header is the signed part of a statement that the nodes of both parties read. Ledgers decide on
-// nothing else (SPEC §3.2).
+// Header is the signed, unencrypted part of a statement. Ledgers base their decisions on the
+// header, never on a sealed body (SPEC §3.2).
 type Header struct {
 	Kind       Kind       `cbor:"1,keyasint"`
 	Status     Status     `cbor:"2,keyasint"`
 	Precedence Precedence `cbor:"3,keyasint"`
 	TLP        TLP        `cbor:"4,keyasint"`
 	From       Party      `cbor:"5,keyasint"`
-	To         []Party    `cbor:"6,keyasint,omitempty"` // sorted, without doubles
+	To         []Party    `cbor:"6,keyasint,omitempty"` // sorted, without duplicates
 	Authors    []keys.ID  `cbor:"7,keyasint"`           // one signature each, in this order
 	// zero only in version 1 of the convention itself
 	Convention        ID     `cbor:"8,keyasint"`
@@ -201,7 +200,7 @@ type Header struct {
 	Case       *CaseID `cbor:"11,keyasint,omitempty"` // absent in an opening statement
 	Re         *ID     `cbor:"12,keyasint,omitempty"` // in reply to
 	Supersedes *ID     `cbor:"13,keyasint,omitempty"`
-	// 1 + index of the own entry that caused a group's statement
+	// 1 + index of the local entry that caused a group's statement
 	Cause      uint64    `cbor:"14,keyasint,omitempty"`
 	Issued     Time      `cbor:"15,keyasint"`
 	Detected   Time      `cbor:"16,keyasint,omitempty"`
@@ -218,7 +217,7 @@ type Header struct {
 	Answers []bool `cbor:"24,keyasint,omitempty"`
 	// 1 + index of the always-notifiable item that applies
 	Always uint64 `cbor:"25,keyasint,omitempty"`
-	// addressed, or for which the last author acts (SPEC §6.15)
+	// the seats addressed, or those that the last author acts for (SPEC §6.15)
 	Seats Seats `cbor:"26,keyasint,omitempty" json:"seats,omitempty"`
 }
 
@@ -240,15 +239,16 @@ type Statement struct {
 // AAD returns the external additional data of a statement's signatures: [domain, protocol,
 // convention, status] (SPEC §3.3).
 func AAD(convention ID, status Status) []byte {
-	w := signedUnder(4, DomainStatement, convention)
+	w := startAAD(4, DomainStatement, convention)
 	number(&status, w)
 	return w.b
 }
 
-// signedUnder begins an array of n items with the domain, the protocol and the convention.
-func signedUnder(n uint64, domain string, convention ID) *Wire {
+// startAAD begins a CBOR array of n items whose first three are the domain, the protocol version
+// and the convention.
+func startAAD(n uint64, domain string, convention ID) *Wire {
 	w := &Wire{b: make([]byte, 0, 64), writing: true}
-	w.exactly(majorArray, n)
+	w.exactHead(majorArray, n)
 	text(&domain, w)
 	w.head(majorUint, Protocol)
 	convention.Written(w)
@@ -314,7 +314,7 @@ func Parse(raw []byte) (*Statement, error) {
 	if len(raw) > MaxStatement {
 		return nil, Refuse(CodeTooLarge, "statement of %d bytes, at most %d", len(raw), MaxStatement)
 	}
-	m, p, err := opened(raw)
+	m, p, err := decodeMessage(raw)
 	if err != nil {
 		return nil, err
 	}
@@ -354,7 +354,7 @@ func (s *Statement) InCase() *CaseID {
 func (s *Statement) Complete() bool { return s.Signed == len(s.Header.Authors) }
 
 // Verify checks the signatures with the public keys that lookup returns. A draft verifies with the
-// signatures that it has: use Complete to demand all of them.
+// signatures that it has: use Complete to require all of them.
 func (s *Statement) Verify(lookup func(keys.ID) (keys.Public, bool)) error {
 	pubs := make([]keys.Public, 0, s.Signed)
 	for i, id := range s.Header.Authors[:s.Signed] {
@@ -430,7 +430,7 @@ func validOrigin(s string) bool {
 	return ok && found && Party(party).Valid() && err == nil && n > 0 && strconv.FormatUint(n, 10) == generation
 }
 
-// checkParties checks that a list of parties is sorted, without doubles and within its bound.
+// checkParties checks that a list of parties is sorted, without duplicates and within its limit.
 func checkParties(field string, list []Party, most int) error {
 	if len(list) > most {
 		return Refuse(CodeHeader, "%s names %d parties, at most %d", field, len(list), most)
@@ -446,14 +446,15 @@ func checkParties(field string, list []Party, most int) error {
 	return nil
 }
 
-// KindIn returns the kind in the header of a statement. Only Parse checks the statement.
+// KindIn returns the kind in a statement's header. Unlike Parse, it does not validate the
+// statement.
 func KindIn(raw []byte) (Kind, error) {
-	_, p, err := opened(raw)
+	_, p, err := decodeMessage(raw)
 	return p.Header.Kind, err
 }
 
-// opened returns the parts of a message, and its decoded header.
-func opened(raw []byte) (m *seal.Message, p protected, err error) {
+// decodeMessage splits a COSE message into its parts and decodes its protected header.
+func decodeMessage(raw []byte) (m *seal.Message, p protected, err error) {
 	if m, err = seal.Parse(raw, MaxStatement); err != nil {
 		return nil, p, Refuse(CodeMalformed, "%v", err)
 	}

@@ -2,7 +2,7 @@ package hotline
 
 import "cmp"
 
-// Urgency holds the three facts that say how soon something needs a person.
+// Urgency is the sort key of anything that waits for an officer.
 type Urgency struct {
 	Status     Status
 	Precedence Precedence // 0: none, after ROUTINE
@@ -10,13 +10,13 @@ type Urgency struct {
 }
 
 // Compare sorts the more urgent first: ACTUAL before the rest, then the higher precedence, then the
-// newest. Every list that waits for a person has this order.
+// newest. Every list shown to officers uses this order.
 func (u Urgency) Compare(v Urgency) int {
-	return cmp.Or(cmp.Compare(u.place(), v.place()), cmp.Compare(v.Since, u.Since))
+	return cmp.Or(cmp.Compare(u.rank(), v.rank()), cmp.Compare(v.Since, u.Since))
 }
 
-// place is 1 for ACTUAL FLASH and higher for the less urgent.
-func (u Urgency) place() int {
+// rank is 1 for ACTUAL FLASH and increases as urgency decreases.
+func (u Urgency) rank() int {
 	p := int(u.Precedence)
 	if p == 0 {
 		p = int(Routine) + 1
@@ -27,9 +27,9 @@ func (u Urgency) place() int {
 	return p
 }
 
-// UsualPrecedence returns the precedence of a statement about another one if its author names none.
-// An alert wakes people; its follow-ups can wait until they have time. A retraction is as urgent as
-// the statement that it takes back, because people act on that statement.
+// UsualPrecedence returns the default precedence for a statement of kind k that refers to one of
+// precedence named. Follow-ups to an alert need not wake anyone. A retraction is as urgent as the
+// statement it retracts, because people may be acting on that statement.
 func UsualPrecedence(k Kind, named Precedence) Precedence {
 	switch k {
 	case KindSupplement, KindReply, KindAssistanceResponse, KindDispute:

@@ -13,16 +13,16 @@ import (
 
 //go:generate go run ./cborgen Entry Scope CaseID SenderEntry Sequence Sent Received Receipted Due Claims Of protected Header PeerHead Delivery
 
-// A node or an auditor spends most of its time on a log with decoding and encoding a few types.
-// These types have a Written method, which is faster than the general codec of codec.go (83 instead
-// of 96 microseconds an entry). Command cborgen generates the methods from the cbor tags. A Written
-// method accepts and writes the same bytes as the general codec; fuzz tests beside each type
-// compare the two. A value has one encoding, because a Wire refuses a head that is not in its
-// shortest form, a key out of order, and an optional field that is present and empty.
+// Nodes and auditors spend most of their time decoding and encoding a few types. These types have a
+// Written method, which is faster than the reflection-based codec in codec.go (83 instead of 96
+// microseconds per entry). Command cborgen generates the methods from the cbor tags. They accept
+// and produce the same bytes as that codec, which fuzz tests check for each type. Encoding stays
+// canonical because a Wire refuses a CBOR head that is not in its shortest form, a key out of
+// order, and an optional field that is present but empty.
 
-// Coded is a value with a Written method. The method reads the value from w, or writes it to w.
-// Unmarshal calls the method on a zero value; the byte strings of the value are then parts of the
-// input.
+// Coded is a value with a generated codec. Written decodes the value from w or encodes it to w,
+// depending on the direction of w. Unmarshal calls it on a zero value, whose byte strings then
+// alias the input.
 type Coded interface{ Written(w *Wire) }
 
 // CBOR major types (RFC 8949 §3.1), and the simple values in use.
@@ -40,14 +40,16 @@ const (
 	cborNull    = 0xf6
 )
 
-// Wire reads a value from b, or appends a value to b.
+// Wire is a CBOR cursor that either decodes from a buffer or appends to one, so that a single
+// method describes both directions.
 type Wire struct {
 	b       []byte
 	writing bool
-	fault   string // of the bytes read; "" without a fault
+	fault   string // first decoding error; "" if there is none
 }
 
-// fail keeps the first fault. Every later read fails, since no bytes are left.
+// fail records the first error and discards the remaining input, so that every later read fails
+// too.
 func (w *Wire) fail(fault string) {
 	if w.fault == "" {
 		w.fault = fault
@@ -68,11 +70,12 @@ func read(b []byte, value func(*Wire)) error {
 	return nil
 }
 
-// buffers hold values that are written before they are copied, hashed or compared.
+// buffers pools the scratch space for encoding values that are then copied, hashed or compared.
 var buffers = sync.Pool{New: func() any { return &Wire{writing: true} }}
 
-// written fills a buffer with write and calls use with the bytes. use must not keep them.
-func written(write func(*Wire), use func([]byte)) {
+// withEncoding runs write on a pooled buffer and passes the bytes to use, which must not retain
+// them.
+func withEncoding(write func(*Wire), use func([]byte)) {
 	w := buffers.Get().(*Wire)
 	w.b = w.b[:0]
 	write(w)
@@ -80,7 +83,8 @@ func written(write func(*Wire), use func([]byte)) {
 	buffers.Put(w)
 }
 
-// head writes the head of an item, or reads a head of this major type and returns its argument.
+// head writes a CBOR head (major type and argument), or reads one of this major type and returns
+// its argument.
 func (w *Wire) head(major byte, n uint64) uint64 {
 	if w.writing {
 		w.b = seal.AppendHead(w.b, major, n)
@@ -119,8 +123,8 @@ func (w *Wire) longHead(info byte) (n uint64) {
 	return n
 }
 
-// exactly writes a head, or reads a head that must have this argument.
-func (w *Wire) exactly(major byte, n uint64) {
+// exactHead writes a CBOR head, or reads one and fails unless its argument is n.
+func (w *Wire) exactHead(major byte, n uint64) {
 	if w.head(major, n) != n {
 		w.fail("another length or number was expected")
 	}
@@ -184,7 +188,7 @@ func (w *Wire) take(n uint64) []byte {
 	return s
 }
 
-// byteString sets *v to a part of the input when it reads.
+// byteString reads or writes a byte string. After reading, *v aliases the input.
 func byteString(v *[]byte, w *Wire) {
 	n := w.head(majorBytes, uint64(len(*v)))
 	if w.writing {
@@ -209,7 +213,7 @@ func text[T ~string](v *T, w *Wire) {
 
 // fixed reads or writes a byte string of the length of v.
 func (w *Wire) fixed(v []byte) {
-	w.exactly(majorBytes, uint64(len(v)))
+	w.exactHead(majorBytes, uint64(len(v)))
 	if w.writing {
 		w.b = append(w.b, v...)
 		return
@@ -220,11 +224,11 @@ func (w *Wire) fixed(v []byte) {
 func hash[T ~[32]byte](v *T, w *Wire) { w.fixed((*v)[:]) }
 func salt(v *[16]byte, w *Wire)       { w.fixed(v[:]) }
 
-// Written is the method of Coded.
+// Written implements Coded.
 func (id *ID) Written(w *Wire) { w.fixed(id[:]) }
 
-// rest reads or writes the last item of a value, encoded. Its reader must decode the item, and
-// refuse bytes that follow it.
+// rest reads or writes the last item of a value as raw CBOR. Reading takes all remaining bytes
+// unchecked, so whoever decodes them must refuse trailing data.
 func rest(v *cbor.RawMessage, w *Wire) {
 	if w.writing {
 		w.b = append(w.b, *v...)
@@ -262,8 +266,8 @@ func list[T any](v *[]T, w *Wire, item func(*T, *Wire)) {
 	}
 }
 
-// Fields reads or writes the pairs of a map. Its methods and functions are called in the order of
-// the encoded keys.
+// Fields reads or writes the key-value pairs of a CBOR map. Fields must be visited in the order of
+// their encoded keys.
 type Fields struct {
 	w     *Wire
 	pairs uint64 // written so far, or still to be read
@@ -325,8 +329,8 @@ func (f *Fields) must(key int64) *Wire {
 	return f.w
 }
 
-// full refuses an optional field that is present and empty.
-func (f *Fields) full(ok bool) {
+// requireNonEmpty fails the read of an optional field that is present but empty.
+func (f *Fields) requireNonEmpty(ok bool) {
 	if !ok {
 		f.w.fail("a field is present and empty")
 	}
@@ -339,15 +343,15 @@ func (f *Fields) Bytes(key int64, v *[]byte) { byteString(v, f.must(key)) }
 func (f *Fields) MayBytes(key int64, v *[]byte) {
 	if f.may(key, len(*v) > 0) {
 		byteString(v, f.w)
-		f.full(len(*v) > 0)
+		f.requireNonEmpty(len(*v) > 0)
 	}
 }
 
-// MayTrue reads or writes a truth value that is absent if it is false.
+// MayTrue reads or writes a boolean that is absent if it is false.
 func (f *Fields) MayTrue(key int64, v *bool) {
 	if f.may(key, *v) {
 		boolean(v, f.w)
-		f.full(*v)
+		f.requireNonEmpty(*v)
 	}
 }
 
@@ -358,7 +362,7 @@ func Number[T ~uint8 | ~uint64](f *Fields, key int64, v *T) { number(v, f.must(k
 func MayNumber[T ~uint8 | ~uint64](f *Fields, key int64, v *T) {
 	if f.may(key, *v != 0) {
 		number(v, f.w)
-		f.full(*v != 0)
+		f.requireNonEmpty(*v != 0)
 	}
 }
 
@@ -369,7 +373,7 @@ func Integer[T ~int64](f *Fields, key int64, v *T) { integer(v, f.must(key)) }
 func MayInteger[T ~int64](f *Fields, key int64, v *T) {
 	if f.may(key, *v != 0) {
 		integer(v, f.w)
-		f.full(*v != 0)
+		f.requireNonEmpty(*v != 0)
 	}
 }
 
@@ -377,7 +381,7 @@ func MayInteger[T ~int64](f *Fields, key int64, v *T) {
 func MayText[T ~string](f *Fields, key int64, v *T) {
 	if f.may(key, *v != "") {
 		text(v, f.w)
-		f.full(*v != "")
+		f.requireNonEmpty(*v != "")
 	}
 }
 
@@ -385,14 +389,14 @@ func MayText[T ~string](f *Fields, key int64, v *T) {
 func MayHash[T ~[32]byte](f *Fields, key int64, v *T) {
 	if f.may(key, *v != T{}) {
 		hash(v, f.w)
-		f.full(*v != T{})
+		f.requireNonEmpty(*v != T{})
 	}
 }
 
 func mayList[T any](f *Fields, key int64, v *[]T, item func(*T, *Wire)) {
 	if f.may(key, len(*v) > 0) {
 		list(v, f.w, item)
-		f.full(len(*v) > 0)
+		f.requireNonEmpty(len(*v) > 0)
 	}
 }
 
@@ -412,28 +416,27 @@ func MayPart[T any, P interface {
 	}
 }
 
-// MayAny reads or writes a value of any type by the general codec. The value is absent if it is
-// nil.
+// MayAny reads or writes a value of any type using reflection. The value is absent if it is nil.
 func MayAny[T any](f *Fields, key int64, v **T) {
 	if f.may(key, *v != nil) {
 		if !f.w.writing {
 			*v = new(T)
 		}
-		anything(*v, f.w)
+		reflected(*v, f.w)
 	}
 }
 
-// MayAnyList reads or writes a list of any type by the general codec. The list is absent if it is
+// MayAnyList reads or writes a list of any type using reflection. The list is absent if it is
 // empty.
 func MayAnyList[T any](f *Fields, key int64, v *[]T) {
 	if f.may(key, len(*v) > 0) {
-		anything(v, f.w)
-		f.full(len(*v) > 0)
+		reflected(v, f.w)
+		f.requireNonEmpty(len(*v) > 0)
 	}
 }
 
-// anything reads or writes one item by the general codec.
-func anything(v any, w *Wire) {
+// reflected reads or writes one item with the reflection-based codec.
+func reflected(v any, w *Wire) {
 	if w.writing {
 		w.b = append(w.b, MustMarshal(v)...)
 		return

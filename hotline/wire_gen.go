@@ -4,7 +4,7 @@ package hotline
 
 // Written is the method of Coded.
 func (v *Entry) Written(w *Wire) {
-	w.exactly(majorArray, 6)
+	w.exactHead(majorArray, 6)
 	number(&v.Type, w)
 	integer(&v.Time, w)
 	salt(&v.Salt, w)
@@ -15,7 +15,7 @@ func (v *Entry) Written(w *Wire) {
 
 // Written is the method of Coded.
 func (v *Scope) Written(w *Wire) {
-	w.exactly(majorArray, 3)
+	w.exactHead(majorArray, 3)
 	number(&v.Class, w)
 	orNull(&v.Case, w, (*CaseID).Written)
 	list(&v.Parties, w, text)
@@ -23,14 +23,14 @@ func (v *Scope) Written(w *Wire) {
 
 // Written is the method of Coded.
 func (v *CaseID) Written(w *Wire) {
-	w.exactly(majorArray, 2)
+	w.exactHead(majorArray, 2)
 	text(&v.Party, w)
 	(*ID).Written(&v.ID, w)
 }
 
 // Written is the method of Coded.
 func (v *SenderEntry) Written(w *Wire) {
-	w.exactly(majorArray, 5)
+	w.exactHead(majorArray, 5)
 	integer(&v.Time, w)
 	salt(&v.Salt, w)
 	(*Scope).Written(&v.Scope, w)
@@ -40,7 +40,7 @@ func (v *SenderEntry) Written(w *Wire) {
 
 // Written is the method of Coded.
 func (v *Sequence) Written(w *Wire) {
-	w.exactly(majorArray, 2)
+	w.exactHead(majorArray, 2)
 	text(&v.To, w)
 	number(&v.N, w)
 }
@@ -163,7 +163,7 @@ func (v *Header) Written(w *Wire) {
 
 // Written is the method of Coded.
 func (v *PeerHead) Written(w *Wire) {
-	w.exactly(majorArray, 3)
+	w.exactHead(majorArray, 3)
 	text(&v.Origin, w)
 	number(&v.Size, w)
 	hash(&v.Root, w)

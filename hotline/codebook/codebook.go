@@ -1,11 +1,11 @@
-// Package codebook renders the codes of the protocol, and its fixed texts, in the six official
-// languages of the United Nations (SPEC §10.4). Codes are signed, renderings are not, so an officer
-// reads another party's alert without a translation.
+// Package codebook translates the protocol's codes and the desk's fixed texts into the six official
+// languages of the United Nations (SPEC §10.4). Statements carry signed codes rather than prose, so
+// an officer can read another party's alert without a translator.
 //
-// Start with Open, which returns the Book of a language. Book.Word, Book.Fixed and Book.Say render
-// codes, fixed texts and sentences; MarkOf returns the sign and colour of a status. The texts are
-// in text/LANGUAGE.toml, one line for each code, and are part of the program. A code without a text
-// in some language, or with other slots there, fails this package's test.
+// Start with [Open], which returns the [Book], or message catalogue, of a language. [Book.Word],
+// [Book.Fixed] and [Book.Say] render codes, fixed texts and sentences; [MarkOf] returns the symbol
+// and colour of a status. The texts are embedded from text/LANGUAGE.toml, one line per code. The
+// package's tests fail if a language lacks a text or uses different placeholders.
 package codebook
 
 import (
@@ -24,7 +24,7 @@ import (
 //go:embed text/*.toml
 var files embed.FS
 
-// Language is the BCP 47 tag of a language with a book.
+// Language is the BCP 47 tag of a supported language.
 type Language string
 
 // The languages.
@@ -58,7 +58,7 @@ func (l Language) Direction() string {
 // Key is the name of one text: group and code, like kind.alert.
 type Key string
 
-// Book holds every text in one language. It never changes and is safe for concurrent use.
+// Book is the message catalogue of one language. It is immutable and safe for concurrent use.
 type Book struct {
 	language Language
 	texts    map[Key]string
@@ -73,8 +73,8 @@ var books = func() map[Language]func() *Book {
 	return m
 }()
 
-// Open returns the book of one of Languages. It panics for another language and for an unreadable
-// file: both are faults of the program.
+// Open returns the book for one of Languages. It panics if the language is unknown or its embedded
+// file is malformed, since either is a bug.
 func Open(l Language) *Book {
 	open, ok := books[l]
 	if !ok {
@@ -145,7 +145,7 @@ func (b *Book) Digest() string {
 // removed text ends the review.
 func (b *Book) Reviewed() bool { return b.reviewed == b.Digest() }
 
-// Notice returns the remark for every rendering from a book without review: one line in its
+// Notice returns the disclaimer to show with texts from an unreviewed book: one line in its
 // language, and the same in English. A reviewed book has none.
 func (b *Book) Notice() []string {
 	if b.Reviewed() {
@@ -158,9 +158,10 @@ func (b *Book) Notice() []string {
 	return lines
 }
 
-// Text renders one text. args hold names of slots and their values by turns, as Text("say.by",
-// "time", "2026-01-31"). Isolate wraps each value. A missing key is rendered as the key, and a slot
-// without a value as it stands: a desk at night shows all it has.
+// Text renders one text. args alternates placeholder names and values, as in Text("say.by", "time",
+// "2026-01-31"). Each value is wrapped with Isolate. A missing key is rendered as the key, and a
+// placeholder without a value is left as it is, because in an emergency partial output is better
+// than an error.
 func (b *Book) Text(k Key, args ...string) string {
 	text, ok := b.texts[k]
 	if !ok {
@@ -192,15 +193,16 @@ func (b *Book) value(name string, args []string) string {
 	return "{" + name + "}"
 }
 
-// The isolates of Unicode UAX #9. No text of the protocol may hold them (SPEC §1), so text between
-// them cannot turn the text around it.
+// The bidirectional isolates of Unicode UAX #9. Protocol text may not contain them (SPEC §1), so
+// text between them cannot reorder its surroundings.
 const (
 	isolate    = "\u2068" // FSI: the following text has a direction of its own
 	endIsolate = "\u2069" // PDI
 )
 
-// Isolate wraps each line of an outside value for a terminal, so that the value disturbs no text
-// around it: in a right-to-left book every value, in other books only right-to-left values.
+// Isolate wraps each line of an inserted value in bidirectional isolates, so that a terminal does
+// not reorder the surrounding text. A right-to-left book wraps every value, other books only
+// right-to-left values.
 func (b *Book) Isolate(s string) string {
 	if s == "" || b.language != Arabic && !strings.ContainsFunc(s, rightToLeft) {
 		return s
@@ -208,12 +210,12 @@ func (b *Book) Isolate(s string) string {
 	return isolate + strings.ReplaceAll(s, "\n", endIsolate+"\n"+isolate) + endIsolate
 }
 
-// WithoutIsolates returns a rendered text without isolates, so that a statement can hold it.
+// WithoutIsolates strips the isolates from a rendered text, so that it can be put in a statement.
 func WithoutIsolates(s string) string {
 	return strings.NewReplacer(isolate, "", endIsolate, "").Replace(s)
 }
 
-// List joins rendered texts as the language does.
+// List joins rendered texts with the language's list separator.
 func (b *Book) List(texts []string) string {
 	switch b.language {
 	case Arabic:
@@ -224,7 +226,7 @@ func (b *Book) List(texts []string) string {
 	return strings.Join(texts, ", ")
 }
 
-// rightToLeft reports whether r lies in a block of a right-to-left script (Unicode 16,
+// rightToLeft reports whether r is in a block of a right-to-left script (Unicode 16,
 // DerivedBidiClass: the defaults R and AL).
 func rightToLeft(r rune) bool {
 	return r >= 0x0590 && r <= 0x08ff || r >= 0xfb1d && r <= 0xfdff || r >= 0xfe70 && r <= 0xfeff ||

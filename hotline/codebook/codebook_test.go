@@ -261,7 +261,7 @@ func fields(typ reflect.Type) []string {
 		switch name {
 		case "language":
 		case "from":
-			list = append(list, "begins") // of a time; the sender stands in the header
+			list = append(list, "begins") // of a time; the sender is in the header
 		case "facts":
 			list = append(list, fields(typ.Field(i).Type)...)
 		default:

@@ -51,7 +51,7 @@ func (b *Book) First(keys ...Key) string {
 	return ""
 }
 
-// Sentence returns a text with a capital at its beginning.
+// Sentence returns text with its first letter in upper case.
 func Sentence(text string) string {
 	first, n := utf8.DecodeRuneInString(text)
 	return string(unicode.ToUpper(first)) + text[n:]
@@ -112,10 +112,10 @@ func (b *Book) Label(name string) string { return b.Text(key("label", name)) }
 // acknowledgement.
 func (b *Book) Fixed(name string) string { return b.Text(key("fixed", name)) }
 
-// Say renders a sentence with its slots, as Text does.
+// Say renders a sentence and fills in its placeholders, as Text does.
 func (b *Book) Say(name string, args ...string) string { return b.Text(key("say", name), args...) }
 
-// Length renders a duration for people, in its two largest units: 2 h 5 min. Its sign is left out.
+// Length renders the absolute value of a duration in its two largest units, as in "2 h 5 min".
 func (b *Book) Length(d time.Duration) string {
 	left := d.Abs().Round(time.Second)
 	if d.Abs() < time.Second {
@@ -139,8 +139,8 @@ func (b *Book) Length(d time.Duration) string {
 	return strings.Join(parts, " ")
 }
 
-// Mark makes a status visible beside its word: a sign of three ASCII characters and a colour by its
-// CSS name, the same in every language.
+// Mark is shown next to the word for a status to make it conspicuous: a symbol of three ASCII
+// characters and a CSS colour name, the same in every language.
 type Mark struct{ Sign, Colour string }
 
 // sgr holds the terminal codes of the colours (ECMA-48 SGR).
@@ -151,8 +151,8 @@ func (m Mark) Paint(text string) string {
 	return strings.Replace(text, m.Sign, sgr[m.Colour]+m.Sign+"\x1b[0m", 1)
 }
 
-// MarkOf returns the mark of a status. An unknown status looks like ACTUAL, which no reader may
-// overlook.
+// MarkOf returns the mark of a status. An unknown status gets the mark of ACTUAL, so that it cannot
+// be overlooked.
 func MarkOf(s hotline.Status) Mark {
 	switch s {
 	case hotline.Exercise:

@@ -17,13 +17,13 @@ import (
 // errSent means that a node got the whole request and did not answer: the outcome is unknown.
 var errSent = errors.New("the request was sent")
 
-// Do sends a request with one reply, within hotline.DeskExchange and ctx. If a node fails or has no
-// leader, Do asks the next one, as long as repeating the request does no harm: statements, drafts
-// and hits have ids, so a group takes each once.
+// Do sends a request that has one reply, and waits until hotline.DeskExchange passes or ctx ends.
+// If a node fails or has no leader, Do retries on the next one, provided the request is idempotent.
+// Statements, drafts and hits are, because the group deduplicates them by id.
 //
-// A refusal is returned with its reply as a *hotline.Refusal with the code. An error that wraps
-// ErrUnreachable means that no node got the request. A Refusal of CodeUnknown means that the
-// request may have taken effect: repeat it with the same id.
+// A refusal is returned, together with its reply, as a *hotline.Refusal. An error that wraps
+// ErrUnreachable means that no node got the request. A Refusal with CodeUnknown means that the
+// request may have taken effect: retry it with the same id.
 func (c *Client) Do(ctx context.Context, req *Request) (*Reply, error) {
 	if c.local != nil {
 		return c.local.do(ctx, req)
@@ -33,7 +33,7 @@ func (c *Client) Do(ctx context.Context, req *Request) (*Reply, error) {
 	var failed *quic.Conn
 	var sent bool
 	for left := c.size(); ; {
-		reply, conn, err := c.once(ctx, req, failed)
+		reply, conn, err := c.doOnce(ctx, req, failed)
 		left--
 		sent = sent || errors.Is(err, errSent) || errors.Is(err, ErrAnswer)
 		again := req.effect() != writesOnce || !errors.Is(err, errSent)
@@ -49,22 +49,22 @@ func (c *Client) Do(ctx context.Context, req *Request) (*Reply, error) {
 			err = &hotline.Refusal{Code: code, Text: reply.Text}
 		}
 		next := conn != nil && reply == nil && left > 0 // this node failed: ask another at once
-		if !again || final(err) || !next && !sleep.For(ctx, hotline.DeskRetry) {
-			return reply, outcome(req, err, sent)
+		if !again || isPermanent(err) || !next && !sleep.For(ctx, hotline.DeskRetry) {
+			return reply, finalError(req, err, sent)
 		}
 		failed = conn
 	}
 }
 
-// final reports whether another try would be useless.
-func final(err error) bool {
+// isPermanent reports whether a retry would be useless.
+func isPermanent(err error) bool {
 	code := hotline.CodeOf(err)
 	return errors.Is(err, ErrAnswer) || errors.Is(err, ErrUnreachable) || errors.Is(err, context.Canceled) ||
 		code == hotline.CodeDenied || code == hotline.CodeTooLarge
 }
 
-// outcome returns the caller's error after the last try.
-func outcome(req *Request, err error, sent bool) error {
+// finalError returns the error to report after the last attempt.
+func finalError(req *Request, err error, sent bool) error {
 	if Decided(err) {
 		return err
 	}
@@ -81,8 +81,8 @@ func outcome(req *Request, err error, sent bool) error {
 	return fmt.Errorf("%w: %s", ErrUnreachable, oneLine(err))
 }
 
-// Decided reports whether an error is a refusal by the ledger: then no try has taken effect. Other
-// refusals come from one node or pass with time.
+// Decided reports whether err is a refusal by the ledger, which guarantees that no attempt took
+// effect. Other refusals are specific to one node, or temporary.
 func Decided(err error) bool {
 	var r *hotline.Refusal
 	if !errors.As(err, &r) {
@@ -96,8 +96,8 @@ func Decided(err error) bool {
 	return true
 }
 
-// once sends the request to one node and reads one reply.
-func (c *Client) once(ctx context.Context, req *Request, failed *quic.Conn) (*Reply, *quic.Conn, error) {
+// doOnce sends the request to one node and reads one reply.
+func (c *Client) doOnce(ctx context.Context, req *Request, failed *quic.Conn) (*Reply, *quic.Conn, error) {
 	conn, name, err := c.connect(ctx, failed)
 	if err != nil {
 		return nil, nil, err
@@ -116,17 +116,17 @@ func (c *Client) once(ctx context.Context, req *Request, failed *quic.Conn) (*Re
 		err = fmt.Errorf("%w: none came", ErrAnswer)
 	}
 	if err != nil {
-		return nil, conn, fmt.Errorf("node %s: %w", name, explain(err))
+		return nil, conn, fmt.Errorf("node %s: %w", name, explainClose(err))
 	}
 	return reply, conn, nil
 }
 
 // Stream sends a request with many replies and calls fn for each, in order. A refusal is returned
-// as a *hotline.Refusal and not passed to fn. An error of fn ends the stream and is returned.
+// as a *hotline.Refusal and not passed to fn. An error from fn ends the stream and is returned.
 //
-// A node that gives no first reply within the time of one attempt is left for the next node. A
-// later failure is returned, wrapping ErrUnreachable, and the caller may start again. Each further
-// reply has the same time, except in a watch, which has no limit.
+// If the first reply times out, Stream tries the next node. A later failure is returned, wrapping
+// ErrUnreachable, and the caller may start again. The same timeout applies to each further reply,
+// except in a watch, which has none.
 func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error) error {
 	if c.local != nil {
 		return c.local.stream(ctx, req, fn)
@@ -144,7 +144,7 @@ func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error
 		patience := time.AfterFunc(attempt, cancel)
 		err = ask(one, conn, req, func(r *Reply) error {
 			begun = true
-			patience.Stop() // fn may take longer
+			patience.Stop() // time spent in fn does not count towards the timeout
 			if req.Watch == nil {
 				defer patience.Reset(attempt)
 			}
@@ -167,9 +167,9 @@ func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error
 		case errors.Is(err, ErrAnswer):
 			return err
 		case denied(err):
-			return explain(err)
+			return explainClose(err)
 		case begun:
-			return fmt.Errorf("%w: node %s: %s", ErrNoAnswer, name, oneLine(explain(err)))
+			return fmt.Errorf("%w: node %s: %s", ErrNoAnswer, name, oneLine(explainClose(err)))
 		case errors.Is(err, errSent):
 			fault = ErrNoAnswer
 		}
@@ -192,8 +192,8 @@ func ask(ctx context.Context, conn *quic.Conn, req *Request, fn func(*Reply) err
 	}
 	defer context.AfterFunc(ctx, func() { s.CancelWrite(StreamLate); s.CancelRead(StreamLate) })()
 	defer s.CancelRead(StreamDone) // also after an error of fn, so that the node ends its watch
-	within := deafAfter(req, conn.ConnectionStats().SmoothedRTT)
-	defer endIfDeaf(conn, within, pauseOf(req, within))()
+	within := ackTimeout(req, conn.ConnectionStats().SmoothedRTT)
+	defer closeIfSilent(conn, within, silenceTimeout(req, within))()
 	var cut *quic.StreamError
 	// A node that refused the rest of our request has still sent its reason.
 	err = s.TryWriteAll(b) // the last packet then carries the end of the request too
@@ -225,38 +225,38 @@ func ask(ctx context.Context, conn *quic.Conn, req *Request, fn func(*Reply) err
 	}
 }
 
-// deafLeast is the shortest time after which a node counts as deaf: QUIC resends the packets of a
-// request two or three times within it.
-const deafLeast = 500 * time.Millisecond
+// minAckTimeout is the shortest time after which a silent node is given up. It lets QUIC retransmit
+// a request two or three times.
+const minAckTimeout = 500 * time.Millisecond
 
-// deafAfter returns the longest time in which a node may acknowledge no packet of a request. For a
-// repeatable request it is only a few round trips, since the next node can be asked.
-func deafAfter(req *Request, roundTrip time.Duration) time.Duration {
+// ackTimeout returns how long a node may take to acknowledge any packet of a request. For an
+// idempotent request it is only a few round trips, since the next node can be tried.
+func ackTimeout(req *Request, roundTrip time.Duration) time.Duration {
 	if req.effect() == writesOnce {
 		return hotline.DeskDeaf
 	}
-	return min(max(deafLeast, 8*roundTrip), hotline.DeskDeaf)
+	return min(max(minAckTimeout, 8*roundTrip), hotline.DeskDeaf)
 }
 
-// looks is the number of looks in a row that find no new packet before a node counts as deaf. After
-// a pause of this machine the first look alone would come too early.
-const looks = 4
+// silentPolls is the number of consecutive polls without a new packet after which a node counts as
+// unresponsive. One poll is not enough: it would fire too early after this machine was suspended.
+const silentPolls = 4
 
-// pauseOf returns the longest time without a packet after the first one. A watch asks for a packet
-// every beat, and an alarm must not wait for a silent node.
-func pauseOf(req *Request, within time.Duration) time.Duration {
+// silenceTimeout returns how long a node may be silent after its first packet. It is short for a
+// watch, which sends keep-alives, because an alarm must not wait on a dead node.
+func silenceTimeout(req *Request, within time.Duration) time.Duration {
 	if req.Watch != nil {
 		return beat + within
 	}
 	return hotline.DeskKeepAlive + hotline.DeskDeaf
 }
 
-// endIfDeaf closes a connection on which no packet arrives within a time, or later in a pause. A
-// live node acknowledges packets at once, even if its answer takes long. Without endIfDeaf, a
-// request to a dead node would wait for the connection's idle time. stop ends the check.
-func endIfDeaf(conn *quic.Conn, within, pause time.Duration) (stop func()) {
+// closeIfSilent closes conn if no packet arrives within the first duration, or if packets later
+// stop for pause. A live node acknowledges packets at once even when its answer is slow, so this
+// detects a dead node long before the idle timeout. stop ends the check.
+func closeIfSilent(conn *quic.Conn, within, pause time.Duration) (stop func()) {
 	var mu sync.Mutex // guards heard, quiet, stopped and timer
-	heard, quiet, stopped := conn.ConnectionStats().PacketsReceived, looks-1, false
+	heard, quiet, stopped := conn.ConnectionStats().PacketsReceived, silentPolls-1, false
 	var timer *time.Timer
 	look := func() {
 		mu.Lock()
@@ -267,10 +267,10 @@ func endIfDeaf(conn *quic.Conn, within, pause time.Duration) (stop func()) {
 		}
 		switch {
 		case stopped:
-		case quiet == looks:
+		case quiet == silentPolls:
 			_ = conn.CloseWithError(CloseEnd, "")
 		default:
-			timer.Reset(pause / looks)
+			timer.Reset(pause / silentPolls)
 		}
 	}
 	mu.Lock()
@@ -291,8 +291,8 @@ func withCause(ctx context.Context, err error) error {
 	return err
 }
 
-// explain returns the meaning of a node's close code, without the node's own text.
-func explain(err error) error {
+// explainClose translates a node's close code into an error. It leaves out the node's own text.
+func explainClose(err error) error {
 	if denied(err) {
 		return ErrKeyRefused
 	}

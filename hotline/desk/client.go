@@ -20,8 +20,8 @@ import (
 // ErrUnreachable means that no node of the group got the request.
 var ErrUnreachable = errors.New("no node of the group can be reached")
 
-// ErrNoAnswer means that a node got a request that changes nothing, and no full answer came in
-// time. It is an ErrUnreachable too.
+// ErrNoAnswer means that a node got a read-only request and did not answer it fully in time. It
+// also matches ErrUnreachable.
 var ErrNoAnswer error = noAnswer{}
 
 type noAnswer struct{}
@@ -34,12 +34,12 @@ func (noAnswer) Is(target error) bool { return target == ErrUnreachable }
 var ErrAnswer = errors.New("the node's answer is not a proper reply")
 
 const (
-	// stagger is the time between the dials of two nodes, while the first has not answered.
+	// stagger is how long a dial may be pending before the next node is dialled too.
 	stagger = 400 * time.Millisecond
-	// attempt bounds one request to one node. A node answers within hotline.GroupExchange if its
-	// group can answer.
+	// attempt is the timeout of one request to one node. A node answers within
+	// hotline.GroupExchange if its group is working.
 	attempt = hotline.GroupExchange + 2*time.Second
-	// beat is the time without a packet after which a client asks its node for one.
+	// beat is the keep-alive interval.
 	beat = 500 * time.Millisecond
 )
 
@@ -54,7 +54,7 @@ type Node struct {
 // it dials the nodes again, beginning with the one that answered last. Client is safe for
 // concurrent use.
 type Client struct {
-	local *local // answers in this process; nil: a node does
+	local *local // if set, requests are answered in this process instead of by a node
 	cert  tls.Certificate
 
 	dialing sync.Mutex // one dial at a time; held during the dial
@@ -62,11 +62,11 @@ type Client struct {
 	nodes   []Node
 	socket  *socket // of conn, or for the next dial
 	conn    *quic.Conn
-	at      Node // that answered last; the first one before any answer
+	at      Node // the node that answered last; initially the first
 	closed  bool
 }
 
-// socket is a UDP socket of this machine with QUIC on it.
+// socket is a local UDP socket with its QUIC transport.
 type socket struct {
 	udp *net.UDPConn
 	*quic.Transport
@@ -80,8 +80,8 @@ func openSocket() (*socket, error) {
 	return &socket{udp, Transport(udp)}, nil
 }
 
-// Transport returns QUIC on a socket. It switches off quic-go's warning about small socket buffers,
-// which would disturb the officer's screen.
+// Transport returns a QUIC transport for a socket. It turns off quic-go's warning about small
+// socket buffers, which would clutter the officer's screen.
 func Transport(socket net.PacketConn) *quic.Transport {
 	// fails only for a malformed name
 	_ = os.Setenv("QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING", "true")
@@ -93,9 +93,9 @@ func (s *socket) close() {
 	_ = s.udp.Close()
 }
 
-// Dial returns Connect.
+// Dial calls Connect.
 //
-// Deprecated: Connect also takes a key outside this process.
+// Deprecated: use Connect, which also accepts a key held outside this process.
 func Dial(ctx context.Context, key *keys.Private, nodes []Node) (*Client, error) {
 	return Connect(ctx, key, nodes)
 }
@@ -138,8 +138,8 @@ func (c *Client) Node() string {
 	return c.at.Name
 }
 
-// Use takes the nodes of a newer directory. A connection to a node that is none of them ends with
-// its requests.
+// Use replaces the list of nodes, for example from a newer directory. If the connected node is not
+// in the list, the connection is closed and its requests fail.
 func (c *Client) Use(nodes []Node) {
 	c.mu.Lock()
 	known := len(nodes) == 0 || slices.Contains(nodes, c.at)
@@ -204,7 +204,7 @@ func (c *Client) connect(ctx context.Context, failed *quic.Conn) (*quic.Conn, st
 			return nil, "", err
 		}
 	}
-	conn, at, err := c.race(ctx, so, slices.Concat(nodes[first%len(nodes):], nodes[:first%len(nodes)]))
+	conn, at, err := c.dialFirst(ctx, so, slices.Concat(nodes[first%len(nodes):], nodes[:first%len(nodes)]))
 	if err != nil {
 		return nil, "", err
 	}
@@ -214,8 +214,8 @@ func (c *Client) connect(ctx context.Context, failed *quic.Conn) (*quic.Conn, st
 	return conn, at.Name, nil
 }
 
-// reopen opens a new socket, since the old one may have failed: an officer's machine sleeps and
-// changes its network.
+// reopen opens a new socket. The old one may have stopped working, since an officer's machine
+// sleeps and changes networks.
 func (c *Client) reopen() (*socket, error) {
 	so, err := openSocket()
 	if err != nil {
@@ -234,18 +234,18 @@ func (c *Client) reopen() (*socket, error) {
 	return so, nil
 }
 
-// dialled is the result of one dial.
-type dialled struct {
+// dialResult is the result of one dial.
+type dialResult struct {
 	conn *quic.Conn
 	at   Node
 	err  error
 }
 
-// race dials the nodes in order, each after stagger or after the failure of the one before, and
-// returns the first connection.
-func (c *Client) race(ctx context.Context, so *socket, nodes []Node) (*quic.Conn, Node, error) {
+// dialFirst dials the nodes in order and returns the first connection that succeeds. Each dial
+// starts after stagger, or as soon as the previous one fails.
+func (c *Client) dialFirst(ctx context.Context, so *socket, nodes []Node) (*quic.Conn, Node, error) {
 	ctx, cancel := context.WithTimeout(ctx, hotline.DeskHandshake)
-	results := make(chan dialled, len(nodes))
+	results := make(chan dialResult, len(nodes))
 	var wg sync.WaitGroup
 	started := 0
 	start := func() {
@@ -253,7 +253,7 @@ func (c *Client) race(ctx context.Context, so *socket, nodes []Node) (*quic.Conn
 		started++
 		wg.Go(func() {
 			conn, err := c.dial(ctx, so, at)
-			results <- dialled{conn, at, err}
+			results <- dialResult{conn, at, err}
 		})
 	}
 	defer func() { // closes the other connections

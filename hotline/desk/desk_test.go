@@ -602,7 +602,7 @@ func TestWatchStreamsAndEnds(t *testing.T) {
 	}
 }
 
-// Promise: an answer over the bound is an error for the client and for the host.
+// Promise: an answer over the limit is an error for the client and for the host.
 func TestAnswerOverTheBound(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")

@@ -13,11 +13,11 @@ type local struct {
 	host Host
 }
 
-// Local returns a client with a host in this process. The rights of the officer are those of a
-// client of a node. The caller must close the Client.
+// Local returns a client that calls host in this process. The officer has the same rights as on a
+// node. The caller must close the Client.
 func Local(who Officer, host Host) *Client { return &Client{local: &local{who, host}} }
 
-// stream passes a request to the host, within the bounds and the rights of a request to a node.
+// stream passes a request to the host, enforcing the same limits and rights as a node.
 func (l *local) stream(ctx context.Context, req *Request, fn func(*Reply) error) error {
 	out := *req
 	out.Version = hotline.Protocol

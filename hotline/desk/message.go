@@ -14,10 +14,10 @@ import (
 // prefixSize is the number of bytes for the length before a message.
 const prefixSize = 4
 
-// maxText bounds Reply.Text in bytes.
+// maxText limits Reply.Text in bytes.
 const maxText = 2000
 
-// errEnd means that the stream ended between two messages, without a loss.
+// errEnd means that the stream ended cleanly between two messages.
 var errEnd = errors.New("end of stream")
 
 // errCut means that the stream was cut or timed out inside a message: no answer is possible.
@@ -39,7 +39,7 @@ func readMessage(r io.Reader) ([]byte, error) {
 	if n > hotline.MaxDeskMessage {
 		return nil, hotline.Refuse(hotline.CodeTooLarge, "message of %d bytes, at most %d", n, hotline.MaxDeskMessage)
 	}
-	// Memory grows with the received bytes: a sender could claim any length.
+	// Grow the buffer as bytes arrive, because the sender could claim any length.
 	var b bytes.Buffer
 	b.Grow(min(int(n), 4<<10) + bytes.MinRead)
 	if _, err := b.ReadFrom(io.LimitReader(r, int64(n))); err != nil {
@@ -64,8 +64,8 @@ func frame(v any) ([]byte, error) {
 	return append(binary.BigEndian.AppendUint32(make([]byte, 0, prefixSize+len(b)), uint32(len(b))), b...), nil
 }
 
-// decodeRequest returns the request in b and the right that it needs. Unknown fields and broken
-// bounds are refused.
+// decodeRequest decodes b and returns the right that the request needs. It refuses unknown fields
+// and values over their limits.
 func decodeRequest(b []byte) (*Request, *right, error) {
 	if otherVersion(b) {
 		return nil, nil, hotline.Refuse(hotline.CodeVersion, "this node speaks version %d", hotline.Protocol)
@@ -105,7 +105,7 @@ func decodeReply(b []byte) (*Reply, error) {
 	return r, nil
 }
 
-// check returns an error if the request breaks a bound that its types cannot express.
+// check enforces the limits that the request's types cannot express.
 func (r *Request) check() error {
 	switch {
 	case r.Documents != nil:
@@ -115,7 +115,7 @@ func (r *Request) check() error {
 	case r.Suspend != nil:
 		return checkBytes("name", []byte(r.Suspend.Officer), maxText/10)
 	case r.Submit != nil:
-		if r.Submit.Adopts != "" && !hexadecimal(r.Submit.Adopts, hotline.HitKeyLength, hotline.HitKeyLength) {
+		if r.Submit.Adopts != "" && !isHex(r.Submit.Adopts, hotline.HitKeyLength, hotline.HitKeyLength) {
 			return hotline.Refuse(hotline.CodeMalformed, "adopts is no key of a hit")
 		}
 		return checkBytes("statement", r.Submit.Statement, hotline.MaxStatement)
@@ -123,7 +123,7 @@ func (r *Request) check() error {
 		return checkBytes("statement", r.Draft.Statement, hotline.MaxStatement)
 	case r.Hits != nil:
 		return r.Hits.check()
-	case r.Dismiss != nil && !hexadecimal(r.Dismiss.Key, hotline.HitKeyLength, hotline.HitKeyLength):
+	case r.Dismiss != nil && !isHex(r.Dismiss.Key, hotline.HitKeyLength, hotline.HitKeyLength):
 		return hotline.Refuse(hotline.CodeMalformed, "a hit is named by %d lower-case hexadecimal digits",
 			hotline.HitKeyLength)
 	case r.Keep != nil && (r.Keep.Size == 0 || r.Keep.Size > hotline.MaxSealedFile || r.Keep.From > r.Keep.Size):
@@ -133,7 +133,7 @@ func (r *Request) check() error {
 	case r.Incoming != nil:
 		return checkBytes("envelope", r.Incoming.Envelope, hotline.MaxEnvelope)
 	case r.Outgoing != nil && (!r.Outgoing.To.Valid() || (r.Outgoing.ID != "" || r.Outgoing.Left) &&
-		!hexadecimal(r.Outgoing.ID, hotline.MinIDDigits, 2*len(hotline.ID{}))):
+		!isHex(r.Outgoing.ID, hotline.MinIDDigits, 2*len(hotline.ID{}))):
 		return hotline.Refuse(hotline.CodeMalformed,
 			"envelopes are for a party, and for a statement named by %d to %d lower-case hexadecimal digits",
 			hotline.MinIDDigits, 2*len(hotline.ID{}))
@@ -142,8 +142,8 @@ func (r *Request) check() error {
 	case r.Inbox != nil && (r.Inbox.Limit == 0 || r.Inbox.Limit > hotline.MaxDeskInbox):
 		return hotline.Refuse(hotline.CodeMalformed, "a page has 1 to %d items, not %d", hotline.MaxDeskInbox,
 			r.Inbox.Limit)
-	case r.Show != nil && !hexadecimal(r.Show.ID, hotline.MinIDDigits, 2*len(hotline.ID{})),
-		r.Proof != nil && !hexadecimal(r.Proof.ID, hotline.MinIDDigits, 2*len(hotline.ID{})):
+	case r.Show != nil && !isHex(r.Show.ID, hotline.MinIDDigits, 2*len(hotline.ID{})),
+		r.Proof != nil && !isHex(r.Proof.ID, hotline.MinIDDigits, 2*len(hotline.ID{})):
 		return hotline.Refuse(hotline.CodeMalformed, "a statement is named by %d to %d lower-case hexadecimal digits",
 			hotline.MinIDDigits, 2*len(hotline.ID{}))
 	}
@@ -187,7 +187,7 @@ func checkBytes(what string, b []byte, most int) error {
 	return nil
 }
 
-func hexadecimal(s string, low, high int) bool {
+func isHex(s string, low, high int) bool {
 	return len(s) >= low && len(s) <= high && strings.Trim(s, "0123456789abcdef") == ""
 }
 

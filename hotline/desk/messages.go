@@ -62,8 +62,8 @@ type Directory struct {
 // PublishRequest gives a convention version or a directory to the group.
 type PublishRequest struct {
 	Document []byte `cbor:"1,keyasint"` // at most hotline.MaxDocument
-	// LockOut lets the group take a directory of its own that leaves no officer able to act. An
-	// older node, which takes any, refuses the field with CodeMalformed.
+	// LockOut allows publishing a directory of our party that leaves no officer able to act. An
+	// older node accepts any such directory, but refuses this field with CodeMalformed.
 	LockOut bool `cbor:"2,keyasint,omitempty"`
 }
 
@@ -111,8 +111,8 @@ type DismissRequest struct {
 type InboxRequest struct {
 	Limit  uint64 `cbor:"1,keyasint"`           // 1 to hotline.MaxDeskInbox
 	Before uint64 `cbor:"2,keyasint,omitempty"` // only entries below this index; 0: from the newest
-	// Kinds chooses kinds of statement; empty: all. Since leaves out earlier entries. A node of a
-	// release without suite 2 refuses both fields.
+	// Kinds filters by kind of statement; empty means all. Since leaves out earlier entries. A node
+	// that predates suite 2 refuses both fields.
 	Kinds []hotline.Kind `cbor:"3,keyasint,omitempty"`
 	Since hotline.Time   `cbor:"4,keyasint,omitempty"`
 	// NoLineTests leaves out line tests and their replies, InCases all statements outside a case.
@@ -121,8 +121,8 @@ type InboxRequest struct {
 	InCases     bool `cbor:"6,keyasint,omitempty"`
 }
 
-// ShowRequest requests one statement. ID is the beginning of its id, 8 to 64 lower-case hexadecimal
-// digits. The host answers CodeNotFound if no id begins so, and CodeReference if several ids do.
+// ShowRequest requests one statement. ID is a prefix of its id, 8 to 64 lower-case hexadecimal
+// digits. The host answers CodeNotFound if no id matches, and CodeReference if several do.
 type ShowRequest struct {
 	ID string `cbor:"1,keyasint"`
 }
@@ -166,18 +166,18 @@ type OutgoingRequest struct {
 	// only this statement, receipted or not; as in ShowRequest
 	ID   string `cbor:"2,keyasint,omitempty"`
 	List bool   `cbor:"3,keyasint,omitempty"` // without envelopes
-	// Left means that the envelope with statement ID is on its way to a party without a log. The
-	// group records the departure in place of a receipt, and sends no reply of its own (SPEC §5.5).
+	// Left reports that the envelope with statement ID was dispatched to a party without a log. The
+	// group logs this instead of a receipt, and streams no envelope back (SPEC §5.5).
 	Left bool `cbor:"4,keyasint,omitempty"`
 }
 
-// IncomingRequest gives an envelope to the group. The same envelope may come again.
+// IncomingRequest gives an envelope to the group. It is idempotent.
 type IncomingRequest struct {
 	Envelope []byte `cbor:"1,keyasint"` // at most hotline.MaxEnvelope
 }
 
-// KeepRequest gives the group a piece of a sealed file. The client goes on at the number of bytes
-// in the answer (SPEC §9.9).
+// KeepRequest uploads a piece of a sealed file to the group. The client continues at the offset in
+// the answer (SPEC §9.9).
 type KeepRequest struct {
 	Name  hotline.ID `cbor:"1,keyasint"` // SHA-256 of the sealed file
 	Size  uint64     `cbor:"2,keyasint"`
@@ -189,7 +189,7 @@ type KeepRequest struct {
 type PieceRequest struct {
 	Name hotline.ID `cbor:"1,keyasint"`
 	From uint64     `cbor:"2,keyasint"`
-	// the asker got bytes with another hash: the node first reads its file again
+	// the client saw a hash mismatch, so the node should recheck its copy first
 	Verify bool `cbor:"3,keyasint,omitempty"`
 }
 
@@ -206,7 +206,7 @@ type Reply struct {
 	Documents *DocumentsView `cbor:"5,keyasint,omitempty"`
 	Submit    *SubmitView    `cbor:"6,keyasint,omitempty"`
 	Draft     *DraftView     `cbor:"7,keyasint,omitempty"`
-	// beside a code: the number of hits taken before the refusal
+	// with an error code: the number of hits accepted before the refusal
 	Hits     *HitsView       `cbor:"8,keyasint,omitempty"`
 	Triage   *TriageView     `cbor:"9,keyasint,omitempty"`
 	Inbox    *InboxView      `cbor:"10,keyasint,omitempty"`
@@ -226,17 +226,18 @@ type Reply struct {
 	Duties   *DutiesView     `cbor:"24,keyasint,omitempty"`
 }
 
-// KeepView is the number of bytes that a majority of the group's nodes holds.
+// KeepView is the number of bytes of a file that a quorum of the group's nodes has stored.
 type KeepView struct {
 	Held uint64 `cbor:"1,keyasint" json:"held"`
 }
 
-// PieceView is a piece of a sealed file; empty: no node of the group holds the asked byte yet.
+// PieceView is a piece of a sealed file. It is empty if no node of the group has the requested
+// offset yet.
 type PieceView struct {
 	Bytes []byte `cbor:"1,keyasint" json:"bytes"`
 }
 
-// FileView is a file that follows a statement, with the part that the asked node holds.
+// FileView describes a file attached to a statement, and how much of it the answering node has.
 type FileView struct {
 	Statement hotline.ID    `cbor:"1,keyasint" json:"statement"`
 	From      hotline.Party `cbor:"2,keyasint" json:"from"`
@@ -252,7 +253,7 @@ type FileView struct {
 	Draft bool `cbor:"11,keyasint,omitempty" json:"draft,omitempty"`
 }
 
-// OutgoingView is an own statement with an envelope for one addressee.
+// OutgoingView is a local statement with an envelope for one addressee.
 type OutgoingView struct {
 	Statement EnvelopeItem `cbor:"1,keyasint" json:"statement"`
 	Tendered  hotline.Time `cbor:"2,keyasint" json:"tendered"` // committed time of its entry
@@ -266,7 +267,7 @@ type IncomingView struct {
 	// rejected statement.
 	Statement *EnvelopeItem `cbor:"2,keyasint,omitempty" json:"statement,omitempty"`
 	Receipt   []byte        `cbor:"3,keyasint,omitempty" json:"-"`
-	// Receipted holds the own statements that From has receipted.
+	// Receipted holds the local statements that From has receipted.
 	Receipted []EnvelopeItem `cbor:"4,keyasint,omitempty" json:"receipted,omitempty"`
 }
 
@@ -276,7 +277,7 @@ type EnvelopeItem struct {
 	Kind       hotline.Kind       `cbor:"2,keyasint,omitempty" json:"kind,omitempty"`
 	Status     hotline.Status     `cbor:"3,keyasint,omitempty" json:"status,omitempty"`
 	Precedence hotline.Precedence `cbor:"4,keyasint,omitempty" json:"precedence,omitempty"`
-	// the log held it before
+	// already in the log
 	Known bool `cbor:"5,keyasint,omitempty" json:"known,omitempty"`
 	// of a rejected statement, or of a refused receipt
 	Code hotline.Code `cbor:"6,keyasint,omitempty" json:"code,omitempty"`
@@ -288,7 +289,7 @@ type DocumentsView struct {
 	Raw [][]byte `cbor:"1,keyasint" json:"raw"`
 }
 
-// SubmitView is the place of a statement in the ledger.
+// SubmitView says where a statement was logged.
 type SubmitView struct {
 	ID        hotline.ID         `cbor:"1,keyasint" json:"id"`
 	Index     uint64             `cbor:"2,keyasint" json:"index"`
@@ -305,7 +306,7 @@ type DraftView struct {
 	Raw   []byte       `cbor:"2,keyasint" json:"raw"`
 	Since hotline.Time `cbor:"3,keyasint" json:"since"`
 	Body  []byte       `cbor:"4,keyasint,omitempty" json:"body,omitempty"`
-	// 32 bytes: with Blind, Body fits the commitment in the header
+	// 32 bytes; with Body it reproduces the commitment in the header
 	Blind []byte `cbor:"5,keyasint,omitempty" json:"blind,omitempty"`
 }
 
@@ -328,15 +329,15 @@ type Direction string
 
 // The directions.
 const (
-	Sent     Direction = "sent"     // own statement to others
+	Sent     Direction = "sent"     // local statement to others
 	Received Direction = "received" // statement of another party
-	Kept     Direction = "kept"     // own statement for the own ledger only
+	Kept     Direction = "kept"     // local statement that is not sent to anyone
 )
 
 // Stage is the progress of a statement towards one addressee, or of a case.
 type Stage string
 
-// The stages, in the words of the ledger.
+// The stages, named as in the ledger.
 const (
 	StageTendered     Stage = "TENDERED"
 	StageReceived     Stage = "RECEIVED"
@@ -351,8 +352,8 @@ type InboxView struct {
 	Items []InboxItem `cbor:"1,keyasint" json:"items"`
 	// older items exist: request them with Before set to the last Index
 	More bool `cbor:"2,keyasint,omitempty" json:"more,omitempty"`
-	// Before takes the place of the last Index in the next request. Only an answer to a request
-	// that chooses has it, because a long part of a log may hold no such statement.
+	// Before, if set, is the cursor for the next request, instead of the last Index. It is set only
+	// for filtered requests, since a long stretch of the log may contain no match.
 	Before uint64 `cbor:"3,keyasint,omitempty" json:"-"`
 }
 
@@ -415,7 +416,7 @@ type ShowView struct {
 	Raw   []byte        `cbor:"2,keyasint" json:"raw"`
 	Scope hotline.Scope `cbor:"3,keyasint" json:"scope"`
 	Marks hotline.Marks `cbor:"4,keyasint,omitempty" json:"marks,omitempty"`
-	// place in the log of the sender, which may be this party
+	// where the sender, possibly this party, logged the statement
 	Tender *hotline.Claims `cbor:"5,keyasint,omitempty" json:"tender,omitempty"`
 	// Receipts holds the claims of every addressee's receipt for a sent statement, and of our own
 	// receipt for a received one.
@@ -429,27 +430,28 @@ type ShowView struct {
 	// Case is the progress of the statement's case; absent without a case, and after the ledger has
 	// dropped it.
 	Case *CaseView `cbor:"10,keyasint,omitempty" json:"case,omitempty"`
-	// Late holds own overdue duties of the case or of the line, the newest last, at most
+	// Late holds local overdue duties of the case or of the line, the newest last, at most
 	// hotline.MaxDeskDuties.
 	Late []LateView `cbor:"11,keyasint,omitempty" json:"late,omitempty"`
-	// Handed holds an entry for each party without a log for which an envelope has left. Brought
-	// names the officer or the node that took in the envelope with a statement of such a party.
+	// Handed has an element for each party without a log to which an envelope was dispatched.
+	// Brought names the officer or node that imported the envelope with a statement from such a
+	// party.
 	Handed  []HandedView `cbor:"12,keyasint,omitempty" json:"handed,omitempty"`
 	Brought string       `cbor:"13,keyasint,omitempty" json:"brought,omitempty"`
-	// PassedOn holds the signed claims of parties that passed the own statement on in an envelope,
-	// under a convention of suite 2.
+	// PassedOn holds the signed claims of parties that relayed our statement in an envelope (suite
+	// 2).
 	PassedOn []PassedOnView `cbor:"14,keyasint,omitempty" json:"passed_on,omitempty"`
 }
 
-// HandedView is the own record that an envelope has left for a party without a log. Nothing shows
-// its arrival.
+// HandedView is our record that an envelope was dispatched to a party without a log. It does not
+// prove arrival.
 type HandedView struct {
 	Party hotline.Party `cbor:"1,keyasint" json:"party"`
 	At    hotline.Time  `cbor:"2,keyasint" json:"at"`
 	By    string        `cbor:"3,keyasint" json:"by"` // officer or node
 }
 
-// PassedOnView is the claim of a party that it passed an envelope on (SPEC §4.39).
+// PassedOnView is a party's claim that it relayed an envelope (SPEC §4.39).
 type PassedOnView struct {
 	By hotline.Party `cbor:"1,keyasint" json:"by"`
 	To hotline.Party `cbor:"2,keyasint" json:"to"`
@@ -465,13 +467,13 @@ type PassedOnView struct {
 type CaseView struct {
 	ID    hotline.CaseID `cbor:"1,keyasint" json:"id"`
 	Stage Stage          `cbor:"2,keyasint" json:"stage"`
-	// T0, of an own detection
+	// T0, of a local detection
 	Detected hotline.Time `cbor:"3,keyasint,omitempty" json:"detected,omitempty"`
-	// committed; for an own detection, the time of its adoption
+	// committed; for a local detection, the time of its adoption
 	Opened   hotline.Time `cbor:"4,keyasint" json:"opened"`
 	Assessed hotline.Time `cbor:"5,keyasint,omitempty" json:"assessed,omitempty"` // committed
 	Lives    []LifeView   `cbor:"6,keyasint,omitempty" json:"lives,omitempty"`
-	// own seat that has the case; absent: the party as a whole
+	// local seat that has the case; absent: the party as a whole
 	Seat hotline.Seats `cbor:"7,keyasint,omitempty" json:"seat,omitempty"`
 }
 
@@ -480,11 +482,11 @@ type LifeView struct {
 	Teller hotline.Party `cbor:"1,keyasint" json:"teller"`
 	Told   hotline.Party `cbor:"2,keyasint" json:"told"`
 	Stage  Stage         `cbor:"3,keyasint" json:"stage"`
-	// further facts beside the stage: UNDELIVERED, INQUIRY-OPEN …
+	// flags in addition to the stage: UNDELIVERED, INQUIRY-OPEN …
 	Marks []string `cbor:"4,keyasint,omitempty" json:"marks,omitempty"`
 }
 
-// LateView is an own duty that is or was overdue.
+// LateView is a local duty that is or was overdue.
 type LateView struct {
 	Class   hotline.Duty  `cbor:"1,keyasint" json:"class"`
 	Subject hotline.ID    `cbor:"2,keyasint" json:"subject"`
@@ -542,7 +544,7 @@ type StatusView struct {
 	// MoreDuties is the number of the other open duties.
 	Duties     []DutyView `cbor:"18,keyasint,omitempty" json:"duties,omitempty"`
 	MoreDuties uint64     `cbor:"19,keyasint,omitempty" json:"more_duties,omitempty"`
-	// Alarms holds a sentence for each finding of package ready. A sound party has none.
+	// Alarms holds a sentence for each finding of package ready. It is empty when all is well.
 	Alarms []string `cbor:"20,keyasint,omitempty" json:"alarms,omitempty"`
 	// number of the ladder in force; 0: the default ladder made from the directory
 	Ladder uint64 `cbor:"21,keyasint,omitempty" json:"ladder,omitempty"`
@@ -562,7 +564,7 @@ type StatusView struct {
 	Programs []ready.Program `cbor:"-" json:"programs,omitempty"`
 	// Suite is that of the convention in force. The client adds it from its documents.
 	Suite uint64 `cbor:"-" json:"suite,omitempty"`
-	// Rows holds all open duties, folded. The client adds it.
+	// Rows holds all open duties, with similar ones folded into one row. The client fills it in.
 	Rows *DutiesView `cbor:"-" json:"-"`
 }
 
@@ -588,8 +590,8 @@ type LinkState string
 const (
 	LinkUp     LinkState = "up"
 	LinkDown   LinkState = "down"   // no connection
-	LinkSilent LinkState = "silent" // a connection without answers
-	LinkNone   LinkState = "none"   // a party without a log: envelopes alone reach it
+	LinkSilent LinkState = "silent" // connected, but the peer does not answer
+	LinkNone   LinkState = "none"   // a party without a log, reachable only by envelope
 )
 
 // PeerView is the line to one other party.
@@ -605,13 +607,13 @@ type PeerView struct {
 	Directory uint64 `cbor:"6,keyasint,omitempty" json:"directory,omitempty"`
 	// newest cosigned head of the peer's log that this node knows
 	Head *hotline.PeerHead `cbor:"7,keyasint,omitempty" json:"head,omitempty"`
-	// newest own line test
+	// newest local line test
 	Asked hotline.Time `cbor:"8,keyasint,omitempty" json:"asked,omitempty"`
 	// of Tested, from test to reply through both ledgers, ms
 	RoundTrip uint64 `cbor:"9,keyasint,omitempty" json:"round_trip_ms,omitempty"`
 	// newest line test of the peer
 	Heard hotline.Time `cbor:"10,keyasint,omitempty" json:"heard,omitempty"`
-	// alarms of the line: line-answered, line-heard
+	// active alarms of the line: line-answered, line-heard
 	Rings []hotline.Duty `cbor:"11,keyasint,omitempty" json:"rings,omitempty"`
 	// last acknowledgement here of a peer's TEST
 	Here ManView `cbor:"12,keyasint,omitzero" json:"here,omitzero"`
@@ -639,11 +641,11 @@ type NodeView struct {
 	Since hotline.Time `cbor:"3,keyasint" json:"since"`
 	// smoothed round trip of packets, microseconds
 	RTT uint64 `cbor:"4,keyasint,omitempty" json:"rtt_us,omitempty"`
-	// lead of the peer node's clock over this node's clock, ms
+	// how far the peer node's clock is ahead of this node's, ms
 	Ahead int64 `cbor:"5,keyasint,omitempty" json:"ahead_ms,omitempty"`
 	// time of the newest answer to a hello, which gave Ahead; 0: never
 	Greeted hotline.Time `cbor:"6,keyasint,omitempty" json:"greeted,omitempty"`
-	// line tests that the node took from this node while this node led
+	// line tests that this node, as leader, delivered to that node
 	Taken uint64 `cbor:"7,keyasint,omitempty" json:"taken,omitempty"`
 	// time of the newest one
 	TakenAt hotline.Time `cbor:"8,keyasint,omitempty" json:"taken_at,omitempty"`
@@ -660,11 +662,11 @@ const (
 	// the watch has begun: Index is the log's size, Time the committed time
 	EventBegin    EventType = "begin"
 	EventReceived EventType = "received" // a peer's statement was accepted
-	EventAccepted EventType = "accepted" // the ledger has taken an own statement
+	EventAccepted EventType = "accepted" // the ledger has taken a local statement
 	EventSettled  EventType = "settled"  // a peer's receipt is committed
 	EventPage     EventType = "page"     // the officers on a rung are woken
 	EventStop     EventType = "stop"     // the duty is done: its pages end
-	// a time of a duty has passed; Overdue is set at the deadline
+	// a timer of a duty has fired; Overdue is set at the deadline
 	EventDue       EventType = "due"
 	EventWake      EventType = "wake"      // a new hit or draft waits; Text names it
 	EventPublished EventType = "published" // a document is in force

@@ -11,8 +11,8 @@ import (
 // ReadyRequest asks whether the party is ready. An older node refuses it with CodeMalformed.
 type ReadyRequest struct{}
 
-// Ready returns the findings of the node that answers. A node that is too old to check is a
-// finding itself, followed by the alarms of its status.
+// Ready returns the readiness findings of the node that answers. For a node too old to run the
+// check, it returns a finding that says so, followed by the alarms in that node's status.
 func (c *Client) Ready(ctx context.Context) (*ready.Report, error) {
 	r, err := c.Do(ctx, &Request{Ready: &ReadyRequest{}})
 	if hotline.CodeOf(err) == hotline.CodeMalformed {

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Officer is the officer behind a connection, from the directory in force by the connection's key.
+// Officer is the authenticated user of a connection, looked up by its key in the current directory.
 type Officer struct {
 	Name  string // role name, XA-L3
 	Roles []hotline.Role
@@ -30,7 +30,7 @@ func (o *Officer) MayRead() bool {
 // right is one line of the table of SPEC §12: the roles that may send a request, and the effect of
 // the request.
 type right struct {
-	name   string // of the field in Request, in small letters
+	name   string // of the field in Request, in lower case
 	roles  []hotline.Role
 	effect effect
 }
@@ -41,14 +41,14 @@ type effect uint8
 const (
 	reads      effect = iota // one reply
 	streams                  // several replies
-	writes                   // changes the state; a repeated request changes nothing more
-	writesOnce               // changes the state, and must not be repeated
+	writes                   // changes the state; idempotent
+	writesOnce               // changes the state; not safe to retry
 )
 
 // Changes reports whether the request changes the group's state.
 func (r *Request) Changes() bool { return r.effect() >= writes }
 
-// effect returns reads for a request that rightOf refuses.
+// effect classifies the request. A malformed request counts as a read.
 func (r *Request) effect() effect {
 	right, err := rightOf(r)
 	if err != nil {
@@ -64,8 +64,8 @@ var everybody = slices.DeleteFunc(slices.Clone(hotline.Roles),
 // drafting lists the roles that may sign as one of two authors.
 var drafting = []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority}
 
-// carrying lists the roles that may hand envelopes out and in. An envelope shows its carrier no
-// body.
+// carrying lists the roles that may export and import envelopes. Handling an envelope does not
+// reveal any body.
 var carrying = []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority,
 	hotline.Technician}
 

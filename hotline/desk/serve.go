@@ -15,7 +15,7 @@ import (
 
 // Codes that close a connection (QUIC application errors, SPEC §12).
 const (
-	CloseEnd    quic.ApplicationErrorCode = 0 // the process ends
+	CloseEnd    quic.ApplicationErrorCode = 0 // the process is shutting down
 	CloseDenied quic.ApplicationErrorCode = 1 // no officer in force has this key any more
 	CloseBusy   quic.ApplicationErrorCode = 2 // hotline.MaxDeskConnections are open already
 )
@@ -24,7 +24,7 @@ const (
 const (
 	StreamDone quic.StreamErrorCode = 0 // the reader needs no more; no fault
 	StreamLate quic.StreamErrorCode = 1 // a message took longer than hotline.DeskExchange
-	StreamGone quic.StreamErrorCode = 2 // the client left, or the node ends
+	StreamGone quic.StreamErrorCode = 2 // the client left, or the node is shutting down
 )
 
 // Host answers the requests that pass Serve. Many goroutines call it, at most hotline.DeskStreams
@@ -64,7 +64,7 @@ func QUICConfig() *quic.Config {
 // (keys.PeerKey after the handshake). The caller must end ctx when the key loses its officer.
 //
 // A bad request is refused on its own stream and does not delay the next one. At most
-// hotline.DeskStreams are open at a time: QUICConfig sets this bound, and Serve also checks it,
+// hotline.DeskStreams are open at a time: QUICConfig sets this limit, and Serve also checks it,
 // since a shared listener may use other settings.
 func Serve(ctx context.Context, conn *quic.Conn, who Officer, host Host) {
 	ctx, cancel := context.WithCancel(ctx)
@@ -106,8 +106,7 @@ type exchange struct {
 func (x *exchange) serve(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// Without events, only the end of the client's reading side shows that a watching client has
-	// left.
+	// If no events are sent, the stream's context is the only sign that a watching client has left.
 	defer context.AfterFunc(x.s.Context(), cancel)()
 	err := x.answer(ctx)
 	if err != nil && !errors.Is(err, errCut) {
@@ -173,7 +172,7 @@ func (x *exchange) request() (*Request, *right, error) {
 }
 
 // send writes one reply. An error that wraps errCut means that the client has left or does not
-// read. Any other error means a reply over a bound, a fault of this node.
+// read. Any other error means a reply over a limit, a fault of this node.
 func (x *exchange) send(r *Reply) error {
 	out := *r
 	out.Version = hotline.Protocol
@@ -198,7 +197,7 @@ func refusal(err error) *Reply {
 	var r *hotline.Refusal
 	if !errors.As(err, &r) {
 		if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
-			// the time is over, or this node ends
+			// the request timed out, or this node is shutting down
 			return &Reply{Code: hotline.CodeUnknown, Text: "no outcome here: ask again with the same id"}
 		}
 		return &Reply{Code: hotline.CodeInternal, Text: "a fault of this node: see its log"}

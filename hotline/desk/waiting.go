@@ -7,13 +7,14 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// The limits of a list of duties. Whatever one party sends, it takes few rows of an officer's
-// screen, and none that another party needs.
+// Thresholds for folding a list of duties. However much one party sends, it takes up only a few
+// rows of an officer's screen and cannot displace other parties.
 const (
-	foldCase   = 5  // like duties of one case that become one row
-	foldSender = 10 // like rows of one party that become one row
-	foldOwn    = 50 // the same without a peer: up to here each is a person's own task
-	keptOfRow  = 3  // duties of a row in a status that cannot hold all duties
+	foldCase   = 5  // similar duties of one case that are folded into one row
+	foldSender = 10 // similar rows of one party that are folded into one row
+	// the same for duties without a peer; higher, since each is an officer's own task
+	foldOwn   = 50
+	keptOfRow = 3 // duties kept per row when a status cannot hold them all
 )
 
 // DutyView shows an officer one open duty with its deadline.
@@ -61,11 +62,12 @@ type DutyRow struct {
 	Duty    DutyView `cbor:"1,keyasint" json:"duty"`
 	Count   uint64   `cbor:"2,keyasint" json:"count"`
 	Overdue uint64   `cbor:"3,keyasint,omitempty" json:"overdue,omitempty"` // part of Count
-	// AllCases is set if the row holds every like duty of the peer, not only those of Duty's case.
+	// AllCases is set if the row holds the peer's similar duties from all cases, not only from
+	// Duty's case.
 	AllCases bool `cbor:"4,keyasint,omitempty" json:"all_cases,omitempty"`
 }
 
-// Urgency returns the duty's place in the order of urgency.
+// Urgency returns the duty's sort key.
 func (d *DutyView) Urgency() hotline.Urgency {
 	return hotline.Urgency{Status: d.Status, Precedence: d.Precedence, Since: d.Opened}
 }
@@ -74,13 +76,13 @@ func (d *DutyView) Urgency() hotline.Urgency {
 // those of the same status and precedence, the parties take turns.
 func (v *StatusView) Waiting() []DutyView {
 	other := func(d DutyView) bool { return d.Class != hotline.DutyAcknowledge }
-	return flatten(inTurns(singly(slices.DeleteFunc(slices.Clone(v.Duties), other))))
+	return flatten(interleave(oneGroupEach(slices.DeleteFunc(slices.Clone(v.Duties), other))))
 }
 
-// Fold returns the duties as rows, the most urgent first. Many like duties of one case or of one
-// party are one row. Among rows of the same status and precedence the parties take turns, and
-// folded rows come last in each turn.
-func Fold(all []DutyView) []DutyRow { return rowsOf(inTurns(fold(all))) }
+// Fold returns the duties as rows, the most urgent first. Many similar duties of one case or one
+// party are folded into one row. Rows of the same status and precedence are interleaved round-robin
+// by party, with folded rows last in each round.
+func Fold(all []DutyView) []DutyRow { return rowsOf(interleave(fold(all))) }
 
 // SetDuties fills Duties and MoreDuties from all open duties.
 //
@@ -94,7 +96,7 @@ func (v *StatusView) SetDuties(all []DutyView) {
 			kept = append(kept, g.duties[:min(len(g.duties), keptOfRow)]...)
 		}
 	}
-	kept = flatten(inTurns(singly(kept)))
+	kept = flatten(interleave(oneGroupEach(kept)))
 	v.Duties = kept[:min(len(kept), hotline.MaxDeskDuties)]
 	v.MoreDuties = uint64(len(all) - len(v.Duties))
 }
@@ -111,7 +113,7 @@ func (r *DutiesRequest) Answer(all []DutyView, send func(*Reply) error) error {
 		return send(&Reply{Duties: v})
 	}
 	other := func(d DutyView) bool { return d.Class != hotline.DutyAcknowledge || d.Peer != r.From }
-	rows := rowsOf(singly(slices.DeleteFunc(slices.Clone(all), other)))
+	rows := rowsOf(oneGroupEach(slices.DeleteFunc(slices.Clone(all), other)))
 	for {
 		n := min(len(rows), hotline.MaxDeskDuties)
 		if err := send(&Reply{Duties: &DutiesView{Rows: rows[:n]}}); err != nil || n == len(rows) {
@@ -121,7 +123,7 @@ func (r *DutiesRequest) Answer(all []DutyView, send func(*Reply) error) error {
 	}
 }
 
-// queue is what like duties have in common.
+// queue is the key under which duties count as similar.
 type queue struct {
 	class      hotline.Duty
 	peer       hotline.Party
@@ -139,7 +141,7 @@ type group struct {
 	turn     int // rows of the same queue that come before it
 }
 
-func singly(list []DutyView) []group {
+func oneGroupEach(list []DutyView) []group {
 	groups := make([]group, len(list))
 	for i := range list {
 		groups[i].duties = list[i : i+1]
@@ -167,7 +169,8 @@ func rowsOf(groups []group) []DutyRow {
 	return rows
 }
 
-// split divides a list by a key, keeping the order within each part and of the parts' first duties.
+// split groups a list by key. It preserves the order within each group, and orders the groups by
+// their first duty.
 func split[K comparable](list []DutyView, key func(*DutyView) K) (parts [][]DutyView) {
 	index := map[K]int{}
 	for i := range list {
@@ -195,7 +198,7 @@ func fold(all []DutyView) (groups []group) {
 			if part[0].Case != nil && len(part) >= foldCase {
 				rows = append(rows, group{duties: part})
 			} else {
-				rows = append(rows, singly(part)...)
+				rows = append(rows, oneGroupEach(part)...)
 			}
 		}
 		if len(rows) >= foldOwn || like[0].Peer != "" && len(rows) >= foldSender {
@@ -206,8 +209,8 @@ func fold(all []DutyView) (groups []group) {
 	return groups
 }
 
-// inTurns sorts rows by status and precedence, then takes one of each queue in turn, newest first.
-func inTurns(groups []group) []group {
+// interleave sorts rows by status and precedence, then round-robin across queues, newest first.
+func interleave(groups []group) []group {
 	urgency := func(g group) hotline.Urgency { return g.duties[0].Urgency() }
 	slices.SortStableFunc(groups, func(a, b group) int { return urgency(a).Compare(urgency(b)) })
 	turns := map[queue]int{}

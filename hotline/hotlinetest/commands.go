@@ -20,8 +20,7 @@ import (
 type PrintedCommand struct {
 	Place string // file and line
 	Line  string // without the program
-	// true: a line to type unchanged; false: a sentence that names the command, perhaps without its
-	// arguments
+	// a complete line to type, as opposed to a mention in a sentence, which may lack arguments
 	Whole bool
 }
 
@@ -71,8 +70,8 @@ func newFinder(program string) *finder {
 	}
 }
 
-// inText finds command lines in a text that begins at a line of a file. In Markdown a line of its
-// own is a command only in a code block; in any other text it is set in.
+// inText finds command lines in text, which starts at line first of the file. A command on a line
+// of its own must be in a code block in Markdown, and indented in other text.
 func (f *finder) inText(path string, first int, text string, markdown bool) (list []PrintedCommand) {
 	fenced := false
 	for i, line := range strings.Split(text, "\n") {
@@ -121,7 +120,7 @@ func (f *finder) inGo(path string, source []byte) (list []PrintedCommand, err er
 	return list, nil
 }
 
-// textOf returns the text of a string, or of a sum with a string in it.
+// textOf returns the text of a string literal, or of a concatenation that contains one.
 func textOf(e ast.Expr) (string, bool) {
 	switch e := e.(type) {
 	case *ast.BasicLit:
@@ -186,7 +185,8 @@ func (p *PrintedCommand) Try(root *cobra.Command) error {
 	return nil
 }
 
-// named matches the words for an id or a key in printed commands, and shell variables for them.
+// named matches the placeholders and shell variables that stand for an id or a key in printed
+// commands.
 var named = regexp.MustCompile(`^(\$?(ID|CASE|ALERT|DRAFT|KEY|HIT|STATEMENT|REQUEST|QUESTION)|%s|%[sv])$`)
 
 // format matches the name of a file format that begins with the program's name: hotline pair

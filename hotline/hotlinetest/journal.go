@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Journal is a party's log without a ledger's decisions: it logs and numbers any statement, and
-// makes valid tenders and receipts. Tests use it as the honest peer of a ledger.
+// Journal is a party's log without the ledger's rules: it logs and numbers any statement, and makes
+// valid tenders and receipts. Tests use it as an honest peer of the ledger under test.
 type Journal struct {
 	Party      *Party
 	Generation uint64
@@ -66,7 +66,7 @@ type Delivery struct {
 	Index     uint64 // of the sender's entry
 }
 
-// Send logs an own statement with the next sequence number for each addressee, and returns its
+// Send logs a local statement with the next sequence number for each addressee, and returns its
 // delivery.
 func (j *Journal) Send(st *hotline.Statement, at hotline.Time) *Delivery {
 	sent := &hotline.Sent{Directory: j.Party.Number, Convention: j.Party.Convention.Version,
@@ -96,7 +96,7 @@ func (j *Journal) Receive(d *Delivery, at hotline.Time) []byte {
 		Sequence: sender.Sent.SequenceFor(j.Party.Code), Salt: salt}})
 }
 
-// SentScope returns the scope of an own statement: its case with all parties concerned, the pair,
+// SentScope returns the scope of a local statement: its case with all parties concerned, the pair,
 // or common for a statement about the whole party.
 func SentScope(st *hotline.Statement) hotline.Scope {
 	h := &st.Header

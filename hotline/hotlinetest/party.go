@@ -1,10 +1,10 @@
-// Package hotlinetest makes parties, conventions, directories, statements, tenders and receipts for
-// tests. Start with NewParty. Every key comes from a seed, so the same names give the same keys,
-// ids of documents and fingerprints. Sealed bodies differ from run to run, unless the test fixes
-// the global randomness (testing/cryptotest).
+// Package hotlinetest builds parties, conventions, directories, statements, tenders and receipts
+// for tests. Start with [NewParty]. Every key is derived from a seed, so the same names give the
+// same keys, document ids and fingerprints. Sealed bodies differ from run to run unless the test
+// fixes the global randomness (testing/cryptotest).
 //
-// No function here checks the test's input: a function that cannot do its work panics, since the
-// test is at fault. Only tests import this package.
+// Functions here panic on invalid input, since that is a bug in the test. Only tests import this
+// package.
 package hotlinetest
 
 import (
@@ -58,7 +58,8 @@ type Party struct {
 	Convention *hotline.SignedConvention
 	// Number is the directory number in the party's statements, 1 at first.
 	Number uint64
-	// OfficersOnly makes the party one without a log: Page has its officers alone (SPEC §5.5).
+	// OfficersOnly makes this a party without a log, whose directory lists only officers (SPEC
+	// §5.5).
 	OfficersOnly bool
 
 	seed  string
@@ -108,12 +109,12 @@ func NewParty(code hotline.Party, seed string) *Party {
 	return p
 }
 
-// Seed returns the seed of the key for a place of this party.
+// Seed returns the seed of this party's key with the given name.
 func (p *Party) Seed(place string) [keys.SeedSize]byte {
 	return sha256.Sum256([]byte("hotlinetest/" + p.seed + "/" + string(p.Code) + "/" + place))
 }
 
-// Key returns the private key for a place of this party, and adds it to the held keys.
+// Key returns this party's private key with the given name, and adds it to the held keys.
 func (p *Party) Key(alg keys.Algorithm, place string) *keys.Private {
 	key := must(keys.FromSeed(alg, p.Seed(place)))
 	p.Hold(key)
@@ -164,7 +165,7 @@ func (p *Party) Peer(code hotline.Party) *Party {
 	return q
 }
 
-// Terms returns a shipped profile.
+// Terms returns the terms of a built-in profile.
 func Terms(profile string) hotline.Terms {
 	t, ok := hotline.Profile(profile)
 	if !ok {
@@ -238,7 +239,7 @@ func Amend(before *hotline.SignedConvention, c *hotline.Convention, signers ...*
 	return signed
 }
 
-// Page returns the content of the party's directory with a number, unsigned.
+// Page returns the party's unsigned directory with the given number.
 func (p *Party) Page(number uint64) *hotline.Directory {
 	if p.OfficersOnly {
 		return p.pageWithoutLog(number)
@@ -298,15 +299,15 @@ func (p *Party) Possession(d *hotline.Directory) [][]byte {
 	return list
 }
 
-// SignDirectory signs a page with the root key under the party's convention, with new proofs of
-// Possession. It verifies nothing.
+// SignDirectory adds new proofs of possession to d and signs it with the root key under the party's
+// convention. It verifies nothing.
 func (p *Party) SignDirectory(d *hotline.Directory) []byte {
 	proved := *d
 	proved.Possession = p.Possession(d)
 	return p.SignPage(&proved)
 }
 
-// SignPage signs a page like SignDirectory, but keeps the proofs in the page.
+// SignPage is like SignDirectory, but keeps the proofs of possession already in d.
 func (p *Party) SignPage(d *hotline.Directory) []byte {
 	h := hotline.DirectoryHeader(d, p.Convention.ID, p.Convention.Version, p.Root.Public())
 	return must(hotline.Sign(h, hotline.MustMarshal(d), p.Root))
@@ -324,7 +325,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// Introduce lets p seal to q, and q to p, without a convention of both.
+// Introduce lets p and q seal to each other without a shared convention.
 func (p *Party) Introduce(q *Party) {
 	p.peers[q.Code], q.peers[p.Code] = q, p
 }

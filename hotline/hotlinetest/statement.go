@@ -48,7 +48,7 @@ func Answers(list ...bool) Option { return func(h *hotline.Header) { h.Answers =
 // Disposes sets the disposition.
 func Disposes(d hotline.Disposition) Option { return func(h *hotline.Header) { h.Disposition = d } }
 
-// Cause sets the cause of a group's statement: 1 + index of the own entry that requires the
+// Cause sets the cause of a group's statement: 1 + index of the local entry that requires the
 // statement.
 func Cause(c uint64) Option { return func(h *hotline.Header) { h.Cause = c } }
 
@@ -90,7 +90,7 @@ func (p *Party) Seal(h *hotline.Header, body []byte) []byte {
 	return payload
 }
 
-// Make returns a statement signed by the given signers as its authors, sealed if its kind demands
+// Make returns a statement signed by the given signers as its authors, sealed if its kind requires
 // it.
 func (p *Party) Make(h hotline.Header, body hotline.Body, signers ...keys.Signer) *hotline.Statement {
 	h.Authors = nil
@@ -249,7 +249,7 @@ func (p *Party) Escalation(issued hotline.Time, of *hotline.Statement, cause uin
 		&hotline.Escalation{Due: issued, Office: "director"})
 }
 
-// NonDelivery returns a record that no receipt for an own statement came from to.
+// NonDelivery returns a record that no receipt for a local statement came from to.
 func (p *Party) NonDelivery(issued hotline.Time, of *hotline.Statement, to hotline.Party, cause uint64,
 	options ...Option) *hotline.Statement {
 	all := append([]Option{about(of), Cause(cause), Reason(hotline.CodeNoReceipt)}, options...)

@@ -226,8 +226,8 @@ func (s *story) log(m *member, st *hotline.Statement, a args) {
 	s.w.log(m, st, at, sent, scope, generation)
 }
 
-// again writes a statement into the log of a rogue once more, under the next sequence, and gives
-// the tender of this second place a name: again q1 tender=q1b seq=9 generation=2.
+// again writes a statement into the log of a rogue once more, under the next sequence number, and
+// gives the tender of this second place a name: again q1 tender=q1b seq=9 generation=2.
 func (s *story) again(m *member, a args) {
 	st := s.w.st(a.word(0))
 	first := m.tenders[st.ID]

@@ -13,7 +13,7 @@ import (
 
 // TestAmendmentsDecideAlike is TestInvariants with a convention that is amended again and again:
 // terms end and begin, a party only observes for a while, and clocks that an amendment ended are
-// passed over.
+// skipped.
 func TestAmendmentsDecideAlike(t *testing.T) {
 	play(t, "15", func(g *game) {
 		for range rapid.IntRange(10, 50).Draw(g.T, "steps") {

@@ -6,9 +6,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file ends duties that an amendment made obsolete: their term is gone (SPEC §6.12), or the
-// party on the other side has left or only observes now, so that the duty cannot be done and is no
-// longer owed (SPEC §6.3 rules 12 and 13).
+// This file ends duties that an amendment made obsolete: either their term was removed (SPEC
+// §6.12), or the other party has left or become an observer (SPEC §6.3 rules 12 and 13).
 
 // takesPart reports whether p exchanges statements by the convention in force at t.
 func (s *State) takesPart(p hotline.Party, t hotline.Time) bool {
@@ -18,13 +17,13 @@ func (s *State) takesPart(p hotline.Party, t hotline.Time) bool {
 // awaitsPeer reports whether a duty waits for the peer.
 func awaitsPeer(d *Duty) bool { return d.Class == hotline.DutyDeliver || d.Class.Provisional() }
 
-// lacksCounterpart reports whether a duty has no counterpart by the convention in force at t: no
-// party to which it is owed, or from which the awaited statement may still come.
+// lacksCounterpart reports whether the other side of a duty is gone under the convention in force
+// at t: there is no party left to owe it to, or to expect the awaited statement from.
 func (s *State) lacksCounterpart(d *Duty, t hotline.Time) bool {
 	switch {
 	case d.Class == hotline.DutyAlert:
 		k := s.caseOf(d.Case)
-		return k != nil && len(s.takingPart(k.named(d.Subject).Untold, t)) == 0
+		return k != nil && len(s.takingPart(k.notifiableByID(d.Subject).Untold, t)) == 0
 	case d.Class == hotline.DutyRatify:
 		alert := s.caseOf(d.Case).statement(d.Subject)
 		return alert != nil && !slices.ContainsFunc(alert.To, func(p hotline.Party) bool { return s.takesPart(p, t) })
@@ -34,14 +33,15 @@ func (s *State) lacksCounterpart(d *Duty, t hotline.Time) bool {
 	return d.Peer != "" && !s.takesPart(d.Peer, t)
 }
 
-// endedByAmendment reports whether an amendment ended the duty before its next clock. Such a clock
-// makes no entry. A replay knows only its due time, so nothing else may decide.
+// endedByAmendment reports whether an amendment ended the duty before its next clock, which then
+// makes no entry. The answer may depend only on the clock's due time, because a replay knows
+// nothing else.
 func (s *State) endedByAmendment(d *Duty) bool {
 	clock := &d.Clocks[d.Next]
 	c := s.Convention(clock.Due)
 	switch d.Class {
 	case hotline.DutyLineTest, hotline.DutyLineReply:
-		return false // their only clock ends them
+		return false // these duties end when their only clock fires
 	case hotline.DutyLineAnswered, hotline.DutyLineHeard:
 		return !s.testsLine(c, d.Peer) || c.Terms.LineAlarm == 0
 	case hotline.DutyWatchTest:
@@ -51,21 +51,21 @@ func (s *State) endedByAmendment(d *Duty) bool {
 	case hotline.DutyAlert:
 		return d.Overdue && s.lacksCounterpart(d, clock.Due)
 	case hotline.DutyAcknowledge:
-		// before the deadline it wakes the officers who must read the statement
+		// clocks before the deadline still wake the officers who must read the statement
 		return clock.Permille >= hotline.Deadline && s.lacksCounterpart(d, clock.Due)
 	}
-	if awaitsPeer(d) { // up to the deadline: a missing answer stays on the record
+	if awaitsPeer(d) { // keep waiting until the deadline, so that a missing answer is recorded
 		return (d.Overdue || d.Class.Provisional() && !s.takesPart(s.self, clock.Due)) &&
 			s.lacksCounterpart(d, clock.Due)
 	}
 	return s.lacksCounterpart(d, clock.Due)
 }
 
-// replaceEnded drops a duty that an amendment ended and opens its replacement under the later
-// version of the convention. Here too, only the due time of the clock may decide.
+// replaceEnded drops a duty that an amendment ended and opens its replacement under the new version
+// of the convention. Like endedByAmendment, it may depend only on the clock's due time.
 func (r *run) replaceEnded(d *Duty) {
 	then := &run{s: r.s, c: r.c, t: d.Clocks[d.Next].Due, res: r.res}
-	r.passWithoutEntry(then.t)
+	r.advanceWithoutEntry(then.t)
 	r.s.cancel(d)
 	switch d.Class {
 	case hotline.DutyLineAnswered, hotline.DutyLineHeard:
@@ -73,18 +73,18 @@ func (r *run) replaceEnded(d *Duty) {
 	case hotline.DutyWatchTest:
 		then.scheduleWatchTest(r.s.pairs[d.Peer])
 	case hotline.DutyContacts:
-		then.confirmContacts()
+		then.scheduleContactCheck()
 	}
 }
 
-// sameAddressees reports whether a list holds the addressees of an own statement, or all of them
-// that take part at t: a party that has left must not keep a statement from the others (SPEC §4.4,
+// sameAddressees reports whether to lists the addressees of a local statement, or all of them that
+// still take part at t. A party that has left must not block a follow-up to the others (SPEC §4.4,
 // §4.21).
 func (s *State) sameAddressees(to []hotline.Party, what *Known, t hotline.Time) bool {
 	return slices.Equal(to, what.To) || slices.Equal(to, s.takingPart(what.To, t))
 }
 
-// earlierAddressees returns the addressees of the statement that an own retraction or ratification
+// earlierAddressees returns the addressees of the statement that a local retraction or ratification
 // is about. The scope of the new statement names them all (SPEC §7.3).
 func (s *State) earlierAddressees(h *hotline.Header) []hotline.Party {
 	if h.Kind != hotline.KindRetract && h.Kind != hotline.KindRatification {
@@ -96,8 +96,8 @@ func (s *State) earlierAddressees(h *hotline.Header) []hotline.Party {
 	return nil
 }
 
-// endObsolete ends duties without a counterpart and without a clock left when another version of
-// the convention comes into force. Other such duties end with their next clock.
+// endObsolete runs when a new version of the convention comes into force. It ends the duties whose
+// other side is gone and whose clocks have all fired. Those with a clock left end when it fires.
 func (r *run) endObsolete() {
 	s := r.s
 	c := s.Convention(r.t)
@@ -105,7 +105,7 @@ func (r *run) endObsolete() {
 		return
 	}
 	s.amendedTo = c.Version
-	r.passWithoutEntry(min(r.t, c.ValidFrom))
+	r.advanceWithoutEntry(min(r.t, c.ValidFrom))
 	for _, d := range s.OpenDuties() {
 		if d.Next == len(d.Clocks) && s.lacksCounterpart(d, r.t) {
 			s.cancel(d)

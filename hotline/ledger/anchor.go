@@ -7,11 +7,11 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// An anchor stands beside an own statement. It holds the cosignatures that witnesses gave to this
-// log shortly before (SPEC §7.13). No statement waits for an anchor.
+// An anchor is logged with a local statement. It holds the cosignatures that witnesses gave this
+// log shortly before (SPEC §7.13). Anchors are optional and never delay a statement.
 
-// anchor returns the anchor of the command if it fits this log, or nil.
-func (r *run) anchor() []byte {
+// validAnchor returns the command's anchor if it is valid for this log, or nil.
+func (r *run) validAnchor() []byte {
 	s := r.s
 	if len(r.c.Anchor) == 0 {
 		return nil
@@ -35,8 +35,8 @@ func (s *State) NextAnchor() hotline.Time {
 	return s.anchored + hotline.Time(hotline.AnchorPause.Milliseconds())
 }
 
-// AtWork reports whether a case has an open duty or a draft waits at t: the next statement may need
-// a fresh anchor.
+// AtWork reports whether a case has an open duty or a draft is waiting at t. If so, a statement may
+// follow soon and need a fresh anchor.
 func (s *State) AtWork(t hotline.Time) bool {
 	if slices.ContainsFunc(s.working.Drafts, func(d DraftItem) bool { return d.Since >= t-window }) {
 		return true
@@ -49,8 +49,8 @@ func (s *State) AtWork(t hotline.Time) bool {
 	return false
 }
 
-// VerifyAnchor checks an anchor of the own log: one of its log keys signed it, and the line of each
-// known witness verifies.
+// VerifyAnchor checks an anchor of our log: one of our log keys must have signed it, and the
+// cosignature of each known witness must verify.
 func (j *Judge) VerifyAnchor(a *hotline.Anchor) error { return j.s.verifyAnchor(a) }
 
 func (s *State) verifyAnchor(a *hotline.Anchor) error {
@@ -62,9 +62,9 @@ func (s *State) verifyAnchor(a *hotline.Anchor) error {
 	return err
 }
 
-// verifyPeerAnchor checks the anchor in a sender's entry. The anchor is part of the tender, so the
-// refusal has the code of a tender. The lines of witnesses are not checked here: a witness must not
-// stop a statement (SPEC §7.13).
+// verifyPeerAnchor checks the anchor in a sender's entry. The tender covers the anchor, so errors
+// have CodeTender. Cosignatures are not checked, so that a faulty witness cannot block a statement
+// (SPEC §7.13).
 func verifyPeerAnchor(sender *hotline.SenderEntry, tender *hotline.Receipt, log keys.Public) error {
 	a, err := hotline.ParseAnchor(sender.Sent.Anchor)
 	if err != nil {

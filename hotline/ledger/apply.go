@@ -11,27 +11,27 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// run is one pass of Apply.
+// run holds the temporary state of one call to Apply.
 type run struct {
 	s        *State
 	c        *Command
 	t        hotline.Time // committed time of the command
-	unproven bool         // no majority backed the leader's time: t is the last permitted time
-	clock    bool         // a clock entry must stand before the first entry
+	unproven bool         // no quorum confirmed the leader's time, so t was capped
+	clock    bool         // a clock entry must be written before any other
 	res      *Result
 	newest   hotline.Entry // last entry made, without content
 	content  any           // its content
 	replays  bool          // a replay: entries go to made, unencoded and without salt
 	made     []made        // entries made by a replay
-	// sequences in the replayed entry: a projection cannot count them for hidden parties
+	// sequence numbers in the replayed entry; a projection cannot compute those of hidden parties
 	given []hotline.Sequence
 }
 
-// Apply decides one command and returns its entries and effects. All changes of the state come
-// through here. A refusal changes nothing, but the deadlines before the command still fire: a late
-// or refused command cannot hide an overdue duty (SPEC §6.1).
+// Apply executes one command and returns its entries and effects. It is the only way to change the
+// state. A refused command changes nothing, but deadlines that passed before it still fire, so a
+// late or refused command cannot hide an overdue duty (SPEC §6.1).
 //
-// Apply does not check signatures: call Verify first, before a proposal and in a replay.
+// Apply does not check signatures: call Verify first, both before proposing and in a replay.
 func (s *State) Apply(c *Command) *Result {
 	r := &run{s: s, c: c, res: &Result{First: s.size}}
 	r.apply()
@@ -41,7 +41,7 @@ func (s *State) Apply(c *Command) *Result {
 
 func (r *run) apply() {
 	if r.c.Type == Genesis {
-		r.refuseIf(r.genesis())
+		r.refuseIf(r.applyGenesis())
 		return
 	}
 	if r.s.self == "" {
@@ -56,36 +56,36 @@ func (r *run) apply() {
 	r.setTime()
 	r.fire()
 	r.s.forget(r.s.time)
-	r.refuseIf(r.do())
-	r.fire() // rungs at 0 permille of a duty that the command opened
+	r.refuseIf(r.dispatchCommand())
+	r.fire() // a duty that the command opened may have a rung that is due at once
 }
 
-func (r *run) do() error {
+func (r *run) dispatchCommand() error {
 	switch r.c.Type {
 	case Submit:
 		return r.submit()
 	case Receive:
 		return r.receive()
 	case Receipt:
-		return r.receipt()
+		return r.applyReceipt()
 	case Tick:
 		return nil
 	case Members:
-		return r.members()
+		return r.applyMembers()
 	case Rules:
-		return r.rules()
+		return r.applyRules()
 	case Document:
-		return r.document()
+		return r.applyDocument()
 	case Paged:
-		return r.paged()
+		return r.applyPaged()
 	case Witness:
-		return r.witness()
+		return r.applyWitness()
 	case Bring:
-		return r.bring()
+		return r.applyBring()
 	case Hand:
-		return r.hand()
+		return r.applyHand()
 	case Hit, Dismiss, Draft, Cosign, Suspend:
-		return r.work()
+		return r.applyToWorkingState()
 	}
 	return hotline.Refuse(hotline.CodeInternal,
 		"command type %d is unknown to version %d of the rules: update this node", uint64(r.c.Type), r.s.rules)
@@ -104,8 +104,8 @@ func (r *run) refuseIf(err error) {
 }
 
 // setTime sets the committed time of the command (SPEC §6.1). Committed time never goes back, and
-// passes the last time backed by a majority by at most MaxClockStep. A larger step needs clock
-// readings of a majority; without them the command gets the last permitted time.
+// runs at most MaxClockStep ahead of the last time that a quorum confirmed. A larger step needs
+// clock readings from a quorum; without them the time is capped.
 func (r *run) setTime() {
 	s := r.s
 	r.t = max(r.c.Time, s.time, s.passed)
@@ -113,7 +113,7 @@ func (r *run) setTime() {
 	if r.t <= limit {
 		return
 	}
-	if s.readingsBack(r.c.Readings, r.t) {
+	if s.quorumConfirms(r.c.Readings, r.t) {
 		r.clock = true
 		return
 	}
@@ -121,10 +121,11 @@ func (r *run) setTime() {
 	r.unproven = true
 }
 
-// readingsBack reports whether a majority of the voters read a clock within MaxClockSkew of t.
-func (s *State) readingsBack(readings []hotline.Reading, t hotline.Time) bool {
+// quorumConfirms reports whether the clock readings of a quorum of voters are within MaxClockSkew
+// of t.
+func (s *State) quorumConfirms(readings []hotline.Reading, t hotline.Time) bool {
 	if (&hotline.Clock{Readings: readings}).Validate() != nil {
-		return false // such readings cannot stand in an entry
+		return false // invalid readings could not be logged
 	}
 	skew := hotline.Time(hotline.MaxClockSkew.Milliseconds())
 	agree := map[string]bool{}
@@ -136,13 +137,13 @@ func (s *State) readingsBack(readings []hotline.Reading, t hotline.Time) bool {
 	return len(agree) > len(s.voters)/2
 }
 
-// AtLimit reports whether t is the last permitted time without readings. A command with this time
-// may have been decided later.
+// AtLimit reports whether t is the cap on committed time that applies without clock readings. A
+// command with this time may really have happened later.
 func (s *State) AtLimit(t hotline.Time) bool {
 	return t == s.backed+hotline.Time(hotline.MaxClockStep.Milliseconds())
 }
 
-// NeedsReadings reports whether a command at t needs clock readings of a majority.
+// NeedsReadings reports whether a command at t needs clock readings from a quorum.
 func (s *State) NeedsReadings(t hotline.Time) bool {
 	return max(t, s.passed) > s.backed+hotline.Time(hotline.MaxClockStep.Milliseconds())
 }
@@ -163,9 +164,10 @@ func (r *run) writeReadings() {
 	}
 }
 
-// passWithoutEntry notes a change at t that makes no entry. Later commands may not go back behind
-// t, even without readings. So the readings that permit t are written down.
-func (r *run) passWithoutEntry(t hotline.Time) {
+// advanceWithoutEntry records that the state changed at t although no entry was made. Later
+// commands may not have an earlier time, even without readings, so the readings that justify t are
+// logged now.
+func (r *run) advanceWithoutEntry(t hotline.Time) {
 	if r.s.NeedsReadings(t) {
 		r.writeReadings()
 	}
@@ -187,9 +189,8 @@ func (r *run) append(t hotline.EntryType, scope hotline.Scope, cause hotline.Cau
 	r.newest.Salt = r.salt(index)
 	b, err := hotline.EncodeEntry(t, r.t, r.newest.Salt, scope, cause, content)
 	if err != nil {
-		// Every content is bounded before it reaches append (checkOutbox does so for statements).
-		// An entry without an encoding is a fault of this program, and a log without the entry
-		// would be wrong.
+		// Sizes are checked before this point (for statements, in checkOutbox), so an encoding
+		// error is a bug. Going on without the entry would corrupt the log.
 		panic("ledger: entry cannot be made: " + err.Error())
 	}
 	if r.s.tree != nil {
@@ -199,8 +200,8 @@ func (r *run) append(t hotline.EntryType, scope hotline.Scope, cause hotline.Cau
 	return index
 }
 
-// salt returns an HMAC under the command's seed, which no entry shows. So a leaf hash reveals
-// nothing about its leaf.
+// salt derives an entry's salt by HMAC from the command's seed, which is never logged. The salt
+// keeps a leaf hash from revealing anything about its leaf.
 func (r *run) salt(index uint64) (salt [16]byte) {
 	m := hmac.New(sha256.New, r.c.Seed)
 	var b [8]byte
@@ -210,9 +211,9 @@ func (r *run) salt(index uint64) (salt [16]byte) {
 	return salt
 }
 
-// placed puts the newest entry into the result, with the root and path of the tree at exactly this
-// size. A tender or receipt needs them.
-func (r *run) placed(id hotline.ID, index uint64) {
+// setResultEntry stores the newest entry in the result, with the tree's root and inclusion path at
+// exactly this size, as needed for a tender or receipt.
+func (r *run) setResultEntry(id hotline.ID, index uint64) {
 	entry := r.newest
 	r.res.ID, r.res.Index, r.res.Placed = id, index, true
 	r.res.Entry, r.res.Content = &entry, r.content
@@ -223,7 +224,7 @@ func (r *run) placed(id hotline.ID, index uint64) {
 
 func (r *run) effect(e Effect) { r.res.Effects = append(r.res.Effects, e) }
 
-func (r *run) genesis() error {
+func (r *run) applyGenesis() error {
 	s, g := r.s, r.c.Genesis
 	switch {
 	case s.self != "":
@@ -244,7 +245,7 @@ func (r *run) genesis() error {
 	return nil
 }
 
-func (r *run) members() error {
+func (r *run) applyMembers() error {
 	v := slices.Clone(r.c.Voters)
 	slices.Sort(v)
 	v = slices.Compact(v)
@@ -260,7 +261,7 @@ func (r *run) members() error {
 	return nil
 }
 
-func (r *run) rules() error {
+func (r *run) applyRules() error {
 	if r.c.Rules <= r.s.rules || r.c.Rules > RulesVersion {
 		return hotline.Refuse(hotline.CodeOldNumber,
 			"version %d of the rules cannot follow version %d, or is newer than version %d of this program",

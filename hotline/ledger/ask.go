@@ -8,8 +8,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Ask is a request to the group to sign a statement. Apply cannot sign: the leader builds the
-// statement and submits it with the entry as its cause. Apply accepts the first one (SPEC §6.8).
+// Ask is a request that the group sign a statement, since Apply cannot sign. The leader builds the
+// statement and submits it, citing the requesting entry as its cause. Apply accepts only the first
+// such statement (SPEC §6.8).
 type Ask struct {
 	Kind       hotline.Kind
 	Cause      uint64 // index of the entry that made the request
@@ -26,8 +27,8 @@ type Ask struct {
 	Reason   hotline.Code
 	Sequence uint64
 	Source   uint64       // for an automatic alert: index of the assessment's entry
-	Answered uint64       // 1 + index of the statement
-	Until    hotline.Time // an answered or overtaken ask is remembered until then; 0: it is open
+	Answered uint64       // 1 + index of the statement that answered the ask
+	Until    hotline.Time // when an answered or superseded ask is forgotten; 0 while it is open
 }
 
 type askKey struct {
@@ -39,10 +40,10 @@ func compareAsks(a, b *Ask) int {
 	return cmp.Or(cmp.Compare(a.Cause, b.Cause), cmp.Compare(a.Kind, b.Kind))
 }
 
-// ask opens a request to the group.
+// ask requests that the group sign a statement.
 func (r *run) ask(a *Ask) {
 	if a.Kind == hotline.KindLineTest || a.Kind == hotline.KindWatchTest {
-		r.overtaken(a)
+		r.supersedeTestAsk(a)
 	}
 	r.s.addAsk(a)
 	now := a.clone()
@@ -51,15 +52,15 @@ func (r *run) ask(a *Ask) {
 		Precedence: a.Precedence, Status: a.Status, Ask: now})
 }
 
-// clone returns a copy for callers that do not hold the state.
+// clone returns a copy that can be used without holding the state.
 func (a *Ask) clone() *Ask {
 	c := *a
 	return &c
 }
 
-// overtaken closes the ask for the last test of a kind when the next test is due. A leader may be
+// supersedeTestAsk closes the ask for the previous test when the next one is due. A leader may be
 // about to submit the old test, so the ask is remembered for a while, like an answered one.
-func (r *run) overtaken(next *Ask) {
+func (r *run) supersedeTestAsk(next *Ask) {
 	s := r.s
 	for key, a := range s.openAsks {
 		if a.Kind == next.Kind && a.To[0] == next.To[0] {
@@ -76,7 +77,7 @@ func (s *State) addAsk(a *Ask) {
 	s.asks[key] = a
 	if a.Until == 0 && s.openAsks[key] == nil {
 		s.openAsks[key] = a
-		if a.answers() {
+		if a.isPeerDriven() {
 			s.openAnswers[a.To[0]]++
 		}
 	}
@@ -88,7 +89,7 @@ func (s *State) closeAsk(a *Ask) {
 		return
 	}
 	delete(s.openAsks, key)
-	if a.answers() {
+	if a.isPeerDriven() {
 		s.openAnswers[a.To[0]]--
 	}
 }
@@ -108,16 +109,16 @@ func (s *State) dropAsksAbout(kind hotline.Kind, re hotline.ID) {
 	s.dropAsks(func(a *Ask) bool { return a.Kind == kind && a.Re == re })
 }
 
-// answers reports whether the ask follows at once from a statement of the peer, which alone decides
-// the number of such asks.
-func (a *Ask) answers() bool {
+// isPeerDriven reports whether the ask is a direct response to a peer's statement. The peer
+// controls how many of these there are, so they have their own limit.
+func (a *Ask) isPeerDriven() bool {
 	return a.Kind == hotline.KindReject || a.Kind == hotline.KindLineReply
 }
 
-// checkAnswers refuses a statement that needs an answer of the group while too many answers to its
-// sender wait: the sender gives no receipts. Nothing is recorded. This is admission, which a replay
-// does not repeat (SPEC §6.8).
-func (r *run) checkAnswers(h *hotline.Header, reject error) error {
+// checkAnswerBacklog applies backpressure to a sender that gives no receipts: it refuses a
+// statement that needs an automatic answer while too many answers to that sender are pending.
+// Nothing is logged, and a replay skips this check (SPEC §6.8).
+func (r *run) checkAnswerBacklog(h *hotline.Header, reject error) error {
 	if r.replays || !h.Kind.Rules().Rejects || reject == nil && h.Kind != hotline.KindLineTest {
 		return nil
 	}
@@ -127,25 +128,26 @@ func (r *run) checkAnswers(h *hotline.Header, reject error) error {
 	return nil
 }
 
-// Asks returns copies of the asks to compose at t, by cause. Each peer gets as many as its outbox
-// has room for, oldest first; the others stay open. A new leader takes them up.
+// Asks returns copies of the asks that the leader should sign at t, ordered by cause. Each peer
+// gets as many as its outbox has room for, oldest first; the rest stay open. A new leader resumes
+// from this list.
 func (s *State) Asks(t hotline.Time) []*Ask {
 	room := map[roomKey]int{}
 	var now []*Ask
 	for _, a := range slices.SortedFunc(maps.Values(s.openAsks), compareAsks) {
-		if c := s.ready(a, t); c != nil && s.reserveRoom(room, c) {
+		if c := s.resolveAsk(a, t); c != nil && s.reserveRoom(room, c) {
 			now = append(now, c)
 		}
 	}
 	return now
 }
 
-// Ask returns the open ask of an entry for a kind at t. nil: it was answered, is no longer owed, or
-// has no room now.
+// Ask returns the open ask with this cause and kind at t. It returns nil if the ask was answered,
+// is no longer owed, or does not fit in the outbox now.
 func (s *State) Ask(cause uint64, kind hotline.Kind, t hotline.Time) *Ask {
 	a := s.openAsks[askKey{cause, kind}]
 	if a != nil {
-		a = s.ready(a, t)
+		a = s.resolveAsk(a, t)
 	}
 	if a == nil || !s.reserveRoom(map[roomKey]int{}, a) {
 		return nil
@@ -153,10 +155,10 @@ func (s *State) Ask(cause uint64, kind hotline.Kind, t hotline.Time) *Ask {
 	return a
 }
 
-// ready returns a copy of an ask with its addressees at t. nil: no addressee is left, or Apply
-// would refuse the statement because this party or an addressee has left or only observes (SPEC
-// §6.8).
-func (s *State) ready(a *Ask, t hotline.Time) *Ask {
+// resolveAsk returns a copy of an ask with its addressees at t. It returns nil if no addressee is
+// left, or if Apply would refuse the statement because this party or an addressee has left or
+// become an observer (SPEC §6.8).
+func (s *State) resolveAsk(a *Ask, t hotline.Time) *Ask {
 	now := a.clone()
 	now.To = s.addressees(a, t)
 	gone := len(s.takingPart(now.To, t)) < len(now.To)
@@ -166,22 +168,23 @@ func (s *State) ready(a *Ask, t hotline.Time) *Ask {
 	return now
 }
 
-// roomKey is a limit of a peer's outbox: for all statements, or for answers of the group.
+// roomKey selects one of the two limits on a peer's outbox: that on all statements, or that on the
+// group's automatic answers.
 type roomKey struct {
 	peer    hotline.Party
 	limit   int
 	answers bool
 }
 
-// reserveRoom reports whether Apply would find room for an ask after those before it. room holds
-// the places left.
+// reserveRoom takes outbox slots for an ask from room, the count of free slots, and reports whether
+// there were enough.
 func (s *State) reserveRoom(room map[roomKey]int, a *Ask) bool {
 	if a.Kind == hotline.KindAutomaticAlert {
 		return true
 	}
 	for _, p := range a.To {
 		keys := []roomKey{{p, outboxLimit(a.Precedence), false}}
-		if onlyAnswers(a.Kind) {
+		if isAutomaticAnswer(a.Kind) {
 			keys = append(keys, roomKey{p, hotline.AnswerPlaces, true})
 		}
 		for _, key := range keys {
@@ -210,9 +213,9 @@ func (s *State) roomOf(key roomKey) int {
 	return pair.room(key.limit)
 }
 
-// addressees returns the addressees of an ask at t. An automatic alert names every party without an
-// alert. It goes to those that take part at t: a party that has left does not stop it, and a party
-// that came back gets it (SPEC §4.8, §6.8).
+// addressees returns the addressees of an ask at t. An automatic alert is meant for every party not
+// yet alerted, but goes only to those that take part at t: a party that has left does not block it,
+// and one that came back gets it (SPEC §4.8, §6.8).
 func (s *State) addressees(a *Ask, t hotline.Time) []hotline.Party {
 	if a.Kind == hotline.KindAutomaticAlert {
 		return s.takingPart(a.To, t)
@@ -220,8 +223,8 @@ func (s *State) addressees(a *Ask, t hotline.Time) []hotline.Party {
 	return a.To
 }
 
-// takingPart returns the parties of a list that take part at t; none if this party does not (SPEC
-// §6.3 rule 12).
+// takingPart filters list to the parties that take part at t. It returns none if this party itself
+// does not (SPEC §6.3 rule 12).
 func (s *State) takingPart(list []hotline.Party, t hotline.Time) []hotline.Party {
 	if !s.takesPart(s.self, t) {
 		return nil
@@ -229,9 +232,9 @@ func (s *State) takingPart(list []hotline.Party, t hotline.Time) []hotline.Party
 	return slices.DeleteFunc(slices.Clone(list), func(p hotline.Party) bool { return !s.takesPart(p, t) })
 }
 
-// askAutomaticAlert asks for an automatic alert after the deadline to alert has passed: an officer
-// has signed that the case is NOTIFIABLE. Without the term, or with a reservation against it, only
-// the missed deadline is recorded.
+// askAutomaticAlert requests an automatic alert when a case that an officer signed as NOTIFIABLE
+// misses its deadline to alert. If the terms or a reservation rule out automatic alerts, only the
+// missed deadline is recorded.
 func (r *run) askAutomaticAlert(d *Duty, index uint64) {
 	s := r.s
 	k := s.caseOf(d.Case)
@@ -239,7 +242,7 @@ func (r *run) askAutomaticAlert(d *Duty, index uint64) {
 	if k == nil || !c.Terms.Automatic || c.Reserves(s.self, hotline.ReserveAutomaticAlert) {
 		return
 	}
-	n := k.named(d.Subject)
+	n := k.notifiableByID(d.Subject)
 	a := &Ask{Kind: hotline.KindAutomaticAlert, Cause: index, Case: d.Case, Re: d.Subject, To: slices.Clone(n.Untold),
 		Status: d.Status, Precedence: d.Precedence, Due: d.Deadline, Source: n.AssessedAt}
 	if len(s.addressees(a, r.t)) == 0 {
@@ -249,14 +252,14 @@ func (r *run) askAutomaticAlert(d *Duty, index uint64) {
 	r.ask(a)
 }
 
-// ownGroup checks a statement of the own group against its ask.
-func (r *run) ownGroup(st *hotline.Statement) (func(uint64), error) {
+// localGroupStatement checks a statement signed by our group against the ask that requested it.
+func (r *run) localGroupStatement(st *hotline.Statement) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	switch h.Kind {
 	case hotline.KindService, hotline.KindPassedOn:
 		return nil, nil
 	case hotline.KindUnreadable:
-		return r.ownUnreadable(st)
+		return r.localUnreadable(st)
 	}
 	a := s.asks[askKey{h.Cause - 1, h.Kind}]
 	switch {
@@ -274,18 +277,18 @@ func (r *run) ownGroup(st *hotline.Statement) (func(uint64), error) {
 		return nil, hotline.Refuse(hotline.CodeReference, "entry %d asks about another statement", a.Cause)
 	}
 	if h.Kind == hotline.KindAutomaticAlert {
-		if _, err := embedded(st); err != nil {
+		if _, err := embeddedAssessment(st); err != nil {
 			return nil, err
 		}
 	}
-	return func(index uint64) { r.answered(a, st, index) }, nil
+	return func(index uint64) { r.markAnswered(a, st, index) }, nil
 }
 
-func (r *run) answered(a *Ask, st *hotline.Statement, index uint64) {
+func (r *run) markAnswered(a *Ask, st *hotline.Statement, index uint64) {
 	s := r.s
 	key := askKey{a.Cause, a.Kind}
 	s.closeAsk(a)
-	if a.Until != 0 { // overtaken
+	if a.Until != 0 { // superseded by a later ask
 		s.closedAsks = slices.DeleteFunc(s.closedAsks, func(k askKey) bool { return k == key })
 	}
 	a.Answered, a.Until = index+1, r.t+window
@@ -293,7 +296,7 @@ func (r *run) answered(a *Ask, st *hotline.Statement, index uint64) {
 	switch a.Kind {
 	case hotline.KindAutomaticAlert:
 		if k := s.caseOf(a.Case); k != nil {
-			r.markTold(k, st.Header.To)
+			r.markAlerted(k, st.Header.To)
 			for _, p := range st.Header.To {
 				r.startReports(s.toPeer(k, p), st)
 			}
@@ -308,10 +311,10 @@ func (r *run) answered(a *Ask, st *hotline.Statement, index uint64) {
 	}
 }
 
-// ownUnreadable takes a notice that the body of a peer's statement does not open. Only the leader
-// can find this out, so there is no ask. The notice must name an accepted statement of its
-// addressee.
-func (r *run) ownUnreadable(st *hotline.Statement) (func(uint64), error) {
+// localUnreadable handles our notice that the body of a peer's statement cannot be decrypted. Only
+// the leader can detect this, so there is no ask. The notice must refer to a statement that we
+// accepted from its addressee.
+func (r *run) localUnreadable(st *hotline.Statement) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	key := askKey{h.Cause - 1, h.Kind}
 	if a := s.asks[key]; a != nil && a.Until >= r.t {

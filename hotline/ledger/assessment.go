@@ -6,24 +6,26 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file holds assessments and the duties to alert that follow (SPEC §4.2, §6.3 duty 2). An
-// assessment names at most MaxAddressees parties. Under suite 2 a case may have several NOTIFIABLE
-// assessments at a time, each for further parties and with a duty to alert of its own.
+// This file handles assessments and the duties to alert that follow from them (SPEC §4.2, §6.3 duty
+// 2). An assessment names at most MaxAddressees parties. Under suite 2 a case may have several
+// NOTIFIABLE assessments at once, each naming further parties and opening its own duty to alert.
 
-// Naming is a NOTIFIABLE assessment with an open duty to alert, beside the newest assessment.
+// Naming is a NOTIFIABLE assessment and the parties that it names. A case keeps one for each
+// earlier assessment whose duty to alert is still open.
 type Naming struct {
 	Assessment hotline.ID
 	AssessedAt uint64          // index of the assessment's entry
-	Untold     []hotline.Party // named and still without an alert
+	Untold     []hotline.Party // named but not yet alerted
 }
 
-// naming returns the NOTIFIABLE assessments of the case by age, with their parties to tell.
-func (c *Case) naming() []Naming {
+// notifiable returns the NOTIFIABLE assessments of the case, oldest first, each with the parties
+// still to alert.
+func (c *Case) notifiable() []Naming {
 	return append(slices.Clone(c.Earlier), Naming{c.Assessment, c.AssessedAt, c.Untold})
 }
 
-// named returns the assessment of the case with this id.
-func (c *Case) named(assessment hotline.ID) Naming {
+// notifiableByID returns the case's assessment with this id.
+func (c *Case) notifiableByID(assessment hotline.ID) Naming {
 	for _, n := range c.Earlier {
 		if n.Assessment == assessment {
 			return n
@@ -32,7 +34,7 @@ func (c *Case) named(assessment hotline.ID) Naming {
 	return Naming{c.Assessment, c.AssessedAt, c.Untold}
 }
 
-// setUntold replaces the parties to tell of the i-th assessment in the order of naming.
+// setUntold replaces the parties still to alert for element i of c.notifiable().
 func (c *Case) setUntold(i int, untold []hotline.Party) {
 	if i < len(c.Earlier) {
 		c.Earlier[i].Untold = untold
@@ -46,12 +48,14 @@ func (c *Case) alertDuty(assessment hotline.ID) *Duty {
 	return find(c.Duties, hotline.DutyAlert, assessment, "")
 }
 
-// assessment discharges the duty to assess. NOTIFIABLE opens the duty to alert, with a deadline no
-// later than AlertCap after the adoption of the detection. A new assessment is possible below the
-// threshold, and after every alert was retracted. If parties still wait for an alert then, it can
-// only be BELOW-THRESHOLD, which ends the duty to alert in the sight of every party (SPEC §6.9).
-// Under suite 2 it may also name further parties.
-func (r *run) assessment(st *hotline.Statement, k *Case) (func(uint64), error) {
+// localAssessment handles our assessment, which discharges the duty to assess. NOTIFIABLE opens the
+// duty to alert, due no later than AlertCap after the detection was adopted.
+//
+// A case may be reassessed after BELOW-THRESHOLD, or once every alert was retracted. If parties are
+// still waiting for an alert then, the verdict must be BELOW-THRESHOLD, which ends the duty to
+// alert where every party can see it (SPEC §6.9). Under suite 2 an assessment may also name further
+// parties.
+func (r *run) localAssessment(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	switch {
 	case k.ID.Party != s.self:
@@ -75,7 +79,7 @@ func (r *run) assessment(st *hotline.Statement, k *Case) (func(uint64), error) {
 	return func(index uint64) {
 		r.discharge(hotline.DutyAssess, k.Duties, k.ID.ID, "")
 		if h.Verdict == hotline.BelowThreshold {
-			r.assessedBelow(k)
+			r.endAlertDuties(k)
 		} else if k.alertDuty(k.Assessment) != nil {
 			k.Earlier = append(k.Earlier, Naming{k.Assessment, k.AssessedAt, k.Untold})
 		}
@@ -90,7 +94,7 @@ func (r *run) assessment(st *hotline.Statement, k *Case) (func(uint64), error) {
 		terms := &s.Convention(r.t).Terms
 		deadline := min(r.t+hotline.Time(terms.Alert.At(h.Precedence)), k.Opened+hotline.Time(terms.AlertCap))
 		id := k.ID
-		s.climb(&Duty{Class: hotline.DutyAlert, Subject: st.ID, Case: &id, Status: h.Status, Precedence: h.Precedence,
+		s.openWithLadder(&Duty{Class: hotline.DutyAlert, Subject: st.ID, Case: &id, Status: h.Status, Precedence: h.Precedence,
 			Opened: r.t, Deadline: deadline})
 	}, nil
 }
@@ -98,7 +102,7 @@ func (r *run) assessment(st *hotline.Statement, k *Case) (func(uint64), error) {
 // mayAssess refuses an assessment that the stage of its case does not permit.
 func (s *State) mayAssess(k *Case, h *hotline.Header) error {
 	further := s.mayNameFurther(k, h)
-	named := s.namedBefore(k, h)
+	named := s.alreadyNamed(k, h)
 	if further && len(named) == 0 {
 		return nil
 	}
@@ -119,18 +123,18 @@ func (s *State) mayAssess(k *Case, h *hotline.Header) error {
 	return nil
 }
 
-// mayNameFurther reports whether an assessment may name further parties at any time: suite 2
-// permits it.
+// mayNameFurther reports whether an assessment may add parties to notify at any stage of the case,
+// as suite 2 permits.
 func (s *State) mayNameFurther(k *Case, h *hotline.Header) bool {
 	return h.Verdict == hotline.Notifiable && k.Stage != Opened && h.ConventionVersion <= uint64(len(s.conventions)) &&
 		s.conventions[h.ConventionVersion-1].Suite >= hotline.Suite2
 }
 
-// namedBefore returns the parties of an assessment that have an alert in the case or wait for one.
-// In a part of a log, only the shown parties decide.
-func (s *State) namedBefore(k *Case, h *hotline.Header) (list []hotline.Party) {
+// alreadyNamed returns those parties of an assessment that were already alerted in the case or are
+// waiting for an alert. A projection considers only the visible parties.
+func (s *State) alreadyNamed(k *Case, h *hotline.Header) (list []hotline.Party) {
 	for _, p := range h.Notify {
-		waits := slices.ContainsFunc(k.naming(), func(n Naming) bool {
+		waits := slices.ContainsFunc(k.notifiable(), func(n Naming) bool {
 			return slices.Contains(n.Untold, p) && k.alertDuty(n.Assessment) != nil
 		})
 		if s.shows(p) && (waits || k.standingAlert(s.self, p) != nil) {
@@ -140,15 +144,15 @@ func (s *State) namedBefore(k *Case, h *hotline.Header) (list []hotline.Party) {
 	return list
 }
 
-// namesFurther reports whether an assessment only names parties that have no alert in the case and
-// wait for none, and may do so.
+// namesFurther reports whether an assessment names only new parties, neither alerted nor waiting
+// for an alert, and is allowed to.
 func (s *State) namesFurther(k *Case, h *hotline.Header) bool {
-	return s.mayNameFurther(k, h) && len(s.namedBefore(k, h)) == 0
+	return s.mayNameFurther(k, h) && len(s.alreadyNamed(k, h)) == 0
 }
 
-// assessedBelow ends every duty to alert of a case.
-func (r *run) assessedBelow(k *Case) {
-	for _, n := range k.naming() {
+// endAlertDuties ends every duty to alert in a case that was assessed as below the threshold.
+func (r *run) endAlertDuties(k *Case) {
+	for _, n := range k.notifiable() {
 		if d := k.alertDuty(n.Assessment); d != nil {
 			r.withdraw(d)
 		}
@@ -156,10 +160,10 @@ func (r *run) assessedBelow(k *Case) {
 	k.Stage, k.Untold, k.Earlier = BelowThreshold, nil, nil
 }
 
-// checkVerdict holds a verdict to the decision instrument of the convention version that the
-// officer answered (SPEC §6.11). An officer may say NOTIFIABLE where the instrument leaves it open,
-// but never BELOW-THRESHOLD where it says notifiable. A refusal does no harm: the officer answers
-// again while the clock runs on.
+// checkVerdict checks a verdict against the decision instrument of the convention version that the
+// officer used (SPEC §6.11). An officer may choose NOTIFIABLE where the instrument leaves it open,
+// but never BELOW-THRESHOLD where it says notifiable. After a refusal the officer can simply answer
+// again; the deadline keeps running.
 func (s *State) checkVerdict(h *hotline.Header) error {
 	c := s.conventions[h.ConventionVersion-1]
 	yes := uint64(0)
@@ -187,21 +191,21 @@ func (s *State) checkVerdict(h *hotline.Header) error {
 	return nil
 }
 
-// markTold removes parties from the lists of those without an alert, and ends each duty to alert
-// that is done.
-func (r *run) markTold(k *Case, to []hotline.Party) {
+// markAlerted removes parties from the lists of those still to alert, and discharges each duty to
+// alert that is now complete.
+func (r *run) markAlerted(k *Case, to []hotline.Party) {
 	k.Stage = Tendered
-	for i, n := range k.naming() {
+	for i, n := range k.notifiable() {
 		n.Untold = slices.DeleteFunc(n.Untold, func(p hotline.Party) bool { return slices.Contains(to, p) })
 		k.setUntold(i, n.Untold)
-		r.told(k, n)
+		r.dischargeIfAllAlerted(k, n)
 	}
 	k.Earlier = slices.DeleteFunc(k.Earlier, func(n Naming) bool { return k.alertDuty(n.Assessment) == nil })
 }
 
-// told ends the duty to alert after an assessment if no party is left to tell. After the deadline,
-// a party that no longer takes part does not keep the duty open (SPEC §6.3).
-func (r *run) told(k *Case, n Naming) {
+// dischargeIfAllAlerted ends an assessment's duty to alert if no party is left to alert. After the
+// deadline, a party that no longer takes part does not keep the duty open (SPEC §6.3).
+func (r *run) dischargeIfAllAlerted(k *Case, n Naming) {
 	left := n.Untold
 	if d := k.alertDuty(n.Assessment); d != nil && d.Overdue {
 		left = r.s.takingPart(left, r.t)

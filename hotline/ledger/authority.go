@@ -18,8 +18,8 @@ func revokedSince(st *hotline.Statement, newest *hotline.SignedDirectory) bool {
 	return false
 }
 
-// checkVersion accepts a statement's version of the convention if it was in force where and when
-// the statement was logged, or is the one before during the overlap.
+// checkVersion accepts convention version v in a statement if v was in force in the sender's log at
+// t, or is the previous version and the overlap has not ended.
 func (s *State) checkVersion(v, inForce uint64, t hotline.Time) error {
 	if inForce == 0 || inForce > uint64(len(s.conventions)) {
 		return hotline.Refuse(hotline.CodeConvention, "version %d of the convention is unknown here", inForce)
@@ -34,11 +34,11 @@ func (s *State) checkVersion(v, inForce uint64, t hotline.Time) error {
 }
 
 // Verify checks every signature and proof in a command against the known documents. It changes
-// nothing. The leader calls it before a proposal, the other nodes after the commit, an auditor
-// always. own returns the own statement behind a receipt.
+// nothing. The leader calls it before proposing, the other nodes after the commit, and an auditor
+// for every entry. own looks up the local statement that a receipt refers to.
 //
-// A failure leads to no signed reject: the sender is not proven. The caller answers with the code
-// and counts the failure.
+// A failure is not answered with a signed reject, because the sender is not authenticated. The
+// caller returns the code and counts the failure.
 func (s *State) Verify(c *Command, own func(index uint64) (*Own, error)) error {
 	switch c.Type {
 	case Submit, Draft:
@@ -88,7 +88,7 @@ func (s *State) verifyStatement(st *hotline.Statement) error {
 	if st.Header.Kind != hotline.KindAutomaticAlert {
 		return nil
 	}
-	inner, err := embedded(st)
+	inner, err := embeddedAssessment(st)
 	if err != nil {
 		return err
 	}
@@ -112,7 +112,7 @@ func (s *State) verifyReceive(c *Command) error {
 	if err != nil {
 		return err
 	}
-	// The statement comes before its tender, so that a damaged copy gets the right refusal.
+	// Verify the statement before its tender, so that a damaged copy gets the right error code.
 	if err := s.verifyStatement(st); err != nil {
 		return err
 	}
@@ -128,13 +128,13 @@ func (s *State) verifyReceive(c *Command) error {
 	return verifyPeerAnchor(sender, tender, d.Log)
 }
 
-// Own is an own statement with the data from which an addressee rebuilds its leaf.
+// Own is a local statement with the data from which an addressee rebuilds its leaf.
 type Own struct {
 	Statement *hotline.Statement
 	Sender    []byte // hotline.SenderEntry
 }
 
-// ReadOwn decodes the leaf of an own statement.
+// ReadOwn decodes the leaf of a local statement.
 func ReadOwn(raw []byte) (*Own, error) {
 	e, content, err := hotline.DecodeEntry(raw)
 	if err != nil {
@@ -156,7 +156,7 @@ func OwnOf(st *hotline.Statement, e *hotline.Entry, sent *hotline.Sent) *Own {
 	return &Own{st, hotline.MustMarshal(hotline.SenderEntryOf(e, sent))}
 }
 
-// OwnFrom returns a function that reads own statements from the leaves that entry returns.
+// OwnFrom returns a function that reads local statements from the leaves that entry returns.
 func OwnFrom(entry func(index uint64) ([]byte, error)) func(uint64) (*Own, error) {
 	return func(index uint64) (*Own, error) {
 		raw, err := entry(index)
@@ -198,8 +198,8 @@ func (s *State) verifyReceipt(c *Command, own func(uint64) (*Own, error)) error 
 	return last
 }
 
-// embedded returns the assessment that an automatic alert carries.
-func embedded(st *hotline.Statement) (*hotline.Statement, error) {
+// embeddedAssessment returns the assessment that an automatic alert carries.
+func embeddedAssessment(st *hotline.Statement) (*hotline.Statement, error) {
 	body, err := st.OpenBody()
 	if err != nil {
 		return nil, err

@@ -7,21 +7,21 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// A backup leaves the group in the hands of a technician, who may not read the triage queue or the
-// drafts (SPEC §12). So both are sealed in its state.
+// Backups are handled by technicians, who may not read the triage queue or the drafts (SPEC §12),
+// so a backup holds both encrypted.
 
-// waiting is the sealed part of a backup.
+// waiting holds the triage queue and the drafts, the encrypted part of a backup.
 type waiting struct {
 	Hits   []hotline.Hit
 	Drafts []DraftItem
 }
 
-// errSealed refuses the state of a backup in place of a snapshot.
+// errSealed is returned when a backup's state is used as a snapshot without being opened first.
 var errSealed = errors.New("triage queue and drafts are sealed: open the backup first")
 
 // Backup returns a snapshot with the triage queue and the drafts sealed by seal.
 func (s *State) Backup(seal func([]byte) ([]byte, error)) ([]byte, error) {
-	im := s.image()
+	im := s.toSnapshot()
 	b, err := snapEncoder.Marshal(waiting{im.Working.Hits, im.Working.Drafts})
 	if err != nil {
 		return nil, err

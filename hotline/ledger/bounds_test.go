@@ -428,7 +428,8 @@ func TestAFullOutboxHoldsUpNoAutomaticAlert(t *testing.T) {
 		wantCode(t, "own", w.submit(a, st).Code, "")
 	}
 	a.state.FillOutbox("XB", hotline.MaxOutbox)
-	w.twins = 1 << 30 // the filled outbox uses sequences twice, so its snapshot has no unique order
+	// the filled outbox uses sequence numbers twice, so its snapshot has no unique order
+	w.twins = 1 << 30
 	w.now += hotline.Time((25 * time.Hour).Milliseconds())
 	w.must(a, &ledger.Command{Type: ledger.Tick})
 	asked := 0

@@ -4,19 +4,20 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file holds the decisions about parties without a log (SPEC §5.5). Envelopes bring and take
-// their statements.
+// This file handles statements to and from parties without a log, which travel in envelopes (SPEC
+// §5.5).
 
-// KeepsLog reports whether a party has nodes and a log, by its newest directory. A party without a
-// directory here counts as one that has.
+// KeepsLog reports whether a party has nodes and a log, according to its newest directory. It
+// returns true if no directory is known.
 func (s *State) KeepsLog(p hotline.Party) bool {
 	d := s.Directory(p)
 	return d == nil || d.KeepsLog()
 }
 
-// bring takes a statement of a party without a log. There is no sequence and no tender, so the id
-// decides whether the statement is new. A refusal makes no entry: the same envelope may come again.
-func (r *run) bring() error {
+// applyBring handles a statement from a party without a log. It has no sequence number or tender,
+// so duplicates are detected by id. A refusal makes no entry, and the same envelope may be
+// submitted again.
+func (r *run) applyBring() error {
 	s := r.s
 	st, err := r.c.ParseStatement()
 	if err != nil {
@@ -47,13 +48,13 @@ func (r *run) bring() error {
 	}
 	b := &hotline.Brought{Statement: st.Raw, By: r.c.By, Directory: judgedBy.Sent.Directory,
 		Convention: judgedBy.Sent.Convention,
-		// the way takes hours: only a time to come is skewed
+		// envelopes take hours, so only a time in the future counts as skew
 		Marks: r.marks(max(h.Issued, r.t), r.t)}
 	if err := b.Validate(); err != nil {
 		return err
 	}
 	index := r.add(hotline.EntryBrought, hotline.ReceivedScope(s.self, st), hotline.Outside, b)
-	r.placed(st.ID, index)
+	r.setResultEntry(st.ID, index)
 	pair.Seen.add(st.ID, index, r.t, max(r.t, h.Issued)+settledMemory)
 	then(index)
 	r.effect(Effect{Type: Received, Peer: h.From, ID: st.ID, Kind: h.Kind, Index: index,
@@ -74,12 +75,12 @@ func (s *State) checkBrought(st *hotline.Statement) error {
 			"%s keeps a log, and the statement comes without its tender: ask %s to write the envelope at a node",
 			h.From, h.From)
 	}
-	return s.checkLine(st)
+	return s.checkAddressedToUs(st)
 }
 
-// hand records that an own statement has left for a party without a log. The entry stands in the
-// place of the receipt.
-func (r *run) hand() error {
+// applyHand records that a local statement was dispatched to a party without a log. This entry
+// substitutes for the receipt.
+func (r *run) applyHand() error {
 	s, x := r.s, r.c.Handed
 	if x == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command names no statement")
@@ -98,6 +99,6 @@ func (r *run) hand() error {
 	}
 	r.add(hotline.EntryHanded, lineScope(s.self, x.To, o.Case), hotline.Outside, x)
 	r.discharge(hotline.DutyDeliver, s.Duties(o.Case, x.To), o.ID, x.To)
-	r.delivered(o, x.To, ToldHanded, hotline.Routine)
+	r.markDelivered(o, x.To, ToldHanded, hotline.Routine)
 	return nil
 }

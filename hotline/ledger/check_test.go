@@ -24,9 +24,9 @@ func (w *world) check() {
 			w.t.Errorf("%s: replay: %v", code, err)
 			continue
 		}
-		// A command without an entry may have dropped memory that the replay still has, or passed
-		// over a clock that an amendment ended: the replay never saw the command. So both take a
-		// tick at a time beyond every command.
+		// A command without an entry may have dropped memory that the replay still has, or skipped
+		// a clock that an amendment ended: the replay never saw the command. So both take a tick at
+		// a time beyond every command.
 		live := restored(w.t, m.state)
 		for _, s := range []*ledger.State{live, r.State()} {
 			c := &ledger.Command{Type: ledger.Tick, Time: max(s.Time(), w.now) + 2*3600_000}

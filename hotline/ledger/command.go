@@ -13,9 +13,9 @@ type CommandType uint64
 // The commands. Those of the second group change only the working state and never make an entry.
 const (
 	Genesis  CommandType = 1
-	Submit   CommandType = 2  // an own statement, of an officer or of the group
+	Submit   CommandType = 2  // a local statement, signed by officers or by the group
 	Receive  CommandType = 3  // a peer's statement with its tender
-	Receipt  CommandType = 4  // a peer's receipt of an own statement
+	Receipt  CommandType = 4  // a peer's receipt of a local statement
 	Tick     CommandType = 5  // only time passes
 	Members  CommandType = 6  // the voters after a change of configuration
 	Rules    CommandType = 7  // a new version of the rules
@@ -23,7 +23,7 @@ const (
 	Paged    CommandType = 9  // the intent to page, or its result
 	Witness  CommandType = 10 // the newest cosigned checkpoints of peers
 	Bring    CommandType = 11 // a statement of a party without a log
-	Hand     CommandType = 12 // an own statement that has left for a party without a log
+	Hand     CommandType = 12 // a local statement was dispatched to a party without a log
 
 	Hit     CommandType = 16 // a sensor hit for the triage queue
 	Dismiss CommandType = 17 // removes a hit from the queue; with By, a draft
@@ -34,11 +34,12 @@ const (
 
 //go:generate go run ../cborgen Command
 
-// Command is a proposal of the leader. It holds all input of Apply, also the time and randomness.
+// Command is what the leader proposes to the group. It holds all the input of Apply, including time
+// and randomness.
 type Command struct {
 	Type CommandType  `cbor:"1,keyasint"`
 	Time hotline.Time `cbor:"2,keyasint"` // the leader's clock
-	// for salts: 32 random bytes that no entry shows
+	// 32 random bytes from which salts are derived; never logged
 	Seed     []byte            `cbor:"3,keyasint,omitempty"`
 	Readings []hotline.Reading `cbor:"4,keyasint,omitempty"`
 
@@ -60,18 +61,17 @@ type Command struct {
 	Extension []byte             `cbor:"17,keyasint,omitempty"`
 	Witnessed *hotline.Witnessed `cbor:"18,keyasint,omitempty"`
 
-	Anchor []byte `cbor:"19,keyasint,omitempty"` // of an own statement: hotline.Anchor
+	Anchor []byte `cbor:"19,keyasint,omitempty"` // of a local statement: hotline.Anchor
 
-	// officer or node that took the envelope of a brought statement in; officer that withdraws a
-	// draft
+	// who imported the envelope of a brought statement, or who withdraws a draft
 	By     string          `cbor:"20,keyasint,omitempty"`
 	Handed *hotline.Handed `cbor:"21,keyasint,omitempty"`
 
 	parts parts
 }
 
-// parts holds the parsed parts of a command, so that Verify and Apply parse each once. The encoding
-// leaves them out. Only one goroutine may use a command at a time.
+// parts caches the parsed parts of a command, so that Verify and Apply parse each only once. It is
+// not encoded, and makes a Command unsafe for concurrent use.
 type parts struct {
 	statement *hotline.Statement
 	sender    *hotline.SenderEntry
@@ -79,10 +79,10 @@ type parts struct {
 	receipt   *hotline.Receipt
 }
 
-// TakeParts copies the parsed parts of a command with the same bytes.
+// TakeParts copies the cached parsed parts from another command with the same bytes.
 func (c *Command) TakeParts(same *Command) { c.parts = same.parts }
 
-// TakeStatement sets the parsed statement of the command. It ignores a statement with other bytes.
+// TakeStatement caches st as the command's parsed statement, unless their bytes differ.
 func (c *Command) TakeStatement(st *hotline.Statement) {
 	if bytes.Equal(st.Raw, c.Statement) {
 		c.parts.statement = st
@@ -91,24 +91,24 @@ func (c *Command) TakeStatement(st *hotline.Statement) {
 
 // ParseStatement returns the statement in the command.
 func (c *Command) ParseStatement() (*hotline.Statement, error) {
-	return parsed(&c.parts.statement, c.Statement, hotline.Parse)
+	return parseOnce(&c.parts.statement, c.Statement, hotline.Parse)
 }
 
 // ParseSender returns the sender's entry in the command.
 func (c *Command) ParseSender() (*hotline.SenderEntry, error) {
-	return parsed(&c.parts.sender, c.Sender, hotline.ParseSenderEntry)
+	return parseOnce(&c.parts.sender, c.Sender, hotline.ParseSenderEntry)
 }
 
 // ParseTender returns the tender in the command.
 func (c *Command) ParseTender() (*hotline.Receipt, error) {
-	return parsed(&c.parts.tender, c.Tender, hotline.ParseReceipt)
+	return parseOnce(&c.parts.tender, c.Tender, hotline.ParseReceipt)
 }
 
 func (c *Command) parseReceipt() (*hotline.Receipt, error) {
-	return parsed(&c.parts.receipt, c.Receipt, hotline.ParseReceipt)
+	return parseOnce(&c.parts.receipt, c.Receipt, hotline.ParseReceipt)
 }
 
-func parsed[T any](part **T, raw []byte, parse func([]byte) (*T, error)) (*T, error) {
+func parseOnce[T any](part **T, raw []byte, parse func([]byte) (*T, error)) (*T, error) {
 	if *part != nil {
 		return *part, nil
 	}
@@ -120,7 +120,7 @@ func parsed[T any](part **T, raw []byte, parse func([]byte) (*T, error)) (*T, er
 	return v, nil
 }
 
-// MaxCommand bounds an encoded command in bytes.
+// MaxCommand limits an encoded command in bytes.
 const MaxCommand = hotline.MaxOwnCommand
 
 // DecodeCommand decodes a command strictly. Its byte strings share memory with b.
@@ -142,8 +142,8 @@ type Result struct {
 	Entries [][]byte
 	Effects []Effect
 
-	// For a statement: its place in this log. Existing: it was there before this command. Reject:
-	// the code of a rejected statement of a peer.
+	// For a statement: its id and index in this log. Existing is set if it was logged before this
+	// command. Reject is the code if a peer's statement was rejected.
 	ID       hotline.ID
 	Index    uint64
 	Placed   bool
@@ -151,7 +151,7 @@ type Result struct {
 
 	Reject hotline.Code
 
-	// For a statement placed by this command: the data for its tender or receipt. Entry has no
+	// For a statement logged by this command: the data for its tender or receipt. Entry has no
 	// content; Content is a *hotline.Sent or *hotline.Received.
 	Entry   *hotline.Entry
 	Content any
@@ -166,18 +166,18 @@ type Result struct {
 // EffectType is the kind of an effect.
 type EffectType uint8
 
-// The effects. A new leader derives open effects from the state again, so an effect may happen
-// twice, and the node must make the second one harmless.
+// The effects. A new leader derives pending effects from the state again, so the node must carry
+// them out idempotently.
 const (
-	Deliver   EffectType = 1  // send an own statement to a peer
+	Deliver   EffectType = 1  // send a local statement to a peer
 	Settled   EffectType = 2  // a peer's receipt is committed: nothing more to send
 	Received  EffectType = 3  // a peer's statement was accepted
 	Compose   EffectType = 4  // build, sign and submit a statement of the group
 	Page      EffectType = 5  // wake the officers of a rung
 	Stop      EffectType = 6  // the duty has ended: stop its pages
-	Wake      EffectType = 7  // a sensor hit waits for an operator
+	Wake      EffectType = 7  // notify operators that a sensor hit is waiting
 	Published EffectType = 8  // a document is in force: links, keys and peers may change
-	Accepted  EffectType = 9  // an own statement was accepted
+	Accepted  EffectType = 9  // a local statement was accepted
 	Suspended EffectType = 16 // a key was suspended: its desks close
 )
 

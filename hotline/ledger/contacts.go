@@ -10,7 +10,7 @@ import (
 type partyState struct {
 	NextClock uint64
 	Duties    []*Duty
-	Confirmed hotline.Time // time of the last check of contact data, by the own directory
+	Confirmed hotline.Time // when the contact data was last checked, according to our directory
 }
 
 func (h *partyState) owner() owner { return owner{"~", &h.NextClock, &h.Duties} }
@@ -21,10 +21,10 @@ func (s *State) PartyDuties() []*Duty { return slices.Clone(s.partyDuties.Duties
 // Deprecated: use PartyDuties.
 func (s *State) House() []*Duty { return s.PartyDuties() }
 
-// confirmContacts opens the duty to try every contact point again. It runs from the last check in
-// the own directory, or without one from the start of the term. It is never overdue before the term
-// is in force, and has no reminder that lies before its opening.
-func (r *run) confirmContacts() {
+// scheduleContactCheck opens the duty to test every contact point again. The term runs from the
+// last check recorded in our directory or, if there is none, from when the term came into force.
+// The duty is never overdue before then, and gets no reminders dated before it opened.
+func (r *run) scheduleContactCheck() {
 	s := r.s
 	knows := func(c *hotline.SignedConvention) bool { return c.Terms.Contacts != 0 && !c.Observes(s.self) }
 	c, at := r.versionWith(knows)
@@ -52,6 +52,6 @@ func (r *run) confirmContacts() {
 		Opened: from, Deadline: from + term}, rungs)
 }
 
-// contactRepeat is the pause between alarms in permille of the term: 9 days with the terms of the
-// profiles.
+// contactRepeat is the interval between alarms, in thousandths of the term: 9 days with the
+// built-in profiles.
 const contactRepeat = 50

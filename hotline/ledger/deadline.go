@@ -8,8 +8,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Duty is an obligation of this party, or its wait for a peer, with clocks. One statement opens a
-// duty and another closes it. Its term and ladder are frozen when it opens (SPEC §6.3).
+// Duty is something that we or a peer must do by a deadline, with its timers (clocks). One
+// statement opens a duty and another closes it. Its term and ladder are fixed when it opens (SPEC
+// §6.3).
 type Duty struct {
 	Class      hotline.Duty
 	Subject    hotline.ID // the statement that opened it
@@ -28,7 +29,7 @@ type Duty struct {
 	done bool
 }
 
-// Rung is one clock of a duty.
+// Rung is one timer (clock) of a duty, with the officers to page when it fires.
 type Rung struct {
 	Due      hotline.Time
 	Number   uint64 // within the case or pair: orders clocks with the same due time
@@ -36,11 +37,11 @@ type Rung struct {
 	Office   string
 	Targets  []string     // officers by role name
 	Posts    []string     // the targets in the ladder, if they name a rota
-	Repeat   hotline.Time // pause between repeated pages; 0: no repetition
+	Repeat   hotline.Time // interval between repeated pages; 0: page once
 }
 
-// clockRef is a clock in the heap. owner is the key of its case, "~PARTY" for a pair, or "~" for
-// the whole party; the last two sort behind cases.
+// clockRef is an element of the timer heap. owner is the key of the duty's case, "~PARTY" for a
+// pair, or "~" for the whole party; the last two sort after cases.
 type clockRef struct {
 	due    hotline.Time
 	owner  string
@@ -70,8 +71,8 @@ func (h *clockHeap) Pop() any {
 	return x
 }
 
-// NextDeadline returns the earliest clock that has not fired. The leader proposes a tick when its
-// own clock reaches that time.
+// NextDeadline returns the due time of the earliest clock that has not fired. The leader proposes a
+// tick when that time comes.
 func (s *State) NextDeadline() (hotline.Time, bool) {
 	for s.heap.Len() > 0 {
 		top := s.heap[0]
@@ -83,8 +84,8 @@ func (s *State) NextDeadline() (hotline.Time, bool) {
 	return 0, false
 }
 
-// live reports whether the clock is the next of an open duty: clocks fire in order. Others are
-// dropped at the top of the heap.
+// live reports whether c is the next clock to fire for a duty that is still open. Stale clocks stay
+// in the heap and are discarded when they reach the top.
 func (c *clockRef) live() bool {
 	return !c.duty.done && c.duty.Next < len(c.duty.Clocks) && c.duty.Clocks[c.duty.Next].Number == c.number
 }
@@ -109,8 +110,8 @@ func (s *State) ownerOf(d *Duty) owner {
 	return s.pairs[d.Peer].owner()
 }
 
-// climb starts a duty with the rungs of its ladder.
-func (s *State) climb(d *Duty) { s.open(d, s.rungsFor(d)) }
+// openWithLadder opens a duty that escalates along its ladder.
+func (s *State) openWithLadder(d *Duty) { s.open(d, s.rungsFor(d)) }
 
 // open starts a duty with these rungs.
 func (s *State) open(d *Duty, rungs []hotline.Rung) {
@@ -120,13 +121,13 @@ func (s *State) open(d *Duty, rungs []hotline.Rung) {
 	s.addClocks(d, rungs, 0)
 	o := s.ownerOf(d)
 	*o.duties = append(*o.duties, d)
-	s.watch(d, o.key)
+	s.trackDuty(d, o.key)
 	s.noteChange(d, DutyOpened)
 }
 
-// addClocks adds a clock for each rung due after a time. It leaves out rungs before the moment of
-// opening, so a new duty has no reminder in the past. Only the deadline may lie in the past (an
-// alert limited by AlertCap), and then fires at once.
+// addClocks adds a clock for each rung that is due later than after. It skips rungs that were due
+// before the duty opened, so that no reminder is in the past. Only the deadline may be in the past
+// (for an alert limited by AlertCap), and then fires at once.
 func (s *State) addClocks(d *Duty, rungs []hotline.Rung, after hotline.Time) {
 	o := s.ownerOf(d)
 	term := d.Deadline - d.Opened
@@ -146,8 +147,8 @@ func (s *State) addClocks(d *Duty, rungs []hotline.Rung, after hotline.Time) {
 	}
 }
 
-// watch puts a duty's clocks into the heap and counts the duty.
-func (s *State) watch(d *Duty, key string) {
+// trackDuty pushes a duty's clocks onto the timer heap and updates the counters of open duties.
+func (s *State) trackDuty(d *Duty, key string) {
 	if d.Class == hotline.DutyAcknowledge {
 		s.unacknowledged[d.Peer]++
 	}
@@ -160,8 +161,8 @@ func (s *State) watch(d *Duty, key string) {
 // drop ends a duty without a result: none of its clocks fires any more.
 func (s *State) drop(d *Duty) { s.end(d, DutyDropped) }
 
-// cancel drops an obsolete duty and its open asks. No later statement may touch its case, so the
-// case is queued again for expiry.
+// cancel drops an obsolete duty and its open asks. It queues the case for expiry again, because no
+// further statement may arrive to do so.
 func (s *State) cancel(d *Duty) {
 	s.cancelAs(d, DutyDropped)
 	if d.Case != nil {
@@ -231,8 +232,8 @@ func (s *State) OpenDuties() []*Duty {
 	return append(list, s.partyDuties.Duties...)
 }
 
-// fire makes a due entry for every clock up to r.t, in the order of due time, case and clock
-// number, and carries out the consequences. After an outage every due entry is made, but only the
+// fire fires every clock that is due by r.t, ordered by due time, case and clock number. Each makes
+// a due entry and has its consequences. After an outage all missed entries are made, but only the
 // highest rung of a duty pages.
 func (r *run) fire() {
 	s := r.s
@@ -243,12 +244,12 @@ func (r *run) fire() {
 			break
 		}
 		ref := heap.Pop(&s.heap).(clockRef)
-		r.fired(ref.duty, pages)
+		r.fireNextClock(ref.duty, pages)
 	}
 	r.endObsolete()
 }
 
-func (r *run) fired(d *Duty, pages map[*Duty]int) {
+func (r *run) fireNextClock(d *Duty, pages map[*Duty]int) {
 	if r.s.endedByAmendment(d) {
 		r.replaceEnded(d)
 		return
@@ -256,7 +257,7 @@ func (r *run) fired(d *Duty, pages map[*Duty]int) {
 	c := d.Clocks[d.Next]
 	d.Next++
 	deadline := c.Permille == hotline.Deadline && !d.Class.Recurs()
-	// nothing shows when an envelope reached that party
+	// we cannot know when an envelope reached a party without a log
 	overdue := deadline && !(d.Class.Provisional() && !r.s.KeepsLog(d.Peer))
 	d.Overdue = d.Overdue || overdue
 	last := deadline && awaitsPeer(d) && r.s.lacksCounterpart(d, c.Due)
@@ -360,9 +361,9 @@ func oneClock(office string, targets []string) []hotline.Rung {
 	return []hotline.Rung{{Permille: hotline.Deadline, Office: office, Targets: targets}}
 }
 
-// defaultLadder returns the ladder in force until an authority sets one: fixed rungs (SPEC §6.5)
-// with the officers of each role in the directory. For a seat it has the officers of that seat, or
-// those of the party for a role that no officer of the seat has.
+// defaultLadder returns the ladder that applies until an authority sets one: fixed rungs (SPEC
+// §6.5) filled with the directory's officers of each role. For a seat it uses that seat's officers,
+// or the whole party's for a role that none of them has.
 func defaultLadder(d *hotline.SignedDirectory, seat hotline.Seats) *hotline.Ladder {
 	if d == nil {
 		return &hotline.Ladder{}
@@ -370,7 +371,7 @@ func defaultLadder(d *hotline.SignedDirectory, seat hotline.Seats) *hotline.Ladd
 	who := func(roles ...hotline.Role) []string {
 		for _, role := range append(roles, hotline.Roles...) {
 			if role == hotline.Reporter {
-				continue // reporters hand in hits and are never woken
+				continue // reporters only submit hits and are never paged
 			}
 			for _, of := range []hotline.Seats{seat, 0} {
 				if names := officersWith(d, role, of); len(names) > 0 {

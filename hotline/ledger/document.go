@@ -9,23 +9,23 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// document takes a version of the convention or a directory. Root keys prove documents, so they
-// have no sequence and no tender, and Apply verifies them here (SPEC §5).
-func (r *run) document() error {
+// applyDocument handles a convention version or a directory. Documents are signed by root keys and
+// have no sequence number or tender. Unlike statements, they are verified here in Apply (SPEC §5).
+func (r *run) applyDocument() error {
 	kind, err := hotline.KindIn(r.c.Document)
 	if err != nil {
 		return err
 	}
 	switch kind {
 	case hotline.KindConvention:
-		return r.conventionVersion()
+		return r.applyConvention()
 	case hotline.KindDirectory:
-		return r.directory()
+		return r.applyDirectory()
 	}
 	return hotline.Refuse(hotline.CodeDocument, "kind %s is no document: submit it as a statement", kind)
 }
 
-func (r *run) conventionVersion() error {
+func (r *run) applyConvention() error {
 	s := r.s
 	var before *hotline.SignedConvention
 	if n := len(s.conventions); n > 0 {
@@ -52,14 +52,14 @@ func (r *run) conventionVersion() error {
 	for _, p := range s.Peers() {
 		r.scheduleLine(s.pair(p))
 	}
-	r.confirmContacts()
+	r.scheduleContactCheck()
 	r.effect(Effect{Type: Published, Kind: hotline.KindConvention, Sequence: c.Version, Time: r.t})
 	return nil
 }
 
-// directory takes the next number of a party, or a number missing here that statements on their way
-// still name. It never replaces one.
-func (r *run) directory() error {
+// applyDirectory adds a party's next directory, or a missing older one that statements in flight
+// may still refer to. It never replaces a known directory.
+func (r *run) applyDirectory() error {
 	s := r.s
 	d, err := hotline.ProveDirectory(r.c.Document, s.conventions)
 	if err != nil {
@@ -71,17 +71,17 @@ func (r *run) directory() error {
 	r.add(hotline.EntryDocument, hotline.Common(), hotline.Outside, &hotline.Document{Raw: r.c.Document})
 	vacant := s.vacantSeats()
 	s.addDirectory(d)
-	r.leaveSeats(s.vacantSeats() &^ vacant)
+	r.reassignVacantSeats(s.vacantSeats() &^ vacant)
 	if d.Party != s.self {
 		p := s.pair(d.Party)
 		p.Paced = max(p.Paced, r.t) + directoryPace
 		r.scheduleLine(p)
 	} else {
-		s.settleSuspensions()
+		s.pruneSuspensions()
 		for _, p := range s.Peers() {
 			r.scheduleLine(s.pair(p))
 		}
-		r.confirmContacts()
+		r.scheduleContactCheck()
 	}
 	r.effect(Effect{Type: Published, Kind: hotline.KindDirectory, Peer: d.Party, Sequence: d.Number, Time: r.t})
 	return nil
@@ -89,7 +89,8 @@ func (r *run) directory() error {
 
 var directoryPace = hotline.Time(hotline.DirectoryPace.Milliseconds())
 
-// TakesDirectory returns the reason not to accept a proven directory at t, or nil.
+// TakesDirectory returns nil if a verified directory would be accepted at t, and otherwise the
+// reason.
 func (s *State) TakesDirectory(d *hotline.SignedDirectory, t hotline.Time) error {
 	c := s.Convention(t)
 	if c == nil {
@@ -124,9 +125,9 @@ func (s *State) TakesDirectory(d *hotline.SignedDirectory, t hotline.Time) error
 	return s.checkKeyUse(&d.Directory)
 }
 
-// checkClosedLog checks the last head of a closed generation in a directory against the directory
-// in force and against the heads proven here. So a root key that closes its log cannot cut off
-// entries for which others hold a signature (SPEC §7.5).
+// checkClosedLog checks the final head that a directory declares for a closed log generation
+// against the previous directory and the heads that we hold proof of. This keeps a root key from
+// cutting off entries for which others hold signatures (SPEC §7.5).
 func (s *State) checkClosedLog(before, d *hotline.SignedDirectory) error {
 	if before == nil || d.Number < before.Number || d.Closed == nil {
 		return nil
@@ -154,8 +155,8 @@ func (s *State) checkClosedLog(before, d *hotline.SignedDirectory) error {
 	return nil
 }
 
-// checkKeyUse refuses a key that already has another role, place or party. Earlier directories of
-// the party may have it in the same place.
+// checkKeyUse refuses a key that is already listed for another role, holder or party. Earlier
+// directories of the party may list it for the same holder.
 func (s *State) checkKeyUse(d *hotline.Directory) error {
 	var taken []string
 	for id, uses := range d.Uses() {
@@ -167,7 +168,7 @@ func (s *State) checkKeyUse(d *hotline.Directory) error {
 	if len(taken) == 0 {
 		return nil
 	}
-	slices.Sort(taken) // the refusal does not depend on the order of a map
+	slices.Sort(taken) // keep the error independent of map order
 	return hotline.Refuse(hotline.CodeDocument, "%s", taken[0])
 }
 
@@ -189,8 +190,8 @@ func (s *State) addDirectory(d *hotline.SignedDirectory) {
 			s.seatDefaults = seatLadders{defaultLadder(d, hotline.Diplomatic), defaultLadder(d, hotline.Technical)}
 		}
 	}
-	// A key is remembered while a directory holds it. So memory stays bounded, and a restored state
-	// knows the same keys.
+	// Remember a key only while a retained directory lists it. This limits memory, and a state
+	// restored from a snapshot knows the same keys.
 	for _, kept := range list[drop:] {
 		for id, uses := range kept.Uses() {
 			s.keyUses[id] = uses[0]

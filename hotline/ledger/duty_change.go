@@ -9,19 +9,18 @@ type DutyChange struct {
 	What  TurnType
 	Entry uint64       // the entry that made the change
 	Time  hotline.Time // committed time of that entry
-	// Unseen marks a wait for a party without a log: nothing shows when a statement arrived there,
-	// so the wait has no verdict (SPEC §5.5).
+	// Unseen is set for a duty owed by a party without a log. We cannot know when the statement
+	// reached that party, so the duty is judged neither late nor on time (SPEC §5.5).
 	Unseen bool
 }
 
 // TurnType is the kind of a DutyChange.
 type TurnType uint8
 
-// The changes. A duty is dropped if
+// The kinds of change. A duty is dropped if
 //   - its only clock has fired,
 //   - the line proved to be alive,
-//   - the convention no longer knows the duty, or the party on its other side takes no part any
-//     more,
+//   - the convention no longer has the duty, or the other party no longer takes part,
 //   - a hidden entry may have discharged it (in a projection).
 const (
 	DutyOpened     TurnType = 1
@@ -35,7 +34,7 @@ const (
 // next entry.
 func (r *Replay) DutyChanges() []DutyChange { return r.changes }
 
-// noteChange notes a change for a replay.
+// noteChange records a change for Replay.DutyChanges.
 func (s *State) noteChange(d *Duty, what TurnType) {
 	if s.changes != nil {
 		*s.changes = append(*s.changes, DutyChange{Duty: d, What: what, Entry: s.size - 1, Time: s.time,

@@ -11,8 +11,8 @@ import (
 // This file decides which officers a rung wakes (SPEC §6.5). The due times and the officers of each
 // rung are fixed when a duty opens, so no duty needs a ladder that was replaced since.
 
-// newClock returns the frozen clock of a rung of a duty. A rung of a duty opened after its deadline
-// is not repeated.
+// newClock returns the clock for one rung of a duty, with its officers resolved. If the duty opened
+// after its deadline, the page is not repeated.
 func (s *State) newClock(d *Duty, rung hotline.Rung, due hotline.Time, number uint64) Rung {
 	c := Rung{Due: due, Number: number, Permille: rung.Permille, Office: rung.Office}
 	if c.Targets = s.ladderFor(d).OnCall(rung.Targets, due); !slices.Equal(c.Targets, rung.Targets) {
@@ -26,14 +26,14 @@ func (s *State) newClock(d *Duty, rung hotline.Rung, due hotline.Time, number ui
 
 var minRepeat = hotline.Time(hotline.MinRepeatPause.Milliseconds())
 
-// Repeats returns the pages to repeat after one time and up to another: for each open duty the
-// newest one of its highest rung, until ten times its term. They make no due entry and follow the
-// rotas of the ladder in force, so they wake the officers on watch now. The result holds at most
-// limit pages, the most urgent first, and more is the number of the others.
+// Repeats returns the repeated pages that are due in the interval (after, until]: for each open
+// duty, the latest repetition of its highest rung, up to ten times its term. Repetitions make no
+// due entry and use the rotas of the current ladder, so they wake whoever is on watch now. At most
+// limit pages are returned, the most urgent first; more counts the rest.
 func (s *State) Repeats(after, until hotline.Time, limit int) (pages []Effect, more int) {
 	again := func(duties []*Duty) {
 		for _, d := range duties {
-			if at, n := d.repeat(until); n > 0 && at > after {
+			if at, n := d.lastRepeat(until); n > 0 && at > after {
 				pages = append(pages, s.repeatedPage(d, at, n))
 			}
 		}
@@ -54,13 +54,14 @@ func (s *State) Repeats(after, until hotline.Time, limit int) (pages []Effect, m
 	return pages, 0
 }
 
-// urgency returns the place of a page in the order of urgency.
+// urgency returns the sort key of a page.
 func (e *Effect) urgency() hotline.Urgency {
 	return hotline.Urgency{Status: e.Status, Precedence: e.Precedence, Since: e.Time}
 }
 
-// repeat returns the time and number of a duty's newest repeated page up to t; 0: there is none.
-func (d *Duty) repeat(t hotline.Time) (at hotline.Time, n int64) {
+// lastRepeat returns the time and number of the duty's latest repeated page up to t, or 0 if there
+// is none.
+func (d *Duty) lastRepeat(t hotline.Time) (at hotline.Time, n int64) {
 	if d.Next == 0 || d.Clocks[d.Next-1].Repeat == 0 {
 		return 0, 0
 	}

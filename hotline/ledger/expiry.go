@@ -6,11 +6,11 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// recents remembers ids until a time, so that memory stays bounded (SPEC §6.6). A caller passes its
-// own time: an id past its time is unknown, even if it is not dropped yet. So no answer depends on
-// the moment of the drop (SPEC §7.3).
+// recents is a set of ids that expire, which limits its memory (SPEC §6.6). Lookups take the
+// caller's time and ignore expired ids that are not evicted yet, so no result depends on when
+// eviction runs (SPEC §7.3).
 type recents struct {
-	at    map[hotline.ID]place
+	at    map[hotline.ID]recentEntry
 	queue []recent // by expiry
 }
 
@@ -20,12 +20,12 @@ type recent struct {
 	Until hotline.Time
 }
 
-type place struct {
+type recentEntry struct {
 	index uint64
 	until hotline.Time
 }
 
-func newRecents() recents { return recents{at: map[hotline.ID]place{}} }
+func newRecents() recents { return recents{at: map[hotline.ID]recentEntry{}} }
 
 func (r *recents) find(id hotline.ID, t hotline.Time) (uint64, bool) {
 	k, ok := r.at[id]
@@ -40,7 +40,7 @@ func (r *recents) add(id hotline.ID, index uint64, t, until hotline.Time) {
 	case ok:
 		r.queue = slices.DeleteFunc(r.queue, func(x recent) bool { return x.ID == id })
 	}
-	r.at[id] = place{index, until}
+	r.at[id] = recentEntry{index, until}
 	i := len(r.queue)
 	for i > 0 && r.queue[i-1].Until > until {
 		i--
@@ -54,12 +54,12 @@ func (r *recents) forget(t hotline.Time) {
 		delete(r.at, r.queue[n].ID)
 		n++
 	}
-	// append moves the rest when it needs room; moving with each entry would cost too much: a busy
-	// day has 100,000 ids
+	// Reslice instead of copying: a busy day has 100,000 ids, and append compacts the queue when it
+	// grows.
 	r.queue = r.queue[n:]
 }
 
-// expiringCase is a case that may be forgotten at a time, if it has not changed until then.
+// expiringCase schedules a case to be forgotten, unless it changes before then.
 type expiringCase struct {
 	Key   string
 	Until hotline.Time
@@ -67,16 +67,17 @@ type expiringCase struct {
 
 var settledMemory = hotline.Time(hotline.SettledMemory.Milliseconds())
 
-// touch notes a change of a case at t.
+// touch records that a case changed at t, which postpones its expiry.
 func (s *State) touch(c *Case, t hotline.Time) {
 	c.Touched = t
 	s.expiring = append(s.expiring, expiringCase{c.ID.Key(), t + settledMemory})
 }
 
-// forget drops expired memory; t is the time of the newest entry. The time of the command would be
-// wrong: a refused command makes no entry and must not cause a loss. Decisions use their own time,
-// which is never earlier, so a drop changes none of them; only the bounds on memory notice. A
-// projection drops no case: it does not see the duties towards third parties that keep the case.
+// forget evicts expired state. t is the time of the newest entry, not of the command, because a
+// refused command makes no entry and must not change the state. Decisions check expiry against
+// their own time, which is never earlier, so eviction affects only the limits on memory. A
+// projection evicts no case, because it cannot see the duties towards third parties that may keep
+// the case alive.
 func (s *State) forget(t hotline.Time) {
 	s.ownRecent.forget(t)
 	for _, p := range s.pairs {
@@ -86,7 +87,8 @@ func (s *State) forget(t hotline.Time) {
 	}
 	n := 0
 	for ; n < len(s.closedAsks); n++ {
-		// a queue, because a peer can cause thousands of asks and every command runs this loop
+		// A peer can cause thousands of asks and every command runs this loop, hence a queue rather
+		// than a scan.
 		if a := s.asks[s.closedAsks[n]]; a != nil && a.Until != 0 {
 			if a.Until >= t {
 				break
@@ -107,14 +109,15 @@ func (s *State) forget(t hotline.Time) {
 	s.expiring = s.expiring[n:] // as in recents
 }
 
-// keptByDuty reports whether a duty keeps the case in memory. A wait for the peer does so up to its
-// last rung: a peer that never ends a case must not fill the memory.
+// keptByDuty reports whether an open duty keeps the case from expiring. A duty that the peer owes
+// does so only until its last rung, so that a peer that never closes its cases cannot exhaust our
+// memory.
 func (c *Case) keptByDuty() bool {
 	return slices.ContainsFunc(c.Duties, func(d *Duty) bool { return !d.waitsInVain() })
 }
 
-// waitsInVain reports whether the duty waits for a report or an answer of the peer and has no clock
-// left.
+// waitsInVain reports whether the peer owes a report or an answer and all the duty's clocks have
+// fired.
 func (d *Duty) waitsInVain() bool {
 	return d.Class.AwaitsReport() && d.Next == len(d.Clocks)
 }
@@ -138,12 +141,12 @@ func (p *Pair) inTransit(c *Case) bool {
 	return false
 }
 
-// caseExpired reports whether a case is forgotten at t: it is settled and has not changed for
-// SettledMemory. In a projection between parties, the replayed entry shows whether hidden
-// statements kept the case.
+// caseExpired reports whether a case counts as forgotten at t: it is settled and has not changed
+// for SettledMemory. In a projection by party, the replayed entry reveals whether hidden statements
+// kept the case alive.
 func (s *State) caseExpired(c *Case, t hotline.Time) bool {
 	open := slices.ContainsFunc(c.Duties, func(d *Duty) bool { return !d.waitsInVain() && !s.mayBeDone(d, t) })
-	return !open && c.Touched+settledMemory < t && !s.inTransit(c) && (!s.part.ofParties() || s.caseGone)
+	return !open && c.Touched+settledMemory < t && !s.inTransit(c) && (!s.part.filtersByParty() || s.caseGone)
 }
 
 // pairSettled reports whether the part of a case between this party and p is forgotten at t:
@@ -167,9 +170,9 @@ func (s *State) pairSettled(c *Case, p hotline.Party, t hotline.Time) bool {
 	return last+settledMemory < t && (s.pairs[p] == nil || !s.pairs[p].inTransit(c))
 }
 
-// pairExpired is pairSettled for a case that another party opened. That party may open a forgotten
-// case anew, and only the records of all its parties would show whether it was forgotten. So the
-// part between two parties expires regardless of the others, with the same result.
+// pairExpired is pairSettled for a case that another party opened. That party may reopen a case it
+// has forgotten, and whether it has depends on the logs of all parties in the case. So each pair's
+// part of the case expires independently, which both sides can compute.
 func (s *State) pairExpired(c *Case, p hotline.Party, t hotline.Time) bool {
 	return c.ID.Party != s.self && s.pairSettled(c, p, t)
 }
@@ -190,8 +193,8 @@ func withoutPair(known []Known, self, p hotline.Party) []Known {
 	return left
 }
 
-// dropPairDuties drops the duties between this party and p that waited in vain, with their pages,
-// and the overdue ones.
+// dropPairDuties drops the duties between this party and p for which waitsInVain holds, with their
+// pages, and forgets the overdue ones.
 func (s *State) dropPairDuties(c *Case, p hotline.Party) {
 	c.Late = slices.DeleteFunc(c.Late, func(l Late) bool { return l.Peer == p })
 	c.Duties = slices.DeleteFunc(c.Duties, func(d *Duty) bool {

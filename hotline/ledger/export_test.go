@@ -20,7 +20,7 @@ func (s *State) FillUnanswered(p hotline.Party, n int) {
 	}
 }
 
-// FillKnown adds statements of a peer to a case up to the bound.
+// FillKnown adds statements of a peer to a case up to the limit.
 func (s *State) FillKnown(id hotline.CaseID, from hotline.Party) {
 	k := s.cases[id.Key()]
 	for i := 0; k.countFrom(from) < hotline.MaxInCase; i++ {

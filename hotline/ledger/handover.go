@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file holds statements that change no clock: handovers, disputes and suspensions.
+// This file handles statements that affect no deadline: handovers, disputes and suspensions.
 
 // Post is the officer on duty in a role.
 type Post struct {
@@ -17,11 +17,11 @@ type Post struct {
 	Entry   uint64 // the entry of the handover
 }
 
-// Posts returns the officer on duty in each role with a handover.
+// Posts returns the officer on duty in each role for which a handover was recorded.
 func (s *State) Posts() []Post { return slices.Clone(s.posts) }
 
-// handover passes the duty in each role that both authors have.
-func (r *run) handover(st *hotline.Statement) func(uint64) {
+// localHandover puts the second author on duty in each role that both authors have.
+func (r *run) localHandover(st *hotline.Statement) func(uint64) {
 	s, h := r.s, &st.Header
 	d := s.Directory(s.self)
 	return func(index uint64) {
@@ -39,8 +39,8 @@ func (r *run) handover(st *hotline.Statement) func(uint64) {
 	}
 }
 
-// dispute takes an own objection to a statement of its addressee.
-func (r *run) dispute(st *hotline.Statement, k *Case) (func(uint64), error) {
+// localDispute handles a local objection to a statement of its addressee.
+func (r *run) localDispute(st *hotline.Statement, k *Case) (func(uint64), error) {
 	h := &st.Header
 	if len(h.To) != 1 {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
@@ -53,7 +53,7 @@ func (r *run) dispute(st *hotline.Statement, k *Case) (func(uint64), error) {
 	return nil, nil
 }
 
-// peerDispute takes a peer's objection to an own statement.
+// peerDispute handles a peer's objection to a local statement.
 func (r *run) peerDispute(st *hotline.Statement, k *Case) error {
 	h := &st.Header
 	if k != nil {
@@ -64,9 +64,10 @@ func (r *run) peerDispute(st *hotline.Statement, k *Case) error {
 	return hotline.Refuse(hotline.CodeReference, "statement %s was not sent by %s in this case", h.Re.Short(), r.s.self)
 }
 
-// suspension suspends or resumes a party's part in a case or on a line. An own one must change
-// something. A peer's may repeat the last one, because two of them may arrive in the other order.
-func (r *run) suspension(st *hotline.Statement, k *Case) (func(uint64), error) {
+// handleSuspension suspends or resumes a party's participation in a case or on a line. Our
+// statement must change the state. A peer's may repeat the current state, because two of them can
+// arrive out of order.
+func (r *run) handleSuspension(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	suspends := h.Disposition == hotline.Suspended
 	if h.From == s.self {
@@ -86,7 +87,7 @@ func (r *run) suspension(st *hotline.Statement, k *Case) (func(uint64), error) {
 		}
 	}
 	if k != nil || h.Case != nil {
-		return nil, nil // the statement in the case is the record
+		return nil, nil // the statement itself is kept in the case; no other state is needed
 	}
 	return func(uint64) {
 		if h.From == s.self {

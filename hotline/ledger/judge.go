@@ -7,9 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Judge checks signatures and proofs in committed entries against the documents known at one
-// moment. It shares nothing with the changing state: several goroutines may use it while Apply
-// runs.
+// Judge verifies the signatures and proofs in committed entries against a snapshot of the known
+// documents. It is safe for concurrent use, even while Apply runs.
 type Judge struct{ s *State }
 
 // Judge returns a judge with the documents known now.
@@ -27,10 +26,10 @@ func (j *Judge) Verify(c *Command, own func(index uint64) (*Own, error)) error {
 	return j.s.Verify(c, own)
 }
 
-// Entry verifies an entry of the own log as Verify did before the proposal; own is the argument of
-// Verify. judged is false if the entry's directory is no longer remembered: Apply checked the
-// authors against that directory, but its keys are gone. An error means that the group committed an
-// entry that its leader never verified: stop the process.
+// Entry repeats, for an entry of our log, the checks that the leader made with Verify before
+// proposing it; own is as for Verify. judged is false if the entry's directory has been evicted, so
+// that its keys are unavailable. An error means that the group committed an entry that its leader
+// never verified, and the process must stop.
 func (j *Judge) Entry(raw []byte, own func(index uint64) (*Own, error)) (judged bool, err error) {
 	e, content, err := hotline.DecodeEntry(raw)
 	if err != nil {
@@ -42,15 +41,15 @@ func (j *Judge) Entry(raw []byte, own func(index uint64) (*Own, error)) (judged 
 		// Apply verifies documents by their root keys; other entries have no signature
 		return true, nil
 	}
-	c, _ := recall(e, content)
-	if err = j.s.Verify(c, own); err != nil && j.forgotten(content) {
+	c, _ := commandFor(e, content)
+	if err = j.s.Verify(c, own); err != nil && j.directoryEvicted(content) {
 		return false, nil
 	}
 	return true, err
 }
 
-// forgotten reports whether the directory of an entry is older than the remembered ones.
-func (j *Judge) forgotten(content any) bool {
+// directoryEvicted reports whether an entry depends on a directory older than those retained.
+func (j *Judge) directoryEvicted(content any) bool {
 	older := func(p hotline.Party, number uint64) bool {
 		list := j.s.directories[p]
 		return len(list) == hotline.DirectoryMemory && number < list[0].Number

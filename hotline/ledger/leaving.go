@@ -4,15 +4,15 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Left returns the version of the convention with which a party has left by t: the first version in
-// force without the party. nil: the party belongs to the convention at t, or never did.
+// Left returns the first version of the convention, in force by t, that no longer lists p. It
+// returns nil if p is a member at t, or never was one.
 func (s *State) Left(p hotline.Party, t hotline.Time) *hotline.SignedConvention {
-	return s.ended(t, func(c *hotline.SignedConvention) bool { return c.Member(p) != nil })
+	return s.versionThatEnded(t, func(c *hotline.SignedConvention) bool { return c.Member(p) != nil })
 }
 
-// ended returns the version in force at t or earlier that ended a condition, if the condition held
-// before and does not hold again; else nil.
-func (s *State) ended(t hotline.Time, holds func(*hotline.SignedConvention) bool) (since *hotline.SignedConvention) {
+// versionThatEnded returns the version of the convention from which holds has been false up to t.
+// It returns nil if holds is true at t, or never was.
+func (s *State) versionThatEnded(t hotline.Time, holds func(*hotline.SignedConvention) bool) (since *hotline.SignedConvention) {
 	held := false
 	for _, c := range s.conventions {
 		switch {
@@ -38,13 +38,13 @@ func overlapEnd(c *hotline.SignedConvention) hotline.Time {
 	return c.ValidFrom + hotline.Time(c.Overlap)
 }
 
-// StillGives returns the reason not to take a statement at t from a party that has left or only
-// observes now, or nil (SPEC §5.1 rules 9 and 11). logged is the time of the sender's entry. Apply
-// does not call it: such a refusal is no entry, and logs keep their verdicts.
+// StillGives returns an error if the sender has left or become an observer and its statement must
+// no longer be accepted at t (SPEC §5.1 rules 9 and 11). logged is the time of the sender's entry.
+// Apply does not call it: such a refusal makes no entry, and existing logs must replay unchanged.
 func (s *State) StillGives(h *hotline.Header, logged, t hotline.Time) error {
 	c := s.Left(h.From, t)
 	if c == nil {
-		c = s.ended(t, func(c *hotline.SignedConvention) bool { return c.May(h.From, hotline.ActSpeak) })
+		c = s.versionThatEnded(t, func(c *hotline.SignedConvention) bool { return c.May(h.From, hotline.ActSpeak) })
 		if c != nil && t >= overlapEnd(c) {
 			return hotline.Refuse(hotline.CodeObserver,
 				"%s only observes since version %d of the convention, and the overlap is over", h.From, c.Version)

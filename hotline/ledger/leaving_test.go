@@ -124,7 +124,7 @@ func (g *game) composed(m *member) {
 	}
 }
 
-// takeBack retracts or ratifies an own alert, towards the addressees that take part.
+// takeBack retracts or ratifies a local alert, towards the addressees that take part.
 func (g *game) takeBack(m *member) {
 	st := g.statement(func(st *hotline.Statement) bool {
 		return st.Header.From == m.Code && st.Header.Kind == hotline.KindAlert

@@ -27,7 +27,7 @@ func (l LifeStage) String() string {
 	return "LIFE"
 }
 
-// Life is the progress of a case from one party to another, with its marks.
+// Life is the progress of a case from one party to another: a stage and a set of flags (marks).
 type Life struct {
 	Stage       LifeStage
 	Undelivered bool // a statement missed its deadline for a receipt and still has none
@@ -53,8 +53,8 @@ func (l *Life) Marks() []string {
 	return list
 }
 
-// Life returns the progress of the case from teller to told; one of them is this party. Only the
-// statements of the case count.
+// Life returns the progress of the case from the alerting party, teller, to the alerted one, told.
+// One of them must be this party. Only the statements in the case are considered.
 func (s *State) Life(k *Case, teller, told hotline.Party) Life {
 	l := Life{Inquiry: k.hasOpenRequest(teller, told) || k.hasOpenRequest(told, teller),
 		Disputed: k.hasTold(told, teller, hotline.KindDispute) || k.hasTold(teller, told, hotline.KindDispute)}

@@ -6,12 +6,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file holds the duties on a line that no statement opens: line tests, watch tests, and the
-// alarm after failed tests (SPEC §4.11, §6.12).
+// This file handles the periodic duties of a line: line tests, watch tests, and the alarm after
+// failed tests (SPEC §4.11, §6.12).
 
-// scheduleLineTest opens the duty for the next own line test. Slots are counted from the epoch. The
-// party with the lower code takes the even slots, the other the odd ones, as the Direct
-// Communications Link does with its hours: both sides test, without agreement on a phase.
+// scheduleLineTest opens the duty for our next line test. Time slots are counted from the epoch.
+// The party with the lower code takes the even slots and the other the odd ones, like the hours on
+// the Direct Communications Link, so the two alternate without coordinating.
 func (r *run) scheduleLineTest(pair *Pair) {
 	s := r.s
 	c, at := r.lineTestVersion(pair.Peer, func(t *hotline.Terms) bool { return t.LineTest != 0 })
@@ -22,16 +22,16 @@ func (r *run) scheduleLineTest(pair *Pair) {
 		Opened: r.t, Deadline: lineSlot(c, s.self < pair.Peer, at, 1)}, oneClock("line", nil))
 }
 
-// lineTestVersion returns the version of the convention under which the line to p is tested with a
-// term, and its start; nil: none.
+// lineTestVersion returns the version of the convention under which the line to p is tested with
+// the given term, and the time from which it applies. It returns nil if there is none.
 func (r *run) lineTestVersion(p hotline.Party,
 	has func(*hotline.Terms) bool) (*hotline.SignedConvention, hotline.Time) {
 	return r.versionWith(func(c *hotline.SignedConvention) bool { return r.s.testsLine(c, p) && has(&c.Terms) })
 }
 
-// versionWith returns the version of the convention that knows a duty, and its start: the version
-// in force, or the first later one; nil: none. So an amendment sets its duties when it enters the
-// ledger, and they begin when it comes into force.
+// versionWith returns the current version of the convention if it satisfies knows, or else the
+// first future one that does, or nil. It also returns the time from which that applies. An
+// amendment's duties can thus be scheduled when it is logged, and start when it comes into force.
 func (r *run) versionWith(knows func(*hotline.SignedConvention) bool) (*hotline.SignedConvention, hotline.Time) {
 	if c := r.s.Convention(r.t); knows(c) {
 		return c, r.t
@@ -46,8 +46,8 @@ func (r *run) versionWith(knows func(*hotline.SignedConvention) bool) (*hotline.
 	return nil, 0
 }
 
-// knownSince returns the start of the unbroken run of versions that know a duty, up to the one in
-// force at t; 0: the beginning of the log.
+// knownSince returns the time since which every version of the convention, up to the one in force
+// at t, satisfies knows. 0 means since the beginning of the log.
 func (s *State) knownSince(t hotline.Time, knows func(*hotline.SignedConvention) bool) (since hotline.Time) {
 	i := int(s.Convention(t).Version) - 1
 	for i > 0 && knows(s.conventions[i]) {
@@ -76,7 +76,7 @@ func lineSlot(c *hotline.SignedConvention, first bool, at hotline.Time, n uint64
 
 func (p *Pair) has(class hotline.Duty) bool { return p.duty(class) != nil }
 
-// duty returns the open duty of a class that a pair has at most once.
+// duty returns the pair's open duty of this class, for classes that allow only one.
 func (p *Pair) duty(class hotline.Duty) *Duty {
 	i := slices.IndexFunc(p.Duties, func(d *Duty) bool { return d.Class == class })
 	if i < 0 {
@@ -85,8 +85,8 @@ func (p *Pair) duty(class hotline.Duty) *Duty {
 	return p.Duties[i]
 }
 
-// scheduleLine opens the missing test duties of a line. The alarm needs the own directory, which
-// names its targets. A ringing alarm stops if the newest convention has none.
+// scheduleLine opens any missing test duties of a line. The line alarm needs our directory, which
+// names whom to page. An active alarm stops if the newest convention no longer has one.
 func (r *run) scheduleLine(pair *Pair) {
 	s := r.s
 	r.scheduleLineTest(pair)
@@ -103,9 +103,9 @@ func (r *run) scheduleLine(pair *Pair) {
 	}
 }
 
-// lineAlive notes that one direction of the line works: its wait starts anew, and a ringing alarm
-// ends.
-func (r *run) lineAlive(pair *Pair, class hotline.Duty, by hotline.ID) {
+// markLineAlive records that one direction of the line works. It restarts that direction's timeout
+// and ends an active alarm.
+func (r *run) markLineAlive(pair *Pair, class hotline.Duty, by hotline.ID) {
 	switch d := pair.duty(class); {
 	case d == nil:
 		return
@@ -117,17 +117,17 @@ func (r *run) lineAlive(pair *Pair, class hotline.Duty, by hotline.ID) {
 	r.awaitLine(pair, class, by)
 }
 
-// awaitLine opens the wait that ends in an alarm after LineAlarm failed tests in a row in one
-// direction. Both sides know the hours of the tests, so the alarm also rings on the side that
-// received none.
+// awaitLine starts the timeout that raises an alarm after LineAlarm consecutive tests in one
+// direction have failed. Both sides know the test schedule, so the side that received no tests
+// raises the alarm too.
 func (r *run) awaitLine(pair *Pair, class hotline.Duty, since hotline.ID) {
 	s := r.s
 	c, at := r.lineTestVersion(pair.Peer, func(t *hotline.Terms) bool { return t.LineAlarm != 0 })
 	if c == nil {
 		return
 	}
-	// By the clock here, a peer's test may come a little early. It must not count for the slot
-	// before.
+	// Clock skew can make a peer's test arrive slightly early. It must not count for the previous
+	// slot.
 	first, reply := s.self < pair.Peer, hotline.Time(c.Terms.LineReply)
 	if class == hotline.DutyLineHeard {
 		first, at = !first, at+reply
@@ -138,11 +138,11 @@ func (r *run) awaitLine(pair *Pair, class hotline.Duty, since hotline.ID) {
 		[]hotline.Rung{{Permille: hotline.Deadline, Office: "line", Targets: s.deskTargets(), Repeat: lineRepeat}})
 }
 
-// lineRepeat is the pause between repeated alarms about a dead line, in permille of the time to the
-// first. With the terms of the profiles this is about an hour.
+// lineRepeat is the interval between repeated alarms about a dead line, in thousandths of the time
+// until the first alarm: about an hour with the built-in profiles.
 const lineRepeat = 200
 
-// deskTargets returns the first rung of the receiving ladder: the desk.
+// deskTargets returns the targets of the first rung of the receiving ladder, which is the desk.
 func (s *State) deskTargets() []string {
 	if l := s.Ladder(); len(l.Receiving) > 0 {
 		return l.Receiving[0].Targets
@@ -150,10 +150,10 @@ func (s *State) deskTargets() []string {
 	return nil
 }
 
-// scheduleWatchTest opens the duty for the next watch test. In each interval a party has at most
-// one partner, by round-robin over the places in the convention, and each of the two tests the
-// other. So a desk with twenty peers answers as often as one with two. The party with the higher
-// code tests half an interval later.
+// scheduleWatchTest opens the duty for the next watch test. Parties are paired round-robin by their
+// order in the convention, so that each has at most one partner per interval, and a desk with
+// twenty peers is tested no more often than one with two. Partners test each other; the one with
+// the higher code goes half an interval later.
 func (r *run) scheduleWatchTest(pair *Pair) {
 	s := r.s
 	c, at := r.lineTestVersion(pair.Peer, func(t *hotline.Terms) bool { return t.WatchTest != 0 })
@@ -165,35 +165,36 @@ func (r *run) scheduleWatchTest(pair *Pair) {
 	if s.self > pair.Peer {
 		offset = interval / 2
 	}
-	slot := meeting(c, s.self, pair.Peer, (at-offset)/interval+1)
+	slot := nextWatchSlot(c, s.self, pair.Peer, (at-offset)/interval+1)
 	s.open(&Duty{Class: hotline.DutyWatchTest, Peer: pair.Peer, Status: hotline.Test, Precedence: hotline.Immediate,
 		Opened: r.t, Deadline: slot*interval + offset}, oneClock("line", nil))
 }
 
-// meeting returns the first slot, at or after a given one, in which two parties test each other's
-// watch. Of n parties, each two meet in one of n slots, or of n-1 if n is even.
-func meeting(c *hotline.SignedConvention, a, b hotline.Party, from hotline.Time) hotline.Time {
+// nextWatchSlot returns the first time slot, at or after from, in which a and b test each other's
+// watch. With n parties, each pair meets once every n slots, or every n-1 if n is even.
+func nextWatchSlot(c *hotline.SignedConvention, a, b hotline.Party, from hotline.Time) hotline.Time {
 	list := c.Speakers()
 	i, j, rounds := slices.Index(list, min(a, b)), slices.Index(list, max(a, b)), len(list)
 	if rounds%2 == 0 {
 		rounds--
 		if j == rounds {
-			j = i // the last party meets the one that would meet itself
+			// in a round-robin, the last party is paired with the one that would otherwise sit out
+			j = i
 		}
 	}
 	n := hotline.Time(rounds)
 	return from + (hotline.Time(i+j)%n-from%n+n)%n
 }
 
-// manned notes that an officer of a party acknowledged a TEST.
-func (m *Manned) manned(d *hotline.SignedDirectory, st *hotline.Statement, t hotline.Time) {
+// record notes which officer acknowledged a TEST, and when.
+func (m *Manned) record(d *hotline.SignedDirectory, st *hotline.Statement, t hotline.Time) {
 	if o := d.Officer(st.Header.Authors[0]); o != nil {
 		m.At, m.By = t, o.Name
 	}
 }
 
-// testsLine reports whether a version of the convention has the line to p tested. A party that has
-// left or only observes has no tests, nor has one with a reservation or without a log.
+// testsLine reports whether version c of the convention requires tests of the line to p. It does
+// not for a party that has left, is an observer, has made a reservation, or has no log.
 func (s *State) testsLine(c *hotline.SignedConvention, p hotline.Party) bool {
 	return c.May(s.self, hotline.ActSpeak) && c.May(p, hotline.ActSpeak) && s.KeepsLog(p) && c.Terms.LineTest != 0 &&
 		!c.Reserves(s.self, hotline.ReserveLineTest) && !c.Reserves(p, hotline.ReserveLineTest)
@@ -208,7 +209,7 @@ func (r *run) peerLineReply(st *hotline.Statement) (func(uint64), error) {
 	return func(uint64) {
 		d := find(pair.Duties, hotline.DutyLineReply, *h.Re, h.From)
 		pair.Missed, pair.Tested, pair.RoundTrip = 0, r.t, r.t-d.Opened
-		r.lineAlive(pair, hotline.DutyLineAnswered, st.ID)
+		r.markLineAlive(pair, hotline.DutyLineAnswered, st.ID)
 		r.discharge(hotline.DutyLineReply, pair.Duties, *h.Re, h.From)
 	}, nil
 }

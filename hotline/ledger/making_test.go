@@ -378,7 +378,7 @@ func init() {
 	}
 }
 
-// toSame refers to an own statement and goes to its addressees.
+// toSame refers to a local statement and goes to its addressees.
 func toSame(st *hotline.Statement) []hotlinetest.Option {
 	return []hotlinetest.Option{about(st), func(h *hotline.Header) { h.To = st.Header.To }}
 }

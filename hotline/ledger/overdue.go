@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Late is an overdue duty of this party. The mark stays for ever; a signed reason may explain it
-// (SPEC §6.3).
+// Late is an overdue duty of this party. The missed deadline stays on the record, but a signed
+// reason may explain it (SPEC §6.3).
 type Late struct {
 	Class   hotline.Duty
 	Subject hotline.ID
@@ -32,7 +32,8 @@ func (s *State) noteLate(d *Duty, due hotline.Time, entry uint64) {
 	*list = append(*list, Late{Class: d.Class, Subject: d.Subject, Peer: d.Peer, Due: due, Entry: entry, Seat: d.Seat})
 }
 
-// lateDuties returns the list for a case, or for a peer.
+// lateDuties returns the list of overdue duties of a case or, without a case, of the line to a
+// peer.
 func (s *State) lateDuties(c *hotline.CaseID, peer hotline.Party) *[]Late {
 	if c != nil {
 		return &s.cases[c.Key()].Late
@@ -75,8 +76,8 @@ func (s *State) lateDuty(h *hotline.Header, t hotline.Time) *Late {
 	return nil
 }
 
-// lateReason takes an operator's reason for a duty that was overdue.
-func (r *run) lateReason(st *hotline.Statement) (func(uint64), error) {
+// localLateReason handles an operator's reason for a duty that was overdue.
+func (r *run) localLateReason(st *hotline.Statement) (func(uint64), error) {
 	h := &st.Header
 	l := r.s.lateDuty(h, r.t)
 	switch {
@@ -89,7 +90,7 @@ func (r *run) lateReason(st *hotline.Statement) (func(uint64), error) {
 	return func(uint64) { l.Reason = h.Reason }, nil
 }
 
-// forgetLate drops old overdue duties of a line: a line has no end.
+// forgetLate drops a line's old overdue duties. Unlike a case, a line never expires.
 func (p *Pair) forgetLate(t hotline.Time) {
 	p.Late = slices.DeleteFunc(p.Late, func(l Late) bool { return l.forgotten(t) })
 }

@@ -6,17 +6,18 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// ownStatement checks an own statement. It returns the function to call once the entry is made.
-func (r *run) ownStatement(st *hotline.Statement) (func(index uint64), error) {
+// localStatement checks a local statement. It returns a function that updates the state once the
+// entry is logged.
+func (r *run) localStatement(st *hotline.Statement) (func(index uint64), error) {
 	h := &st.Header
 	if h.Case == nil {
-		return r.ownByKind(nil, st)
+		return r.localByKind(nil, st)
 	}
-	k, err := r.s.inCase(h.Case, h, r.t)
+	k, err := r.s.usableCase(h.Case, h, r.t)
 	if err != nil {
 		return nil, err
 	}
-	then, err := r.ownByKind(k, st)
+	then, err := r.localByKind(k, st)
 	if err != nil {
 		return nil, err
 	}
@@ -35,58 +36,58 @@ func (r *run) ownStatement(st *hotline.Statement) (func(index uint64), error) {
 	}, nil
 }
 
-// ownByKind checks an own statement by its kind; k is nil without a case. A kind that is not listed
-// follows its rules in package hotline alone: it is delivered, and acknowledged if the rules say
-// so.
-func (r *run) ownByKind(k *Case, st *hotline.Statement) (func(index uint64), error) {
+// localByKind dispatches a local statement to the handler for its kind; k is nil if it has no case.
+// A kind without a handler needs only the stateless rules in package hotline: it is delivered, and
+// acknowledged if those rules say so.
+func (r *run) localByKind(k *Case, st *hotline.Statement) (func(index uint64), error) {
 	h := &st.Header
 	if h.Case == nil && h.Kind.Rules().Opens && len(r.s.cases) >= hotline.MaxOpenCases {
 		return nil, hotline.Refuse(hotline.CodeBusy, "%d cases are open", len(r.s.cases))
 	}
 	if h.Kind.Rules().Class == hotline.ByGroup {
-		return r.ownGroup(st)
+		return r.localGroupStatement(st)
 	}
 	switch h.Kind {
 	case hotline.KindDetection:
-		return r.detection(st), nil
+		return r.localDetection(st), nil
 	case hotline.KindAssessment:
-		return r.assessment(st, k)
+		return r.localAssessment(st, k)
 	case hotline.KindAlert:
-		return r.alert(st, k)
+		return r.localAlert(st, k)
 	case hotline.KindRatification:
 		return r.ratification(st, k)
 	case hotline.KindAcknowledgement:
-		return r.acknowledgement(st)
+		return r.localAcknowledgement(st)
 	case hotline.KindLadder:
 		return r.setLadder(st)
 	case hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal:
-		return r.report(st, k)
+		return r.localReport(st, k)
 	case hotline.KindRetract:
-		return r.retraction(st, k)
+		return r.localRetraction(st, k)
 	case hotline.KindReply, hotline.KindAssistanceResponse:
-		return r.answer(st, k)
+		return r.localAnswer(st, k)
 	case hotline.KindAssistanceDelivered:
-		return r.assistance(st, k)
+		return r.localAssistance(st, k)
 	case hotline.KindHandover:
 		if k != nil {
 			return r.passCase(st, k)
 		}
-		return r.handover(st), nil
+		return r.localHandover(st), nil
 	case hotline.KindLateReason:
-		return r.lateReason(st)
+		return r.localLateReason(st)
 	case hotline.KindDispute:
-		return r.dispute(st, k)
+		return r.localDispute(st, k)
 	case hotline.KindSuspension:
-		return r.suspension(st, k)
+		return r.handleSuspension(st, k)
 	}
 	return nil, nil
 }
 
-// detection opens a case: it fixes T0 and opens the duty to assess.
-func (r *run) detection(st *hotline.Statement) func(uint64) {
+// localDetection opens a case: it fixes T0 and opens the duty to assess.
+func (r *run) localDetection(st *hotline.Statement) func(uint64) {
 	s, h := r.s, &st.Header
 	return func(uint64) {
-		s.climb(&Duty{Class: hotline.DutyAssess, Subject: st.ID, Case: st.InCase(), Status: h.Status,
+		s.openWithLadder(&Duty{Class: hotline.DutyAssess, Subject: st.ID, Case: st.InCase(), Status: h.Status,
 			Precedence: h.Precedence,
 			Opened:     r.t, Deadline: r.t + hotline.Time(s.Convention(r.t).Terms.Assess)})
 	}
@@ -99,8 +100,9 @@ func (r *run) withdraw(d *Duty) {
 	r.effect(Effect{Type: Stop, ID: d.Subject, Peer: d.Peer, Duty: d.Class, Seat: d.Seat, Case: d.Case, Time: r.t})
 }
 
-// alert takes an own alert. The duty to alert ends when every named party has one.
-func (r *run) alert(st *hotline.Statement, k *Case) (func(uint64), error) {
+// localAlert handles our alert. The duty to alert ends when every party named in the assessment has
+// been alerted.
+func (r *run) localAlert(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	terms := &s.Convention(r.t).Terms
 	alone := len(h.Authors) == 1 && h.Status == hotline.Actual
@@ -112,13 +114,13 @@ func (r *run) alert(st *hotline.Statement, k *Case) (func(uint64), error) {
 		return nil, hotline.Refuse(hotline.CodeMissingAuthor, "an ACTUAL alert needs two officers by the terms")
 	}
 	return func(uint64) {
-		r.markTold(k, h.To)
+		r.markAlerted(k, h.To)
 		for _, p := range h.To {
 			r.startReports(s.toPeer(k, p), st)
 		}
 		if alone {
 			id := k.ID
-			s.climb(&Duty{Class: hotline.DutyRatify, Subject: st.ID, Case: &id, Status: h.Status,
+			s.openWithLadder(&Duty{Class: hotline.DutyRatify, Subject: st.ID, Case: &id, Status: h.Status,
 				Precedence: h.Precedence,
 				Opened:     r.t, Deadline: r.t + hotline.Time(terms.Ratify)})
 		}
@@ -152,9 +154,9 @@ func checkRatifier(d *hotline.SignedDirectory, h *hotline.Header, alert *Known) 
 	return nil
 }
 
-// peerRatification checks a peer's ratification against its alert if the alert is known: it may
-// arrive later. Statements of third parties in the case must not decide, because a projection does
-// not show them.
+// peerRatification checks a peer's ratification against its alert, unless the alert has not arrived
+// yet. Third parties' statements in the case must not affect the result, because a projection hides
+// them.
 func peerRatification(d *hotline.SignedDirectory, h *hotline.Header, k *Case) error {
 	if h.Case.Party != h.From {
 		return hotline.Refuse(hotline.CodeReference, "%s cannot have released an alert in a case of %s",
@@ -170,15 +172,16 @@ func peerRatification(d *hotline.SignedDirectory, h *hotline.Header, k *Case) er
 	return checkRatifier(d, h, alert)
 }
 
-// acknowledgement discharges the duty that a peer's statement opened.
-func (r *run) acknowledgement(st *hotline.Statement) (func(uint64), error) {
+// localAcknowledgement handles our acknowledgement, which discharges the duty that a peer's
+// statement opened.
+func (r *run) localAcknowledgement(st *hotline.Statement) (func(uint64), error) {
 	h := &st.Header
 	if len(h.To) != 1 {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
 			"an acknowledgement needs one addressee, the sender of the acknowledged statement")
 	}
 	owed := r.s.Duties(h.Case, h.To[0])
-	done := findOf(owed, hotline.DutyAcknowledge, *h.Re, h.To[0], h.Seats)
+	done := findForSeats(owed, hotline.DutyAcknowledge, *h.Re, h.To[0], h.Seats)
 	switch d := find(owed, hotline.DutyAcknowledge, *h.Re, h.To[0]); {
 	case d == nil:
 		return nil, hotline.Refuse(hotline.CodeNotOwed,
@@ -197,12 +200,13 @@ func (r *run) acknowledgement(st *hotline.Statement) (func(uint64), error) {
 			r.s.dropEscalation(d)
 		}
 		if h.Status == hotline.Test {
-			r.s.pair(h.To[0]).Here.manned(r.s.Directory(r.s.self), st, r.t)
+			r.s.pair(h.To[0]).Here.record(r.s.Directory(r.s.self), st, r.t)
 		}
 	}, nil
 }
 
-// discharge ends an open duty as done, and its pages. The log still shows that it was overdue.
+// discharge ends an open duty as done and stops its pages. If it was overdue, the log still shows
+// that.
 func (r *run) discharge(class hotline.Duty, duties []*Duty, subject hotline.ID, peer hotline.Party) {
 	if d := find(duties, class, subject, peer); d != nil {
 		r.dischargeDuty(d)
@@ -223,7 +227,7 @@ func (r *run) setLadder(st *hotline.Statement) (func(uint64), error) {
 		return nil, err
 	}
 	l := body.(*hotline.Ladder)
-	for _, place := range r.s.ladderPlaces(st.Header.Seats) {
+	for _, place := range r.s.ladderFields(st.Header.Seats) {
 		if in := *place; in != nil && l.Number <= in.Number {
 			return nil, hotline.Refuse(hotline.CodeOldNumber,
 				"ladder %d is too old: ladder %d is in force; use a higher number", l.Number, in.Number)
@@ -246,15 +250,15 @@ func (r *run) setLadder(st *hotline.Statement) (func(uint64), error) {
 		}
 	}
 	return func(uint64) {
-		for _, place := range r.s.ladderPlaces(st.Header.Seats) {
+		for _, place := range r.s.ladderFields(st.Header.Seats) {
 			*place = l
 		}
 	}, nil
 }
 
-// ladderPlaces returns the places of the ladders that a statement sets: those of its seats, or that
-// of the party.
-func (s *State) ladderPlaces(seats hotline.Seats) (places []**hotline.Ladder) {
+// ladderFields returns pointers to the ladders that a statement replaces: those of its seats, or
+// that of the party.
+func (s *State) ladderFields(seats hotline.Seats) (places []**hotline.Ladder) {
 	for _, seat := range seats.Each() {
 		if seat == 0 {
 			return []**hotline.Ladder{&s.ladder}

@@ -9,17 +9,17 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Page channels may fail, and the sending leader may crash. So the record first holds the intent to
-// page with its routes, and later the result (SPEC §6.10). A new leader continues intents without a
-// result, under the same key.
+// Page channels can fail, and the leader can crash while paging. So the log first records the
+// intent to page, with its routes, and later the result (SPEC §6.10). A new leader resumes intents
+// that have no result, under the same key.
 
-// paging is the record of the pages for one due entry. It belongs to its duty while the duty is
-// open on that rung. Without the duty, it stays until its result is recorded.
+// paging tracks the pages for one due entry. It is attached to its duty while the duty is open and
+// on that rung. After that it is kept until its result is logged.
 type paging struct {
 	Page   Effect // with the time of the rung
 	Key    hotline.PageKey
 	Scope  hotline.Scope
-	Repeat uint64 // newest intended repetition
+	Repeat uint64 // latest repetition whose intent is logged
 	Routes []hotline.PageRoute
 	Ended  bool                  // the result of the newest intent is recorded
 	Taken  []hotline.PageAttempt // attempts that succeeded
@@ -36,7 +36,7 @@ type PagingStage uint8
 const (
 	PageIntend PagingStage = 1 // record the intent with its routes; send nothing before
 	PageTry    PagingStage = 2 // send, and record the result
-	PageRest   PagingStage = 3 // the result is recorded; keep open alarms open
+	PageRest   PagingStage = 3 // the result is logged; leave any alarms that were raised open
 	PageBreak  PagingStage = 4 // the intent is obsolete: stop sending, and record the result
 )
 
@@ -45,10 +45,10 @@ type Paging struct {
 	Stage  PagingStage
 	Key    hotline.PageKey
 	Page   Effect // with the officers of this alarm; Index is that of the due entry
-	Repeat uint64 // number of the repetition to intend or under way; 0: the first alarm
+	Repeat uint64 // number of the repetition that is next or in progress; 0: the first alarm
 	Routes []hotline.PageRoute
 	Taken  []hotline.PageAttempt
-	Again  bool // a repetition is due and waits for the end of the alarm under way
+	Again  bool // a repetition is due and waits for the current alarm to finish
 }
 
 // Pagings returns every open page at t, the most urgent first. A page that is missing here is over.
@@ -74,11 +74,11 @@ func (p *paging) at(s *State, t hotline.Time) Paging {
 	case !p.intended():
 		x.Stage = PageIntend
 	case !p.Ended:
-		_, n := p.duty.repeat(t)
+		_, n := p.duty.lastRepeat(t)
 		x.Stage, x.Again = PageTry, n > 0 && uint64(n) > p.Repeat
 	default:
 		x.Stage = PageRest
-		if at, n := p.duty.repeat(t); n > 0 && uint64(n) > p.Repeat {
+		if at, n := p.duty.lastRepeat(t); n > 0 && uint64(n) > p.Repeat {
 			again := s.repeatedPage(p.duty, at, n)
 			again.Index, again.Time = p.Page.Index, p.Page.Time
 			x.Stage, x.Page, x.Repeat = PageIntend, again, uint64(n)
@@ -87,7 +87,7 @@ func (p *paging) at(s *State, t hotline.Time) Paging {
 	return x
 }
 
-// startPages opens the page of a rung, and ends those of lower rungs of the duty.
+// startPages starts paging for a rung, and stops paging for the duty's lower rungs.
 func (s *State) startPages(d *Duty, scope hotline.Scope, e Effect) {
 	s.endPages(d)
 	d.Paged = e.Index + 1
@@ -95,8 +95,8 @@ func (s *State) startPages(d *Duty, scope hotline.Scope, e Effect) {
 		Scope: scope, duty: d}
 }
 
-// endPages ends the page of a duty that was done or has reached its next rung. The result of an
-// intent is still to be recorded.
+// endPages stops paging for a duty that was done or has reached its next rung. A logged intent is
+// kept until its result is logged too.
 func (s *State) endPages(d *Duty) {
 	if d.Paged == 0 {
 		return
@@ -113,8 +113,8 @@ func (s *State) endPages(d *Duty) {
 	}
 }
 
-// paged takes an intent to page, or its result.
-func (r *run) paged() error {
+// applyPaged handles an intent to page, or its result.
+func (r *run) applyPaged() error {
 	x := r.c.Page
 	if x == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command carries no page")
@@ -149,7 +149,7 @@ func (r *run) pageIntent(p *paging, x *hotline.Page) error {
 	switch {
 	case !ok:
 		return hotline.Refuse(hotline.CodeNotOwed, "page %d for entry %d is not due", x.Repeat, x.Due)
-	case len(targets) > 0 && !reaches(x.Routes, targets):
+	case len(targets) > 0 && !routesMatchTargets(x.Routes, targets):
 		return hotline.Refuse(hotline.CodeHeader, "the routes must reach each of %v exactly once", targets)
 	}
 	r.add(hotline.EntryPage, p.Scope, hotline.Outside, x)
@@ -157,8 +157,8 @@ func (r *run) pageIntent(p *paging, x *hotline.Page) error {
 	return nil
 }
 
-// pageTargets returns the officers of an alarm, and whether the alarm is due at t. If a projection
-// hides the duty, repetitions are taken as given, without names.
+// pageTargets returns the officers to page, and whether this repetition is due at t. If a
+// projection hides the duty, repetitions are assumed to be due and no officers are returned.
 func (s *State) pageTargets(p *paging, repeat uint64, t hotline.Time) (targets []string, ok bool) {
 	if repeat == 0 {
 		return p.Page.Targets, true
@@ -166,7 +166,7 @@ func (s *State) pageTargets(p *paging, repeat uint64, t hotline.Time) (targets [
 	if len(p.duty.Clocks) == 0 {
 		return nil, true
 	}
-	if _, newest := p.duty.repeat(t); newest < 0 || repeat > uint64(newest) {
+	if _, newest := p.duty.lastRepeat(t); newest < 0 || repeat > uint64(newest) {
 		return nil, false
 	}
 	c := &p.duty.Clocks[p.duty.Next-1]
@@ -199,8 +199,8 @@ func (r *run) pageResult(p *paging, x *hotline.Page) error {
 	return nil
 }
 
-// reaches reports whether the routes name each target once, and no other.
-func reaches(routes []hotline.PageRoute, targets []string) bool {
+// routesMatchTargets reports whether the routes name each target once, and no other.
+func routesMatchTargets(routes []hotline.PageRoute, targets []string) bool {
 	var named []string
 	for i := range routes {
 		named = append(named, routes[i].Targets...)
@@ -211,8 +211,9 @@ func reaches(routes []hotline.PageRoute, targets []string) bool {
 	return slices.Equal(named, want)
 }
 
-// pageHidden opens the page of a rung whose duty is hidden: a duty towards third parties alone.
-func (r *Replay) pageHidden(index uint64, e *hotline.Entry, due *hotline.Due) {
+// startHiddenPage starts paging for a duty that the projection hides because it concerns only third
+// parties.
+func (r *Replay) startHiddenPage(index uint64, e *hotline.Entry, due *hotline.Due) {
 	if len(due.Targets) == 0 {
 		return
 	}

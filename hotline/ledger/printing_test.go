@@ -39,7 +39,7 @@ func (w *world) tell(b *strings.Builder, m *member, r *ledger.Result, err error)
 	}
 }
 
-// legible puts names in the place of ids and keys, which differ with each run.
+// legible puts names instead of ids and keys, which differ with each run.
 func (w *world) legible(s string) string {
 	for id, name := range w.names {
 		s = strings.ReplaceAll(s, id.Short(), "$"+name)

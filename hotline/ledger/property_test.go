@@ -18,7 +18,7 @@ import (
 
 // TestInvariants interleaves commands of three parties at random and holds the promises for every
 // log: committed time never falls; a clock fires once, not before its time, and never for a
-// finished duty; sequences are dense; no due clock is passed over; replay, projections and
+// finished duty; sequence numbers are dense; no due clock is skipped; replay, projections and
 // snapshots agree.
 //
 // An ordinary run is short, a long one (HOTLINE_LONG) longer. Run it with -rapid.checks=2000 before

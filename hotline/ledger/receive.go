@@ -7,11 +7,11 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// receive takes a peer's statement (SPEC §6.6, §8.2). It ends in one of three ways:
-//   - refused: nothing is recorded, because the statement is not for this party, not provable, or
-//     needs a document, or because the ledger is busy;
-//   - rejected: the statement is verified and in sequence but not acceptable; the entry has its
-//     code, and a signed reject goes back;
+// receive handles a peer's statement (SPEC §6.6, §8.2). There are three outcomes:
+//   - refused: nothing is logged, because the statement is not for this party, cannot be verified
+//     or needs a missing document, or because the ledger is busy;
+//   - rejected: the statement is authentic and its sequence number is valid, but it breaks a rule;
+//     it is logged with a code, and a signed reject is sent back;
 //   - accepted.
 func (r *run) receive() error {
 	s := r.s
@@ -29,17 +29,17 @@ func (r *run) receive() error {
 	generation, err := s.checkSender(st, sender)
 	if err != nil {
 		if hotline.CodeOf(err) == hotline.CodeNeed {
-			r.need(st.Header.From, sender)
+			r.noteMissingDocuments(st.Header.From, sender)
 		}
 		return err
 	}
 	from, n := st.Header.From, sender.Sent.SequenceFor(s.self)
 	pair := s.pair(from)
-	if err := pair.In.admits(generation, n, s.startedLate()); err != nil {
+	if err := pair.In.checkSequence(generation, n, s.startedLate()); err != nil {
 		return err
 	}
 	then, reject := r.accept(st, sender)
-	if err := r.checkAnswers(&st.Header, reject); err != nil {
+	if err := r.checkAnswerBacklog(&st.Header, reject); err != nil {
 		return err
 	}
 	marks := sender.Sent.Marks | r.marks(st.Header.Issued, sender.Time)
@@ -50,11 +50,11 @@ func (r *run) receive() error {
 	index := r.add(hotline.EntryReceived, hotline.ReceivedScope(s.self, st), hotline.Outside, &hotline.Received{
 		Statement: st.Raw, Sender: r.c.Sender, Tender: r.c.Tender, Code: code, Marks: marks,
 		Voters: uint64(len(s.voters))})
-	r.placed(st.ID, index)
-	pair.In.take(generation, n)
+	r.setResultEntry(st.ID, index)
+	pair.In.markUsed(generation, n)
 	if t, err := r.c.ParseTender(); err == nil {
-		// Verify refuses an unreadable tender; Apply does not verify
-		pair.Head.saw(&t.Claims, index)
+		// a malformed tender is skipped here; Verify refuses it
+		pair.Head.advance(&t.Claims, index)
 	}
 	if reject != nil {
 		r.askReject(st, n, index, code, reject)
@@ -70,11 +70,11 @@ func (r *run) receive() error {
 	return nil
 }
 
-// checkSender checks the conditions under which a peer's statement may use up its sequence. It
-// returns the generation of the sender's log.
+// checkSender checks the conditions under which a peer's statement may use up its sequence number.
+// It returns the generation of the sender's log.
 func (s *State) checkSender(st *hotline.Statement, sender *hotline.SenderEntry) (uint64, error) {
 	h := &st.Header
-	if err := s.checkLine(st); err != nil {
+	if err := s.checkAddressedToUs(st); err != nil {
 		return 0, err
 	}
 	if sender.Sent.Convention > uint64(len(s.conventions)) {
@@ -94,9 +94,9 @@ func (s *State) checkSender(st *hotline.Statement, sender *hotline.SenderEntry) 
 	return d.Generation, nil
 }
 
-// checkLine checks that a statement is complete and for this party, under the convention of this
-// log.
-func (s *State) checkLine(st *hotline.Statement) error {
+// checkAddressedToUs checks that a statement is fully signed, addressed to this party, and made
+// under this log's convention.
+func (s *State) checkAddressedToUs(st *hotline.Statement) error {
 	h := &st.Header
 	switch {
 	case h.From == s.self:
@@ -112,13 +112,12 @@ func (s *State) checkLine(st *hotline.Statement) error {
 	return nil
 }
 
-func (r *run) need(from hotline.Party, sender *hotline.SenderEntry) {
+func (r *run) noteMissingDocuments(from hotline.Party, sender *hotline.SenderEntry) {
 	r.res.NeedDirectory, r.res.NeedConvention = r.s.Missing(from, sender)
 }
 
-// Missing returns the documents that the statement behind this sender's entry needs and that are
-// unknown here: a directory number of the sender and a version of the convention. 0: none is
-// missing.
+// Missing returns the numbers of the sender's directory and of the convention version that a
+// sender's entry refers to and that we lack. Each is 0 if we have it.
 func (s *State) Missing(from hotline.Party, sender *hotline.SenderEntry) (directory, convention uint64) {
 	if sender.Sent.Convention > uint64(len(s.conventions)) {
 		convention = uint64(len(s.conventions)) + 1
@@ -129,17 +128,18 @@ func (s *State) Missing(from hotline.Party, sender *hotline.SenderEntry) (direct
 	return directory, convention
 }
 
-// startedLate reports whether this log began when its peers had already used sequences. Those that
-// an earlier generation receipted never come again, so the watermark must not wait for them.
+// startedLate reports whether this log began after its peers had already used sequence numbers.
+// Those that an earlier generation receipted are never resent, so the watermark must not wait for
+// them.
 func (s *State) startedLate() bool { return s.generation > 1 && s.rules >= rulesLateStart }
 
-// maxAbove limits the used sequences above the watermark in a log that started late. It exceeds a
-// full outbox, so that urgent statements can overtake all others.
+// maxAbove limits the used sequence numbers above the watermark in a log that started late. It
+// exceeds a full outbox, so that urgent statements can overtake all others.
 const maxAbove = 2 * hotline.MaxOutbox
 
-// admits refuses a used sequence. Unless anyGap is set, it also refuses one that is more than
-// MaxSequenceGap above the watermark.
-func (w *Window) admits(generation, n uint64, anyGap bool) error {
+// checkSequence refuses a sequence number that was already used. Unless anyGap is set, it also
+// refuses one that is more than MaxSequenceGap above the watermark.
+func (w *Window) checkSequence(generation, n uint64, anyGap bool) error {
 	switch {
 	case generation < w.Generation:
 		return hotline.Refuse(hotline.CodeOldNumber, "generation %d of the sender's log is closed: use the newest one",
@@ -159,12 +159,12 @@ func (w *Window) admits(generation, n uint64, anyGap bool) error {
 	return nil
 }
 
-func (w *Window) take(generation, n uint64) {
+func (w *Window) markUsed(generation, n uint64) {
 	if generation > w.Generation {
 		w.Generation, w.Watermark, w.Above = generation, 0, map[uint64]bool{}
 	}
 	w.Above[n] = true
-	if len(w.Above) > maxAbove { // give up the lowest gap
+	if len(w.Above) > maxAbove { // stop waiting for the lowest missing numbers
 		w.Watermark = slices.Min(slices.Collect(maps.Keys(w.Above))) - 1
 	}
 	for w.Above[w.Watermark+1] {
@@ -173,9 +173,9 @@ func (w *Window) take(generation, n uint64) {
 	}
 }
 
-// accept decides about a verified statement. The sender's entry decides whether version and keys
-// were valid: its time, and the documents in force there. So a later change cannot invalidate a
-// statement on its way (SPEC §3.5).
+// accept decides whether to accept a verified statement. Convention version and keys are judged as
+// of the sender's entry, by its time and the documents in force there, so a later change cannot
+// invalidate a statement in flight (SPEC §3.5).
 func (r *run) accept(st *hotline.Statement, sender *hotline.SenderEntry) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	d := s.DirectoryNumber(h.From, sender.Sent.Directory)
@@ -198,7 +198,7 @@ func (r *run) accept(st *hotline.Statement, sender *hotline.SenderEntry) (func(u
 		return nil, hotline.Refuse(hotline.CodeHeader,
 			"a statement without a case needs exactly one addressee: send one to each")
 	}
-	if r.accepted(st) {
+	if r.alreadyAccepted(st) {
 		return nil, hotline.Refuse(hotline.CodeDuplicate, "statement %s is already accepted under another sequence",
 			st.ID.Short())
 	}
@@ -229,7 +229,7 @@ func (r *run) accept(st *hotline.Statement, sender *hotline.SenderEntry) (func(u
 			r.addPeerStatement(st, k, index)
 		}
 		if h.Kind.Rules().OpensAck {
-			r.owesAcknowledgement(st)
+			r.openAcknowledgeDuties(st)
 		}
 		if then != nil {
 			then(index)
@@ -240,16 +240,16 @@ func (r *run) accept(st *hotline.Statement, sender *hotline.SenderEntry) (func(u
 	}, nil
 }
 
-// accepted reports whether a peer's statement is remembered as accepted. So it is accepted once,
-// even under a second sequence (SPEC §6.6).
-func (r *run) accepted(st *hotline.Statement) bool {
+// alreadyAccepted reports whether a peer's statement was accepted before. This catches a duplicate
+// sent under a new sequence number (SPEC §6.6).
+func (r *run) alreadyAccepted(st *hotline.Statement) bool {
 	s, from := r.s, st.Header.From
 	if in := st.InCase(); in != nil {
 		k := s.caseOf(in)
 		return k != nil && !s.caseExpired(k, r.t) && !s.pairExpired(k, from, r.t) && k.statement(st.ID) != nil
 	}
-	// The time of the statement's entry decides, not the state of memory: a projection without the
-	// earlier entry reaches the same result.
+	// Go by the time of the statement's entry, not by what is still in memory, so that a projection
+	// without the earlier entry reaches the same result.
 	pair := s.pair(from)
 	_, seen := pair.Seen.find(st.ID, r.t)
 	return seen || find(pair.Duties, hotline.DutyAcknowledge, st.ID, from) != nil
@@ -264,40 +264,40 @@ func (s *State) peerCase(st *hotline.Statement, t hotline.Time) (*Case, error) {
 		return nil, nil
 	}
 	if k := s.caseOf(in); in.Party == h.From && (k == nil || s.caseExpired(k, t)) {
-		if s.boundReached(len(s.cases), hotline.MaxOpenCases) ||
-			s.boundReached(s.openCases[h.From], hotline.MaxCasesOfOne) {
+		if s.limitReached(len(s.cases), hotline.MaxOpenCases) ||
+			s.limitReached(s.openCases[h.From], hotline.MaxCasesOfOne) {
 			return nil, hotline.Refuse(hotline.CodeBusy, "%d cases are open here, %d of them by %s",
 				len(s.cases), s.openCases[h.From], h.From)
 		}
 		return nil, nil
 	}
-	return s.inCase(in, h, t)
+	return s.usableCase(in, h, t)
 }
 
-// boundReached reports whether n has reached a bound. A projection does not see all that counts, so
-// there the entry decides.
-func (s *State) boundReached(n, bound int) bool {
+// limitReached reports whether n has reached a limit. A projection cannot count hidden items, so it
+// goes by the replayed entry instead.
+func (s *State) limitReached(n, bound int) bool {
 	if s.part != nil {
 		return s.atBound
 	}
 	return n >= bound
 }
 
-// checkUnacknowledged refuses a statement if too many of the sender wait for an acknowledgement. So
-// a flood from one party does not use up the attention that others need.
+// checkUnacknowledged refuses a statement if too many from the same sender are waiting for an
+// acknowledgement, so that one party's flood cannot crowd out the others.
 func (s *State) checkUnacknowledged(h *hotline.Header) error {
 	bound := hotline.MaxUnanswered
 	if h.Precedence != hotline.Flash {
 		bound -= hotline.FlashReserve
 	}
-	if n := s.unacknowledged[h.From]; h.Kind.Rules().OpensAck && s.boundReached(n, bound) {
+	if n := s.unacknowledged[h.From]; h.Kind.Rules().OpensAck && s.limitReached(n, bound) {
 		return hotline.Refuse(hotline.CodeBusy, "%d statements of %s wait for an acknowledgement", n, h.From)
 	}
 	return nil
 }
 
-// addCase and dropCases are the only functions that change the set of remembered cases. Open
-// duties, their pages and the asks of a case go with it: a forgotten case wakes no officer.
+// addCase and dropCases are the only functions that change the set of cases. A dropped case takes
+// its open duties, pages and asks with it, so that it wakes no officer.
 func (s *State) addCase(k *Case) {
 	key := k.ID.Key()
 	s.dropCases(key) // an expired case under the same id
@@ -305,8 +305,8 @@ func (s *State) addCase(k *Case) {
 	s.cases[key] = k
 }
 
-// dropCases goes through the asks once for all cases: a single command may forget all cases of a
-// busy day.
+// dropCases forgets several cases with a single pass over the asks, because one command may expire
+// all the cases of a busy day.
 func (s *State) dropCases(keys ...string) {
 	var over map[hotline.CaseID]bool
 	for _, key := range keys {
@@ -342,19 +342,19 @@ func (r *run) addPeerStatement(st *hotline.Statement, k *Case, index uint64) {
 	k.addParties(slices.Concat([]hotline.Party{h.From}, h.To)...)
 }
 
-// owesAcknowledgement opens the duty of an officer here to acknowledge, with the terms in force
-// now: one for each addressed seat.
-func (r *run) owesAcknowledgement(st *hotline.Statement) {
+// openAcknowledgeDuties opens our duty to acknowledge a statement, one for each addressed seat,
+// under the current terms.
+func (r *run) openAcknowledgeDuties(st *hotline.Statement) {
 	s, h := r.s, &st.Header
 	term := hotline.Time(s.Convention(r.t).Terms.Acknowledge.At(h.Precedence))
 	for _, seat := range h.Seats.Each() {
-		s.climb(&Duty{Class: hotline.DutyAcknowledge, Subject: st.ID, Peer: h.From, Case: st.InCase(), Status: h.Status,
+		s.openWithLadder(&Duty{Class: hotline.DutyAcknowledge, Subject: st.ID, Peer: h.From, Case: st.InCase(), Status: h.Status,
 			Precedence: h.Precedence, Opened: r.t, Deadline: r.t + term, Seat: seat})
 	}
 }
 
-// peerStatement checks a peer's statement by its kind. It returns the function to call once the
-// entry is made.
+// peerStatement dispatches a peer's statement to the handler for its kind. It returns a function
+// that updates the state once the entry is logged.
 func (r *run) peerStatement(st *hotline.Statement, k *Case, d *hotline.SignedDirectory) (func(uint64), error) {
 	h := &st.Header
 	switch h.Kind {
@@ -377,7 +377,7 @@ func (r *run) peerStatement(st *hotline.Statement, k *Case, d *hotline.SignedDir
 	case hotline.KindDispute:
 		return nil, r.peerDispute(st, k)
 	case hotline.KindSuspension:
-		return r.suspension(st, k)
+		return r.handleSuspension(st, k)
 	case hotline.KindEscalation:
 		if !r.s.wasSentTo(h.From, *h.Re, k, r.t) {
 			return nil, hotline.Refuse(hotline.CodeReference, "no statement with this id was sent to %s", h.From)
@@ -386,7 +386,7 @@ func (r *run) peerStatement(st *hotline.Statement, k *Case, d *hotline.SignedDir
 		return func(index uint64) {
 			id, pair := st.ID, r.s.pairs[h.From]
 			pair.Heard = r.t
-			r.lineAlive(pair, hotline.DutyLineHeard, id)
+			r.markLineAlive(pair, hotline.DutyLineHeard, id)
 			r.ask(&Ask{Kind: hotline.KindLineReply, Cause: index, Re: id, To: []hotline.Party{h.From},
 				Status: h.Status, Precedence: h.Precedence, Due: r.t})
 		}, nil
@@ -414,8 +414,9 @@ func (s *State) hasAcknowledged(p hotline.Party, id hotline.ID) bool {
 	return o != nil && o.Acknowledged
 }
 
-// wasSentTo reports whether an own statement is known at t as sent to p, settled or not. A receipt
-// or acknowledgement may arrive before another statement of p about it.
+// wasSentTo reports whether we remember, at t, sending a statement to p, even if its delivery is
+// complete. p's receipt or acknowledgement may overtake another of its statements about the same
+// one.
 func (s *State) wasSentTo(p hotline.Party, id hotline.ID, k *Case, t hotline.Time) bool {
 	if s.sentTo(p, id) != nil {
 		return true
@@ -433,9 +434,9 @@ func (s *State) wasSentTo(p hotline.Party, id hotline.ID, k *Case, t hotline.Tim
 	return ok
 }
 
-// settled forgets an own statement that is fully answered. Without a case its id is remembered for
-// a while, for late references.
-func (r *run) settled(p hotline.Party, o *Sent) {
+// finishDelivery removes a local statement from the outbox once it is fully answered. If it has no
+// case, its id is remembered for a while, for late references.
+func (r *run) finishDelivery(p hotline.Party, o *Sent) {
 	pair := r.s.pairs[p]
 	delete(pair.Sent, o.ID)
 	if o.Case == nil {
@@ -446,7 +447,7 @@ func (r *run) settled(p hotline.Party, o *Sent) {
 // checkAutomaticAlert checks that an automatic alert contains an operator's assessment that names
 // this party.
 func (r *run) checkAutomaticAlert(st *hotline.Statement, d *hotline.SignedDirectory) error {
-	inner, err := embedded(st)
+	inner, err := embeddedAssessment(st)
 	if err != nil {
 		return err
 	}
@@ -465,8 +466,8 @@ func (r *run) checkAutomaticAlert(st *hotline.Statement, d *hotline.SignedDirect
 	return nil
 }
 
-// peerAcknowledgement takes a peer's acknowledgement of an own statement. It may arrive before the
-// receipt, which then opens no duty.
+// peerAcknowledgement handles a peer's acknowledgement of a local statement. It may arrive before
+// the receipt, which then opens no duty.
 func (r *run) peerAcknowledgement(st *hotline.Statement, k *Case, d *hotline.SignedDirectory) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	o := s.sentTo(h.From, *h.Re)
@@ -487,38 +488,38 @@ func (r *run) peerAcknowledgement(st *hotline.Statement, k *Case, d *hotline.Sig
 		o.AckedBy |= h.Seats
 		o.Acknowledged = o.AckedBy == o.Seats
 		if o.Status == hotline.Test {
-			s.pairs[h.From].There.manned(d, st, r.t)
+			s.pairs[h.From].There.record(d, st, r.t)
 		}
 		if k != nil && o.Acknowledged {
 			k.setTold(h.From, *h.Re, ToldAcknowledged)
 		}
-		for _, d := range findOf(s.Duties(h.Case, h.From), hotline.DutyAwait, *h.Re, h.From, h.Seats) {
+		for _, d := range findForSeats(s.Duties(h.Case, h.From), hotline.DutyAwait, *h.Re, h.From, h.Seats) {
 			r.dischargeDuty(d)
 		}
 		if !o.Receipted && !s.KeepsLog(h.From) { // no receipt follows
 			r.discharge(hotline.DutyDeliver, s.Duties(h.Case, h.From), *h.Re, h.From)
-			r.delivered(o, h.From, ToldReceived, hotline.Routine)
+			r.markDelivered(o, h.From, ToldReceived, hotline.Routine)
 			return
 		}
 		if o.Receipted && o.Acknowledged {
-			r.settled(h.From, o)
+			r.finishDelivery(h.From, o)
 		}
 	}, nil
 }
 
-// peerReject takes a peer's reject: the peer verified an own statement but does not accept it. Its
-// delivery ends.
+// peerReject handles a peer's reject: the peer verified a local statement but does not accept it.
+// Its delivery ends.
 func (r *run) peerReject(st *hotline.Statement) (func(uint64), error) {
-	o, err := r.s.rejectedBy(st)
+	o, err := r.s.rejectedDelivery(st)
 	if err != nil {
 		return nil, err
 	}
 	return func(uint64) { r.endDelivery(&st.Header, o) }, nil
 }
 
-// rejectedBy returns the delivery that a peer's reject ends, by the sequence in the reject. A
-// reject of another sequence must not end a delivery that is under way.
-func (s *State) rejectedBy(st *hotline.Statement) (*Sent, error) {
+// rejectedDelivery returns the delivery that a peer's reject refers to. The sequence number must
+// match, so that a reject of another copy cannot end a delivery in progress.
+func (s *State) rejectedDelivery(st *hotline.Statement) (*Sent, error) {
 	h := &st.Header
 	o := s.sentTo(h.From, *h.Re)
 	if o == nil || o.Receipted {
@@ -539,7 +540,7 @@ func (s *State) rejectedBy(st *hotline.Statement) (*Sent, error) {
 	return o, nil
 }
 
-// endDelivery ends the delivery of an own statement that a peer rejected.
+// endDelivery ends the delivery of a local statement that a peer rejected.
 func (r *run) endDelivery(h *hotline.Header, o *Sent) {
 	s := r.s
 	delete(s.pairs[h.From].Sent, *h.Re)
@@ -564,9 +565,9 @@ func (r *run) askReject(st *hotline.Statement, n, index uint64, code hotline.Cod
 	}
 	var c *hotline.CaseID
 	if h.Case != nil {
-		// The reject belongs to the case only if the sender may use the case and something between
-		// the two parties is remembered in it: a reject adds no party to a case.
-		if k, err := r.s.inCase(h.Case, h, r.t); err == nil && !r.s.pairSettled(k, h.From, r.t) {
+		// A reject must not add a party to a case. It belongs to the case only if the sender is
+		// already in it and the part between our two parties has not expired.
+		if k, err := r.s.usableCase(h.Case, h, r.t); err == nil && !r.s.pairSettled(k, h.From, r.t) {
 			c = h.Case
 		}
 	}
@@ -574,9 +575,9 @@ func (r *run) askReject(st *hotline.Statement, n, index uint64, code hotline.Cod
 		Status: h.Status, Precedence: h.Precedence, Due: r.t, Reason: code, Sequence: n})
 }
 
-// receipt takes a peer's receipt of an own statement (SPEC §8.3). It ends the delivery and opens
-// the wait for an acknowledgement.
-func (r *run) receipt() error {
+// applyReceipt handles a peer's receipt of a local statement (SPEC §8.3). It ends the delivery and
+// starts waiting for an acknowledgement.
+func (r *run) applyReceipt() error {
 	s := r.s
 	rc, err := r.c.parseReceipt()
 	if err != nil {
@@ -592,11 +593,11 @@ func (r *run) receipt() error {
 	}
 	index := r.add(hotline.EntryReceipted, lineScope(s.self, rc.Party, o.Case), hotline.Outside, &hotline.Receipted{
 		Statement: rc.Statement, Index: o.Index, Tender: r.c.Tender, Receipt: r.c.Receipt})
-	s.pair(rc.Party).Head.saw(&rc.Claims, index)
+	s.pair(rc.Party).Head.advance(&rc.Claims, index)
 	r.discharge(hotline.DutyDeliver, s.Duties(o.Case, rc.Party), o.ID, rc.Party)
 	r.effect(Effect{Type: Settled, Peer: rc.Party, ID: o.ID, Kind: o.Kind, Sequence: o.Sequence,
 		Index: o.Index, Time: rc.Time})
-	r.delivered(o, rc.Party, ToldReceived, o.Precedence)
+	r.markDelivered(o, rc.Party, ToldReceived, o.Precedence)
 	return nil
 }
 
@@ -608,9 +609,9 @@ func lineScope(self, peer hotline.Party, in *hotline.CaseID) hotline.Scope {
 	return hotline.PairScope(self, peer)
 }
 
-// delivered notes the end of the delivery of an own statement, and opens the wait for an
-// acknowledgement with the term for a precedence.
-func (r *run) delivered(o *Sent, to hotline.Party, stage TellStage, term hotline.Precedence) {
+// markDelivered records that a local statement was delivered, and starts timing the peer's
+// acknowledgement, with the deadline for precedence term.
+func (r *run) markDelivered(o *Sent, to hotline.Party, stage TellStage, term hotline.Precedence) {
 	s := r.s
 	o.Receipted = true
 	k := s.caseOf(o.Case)
@@ -618,11 +619,11 @@ func (r *run) delivered(o *Sent, to hotline.Party, stage TellStage, term hotline
 		k.setTold(to, o.ID, stage)
 	}
 	if !o.Kind.Rules().OpensAck || o.Acknowledged {
-		r.settled(to, o)
+		r.finishDelivery(to, o)
 	} else {
 		wait := hotline.Time(s.Convention(r.t).Terms.Acknowledge.At(term))
 		for _, seat := range (o.Seats &^ o.AckedBy).Each() {
-			s.climb(&Duty{Class: hotline.DutyAwait, Subject: o.ID, Peer: to, Case: o.Case, Status: o.Status,
+			s.openWithLadder(&Duty{Class: hotline.DutyAwait, Subject: o.ID, Peer: to, Case: o.Case, Status: o.Status,
 				Precedence: o.Precedence,
 				Opened:     r.t, Deadline: r.t + wait, Seat: seat})
 		}

@@ -7,23 +7,23 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Replay decides a stored log again (SPEC §7.4). It turns outside entries back into commands and
-// derived entries into ticks. It takes salts from the log and does not repeat admission (busy,
-// rate, stale).
+// Replay re-executes a stored log and checks that it gets the same entries (SPEC §7.4). It turns
+// externally caused entries back into commands, and derived entries into ticks. It takes salts from
+// the log and skips admission control (busy, rate, stale).
 //
-// Feed a whole log entry by entry. Of a projection, feed the visible entries and call Skip for the
-// hidden ones.
+// Feed it a whole log entry by entry. For a projection, feed it the visible entries and call Skip
+// for the hidden ones.
 type Replay struct {
 	s        *State
-	pending  []made         // decided, and not yet seen in the log
-	clock    *hotline.Entry // seen, and held until its command is known
+	pending  []made         // produced by the replay, and not yet seen in the log
+	clock    *hotline.Entry // a clock entry held back until its command is known
 	readings []hotline.Reading
-	space    []made // memory of pending, for reuse
+	space    []made // backing array of pending, for reuse
 	effects  []Effect
 	changes  []DutyChange
 }
 
-// made is a decided entry with its content not encoded yet.
+// made is an entry that the replay produced, with its content not yet encoded.
 type made struct {
 	entry   hotline.Entry
 	content any
@@ -44,7 +44,7 @@ func (r *Replay) State() *State { return r.s }
 // Effects returns the effects of the last entry. They are valid until the next entry.
 func (r *Replay) Effects() []Effect { return r.effects }
 
-// Difference is an entry that contradicts the decisions.
+// Difference reports a logged entry that differs from what the replay produced.
 type Difference struct {
 	Index uint64
 	Text  string
@@ -54,7 +54,7 @@ type Difference struct {
 
 func (d *Difference) Error() string { return fmt.Sprintf("entry %d: %s", d.Index, d.Text) }
 
-// Skip passes over hidden entries: index is that of the next visible entry.
+// Skip skips hidden entries. index is that of the next visible entry.
 func (r *Replay) Skip(index uint64) error {
 	if len(r.pending) > 0 {
 		return &Difference{Index: r.s.size, Missing: r.pending[0].entry.Type,
@@ -64,8 +64,8 @@ func (r *Replay) Skip(index uint64) error {
 	return nil
 }
 
-// Next takes the entry at index. It calls verify with the command behind the entry, before it
-// decides. verify may be nil for derived entries.
+// Next replays the entry at index. It first calls verify with the command that caused the entry.
+// verify may be nil for derived entries.
 func (r *Replay) Next(index uint64, raw []byte, verify func(*Command) error) error {
 	e, content, err := hotline.DecodeEntry(raw)
 	if err != nil {
@@ -84,19 +84,19 @@ func (r *Replay) Feed(index uint64, e *hotline.Entry, content any, verify func(*
 		return &Difference{Index: index, Text: fmt.Sprintf("entry %d was expected next", r.s.size)}
 	}
 	if r.s.part != nil {
-		err := r.project(index, e, content, verify)
+		err := r.replayProjected(index, e, content, verify)
 		r.s.atBound, r.s.caseGone = false, false
 		return err
 	}
-	return r.whole(index, e, content, verify)
+	return r.replayComplete(index, e, content, verify)
 }
 
-// whole takes an entry of a complete log.
-func (r *Replay) whole(index uint64, e *hotline.Entry, content any, verify func(*Command) error) error {
+// replayComplete replays one entry of a complete log.
+func (r *Replay) replayComplete(index uint64, e *hotline.Entry, content any, verify func(*Command) error) error {
 	if c, ok := content.(*hotline.Clock); ok {
-		// The clock entry stands before the first entry of its command, or alone if the command
-		// made no other.
-		if err := r.clockAlone(index); err != nil {
+		// A clock entry precedes the first entry of its command, or is the only one that the
+		// command made.
+		if err := r.flushClockEntry(index); err != nil {
 			return err
 		}
 		r.clock, r.readings = e, c.Readings
@@ -104,11 +104,11 @@ func (r *Replay) whole(index uint64, e *hotline.Entry, content any, verify func(
 		return nil
 	}
 	if r.clock != nil && r.clock.Time != e.Time {
-		if err := r.clockAlone(index); err != nil {
+		if err := r.flushClockEntry(index); err != nil {
 			return err
 		}
 	}
-	c, given := recall(e, content)
+	c, given := commandFor(e, content)
 	if c.Type != Tick && verify != nil {
 		if err := verify(c); err != nil {
 			return &Difference{Index: index, Text: err.Error()}
@@ -131,8 +131,9 @@ func (r *Replay) whole(index uint64, e *hotline.Entry, content any, verify func(
 	return r.match(index, e)
 }
 
-// clockAlone handles a clock entry before index that belongs to a command without another entry.
-func (r *Replay) clockAlone(index uint64) error {
+// flushClockEntry replays a held-back clock entry, just before index, whose command made no other
+// entry.
+func (r *Replay) flushClockEntry(index uint64) error {
 	clock := r.clock
 	if clock == nil {
 		return nil
@@ -154,7 +155,7 @@ func (r *Replay) clockAlone(index uint64) error {
 }
 
 func (r *Replay) apply(c *Command, given []hotline.Sequence) error {
-	run := r.run(c)
+	run := r.newRun(c)
 	run.given = given
 	run.apply()
 	r.expect(run)
@@ -167,19 +168,19 @@ func (r *Replay) apply(c *Command, given []hotline.Sequence) error {
 	return nil
 }
 
-// run begins a run that reuses the memory of the last one: the log has shown all entries of that
-// run.
-func (r *Replay) run(c *Command) *run {
+// newRun starts a run. It reuses the previous run's memory, since all of that run's entries have
+// been matched.
+func (r *Replay) newRun(c *Command) *run {
 	return &run{s: r.s, c: c, res: &Result{First: r.s.size, Effects: r.effects[:0]}, replays: true, made: r.space[:0]}
 }
 
-// expect keeps the entries of a run until the log shows them.
+// expect queues the entries of a run to be matched against the log.
 func (r *Replay) expect(run *run) {
 	r.pending, r.space = run.made, run.made
 	r.effects = run.res.Effects
 }
 
-// match compares an entry with the next decided one, except for the salt.
+// match compares a logged entry with the next expected one, ignoring the salt.
 func (r *Replay) match(index uint64, e *hotline.Entry) error {
 	if len(r.pending) == 0 {
 		return &Difference{Index: index, Text: "the decisions make no entry here"}
@@ -187,12 +188,12 @@ func (r *Replay) match(index uint64, e *hotline.Entry) error {
 	want, content := r.pending[0].entry, r.pending[0].content
 	r.pending[0] = made{} // frees the content
 	r.pending = r.pending[1:]
-	if r.s.part.ofParties() {
-		content = numberAsGiven(&want, content, e)
+	if r.s.part.filtersByParty() {
+		content = copyClockNumber(&want, content, e)
 	}
 	switch {
 	case want.Type != e.Type:
-		return &Difference{Index: index, Missing: want.Type, Text: instead(e, &want, content)}
+		return &Difference{Index: index, Missing: want.Type, Text: describeMismatch(e, &want, content)}
 	case want.Time != e.Time:
 		return &Difference{Index: index,
 			Text: fmt.Sprintf("bears time %d; the decisions make it at %d", e.Time, want.Time)}
@@ -204,8 +205,8 @@ func (r *Replay) match(index uint64, e *hotline.Entry) error {
 	return nil
 }
 
-// instead describes an entry that stands in place of the decided one.
-func instead(e, want *hotline.Entry, content any) string {
+// describeMismatch describes how entry e differs from the expected one.
+func describeMismatch(e, want *hotline.Entry, content any) string {
 	text := fmt.Sprintf("is of type %d; the decisions make one of type %d here", e.Type, want.Type)
 	if d, ok := content.(*hotline.Due); ok {
 		text += fmt.Sprintf(": the clock at %d permille of the duty to %s for statement %s, due at %d",
@@ -225,18 +226,19 @@ func (r *Replay) End() error {
 		return &Difference{Index: r.s.size - uint64(len(r.pending)), Missing: r.pending[0].entry.Type,
 			Text: "the log ends before an entry that its last command makes"}
 	}
-	if err := r.clockAlone(r.s.size); err != nil {
+	if err := r.flushClockEntry(r.s.size); err != nil {
 		return err
 	}
 	return nil
 }
 
-// recall returns the command behind an entry, with the sequences of an own statement.
-func recall(e *hotline.Entry, content any) (*Command, []hotline.Sequence) {
+// commandFor reconstructs the command that caused an entry. For a local statement it also returns
+// the sequence numbers.
+func commandFor(e *hotline.Entry, content any) (*Command, []hotline.Sequence) {
 	c := &Command{Time: e.Time}
 	unproven := func(m hotline.Marks) {
 		if m&hotline.MarkTimeUnproven != 0 {
-			c.Time++ // the leader's time was beyond the permitted time
+			c.Time++ // the leader's time was beyond the cap
 		}
 	}
 	switch x := content.(type) {

@@ -291,8 +291,8 @@ func TestDamagedSnapshotIsRefused(t *testing.T) {
 	}
 }
 
-// Promise: before the genesis, and before the own directory and members, a log
-// takes nothing that depends on them, and does not fall.
+// Promise: before the genesis, and before our directory and members, a log takes nothing that
+// depends on them, and does not fall.
 func TestNothingBeforeItsTime(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	text := b.Text(w.now, "XA", "words")
@@ -426,7 +426,8 @@ func TestReceiptNeedsItsEntry(t *testing.T) {
 	if err := a.state.Verify(c, ledger.OwnFrom(a.entry)); err != nil {
 		t.Error(err)
 	}
-	// Bound to the place: the receipt for another entry or sequence is refused by Apply, too.
+	// Bound to the place: the receipt for another entry or sequence number is refused by Apply,
+	// too.
 	twin := restored(t, b.state)
 	wantCode(t, "XB takes its own receipt",
 		twin.Apply(&ledger.Command{Type: ledger.Receipt, Time: w.now, Receipt: c.Receipt, Tender: c.Tender}).Code, hotline.CodeDuplicate)

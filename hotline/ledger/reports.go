@@ -6,11 +6,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file holds the reports that follow an alert, and retractions (SPEC §6.9). Each addressee of
-// an alert is owed a supplement, progress reports and a final report, each by a clock of its own.
-// The addressee runs the same clocks, provisionally.
+// This file handles the reports that follow an alert, and retractions (SPEC §6.9). Each addressee
+// of an alert is owed a supplement, progress reports and a final report, each with its own
+// deadline. The addressee times the same deadlines, but only the sender's ledger decides whether
+// they were met.
 
-// reportDuties holds the duties of one side of the reports.
+// reportDuties holds the duty classes for reports, either those that we owe or those that we await.
 type reportDuties struct {
 	supplement, progress, final hotline.Duty
 }
@@ -27,7 +28,7 @@ func (x *reportDuties) reports() []hotline.Duty {
 	return []hotline.Duty{x.supplement, x.progress, x.final}
 }
 
-// relation is the line from one party to another within a case, as this ledger sees it.
+// relation is one direction of reporting within a case, from the alerting party to the alerted one.
 type relation struct {
 	k            *Case
 	teller, told hotline.Party
@@ -43,8 +44,8 @@ func (s *State) fromPeer(k *Case, teller hotline.Party) relation {
 	return relation{k, teller, s.self, teller, peerReports()}
 }
 
-// startReports opens the duties to report after an alert. A second alert moves no open clock. A
-// test needs no report.
+// startReports opens the duties to report after an alert. A second alert does not move open
+// deadlines, and a TEST needs no reports.
 func (r *run) startReports(b relation, st *hotline.Statement) {
 	h := &st.Header
 	if h.Status == hotline.Test || b.k.retracted(b.teller, st.ID) || b.k.hasTold(b.teller, b.told, hotline.KindFinal) {
@@ -59,17 +60,17 @@ func (r *run) startReports(b relation, st *hotline.Statement) {
 }
 
 func (r *run) startReport(b relation, class hotline.Duty, by *hotline.Statement, term int64) {
-	if term == 0 || ofClass(b.k.Duties, class, b.peer) != nil {
+	if term == 0 || findByClass(b.k.Duties, class, b.peer) != nil {
 		return
 	}
 	id := b.k.ID
-	r.s.climb(&Duty{Class: class, Subject: by.ID, Peer: b.peer, Case: &id, Status: b.k.Status,
+	r.s.openWithLadder(&Duty{Class: class, Subject: by.ID, Peer: b.peer, Case: &id, Status: b.k.Status,
 		Precedence: by.Header.Precedence,
 		Opened:     r.t, Deadline: r.t + hotline.Time(term)})
 }
 
-// closeReports discharges the duties that a report fulfils. A supplement or progress report starts
-// the time to the next progress report, until the final report.
+// closeReports discharges the duties that a report fulfils. Until the final report, each supplement
+// or progress report starts the deadline for the next progress report.
 func (r *run) closeReports(b relation, st *hotline.Statement) {
 	switch st.Header.Kind {
 	case hotline.KindFinal:
@@ -89,13 +90,13 @@ func (r *run) closeReports(b relation, st *hotline.Statement) {
 }
 
 func (r *run) dischargeClass(b relation, class hotline.Duty) {
-	if d := ofClass(b.k.Duties, class, b.peer); d != nil {
+	if d := findByClass(b.k.Duties, class, b.peer); d != nil {
 		r.dischargeDuty(d)
 	}
 }
 
-// ofClass returns the open duty of a class towards a peer, for any subject.
-func ofClass(duties []*Duty, class hotline.Duty, peer hotline.Party) *Duty {
+// findByClass returns the open duty of a class towards a peer, for any subject.
+func findByClass(duties []*Duty, class hotline.Duty, peer hotline.Party) *Duty {
 	for _, d := range duties {
 		if d.Class == class && d.Peer == peer {
 			return d
@@ -104,8 +105,9 @@ func ofClass(duties []*Duty, class hotline.Duty, peer hotline.Party) *Duty {
 	return nil
 }
 
-// report takes an own supplement, progress report or final report. It goes to alerted parties only.
-func (r *run) report(st *hotline.Statement, k *Case) (func(uint64), error) {
+// localReport handles a local supplement, progress report or final report. It goes to alerted
+// parties only.
+func (r *run) localReport(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s := r.s
 	for _, p := range st.Header.To {
 		if s.shows(p) && k.standingAlert(s.self, p) == nil {
@@ -119,18 +121,18 @@ func (r *run) report(st *hotline.Statement, k *Case) (func(uint64), error) {
 	}, nil
 }
 
-// peerAlert opens the wait for reports after a peer's alert.
+// peerAlert starts timing the reports that a peer owes after its alert.
 func (r *run) peerAlert(st *hotline.Statement) func(uint64) {
 	return func(uint64) { r.startReports(r.s.fromPeer(r.s.caseOf(st.InCase()), st.Header.From), st) }
 }
 
-// peerReport takes a peer's report. It may arrive before the alert.
+// peerReport handles a peer's report. It may arrive before the alert.
 func (r *run) peerReport(st *hotline.Statement) func(uint64) {
 	return func(uint64) { r.closeReports(r.s.fromPeer(r.s.caseOf(st.InCase()), st.Header.From), st) }
 }
 
-// retraction takes back an own statement, towards all its addressees.
-func (r *run) retraction(st *hotline.Statement, k *Case) (func(uint64), error) {
+// localRetraction handles our retraction of a statement, which must go to all its addressees.
+func (r *run) localRetraction(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	what := k.statement(*h.Re)
 	switch {
@@ -145,11 +147,11 @@ func (r *run) retraction(st *hotline.Statement, k *Case) (func(uint64), error) {
 	}
 	back := *what
 	return func(uint64) {
-		for _, p := range back.To { // also an observer or a party that has left
+		for _, p := range back.To { // including observers and parties that have left
 			r.endRetracted(s.toPeer(k, p), &back, st)
 		}
 		if isAlert(back.Kind) && k.Stage == Tendered && !k.hasStandingAlert(s.self) &&
-			ofClass(k.Duties, hotline.DutyAlert, "") == nil {
+			findByClass(k.Duties, hotline.DutyAlert, "") == nil {
 			k.Stage = Retracted // with an open duty to alert, the case stays Tendered
 		}
 	}, nil
@@ -172,13 +174,13 @@ func (r *run) endRetracted(b relation, what *Known, by *hotline.Statement) {
 	}
 }
 
-// endReportsOfAlert ends the reports that followed a retracted alert. If a less urgent alert
-// stands, they go on for that alert, and progress reports follow its term; it may have none.
+// endReportsOfAlert ends the duties to report that a retracted alert opened. If a less urgent alert
+// remains, they continue for that alert, and progress reports follow its interval, if it has one.
 func (r *run) endReportsOfAlert(b relation, what *Known, by *hotline.Statement) {
 	stands := b.k.standingAlert(b.teller, b.told)
 	if stands == nil {
 		for _, class := range b.reports() {
-			if d := ofClass(b.k.Duties, class, b.peer); d != nil {
+			if d := findByClass(b.k.Duties, class, b.peer); d != nil {
 				r.withdraw(d)
 			}
 		}
@@ -189,7 +191,7 @@ func (r *run) endReportsOfAlert(b relation, what *Known, by *hotline.Statement) 
 		return
 	}
 	term := r.s.Convention(r.t).Terms.Progress.At(stands.Precedence)
-	if d := ofClass(b.k.Duties, b.progress, b.peer); d != nil {
+	if d := findByClass(b.k.Duties, b.progress, b.peer); d != nil {
 		if d.Deadline-d.Opened == hotline.Time(term) {
 			return
 		}
@@ -198,7 +200,7 @@ func (r *run) endReportsOfAlert(b relation, what *Known, by *hotline.Statement) 
 	r.startReport(b, b.progress, by, term)
 }
 
-// peerRetraction takes a peer's retraction. It may arrive before the retracted statement, which
+// peerRetraction handles a peer's retraction. It may arrive before the retracted statement, which
 // then opens only the duty to acknowledge.
 func (r *run) peerRetraction(st *hotline.Statement) func(uint64) {
 	return func(uint64) {
@@ -239,8 +241,8 @@ func (c *Case) hasTold(teller, told hotline.Party, kind hotline.Kind) bool {
 	return c.newestStatement(teller, told, kind) != nil
 }
 
-// newestStatement returns the newest such statement, or nil. A report counts only while its alert
-// stands (SPEC §6.9).
+// newestStatement returns the newest unretracted statement of a kind from teller to told, or nil. A
+// report counts only while its alert is not retracted (SPEC §6.9).
 func (c *Case) newestStatement(teller, told hotline.Party, kind hotline.Kind) *Known {
 	back, since := c.retractions(teller), 0
 	if kind == hotline.KindSupplement || kind == hotline.KindProgress || kind == hotline.KindFinal {
@@ -254,8 +256,8 @@ func (c *Case) newestStatement(teller, told hotline.Party, kind hotline.Kind) *K
 	return nil
 }
 
-// afterLastRetraction returns the place behind the last retraction that left no alert from one
-// party to another; 0: there is none. A retraction may stand before its alert.
+// afterLastRetraction returns the index in c.Known after the last retraction that left no alert
+// from teller to told, or 0. A retraction may have arrived before its alert.
 func (c *Case) afterLastRetraction(teller, told hotline.Party) (since int) {
 	alerts, standing, back := map[hotline.ID]bool{}, map[hotline.ID]bool{}, map[hotline.ID]bool{}
 	for i := range c.Known {
@@ -268,7 +270,8 @@ func (c *Case) afterLastRetraction(teller, told hotline.Party) (since int) {
 		case x.From != teller:
 		case alerts[x.ID] && !back[x.ID]:
 			standing[x.ID] = true
-		case x.Kind == hotline.KindRetract && alerts[x.Re]: // for any addressees
+		case x.Kind == hotline.KindRetract && alerts[x.Re]:
+			// whoever the retraction was addressed to
 			back[x.Re] = true
 			delete(standing, x.Re)
 			if len(standing) == 0 {
@@ -279,8 +282,8 @@ func (c *Case) afterLastRetraction(teller, told hotline.Party) (since int) {
 	return since
 }
 
-// retractions returns the ids that a party retracted. One pass suffices for all: a peer may have
-// filled the case.
+// retractions returns the ids that a party retracted. It collects them in one pass, because a peer
+// may have filled the case with statements.
 func (c *Case) retractions(by hotline.Party) map[hotline.ID]bool {
 	var back map[hotline.ID]bool
 	for i := range c.Known {

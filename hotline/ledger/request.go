@@ -33,7 +33,7 @@ func (r *run) openAnswerDuty(k *Case, kind hotline.Kind, class hotline.Duty, pee
 		return
 	}
 	id := k.ID
-	r.s.climb(&Duty{Class: class, Subject: by, Peer: peer, Case: &id, Status: k.Status, Precedence: p,
+	r.s.openWithLadder(&Duty{Class: class, Subject: by, Peer: peer, Case: &id, Status: k.Status, Precedence: p,
 		Opened: r.t, Deadline: r.t + hotline.Time(term)})
 }
 
@@ -82,8 +82,8 @@ func (r *run) peerRequest(st *hotline.Statement) func(uint64) {
 	}
 }
 
-// answer takes an own answer, interim or last.
-func (r *run) answer(st *hotline.Statement, k *Case) (func(uint64), error) {
+// localAnswer handles a local answer, interim or last.
+func (r *run) localAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	if len(h.To) != 1 {
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee,
@@ -110,8 +110,8 @@ func (r *run) answer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	}, nil
 }
 
-// peerAnswer takes a peer's answer to an own request. Answers may arrive in any order: an interim
-// one after the last opens no duty.
+// peerAnswer handles a peer's answer to a local request. Answers may arrive in any order: an
+// interim one after the last opens no duty.
 func (r *run) peerAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	s, h := r.s, &st.Header
 	if k == nil {
@@ -132,7 +132,7 @@ func (r *run) peerAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	}, nil
 }
 
-// awaitAnswer opens the wait for an answer when the receipt of an own request arrives. The answer
+// awaitAnswer opens the wait for an answer when the receipt of a local request arrives. The answer
 // may have come first.
 func (r *run) awaitAnswer(o *Sent, peer hotline.Party) {
 	k := r.s.caseOf(o.Case)
@@ -150,8 +150,9 @@ func (r *run) awaitAnswer(o *Sent, peer hotline.Party) {
 	r.openAnswerDuty(k, o.Kind, a.await, peer, o.ID, o.Precedence)
 }
 
-// assistance takes the own statement that help was delivered; the request must have been approved.
-func (r *run) assistance(st *hotline.Statement, k *Case) (func(uint64), error) {
+// localAssistance handles the local statement that help was delivered; the request must have been
+// approved.
+func (r *run) localAssistance(st *hotline.Statement, k *Case) (func(uint64), error) {
 	h := &st.Header
 	for _, p := range h.To {
 		if r.s.shows(p) && !k.approved(r.s.self, p, *h.Re) {

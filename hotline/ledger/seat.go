@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file holds the seats of a party (SPEC §6.15): the ladder that a duty climbs, and the passing
-// of a case from one seat to the other.
+// This file handles the seats of a party (SPEC §6.15): which ladder a duty escalates along, and how
+// a case passes from one seat to the other.
 
 // seatLadders holds the ladders of the diplomatic and the technical seat.
 type seatLadders [hotline.Technical]*hotline.Ladder
@@ -22,9 +22,9 @@ func (l *seatLadders) of(seat hotline.Seats) *hotline.Ladder {
 	return l[seat-1]
 }
 
-// LadderOf returns the ladder in force for a seat: its own, or else the default with the officers
-// of the seat. Without officers of single seats it is the ladder of the party, and so for a seat
-// that the own directory leaves vacant.
+// LadderOf returns the ladder in force for a seat: the one set for it, or else a default made of
+// the seat's officers. It returns the party's ladder if no officer is assigned to a single seat, or
+// if our directory leaves this seat vacant.
 func (s *State) LadderOf(seat hotline.Seats) *hotline.Ladder {
 	if s.vacantSeats()&seat != 0 {
 		return s.Ladder()
@@ -32,7 +32,7 @@ func (s *State) LadderOf(seat hotline.Seats) *hotline.Ladder {
 	return cmp.Or(s.seatLadders.of(seat), s.seatDefaults.of(seat), s.Ladder())
 }
 
-// vacantSeats returns the seats that the own directory in force leaves without a liaison.
+// vacantSeats returns the seats that our directory in force leaves without a liaison.
 func (s *State) vacantSeats() hotline.Seats {
 	d := s.Directory(s.self)
 	if d == nil || s.seatDefaults == (seatLadders{}) {
@@ -47,8 +47,8 @@ func (s *State) Ladders() []*hotline.Ladder {
 		func(l *hotline.Ladder) bool { return l == nil })
 }
 
-// Channels returns the page channels of an officer by the ladders in force, the first to try first;
-// nil: the ladders name none.
+// Channels returns an officer's page channels from the ladders in force, in the order to try them,
+// or nil if they name none.
 func (s *State) Channels(officer string) []string {
 	for _, l := range s.Ladders() {
 		if list := l.Channels(officer); list != nil {
@@ -58,7 +58,7 @@ func (s *State) Channels(officer string) []string {
 	return nil
 }
 
-// ladderFor returns the ladder that a duty climbs.
+// ladderFor returns the ladder that a duty escalates along.
 func (s *State) ladderFor(d *Duty) *hotline.Ladder { return s.LadderOf(s.seatOf(d)) }
 
 // seatOf returns the seat that owes a duty, or else the seat that has the case; 0: the party as a
@@ -73,8 +73,8 @@ func (s *State) seatOf(d *Duty) hotline.Seats {
 	return 0
 }
 
-// rungsFor returns the rungs of a duty that climbs a ladder. A party that waits for another gets no
-// reminder before the deadline.
+// rungsFor returns the rungs of a duty's ladder. If the peer owes the duty, rungs before the
+// deadline are left out.
 func (s *State) rungsFor(d *Duty) []hotline.Rung {
 	l := s.ladderFor(d)
 	switch {
@@ -105,8 +105,9 @@ func (r *run) passCase(st *hotline.Statement, k *Case) (func(uint64), error) {
 	}, nil
 }
 
-// leaveSeats gives the open duties of seats that have just become vacant to the party as a whole.
-func (r *run) leaveSeats(vacant hotline.Seats) {
+// reassignVacantSeats moves the open duties of seats that have just become vacant to the party as a
+// whole.
+func (r *run) reassignVacantSeats(vacant hotline.Seats) {
 	for _, d := range r.s.OpenDuties() {
 		if r.s.seatOf(d)&vacant != 0 {
 			r.s.changeLadder(d, r.t)
@@ -114,9 +115,9 @@ func (r *run) leaveSeats(vacant hotline.Seats) {
 	}
 }
 
-// changeLadder replaces the rungs of a duty after t by those of the ladder that the duty climbs
-// now. Its term and deadline stay. If a rung was reached before, a rung at t wakes the officers of
-// the new ladder at once, in the place of the officers called until then.
+// changeLadder replaces a duty's rungs after t with those of its new ladder. The term and deadline
+// stay the same. If the duty had already reached a rung, an extra rung at t pages the new ladder's
+// officers at once, instead of those paged so far.
 func (s *State) changeLadder(d *Duty, t hotline.Time) {
 	rungs := s.rungsFor(d)
 	if rungs == nil {
@@ -124,15 +125,15 @@ func (s *State) changeLadder(d *Duty, t hotline.Time) {
 	}
 	d.Clocks = slices.Clone(d.Clocks[:d.Next])
 	if d.Next > 0 {
-		s.callAnew(d, rungs, t)
+		s.addCatchUpRung(d, rungs, t)
 	}
 	s.addClocks(d, rungs, t)
 	s.queueClocks(d, s.ownerOf(d).key)
 }
 
-// callAnew adds a rung at t with the officers of the highest rung of a ladder that the duty has
-// reached, unless they are called already.
-func (s *State) callAnew(d *Duty, rungs []hotline.Rung, t hotline.Time) {
+// addCatchUpRung adds a rung at t for the officers of the highest of rungs that the duty has
+// reached, unless they are already being paged.
+func (s *State) addCatchUpRung(d *Duty, rungs []hotline.Rung, t hotline.Time) {
 	last := &d.Clocks[d.Next-1]
 	var reached *hotline.Rung
 	for i := range rungs {
@@ -149,7 +150,7 @@ func (s *State) callAnew(d *Duty, rungs []hotline.Rung, t hotline.Time) {
 		return
 	}
 	if now.Permille = d.permille(t); now.Permille == hotline.Deadline {
-		now.Permille++ // the deadline has passed once, and makes no second entry
+		now.Permille++ // the missed deadline is already logged and must not be logged twice
 	}
 	next := s.ownerOf(d).next
 	*next++
@@ -157,7 +158,7 @@ func (s *State) callAnew(d *Duty, rungs []hotline.Rung, t hotline.Time) {
 	d.Clocks = append(d.Clocks, now)
 }
 
-// permille returns the part of the term that has passed at t.
+// permille returns the elapsed part of the duty's term at t, in thousandths.
 func (d *Duty) permille(t hotline.Time) uint64 {
 	term := d.Deadline - d.Opened
 	if term <= 0 {
@@ -166,17 +167,17 @@ func (d *Duty) permille(t hotline.Time) uint64 {
 	return uint64(min(int64(t-d.Opened)*hotline.Deadline/int64(term), hotline.MaxPermille))
 }
 
-// queueClocks puts the coming clocks of a duty into the heap. Clocks that they replace have other
-// numbers, so NextDeadline drops them.
+// queueClocks pushes a duty's remaining clocks onto the timer heap. The clocks they replace have
+// different numbers, so NextDeadline discards those as stale.
 func (s *State) queueClocks(d *Duty, key string) {
 	for _, c := range d.Clocks[d.Next:] {
 		heap.Push(&s.heap, clockRef{due: c.Due, owner: key, number: c.Number, duty: d})
 	}
 }
 
-// findOf returns the open duties of a class that single seats have for a subject and peer, or nil
-// if one of them is missing.
-func findOf(duties []*Duty, class hotline.Duty, subject hotline.ID, peer hotline.Party,
+// findForSeats returns, for each of seats, the open duty with this class, subject and peer. It
+// returns nil if any is missing.
+func findForSeats(duties []*Duty, class hotline.Duty, subject hotline.ID, peer hotline.Party,
 	seats hotline.Seats) (list []*Duty) {
 	for _, seat := range seats.Each() {
 		i := slices.IndexFunc(duties, func(d *Duty) bool {

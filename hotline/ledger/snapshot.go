@@ -12,9 +12,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// snapshot holds the open state and the size and edge of the tree, but no history (SPEC §7.4). It
-// passes only between nodes of one party, which trust each other. Its form belongs to this version
-// of the program, and the bounds of the state bound its size.
+// snapshot holds the current state and the size and right edge of the Merkle tree, but no history
+// (SPEC §7.4). It is exchanged only between the nodes of one party, which trust each other. Its
+// format is specific to this version of the program, and the limits on the state limit its size.
 type snapshot struct {
 	Version     uint64
 	Self        hotline.Party
@@ -28,8 +28,8 @@ type snapshot struct {
 	Conventions [][]byte
 	Directories [][]byte
 	Ladder      *hotline.Ladder
-	Pairs       []pairImage
-	Cases       []caseImage
+	Pairs       []pairSnapshot
+	Cases       []caseSnapshot
 	Recent      []recent
 	Asks        []*Ask
 	Settling    []expiringCase
@@ -40,14 +40,15 @@ type snapshot struct {
 	Witnessed   []Cosigned
 	WitnessedAt hotline.Time
 	Weighty     uint64
-	Anchored    hotline.Time      // 0 in a snapshot of an earlier program: its logs hold no anchor
-	Vacated     uint64            // 0 likewise: the next command ends duties without a counterpart
-	Passed      hotline.Time      // 0 likewise
+	Anchored    hotline.Time // 0 in snapshots of older programs, whose logs have no anchors
+	// 0 in older snapshots; the next command then ends obsolete duties
+	Vacated     uint64
+	Passed      hotline.Time      // 0 in older snapshots
 	SeatLadders []*hotline.Ladder `cbor:",omitempty"` // absent without a ladder of a seat
 	Sealed      []byte            `cbor:",omitempty"` // only in a backup: triage queue and drafts
 }
 
-type pairImage struct {
+type pairSnapshot struct {
 	Pair
 	Above []uint64
 	Out   []*Sent
@@ -55,7 +56,7 @@ type pairImage struct {
 	Done  []recent
 }
 
-type caseImage struct{ Case }
+type caseSnapshot struct{ Case }
 
 const snapshotVersion = 3
 
@@ -69,9 +70,9 @@ var (
 )
 
 // Snapshot returns the encoded state.
-func (s *State) Snapshot() ([]byte, error) { return snapEncoder.Marshal(s.image()) }
+func (s *State) Snapshot() ([]byte, error) { return snapEncoder.Marshal(s.toSnapshot()) }
 
-func (s *State) image() *snapshot {
+func (s *State) toSnapshot() *snapshot {
 	im := &snapshot{
 		Version: snapshotVersion, Self: s.self, Generation: s.generation, Convention: s.convention, Rules: s.rules,
 		Time: s.time, Backed: s.backed, Voters: s.voters, Ladder: s.ladder, Recent: s.ownRecent.queue,
@@ -97,10 +98,10 @@ func (s *State) image() *snapshot {
 		}
 	}
 	for _, p := range slices.Sorted(maps.Keys(s.pairs)) {
-		im.Pairs = append(im.Pairs, imageOf(s.pairs[p]))
+		im.Pairs = append(im.Pairs, snapshotPair(s.pairs[p]))
 	}
 	for _, k := range slices.Sorted(maps.Keys(s.cases)) {
-		im.Cases = append(im.Cases, caseImage{*s.cases[k]})
+		im.Cases = append(im.Cases, caseSnapshot{*s.cases[k]})
 	}
 	im.Asks = slices.SortedFunc(maps.Values(s.asks), compareAsks)
 	for _, i := range slices.Sorted(maps.Keys(s.pagings)) {
@@ -109,8 +110,8 @@ func (s *State) image() *snapshot {
 	return im
 }
 
-func imageOf(p *Pair) pairImage {
-	im := pairImage{Pair: *p, Above: slices.Sorted(maps.Keys(p.In.Above)), Seen: p.Seen.queue, Done: p.Done.queue}
+func snapshotPair(p *Pair) pairSnapshot {
+	im := pairSnapshot{Pair: *p, Above: slices.Sorted(maps.Keys(p.In.Above)), Seen: p.Seen.queue, Done: p.Done.queue}
 	for _, o := range p.Sent {
 		im.Out = append(im.Out, o)
 	}
@@ -180,11 +181,11 @@ func (im *snapshot) state() (*State, error) {
 		c := im.Cases[i].Case
 		s.addCase(&c)
 		for _, d := range c.Duties {
-			s.watch(d, c.owner().key)
+			s.trackDuty(d, c.owner().key)
 		}
 	}
 	for _, d := range s.partyDuties.Duties {
-		s.watch(d, s.partyDuties.owner().key)
+		s.trackDuty(d, s.partyDuties.owner().key)
 	}
 	slices.SortStableFunc(im.Asks, func(a, b *Ask) int { return cmp.Compare(a.Until, b.Until) })
 	for _, a := range im.Asks {
@@ -197,7 +198,7 @@ func (im *snapshot) state() (*State, error) {
 	return s, nil
 }
 
-func (s *State) restorePair(im *pairImage) {
+func (s *State) restorePair(im *pairSnapshot) {
 	p := im.Pair
 	p.Sent, p.In.Above, p.Seen, p.Done = map[hotline.ID]*Sent{}, map[uint64]bool{}, newRecents(), newRecents()
 	for _, n := range im.Above {
@@ -214,7 +215,7 @@ func (s *State) restorePair(im *pairImage) {
 	}
 	s.pairs[p.Peer] = &p
 	for _, d := range p.Duties {
-		s.watch(d, p.owner().key)
+		s.trackDuty(d, p.owner().key)
 	}
 }
 

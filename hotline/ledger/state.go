@@ -1,13 +1,14 @@
-// Package ledger decides: it is the state machine of one party's log (SPEC §6, §7).
+// Package ledger is the deterministic state machine behind one party's log (SPEC §6, §7).
 //
-// State.Apply takes a Command and returns log entries and Effects for the node to carry out. Replay
-// decides a stored log again; Judge checks signatures in committed entries. Start with apply.go;
-// own_statement.go and receive.go hold the decisions by kind of statement.
+// [State.Apply] takes a [Command] and returns log entries, and effects for the node to carry out.
+// [Replay] re-executes a stored log, and [Judge] verifies the signatures in committed entries.
+// Start with apply.go; own_statement.go and receive.go dispatch on the kind of statement. A "local"
+// statement is one that this party made. A "clock" is one timer of a [Duty].
 //
-// The package uses no clock, network, file, randomness or goroutine, so the leader, its followers
-// and an auditor reach the same result. An entry depends on earlier entries and its own command
-// alone (record state). The working state, such as the triage queue, may refuse a command but never
-// shapes an entry.
+// The package uses no system clock, network, file, randomness or goroutine, so the leader, its
+// followers and an auditor all reach the same result. An entry depends only on earlier entries and
+// on its own command (the record state). The working state, such as the triage queue, may cause a
+// command to be refused but never affects the content of an entry.
 package ledger
 
 import (
@@ -20,12 +21,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// RulesVersion is the version of the rules with which a party's first log begins. Apply follows the
-// version in force, so an old log keeps its verdicts.
+// RulesVersion is the rules version with which a party's first log begins. Apply follows the
+// version in force in the log, so old logs replay unchanged.
 const RulesVersion = 1
 
-// rulesLateStart is the version of the rules with which a later generation begins: it takes a
-// peer's sequences wherever they stand (SPEC §6.6 rule 9).
+// rulesLateStart is the rules version with which a later generation of a log begins. It accepts a
+// peer's sequence numbers from any starting point (SPEC §6.6 rule 9).
 const rulesLateStart = 2
 
 // RulesFor returns the version of the rules for the genesis of a generation.
@@ -50,8 +51,9 @@ type State struct {
 
 	// Time (SPEC §6.1).
 	time   hotline.Time // of the newest entry
-	backed hotline.Time // last time backed by a majority of clocks
-	passed hotline.Time // newest change without an entry: no later entry is earlier
+	backed hotline.Time // last time that a quorum of the nodes' clocks confirmed
+	// time of the newest change that made no entry; later entries cannot be earlier
+	passed hotline.Time
 
 	// Documents in force.
 	conventions     []*hotline.SignedConvention // by version, from 1
@@ -64,17 +66,17 @@ type State struct {
 	seatDefaults    seatLadders // made from a directory with officers of single seats
 	posts           []Post
 
-	// Open business: lines, cases, and duties of the whole party.
+	// Lines, cases, and duties of the whole party.
 	pairs       map[hotline.Party]*Pair
 	cases       map[string]*Case
 	partyDuties partyState
 	pagings     map[uint64]*paging // by due entry
 	expiring    []expiringCase     // cases to forget, by time
-	ownRecent   recents            // own statements: each is accepted once
+	ownRecent   recents            // ids of local statements, to detect duplicates
 
 	// Statements that the group is asked to sign.
 	asks       map[askKey]*Ask
-	closedAsks []askKey // answered or overtaken, in the order of expiry
+	closedAsks []askKey // answered or superseded, in order of expiry
 
 	// Witnesses.
 	witnessed   map[hotline.Party]Cosigned // by the newest witnessed entry with the party
@@ -92,8 +94,8 @@ type State struct {
 
 	// Only in a replay.
 	part     *Part         // visible part of the log; nil: the whole log
-	caseGone bool          // the replayed entry shows a forgotten case
-	atBound  bool          // the replayed entry shows a reached bound
+	caseGone bool          // the replayed entry implies that its case was forgotten
+	atBound  bool          // the replayed entry implies that a limit was reached
 	changes  *[]DutyChange // changes of duties by the replayed entry
 }
 
@@ -120,28 +122,27 @@ func New() *State {
 // Pair holds the state of the line to one other party.
 type Pair struct {
 	Peer      hotline.Party
-	NextOut   uint64 // sequence of the next statement to the peer
-	In        Window // sequences of the peer seen here
+	NextOut   uint64 // sequence number of the next statement to the peer
+	In        Window // sequence numbers of the peer seen here
 	NextClock uint64
 	Sent      map[hotline.ID]*Sent // without receipt, or with a receipt and without acknowledgement
-	// accepted statements of the peer without a case, for references and against a second
-	// acceptance
+	// the peer's accepted statements without a case, to resolve references and detect duplicates
 	Seen      recents
-	Done      recents // settled own statements without a case, for late references
+	Done      recents // fully answered local statements without a case, to resolve late references
 	Duties    []*Duty
 	Missed    uint64       // line tests without reply, in a row
-	Asked     hotline.Time // newest own line test
-	Tested    hotline.Time // newest own line test with a reply
+	Asked     hotline.Time // newest local line test
+	Tested    hotline.Time // newest local line test with a reply
 	RoundTrip hotline.Time // from that line test to its reply, ms
 	Heard     hotline.Time // newest line test of the peer
 	Here      Manned       // last acknowledgement here of a TEST from the peer
 	There     Manned       // last acknowledgement there of a TEST from here
 	Late      []Late       // overdue duties without a case
 
-	SuspendedHere, SuspendedThere bool // the whole line, by this party and by the peer
+	SuspendedHere, SuspendedThere bool // whether we, or the peer, suspended the whole line
 	Head                          Head // newest proven head of the peer's log
 
-	// end of the time that the peer's directories have used, one DirectoryPace each (SPEC §5.3)
+	// rate limiter for the peer's directories: each one advances it by DirectoryPace (SPEC §5.3)
 	Paced hotline.Time
 }
 
@@ -151,7 +152,7 @@ type Manned struct {
 	By string       // role name
 }
 
-// Sent is an own statement for one addressee, until its delivery is settled.
+// Sent tracks the delivery of a local statement to one addressee, until it is fully answered.
 type Sent struct {
 	ID           hotline.ID
 	Kind         hotline.Kind
@@ -168,13 +169,13 @@ type Sent struct {
 	AckedBy      hotline.Seats `cbor:",omitempty"` // addressed seats with an acknowledgement
 }
 
-// Urgency returns the place of the statement in the order of urgency.
+// Urgency returns the statement's sort key.
 func (o *Sent) Urgency() hotline.Urgency {
 	return hotline.Urgency{Status: o.Status, Precedence: o.Precedence, Since: o.Time}
 }
 
-// Window holds the used sequences of one peer: all up to Watermark, and those in Above. A used
-// sequence is not accepted again (SPEC §6.6).
+// Window holds the used sequence numbers of one peer: all up to Watermark, and those in Above. A
+// used sequence number is not accepted again (SPEC §6.6).
 type Window struct {
 	Generation uint64
 	Watermark  uint64
@@ -191,7 +192,7 @@ const (
 	NotifiableCase Stage = 3
 	Tendered       Stage = 4
 	Concerned      Stage = 5 // opened by another party
-	Retracted      Stage = 6 // every own alert was retracted: a new assessment is possible
+	Retracted      Stage = 6 // every local alert was retracted: a new assessment is possible
 	Opened         Stage = 7 // opened here by a statement other than a detection
 )
 
@@ -209,10 +210,10 @@ type Case struct {
 	Status     hotline.Status
 	Precedence hotline.Precedence
 	Stage      Stage
-	Detected   hotline.Time // T0 as stated by the operator; 0 without an own detection
-	// committed time of the first entry here; for an own detection, its adoption
+	Detected   hotline.Time // T0 as stated by the operator; 0 without a local detection
+	// committed time of the first entry here; for a local detection, its adoption
 	Opened     hotline.Time
-	Assessed   hotline.Time // committed time of the newest own assessment
+	Assessed   hotline.Time // committed time of the newest local assessment
 	Touched    hotline.Time
 	Parties    []hotline.Party // senders and addressees so far: each may use the case
 	Assessment hotline.ID
@@ -225,10 +226,10 @@ type Case struct {
 	Told      []Told
 	Duties    []*Duty
 	Late      []Late        // overdue duties of this party
-	Seat      hotline.Seats `cbor:",omitempty"` // own seat with the case; 0: the party as a whole
+	Seat      hotline.Seats `cbor:",omitempty"` // local seat with the case; 0: the party as a whole
 }
 
-// Known is one statement in a case.
+// Known is what the ledger remembers of one statement in a case.
 type Known struct {
 	ID          hotline.ID
 	Kind        hotline.Kind
@@ -266,7 +267,7 @@ const (
 	ToldAcknowledged TellStage = 3
 	ToldUndelivered  TellStage = 4
 	ToldRejected     TellStage = 5
-	ToldHanded       TellStage = 6 // to a party without a log: the envelope has left
+	ToldHanded       TellStage = 6 // an envelope was dispatched to a party without a log
 )
 
 func (t TellStage) String() string {
@@ -383,7 +384,7 @@ func (s *State) LadderNumber() uint64 {
 	return s.ladder.Number
 }
 
-// Outbox returns the statements for p that lack a receipt, by sequence.
+// Outbox returns the statements for p that lack a receipt, by sequence number.
 func (s *State) Outbox(p hotline.Party) []*Sent {
 	pair := s.pairs[p]
 	if pair == nil {
@@ -399,9 +400,8 @@ func (s *State) Outbox(p hotline.Party) []*Sent {
 	return list
 }
 
-// ForEnvelopes returns the statements that an envelope may carry to p, by sequence. These are the
-// statements in Outbox and, for a party without a log, also the statements that have left before
-// and lack an acknowledgement.
+// ForEnvelopes returns the statements that an envelope may carry to p, by sequence number: those in
+// Outbox and, for a party without a log, also those already dispatched but not acknowledged.
 func (s *State) ForEnvelopes(p hotline.Party) []*Sent {
 	pair := s.pairs[p]
 	if pair == nil || s.KeepsLog(p) {

@@ -6,16 +6,16 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// submit takes an own statement of an officer or of the group (SPEC §6.7). All checks come first,
-// then the entry, then the consequences. Nothing can fail after the checks.
+// submit handles a local statement of an officer or of the group (SPEC §6.7). All checks come
+// first, then the entry, then the consequences. Nothing can fail after the checks.
 func (r *run) submit() error {
 	s := r.s
 	st, err := r.c.ParseStatement()
 	if err != nil {
 		return err
 	}
-	// This looks at all remembered ids, expired or not: a refusal would make an officer sign a
-	// logged statement again.
+	// Include expired ids that are still in memory: a refusal would make the officer sign a
+	// statement again that is already logged.
 	if index, ok := s.ownRecent.find(st.ID, s.time); ok {
 		r.res.Index, r.res.Existing = index, true
 		return nil
@@ -23,14 +23,15 @@ func (r *run) submit() error {
 	if err := r.checkSubmit(st); err != nil {
 		return err
 	}
-	then, err := r.ownStatement(st)
+	then, err := r.localStatement(st)
 	if err != nil {
 		return err
 	}
-	sent := r.sent(st)
-	// A statement of the group is signed, so its entry comes from outside like that of an officer.
+	sent := r.sentContent(st)
+	// A statement of the group is signed outside Apply, so it counts as external input, like an
+	// officer's.
 	index := r.add(hotline.EntrySent, s.ownScope(st, r.t), hotline.Outside, sent)
-	r.placed(st.ID, index)
+	r.setResultEntry(st.ID, index)
 	s.ownRecent.add(st.ID, index, r.t, max(r.t, st.Header.Issued)+window)
 	s.dropDraft(st.ID)
 	s.dropHit(r.c.Key)
@@ -92,9 +93,9 @@ func (r *run) checkSubmit(st *hotline.Statement) error {
 	return r.checkOutbox(h)
 }
 
-// checkTerms refuses a kind or a seat that the convention does not have, and a statement in which
-// the sender or an addressee has no part. The statement's own version of the convention decides:
-// during an overlap the parties can still do earlier duties (SPEC §5.1).
+// checkTerms refuses a kind or seat that the convention does not have, and a statement that the
+// sender or an addressee may not exchange. It uses the convention version named in the statement,
+// so that parties can still fulfil earlier duties during an overlap (SPEC §5.1).
 func (s *State) checkTerms(h *hotline.Header) error {
 	if h.ConventionVersion > uint64(len(s.conventions)) {
 		return nil // that version was not in force where the statement was logged
@@ -127,9 +128,9 @@ func (s *State) checkTerms(h *hotline.Header) error {
 	return nil
 }
 
-// checkOutbox refuses a statement if the outbox of an addressee is full; the last places are for
-// FLASH alone. An automatic alert always has room: there is one for each missed deadline, and one
-// addressee without receipts must not keep the alert from the others.
+// checkOutbox refuses a statement if an addressee's outbox is full; the last slots are reserved for
+// FLASH. Automatic alerts are exempt: there is only one per missed deadline, and an unresponsive
+// addressee must not keep the alert from the others.
 func (r *run) checkOutbox(h *hotline.Header) error {
 	for _, p := range h.To {
 		pair := r.s.pairs[p]
@@ -138,7 +139,7 @@ func (r *run) checkOutbox(h *hotline.Header) error {
 		}
 		limit := outboxLimit(h.Precedence)
 		switch {
-		case onlyAnswers(h.Kind) && pair.answerRoom() <= 0:
+		case isAutomaticAnswer(h.Kind) && pair.answerRoom() <= 0:
 			return hotline.Refuse(hotline.CodeBusy, "%d answers of the group wait for a receipt of %s",
 				hotline.AnswerPlaces, p)
 		case pair.room(limit) > 0:
@@ -166,7 +167,7 @@ func outboxLimit(p hotline.Precedence) int {
 	return hotline.MaxOutbox - hotline.FlashReserve
 }
 
-// room returns how many more statements the outbox takes up to a limit; 0 or less: it is full.
+// room returns how many more statements fit in the outbox under limit; 0 or less means full.
 func (p *Pair) room(limit int) int {
 	if n := len(p.Sent); n < limit {
 		return limit - n
@@ -174,15 +175,15 @@ func (p *Pair) room(limit int) int {
 	return min(limit-p.unreceipted(), hotline.MaxAwaiting-len(p.Sent))
 }
 
-// onlyAnswers reports whether the group sends a kind only in response to the addressee, which alone
-// decides their number (SPEC §6.8). No such statement is ever acknowledged.
-func onlyAnswers(k hotline.Kind) bool {
+// isAutomaticAnswer reports whether the group sends this kind only in response to the addressee,
+// which therefore controls how many there are (SPEC §6.8). Such statements are never acknowledged.
+func isAutomaticAnswer(k hotline.Kind) bool {
 	return k == hotline.KindReject || k == hotline.KindLineReply || k == hotline.KindEscalation ||
 		k == hotline.KindUnreadable
 }
 
-// answerRoom returns how many more such answers the outbox takes. Their own limit keeps room for
-// the duties towards the peer.
+// answerRoom returns how many more automatic answers fit in the outbox. They have a separate limit
+// so that they cannot crowd out statements that we owe the peer.
 func (p *Pair) answerRoom() int {
 	room := hotline.AnswerPlaces - len(p.Sent)
 	if room > 0 {
@@ -190,15 +191,15 @@ func (p *Pair) answerRoom() int {
 	}
 	room = hotline.AnswerPlaces
 	for _, o := range p.Sent {
-		if onlyAnswers(o.Kind) {
+		if isAutomaticAnswer(o.Kind) {
 			room--
 		}
 	}
 	return room
 }
 
-// unreceipted counts the statements that are still to be delivered. A delivered statement that
-// waits for an officer takes no place.
+// unreceipted counts the statements still to be delivered. One that only awaits an acknowledgement
+// takes no outbox slot.
 func (p *Pair) unreceipted() (n int) {
 	for _, o := range p.Sent {
 		if !o.Receipted {
@@ -208,15 +209,16 @@ func (p *Pair) unreceipted() (n int) {
 	return n
 }
 
-// sent returns the content of the entry, with a sequence for each addressee.
-func (r *run) sent(st *hotline.Statement) *hotline.Sent {
+// sentContent builds the entry content for a local statement, with a sequence number for each
+// addressee.
+func (r *run) sentContent(st *hotline.Statement) *hotline.Sent {
 	s, h := r.s, &st.Header
 	sent := &hotline.Sent{Directory: s.Directory(s.self).Number, Convention: s.Convention(r.t).Version,
-		Voters: uint64(len(s.voters)), Statement: st.Raw, Marks: r.marks(h.Issued, r.t), Anchor: r.anchor()}
+		Voters: uint64(len(s.voters)), Statement: st.Raw, Marks: r.marks(h.Issued, r.t), Anchor: r.validAnchor()}
 	for i, p := range h.To {
 		n := s.pair(p).NextOut
 		if i < len(r.given) {
-			n = s.numberGiven(p, n, r.given[i].N)
+			n = s.sequenceFromLog(p, n, r.given[i].N)
 		}
 		sent.Sequences = append(sent.Sequences, hotline.Sequence{To: p, N: n})
 	}
@@ -244,7 +246,7 @@ func (r *run) dispatch(st *hotline.Statement, sent *hotline.Sent, index uint64) 
 		}
 		pair := s.pair(q.To)
 		pair.NextOut = q.N + 1
-		if s.part.ofCase() && in == nil {
+		if s.part.filtersByCase() && in == nil {
 			continue // this projection does not show later events on the line
 		}
 		pair.Sent[st.ID] = &Sent{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence, Case: in,
@@ -259,7 +261,7 @@ func (r *run) dispatch(st *hotline.Statement, sent *hotline.Sent, index uint64) 
 			k.setTold(q.To, st.ID, ToldTendered)
 		}
 		if !s.KeepsLog(q.To) {
-			continue // a person or a program hands it over
+			continue // a person or a program delivers it in an envelope
 		}
 		r.effect(Effect{Type: Deliver, Peer: q.To, ID: st.ID, Kind: h.Kind, Index: index, Sequence: q.N,
 			Precedence: h.Precedence, Status: h.Status, Time: r.t, Case: in})
@@ -292,7 +294,7 @@ func officersWith(d *hotline.SignedDirectory, role hotline.Role, seat hotline.Se
 	return names
 }
 
-// ownScope returns the scope of an own statement logged at a time.
+// ownScope returns the scope of a local statement logged at a time.
 func (s *State) ownScope(st *hotline.Statement, at hotline.Time) hotline.Scope {
 	h := &st.Header
 	parties := slices.Concat([]hotline.Party{s.self}, h.To, h.Notify, s.earlierAddressees(h))
@@ -347,8 +349,8 @@ func (c *Case) addStatement(st *hotline.Statement, index uint64, t hotline.Time)
 	c.Touched = t
 }
 
-// inCase returns the case of a statement at t, if the author may use that case.
-func (s *State) inCase(id *hotline.CaseID, h *hotline.Header, t hotline.Time) (*Case, error) {
+// usableCase returns the case of a statement at t, or an error if the author may not use that case.
+func (s *State) usableCase(id *hotline.CaseID, h *hotline.Header, t hotline.Time) (*Case, error) {
 	k := s.caseOf(id)
 	switch {
 	case k == nil || s.caseExpired(k, t):
@@ -365,8 +367,8 @@ func (s *State) inCase(id *hotline.CaseID, h *hotline.Header, t hotline.Time) (*
 	return k, nil
 }
 
-// countFrom counts the statements of a party in a case. Each party has a limit of its own: a party
-// that fills a case silences no other.
+// countFrom counts a party's statements in a case. The limit is per party, so that one party cannot
+// silence the others by filling the case.
 func (c *Case) countFrom(p hotline.Party) (n int) {
 	for i := range c.Known {
 		if c.Known[i].From == p {

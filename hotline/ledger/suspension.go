@@ -26,8 +26,8 @@ func (s *State) Submitted(id hotline.ID) bool {
 	return ok
 }
 
-// Authorities returns the authorities of our directory in force. A suspended one is among them:
-// they must hear of it if the suspension is an abuse.
+// Authorities returns the authorities in our current directory. It includes suspended ones, who
+// must be told in case the suspension is an abuse.
 func (s *State) Authorities() (names []string) {
 	if d := s.Directory(s.self); d != nil {
 		for i := range d.Officers {
@@ -66,11 +66,11 @@ func (r *run) suspend() error {
 	case s.isSuspended(o):
 		return nil
 	}
-	if role := r.lastHolder(d, o); role != "" {
+	if role := r.soleRoleOf(d, o); role != "" {
 		return hotline.Refuse(hotline.CodeDenied, "%s is the last %s, and a suspension never leaves a role empty",
 			o.Name, role)
 	}
-	if o == by { // the desk would close before it has the answer
+	if o == by { // the authority's own desk would be disconnected before it got the answer
 		return hotline.Refuse(hotline.CodeDenied, "%s cannot suspend the key in use: ask another authority", o.Name)
 	}
 	key := o.Key.ID()
@@ -89,9 +89,10 @@ func (r *run) suspend() error {
 	return nil
 }
 
-// lastHolder names a role that nobody would hold without o, or returns "". Seats count apart: the
-// rules do not see a suspension, so the other seat could not act for one that it has emptied.
-func (r *run) lastHolder(d *hotline.SignedDirectory, o *hotline.Officer) string {
+// soleRoleOf returns a role that only o holds, or "". Seats are checked separately: the ledger's
+// rules ignore suspensions, so the other seat could not act for a seat that a suspension has
+// emptied.
+func (r *run) soleRoleOf(d *hotline.SignedDirectory, o *hotline.Officer) string {
 	if !r.canAct(o) {
 		return ""
 	}
@@ -112,9 +113,9 @@ func (r *run) lastHolder(d *hotline.SignedDirectory, o *hotline.Officer) string 
 	return ""
 }
 
-// settleSuspensions ends the suspensions of keys that the directory in force revokes or no longer
-// lists. A directory that only renews a lost key must not bring it back.
-func (s *State) settleSuspensions() {
+// pruneSuspensions ends the suspensions of keys that the current directory revokes or no longer
+// lists. A directory that merely renews a lost key must not reinstate it.
+func (s *State) pruneSuspensions() {
 	d := s.Directory(s.self)
 	s.working.Suspensions = slices.DeleteFunc(s.working.Suspensions, func(x Suspension) bool {
 		o := d.Officer(x.Key)

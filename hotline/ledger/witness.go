@@ -8,10 +8,10 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// A witness must never cosign two histories of one log, also when another node leads. So the group
-// commits a checkpoint before its cosignature leaves. The commit goes to the working state: if each
-// made an entry, two idle logs would write about each other for ever. Once an interval, a witnessed
-// entry records the newest checkpoints (SPEC §7.8).
+// A witness must never cosign two conflicting histories of a log, even across leader changes. So
+// the group commits a checkpoint before it releases its cosignature. The commit goes to the working
+// state, because if it made an entry, two idle logs would keep cosigning each other forever. Once
+// per interval, a witnessed entry logs the newest checkpoints (SPEC §7.8).
 
 // Cosigned is the newest checkpoint of a peer's log that this party has cosigned, or recorded as
 // cosigned.
@@ -20,7 +20,7 @@ type Cosigned struct {
 	Generation uint64
 	Size       uint64 // 0: none
 	Root       tlog.Hash
-	Note       []byte // as the log signed it; the record state has none
+	Note       []byte // the signed checkpoint; kept only in the working state
 }
 
 func (c *Cosigned) newer(than *Cosigned) bool {
@@ -39,21 +39,22 @@ func (s *State) Cosigned(p hotline.Party) Cosigned {
 	return known
 }
 
-// CallsForCheckpoint reports whether an entry of this type is a reason to have the log cosigned. A
-// witnessed entry is none. A clock entry is none either: the entry behind it counts (SPEC §7.5).
+// CallsForCheckpoint reports whether an entry of this type is a reason to have the log cosigned.
+// Witnessed entries are not. Nor are clock entries, since the entry that follows one decides (SPEC
+// §7.5).
 func CallsForCheckpoint(t hotline.EntryType) bool {
 	return t != hotline.EntryWitnessed && t != hotline.EntryClock
 }
 
 // CheckpointSize returns the size of the log up to its newest entry that calls for a checkpoint.
-// Witnessed entries do not, or idle logs would wake each other for ever.
+// Witnessed entries do not, or idle logs would wake each other forever.
 func (s *State) CheckpointSize() uint64 { return s.checkpointSize }
 
 // Deprecated: use CheckpointSize.
 func (s *State) Weighty() uint64 { return s.CheckpointSize() }
 
-// ToWitness returns the content of the next witnessed entry. nil: nothing new was cosigned, or the
-// last such entry is too young at t.
+// ToWitness returns the content of the next witnessed entry, or nil if nothing new was cosigned or
+// the last such entry is too recent at t.
 func (s *State) ToWitness(t hotline.Time) *hotline.Witnessed {
 	if !s.mayWitness(t) {
 		return nil
@@ -122,9 +123,9 @@ func (s *State) MayCosign(c *Command) (head Cosigned, err error) {
 	return head, nil
 }
 
-// cosign takes a checkpoint before it is cosigned. It checks again against the newest committed
-// one: two checkpoints may both have passed before either was committed, and contradict each other.
-func (r *run) cosign() error {
+// applyCosign commits a checkpoint before it is cosigned. It repeats the consistency check, because
+// two conflicting checkpoints may both have passed it before either was committed.
+func (r *run) applyCosign() error {
 	head, err := r.s.MayCosign(r.c)
 	if err != nil {
 		return err
@@ -140,8 +141,8 @@ func (r *run) cosign() error {
 	return nil
 }
 
-// witness records the checkpoints cosigned since the last witnessed entry.
-func (r *run) witness() error {
+// applyWitness records the checkpoints cosigned since the last witnessed entry.
+func (r *run) applyWitness() error {
 	s, w := r.s, r.c.Witnessed
 	if w == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command carries no checkpoints")

@@ -13,8 +13,8 @@ type Working struct {
 	Hits   []hotline.Hit // triage queue, oldest first
 	Drafts []DraftItem   // statements that wait for a signature, oldest first
 	Lost   uint64        // hits refused because the queue was full
-	// Settled holds the keys of adopted and dismissed hits, oldest first: a sensor that reads such
-	// a hit again wakes no officer.
+	// Settled holds the keys of adopted and dismissed hits, oldest first, so that a sensor that
+	// reports one again wakes nobody.
 	Settled []string
 	// Cosigned holds the newest cosigned checkpoint of each peer, by party.
 	Cosigned []Cosigned
@@ -29,8 +29,8 @@ type DraftItem struct {
 	Since hotline.Time
 }
 
-// Expired reports whether a draft is too old at t to be submitted. The queue keeps such a draft
-// until the next one comes.
+// Expired reports whether a draft is too old to be submitted at t. Expired drafts are removed when
+// the next draft arrives.
 func (d *DraftItem) Expired(t hotline.Time) bool { return d.Since < t-window }
 
 // Triage returns the hits that wait for an operator, oldest first.
@@ -50,10 +50,10 @@ func (s *State) Lost() uint64 { return s.working.Lost }
 // Drafts returns the statements that wait for a signature, oldest first.
 func (s *State) Drafts() []DraftItem { return slices.Clone(s.working.Drafts) }
 
-func (r *run) work() error {
+func (r *run) applyToWorkingState() error {
 	switch r.c.Type {
 	case Hit:
-		return r.hit()
+		return r.applyHit()
 	case Dismiss:
 		if r.c.By != "" {
 			return r.withdrawDraft()
@@ -63,16 +63,16 @@ func (r *run) work() error {
 		}
 		return nil
 	case Cosign:
-		return r.cosign()
+		return r.applyCosign()
 	case Suspend:
 		return r.suspend()
 	default:
-		return r.draft()
+		return r.applyDraft()
 	}
 }
 
-// hit queues a sensor hit. It replaces a waiting hit with the same key.
-func (r *run) hit() error {
+// applyHit queues a sensor hit. It replaces a waiting hit with the same key.
+func (r *run) applyHit() error {
 	h := r.c.Hit
 	if h == nil {
 		return hotline.Refuse(hotline.CodeMalformed, "the command carries no hit")
@@ -93,7 +93,7 @@ func (r *run) hit() error {
 	if slices.Contains(w.Settled, h.Key) {
 		return nil
 	}
-	if h.Reporter != "" && w.of(h.Reporter) >= hotline.MaxTriageOfOne {
+	if h.Reporter != "" && w.hitsFrom(h.Reporter) >= hotline.MaxTriageOfOne {
 		return hotline.Refuse(hotline.CodeBusy, "%d hits of %s wait in triage: adopt or dismiss some first",
 			hotline.MaxTriageOfOne, h.Reporter)
 	}
@@ -106,8 +106,7 @@ func (r *run) hit() error {
 	return nil
 }
 
-// withdrawDraft drops the draft that the command names. The officers on watch hear of the
-// withdrawal.
+// withdrawDraft drops the draft that the command names, and notifies the officers on watch.
 func (r *run) withdrawDraft() error {
 	i := slices.IndexFunc(r.s.working.Drafts, func(d DraftItem) bool { return d.ID.String() == r.c.Key })
 	if i < 0 {
@@ -134,8 +133,8 @@ func (s *State) dropHit(key string) bool {
 	return true
 }
 
-// of counts the waiting hits from one reporter.
-func (w *Working) of(reporter string) (n int) {
+// hitsFrom counts the waiting hits from one reporter.
+func (w *Working) hitsFrom(reporter string) (n int) {
 	for i := range w.Hits {
 		if w.Hits[i].Reporter == reporter {
 			n++
@@ -144,9 +143,9 @@ func (w *Working) of(reporter string) (n int) {
 	return n
 }
 
-// draft keeps a statement that lacks a signature. A copy with more signatures replaces one with
+// applyDraft keeps a statement that lacks a signature. A copy with more signatures replaces one with
 // fewer.
-func (r *run) draft() error {
+func (r *run) applyDraft() error {
 	st, err := r.c.ParseStatement()
 	if err != nil {
 		return err
@@ -174,7 +173,7 @@ func (r *run) draft() error {
 		return nil
 	}
 	if w.draftsOf(st.Header.Authors[0]) >= hotline.MaxDraftsOfOne {
-		// one officer's machine must not keep the others from releasing
+		// one officer's machine must not fill the queue and block the others
 		return hotline.Refuse(hotline.CodeBusy, "%d drafts of this officer wait: release some, or let them expire",
 			hotline.MaxDraftsOfOne)
 	}
@@ -186,8 +185,8 @@ func (r *run) draft() error {
 	return nil
 }
 
-// draftsOf counts the waiting drafts of one first author. It returns 0 while the bound is out of
-// reach.
+// draftsOf counts the waiting drafts with this first author. As a shortcut it returns 0 if there
+// are too few drafts in all to reach the limit.
 func (w *Working) draftsOf(author keys.ID) (n int) {
 	if len(w.Drafts) < hotline.MaxDraftsOfOne {
 		return 0

@@ -134,7 +134,7 @@ func (w *world) must(m *member, c *ledger.Command) *ledger.Result {
 	return r
 }
 
-// entry reads an own leaf back, as a node reads it from its files.
+// entry reads a local leaf back, as a node reads it from its files.
 func (m *member) entry(i uint64) ([]byte, error) {
 	if i >= uint64(len(m.entries)) {
 		return nil, fmt.Errorf("there are %d entries", len(m.entries))
@@ -319,8 +319,7 @@ func (w *world) draft(m *member, h hotline.Header, body hotline.Body, signers []
 	return w.parse(raw)
 }
 
-// answer builds the statement of the group that an ask demands, as the
-// leader's compose does.
+// answer builds the statement of the group that an ask requires, as the leader's compose does.
 func (w *world) answer(m *member, a *ledger.Ask) *hotline.Statement {
 	w.t.Helper()
 	h := m.Header(a.Kind, w.now)
