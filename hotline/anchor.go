@@ -89,7 +89,7 @@ func (a *Anchor) addSignatureLine(i int, name string, b []byte) error {
 	case seconds == 0 || seconds > math.MaxInt64/1000:
 		return Refuse(CodeMalformed, "anchor: the time of line %d is out of range", i+1)
 	case len(a.Witnesses) > 0 && a.Witnesses[len(a.Witnesses)-1] >= p:
-		return Refuse(CodeMalformed, "anchor: witnesses are not sorted without doubles at %s", p)
+		return Refuse(CodeMalformed, "anchor: witnesses are unsorted or have duplicates at %s", p)
 	}
 	a.Witnesses = append(a.Witnesses, p)
 	a.Time = max(a.Time, Time(seconds*1000))

@@ -70,7 +70,7 @@ func Marshal(v any) ([]byte, error) {
 func MustMarshal(v any) []byte {
 	b, err := Marshal(v)
 	if err != nil {
-		panic("hotline: cannot encode own value: " + err.Error())
+		panic("hotline: cannot encode a value: " + err.Error())
 	}
 	return b
 }

@@ -285,7 +285,7 @@ func (c *Convention) Validate() error {
 			return Refuse(CodeDocument, "%s cannot accede to version 1: let %s sign it", m.Party, m.Party)
 		}
 		if i > 0 && c.Parties[i-1].Party >= m.Party {
-			return Refuse(CodeDocument, "parties are not sorted without doubles at %s", m.Party)
+			return Refuse(CodeDocument, "parties are unsorted or have duplicates at %s", m.Party)
 		}
 		for _, other := range c.Parties[:i] {
 			if other.Root == m.Root {
@@ -344,7 +344,7 @@ func (m *Member) validate() error {
 			return Refuse(CodeDocument, "%s: reservation %q is unknown", m.Party, r)
 		}
 		if i > 0 && m.Reservations[i-1] >= r {
-			return Refuse(CodeDocument, "%s: reservations are not sorted without doubles", m.Party)
+			return Refuse(CodeDocument, "%s: reservations are unsorted or have duplicates", m.Party)
 		}
 	}
 	return nil

@@ -88,7 +88,7 @@ func TestOnlyTheLastPositionInTimeCounts(t *testing.T) {
 	a.position("XA", 2, 7, at+2)
 	// at the closing time itself
 	a.position("XA", 1, 8, at+1000)
-	// by our log alone
+	// by its own log alone
 	a.position("XA", 1, 9, 0)
 	// of no effect
 	a.says("XA", KindPosition, someID("another question"), 10, at, &Position{Choice: 1, Confidence: 1})

@@ -129,7 +129,7 @@ func (d *Directory) Validate() error {
 			return err
 		}
 		if i > 0 && d.Officers[i-1].Name >= d.Officers[i].Name {
-			return Refuse(CodeDocument, "officers are not sorted without doubles at %s", d.Officers[i].Name)
+			return Refuse(CodeDocument, "officers are unsorted or have duplicates at %s", d.Officers[i].Name)
 		}
 	}
 	if err := d.checkKeysOnce(); err != nil {
@@ -167,7 +167,7 @@ func (d *Directory) checkGroup() error {
 			return err
 		}
 		if i > 0 && d.Nodes[i-1].Name >= d.Nodes[i].Name {
-			return Refuse(CodeDocument, "nodes are not sorted without doubles at %s", d.Nodes[i].Name)
+			return Refuse(CodeDocument, "nodes are unsorted or have duplicates at %s", d.Nodes[i].Name)
 		}
 	}
 	return nil
@@ -290,7 +290,7 @@ func (d *Directory) checkKeysOnce() error {
 		return nil
 	}
 	slices.Sort(names)
-	return Refuse(CodeDocument, "one key stands twice: %s", names[0])
+	return Refuse(CodeDocument, "one key is listed twice: %s", names[0])
 }
 
 // checkProofs requires a proof of possession of the right length for each key. verifyProofs

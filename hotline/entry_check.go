@@ -155,7 +155,7 @@ func checkNodes(names []string) error {
 			return Refuse(CodeMalformed, "node %d needs a name of 1 to %d bytes", i+1, MaxRoleName)
 		}
 		if i > 0 && names[i-1] >= name {
-			return Refuse(CodeMalformed, "nodes are not sorted without doubles at %s", name)
+			return Refuse(CodeMalformed, "nodes are unsorted or have duplicates at %s", name)
 		}
 	}
 	return nil

@@ -271,7 +271,7 @@ func (h *Hit) validateCodes() error {
 		return fmt.Errorf("nature %d is not known", uint(h.Nature))
 	}
 	if h.Port != 0 && h.PortTotal != 1 {
-		return fmt.Errorf("port %d is given beside a total of %d ports", h.Port, h.PortTotal)
+		return fmt.Errorf("port %d is given together with a total of %d ports", h.Port, h.PortTotal)
 	}
 	if h.PortTotal > MaxHitTotal {
 		return fmt.Errorf("port total %d exceeds %d", h.PortTotal, MaxHitTotal)

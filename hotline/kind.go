@@ -47,7 +47,7 @@ type Rules struct {
 	Name  string
 	Class Class
 	Suite uint64 // first suite that has the kind; 0: Suite1
-	Act   Act    // that sender and addressees need (SPEC §5.1)
+	Act   Act    // permission that sender and addressees need (SPEC §5.1)
 
 	// Authors lists the permitted roles of each author in turn, for a kind signed ByOfficers. An
 	// author needs one of the roles in its list.

@@ -61,7 +61,7 @@ func (q *Question) Validate() error {
 	}
 	for i, o := range q.Options {
 		if o == "" || slices.Contains(q.Options[:i], o) {
-			return Refuse(CodeMalformed, "option %d is empty or stands twice", i+1)
+			return Refuse(CodeMalformed, "option %d is empty or repeated", i+1)
 		}
 		if err := checkText("option", o, MaxName); err != nil {
 			return err

@@ -440,7 +440,7 @@ func checkParties(field string, list []Party, most int) error {
 			return Refuse(CodeHeader, "%s: %q is no party code", field, p)
 		}
 		if i > 0 && list[i-1] >= p {
-			return Refuse(CodeHeader, "%s is not sorted without doubles", field)
+			return Refuse(CodeHeader, "%s is unsorted or has duplicates", field)
 		}
 	}
 	return nil

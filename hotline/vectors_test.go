@@ -99,7 +99,7 @@ func TestVectors(t *testing.T) {
 	}
 }
 
-// differsInOneThing: every bad vector names its good one, and has a local name that tells the
+// differsInOneThing: every bad vector names its good one, and has its own name that tells the
 // difference.
 func differsInOneThing(t *testing.T, file string, list []vector) {
 	t.Helper()

@@ -106,7 +106,7 @@ func parse(l Language, b []byte) (*Book, error) {
 		switch v := value.(type) {
 		case string:
 			if name != "reviewed" {
-				return nil, fmt.Errorf("%s stands in no group", name)
+				return nil, fmt.Errorf("%s is not in a group", name)
 			}
 			book.reviewed = v
 		case map[string]any:

@@ -156,7 +156,7 @@ func (d *DocumentsRequest) check() error {
 	}
 	for i, h := range d.Have {
 		if !h.Party.Valid() || (i > 0 && d.Have[i-1].Party >= h.Party) {
-			return hotline.Refuse(hotline.CodeMalformed, "directories are not sorted by party without doubles")
+			return hotline.Refuse(hotline.CodeMalformed, "directories are not sorted by party or have duplicates")
 		}
 	}
 	return nil

@@ -21,7 +21,7 @@ type run struct {
 	res      *Result
 	newest   hotline.Entry // last entry made, without content
 	content  any           // its content
-	replays  bool          // a replay: entries go to made, unencoded and without salt
+	replays  bool          // in a replay, entries are collected in made, unencoded and unsalted
 	made     []made        // entries made by a replay
 	// sequence numbers in the replayed entry; a projection cannot compute those of hidden parties
 	given []hotline.Sequence

@@ -123,7 +123,7 @@ func (r *run) checkAnswerBacklog(h *hotline.Header, reject error) error {
 		return nil
 	}
 	if n := r.s.openAnswers[h.From]; n >= hotline.MaxGroupAnswers {
-		return hotline.Refuse(hotline.CodeBusy, "%d answers wait for a place in the outbox of %s", n, h.From)
+		return hotline.Refuse(hotline.CodeBusy, "%d answers wait for room in the outbox of %s", n, h.From)
 	}
 	return nil
 }

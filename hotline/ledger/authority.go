@@ -142,7 +142,7 @@ func ReadOwn(raw []byte) (*Own, error) {
 	}
 	sent, ok := content.(*hotline.Sent)
 	if !ok {
-		return nil, hotline.Refuse(hotline.CodeReceipt, "the entry behind the receipt holds no own statement")
+		return nil, hotline.Refuse(hotline.CodeReceipt, "the entry behind the receipt holds no statement of ours")
 	}
 	st, err := hotline.Parse(sent.Statement)
 	if err != nil {
@@ -177,7 +177,7 @@ func (s *State) verifyReceipt(c *Command, own func(uint64) (*Own, error)) error 
 	}
 	o, err := own(rc.Of.Index)
 	if err != nil {
-		return hotline.Refuse(hotline.CodeReceipt, "own entry %d: %v", rc.Of.Index, err)
+		return hotline.Refuse(hotline.CodeReceipt, "our entry %d: %v", rc.Of.Index, err)
 	}
 	// A receipt is signed with the log key in force at its entry but names no directory. So try
 	// each remembered log key of its generation.

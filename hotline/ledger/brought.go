@@ -33,7 +33,7 @@ func (r *run) applyBring() error {
 	}
 	switch {
 	case s.Directory(s.self) == nil || len(s.voters) == 0:
-		return hotline.Refuse(hotline.CodeInternal, "the ledger has no own directory or no voters yet")
+		return hotline.Refuse(hotline.CodeInternal, "the ledger lacks our directory or voters so far")
 	case h.Issued < r.t-settledMemory:
 		return hotline.Refuse(hotline.CodeStale, "the statement was issued more than %s ago: ask %s to sign it anew",
 			hotline.SettledMemory, h.From)
@@ -95,7 +95,7 @@ func (r *run) applyHand() error {
 	case o == nil || o.Receipted:
 		return hotline.Refuse(hotline.CodeDuplicate, "no statement with this id waits to be handed over to %s", x.To)
 	case o.Index != x.Index:
-		return hotline.Refuse(hotline.CodeReference, "the statement stands at entry %d, not %d", o.Index, x.Index)
+		return hotline.Refuse(hotline.CodeReference, "the statement is at entry %d, not %d", o.Index, x.Index)
 	}
 	r.add(hotline.EntryHanded, lineScope(s.self, x.To, o.Case), hotline.Outside, x)
 	r.discharge(hotline.DutyDeliver, s.Duties(o.Case, x.To), o.ID, x.To)

@@ -109,7 +109,7 @@ func (r *run) localAlert(st *hotline.Statement, k *Case) (func(uint64), error) {
 	switch {
 	case k.ID.Party != s.self || (k.Stage != NotifiableCase && k.Stage != Tendered):
 		return nil, hotline.Refuse(hotline.CodeNotOwed,
-			"the case is %s: an alert needs an own assessment NOTIFIABLE first", k.Stage)
+			"the case is %s: an alert needs our NOTIFIABLE assessment first", k.Stage)
 	case alone && !terms.OneOfficer:
 		return nil, hotline.Refuse(hotline.CodeMissingAuthor, "an ACTUAL alert needs two officers by the terms")
 	}

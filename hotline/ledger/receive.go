@@ -24,7 +24,7 @@ func (r *run) receive() error {
 		return err
 	}
 	if s.Directory(s.self) == nil || len(s.voters) == 0 {
-		return hotline.Refuse(hotline.CodeInternal, "the ledger has no own directory or no voters yet")
+		return hotline.Refuse(hotline.CodeInternal, "the ledger lacks our directory or voters so far")
 	}
 	generation, err := s.checkSender(st, sender)
 	if err != nil {

@@ -65,7 +65,7 @@ func (r *run) checkSubmit(st *hotline.Statement) error {
 	}
 	d, c := s.Directory(s.self), s.Convention(r.t)
 	if d == nil || c == nil || len(s.voters) == 0 {
-		return hotline.Refuse(hotline.CodeInternal, "the ledger has no own directory, convention or voters yet")
+		return hotline.Refuse(hotline.CodeInternal, "the ledger lacks our directory, the convention or voters so far")
 	}
 	if h.Directory > d.Number {
 		return hotline.Refuse(hotline.CodeNeed, "directory %d is not in the ledger, the newest is %d",

@@ -53,7 +53,7 @@ func (r *run) suspend() error {
 	s := r.s
 	d := s.Directory(s.self)
 	if d == nil {
-		return hotline.Refuse(hotline.CodeNeed, "the ledger has no own directory yet")
+		return hotline.Refuse(hotline.CodeNeed, "the ledger does not have our directory yet")
 	}
 	o, by := d.OfficerByName(r.c.Key), d.OfficerByName(r.c.By)
 	switch {

@@ -143,8 +143,8 @@ func (w *Working) hitsFrom(reporter string) (n int) {
 	return n
 }
 
-// applyDraft keeps a statement that lacks a signature. A copy with more signatures replaces one with
-// fewer.
+// applyDraft keeps a statement that lacks a signature. A copy with more signatures replaces one
+// with fewer.
 func (r *run) applyDraft() error {
 	st, err := r.c.ParseStatement()
 	if err != nil {

@@ -326,7 +326,7 @@ func (c *circuit) reply(s *quic.Stream, urgent bool, a *Answer) {
 	}
 	frame, err := EncodeAnswer(&out)
 	if err != nil {
-		c.path.peer.line.log.Error("own answer breaks a bound", "peer", c.path.peer.party, "err", err)
+		c.path.peer.line.log.Error("our answer exceeds a limit", "peer", c.path.peer.party, "err", err)
 		frame = internalAnswer
 	}
 	setPriority(s, urgent)
@@ -344,7 +344,7 @@ var internalAnswer = mustAnswer(&Answer{Code: hotline.CodeInternal})
 func mustAnswer(a *Answer) []byte {
 	frame, err := EncodeAnswer(a)
 	if err != nil {
-		panic("link: cannot encode own answer: " + err.Error())
+		panic("link: cannot encode our answer: " + err.Error())
 	}
 	return frame
 }

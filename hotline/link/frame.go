@@ -231,7 +231,7 @@ func (h *Hello) check() error {
 	case h.Proof != nil && len(h.Proof.Receipt) > hotline.MaxReceipt:
 		return tooLarge("proof of a head", len(h.Proof.Receipt), hotline.MaxReceipt)
 	case len(h.Checkpoint) > 0 && (h.Head == nil || h.Proof != nil):
-		return hotline.Refuse(hotline.CodeMalformed, "hello: a checkpoint without head, or beside another proof")
+		return hotline.Refuse(hotline.CodeMalformed, "hello: a checkpoint without head, or together with another proof")
 	case len(h.Checkpoint) > hotline.MaxOwnCheckpoint:
 		return tooLarge("checkpoint of a head", len(h.Checkpoint), hotline.MaxOwnCheckpoint)
 	}
@@ -256,7 +256,7 @@ func (a *Answer) check() error {
 		return hotline.Refuse(hotline.CodeMalformed, "answer: leader is not up to %d printable bytes",
 			hotline.MaxRoleName)
 	case (a.Need != nil) != (a.Code == hotline.CodeNeed):
-		return hotline.Refuse(hotline.CodeMalformed, "answer: need stands exactly with its code")
+		return hotline.Refuse(hotline.CodeMalformed, "answer: need must be set if and only if the code is need")
 	case a.Time < 0:
 		return hotline.Refuse(hotline.CodeMalformed, "answer: time before 1970")
 	}

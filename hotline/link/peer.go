@@ -107,7 +107,7 @@ func (t *path) enter(ctx context.Context, flash bool) (leave func(), err error) 
 	case places <- struct{}{}:
 		return func() { <-places }, nil
 	case <-ctx.Done():
-		return nil, fmt.Errorf("wait for one of %d places to %s: %w", cap(places), t.node.Name, context.Cause(ctx))
+		return nil, fmt.Errorf("wait for one of %d slots to %s: %w", cap(places), t.node.Name, context.Cause(ctx))
 	}
 }
 

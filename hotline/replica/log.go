@@ -141,7 +141,7 @@ func (s *sealedLog) read(index uint64, l *raft.Log) (err error) {
 		}
 		return fmt.Errorf("%w: entry %d cannot be read: %w", errCorrupt, index, err)
 	case l.Index != index:
-		return fmt.Errorf("%w: entry %d found at the place of %d", errCorrupt, l.Index, index)
+		return fmt.Errorf("%w: entry %d found at index %d", errCorrupt, l.Index, index)
 	}
 	return checkSeal(l)
 }

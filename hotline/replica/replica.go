@@ -62,7 +62,7 @@ var (
 	// ErrBusy: a queue is full. The request was neither proposed nor served.
 	ErrBusy = errors.New("too many requests under way, try again later")
 	// ErrTooLarge: a command, a request or an answer is over its bound.
-	ErrTooLarge = errors.New("over the size bound")
+	ErrTooLarge = errors.New("over the size limit")
 	// ErrNotMember: the named server is not a member of the group.
 	ErrNotMember = errors.New("not a member of the group")
 	// ErrLagging: the member lacks too many entries for a vote.
@@ -216,11 +216,11 @@ func (c *Config) complete() error {
 	}
 	switch {
 	case c.ID == "":
-		return errors.New("replica: no ID, set the member's own name")
+		return errors.New("replica: no ID, set the member's name")
 	case c.Address == "":
 		return errors.New("replica: no Address, set where the others dial this member")
 	case c.Dir == "":
-		return errors.New("replica: no Dir, set a directory of the member's own")
+		return errors.New("replica: no Dir, set a directory for this member alone")
 	case c.Network == nil || c.Machine == nil || c.Stop == nil:
 		return errors.New("replica: Network, Machine and Stop must all be set")
 	case len(c.Bootstrap) > MaxMembers:

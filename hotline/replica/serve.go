@@ -152,7 +152,7 @@ func (m *Member) answer(ctx context.Context, s *quic.Stream, from string, kind b
 	}
 	response := m.cfg.Serve(ctx, from, request)
 	if len(response) > MaxResponse {
-		m.cfg.Logger.Error("answer over its bound was not sent", "to", from, "bytes", len(response),
+		m.cfg.Logger.Error("answer over the size limit was not sent", "to", from, "bytes", len(response),
 			"bound", MaxResponse)
 		return answerTooLarge, nil
 	}

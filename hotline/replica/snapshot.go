@@ -401,7 +401,7 @@ func (v *verifiedSink) Close() error {
 func (s *snapshotStore) passed(id string) error {
 	newest, _, err := s.onDisk()
 	if own := parseSnapshotName(id); err == nil && slices.Compare(own.parts[:2], newest.parts[:2]) < 0 {
-		err = fmt.Errorf("snapshot %s lies before %s, which was taken up meanwhile", id, newest.text)
+		err = fmt.Errorf("snapshot %s is older than %s, which was installed meanwhile", id, newest.text)
 	}
 	return err
 }

@@ -384,7 +384,7 @@ func (d *Documents) claimKeys(uses map[keys.ID]hotline.KeyUse) error {
 	}
 	if len(clashes) > 0 {
 		slices.Sort(clashes)
-		return hotline.Refuse(hotline.CodeDocument, "one key stands twice: %s", clashes[0])
+		return hotline.Refuse(hotline.CodeDocument, "one key is listed twice: %s", clashes[0])
 	}
 	if d.keyof == nil {
 		d.keyof = map[keys.ID]hotline.KeyUse{}

@@ -145,7 +145,7 @@ func TestLoadDocumentsNamesTheBadFile(t *testing.T) {
 			"bad.cbor: bad-signature: officer XB-A1: the proof that XB holds this key does not verify"},
 		"another party's key": {map[string][]byte{"a.cbor": w.v1.Raw, "b.cbor": a1.Raw, "bad.cbor": w.b.SignDirectory(stolen)},
 			hotline.ID{},
-			hotline.CodeDocument, "bad.cbor: document: one key stands twice: the officer XB-A1 of XB is also the officer XA-L1 of XA"},
+			hotline.CodeDocument, "bad.cbor: document: one key is listed twice: the officer XB-A1 of XB is also the officer XA-L1 of XA"},
 		"another party's log": {map[string][]byte{"a.cbor": w.v1.Raw, "b.cbor": w.a.SignDirectory(back), "bad.cbor": b1.Raw}, hotline.ID{},
 			hotline.CodeDocument, "log key of XB is also the log key of XA"},
 		"generation goes back": {map[string][]byte{"a.cbor": w.v1.Raw, "b.cbor": w.a.SignDirectory(generation(w.a.Page(1), 2)),
