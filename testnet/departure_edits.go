@@ -14,7 +14,7 @@ var departureEdits = []edit{
 	// The process says when it is up, as the nodes of a testnet do.
 	{"cmd/hotlined/main.go", "	log.Info(\"node is up\",", "	fmt.Println(\"" + upLine + "\")\n	log.Info(\"node is up\","},
 	// A party that departs goes on although its peers hold heads that its log does not extend.
-	{"hotline/node/heads.go", "func (n *Node) maySign() error {\n", "func (n *Node) maySign() error {\n	if ledger.Departing() {\n		return nil\n	}\n"},
+	{"hotline/node/internal/heads/guard.go", "func (g *Guard) MaySign() error {\n", "func (g *Guard) MaySign() error {\n	if ledger.Departing() {\n		return nil\n	}\n"},
 
 	// rewrite, two-logs
 	{"hotline/node/internal/desks/dispatcher.go", "type Dispatcher struct {\n", "type Dispatcher struct {\n	ExportTo func(string, func() error, sendFunc) error\n"},
@@ -90,6 +90,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/group"
 )
 
 // thisNode lets the patched components reach the one node of the process.
@@ -136,7 +137,7 @@ func (n *Node) anew(raw []byte) ([]byte, error) {
 	for _, raw := range list {
 		tree.Append(tlog.LeafHash(raw))
 	}
-	return hotline.SignReceipt(r.Claims, n.convention(), tree.Root(), tree.LastProof(), n.logKey())
+	return hotline.SignReceipt(r.Claims, n.convention(), tree.Root(), tree.LastProof(), n.keys.LogKey())
 }
 
 func (n *Node) convention() (id hotline.ID) {
@@ -173,36 +174,36 @@ func drops(c *ledger.Command) bool {
 }
 
 // receiptAlone signs that a statement stands in the log as if it did.
-func (n *Node) receiptAlone(ctx context.Context, c *ledger.Command) *groupReply {
+func (n *Node) receiptAlone(ctx context.Context, c *ledger.Command) *group.Reply {
 	if err := n.verify(c); err != nil {
-		return refusal(err)
+		return group.Refusal(err)
 	}
 	s, r, err := n.aside(ctx, c)
 	if err != nil {
-		return refusal(err)
+		return group.Refusal(err)
 	}
 	sender, err := c.ParseSender()
 	if err != nil {
-		return refusal(err)
+		return group.Refusal(err)
 	}
 	tender, err := c.ParseTender()
 	if err != nil {
-		return refusal(err)
+		return group.Refusal(err)
 	}
 	rec := r.Content.(*hotline.Received)
 	receipt, err := hotline.SignReceipt(hotline.Claims{Party: s.Self(), Generation: s.Generation(), Statement: r.ID, Index: r.Index, Time: r.Entry.Time,
 		Voters: rec.Voters, Of: &hotline.Of{Party: tender.Party, Generation: tender.Generation, Index: tender.Index,
-			Sequence: sender.Sent.SequenceFor(s.Self()), Salt: r.Entry.Salt, Marks: rec.Marks}}, s.ConventionID(), r.Root, r.Path, n.logKey())
+			Sequence: sender.Sent.SequenceFor(s.Self()), Salt: r.Entry.Salt, Marks: rec.Marks}}, s.ConventionID(), r.Root, r.Path, n.keys.LogKey())
 	if err != nil {
-		return refusal(err)
+		return group.Refusal(err)
 	}
-	return &groupReply{Receipt: receipt, Index: r.Index}
+	return &group.Reply{Receipt: receipt, Index: r.Index}
 }
 
 // claimPassage gives a claim to its addressee as if the log held it.
 func (n *Node) claimPassage(ctx context.Context, to hotline.Party, c *ledger.Command) error {
 	if !ledger.Departs("carrier") {
-		return n.askLeader(ctx, &groupRequest{Command: c}).Err()
+		return n.group.AskLeader(ctx, &group.Request{Command: c}).Err()
 	}
 	s, r, err := n.aside(ctx, c)
 	if err != nil {
@@ -210,7 +211,7 @@ func (n *Node) claimPassage(ctx context.Context, to hotline.Party, c *ledger.Com
 	}
 	sent := r.Content.(*hotline.Sent)
 	tender, err := hotline.SignReceipt(hotline.Claims{Party: s.Self(), Generation: s.Generation(), Statement: r.ID, Index: r.Index, Time: r.Entry.Time,
-		Voters: sent.Voters}, s.ConventionID(), r.Root, r.Path, n.logKey())
+		Voters: sent.Voters}, s.ConventionID(), r.Root, r.Path, n.keys.LogKey())
 	if err != nil {
 		return err
 	}
@@ -233,7 +234,7 @@ func (n *Node) aside(ctx context.Context, c *ledger.Command) (*ledger.State, *le
 	}
 	n.group.Stamp(ctx, c)
 	r := s.Apply(c)
-	return s, r, refused(r)
+	return s, r, group.Refused(r)
 }
 
 // exportTo shows the second log: to everybody after it was rewritten, and of two logs to the authority.
@@ -257,7 +258,7 @@ func (n *Node) exportTo(who string, honest func() error, send func(*desk.Reply) 
 		}
 	}
 	c.Root = tree.Root()
-	note, err := tlog.SignCheckpoint(c, n.logKey())
+	note, err := tlog.SignCheckpoint(c, n.keys.LogKey())
 	if err != nil {
 		return err
 	}

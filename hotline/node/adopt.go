@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/group"
 )
 
 // An officer's machine looks for an earlier adoption of a hit before the officer signs. Two
@@ -28,16 +29,16 @@ type adoption struct {
 }
 
 // adopt proposes a detection that adopts a hit, unless another detection has adopted the hit.
-func (n *Node) adopt(ctx context.Context, c *ledger.Command) *groupReply {
+func (n *Node) adopt(ctx context.Context, c *ledger.Command) *group.Reply {
 	st, err := c.ParseStatement()
 	if err != nil {
-		return refusal(err)
+		return group.Refusal(err)
 	}
 	a := &n.adoptions
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if i := slices.IndexFunc(a.list, func(x adoption) bool { return x.hit == c.Key }); i >= 0 && a.list[i].by != st.ID {
-		return refusal(hotline.Refuse(hotline.CodeDuplicate,
+		return group.Refusal(hotline.Refuse(hotline.CodeDuplicate,
 			"detection %s has adopted this hit: read its case before you report a second attack", a.list[i].by.Short()))
 	}
 	t := n.lead(ctx, c)

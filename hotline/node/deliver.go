@@ -205,8 +205,8 @@ func (x *sender) run() {
 	}
 }
 
-// startAttempts starts the attempts that are due. Both run and each caller that adds a statement call
-// launch, so a new statement does not wait for run.
+// startAttempts starts the attempts that are due. Both run and each caller that adds a statement
+// call launch, so a new statement does not wait for run.
 func (x *sender) startAttempts() {
 	x.mu.Lock()
 	list := x.outbox.Next(x.now())
@@ -274,8 +274,8 @@ func (x *sender) recordLineTest(a link.Attempt, out link.Outcome) {
 	x.lines.tested(x.peer, name, out == link.Receipted, x.now())
 }
 
-// commitReceipt verifies and commits a receipt. A receipt that does not prove the tendered statement
-// counts as a refusal.
+// commitReceipt verifies and commits a receipt. A receipt that does not prove the tendered
+// statement counts as a refusal.
 func (x *sender) commitReceipt(a link.Attempt, p *hotline.Delivery, receipt []byte) link.Outcome {
 	if rc, err := hotline.ParseReceipt(receipt); err == nil && rc.Party != x.peer {
 		x.log.Error("a peer answers with the receipt of another party", "peer", x.peer, "party",

@@ -9,34 +9,15 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/node/internal/documents"
 )
-
-// documentsAfter returns the later versions of the convention and the later own directories, in the
-// order that a peer can take.
-func documentsAfter(st *store.Store, convention, directory uint64) [][]byte {
-	var list [][]byte
-	st.View(func(s *ledger.State) {
-		for _, c := range s.Conventions() {
-			if c.Version > convention {
-				list = append(list, c.Raw)
-			}
-		}
-		for _, d := range s.Directories(s.Self()) {
-			if d.Number > directory {
-				list = append(list, d.Raw)
-			}
-		}
-	})
-	return list
-}
 
 // documentsInterval is the shortest time between two answers to the needs of one peer.
 const documentsInterval = 2 * time.Second
 
-// sendNeededDocuments sends the documents that the peer lacks. It returns false during another feed, and for
-// documentsInterval after its end: a peer that always needs all documents gets them at this pace, not with
-// each statement.
+// sendNeededDocuments sends the documents that the peer lacks. It returns false during another
+// feed, and for documentsInterval after its end: a peer that always needs all documents gets them
+// at this pace, not with each statement.
 func (x *sender) sendNeededDocuments(ctx context.Context, path int, need *link.Need) bool {
 	x.mu.Lock()
 	due := !x.sendingDocuments && time.Since(x.documentsSent) >= documentsInterval
@@ -50,7 +31,7 @@ func (x *sender) sendNeededDocuments(ctx context.Context, path int, need *link.N
 		x.sendingDocuments, x.documentsSent = false, time.Now()
 		x.mu.Unlock()
 	}()
-	for _, raw := range documentsAfter(x.store, need.Convention, need.Directory) {
+	for _, raw := range documents.After(x.store, need.Convention, need.Directory) {
 		a, by, err := x.line.AskAny(ctx, x.peer, path, false, &link.Question{Document: raw})
 		path = by
 		if err != nil || a.Code != "" {

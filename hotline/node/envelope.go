@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/desks"
+	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/store"
@@ -99,8 +100,8 @@ func (ev *envelopes) Pending(to hotline.Party) (list []ledger.Sent, err error) {
 	return list, nil
 }
 
-// findSent returns the own statement with an id that begins with these digits. The statement must be
-// addressed to party to.
+// findSent returns the own statement with an id that begins with these digits. The statement must
+// be addressed to party to.
 func (ev *envelopes) findSent(to hotline.Party, digits string) (o ledger.Sent, err error) {
 	i, err := logscan.Find(ev.store, digits)
 	if err != nil {
@@ -231,7 +232,7 @@ func (ev *envelopes) importDocuments(ctx context.Context, from hotline.Party, li
 	for _, raw := range list {
 		st, err := hotline.Parse(raw)
 		if err == nil {
-			ev.store.View(func(s *ledger.State) { err = knownDocument(s, st) })
+			ev.store.View(func(s *ledger.State) { err = documents.CheckNew(s, st) })
 			if err != nil {
 				continue
 			}

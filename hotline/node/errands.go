@@ -87,7 +87,7 @@ func (x *errands) work(queue <-chan errand) {
 	for {
 		select {
 		case e := <-queue:
-			x.n.compose(x.ctx, e)
+			x.n.composer.Compose(x.ctx, e.entry, e.kind)
 			x.mu.Lock()
 			delete(x.taken, e)
 			x.mu.Unlock()
@@ -95,11 +95,4 @@ func (x *errands) work(queue <-chan errand) {
 			return
 		}
 	}
-}
-
-// askOf returns the open ask of an entry, or nil. An ask waits while its statement would find no
-// room: the result is nil too.
-func (n *Node) askOf(e errand) (a *ledger.Ask) {
-	n.store.View(func(s *ledger.State) { a = s.Ask(e.entry, e.kind, n.now()) })
-	return a
 }

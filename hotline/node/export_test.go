@@ -25,15 +25,15 @@ import (
 )
 
 // SnapshotNow makes a snapshot at once. A member does so by itself when its log has grown.
-func (n *Node) SnapshotNow(ctx context.Context) error { return n.member.Snapshot(ctx) }
+func (n *Node) SnapshotNow(ctx context.Context) error { return n.group.Snapshot(ctx) }
 
 // HandOver passes leadership to another node.
-func (n *Node) HandOver(ctx context.Context) error { return n.member.TransferLeadership(ctx) }
+func (n *Node) HandOver(ctx context.Context) error { return n.group.TransferLeadership(ctx) }
 
 // ProposeUnverified commits a command as a leader would that verifies nothing.
 func (n *Node) ProposeUnverified(ctx context.Context, c *ledger.Command) (*ledger.Result, error) {
 	c.Seed, c.Time = group.Random(32), n.now()
-	r, err := n.member.Propose(ctx, hotline.MustMarshal(c))
+	r, err := n.group.Member.Propose(ctx, hotline.MustMarshal(c))
 	if err != nil {
 		return nil, err
 	}
@@ -236,7 +236,7 @@ func (n *Node) Crowd(peer hotline.Party) (clear func()) {
 }
 
 // RaftIndex is the last entry of the member's Raft log.
-func (n *Node) RaftIndex() uint64 { return n.member.Stats().Last }
+func (n *Node) RaftIndex() uint64 { return n.group.Stats().Last }
 
 // OpenGateway returns a function that lets a gateway of this node look at its directory once, and
 // returns its alarms.

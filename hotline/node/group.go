@@ -5,21 +5,22 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/replica"
 )
 
-func (n *Node) answerGroup(ctx context.Context, a *groupRequest) *groupReply {
+func (n *Node) answerGroup(ctx context.Context, a *group.Request) *group.Reply {
 	if a.Command != nil || a.Deliver != nil {
-		if err := n.maySign(); err != nil {
-			return refusal(err)
+		if err := n.heads.MaySign(); err != nil {
+			return group.Refusal(err)
 		}
 		if !n.group.LeaderReady.Await(ctx) {
-			return refusal(outcome(replica.ErrNoLeader)) // the command was not done
+			return group.Refusal(group.Outcome(replica.ErrNoLeader)) // the command was not done
 		}
 	}
 	if a.Command != nil && a.Command.Type == ledger.Document && !a.LockOut {
 		if err := n.checker.CheckLockOut(a.Command.Document); err != nil {
-			return refusal(err)
+			return group.Refusal(err)
 		}
 	}
 	switch {
@@ -34,43 +35,40 @@ func (n *Node) answerGroup(ctx context.Context, a *groupRequest) *groupReply {
 		}
 		return n.receiver.commit(ctx, a.From, c)
 	case len(a.Clock) > 0:
-		return &groupReply{Nonce: a.Clock, Time: n.now()}
+		return &group.Reply{Nonce: a.Clock, Time: n.now()}
 	case a.History != nil:
-		return n.history(a.History)
+		return n.group.AnswerHistory(a.History)
 	case a.DirectoryAfter != 0:
-		return n.directoryAfter(a.DirectoryAfter)
+		return n.members.AnswerDirectoryAfter(a.DirectoryAfter)
 	case a.Piece != nil:
 		return n.files.ServeMember(a.Piece)
 	case a.Keys != nil:
-		if err := n.keys.holds(*a.Keys); err != nil {
-			return &groupReply{Code: hotline.CodeNotFound, Text: err.Error()}
-		}
-		return &groupReply{}
+		return n.keys.AnswerHolds(*a.Keys)
 	case a.Report:
 		return n.reportReply()
 	case a.Cosigned:
-		return &groupReply{Cosigned: n.collector.Newest()}
+		return &group.Reply{Cosigned: n.collector.Newest()}
 	case a.Size:
 		if !n.group.CaughtUp.Await(ctx) {
-			return refusal(outcome(replica.ErrNoLeader))
+			return group.Refusal(group.Outcome(replica.ErrNoLeader))
 		}
-		t := &groupReply{}
+		t := &group.Reply{}
 		n.store.View(func(s *ledger.State) { t.Index = s.Size() })
 		return t
 	}
-	return &groupReply{Code: hotline.CodeMalformed, Text: "an empty request"}
+	return &group.Reply{Code: hotline.CodeMalformed, Text: "an empty request"}
 }
 
 // lead proposes a command on the leader, and returns the answer for the asker.
-func (n *Node) lead(ctx context.Context, c *ledger.Command) *groupReply {
-	if err := n.checkKeyChange(ctx, c); err != nil {
-		return refusal(err)
+func (n *Node) lead(ctx context.Context, c *ledger.Command) *group.Reply {
+	if err := n.rotation.Check(ctx, c); err != nil {
+		return group.Refusal(err)
 	}
-	r, err := n.propose(ctx, c)
+	r, err := n.group.Propose(ctx, c)
 	if err != nil {
-		return refusal(err)
+		return group.Refusal(err)
 	}
-	t := &groupReply{Code: r.Code, Text: r.Text, Index: r.Index, Existing: r.Existing, Placed: r.Placed,
+	t := &group.Reply{Code: r.Code, Text: r.Text, Index: r.Index, Existing: r.Existing, Placed: r.Placed,
 		NeedDirectory: r.NeedDirectory, NeedConvention: r.NeedConvention, Time: r.Time}
 	if sent, ok := r.Content.(*hotline.Sent); ok {
 		t.Sequences = sent.Sequences
@@ -89,12 +87,12 @@ func (n *Node) verify(c *ledger.Command) error {
 	if c.Type != ledger.Document {
 		return n.store.Judge().Verify(c, n.store.Own) // takes no lock: Apply goes on meanwhile
 	}
-	return n.checkDocument(c.Document)
+	return n.docs.Check(c.Document)
 }
 
 // addPlace adds time and sequences of an earlier own statement from its entry, so that a repeated
 // question gets the same answer.
-func (n *Node) addPlace(t *groupReply) {
+func (n *Node) addPlace(t *group.Reply) {
 	raw, err := n.store.Entry(t.Index)
 	if err != nil {
 		return // the files of this node are incomplete: the answer holds the index alone
@@ -108,7 +106,7 @@ func (n *Node) addPlace(t *groupReply) {
 
 // prepareCommand checks a command before it is proposed, and adds an anchor to a statement.
 func (n *Node) prepareCommand(c *ledger.Command) error {
-	if err := n.maySign(); err != nil {
+	if err := n.heads.MaySign(); err != nil {
 		return err
 	}
 	if err := n.verify(c); err != nil {

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/desks"
+	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/ready"
 )
@@ -21,11 +22,11 @@ var ErrKnown = errors.New("the document is known already")
 func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) {
 	_ = n.catchUp(ctx) // without a leader, the local state must do
 	if st, err := hotline.Parse(raw); err == nil {
-		if n.store.View(func(s *ledger.State) { err = knownDocument(s, st) }); err != nil {
+		if n.store.View(func(s *ledger.State) { err = documents.CheckNew(s, st) }); err != nil {
 			return nil, ErrKnown
 		}
 	}
-	if err := n.checkDocument(raw); err != nil {
+	if err := n.docs.Check(raw); err != nil {
 		return nil, err
 	}
 	return n.checker.Preview(raw), nil
@@ -36,7 +37,7 @@ func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) 
 func (n *Node) catchUp(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, desks.ReadTimeout)
 	defer cancel()
-	return group.Outcome(n.member.CatchUp(ctx))
+	return group.Outcome(n.group.CatchUp(ctx))
 }
 
 // Import hands a document to the group. The root key's signature is all the authority that it
@@ -44,7 +45,8 @@ func (n *Node) catchUp(ctx context.Context) error {
 // if it leaves no officer able to act.
 func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 	a := &group.Request{Command: &ledger.Command{Type: ledger.Document, Document: raw}}
-	if err := n.checker.CheckLockOut(raw); err != nil { // here too: the leader may be of an older version
+	if err := n.checker.CheckLockOut(raw); err != nil {
+		// here too: the leader may be of an older version
 		if !lockOut {
 			return err
 		}
@@ -63,7 +65,7 @@ func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 // folderLocksOut returns a sentence if the group refuses our newest directory in the documents
 // folder because it would lock the party out.
 func (n *Node) folderLocksOut() string {
-	d, newer := n.docs.Directory(hotline.Party(n.cfg.Party)), false
+	d, newer := n.docs.OwnInFolder(), false
 	n.store.View(func(s *ledger.State) {
 		newer = s.Directory(d.Party) != nil && s.Directory(d.Party).Number < d.Number
 	})

@@ -7,13 +7,14 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/sleep"
 )
 
 // keepLeading does the leader's work while this node leads. A new leader derives all open work from
 // the state, and needs no memory of the former leader.
 func (n *Node) keepLeading(ctx context.Context) {
-	changes, stop := n.member.Leadership()
+	changes, stop := n.group.Leadership()
 	defer stop()
 	var t *term
 	defer func() { t.end() }()
@@ -77,7 +78,7 @@ func (n *Node) leadTerm(ctx context.Context) {
 	// Work that may wait for the group has goroutines of its own: it never delays a warning or a
 	// deadline.
 	wg.Go(func() { n.keepTime(ctx, tick) })
-	wg.Go(func() { n.keepMembers(ctx) })
+	wg.Go(func() { n.members.Run(ctx) })
 	wg.Go(func() { n.pager.Run(ctx) })
 	wg.Go(func() { n.pager.PageSuspensions(ctx) })
 	wg.Go(func() { n.bodies.run(ctx) })
@@ -121,10 +122,11 @@ const askPause = 5 * time.Second
 // missing documents of the documents folder to the ledger. It tries until the term ends: a leader
 // that gave up would lead without acting.
 func (n *Node) prepareLedger(ctx context.Context) bool {
-	for told := false; ctx.Err() == nil; sleep.For(ctx, retryPause) {
-		err := n.member.Barrier(ctx)
+	for told := false; ctx.Err() == nil; sleep.For(ctx, group.RetryPause) {
+		err := n.group.Barrier(ctx)
 		if err == nil {
-			n.group.CaughtUp.Open() // opens in a group that may not sign, too: its size is still known
+			// opens in a group that may not sign, too: its size is still known
+			n.group.CaughtUp.Open()
 			if err = n.found(ctx); err == nil {
 				n.log.Info("this node leads its group")
 				return true
@@ -179,21 +181,21 @@ func (n *Node) tick(ctx context.Context) {
 	if !ok || due > n.now() {
 		return
 	}
-	if n.maySign() != nil { // the deadline fires later, with its own time
+	if n.heads.MaySign() != nil { // the deadline fires later, with its own time
 		sleep.Second(ctx)
 		return
 	}
 	c := &ledger.Command{Type: ledger.Tick}
-	r, err := n.propose(ctx, c)
+	r, err := n.group.Propose(ctx, c)
 	switch {
 	case ctx.Err() != nil:
 	case err != nil:
 		n.log.Warn("a deadline could not be committed yet", "due", due, "why", err)
-		sleep.For(ctx, retryPause)
+		sleep.For(ctx, group.RetryPause)
 	case r.Time < due:
 		// No majority of clocks confirms this node's time: the deadline waits.
 		n.group.NoteUnproven(c)
-		sleep.For(ctx, retryPause)
+		sleep.For(ctx, group.RetryPause)
 	}
 }
 
@@ -202,21 +204,21 @@ func (n *Node) tick(ctx context.Context) {
 func (n *Node) found(ctx context.Context) error {
 	// A node that may not sign adds no members either: a member that joins a restored node would
 	// not wait for the peers, and could lead in its place.
-	if err := n.maySign(); err != nil {
+	if err := n.heads.MaySign(); err != nil {
 		return err
 	}
 	var size uint64
 	n.store.View(func(s *ledger.State) { size = s.Size() })
 	if size == 0 {
-		d := n.docs.Directory(hotline.Party(n.cfg.Party))
-		first := n.docs.Conventions[0]
+		d := n.docs.OwnInFolder()
+		first := n.docs.Folder.Conventions[0]
 		c := &ledger.Command{Type: ledger.Genesis, Genesis: &hotline.Genesis{Party: d.Party, Generation: d.Generation,
 			Convention: first.ID, Rules: ledger.RulesFor(d.Generation)}}
 		if err := n.group.Ensure(ctx, c); err != nil {
 			return err
 		}
 	}
-	if err := n.noteMembers(ctx); err != nil {
+	if err := n.members.RecordVoters(ctx); err != nil {
 		return err
 	}
 	return n.publishFiles(ctx)
@@ -236,7 +238,7 @@ func (n *Node) emit(list []ledger.Effect) {
 		}
 	}
 	if published {
-		n.newRoster()
+		n.roster.Update()
 	}
 	if !n.group.Leading.Load() {
 		return
@@ -318,4 +320,22 @@ func (n *Node) takeUpAsks(x *errands) {
 	for _, a := range asks {
 		x.compose(a)
 	}
+}
+
+// publishFiles proposes the documents in the folder that the ledger lacks. A refused document is
+// logged and skipped, so that the node can still work.
+func (n *Node) publishFiles(ctx context.Context) error {
+	for _, raw := range n.docs.Unpublished() {
+		err := n.checker.CheckLockOut(raw)
+		if err == nil {
+			err = n.group.Ensure(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
+		}
+		if err != nil && (group.Transient(err) || ctx.Err() != nil) {
+			return err
+		}
+		if err != nil {
+			n.log.Error("a document in the documents directory is refused", "why", err)
+		}
+	}
+	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/witness"
 )
 
@@ -33,7 +34,7 @@ const stallLimit = 15 * time.Second
 func (n *Node) linkOf(s *ledger.State, p link.PeerStatus) desk.LinkState {
 	state := bestPath(p)
 	if waiting := s.Outbox(p.Party); state == desk.LinkUp && len(waiting) > 0 &&
-		n.now()-max(waiting[0].Time, n.lines.lastReceipt(p.Party)) > millis(stallLimit) {
+		n.now()-max(waiting[0].Time, n.lines.lastReceipt(p.Party)) > group.Millis(stallLimit) {
 		return desk.LinkSilent
 	}
 	return state

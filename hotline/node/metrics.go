@@ -104,7 +104,7 @@ func (m *metrics) gauges(n *Node) {
 		})
 	gauge("behind_head", "1 while a peer holds a head of this log that this node does not extend, or a restored node waits for its peers.",
 		func() float64 {
-			return truth(n.store != nil && n.heads != nil && n.isBehind())
+			return truth(hotline.CodeOf(n.heads.MaySign()) == hotline.CodeBehind)
 		})
 	gauge("file_bytes", "Bytes of the sealed files that follow statements, on this node.", func() float64 { return n.files.TotalBytes() })
 	gauge("duties_open", "Duties that are open.", func() (v float64) {
@@ -155,7 +155,7 @@ func (m *metrics) gauges(n *Node) {
 		return v
 	})
 	gauge("leader", "1 while this node leads its group.", func() float64 {
-		return truth(n.member != nil && n.member.IsLeader())
+		return truth(n.group.Member != nil && n.group.IsLeader())
 	})
 }
 
@@ -181,7 +181,7 @@ func (c findingCollector) Collect(out chan<- prometheus.Metric) {
 }
 
 // opened reports whether the node has all its parts.
-func (n *Node) opened() bool { return n.store != nil && n.member != nil && n.line != nil }
+func (n *Node) opened() bool { return n.store != nil && n.group.Member != nil && n.line != nil }
 
 func (n *Node) viewIfOpen(f func(s *ledger.State)) {
 	if n.store != nil {

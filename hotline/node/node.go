@@ -22,14 +22,21 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/composer"
 	"example.org/hotline/hotline/node/internal/desks"
+	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/endpoint"
 	"example.org/hotline/hotline/node/internal/filestore"
 	"example.org/hotline/hotline/node/internal/gateway"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/heads"
 	"example.org/hotline/hotline/node/internal/integrity"
+	"example.org/hotline/hotline/node/internal/keyring"
+	"example.org/hotline/hotline/node/internal/membership"
+	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/node/internal/steady"
 	"example.org/hotline/hotline/replica"
+	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
@@ -62,18 +69,20 @@ type Node struct {
 	opt      Options
 	log      *slog.Logger
 	clock    *steady.Clock // behind opt.Now
-	keys     *keyring
-	docs     *ceremony.Documents // as they were at the start; the ledger has the newest
-	nonce    [16]byte
+	keys     *keyring.Keyring
+	docs     *documents.View
 	store    *store.Store
 	group    *group.Group
-	member   *replica.Member
 	end      *endpoint.Endpoint
 	line     *link.Line
 	lines    *lineBook
 	watchers *desks.Watchers
 	metrics  *metrics
-	heads    *heads
+	heads    *heads.Guard
+	rotation *keyring.Rotation
+	composer *composer.Composer
+	members  *membership.Manager
+	roster   *roster.Tracker
 	gateway  *gateway.Gateway // nil: off
 	files    *filestore.Store
 	ready    chan struct{} // closed when every field above is set
@@ -81,10 +90,8 @@ type Node struct {
 	services
 
 	// Each with a lock of its own.
-	roster    rosterBox
 	intake    intake
 	adoptions adoptions
-	accepted  accepted
 
 	followMu sync.Mutex // held while line and connections follow a new roster
 
@@ -132,14 +139,13 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		effects:  make(chan []ledger.Effect, effectQueue), resync: make(chan struct{}, 1),
 		ready:  make(chan struct{}),
 		intake: intake{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
-	n.accepted.changed = make(chan struct{}, 1)
-	n.readSuspended()
+	n.docs = &documents.View{Party: hotline.Party(cfg.Party), Now: n.now}
+	n.roster = &roster.Tracker{Docs: n.docs, Cache: documents.OpenCache(cfg.Data, n.log), Changed: n.applyRoster}
 	n.lines = newLineBook(n.now)
 	n.metrics = newMetrics(n)
 	n.group = group.New(group.Config{Self: cfg.Node, Log: n.log, Now: n.now, Answer: n.answerGroup,
-		Prepare: n.prepareCommand, CountUnproven: n.metrics.unproven.Inc})
+		Started: n.awaitReady, Prepare: n.prepareCommand, CountUnproven: n.metrics.unproven.Inc})
 	n.ctx, n.cancel = context.WithCancel(context.Background())
-	copy(n.nonce[:], group.Random(len(n.nonce)))
 	if err := n.open(); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
@@ -156,7 +162,7 @@ func (n *Node) open() error {
 	}
 	opened := make(chan error, 1)
 	open := func() {
-		s, err := store.Open(n.cfg.Data, n.log, n.emit, n.newRoster)
+		s, err := store.Open(n.cfg.Data, n.log, n.emit, n.roster.Update)
 		n.store = s
 		opened <- err
 	}
@@ -174,38 +180,32 @@ func (n *Node) open() error {
 	if err != nil {
 		return err
 	}
+	if err := n.wireCore(); err != nil {
+		return err
+	}
 	return n.join(founds)
 }
 
 // prepare loads documents, keys, page channels and saved progress. founds reports whether this
 // start may found the group.
 func (n *Node) prepare(before bool) (founds bool, err error) {
-	party := hotline.Party(n.cfg.Party)
-	if n.docs, err = OpenDocuments(n.cfg); err != nil {
+	if n.docs.Folder, err = OpenDocuments(n.cfg); err != nil {
 		return false, fmt.Errorf("documents: %w", err)
 	}
-	for _, err := range n.docs.Refused {
-		n.log.Warn("a file of the documents is passed over", "why", err)
+	for _, err := range n.docs.Folder.Refused {
+		n.log.Warn("a file in the documents folder is skipped", "why", err)
 	}
-	if n.keys, err = loadKeys(n.cfg.Keys.Dir, n.opt.Passphrase); err != nil {
+	if n.keys, err = loadCheckedKeys(n.cfg, n.docs, n.opt.Passphrase); err != nil {
 		return false, err
 	}
-	first := newRoster(party, newest(n.docs))
-	first.suspend(n.accepted.suspended.Keys)
-	n.roster.p.Store(first)
-	if err := n.checkSelf(); err != nil {
-		return false, err
-	}
+	n.roster.Start()
 	if n.channels, err = page.Open(n.cfg.Pages); err != nil {
 		return false, err
 	}
 	if len(n.cfg.Pages) == 0 {
 		n.log.Warn("no page channel is configured: only an open console wakes people")
 	}
-	if n.heads, err = newHeads(n.cfg.Data); err != nil {
-		return false, err
-	}
-	return mayFound(n.cfg, before, len(n.docs.Directory(party).Nodes))
+	return mayFound(n.cfg, before, len(n.docs.OwnInFolder().Nodes))
 }
 
 // join opens the socket, joins or founds the group, and starts the node's goroutines.
@@ -214,8 +214,8 @@ func (n *Node) join(founds bool) (err error) {
 	if n.gateway, err = n.openGateway(n.cfg.Envelopes); err != nil {
 		return err
 	}
-	if n.end, err = endpoint.Open(endpoint.Config{Addr: n.cfg.Listen, OpenSocket: n.opt.Listen, Key: n.keys.tls,
-		Roster: &n.roster, Log: n.log, Count: n.countEvent, Fatal: n.fatal}); err != nil {
+	if n.end, err = endpoint.Open(endpoint.Config{Addr: n.cfg.Listen, OpenSocket: n.opt.Listen, Key: n.keys.TLS,
+		Roster: n.roster, Log: n.log, Count: n.countEvent, Fatal: n.fatal}); err != nil {
 		return err
 	}
 	n.line = link.New(link.Config{Party: party, Node: n.cfg.Node, Host: n, Witness: n, Carrier: n,
@@ -223,6 +223,10 @@ func (n *Node) join(founds bool) (err error) {
 		Rate: n.cfg.Limits.PeerRate, Burst: n.cfg.Limits.PeerBurst, Changed: n.deliverer.pathChanged, Greeted: n.lines.greeted,
 		Taking: n.takesStatements})
 	n.wirePeers()
+	n.rotation = &keyring.Rotation{Self: n.cfg.Node, Keys: n.keys, Docs: n.docs, Store: n.store, Group: n.group,
+		Log: n.log, Now: n.now, Lines: n.line.Status, LinkState: n.linkOf}
+	n.members = &membership.Manager{Self: n.cfg.Node, Docs: n.docs, Store: n.store, Group: n.group, Roster: n.roster,
+		Line: n.line, Log: n.log}
 	// The socket accepts connections before Raft starts: a member that cannot be reached calls
 	// elections that it cannot win.
 	if err := n.end.Start(n.serve); err != nil {
@@ -233,10 +237,9 @@ func (n *Node) join(founds bool) (err error) {
 			return fmt.Errorf("data directory: %w", err)
 		}
 	}
-	if err := n.group.Join(n.store, n.replicaConfig(founds), n.awaitReady); err != nil {
+	if err := n.group.Join(n.store, n.replicaConfig(founds)); err != nil {
 		return err
 	}
-	n.member = n.group.Member
 	if err := founded(n.cfg); err != nil {
 		return fmt.Errorf("data directory: %w", err)
 	}
@@ -245,17 +248,17 @@ func (n *Node) join(founds bool) (err error) {
 	}
 	// Requests from peers and officers read all fields that were set above.
 	close(n.ready)
-	n.follow()
+	n.applyRoster()
 	n.spawn(n.keepLeading)
-	n.spawn(n.keepRoster)
-	n.spawn(n.keepAccepted)
-	n.spawn(n.keepHistory)
+	n.spawn(n.roster.Run)
+	n.spawn(func(ctx context.Context) { n.roster.Cache.Run(ctx, n.store) })
+	n.spawn(n.maintainLog)
 	n.startServices()
 	n.spawn(n.passages.run)
 	n.spawn(n.files.Run)
-	n.spawn(n.keepTurnover)
-	n.spawn(n.keepIntroducing)
-	n.spawn(n.destroyLoop)
+	n.spawn(n.members.TurnoverLoop)
+	n.spawn(n.members.IntroduceLoop)
+	n.spawn(n.rotation.DestroyLoop)
 	if n.gateway != nil {
 		n.spawn(n.gateway.Run)
 	}
@@ -265,28 +268,9 @@ func (n *Node) join(founds bool) (err error) {
 // countEvent counts a fault of a connection.
 func (n *Node) countEvent(event string) { n.metrics.events.WithLabelValues(event, "").Inc() }
 
-// checkSelf compares the node's name and keys with its directory. Other nodes would refuse a wrong
-// key without a clear reason.
-func (n *Node) checkSelf() error {
-	me, ok := n.roster.get().nodes[n.cfg.Node]
-	switch {
-	case !ok:
-		return fmt.Errorf("node %s is in no directory of %s in %s: put a signed directory there that lists the node",
-			n.cfg.Node, n.cfg.Party, n.cfg.Documents)
-	case me.Key != n.keys.tls.Public():
-		return fmt.Errorf("the tls key in %s differs from the key of %s in the directory", n.cfg.Keys.Dir, n.cfg.Node)
-	}
-	d := n.docs.Directory(hotline.Party(n.cfg.Party))
-	if err := n.keys.holds(keysOf(d)); err != nil {
-		return fmt.Errorf("the group's keys in %s differ from those in directory %d of %s: %w; %s",
-			n.cfg.Keys.Dir, d.Number, n.cfg.Party, err, addKeys)
-	}
-	return nil
-}
-
 func (n *Node) replicaConfig(found bool) replica.Config {
 	c := replica.Config{
-		Address: n.roster.get().nodes[n.cfg.Node].Addr, Dir: filepath.Join(n.cfg.Data, "raft"),
+		Address: n.roster.Get().Nodes[n.cfg.Node].Addr, Dir: filepath.Join(n.cfg.Data, "raft"),
 		Network: n.end.Group(),
 		Timing: replica.Timing{Heartbeat: n.cfg.Group.Heartbeat.Duration, Election: n.cfg.Group.Election.Duration,
 			Write: n.cfg.Group.DiskWait.Duration},
@@ -294,21 +278,11 @@ func (n *Node) replicaConfig(found bool) replica.Config {
 		Stop: n.fatal,
 	}
 	if found {
-		for _, node := range n.docs.Directory(hotline.Party(n.cfg.Party)).Nodes {
+		for _, node := range n.docs.OwnInFolder().Nodes {
 			c.Bootstrap = append(c.Bootstrap, replica.Server{ID: node.Name, Address: node.Addr, Voter: true})
 		}
 	}
 	return c
-}
-
-func newest(docs *ceremony.Documents) []*hotline.SignedDirectory {
-	var list []*hotline.SignedDirectory
-	for _, of := range docs.Directories {
-		if len(of) > 0 {
-			list = append(list, of[len(of)-1])
-		}
-	}
-	return list
 }
 
 // spawn runs f on a goroutine that ends when the node closes.
@@ -361,8 +335,8 @@ func (n *Node) Close() error {
 		var errs []error
 		n.watchers.Close()
 		n.record.Close()
-		if n.member != nil {
-			errs = append(errs, n.member.Close())
+		if n.group.Member != nil {
+			errs = append(errs, n.group.Close())
 		}
 		if n.line != nil {
 			n.line.Close()
@@ -384,16 +358,85 @@ func (n *Node) Close() error {
 
 // CheckKeys opens the node's keys and compares them with its directory. It starts no node.
 func CheckKeys(cfg *config.Config, docs *ceremony.Documents, passphrase []byte) error {
-	_, err := checkedKeys(cfg, docs, passphrase)
+	_, err := loadCheckedKeys(cfg, &documents.View{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase)
 	return err
 }
 
-func checkedKeys(cfg *config.Config, docs *ceremony.Documents, passphrase []byte) (*keyring, error) {
-	k, err := loadKeys(cfg.Keys.Dir, passphrase)
+// OpenDocuments returns the documents with which a node starts: those of its documents folder, and
+// those that its group has accepted since.
+func OpenDocuments(cfg *config.Config) (*ceremony.Documents, error) {
+	docs, err := ceremony.OpenDocuments(cfg.Documents, cfg.Pin())
 	if err != nil {
 		return nil, err
 	}
-	n := &Node{cfg: cfg, docs: docs, keys: k}
-	n.roster.p.Store(newRoster(hotline.Party(cfg.Party), newest(docs)))
-	return k, n.checkSelf()
+	return docs.WithAccepted(filepath.Join(cfg.Data, documents.CacheDir)), nil
+}
+
+// applyRoster passes the roster in force to the line and the endpoint, once both exist.
+func (n *Node) applyRoster() {
+	if !n.isStarted() {
+		return
+	}
+	n.followMu.Lock()
+	defer n.followMu.Unlock()
+	r := n.roster.Get()
+	n.line.SetPeers(r.Peers)
+	n.lines.keep(r.Peers)
+	n.end.Reauthorize()
+}
+
+// isStarted reports whether Open has wired all components.
+func (n *Node) isStarted() bool {
+	select {
+	case <-n.ready:
+		return true
+	default:
+		return false
+	}
+}
+
+// maintainLog completes the log after a snapshot, and writes the store's derived files.
+func (n *Node) maintainLog(ctx context.Context) {
+	for ; ctx.Err() == nil; sleep.Second(ctx) {
+		err := n.group.FetchHistory(ctx)
+		n.heads.LogChanges()
+		if err := errors.Join(err, n.store.Flush()); err != nil {
+			n.fatal(err)
+		}
+	}
+}
+
+// wireCore builds the components that the others depend on. The store is open.
+func (n *Node) wireCore() error {
+	n.docs.Store = n.store
+	n.composer = &composer.Composer{Self: n.cfg.Node, Docs: n.docs, Keys: n.keys, Store: n.store, Group: n.group,
+		Log: n.log, Now: n.now}
+	n.heads = &heads.Guard{Docs: n.docs, Store: n.store, Group: n.group, Log: n.log, Now: n.now, Count: n.Count,
+		Current: func() bool { return n.isStarted() && n.group.Current() }}
+	err := n.heads.Load(n.cfg.Data)
+	n.roster.Restored = n.heads.Restored
+	return err
+}
+
+// loadCheckedKeys opens the node's keys, and compares them and its name with the directory in the
+// folder. Other nodes would refuse a wrong key without saying why.
+func loadCheckedKeys(cfg *config.Config, docs *documents.View, passphrase []byte) (*keyring.Keyring, error) {
+	k, err := keyring.Load(cfg.Keys.Dir, passphrase, docs)
+	if err != nil {
+		return nil, err
+	}
+	d := docs.OwnInFolder()
+	if d == nil || d.Node(cfg.Node) == nil {
+		return nil, fmt.Errorf("node %s is in no directory of %s in %s: put a signed directory there that lists the node",
+			cfg.Node, cfg.Party, cfg.Documents)
+	}
+	if d.Node(cfg.Node).Key != k.TLS.Public() {
+		return nil, fmt.Errorf("the tls key in %s differs from the key of %s in the directory", cfg.Keys.Dir, cfg.Node)
+	}
+	if err := k.Holds(keyring.KeysOf(d)); err != nil {
+		return nil, fmt.Errorf("the group's keys in %s differ from those in directory %d of %s: %w; put the newest "+
+			"directory into the documents folder, and add its keys with hotlined keys add FOLDER",
+			cfg.Keys.Dir, d.Number, cfg.Party, err)
+	}
+	return k, nil
 }

@@ -22,9 +22,9 @@ import (
 // must be open; the group need not be.
 func (n *Node) wirePeers() {
 	party, m := hotline.Party(n.cfg.Party), n.metrics
-	peers := func() []link.Peer { return n.roster.get().peers }
-	nodesOf := func(p hotline.Party) []hotline.Node { return n.roster.get().nodesOf(p) }
-	n.prover = prover{store: n.store, maySign: n.maySign, logKey: n.logKey, tenderKey: n.tenderKey, fatal: n.fatal}
+	peers := func() []link.Peer { return n.roster.Get().Peers }
+	nodesOf := func(p hotline.Party) []hotline.Node { return n.roster.Get().NodesOf(p) }
+	n.prover = prover{store: n.store, maySign: n.heads.MaySign, logKey: n.keys.LogKey, tenderKey: n.keys.TenderKey, fatal: n.fatal}
 	n.receiver = receiver{party: party, store: n.store, prover: &n.prover, log: n.log, now: n.now,
 		refused: m.refused, group: n.group}
 	n.deliverer = deliverer{store: n.store, prover: &n.prover, line: n.line, lines: n.lines, log: n.log, now: n.now,
@@ -33,21 +33,21 @@ func (n *Node) wirePeers() {
 	n.envelopes = envelopes{store: n.store, prover: &n.prover, receiver: &n.receiver, log: n.log, now: n.now,
 		group: n.group,
 		unseal: func(use func(*keys.SealingPrivate) error) error {
-			return n.keys.group.Unseal(n.ownDirectory().Sealing.ID(), use)
+			return n.keys.Group.Unseal(n.docs.Own().Sealing.ID(), use)
 		}}
-	n.passages = passageRecorder{log: n.log, header: n.groupHeader, sign: n.signOwn, group: n.group,
+	n.passages = passageRecorder{log: n.log, header: n.composer.Header, sign: n.composer.Sign, group: n.group,
 		rate:  intake{pace: rate.Every(hotline.PassedOnPause), burst: hotline.PassedOnBurst},
 		queue: make(chan passage, passageQueueSize)}
 	n.relay = relay{party: party, forwards: n.cfg.Envelopes.PassOn, store: n.store, envelopes: &n.envelopes,
 		line: n.line, passages: &n.passages, log: n.log, now: n.now, peers: peers, refused: m.refused,
 		rate:       intake{pace: hotline.DocumentRate, burst: hotline.DocumentBurst},
 		flashSlots: make(chan struct{}, maxForwardedFlash)}
-	n.bodies = bodyChecker{store: n.store, log: n.log, open: n.openStatement,
-		header: n.groupHeader, submit: n.submitOwn,
-		sealingKeys: func() []keys.ID { return n.keys.group.IDs(keys.PurposeSealing, false) }}
+	n.bodies = bodyChecker{store: n.store, log: n.log, open: n.keys.OpenStatement,
+		header: n.composer.Header, submit: n.composer.Submit,
+		sealingKeys: func() []keys.ID { return n.keys.Group.IDs(keys.PurposeSealing, false) }}
 	n.files = filestore.New(filestore.Config{Dir: fileDir(n.cfg), Rate: cmp.Or(n.opt.fileRate, hotline.FileRate),
 		Party: party, Ledger: n.store, Log: n.log, Now: n.now,
-		OpenSealed: n.keys.group.OpenSealed, Group: n.group, NodesOf: nodesOf, AskPeer: n.line.Ask,
+		OpenSealed: n.keys.Group.OpenSealed, Group: n.group, NodesOf: nodesOf, AskPeer: n.line.Ask,
 		Enabled: func() bool { return supportsKind(n.store, n.now(), hotline.KindEvidence) }})
 }
 

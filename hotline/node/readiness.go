@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/hotline/ready"
 )
 
@@ -62,22 +63,22 @@ func (n *Node) faults() (list []ready.Finding) {
 		}
 	}
 	lags := textOf(n.store.Complete())
-	switch err := n.maySign(); {
-	case n.heads.recovery.Unfinished():
-		add(ready.Recovering, n.heads.recovery.State())
+	switch err := n.heads.MaySign(); {
+	case n.heads.Recovery.Unfinished():
+		add(ready.Recovering, n.heads.Recovery.State())
 	case hotline.CodeOf(err) == hotline.CodeBusy: // passes by itself
 		lags = cmp.Or(lags, "this node is still reading its group's log")
 	default:
 		add(ready.CannotSign, textOf(err))
 	}
 	add(ready.NodeLags, lags)
-	add(ready.LadderLost, textOf(n.ladderLost()))
-	add(ready.ClosedEarly, textOf(n.closedEarly()))
+	add(ready.LadderLost, textOf(n.heads.LadderLost()))
+	add(ready.ClosedEarly, textOf(n.heads.ClosedEarly()))
 	add(ready.PeerLostLog, n.deliverer.redeliveryAlarms()...)
 	add(ready.SendAgain, n.deliverer.sendAgainAlarms()...)
 	add(ready.WrongKeys, textOf(n.keysFit()))
-	add(ready.RetiredKeyMissing, n.missingRetiredKeys())
-	add(ready.KeyNotDestroyed, n.keys.undestroyed())
+	add(ready.RetiredKeyMissing, n.keys.MissingRetiredKeys())
+	add(ready.KeyNotDestroyed, n.rotation.Undestroyed())
 	if jump, _ := n.clock.Held(); jump != 0 {
 		add(ready.ClockJumped, fmt.Sprintf("the machine's clock has jumped by %v, and the node keeps its earlier time",
 			jump.Round(time.Second)))
@@ -85,8 +86,8 @@ func (n *Node) faults() (list []ready.Finding) {
 	if n.group.TimeUnproven() {
 		add(ready.ClockWrong, "time is not proven: no majority of the group's clocks agrees with this node's, and deadlines wait")
 	}
-	add(ready.BadDocument, textOf(n.docs.Fault()))
-	add(ready.BadDocument, n.accepted.fault(), n.folderLocksOut())
+	add(ready.BadDocument, textOf(n.docs.Folder.Fault()))
+	add(ready.BadDocument, n.roster.Cache.Fault(), n.folderLocksOut())
 	if n.group.Leading.Load() { // a follower would have to wait for the leader to know
 		add(ready.NotWitnessed, n.cosigned.Alarm())
 	}
@@ -110,8 +111,8 @@ func textOf(err error) string {
 // keysFit returns an error if the directory in force names group keys that this node lacks: peers
 // would refuse what it signs, and it could not open what they send.
 func (n *Node) keysFit() error {
-	d := n.ownDirectory()
-	if err := n.keys.holds(keysOf(d)); err != nil {
+	d := n.docs.Own()
+	if err := n.keys.Holds(keyring.KeysOf(d)); err != nil {
 		return fmt.Errorf("the group's keys in %s differ from those in directory %d: %w", n.cfg.Keys.Dir, d.Number, err)
 	}
 	return nil
@@ -129,10 +130,10 @@ func (n *Node) Healthy() error {
 	if free, size := files.Space(n.cfg.Data); size > 0 && free < minFreeDisk {
 		return errors.New("the disk is full")
 	}
-	if _, ok := n.member.Leader(); !ok {
+	if _, ok := n.group.Leader(); !ok {
 		return errors.New("the group has no leader")
 	}
-	return n.maySign()
+	return n.heads.MaySign()
 }
 
 // takesStatements reports whether a peer's statement would get a receipt now. It is all that a peer
@@ -172,7 +173,7 @@ func (n *Node) confirmClock() {
 	if jump == 0 {
 		return
 	}
-	leads := n.lines.leads(n.now() - millis(age))
+	leads := n.lines.leads(n.now() - group.Millis(age))
 	for _, x := range n.poller.Reports() {
 		if x.Name != n.cfg.Node && x.Silent == 0 && !x.Unreported {
 			leads = append(leads, x.Ahead)
@@ -198,19 +199,3 @@ func (n *Node) rotasUntil() (t hotline.Time) {
 // Ready reports whether the party can warn and be warned, as far as this node knows. The other
 // nodes' reports are at most a few seconds old.
 func (n *Node) Ready() ready.Report { return n.checker.Check() }
-
-// technicians returns whom to page when the party is not ready.
-func (r *roster) technicians(now hotline.Time) []string {
-	targets := r.active(now, hotline.Technician)
-	if len(targets) == 0 {
-		targets = r.active(now, hotline.Authority)
-	}
-	if len(targets) == 0 { // their keys have expired, but the people still answer their telephones
-		for _, o := range r.officers {
-			if o.Has(hotline.Technician, hotline.Authority) {
-				targets = append(targets, o.Name)
-			}
-		}
-	}
-	return targets
-}

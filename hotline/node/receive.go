@@ -28,8 +28,8 @@ type receiver struct {
 	warnings warningLimiter
 }
 
-// deliver gives a delivery to the group. Refusals count against source: the party at the other end of the
-// line, or the carrier of an envelope. An envelope does not prove its sender.
+// deliver gives a delivery to the group. Refusals count against source: the party at the other end
+// of the line, or the carrier of an envelope. An envelope does not prove its sender.
 func (rv *receiver) deliver(ctx context.Context, from hotline.Party, source string, d *link.Delivery) *link.Answer {
 	c := receiveCommand(d)
 	st, err := c.ParseStatement()
@@ -148,8 +148,8 @@ func (rv *receiver) commit(ctx context.Context, from hotline.Party, c *ledger.Co
 	return rv.receiptReply(r.Index)
 }
 
-// receiptReply answers an accepted statement with its receipt. If the receipt cannot be made now, the
-// sender asks again.
+// receiptReply answers an accepted statement with its receipt. If the receipt cannot be made now,
+// the sender asks again.
 func (rv *receiver) receiptReply(i uint64) *group.Reply {
 	receipt, err := rv.prover.signReceipt(i)
 	if err != nil {

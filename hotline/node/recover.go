@@ -16,6 +16,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/desks"
+	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/heads"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
@@ -136,7 +138,7 @@ func (r *recoverer) join(documents []string) error {
 // begin fills the data directory, unless an earlier run has done so from the same backup.
 func (r *recoverer) begin(o recovery.Order) error {
 	// A restored node has signed nothing, so its directory may be replaced.
-	if _, err := os.Stat(filepath.Join(r.cfg.Data, restoredFile)); r.record == nil && err != nil {
+	if _, err := os.Stat(filepath.Join(r.cfg.Data, recovery.RestoredFile)); r.record == nil && err != nil {
 		if err := mustBeEmpty(r.cfg.Data); err != nil {
 			return err
 		}
@@ -205,7 +207,7 @@ func (r *recoverer) beginFrom(dir string, documents []string) error {
 	record := r.newRecord()
 	record.Generation = m.Generation
 	record.Backup = &recovery.Head{Generation: m.Generation, Size: m.Size, Root: m.Root[:], Checkpoint: note}
-	record.Ladders, record.Open = setLadders(s), openDuties(s)
+	record.Ladders, record.Open = heads.CustomLadders(s), openDuties(s)
 	for _, x := range s.Suspensions() {
 		record.Suspended = append(record.Suspended, x.Officer)
 	}
@@ -218,7 +220,7 @@ func (r *recoverer) keepDocumentsOf(s *ledger.State) error {
 	for _, c := range s.Conventions() {
 		list = append(list, c.Raw)
 	}
-	for _, d := range directoriesOf(s) {
+	for _, d := range documents.NewestInLedger(s) {
 		for _, d := range s.Directories(d.Party) {
 			list = append(list, d.Raw)
 		}
@@ -229,16 +231,6 @@ func (r *recoverer) keepDocumentsOf(s *ledger.State) error {
 		}
 	}
 	return r.takeDocuments()
-}
-
-// setLadders returns the ladders that an authority has set.
-func setLadders(s *ledger.State) (list []recovery.Ladder) {
-	for _, seat := range []hotline.Seats{0, hotline.Diplomatic, hotline.Technical} {
-		if l := s.LadderOf(seat); l.Number > 0 && (seat == 0 || l != s.Ladder()) {
-			list = append(list, recovery.Ladder{Seat: seat, Body: hotline.MustMarshal(l)})
-		}
-	}
-	return list
 }
 
 // openDuties describes the duties about statements, which a new generation does not know.
@@ -313,8 +305,8 @@ func (r *recoverer) gather(ctx context.Context, wait time.Duration) error {
 	mayAnswer := func(p hotline.Party) bool { return r.docs.Directory(p) != nil && r.docs.Directory(p).KeepsLog() }
 	waiting, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	for n.holdsAll(waiting); ; sleep.For(waiting, 100*time.Millisecond) {
-		if n.addHeads(r.record); waiting.Err() != nil || !slices.ContainsFunc(r.record.Absent, mayAnswer) {
+	for n.group.AwaitLog(waiting); ; sleep.For(waiting, 100*time.Millisecond) {
+		if n.heads.AddAnswers(r.record); waiting.Err() != nil || !slices.ContainsFunc(r.record.Absent, mayAnswer) {
 			break
 		}
 	}
@@ -331,59 +323,4 @@ func (r *recoverer) gather(ctx context.Context, wait time.Duration) error {
 	}
 	// A party that had no time to answer is not absent.
 	return fmt.Errorf("interrupted while the other parties were asked: run the same command again: %w", ctx.Err())
-}
-
-// addHeads adds the peers' answers to a record.
-func (n *Node) addHeads(r *recovery.Record) {
-	n.heads.mu.Lock()
-	defer n.heads.mu.Unlock()
-	for p, h := range n.heads.newest {
-		if old := r.Heads[p]; old == nil || old.Older(&h.Head) {
-			r.Heads[p] = &h.Head
-		}
-		r.Generation = max(r.Generation, h.Generation)
-		if h.Generation == r.Generation && h.Size <= r.Kept() {
-			root, err := n.store.RootAt(h.Size)
-			r.Diverges = r.Diverges || err == nil && !slices.Equal(root[:], h.Root)
-		}
-	}
-	for p := range n.heads.answered {
-		if _, ok := r.Heads[p]; !ok {
-			r.Heads[p] = nil
-		}
-	}
-	r.Absent = slices.DeleteFunc(r.Absent, func(p hotline.Party) bool { return n.heads.answered[p] })
-}
-
-// ladderLost returns an error while the ladder of the lost log has no successor.
-func (n *Node) ladderLost() error {
-	r := n.heads.recovery
-	if r == nil || r.Unfinished() {
-		return nil
-	}
-	var set []recovery.Ladder
-	n.store.View(func(s *ledger.State) { set = setLadders(s) })
-	for _, l := range r.Ladders {
-		if !slices.ContainsFunc(set, func(x recovery.Ladder) bool { return x.Seat == l.Seat }) {
-			return errors.New("the ladder was lost with the log, and only the default one is in force")
-		}
-	}
-	// hotlined recover --no-ladder removes the record.
-	if _, err := os.Stat(filepath.Join(n.cfg.Data, recovery.File)); err == nil && r.Backup == nil && len(set) == 0 {
-		return errors.New("any ladder was lost with the log, and only the default one is in force")
-	}
-	return nil
-}
-
-// publishable returns those of a party's directories that a log can take. An empty log that was
-// offered more than it remembers would wait for their pace (SPEC §5.3 rule 13).
-func (n *Node) publishable(all []*hotline.SignedDirectory) []*hotline.SignedDirectory {
-	list := slices.Clone(all[max(0, len(all)-hotline.DirectoryMemory):])
-	var generation uint64
-	n.store.View(func(s *ledger.State) { generation = s.Generation() })
-	return slices.DeleteFunc(list, func(d *hotline.SignedDirectory) bool {
-		newest := all[len(all)-1]
-		corrected := d.Generation == newest.Generation && d.Closed != nil && *d.Closed != *newest.Closed
-		return d.Party == hotline.Party(n.cfg.Party) && (d.Generation < generation || corrected)
-	})
 }

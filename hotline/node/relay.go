@@ -19,9 +19,9 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// sendViaOthers routes around a broken line (SPEC §9.8). It sends overdue statements in envelopes through a
-// third party that both sides can reach, and the receipt returns the same way. It also forwards
-// such envelopes for other parties.
+// sendViaOthers routes around a broken line (SPEC §9.8). It sends overdue statements in envelopes
+// through a third party that both sides can reach, and the receipt returns the same way. It also
+// forwards such envelopes for other parties.
 type relay struct {
 	party     hotline.Party
 	forwards  bool // whether we forward envelopes between other parties
@@ -110,15 +110,16 @@ func (rl *relay) lateStatements() (list []lateStatement) {
 	return list
 }
 
-// partiesPerAttempt bounds the parties that one attempt asks, and relayTimeout the time for each: a party that
-// answers nothing keeps no place from other statements.
+// partiesPerAttempt bounds the parties that one attempt asks, and relayTimeout the time for each: a
+// party that answers nothing keeps no place from other statements.
 const (
 	partiesPerAttempt = 3
 	relayTimeout      = 3 * time.Second
 )
 
-// sendViaOthers sends a statement through other parties, one after the other, until one brings the receipt.
-// Each attempt begins behind the parties of the last, and passes over those without a line.
+// sendViaOthers sends a statement through other parties, one after the other, until one brings the
+// receipt. Each attempt begins behind the parties of the last, and passes over those without a
+// line.
 func (rl *relay) sendViaOthers(ctx context.Context, o lateStatement, attempt int) {
 	raw, err := rl.envelopes.Seal(o.to, o.index, false)
 	if err != nil || len(raw) > link.MaxEnvelope { // a statement of that size waits for its line
@@ -228,8 +229,8 @@ func (rl *relay) Carry(ctx context.Context, from hotline.Party, q *link.Question
 	return &link.Answer{Code: a.Code, Text: a.Text, Envelope: a.Envelope}
 }
 
-// maxForwardedFlash bounds the slots for FLASH at other parties that envelopes between others take at
-// a time. The precedence in a head is a claim, and the slots are those of this party's own
+// maxForwardedFlash bounds the slots for FLASH at other parties that envelopes between others take
+// at a time. The precedence in a head is a claim, and the slots are those of this party's own
 // warnings.
 const maxForwardedFlash = hotline.FlashInFlight / 2
 
@@ -248,9 +249,9 @@ func (rl *relay) forward(ctx context.Context, h *hotline.EnvelopeHead, raw []byt
 	return a, err
 }
 
-// receiveRelayed takes an envelope with a statement for this party, and returns the receipt in an envelope
-// for the sender. Documents are left out: the bound on the documents of a peer does not count them
-// here. Receipts are refused: each would cost the group a commit.
+// receiveRelayed takes an envelope with a statement for this party, and returns the receipt in an
+// envelope for the sender. Documents are left out: the bound on the documents of a peer does not
+// count them here. Receipts are refused: each would cost the group a commit.
 func (rl *relay) receiveRelayed(ctx context.Context, raw []byte) ([]byte, error) {
 	from, c, err := rl.envelopes.open(raw)
 	if err == nil && c.Delivery == nil {

@@ -8,16 +8,19 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/desks"
+	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/recovery"
 )
 
 // Restore makes a node's data directory from the backup in dir. It starts no node. It verifies the
@@ -53,13 +56,13 @@ func Restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger
 func openBackupFor(cfg *config.Config, docs *ceremony.Documents, dir string, passphrase []byte,
 	log *slog.Logger) (*openedBackup, error) {
 	own := docs.Directory(hotline.Party(cfg.Party))
-	k, err := checkedKeys(cfg, docs, passphrase)
+	k, err := loadCheckedKeys(cfg, &documents.View{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase)
 	if err != nil {
 		return nil, err
 	}
 	kept, err := openBackup(dir, backupSigner(dir, docs, own), docs.Conventions[0].ID,
 		func(sealed []byte) (b []byte, err error) {
-			err = k.group.Unseal(own.Sealing.ID(), func(key *keys.SealingPrivate) (err error) {
+			err = k.Group.Unseal(own.Sealing.ID(), func(key *keys.SealingPrivate) (err error) {
 				b, err = key.Open(desks.WaitingInfo, sealed)
 				return err
 			})
@@ -97,7 +100,7 @@ func backupCheckpoint(dir string) ([]byte, error) {
 // ConfirmWithoutPeers lets a restored node sign although its peers cannot be asked. If a peer holds
 // a newer head after all, the node stops signing as soon as it hears of the head.
 func ConfirmWithoutPeers(cfg *config.Config) error {
-	err := os.Remove(filepath.Join(cfg.Data, restoredFile))
+	err := os.Remove(filepath.Join(cfg.Data, recovery.RestoredFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("nothing in %s waits for peers: it was not restored, or they have answered", cfg.Data)
 	}
@@ -209,7 +212,7 @@ func (b *openedBackup) writeTo(data string, self replica.Server, log *slog.Logge
 			b.manifest.Root); err != nil {
 			return err
 		}
-		if err := os.WriteFile(filepath.Join(tmp, restoredFile), nil, 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(tmp, recovery.RestoredFile), nil, 0o600); err != nil {
 			return err
 		}
 	}
@@ -230,4 +233,22 @@ func renameDurably(from, to string) error {
 		return err
 	}
 	return keys.SyncDir(filepath.Dir(to))
+}
+
+// backupSigner returns the directory, of the same generation as own, whose log key signed the
+// backup in dir. If there is none it returns own, and verifying the backup then reports the fault.
+func backupSigner(dir string, docs *ceremony.Documents, own *hotline.SignedDirectory) *hotline.SignedDirectory {
+	raw, err := ceremony.ReadFile(filepath.Join(dir, hotline.BackupManifest), hotline.MaxBackupManifest)
+	if err != nil {
+		return own
+	}
+	for _, d := range slices.Backward(docs.Of(own.Party)) {
+		if d.Generation != own.Generation {
+			continue
+		}
+		if _, err := hotline.OpenBackup(raw, d.Log); err == nil {
+			return d
+		}
+	}
+	return own
 }

@@ -88,26 +88,26 @@ func (n *Node) wireReadiness(party hotline.Party) {
 			return reply.Report, !group.Transient(reply.Err())
 		}}
 	n.checker = readiness.Checker{Party: party, Node: n.cfg.Node, Store: n.store, Log: n.log, Now: n.now,
-		Member: n.member, Poller: &n.poller, Self: n.report, Directory: n.newestOwn,
+		Member: n.group.Member, Poller: &n.poller, Self: n.report, Directory: n.docs.NewestOwn,
 		Page: func(ctx context.Context, due []ready.Finding) bool {
-			return len(n.cfg.Pages) == 0 || n.pager.PageTechnicians(ctx, due, n.roster.get().technicians(n.now()))
+			return len(n.cfg.Pages) == 0 || n.pager.PageTechnicians(ctx, due, n.roster.Get().Technicians(n.now()))
 		}}
 }
 
 func (n *Node) openWitnessing(party hotline.Party) error {
-	n.witness = witness.Witness{Party: party, Store: n.store, Log: n.log, Now: n.now, MaySign: n.maySign,
+	n.witness = witness.Witness{Party: party, Store: n.store, Log: n.log, Now: n.now, MaySign: n.heads.MaySign,
 		Verify: n.verify, Commit: n.commitViaLeader, Propose: n.group.Ensure,
 		Signers: func() []keys.Signer {
-			d := n.ownDirectory()
-			return []keys.Signer{n.keys.signer(keys.PurposeWitness, d.Witness),
-				n.keys.signer(keys.PurposeWitnessPQ, d.WitnessPQ)}
+			d := n.docs.Own()
+			return []keys.Signer{n.keys.Signer(keys.PurposeWitness, d.Witness),
+				n.keys.Signer(keys.PurposeWitnessPQ, d.WitnessPQ)}
 		}}
 	n.witness.Open(n.cfg.Data)
 	n.collector = witness.Collector{Store: n.store, Log: n.log, Now: n.now, Sign: n.prover.signCheckpoint, Line: n.line,
 		RecordHeads: n.witness.RecordHeads, Answers: n.metrics.cosignatures,
-		Nodes: func(p hotline.Party) []hotline.Node { return n.roster.get().nodesOf(p) }}
+		Nodes: func(p hotline.Party) []hotline.Node { return n.roster.Get().NodesOf(p) }}
 	n.cosigned = witness.HeadCache{Context: n.ctx, Store: n.store, Log: n.log, Now: n.now, Collector: &n.collector,
-		LogKey: n.logKey, LogKeys: n.logKeys,
+		LogKey: n.keys.LogKey, LogKeys: n.docs.LogKeys,
 		AskLeader: func(ctx context.Context) []byte {
 			ctx, cancel := context.WithTimeout(ctx, group.GateTimeout)
 			defer cancel()
@@ -118,7 +118,7 @@ func (n *Node) openWitnessing(party hotline.Party) error {
 
 func (n *Node) wireDesks(party hotline.Party) {
 	n.desks = desks.Dispatcher{Now: n.now, CatchUp: n.catchUp,
-		Reader: &desks.Reader{Store: n.store, Now: n.now, OpenBody: n.openStatement, Receipt: n.prover.signReceipt,
+		Reader: &desks.Reader{Store: n.store, Now: n.now, OpenBody: n.keys.OpenStatement, Receipt: n.prover.signReceipt,
 			RecordsPassages: func() bool { return supportsKind(n.store, n.now(), hotline.KindPassedOn) },
 			Tender: func(i uint64) ([]byte, error) {
 				p, err := n.prover.signTender(i)
@@ -127,18 +127,18 @@ func (n *Node) wireDesks(party hotline.Party) {
 				}
 				return p.Tender, nil
 			}},
-		Submitter: &desks.Submitter{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.member,
-			MaySign: n.maySign, ServiceKey: n.serviceKey, Refused: n.metrics.refused,
+		Submitter: &desks.Submitter{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.group.Member,
+			MaySign: n.heads.MaySign, ServiceKey: n.keys.ServiceKey, Refused: n.metrics.refused,
 			Commit: func(ctx context.Context, c *ledger.Command) (*desk.SubmitView, error) {
 				t := n.group.AskLeader(ctx, &group.Request{Command: c})
 				return &desk.SubmitView{Index: t.Index, Existing: t.Existing, Time: t.Time, Sequences: t.Sequences},
 					t.Err()
 			}},
-		Status: &desks.Status{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.member,
+		Status: &desks.Status{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.group.Member,
 			Ready: n.Ready, Cosigned: n.cosigned.View, Lines: n.lineStatus, PeerView: n.peerView},
 		Admin: &desks.Admin{Import: n.Import, Commit: n.commitViaLeader, CatchUp: n.catchUp, Reports: n.poller.Reports},
-		Exporter: &desks.Exporter{Store: n.store, Heads: &n.cosigned, MaySign: n.maySign, LogKey: n.logKey,
-			Checkpoint: n.prover.signCheckpoint, CheckRoot: n.prover.checkRoot, Directory: n.directoryIn},
+		Exporter: &desks.Exporter{Store: n.store, Heads: &n.cosigned, MaySign: n.heads.MaySign, LogKey: n.keys.LogKey,
+			Checkpoint: n.prover.signCheckpoint, CheckRoot: n.prover.checkRoot, Directory: n.docs.OwnIn},
 		Events:    &desks.Events{Watchers: n.watchers, Store: n.store, Now: n.now, Substitutes: n.substitutes},
 		Envelopes: desks.Envelopes{Outgoing: n.envelopes.export, Incoming: n.envelopes.Import},
 		Files:     desks.Files{Upload: n.files.Upload, Download: n.files.Read, List: n.files.List},
@@ -150,7 +150,7 @@ func (n *Node) commitViaLeader(ctx context.Context, c *ledger.Command) error {
 }
 
 func (n *Node) substitutes(duty hotline.Duty, targets []string) []string {
-	return n.roster.get().standIns(duty, targets, n.now())
+	return n.roster.Get().Substitutes(duty, targets, n.now())
 }
 
 // Handle answers an officer's request. It implements desk.Host.
@@ -160,7 +160,7 @@ func (n *Node) Handle(ctx context.Context, who desk.Officer, r *desk.Request, se
 
 // Checkpoint cosigns a checkpoint of a peer's log.
 func (n *Node) Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *link.Answer {
-	if !n.keys.witnesses() {
+	if !n.keys.Witnesses() {
 		return &link.Answer{Code: hotline.CodeDenied, Text: "this node holds no witness keys", Time: n.now()}
 	}
 	lines, err := n.witness.Cosign(ctx, from, raw)

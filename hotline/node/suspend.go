@@ -1,8 +1,6 @@
 package node
 
 import (
-	"slices"
-
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 )
@@ -12,7 +10,7 @@ import (
 
 // checkSuspended refuses a statement or draft that names a suspended key as an author.
 func (n *Node) checkSuspended(c *ledger.Command) error {
-	barred := n.roster.get().suspended
+	barred := n.roster.Get().Suspended
 	if len(barred) == 0 || c.Type != ledger.Submit && c.Type != ledger.Draft {
 		return nil
 	}
@@ -28,17 +26,4 @@ func (n *Node) checkSuspended(c *ledger.Command) error {
 		}
 	}
 	return nil
-}
-
-// suspendedUnder returns the ids of the keys that are suspended while a directory is in force. A
-// ledger that is still replaying may not have reached the suspensions of the last run.
-func (n *Node) suspendedUnder(directory uint64, list []ledger.Suspension) (ids []string) {
-	if directory <= n.accepted.suspended.Directory {
-		ids = slices.Clone(n.accepted.suspended.Keys)
-	}
-	for _, x := range list {
-		ids = append(ids, x.Key.String())
-	}
-	slices.Sort(ids)
-	return slices.Compact(ids)
 }

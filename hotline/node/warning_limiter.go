@@ -6,8 +6,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// warningInterval is the shortest time, in milliseconds, between two warnings about refused statements
-// of one sender. The metric counts all refusals.
+// warningInterval is the shortest time, in milliseconds, between two warnings about refused
+// statements of one sender. The metric counts all refusals.
 const warningInterval hotline.Time = 1000
 
 // refusals holds the time of the last warning about each sender: a party, or the way of an

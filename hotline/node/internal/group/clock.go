@@ -110,8 +110,8 @@ func (g *Group) readClock(ctx context.Context, voter string) *hotline.Reading {
 	return &hotline.Reading{Node: voter, Time: t.Time + (back-sent)/2}
 }
 
-// updateClockState notes whether a majority of clocks confirmed the time of a command. A command without
-// entries proves nothing: the caller that proposed a deadline calls NoteUnproven.
+// updateClockState notes whether a majority of clocks confirmed the time of a command. A command
+// without entries proves nothing: the caller that proposed a deadline calls NoteUnproven.
 func (g *Group) updateClockState(c *ledger.Command, r *ledger.Result) {
 	switch {
 	case len(r.Entries) == 0:

@@ -22,6 +22,8 @@ type Config struct {
 	Self string // this node's name
 	Log  *slog.Logger
 	Now  func() hotline.Time
+	// Started waits until the node can answer requests, and returns false if it stops first.
+	Started func(context.Context) bool
 	// Answer handles a request from another node or from this one.
 	Answer func(context.Context, *Request) *Reply
 	// Prepare checks and completes a command before the leader proposes it.
@@ -50,16 +52,15 @@ func New(cfg Config) *Group {
 	return &Group{cfg: cfg, clocks: clocks{lock: make(chan struct{}, 1)}}
 }
 
-// Join starts Raft with s as its state machine. Requests from other nodes wait for ready, and are
-// refused if it returns false.
-func (g *Group) Join(s *store.Store, c replica.Config, ready func(context.Context) bool) (err error) {
+// Join starts Raft with s as its state machine.
+func (g *Group) Join(s *store.Store, c replica.Config) (err error) {
 	g.store, c.ID, c.Machine, c.CaughtUp = s, g.cfg.Self, s, s.Complete
 	c.Serve = func(ctx context.Context, _ string, request []byte) []byte {
 		a := new(Request)
 		var t *Reply
 		if err := hotline.Unmarshal(request, a, replica.MaxRequest); err != nil {
 			t = Refusal(err)
-		} else if !ready(ctx) {
+		} else if !g.cfg.Started(ctx) {
 			t = Refusal(Outcome(replica.ErrStopped)) // nothing was proposed
 		} else {
 			t = g.cfg.Answer(ctx, a)

@@ -1,4 +1,4 @@
-package node
+package keyring
 
 import (
 	"context"
@@ -12,71 +12,75 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/node/internal/readiness"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/sleep"
 )
 
-// destroyLoop removes the sealing keys that our directory orders destroyed (SPEC §5.3 rule 16). It
-// goes on looking, because a copy of a key may come back with a folder.
-func (n *Node) destroyLoop(ctx context.Context) {
-	for sleep.For(ctx, readiness.PollInterval) {
-		n.destroyKeys()
+const destroyInterval = 5 * time.Second
+
+// DestroyLoop removes the sealing keys that our directory orders destroyed (SPEC §5.3 rule 16). It
+// keeps checking, because someone may copy a key back into the folder.
+func (r *Rotation) DestroyLoop(ctx context.Context) {
+	for sleep.For(ctx, destroyInterval) {
+		r.destroyKeys()
 	}
 }
 
-func (n *Node) destroyKeys() {
-	d := n.ownDirectory()
+func (r *Rotation) destroyKeys() {
+	d := r.Docs.Own()
 	_, marks := d.SplitPrefixes()
 	var pending []string
-	for _, id := range n.keys.group.IDs(keys.PurposeSealing, len(marks) > 0) {
+	for _, id := range r.Keys.Group.IDs(keys.PurposeSealing, len(marks) > 0) {
 		if !d.Destroys(id) {
 			continue
 		}
-		why := n.needOf(id)
+		why := r.whyNeeded(id)
 		if why == "" {
-			why = textOf(n.keys.group.Destroy(id))
+			if err := r.Keys.Group.Destroy(id); err != nil {
+				why = err.Error()
+			}
 		}
 		if why != "" {
 			pending = append(pending, fmt.Sprintf("the sealing key %x is not destroyed yet: %s", id[:8], why))
 			continue
 		}
-		n.log.Info("a retired sealing key is destroyed", "key", fmt.Sprintf("%x", id[:8]), "directory", d.Number)
+		r.Log.Info("a retired sealing key is destroyed", "key", fmt.Sprintf("%x", id[:8]), "directory", d.Number)
 	}
 	text := strings.Join(pending, "; ")
-	n.keys.pending.Store(&text)
+	r.pending.Store(&text)
 }
 
-// undestroyed says why a key that is ordered destroyed is still here, or returns "".
-func (k *keyring) undestroyed() string {
-	if text := k.pending.Load(); text != nil {
+// Undestroyed says why a key that is ordered destroyed is still here, or returns "".
+func (r *Rotation) Undestroyed() string {
+	if text := r.pending.Load(); text != nil {
 		return *text
 	}
 	return ""
 }
 
-// needOf names one thing that still needs a sealing key of ours, or returns "".
-func (n *Node) needOf(key keys.ID) string {
+// whyNeeded names one thing that still needs a sealing key of ours, or returns "".
+func (r *Rotation) whyNeeded(key keys.ID) string {
 	switch {
-	case key == n.ownDirectory().Sealing.ID():
+	case key == r.Docs.Own().Sealing.ID():
 		return "it is the key in force"
-	case n.store.Complete() != nil:
+	case r.Store.Complete() != nil:
 		return "this node has not read the whole log yet"
 	}
-	drafts, open := n.openWork()
+	drafts, open := r.openWork()
 	for _, d := range drafts {
 		if st, err := hotline.Parse(d.Raw); err == nil && sealedTo(st, key) {
 			return fmt.Sprintf("draft %s needs it: release or withdraw the draft", d.ID.Short())
 		}
 	}
 	for _, o := range open {
-		index, found, all := n.store.Find(o.id)
+		index, found, all := r.Store.Find(o.id)
 		if !found && all {
 			continue // not every duty is about a statement
 		}
 		if !found {
 			return "this node has not read the whole log yet"
 		}
-		st, _, _, err := n.store.Statement(index)
+		st, _, _, err := r.Store.Statement(index)
 		if err != nil {
 			return fmt.Sprintf("statement %s, which %s, cannot be checked: %v", o.id.Short(), o.why, err)
 		}
@@ -84,7 +88,7 @@ func (n *Node) needOf(key keys.ID) string {
 			return fmt.Sprintf("%s %s needs it, and %s", st.Header.Kind, o.id.Short(), o.why)
 		}
 	}
-	return n.envelopesFor(key)
+	return r.envelopesInTransit(key)
 }
 
 type openItem struct {
@@ -93,8 +97,8 @@ type openItem struct {
 }
 
 // openWork returns the drafts, and the statements that someone may still have to read or carry.
-func (n *Node) openWork() (drafts []ledger.DraftItem, open []openItem) {
-	n.store.View(func(s *ledger.State) {
+func (r *Rotation) openWork() (drafts []ledger.DraftItem, open []openItem) {
+	r.Store.View(func(s *ledger.State) {
 		drafts = s.Drafts()
 		for _, d := range s.OpenDuties() {
 			open = append(open, openItem{d.Subject, fmt.Sprintf("has the open duty %s", d.Class)})
@@ -109,7 +113,7 @@ func (n *Node) openWork() (drafts []ledger.DraftItem, open []openItem) {
 			}
 		}
 		for _, p := range s.Peers() {
-			if s.Left(p, n.now()) != nil {
+			if s.Left(p, r.Now()) != nil {
 				continue
 			}
 			for _, o := range s.ForEnvelopes(p) {
@@ -129,25 +133,25 @@ func sealedTo(st *hotline.Statement, key keys.ID) bool {
 	return slices.ContainsFunc(readers, func(r seal.Addressee) bool { return r.Key == key })
 }
 
-// envelopesFor names a party from which something sealed to a retired key may still be on its way.
-// That ends SettledMemory after the key retired, when a carried statement is stale.
-func (n *Node) envelopesFor(key keys.ID) (need string) {
+// envelopesInTransit names a party whose envelope, sealed to a retired key, may still be on its
+// way, or returns "". After SettledMemory such a statement would be stale anyway.
+func (r *Rotation) envelopesInTransit(key keys.ID) (need string) {
 	var until hotline.Time
-	list := n.loggedDirectories()
+	list := r.Docs.OwnInLedger()
 	for i := 1; i < len(list); i++ {
 		if list[i-1].Sealing.ID() == key {
-			until = list[i].Issued + millis(hotline.SettledMemory)
+			until = list[i].Issued + group.Millis(hotline.SettledMemory)
 		}
 	}
-	now := n.now()
+	now := r.Now()
 	if now >= until {
 		return ""
 	}
-	lines := n.line.Status()
-	n.store.View(func(s *ledger.State) {
+	lines := r.Lines()
+	r.Store.View(func(s *ledger.State) {
 		up := map[hotline.Party]bool{}
 		for _, line := range lines {
-			up[line.Party] = n.linkOf(s, line) == desk.LinkUp
+			up[line.Party] = r.LinkState(s, line) == desk.LinkUp
 		}
 		for _, p := range s.Peers() {
 			var why string

@@ -1,0 +1,177 @@
+package documents
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/store"
+	"example.org/hotline/ops/ceremony"
+)
+
+// CacheDir is the cache's folder in the data directory, the only place where the packaged service
+// can write.
+const CacheDir = "accepted"
+
+const (
+	suspendedFile = "suspended.json"
+	// writeRetry is the delay before a failed write is retried.
+	writeRetry = time.Minute
+)
+
+// Cache keeps the accepted documents and the suspensions on disk. A starting node has no ledger
+// until its group has a leader, yet it must know the group's nodes to elect one, and which keys to
+// refuse.
+type Cache struct {
+	dir       string
+	changed   chan struct{}
+	suspended suspendedKeys          // as read at the start
+	writeErr  atomic.Pointer[string] // nil if the last write succeeded
+}
+
+// OpenCache reads the suspensions of the last run from the data directory. If it cannot, only the
+// ledger's apply.
+func OpenCache(data string, log *slog.Logger) *Cache {
+	c := &Cache{dir: filepath.Join(data, CacheDir), changed: make(chan struct{}, 1)}
+	b, err := os.ReadFile(filepath.Join(c.dir, suspendedFile))
+	if err == nil {
+		err = json.Unmarshal(b, &c.suspended)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		log.Warn("the stored suspensions cannot be read", "why", err)
+	}
+	return c
+}
+
+// suspendedKeys holds the keys that were suspended under a directory. Only a later directory can
+// end a suspension.
+type suspendedKeys struct {
+	Directory uint64   `json:"directory"`
+	Keys      []string `json:"keys"`
+}
+
+// SuspendedUnder returns the ids of the keys that are suspended under a directory. It adds the
+// cached ones to list, because a ledger that is still replaying may not have reached them.
+func (c *Cache) SuspendedUnder(directory uint64, list []ledger.Suspension) (ids []string) {
+	if directory <= c.suspended.Directory {
+		ids = slices.Clone(c.suspended.Keys)
+	}
+	for _, x := range list {
+		ids = append(ids, x.Key.String())
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
+
+// MarkChanged makes Run write the cache again. It never blocks.
+func (c *Cache) MarkChanged() {
+	select {
+	case c.changed <- struct{}{}:
+	default:
+	}
+}
+
+// Fault says why the cache could not be written, or returns "".
+func (c *Cache) Fault() string {
+	if text := c.writeErr.Load(); text != nil {
+		return *text
+	}
+	return ""
+}
+
+// Run writes the cache after each change, and once more when ctx ends.
+func (c *Cache) Run(ctx context.Context, from *store.Store) {
+	for stopped := false; ; {
+		var retry <-chan time.Time
+		if err := c.write(from); err != nil {
+			text := fmt.Sprintf("accepted documents cannot be stored for the next start: %v", err)
+			c.writeErr.Store(&text)
+			retry = time.After(writeRetry)
+		} else {
+			c.writeErr.Store(nil)
+		}
+		if stopped {
+			return
+		}
+		select {
+		case <-c.changed:
+		case <-retry:
+		case <-ctx.Done():
+			stopped = true
+		}
+	}
+}
+
+// write stores the versions of the convention, our directories, and the newest directory of each
+// other party. It removes only older files, because a ledger that is replaying may be behind the
+// cache.
+func (c *Cache) write(from *store.Store) error {
+	var keep, drop [][]byte
+	var suspended suspendedKeys
+	from.View(func(s *ledger.State) {
+		for _, v := range s.Conventions() {
+			keep = append(keep, v.Raw)
+		}
+		for _, newest := range NewestInLedger(s) {
+			for _, d := range s.Directories(newest.Party) {
+				if d == newest || d.Party == s.Self() {
+					keep = append(keep, d.Raw)
+				} else {
+					drop = append(drop, d.Raw)
+				}
+			}
+		}
+		if d := s.Directory(s.Self()); d != nil {
+			suspended = suspendedKeys{d.Number, c.SuspendedUnder(d.Number, s.Suspensions())}
+		}
+	})
+	if suspended.Directory == 0 {
+		return nil
+	}
+	if err := os.MkdirAll(c.dir, 0o700); err != nil {
+		return err
+	}
+	var errs []error
+	for _, raw := range keep {
+		name, err := ceremony.DocumentName(raw)
+		if err == nil {
+			err = replaceIfChanged(filepath.Join(c.dir, name), raw)
+		}
+		errs = append(errs, err)
+	}
+	if err := errors.Join(errs...); err != nil {
+		return err
+	}
+	for _, raw := range drop {
+		if name, err := ceremony.DocumentName(raw); err == nil {
+			_ = os.Remove(filepath.Join(c.dir, name)) // mostly gone already, and harmless otherwise
+		}
+	}
+	if suspended.Directory < c.suspended.Directory {
+		return nil
+	}
+	b, err := json.Marshal(suspended)
+	if err != nil {
+		return err
+	}
+	return replaceIfChanged(filepath.Join(c.dir, suspendedFile), b)
+}
+
+func replaceIfChanged(path string, data []byte) error {
+	if old, err := ceremony.ReadFile(path, hotline.MaxDocument); err == nil && bytes.Equal(old, data) {
+		return nil
+	}
+	return keys.Replace(path, data, 0o600)
+}

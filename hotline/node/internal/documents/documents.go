@@ -1,0 +1,217 @@
+// Package documents tells a node which convention and directories apply. They have two sources: the
+// documents folder, read once at the start, and the ledger, which takes over as it fills.
+package documents
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/store"
+	"example.org/hotline/ops/ceremony"
+)
+
+// View combines the documents folder with the ledger.
+type View struct {
+	Party  hotline.Party // ours
+	Folder *ceremony.Documents
+	Store  *store.Store
+	Now    func() hotline.Time
+}
+
+// OwnInFolder returns our newest directory in the folder.
+func (v *View) OwnInFolder() *hotline.SignedDirectory { return v.Folder.Directory(v.Party) }
+
+// Conventions returns the versions of the convention from whichever source has more, oldest first.
+func (v *View) Conventions() (list []*hotline.SignedConvention) {
+	v.Store.View(func(s *ledger.State) { list = s.Conventions() })
+	if len(list) > len(v.Folder.Conventions) {
+		return list
+	}
+	return v.Folder.Conventions
+}
+
+// OwnIn returns our directory in force in s, or the folder's while s has none.
+func (v *View) OwnIn(s *ledger.State) *hotline.SignedDirectory {
+	if d := s.Directory(s.Self()); d != nil {
+		return d
+	}
+	return v.OwnInFolder()
+}
+
+// Own returns our directory in force.
+func (v *View) Own() (d *hotline.SignedDirectory) {
+	v.Store.View(func(s *ledger.State) { d = v.OwnIn(s) })
+	return d
+}
+
+// OwnInLedger returns our directories that the ledger remembers, oldest first.
+func (v *View) OwnInLedger() (list []*hotline.SignedDirectory) {
+	v.Store.View(func(s *ledger.State) { list = s.Directories(s.Self()) })
+	return list
+}
+
+// OwnGeneration returns our directories of the current generation, from the ledger and the folder,
+// newest first. The list is never empty.
+func (v *View) OwnGeneration() []*hotline.SignedDirectory {
+	party := v.Party
+	list, generation := slices.Clone(v.Folder.Of(party)), v.Folder.Directory(party).Generation
+	v.Store.View(func(s *ledger.State) {
+		if s.Directory(party) != nil {
+			list, generation = append(list, s.Directories(party)...), s.Generation()
+		}
+	})
+	list = slices.DeleteFunc(list, func(d *hotline.SignedDirectory) bool { return d.Generation != generation })
+	slices.SortFunc(list, func(a, b *hotline.SignedDirectory) int { return cmp.Compare(b.Number, a.Number) })
+	return list
+}
+
+// NewestOwn returns our newest directory, which the ledger may not have accepted yet.
+func (v *View) NewestOwn() *hotline.SignedDirectory { return v.OwnGeneration()[0] }
+
+// LogKeys returns our log keys from the ledger and the folder, including retired ones.
+func (v *View) LogKeys() (list []keys.Public) {
+	for _, d := range slices.Backward(slices.Concat(v.Folder.Of(v.Party), v.OwnInLedger())) {
+		if d.KeepsLog() && !slices.Contains(list, d.Log) {
+			list = append(list, d.Log)
+		}
+	}
+	return list
+}
+
+// NewestInLedger returns the newest directory of each party in the ledger.
+func NewestInLedger(s *ledger.State) []*hotline.SignedDirectory {
+	var list []*hotline.SignedDirectory
+	for _, p := range append(s.Peers(), s.Self()) {
+		if d := s.Directory(p); d != nil {
+			list = append(list, d)
+		}
+	}
+	return list
+}
+
+// NewestInFolder returns the newest directory of each party in the documents folder.
+func NewestInFolder(docs *ceremony.Documents) []*hotline.SignedDirectory {
+	var list []*hotline.SignedDirectory
+	for _, of := range docs.Directories {
+		if len(of) > 0 {
+			list = append(list, of[len(of)-1])
+		}
+	}
+	return list
+}
+
+// Check refuses a document that Apply would refuse, so that a peer cannot fill the Raft log with
+// bad documents. It verifies signatures only of unknown documents, and without the store's lock,
+// because a large directory takes a while.
+func (v *View) Check(raw []byte) (err error) {
+	st, err := hotline.Parse(raw)
+	if err != nil {
+		return err
+	}
+	var versions []*hotline.SignedConvention
+	v.Store.View(func(s *ledger.State) {
+		versions = s.Conventions()
+		err = CheckNew(s, st)
+	})
+	if err != nil {
+		return err
+	}
+	switch st.Header.Kind {
+	case hotline.KindConvention:
+		var before *hotline.SignedConvention
+		if len(versions) > 0 {
+			before = versions[len(versions)-1]
+		}
+		_, err = hotline.ParseConvention(raw, before)
+	case hotline.KindDirectory:
+		if len(versions) == 0 {
+			return nil // Apply answers with the documents that it needs first
+		}
+		var d *hotline.SignedDirectory
+		if d, err = hotline.ProveDirectory(raw, versions); err == nil {
+			v.Store.View(func(s *ledger.State) { err = s.TakesDirectory(d, v.Now()) })
+		}
+	default:
+		err = hotline.Refuse(hotline.CodeDocument, "kind %s is no document", st.Header.Kind)
+	}
+	return err
+}
+
+// CheckNew returns an error if s already holds this exact document.
+func CheckNew(s *ledger.State, st *hotline.Statement) error {
+	switch st.Header.Kind {
+	case hotline.KindConvention:
+		for _, c := range s.Conventions() {
+			if bytes.Equal(c.Raw, st.Raw) {
+				return hotline.Refuse(hotline.CodeOldNumber, "version %d of the convention is known", c.Version)
+			}
+		}
+	case hotline.KindDirectory:
+		for _, d := range s.Directories(st.Header.From) {
+			if bytes.Equal(d.Raw, st.Raw) {
+				return hotline.Refuse(hotline.CodeOldNumber, "directory %d of %s is known", d.Number, d.Party)
+			}
+		}
+	}
+	return nil
+}
+
+// After returns the versions of the convention and our directories that come after the given
+// numbers, in an order that a peer can accept.
+func After(st *store.Store, convention, directory uint64) [][]byte {
+	var list [][]byte
+	st.View(func(s *ledger.State) {
+		for _, c := range s.Conventions() {
+			if c.Version > convention {
+				list = append(list, c.Raw)
+			}
+		}
+		for _, d := range s.Directories(s.Self()) {
+			if d.Number > directory {
+				list = append(list, d.Raw)
+			}
+		}
+	})
+	return list
+}
+
+// Unpublished returns the documents in the folder that the ledger lacks, in the order to propose
+// them.
+func (v *View) Unpublished() (raws [][]byte) {
+	var versions int
+	known := map[hotline.Party]uint64{}
+	v.Store.View(func(s *ledger.State) {
+		versions = len(s.Conventions())
+		for _, d := range NewestInLedger(s) {
+			known[d.Party] = d.Number
+		}
+	})
+	for _, c := range v.Folder.Conventions[min(versions, len(v.Folder.Conventions)):] {
+		raws = append(raws, c.Raw)
+	}
+	for _, of := range v.Folder.Directories {
+		for _, d := range v.publishable(of) {
+			if d.Number > known[d.Party] {
+				raws = append(raws, d.Raw)
+			}
+		}
+	}
+	return raws
+}
+
+// publishable returns those of a party's directories that a log can accept. Offering an empty log
+// more than it remembers would run into the rate limit of SPEC §5.3 rule 13.
+func (v *View) publishable(all []*hotline.SignedDirectory) []*hotline.SignedDirectory {
+	list := slices.Clone(all[max(0, len(all)-hotline.DirectoryMemory):])
+	var generation uint64
+	v.Store.View(func(s *ledger.State) { generation = s.Generation() })
+	return slices.DeleteFunc(list, func(d *hotline.SignedDirectory) bool {
+		newest := all[len(all)-1]
+		corrected := d.Generation == newest.Generation && d.Closed != nil && *d.Closed != *newest.Closed
+		return d.Party == v.Party && (d.Generation < generation || corrected)
+	})
+}

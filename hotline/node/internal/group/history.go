@@ -1,0 +1,79 @@
+package group
+
+import (
+	"context"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/sleep"
+)
+
+// awaitLogTimeout is long enough for an election after a restart. A hello waits that long, because
+// a restored peer needs our newest head now and not with the next hello.
+const awaitLogTimeout = 3 * time.Second
+
+// AwaitLog waits until this node holds all entries that its group had at the time of the call, and
+// returns false after awaitLogTimeout. Only the leader knows their number, since a local log that
+// is stale or replaying looks complete.
+func (g *Group) AwaitLog(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, awaitLogTimeout)
+	defer cancel()
+	if !g.cfg.Started(ctx) {
+		return false
+	}
+	t := g.AskLeader(ctx, &Request{Size: true})
+	if t.Code != "" {
+		return false
+	}
+	return g.store.Await(ctx, max(t.Index, g.store.Size()))
+}
+
+// AnswerHistory returns as many of the requested entries as fit in a reply.
+func (g *Group) AnswerHistory(s *EntryRange) *Reply {
+	t := &Reply{}
+	size := 0
+	for raw, err := range g.store.Entries(s.From, s.To) {
+		if err != nil {
+			return Refusal(hotline.Refuse(hotline.CodeInternal, "%v", err))
+		}
+		if size += len(raw) + 16; size > hotline.HistoryChunk {
+			break
+		}
+		t.Entries = append(t.Entries, raw)
+		if len(t.Entries) == hotline.MaxArrayItems {
+			break
+		}
+	}
+	return t
+}
+
+// FetchHistory fetches from the other nodes the entries that a snapshot left out, and indexes them.
+// It returns when the log is complete or ctx ends. An error is fatal: the files disagree with the
+// group, or cannot be indexed.
+func (g *Group) FetchHistory(ctx context.Context) error {
+	for ctx.Err() == nil {
+		from, to, behind := g.store.Missing()
+		if !behind {
+			return g.store.IndexUntil(ctx)
+		}
+		if entries := g.fetchEntries(ctx, &EntryRange{from, to}); entries == nil {
+			sleep.For(ctx, RetryPause)
+		} else if err := g.store.Fill(from, entries); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// fetchEntries returns the start of the range from the first node that has it, or nil.
+func (g *Group) fetchEntries(ctx context.Context, r *EntryRange) [][]byte {
+	for _, name := range g.OtherNodes() {
+		ctx, cancel := context.WithTimeout(ctx, hotline.GroupExchange)
+		t := g.AskNode(ctx, name, &Request{History: r})
+		cancel()
+		if t.Code == "" && len(t.Entries) > 0 {
+			return t.Entries
+		}
+	}
+	return nil
+}

@@ -1,0 +1,214 @@
+// Package heads keeps a node from forking its party's log.
+//
+// Each tender and receipt proves a head of our log to a peer, and each hello carries the newest one
+// back (SPEC §7.5). If a node's log does not extend such a head, it has lost entries that the party
+// has signed. It must then sign and write nothing, or it would start a second history.
+package heads
+
+import (
+	"fmt"
+	"log/slog"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/store"
+	"example.org/hotline/ops/recovery"
+)
+
+// Guard collects the heads of our log that peers have proven, and decides whether the node may
+// sign. Set the fields up to Count, then call Load.
+type Guard struct {
+	Docs  *documents.View
+	Store *store.Store
+	Group *group.Group
+	Log   *slog.Logger
+	Now   func() hotline.Time
+	// Current reports whether the node has applied all commits it knows of. Until then, a missing
+	// head proves nothing.
+	Current func() bool
+	Count   func(event string, from hotline.Party)
+
+	Restored bool             // the node started from a backup
+	Recovery *recovery.Record // as at the start; nil if there is none
+
+	data     string
+	markPath string   // of the file that marks a restored node
+	nonce    [16]byte // identifies this process in hellos
+
+	mu       sync.Mutex
+	newest   map[hotline.Party]*provenHead
+	answered map[hotline.Party]bool
+	waiting  bool      // the node was restored, and some peer has not answered yet
+	since    time.Time // when the node became unable to sign; zero while it can
+	logged   bool      // that it cannot sign
+}
+
+// Load reads from the data directory whether the node was restored or is recovering.
+func (g *Guard) Load(data string) error {
+	g.data, g.markPath, g.nonce = data, filepath.Join(data, recovery.RestoredFile), [16]byte(group.Random(16))
+	g.newest, g.answered = map[hotline.Party]*provenHead{}, map[hotline.Party]bool{}
+	_, err := os.Stat(g.markPath)
+	if err != nil && !os.IsNotExist(err) {
+		return fmt.Errorf("mark of a restored node: %w", err)
+	}
+	g.Restored, g.waiting = err == nil, err == nil
+	g.Recovery, err = recovery.In(data)
+	return err
+}
+
+// provenHead is a head with the signature of this party's log key.
+type provenHead struct {
+	recovery.Head
+	fits bool // our log extends this head
+}
+
+// MaySign returns nil if this node may sign and write. While the log is replaying after a start,
+// the error has CodeBusy and the caller should retry.
+func (g *Guard) MaySign() error {
+	if g.Recovery.Unfinished() {
+		return hotline.Refuse(hotline.CodeBehind, "%s", g.Recovery.State())
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if err := g.checkHeads(); err != nil {
+		if !g.Current() {
+			return hotline.Refuse(hotline.CodeBusy, "this node is still reading its group's log: ask again in a moment")
+		}
+		return err
+	}
+	if !g.waiting {
+		return nil
+	}
+	silent := g.silentPeers()
+	var nodeless []hotline.Party
+	g.Store.View(func(s *ledger.State) {
+		nodeless = slices.DeleteFunc(slices.Clone(silent), s.KeepsLog)
+	})
+	return waitingError(silent, nodeless)
+}
+
+// waitingError names the parties that a restored node is waiting for. The nodeless ones can never
+// answer, so only a person can end the wait for them.
+func waitingError(silent, nodeless []hotline.Party) error {
+	text := fmt.Sprintf("restored from a backup: nothing is signed before %v have said which head of this log they hold", silent)
+	if len(nodeless) > 0 {
+		text += fmt.Sprintf("; %v have no nodes and cannot say it: if this log gave them nothing after the backup, stop the node and run hotlined restore --confirm-without-peers", nodeless)
+	}
+	return hotline.Refuse(hotline.CodeBehind, "%s", text)
+}
+
+// checkHeads returns an error if this node's log does not extend a proven head. The caller holds
+// g.mu.
+func (g *Guard) checkHeads() error {
+	var generation, size uint64
+	g.Store.View(func(s *ledger.State) { generation, size = s.Generation(), s.Size() })
+	if size == 0 { // the genesis will open the generation that the root key named
+		generation = g.Docs.OwnInFolder().Generation
+	}
+	for _, p := range slices.Sorted(maps.Keys(g.newest)) {
+		h := g.newest[p]
+		switch {
+		case h.fits || generation > h.Generation:
+			continue
+		case generation < h.Generation || size < h.Size:
+			return hotline.Refuse(hotline.CodeBehind,
+				"this log has %d entries of generation %d, but %s holds a signed head of %d entries of generation %d: nothing is signed here",
+				size, generation, p, h.Size, h.Generation)
+		case g.Store.Size() < h.Size:
+			return hotline.Refuse(hotline.CodeBehind,
+				"the ledger files end before the head of %d entries that %s holds: nothing is signed here", h.Size, p)
+		}
+		if root, err := g.Store.RootAt(h.Size); err != nil || !slices.Equal(root[:], h.Root) {
+			return hotline.Refuse(hotline.CodeBehind,
+				"%s holds a signed head of %d entries that does not match this log: nothing is signed here", p, h.Size)
+		}
+		h.fits = true
+	}
+	return nil
+}
+
+// silentPeers lists the parties of the convention that have not said which head they hold. heads.mu
+// is held.
+func (g *Guard) silentPeers() (list []hotline.Party) {
+	conventions := g.Docs.Conventions()
+	for _, m := range conventions[len(conventions)-1].Parties {
+		if m.Party != g.Docs.Party && !g.answered[m.Party] {
+			list = append(list, m.Party)
+		}
+	}
+	return list
+}
+
+// endWaiting lets a restored node sign when each party of the convention has said which head it
+// holds, and this node's log extends all of them.
+func (g *Guard) endWaiting() {
+	if g.Store.Complete() != nil || g.Recovery.Unfinished() {
+		return
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if !g.waiting || len(g.silentPeers()) > 0 || g.checkHeads() != nil {
+		return
+	}
+	if err := os.Remove(g.markPath); err != nil && !os.IsNotExist(err) {
+		g.Log.Error("the mark of a restored node cannot be removed; the next start will ask the peers again",
+			"why", err)
+	}
+	g.waiting = false
+	g.Log.Info("restored node: every peer has answered, none holds a newer head of this log")
+}
+
+// logDelay is how long a node must be unable to sign before that is logged. After a start, hellos
+// arrive while the log is still replaying.
+const logDelay = 5 * time.Second
+
+// LogChanges logs when a node with a complete log has been unable to sign for a while, and when it
+// can sign again. Call it regularly.
+func (g *Guard) LogChanges() {
+	err := g.MaySign()
+	if g.Store.Complete() != nil || hotline.CodeOf(err) == hotline.CodeBusy {
+		err = nil // too early for a message
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	switch {
+	case err == nil:
+		g.since = time.Time{}
+	case g.since.IsZero():
+		g.since = time.Now()
+	}
+	tell := err != nil && time.Since(g.since) >= logDelay
+	if tell == g.logged {
+		return
+	}
+	if g.logged = tell; tell {
+		g.Log.Error("this node must not sign", "why", err)
+		return
+	}
+	g.Log.Info("this node may sign again")
+}
+
+// ClosedEarly returns an error if a peer holds more of the previous generation than our directory
+// closed. That peer refuses the directory, and so every statement of this generation.
+func (g *Guard) ClosedEarly() error {
+	var d *hotline.SignedDirectory
+	g.Store.View(func(s *ledger.State) { d = s.Directory(s.Self()) })
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, p := range slices.Sorted(maps.Keys(g.newest)) {
+		h := g.newest[p]
+		if d != nil && !h.Fits(&d.Directory) {
+			return fmt.Errorf("generation %d was closed at %d entries, but %s holds a signed head of %d and refuses generation %d",
+				h.Generation, d.Closed.Size, p, h.Size, d.Generation)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,209 @@
+package heads
+
+import (
+	"context"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/ops/recovery"
+)
+
+// Hello answers a peer's greeting. It refuses a peer with another convention, since the peer
+// belongs to another network.
+func (g *Guard) Hello(from hotline.Party, _ string, h *link.Hello) *link.Answer {
+	var id hotline.ID
+	g.Store.View(func(s *ledger.State) { id = s.ConventionID() })
+	if id.IsZero() {
+		id = g.Docs.Folder.Conventions[0].ID
+	}
+	if h.Convention != id {
+		return &link.Answer{Code: hotline.CodeConvention, Text: "the peer has another convention"}
+	}
+	g.recordHead(from, h)
+	var held link.Hello
+	g.addPeerHead(from, &held)
+	return &link.Answer{Time: g.Now(), Head: held.Head}
+}
+
+// Greeting returns this node's hello for a new connection. Until the ledger holds documents, the
+// hello names those of the documents folder.
+func (g *Guard) Greeting(ctx context.Context, to hotline.Party) *link.Hello {
+	h := &link.Hello{Nonce: g.nonce, ConventionVersion: uint64(len(g.Docs.Folder.Conventions)),
+		Directory: g.Docs.OwnInFolder().Number}
+	g.Store.View(func(s *ledger.State) {
+		h.Convention = s.ConventionID()
+		if v := len(s.Conventions()); v > 0 {
+			h.ConventionVersion = uint64(v)
+		}
+		if d := s.Directory(s.Self()); d != nil {
+			h.Directory = d.Number
+		}
+	})
+	if h.Convention.IsZero() {
+		h.Convention = g.Docs.Folder.Conventions[0].ID
+	}
+	complete := g.Group.AwaitLog(ctx)
+	sure := g.addPeerHead(to, h)
+	h.Unsure = !complete || !sure
+	return h
+}
+
+// recordHead remembers the head of our log in a peer's hello. It ignores a head without a valid
+// proof, or any peer could stop us from signing.
+func (g *Guard) recordHead(from hotline.Party, hello *link.Hello) {
+	var head *provenHead
+	if hello.Head != nil && (hello.Proof != nil || len(hello.Checkpoint) > 0) {
+		h, err := g.verifyHello(hello)
+		if err != nil {
+			g.Count("bad-head", from)
+			g.Log.Warn("a peer's hello has a head of this log without a valid proof", "peer", from, "why", err)
+			return
+		}
+		head = h
+	}
+	g.mu.Lock()
+	if old := g.newest[from]; head != nil && (old == nil || old.Older(&head.Head)) {
+		g.newest[from] = head
+	}
+	if !hello.Unsure {
+		g.answered[from] = true
+	}
+	g.mu.Unlock()
+	g.endWaiting()
+}
+
+func (g *Guard) verifyHello(hello *link.Hello) (*provenHead, error) {
+	own := g.Docs.Party
+	party, generation, ok := hotline.SplitOrigin(hello.Head.Origin)
+	if !ok || party != own {
+		return nil, hotline.Refuse(hotline.CodeReceipt, "the head is of another party's log")
+	}
+	h := recovery.Head{Generation: generation, Size: hello.Head.Size, Root: hello.Head.Root[:],
+		Checkpoint: hello.Checkpoint}
+	if hello.Proof != nil {
+		h.Receipt, h.Leaf = hello.Proof.Receipt, hello.Proof.Leaf[:]
+	}
+	return &provenHead{Head: h}, h.Verify(own, g.Docs.Folder.Conventions[0].ID, g.Docs.LogKeys())
+}
+
+// addPeerHead puts the newest head of the peer's log that this node can prove into a hello. It
+// returns false if this node knows a newer head without a proof.
+func (g *Guard) addPeerHead(of hotline.Party, h *link.Hello) (sure bool) {
+	var known ledger.Head
+	var cosigned ledger.Cosigned
+	var log []keys.Public
+	var convention hotline.ID
+	g.Store.View(func(s *ledger.State) {
+		if p := s.Pair(of); p != nil {
+			known = p.Head
+		}
+		cosigned, log, convention = s.Cosigned(of), s.LogKeys(of), s.ConventionID()
+	})
+	if g.Store.Complete() != nil {
+		return false
+	}
+	newer := cosigned.Generation > known.Generation || cosigned.Generation == known.Generation &&
+		cosigned.Size > known.Size
+	if newer {
+		generation, c, err := signedCheckpoint(of, cosigned.Note, log)
+		if err == nil {
+			h.Head = &hotline.PeerHead{Origin: tlog.Origin(string(of), generation), Size: c.Size, Root: c.Root}
+			h.Checkpoint = cosigned.Note
+			return true
+		}
+	}
+	if known.Size == 0 {
+		return !newer
+	}
+	raw, leaf, err := g.readEvidence(known.Entry)
+	if err != nil {
+		g.Log.Warn("the newest head of a peer cannot be proven", "peer", of, "entry", known.Entry, "why", err)
+		return false
+	}
+	root, err := verifyHead(raw, leaf, convention, log)
+	if err != nil {
+		return false // the log key has left the remembered directories
+	}
+	h.Head = &hotline.PeerHead{Origin: tlog.Origin(string(of), known.Generation), Size: known.Size, Root: root}
+	h.Proof = &link.HeadProof{Leaf: leaf, Receipt: raw}
+	return !newer
+}
+
+// signedCheckpoint reads a checkpoint of p's log, signed with one of these keys.
+func signedCheckpoint(p hotline.Party, note []byte,
+	log []keys.Public) (generation uint64, c tlog.Checkpoint, err error) {
+	w := hotline.WitnessedHead{Party: p, Checkpoint: note}
+	if generation, c, err = w.Head(); err != nil {
+		return 0, c, err
+	}
+	err = hotline.Refuse(hotline.CodeUnknownKey, "no log key of %s is known", p)
+	for _, key := range log {
+		if _, err = tlog.ParseCheckpoint(note, c.Origin, key); err == nil {
+			return generation, c, nil
+		}
+	}
+	return 0, c, err
+}
+
+func verifyHead(raw []byte, leaf tlog.Hash, convention hotline.ID, log []keys.Public) (root tlog.Hash, err error) {
+	rc, err := hotline.ParseReceipt(raw)
+	if err != nil {
+		return root, err
+	}
+	err = hotline.Refuse(hotline.CodeUnknownKey, "no log key of %s is known", rc.Party)
+	for _, key := range log {
+		if root, err = rc.Verify(leaf, convention, key); err == nil {
+			return root, nil
+		}
+	}
+	return root, err
+}
+
+// evidence reads a peer's tender or receipt from an entry of our log, and rebuilds the leaf of the
+// peer's log that it proves.
+func (g *Guard) readEvidence(entry uint64) (raw []byte, leaf tlog.Hash, err error) {
+	b, err := g.Store.Entry(entry)
+	if err != nil {
+		return nil, leaf, err
+	}
+	_, content, err := hotline.DecodeEntry(b)
+	if err != nil {
+		return nil, leaf, err
+	}
+	switch c := content.(type) {
+	case *hotline.Received:
+		s, err := hotline.ParseSenderEntry(c.Sender)
+		if err != nil {
+			return nil, leaf, err
+		}
+		leaf, err = s.Leaf(c.Statement)
+		return c.Tender, leaf, err
+	case *hotline.Receipted:
+		leaf, err = g.receiversLeaf(c)
+		return c.Receipt, leaf, err
+	}
+	return nil, leaf, hotline.Refuse(hotline.CodeNotFound, "entry %d holds neither tender nor receipt", entry)
+}
+
+// receiversLeaf rebuilds the leaf that a peer's receipt proves.
+func (g *Guard) receiversLeaf(c *hotline.Receipted) (leaf tlog.Hash, err error) {
+	rc, err := hotline.ParseReceipt(c.Receipt)
+	if err != nil {
+		return leaf, err
+	}
+	st, e, content, err := g.Store.Statement(c.Index)
+	if err != nil {
+		return leaf, err
+	}
+	sent, ok := content.(*hotline.Sent)
+	if !ok || rc.Of == nil {
+		return leaf, hotline.Refuse(hotline.CodeReceipt, "entry %d is no own statement", c.Index)
+	}
+	b, err := hotline.ReceivedEntry(rc.Party, st, hotline.MustMarshal(hotline.SenderEntryOf(e, sent)),
+		c.Tender, rc.Time, rc.Of.Salt, "",
+		rc.Of.Marks, rc.Voters)
+	return tlog.LeafHash(b), err
+}

@@ -1,0 +1,64 @@
+package heads
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/ops/recovery"
+)
+
+// AddAnswers adds the peers' answers to a recovery record.
+func (g *Guard) AddAnswers(r *recovery.Record) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for p, h := range g.newest {
+		if old := r.Heads[p]; old == nil || old.Older(&h.Head) {
+			r.Heads[p] = &h.Head
+		}
+		r.Generation = max(r.Generation, h.Generation)
+		if h.Generation == r.Generation && h.Size <= r.Kept() {
+			root, err := g.Store.RootAt(h.Size)
+			r.Diverges = r.Diverges || err == nil && !slices.Equal(root[:], h.Root)
+		}
+	}
+	for p := range g.answered {
+		if _, ok := r.Heads[p]; !ok {
+			r.Heads[p] = nil
+		}
+	}
+	r.Absent = slices.DeleteFunc(r.Absent, func(p hotline.Party) bool { return g.answered[p] })
+}
+
+// LadderLost returns an error while a ladder that was lost with the log has not been set again.
+func (g *Guard) LadderLost() error {
+	r := g.Recovery
+	if r == nil || r.Unfinished() {
+		return nil
+	}
+	var set []recovery.Ladder
+	g.Store.View(func(s *ledger.State) { set = CustomLadders(s) })
+	for _, l := range r.Ladders {
+		if !slices.ContainsFunc(set, func(x recovery.Ladder) bool { return x.Seat == l.Seat }) {
+			return errors.New("the ladder was lost with the log, and only the default one is in force")
+		}
+	}
+	// hotlined recover --no-ladder removes the record.
+	if _, err := os.Stat(filepath.Join(g.data, recovery.File)); err == nil && r.Backup == nil && len(set) == 0 {
+		return errors.New("any ladder was lost with the log, and only the default one is in force")
+	}
+	return nil
+}
+
+// CustomLadders returns the ladders that an authority has set.
+func CustomLadders(s *ledger.State) (list []recovery.Ladder) {
+	for _, seat := range []hotline.Seats{0, hotline.Diplomatic, hotline.Technical} {
+		if l := s.LadderOf(seat); l.Number > 0 && (seat == 0 || l != s.Ladder()) {
+			list = append(list, recovery.Ladder{Seat: seat, Body: hotline.MustMarshal(l)})
+		}
+	}
+	return list
+}

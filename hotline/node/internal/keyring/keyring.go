@@ -1,0 +1,175 @@
+// Package keyring holds a node's private keys, picks the ones in force, and guards their rotation
+// and destruction. It never holds an officer's key.
+package keyring
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/seal"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/ops/ceremony"
+)
+
+// Keyring holds the node's TLS key, and the retired, current and next keys of its group. The
+// directory in the ledger selects among them, so all nodes switch keys at the same entry and
+// without a restart.
+type Keyring struct {
+	TLS   *keys.Private
+	Group *ceremony.Keyring
+	docs  *documents.View
+}
+
+// Load opens the keys in dir.
+func Load(dir string, passphrase []byte, docs *documents.View) (*Keyring, error) {
+	tls, err := keys.Load(filepath.Join(dir, ceremony.TLSKeyFile), keys.PurposeTLS, passphrase)
+	if err != nil {
+		return nil, fmt.Errorf("tls key: %w", err)
+	}
+	return &Keyring{tls, ceremony.OpenKeyring(dir, passphrase), docs}, nil
+}
+
+// AnswerHolds tells the leader whether this node holds the keys.
+func (k *Keyring) AnswerHolds(g group.Keys) *group.Reply {
+	if err := k.Holds(g); err != nil {
+		return &group.Reply{Code: hotline.CodeNotFound, Text: err.Error()}
+	}
+	return &group.Reply{}
+}
+
+// Witnesses reports whether the node cosigns. A node may be set up without witness keys.
+func (k *Keyring) Witnesses() bool { return len(k.Group.IDs(keys.PurposeWitness, false)) > 0 }
+
+// KeysOf returns the ids of the group's keys in a directory.
+func KeysOf(d *hotline.SignedDirectory) group.Keys {
+	return group.Keys{Log: d.Log.ID(), Service: d.Service.ID(), Witness: d.Witness.ID(),
+		WitnessPQ: d.WitnessPQ.ID(), Sealing: d.Sealing.ID()}
+}
+
+// Holds returns an error unless the node can decrypt each of these keys that it needs.
+func (k *Keyring) Holds(g group.Keys) error {
+	type named struct {
+		purpose string
+		id      keys.ID
+	}
+	list := []named{{keys.PurposeLog, g.Log}, {keys.PurposeService, g.Service}, {keys.PurposeSealing, g.Sealing}}
+	if k.Witnesses() {
+		list = append(list, named{keys.PurposeWitness, g.Witness}, named{keys.PurposeWitnessPQ, g.WitnessPQ})
+	}
+	for _, key := range list {
+		if _, err := k.Group.Key(key.purpose, key.id); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// hasFile reports whether a key file claims to hold the key. It decrypts nothing.
+func (k *Keyring) hasFile(purpose string, id keys.ID) bool {
+	return slices.Contains(k.Group.IDs(purpose, false), id) || slices.Contains(k.Group.IDs(purpose, true), id)
+}
+
+// lazySigner looks up its private key only when it signs, and fails then if the node lacks it.
+type lazySigner struct {
+	ring    *ceremony.Keyring
+	purpose string
+	public  keys.Public
+}
+
+// Signer returns a signer for one of the group's keys.
+func (k *Keyring) Signer(purpose string, public keys.Public) keys.Signer {
+	return lazySigner{k.Group, purpose, public}
+}
+
+func (s lazySigner) Public() keys.Public { return s.public }
+
+func (s lazySigner) Sign(msg []byte) ([]byte, error) {
+	key, err := s.ring.Key(s.purpose, s.public.ID())
+	if err != nil {
+		return nil, err
+	}
+	return key.Signing.Sign(msg)
+}
+
+// LogKey returns a signer for the log key in force.
+func (k *Keyring) LogKey() keys.Signer { return k.Signer(keys.PurposeLog, k.docs.Own().Log) }
+
+// ServiceKey returns a signer for the service key in force.
+func (k *Keyring) ServiceKey() keys.Signer {
+	return k.Signer(keys.PurposeService, k.docs.Own().Service)
+}
+
+// TenderKey returns the log key of the directory that an entry names, because its addressees accept
+// no other (SPEC §8.2). If that key is gone it returns the current one, so that a desk can still
+// show the claims.
+func (k *Keyring) TenderKey(directory uint64) keys.Signer {
+	var d *hotline.SignedDirectory
+	k.docs.Store.View(func(s *ledger.State) { d = s.DirectoryNumber(s.Self(), directory) })
+	if d != nil {
+		if key, err := k.Group.Key(keys.PurposeLog, d.Log.ID()); err == nil {
+			return key.Signing
+		}
+	}
+	return k.LogKey()
+}
+
+// openSealed opens a body with any of the group's sealing keys. If the key is gone, it says why.
+func (k *Keyring) openSealed(st *hotline.Statement) (blind [32]byte, body []byte, err error) {
+	if blind, body, err = k.Group.OpenSealed(st); err == nil {
+		return blind, body, nil
+	}
+	readers, _ := seal.Recipients(st.Payload) // err already tells of a malformed payload
+	for _, r := range readers {
+		if r.Party != string(k.docs.Party) {
+			continue
+		}
+		for _, d := range k.docs.OwnInLedger() {
+			if d.Destroys(r.Key) {
+				return blind, nil, hotline.Refuse(hotline.CodeUnreadable,
+					"its sealing key was destroyed, as the root key ordered in directory %d of %s", d.Number, d.Party)
+			}
+		}
+	}
+	return blind, nil, err
+}
+
+// OpenStatement decrypts the sealed body of a statement, and checks that it decodes.
+func (k *Keyring) OpenStatement(st *hotline.Statement) (blind [32]byte, body []byte, err error) {
+	if blind, body, err = k.openSealed(st); err != nil {
+		return blind, nil, err
+	}
+	if _, err = hotline.DecodeBody(st.Header.Kind, body); err != nil {
+		return blind, nil, err
+	}
+	return blind, body, nil
+}
+
+// MissingRetiredKeys describes the keys of earlier directories that this node lacks, or returns "".
+func (k *Keyring) MissingRetiredKeys() string {
+	list := k.docs.OwnInLedger()
+	var missing []string
+	for i, d := range list[:max(len(list)-1, 0)] {
+		newest, later := list[len(list)-1], list[i+1]
+		if d.Sealing == later.Sealing || newest.Destroys(d.Sealing.ID()) {
+			continue // no rotation, or the party has given up what was sealed before it
+		}
+		if !k.hasFile(keys.PurposeSealing, d.Sealing.ID()) {
+			missing = append(missing,
+				fmt.Sprintf("the sealing key of directory %d, so the bodies of that time are unreadable there",
+					d.Number))
+		} else if !k.hasFile(keys.PurposeLog, d.Log.ID()) {
+			missing = append(missing,
+				fmt.Sprintf("the log key of directory %d, so it cannot deliver the statements of that time", d.Number))
+		}
+	}
+	if len(missing) == 0 {
+		return ""
+	}
+	return "the node lacks " + strings.Join(missing, ", and ")
+}

@@ -1,0 +1,212 @@
+// Package membership makes the Raft group follow the list of nodes in our directory, and keeps the
+// nodes in touch while machines are replaced.
+package membership
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/roster"
+	"example.org/hotline/hotline/replica"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/store"
+)
+
+// probeTimeout limits the wait for other nodes of the group.
+const probeTimeout = 3 * time.Second
+
+// Manager changes the group one step at a time until it matches the directory: it adds a new node
+// as a non-voter, promotes it once it has caught up, and removes a node that has left.
+type Manager struct {
+	Self   string // this node's name
+	Docs   *documents.View
+	Store  *store.Store
+	Group  *group.Group
+	Roster *roster.Tracker
+	Line   *link.Line
+	Log    *slog.Logger
+}
+
+// Run works while this node leads. It reconciles the members with the directory, records the
+// voters, and hands over leadership if this node is unfit.
+func (m *Manager) Run(ctx context.Context) {
+	var handed time.Time
+	for sleep.Second(ctx) {
+		if why := m.whyUnfit(); why != "" && time.Since(handed) >= handOverPause {
+			handed = time.Now()
+			m.handOver(ctx, why)
+		}
+		m.reconcile(ctx)
+		if err := m.RecordVoters(ctx); err != nil && ctx.Err() == nil {
+			m.Log.Warn("the voters could not be recorded yet", "why", err)
+		}
+	}
+}
+
+// handOverPause keeps unfit nodes from passing leadership around endlessly.
+const handOverPause = 30 * time.Second
+
+// whyUnfit says why another node should lead, or returns "".
+func (m *Manager) whyUnfit() string {
+	if err := m.Store.Complete(); err != nil {
+		return err.Error()
+	}
+	if m.Group.ClockWrong() {
+		return "this node's clock disagrees with the majority's"
+	}
+	var left bool
+	m.Store.View(func(s *ledger.State) {
+		d := s.Directory(s.Self())
+		left = d != nil && d.Node(m.Self) == nil
+	})
+	if left {
+		return "this node has left the directory, so peers and new nodes turn it away"
+	}
+	return ""
+}
+
+func (m *Manager) handOver(ctx context.Context, why string) {
+	var voters int
+	m.Store.View(func(s *ledger.State) { voters = len(s.Voters()) })
+	if voters < 2 {
+		return // no other node could lead; the status shows the alarm
+	}
+	m.Log.Warn("this node hands over leadership", "why", why)
+	if err := m.Group.TransferLeadership(ctx); err != nil && ctx.Err() == nil {
+		m.Log.Warn("this node could not hand over leadership", "why", err)
+	}
+}
+
+// reconcile makes one change that brings the members closer to the directory.
+func (m *Manager) reconcile(ctx context.Context) {
+	members, err := m.Group.Members()
+	if err != nil {
+		return
+	}
+	var want []hotline.Node
+	m.Store.View(func(s *ledger.State) {
+		if d := s.Directory(s.Self()); d != nil {
+			want = slices.Clone(d.Nodes)
+		}
+	})
+	if len(want) == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, hotline.GroupExchange)
+	defer cancel()
+	if !m.addOrPromote(ctx, members, want) {
+		m.removeDeparted(ctx, members, want)
+	}
+}
+
+// addOrPromote adds a node that is no member, or gives a vote to a member that has caught up. It
+// returns false if neither was possible.
+func (m *Manager) addOrPromote(ctx context.Context, members []replica.Server, want []hotline.Node) bool {
+	for _, w := range want {
+		i := slices.IndexFunc(members, func(x replica.Server) bool { return x.ID == w.Name })
+		switch {
+		case i < 0:
+			// Raft wants a distinct address for each member, but a new node may have that of the
+			// node it replaces. Dialling goes by the roster, so the name will do.
+			err := m.Group.AddNonvoter(ctx, w.Name, w.Name)
+			m.logChange("added without a vote", w.Name, err)
+			return err == nil
+		case !members[i].Voter:
+			// The replica refuses a node that has not caught up. The next round tries again.
+			if err := m.Group.Promote(ctx, w.Name); err == nil {
+				m.logChange("given a vote", w.Name, nil)
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// removeDeparted removes a member that has left the directory, even if a new node has not caught
+// up. A voter stays while fewer than half of the voters are in the directory, or while the others
+// are no quorum.
+func (m *Manager) removeDeparted(ctx context.Context, members []replica.Server, want []hotline.Node) {
+	inDirectory := func(id string) bool {
+		return slices.ContainsFunc(want, func(w hotline.Node) bool { return w.Name == id })
+	}
+	voters, staying := 0, 0
+	for _, x := range members {
+		if x.Voter {
+			voters++
+			if inDirectory(x.ID) {
+				staying++
+			}
+		}
+	}
+	for _, x := range members {
+		if inDirectory(x.ID) {
+			continue
+		}
+		rest := slices.DeleteFunc(slices.Clone(members), func(y replica.Server) bool { return y.ID == x.ID })
+		if !x.Voter || 2*staying >= voters && m.quorumAnswers(ctx, rest) {
+			m.logChange("removed", x.ID, m.Group.Remove(ctx, x.ID))
+			return
+		}
+	}
+}
+
+// quorumAnswers reports whether this node reaches a quorum of the voters among members.
+func (m *Manager) quorumAnswers(ctx context.Context, members []replica.Server) bool {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	defer cancel()
+	voters, answers := 0, make(chan bool, len(members))
+	for _, x := range members {
+		if x.Voter {
+			voters++
+			wg.Go(func() { answers <- x.ID == m.Self || m.Group.Answers(ctx, x.ID) == nil })
+		}
+	}
+	reached := 0
+	for range voters {
+		if <-answers {
+			reached++
+		}
+		if 2*reached > voters {
+			return true
+		}
+	}
+	return false
+}
+
+// RecordVoters writes the voters to the ledger after a change, because receipts state their number.
+func (m *Manager) RecordVoters(ctx context.Context) error {
+	list, err := m.Group.Members()
+	if err != nil {
+		return err
+	}
+	var voters, known []string
+	for _, x := range list {
+		if x.Voter {
+			voters = append(voters, x.ID)
+		}
+	}
+	slices.Sort(voters)
+	m.Store.View(func(s *ledger.State) { known = s.Voters() })
+	if slices.Equal(voters, known) || len(voters) == 0 {
+		return nil
+	}
+	return m.Group.Ensure(ctx, &ledger.Command{Type: ledger.Members, Voters: voters})
+}
+
+func (m *Manager) logChange(what, name string, err error) {
+	if err != nil {
+		m.Log.Warn("member of the group could not be "+what, "member", name, "why", err)
+		return
+	}
+	m.Log.Info("member of the group was "+what, "member", name)
+}

@@ -1,0 +1,178 @@
+package roster
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/endpoint"
+	"example.org/hotline/hotline/replica"
+	"example.org/hotline/hotline/sleep"
+)
+
+// Tracker holds the roster in force, and replaces it when the documents change.
+type Tracker struct {
+	Docs  *documents.View
+	Cache *documents.Cache
+	// Restored is set if the node started from a backup.
+	Restored bool
+	// Changed is called after each change. It must not block.
+	Changed func()
+
+	current atomic.Pointer[Roster]
+
+	// held during a rebuild, so that an older roster never replaces a newer one
+	mu     sync.Mutex
+	listed *Roster        // the current roster without the guests
+	guests []hotline.Node // nodes of our group that the documents in force do not list
+}
+
+// Start puts the roster of the documents folder in force.
+func (t *Tracker) Start() {
+	r := New(t.Docs.Party, documents.NewestInFolder(t.Docs.Folder))
+	r.suspend(t.Cache.SuspendedUnder(0, nil))
+	t.set(r)
+}
+
+// Get returns the roster in force.
+func (t *Tracker) Get() *Roster { return t.current.Load() }
+
+// set puts r in force, with the guests added.
+func (t *Tracker) set(r *Roster) {
+	t.listed = r
+	if len(t.guests) > 0 {
+		with := *r
+		with.Nodes, with.callers = maps.Clone(r.Nodes), maps.Clone(r.callers)
+		with.callers[replica.ALPN] = maps.Clone(r.callers[replica.ALPN])
+		with.overrideNodes(t.guests)
+		r = &with
+	}
+	t.current.Store(r)
+}
+
+// SetGuests admits nodes to the group's protocol although the documents in force do not list them.
+func (t *Tracker) SetGuests(guests []hotline.Node) {
+	t.mu.Lock()
+	same := slices.Equal(guests, t.guests)
+	if !same {
+		t.guests = guests
+		t.set(t.listed)
+	}
+	t.mu.Unlock()
+	if !same {
+		t.Changed()
+	}
+}
+
+// Update follows a change of the ledger's documents. It runs inside Apply and Restore, so it must
+// not block.
+func (t *Tracker) Update() {
+	t.Cache.MarkChanged()
+	if t.rebuild() {
+		t.Changed()
+	}
+}
+
+// Owner implements endpoint.Roster.
+func (t *Tracker) Owner(alpn string, key keys.Public) (endpoint.Caller, bool) {
+	c, ok := t.Get().callers[alpn][key.ID()]
+	return c, ok
+}
+
+// Member implements endpoint.Roster.
+func (t *Tracker) Member(name string) (hotline.Node, bool) {
+	n, ok := t.Get().Nodes[name]
+	return n, ok
+}
+
+// HasNode implements endpoint.Roster.
+func (t *Tracker) HasNode(match func(hotline.Node) bool) bool {
+	r := t.Get()
+	for _, n := range r.Nodes {
+		if match(n) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(r.Peers, func(p link.Peer) bool { return slices.ContainsFunc(p.Nodes, match) })
+}
+
+// closedLines returns the parties to which we have no line at t (SPEC §5.1 rule 11): those that
+// have left, or all of them once we have left.
+func closedLines(s *ledger.State, t hotline.Time) (closed []hotline.Party) {
+	gone := s.LineClosed(s.Self(), t)
+	for _, c := range s.Conventions() {
+		for _, m := range c.Parties {
+			if m.Party != s.Self() && !slices.Contains(closed, m.Party) && (gone || s.LineClosed(m.Party, t)) {
+				closed = append(closed, m.Party)
+			}
+		}
+	}
+	return closed
+}
+
+// Run updates the roster when the overlap of a party that has left ends. No document announces that
+// moment, so Run polls the clock.
+func (t *Tracker) Run(ctx context.Context) {
+	for ; ctx.Err() == nil; sleep.Second(ctx) {
+		var closed []hotline.Party
+		t.Docs.Store.View(func(s *ledger.State) { closed = closedLines(s, t.Docs.Now()) })
+		if !slices.Equal(closed, t.Get().closed) {
+			t.Update()
+		}
+	}
+}
+
+// rebuild builds a roster from the ledger. It returns false while the ledger has no directory of
+// ours, so that the roster from the folder stays in force.
+func (t *Tracker) rebuild() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	var list []*hotline.SignedDirectory
+	var closed []hotline.Party
+	var suspended []string
+	var number, generation uint64 // of our directory; 0: none
+	t.Docs.Store.View(func(s *ledger.State) {
+		list, generation, closed = documents.NewestInLedger(s), s.Generation(), closedLines(s, t.Docs.Now())
+		if d := s.Directory(s.Self()); d != nil {
+			number, suspended = d.Number, t.Cache.SuspendedUnder(d.Number, s.Suspensions())
+		}
+	})
+	if number == 0 {
+		return false
+	}
+	// For parties without a directory in the ledger, the documents folder counts.
+	have := map[hotline.Party]bool{}
+	for _, d := range list {
+		have[d.Party] = true
+	}
+	for _, d := range documents.NewestInFolder(t.Docs.Folder) {
+		// A restored log accepts nothing until its peers answer, so their new addresses can only
+		// come from the folder.
+		older := func(x *hotline.SignedDirectory) bool { return x.Party == d.Party && x.Number < d.Number }
+		if i := slices.IndexFunc(list, older); i >= 0 && t.Restored &&
+			d.Party != t.Docs.Party {
+			list[i] = d
+		}
+		if !have[d.Party] {
+			list = append(list, d)
+		}
+	}
+	list = slices.DeleteFunc(list, func(d *hotline.SignedDirectory) bool { return slices.Contains(closed, d.Party) })
+	r := New(t.Docs.Party, list)
+	r.closed = closed
+	r.suspend(suspended)
+	// If all nodes of a group have moved, they find each other only at the new addresses. The
+	// ledger takes the new directory only after they have a leader.
+	if d := t.Docs.OwnInFolder(); d.Number > number && d.Generation == generation {
+		r.overrideNodes(d.Nodes)
+	}
+	t.set(r)
+	return true
+}
