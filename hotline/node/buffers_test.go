@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: all warnings of the QUIC library about a socket go to the node's log. The library prints
-// one warning in a process, so this test has a process of its own.
+// Promise: quic-go prints no warning of its own about a socket. It warns only once per process, so
+// the test runs in a child process.
 func TestQUICPrintsNothing(t *testing.T) {
 	const child = "HOTLINE_TEST_CHILD"
 	if os.Getenv(child) != "" {

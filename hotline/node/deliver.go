@@ -43,7 +43,8 @@ type senders struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
-	full atomic.Bool // an outbox had no room: its statement is added again with the open asks
+	// an outbox overflowed, so the leader loop must add the pending statements again
+	full atomic.Bool
 
 	mu     sync.Mutex
 	closed bool
@@ -55,16 +56,16 @@ type sender struct {
 	pool             *senders
 	peer             hotline.Party
 	wake             chan struct{}
-	documentsChanged chan struct{} // documents may have to be offered
+	documentsChanged chan struct{} // wakes offerDocuments
 
 	redelivery redelivery
 
 	mu               sync.Mutex
 	outbox           *link.Outbox
-	sendingDocuments bool // documents are being sent that the peer needs
+	sendingDocuments bool // sendNeededDocuments is running
 	documentsSent    time.Time
 
-	// documents that the peer has taken in this term; only offerDocuments uses the map
+	// hashes of the documents that the peer accepted in this term; used by offerDocuments only
 	accepted map[[32]byte]bool
 }
 
@@ -76,7 +77,7 @@ func (dl *deliverer) startTerm(ctx context.Context) *senders {
 	return s
 }
 
-// stop ends all senders and waits for them.
+// stop cancels all senders and waits for their goroutines.
 func (s *senders) stop() {
 	s.current.Store(nil)
 	s.mu.Lock() // prevents wg.Go after Wait
@@ -86,7 +87,8 @@ func (s *senders) stop() {
 	s.wg.Wait()
 }
 
-// senderFor returns the sender for a peer, or nil after the end of the term.
+// senderFor returns the sender for a peer, starting it on first use. After stop it starts none and
+// may return nil.
 func (s *senders) senderFor(p hotline.Party) *sender {
 	terms, paths := s.termsAndPaths(p)
 	s.mu.Lock()
@@ -146,7 +148,8 @@ func (s *senders) settle(e *ledger.Effect) {
 	}
 }
 
-// published applies new terms and paths, and offers new documents to all peers.
+// published reconfigures the senders after a new convention or directory, and offers the new
+// documents to all peers.
 func (s *senders) published() {
 	for _, p := range s.peers() {
 		x := s.senderFor(p.Party)
@@ -171,8 +174,8 @@ func notify(c chan<- struct{}) {
 	}
 }
 
-// lineTurn returns the number, counted from 1, that chooses the peer's node for a line test. The
-// tests of one party are two intervals apart.
+// lineTurn returns a counter, starting at 1, that rotates line tests over the peer's nodes. The two
+// parties take turns, so our tests are two intervals apart.
 func (dl *deliverer) lineTurn(at hotline.Time) (turn uint64) {
 	dl.store.View(func(s *ledger.State) {
 		if c := s.Convention(at); c != nil && c.Terms.LineTest > 0 {
@@ -191,7 +194,7 @@ func (x *sender) run() {
 		x.mu.Lock()
 		at, ok := x.outbox.Wake(now)
 		x.mu.Unlock()
-		wait := sleep.ToSecond() // a clock jump is noticed
+		wait := sleep.ToSecond() // wake at least once a second to notice clock jumps
 		if ok {
 			wait = min(max(time.Duration(at-x.now())*time.Millisecond, time.Millisecond), wait)
 		}
@@ -205,19 +208,19 @@ func (x *sender) run() {
 	}
 }
 
-// startAttempts starts the attempts that are due. Both run and each caller that adds a statement
-// call launch, so a new statement does not wait for run.
+// startAttempts starts the delivery attempts that are due. senders.add calls it too, so a new
+// statement need not wait for run to wake up.
 func (x *sender) startAttempts() {
 	x.mu.Lock()
 	list := x.outbox.Next(x.now())
 	x.mu.Unlock()
 	for _, a := range list {
-		// the outbox bounds the attempts under way
+		// The outbox limits the number of concurrent attempts.
 		x.pool.wg.Go(func() { hotline.Deep(); x.attempt(a) })
 	}
 }
 
-// attempt offers one statement on one path.
+// attempt sends one statement to one node of the peer, and reports the outcome to the outbox.
 func (x *sender) attempt(a link.Attempt) {
 	out, leader := x.offer(a)
 	x.recordLineTest(a, out)
@@ -231,8 +234,8 @@ func (x *sender) attempt(a link.Attempt) {
 	notify(x.wake)
 }
 
-// offer returns the outcome of an attempt, and the name of the peer's leader if the answer holds
-// one.
+// offer sends a statement and handles the answer. It returns the outcome, and the name of the
+// peer's leader if the answer gives it.
 func (x *sender) offer(a link.Attempt) (out link.Outcome, leader string) {
 	p, err := x.prover.signTender(a.Index)
 	if err != nil {
@@ -250,7 +253,7 @@ func (x *sender) offer(a link.Attempt) (out link.Outcome, leader string) {
 		return x.commitReceipt(a, p, answer.Receipt), leader
 	case link.Needed:
 		if !x.sendNeededDocuments(x.pool.ctx, a.Path, answer.Need) {
-			out = link.Busy // the next try follows when the documents have arrived
+			out = link.Busy // retry once the documents have arrived
 		}
 	case link.Refused:
 		x.log.Warn("peer refuses a statement", "peer", x.peer, "id", a.ID.Short(), "code", answer.Code,
@@ -260,14 +263,15 @@ func (x *sender) offer(a link.Attempt) (out link.Outcome, leader string) {
 	return out, leader
 }
 
-// recordLineTest notes whether a node of the peer took a line test.
+// recordLineTest counts the outcome of an attempt for the peer's node, if the statement is a line
+// test.
 func (x *sender) recordLineTest(a link.Attempt, out link.Outcome) {
 	if a.Turn == 0 {
 		return
 	}
 	name := ""
 	if nodes := x.nodesOf(x.peer); a.Path < len(nodes) {
-		// otherwise the node has just left the directory
+		// The check fails only if the node has just left the directory.
 		name = nodes[a.Path].Name
 	}
 	x.lineTests.WithLabelValues(string(x.peer), name, outcomeName(out)).Inc()
@@ -309,7 +313,8 @@ func outcomeName(o link.Outcome) string {
 	return names[o]
 }
 
-// pathChanged tells a peer's sender that a path has opened or failed.
+// pathChanged tells a peer's sender that the connection to one of the peer's nodes came up or went
+// down.
 func (dl *deliverer) pathChanged(to hotline.Party, path int, up bool) {
 	s := dl.current.Load()
 	if s == nil {

@@ -12,12 +12,12 @@ import (
 	"example.org/hotline/hotline/node/internal/documents"
 )
 
-// documentsInterval is the shortest time between two answers to the needs of one peer.
+// documentsInterval is the minimum time between two batches of documents that a peer has asked for.
 const documentsInterval = 2 * time.Second
 
-// sendNeededDocuments sends the documents that the peer lacks. It returns false during another
-// feed, and for documentsInterval after its end: a peer that always needs all documents gets them
-// at this pace, not with each statement.
+// sendNeededDocuments sends the documents that the peer says it lacks. It sends nothing and returns
+// false while another call is running and for documentsInterval afterwards, so a peer cannot demand
+// all documents with every statement.
 func (x *sender) sendNeededDocuments(ctx context.Context, path int, need *link.Need) bool {
 	x.mu.Lock()
 	due := !x.sendingDocuments && time.Since(x.documentsSent) >= documentsInterval
@@ -49,11 +49,11 @@ func failureText(a *link.Answer, err error) string {
 	return fmt.Sprintf("%s: %s", a.Code, a.Text)
 }
 
-// offerRetry is the pause before a refused document is offered again.
+// offerRetry is the delay before a refused document is offered again.
 const offerRetry = 30 * time.Second
 
-// offerDocuments offers documents until the peer has taken them from this leader. A new document or
-// an open path starts the next try at once.
+// offerDocuments keeps offering our current documents until the peer has accepted them in this
+// term. A new document or connection triggers an attempt at once.
 func (x *sender) offerDocuments() {
 	retry := time.NewTicker(offerRetry)
 	defer retry.Stop()
@@ -71,15 +71,15 @@ func (x *sender) offerDocuments() {
 			}
 			taken, err := x.offerDocument(raw)
 			if err != nil {
-				break // the peer does not answer: the other documents wait too
+				break // the peer is unreachable, so skip the other documents too
 			}
 			x.accepted[id] = taken
 		}
 	}
 }
 
-// documentsFor returns the documents for a peer (SPEC §5.4): the newest version of the convention,
-// the newest own directory, and the newest directory of each third party.
+// documentsFor returns the documents to offer a peer (SPEC §5.4): the newest convention, our newest
+// directory, and the newest directory of each third party.
 func (dl *deliverer) documentsFor(peer hotline.Party) (list [][]byte) {
 	dl.store.View(func(s *ledger.State) {
 		versions := s.Conventions()
@@ -97,8 +97,8 @@ func (dl *deliverer) documentsFor(peer hotline.Party) (list [][]byte) {
 	return list
 }
 
-// offerDocument reports whether the peer has taken a document. A peer that lacks an earlier
-// document says so, and gets it. An error means that the peer did not answer.
+// offerDocument sends a document and reports whether the peer accepted it. If the peer lacks
+// earlier documents, it sends those. An error means that the peer did not answer.
 func (x *sender) offerDocument(raw []byte) (taken bool, err error) {
 	a, path, err := x.line.AskAny(x.pool.ctx, x.peer, 0, false, &link.Question{Document: raw})
 	if err != nil {

@@ -8,8 +8,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: only the receipt of the party itself settles a delivery to the party. Another party
-// cannot hand the receipt in.
+// Promise: only the addressee's own receipt completes a delivery. A third party's receipt does not.
 func TestReceiptOfAnotherPartySettlesNothing(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline/node"
 )
 
-// Promise: a node without its socket stops with the reason. Otherwise its deadlines would run on
-// while it is deaf to its group, its peers and its officers.
+// Promise: a node whose socket fails stops and gives the reason. Otherwise its deadlines would keep
+// running while its group, peers and officers cannot reach it.
 func TestNodeWithoutItsSocketStops(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

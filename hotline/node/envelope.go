@@ -26,11 +26,11 @@ type envelopes struct {
 	log      *slog.Logger
 	now      func() hotline.Time
 	group    *group.Group
-	unseal   func(use func(*keys.SealingPrivate) error) error // lends our current sealing key
+	unseal   func(use func(*keys.SealingPrivate) error) error // calls use with our sealing key
 }
 
-// export sends the statements that wait for a party's receipt, the most urgent first, each with
-// its envelope.
+// export answers an officer's request for outgoing envelopes. It sends the statements that await a
+// party's receipt, most urgent first, each with its envelope.
 func (ev *envelopes) export(ctx context.Context, who *desk.Officer, r *desk.OutgoingRequest,
 	send func(*desk.Reply) error) error {
 	list, err := ev.Pending(r.To)
@@ -58,8 +58,8 @@ func (ev *envelopes) export(ctx context.Context, who *desk.Officer, r *desk.Outg
 	return nil
 }
 
-// RecordHandover records that an envelope for a party without a log has left. A party with a log
-// proves the arrival itself.
+// RecordHandover logs that an envelope has left for a party without a log. It does nothing for a
+// party with a log, whose receipt proves the arrival.
 func (ev *envelopes) RecordHandover(ctx context.Context, to hotline.Party, o *ledger.Sent, by string) error {
 	waits := false
 	ev.store.View(func(s *ledger.State) {
@@ -71,7 +71,7 @@ func (ev *envelopes) RecordHandover(ctx context.Context, to hotline.Party, o *le
 	handed := &hotline.Handed{Statement: o.ID, Index: o.Index, To: to, By: by}
 	t := ev.group.Commit(ctx, &ledger.Command{Type: ledger.Hand, Handed: handed})
 	if t.Code == hotline.CodeDuplicate {
-		// another envelope with the same statement left at this moment
+		// A concurrent call has already recorded the handover.
 		return nil
 	}
 	return t.Err()
@@ -81,8 +81,8 @@ func envelopeItem(o *ledger.Sent) desk.EnvelopeItem {
 	return desk.EnvelopeItem{ID: o.ID, Kind: o.Kind, Status: o.Status, Precedence: o.Precedence}
 }
 
-// Pending returns the statement that the request names, or all that wait for the party's receipt
-// and may travel in an envelope.
+// Pending returns the statements that await a party's receipt and may travel in an envelope, most
+// urgent first.
 func (ev *envelopes) Pending(to hotline.Party) (list []ledger.Sent, err error) {
 	known := false
 	ev.store.View(func(s *ledger.State) {
@@ -100,8 +100,8 @@ func (ev *envelopes) Pending(to hotline.Party) (list []ledger.Sent, err error) {
 	return list, nil
 }
 
-// findSent returns the own statement with an id that begins with these digits. The statement must
-// be addressed to party to.
+// findSent returns our statement whose id starts with these digits. It must be addressed to the
+// given party.
 func (ev *envelopes) findSent(to hotline.Party, digits string) (o ledger.Sent, err error) {
 	i, err := logscan.Find(ev.store, digits)
 	if err != nil {
@@ -119,8 +119,8 @@ func (ev *envelopes) findSent(to hotline.Party, digits string) (o ledger.Sent, e
 	return ledger.Sent{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence, Index: i, Time: e.Time}, nil
 }
 
-// Seal seals the own statement at entry i to a party, with or without the documents that the
-// entry names.
+// Seal encrypts our statement at entry i for a party. If documents is set, the envelope includes
+// the convention and directory that the entry refers to.
 func (ev *envelopes) Seal(to hotline.Party, i uint64, documents bool) ([]byte, error) {
 	p, err := ev.prover.signTender(i)
 	if err != nil {
@@ -152,8 +152,8 @@ func (ev *envelopes) Seal(to hotline.Party, i uint64, documents bool) ([]byte, e
 	return hotline.SealEnvelope(head, content, directory.Sealing)
 }
 
-// Import takes the documents and the content of an envelope that an officer or a gateway has
-// brought. by is the name of the officer or of this node.
+// Import commits the documents, receipts and statement in an envelope. by names the officer who
+// brought it, or this node if the gateway did.
 func (ev *envelopes) Import(ctx context.Context, by string, raw []byte) (*desk.IncomingView, error) {
 	from, c, err := ev.open(raw)
 	if err != nil {
@@ -173,8 +173,8 @@ func (ev *envelopes) Import(ctx context.Context, by string, raw []byte) (*desk.I
 	return v, err
 }
 
-// importUnlogged gives the statement of a party without a log to the group. An error means that the
-// log does not hold the statement.
+// importUnlogged commits a statement from a party that keeps no log. An error means that the
+// statement is not in our log.
 func (ev *envelopes) importUnlogged(ctx context.Context, by string, raw []byte) (*desk.EnvelopeItem, error) {
 	c := &ledger.Command{Type: ledger.Bring, Statement: raw, By: by}
 	st, err := c.ParseStatement()
@@ -191,7 +191,7 @@ func (ev *envelopes) importUnlogged(ctx context.Context, by string, raw []byte) 
 		Known: t.Existing}, t.Err()
 }
 
-// open returns the sender and the content of an envelope for this party.
+// open decrypts an envelope addressed to us, and returns its claimed sender and its content.
 func (ev *envelopes) open(raw []byte) (from hotline.Party, c *hotline.EnvelopeContent, err error) {
 	e, err := hotline.ParseEnvelope(raw)
 	if err == nil {
@@ -207,7 +207,8 @@ func (ev *envelopes) open(raw []byte) (from hotline.Party, c *hotline.EnvelopeCo
 	return e.Head.From, c, err
 }
 
-// checkHead refuses an envelope of another convention, to another party, or from no party.
+// checkHead refuses an envelope unless it belongs to our convention, is addressed to us, and claims
+// to be from another member.
 func (ev *envelopes) checkHead(h *hotline.EnvelopeHead) (err error) {
 	ev.store.View(func(s *ledger.State) {
 		member := func(c *hotline.SignedConvention) bool { return c.Member(h.From) != nil }
@@ -226,8 +227,8 @@ func (ev *envelopes) checkHead(h *hotline.EnvelopeHead) (err error) {
 	return err
 }
 
-// importDocuments gives the group the documents that it lacks. A refused document ends nothing: the
-// delivery is judged without it.
+// importDocuments commits the documents that the ledger lacks. A refused document is only logged;
+// the statement is then checked without it.
 func (ev *envelopes) importDocuments(ctx context.Context, from hotline.Party, list [][]byte) {
 	for _, raw := range list {
 		st, err := hotline.Parse(raw)
@@ -244,8 +245,8 @@ func (ev *envelopes) importDocuments(ctx context.Context, from hotline.Party, li
 	}
 }
 
-// importDelivery gives a delivery to the group. An error means that the log does not hold the
-// statement.
+// importDelivery commits a peer's statement and returns the receipt. An error means that the
+// statement is not in our log.
 func (ev *envelopes) importDelivery(ctx context.Context, from hotline.Party,
 	d *hotline.Delivery) (*desk.EnvelopeItem, []byte, error) {
 	st, err := hotline.Parse(d.Statement)
@@ -275,11 +276,11 @@ func missingDocumentsError(from hotline.Party, have *link.Need) error {
 		have.Directory, from, have.Convention)
 }
 
-// loggedAsRejected reports whether the log holds the statement with this code.
+// loggedAsRejected reports whether the log holds the statement, rejected with this code.
 func (ev *envelopes) loggedAsRejected(ctx context.Context, id hotline.ID, code hotline.Code) bool {
 	wait, cancel := context.WithTimeout(ctx, desks.ReadTimeout)
 	defer cancel()
-	// a node that is behind finds nothing, and the same envelope may come again
+	// If this fails we find nothing, which is safe: the envelope can be imported again.
 	_ = ev.group.CatchUp(wait)
 	i, ok, _ := ev.store.Find(id)
 	if !ok {
@@ -289,7 +290,8 @@ func (ev *envelopes) loggedAsRejected(ctx context.Context, id hotline.ID, code h
 	return err == nil && rec.Code == code
 }
 
-// importReceipt gives a peer's receipt to the group.
+// importReceipt commits a peer's receipt for one of our statements. A failure is reported in the
+// item's Code and Text.
 func (ev *envelopes) importReceipt(ctx context.Context, raw []byte) (item desk.EnvelopeItem) {
 	refuse := func(err error) desk.EnvelopeItem {
 		t := group.Refusal(err)

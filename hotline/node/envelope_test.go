@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// envelopes returns the answers to a request for envelopes.
+// envelopes asks the party's node for outgoing envelopes and returns the replies.
 func (p *party) envelopes(t *testing.T, r desk.OutgoingRequest) (list []desk.OutgoingView) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), deadline)
@@ -25,7 +25,7 @@ func (p *party) envelopes(t *testing.T, r desk.OutgoingRequest) (list []desk.Out
 	return list
 }
 
-// take hands an envelope in.
+// take imports an envelope through an officer's desk.
 func (p *party) take(t *testing.T, envelope []byte) (*desk.IncomingView, error) {
 	t.Helper()
 	re, err := p.ask(t, 0, &desk.Request{Incoming: &desk.IncomingRequest{Envelope: envelope}})
@@ -45,14 +45,14 @@ func (p *party) receiptsTo(t *testing.T, to *party, receipts [][]byte) []hotline
 	return files
 }
 
-// Promise: forty envelopes in any order, some twice and one damaged, bring thirty-nine statements,
-// each once. Their receipts come back by envelope and end the deliveries. The damaged one's
+// Promise: of forty envelopes in any order, some duplicated and one damaged, thirty-nine statements
+// arrive exactly once. Their receipts return by envelope and complete the deliveries. The last
 // statement arrives when the line is back.
 func TestEnvelopesCarryWhatNoLineCarries(t *testing.T) {
 	t.Parallel()
 	const all = 40
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	open := new(atomic.Int64) // 0: no datagram passes
+	open := new(atomic.Int64) // largest datagram that passes; 0 blocks all
 	w.startBehind(open)
 	w.ready()
 	a, b := w.parties["XA"], w.parties["XB"]
@@ -129,8 +129,8 @@ func TestEnvelopesCarryWhatNoLineCarries(t *testing.T) {
 	}
 }
 
-// Promise: an envelope that an officer hands in brings the directory under which its statement was
-// logged. A peer cannot pass the bound on its documents with envelopes.
+// Promise: an envelope that an officer imports includes the directory under which its statement was
+// logged. A peer cannot use envelopes to bypass the rate limit on documents.
 func TestEnvelopeBringsItsDocuments(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
@@ -159,8 +159,8 @@ func TestEnvelopeBringsItsDocuments(t *testing.T) {
 	}
 }
 
-// Promise: a verified statement that XB cannot accept is rejected by a signature that an envelope
-// brings back, as on the line. A delivery without proof is refused, and leaves no trace in the log.
+// Promise: as over a line, an authentic statement that XB cannot accept gets a signed rejection,
+// here by envelope. A delivery without proof is refused and leaves no trace in the log.
 func TestStatementInAnEnvelopeIsJudgedAsOnTheLine(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

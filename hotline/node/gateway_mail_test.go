@@ -15,7 +15,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// mailServer takes mails on loopback until the test ends, and refuses the addresses with a part.
+// mailServer runs an SMTP server on loopback until the test ends. It rejects recipients whose
+// address contains refused.
 func mailServer(t *testing.T, refused string) (addr string) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -46,7 +47,7 @@ func takeMails(c *textproto.Conn, refused string) {
 		case strings.HasPrefix(line, "RCPT") && strings.Contains(line, refused):
 			err = c.PrintfLine("550 no such mailbox")
 		case line == "DATA":
-			_ = c.PrintfLine("354 go on") // a failure shows in the next answer
+			_ = c.PrintfLine("354 go on") // a write error surfaces in the next reply
 			_, _ = c.ReadDotBytes()
 			fallthrough
 		default:
@@ -55,8 +56,8 @@ func takeMails(c *textproto.Conn, refused string) {
 	}
 }
 
-// Promise: envelopes for one party leave by mail although the mail server refuses the address of
-// another party, and although other files fill the directory.
+// Promise: one party's envelopes are mailed even if the mail server rejects another party's address
+// and the directory "out" is full.
 func TestOneRefusedAddressKeepsNoMailBack(t *testing.T) {
 	t.Parallel()
 	w, list := newParties(t, []hotline.Party{"XA", "XD", "XE"})

@@ -24,7 +24,7 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// mailbox is a node of XA that takes the answers of XD, a party without a log, from a Maildir.
+// mailbox is a node of XA that imports replies from XD, a party without a log, out of a Maildir.
 type mailbox struct {
 	*side
 	a, d  *party
@@ -57,7 +57,7 @@ func (m *mailbox) restart() {
 	}
 }
 
-// alarms lets the gateway look now and after the time that a file gets to arrive.
+// alarms polls the gateway now and again after the grace period, and returns its alarms.
 func (m *mailbox) alarms() string {
 	m.look(m.t.Context())
 	m.later.Add(int64(61 * time.Second))
@@ -128,8 +128,8 @@ func TestMailsThatNeedAPerson(t *testing.T) {
 	}
 }
 
-// Promise: an acknowledgement is taken whatever a person's mail program has done to its mail
-// through a real IMAP server, and the person sees which mails are left.
+// Promise: an acknowledgement is imported whatever a person's mail program has done to the mail
+// through a real IMAP server, and the person sees which mails still need attention.
 func TestGatewaySharesItsMaildirWithDovecot(t *testing.T) {
 	t.Parallel()
 	maildir, imap := startDovecot(t)

@@ -20,7 +20,7 @@ import (
 type side struct {
 	t    *testing.T
 	dir  string
-	look func(context.Context) []string // returns the alarms
+	look func(context.Context) []string // polls the gateway and returns its alarms
 }
 
 func (p *party) gateway(t *testing.T) *side {
@@ -42,8 +42,7 @@ func (s *side) files(part string) []string {
 	return list
 }
 
-// carry moves all envelopes from one side to the other, lets that side look, and returns their
-// number.
+// carry moves all outgoing envelopes to the other side, polls that side, and returns their number.
 func (s *side) carry(to *side) int {
 	s.t.Helper()
 	files := s.files("out")
@@ -63,7 +62,7 @@ func (s *side) put(part, name string, content []byte) {
 	}
 }
 
-// enclose returns an envelope for this party with a delivery of XB.
+// enclose seals a delivery from XB in an envelope for this party.
 func (p *party) enclose(t *testing.T, d *hotlinetest.Delivery) []byte {
 	t.Helper()
 	raw, err := hotline.SealEnvelope(hotline.EnvelopeHead{From: "XB", To: p.Code, Convention: p.Convention.ID,
@@ -76,13 +75,13 @@ func (p *party) enclose(t *testing.T, d *hotlinetest.Delivery) []byte {
 	return raw
 }
 
-// Promise: through two one-way directories a statement, its acknowledgement and both receipts pass
-// without a person's help. Each envelope is written once, also if the gateway left no room
-// meanwhile, and removed when the ledger has its content.
+// Promise: a statement, its acknowledgement and both receipts cross two one-way directories without
+// human help. Each envelope is written once, even if the directory was full for a while, and
+// deleted when the ledger has its content.
 func TestGatewayExchangesEnvelopes(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	w.startBehind(new(atomic.Int64)) // no datagram passes
+	w.startBehind(new(atomic.Int64)) // blocks all datagrams
 	w.ready()
 	a, b := w.parties["XA"], w.parties["XB"]
 	atA, atB := a.gateway(t), b.gateway(t)
@@ -135,9 +134,9 @@ func TestGatewayExchangesEnvelopes(t *testing.T) {
 	}
 }
 
-// Promise: a file that is still arriving raises no alarm. A thousand files that cannot be taken
-// stay in their places, and the status says why. The files beside them are taken at once, and each
-// file itself as soon as it is whole.
+// Promise: a file that is still arriving raises no alarm. A thousand bad files stay where they are,
+// and the status says why. Other files are imported at once, and a truncated file as soon as it is
+// complete.
 func TestGatewayLeavesBadFiles(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -187,8 +186,7 @@ func TestGatewayLeavesBadFiles(t *testing.T) {
 	taken(half)
 }
 
-// Promise: neither files that cannot be taken yet, nor receipts that the gateway leaves lying, keep
-// a new envelope waiting.
+// Promise: neither incomplete files nor uncollected receipts delay the import of a new envelope.
 func TestGatewayTakesNewEnvelopes(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// firstPacket is a socket that keeps the first datagram that is sent over it, and receives
-// nothing.
+// firstPacket is a socket that captures the first datagram written to it and never receives
+// anything.
 type firstPacket struct {
 	first chan []byte
 	done  chan struct{}
@@ -46,7 +46,7 @@ func (s *firstPacket) Close() error {
 	return nil
 }
 
-// beginning returns the first datagram of a connection that will never go on.
+// beginning returns the first datagram of a QUIC handshake that is then abandoned.
 func beginning(t *testing.T, p *party) []byte {
 	t.Helper()
 	cert, err := p.Officer("O1").Certificate()
@@ -65,12 +65,12 @@ func beginning(t *testing.T, p *party) []byte {
 	b := <-s.first
 	cancel()
 	<-ended
-	_ = s.Close() // ends the reading for which the transport waits
+	_ = s.Close() // unblocks the read that Transport.Close waits for
 	_ = tr.Close()
 	return b
 }
 
-// held returns the memory of this process that is in use.
+// held returns the bytes of heap and stack in use after a garbage collection.
 func held() uint64 {
 	runtime.GC()
 	var m runtime.MemStats
@@ -78,8 +78,7 @@ func held() uint64 {
 	return m.HeapAlloc + m.StackInuse
 }
 
-// Promise: first packets of connections that never go on hold a bounded amount of memory, and an
-// officer comes in meanwhile.
+// Promise: abandoned handshakes use a limited amount of memory, and an officer can still connect.
 func TestFirstPacketsHoldLittle(t *testing.T) {
 	// not parallel: it measures the memory of the process
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -102,8 +101,8 @@ func TestFirstPacketsHoldLittle(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// The officer's packets are read after the others: when the officer is in, the node has handled
-	// them all.
+	// The officer's packets are read last, so once the officer is connected the node has handled
+	// all the others.
 	a.comesIn(t)
 	grown := int64(held()) - int64(before)
 	t.Logf("%d first packets hold %d KiB", callers, grown>>10)
@@ -112,7 +111,7 @@ func TestFirstPacketsHoldLittle(t *testing.T) {
 	}
 }
 
-// comesIn has an officer reach the party's first node.
+// comesIn connects an officer to the party's first node, and disconnects.
 func (p *party) comesIn(t *testing.T) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), deadline)

@@ -16,10 +16,10 @@ import (
 	"example.org/hotline/hotline/node/internal/group"
 )
 
-// The state of the lines to peers (SPEC §6.12). The results of line tests are in the ledger, the
-// same on each node. The state of the paths each node knows from its own connections.
+// The health of the lines to peers (SPEC §6.12) has two sources. Results of line tests are in the
+// ledger and the same on every node. The state of the connections is local to each node.
 
-// lineBook holds this node's measurements of the peers' nodes in the directories in force.
+// lineBook holds what this node has measured about each node of its peers.
 type lineBook struct {
 	now func() hotline.Time
 
@@ -35,8 +35,8 @@ type nodeKey struct {
 
 type nodeSeen struct {
 	ahead   hotline.Time // peer's clock minus this node's, in milliseconds
-	greeted hotline.Time // time of that reading; 0: none
-	taken   uint64       // line tests of this node that the peer's node took
+	greeted hotline.Time // when ahead was measured; 0 if never
+	taken   uint64       // line tests from this node that the peer's node accepted
 	takenAt hotline.Time
 	failed  uint64 // line tests that failed
 }
@@ -59,7 +59,7 @@ func (b *lineBook) seen(p hotline.Party, name string) nodeSeen {
 	return b.nodes[nodeKey{p, name}]
 }
 
-// keep drops the nodes that have left the directories.
+// keep forgets the nodes that are no longer among the peers.
 func (b *lineBook) keep(peers []link.Peer) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -74,8 +74,8 @@ func (b *lineBook) keep(peers []link.Peer) {
 	b.nodes = nodes
 }
 
-// greeted reads the peer's clock from the answer to a hello. The answer counts for the middle of
-// the round trip.
+// greeted estimates the peer's clock offset from its answer to a hello, assuming that it answered
+// halfway through the round trip.
 func (b *lineBook) greeted(p hotline.Party, name string, a *link.Answer, roundTrip time.Duration) {
 	now := b.now()
 	b.note(p, name, func(x *nodeSeen) {
@@ -83,7 +83,8 @@ func (b *lineBook) greeted(p hotline.Party, name string, a *link.Answer, roundTr
 	})
 }
 
-// leads returns, for each peer that answered a hello since a time, the lead of its clock over ours.
+// leads returns how far each peer's clock is ahead of ours, for the peers that answered a hello
+// since the given time.
 func (b *lineBook) leads(since hotline.Time) []time.Duration {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -109,7 +110,7 @@ func (b *lineBook) lastReceipt(p hotline.Party) hotline.Time {
 	return b.receipts[p]
 }
 
-// tested notes whether a node took a line test.
+// tested records whether a peer's node accepted a line test.
 func (b *lineBook) tested(p hotline.Party, name string, took bool, at hotline.Time) {
 	b.note(p, name, func(x *nodeSeen) {
 		if took {
@@ -120,7 +121,7 @@ func (b *lineBook) tested(p hotline.Party, name string, took bool, at hotline.Ti
 	})
 }
 
-// maxLinkError bounds the text in bytes that tells a desk why a path is down.
+// maxLinkError limits, in bytes, the error text that tells a desk why a connection is down.
 const maxLinkError = 120
 
 func (b *lineBook) nodeViews(p link.PeerStatus) []desk.NodeView {
@@ -136,11 +137,11 @@ func (b *lineBook) nodeViews(p link.PeerStatus) []desk.NodeView {
 	return list
 }
 
-// cut returns at most the first bytes of a text, without a broken letter: text that is no UTF-8
-// would make the whole answer unreadable.
+// cut truncates text to a number of bytes without splitting a character. Invalid UTF-8 would make
+// the whole reply undecodable.
 func cut(text string, bytes int) string { return strings.ToValidUTF8(text[:min(len(text), bytes)], "") }
 
-// linePart fills in the ledger's knowledge of a line.
+// linePart fills in the fields of a peer's view that come from line tests and its directory.
 func linePart(s *ledger.State, v *desk.PeerView) {
 	if pair := s.Pair(v.Party); pair != nil {
 		v.Asked, v.RoundTrip, v.Heard = pair.Asked, uint64(pair.RoundTrip), pair.Heard
@@ -156,10 +157,11 @@ func linePart(s *ledger.State, v *desk.PeerView) {
 	}
 }
 
-// lineCollector computes the metrics of lines and contacts at each request.
+// lineCollector computes the metrics of lines and contact data on each scrape.
 type lineCollector struct {
 	party string
-	read  func() (peers []desk.PeerView, confirmed hotline.Time) // confirmed: our own contact data
+	// read returns the peers, and when our own contact data were last confirmed.
+	read func() (peers []desk.PeerView, confirmed hotline.Time)
 }
 
 func lineDesc(name, help string, labels ...string) *prometheus.Desc {

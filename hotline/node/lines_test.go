@@ -18,7 +18,7 @@ func (p *party) line(t *testing.T, i int) *desk.PeerView {
 	return &re.Status.Peers[0]
 }
 
-// figures reads the gauges and counters of one name, by the values of their labels.
+// figures returns the values of a gauge or counter, keyed by its label values.
 func figures(t *testing.T, n *node.Node, name string) map[string]float64 {
 	t.Helper()
 	families, err := n.Registry().Gather()
@@ -41,8 +41,8 @@ func figures(t *testing.T, n *node.Node, name string) map[string]float64 {
 	return list
 }
 
-// Promise: line tests enter the receiver's group by each of its nodes in turn, and status and
-// figures show which node took them.
+// Promise: line tests rotate over the receiver's nodes, and status and metrics show which node
+// accepted them.
 func TestLineTestsEnterByEachNode(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
@@ -67,8 +67,8 @@ func TestLineTestsEnterByEachNode(t *testing.T) {
 	}
 }
 
-// Promise: when line tests fail, the desk is woken for each direction, status and figures show it,
-// and the next success ends it.
+// Promise: failing line tests raise an alarm at the desk for each direction, status and metrics
+// show it, and the next success clears it.
 func TestDeadLineRingsAndStops(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
@@ -120,8 +120,8 @@ func TestWatchTestIsAnsweredByName(t *testing.T) {
 	}
 }
 
-// Promise: contact data that no directory confirmed for the term are an alarm, own and a peer's,
-// and a page; a directory that confirms them ends it for that party alone.
+// Promise: contact data, ours or a peer's, that no directory has confirmed in time raise an alarm
+// and a page. A directory that confirms them clears the alarm for that party only.
 func TestStaleContactsAreAnAlarm(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// Promise: officers can read the status after a peer refuses a hello with any text: a long text is
-// cut between two letters.
+// Promise: the status stays decodable whatever text a peer refuses a hello with: a long text is
+// truncated at a character boundary.
 func TestReasonOfADeadPathCanBeRead(t *testing.T) {
 	t.Parallel()
 	n := &Node{lines: newLineBook(func() hotline.Time { return 1 })}

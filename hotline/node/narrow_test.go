@@ -14,15 +14,15 @@ import (
 	"example.org/hotline/hotline/node"
 )
 
-// tunnel is a socket on a path that drops larger datagrams and says nothing, as tunnels do. QUIC
-// looks for the path's MTU on it.
+// tunnel is a socket that silently drops datagrams above a size, as tunnels do. QUIC runs path MTU
+// discovery on it.
 type tunnel struct {
 	net.PacketConn
 	syscall.Conn
-	most *atomic.Int64 // bytes of a datagram that passes
+	most *atomic.Int64 // size of the largest datagram that passes
 }
 
-// The largest datagrams that IPv6 leaves of an MTU.
+// The largest UDP payloads that fit into an MTU over IPv6.
 const (
 	ofMTU1300 = 1300 - 48
 	ofMTU1500 = 1500 - 48
@@ -86,8 +86,8 @@ func TestPathOfMTU1300CarriesEveryConversation(t *testing.T) {
 	wait(t, came, func(e desk.Event) bool { return e.Type == desk.EventReceived && e.ID == st.ID })
 }
 
-// Promise: a path that narrows while its connection is open, as when a route changes to a tunnel,
-// goes on carrying statements.
+// Promise: an open connection keeps carrying statements when its path MTU shrinks, as when a route
+// changes to a tunnel.
 func TestPathThatNarrowsGoesOn(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -99,7 +99,7 @@ func TestPathThatNarrowsGoesOn(t *testing.T) {
 	came := b.watch(t, 0)
 	for i := range 6 {
 		if i == 5 {
-			// the earlier statements gave a search for the path's MTU its time
+			// The earlier statements gave path MTU discovery time to finish.
 			most.Store(ofMTU1300)
 		}
 		st := a.Text(now(), "XB", strings.Repeat("words ", hotline.MaxText/8))

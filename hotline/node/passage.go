@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/node/internal/group"
 )
 
-// passage is one envelope that this party passed on.
+// passage describes one envelope that we forwarded for another party.
 type passage struct {
 	from hotline.Party // sender of the envelope
 	body hotline.PassedOn
@@ -27,10 +27,10 @@ type passageRecorder struct {
 	queue chan passage
 }
 
-// passageQueueSize bounds the passages that wait for the group. Further ones stay without a record.
+// passageQueueSize limits the passages that wait to be committed. Any more go unrecorded.
 const passageQueueSize = 256
 
-// add queues a passage for its record, within the bound for its sender.
+// add queues a passage, unless the queue is full or its sender exceeds the rate limit.
 func (p *passageRecorder) add(x passage) {
 	if !p.rate.admit(x.from) {
 		return
@@ -41,8 +41,8 @@ func (p *passageRecorder) add(x passage) {
 	}
 }
 
-// run gives the group a statement for each passage. A group without a leader
-// records none.
+// run submits a statement for each queued passage until ctx ends. It does not retry, so nothing is
+// recorded while the group has no leader.
 func (p *passageRecorder) run(ctx context.Context) {
 	for {
 		select {

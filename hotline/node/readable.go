@@ -24,11 +24,12 @@ type bodyChecker struct {
 	submit      func(context.Context, hotline.Header, hotline.Body)
 }
 
-// recheckSpan is the number of newest entries that a new leader opens again. Its predecessor may
-// have stopped between receiving and opening.
+// recheckSpan is how many recent entries a new leader checks again. The previous leader may have
+// stopped between receiving a statement and checking it.
 const recheckSpan = 1024
 
-// run opens the bodies of received statements until ctx ends. It gives way to live traffic.
+// run checks each newly received statement until ctx ends. It waits for a lull in traffic so as not
+// to slow down deliveries.
 func (b *bodyChecker) run(ctx context.Context) {
 	at := b.store.Size()
 	b.recheck(ctx, at)
@@ -40,8 +41,8 @@ func (b *bodyChecker) run(ctx context.Context) {
 	}
 }
 
-// recheck opens the newest bodies below entry size again. It skips bodies whose key is gone: the
-// group opened each of them at its arrival, and a failure now would not be the sender's fault.
+// recheck checks the last recheckSpan entries below size. It skips bodies whose key we no longer
+// hold: they were checked on arrival, and a failure now would not be the sender's fault.
 func (b *bodyChecker) recheck(ctx context.Context, size uint64) {
 	for i := size - min(size, recheckSpan); i < size && ctx.Err() == nil; i++ {
 		if st, err := b.store.Accepted(i); err != nil || !b.sealedToLostKey(st) {
@@ -75,8 +76,8 @@ func (b *bodyChecker) sealedToLostKey(st *hotline.Statement) bool {
 	return before && !held
 }
 
-// checkReadable opens the body of a received statement. If the body cannot be opened or breaks a
-// rule of its kind, the sender is told: a warning that no person can read has not arrived.
+// checkReadable decrypts and validates the body of a received statement. If that fails it tells the
+// sender, because a warning that nobody can read has not arrived.
 func (b *bodyChecker) checkReadable(ctx context.Context, index uint64) {
 	st, err := b.store.Accepted(index)
 	if err != nil {

@@ -30,7 +30,8 @@ func (pr *prover) checkReady() error {
 	return nil
 }
 
-// proof is the entry that a tender or receipt signs, with the terms of the signature.
+// proof is a log entry with its inclusion proof, and the context needed to sign a tender or receipt
+// for it.
 type proof struct {
 	*store.Leaf
 	generation uint64
@@ -53,7 +54,8 @@ func (pr *prover) proofOf(i uint64) (*proof, error) {
 	return p, nil
 }
 
-// signTender signs that entry i holds an own statement. Each call returns the same bytes.
+// signTender returns our statement at entry i with a tender, the signed proof that it is in our
+// log. Each call returns the same bytes.
 func (pr *prover) signTender(i uint64) (*hotline.Delivery, error) {
 	p, err := pr.proofOf(i)
 	if err != nil {
@@ -77,8 +79,8 @@ func (pr *prover) signTender(i uint64) (*hotline.Delivery, error) {
 		Tender: tender}, nil
 }
 
-// signReceipt signs that entry i holds an accepted statement of a peer. Each call returns the
-// same bytes until the log key is replaced.
+// signReceipt returns the signed proof that entry i holds a statement that we accepted from a peer.
+// Each call returns the same bytes until the log key is replaced.
 func (pr *prover) signReceipt(i uint64) ([]byte, error) {
 	p, err := pr.proofOf(i)
 	if err != nil {
@@ -107,7 +109,7 @@ func (pr *prover) signReceipt(i uint64) ([]byte, error) {
 	return hotline.SignReceipt(c, p.convention, p.Root, p.Path, pr.logKey())
 }
 
-// signCheckpoint signs the head of the log on this node.
+// signCheckpoint signs the current size and root hash of this node's log.
 func (pr *prover) signCheckpoint() (c tlog.Checkpoint, note []byte, err error) {
 	if err := pr.checkReady(); err != nil {
 		return c, nil, err
@@ -122,12 +124,13 @@ func (pr *prover) signCheckpoint() (c tlog.Checkpoint, note []byte, err error) {
 	return c, note, err
 }
 
-// checkRoot returns an error unless the files have the root of the state, which is signed next.
+// checkRoot verifies that the log files have the root hash that the in-memory state is about to
+// sign.
 func (pr *prover) checkRoot(size uint64, root tlog.Hash) error {
 	files, err := pr.store.RootAt(size)
 	if err == nil && files != root {
 		err = fmt.Errorf("files and state disagree on the root of size %d; restore this node from its group", size)
-		pr.fatal(err) // the process must stop: it could not prove its signatures
+		pr.fatal(err) // we could not produce proofs for what we sign
 	}
 	if err != nil {
 		return hotline.Refuse(hotline.CodeInternal, "the root of size %d is not signed: %v", size, err)

@@ -28,8 +28,9 @@ type receiver struct {
 	warnings warningLimiter
 }
 
-// deliver gives a delivery to the group. Refusals count against source: the party at the other end
-// of the line, or the carrier of an envelope. An envelope does not prove its sender.
+// deliver passes a peer's statement to the leader and returns the answer for the peer. Refusals are
+// counted under source, which is the connected party or "envelope": an envelope does not
+// authenticate its sender.
 func (rv *receiver) deliver(ctx context.Context, from hotline.Party, source string, d *link.Delivery) *link.Answer {
 	c := receiveCommand(d)
 	st, err := c.ParseStatement()
@@ -59,7 +60,7 @@ func (rv *receiver) deliver(ctx context.Context, from hotline.Party, source stri
 	return a
 }
 
-// checkMembership refuses a statement of a party that has left the convention.
+// checkMembership refuses a statement from a party that has left the convention.
 func (rv *receiver) checkMembership(c *ledger.Command) error {
 	st, err := c.ParseStatement()
 	if err != nil {
@@ -73,11 +74,11 @@ func (rv *receiver) checkMembership(c *ledger.Command) error {
 	return err
 }
 
-// refuseDelivery refuses a statement without an entry, and counts the refusal. Nothing remembers
-// the refused id, or a damaged copy would block the good one.
+// refuseDelivery counts and answers a refusal that leaves no log entry. The id is not remembered,
+// because a damaged copy would then block the intact one.
 func (rv *receiver) refuseDelivery(source string, err error) *link.Answer {
 	t := group.Refusal(err)
-	level := slog.LevelDebug // a peer that floods must not fill the daemon's log
+	level := slog.LevelDebug // a flood from a peer must not fill the daemon's log
 	if rv.warnings.allow(source, rv.now()) {
 		level = slog.LevelWarn
 	}
@@ -87,8 +88,8 @@ func (rv *receiver) refuseDelivery(source string, err error) *link.Answer {
 	return &link.Answer{Code: t.Code, Text: t.Text, Time: rv.now()}
 }
 
-// forPeer removes from an answer all that another party must not learn: that this log was set back
-// (SPEC §7.5 rule 8), and faults of this node. The peer keeps its statement and asks again.
+// forPeer hides from a reply what another party must not learn: that our log was rolled back (SPEC
+// §7.5 rule 8), and the details of internal errors. The peer keeps its statement and retries.
 func forPeer(t *group.Reply) *group.Reply {
 	switch t.Code {
 	case hotline.CodeBehind:
@@ -99,7 +100,8 @@ func forPeer(t *group.Reply) *group.Reply {
 	return t
 }
 
-// newestDocuments names the newest documents of this party, so that the peer sends the later ones.
+// newestDocuments tells a peer which convention version and which of its directories we have, so
+// that it sends the later ones.
 func newestDocuments(st *store.Store, from hotline.Party, t *group.Reply) *link.Need {
 	need := &link.Need{}
 	st.View(func(s *ledger.State) {
@@ -113,8 +115,8 @@ func newestDocuments(st *store.Store, from hotline.Party, t *group.Reply) *link.
 	return need
 }
 
-// needReply names the missing document, also one below the newest: otherwise the sender would
-// send later documents for ever.
+// needReply returns a refusal that names the document we lack, even if we have a newer one.
+// Otherwise the sender would keep sending only later documents.
 func (rv *receiver) needReply(from hotline.Party, c *ledger.Command, err error) *group.Reply {
 	t := group.Refusal(err)
 	if sender, err := c.ParseSender(); err == nil {
@@ -123,7 +125,7 @@ func (rv *receiver) needReply(from hotline.Party, c *ledger.Command, err error) 
 	return t
 }
 
-// receiveCommand returns the command for a delivery.
+// receiveCommand returns the ledger command that logs a delivery.
 func receiveCommand(d *link.Delivery) *ledger.Command {
 	return &ledger.Command{Type: ledger.Receive, Statement: d.Statement, Sender: d.Sender, Tender: d.Tender}
 }
@@ -148,8 +150,8 @@ func (rv *receiver) commit(ctx context.Context, from hotline.Party, c *ledger.Co
 	return rv.receiptReply(r.Index)
 }
 
-// receiptReply answers an accepted statement with its receipt. If the receipt cannot be made now,
-// the sender asks again.
+// receiptReply returns the receipt for entry i. If it cannot be signed now, the reply tells the
+// sender to retry.
 func (rv *receiver) receiptReply(i uint64) *group.Reply {
 	receipt, err := rv.prover.signReceipt(i)
 	if err != nil {
@@ -159,8 +161,8 @@ func (rv *receiver) receiptReply(i uint64) *group.Reply {
 	return &group.Reply{Receipt: receipt, Index: i}
 }
 
-// answerFromLog answers a statement that is in this node's log with the same bytes, without a
-// question to the group. It returns nil for all other statements.
+// answerFromLog answers an identical repeat of an accepted statement from this node's log, without
+// asking the leader. It returns nil for any other delivery.
 func (rv *receiver) answerFromLog(id hotline.ID, d *link.Delivery) *group.Reply {
 	i, ok, known := rv.store.Find(id)
 	if !ok || !known {
@@ -174,8 +176,8 @@ func (rv *receiver) answerFromLog(id hotline.ID, d *link.Delivery) *group.Reply 
 	return rv.receiptReply(i)
 }
 
-// answerDuplicate answers a statement that is already in the log with the same receipt. It refuses
-// another statement under the same sequence.
+// answerDuplicate repeats the earlier answer to a statement that is already in the log. It refuses
+// a different statement that reuses a sequence number.
 func (rv *receiver) answerDuplicate(c *ledger.Command) *group.Reply {
 	st, err := c.ParseStatement()
 	if err != nil {
@@ -204,15 +206,16 @@ func (rv *receiver) answerDuplicate(c *ledger.Command) *group.Reply {
 	return rv.receiptReply(i)
 }
 
-// sameSequence reports whether a statement in the log was tendered with the sequence and generation
-// of this command. The index finds only the first entry of an id (SPEC §6.6 rule 4).
+// sameSequence reports whether the logged statement and the command have the same sequence number
+// and generation. The index finds only the first entry with an id (SPEC §6.6 rule 4), which may
+// have another number.
 func (rv *receiver) sameSequence(rec *hotline.Received, c *ledger.Command) bool {
 	type number struct{ generation, sequence uint64 }
 	numberOf := func(c *ledger.Command) number {
 		sender, err := c.ParseSender()
 		tender, err2 := c.ParseTender()
 		if err != nil || err2 != nil {
-			return number{} // not valid: a sequence begins at 1
+			return number{} // matches no valid number: sequences start at 1
 		}
 		return number{tender.Generation, sender.Sent.SequenceFor(rv.party)}
 	}

@@ -16,23 +16,23 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// A peer that opens a new generation has forgotten what it receipted. Whatever none of its officers
-// acknowledged is delivered again (SPEC §6.6 rule 10). A repeated delivery is idempotent, so each
-// leader does it once, and the ledger need not remember.
+// A peer that lost its log starts a new generation and has forgotten what it receipted. We deliver
+// again whatever none of its officers acknowledged (SPEC §6.6 rule 10). Delivery is idempotent, so
+// each new leader simply does this once and the ledger need not track it.
 
 const (
 	redeliverPause = 2 * time.Second
-	// lossWindow is how long a peer's loss is a finding. Deliveries do not depend on it: the time
-	// of a directory is only as good as the clock of the peer's ceremony.
+	// lossWindow is how long readiness reports that a peer lost its log. Redelivery ignores it,
+	// because a directory's date comes from the peer's clock and may be wrong.
 	lossWindow = 7 * 24 * time.Hour
 )
 
-// redelivery is the progress towards one peer in this term.
+// redelivery is the progress of delivering statements again to one peer in this term.
 type redelivery struct {
 	wake chan struct{}
 
 	mu      sync.Mutex
-	opened  *hotline.SignedDirectory // the first of the peer's generation
+	opened  *hotline.SignedDirectory // first directory of the peer's new generation
 	waiting int
 	refused []hotline.ID
 }
@@ -44,7 +44,7 @@ func (r *redelivery) setProgress(opened *hotline.SignedDirectory, waiting int, r
 }
 
 func (x *sender) redeliver() {
-	done := uint64(1) // a first generation has lost nothing
+	done := uint64(1) // generation 1 follows no loss
 	for {
 		select {
 		case <-x.redelivery.wake:
@@ -65,8 +65,9 @@ func (x *sender) redeliver() {
 	}
 }
 
-// forgotten returns the first directory of a peer's generation, and the unacknowledged statements,
-// the most urgent first. The ledger does not say which generation receipted each.
+// statementsToRedeliver returns the first directory of the peer's current generation, and all
+// unacknowledged statements, most urgent first. The ledger does not record which generation
+// receipted them.
 func statementsToRedeliver(s *ledger.State, newest *hotline.SignedDirectory) (opened *hotline.SignedDirectory, list []ledger.Sent) {
 	all := s.Directories(newest.Party)
 	opened = all[slices.IndexFunc(all,
@@ -84,7 +85,7 @@ func statementsToRedeliver(s *ledger.State, newest *hotline.SignedDirectory) (op
 	return opened, list
 }
 
-// redeliverAll returns when the peer has receipted or refused each statement, or the term ends.
+// redeliverAll retries until the peer has receipted or refused every statement, or our term ends.
 func (x *sender) redeliverAll(opened *hotline.SignedDirectory, list []ledger.Sent) {
 	if len(list) > 0 {
 		x.log.Info("a peer's log is of a later generation; unacknowledged statements are delivered again",
@@ -123,7 +124,8 @@ func (x *sender) deliverAgain(o *ledger.Sent, generation uint64) link.Outcome {
 	out := link.OutcomeOf(a, err)
 	switch {
 	case out == link.Receipted:
-		// The directory may have come by a third party, ahead of the peer's new nodes.
+		// An old node of the peer may still answer, if a third party brought us the new directory
+		// before the new nodes came up.
 		if rc, err := hotline.ParseReceipt(a.Receipt); err != nil || rc.Generation < generation {
 			return link.Busy
 		}
@@ -138,7 +140,8 @@ func (x *sender) deliverAgain(o *ledger.Sent, generation uint64) link.Outcome {
 	return out
 }
 
-// eachRedelivery calls f for each peer with a later generation, while this node leads.
+// eachRedelivery calls f for each peer that has lost its log. It does nothing unless this node
+// leads.
 func (dl *deliverer) eachRedelivery(f func(opened *hotline.SignedDirectory, waiting int, refused []hotline.ID)) {
 	s := dl.current.Load()
 	if s == nil {
@@ -173,7 +176,7 @@ func (dl *deliverer) redeliveryAlarms() (list []string) {
 	return list
 }
 
-// maxSendAgain limits the statements that one finding names.
+// maxSendAgain limits how many statements one readiness finding lists.
 const maxSendAgain = 16
 
 func (dl *deliverer) sendAgainAlarms() (list []string) {

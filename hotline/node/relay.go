@@ -19,9 +19,9 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// sendViaOthers routes around a broken line (SPEC §9.8). It sends overdue statements in envelopes
-// through a third party that both sides can reach, and the receipt returns the same way. It also
-// forwards such envelopes for other parties.
+// relay routes around a broken line (SPEC §9.8). It sends overdue statements in envelopes through a
+// third party that both sides can reach, and the receipt returns the same way. It also forwards
+// such envelopes for other parties.
 type relay struct {
 	party     hotline.Party
 	forwards  bool // whether we forward envelopes between other parties
@@ -44,17 +44,17 @@ type addressedID struct {
 	id hotline.ID
 }
 
-// maxConcurrentRelays bounds the statements that are under way through others.
+// maxConcurrentRelays limits how many of our statements are being relayed at once.
 const maxConcurrentRelays = 8
 
-// relayBackoff is the state of one statement that waits for a party's receipt.
+// relayBackoff counts the attempts to relay one statement, and schedules the next.
 type relayBackoff struct {
 	attempts int
 	next     hotline.Time
 }
 
-// run offers the statements without a receipt to other parties while this node leads. The
-// attempts on the line go on.
+// run relays overdue statements until ctx ends. It runs on the leader, concurrently with the
+// attempts over the direct line.
 func (rl *relay) run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -62,7 +62,7 @@ func (rl *relay) run(ctx context.Context) {
 	backoffs := map[addressedID]relayBackoff{}
 	for sleep.Second(ctx) {
 		late := rl.lateStatements()
-		waiting := map[addressedID]relayBackoff{} // forgets the statements with a receipt
+		waiting := map[addressedID]relayBackoff{} // rebuilt, to drop receipted statements
 		for _, o := range late {
 			d := backoffs[o.addressedID]
 			waiting[o.addressedID] = d
@@ -81,15 +81,15 @@ func (rl *relay) run(ctx context.Context) {
 	}
 }
 
-// lateStatement is a statement that has waited for a receipt longer than the term's next-path wait.
+// lateStatement is a statement whose receipt is overdue by the convention's NextPath timeout.
 type lateStatement struct {
 	addressedID
 	hotline.Urgency
 	index uint64
-	wait  hotline.Time // the next-path wait
+	wait  hotline.Time // the NextPath timeout, at least a second
 }
 
-// lateStatements returns the statements for which another way is due, the most urgent first.
+// lateStatements returns the statements that are due for relaying, most urgent first.
 func (rl *relay) lateStatements() (list []lateStatement) {
 	now := rl.now()
 	rl.store.View(func(s *ledger.State) {
@@ -110,19 +110,19 @@ func (rl *relay) lateStatements() (list []lateStatement) {
 	return list
 }
 
-// partiesPerAttempt bounds the parties that one attempt asks, and relayTimeout the time for each: a
-// party that answers nothing keeps no place from other statements.
+// One attempt asks at most partiesPerAttempt parties and waits relayTimeout for each, so
+// unresponsive parties cannot hold a slot for long.
 const (
 	partiesPerAttempt = 3
 	relayTimeout      = 3 * time.Second
 )
 
-// sendViaOthers sends a statement through other parties, one after the other, until one brings the
-// receipt. Each attempt begins behind the parties of the last, and passes over those without a
-// line.
+// sendViaOthers asks third parties in turn to forward a statement, until one returns the receipt.
+// Each attempt starts after the parties that the previous one asked, and skips those that we are
+// not connected to.
 func (rl *relay) sendViaOthers(ctx context.Context, o lateStatement, attempt int) {
 	raw, err := rl.envelopes.Seal(o.to, o.index, false)
-	if err != nil || len(raw) > link.MaxEnvelope { // a statement of that size waits for its line
+	if err != nil || len(raw) > link.MaxEnvelope { // too large to relay; wait for the direct line
 		return
 	}
 	q := &link.Question{Envelope: raw}
@@ -166,7 +166,8 @@ func supportsKind(st *store.Store, t hotline.Time, k hotline.Kind) (has bool) {
 	return has
 }
 
-// acceptReceipt takes the receipt that another party has brought, and reports whether it is one.
+// acceptReceipt imports the envelope that a third party returned, and reports whether it held a
+// valid receipt for the statement.
 func (rl *relay) acceptReceipt(ctx context.Context, o lateStatement, by hotline.Party, envelope []byte) bool {
 	from, c, err := rl.envelopes.open(envelope)
 	if err == nil {
@@ -186,7 +187,7 @@ func (rl *relay) acceptReceipt(ctx context.Context, o lateStatement, by hotline.
 	return true
 }
 
-// Carry takes an envelope for this party, or passes it on from its sender to its addressee. It
+// Carry accepts an envelope addressed to us, or forwards it from its sender to its addressee. It
 // implements link.Carrier.
 func (rl *relay) Carry(ctx context.Context, from hotline.Party, q *link.Question) *link.Answer {
 	answer := func(err error) *link.Answer {
@@ -229,12 +230,11 @@ func (rl *relay) Carry(ctx context.Context, from hotline.Party, q *link.Question
 	return &link.Answer{Code: a.Code, Text: a.Text, Envelope: a.Envelope}
 }
 
-// maxForwardedFlash bounds the slots for FLASH at other parties that envelopes between others take
-// at a time. The precedence in a head is a claim, and the slots are those of this party's own
-// warnings.
+// maxForwardedFlash limits the FLASH slots that forwarded envelopes may occupy. We cannot verify
+// the precedence that an envelope claims, and our own warnings need the same slots.
 const maxForwardedFlash = hotline.FlashInFlight / 2
 
-// forward asks the addressee of an envelope between others.
+// forward sends another party's envelope to its addressee and returns the answer.
 func (rl *relay) forward(ctx context.Context, h *hotline.EnvelopeHead, raw []byte) (*link.Answer, error) {
 	flash := false
 	if h.Precedence == hotline.Flash {
@@ -249,9 +249,9 @@ func (rl *relay) forward(ctx context.Context, h *hotline.EnvelopeHead, raw []byt
 	return a, err
 }
 
-// receiveRelayed takes an envelope with a statement for this party, and returns the receipt in an
-// envelope for the sender. Documents are left out: the bound on the documents of a peer does not
-// count them here. Receipts are refused: each would cost the group a commit.
+// receiveRelayed imports the statement in a relayed envelope, and returns the receipt in an
+// envelope for the sender. It ignores documents, which would bypass their rate limit, and refuses
+// receipts, each of which would cost a commit.
 func (rl *relay) receiveRelayed(ctx context.Context, raw []byte) ([]byte, error) {
 	from, c, err := rl.envelopes.open(raw)
 	if err == nil && c.Delivery == nil {

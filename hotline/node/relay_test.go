@@ -39,8 +39,7 @@ func (s *deafSocket) WriteTo(b []byte, to net.Addr) (int, error) {
 	return s.PacketConn.WriteTo(b, to)
 }
 
-// startWithoutLine starts every party, with a line between XA and XB that cut interrupts in both
-// directions.
+// startWithoutLine starts every party. While cut is set, no datagram passes between XA and XB.
 func (w *network) startWithoutLine(cut *atomic.Bool) {
 	w.t.Helper()
 	for _, p := range w.parties {
@@ -56,9 +55,9 @@ func (w *network) startWithoutLine(cut *atomic.Bool) {
 	}
 }
 
-// Promise: while the line between XA and XB is cut, a FLASH, its acknowledgement and the receipts
-// of both pass through XC, within the term's next-path wait and two seconds. XC signs that it
-// passed the envelope on, and logs no word of its content. The test waits for that term twice.
+// Promise: while the line between XA and XB is down, a FLASH, its acknowledgement and both receipts
+// pass through XC, each within the NextPath timeout plus two seconds. XC signs that it forwarded
+// the envelope, and logs none of its content. The test waits for that timeout twice.
 func TestStatementsPassThroughAThirdParty(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
@@ -111,7 +110,7 @@ func TestStatementsPassThroughAThirdParty(t *testing.T) {
 	wait(t, atA, func(e desk.Event) bool { return e.Type == desk.EventReceived && e.ID == ack.ID })
 	wait(t, atB, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == ack.ID })
 	for since, want := range map[hotline.Time]int{0: 1, st.Header.Issued: 1, now() + 3600_000: 0} {
-		// an officer can ask for one kind, from a time on
+		// An officer can filter the inbox by kind and start time.
 		re, err := a.ask(t, 0, &desk.Request{Inbox: &desk.InboxRequest{Limit: 1, Kinds: []hotline.Kind{hotline.KindText}, Since: since}})
 		if err != nil || len(re.Inbox.Items) != want || want == 1 && re.Inbox.Items[0].ID != st.ID {
 			t.Errorf("texts since %d: %+v, %v", since, re, err)
@@ -127,13 +126,13 @@ func TestStatementsPassThroughAThirdParty(t *testing.T) {
 	}
 }
 
-// Promise: a party that swaps, repeats, delays or changes the envelopes that it passes on harms
-// nothing. Only the receipt of the addressee for exactly this statement ends the delivery, and the
-// addressee takes each statement once. An envelope passes through one party alone.
+// Promise: a relaying party that swaps, repeats, delays or alters envelopes does no harm. Only the
+// addressee's receipt for exactly this statement completes the delivery, and the addressee accepts
+// each statement once. An envelope is forwarded by at most one party.
 func TestLyingRelayHarmsNothing(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
-	w.startBehind(new(atomic.Int64)) // no datagram passes
+	w.startBehind(new(atomic.Int64)) // blocks all datagrams
 	w.ready()
 	a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
 	first, second := a.Text(now(), "XB", "first"), a.Text(now(), "XB", "second")
@@ -170,10 +169,10 @@ func TestLyingRelayHarmsNothing(t *testing.T) {
 	changed := slices.Clone(receipt)
 	changed[len(changed)-1] ^= 1
 	a.nodes[0].Relayed(t.Context(), "XB", first.ID, "XC", changed)
-	// its own question in place of an answer
+	// The relay returns our own envelope as the answer.
 	a.nodes[0].Relayed(t.Context(), "XB", first.ID, "XC", envelope[first.ID])
 	waits(first.ID, second.ID)
-	// swapped: a true receipt, but for the other statement
+	// Swapped: a valid receipt, but for the other statement.
 	a.nodes[0].Relayed(t.Context(), "XB", second.ID, "XC", receipt)
 	waits(second.ID)
 	a.nodes[0].Relayed(t.Context(), "XB", first.ID, "XC", receipt) // delayed

@@ -6,18 +6,18 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// warningInterval is the shortest time, in milliseconds, between two warnings about refused
-// statements of one sender. The metric counts all refusals.
+// warningInterval is the minimum time, in milliseconds, between two logged warnings about refused
+// statements from one source. The metrics count every refusal.
 const warningInterval hotline.Time = 1000
 
-// refusals holds the time of the last warning about each sender: a party, or the way of an
-// envelope.
+// warningLimiter rate-limits warnings about refused statements for each source. The zero value is
+// ready to use.
 type warningLimiter struct {
 	mu   sync.Mutex
 	last map[string]hotline.Time
 }
 
-// allow reports whether a refusal deserves a warning in the daemon's log.
+// allow reports whether to log a warning about this source now.
 func (r *warningLimiter) allow(from string, now hotline.Time) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// shown returns a statement with the records of the group about it.
+// shown returns a statement and what the group has recorded about it.
 func (p *party) shown(t *testing.T, id hotline.ID) *desk.ShowView {
 	t.Helper()
 	re, err := p.ask(t, 0, &desk.Request{Show: &desk.ShowRequest{ID: id.String()}})
@@ -24,8 +24,9 @@ func (p *party) shown(t *testing.T, id hotline.ID) *desk.ShowView {
 	return re.Show
 }
 
-// answersByMail lets a gateway write an envelope for d once, also if the group cannot record it at
-// that moment, take the acknowledgement out of a mail, and leave a mail for a person new.
+// answersByMail checks that a gateway writes an envelope for d only once, even if the group cannot
+// record the handover at that moment, imports the acknowledgement from a mail, and leaves a mail
+// meant for a person unread.
 func (p *party) answersByMail(t *testing.T, d *party) {
 	t.Helper()
 	dir := t.TempDir()
@@ -51,7 +52,7 @@ func (p *party) answersByMail(t *testing.T, d *party) {
 	if look(t.Context()); len(p.shown(t, text.ID).Handed) > 0 {
 		t.Error("the log says that an envelope has left which still lies in out")
 	}
-	if err := os.Remove(out[0]); err != nil { // it is mailed
+	if err := os.Remove(out[0]); err != nil { // as a mail program would
 		t.Fatal(err)
 	}
 	alarms := look(t.Context())
@@ -85,9 +86,8 @@ func (p *party) answersByMail(t *testing.T, d *party) {
 	}
 }
 
-// Promise: a party with officers and no nodes takes part. An envelope brings it a statement, and
-// another one brings back the acknowledgement of its officer, which stands in the log once and by
-// name.
+// Promise: a party with officers but no nodes can take part. One envelope brings it a statement,
+// and another returns its officer's acknowledgement, which is logged once with the officer's name.
 func TestPartyWithoutLogAnswersByEnvelope(t *testing.T) {
 	t.Parallel()
 	w := prepareWithoutLog(t, hotlinetest.Terms("crisis"), "XA", "XD")

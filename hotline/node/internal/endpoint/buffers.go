@@ -9,7 +9,7 @@ import (
 // wantedBuffer is the size of socket buffers that QUIC asks the kernel for.
 const wantedBuffer = 7 << 20
 
-// warnOfSmallBuffers logs a line if the kernel gives a socket smaller buffers.
+// warnOfSmallBuffers logs a warning if the kernel gave the socket less than wantedBuffer.
 func warnOfSmallBuffers(log *slog.Logger, socket net.PacketConn) {
 	s, ok := socket.(syscall.Conn)
 	if !ok {
@@ -23,7 +23,7 @@ func warnOfSmallBuffers(log *slog.Logger, socket net.PacketConn) {
 	size := func(fd uintptr, option int) int {
 		n, err := syscall.GetsockoptInt(int(fd), syscall.SOL_SOCKET, option)
 		if err != nil {
-			return wantedBuffer // unknown: no warning
+			return wantedBuffer // don't warn if the size is unknown
 		}
 		return n
 	}

@@ -25,10 +25,10 @@ import (
 	"example.org/hotline/hotline/replica"
 )
 
-// closeUnknown is the application error for a key that may not hold a conversation here.
+// closeUnknown is the QUIC application error for a key that may not use the chosen protocol.
 const closeUnknown quic.ApplicationErrorCode = 0x10
 
-// acceptQueueSize bounds the connections from the own group that wait for the replica.
+// acceptQueueSize limits the connections from our group that Raft has yet to accept.
 const acceptQueueSize = 16
 
 // Caller is the owner of a TLS key.
@@ -90,7 +90,8 @@ type Endpoint struct {
 	open map[*quic.Conn]peerKey // accepted connections, and all connections within the group
 }
 
-// peerKey is the proven key at the far end of a connection, with its owner at that time.
+// peerKey is the authenticated key at the remote end of a connection, and who owned it when the
+// connection was accepted.
 type peerKey struct {
 	alpn string
 	key  keys.Public
@@ -135,8 +136,8 @@ func Open(c Config) (*Endpoint, error) {
 	return e, nil
 }
 
-// Start begins to accept connections. serve is called on a goroutine of its own for each connection
-// of a peer or an officer.
+// Start begins to accept connections. It calls serve in a new goroutine for each connection from a
+// peer or an officer.
 func (e *Endpoint) Start(serve func(alpn string, conn *quic.Conn, who Caller)) error {
 	e.serve = serve
 	allow := func(cs tls.ConnectionState, peer keys.Public) error {
@@ -158,9 +159,9 @@ func (e *Endpoint) Start(serve func(alpn string, conn *quic.Conn, who Caller)) e
 	return nil
 }
 
-// serverConfig returns one configuration for three conversations: the largest number of streams, and
-// the longest idle time. The side that dials has the idle time of its conversation, and keeps the
-// connection alive.
+// serverConfig returns one QUIC configuration for all three protocols, with the highest stream
+// limit and the longest idle timeout among them. The dialing side applies its protocol's own
+// timeout and sends the keep-alives.
 func serverConfig() *quic.Config {
 	c := replica.QUICConfig()
 	l := link.QUICConfig()
@@ -174,11 +175,11 @@ func (e *Endpoint) accept() {
 	for {
 		conn, err := e.listener.Accept(e.ctx)
 		if e.ctx.Err() != nil {
-			return // after close
+			return // the endpoint was closed
 		}
 		if err != nil {
-			// The process must stop. QUIC gives up a socket at the first read error: this node
-			// would be deaf while its deadlines run on.
+			// quic-go abandons a socket at its first read error. The process must stop, or this
+			// node would be unreachable while its deadlines keep running.
 			e.cfg.Fatal(fmt.Errorf("the udp socket on %s has failed: %w", e.socket.LocalAddr(), err))
 			return
 		}
@@ -191,8 +192,8 @@ func (e *Endpoint) accept() {
 		}
 		who, _ := e.cfg.Roster.Owner(cs.NegotiatedProtocol, key)
 		e.track(conn, peerKey{cs.NegotiatedProtocol, key, who})
-		// The second look comes after keep: from now on, follow ends the connection when a new
-		// roster no longer allows its key.
+		// Check the roster again now that the connection is tracked: Reauthorize would have missed
+		// it if the roster changed in between.
 		now, ok := e.cfg.Roster.Owner(cs.NegotiatedProtocol, key)
 		if !ok || who.losesRights(now) {
 			_ = conn.CloseWithError(closeUnknown, "unknown key")
@@ -203,7 +204,7 @@ func (e *Endpoint) accept() {
 	}
 }
 
-// track lists a connection until its end.
+// track adds a connection to e.open until it closes.
 func (e *Endpoint) track(conn *quic.Conn, who peerKey) {
 	e.mu.Lock()
 	e.open[conn] = who
@@ -215,9 +216,9 @@ func (e *Endpoint) track(conn *quic.Conn, who peerKey) {
 	})
 }
 
-// Reauthorize ends the connection of each key that the new roster no longer allows, because a stolen key
-// must not keep an old session. It also ends the connections of officers that have lost a right:
-// they connect again.
+// Reauthorize closes the connections whose keys are no longer on the roster, so that a stolen key
+// cannot keep an old session. It also disconnects officers who have lost a right; they reconnect
+// with their new rights.
 func (e *Endpoint) Reauthorize() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -233,7 +234,8 @@ func (e *Endpoint) Reauthorize() {
 		case who.alpn == desk.ALPN:
 			code = desk.CloseDenied
 		}
-		// follow runs under Apply and must not wait here. Close ends the goroutine at the latest.
+		// The caller may be applying a log entry and must not block. The goroutine ends at the
+		// latest when the endpoint closes.
 		go func() { _ = conn.CloseWithError(code, "this key is not in force any more") }()
 	}
 }
@@ -274,14 +276,14 @@ func (e *Endpoint) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error)
 	return e.dial(ctx, []string{link.ALPN2, link.ALPN}, n.Addr, n.Key, link.QUICConfig())
 }
 
-// GroupNetwork implements the replica's network on the endpoint.
+// GroupNetwork is Raft's transport on top of an Endpoint.
 type GroupNetwork struct{ e *Endpoint }
 
 // Group returns the network over which Raft reaches the other nodes of our group.
 func (e *Endpoint) Group() GroupNetwork { return GroupNetwork{e} }
 
-// Dial opens a connection to a node of the own group, at its address in the directory. The address
-// in Raft's configuration may be older.
+// Dial connects to a node of our group. It uses the address in the directory, because the one in
+// Raft's configuration may be stale.
 func (g GroupNetwork) Dial(ctx context.Context, member, _ string) (*quic.Conn, error) {
 	n, ok := g.e.cfg.Roster.Member(member)
 	if !ok {
@@ -299,7 +301,7 @@ func (g GroupNetwork) Dial(ctx context.Context, member, _ string) (*quic.Conn, e
 	return conn, nil
 }
 
-// Accept returns the next connection from a node of the own group.
+// Accept returns the next connection from a node of our group, and that node's name.
 func (g GroupNetwork) Accept(ctx context.Context) (*quic.Conn, string, error) {
 	select {
 	case in := <-g.e.group:

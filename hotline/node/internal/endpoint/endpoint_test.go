@@ -16,8 +16,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: small socket buffers are one structured line of the node's log, which names the kernel's
-// settings.
+// Promise: small socket buffers produce one structured log line that names the kernel settings to
+// change.
 func TestSmallSocketBuffersAreOneLogLine(t *testing.T) {
 	socket, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {

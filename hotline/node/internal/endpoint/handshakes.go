@@ -12,32 +12,32 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Bounds of unfinished QUIC handshakes. Each holds some 28 KB until its end, even if the caller's
-// address is forged.
+// Limits on unfinished QUIC handshakes. Each one holds about 28 KB, even if the caller's address is
+// spoofed.
 const (
-	// retryThreshold is the number under way from which a new caller must first prove its address
-	// (Retry, RFC 9000 section 8.1.2). The proof costs the caller a round trip.
+	// retryThreshold is the number of pending handshakes above which a new caller must first prove
+	// its address (Retry, RFC 9000 section 8.1.2), at the cost of a round trip.
 	retryThreshold = 128
-	// maxHandshakes is the highest number under way. Half of them are reserved for known addresses.
-	// The largest network opens some 500 at once.
+	// maxHandshakes limits the pending handshakes. Half of the slots are reserved for known
+	// addresses. The largest supported network opens about 500 connections at once.
 	maxHandshakes = 1024
-	// knownAddresses is the least number of addresses that are remembered; the most is twice as
-	// many.
+	// knownAddresses is the size of each of the two generations of remembered addresses.
 	knownAddresses = 1024
 )
 
-// door bounds the unfinished handshakes on the node's socket.
+// handshakeLimiter limits the unfinished handshakes on the socket, so that a flood can neither
+// exhaust memory nor lock out known callers.
 type handshakeLimiter struct {
 	roster Roster
 	count  func(event string)
 
 	mu     sync.Mutex
 	open   int
-	known  map[netip.Addr]bool // newest addresses of accepted callers
-	before map[netip.Addr]bool // earlier addresses of accepted callers
+	known  map[netip.Addr]bool // addresses of recently accepted callers
+	before map[netip.Addr]bool // the previous generation of known
 }
 
-// handshake is one place at the door.
+// handshake holds one slot of a handshakeLimiter.
 type handshake struct {
 	l    *handshakeLimiter
 	once sync.Once
@@ -45,7 +45,8 @@ type handshake struct {
 
 type handshakeKey struct{}
 
-// install makes a transport ask the door about each new caller. The transport must not listen yet.
+// install makes the transport consult the limiter about each new caller. It must be called before
+// the transport listens.
 func (l *handshakeLimiter) install(t *quic.Transport) {
 	t.VerifySourceAddress = func(net.Addr) bool {
 		l.mu.Lock()
@@ -57,7 +58,7 @@ func (l *handshakeLimiter) install(t *quic.Transport) {
 
 var errTooManyHandshakes = errors.New("too many connections are being opened")
 
-// admit takes a place for a handshake, or refuses the caller.
+// admit reserves a slot for a handshake, or refuses the caller.
 func (l *handshakeLimiter) admit(ctx context.Context, caller *quic.ClientInfo) (context.Context, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -72,7 +73,7 @@ func (l *handshakeLimiter) admit(ctx context.Context, caller *quic.ClientInfo) (
 	return context.WithValue(ctx, handshakeKey{}, h), nil
 }
 
-// release gives the place back once.
+// release frees the slot. It is idempotent.
 func (h *handshake) release() {
 	h.once.Do(func() {
 		h.l.mu.Lock()
@@ -81,14 +82,14 @@ func (h *handshake) release() {
 	})
 }
 
-// finish ends the handshake of a connection.
+// finish frees the slot of a connection whose handshake has completed.
 func (l *handshakeLimiter) finish(conn *quic.Conn) {
 	if h, ok := conn.Context().Value(handshakeKey{}).(*handshake); ok {
 		h.release()
 	}
 }
 
-// remember makes the address of an accepted caller a known one.
+// remember lets the address of an accepted caller use the reserved slots from now on.
 func (l *handshakeLimiter) remember(caller net.Addr) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -98,8 +99,8 @@ func (l *handshakeLimiter) remember(caller net.Addr) {
 	l.known[ipOf(caller)] = true
 }
 
-// isKnown reports whether an address is in a directory in force, or belongs to an accepted caller.
-// l.mu is held.
+// isKnown reports whether an address is listed in a current directory or belongs to a caller
+// accepted earlier. l.mu must be held.
 func (l *handshakeLimiter) isKnown(a netip.Addr) bool {
 	if l.known[a] || l.before[a] {
 		return true

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// Run completes the sealed files of this node until ctx ends. It looks for missing files when
-// the log has grown, or when a file has waited.
+// Run downloads missing files until ctx ends. It checks for them whenever the log has grown or a
+// retry is due.
 func (s *Store) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -28,8 +28,8 @@ func (s *Store) Run(ctx context.Context) {
 	}
 }
 
-// startDownloads begins to take the missing files, and returns the time of the next look. A party
-// that does not answer delays its own files only.
+// startDownloads starts one goroutine for each party whose files are missing, so an unresponsive
+// party delays only its own files. It returns when to check again.
 func (s *Store) startDownloads(ctx context.Context, wg *sync.WaitGroup) (next hotline.Time) {
 	if !s.Enabled() {
 		return s.Now() + group.Millis(sweepInterval)
@@ -50,8 +50,8 @@ func (s *Store) startDownloads(ctx context.Context, wg *sync.WaitGroup) (next ho
 	return next
 }
 
-// missingFiles returns the files that this node should hold and lacks, by author, and the time at
-// which the next one has waited.
+// missingFiles returns the files to download now, by author, and the time when the next retry is
+// due.
 func (s *Store) missingFiles() (missing map[hotline.Party][]fileTag, next hotline.Time) {
 	now := s.Now()
 	missing, next = map[hotline.Party][]fileTag{}, now+group.Millis(sweepInterval)
@@ -69,17 +69,17 @@ func (s *Store) missingFiles() (missing map[hotline.Party][]fileTag, next hotlin
 	return missing, next
 }
 
-// Times of the transfer of files.
 const (
-	// after which a large file makes way for smaller ones of its author
+	// timeSlice is how long a large download runs before smaller files of the same author get a
+	// turn.
 	timeSlice = time.Minute
-	// the longest pause after a question that no node answered with a part of the file
+	// maxRetryDelay limits the backoff when no node has any part of a file.
 	maxRetryDelay = time.Minute
-	// after a file with another hash than its name, or without room on the disk
+	// badFileDelay is the backoff after a hash mismatch or when the disk is full.
 	badFileDelay = 10 * time.Minute
 )
 
-// downloadAll takes files of one author for timeSlice, the smallest first.
+// downloadAll downloads one author's files, smallest first, for at most timeSlice.
 func (s *Store) downloadAll(ctx context.Context, list []fileTag) {
 	ctx, cancel := context.WithTimeout(ctx, timeSlice)
 	defer cancel()
@@ -91,8 +91,8 @@ func (s *Store) downloadAll(ctx context.Context, list []fileTag) {
 	}
 }
 
-// download asks for the missing part of a file until the file is whole, or no node gives more at
-// present. It returns the pause before the next question.
+// download fetches the rest of a file until it is complete or no node supplies more. It returns the
+// delay before the next attempt.
 func (s *Store) download(ctx context.Context, t *fileTag) (pause time.Duration) {
 	size, sources := t.file.Sealed.Size, s.sourcesOf(t)
 	before, _ := s.folder.Held(t.name())
@@ -109,16 +109,16 @@ func (s *Store) download(ctx context.Context, t *fileTag) (pause time.Duration) 
 		}
 		var piece []byte
 		for piece == nil && held < size {
-			if len(sources) == 0 && held > before { // the others are busy for a moment
+			if len(sources) == 0 && held > before { // we made progress, so retry soon
 				return 0
 			}
 			if len(sources) == 0 {
-				// a file that all have lost costs little: the pause grows with the age of the
-				// statement
+				// The delay grows with the statement's age, so a file that everyone has lost causes
+				// little traffic.
 				return min(maxRetryDelay, time.Duration(s.Now()-t.since)*time.Millisecond/16)
 			}
 			if piece = sources[0](ctx, held); piece == nil {
-				sources = sources[1:] // a silent node costs one wait, not one for each piece
+				sources = sources[1:] // pay an unresponsive node's timeout once, not per piece
 			}
 		}
 		if _, err := s.folder.Add(t.name(), size, held, piece); err != nil {
@@ -129,12 +129,12 @@ func (s *Store) download(ctx context.Context, t *fileTag) (pause time.Duration) 
 	return 0
 }
 
-// source returns the next bytes of a file from one node, or nil.
+// source fetches the bytes of a file at an offset from one node. It returns nil on failure.
 type source func(ctx context.Context, from uint64) []byte
 
-// sourcesOf returns the nodes that may hold a file: the others of the group, and at the leader
-// those of the other parties that the statement names, the author's first. So a party that has lost
-// its own files gets them back.
+// sourcesOf returns the nodes that may hold a file, starting with the rest of our group. The leader
+// adds the nodes of the statement's author and then those of its addressees, so a party that has
+// lost its own files gets them back.
 func (s *Store) sourcesOf(t *fileTag) (list []source) {
 	for _, name := range s.Group.OtherNodes() {
 		list = append(list, func(ctx context.Context, from uint64) []byte {
@@ -152,9 +152,9 @@ func (s *Store) sourcesOf(t *fileTag) (list []source) {
 	return list
 }
 
-// peerSource returns a node of another party as a source. It asks for one piece first, and then for
-// up to hotline.FilePieces at a time: a long line carries more, and a slow one still answers in
-// time.
+// peerSource returns a source for a node of another party. It requests one piece at first and
+// doubles that up to hotline.FilePieces concurrent requests, which fills a high-latency link
+// without timing out on a slow one.
 func (s *Store) peerSource(t *fileTag, of hotline.Party, path int) source {
 	atOnce := 1
 	return func(ctx context.Context, from uint64) []byte {
@@ -172,7 +172,8 @@ func (s *Store) peerSource(t *fileTag, of hotline.Party, path int) source {
 	}
 }
 
-// fetchPieces asks for several pieces of a file at a time, and returns those without a gap.
+// fetchPieces requests count consecutive pieces concurrently, and returns the bytes up to the first
+// gap.
 func (s *Store) fetchPieces(ctx context.Context, t *fileTag, of hotline.Party, path int, from uint64,
 	count int) (got []byte) {
 	pieces := make([][]byte, count)
@@ -191,8 +192,8 @@ func (s *Store) fetchPieces(ctx context.Context, t *fileTag, of hotline.Party, p
 	return got
 }
 
-// fetchFromPeer returns the next bytes of a file from a node of another party, or nil: urgent
-// statements go first.
+// fetchFromPeer requests one piece from a node of another party. It returns nil on failure, and
+// while urgent statements to that party are pending.
 func (s *Store) fetchFromPeer(ctx context.Context, t *fileTag, of hotline.Party, path int, from uint64) []byte {
 	if s.hasUrgentFor(of) || s.inRate.WaitN(ctx, hotline.MaxPiece) != nil {
 		return nil
@@ -204,15 +205,16 @@ func (s *Store) fetchFromPeer(ctx context.Context, t *fileTag, of hotline.Party,
 	return a.Piece
 }
 
-// fetchFromMember returns the next bytes of a file from another node of the group, or nil.
+// fetchFromMember requests one piece from another node of our group. It returns nil on failure.
 func (s *Store) fetchFromMember(ctx context.Context, node string, name hotline.ID, from uint64) []byte {
 	ctx, cancel := context.WithTimeout(ctx, memberTimeout)
 	defer cancel()
 	return s.Group.AskNode(ctx, node, &group.Request{Piece: &group.FilePiece{Name: name, From: from}}).Piece
 }
 
-// hasUrgentFor reports whether a FLASH or IMMEDIATE statement waits for the receipt of a party. After
-// hotline.FileYield a statement holds no file back: the party may refuse it for ever.
+// hasUrgentFor reports whether a FLASH or IMMEDIATE statement awaits the party's receipt.
+// Statements older than hotline.FileYield don't count: one that the party never accepts must not
+// block files forever.
 func (s *Store) hasUrgentFor(p hotline.Party) (urgent bool) {
 	s.Ledger.View(func(st *ledger.State) {
 		pair := st.Pair(p)

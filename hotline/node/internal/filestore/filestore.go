@@ -62,7 +62,7 @@ func New(c Config) *Store {
 		index: tagIndex{wait: map[hotline.ID]hotline.Time{}, downloading: map[hotline.Party]bool{}}}
 }
 
-// Piece gives a party the next bytes of a file. It implements link.Keeper.
+// Piece returns part of a file to a peer that is entitled to it. It implements link.Keeper.
 func (s *Store) Piece(_ context.Context, from hotline.Party, f *link.FilePart) *link.Answer {
 	switch {
 	case !s.index.mayRead(from, f.Name):
@@ -95,8 +95,8 @@ func (s *Store) ServeMember(p *group.FilePiece) *group.Reply {
 	return &t
 }
 
-// Upload stores a piece of an officer's file on every node that answers. The reply holds the number
-// of bytes that a majority of the nodes holds: the officer's machine goes on there.
+// Upload stores a piece of an officer's file on every reachable node of our group. It replies with
+// the number of bytes that a quorum holds, which is the offset at which the client continues.
 func (s *Store) Upload(ctx context.Context, r *desk.KeepRequest, send func(*desk.Reply) error) error {
 	if !s.Enabled() {
 		return hotline.Refuse(hotline.CodeUnknownKind, "files need a convention of suite %d", hotline.Suite2)
@@ -128,7 +128,8 @@ func (s *Store) Upload(ctx context.Context, r *desk.KeepRequest, send func(*desk
 	return send(&desk.Reply{Keep: &desk.KeepView{Held: held[(len(held)-1)/2]}})
 }
 
-// localBytes returns the size of this party's files, with those that wait for their statements.
+// localBytes returns the total size of our party's files, including uploads that no statement
+// refers to yet.
 func (s *Store) localBytes() (bytes uint64) {
 	for _, f := range s.orphans() {
 		bytes += f.Size
@@ -141,10 +142,11 @@ func (s *Store) localBytes() (bytes uint64) {
 	return bytes
 }
 
-// memberTimeout bounds the wait for the other nodes of the group.
+// memberTimeout limits a request to another node of our group.
 const memberTimeout = 3 * time.Second
 
-// Read gives an officer the next bytes of a sealed file.
+// Read sends an officer part of a sealed file, fetching it from another node of our group if
+// necessary.
 func (s *Store) Read(ctx context.Context, r *desk.PieceRequest, send func(*desk.Reply) error) error {
 	if r.Verify {
 		if err := s.folder.Verify(r.Name); err != nil {
@@ -165,7 +167,7 @@ func (s *Store) Read(ctx context.Context, r *desk.PieceRequest, send func(*desk.
 	return send(&desk.Reply{Piece: &desk.PieceView{Bytes: piece}})
 }
 
-// List sends the files that statements name, newest first.
+// List sends an officer the files that statements and drafts refer to, newest first.
 func (s *Store) List(send func(*desk.Reply) error) error {
 	list := s.index.withinQuota()
 	slices.Reverse(list)

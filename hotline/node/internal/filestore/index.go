@@ -10,7 +10,7 @@ import (
 // fileTag is a sealed file that a statement or a draft names.
 type fileTag struct {
 	by        hotline.Party   // author of the statement
-	to        []hotline.Party // its addressees; none: a draft
+	to        []hotline.Party // addressees of the statement; empty for a draft
 	statement hotline.ID
 	since     hotline.Time
 	file      hotline.File
@@ -18,21 +18,22 @@ type fileTag struct {
 
 func (t *fileTag) name() hotline.ID { return t.file.Sealed.Hash }
 
-// involves reports whether a party is author or addressee of the statement. It has a right to the
-// file.
+// involves reports whether a party is the statement's author or an addressee, which entitles it to
+// the file.
 func (t *fileTag) involves(p hotline.Party) bool { return t.by == p || slices.Contains(t.to, p) }
 
-// shelf holds the sealed files of this node, and their tags.
+// tagIndex lists the files that the log refers to, and tracks their downloads.
 type tagIndex struct {
 	mu     sync.Mutex
-	tags   []*fileTag // of statements, in the order of the log
-	drafts []*fileTag // of drafts, oldest first
-	// by file: no question before this time; hotline.LastTime: the file needs none
+	tags   []*fileTag // from statements, in log order
+	drafts []*fileTag // from drafts, oldest first
+	// earliest time to request each file again; hotline.LastTime means never
 	wait        map[hotline.ID]hotline.Time
-	downloading map[hotline.Party]bool // authors of the files under way
+	downloading map[hotline.Party]bool // authors whose files are being downloaded
 }
 
-// add takes the tag of a statement. Further statements with the same file add their addressees.
+// add indexes the file of a statement. A later statement with the same file only adds its
+// addressees.
 func (x *tagIndex) add(t *fileTag) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -53,7 +54,7 @@ func (x *tagIndex) add(t *fileTag) {
 	}
 }
 
-// update replaces the tags of drafts, and drops the tags from before a time.
+// update replaces the tags of drafts, and drops the tags of statements older than oldest.
 func (x *tagIndex) update(drafts []*fileTag, oldest hotline.Time) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -61,8 +62,8 @@ func (x *tagIndex) update(drafts []*fileTag, oldest hotline.Time) {
 	x.tags = slices.DeleteFunc(x.tags, func(t *fileTag) bool { return t.since < oldest })
 }
 
-// dropRemoved drops the tags of the files that an operator has removed, which makes room for others, and
-// forgets all waits: each file is looked for again.
+// dropRemoved drops the tags of files that an operator has removed, which frees quota. It also
+// clears all retry times, so every file is checked again.
 func (x *tagIndex) dropRemoved(removed func(hotline.ID) bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -70,8 +71,8 @@ func (x *tagIndex) dropRemoved(removed func(hotline.ID) bool) {
 	clear(x.wait)
 }
 
-// withinQuota returns the tags of all files that have room here, drafts last: those of one party have at
-// most hotline.FilesOfOne bytes.
+// withinQuota returns the tags of the files that fit into their author's quota of
+// hotline.FilesOfOne bytes. Drafts come last.
 func (x *tagIndex) withinQuota() (list []fileTag) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -86,28 +87,29 @@ func (x *tagIndex) withinQuota() (list []fileTag) {
 	return list
 }
 
-// mayRead reports whether a statement of or to this party names the file.
+// mayRead reports whether a statement from or to the party refers to the file.
 func (x *tagIndex) mayRead(to hotline.Party, name hotline.ID) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return slices.ContainsFunc(x.tags, func(t *fileTag) bool { return t.name() == name && t.involves(to) })
 }
 
-// setRetryTime sets the time before which a file is not asked for.
+// setRetryTime sets the earliest time to request a file again.
 func (x *tagIndex) setRetryTime(name hotline.ID, until hotline.Time) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.wait[name] = until
 }
 
-// retryTime returns the time before which a file is not asked for.
+// retryTime returns the earliest time to request a file again.
 func (x *tagIndex) retryTime(name hotline.ID) hotline.Time {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return x.wait[name]
 }
 
-// tryLockAuthor reports whether no files of an author are under way, and marks them so until end.
+// tryLockAuthor claims the download of an author's files until unlockAuthor. It returns false if
+// one is already running.
 func (x *tagIndex) tryLockAuthor(by hotline.Party) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()

@@ -8,9 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: the files of a party fill no more than its room. A withdrawn draft and a file that an
-// operator has removed make room for others. A file goes to author and addressees of its statement
-// alone.
+// Promise: a party's files never exceed its quota. Withdrawing a draft or removing a file frees
+// quota. Only the statement's author and addressees may fetch a file.
 func TestFilesStayWithinTheQuota(t *testing.T) {
 	dir := t.TempDir()
 	store := New(Config{Dir: dir})

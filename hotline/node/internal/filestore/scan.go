@@ -12,17 +12,17 @@ import (
 	"example.org/hotline/hotline/node/internal/logscan"
 )
 
-// sweepInterval is the time between two searches for files that no tag names.
+// sweepInterval is the time between two searches for orphaned files.
 const sweepInterval = time.Hour
 
-// refreshTags reads the new statements and the drafts. It returns false while the files of the log are
-// incomplete.
+// refreshTags updates the index from new log entries and from the current drafts. It returns false
+// while this node lacks part of the log.
 func (s *Store) refreshTags(ctx context.Context) bool {
 	if s.Ledger.Complete() != nil {
 		return false
 	}
 	var drafts []ledger.DraftItem
-	var size uint64 // of the same moment: a draft that has become a statement is among the entries
+	var size uint64 // read with the drafts, so a draft that was just sent isn't missed
 	s.Ledger.View(func(st *ledger.State) { drafts, size = st.Drafts(), st.Size() })
 	oldest := s.Now() - group.Millis(hotline.FileMemory)
 	if !s.started {
@@ -47,7 +47,8 @@ func (s *Store) refreshTags(ctx context.Context) bool {
 	return true
 }
 
-// scanLog adds the tags of the unread entries below size, oldest first.
+// scanLog indexes the files of the entries below size that it has not seen yet. It reports whether
+// it finished.
 func (s *Store) scanLog(ctx context.Context, size uint64) bool {
 	var found []uint64
 	for rest := size; rest > s.scanned; {
@@ -74,7 +75,7 @@ func (s *Store) scanLog(ctx context.Context, size uint64) bool {
 	return true
 }
 
-// tagOfEntry returns the tag of the statement in an entry, or nil.
+// tagOfEntry returns the tag for the file that a log entry's statement refers to, or nil.
 func (s *Store) tagOfEntry(raw []byte) *fileTag {
 	e, content, err := hotline.DecodeEntry(raw)
 	if err != nil {
@@ -93,7 +94,8 @@ func (s *Store) tagOfEntry(raw []byte) *fileTag {
 	return nil
 }
 
-// tagOf returns the tag of a statement that this party can read, or nil.
+// tagOf returns the tag for the file that a statement refers to. It returns nil if there is no file
+// or we cannot decrypt the statement.
 func (s *Store) tagOf(raw []byte, since hotline.Time) *fileTag {
 	st, err := hotline.Parse(raw)
 	if err != nil || st.Header.Kind != hotline.KindEvidence {
@@ -114,7 +116,8 @@ func (s *Store) tagOf(raw []byte, since hotline.Time) *fileTag {
 	return &fileTag{by: st.Header.From, to: slices.Clone(st.Header.To), statement: st.ID, since: since, file: *f}
 }
 
-// removeOrphans removes the files that no tag names. A new file may wait for its statement.
+// removeOrphans deletes the files that nothing refers to. It spares recent ones, whose statement
+// may still follow.
 func (s *Store) removeOrphans() {
 	for _, f := range s.orphans() {
 		if time.Since(f.Changed) < hotline.FileOrphan {
@@ -126,7 +129,7 @@ func (s *Store) removeOrphans() {
 	}
 }
 
-// orphans returns the files that neither a statement nor a draft names.
+// orphans returns the files that no statement or draft refers to.
 func (s *Store) orphans() []files.Info {
 	list, err := s.folder.List()
 	if err != nil {

@@ -31,12 +31,12 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// Bounds of a gateway.
 const (
-	pollInterval = 2 * time.Second // between two looks at the directory
-	maxFiles     = 1024            // in "out", and read at one look
-	batchSize    = 64              // envelopes taken or mailed at one look
-	// a file that cannot be taken may still be incomplete for this time
+	pollInterval = 2 * time.Second
+	maxFiles     = 1024 // limits the files in "out", and those read per poll
+	batchSize    = 64   // limits the envelopes imported or sent per poll
+	// gracePeriod is how long an unreadable file may still be arriving and raises no alarm. It is
+	// also the backoff after a mail failure.
 	gracePeriod = time.Minute
 )
 
@@ -81,13 +81,13 @@ type Gateway struct {
 
 func (g *Gateway) nowMillis() hotline.Time { return hotline.Time(g.Now().UnixMilli()) }
 
-// outgoing is a statement that waits for a party's receipt.
+// outgoing identifies a statement on its way to one of its addressees.
 type outgoing struct {
 	to hotline.Party
 	id hotline.ID
 }
 
-// Open makes the directories of a gateway. It returns nil if the configuration names none.
+// Open creates the gateway's directories. It returns nil if the configuration has no gateway.
 func Open(cfg Config) (*Gateway, error) {
 	c := cfg.Settings
 	if c.Dir == "" {
@@ -109,15 +109,13 @@ func Open(cfg Config) (*Gateway, error) {
 	}
 	for _, dir := range []string{in, g.out} {
 		if err := os.MkdirAll(dir, 0o770); err != nil {
-			// without the umask of the packaged service, the gateway's program may be another user
-			// of the group
 			return nil, fmt.Errorf("directory of envelopes: %w", err)
 		}
 	}
 	return g, nil
 }
 
-// Run looks at the directories until ctx ends.
+// Run polls until ctx ends.
 func (g *Gateway) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		if more := g.Poll(ctx); !more {
@@ -126,8 +124,8 @@ func (g *Gateway) Run(ctx context.Context) {
 	}
 }
 
-// Poll takes the envelopes that have come, and writes or mails due envelopes. more reports whether
-// some are left for the next look.
+// Poll imports the envelopes that have arrived and sends those that are due. more reports whether
+// work is left for the next poll.
 func (g *Gateway) Poll(ctx context.Context) (more bool) {
 	var errs []error
 	for _, d := range g.sources {
@@ -146,7 +144,7 @@ func (g *Gateway) Poll(ctx context.Context) (more bool) {
 	return more || left
 }
 
-// Alarms returns the fault of the gateway, if any. g may be nil.
+// Alarms returns what failed in the last poll, if anything. g may be nil.
 func (g *Gateway) Alarms() []string {
 	if g == nil {
 		return nil
@@ -159,8 +157,8 @@ func (g *Gateway) Alarms() []string {
 	return []string{g.fault}
 }
 
-// importFrom takes the envelopes of the next files in a directory, the most urgent first, writes
-// their receipts to "out", and then puts the files away.
+// importFrom imports the next batch of files from a drop box, most urgent first. It writes the
+// receipts to "out" before it marks the files as imported.
 func (g *Gateway) importFrom(ctx context.Context, d *fileTracker) (more bool, err error) {
 	list, more, err := d.readBatch(g.Now())
 	slices.SortStableFunc(list, func(a, b *arrival) int { return cmp.Compare(a.precedence(), b.precedence()) })
@@ -174,7 +172,7 @@ func (g *Gateway) importFrom(ctx context.Context, d *fileTracker) (more bool, er
 	}
 	for _, a := range list {
 		if len(a.content.Envelopes) > 0 {
-			a.err = cmp.Or(unanswered, a.err) // the envelopes are taken again, for their receipts
+			a.err = cmp.Or(unanswered, a.err) // import again to get the receipts again
 		}
 		if news := d.recordResult(a, g.Now()); news {
 			g.Log.Warn("a file is not taken", "file", filepath.Join(d.dir, a.name), "why", a.err)
@@ -183,8 +181,9 @@ func (g *Gateway) importFrom(ctx context.Context, d *fileTracker) (more bool, er
 	return more, errors.Join(err, unanswered, d.flush())
 }
 
-// importFile takes the envelopes of one file, and returns the failures. An envelope of ours is none if
-// the file also holds its addressee's answer: a reply may have the original mail attached.
+// importFile imports the envelopes of one file and returns the failures. One of our own envelopes
+// is not a failure if the file also holds its addressee's answer, because a reply may have the
+// original mail attached.
 func (g *Gateway) importFile(ctx context.Context, envelopes [][]byte,
 	receipts map[hotline.Party][][]byte) (failures []error) {
 	answered := map[hotline.Party]bool{}
@@ -212,8 +211,8 @@ func (g *Gateway) importFile(ctx context.Context, envelopes [][]byte,
 	return failures
 }
 
-// decisiveError returns the failure that decides what happens to a file: one that a retry may cure
-// comes first. Without failures it returns none.
+// decisiveError picks the failure that decides what happens to a file, preferring one that a retry
+// may fix. If there are no failures, it returns the argument none.
 func decisiveError(failures []error, none error) error {
 	if len(failures) == 0 {
 		return none
@@ -225,7 +224,8 @@ func decisiveError(failures []error, none error) error {
 	return err
 }
 
-// importEnvelope gives an envelope to the group, and adds the receipt for the sender of a statement.
+// importEnvelope passes an envelope to the group. If it held a statement, the receipt is added to
+// receipts.
 func (g *Gateway) importEnvelope(ctx context.Context, raw []byte, receipts map[hotline.Party][][]byte) error {
 	v, err := g.Envelopes.Import(ctx, g.Node, raw)
 	if err != nil {
@@ -242,7 +242,7 @@ func (g *Gateway) importEnvelope(ctx context.Context, raw []byte, receipts map[h
 	return nil
 }
 
-// writeReceipts writes receipts for a party to "out".
+// writeReceipts seals receipts for a party into envelopes and writes them to "out".
 func (g *Gateway) writeReceipts(to hotline.Party, receipts [][]byte) error {
 	if files, err := os.ReadDir(g.out); err != nil || len(files) >= maxFiles {
 		return errors.Join(err, g.errOutboxFull())
@@ -264,17 +264,17 @@ func (g *Gateway) writeReceipts(to hotline.Party, receipts [][]byte) error {
 	return nil
 }
 
-// pendingStatement is a statement that waits for a party's receipt, or to be handed over to a party without a
-// log.
+// pendingStatement is a statement that awaits a party's receipt, or its handover to a party without
+// a log.
 type pendingStatement struct {
 	*ledger.Sent
 	outgoing
-	noLog bool // the party keeps no log
+	noLog bool // the addressee keeps no log
 }
 
-// sendDue writes or mails an envelope for each statement that has waited long enough for a
-// receipt, the most urgent first. A statement that cannot leave keeps no other back. more reports
-// whether some are left for the next look.
+// sendDue writes or mails an envelope for each statement whose receipt is overdue, most urgent
+// first. A statement that cannot be sent does not block the others. more reports whether some are
+// left for the next poll.
 func (g *Gateway) sendDue(ctx context.Context) (more bool, err error) {
 	files, err := os.ReadDir(g.out)
 	if err != nil {
@@ -310,8 +310,8 @@ func (g *Gateway) sendDue(ctx context.Context) (more bool, err error) {
 	return more, errors.Join(full, failed, g.mailErrors(), g.recordHandovers(ctx, list))
 }
 
-// pendingStatements returns the statements for all parties, the most urgent first, and forgets those that
-// wait no longer.
+// pendingStatements returns the pending statements for all parties, most urgent first, and drops
+// the others from g.written.
 func (g *Gateway) pendingStatements() (list []pendingStatement, err error) {
 	written := map[outgoing]hotline.Time{}
 	for _, p := range g.parties() {
@@ -334,10 +334,10 @@ func (g *Gateway) pendingStatements() (list []pendingStatement, err error) {
 	return list, nil
 }
 
-// isDue reports whether an envelope is to be written now.
+// isDue reports whether it is time to send the statement, for the first time or again.
 func (g *Gateway) isDue(x *pendingStatement) bool {
 	now, due := g.nowMillis(), x.Time
-	if !x.noLog { // the line may still bring the receipt
+	if !x.noLog { // give the direct line time to bring the receipt
 		due += hotline.Time(g.Settings.After.Milliseconds())
 	}
 	last, before := g.written[x.outgoing]
@@ -345,8 +345,8 @@ func (g *Gateway) isDue(x *pendingStatement) bool {
 	return !x.Receipted && now >= due && again
 }
 
-// recordHandovers records the envelopes that have left for parties without a log. A group that records
-// nothing now does so at a later look.
+// recordHandovers logs which envelopes have left for parties without a log. If the group cannot
+// commit that now, a later poll retries.
 func (g *Gateway) recordHandovers(ctx context.Context, list []pendingStatement) error {
 	for i := range list {
 		x := &list[i]
@@ -355,7 +355,7 @@ func (g *Gateway) recordHandovers(ctx context.Context, list []pendingStatement) 
 		}
 		head := hotline.EnvelopeHead{From: g.Party, To: x.to, Precedence: x.Precedence}
 		if _, err := os.Lstat(filepath.Join(g.out, head.FileOf(x.ID.Short(), nil).Name)); err == nil {
-			continue // the gateway's program has not taken the file yet
+			continue // the external program has not collected the file yet
 		}
 		if err := g.Envelopes.RecordHandover(ctx, x.to, x.Sent, g.Node); err != nil {
 			return err
@@ -368,7 +368,7 @@ func (g *Gateway) errOutboxFull() error {
 	return fmt.Errorf("%s holds %d files: the gateway must take them away", g.out, maxFiles)
 }
 
-// parties returns the parties that the gateway reaches.
+// parties returns the parties that this gateway is configured to serve.
 func (g *Gateway) parties() (list []hotline.Party) {
 	g.Store.View(func(s *ledger.State) {
 		for _, p := range s.Peers() {
@@ -380,7 +380,8 @@ func (g *Gateway) parties() (list []hotline.Party) {
 	return list
 }
 
-// send writes the envelope of a pendingStatement to "out", or mails it to an address.
+// send seals a statement into an envelope and mails it to address or, if that is empty, writes it
+// to "out".
 func (g *Gateway) send(ctx context.Context, x *pendingStatement, address string) error {
 	raw, err := g.Envelopes.Seal(x.to, x.Index, true)
 	if err != nil {

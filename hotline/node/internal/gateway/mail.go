@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// newMailer returns the post of the mail channel that the configuration names, or nil.
+// newMailer returns a mail sender for the page channel with this name, or nil if there is none.
 func newMailer(name string, channels []config.Page) (*page.Post, error) {
 	i := slices.IndexFunc(channels, func(p config.Page) bool { return name != "" && p.Name == name })
 	if i < 0 {
@@ -23,14 +23,14 @@ func newMailer(name string, channels []config.Page) (*page.Post, error) {
 	return page.NewPost(&channels[i])
 }
 
-// mailBackoff is the reason for which an address gets no mail until a time.
+// mailBackoff says until when and why mail to an address is suspended.
 type mailBackoff struct {
 	until time.Time
 	why   error
 }
 
-// mail gives a file to the mail server. After a refused address this address gets no mail for a
-// minute, and after a failure of the server no address.
+// mail sends an envelope as an attachment. If the server rejects the address, mail to that address
+// is suspended for gracePeriod; after any other failure, all mail is.
 func (g *Gateway) mail(ctx context.Context, to, subject string, f *hotline.EnvelopeFile) error {
 	err := g.post.Send(ctx, to, subject, mailBody, f.Name, f.Raw)
 	if err == nil {
@@ -63,8 +63,8 @@ func subjectOf(h *hotline.EnvelopeHead) string {
 	return fmt.Sprintf("%s hotline %s: envelope for %s", h.Precedence, h.From, h.To)
 }
 
-// mailAddress returns the address to which this gateway mails the envelopes of a party without a
-// log, or "".
+// mailAddress returns the address for a party's envelopes. It returns "" unless mail is configured
+// and the party keeps no log.
 func (g *Gateway) mailAddress(p hotline.Party) (to string) {
 	if g.post == nil {
 		return ""

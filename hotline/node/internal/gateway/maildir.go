@@ -15,24 +15,25 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// maildir is the mailbox for answers (https://cr.yp.to/proto/maildir.html), which the node shares
-// with people's mail programs. Neither the place of a mail nor its flags say whether the node has
-// readBatch it: an IMAP server moves unread mail to cur, and a person may open, file or delete a mail
-// first. So the node reads every mail once, and records which ones it is done with.
+// maildir is the mailbox for replies (https://cr.yp.to/proto/maildir.html), which the node shares
+// with people's mail programs. Neither a mail's folder nor its flags say whether the node has read
+// it: an IMAP server moves unread mail to cur, and a person may open, file or delete a mail first.
+// So the node reads every mail once, and records which ones it is done with.
 //
-// A mail whose envelopes are taken is marked as seen. Any other stays unread and raises an alarm
-// until a person opens it: an automatic reply or a bounce means that nobody has read our envelope.
+// A mail whose envelopes were imported is marked as seen. Any other stays unread and raises an
+// alarm until a person opens it: an automatic reply or a bounce means that nobody has read our
+// envelope.
 type maildir struct {
 	dir    string
-	record string          // the file that keeps done across restarts
-	done   map[string]bool // by key; nil until the record is loaded
-	dirty  bool            // done differs from the record
+	record string          // path of the file that persists done
+	done   map[string]bool // keys of the processed mails; nil until loaded
+	dirty  bool            // done has unsaved changes
 }
 
 // mailName is the path of a mail within a Maildir, such as "cur/UNIQUE:2,FLAGS".
 type mailName string
 
-// Flags of a mail.
+// Maildir flags, which are part of a mail's file name.
 const (
 	flagSeen    = "S"
 	flagTrashed = "T"
@@ -55,13 +56,13 @@ func (m mailName) archived() bool {
 	return strings.HasPrefix(string(m), ".") || strings.Contains(flags, flagTrashed)
 }
 
-// unread reports whether the mail waits for a person in the inbox.
+// unread reports whether the mail is in the inbox and no person has opened it.
 func (m mailName) unread() bool {
 	_, flags := m.split()
 	return !m.archived() && !strings.Contains(flags, flagSeen)
 }
 
-// list returns the unread mails, and the other ones that the node has not read yet.
+// list returns the mails that no person has opened, and those that the node has not processed.
 func (m *maildir) list() (list []droppedFile, err error) {
 	loadErr := m.load()
 	names, err := m.mailNames()
@@ -72,7 +73,7 @@ func (m *maildir) list() (list []droppedFile, err error) {
 			continue
 		}
 		info, err := os.Stat(filepath.Join(m.dir, string(name)))
-		if err != nil { // just renamed: the next look finds it
+		if err != nil { // just renamed; the next poll finds it
 			continue
 		}
 		list = append(list, droppedFile{key: key, name: string(name), info: info})
@@ -88,9 +89,9 @@ func (m *maildir) list() (list []droppedFile, err error) {
 	return m.withoutBacklog(list), errors.Join(loadErr, err)
 }
 
-// withoutBacklog finishes opened mails that are so much older than the newest one that the ledger
-// has forgotten what they could answer. Mails are compared with each other, not with our clock: the
-// mail server's may differ.
+// withoutBacklog marks old, opened mails as done and removes them from the list: the ledger has
+// forgotten the statements that they could answer. Age is measured against the newest mail, because
+// the mail server's clock may differ from ours.
 func (m *maildir) withoutBacklog(list []droppedFile) []droppedFile {
 	var newest time.Time
 	for _, f := range list {
@@ -120,7 +121,8 @@ func (m *maildir) mailNames() (names []mailName, failed error) {
 		}
 	}
 	for _, folder := range folders {
-		for _, part := range []string{"new", "cur"} { // in the direction in which mails move
+		for _, part := range []string{"new", "cur"} {
+			// mails move from new to cur, so none is missed
 			files, err := os.ReadDir(filepath.Join(m.dir, folder, part))
 			if folder == "" || !errors.Is(err, fs.ErrNotExist) {
 				failed = errors.Join(failed, err)
@@ -156,7 +158,7 @@ func (m *maildir) dismiss(a *arrival) bool {
 		m.markDone(a.key)
 		return true
 	}
-	if renamed, err := m.setSeen(name, false); err == nil { // otherwise the alarm comes all the same
+	if renamed, err := m.setSeen(name, false); err == nil { // on failure the alarm is still raised
 		a.name = renamed
 	}
 	return false
@@ -176,7 +178,8 @@ func (m *maildir) setSeen(name mailName, seen bool) (string, error) {
 
 func (m *maildir) markDone(key string) { m.done[key], m.dirty = true, true }
 
-// load reads the record once. Without it mails are read again, which the log ignores.
+// load reads the list of processed mails on first use. If the list is lost, mails are imported
+// again, which is idempotent.
 func (m *maildir) load() error {
 	if m.done != nil {
 		return nil

@@ -17,28 +17,29 @@ import (
 	"example.org/hotline/ops/enclosed"
 )
 
-// dropBox is a place where others put files with envelopes: the directory "in", or a Maildir.
+// dropBox is a location where other programs put files with envelopes: the directory "in", or a
+// Maildir.
 type dropBox interface {
-	// list returns the files that may hold envelopes which are not taken yet.
+	// list returns the files that may hold envelopes not yet imported.
 	list() ([]droppedFile, error)
-	// putAway keeps a file off the list after the log has its envelopes.
+	// markImported removes a file from future lists once its envelopes are in the log.
 	markImported(f droppedFile) error
-	// dismiss reports whether a file that cannot be taken needs neither a retry nor an alarm, and
-	// then keeps it off the list.
+	// dismiss reports whether a file that failed to import needs neither a retry nor an alarm. If
+	// so, it removes the file from future lists.
 	dismiss(a *arrival) bool
-	// flush saves what putAway and dismiss have changed.
+	// flush persists the changes made by markImported and dismiss.
 	flush() error
 }
 
-// droppedFile is a file of a drop box.
+// droppedFile is a file found in a dropBox.
 type droppedFile struct {
 	key      string // stays the same when a mail program renames the file
 	name     string // relative to the directory of the drop box
 	info     fs.FileInfo
-	misnamed error // not nil: the file is reported instead of read
+	misnamed error // if set, the file is reported instead of read
 }
 
-// inDir is the directory that a gateway's program fills.
+// inDir is the dropBox for the directory "in", which an external program fills.
 type inDir string
 
 func (d inDir) list() (list []droppedFile, err error) {
@@ -49,12 +50,12 @@ func (d inDir) list() (list []droppedFile, err error) {
 			continue
 		}
 		info, err := f.Info()
-		if err != nil { // just removed
+		if err != nil { // the file was just removed
 			continue
 		}
 		file := droppedFile{key: name, name: name, info: info}
 		if !strings.EqualFold(filepath.Ext(name), hotline.EnvelopeSuffix) {
-			// the program may be about to rename it
+			// Not an alarm yet: the external program may be about to rename the file.
 			file.misnamed = fmt.Errorf("the name does not end with %s: rename the file", hotline.EnvelopeSuffix)
 		}
 		list = append(list, file)
@@ -66,32 +67,33 @@ func (d inDir) markImported(f droppedFile) error { return os.Remove(filepath.Joi
 func (inDir) dismiss(*arrival) bool              { return false }
 func (inDir) flush() error                       { return nil }
 
-// arrivals tracks the files of a drop box. A file that cannot be taken stays there and blocks no
-// other. It is read again when it changes, or after as long as it has already waited.
+// fileTracker schedules the import of the files in a dropBox. A file that fails stays there without
+// blocking the others, and is retried when it changes or with exponential backoff.
 type fileTracker struct {
 	dropBox
 	dir         string
-	alarmPrefix string              // begins the alarm about files that stay
-	advice      string              // ends this alarm, before the directory
-	stuck       map[string]*arrival // files that stay, by key
+	alarmPrefix string              // start of the alarm about stuck files
+	advice      string              // end of that alarm, followed by the directory
+	stuck       map[string]*arrival // files that failed to import, by key
 }
 
-// arrival is a file with envelopes.
+// arrival is the import state of one file.
 type arrival struct {
 	droppedFile // as listed before the file was read
 	content     enclosed.Content
-	err         error // nil: taken
+	err         error // nil if the file was imported
 	since, next time.Time
 	logged      bool
-	alarmed     bool // an alarm has reported a final failure
+	alarmed     bool // an alarm has reported a permanent failure
 }
 
-// final reports whether err is a verdict on a file, as opposed to a failure of this node or group.
+// isPermanent reports whether err is the file's fault, as opposed to a failure of this node or
+// group.
 func isPermanent(err error) bool {
 	return !group.Transient(err) && hotline.CodeOf(err) != hotline.CodeInternal
 }
 
-// readBatch returns the next files, and reports whether more are due. New files come first.
+// readBatch reads the next files that are due, new ones first, and reports whether more are due.
 func (d *fileTracker) readBatch(now time.Time) (list []*arrival, more bool, err error) {
 	due, err := d.dueFiles(now)
 	envelopes := 0
@@ -135,8 +137,8 @@ func (d *fileTracker) dueFiles(now time.Time) (list []*arrival, err error) {
 	return list, err
 }
 
-// recordResult puts a taken file away, and keeps any other one for a later attempt. report reports whether
-// the log must name a file that stays.
+// recordResult marks a file as imported, or schedules its retry. It reports whether the caller
+// should log the failure, which happens once per file.
 func (d *fileTracker) recordResult(a *arrival, now time.Time) (report bool) {
 	defer func() { a.content = enclosed.Content{} }()
 	if a.err == nil {
@@ -148,7 +150,7 @@ func (d *fileTracker) recordResult(a *arrival, now time.Time) (report bool) {
 	}
 	waited := now.Sub(a.since)
 	wait := max(waited, pollInterval)
-	if group.Transient(a.err) { // the group takes the envelope as soon as it can
+	if group.Transient(a.err) { // retry often, so the import follows soon after the group recovers
 		wait = min(wait, gracePeriod)
 	}
 	a.next = now.Add(wait)
@@ -158,11 +160,11 @@ func (d *fileTracker) recordResult(a *arrival, now time.Time) (report bool) {
 	return report
 }
 
-// maxReasons bounds the files that an alarm names.
+// maxReasons limits how many files an alarm names.
 const maxReasons = 3
 
-// stuckFilesError returns an error about the files that have waited for longer than an arrival takes. It
-// mailNames the oldest ones.
+// stuckFilesError returns an error that names the oldest files still failing after gracePeriod, or
+// nil if there are none.
 func (d *fileTracker) stuckFilesError(now time.Time) error {
 	stuck := slices.DeleteFunc(slices.Collect(maps.Values(d.stuck)),
 		func(a *arrival) bool { return now.Sub(a.since) < gracePeriod })
@@ -182,7 +184,7 @@ func (d *fileTracker) stuckFilesError(now time.Time) error {
 	return fmt.Errorf("%d %s: %s; %s %s", len(stuck), d.alarmPrefix, strings.Join(reasons, "; "), d.advice, d.dir)
 }
 
-// precedence returns the highest of the envelopes in a file.
+// precedence returns the most urgent precedence among the file's envelopes.
 func (a *arrival) precedence() hotline.Precedence {
 	highest := hotline.Routine + 1
 	for _, raw := range a.content.Envelopes {
