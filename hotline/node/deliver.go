@@ -24,7 +24,7 @@ type deliverer struct {
 	store   *store.Store
 	prover  *prover
 	line    *link.Line
-	lines   *lineBook
+	lines   *lineStats
 	log     *slog.Logger
 	now     func() hotline.Time
 	peers   func() []link.Peer
@@ -139,7 +139,7 @@ func (s *senders) add(e *ledger.Effect) {
 	notify(x.wake) // the next attempt may be due earlier now
 }
 
-func (s *senders) settle(e *ledger.Effect) {
+func (s *senders) remove(e *ledger.Effect) {
 	if x := s.senderFor(e.Peer); x != nil {
 		x.mu.Lock()
 		x.outbox.Settle(e.ID)
@@ -148,9 +148,9 @@ func (s *senders) settle(e *ledger.Effect) {
 	}
 }
 
-// published reconfigures the senders after a new convention or directory, and offers the new
+// reconfigure reconfigures the senders after a new convention or directory, and offers the new
 // documents to all peers.
-func (s *senders) published() {
+func (s *senders) reconfigure() {
 	for _, p := range s.peers() {
 		x := s.senderFor(p.Party)
 		if x == nil {
@@ -222,7 +222,7 @@ func (x *sender) startAttempts() {
 
 // attempt sends one statement to one node of the peer, and reports the outcome to the outbox.
 func (x *sender) attempt(a link.Attempt) {
-	out, leader := x.offer(a)
+	out, leader := x.sendStatement(a)
 	x.recordLineTest(a, out)
 	x.mu.Lock()
 	x.outbox.Answered(a, out, x.now())
@@ -234,9 +234,9 @@ func (x *sender) attempt(a link.Attempt) {
 	notify(x.wake)
 }
 
-// offer sends a statement and handles the answer. It returns the outcome, and the name of the
-// peer's leader if the answer gives it.
-func (x *sender) offer(a link.Attempt) (out link.Outcome, leader string) {
+// sendStatement sends a statement and handles the answer. It returns the outcome, and the name of
+// the peer's leader if the answer gives it.
+func (x *sender) sendStatement(a link.Attempt) (out link.Outcome, leader string) {
 	p, err := x.prover.signTender(a.Index)
 	if err != nil {
 		x.log.Error("cannot tender an own statement", "entry", a.Index, "why", err)
@@ -275,7 +275,7 @@ func (x *sender) recordLineTest(a link.Attempt, out link.Outcome) {
 		name = nodes[a.Path].Name
 	}
 	x.lineTests.WithLabelValues(string(x.peer), name, outcomeName(out)).Inc()
-	x.lines.tested(x.peer, name, out == link.Receipted, x.now())
+	x.lines.recordLineTest(x.peer, name, out == link.Receipted, x.now())
 }
 
 // commitReceipt verifies and commits a receipt. A receipt that does not prove the tendered

@@ -64,17 +64,17 @@ func (n *Node) leadTerm(ctx context.Context) {
 		return
 	}
 	n.group.LeaderReady.Open()
-	senders, errands := n.deliverer.startTerm(n.ctx), newErrands(ctx, n)
+	senders, queue := n.deliverer.startTerm(n.ctx), newComposeQueue(ctx, n.log, n.composer.Compose)
 	tick := make(chan struct{}, 1)
 	var wg sync.WaitGroup
 	defer func() { // ctx has ended
 		n.group.CaughtUp.Close() // first: Raft may have begun the next term
 		n.group.LeaderReady.Close()
 		senders.stop()
-		errands.stop()
+		queue.stop()
 		wg.Wait()
 	}()
-	n.rederive(senders, errands)
+	n.rederive(senders, queue)
 	// Work that may wait for the group has goroutines of its own: it never delays a warning or a
 	// deadline.
 	wg.Go(func() { n.keepTime(ctx, tick) })
@@ -84,12 +84,12 @@ func (n *Node) leadTerm(ctx context.Context) {
 	wg.Go(func() { n.bodies.run(ctx) })
 	wg.Go(func() { n.relay.run(ctx) })
 	wg.Go(func() { n.collector.Run(ctx) })
-	n.carryOut(ctx, senders, errands, tick)
+	n.carryOut(ctx, senders, queue, tick)
 }
 
 // carryOut carries out effects and open asks until ctx ends. After each effect it sends a tick,
 // since the next deadline may have changed.
-func (n *Node) carryOut(ctx context.Context, senders *senders, errands *errands, tick chan<- struct{}) {
+func (n *Node) carryOut(ctx context.Context, senders *senders, queue *composeQueue, tick chan<- struct{}) {
 	asks := time.NewTicker(askPause)
 	defer asks.Stop()
 	for {
@@ -97,13 +97,13 @@ func (n *Node) carryOut(ctx context.Context, senders *senders, errands *errands,
 		case <-ctx.Done():
 			return
 		case list := <-n.effects:
-			n.act(senders, errands, list)
+			n.act(senders, queue, list)
 		case <-n.resync:
-			n.rederive(senders, errands)
+			n.rederive(senders, queue)
 		case <-asks.C:
-			n.takeUpAsks(errands)
+			n.takeUpAsks(queue)
 			if senders.full.Swap(false) {
-				n.act(senders, errands, n.undelivered())
+				n.act(senders, queue, n.undelivered())
 			}
 			continue
 		}
@@ -234,7 +234,7 @@ func (n *Node) emit(list []ledger.Effect) {
 		case ledger.Published, ledger.Suspended:
 			published = true
 		case ledger.Settled:
-			n.lines.receipted(list[i].Peer)
+			n.lines.recordReceipt(list[i].Peer)
 		}
 	}
 	if published {
@@ -255,18 +255,18 @@ func (n *Node) emit(list []ledger.Effect) {
 
 // act starts the work for each effect, and does not wait for the group. An effect may come twice,
 // and each kind of work allows for this.
-func (n *Node) act(s *senders, x *errands, list []ledger.Effect) {
+func (n *Node) act(s *senders, x *composeQueue, list []ledger.Effect) {
 	for i := range list {
 		e := &list[i]
 		switch e.Type {
 		case ledger.Deliver:
 			s.add(e)
 		case ledger.Settled:
-			s.settle(e)
+			s.remove(e)
 		case ledger.Compose:
-			x.compose(e.Ask)
+			x.add(e.Ask)
 		case ledger.Published:
-			s.published()
+			s.reconfigure()
 		case ledger.Page:
 			n.pager.Alarm(e)
 		case ledger.Stop:
@@ -278,7 +278,7 @@ func (n *Node) act(s *senders, x *errands, list []ledger.Effect) {
 // rederive starts all open work of the state: statements of the group that are due, statements
 // without a receipt, and the highest rung that each open duty has reached. After a change of leader
 // a page may come twice, but is never lost.
-func (n *Node) rederive(s *senders, x *errands) {
+func (n *Node) rederive(s *senders, x *composeQueue) {
 	var open []ledger.Effect
 	n.store.View(func(st *ledger.State) {
 		for _, d := range st.OpenDuties() {
@@ -295,7 +295,7 @@ func (n *Node) rederive(s *senders, x *errands) {
 	// Apply comes in between.
 	n.act(s, x, append(open, n.undelivered()...))
 	n.takeUpAsks(x)
-	s.published()
+	s.reconfigure()
 }
 
 // undelivered returns the own statements without a receipt.
@@ -314,11 +314,11 @@ func (n *Node) undelivered() (list []ledger.Effect) {
 	return list
 }
 
-func (n *Node) takeUpAsks(x *errands) {
+func (n *Node) takeUpAsks(x *composeQueue) {
 	var asks []*ledger.Ask
 	n.store.View(func(st *ledger.State) { asks = st.Asks(n.now()) })
 	for _, a := range asks {
-		x.compose(a)
+		x.add(a)
 	}
 }
 

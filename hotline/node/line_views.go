@@ -66,6 +66,6 @@ func (n *Node) peerView(s *ledger.State, p link.PeerStatus) desk.PeerView {
 	if c := s.Convention(n.now()); c != nil {
 		v.Observer = c.Observes(p.Party)
 	}
-	linePart(s, &v)
+	fillLineTests(s, &v)
 	return v
 }

@@ -19,12 +19,12 @@ import (
 // The health of the lines to peers (SPEC §6.12) has two sources. Results of line tests are in the
 // ledger and the same on every node. The state of the connections is local to each node.
 
-// lineBook holds what this node has measured about each node of its peers.
-type lineBook struct {
+// lineStats holds what this node has measured about each node of its peers.
+type lineStats struct {
 	now func() hotline.Time
 
 	mu       sync.Mutex
-	nodes    map[nodeKey]nodeSeen
+	nodes    map[nodeKey]nodeStats
 	receipts map[hotline.Party]hotline.Time // when the newest receipt of each peer was committed
 }
 
@@ -33,7 +33,7 @@ type nodeKey struct {
 	name  string
 }
 
-type nodeSeen struct {
+type nodeStats struct {
 	ahead   hotline.Time // peer's clock minus this node's, in milliseconds
 	greeted hotline.Time // when ahead was measured; 0 if never
 	taken   uint64       // line tests from this node that the peer's node accepted
@@ -41,11 +41,11 @@ type nodeSeen struct {
 	failed  uint64 // line tests that failed
 }
 
-func newLineBook(now func() hotline.Time) *lineBook {
-	return &lineBook{now: now, nodes: map[nodeKey]nodeSeen{}, receipts: map[hotline.Party]hotline.Time{}}
+func newLineStats(now func() hotline.Time) *lineStats {
+	return &lineStats{now: now, nodes: map[nodeKey]nodeStats{}, receipts: map[hotline.Party]hotline.Time{}}
 }
 
-func (b *lineBook) note(p hotline.Party, name string, f func(*nodeSeen)) {
+func (b *lineStats) update(p hotline.Party, name string, f func(*nodeStats)) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	x := b.nodes[nodeKey{p, name}]
@@ -53,17 +53,17 @@ func (b *lineBook) note(p hotline.Party, name string, f func(*nodeSeen)) {
 	b.nodes[nodeKey{p, name}] = x
 }
 
-func (b *lineBook) seen(p hotline.Party, name string) nodeSeen {
+func (b *lineStats) statsOf(p hotline.Party, name string) nodeStats {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.nodes[nodeKey{p, name}]
 }
 
-// keep forgets the nodes that are no longer among the peers.
-func (b *lineBook) keep(peers []link.Peer) {
+// retain forgets the nodes that are no longer among the peers.
+func (b *lineStats) retain(peers []link.Peer) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	nodes := map[nodeKey]nodeSeen{}
+	nodes := map[nodeKey]nodeStats{}
 	for _, p := range peers {
 		for _, n := range p.Nodes {
 			if x, ok := b.nodes[nodeKey{p.Party, n.Name}]; ok {
@@ -74,18 +74,18 @@ func (b *lineBook) keep(peers []link.Peer) {
 	b.nodes = nodes
 }
 
-// greeted estimates the peer's clock offset from its answer to a hello, assuming that it answered
-// halfway through the round trip.
-func (b *lineBook) greeted(p hotline.Party, name string, a *link.Answer, roundTrip time.Duration) {
+// recordHello estimates the peer's clock offset from its answer to a hello, assuming that it
+// answered halfway through the round trip.
+func (b *lineStats) recordHello(p hotline.Party, name string, a *link.Answer, roundTrip time.Duration) {
 	now := b.now()
-	b.note(p, name, func(x *nodeSeen) {
+	b.update(p, name, func(x *nodeStats) {
 		x.ahead, x.greeted = a.Time-(now-group.Millis(roundTrip)/2), now
 	})
 }
 
-// leads returns how far each peer's clock is ahead of ours, for the peers that answered a hello
-// since the given time.
-func (b *lineBook) leads(since hotline.Time) []time.Duration {
+// clockOffsets returns how far each peer's clock is ahead of ours, for the peers that answered a
+// hello since the given time.
+func (b *lineStats) clockOffsets(since hotline.Time) []time.Duration {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	byParty := map[hotline.Party]time.Duration{}
@@ -97,22 +97,22 @@ func (b *lineBook) leads(since hotline.Time) []time.Duration {
 	return slices.Collect(maps.Values(byParty))
 }
 
-func (b *lineBook) receipted(p hotline.Party) {
+func (b *lineStats) recordReceipt(p hotline.Party) {
 	now := b.now()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.receipts[p] = now
 }
 
-func (b *lineBook) lastReceipt(p hotline.Party) hotline.Time {
+func (b *lineStats) lastReceipt(p hotline.Party) hotline.Time {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.receipts[p]
 }
 
-// tested records whether a peer's node accepted a line test.
-func (b *lineBook) tested(p hotline.Party, name string, took bool, at hotline.Time) {
-	b.note(p, name, func(x *nodeSeen) {
+// recordLineTest records whether a peer's node accepted a line test.
+func (b *lineStats) recordLineTest(p hotline.Party, name string, took bool, at hotline.Time) {
+	b.update(p, name, func(x *nodeStats) {
 		if took {
 			x.taken, x.takenAt = x.taken+1, at
 		} else {
@@ -124,25 +124,27 @@ func (b *lineBook) tested(p hotline.Party, name string, took bool, at hotline.Ti
 // maxLinkError limits, in bytes, the error text that tells a desk why a connection is down.
 const maxLinkError = 120
 
-func (b *lineBook) nodeViews(p link.PeerStatus) []desk.NodeView {
+func (b *lineStats) nodeViews(p link.PeerStatus) []desk.NodeView {
 	list := make([]desk.NodeView, 0, len(p.Nodes))
 	for _, x := range p.Nodes {
-		seen := b.seen(p.Party, x.Node)
+		seen := b.statsOf(p.Party, x.Node)
 		list = append(list, desk.NodeView{Node: x.Node, Link: desk.LinkState(x.State),
 			Since: hotline.Time(x.Since.UnixMilli()),
 			RTT:   uint64(x.RTT.Microseconds()), Ahead: int64(seen.ahead), Greeted: seen.greeted,
 			Taken: seen.taken, TakenAt: seen.takenAt,
-			Failed: seen.failed, Error: cut(x.LastError, maxLinkError)})
+			Failed: seen.failed, Error: truncate(x.LastError, maxLinkError)})
 	}
 	return list
 }
 
-// cut truncates text to a number of bytes without splitting a character. Invalid UTF-8 would make
-// the whole reply undecodable.
-func cut(text string, bytes int) string { return strings.ToValidUTF8(text[:min(len(text), bytes)], "") }
+// truncate truncates text to a number of bytes without splitting a character. Invalid UTF-8 would
+// make the whole reply undecodable.
+func truncate(text string, bytes int) string {
+	return strings.ToValidUTF8(text[:min(len(text), bytes)], "")
+}
 
-// linePart fills in the fields of a peer's view that come from line tests and its directory.
-func linePart(s *ledger.State, v *desk.PeerView) {
+// fillLineTests fills in the fields of a peer's view that come from line tests and its directory.
+func fillLineTests(s *ledger.State, v *desk.PeerView) {
 	if pair := s.Pair(v.Party); pair != nil {
 		v.Asked, v.RoundTrip, v.Heard = pair.Asked, uint64(pair.RoundTrip), pair.Heard
 		v.Here, v.There = desk.ManView(pair.Here), desk.ManView(pair.There)
@@ -218,8 +220,8 @@ func (c *lineCollector) Collect(out chan<- prometheus.Metric) {
 func collectPeer(p *desk.PeerView, gauge func(*prometheus.Desc, float64, ...string)) {
 	peer := string(p.Party)
 	for _, x := range p.Nodes {
-		gauge(descUp, truth(x.Link == desk.LinkUp && p.Link == desk.LinkUp), peer, x.Node)
-		gauge(descSilent, truth(x.Link == desk.LinkSilent), peer, x.Node)
+		gauge(descUp, boolGauge(x.Link == desk.LinkUp && p.Link == desk.LinkUp), peer, x.Node)
+		gauge(descSilent, boolGauge(x.Link == desk.LinkSilent), peer, x.Node)
 		gauge(descSince, seconds(x.Since), peer, x.Node)
 		gauge(descRTT, float64(x.RTT)/1e6, peer, x.Node)
 		if x.Greeted != 0 {
@@ -234,8 +236,8 @@ func collectPeer(p *desk.PeerView, gauge func(*prometheus.Desc, float64, ...stri
 	for _, d := range p.Rings {
 		rings[d] = true
 	}
-	gauge(descRings, truth(rings[hotline.DutyLineAnswered]), peer, "answered")
-	gauge(descRings, truth(rings[hotline.DutyLineHeard]), peer, "heard")
+	gauge(descRings, boolGauge(rings[hotline.DutyLineAnswered]), peer, "answered")
+	gauge(descRings, boolGauge(rings[hotline.DutyLineHeard]), peer, "heard")
 	gauge(descManned, seconds(p.Here.At), peer, "here")
 	gauge(descManned, seconds(p.There.At), peer, "there")
 	gauge(descConfirmed, seconds(p.Confirmed), peer)
@@ -243,7 +245,7 @@ func collectPeer(p *desk.PeerView, gauge func(*prometheus.Desc, float64, ...stri
 
 func seconds(t hotline.Time) float64 { return float64(t) / 1000 }
 
-func truth(b bool) float64 {
+func boolGauge(b bool) float64 {
 	if b {
 		return 1
 	}

@@ -13,7 +13,7 @@ import (
 // truncated at a character boundary.
 func TestReasonOfADeadPathCanBeRead(t *testing.T) {
 	t.Parallel()
-	n := &Node{lines: newLineBook(func() hotline.Time { return 1 })}
+	n := &Node{lines: newLineStats(func() hotline.Time { return 1 })}
 	for before := range 3 {
 		why := strings.Repeat("x", before) + strings.Repeat("€", maxLinkError)
 		list := n.lines.nodeViews(link.PeerStatus{Party: "XB", Nodes: []link.NodeStatus{{Node: "XB-1", State: link.StateDown, LastError: why}}})

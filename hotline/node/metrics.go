@@ -104,7 +104,7 @@ func (m *metrics) gauges(n *Node) {
 		})
 	gauge("behind_head", "1 while a peer holds a head of this log that this node does not extend, or a restored node waits for its peers.",
 		func() float64 {
-			return truth(hotline.CodeOf(n.heads.MaySign()) == hotline.CodeBehind)
+			return boolGauge(hotline.CodeOf(n.heads.MaySign()) == hotline.CodeBehind)
 		})
 	gauge("file_bytes", "Bytes of the sealed files that follow statements, on this node.", func() float64 { return n.files.TotalBytes() })
 	gauge("duties_open", "Duties that are open.", func() (v float64) {
@@ -146,7 +146,7 @@ func (m *metrics) gauges(n *Node) {
 		return n.collector.Stats().Witnesses
 	})
 	gauge("healthy", "1 while /healthz of this node answers 200.", func() float64 {
-		return truth(n.opened() && n.Healthy() == nil)
+		return boolGauge(n.opened() && n.Healthy() == nil)
 	})
 	gauge("alarms", "Alarms in the status of this node.", func() (v float64) {
 		if n.opened() {
@@ -155,7 +155,7 @@ func (m *metrics) gauges(n *Node) {
 		return v
 	})
 	gauge("leader", "1 while this node leads its group.", func() float64 {
-		return truth(n.group.Member != nil && n.group.IsLeader())
+		return boolGauge(n.group.Member != nil && n.group.IsLeader())
 	})
 }
 

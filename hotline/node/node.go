@@ -75,7 +75,7 @@ type Node struct {
 	group    *group.Group
 	end      *endpoint.Endpoint
 	line     *link.Line
-	lines    *lineBook
+	lines    *lineStats
 	watchers *desks.Watchers
 	metrics  *metrics
 	heads    *heads.Guard
@@ -141,7 +141,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		intake: intake{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
 	n.docs = &documents.View{Party: hotline.Party(cfg.Party), Now: n.now}
 	n.roster = &roster.Tracker{Docs: n.docs, Cache: documents.OpenCache(cfg.Data, n.log), Changed: n.applyRoster}
-	n.lines = newLineBook(n.now)
+	n.lines = newLineStats(n.now)
 	n.metrics = newMetrics(n)
 	n.group = group.New(group.Config{Self: cfg.Node, Log: n.log, Now: n.now, Answer: n.answerGroup,
 		Started: n.awaitReady, Prepare: n.prepareCommand, CountUnproven: n.metrics.unproven.Inc})
@@ -220,7 +220,7 @@ func (n *Node) join(founds bool) (err error) {
 	}
 	n.line = link.New(link.Config{Party: party, Node: n.cfg.Node, Host: n, Witness: n, Carrier: n,
 		Keeper: n, Dialer: n.end, Logger: n.log,
-		Rate: n.cfg.Limits.PeerRate, Burst: n.cfg.Limits.PeerBurst, Changed: n.deliverer.pathChanged, Greeted: n.lines.greeted,
+		Rate: n.cfg.Limits.PeerRate, Burst: n.cfg.Limits.PeerBurst, Changed: n.deliverer.pathChanged, Greeted: n.lines.recordHello,
 		Taking: n.takesStatements})
 	n.wirePeers()
 	n.rotation = &keyring.Rotation{Self: n.cfg.Node, Keys: n.keys, Docs: n.docs, Store: n.store, Group: n.group,
@@ -381,7 +381,7 @@ func (n *Node) applyRoster() {
 	defer n.followMu.Unlock()
 	r := n.roster.Get()
 	n.line.SetPeers(r.Peers)
-	n.lines.keep(r.Peers)
+	n.lines.retain(r.Peers)
 	n.end.Reauthorize()
 }
 

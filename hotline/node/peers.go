@@ -24,7 +24,8 @@ func (n *Node) wirePeers() {
 	party, m := hotline.Party(n.cfg.Party), n.metrics
 	peers := func() []link.Peer { return n.roster.Get().Peers }
 	nodesOf := func(p hotline.Party) []hotline.Node { return n.roster.Get().NodesOf(p) }
-	n.prover = prover{store: n.store, maySign: n.heads.MaySign, logKey: n.keys.LogKey, tenderKey: n.keys.TenderKey, fatal: n.fatal}
+	n.prover = prover{store: n.store, maySign: n.heads.MaySign, logKey: n.keys.LogKey, tenderKey: n.keys.TenderKey,
+		fatal: n.fatal}
 	n.receiver = receiver{party: party, store: n.store, prover: &n.prover, log: n.log, now: n.now,
 		refused: m.refused, group: n.group}
 	n.deliverer = deliverer{store: n.store, prover: &n.prover, line: n.line, lines: n.lines, log: n.log, now: n.now,

@@ -54,7 +54,7 @@ func (n *Node) Document(ctx context.Context, from hotline.Party, raw []byte) *li
 		n.metrics.refused.WithLabelValues(string(from), string(t.Code)).Inc()
 		n.log.Warn("document refused", "from", from, "code", t.Code, "why", t.Text)
 	}
-	t = forPeer(t)
+	t = redactForPeer(t)
 	a := &link.Answer{Code: t.Code, Text: t.Text, Time: n.now()}
 	if t.Code == hotline.CodeNeed {
 		a.Need = newestDocuments(n.store, from, t)

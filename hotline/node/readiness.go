@@ -58,7 +58,7 @@ func (n *Node) faults() (list []ready.Finding) {
 	add := func(code ready.Code, texts ...string) {
 		for _, text := range texts {
 			if text != "" {
-				list = append(list, ready.Finding{Code: code, Text: cut(text, maxFaultText)})
+				list = append(list, ready.Finding{Code: code, Text: truncate(text, maxFaultText)})
 			}
 		}
 	}
@@ -173,7 +173,7 @@ func (n *Node) confirmClock() {
 	if jump == 0 {
 		return
 	}
-	leads := n.lines.leads(n.now() - group.Millis(age))
+	leads := n.lines.clockOffsets(n.now() - group.Millis(age))
 	for _, x := range n.poller.Reports() {
 		if x.Name != n.cfg.Node && x.Silent == 0 && !x.Unreported {
 			leads = append(leads, x.Ahead)

@@ -51,7 +51,7 @@ func (rv *receiver) deliver(ctx context.Context, from hotline.Party, source stri
 	if t.Code != "" && t.Code != hotline.CodeNeed && !group.Transient(t.Err()) {
 		return rv.refuseDelivery(source, t.Err())
 	}
-	t = forPeer(t)
+	t = redactForPeer(t)
 	a := &link.Answer{Code: t.Code, Text: t.Text, Receipt: t.Receipt, Time: rv.now()}
 	a.Leader, _ = rv.group.Leader()
 	if t.Code == hotline.CodeNeed {
@@ -84,13 +84,13 @@ func (rv *receiver) refuseDelivery(source string, err error) *link.Answer {
 	}
 	rv.refused.WithLabelValues(source, string(t.Code)).Inc()
 	rv.log.Log(context.Background(), level, "statement refused", "from", source, "code", t.Code, "why", t.Text)
-	t = forPeer(t)
+	t = redactForPeer(t)
 	return &link.Answer{Code: t.Code, Text: t.Text, Time: rv.now()}
 }
 
-// forPeer hides from a reply what another party must not learn: that our log was rolled back (SPEC
-// §7.5 rule 8), and the details of internal errors. The peer keeps its statement and retries.
-func forPeer(t *group.Reply) *group.Reply {
+// redactForPeer hides from a reply what another party must not learn: that our log was rolled back
+// (SPEC §7.5 rule 8), and the details of internal errors. The peer keeps its statement and retries.
+func redactForPeer(t *group.Reply) *group.Reply {
 	switch t.Code {
 	case hotline.CodeBehind:
 		return &group.Reply{Code: hotline.CodeBusy, Text: "this party writes no entries at present: ask again"}

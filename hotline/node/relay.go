@@ -191,7 +191,7 @@ func (rl *relay) acceptReceipt(ctx context.Context, o lateStatement, by hotline.
 // implements link.Carrier.
 func (rl *relay) Carry(ctx context.Context, from hotline.Party, q *link.Question) *link.Answer {
 	answer := func(err error) *link.Answer {
-		t := forPeer(group.Refusal(err))
+		t := redactForPeer(group.Refusal(err))
 		rl.refused.WithLabelValues(string(from), string(t.Code)).Inc()
 		return &link.Answer{Code: t.Code, Text: t.Text}
 	}

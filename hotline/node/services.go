@@ -168,7 +168,7 @@ func (n *Node) Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *
 	if err != nil {
 		t = group.Refusal(err)
 	}
-	t = forPeer(t)
+	t = redactForPeer(t)
 	n.metrics.witnessed.WithLabelValues(string(from), cmp.Or(string(t.Code), "done")).Inc()
 	a := &link.Answer{Code: t.Code, Text: t.Text, Cosignature: lines, Time: n.now()}
 	switch t.Code {

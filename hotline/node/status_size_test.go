@@ -15,7 +15,7 @@ import (
 // fits one message and still names every peer.
 func TestLargestStatusFitsAMessage(t *testing.T) {
 	t.Parallel()
-	n := &Node{lines: newLineBook(func() hotline.Time { return 1 })}
+	n := &Node{lines: newLineStats(func() hotline.Time { return 1 })}
 	v := new(desk.StatusView)
 	for i := range hotline.MaxParties - 1 {
 		p := link.PeerStatus{Party: hotline.Party(fmt.Sprintf("X%06d", i))}

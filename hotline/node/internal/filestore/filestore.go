@@ -184,14 +184,14 @@ func (s *Store) List(send func(*desk.Reply) error) error {
 	return nil
 }
 
-// TotalBytes returns the size of all sealed files here.
+// TotalBytes returns the size of all sealed files on this node.
 func (s *Store) TotalBytes() float64 {
 	c, _ := s.folder.Count() // an unreadable directory counts as empty
 	return float64(c.Bytes)
 }
 
-// Scrub reads the sealed files again, at a rate in bytes a second. A damaged one comes again
-// from other nodes.
+// Scrub verifies the hash of every file, reading at most rate bytes per second. Damaged files are
+// downloaded again.
 func (s *Store) Scrub(ctx context.Context, rate int64) {
 	list, err := s.folder.List()
 	for _, f := range list {

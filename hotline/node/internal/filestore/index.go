@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// fileTag is a sealed file that a statement or a draft names.
+// fileTag describes a sealed file and the statement or draft that refers to it.
 type fileTag struct {
 	by        hotline.Party   // author of the statement
 	to        []hotline.Party // addressees of the statement; empty for a draft

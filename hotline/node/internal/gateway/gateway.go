@@ -108,6 +108,7 @@ func Open(cfg Config) (*Gateway, error) {
 				dir: c.Maildir, alarmPrefix: "mails wait for a person", advice: "open each with a mail program:"})
 	}
 	for _, dir := range []string{in, g.out} {
+		// Group-writable, umask permitting: the external program may run as another user.
 		if err := os.MkdirAll(dir, 0o770); err != nil {
 			return nil, fmt.Errorf("directory of envelopes: %w", err)
 		}
