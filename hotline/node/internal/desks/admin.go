@@ -24,7 +24,8 @@ func (a *Admin) publish(ctx context.Context, r *desk.PublishRequest, send sendFu
 	return send(&desk.Reply{})
 }
 
-// suspend answers an authority's request.
+// suspend blocks an officer's key at an authority's request. It refuses if a node of the group is
+// too old to enforce that.
 func (a *Admin) suspend(ctx context.Context, who *desk.Officer, name string, send sendFunc) error {
 	for _, x := range a.Reports() {
 		if x.Unreported {
@@ -35,6 +36,6 @@ func (a *Admin) suspend(ctx context.Context, who *desk.Officer, name string, sen
 	if err := a.Commit(ctx, &ledger.Command{Type: ledger.Suspend, Key: name, By: who.Name}); err != nil {
 		return err
 	}
-	_ = a.CatchUp(ctx) // so that this node has closed the desks when the authority hears of it
+	_ = a.CatchUp(ctx) // so that the officer is disconnected here before we confirm
 	return send(&desk.Reply{})
 }

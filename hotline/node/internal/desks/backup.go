@@ -9,12 +9,11 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// A party that has lost every disk goes on from a backup: the entries, the open state of exactly
-// their size, and the log key's signature under both. A backup holds no keys. Triage queue and
-// drafts are sealed to the group (SPEC §12), so a person may take a backup without the right to
-// read them.
+// A backup lets a party continue after losing every disk. It holds the log entries, the ledger's
+// state at exactly that size, and the log key's signature over both, but no keys. The triage queue
+// and drafts are encrypted to the group (SPEC §12), so taking a backup needs no right to read them.
 
-// WaitingInfo binds sealed triage queues and drafts to backups.
+// WaitingInfo is the encryption context for the triage queue and drafts in a backup.
 var WaitingInfo = []byte(hotline.DomainBackup + "/waiting")
 
 // backup streams a backup while the node runs: the entries, then the state, then the signatures.
@@ -48,8 +47,8 @@ func (ex *Exporter) backup(r *desk.BackupRequest, send sendFunc) error {
 		Checkpoint: note}})
 }
 
-// captureBackup returns state, size and root of one moment. The root is compared with the files
-// before it is signed.
+// captureBackup takes a consistent snapshot of the ledger's state, size and root hash. It checks
+// the root against the files on disk, because the caller will sign it.
 func (ex *Exporter) captureBackup() (b *hotline.Backup, state []byte, err error) {
 	if err := ex.MaySign(); err != nil {
 		return nil, nil, err

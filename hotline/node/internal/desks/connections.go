@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// Serve answers an officer until the key expires. A directory that revokes the key ends the
-// connection at once (endpoint.follow).
+// Serve answers the requests on an officer's connection until the officer's key expires. If a new
+// directory revokes the key, the endpoint closes the connection.
 func (d *Dispatcher) Serve(ctx context.Context, conn *quic.Conn, o *hotline.Officer) {
 	if t := d.Now(); o == nil || t < o.From || t >= o.Until {
 		_ = conn.CloseWithError(desk.CloseDenied, "no officer in force")
@@ -29,22 +29,21 @@ func (d *Dispatcher) Serve(ctx context.Context, conn *quic.Conn, o *hotline.Offi
 	desk.Serve(ctx, conn, desk.Officer{Name: o.Name, Roles: o.Roles, Key: o.Key.ID()}, d)
 }
 
-// maxDeskTime bounds a connection, in milliseconds: a key that is valid for centuries would
-// overflow time.Duration.
+// maxDeskTime caps a connection's lifetime, in milliseconds, because a key that is valid for
+// centuries would overflow time.Duration.
 const maxDeskTime hotline.Time = 365 * 24 * 3600 * 1000
 
-// maxDesksPerKey bounds the connections of one officer's key, so that one key cannot take the places
-// of the others.
+// maxDesksPerKey limits one officer's connections, so that one key cannot use up all slots.
 const maxDesksPerKey = 16
 
-// connLimiter counts the open connections of officers.
+// connLimiter limits officers' open connections, in total and per key.
 type connLimiter struct {
 	mu   sync.Mutex
 	all  int
 	byID map[keys.ID]int
 }
 
-// acquire takes a place, and returns false if none is free.
+// acquire takes a connection slot for key, and returns false if none is free.
 func (l *connLimiter) acquire(key keys.ID) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -21,7 +21,7 @@ type Exporter struct {
 	LogKey     func() keys.Signer
 	Checkpoint func() (tlog.Checkpoint, []byte, error)      // signs a checkpoint of the whole log
 	CheckRoot  func(size uint64, root tlog.Hash) error      // compares a root with the files on disk
-	Directory  func(*ledger.State) *hotline.SignedDirectory // ours
+	Directory  func(*ledger.State) *hotline.SignedDirectory // returns our party's directory
 }
 
 // export streams the log up to the size that this node can sign now.
@@ -40,8 +40,8 @@ func (ex *Exporter) export(ctx context.Context, r *desk.ExportRequest, send send
 		Cosigned: ex.Heads.Fetch(ctx, c.Size)}})
 }
 
-// sendEntries sends the entries of a range in parts that fit one message each. from is the number of the
-// first entry of a part; the last part may be empty.
+// sendEntries sends a range of log entries in batches that each fit one message. send gets the
+// index of the batch's first entry. The last batch may be empty.
 func (ex *Exporter) sendEntries(from, to uint64, send func(from uint64, list [][]byte) error) error {
 	var list [][]byte
 	size := 0
@@ -61,8 +61,8 @@ func (ex *Exporter) sendEntries(from, to uint64, send func(from uint64, list [][
 	return send(from, list)
 }
 
-// prove returns a proof that a statement is in the own log. The documents are enough to verify the
-// proof (SPEC §7.9).
+// prove sends a proof that a statement is in our log, or only the entry if no cosigned checkpoint
+// covers it yet. Verifying the proof needs only the public documents (SPEC §7.9).
 func (ex *Exporter) prove(r *desk.ProofRequest, send sendFunc) error {
 	i, err := logscan.Find(ex.Store, r.ID)
 	if err != nil {

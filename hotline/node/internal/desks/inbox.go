@@ -12,11 +12,11 @@ import (
 	"example.org/hotline/hotline/node/internal/logscan"
 )
 
-// Inbox lists statements, newest first. It reads only those that the index names. When the asker's
-// time is nearly over, it sends the part that it has.
+// Inbox lists statements, newest first, using the store's index to skip other entries. If the
+// request is close to timing out, it sends a partial list.
 func (rd *Reader) Inbox(ctx context.Context, r *desk.InboxRequest, send sendFunc) error {
 	if from, to, behind := rd.Store.Missing(); behind {
-		// without the newest statements, the list would mislead (SPEC §12 rule 12)
+		// A list without the newest statements would mislead (SPEC §12 rule 12).
 		return hotline.Refuse(hotline.CodeBusy,
 			"this node still fetches history, and has %d of %d entries: ask again, or another node", from, to)
 	}
@@ -29,9 +29,10 @@ func (rd *Reader) Inbox(ctx context.Context, r *desk.InboxRequest, send sendFunc
 		first = logscan.FirstSince(rd.Store, r.Since)
 	}
 	kinds := selectedKinds(r)
-	// Only a request that chooses may get an empty part: older desks cannot go on after one.
+	// Only a filtered request may get an empty partial list: older desks, which don't filter,
+	// cannot continue after one.
 	filtered := len(r.Kinds) > 0 || r.NoLineTests || r.InCases
-	var next []uint64 // chosen entries from rest to i
+	var next []uint64 // indexes of matching entries between rest and i, newest first
 	for rest := i; len(next) > 0 && next[0] >= first || len(next) == 0 && rest > first; {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -62,7 +63,7 @@ func (rd *Reader) Inbox(ctx context.Context, r *desk.InboxRequest, send sendFunc
 	return send(&desk.Reply{Inbox: view})
 }
 
-// selectedKinds returns the kinds that a request chooses.
+// selectedKinds returns the statement kinds that pass the request's filters.
 func selectedKinds(r *desk.InboxRequest) (kinds []hotline.Kind) {
 	for _, rules := range hotline.Kinds() {
 		k := rules.Kind
@@ -74,7 +75,7 @@ func selectedKinds(r *desk.InboxRequest) (kinds []hotline.Kind) {
 	return kinds
 }
 
-// inboxTimeout bounds the walk once a statement was found.
+// inboxTimeout is how long Inbox searches before it sends a partial list.
 const inboxTimeout = hotline.DeskExchange / 4
 
 func (rd *Reader) inboxItem(i uint64, st *hotline.Statement, e *hotline.Entry, content any) desk.InboxItem {
@@ -110,14 +111,15 @@ func (rd *Reader) inboxItem(i uint64, st *hotline.Statement, e *hotline.Entry, c
 		it.Ack = &desk.AckView{Acknowledged: true}
 	}
 	if slices.ContainsFunc(it.Addressees, func(a desk.AddresseeView) bool { return a.Stage == "" }) {
-		rd.fillFinalStages(i, st, it.Addressees, least) // reads files, so not under the lock of View
+		// reads from disk, so it must not hold View's lock
+		rd.fillFinalStages(i, st, it.Addressees, least)
 	}
 	return it
 }
 
-// ackView returns the state of the duty to acknowledge the statement at entry i. It returns nil if
-// the absence of a duty proves nothing: the sender is no party any more, or the node has restarted
-// and its state has not reached the entry again.
+// ackView returns the state of our duty to acknowledge the statement at entry i. No open duty
+// normally means acknowledged. It returns nil if that does not follow: the sender has left the
+// convention, or the node has restarted and not yet replayed the entry.
 func ackView(s *ledger.State, i uint64, st *hotline.Statement, t hotline.Time) *desk.AckView {
 	if i >= s.Size() {
 		return nil
@@ -140,7 +142,7 @@ func ackView(s *ledger.State, i uint64, st *hotline.Statement, t hotline.Time) *
 	return &desk.AckView{Acknowledged: true}
 }
 
-// acknowledged reports whether an own acknowledgement follows soon after the statement at entry i.
+// acknowledged searches the entries shortly after entry i for our acknowledgement of st.
 func (rd *Reader) acknowledged(i uint64, st *hotline.Statement) bool {
 	for _, content := range logscan.After(rd.Store, i) {
 		sent, ok := content.(*hotline.Sent)
@@ -155,8 +157,8 @@ func (rd *Reader) acknowledged(i uint64, st *hotline.Statement) bool {
 	return false
 }
 
-// addresseeViews returns the progress of each addressee. The stage is empty if the state waits for no
-// answer from the addressee any more.
+// addresseeViews returns the delivery progress of our statement for each addressee. The stage is
+// empty if the ledger no longer tracks that delivery.
 func addresseeViews(s *ledger.State, st *hotline.Statement, sent *hotline.Sent) []desk.AddresseeView {
 	var list []desk.AddresseeView
 	for _, q := range sent.Sequences {
@@ -182,7 +184,8 @@ func addresseeViews(s *ledger.State, st *hotline.Statement, sent *hotline.Sent) 
 	return list
 }
 
-// fillFinalStages fills in empty stages from the log. If the next entries hold no end, the stage is least.
+// fillFinalStages fills in the empty stages in list by searching the entries after entry i for each
+// addressee's final answer. An addressee without one gets the stage least.
 func (rd *Reader) fillFinalStages(i uint64, st *hotline.Statement, list []desk.AddresseeView, least desk.Stage) {
 	stages := map[hotline.Party]desk.Stage{}
 	for _, content := range logscan.After(rd.Store, i) {
@@ -224,8 +227,8 @@ func finalStageIn(content any, i uint64, st *hotline.Statement) (p hotline.Party
 	return "", ""
 }
 
-// answerStage returns the sender and stage if a peer's accepted statement rejects or acknowledges an
-// own statement.
+// answerStage returns the sender and the resulting stage if raw is a peer's reject or
+// acknowledgement of our statement st.
 func answerStage(raw []byte, st *hotline.Statement) (p hotline.Party, stage desk.Stage) {
 	said, err := hotline.Parse(raw)
 	if err != nil || said.Header.Re == nil || *said.Header.Re != st.ID {

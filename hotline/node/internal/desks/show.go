@@ -27,10 +27,10 @@ func (rd *Reader) showLadder(r *desk.LadderRequest, send sendFunc) error {
 	return send(&desk.Reply{Ladder: l})
 }
 
-// maxBatchBytes bounds the bytes in one reply, well below hotline.MaxDeskMessage.
+// maxBatchBytes limits the payload of one reply, leaving room below the maximum message size.
 const maxBatchBytes = hotline.MaxDeskMessage / 2
 
-// listDocuments sends the documents that the asker lacks.
+// listDocuments sends the convention versions and directories that the desk does not have yet.
 func (rd *Reader) listDocuments(r *desk.DocumentsRequest, send sendFunc) error {
 	have := map[hotline.Party]uint64{}
 	for _, d := range r.Have {
@@ -61,9 +61,10 @@ func (rd *Reader) listDocuments(r *desk.DocumentsRequest, send sendFunc) error {
 	})
 }
 
-// missedRotations returns a directory for each service key that a party has retired since directory
-// have: a desk needs them to verify the statements of that time. A desk stops at a directory that
-// it refuses, and it is stricter than the ledger about their order, so in doubt there are none.
+// missedRotations returns one directory for each service key that a party has retired since
+// directory number have. A desk needs them to verify older statements. It returns none if their
+// order is doubtful, because a desk checks that more strictly than the ledger and stops at the
+// first directory it refuses.
 func missedRotations(list []*hotline.SignedDirectory, have uint64,
 	versions []*hotline.SignedConvention) (raws [][]byte) {
 	before := uint64(1)
@@ -86,7 +87,8 @@ func missedRotations(list []*hotline.SignedDirectory, have uint64,
 	return raws
 }
 
-// sendInBatches sends a list in parts that fit one message each. An empty list is one empty part.
+// sendInBatches sends a list in batches that each fit one message. An empty list is sent as one
+// empty batch.
 func sendInBatches[T any](list []T, size func(T) int, send func([]T) error) error {
 	for {
 		n, used := 0, 0
@@ -155,8 +157,8 @@ func (rd *Reader) show(who *desk.Officer, r *desk.ShowRequest, send sendFunc) er
 	return send(&desk.Reply{Show: v})
 }
 
-// caseView returns the progress of a statement's case, or nil if it has no case or the case is
-// forgotten.
+// caseView returns the progress of a statement's case, or nil if it has no case or the ledger no
+// longer tracks it.
 func caseView(s *ledger.State, st *hotline.Statement) *desk.CaseView {
 	in := st.InCase()
 	if in == nil {
@@ -183,8 +185,8 @@ func caseView(s *ledger.State, st *hotline.Statement) *desk.CaseView {
 	return v
 }
 
-// lateViews returns the overdue own duties of a statement's case, or about the statement alone if
-// it has no case.
+// lateViews returns the duties that we were late with in a statement's case or, if it has no case,
+// for the statement itself.
 func lateViews(s *ledger.State, st *hotline.Statement) (views []desk.LateView) {
 	var list []ledger.Late
 	if in := st.InCase(); in != nil {
@@ -200,7 +202,8 @@ func lateViews(s *ledger.State, st *hotline.Statement) (views []desk.LateView) {
 	return views
 }
 
-// addReceipts adds the claims of tender and receipts.
+// addReceipts adds to v the evidence of delivery for entry i: tender, receipts, handovers and
+// relays.
 func (rd *Reader) addReceipts(i uint64, content any, v *desk.ShowView) {
 	switch c := content.(type) {
 	case *hotline.Received:
@@ -234,8 +237,8 @@ func (rd *Reader) addReceipts(i uint64, content any, v *desk.ShowView) {
 	}
 }
 
-// handovers returns, for the own statement at entry i, the officer or node that took the envelope
-// to each party without a log, and the time.
+// handovers reports who exported the envelope of our statement at entry i, and when, for each
+// addressee that keeps no log.
 func (rd *Reader) handovers(i uint64, sent *hotline.Sent) (list []desk.HandedView) {
 	want := 0
 	rd.Store.View(func(s *ledger.State) {
@@ -259,9 +262,9 @@ func (rd *Reader) handovers(i uint64, sent *hotline.Sent) (list []desk.HandedVie
 	return list
 }
 
-// receiptsOf returns the peers' receipts of the own statement at entry i among the next entries,
-// and the time of the last one in the log. It does not search the log for receipts that the group
-// still awaits.
+// receiptsOf searches the entries after entry i for the peers' receipts of our statement, and
+// returns them with the time of the last one. It does not search for receipts that are still
+// outstanding.
 func (rd *Reader) receiptsOf(i uint64, id hotline.ID, sent *hotline.Sent) (list []hotline.Claims, last hotline.Time) {
 	want := 0
 	rd.Store.View(func(s *ledger.State) {
@@ -287,8 +290,8 @@ func (rd *Reader) receiptsOf(i uint64, id hotline.ID, sent *hotline.Sent) (list 
 	return list, last
 }
 
-// mayHaveBeenRelayed reports whether an own statement waited so long for a receipt that the group may
-// have sent the statement through third parties. last is the time of the last of its receipts.
+// mayHaveBeenRelayed reports whether our statement waited for a receipt long enough that we may
+// have sent it through third parties. last is the time of its last receipt.
 func (rd *Reader) mayHaveBeenRelayed(it *desk.InboxItem, receipts int, last hotline.Time) (late bool) {
 	rd.Store.View(func(s *ledger.State) {
 		c := s.Convention(it.Time)
@@ -298,8 +301,8 @@ func (rd *Reader) mayHaveBeenRelayed(it *desk.InboxItem, receipts int, last hotl
 	return late
 }
 
-// passagesIn returns the claims of other parties that they passed on the own statement at entry i,
-// as far as they follow soon.
+// passagesIn finds, among entries, other parties' reports that they relayed our statement with this
+// id.
 func passagesIn(entries iter.Seq2[*hotline.Entry, any], id hotline.ID) (list []desk.PassedOnView) {
 	for _, content := range entries {
 		c, ok := content.(*hotline.Received)

@@ -75,7 +75,7 @@ func (st *Status) view() *desk.StatusView {
 	return v
 }
 
-// peersWithoutLog returns the parties without a log.
+// peersWithoutLog returns the status of the parties that keep no log, and so have no line to us.
 func (st *Status) peersWithoutLog(s *ledger.State) (list []desk.PeerView) {
 	for _, p := range s.Peers() {
 		if !s.KeepsLog(p) {
@@ -87,8 +87,8 @@ func (st *Status) peersWithoutLog(s *ledger.State) (list []desk.PeerView) {
 	return list
 }
 
-// TrimStatus leaves out the paths of the last parties where all of them would not fit one message: an
-// officer must get the rest.
+// TrimStatus drops the per-node details of peers, starting with the last, until the status fits one
+// message.
 func TrimStatus(v *desk.StatusView) {
 	over := len(hotline.MustMarshal(v)) - (hotline.MaxDeskMessage - statusReserve)
 	for i := len(v.Peers) - 1; i >= 0 && over > 0; i-- {
@@ -97,11 +97,11 @@ func TrimStatus(v *desk.StatusView) {
 	}
 }
 
-// statusReserve is the part of a message around a status, in bytes.
+// statusReserve is the number of bytes in a message that are reserved for the reply around a
+// status.
 const statusReserve = 1 << 10
 
-// postViews names the officer at the desk of each role, if the own directory in force lists the
-// officer.
+// postViews returns the officer on duty for each role, skipping those not in our current directory.
 func postViews(s *ledger.State) (views []desk.PostView) {
 	d := s.Directory(s.Self())
 	if d == nil {
@@ -115,8 +115,8 @@ func postViews(s *ledger.State) (views []desk.PostView) {
 	return views
 }
 
-// OpenDuties lists the open duties. It leaves out those that are always open: clocks of a line before
-// an alarm, and of contact data before a reminder.
+// OpenDuties lists the open duties for display. It omits routine ones that are always open: line
+// tests that are not overdue, and confirming contact data before the first reminder.
 func OpenDuties(s *ledger.State) (list []desk.DutyView) {
 	for _, d := range s.OpenDuties() {
 		quiet := d.Class == hotline.DutyLineReply || d.Class == hotline.DutyContacts && d.Next == 0 ||

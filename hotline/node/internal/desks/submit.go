@@ -37,7 +37,7 @@ type Submitter struct {
 	Refused    *prometheus.CounterVec
 }
 
-// commit passes a command to the leader and sends the outcome.
+// commit sends a command to the leader, and replies once it is committed.
 func (sb *Submitter) commit(ctx context.Context, c *ledger.Command, send sendFunc) error {
 	if _, err := sb.Commit(ctx, c); err != nil {
 		return err
@@ -45,7 +45,7 @@ func (sb *Submitter) commit(ctx context.Context, c *ledger.Command, send sendFun
 	return send(&desk.Reply{})
 }
 
-// withdraw drops a draft for one of its authors.
+// withdraw deletes a waiting draft, if the officer is one of its authors.
 func (sb *Submitter) withdraw(ctx context.Context, who *desk.Officer, id hotline.ID, send sendFunc) error {
 	var drafts []ledger.DraftItem
 	sb.Store.View(func(s *ledger.State) { drafts = s.Drafts() })
@@ -65,10 +65,12 @@ func (sb *Submitter) submit(ctx context.Context, r *desk.SubmitRequest, send sen
 	c := &ledger.Command{Type: ledger.Submit, Statement: r.Statement, Key: r.Adopts}
 	st, err := c.ParseStatement()
 	if err == nil && r.Adopts != "" && st.Header.Kind != hotline.KindDetection {
-		// the right to submit includes no right to dismiss hits (SPEC §12 rule 11)
+		// Adopting removes the hit, and not everyone who may submit may dismiss hits (SPEC §12 rule
+		// 11).
 		err = hotline.Refuse(hotline.CodeMalformed, "kind %s adopts no hit: only a detection does", st.Header.Kind)
 	}
-	if err == nil && len(st.Header.To) > 0 { // a party that has left may still send some kinds
+	if err == nil && len(st.Header.To) > 0 {
+		// a party that has left the convention may send only some kinds
 		sb.Store.View(func(s *ledger.State) { err = s.StillGives(&st.Header, sb.Now(), sb.Now()) })
 	}
 	if err != nil {
@@ -79,20 +81,20 @@ func (sb *Submitter) submit(ctx context.Context, r *desk.SubmitRequest, send sen
 		sb.Refused.WithLabelValues("desk", string(hotline.CodeOf(err))).Inc()
 		return err
 	}
-	// The officer can read the confirmed statement at this node at once. If the node is far behind,
-	// the answer does not wait longer.
+	// Wait briefly until this node has applied the statement, so that the officer can read it back
+	// here at once.
 	wctx, cancel := context.WithTimeout(ctx, ReadTimeout)
 	defer cancel()
 	if !sb.Member.IsLeader() {
-		_ = sb.Member.CatchUp(wctx) // sooner than the leader's next report
+		_ = sb.Member.CatchUp(wctx) // faster than waiting for the leader's next heartbeat
 	}
 	sb.Store.Await(wctx, v.Index+1)
 	v.ID = st.ID
 	return send(&desk.Reply{Submit: v})
 }
 
-// submitHits puts sensor hits into the triage queue one by one. The answer holds the number taken before
-// a refusal, and a signed receipt for them.
+// submitHits adds sensor hits to the triage queue, stopping at the first refusal. The reply holds
+// the number accepted and a signed receipt for them.
 func (sb *Submitter) submitHits(ctx context.Context, who *desk.Officer, r *desk.HitsRequest, send sendFunc) error {
 	if err := sb.MaySign(); err != nil {
 		return err
@@ -123,8 +125,9 @@ func (sb *Submitter) submitHits(ctx context.Context, who *desk.Officer, r *desk.
 	return send(reply)
 }
 
-// attributeHit returns a hit as it waits in triage. A hit from an officer without the right to operate
-// gets the officer's name, and a key that no other hit has (SPEC §12).
+// attributeHit marks a hit with the name of the officer who reported it, unless that is an operator
+// or technician. It also derives a new key, so that a reporter cannot collide with others' hits
+// (SPEC §12).
 func attributeHit(who *desk.Officer, h hotline.Hit) hotline.Hit {
 	h.Reporter = ""
 	if who.Has(hotline.Operator, hotline.Technician) {

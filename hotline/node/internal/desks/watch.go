@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// Watchers holds the desks that watch this node. Each node applies all commands, so a follower's
-// desks hear the same events as the leader's.
+// Watchers is the set of desks that receive live events from this node. Every node applies all
+// commands, so a follower's desks get the same events as the leader's.
 type Watchers struct {
 	mu     sync.Mutex
 	all    map[*watcher]bool
@@ -21,18 +21,18 @@ type Watchers struct {
 }
 
 type watcher struct {
-	key    keys.ID // of the watching officer
+	key    keys.ID // the watching officer's key
 	events chan desk.Event
-	lost   uint64 // under watchers.mu: events that found the channel full
+	lost   uint64 // events dropped because the queue was full; guarded by Watchers.mu
 }
 
-// watchQueueSize bounds the events that wait for a slow desk. The desk is told the number of lost ones.
+// watchQueueSize limits the events queued for a slow desk. The desk is told how many were dropped.
 const watchQueueSize = 256
 
 // NewWatchers returns an empty set.
 func NewWatchers() *Watchers { return &Watchers{all: map[*watcher]bool{}} }
 
-// add takes a place, or returns nil if none is free. The limit of one officer is that of desks.
+// add registers a watcher, or returns nil if the total limit or the officer's limit is reached.
 func (w *Watchers) add(key keys.ID) *watcher {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -63,8 +63,8 @@ func (w *Watchers) Close() {
 	w.closed = true
 }
 
-// Notify sends effects to all watchers and never waits. A slow desk is told the number of lost events
-// later.
+// Notify sends ledger effects as events to all watchers. It never blocks: a slow desk loses events,
+// and is told how many.
 func (w *Watchers) Notify(list []ledger.Effect) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -82,8 +82,8 @@ func (w *Watchers) Notify(list []ledger.Effect) {
 	}
 }
 
-// enqueue queues an event. The number of lost events comes in their place, before later events.
-// Watchers.mu is held.
+// enqueue queues an event, or counts it as dropped if the queue is full. Earlier drops are reported
+// first, to keep the order. The caller holds Watchers.mu.
 func (x *watcher) enqueue(e desk.Event) {
 	if x.lost > 0 {
 		select {
@@ -136,7 +136,7 @@ type Events struct {
 	Substitutes func(duty hotline.Duty, targets []string) []string
 }
 
-// watch streams events until the desk goes away.
+// watch streams events to a desk until it disconnects.
 func (ev *Events) watch(ctx context.Context, who *desk.Officer, send sendFunc) error {
 	x := ev.Watchers.add(who.Key)
 	if x == nil {
@@ -167,7 +167,8 @@ func (ev *Events) watch(ctx context.Context, who *desk.Officer, send sendFunc) e
 	}
 }
 
-// reportLost tells a desk the number of lost events when no later event follows them.
+// reportLost tells a desk how many events were dropped, once its queue is empty. Otherwise it would
+// learn that only with the next event.
 func (ev *Events) reportLost(x *watcher, send sendFunc) error {
 	ev.Watchers.mu.Lock()
 	var lost uint64

@@ -24,11 +24,11 @@ type Scrubber struct {
 	ScrubFiles func(ctx context.Context, rate int64) // checks the attached files after each pass
 }
 
-// pace is the speed of these passes.
+// Pace sets how often and how fast the Scrubber reads the log.
 type Pace struct {
-	After time.Duration // from the start of the process to the first pass
-	Every time.Duration // from the end of one pass to the next
-	Rate  int64         // bytes of entries in a second
+	After time.Duration // delay from startup to the first pass
+	Every time.Duration // pause between two passes
+	Rate  int64         // read limit, in bytes per second
 }
 
 // defaultPace makes one pass a day. At this rate, a pass over more than 340 GiB takes longer than a
@@ -38,7 +38,7 @@ var defaultPace = Pace{After: time.Minute, Every: 24 * time.Hour, Rate: 4 << 20}
 // scrubBatch is the number of entries that are read at once: one bundle of the log.
 const scrubBatch = 256
 
-// Run reads the ledger files again and again until ctx ends.
+// Run checks the log's files and the attached files once per interval, until ctx ends.
 func (sc *Scrubber) Run(ctx context.Context) {
 	p := defaultPace
 	if sc.Pace != nil {
@@ -48,12 +48,13 @@ func (sc *Scrubber) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		due := hotline.Time(sc.LastPass.Load()) + group.Millis(p.Every)
 		if wait := due - sc.Now(); wait > 0 && wait <= group.Millis(p.Every) {
-			// a longer wait: the clock was set back
+			// A wait above the interval would mean that the clock was set back; then we scrub at
+			// once.
 			sleep.For(ctx, time.Duration(wait)*time.Millisecond)
 			continue
 		}
 		if err := sc.scrubLog(ctx, p.Rate); err != nil {
-			// The process must stop: it could not prove its signatures any more.
+			// Stop the process: with a damaged log it could no longer prove what it has signed.
 			sc.Fatal(fmt.Errorf("ledger files: %w; rebuild this node from its group, or restore a backup", err))
 			return
 		}
@@ -61,28 +62,28 @@ func (sc *Scrubber) Run(ctx context.Context) {
 	}
 }
 
-// scrubLog reads all entries once, also those that come meanwhile. It returns an error only for a
-// damaged file.
+// scrubLog reads all entries once, including those appended meanwhile. It returns an error only if
+// a file is damaged or the time of the pass cannot be saved.
 func (sc *Scrubber) scrubLog(ctx context.Context, rate int64) error {
 	begun := sc.Now()
 	var read int64
 	for from := uint64(0); ; from += scrubBatch {
-		// Incomplete files may be cut back under the reader.
+		// Wait until the log's files are complete: until then they may be truncated while we read.
 		if !sc.Store.Await(ctx, sc.Store.Size()) {
 			return nil
 		}
 		size := sc.Store.Size()
-		slice, err := sc.Store.Scrub(min(from, size), min(from+scrubBatch, size))
+		batch, err := sc.Store.Scrub(min(from, size), min(from+scrubBatch, size))
 		if err != nil {
 			return err
 		}
-		read += slice
+		read += batch
 		if from+scrubBatch >= size {
 			sc.Log.Info("ledger files read again: all are whole", "entries", size, "bytes", read,
 				"milliseconds", sc.Now()-begun)
 			sc.LastPass.Store(uint64(sc.Now()))
 			return sc.LastPass.Save()
 		}
-		sleep.For(ctx, time.Duration(float64(slice)/float64(rate)*float64(time.Second)))
+		sleep.For(ctx, time.Duration(float64(batch)/float64(rate)*float64(time.Second)))
 	}
 }

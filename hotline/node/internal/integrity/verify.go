@@ -22,8 +22,8 @@ type Verifier struct {
 	Progress *store.Number // entries verified so far; a restart resumes there
 }
 
-// Work behind the commit gives way to live traffic: it waits for quietPause without a commit, but
-// at most for quietTimeout. So a burst of statements gets its receipts first.
+// Background checks yield to live traffic, so that a burst of statements gets its receipts first.
+// They wait until nothing has been committed for quietPause, but no longer than quietTimeout.
 const (
 	quietPause   = 100 * time.Millisecond
 	quietTimeout = 10 * time.Second
@@ -39,8 +39,8 @@ func (v *Verifier) Run(ctx context.Context) {
 	for v.Store.Await(ctx, v.Progress.Load()+1) {
 		AwaitQuiet(ctx, v.Store)
 		if err := v.verifyNext(ctx); err != nil {
-			// The process must stop: the log holds a bad signature. Either the leader did not
-			// verify it, or one of the two nodes computes wrongly. A person has to find out which.
+			// Stop the process: the log holds a bad signature. Either the leader did not verify it,
+			// or one of the two nodes computes wrongly. A person has to find out which.
 			v.Fatal(fmt.Errorf("check behind the commit: %w; compare this log with the group's other nodes before anything is signed", err))
 			return
 		}
@@ -52,14 +52,14 @@ func (v *Verifier) Run(ctx context.Context) {
 	v.saveProgress()
 }
 
-// saveProgress stops the process if the disk fails.
+// saveProgress writes the number of verified entries to disk, and stops the process if that fails.
 func (v *Verifier) saveProgress() {
 	if err := v.Progress.Save(); err != nil {
 		v.Fatal(err)
 	}
 }
 
-// AwaitQuiet waits for a moment without commits, or for quietTimeout.
+// AwaitQuiet blocks until the log stops growing for a moment, but no longer than quietTimeout.
 func AwaitQuiet(ctx context.Context, s *store.Store) {
 	before := s.Size()
 	for limit := time.Now().Add(quietTimeout); ctx.Err() == nil && time.Now().Before(limit); {
@@ -72,7 +72,7 @@ func AwaitQuiet(ctx context.Context, s *store.Store) {
 	}
 }
 
-// verifyNext verifies the next entries, from memory if they are there.
+// verifyNext verifies the next unverified entries: from memory if they are recent, else from disk.
 func (v *Verifier) verifyNext(ctx context.Context) error {
 	from := v.Progress.Load()
 	if a := v.Store.Recent(from); a != nil && a.Result.First == from {
@@ -81,13 +81,13 @@ func (v *Verifier) verifyNext(ctx context.Context) error {
 	return v.verifyFiles(ctx, from)
 }
 
-// VerifyRecent verifies the commands in memory from a on.
+// VerifyRecent verifies the applied commands that are still in memory, starting with a.
 func (v *Verifier) VerifyRecent(ctx context.Context, a *store.Applied) error {
 	for ; a != nil && ctx.Err() == nil; a = v.Store.Recent(a.End()) {
-		// Each command needs a new judge: the last one may have brought a document.
+		// Get a new Judge for each command: the previous one may have published new keys.
 		if !a.Verified && v.Store.Judge().Verify(a.Command, v.Store.Own) != nil {
-			// The entry decides: after many new documents, the state may have forgotten the
-			// document of this command.
+			// Check the log entry before giving up: after many new directories, the state may no
+			// longer hold the one that this command was signed under.
 			return v.verifyFiles(ctx, a.Result.First)
 		}
 		v.Progress.Store(a.End())
@@ -95,7 +95,7 @@ func (v *Verifier) VerifyRecent(ctx context.Context, a *store.Applied) error {
 	return nil
 }
 
-// verifyFiles verifies a batch of entries from the files.
+// verifyFiles reads a batch of entries from disk, starting at index from, and verifies them.
 func (v *Verifier) verifyFiles(ctx context.Context, from uint64) error {
 	judge, list, err := v.Store.Committed(from)
 	if err != nil {

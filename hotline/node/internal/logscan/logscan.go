@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// Find returns the index of the one statement with an id that begins with prefix.
+// Find returns the log index of the statement whose hexadecimal id starts with prefix. It fails
+// unless exactly one matches.
 func Find(s *store.Store, prefix string) (uint64, error) {
 	b, err := hex.DecodeString(prefix[:len(prefix)&^1])
 	if err != nil || len(prefix) > 2*len(hotline.ID{}) {
@@ -38,7 +39,7 @@ func Find(s *store.Store, prefix string) (uint64, error) {
 	return i, nil
 }
 
-// FirstSince returns the index of the first entry from a time on.
+// FirstSince returns the index of the first entry at or after time t.
 func FirstSince(s *store.Store, t hotline.Time) uint64 {
 	return uint64(sort.Search(int(s.Size()), func(i int) bool {
 		raw, err := s.Entry(uint64(i))
@@ -53,7 +54,7 @@ func FirstSince(s *store.Store, t hotline.Time) uint64 {
 // answerSpan is the number of entries after a statement that are searched for answers to it.
 const answerSpan = 4096
 
-// After yields the entries that follow entry i, with their contents.
+// After yields up to answerSpan entries that follow entry i, with their decoded contents.
 func After(s *store.Store, i uint64) iter.Seq2[*hotline.Entry, any] {
 	return func(yield func(*hotline.Entry, any) bool) {
 		for raw, err := range s.Entries(i+1, i+1+answerSpan) {

@@ -11,11 +11,12 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// Some receiving systems keep a page open until they hear that the page is over: the lasting
-// channels.
+// A lasting channel, such as Alertmanager, keeps a page open until it is told that the page is
+// over. This file refreshes and resolves such pages.
 
-// resolveStopped tells lasting channels that a broken-off page is over. After attempts of a former
-// leader, which are unknown, it tells all lasting channels of the page.
+// resolveStopped tells the lasting channels that we tried that a cancelled page is over. If a
+// former leader started the page, its attempts are unknown, so all lasting channels of the page are
+// told.
 func (d *deliveries) resolveStopped(ctx context.Context, p *ledger.Paging, attempts []hotline.PageAttempt) {
 	for i := range p.Routes {
 		for _, name := range p.Routes[i].Channels {
@@ -28,21 +29,21 @@ func (d *deliveries) resolveStopped(ctx context.Context, p *ledger.Paging, attem
 	}
 }
 
-// heldPage is a page that receiving systems keep open.
+// heldPage is a page that is still open on one or more lasting channels.
 type heldPage struct {
 	repeat uint64
 	routes []heldRoute
 }
 
-// heldRoute is one route of a page, on a channel that has taken the page or may have taken it.
+// heldRoute is a notice that a lasting channel has accepted, or may have accepted.
 type heldRoute struct {
 	notice   page.Notice
 	channel  string
 	lastSent time.Time
-	unsure   bool // the channel did not answer in time: it hears only of the end
+	unsure   bool // the attempt timed out: resolve the page there, but don't refresh it
 }
 
-// refreshHeld repeats a page to the lasting channels that have taken it.
+// refreshHeld sends an open page again to lasting channels that would otherwise let it expire.
 func (d *deliveries) refreshHeld(ctx context.Context, p *ledger.Paging) {
 	h := d.held[p.Page.Index]
 	if p.Stage == ledger.PageRest && (h == nil || h.repeat != p.Repeat) {
@@ -56,7 +57,8 @@ func (d *deliveries) refreshHeld(ctx context.Context, p *ledger.Paging) {
 	}
 	for i := range h.routes {
 		r := &h.routes[i]
-		since := time.Since(r.lastSent) // negative after a clock jump, or by a former leader's clock
+		// negative if our clock jumped back, or a former leader's was ahead
+		since := time.Since(r.lastSent)
 		if _, again := d.Channels.Lasting(r.channel); again > 0 && !r.unsure && (since >= again || since < 0) {
 			r.lastSent, r.notice.Waiting = time.Now(), d.merge.Waiting(p)
 			d.sendEvent(ctx, *r, page.Due, 1)
@@ -64,8 +66,8 @@ func (d *deliveries) refreshHeld(ctx context.Context, p *ledger.Paging) {
 	}
 }
 
-// heldRoutes returns the routes that lasting channels have taken or may have taken, by the attempts of
-// one alarm.
+// heldRoutes returns the routes on which a lasting channel accepted one of the attempts, or timed
+// out and so may have accepted it.
 func (d *deliveries) heldRoutes(p *ledger.Paging, attempts []hotline.PageAttempt) *heldPage {
 	h := &heldPage{repeat: p.Repeat}
 	for _, a := range attempts {
@@ -78,7 +80,7 @@ func (d *deliveries) heldRoutes(p *ledger.Paging, attempts []hotline.PageAttempt
 	return h
 }
 
-// mergeEarlier adds the routes that only an earlier alarm of the page has reached.
+// mergeEarlier adds the routes that only an earlier delivery of the same page reached.
 func (h *heldPage) mergeEarlier(before *heldPage) {
 	if before == nil {
 		return
@@ -90,15 +92,16 @@ func (h *heldPage) mergeEarlier(before *heldPage) {
 		if i < 0 {
 			h.routes = append(h.routes, r)
 		} else {
-			h.routes[i].unsure = h.routes[i].unsure && r.unsure // sure if either alarm was taken
+			// certain if either delivery was accepted
+			h.routes[i].unsure = h.routes[i].unsure && r.unsure
 		}
 	}
 }
 
-// resolveAttempts bounds the attempts to tell a lasting channel that a page is over.
+// resolveAttempts limits the attempts to tell a lasting channel that a page is over.
 const resolveAttempts = 5
 
-// sendEvent sends an event to a lasting channel, with at most tries attempts.
+// sendEvent sends an event to a lasting channel in the background, with at most tries attempts.
 func (d *deliveries) sendEvent(ctx context.Context, r heldRoute, e page.Event, tries int) {
 	r.notice.Event = e
 	d.wg.Go(func() {

@@ -16,9 +16,8 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// Promise: a page that another system forgets if it is not told again is told again, also when the
-// commitEntry says that it was taken at a time that has not come here: the clock was set back, or is
-// that of a former leader.
+// Promise: a page that expires unless refreshed is refreshed even if the log dates its acceptance
+// in the future, because our clock was set back or a former leader's was ahead.
 func TestPageAcceptedInTheFutureIsRefreshed(t *testing.T) {
 	t.Parallel()
 	told := make(chan struct{}, 1)
@@ -51,8 +50,8 @@ func TestPageAcceptedInTheFutureIsRefreshed(t *testing.T) {
 	}
 }
 
-// Promise: a system that took a page and answers too late to its repetition still has it, and is
-// told again that it is open.
+// Promise: a channel that accepted a page and then times out on a repeat still counts as holding
+// the page, so it keeps getting refreshes.
 func TestPageTakenOnceStaysTaken(t *testing.T) {
 	for _, c := range []struct{ before, now, want bool }{{false, true, false}, {true, true, true},
 		{true, false, false}, {false, false, false}} {

@@ -14,10 +14,11 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// PageSuspensions pages all authorities about each suspension while this node leads. Like
-// any page it may come twice: a new leader cannot know that the last one got through.
+// PageSuspensions pages all authorities about each suspended key, until ctx ends. Call it while
+// this node leads. A page may be sent twice, because a new leader cannot know what its predecessor
+// sent.
 func (pg *Pager) PageSuspensions(ctx context.Context) {
-	next := map[ledger.Suspension]time.Time{} // try; zero after a channel took the page
+	next := map[ledger.Suspension]time.Time{} // time of the next attempt; zero once delivered
 	for ; ctx.Err() == nil; sleep.Second(ctx) {
 		var list []ledger.Suspension
 		var authorities []string
@@ -42,7 +43,8 @@ func (pg *Pager) PageSuspensions(ctx context.Context) {
 	}
 }
 
-// pageSuspension reports whether a channel of every authority took the page.
+// pageSuspension pages the authorities about one suspended key, and reports whether each was
+// reached.
 func (pg *Pager) pageSuspension(ctx context.Context, x ledger.Suspension, authorities []string) bool {
 	all := true
 	for i, route := range pg.assignRoutes(authorities) {
@@ -56,8 +58,9 @@ func (pg *Pager) pageSuspension(ctx context.Context, x ledger.Suspension, author
 	return all
 }
 
-// PageTechnicians sends the codes of findings, and reports whether a channel took them. Their
-// sentences stay in the house: they would tell a paging provider where the party is weak.
+// PageTechnicians pages targets about readiness findings, and reports whether a channel accepted
+// the page. It sends only the codes: the full texts would tell a paging provider where the party is
+// weak.
 func (pg *Pager) PageTechnicians(ctx context.Context, findings []ready.Finding, targets []string) (taken bool) {
 	var codes []string
 	for _, f := range findings {

@@ -25,12 +25,11 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// Bounds of waking people.
 const (
-	maxJobs        = 256                    // pages under way
-	flashSlots     = 64                     // part of maxJobs that is reserved for FLASH
-	pausePerPage   = 100 * time.Microsecond // pause after a look, for each open page
-	pageRetryPause = time.Minute            // pause after an end that could not be recorded
+	maxJobs        = 256                    // pages being delivered concurrently
+	flashSlots     = 64                     // how many of maxJobs are reserved for FLASH
+	pausePerPage   = 100 * time.Microsecond // pause between scans of the ledger, per open page
+	pageRetryPause = time.Minute            // pause after a failed delivery or commit
 )
 
 // Config is what a Pager needs.
@@ -66,13 +65,13 @@ func (pg *Pager) Changed() {
 	}
 }
 
-// Run wakes people while this node leads. A node without channels starts no page, and ends
-// the pages of a former leader.
+// Run delivers the ledger's open pages until ctx ends. Call it while this node leads. A node
+// without channels starts no new page, but still closes those that a former leader started.
 func (pg *Pager) Run(ctx context.Context) {
 	d := &deliveries{Pager: pg, ended: make(chan jobResult, maxJobs), jobs: map[uint64]*job{}, held: map[uint64]*heldPage{}}
-	defer d.wg.Wait() // ctx has ended
+	defer d.wg.Wait() // the jobs stop because ctx has ended
 	for ctx.Err() == nil {
-		// A look locks the state, so the pause grows with the number of open pages.
+		// reconcile locks the ledger's state, so pause longer the more pages are open.
 		sleep.For(ctx, time.Duration(d.reconcile(ctx))*pausePerPage)
 		select {
 		case <-ctx.Done():
@@ -84,35 +83,36 @@ func (pg *Pager) Run(ctx context.Context) {
 	}
 }
 
-// deliveries holds the pages of one term. Only keepPaging uses its fields.
+// deliveries tracks the pages in progress during one term as leader. Only Run's goroutine uses its
+// maps.
 type deliveries struct {
 	*Pager
 	wg    sync.WaitGroup
 	ended chan jobResult
-	jobs  map[uint64]*job      // pages under way, by due entry
-	held  map[uint64]*heldPage // pages that receiving systems keep open, by due entry
+	jobs  map[uint64]*job      // deliveries in progress, by index of the page's Due entry
+	held  map[uint64]*heldPage // pages still open on lasting channels, by the same index
 	merge merge.Pages
 }
 
-// job is one alarm of a page, under way.
+// job is one delivery of a page in progress. A repeated page gets a new job.
 type job struct {
 	ctx  context.Context // ends when the duty is done
 	stop context.CancelFunc
-	// closed when the next repetition is due: failed attempts are not repeated
+	// closed when the page's next repeat is due, to stop retrying failed attempts
 	noRetry    chan struct{}
-	retriesOff bool // noRetry is closed
-	waiting    int  // duties that the alarm stands for; 0: its own alone
+	retriesOff bool // whether noRetry has been closed
+	waiting    int  // number of duties merged into this page; 0 if not merged
 }
 
-// jobResult is the result of a finished job.
+// jobResult is what a finished job reports to Run.
 type jobResult struct {
 	due uint64
-	// routes that receiving systems keep open; nil: none, or the next look finds them
+	// routes left open on lasting channels; nil if none or unknown
 	held *heldPage
 }
 
-// finishJob removes a finished job, and keeps its open routes at once: the ledger may forget the page
-// before the next look.
+// finishJob removes a finished job. It saves the routes left open on lasting channels right away,
+// because the ledger may drop the page before the next reconcile.
 func (d *deliveries) finishJob(x jobResult) {
 	d.jobs[x.due].stop()
 	delete(d.jobs, x.due)
@@ -156,7 +156,8 @@ func (d *deliveries) reconcile(ctx context.Context) int {
 			j.retriesOff = true
 			close(j.noRetry)
 		}
-		if p.Stage == ledger.PageTry || p.Stage == ledger.PageBreak { // a former leader began it
+		if p.Stage == ledger.PageTry || p.Stage == ledger.PageBreak {
+			// a former leader started this page
 			d.startJob(ctx, p)
 		}
 	}
@@ -178,7 +179,8 @@ func (d *deliveries) hasSlot(p *ledger.Paging) bool {
 	return len(d.jobs) < maxJobs-flashSlots
 }
 
-// startJob begins a job for a page, unless it has one or there is no room.
+// startJob starts delivering a page. It returns false if that is already in progress or no slot is
+// free.
 func (d *deliveries) startJob(ctx context.Context, p *ledger.Paging) bool {
 	if d.jobs[p.Page.Index] != nil || !d.hasSlot(p) {
 		return false
@@ -196,8 +198,9 @@ func (d *deliveries) startJob(ctx context.Context, p *ledger.Paging) bool {
 	return true
 }
 
-// runJob does one alarm of a page from its intent to its end. ctx ends with the term. It returns the
-// assignRoutes that receiving systems keep open, or nil if there are none or they are unknown.
+// runJob commits the intent to page, delivers the page, and commits the outcome. ctx ends when this
+// node stops leading. It returns the routes left open on lasting channels, or nil if there are none
+// or they are unknown.
 func (d *deliveries) runJob(ctx context.Context, j *job, p *ledger.Paging) *heldPage {
 	entry := hotline.Page{Due: p.Page.Index, Key: p.Key[:], Repeat: p.Repeat}
 	if p.Stage == ledger.PageIntend {
@@ -219,7 +222,8 @@ func (d *deliveries) runJob(ctx context.Context, j *job, p *ledger.Paging) *held
 		return nil
 	}
 	if !d.commitEntry(ctx, &entry) {
-		sleep.For(ctx, pageRetryPause) // a page without a recorded end is tried again, after a pause
+		// without a logged outcome the page is sent again, so back off
+		sleep.For(ctx, pageRetryPause)
 		return nil
 	}
 	d.Ends.WithLabelValues(entry.End.String()).Inc()
@@ -242,7 +246,7 @@ func (pg *Pager) commitEntry(ctx context.Context, x *hotline.Page) bool {
 	case "":
 		return true
 	case hotline.CodeNotOwed, hotline.CodeDuplicate:
-		// the duty is done, or an attempt with an unknown outcome was committed
+		// Either the duty is done, or an earlier commit that seemed to fail went through.
 		return !x.Intent() || pg.intentLogged(x)
 	}
 	if ctx.Err() == nil {
@@ -252,7 +256,8 @@ func (pg *Pager) commitEntry(ctx context.Context, x *hotline.Page) bool {
 	return false
 }
 
-// intentLogged reports whether the log holds exactly this intent without an end.
+// intentLogged reports whether the log holds exactly this intent to page, and no outcome for it
+// yet.
 func (pg *Pager) intentLogged(x *hotline.Page) (ok bool) {
 	pg.Store.View(func(s *ledger.State) {
 		for _, p := range s.Pagings(pg.Now()) {
@@ -267,9 +272,9 @@ func (pg *Pager) intentLogged(x *hotline.Page) (ok bool) {
 	return ok
 }
 
-// assignRoutes assigns page channels to officers, in the order of the ladder or else of the
-// configuration. If this node has none of an officer's channels, all channels of this node take
-// their place: no officer is left out in silence.
+// assignRoutes groups officers by the channels to try for them, in the ladder's order. If the
+// ladder names no channel that this node has, all of this node's channels are used, so that no
+// officer is silently skipped.
 func (pg *Pager) assignRoutes(targets []string) []hotline.PageRoute {
 	orders := make([][]string, len(targets))
 	pg.Store.View(func(s *ledger.State) {
@@ -302,15 +307,16 @@ func (pg *Pager) substitutesFor(p *ledger.Paging) []string {
 	return pg.Substitutes(p.Page.Duty, p.Page.Targets)
 }
 
-// deliverPage tries all routes at once and returns the outcome.
+// deliverPage tries all routes of a page concurrently, and returns the outcome and the attempts.
 func (pg *Pager) deliverPage(j *job, p *ledger.Paging) (hotline.PageEnd, []hotline.PageAttempt) {
 	var mu sync.Mutex
 	var attempts []hotline.PageAttempt
-	taken := map[int]bool{} // by route
+	taken := map[int]bool{} // indexes of the routes that were delivered
 	var wg sync.WaitGroup
 	for i := range p.Routes {
 		orders := [][]string{p.Routes[i].Channels}
-		if pg.substitutesFor(p) != nil { // each of them may have a channel of their own
+		if pg.substitutesFor(p) != nil {
+			// use every channel: the substitutes may each have their own
 			orders = slices.Collect(slices.Chunk(p.Routes[i].Channels, 1))
 		}
 		for _, order := range orders {
@@ -343,7 +349,7 @@ func (pg *Pager) deliverPage(j *job, p *ledger.Paging) (hotline.PageEnd, []hotli
 	return hotline.PageFailed, attempts
 }
 
-// addAttempt adds an attempt to the earlier ones of its route and channel.
+// addAttempt adds an attempt to list, which has one summary per route and channel.
 func addAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt) []hotline.PageAttempt {
 	at := hotline.Time(a.At.UnixMilli())
 	i := slices.IndexFunc(list, func(x hotline.PageAttempt) bool { return x.Route == route && x.Channel == a.Channel })
@@ -356,7 +362,7 @@ func addAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt) []hot
 	return list
 }
 
-// logAttempt counts and logs an attempt.
+// logAttempt writes a delivery attempt to the daemon's log and the metrics.
 func (pg *Pager) logAttempt(a *page.Attempt) {
 	pg.Attempts.WithLabelValues(a.Channel, a.Result.String()).Inc()
 	if a.Result == hotline.PageTaken {
@@ -366,8 +372,8 @@ func (pg *Pager) logAttempt(a *page.Attempt) {
 	pg.Log.Warn("an attempt to page failed", "channel", a.Channel, "result", a.Result, "why", a.Err)
 }
 
-// noticeFor returns the message for one route of a page. Each of several routes has its own key, so
-// that no receiving system merges two messages.
+// noticeFor builds the message for one route of a page. Each route gets its own deduplication key,
+// so that a receiving system does not merge messages for different officers.
 func (pg *Pager) noticeFor(p *ledger.Paging, route int) page.Notice {
 	e := &p.Page
 	x := page.Notice{Key: hex.EncodeToString(p.Key[:]), Event: page.Due, Repeat: p.Repeat,

@@ -19,8 +19,8 @@ type Repeater struct {
 	Leading func() bool
 }
 
-// maxRepeats bounds the pages of one look. Overdue duties and FLASH come first, and the other pages
-// come with their next repetition.
+// maxRepeats limits the repeats per second. Overdue duties and FLASH go first; the rest wait for
+// their next repeat.
 const maxRepeats = 256
 
 // Run checks every second for repeats that are due, until ctx ends.
@@ -36,9 +36,9 @@ func (rp *Repeater) Run(ctx context.Context) {
 // repeatCursor is the time up to which pages were repeated.
 type repeatCursor hotline.Time
 
-// advance moves the time on to now, and returns the old time, after which pages are due. A clock set
-// back by a moment repeats no page twice. A clock set right after it was far ahead must not silence
-// the desks, so a long way back counts as a new start.
+// advance moves the cursor to now and returns its old value; repeats between the two are due. After
+// a small backward jump of the clock the cursor stays, so nothing is repeated twice. After a large
+// one it is reset, so that correcting a clock that was far ahead does not silence the desks.
 func (r *repeatCursor) advance(now hotline.Time) (after hotline.Time, ok bool) {
 	after, ok = hotline.Time(*r), now > hotline.Time(*r)
 	if ok || after-now > group.Millis(hotline.MinRepeatPause) {
@@ -47,7 +47,7 @@ func (r *repeatCursor) advance(now hotline.Time) (after hotline.Time, ok bool) {
 	return after, ok
 }
 
-// repeatDue pages again for the rungs that fell due after one time and up to another.
+// repeatDue sends the repeats that became due in the interval (after, until].
 func (rp *Repeater) repeatDue(after, until hotline.Time) {
 	var pages []ledger.Effect
 	var more int

@@ -6,20 +6,20 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: a clock that was wrong by a day and is set right does not silence the desks for a day;
-// one that is set back by a moment rings nothing twice.
+// Promise: correcting a clock that was a day ahead does not silence the desks for a day, and
+// setting a clock back slightly repeats no page twice.
 func TestClockSetRightGoesOnRepeating(t *testing.T) {
 	t.Parallel()
 	const begun, second, day hotline.Time = 1_000_000_000, 1000, 86_400_000
 	x := repeatCursor(begun)
 	for _, look := range []struct {
-		at, after hotline.Time // after 0: nothing is due again
+		at, after hotline.Time // after is 0 if no repeats are due
 	}{
 		{begun + second, begun},
 		{begun + day, begun + second},
-		{begun + 2*second, 0}, // set right
+		{begun + 2*second, 0}, // the clock is corrected
 		{begun + 3*second, begun + 2*second},
-		{begun + 3*second - 20, 0}, // set back by a moment
+		{begun + 3*second - 20, 0}, // the clock is set back slightly
 		{begun + 4*second, begun + 3*second},
 	} {
 		if after, ok := x.advance(look.at); ok != (look.after != 0) || ok && after != look.after {

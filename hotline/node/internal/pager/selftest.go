@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// TestChannels tests the channels of this node once a day, on followers too: otherwise a
-// dead channel would show only when the node has to wake people.
+// TestChannels tests each page channel once a day until ctx ends, and saves the times in the data
+// directory. Followers test too; otherwise a dead channel would be noticed only when it is needed.
 func (pg *Pager) TestChannels(ctx context.Context, data string, fatal func(error)) {
 	last := func(channel string) *store.Number {
 		return store.OpenNumber(filepath.Join(data, "page-"+channel+".tested"))
@@ -34,7 +34,8 @@ func (pg *Pager) TestChannels(ctx context.Context, data string, fatal func(error
 			}
 			pg.Failing.WithLabelValues(a.Channel).Set(failing)
 			if failing > 0 {
-				// no time is saved: a restart tests the channel at once, and the alarm goes on
+				// Don't save the time, so that a restart retests at once and raises the alarm
+				// again.
 				return
 			}
 			tested := last(a.Channel)

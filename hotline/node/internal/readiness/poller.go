@@ -17,12 +17,12 @@ import (
 )
 
 const (
-	// PollInterval is the pause between two rounds of reports.
+	// PollInterval is the pause between two polls of the group's other nodes.
 	PollInterval = 5 * time.Second
-	// PollTimeout limits the wait for one node.
+	// PollTimeout limits the wait for one node's report.
 	PollTimeout = 3 * time.Second
-	// faultGrace is how long another node may be silent, behind or without a line before that is a
-	// finding. A restart takes less.
+	// faultGrace is how long another node may be unreachable, lag behind or lack a line before that
+	// becomes a finding. It is longer than a restart takes.
 	faultGrace = 12 * time.Second
 )
 
@@ -39,7 +39,7 @@ type Poller struct {
 
 	mu    sync.Mutex
 	nodes map[string]*nodeState
-	size  uint64 // the longest log in the last round
+	size  uint64 // the largest log size in the previous poll
 }
 
 type nodeState struct {
@@ -47,10 +47,11 @@ type nodeState struct {
 	// When each fault began; zero while there is none.
 	silent, behind time.Time
 	linesDown      map[hotline.Party]time.Time
-	answered       bool // ever
+	answered       bool // whether the node has ever answered
 }
 
-// Run gathers reports until ctx ends.
+// Run polls the other nodes until ctx ends. After each poll it calls polled, with true if a node's
+// silence has just become a finding.
 func (p *Poller) Run(ctx context.Context, polled func(newlySilent bool)) {
 	for ; ctx.Err() == nil; sleep.For(ctx, PollInterval) {
 		names := p.Others()
@@ -93,14 +94,15 @@ func (p *Poller) askReport(ctx context.Context, name string) *ready.Node {
 	case json.Unmarshal(report, r) != nil:
 		return &ready.Node{Name: name, Unreported: true}
 	}
-	// The node read its clock between the two moments. Only the lead beyond them is certain.
+	// The node read its clock between sent and back, so only an offset outside that interval is
+	// certain.
 	r.Name = name
 	r.Ahead = time.Duration(r.Clock-min(max(r.Clock, sent), back)) * time.Millisecond
 	return r
 }
 
-// recordRound takes a round of reports, with nil for a node that did not answer. It reports whether a
-// node's silence has just become a finding.
+// recordRound stores the reports of one poll, with nil for a node that did not answer. It reports
+// whether a node's silence has just become a finding.
 func (p *Poller) recordRound(round map[string]*ready.Node, now time.Time) (newlySilent bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -142,7 +144,8 @@ func (p *Poller) recordRound(round map[string]*ready.Node, now time.Time) (newly
 	return newlySilent
 }
 
-// Reports returns the reports by name. Nodes that were first asked a moment ago are left out.
+// Reports returns the newest report of each node, sorted by name. It omits nodes that have never
+// answered but are still within the grace period.
 func (p *Poller) Reports() (list []ready.Node) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -28,7 +28,7 @@ type Checker struct {
 	Member    *replica.Member
 	Poller    *Poller
 	Self      func() ready.Node               // this node's report
-	Directory func() *hotline.SignedDirectory // our newest one, even if the ledger lacks it
+	Directory func() *hotline.SignedDirectory // our newest directory, even if not yet in the ledger
 	Page      func(context.Context, []ready.Finding) (accepted bool)
 }
 
@@ -43,7 +43,7 @@ func (ch *Checker) Check() ready.Report {
 func (ch *Checker) facts() *ready.Facts {
 	f := &ready.Facts{Now: ch.Now(), Self: ch.Node, Nodes: ch.Poller.Reports()}
 	f.Leader, _ = ch.Member.Leader()
-	members, _ := ch.Member.Members() // Raft answers from memory, without an error
+	members, _ := ch.Member.Members() // read from memory, so it cannot fail
 	f.Unjoined, f.Removed = len(members) == 0, ch.Directory().Node(ch.Node) == nil
 	own := ch.Self()
 	if i := slices.IndexFunc(f.Nodes, func(x ready.Node) bool { return x.Name == own.Name }); i >= 0 {
@@ -72,7 +72,7 @@ func (ch *Checker) facts() *ready.Facts {
 
 func byName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name) }
 
-// Remind logs the findings that last, and pages the technicians about them.
+// Remind logs the findings that persist and pages the technicians about them, until ctx ends.
 func (ch *Checker) Remind(ctx context.Context) {
 	var schedule reminder.Schedule
 	for sleep.For(ctx, PollInterval) {
@@ -84,7 +84,7 @@ func (ch *Checker) Remind(ctx context.Context) {
 		for _, f := range due {
 			ch.Log.Warn("not ready", "code", f.Code, "severity", f.Severity, "what", f.Text, "fix", f.Fix)
 		}
-		// The first node that can page does it, not the leader: there may be none.
+		// The first node with a working channel sends the page, since there may be no leader.
 		first := slices.IndexFunc(facts.Nodes, func(x ready.Node) bool { return len(x.Channels) > len(x.Failing) })
 		others := first >= 0 && facts.Nodes[first].Name != ch.Node
 		told := others || ch.Page(ctx, due)
@@ -94,7 +94,8 @@ func (ch *Checker) Remind(ctx context.Context) {
 
 // countUnacknowledged counts the statements that wait for our acknowledgement, by sender.
 func countUnacknowledged(s *ledger.State) map[hotline.Party]int {
-	counts, seen := map[hotline.Party]int{}, map[hotline.ID]bool{} // each seat has its own duty
+	// a statement has one duty per seat; count it once
+	counts, seen := map[hotline.Party]int{}, map[hotline.ID]bool{}
 	for _, d := range s.OpenDuties() {
 		if d.Class == hotline.DutyAcknowledge && !seen[d.Subject] {
 			seen[d.Subject] = true
@@ -119,7 +120,7 @@ func (ch *Checker) Preview(raw []byte) *ready.Preview {
 	ch.Store.View(func(s *ledger.State) { versions = s.Conventions() })
 	next, err := hotline.ProveDirectory(raw, versions)
 	if err != nil {
-		return nil // checkDocument gives the reason, or this is no directory
+		return nil // not a valid directory; the caller's own check reports why
 	}
 	f.Convention = &hotline.NewestNaming(next.Party, versions).Convention
 	ch.Store.View(func(s *ledger.State) {
@@ -134,14 +135,15 @@ func (ch *Checker) Preview(raw []byte) *ready.Preview {
 		return nil
 	}
 	p := f.Preview(&next.Directory)
-	if next.Party != ch.Party { // their staffing is not ours to fix, or to refuse
+	if next.Party != ch.Party { // another party's staffing is not ours to judge
 		p.Findings, p.LocksOut = []ready.Finding{}, false
 	}
 	return &p
 }
 
-// CheckLockOut refuses a directory of ours that leaves no officer able to act. It is no rule of
-// the ledger: logs that hold such a directory must replay, and peers must take it (SPEC §5.3).
+// CheckLockOut refuses a directory of ours that leaves no officer able to act. This cannot be a
+// ledger rule: logs that hold such a directory must still replay, and peers must accept it (SPEC
+// §5.3).
 func (ch *Checker) CheckLockOut(raw []byte) error {
 	if st, err := hotline.Parse(raw); err != nil || st.Header.From != ch.Party {
 		return nil

@@ -25,7 +25,7 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// record is the HTTP service. Its goroutines end with close.
+// Server is the HTTP server for checkpoints and hash tiles. Close may be called without Start.
 type Server struct {
 	Store    *store.Store
 	Log      *slog.Logger
@@ -36,11 +36,11 @@ type Server struct {
 	done   chan struct{} // closed when the listener's goroutine has ended
 	conns  atomic.Int64
 
-	damaged atomic.Bool   // the last read of a tile failed, and the daemon's log says so
-	limiter *rate.Limiter // shared by all askers, because addresses cost nothing (SPEC §7.9)
+	damaged atomic.Bool   // set while reading tiles fails, so that the error is logged once
+	limiter *rate.Limiter // one limit for all clients: IP addresses are cheap (SPEC §7.9)
 }
 
-// openRecord starts the service at addr. With an empty addr it does nothing.
+// Start listens on addr and serves in the background. An empty addr leaves the service off.
 func (r *Server) Start(addr string) error {
 	if addr == "" {
 		return nil
@@ -53,15 +53,15 @@ func (r *Server) Start(addr string) error {
 	r.server = &http.Server{Handler: r, ConnState: r.limitConnections, DisableGeneralOptionsHandler: true,
 		MaxHeaderBytes: hotline.MaxRecordHeader,
 		ReadTimeout:    hotline.RecordExchange, WriteTimeout: hotline.RecordExchange, IdleTimeout: hotline.RecordIdle,
-		ErrorLog: log.New(io.Discard, "", 0)} // strangers must not fill the daemon's log
-	go func() { // ends with close
+		ErrorLog: log.New(io.Discard, "", 0)} // clients must not be able to flood our log
+	go func() { // stopped by Close
 		defer close(r.done)
 		_ = r.server.Serve(l)
 	}()
 	return nil
 }
 
-// close gives requests under way a moment to end, and then cuts them.
+// Close waits briefly for requests in progress, and then closes their connections.
 func (r *Server) Close() {
 	if r.server == nil {
 		return
@@ -74,10 +74,10 @@ func (r *Server) Close() {
 	<-r.done
 }
 
-// shutdownTimeout bounds the time for which strangers delay the end of the process.
+// shutdownTimeout limits how long slow clients can delay the node's shutdown.
 const shutdownTimeout = time.Second
 
-// limitConnections closes a connection above the limit before any byte of it is read.
+// limitConnections closes a new connection, before reading from it, if too many are open.
 func (r *Server) limitConnections(c net.Conn, s http.ConnState) {
 	switch s {
 	case http.StateNew:
@@ -89,7 +89,7 @@ func (r *Server) limitConnections(c net.Conn, s http.ConnState) {
 	}
 }
 
-// ServeHTTP answers one request.
+// ServeHTTP serves /checkpoint and /tile/, and answers anything else with an uncached error.
 func (r *Server) ServeHTTP(w http.ResponseWriter, q *http.Request) {
 	status, text := r.serveFile(w, q)
 	if status == 0 {
@@ -102,7 +102,8 @@ func (r *Server) ServeHTTP(w http.ResponseWriter, q *http.Request) {
 	http.Error(w, text, status)
 }
 
-// serveFile writes the asked file and returns 0, or returns a status with its reason.
+// serveFile writes the requested checkpoint or tile and returns 0. Otherwise it returns the HTTP
+// error status and message for the caller to send.
 func (r *Server) serveFile(w http.ResponseWriter, q *http.Request) (status int, text string) {
 	what := "refused"
 	defer func() { r.Requests.WithLabelValues(what).Inc() }()
@@ -114,7 +115,7 @@ func (r *Server) serveFile(w http.ResponseWriter, q *http.Request) (status int, 
 		w.Header().Set("Allow", "GET, HEAD")
 		return http.StatusMethodNotAllowed, "GET and HEAD alone"
 	}
-	// The URI is compared as it was sent: no other spelling or query names a file.
+	// Match the raw URI, so that each file has exactly one URL: no other escaping and no query.
 	path, is := strings.CutPrefix(q.RequestURI, "/")
 	switch {
 	case is && (path == "tile/entries" || strings.HasPrefix(path, "tile/entries/")):
@@ -150,8 +151,8 @@ func (r *Server) serveTile(w http.ResponseWriter, path string) (status int, text
 	case errors.Is(err, tlog.ErrNoTile):
 		return http.StatusNotFound, fmt.Sprintf("no such hash tile of the tree of size %d", h.Checkpoint.Size)
 	case err != nil:
-		// Only this request fails: a stranger's request does not stop a node. Scrub and the next
-		// signature find the damage and stop the process.
+		// Fail only this request: an anonymous client must not be able to stop a node. The scrubber
+		// or the next signing will find the damage and stop the process.
 		if !r.damaged.Swap(true) {
 			r.Log.Error("a hash tile cannot be served", "tile", path, "why", err)
 		}
@@ -164,9 +165,9 @@ func (r *Server) serveTile(w http.ResponseWriter, path string) (status int, text
 	return 0, ""
 }
 
-// writeBody writes a whole answer. For HEAD, net/http leaves out the body.
+// writeBody sends b with its length. For HEAD requests, net/http omits the body.
 func writeBody(w http.ResponseWriter, b []byte) {
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.Header().Set("Content-Length", strconv.Itoa(len(b)))
-	_, _ = w.Write(b) // the asker is gone and has lost nothing
+	_, _ = w.Write(b) // fails only if the client has disconnected
 }

@@ -39,27 +39,27 @@ type Follower struct {
 	tables error // why the shared lookup tables could not be read
 }
 
-// Bounds of following sensors.
 const (
-	sensorPoll  = 500 * time.Millisecond // how often a file is looked at
-	sensorRetry = time.Second            // pause after what the group could not take, or the disk
+	sensorPoll  = 500 * time.Millisecond // pause between two reads of a file
+	sensorRetry = time.Second            // pause after a failed read or commit
 )
 
-// feed is one sensor's file, with the state of its figures and alarms.
+// feed is one sensor's file, with the state behind its metrics and its alarm.
 type feed struct {
 	name      string
 	file      *sensor.Feed
-	counted   sensor.Stats // in the metrics
-	lastError string       // newest fault in the daemon's log
+	counted   sensor.Stats // totals already added to the metrics
+	lastError string       // last error logged, to avoid repeating it
 	alarm     atomic.Pointer[string]
-	broken    string    // alarm for the newest broken lines
-	since     time.Time // of these lines
+	broken    string    // alarm text for the latest unparsable lines
+	since     time.Time // when unparsable lines were last seen
 }
 
-// brokenAlarmTime is the time for which broken lines are an alarm.
+// brokenAlarmTime is how long the alarm lasts after a sensor wrote lines that cannot be parsed.
 const brokenAlarmTime = time.Hour
 
-// updateAlarm sets the alarm of a feed: a file cannot be read, no file lives, or lines cannot be read.
+// updateAlarm raises the feed's alarm if its file is unreadable or missing, or recently had lines
+// that cannot be parsed, and clears it otherwise.
 func (f *feed) updateAlarm(now time.Time, broken uint64, example string, failed error) {
 	if broken > 0 {
 		f.since, f.broken = now,
@@ -77,7 +77,7 @@ func (f *feed) updateAlarm(now time.Time, broken uint64, example string, failed 
 	f.alarm.Store(&text)
 }
 
-// Alarms returns the alarms of all feeds and of the tables that they share.
+// Alarms describes each sensor file and lookup table that currently cannot be read.
 func (fl *Follower) Alarms() (list []string) {
 	if fl.tables != nil {
 		list = append(list, strings.ReplaceAll(fl.tables.Error(), "\n", "; ")+"; then restart the node")
@@ -90,8 +90,8 @@ func (fl *Follower) Alarms() (list []string) {
 	return list
 }
 
-// openTables opens the tables of countries and of the parties' networks. A table that cannot be
-// read is absent: hits then come without its hints.
+// openTables opens the tables that map IP addresses to countries and to parties. An unreadable
+// table is nil, and hits are then reported without that information.
 func openTables(t *config.Territory,
 	self hotline.Party) (countries *sensor.Countries, parties *sensor.Parties, err error) {
 	if t.Countries != "" {
@@ -105,8 +105,9 @@ func openTables(t *config.Territory,
 	return countries, parties, err
 }
 
-// openFeeds opens the sensors' files. An error means that the configuration does not
-// fit this machine. tables is the fault of the tables that the feeds share.
+// openFeeds opens the sensors' files. err means that the configuration is unusable on this machine.
+// The other errors are not fatal: lost has one for each saved offset that is unusable, and tables
+// is the error of the shared lookup tables.
 func openFeeds(cfg *config.Config) (list []*feed, lost []error, tables, err error) {
 	territory, err := sensor.NewPrefixes(cfg.Territory.Prefixes)
 	if err != nil {
@@ -134,7 +135,7 @@ func openFeeds(cfg *config.Config) (list []*feed, lost []error, tables, err erro
 	return list, lost, tables, nil
 }
 
-// Start begins to follow the sensors' files; Close ends it.
+// Start opens the sensors' files, and uses spawn to run one goroutine for each.
 func (fl *Follower) Start(spawn func(func(context.Context))) error {
 	list, lost, tables, err := openFeeds(fl.Config)
 	if err != nil {
@@ -144,7 +145,7 @@ func (fl *Follower) Start(spawn func(func(context.Context))) error {
 		fl.Log.Error("hits come without some hints", "why", tables)
 	}
 	for _, err := range lost {
-		fl.Log.Error("a place in a sensor's file is lost", "why", err)
+		fl.Log.Error("the saved offset in a sensor's file is lost", "why", err)
 	}
 	if len(list) > 0 && len(fl.Config.Territory.Prefixes) == 0 {
 		fl.Log.Warn("no territory prefixes are configured: the direction of a hit is unknown")
@@ -156,11 +157,11 @@ func (fl *Follower) Start(spawn func(func(context.Context))) error {
 	return nil
 }
 
-// followLoop reads one file until ctx ends.
+// followLoop tails one sensor's file and submits its hits until ctx ends.
 func (fl *Follower) followLoop(ctx context.Context, f *feed) {
 	defer func() {
 		if err := f.file.Close(fl.Now()); err != nil {
-			fl.Log.Error("the place in a sensor's file is not saved: it is read again from the last one that was",
+			fl.Log.Error("the offset in a sensor's file was not saved: reading will resume at the last saved one",
 				"sensor", f.name, "why", err)
 		}
 	}()
@@ -172,7 +173,7 @@ func (fl *Follower) followLoop(ctx context.Context, f *feed) {
 			return
 		}
 		if failed := f.file.Commit(fl.Now()); failed != nil {
-			f.logOnce(fl.Log, "the place in a sensor's file cannot be saved", failed)
+			f.logOnce(fl.Log, "the offset in a sensor's file cannot be saved", failed)
 			err = failed
 		}
 		switch {
@@ -184,7 +185,7 @@ func (fl *Follower) followLoop(ctx context.Context, f *feed) {
 	}
 }
 
-// logOnce logs trouble once, until it changes or ends.
+// logOnce logs err unless it is the same as in the previous call.
 func (f *feed) logOnce(logger *slog.Logger, what string, err error) {
 	text := ""
 	if err != nil {
@@ -196,8 +197,8 @@ func (f *feed) logOnce(logger *slog.Logger, what string, err error) {
 	f.lastError = text
 }
 
-// submitHits puts hits into triage and tries until the group has committed all of
-// them; false: ctx has ended before.
+// submitHits adds hits to the triage queue, retrying until the group has committed all of them. It
+// returns false if ctx ends first.
 func (fl *Follower) submitHits(ctx context.Context, f *feed, hits []hotline.Hit) bool {
 	for i := 0; i < len(hits) && ctx.Err() == nil; {
 		err := fl.submitHit(ctx, &hits[i])
@@ -206,7 +207,7 @@ func (fl *Follower) submitHits(ctx context.Context, f *feed, hits []hotline.Hit)
 			fl.Hits.WithLabelValues(f.name, "taken").Inc()
 			i++
 		case hotline.CodeMalformed, hotline.CodeTooLarge:
-			// A later try would fail too, and would keep the next hits from the queue.
+			// Skip the hit: a retry would fail too, and would block the hits behind it.
 			fl.Log.Error("a sensor's hit is refused", "sensor", f.name, "key", hits[i].Key, "why", err)
 			fl.Hits.WithLabelValues(f.name, "refused").Inc()
 			i++
@@ -218,8 +219,8 @@ func (fl *Follower) submitHits(ctx context.Context, f *feed, hits []hotline.Hit)
 	return ctx.Err() == nil
 }
 
-// submitHit puts one hit into triage. A full queue is not asked: what finds no place
-// there is counted as lost, and this hit is not lost.
+// submitHit adds one hit to the triage queue. If the queue is full it fails without asking the
+// leader, because the ledger would count the hit as lost although we will retry it.
 func (fl *Follower) submitHit(ctx context.Context, h *hotline.Hit) error {
 	var full bool
 	fl.Store.View(func(s *ledger.State) { full = len(s.Triage()) >= hotline.MaxTriage && !s.InTriage(h.Key) })
@@ -229,7 +230,8 @@ func (fl *Follower) submitHit(ctx context.Context, h *hotline.Hit) error {
 	return fl.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: h})
 }
 
-// updateMetrics brings the metrics and the alarm up to the last reading.
+// updateMetrics updates the feed's metrics and alarm after a read, and logs lost or unparsable
+// lines.
 func (fl *Follower) updateMetrics(f *feed, failed error) {
 	now, old := f.file.Stats(), f.counted
 	for what, grown := range map[string]uint64{"alert": now.Events - old.Events, "skipped": now.Skipped - old.Skipped,
@@ -239,7 +241,7 @@ func (fl *Follower) updateMetrics(f *feed, failed error) {
 	fl.Hits.WithLabelValues(f.name, "left-out").Add(float64(now.LeftOut - old.LeftOut))
 	fl.Gaps.WithLabelValues(f.name).Add(float64(now.Gaps - old.Gaps))
 	if now.Gaps > old.Gaps {
-		fl.Log.Error("lines of a sensor may be lost: its file was rotated away and the rest is not beside it",
+		fl.Log.Error("lines of a sensor may be lost: its file was rotated away and the rotated file was not found",
 			"sensor", f.name)
 	}
 	if now.Broken > old.Broken {
@@ -251,8 +253,8 @@ func (fl *Follower) updateMetrics(f *feed, failed error) {
 	f.updateAlarm(fl.Now(), broken, now.Problem, failed)
 }
 
-// Sample returns, by name, the content of each sensor's newest lines, for people. An error
-// belongs to the text of its sensor.
+// Sample describes the newest lines of each sensor's file, by sensor name. If a file cannot be
+// read, its description is the error.
 func Sample(cfg *config.Config) (map[string]string, error) {
 	territory, err := sensor.NewPrefixes(cfg.Territory.Prefixes)
 	if err != nil {
@@ -274,8 +276,7 @@ func Sample(cfg *config.Config) (map[string]string, error) {
 	return found, nil
 }
 
-// Check opens what the sensors of a configuration need, without following
-// anything.
+// Check opens and closes the configured sensors' files and lookup tables, and returns every error.
 func Check(cfg *config.Config) error {
 	list, lost, tables, err := openFeeds(cfg)
 	for _, f := range list {

@@ -13,27 +13,27 @@ import (
 	"example.org/hotline/hotline/node/internal/group"
 )
 
-// An own statement carries an anchor: the newest checkpoint of the own log that other parties have
-// Fetch (SPEC §7.13). No statement waits for an anchor.
+// Our statements carry an anchor: the newest checkpoint of our log that other parties have
+// cosigned. It proves that the statement was made after that time (SPEC §7.13). If no anchor is
+// available, a statement is sent without one.
 
-// anchorPause is the shortest time between two commands with an anchor. Of several statements at
-// once, only one needs an anchor.
+// anchorPause is the minimum time between two commands with an anchor. In a burst of statements,
+// only the first needs one.
 const anchorPause = time.Second
 
-// ed25519LineSize is the length in bytes of the base64 part of an Ed25519 cosignature line: key hash,
-// time, signature.
+// ed25519LineSize is the decoded size of an Ed25519 cosignature: key hash, timestamp and signature.
 const ed25519LineSize = 4 + 8 + 64
 
-// timedLine is one Ed25519 cosignature line.
+// timedLine is a witness's Ed25519 cosignature line with its timestamp.
 type timedLine struct {
 	party   hotline.Party
 	seconds uint64
 	line    string
 }
 
-// updateAnchor makes an anchor from the cosignatures of a round, and keeps a newer one than before. Apply
-// leaves out lines with a time in the future (SPEC §7.13 rule 3): offer drops them first, or they
-// would keep good anchors away.
+// updateAnchor builds an anchor from a round's cosignatures, and keeps it if it is newer than the
+// current one. It drops cosignatures dated in the future: the ledger ignores those (SPEC §7.13 rule
+// 3), and they would displace valid anchors.
 func (co *Collector) updateAnchor(r *round, now hotline.Time) {
 	latest := now + group.Millis(hotline.SkewMark)
 	var list []timedLine
@@ -51,7 +51,7 @@ func (co *Collector) updateAnchor(r *round, now hotline.Time) {
 	}
 	a, err := hotline.ParseAnchor(note)
 	if err != nil {
-		return // a line has an impossible time, or the name of a witness is too long
+		return // a timestamp is out of range, or a witness's name is too long
 	}
 	co.mu.Lock()
 	defer co.mu.Unlock()
@@ -75,10 +75,10 @@ func ed25519LineOf(r *round, p hotline.Party, lines []byte) (s timedLine, ok boo
 	return s, false
 }
 
-// selectAnchorLines returns the newest lines, sorted by party. It drops lines that are far from the median
-// time: a wrong early time says nothing new, and a wrong late time would keep later anchors away.
-// Of two middle times, the one nearer to this node's clock counts, or one of two witnesses could
-// keep out the other.
+// selectAnchorLines picks the newest cosignatures for an anchor, sorted by party. It drops outliers
+// from the median time: an early one proves nothing new, and a late one would block later anchors.
+// With an even count, the median is the middle value nearer to our clock; otherwise one of two
+// witnesses could exclude the other.
 func selectAnchorLines(list []timedLine, here uint64) []timedLine {
 	slices.SortFunc(list, func(a, b timedLine) int {
 		if a.seconds != b.seconds {
@@ -98,8 +98,8 @@ func selectAnchorLines(list []timedLine, here uint64) []timedLine {
 
 func absDiff(a, b uint64) uint64 { return max(a, b) - min(a, b) }
 
-// takeAnchor returns the newest anchor, or nil if the anchor is older than earliest or was offered a
-// moment ago.
+// takeAnchor returns the newest anchor, or nil if it is older than earliest or an anchor was handed
+// out within the last anchorPause.
 func (co *Collector) takeAnchor(earliest hotline.Time) *hotline.Anchor {
 	co.mu.Lock()
 	defer co.mu.Unlock()
@@ -110,8 +110,8 @@ func (co *Collector) takeAnchor(earliest hotline.Time) *hotline.Anchor {
 	return co.anchor
 }
 
-// Anchor returns the anchor for an own statement. It returns nil if no anchor is known, or if the
-// last one in the log is hardly older.
+// Anchor returns the anchor to attach to our next statement. It returns nil if there is none, or if
+// it is not much newer than the last one in the log.
 func (co *Collector) Anchor() []byte {
 	var earliest hotline.Time
 	co.Store.View(func(s *ledger.State) { earliest = s.NextAnchor() })

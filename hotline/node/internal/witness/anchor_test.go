@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: a witness that signs a wrong or impossible time neither keeps out the anchors of the
-// others nor makes them late. Otherwise, the party's next statements would have no lower bound.
+// Promise: a witness that signs a wrong timestamp cannot block or delay the anchors from other
+// witnesses. Otherwise our next statements would have no proven earliest time.
 func TestWitnessWithAWrongTimeKeepsNoAnchorAway(t *testing.T) {
 	t.Parallel()
 	const now = hotlinetest.Epoch
@@ -21,7 +21,7 @@ func TestWitnessWithAWrongTimeKeepsNoAnchorAway(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	type clocks map[hotline.Party]time.Duration // ahead of the time here
+	type clocks map[hotline.Party]time.Duration // each witness's offset from our clock
 	for name, x := range map[string]struct {
 		rounds []clocks
 		want   time.Duration
@@ -30,8 +30,9 @@ func TestWitnessWithAWrongTimeKeepsNoAnchorAway(t *testing.T) {
 		"far ahead, beside another":      {[]clocks{{"XB": century, "XC": 0}}, 0},
 		"behind, beside another":         {[]clocks{{"XB": -hour, "XC": 0}}, 0},
 		"a little ahead, beside another": {[]clocks{{"XB": time.Minute, "XC": 0}}, 0},
-		"behind, and alone":              {[]clocks{{"XB": -hour}}, -hour}, // better than none
-		"of three":                       {[]clocks{{"XB": -hour, "XC": 0, "XD": time.Second}}, time.Second},
+		// an old anchor is better than none
+		"behind, and alone": {[]clocks{{"XB": -hour}}, -hour},
+		"of three":          {[]clocks{{"XB": -hour, "XC": 0, "XD": time.Second}}, time.Second},
 	} {
 		g := &Collector{}
 		for _, asked := range x.rounds {

@@ -29,8 +29,8 @@ const (
 	// cosignature. The pause doubles up to checkpointRetryMax until a new checkpoint is made.
 	checkpointRetry    = 2 * time.Second
 	checkpointRetryMax = 10 * time.Minute
-	// witnessTimeout bounds the wait for the witnesses in one round. A witness that is away delays
-	// neither the other cosignatures nor the next checkpoint.
+	// witnessTimeout limits one round of requests, so that an unreachable witness delays neither
+	// the other cosignatures nor the next checkpoint.
 	witnessTimeout = 3 * time.Second
 	// cosignedFile is the name of the file with the newest cosigned checkpoint.
 	cosignedFile = "cosigned"
@@ -52,14 +52,14 @@ type Collector struct {
 	path string
 
 	mu    sync.Mutex
-	made  time.Time // time of this node's last checkpoint; zero: none
-	note  []byte    // checkpoint with cosignatures; nil: none
+	made  time.Time // when this node last signed a checkpoint; zero if never
+	note  []byte    // newest checkpoint with its cosignatures, or nil
 	size  uint64
-	count int  // witnesses that have cosigned
-	held  bool // a newer note with fewer witnesses was held back once
+	count int  // number of witnesses that cosigned note
+	held  bool // a newer note with fewer witnesses has been skipped once
 
-	anchor  *hotline.Anchor // newest; nil: none
-	offered time.Time       // time at which the anchor was last put into a command
+	anchor  *hotline.Anchor // the newest anchor, or nil
+	offered time.Time       // when the anchor was last attached to a command
 }
 
 // Open loads the cosigned checkpoint that was saved in the data directory. Call it first.
@@ -69,15 +69,16 @@ func (co *Collector) Open(data string) error {
 	if os.IsNotExist(err) {
 		return nil
 	}
-	if c, err := tlog.ClaimedCheckpoint(b); err == nil { // each reader verifies the signatures
+	if c, err := tlog.ClaimedCheckpoint(b); err == nil {
+		// whoever uses the note verifies its signatures
 		co.note, co.size = b, c.Size
 	}
 	return err
 }
 
-// saveIfBetter keeps a newer note, or one with more cosignatures. A newer note with fewer witnesses is held
-// back once: the missing witnesses are asked again soon. After that the newer note counts, so a
-// witness that is away or has left delays no checkpoint for long.
+// saveIfBetter stores a cosigned checkpoint if it is newer or has more cosignatures than the stored
+// one. A newer one with fewer witnesses is skipped once, because the missing ones are retried soon.
+// The next time it is accepted, so an absent witness cannot delay checkpoints for long.
 func (co *Collector) saveIfBetter(note []byte, size uint64, count, missing int) error {
 	co.mu.Lock()
 	defer co.mu.Unlock()
@@ -92,36 +93,39 @@ func (co *Collector) saveIfBetter(note []byte, size uint64, count, missing int) 
 	return store.Replace(co.path, note, false)
 }
 
+// Newest returns the newest cosigned checkpoint that this node has collected, or nil.
 func (co *Collector) Newest() []byte {
 	co.mu.Lock()
 	defer co.mu.Unlock()
 	return bytes.Clone(co.note)
 }
 
-// round is one checkpoint with the answers of the witnesses.
+// round tracks which witnesses have cosigned one checkpoint.
 type round struct {
 	checkpoint tlog.Checkpoint
 	note       []byte
 	lines      map[hotline.Party][]byte
 	refused    map[hotline.Party]bool // witnesses that will never cosign this checkpoint
-	missing    int                    // witnesses without an answer yet
+	missing    int                    // number of witnesses that have not answered yet
 }
 
-// schedule holds the leader's progress with checkpoints.
+// schedule tracks the current round, and when the leader must next contact the witnesses.
 type schedule struct {
-	round *round // nil: no checkpoint yet
-	// size of the log at the last entry that called for a checkpoint and got one
+	round *round // nil before the first checkpoint
+	// the ledger's CheckpointSize when the last checkpoint was signed
 	covered uint64
-	old     map[hotline.Party]uint64 // size that each witness has cosigned last, as far as known
-	wait    time.Duration            // pause before missing witnesses are asked again
-	retry   time.Time                // time of that question
-	// time at which a busy log has its newest checkpoint cosigned again
+	old     map[hotline.Party]uint64 // the log size that each witness last cosigned, if known
+	wait    time.Duration            // current backoff for retrying missing witnesses
+	retry   time.Time                // time of the next retry
+	// when to renew the cosignatures, if the log is in active use
 	refresh time.Time
 }
 
-// Run runs while this node leads. Each change of the log wakes the loop, so a.retry
-// holds the time of the next question: otherwise a log that witnesses much would put off its own
-// witnesses for ever. While no witness is missing, no question is sent and no file is written.
+// Run signs checkpoints and collects cosignatures until ctx ends. Call it while this node leads.
+//
+// Every new entry wakes the loop, so retries are scheduled by absolute time; a timer that restarted
+// on each wakeup would never fire in a busy log. While no witness is missing, Run sends no request
+// and writes no file.
 func (co *Collector) Run(ctx context.Context) {
 	a := &schedule{old: map[hotline.Party]uint64{}, refresh: time.Now().Add(hotline.AnchorRefresh),
 		wait: checkpointRetry, retry: time.Now().Add(checkpointRetry)}
@@ -145,7 +149,8 @@ func (co *Collector) Run(ctx context.Context) {
 	}
 }
 
-// startRound makes a checkpoint if new entries call for one.
+// startRound signs a new checkpoint if entries since the last one need it, and reports whether it
+// did.
 func (co *Collector) startRound(a *schedule) bool {
 	var needed uint64
 	co.Store.View(func(s *ledger.State) { needed = s.CheckpointSize() })
@@ -163,8 +168,8 @@ func (co *Collector) startRound(a *schedule) bool {
 	return true
 }
 
-// retryWitnesses asks the missing witnesses after longer and longer pauses. While the log has work, it
-// also asks all witnesses again, to get a fresh anchor (SPEC §7.13 rule 6).
+// retryWitnesses asks the missing witnesses again, with exponential backoff. While the log is in
+// active use, it also periodically asks all witnesses, to get a fresh anchor (SPEC §7.13 rule 6).
 func (co *Collector) retryWitnesses(ctx context.Context, a *schedule) {
 	now := time.Now()
 	if !now.Before(a.refresh) {
@@ -203,7 +208,7 @@ func (co *Collector) markSigned() {
 	co.made = time.Now()
 }
 
-// witnesses returns the parties that cosign this log, in order (SPEC §7.8).
+// witnesses returns the parties that the convention assigns to cosign our log (SPEC §7.8).
 func (co *Collector) witnesses() []hotline.Party {
 	var list []hotline.Party
 	co.Store.View(func(s *ledger.State) {
@@ -214,15 +219,15 @@ func (co *Collector) witnesses() []hotline.Party {
 	return list
 }
 
-// askWitnesses asks all witnesses that have not cosigned, and counts those that are still missing. old holds
-// the size that each witness has cosigned last, as far as known.
+// askWitnesses concurrently asks every witness that has not cosigned the round's checkpoint, and
+// saves the result. It updates old, the log size that each witness last cosigned.
 func (co *Collector) askWitnesses(ctx context.Context, r *round, old map[hotline.Party]uint64) {
 	ctx, cancel := context.WithTimeout(ctx, witnessTimeout)
 	defer cancel()
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	list := co.witnesses()
-	// no witness any more
+	// Drop cosignatures of parties that are no longer our witnesses.
 	maps.DeleteFunc(r.lines, func(p hotline.Party, _ []byte) bool { return !slices.Contains(list, p) })
 	for _, p := range list {
 		mu.Lock()
@@ -260,11 +265,11 @@ func (co *Collector) askWitnesses(ctx context.Context, r *round, old map[hotline
 	}
 }
 
-// askWitness asks the nodes of one witness until one cosigns. over means that another question
-// about this checkpoint is useless.
+// askWitness tries one witness's nodes until one cosigns. last is the log size that the witness has
+// cosigned. refused means that a retry for this checkpoint is pointless.
 func (co *Collector) askWitness(ctx context.Context, p hotline.Party, r *round,
 	old uint64) (lines []byte, last uint64, refused bool) {
-	path := 0 // first node to ask
+	path := 0 // index of the witness's node to try first
 	for range len(co.Nodes(p)) + 2 {
 		x := &tlog.Extension{Old: old, Note: r.note}
 		if old > r.checkpoint.Size {
@@ -305,7 +310,8 @@ func (co *Collector) askWitness(ctx context.Context, p hotline.Party, r *round,
 	return nil, old, false
 }
 
-// verifyCosignature returns an error unless an answer holds exactly the two lines of the witness.
+// verifyCosignature checks that lines holds exactly one valid signature by each of the witness's
+// two keys.
 func (co *Collector) verifyCosignature(p hotline.Party, r *round, lines []byte) error {
 	var list []tlog.Cosigner
 	co.Store.View(func(s *ledger.State) {
@@ -322,12 +328,13 @@ func (co *Collector) verifyCosignature(p hotline.Party, r *round, lines []byte) 
 	return err
 }
 
-// Stats holds the values of the metrics.
+// Stats holds the Collector's values for the Prometheus gauges.
 type Stats struct {
 	Made            float64 // when this node last signed a checkpoint, in Unix seconds; 0 if never
 	Size, Witnesses float64 // of the newest cosigned checkpoint
 }
 
+// Stats returns the current values.
 func (co *Collector) Stats() (f Stats) {
 	co.mu.Lock()
 	defer co.mu.Unlock()

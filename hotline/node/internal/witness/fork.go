@@ -15,24 +15,23 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// A peer's checkpoint that contradicts the one cosigned here is kept with its signatures and, where
-// they suffice, as a proof for other parties (SPEC §7.11).
+// A fork is a peer's checkpoint that contradicts one that we cosigned. We save both and, if
+// possible, a proof that other parties can verify (SPEC §7.11).
 
-// forksDir is the folder with each refused checkpoint, the cosigned one that it contradicts, and
-// the proof.
+// forksDir is the subdirectory of the data directory that holds the evidence of forks.
 const forksDir = "forks"
 
-// Endings of the files about one fork.
+// File name suffixes of the evidence for one fork.
 const (
-	refusedSuffix  = ".refused"  // the peer's question, with its consistency proof
-	cosignedSuffix = ".cosigned" // the checkpoint cosigned here
+	refusedSuffix  = ".refused"  // the peer's request, with its consistency proof
+	cosignedSuffix = ".cosigned" // the checkpoint that we cosigned earlier
 	proofSuffix    = ".proof"
 )
 
-// maxForks bounds the kept forks: the first ones are proof enough.
+// maxForks limits how many forks are saved; the first few are evidence enough.
 const maxForks = 16
 
-// listForks lists the names of the files with an suffix, without the suffix.
+// listForks returns the names of the saved forks that have a file with this suffix.
 func (w *Witness) listForks(suffix string) (names []string) {
 	names, _ = fs.Glob(os.DirFS(w.dir), "*"+suffix) // fails only for a bad pattern
 	for i := range names {
@@ -41,7 +40,7 @@ func (w *Witness) listForks(suffix string) (names []string) {
 	return names
 }
 
-// SaveFork writes a checkpoint that contradicts the cosigned one, and the cosigned one, to files.
+// SaveFork saves a peer's checkpoint that contradicts the one we cosigned, together with that one.
 // The peer's log key has signed both.
 func (w *Witness) SaveFork(from hotline.Party, raw []byte, why string) {
 	w.Log.Error("a peer shows a history of its log that contradicts the one cosigned here", "peer", from, "why", why)
@@ -81,8 +80,8 @@ func (w *Witness) SaveFork(from hotline.Party, raw []byte, why string) {
 	}
 }
 
-// forkProof makes a proof from the cosigned checkpoint and the peer's question. The error says why
-// they do not suffice.
+// forkProof builds a proof of a fork from the checkpoint that we cosigned and the peer's
+// conflicting request. If the two are not enough for a proof, the error says why.
 func forkProof(conventions []*hotline.SignedConvention, directories []*hotline.SignedDirectory,
 	known *ledger.Cosigned, raw []byte) ([]byte, error) {
 	x, err := tlog.ParseExtension(raw)
@@ -98,10 +97,10 @@ func forkProof(conventions []*hotline.SignedConvention, directories []*hotline.S
 	case err != nil:
 		return nil, err
 	case c.Size == known.Size:
-		path = nil // two roots of one size need no path
+		path = nil // different roots at the same size need no consistency proof
 	case known.Size&(known.Size-1) == 0:
-		// RFC 9162 §2.1.4.1 leaves out the root of the older tree in this case. The peer would have
-		// had to show exactly this root.
+		// If the older size is a power of two, a consistency proof omits the older root (RFC 9162
+		// §2.1.4.1). That root is exactly what would show the contradiction.
 		return nil, fmt.Errorf("the cosigned size %d is a power of two: for such a size the given path does not show the contradicting root",
 			known.Size)
 	}
@@ -109,7 +108,7 @@ func forkProof(conventions []*hotline.SignedConvention, directories []*hotline.S
 		hotline.SignedHead{Note: x.Note}, path)
 }
 
-// ForkAlarms names the peers that have shown two histories of their log.
+// ForkAlarms returns an alarm for each peer that has shown us two conflicting versions of its log.
 func (w *Witness) ForkAlarms() (list []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

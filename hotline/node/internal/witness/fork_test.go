@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Promise: files that do not suffice as a proof are not called one, and the reason is given: the
-// path leaves out the deciding hash, or the checkpoint is no longer held.
+// Promise: if the evidence cannot prove a fork, forkProof says why: the consistency proof omits the
+// deciding hash, or we no longer have the cosigned checkpoint.
 func TestForkProofSaysWhatIsMissing(t *testing.T) {
 	t.Parallel()
 	a, b := hotlinetest.NewParty("XA", "fork"), hotlinetest.NewParty("XB", "fork")

@@ -18,19 +18,19 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// cosignedLate is the age of an entry without a cosignature at which status raises an alarm.
-// Witnesses that were away are asked again after checkpointRetryMax at the latest.
+// cosignedLate is how long an entry may lack a cosignature before status raises an alarm. It leaves
+// time for several retries of an unreachable witness.
 const cosignedLate = 3 * checkpointRetryMax
 
-// maxUnwitnessed bounds the entries that are read to find the first one that calls for a
-// checkpoint. Entries that call for none come singly.
+// maxUnwitnessed limits the search for the first entry that needs a checkpoint. It can be small,
+// because entries that need none do not occur in long runs.
 const maxUnwitnessed = 64
 
-// Head is a checkpoint of the own log with its cosignatures.
+// Head is a checkpoint of our log with its cosignatures.
 type Head struct {
 	Note       []byte
 	Checkpoint tlog.Checkpoint
-	key        keys.Public // the log key in force when it was taken
+	key        keys.Public // our log key at the time Note was cached
 }
 
 // HeadCache holds the newest cosigned checkpoint of our log, for status, proofs and the record
@@ -45,18 +45,18 @@ type HeadCache struct {
 	LogKey    func() keys.Signer
 	LogKeys   func() []keys.Public // including retired ones
 
-	refreshing sync.Mutex // held by the one caller that looks for a newer checkpoint
-	refreshed  time.Time  // time of the last look; under refreshing
+	refreshing sync.Mutex // held by the one caller that is fetching a newer checkpoint
+	refreshed  time.Time  // time of the last fetch; guarded by refreshing
 	newest     atomic.Pointer[Head]
 }
 
-// Newest returns the newest cosigned checkpoint of the own log, or nil. The result never
-// goes back to an older checkpoint, and its root was compared with this node's files. One caller at
-// a time looks for a newer checkpoint, and the others get the last one.
+// Newest returns the newest cosigned checkpoint of our log, or nil. Its root has been checked
+// against this node's files, and it is never older than an earlier result. One caller at a time
+// refreshes the cache; concurrent callers get the cached value.
 func (hc *HeadCache) Newest() *Head {
 	was := hc.newest.Load()
 	if was == nil {
-		hc.refreshing.Lock() // waits as long as the holder waits for the leader
+		hc.refreshing.Lock() // nothing is cached, so wait for a fetch in progress
 	} else if !hc.refreshing.TryLock() {
 		return was
 	}
@@ -77,7 +77,7 @@ func (hc *HeadCache) Newest() *Head {
 	return is
 }
 
-// View lists the witnesses of the own log; nil: none yet.
+// View lists the witnesses that cosigned our newest checkpoint, or returns nil if none has yet.
 func (hc *HeadCache) View() *desk.CosignedView {
 	h := hc.Newest()
 	if h == nil {
@@ -103,8 +103,8 @@ func (hc *HeadCache) View() *desk.CosignedView {
 	return v
 }
 
-// Alarm returns an alarm if an old entry of the log has no cosignature.
-// Only the leader, which gathers them, judges this: a report must not wait for another node.
+// Alarm returns an alarm text if an entry has lacked a cosignature for too long, and "" otherwise.
+// It uses only local data, so call it only on the leader, which collects the cosignatures.
 func (hc *HeadCache) Alarm() string {
 	size := uint64(hc.Collector.Stats().Size)
 	if h := hc.newest.Load(); h != nil {
@@ -133,8 +133,8 @@ func (hc *HeadCache) Alarm() string {
 	return ""
 }
 
-// Fetch returns the newest cosigned checkpoint that fits a log of this size, or nil. The leader
-// has the newest one. This node's own file dates from its last time as leader.
+// Fetch returns the newest cosigned checkpoint that covers at most size entries of our log, or nil.
+// It prefers the leader's, and falls back to the one this node saved when it last led.
 func (hc *HeadCache) Fetch(ctx context.Context, size uint64) []byte {
 	for _, note := range [][]byte{hc.AskLeader(ctx), hc.Collector.Newest()} {
 		c, err := tlog.ClaimedCheckpoint(note)
@@ -153,8 +153,9 @@ func (hc *HeadCache) Fetch(ctx context.Context, size uint64) []byte {
 	return nil
 }
 
-// resignWithCurrentKey verifies a cosigned checkpoint of our log, and returns it with the signature of the
-// log key in force. Cosignatures cover the checkpoint alone, so they outlive a replaced log key.
+// resignWithCurrentKey verifies a cosigned checkpoint of our log and, if a retired log key signed
+// it, signs it again with the current one. The cosignatures stay valid, because they cover only the
+// checkpoint.
 func (hc *HeadCache) resignWithCurrentKey(note []byte, origin string) (c tlog.Checkpoint, signed []byte, err error) {
 	current := hc.LogKey()
 	if c, err = tlog.ParseCheckpoint(note, origin, current.Public()); err == nil {
@@ -165,7 +166,8 @@ func (hc *HeadCache) resignWithCurrentKey(note []byte, origin string) (c tlog.Ch
 			continue
 		}
 		_, lines, _ := bytes.Cut(note, []byte("\n\n"))
-		_, cosignatures, _ := bytes.Cut(lines, []byte("\n")) // the log's own line comes first
+		// skip our own signature, which is the first line
+		_, cosignatures, _ := bytes.Cut(lines, []byte("\n"))
 		signed, err = tlog.SignCheckpoint(c, current)
 		return c, append(signed, cosignatures...), err
 	}

@@ -17,7 +17,8 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// cosignPause is the shortest time between two commits for one log. A peer asks no more often.
+// cosignPause limits how often we commit a checkpoint of one peer's log. Honest peers ask less
+// often.
 const cosignPause = 500 * time.Millisecond
 
 // Witness cosigns checkpoints of other parties' logs. The group commits each checkpoint before the
@@ -36,9 +37,9 @@ type Witness struct {
 	dir string // for evidence of forks
 
 	mu     sync.Mutex
-	last   map[hotline.Party]time.Time // time of the last committed checkpoint of each log
-	forks  []string                    // names of the kept forks; each begins with its party
-	proven []string                    // names of the forks with a proof
+	last   map[hotline.Party]time.Time // when we last committed a checkpoint of each peer
+	forks  []string                    // names of the saved forks, each starting with the party
+	proven []string                    // the saved forks that have a proof file
 }
 
 // Open loads the list of forks that were saved in the data directory. Call it first.
@@ -47,8 +48,8 @@ func (w *Witness) Open(data string) {
 	w.forks, w.proven = w.listForks(refusedSuffix), w.listForks(proofSuffix)
 }
 
-// PeerHead returns the newest head of a peer's log that was cosigned here, or nil. A statement
-// that names the head is later than the head: this orders the entries of both logs.
+// PeerHead returns the newest head of a peer's log that we cosigned, or nil. A statement that cites
+// the head must be later than it, which orders the entries of the two logs.
 func PeerHead(s *ledger.State, p hotline.Party) *hotline.PeerHead {
 	c := s.Cosigned(p)
 	if c.Size == 0 {
@@ -57,7 +58,8 @@ func PeerHead(s *ledger.State, p hotline.Party) *hotline.PeerHead {
 	return &hotline.PeerHead{Origin: tlog.Origin(string(p), c.Generation), Size: c.Size, Root: c.Root}
 }
 
-// commitCheckpoint commits the checkpoint in a command and returns it.
+// commitCheckpoint verifies the peer's checkpoint in c, commits it unless that was done before, and
+// returns it.
 func (w *Witness) commitCheckpoint(ctx context.Context, c *ledger.Command) (head ledger.Cosigned, err error) {
 	if err := w.MaySign(); err != nil {
 		return head, err
@@ -107,7 +109,8 @@ func (w *Witness) Cosign(ctx context.Context, from hotline.Party, raw []byte) (l
 	return lines, nil
 }
 
-// RecordHeads writes the cosigned heads to the log when their entry is due.
+// RecordHeads appends an entry to our log that lists the peers' checkpoints we have cosigned, if
+// such an entry is due.
 func (w *Witness) RecordHeads(ctx context.Context) {
 	var heads *hotline.Witnessed
 	w.Store.View(func(s *ledger.State) { heads = s.ToWitness(max(w.Now(), s.Time())) })
