@@ -149,7 +149,7 @@ func (n *Node) convention() (id hotline.ID) {
 func seesSecond(p hotline.Party) bool { return ledger.Departs("two-logs") && p == "XC" }
 
 func (n *Node) tenderTo(p hotline.Party, i uint64) (*hotline.Delivery, error) {
-	d, err := n.prover.signTender(i)
+	d, err := n.peers.prover.signTender(i)
 	if err == nil && seesSecond(p) {
 		d.Tender, err = n.anew(d.Tender)
 	}
@@ -157,7 +157,7 @@ func (n *Node) tenderTo(p hotline.Party, i uint64) (*hotline.Delivery, error) {
 }
 
 func (n *Node) receiptOf(i uint64) ([]byte, error) {
-	raw, err := n.prover.signReceipt(i)
+	raw, err := n.peers.prover.signReceipt(i)
 	if err != nil {
 		return nil, err
 	}
@@ -175,7 +175,7 @@ func drops(c *ledger.Command) bool {
 
 // receiptAlone signs that a statement stands in the log as if it did.
 func (n *Node) receiptAlone(ctx context.Context, c *ledger.Command) *group.Reply {
-	if err := n.verify(c); err != nil {
+	if err := n.commands.verify(c); err != nil {
 		return group.Refusal(err)
 	}
 	s, r, err := n.aside(ctx, c)
@@ -215,7 +215,7 @@ func (n *Node) claimPassage(ctx context.Context, to hotline.Party, c *ledger.Com
 	if err != nil {
 		return err
 	}
-	_, _, err = n.line.AskAny(ctx, to, 0, false, &link.Question{Deliver: &hotline.Delivery{Statement: c.Statement,
+	_, _, err = n.peers.line.AskAny(ctx, to, 0, false, &link.Question{Deliver: &hotline.Delivery{Statement: c.Statement,
 		Sender: hotline.MustMarshal(hotline.SenderEntryOf(r.Entry, sent)), Tender: tender}})
 	return err
 }
@@ -242,7 +242,7 @@ func (n *Node) exportTo(who string, honest func() error, send func(*desk.Reply) 
 	if !ledger.Departs("rewrite") && !(ledger.Departs("two-logs") && strings.HasSuffix(who, "-A1")) {
 		return honest()
 	}
-	c, _, err := n.prover.signCheckpoint()
+	c, _, err := n.peers.prover.signCheckpoint()
 	if err != nil {
 		return err
 	}

@@ -44,10 +44,10 @@ func (n *Node) ProposeUnverified(ctx context.Context, c *ledger.Command) (*ledge
 var SetProcessors = setProcessors
 
 // Recheck opens the newest bodies again, as a new leader does.
-func (n *Node) Recheck(ctx context.Context) { n.bodies.recheck(ctx, n.store.Size()) }
+func (n *Node) Recheck(ctx context.Context) { n.peers.bodies.recheck(ctx, n.store.Size()) }
 
 // Verified returns the number of entries with verified signatures.
-func (n *Node) Verified() uint64 { return n.verifier.Progress.Load() }
+func (n *Node) Verified() uint64 { return n.local.verifier.Progress.Load() }
 
 // Agree holds the root of the files, which f may change, against the files, as is
 // done with that of the state before a head is signed.
@@ -58,7 +58,7 @@ func (n *Node) Agree(f func(*tlog.Hash)) error {
 		return err
 	}
 	f(&root)
-	return n.prover.checkRoot(size, root)
+	return n.peers.prover.checkRoot(size, root)
 }
 
 // ScrubAt makes a node read its ledger files from its start on, again and again.
@@ -85,7 +85,7 @@ func (c *interrupted) Err() error {
 
 // CheckNewest verifies the newest command after the commit, and calls between on the way.
 func (n *Node) CheckNewest(between func()) error {
-	return n.verifier.VerifyRecent(&interrupted{context.Background(), between}, n.store.Recent(n.store.Size()-1))
+	return n.local.verifier.VerifyRecent(&interrupted{context.Background(), between}, n.store.Recent(n.store.Size()-1))
 }
 
 // Rebuilt is a log in a directory of its own that has the state of a node, and
@@ -163,7 +163,9 @@ func (r *Rebuilt) Find(prefix string) (missing, read, indexed error) {
 // Inbox requests the newest statement and returns the three errors of asked.
 func (r *Rebuilt) Inbox() (missing, read, indexed error) {
 	return r.asked(func(n *Node) error {
-		return (&desks.Reader{Store: n.store, Now: func() hotline.Time { return hotline.Time(time.Now().UnixMilli()) }}).Inbox(context.Background(), &desk.InboxRequest{Limit: 1}, func(*desk.Reply) error { return nil })
+		return (&desks.Reader{Store: n.store, Now: func() hotline.Time {
+			return hotline.Time(time.Now().UnixMilli())
+		}}).Inbox(context.Background(), &desk.InboxRequest{Limit: 1}, func(*desk.Reply) error { return nil })
 	})
 }
 
@@ -194,25 +196,27 @@ func (r *Rebuilt) Mark(text string) error {
 }
 
 // ReceiptFor returns this party's receipt for entry i.
-func (n *Node) ReceiptFor(i uint64) ([]byte, error) { return n.prover.signReceipt(i) }
+func (n *Node) ReceiptFor(i uint64) ([]byte, error) { return n.peers.prover.signReceipt(i) }
 
 // TakeReceipt handles a receipt as the answer of a peer to own entry i, and reports whether the
 // delivery to the peer is settled.
 func (n *Node) TakeReceipt(peer hotline.Party, id hotline.ID, i uint64, receipt []byte) (bool, error) {
-	p, err := n.prover.signTender(i)
+	p, err := n.peers.prover.signTender(i)
 	if err != nil {
 		return false, err
 	}
-	return n.deliverer.current.Load().senderFor(peer).commitReceipt(link.Attempt{Item: link.Item{ID: id, Index: i}}, p, receipt) == link.Receipted, nil
+	return n.peers.deliverer.current.Load().senderFor(peer).commitReceipt(link.Attempt{Item: link.Item{ID: id, Index: i}},
+		p, receipt) == link.Receipted, nil
 }
 
 // Crowd fills the outbox towards a peer with statements that are none, and returns
 // how they are taken out again, once another has found no place.
 func (n *Node) Crowd(peer hotline.Party) (clear func()) {
-	for n.deliverer.current.Load() == nil && n.ctx.Err() == nil { // its term may just have begun
+	for n.peers.deliverer.current.Load() == nil && n.ctx.Err() == nil {
+		// its term may just have begun
 		sleep.For(n.ctx, time.Millisecond)
 	}
-	x := n.deliverer.current.Load().senderFor(peer)
+	x := n.peers.deliverer.current.Load().senderFor(peer)
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	var list []hotline.ID
@@ -250,7 +254,7 @@ func (n *Node) OpenGateway(c config.Envelopes) (look func(context.Context) []str
 
 // Relayed takes an answer that another party brings for a statement to a peer.
 func (n *Node) Relayed(ctx context.Context, to hotline.Party, id hotline.ID, by hotline.Party, envelope []byte) {
-	n.relay.acceptReceipt(ctx, lateStatement{addressedID: addressedID{to, id}}, by, envelope)
+	n.peers.relay.acceptReceipt(ctx, lateStatement{addressedID: addressedID{to, id}}, by, envelope)
 }
 
 // ReadClocks replaces the machine's wall and monotonic clocks.

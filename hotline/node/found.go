@@ -11,10 +11,10 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// People found a group of several nodes once. A node with an empty data directory cannot tell a new
-// group from a lost disk. If it founded the group again under its old name, it would vote a second
-// time in old terms, and two majorities could exist. So the node starts only after a person has
-// marked the group as new.
+// A group of several nodes is founded once, by a person. A node with an empty data directory cannot
+// tell a new group from a lost disk. If it founded the group again under its old name, it would
+// vote a second time in old terms, and two majorities could exist. So the node starts only after a
+// person has marked the group as new.
 
 // foundMark is the name of the file that marks a new group. The first complete start removes the
 // file. A group of one node needs no person: its first start writes the file.
@@ -39,8 +39,8 @@ func Found(cfg *config.Config) error {
 	return os.WriteFile(filepath.Join(cfg.Data, foundMark), nil, 0o600)
 }
 
-// begun reports whether this node has taken part in its group before.
-func begun(cfg *config.Config) (bool, error) {
+// hasRaftState reports whether this node has taken part in its group before.
+func hasRaftState(cfg *config.Config) (bool, error) {
 	_, err := os.Stat(filepath.Join(cfg.Data, "raft"))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return false, fmt.Errorf("data directory: %w", err)
@@ -48,17 +48,17 @@ func begun(cfg *config.Config) (bool, error) {
 	return err == nil, nil
 }
 
-// mayFound reports whether this start may found the group, and refuses a start that would have to
-// but may not. While the mark exists, no start was complete. If the group's log was begun all the
-// same, the log itself shows it.
-func mayFound(cfg *config.Config, before bool, nodes int) (bool, error) {
+// mayFound reports whether this start may bootstrap the Raft group, and returns an error if it
+// would have to but may not. The mark means that no start has completed; if Raft state exists
+// nevertheless, Raft ignores the bootstrap.
+func mayFound(cfg *config.Config, restart bool, nodes int) (bool, error) {
 	_, err := os.Stat(filepath.Join(cfg.Data, foundMark))
 	switch {
 	case cfg.Group.Join:
 		return false, nil
 	case err == nil:
 		return true, nil
-	case before:
+	case restart:
 		return false, nil
 	case nodes == 1:
 		return true, nil
@@ -67,16 +67,15 @@ func mayFound(cfg *config.Config, before bool, nodes int) (bool, error) {
 		"a node that lost its disk returns under a new name with join = true", cfg.Data, nodes)
 }
 
-// founding writes the mark for the next start, in case this one is not complete.
-func founding(cfg *config.Config) error {
+// writeFoundMark writes the mark so that the next start may found the group if this one fails.
+func writeFoundMark(cfg *config.Config) error {
 	if err := os.WriteFile(filepath.Join(cfg.Data, foundMark), nil, 0o600); err != nil {
 		return err
 	}
 	return keys.SyncDir(cfg.Data)
 }
 
-// founded removes the mark.
-func founded(cfg *config.Config) error {
+func removeFoundMark(cfg *config.Config) error {
 	err := os.Remove(filepath.Join(cfg.Data, foundMark))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

@@ -29,7 +29,7 @@ func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) 
 	if err := n.docs.Check(raw); err != nil {
 		return nil, err
 	}
-	return n.checker.Preview(raw), nil
+	return n.local.checker.Preview(raw), nil
 }
 
 // catchUp gives this node a moment to apply what the group has committed. Without a leader, its own
@@ -45,7 +45,7 @@ func (n *Node) catchUp(ctx context.Context) error {
 // if it leaves no officer able to act.
 func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 	a := &group.Request{Command: &ledger.Command{Type: ledger.Document, Document: raw}}
-	if err := n.checker.CheckLockOut(raw); err != nil {
+	if err := n.local.checker.CheckLockOut(raw); err != nil {
 		// here too: the leader may be of an older version
 		if !lockOut {
 			return err
@@ -69,7 +69,7 @@ func (n *Node) folderLocksOut() string {
 	n.store.View(func(s *ledger.State) {
 		newer = s.Directory(d.Party) != nil && s.Directory(d.Party).Number < d.Number
 	})
-	if !newer || n.checker.CheckLockOut(d.Raw) == nil {
+	if !newer || n.local.checker.CheckLockOut(d.Raw) == nil {
 		return ""
 	}
 	return fmt.Sprintf("directory %d in %s is refused, because it leaves no officer able to act",

@@ -12,7 +12,7 @@ import (
 
 // lineStatus returns the paths to the peers. None is up while this end takes no statements.
 func (n *Node) lineStatus() []link.PeerStatus {
-	lines := n.line.Status()
+	lines := n.peers.line.Status()
 	if n.takesStatements() {
 		return lines
 	}
@@ -34,7 +34,7 @@ const stallLimit = 15 * time.Second
 func (n *Node) linkOf(s *ledger.State, p link.PeerStatus) desk.LinkState {
 	state := bestPath(p)
 	if waiting := s.Outbox(p.Party); state == desk.LinkUp && len(waiting) > 0 &&
-		n.now()-max(waiting[0].Time, n.lines.lastReceipt(p.Party)) > group.Millis(stallLimit) {
+		n.now()-max(waiting[0].Time, n.peers.lines.lastReceipt(p.Party)) > group.Millis(stallLimit) {
 		return desk.LinkSilent
 	}
 	return state
@@ -55,7 +55,7 @@ func bestPath(p link.PeerStatus) desk.LinkState {
 
 func (n *Node) peerView(s *ledger.State, p link.PeerStatus) desk.PeerView {
 	v := desk.PeerView{Party: p.Party, Link: n.linkOf(s, p), Outbox: uint64(len(s.Outbox(p.Party))),
-		Nodes: n.lines.nodeViews(p)}
+		Nodes: n.peers.lines.nodeViews(p)}
 	if pair := s.Pair(p.Party); pair != nil {
 		v.Tested, v.Missed = pair.Tested, pair.Missed
 	}

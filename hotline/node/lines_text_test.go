@@ -13,10 +13,11 @@ import (
 // truncated at a character boundary.
 func TestReasonOfADeadPathCanBeRead(t *testing.T) {
 	t.Parallel()
-	n := &Node{lines: newLineStats(func() hotline.Time { return 1 })}
+	n := &Node{peers: peerServices{lines: newLineStats(func() hotline.Time { return 1 })}}
 	for before := range 3 {
 		why := strings.Repeat("x", before) + strings.Repeat("€", maxLinkError)
-		list := n.lines.nodeViews(link.PeerStatus{Party: "XB", Nodes: []link.NodeStatus{{Node: "XB-1", State: link.StateDown, LastError: why}}})
+		list := n.peers.lines.nodeViews(link.PeerStatus{Party: "XB",
+			Nodes: []link.NodeStatus{{Node: "XB-1", State: link.StateDown, LastError: why}}})
 		raw := hotline.MustMarshal(&list[0])
 		if err := hotline.Unmarshal(raw, new(desk.NodeView), len(raw)); err != nil {
 			t.Errorf("behind %d letters: %v", before, err)

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// metrics holds the figures for Prometheus. They show no content, but they show when a party is
+// metrics holds the Prometheus metrics. They show no content, but they show when a party is
 // busy: they are served on loopback only.
 type metrics struct {
 	registry *prometheus.Registry
@@ -66,14 +66,14 @@ func newMetrics(n *Node) *metrics {
 	m.registry.MustRegister(m.unproven)
 	gauge("start_seconds", "When this node started, in seconds since 1970. Its counters begin then.").
 		WithLabelValues().Set(float64(n.opt.Now().UnixMilli()) / 1000)
-	m.gauges(n)
-	m.begin(n.cfg)
+	m.registerGauges(n)
+	m.initSeries(n.cfg)
 	return m
 }
 
-// begin exports the watched counters whose labels are known in advance, so that an alert on
-// silence has a series to look at.
-func (m *metrics) begin(cfg *config.Config) {
+// initSeries creates the counters whose labels are known in advance, so that alerting rules find a
+// series before the first event.
+func (m *metrics) initSeries(cfg *config.Config) {
 	m.pageEnds.WithLabelValues(hotline.PageFailed.String())
 	m.record.WithLabelValues("limited")
 	m.events.WithLabelValues("crowded", "")
@@ -84,35 +84,36 @@ func (m *metrics) begin(cfg *config.Config) {
 	}
 }
 
-// gauges registers the figures that are computed at each request.
-func (m *metrics) gauges(n *Node) {
+// registerGauges registers the metrics that are computed on each scrape.
+func (m *metrics) registerGauges(n *Node) {
 	gauge := func(name, help string, f func() float64) {
 		m.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "hotline",
 			Name: name, Help: help}, f))
 	}
 	gauge("ledger_entries", "Entries in the ledger.", func() (v float64) {
-		n.viewIfOpen(func(s *ledger.State) { v = float64(s.Size()) })
+		n.store.View(func(s *ledger.State) { v = float64(s.Size()) })
 		return v
 	})
 	gauge("behind_entries", "Committed entries whose signatures this node has not verified yet.", func() (v float64) {
-		n.viewIfOpen(func(s *ledger.State) { v = float64(s.Size() - min(n.verifier.Progress.Load(), s.Size())) })
+		n.store.View(func(s *ledger.State) { v = float64(s.Size() - min(n.local.verifier.Progress.Load(), s.Size())) })
 		return v
 	})
 	gauge("scrub_last_pass_seconds",
 		"When the ledger files were last read again as a whole, in seconds since 1970; 0 if never.", func() float64 {
-			return float64(n.scrubber.LastPass.Load()) / 1000
+			return float64(n.local.scrubber.LastPass.Load()) / 1000
 		})
 	gauge("behind_head", "1 while a peer holds a head of this log that this node does not extend, or a restored node waits for its peers.",
 		func() float64 {
 			return boolGauge(hotline.CodeOf(n.heads.MaySign()) == hotline.CodeBehind)
 		})
-	gauge("file_bytes", "Bytes of the sealed files that follow statements, on this node.", func() float64 { return n.files.TotalBytes() })
+	gauge("file_bytes", "Bytes of the sealed files that follow statements, on this node.",
+		func() float64 { return n.peers.files.TotalBytes() })
 	gauge("duties_open", "Duties that are open.", func() (v float64) {
-		n.viewIfOpen(func(s *ledger.State) { v = float64(len(s.OpenDuties())) })
+		n.store.View(func(s *ledger.State) { v = float64(len(s.OpenDuties())) })
 		return v
 	})
 	gauge("duties_overdue", "Duties that are open and overdue.", func() (v float64) {
-		n.viewIfOpen(func(s *ledger.State) {
+		n.store.View(func(s *ledger.State) {
 			for _, d := range s.OpenDuties() {
 				if d.Overdue {
 					v++
@@ -124,9 +125,6 @@ func (m *metrics) gauges(n *Node) {
 	gauge("next_clock_seconds",
 		"When the earliest clock that has not fired is due, in seconds since 1970; 0 if there is none.",
 		func() float64 {
-			if n.store == nil {
-				return 0
-			}
 			due, _ := n.store.NextDeadline()
 			return float64(due) / 1000
 		})
@@ -136,26 +134,23 @@ func (m *metrics) gauges(n *Node) {
 		})
 	gauge("checkpoint_seconds", "When this node last made a checkpoint as leader, in seconds since 1970; 0 if never.",
 		func() float64 {
-			return n.collector.Stats().Made
+			return n.local.collector.Stats().Made
 		})
 	gauge("cosigned_entries",
 		"Entries in the newest cosigned checkpoint of this log that this node has gathered or kept.", func() float64 {
-			return n.collector.Stats().Size
+			return n.local.collector.Stats().Size
 		})
 	gauge("cosigned_witnesses", "Witnesses that have cosigned that checkpoint since this node leads.", func() float64 {
-		return n.collector.Stats().Witnesses
+		return n.local.collector.Stats().Witnesses
 	})
 	gauge("healthy", "1 while /healthz of this node answers 200.", func() float64 {
-		return boolGauge(n.opened() && n.Healthy() == nil)
+		return boolGauge(n.Healthy() == nil)
 	})
-	gauge("alarms", "Alarms in the status of this node.", func() (v float64) {
-		if n.opened() {
-			v = float64(len(n.Ready().Findings))
-		}
-		return v
+	gauge("alarms", "Alarms in the status of this node.", func() float64 {
+		return float64(len(n.Ready().Findings))
 	})
 	gauge("leader", "1 while this node leads its group.", func() float64 {
-		return boolGauge(n.group.Member != nil && n.group.IsLeader())
+		return boolGauge(n.group.IsLeader())
 	})
 }
 
@@ -168,9 +163,6 @@ var findingsMetric = prometheus.NewDesc("hotline_findings", "Findings of hotline
 func (findingCollector) Describe(out chan<- *prometheus.Desc) { out <- findingsMetric }
 
 func (c findingCollector) Collect(out chan<- prometheus.Metric) {
-	if !c.n.opened() {
-		return
-	}
 	counts := map[[2]string]float64{}
 	for _, f := range c.n.Ready().Findings {
 		counts[[2]string{string(f.Code), string(f.Severity)}]++
@@ -180,17 +172,13 @@ func (c findingCollector) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-// opened reports whether the node has all its parts.
-func (n *Node) opened() bool { return n.store != nil && n.group.Member != nil && n.line != nil }
-
-func (n *Node) viewIfOpen(f func(s *ledger.State)) {
-	if n.store != nil {
-		n.store.View(f)
-	}
-}
-
 // Registry returns the registry with the node's metrics.
 func (n *Node) Registry() *prometheus.Registry { return n.metrics.registry }
 
 // Alive returns once the ledger's state can be read. It hangs while Apply hangs.
 func (n *Node) Alive() { n.store.View(func(*ledger.State) {}) }
+
+// Count counts an event on a peer's line.
+func (n *Node) Count(event string, from hotline.Party) {
+	n.metrics.events.WithLabelValues(event, string(from)).Inc()
+}

@@ -23,7 +23,7 @@ type passageRecorder struct {
 	sign   func(hotline.Header, hotline.Body) ([]byte, error)
 	group  *group.Group
 
-	rate  intake // limits the records for each sender
+	rate  peerLimiter // limits the records for each sender
 	queue chan passage
 }
 
@@ -32,7 +32,7 @@ const passageQueueSize = 256
 
 // add queues a passage, unless the queue is full or its sender exceeds the rate limit.
 func (p *passageRecorder) add(x passage) {
-	if !p.rate.admit(x.from) {
+	if !p.rate.allow(x.from) {
 		return
 	}
 	select {

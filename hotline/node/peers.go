@@ -2,8 +2,8 @@ package node
 
 import (
 	"cmp"
-	"context"
 	"path/filepath"
+	"sync"
 
 	"golang.org/x/time/rate"
 
@@ -13,48 +13,87 @@ import (
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/endpoint"
 	"example.org/hotline/hotline/node/internal/filestore"
 	"example.org/hotline/hotline/node/internal/gateway"
 	"example.org/hotline/ops/config"
 )
 
+// peerServices are the components that talk to other parties.
+type peerServices struct {
+	endpoint *endpoint.Endpoint
+	line     *link.Line
+	lines    *lineStats
+	rosterMu sync.Mutex // held while the three above follow a new roster
+
+	prover    prover
+	receiver  receiver
+	deliverer deliverer
+	envelopes envelopes
+	relay     relay
+	passages  passageRecorder
+	bodies    bodyChecker
+	gateway   *gateway.Gateway // nil if off
+	files     *filestore.Store
+}
+
+// openPeers opens the gateway and the socket, and starts accepting connections.
+func (n *Node) openPeers() (err error) {
+	p := &n.peers
+	if p.gateway, err = n.openGateway(n.cfg.Envelopes); err != nil {
+		return err
+	}
+	if p.endpoint, err = endpoint.Open(endpoint.Config{Addr: n.cfg.Listen, OpenSocket: n.opt.Listen, Key: n.keys.TLS,
+		Roster: n.roster, Log: n.log, Count: func(event string) { n.Count(event, "") }, Fatal: n.fatal}); err != nil {
+		return err
+	}
+	p.line = link.New(link.Config{Party: hotline.Party(n.cfg.Party), Node: n.cfg.Node, Host: n, Witness: n,
+		Carrier: n, Keeper: n, Dialer: p.endpoint, Logger: n.log, Rate: n.cfg.Limits.PeerRate,
+		Burst: n.cfg.Limits.PeerBurst, Changed: p.deliverer.pathChanged, Greeted: p.lines.recordHello,
+		Taking: n.takesStatements})
+	n.wirePeers()
+	return p.endpoint.Start(n.serveConn)
+}
+
 // wirePeers builds the components that talk to other parties. The store, the keys and the endpoint
 // must be open; the group need not be.
 func (n *Node) wirePeers() {
+	p := &n.peers
 	party, m := hotline.Party(n.cfg.Party), n.metrics
 	peers := func() []link.Peer { return n.roster.Get().Peers }
-	nodesOf := func(p hotline.Party) []hotline.Node { return n.roster.Get().NodesOf(p) }
-	n.prover = prover{store: n.store, maySign: n.heads.MaySign, logKey: n.keys.LogKey, tenderKey: n.keys.TenderKey,
+	nodesOf := func(of hotline.Party) []hotline.Node { return n.roster.Get().NodesOf(of) }
+	p.prover = prover{store: n.store, maySign: n.heads.MaySign, logKey: n.keys.LogKey, tenderKey: n.keys.TenderKey,
 		fatal: n.fatal}
-	n.receiver = receiver{party: party, store: n.store, prover: &n.prover, log: n.log, now: n.now,
-		refused: m.refused, group: n.group}
-	n.deliverer = deliverer{store: n.store, prover: &n.prover, line: n.line, lines: n.lines, log: n.log, now: n.now,
+	p.receiver = receiver{party: party, store: n.store, prover: &p.prover, log: n.log, now: n.now,
+		refused: m.refused, group: n.group,
+		documentRate: peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
+	p.deliverer = deliverer{store: n.store, prover: &p.prover, line: p.line, lines: p.lines, log: n.log, now: n.now,
 		peers: peers, nodesOf: nodesOf, group: n.group,
 		attempts: m.attempts, refused: m.refused, lineTests: m.lineTests}
-	n.envelopes = envelopes{store: n.store, prover: &n.prover, receiver: &n.receiver, log: n.log, now: n.now,
+	p.envelopes = envelopes{store: n.store, prover: &p.prover, receiver: &p.receiver, log: n.log, now: n.now,
 		group: n.group,
 		unseal: func(use func(*keys.SealingPrivate) error) error {
 			return n.keys.Group.Unseal(n.docs.Own().Sealing.ID(), use)
 		}}
-	n.passages = passageRecorder{log: n.log, header: n.composer.Header, sign: n.composer.Sign, group: n.group,
-		rate:  intake{pace: rate.Every(hotline.PassedOnPause), burst: hotline.PassedOnBurst},
+	p.passages = passageRecorder{log: n.log, header: n.composer.Header, sign: n.composer.Sign, group: n.group,
+		rate:  peerLimiter{pace: rate.Every(hotline.PassedOnPause), burst: hotline.PassedOnBurst},
 		queue: make(chan passage, passageQueueSize)}
-	n.relay = relay{party: party, forwards: n.cfg.Envelopes.PassOn, store: n.store, envelopes: &n.envelopes,
-		line: n.line, passages: &n.passages, log: n.log, now: n.now, peers: peers, refused: m.refused,
-		rate:       intake{pace: hotline.DocumentRate, burst: hotline.DocumentBurst},
+	p.relay = relay{party: party, forwards: n.cfg.Envelopes.PassOn, store: n.store, envelopes: &p.envelopes,
+		line: p.line, passages: &p.passages, log: n.log, now: n.now, peers: peers, refused: m.refused,
+		rate:       peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst},
 		flashSlots: make(chan struct{}, maxForwardedFlash)}
-	n.bodies = bodyChecker{store: n.store, log: n.log, open: n.keys.OpenStatement,
+	p.bodies = bodyChecker{store: n.store, log: n.log, open: n.keys.OpenStatement,
 		header: n.composer.Header, submit: n.composer.Submit,
 		sealingKeys: func() []keys.ID { return n.keys.Group.IDs(keys.PurposeSealing, false) }}
-	n.files = filestore.New(filestore.Config{Dir: fileDir(n.cfg), Rate: cmp.Or(n.opt.fileRate, hotline.FileRate),
+	p.files = filestore.New(filestore.Config{Dir: fileDir(n.cfg), Rate: cmp.Or(n.opt.fileRate, hotline.FileRate),
 		Party: party, Ledger: n.store, Log: n.log, Now: n.now,
-		OpenSealed: n.keys.Group.OpenSealed, Group: n.group, NodesOf: nodesOf, AskPeer: n.line.Ask,
+		OpenSealed: n.keys.Group.OpenSealed, Group: n.group, NodesOf: nodesOf, AskPeer: p.line.Ask,
 		Enabled: func() bool { return supportsKind(n.store, n.now(), hotline.KindEvidence) }})
 }
 
 func (n *Node) openGateway(c config.Envelopes) (*gateway.Gateway, error) {
 	return gateway.Open(gateway.Config{Settings: c, Channels: n.cfg.Pages, Party: hotline.Party(n.cfg.Party),
-		Node: n.cfg.Node, Envelopes: &n.envelopes, Store: n.store, Log: n.log, Now: n.opt.Now})
+		Node: n.cfg.Node, Envelopes: &n.peers.envelopes, Store: n.store, Log: n.log, Now: n.opt.Now})
 }
 
 // lineSnapshot returns the input of the line metrics.
@@ -69,22 +108,6 @@ func (n *Node) lineSnapshot() (peers []desk.PeerView, confirmed hotline.Time) {
 		}
 	})
 	return peers, confirmed
-}
-
-// Deliver commits a peer's statement and answers with the receipt. It implements link.Host.
-func (n *Node) Deliver(ctx context.Context, from hotline.Party, _ string, d *link.Delivery) *link.Answer {
-	return n.receiver.deliver(ctx, from, string(from), d)
-}
-
-// Carry accepts an envelope addressed to us, or forwards it to its addressee. It implements
-// link.Carrier.
-func (n *Node) Carry(ctx context.Context, from hotline.Party, q *link.Question) *link.Answer {
-	return n.relay.Carry(ctx, from, q)
-}
-
-// Piece returns part of a sealed file to a peer. It implements link.Keeper.
-func (n *Node) Piece(ctx context.Context, from hotline.Party, f *link.FilePart) *link.Answer {
-	return n.files.Piece(ctx, from, f)
 }
 
 // CountFiles returns the numbers of the sealed files in a node's data directory.

@@ -19,14 +19,14 @@ import (
 // report returns what this node knows about itself.
 func (n *Node) report() ready.Node {
 	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite,
-		Channels: n.channels.Names(), Faults: n.faults()}
+		Channels: n.local.channels.Names(), Faults: n.faults()}
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
-	for _, a := range n.channels.Last() {
+	for _, a := range n.local.channels.Last() {
 		if a.Result != hotline.PageTaken {
 			r.Failing = append(r.Failing, a.Channel)
 		}
 	}
-	lines := n.line.Status() // a fault of this end is a finding of its own
+	lines := n.peers.line.Status() // a fault of this end is a finding of its own
 	n.store.View(func(s *ledger.State) {
 		r.Size = s.Size()
 		for _, p := range lines {
@@ -74,8 +74,8 @@ func (n *Node) faults() (list []ready.Finding) {
 	add(ready.NodeLags, lags)
 	add(ready.LadderLost, textOf(n.heads.LadderLost()))
 	add(ready.ClosedEarly, textOf(n.heads.ClosedEarly()))
-	add(ready.PeerLostLog, n.deliverer.redeliveryAlarms()...)
-	add(ready.SendAgain, n.deliverer.sendAgainAlarms()...)
+	add(ready.PeerLostLog, n.peers.deliverer.redeliveryAlarms()...)
+	add(ready.SendAgain, n.peers.deliverer.sendAgainAlarms()...)
 	add(ready.WrongKeys, textOf(n.keysFit()))
 	add(ready.RetiredKeyMissing, n.keys.MissingRetiredKeys())
 	add(ready.KeyNotDestroyed, n.rotation.Undestroyed())
@@ -89,11 +89,11 @@ func (n *Node) faults() (list []ready.Finding) {
 	add(ready.BadDocument, textOf(n.docs.Folder.Fault()))
 	add(ready.BadDocument, n.roster.Cache.Fault(), n.folderLocksOut())
 	if n.group.Leading.Load() { // a follower would have to wait for the leader to know
-		add(ready.NotWitnessed, n.cosigned.Alarm())
+		add(ready.NotWitnessed, n.local.cosigned.Alarm())
 	}
-	add(ready.GatewayFails, n.gateway.Alarms()...)
-	add(ready.PeerForked, n.witness.ForkAlarms()...)
-	add(ready.SensorDeaf, n.sensors.Alarms()...)
+	add(ready.GatewayFails, n.peers.gateway.Alarms()...)
+	add(ready.PeerForked, n.local.witness.ForkAlarms()...)
+	add(ready.SensorDeaf, n.local.sensors.Alarms()...)
 	if more := len(list) - maxFaults; more > 0 {
 		list = list[:maxFaults]
 		add(ready.More, fmt.Sprintf("%d more faults are in the node's log", more))
@@ -139,12 +139,7 @@ func (n *Node) Healthy() error {
 // takesStatements reports whether a peer's statement would get a receipt now. It is all that a peer
 // learns about our readiness.
 func (n *Node) takesStatements() bool {
-	select {
-	case <-n.ready:
-		return n.Healthy() == nil && n.keysFit() == nil
-	default:
-		return false
-	}
+	return n.isStarted() && n.Healthy() == nil && n.keysFit() == nil
 }
 
 // reportSilentNodes writes the alarm to the daemon's log and to the desks that watch this node.
@@ -154,7 +149,7 @@ func (n *Node) reportSilentNodes() {
 		n.log.Error(text)
 		list = append(list, ledger.Effect{Type: ledger.Wake, Time: n.now(), Text: text})
 	}
-	n.watchers.Notify(list)
+	n.local.watchers.Notify(list)
 }
 
 // SilentNodes returns one sentence for each other node of the group that does not answer this node.
@@ -173,8 +168,8 @@ func (n *Node) confirmClock() {
 	if jump == 0 {
 		return
 	}
-	leads := n.lines.clockOffsets(n.now() - group.Millis(age))
-	for _, x := range n.poller.Reports() {
+	leads := n.peers.lines.clockOffsets(n.now() - group.Millis(age))
+	for _, x := range n.local.poller.Reports() {
 		if x.Name != n.cfg.Node && x.Silent == 0 && !x.Unreported {
 			leads = append(leads, x.Ahead)
 		}
@@ -186,7 +181,7 @@ func (n *Node) confirmClock() {
 
 // rotasUntil returns the first end of rotas in the ladders in force, or 0 if they have none.
 func (n *Node) rotasUntil() (t hotline.Time) {
-	n.viewIfOpen(func(s *ledger.State) {
+	n.store.View(func(s *ledger.State) {
 		for _, l := range s.Ladders() {
 			if t == 0 || l.Until != 0 && l.Until < t {
 				t = l.Until
@@ -198,4 +193,4 @@ func (n *Node) rotasUntil() (t hotline.Time) {
 
 // Ready reports whether the party can warn and be warned, as far as this node knows. The other
 // nodes' reports are at most a few seconds old.
-func (n *Node) Ready() ready.Report { return n.checker.Check() }
+func (n *Node) Ready() ready.Report { return n.local.checker.Check() }

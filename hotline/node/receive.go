@@ -26,6 +26,8 @@ type receiver struct {
 	group   *group.Group
 
 	warnings warningLimiter
+
+	documentRate peerLimiter
 }
 
 // deliver passes a peer's statement to the leader and returns the answer for the peer. Refusals are
@@ -143,7 +145,8 @@ func (rv *receiver) commit(ctx context.Context, from hotline.Party, c *ledger.Co
 	case r.Code == hotline.CodeDuplicate:
 		return rv.answerDuplicate(c)
 	case r.Code != "":
-		return &group.Reply{Code: r.Code, Text: r.Text, NeedDirectory: r.NeedDirectory, NeedConvention: r.NeedConvention}
+		return &group.Reply{Code: r.Code, Text: r.Text, NeedDirectory: r.NeedDirectory,
+			NeedConvention: r.NeedConvention}
 	case r.Reject != "":
 		return &group.Reply{Code: r.Reject, Text: r.Text}
 	}
@@ -220,4 +223,29 @@ func (rv *receiver) sameSequence(rec *hotline.Received, c *ledger.Command) bool 
 		return number{tender.Generation, sender.Sent.SequenceFor(rv.party)}
 	}
 	return numberOf(c) == numberOf(&ledger.Command{Sender: rec.Sender, Tender: rec.Tender})
+}
+
+// acceptDocument commits a document from a peer. Documents need no sequence or receipt, and may
+// belong to any party, because only the root key's signature counts.
+func (rv *receiver) acceptDocument(ctx context.Context, from hotline.Party, raw []byte) *link.Answer {
+	if !rv.documentRate.allow(from) {
+		// only the metric counts these: a flood must not fill the daemon's log
+		rv.refused.WithLabelValues(string(from), string(hotline.CodeBusy)).Inc()
+		return &link.Answer{Code: hotline.CodeBusy, Text: "documents come too fast: send this one again later",
+			Time: rv.now()}
+	}
+	t := rv.group.Commit(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
+	if t.Code == hotline.CodeOldNumber {
+		return &link.Answer{Time: rv.now()} // known: the peer need not send it again
+	}
+	if t.Code != "" {
+		rv.refused.WithLabelValues(string(from), string(t.Code)).Inc()
+		rv.log.Warn("document refused", "from", from, "code", t.Code, "why", t.Text)
+	}
+	t = redactForPeer(t)
+	a := &link.Answer{Code: t.Code, Text: t.Text, Time: rv.now()}
+	if t.Code == hotline.CodeNeed {
+		a.Need = newestDocuments(rv.store, from, t)
+	}
+	return a
 }

@@ -34,7 +34,7 @@ type relay struct {
 	peers     func() []link.Peer
 	refused   *prometheus.CounterVec
 
-	rate       intake        // limits the envelopes forwarded for each sender
+	rate       peerLimiter   // limits the envelopes forwarded for each sender
 	flashSlots chan struct{} // semaphore of size maxForwardedFlash
 }
 
@@ -211,7 +211,7 @@ func (rl *relay) Carry(ctx context.Context, from hotline.Party, q *link.Question
 		return answer(hotline.Refuse(hotline.CodeWrongSender, "an envelope passes through one party alone"))
 	case !rl.forwards:
 		return answer(hotline.Refuse(hotline.CodeDenied, "%s passes no envelopes on", rl.party))
-	case !rl.rate.admit(from):
+	case !rl.rate.allow(from):
 		return answer(hotline.Refuse(hotline.CodeBusy, "too many envelopes to pass on: send this one again later"))
 	}
 	a, err := rl.forward(ctx, h, q.Envelope)

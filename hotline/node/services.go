@@ -24,8 +24,9 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// services are the components that serve the party's own people and check its own log.
-type services struct {
+// localServices are the components that serve the party's own people and check its own log.
+type localServices struct {
+	watchers  *desks.Watchers
 	channels  *page.Pager // opened early, so that a missing secret refuses the start
 	pager     *pager.Pager
 	sensors   sensors.Follower
@@ -43,36 +44,37 @@ type services struct {
 // openServices wires the services. The store, the line and the Raft member must be open.
 func (n *Node) openServices() error {
 	party, m := hotline.Party(n.cfg.Party), n.metrics
-	n.pager = pager.New(pager.Config{Party: party, Node: n.cfg.Node, Channels: n.channels, Store: n.store,
+	n.local.pager = pager.New(pager.Config{Party: party, Node: n.cfg.Node, Channels: n.local.channels, Store: n.store,
 		Log: n.log, Now: n.now, Commit: n.group.ProposeWithRetry, Substitutes: n.substitutes,
 		Pages: m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
-	n.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
+	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
 		Progress: store.OpenNumber(filepath.Join(n.cfg.Data, "verified"))}
-	n.scrubber = integrity.Scrubber{Store: n.store, Log: n.log, Now: n.now, Fatal: n.fatal, Pace: n.opt.scrub,
-		LastPass: store.OpenNumber(filepath.Join(n.cfg.Data, "scrubbed")), ScrubFiles: n.files.Scrub}
+	n.local.scrubber = integrity.Scrubber{Store: n.store, Log: n.log, Now: n.now, Fatal: n.fatal, Pace: n.opt.scrub,
+		LastPass: store.OpenNumber(filepath.Join(n.cfg.Data, "scrubbed")), ScrubFiles: n.peers.files.Scrub}
 	n.wireReadiness(party)
 	n.wireDesks(party)
 	if err := n.openWitnessing(party); err != nil {
 		return err
 	}
-	n.sensors = sensors.Follower{Config: n.cfg, Store: n.store, Log: n.log, Now: n.opt.Now, Commit: n.commitViaLeader,
-		Lines: m.sensorLines, Hits: m.sensorHits, Gaps: m.sensorGaps}
-	if err := n.sensors.Start(n.spawn); err != nil {
+	n.local.sensors = sensors.Follower{Config: n.cfg, Store: n.store, Log: n.log, Now: n.opt.Now,
+		Commit: n.commitViaLeader,
+		Lines:  m.sensorLines, Hits: m.sensorHits, Gaps: m.sensorGaps}
+	if err := n.local.sensors.Start(n.spawn); err != nil {
 		return err
 	}
-	n.record = record.Server{Store: n.store, Log: n.log, Newest: n.cosigned.Newest, Requests: m.record}
-	return n.record.Start(n.cfg.Record.Listen)
+	n.local.record = record.Server{Store: n.store, Log: n.log, Newest: n.local.cosigned.Newest, Requests: m.record}
+	return n.local.record.Start(n.cfg.Record.Listen)
 }
 
 // startServices starts the loops that run on every node, leader or not.
 func (n *Node) startServices() {
-	n.spawn(n.verifier.Run)
-	n.spawn(n.scrubber.Run)
-	n.spawn(func(ctx context.Context) { n.pager.TestChannels(ctx, n.cfg.Data, n.fatal) })
-	n.spawn((&pager.Repeater{Pager: n.pager, Notify: n.watchers.Notify, Leading: n.group.Leading.Load}).Run)
-	n.spawn(n.checker.Remind)
+	n.spawn(n.local.verifier.Run)
+	n.spawn(n.local.scrubber.Run)
+	n.spawn(func(ctx context.Context) { n.local.pager.TestChannels(ctx, n.cfg.Data, n.fatal) })
+	n.spawn((&pager.Repeater{Pager: n.local.pager, Notify: n.local.watchers.Notify, Leading: n.group.Leading.Load}).Run)
+	n.spawn(n.local.checker.Remind)
 	n.spawn(func(ctx context.Context) {
-		n.poller.Run(ctx, func(newlySilent bool) {
+		n.local.poller.Run(ctx, func(newlySilent bool) {
 			if newlySilent {
 				n.reportSilentNodes()
 			}
@@ -82,46 +84,50 @@ func (n *Node) startServices() {
 }
 
 func (n *Node) wireReadiness(party hotline.Party) {
-	n.poller = readiness.Poller{Node: n.cfg.Node, Store: n.store, Now: n.now, Others: n.group.OtherNodes, Up: n.metrics.nodeUp,
+	n.local.poller = readiness.Poller{Node: n.cfg.Node, Store: n.store, Now: n.now, Others: n.group.OtherNodes,
+		Up: n.metrics.nodeUp,
 		Ask: func(ctx context.Context, node string) ([]byte, bool) {
 			reply := n.group.AskNode(ctx, node, &group.Request{Report: true})
 			return reply.Report, !group.Transient(reply.Err())
 		}}
-	n.checker = readiness.Checker{Party: party, Node: n.cfg.Node, Store: n.store, Log: n.log, Now: n.now,
-		Member: n.group.Member, Poller: &n.poller, Self: n.report, Directory: n.docs.NewestOwn,
+	n.local.checker = readiness.Checker{Party: party, Node: n.cfg.Node, Store: n.store, Log: n.log, Now: n.now,
+		Member: n.group.Member, Poller: &n.local.poller, Self: n.report, Directory: n.docs.NewestOwn,
 		Page: func(ctx context.Context, due []ready.Finding) bool {
-			return len(n.cfg.Pages) == 0 || n.pager.PageTechnicians(ctx, due, n.roster.Get().Technicians(n.now()))
+			return len(n.cfg.Pages) == 0 || n.local.pager.PageTechnicians(ctx, due, n.roster.Get().Technicians(n.now()))
 		}}
 }
 
 func (n *Node) openWitnessing(party hotline.Party) error {
-	n.witness = witness.Witness{Party: party, Store: n.store, Log: n.log, Now: n.now, MaySign: n.heads.MaySign,
-		Verify: n.verify, Commit: n.commitViaLeader, Propose: n.group.Ensure,
+	n.local.witness = witness.Witness{Party: party, Store: n.store, Log: n.log, Now: n.now, MaySign: n.heads.MaySign,
+		Verify: n.commands.verify, Commit: n.commitViaLeader, Propose: n.group.Ensure,
 		Signers: func() []keys.Signer {
 			d := n.docs.Own()
 			return []keys.Signer{n.keys.Signer(keys.PurposeWitness, d.Witness),
 				n.keys.Signer(keys.PurposeWitnessPQ, d.WitnessPQ)}
 		}}
-	n.witness.Open(n.cfg.Data)
-	n.collector = witness.Collector{Store: n.store, Log: n.log, Now: n.now, Sign: n.prover.signCheckpoint, Line: n.line,
-		RecordHeads: n.witness.RecordHeads, Answers: n.metrics.cosignatures,
+	n.local.witness.Open(n.cfg.Data)
+	n.local.collector = witness.Collector{Store: n.store, Log: n.log, Now: n.now,
+		Sign: n.peers.prover.signCheckpoint, Line: n.peers.line,
+		RecordHeads: n.local.witness.RecordHeads, Answers: n.metrics.cosignatures,
 		Nodes: func(p hotline.Party) []hotline.Node { return n.roster.Get().NodesOf(p) }}
-	n.cosigned = witness.HeadCache{Context: n.ctx, Store: n.store, Log: n.log, Now: n.now, Collector: &n.collector,
-		LogKey: n.keys.LogKey, LogKeys: n.docs.LogKeys,
+	n.local.cosigned = witness.HeadCache{Context: n.ctx, Store: n.store, Log: n.log, Now: n.now,
+		Collector: &n.local.collector,
+		LogKey:    n.keys.LogKey, LogKeys: n.docs.LogKeys,
 		AskLeader: func(ctx context.Context) []byte {
 			ctx, cancel := context.WithTimeout(ctx, group.GateTimeout)
 			defer cancel()
 			return n.group.AskLeader(ctx, &group.Request{Cosigned: true}).Cosigned
 		}}
-	return n.collector.Open(n.cfg.Data)
+	return n.local.collector.Open(n.cfg.Data)
 }
 
 func (n *Node) wireDesks(party hotline.Party) {
-	n.desks = desks.Dispatcher{Now: n.now, CatchUp: n.catchUp,
-		Reader: &desks.Reader{Store: n.store, Now: n.now, OpenBody: n.keys.OpenStatement, Receipt: n.prover.signReceipt,
+	n.local.desks = desks.Dispatcher{Now: n.now, CatchUp: n.catchUp,
+		Reader: &desks.Reader{Store: n.store, Now: n.now, OpenBody: n.keys.OpenStatement,
+			Receipt:         n.peers.prover.signReceipt,
 			RecordsPassages: func() bool { return supportsKind(n.store, n.now(), hotline.KindPassedOn) },
 			Tender: func(i uint64) ([]byte, error) {
-				p, err := n.prover.signTender(i)
+				p, err := n.peers.prover.signTender(i)
 				if err != nil {
 					return nil, err
 				}
@@ -135,13 +141,15 @@ func (n *Node) wireDesks(party hotline.Party) {
 					t.Err()
 			}},
 		Status: &desks.Status{Party: party, Node: n.cfg.Node, Store: n.store, Now: n.now, Member: n.group.Member,
-			Ready: n.Ready, Cosigned: n.cosigned.View, Lines: n.lineStatus, PeerView: n.peerView},
-		Admin: &desks.Admin{Import: n.Import, Commit: n.commitViaLeader, CatchUp: n.catchUp, Reports: n.poller.Reports},
-		Exporter: &desks.Exporter{Store: n.store, Heads: &n.cosigned, MaySign: n.heads.MaySign, LogKey: n.keys.LogKey,
-			Checkpoint: n.prover.signCheckpoint, CheckRoot: n.prover.checkRoot, Directory: n.docs.OwnIn},
-		Events:    &desks.Events{Watchers: n.watchers, Store: n.store, Now: n.now, Substitutes: n.substitutes},
-		Envelopes: desks.Envelopes{Outgoing: n.envelopes.export, Incoming: n.envelopes.Import},
-		Files:     desks.Files{Upload: n.files.Upload, Download: n.files.Read, List: n.files.List},
+			Ready: n.Ready, Cosigned: n.local.cosigned.View, Lines: n.lineStatus, PeerView: n.peerView},
+		Admin: &desks.Admin{Import: n.Import, Commit: n.commitViaLeader, CatchUp: n.catchUp,
+			Reports: n.local.poller.Reports},
+		Exporter: &desks.Exporter{Store: n.store, Heads: &n.local.cosigned, MaySign: n.heads.MaySign,
+			LogKey:     n.keys.LogKey,
+			Checkpoint: n.peers.prover.signCheckpoint, CheckRoot: n.peers.prover.checkRoot, Directory: n.docs.OwnIn},
+		Events:    &desks.Events{Watchers: n.local.watchers, Store: n.store, Now: n.now, Substitutes: n.substitutes},
+		Envelopes: desks.Envelopes{Outgoing: n.peers.envelopes.export, Incoming: n.peers.envelopes.Import},
+		Files:     desks.Files{Upload: n.peers.files.Upload, Download: n.peers.files.Read, List: n.peers.files.List},
 	}
 }
 
@@ -153,17 +161,12 @@ func (n *Node) substitutes(duty hotline.Duty, targets []string) []string {
 	return n.roster.Get().Substitutes(duty, targets, n.now())
 }
 
-// Handle answers an officer's request. It implements desk.Host.
-func (n *Node) Handle(ctx context.Context, who desk.Officer, r *desk.Request, send func(*desk.Reply) error) error {
-	return n.desks.Handle(ctx, who, r, send)
-}
-
 // Checkpoint cosigns a checkpoint of a peer's log.
 func (n *Node) Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *link.Answer {
 	if !n.keys.Witnesses() {
 		return &link.Answer{Code: hotline.CodeDenied, Text: "this node holds no witness keys", Time: n.now()}
 	}
-	lines, err := n.witness.Cosign(ctx, from, raw)
+	lines, err := n.local.witness.Cosign(ctx, from, raw)
 	t := &group.Reply{}
 	if err != nil {
 		t = group.Refusal(err)
@@ -177,7 +180,7 @@ func (n *Node) Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *
 	case hotline.CodeConflict:
 		n.store.View(func(s *ledger.State) { a.Head = witness.PeerHead(s, from) })
 	case hotline.CodeInconsistent:
-		n.witness.SaveFork(from, raw, t.Text)
+		n.local.witness.SaveFork(from, raw, t.Text)
 	}
 	return a
 }

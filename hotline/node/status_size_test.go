@@ -15,7 +15,7 @@ import (
 // fits one message and still names every peer.
 func TestLargestStatusFitsAMessage(t *testing.T) {
 	t.Parallel()
-	n := &Node{lines: newLineStats(func() hotline.Time { return 1 })}
+	n := &Node{peers: peerServices{lines: newLineStats(func() hotline.Time { return 1 })}}
 	v := new(desk.StatusView)
 	for i := range hotline.MaxParties - 1 {
 		p := link.PeerStatus{Party: hotline.Party(fmt.Sprintf("X%06d", i))}
@@ -24,7 +24,7 @@ func TestLargestStatusFitsAMessage(t *testing.T) {
 				link.NodeStatus{Node: fmt.Sprintf("%s-%d", p.Party, k), State: link.StateDown,
 					LastError: strings.Repeat("x", maxLinkError)})
 		}
-		v.Peers = append(v.Peers, desk.PeerView{Party: p.Party, Link: desk.LinkDown, Nodes: n.lines.nodeViews(p),
+		v.Peers = append(v.Peers, desk.PeerView{Party: p.Party, Link: desk.LinkDown, Nodes: n.peers.lines.nodeViews(p),
 			Head: &hotline.PeerHead{Origin: "hotline/" + string(p.Party) + "/1", Size: 1 << 40}})
 	}
 	for range hotline.MaxDeskDuties {

@@ -21,12 +21,11 @@ import (
 type Tracker struct {
 	Docs  *documents.View
 	Cache *documents.Cache
-	// Restored is set if the node started from a backup.
-	Restored bool
 	// Changed is called after each change. It must not block.
 	Changed func()
 
-	current atomic.Pointer[Roster]
+	restored bool
+	current  atomic.Pointer[Roster]
 
 	// held during a rebuild, so that an older roster never replaces a newer one
 	mu     sync.Mutex
@@ -34,8 +33,10 @@ type Tracker struct {
 	guests []hotline.Node // nodes of our group that the documents in force do not list
 }
 
-// Start puts the roster of the documents folder in force.
-func (t *Tracker) Start() {
+// Start puts the roster of the documents folder in force. restored says that the node started from
+// a backup.
+func (t *Tracker) Start(restored bool) {
+	t.restored = restored
 	r := New(t.Docs.Party, documents.NewestInFolder(t.Docs.Folder))
 	r.suspend(t.Cache.SuspendedUnder(0, nil))
 	t.set(r)
@@ -156,7 +157,7 @@ func (t *Tracker) rebuild() bool {
 		// A restored log accepts nothing until its peers answer, so their new addresses can only
 		// come from the folder.
 		older := func(x *hotline.SignedDirectory) bool { return x.Party == d.Party && x.Number < d.Number }
-		if i := slices.IndexFunc(list, older); i >= 0 && t.Restored &&
+		if i := slices.IndexFunc(list, older); i >= 0 && t.restored &&
 			d.Party != t.Docs.Party {
 			list[i] = d
 		}

@@ -1,0 +1,160 @@
+package node
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/keyring"
+	"example.org/hotline/hotline/node/internal/roster"
+	"example.org/hotline/hotline/store"
+)
+
+// commandHandler makes the checks that the leader runs outside the ledger, and proposes the
+// commands that pass them.
+type commandHandler struct {
+	store    *store.Store
+	group    *group.Group
+	docs     *documents.View
+	roster   *roster.Tracker
+	rotation *keyring.Rotation
+
+	maySign      func() error
+	checkLockOut func(document []byte) error
+	anchor       func() []byte
+
+	// held during an adoption, so that a second officer sees the outcome of the first
+	mu        sync.Mutex
+	adoptions []adoption // the newest ones, oldest first
+}
+
+// adoption is a hit and the detection that adopted it.
+type adoption struct {
+	hit string
+	by  hotline.ID
+}
+
+// keptAdoptions limits the adoptions in memory. Desks find older ones in the log.
+const keptAdoptions = 64
+
+// handle proposes the command in a request.
+func (h *commandHandler) handle(ctx context.Context, a *group.Request) *group.Reply {
+	c := a.Command
+	if c.Type == ledger.Document && !a.LockOut {
+		if err := h.checkLockOut(c.Document); err != nil {
+			return group.Refusal(err)
+		}
+	}
+	if c.Type == ledger.Submit && c.Key != "" {
+		return h.adopt(ctx, c)
+	}
+	return h.propose(ctx, c)
+}
+
+// adopt proposes a detection that adopts a hit, unless another detection has adopted it. Desks
+// check this too, but two officers may sign in the same second, and two cases would look like two
+// attacks.
+func (h *commandHandler) adopt(ctx context.Context, c *ledger.Command) *group.Reply {
+	st, err := c.ParseStatement()
+	if err != nil {
+		return group.Refusal(err)
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if i := slices.IndexFunc(h.adoptions, func(x adoption) bool { return x.hit == c.Key }); i >= 0 &&
+		h.adoptions[i].by != st.ID {
+		return group.Refusal(hotline.Refuse(hotline.CodeDuplicate,
+			"detection %s has adopted this hit: read its case before you report a second attack",
+			h.adoptions[i].by.Short()))
+	}
+	t := h.propose(ctx, c)
+	if t.Code == "" {
+		h.adoptions = append(h.adoptions[max(0, len(h.adoptions)+1-keptAdoptions):], adoption{c.Key, st.ID})
+	}
+	return t
+}
+
+// propose proposes a command on the leader, and turns the result into a reply.
+func (h *commandHandler) propose(ctx context.Context, c *ledger.Command) *group.Reply {
+	if err := h.rotation.Check(ctx, c); err != nil {
+		return group.Refusal(err)
+	}
+	r, err := h.group.Propose(ctx, c)
+	if err != nil {
+		return group.Refusal(err)
+	}
+	t := &group.Reply{Code: r.Code, Text: r.Text, Index: r.Index, Existing: r.Existing, Placed: r.Placed,
+		NeedDirectory: r.NeedDirectory, NeedConvention: r.NeedConvention, Time: r.Time}
+	if sent, ok := r.Content.(*hotline.Sent); ok {
+		t.Sequences = sent.Sequences
+	}
+	if r.Existing {
+		h.fillFromEntry(t)
+	}
+	return t
+}
+
+// fillFromEntry adds the time and sequences from the entry of an already logged statement, so that
+// a retry gets the same reply as the first attempt.
+func (h *commandHandler) fillFromEntry(t *group.Reply) {
+	raw, err := h.store.Entry(t.Index)
+	if err != nil {
+		return // this node's log is incomplete, so the reply holds only the index
+	}
+	if e, content, err := hotline.DecodeEntry(raw); err == nil {
+		if sent, ok := content.(*hotline.Sent); ok {
+			t.Time, t.Sequences = e.Time, sent.Sequences
+		}
+	}
+}
+
+// prepare checks a command before it is proposed, and adds an anchor to a statement.
+func (h *commandHandler) prepare(c *ledger.Command) error {
+	if err := h.maySign(); err != nil {
+		return err
+	}
+	if err := h.verify(c); err != nil {
+		return err
+	}
+	c.Anchor = nil // only the leader chooses anchors
+	if c.Type == ledger.Submit {
+		c.Anchor = h.anchor()
+	}
+	return nil
+}
+
+// verify refuses a command with a bad signature or document before it costs the group a commit.
+func (h *commandHandler) verify(c *ledger.Command) error {
+	if err := h.checkSuspended(c); err != nil {
+		return err
+	}
+	if c.Type != ledger.Document {
+		return h.store.Judge().Verify(c, h.store.Own) // takes no lock: Apply goes on meanwhile
+	}
+	return h.docs.Check(c.Document)
+}
+
+// checkSuspended refuses a statement or draft whose author has a suspended key. Suspensions are
+// working state (SPEC §12.1) and are enforced outside Apply, so they never affect a replay.
+func (h *commandHandler) checkSuspended(c *ledger.Command) error {
+	barred := h.roster.Get().Suspended
+	if len(barred) == 0 || c.Type != ledger.Submit && c.Type != ledger.Draft {
+		return nil
+	}
+	st, err := c.ParseStatement()
+	if err != nil {
+		return err
+	}
+	var logged bool // a repeated submission must learn that the first one succeeded
+	h.store.View(func(s *ledger.State) { logged = s.Submitted(st.ID) })
+	for _, author := range st.Header.Authors {
+		if name, ok := barred[author]; ok && !logged {
+			return hotline.Refuse(hotline.CodeRevoked, "the key of %s is suspended", name)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,130 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/composer"
+	"example.org/hotline/hotline/node/internal/desks"
+	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/heads"
+	"example.org/hotline/hotline/node/internal/keyring"
+	"example.org/hotline/hotline/node/internal/membership"
+	"example.org/hotline/hotline/node/internal/roster"
+	"example.org/hotline/hotline/replica"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/config"
+)
+
+// wireBase builds the components that need no file but the cached suspensions.
+func (n *Node) wireBase() {
+	n.docs = &documents.View{Party: hotline.Party(n.cfg.Party), Now: n.now}
+	n.roster = &roster.Tracker{Docs: n.docs, Cache: documents.OpenCache(n.cfg.Data, n.log), Changed: n.applyRoster}
+	n.local.watchers, n.peers.lines = desks.NewWatchers(), newLineStats(n.now)
+	n.metrics = newMetrics(n)
+	n.group = group.New(group.Config{Self: n.cfg.Node, Log: n.log, Now: n.now, Answer: n.answerGroup,
+		Started: n.awaitStarted, Prepare: n.commands.prepare, CountUnproven: n.metrics.unproven.Inc})
+}
+
+// wireSigning builds the components that decide whether and what the group signs. The store and the
+// keys must be open.
+func (n *Node) wireSigning() error {
+	n.docs.Store = n.store
+	n.composer = &composer.Composer{Self: n.cfg.Node, Docs: n.docs, Keys: n.keys, Store: n.store, Group: n.group,
+		Log: n.log, Now: n.now}
+	n.heads = &heads.Guard{Docs: n.docs, Store: n.store, Group: n.group, Log: n.log, Now: n.now, Count: n.Count,
+		Current: func() bool { return n.isStarted() && n.group.Current() }}
+	err := n.heads.Load(n.cfg.Data)
+	n.roster.Start(n.heads.Restored)
+	return err
+}
+
+// wireLeader builds the components that change the group or act for it. All others must exist.
+func (n *Node) wireLeader() {
+	n.rotation = &keyring.Rotation{Self: n.cfg.Node, Keys: n.keys, Docs: n.docs, Store: n.store, Group: n.group,
+		Log: n.log, Now: n.now, Lines: n.peers.line.Status, LinkState: n.linkOf}
+	n.members = &membership.Manager{Self: n.cfg.Node, Docs: n.docs, Store: n.store, Group: n.group, Roster: n.roster,
+		Line: n.peers.line, Log: n.log}
+	n.commands = commandHandler{store: n.store, group: n.group, docs: n.docs, roster: n.roster, rotation: n.rotation,
+		maySign: n.heads.MaySign, checkLockOut: n.local.checker.CheckLockOut, anchor: n.local.collector.Anchor}
+	n.leader = &leader{store: n.store, group: n.group, docs: n.docs, deliverer: &n.peers.deliverer,
+		pager: n.local.pager,
+		log:   n.log, now: n.now, compose: n.composer.Compose, maySign: n.heads.MaySign,
+		checkLockOut: n.local.checker.CheckLockOut, recordVoters: n.members.RecordVoters,
+		tasks: []func(context.Context){n.members.Run, n.local.pager.Run, n.local.pager.PageSuspensions,
+			n.peers.bodies.run, n.peers.relay.run, n.local.collector.Run},
+		effects: make(chan []ledger.Effect, effectQueueSize), overflow: make(chan struct{}, 1)}
+}
+
+func (n *Node) replicaConfig(bootstrap bool) replica.Config {
+	c := replica.Config{
+		Address: n.roster.Get().Nodes[n.cfg.Node].Addr, Dir: filepath.Join(n.cfg.Data, "raft"),
+		Network: n.peers.endpoint.Group(),
+		Timing: replica.Timing{Heartbeat: n.cfg.Group.Heartbeat.Duration, Election: n.cfg.Group.Election.Duration,
+			Write: n.cfg.Group.DiskWait.Duration},
+		SnapshotEvery: n.cfg.Group.SnapshotEvery, Trailing: n.cfg.Group.SnapshotEvery, Logger: n.log,
+		Stop: n.fatal,
+	}
+	if bootstrap {
+		for _, node := range n.docs.OwnInFolder().Nodes {
+			c.Bootstrap = append(c.Bootstrap, replica.Server{ID: node.Name, Address: node.Addr, Voter: true})
+		}
+	}
+	return c
+}
+
+// maintainLog completes the log after a snapshot, and writes the store's derived files.
+func (n *Node) maintainLog(ctx context.Context) {
+	for ; ctx.Err() == nil; sleep.Second(ctx) {
+		err := n.group.FetchHistory(ctx)
+		n.heads.LogChanges()
+		if err := errors.Join(err, n.store.Flush()); err != nil {
+			n.fatal(err)
+		}
+	}
+}
+
+// OpenDocuments returns the documents with which a node starts: those of its documents folder, and
+// those that its group has accepted since.
+func OpenDocuments(cfg *config.Config) (*ceremony.Documents, error) {
+	docs, err := ceremony.OpenDocuments(cfg.Documents, cfg.Pin())
+	if err != nil {
+		return nil, err
+	}
+	return docs.WithAccepted(filepath.Join(cfg.Data, documents.CacheDir)), nil
+}
+
+// CheckKeys opens the node's keys and compares them with its directory. It starts no node.
+func CheckKeys(cfg *config.Config, docs *ceremony.Documents, passphrase []byte) error {
+	_, err := loadCheckedKeys(cfg, &documents.View{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase)
+	return err
+}
+
+// loadCheckedKeys opens the node's keys, and compares them and its name with the directory in the
+// folder. Other nodes would refuse a wrong key without saying why.
+func loadCheckedKeys(cfg *config.Config, docs *documents.View, passphrase []byte) (*keyring.Keyring, error) {
+	k, err := keyring.Load(cfg.Keys.Dir, passphrase, docs)
+	if err != nil {
+		return nil, err
+	}
+	d := docs.OwnInFolder()
+	if d == nil || d.Node(cfg.Node) == nil {
+		return nil, fmt.Errorf("node %s is in no directory of %s in %s: put a signed directory there that lists the node",
+			cfg.Node, cfg.Party, cfg.Documents)
+	}
+	if d.Node(cfg.Node).Key != k.TLS.Public() {
+		return nil, fmt.Errorf("the tls key in %s differs from the key of %s in the directory", cfg.Keys.Dir, cfg.Node)
+	}
+	if err := k.Holds(keyring.KeysOf(d)); err != nil {
+		return nil, fmt.Errorf("the group's keys in %s differ from those in directory %d of %s: %w; put the newest "+
+			"directory into the documents folder, and add its keys with hotlined keys add FOLDER",
+			cfg.Keys.Dir, d.Number, cfg.Party, err)
+	}
+	return k, nil
+}

@@ -1,0 +1,326 @@
+package node
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/pager"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/store"
+)
+
+// leader carries out the ledger's effects and commits its deadlines while this node leads. A new
+// leader derives all open work from the state, so it needs nothing from its predecessor.
+type leader struct {
+	store     *store.Store
+	group     *group.Group
+	docs      *documents.View
+	deliverer *deliverer
+	pager     *pager.Pager
+	log       *slog.Logger
+	now       func() hotline.Time
+
+	compose      composeFunc
+	maySign      func() error
+	checkLockOut func(document []byte) error
+	recordVoters func(context.Context) error
+	// Each task runs on its own goroutine during a term, so it never delays a warning or a
+	// deadline.
+	tasks []func(context.Context)
+
+	effects  chan []ledger.Effect
+	overflow chan struct{} // effects were dropped
+}
+
+// effectQueueSize limits the batches of effects queued for the leader. After an overflow the leader
+// derives its work from the state, so no work is lost and Apply never blocks.
+const effectQueueSize = 1024
+
+// run leads each term that this node wins, until ctx ends.
+func (l *leader) run(ctx context.Context) {
+	changes, stop := l.group.Leadership()
+	defer stop()
+	var term sync.WaitGroup
+	for leads := false; ctx.Err() == nil; {
+		termCtx, cancel := context.WithCancel(ctx)
+		if leads {
+			term.Go(func() { l.runTerm(ctx, termCtx) })
+		}
+		select {
+		case leads = <-changes:
+		case <-ctx.Done():
+		}
+		cancel()
+		term.Wait()
+	}
+}
+
+// enqueue queues effects without blocking.
+func (l *leader) enqueue(list []ledger.Effect) {
+	select {
+	case l.effects <- list:
+	default:
+		select {
+		case l.overflow <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// runTerm does the work of one term, and returns when ctx ends and all its goroutines have stopped.
+func (l *leader) runTerm(nodeCtx, ctx context.Context) {
+	l.resetEffects()
+	defer l.group.Leading.Store(false)
+	l.group.ResetClockState()
+	defer l.group.CaughtUp.Close()
+	if !l.prepareLedger(ctx) {
+		return
+	}
+	l.group.LeaderReady.Open()
+	senders, queue := l.deliverer.startTerm(nodeCtx), newComposeQueue(ctx, l.log, l.compose)
+	tick := make(chan struct{}, 1)
+	var wg sync.WaitGroup
+	defer func() { // ctx has ended
+		l.group.CaughtUp.Close() // first: Raft may have begun the next term
+		l.group.LeaderReady.Close()
+		senders.stop()
+		queue.stop()
+		wg.Wait()
+	}()
+	l.resumeWork(senders, queue)
+	wg.Go(func() { l.deadlineLoop(ctx, tick) })
+	for _, task := range l.tasks {
+		wg.Go(func() { task(ctx) })
+	}
+	l.effectLoop(ctx, senders, queue, tick)
+}
+
+// effectLoop starts the work for each effect until ctx ends. It signals tick afterwards, because
+// the next deadline may have changed.
+func (l *leader) effectLoop(ctx context.Context, senders *senders, queue *composeQueue, tick chan<- struct{}) {
+	asks := time.NewTicker(retryInterval)
+	defer asks.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case list := <-l.effects:
+			l.dispatch(senders, queue, list)
+		case <-l.overflow:
+			l.resumeWork(senders, queue)
+		case <-asks.C:
+			l.queueAsks(queue)
+			if senders.full.Swap(false) {
+				l.dispatch(senders, queue, l.undelivered())
+			}
+			continue
+		}
+		select {
+		case tick <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// retryInterval is how often the leader retries statements of the group that it could not make, for
+// example because an outbox was full or the log was incomplete.
+const retryInterval = 5 * time.Second
+
+// prepareLedger waits until this node has applied all entries of earlier terms, and then bootstraps
+// the ledger. It retries until the term ends, because a leader that gave up would block its group.
+func (l *leader) prepareLedger(ctx context.Context) bool {
+	for logged := false; ctx.Err() == nil; sleep.For(ctx, group.RetryPause) {
+		err := l.group.Barrier(ctx)
+		if err == nil {
+			// opens in a group that may not sign, too: its size is still known
+			l.group.CaughtUp.Open()
+			if err = l.bootstrap(ctx); err == nil {
+				l.log.Info("this node leads its group")
+				return true
+			}
+		}
+		if !logged && ctx.Err() == nil {
+			l.log.Warn("the new leader cannot commit yet, and tries again", "why", err)
+			logged = true
+		}
+	}
+	return false
+}
+
+// bootstrap writes what the ledger lacks: the genesis entry, the voters, and the documents of the
+// folder.
+func (l *leader) bootstrap(ctx context.Context) error {
+	// A node that may not sign adds no members either: a member that joins a restored node would
+	// not wait for the peers, and could lead in its place.
+	if err := l.maySign(); err != nil {
+		return err
+	}
+	var size uint64
+	l.store.View(func(s *ledger.State) { size = s.Size() })
+	if size == 0 {
+		d := l.docs.OwnInFolder()
+		first := l.docs.Folder.Conventions[0]
+		c := &ledger.Command{Type: ledger.Genesis, Genesis: &hotline.Genesis{Party: d.Party, Generation: d.Generation,
+			Convention: first.ID, Rules: ledger.RulesFor(d.Generation)}}
+		if err := l.group.Ensure(ctx, c); err != nil {
+			return err
+		}
+	}
+	if err := l.recordVoters(ctx); err != nil {
+		return err
+	}
+	return l.publishFiles(ctx)
+}
+
+// publishFiles proposes the documents in the folder that the ledger lacks. A refused document is
+// logged and skipped, so that the node can still work.
+func (l *leader) publishFiles(ctx context.Context) error {
+	for _, raw := range l.docs.Unpublished() {
+		err := l.checkLockOut(raw)
+		if err == nil {
+			err = l.group.Ensure(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
+		}
+		if err != nil && (group.Transient(err) || ctx.Err() != nil) {
+			return err
+		}
+		if err != nil {
+			l.log.Error("a document in the documents directory is refused", "why", err)
+		}
+	}
+	return nil
+}
+
+// resetEffects drops the effects of an earlier term, whose work follows from the state, and starts
+// queueing new ones.
+func (l *leader) resetEffects() {
+	for {
+		select {
+		case <-l.effects:
+		case <-l.overflow:
+		default:
+			l.group.Leading.Store(true)
+			return
+		}
+	}
+}
+
+// deadlineLoop commits the time whenever a deadline has passed. changed signals that there may be
+// an earlier deadline. It also polls every second, to notice a clock jump or a suspended machine.
+func (l *leader) deadlineLoop(ctx context.Context, changed <-chan struct{}) {
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-changed:
+		case <-timer.C:
+			l.tick(ctx)
+		}
+		wait := sleep.ToSecond()
+		if due, ok := l.store.NextDeadline(); ok {
+			wait = min(max(time.Duration(due-l.now())*time.Millisecond, 0), wait)
+		}
+		timer.Reset(wait)
+	}
+}
+
+// tick proposes the time if a deadline has passed.
+func (l *leader) tick(ctx context.Context) {
+	due, ok := l.store.NextDeadline()
+	if !ok || due > l.now() {
+		return
+	}
+	if l.maySign() != nil { // the deadline fires later, with its own time
+		sleep.Second(ctx)
+		return
+	}
+	c := &ledger.Command{Type: ledger.Tick}
+	r, err := l.group.Propose(ctx, c)
+	switch {
+	case ctx.Err() != nil:
+	case err != nil:
+		l.log.Warn("a deadline could not be committed yet", "due", due, "why", err)
+		sleep.For(ctx, group.RetryPause)
+	case r.Time < due:
+		// No majority of clocks confirms this node's time: the deadline waits.
+		l.group.NoteUnproven(c)
+		sleep.For(ctx, group.RetryPause)
+	}
+}
+
+// dispatch starts the work for each effect without waiting for the group. An effect may come twice,
+// so all this work is idempotent.
+func (l *leader) dispatch(s *senders, x *composeQueue, list []ledger.Effect) {
+	for i := range list {
+		e := &list[i]
+		switch e.Type {
+		case ledger.Deliver:
+			s.add(e)
+		case ledger.Settled:
+			s.remove(e)
+		case ledger.Compose:
+			x.add(e.Ask)
+		case ledger.Published:
+			s.reconfigure()
+		case ledger.Page:
+			l.pager.Alarm(e)
+		case ledger.Stop:
+			l.pager.Changed()
+		}
+	}
+}
+
+// resumeWork starts all open work of the state: statements of the group that are due, statements
+// without a receipt, and the highest rung that each open duty has reached. After a change of leader
+// a page may come twice, but is never lost.
+func (l *leader) resumeWork(s *senders, x *composeQueue) {
+	var open []ledger.Effect
+	l.store.View(func(st *ledger.State) {
+		for _, d := range st.OpenDuties() {
+			if d.Next > 0 && len(d.Clocks[d.Next-1].Targets) > 0 {
+				c := d.Clocks[d.Next-1]
+				open = append(open, ledger.Effect{Type: ledger.Page, Peer: d.Peer, ID: d.Subject,
+					Precedence: d.Precedence, Status: d.Status,
+					Time: c.Due, Deadline: d.Deadline, Case: d.Case, Duty: d.Class, Seat: d.Seat,
+					Overdue: d.Overdue, Office: c.Office, Targets: c.Targets})
+			}
+		}
+	})
+	// This call comes after View: dispatch locks the state again, and a lock taken twice hangs when
+	// Apply comes in between.
+	l.dispatch(s, x, append(open, l.undelivered()...))
+	l.queueAsks(x)
+	s.reconfigure()
+}
+
+// undelivered returns a Deliver effect for each of our statements that has no receipt yet.
+func (l *leader) undelivered() (list []ledger.Effect) {
+	l.store.View(func(st *ledger.State) {
+		for _, p := range st.Peers() {
+			if !st.KeepsLog(p) {
+				continue
+			}
+			for _, o := range st.Outbox(p) {
+				list = append(list, ledger.Effect{Type: ledger.Deliver, Peer: p, ID: o.ID, Kind: o.Kind, Index: o.Index,
+					Sequence: o.Sequence, Precedence: o.Precedence, Status: o.Status, Time: o.Time})
+			}
+		}
+	})
+	return list
+}
+
+// queueAsks queues the statements of the group that are due.
+func (l *leader) queueAsks(x *composeQueue) {
+	var asks []*ledger.Ask
+	l.store.View(func(st *ledger.State) { asks = st.Asks(l.now()) })
+	for _, a := range asks {
+		x.add(a)
+	}
+}

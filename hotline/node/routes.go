@@ -1,0 +1,145 @@
+package node
+
+import (
+	"context"
+
+	"github.com/quic-go/quic-go"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/endpoint"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/replica"
+)
+
+// The methods here pass what arrives at a node to the component that handles it.
+
+// serveConn handles an accepted connection of a peer or an officer.
+func (n *Node) serveConn(alpn string, conn *quic.Conn, who endpoint.Caller) {
+	if !n.awaitStarted(conn.Context()) {
+		_ = conn.CloseWithError(0, "") // the same code ends both conversations
+		return
+	}
+	switch alpn {
+	case link.ALPN, link.ALPN2:
+		n.peers.line.Serve(conn, who.Party, who.Name)
+	case desk.ALPN:
+		n.local.desks.Serve(n.ctx, conn, who.Officer)
+	}
+}
+
+// answerGroup routes a request from a node of our group, or from this node, to its component.
+func (n *Node) answerGroup(ctx context.Context, a *group.Request) *group.Reply {
+	if a.Command != nil || a.Deliver != nil {
+		if err := n.heads.MaySign(); err != nil {
+			return group.Refusal(err)
+		}
+		if !n.group.LeaderReady.Await(ctx) {
+			return group.Refusal(group.Outcome(replica.ErrNoLeader)) // nothing was proposed
+		}
+	}
+	switch {
+	case a.Command != nil:
+		return n.commands.handle(ctx, a)
+	case a.Deliver != nil:
+		c := a.Parsed
+		if c == nil {
+			c = receiveCommand(a.Deliver)
+		}
+		return n.peers.receiver.commit(ctx, a.From, c)
+	case len(a.Clock) > 0:
+		return &group.Reply{Nonce: a.Clock, Time: n.now()}
+	case a.History != nil:
+		return n.group.AnswerHistory(a.History)
+	case a.DirectoryAfter != 0:
+		return n.members.AnswerDirectoryAfter(a.DirectoryAfter)
+	case a.Piece != nil:
+		return n.peers.files.ServeMember(a.Piece)
+	case a.Keys != nil:
+		return n.keys.AnswerHolds(*a.Keys)
+	case a.Report:
+		return n.reportReply()
+	case a.Cosigned:
+		return &group.Reply{Cosigned: n.local.collector.Newest()}
+	case a.Size:
+		if !n.group.CaughtUp.Await(ctx) {
+			return group.Refusal(group.Outcome(replica.ErrNoLeader))
+		}
+		t := &group.Reply{}
+		n.store.View(func(s *ledger.State) { t.Index = s.Size() })
+		return t
+	}
+	return &group.Reply{Code: hotline.CodeMalformed, Text: "an empty request"}
+}
+
+// routeEffects passes the ledger's effects to the desks that watch this node, the roster and the
+// leader. It runs inside Apply, so it must not block.
+func (n *Node) routeEffects(list []ledger.Effect) {
+	n.local.watchers.Notify(list)
+	published := false
+	for i := range list {
+		switch list[i].Type {
+		case ledger.Published, ledger.Suspended:
+			published = true
+		case ledger.Settled:
+			n.peers.lines.recordReceipt(list[i].Peer)
+		}
+	}
+	if published {
+		n.roster.Update()
+	}
+	if n.group.Leading.Load() {
+		n.leader.enqueue(list)
+	}
+}
+
+// applyRoster passes the roster in force to the line and the endpoint, once both exist.
+func (n *Node) applyRoster() {
+	if !n.isStarted() {
+		return
+	}
+	n.peers.rosterMu.Lock()
+	defer n.peers.rosterMu.Unlock()
+	r := n.roster.Get()
+	n.peers.line.SetPeers(r.Peers)
+	n.peers.lines.retain(r.Peers)
+	n.peers.endpoint.Reauthorize()
+}
+
+// Hello answers a peer's greeting. It refuses a peer with another convention.
+func (n *Node) Hello(from hotline.Party, node string, h *link.Hello) *link.Answer {
+	return n.heads.Hello(from, node, h)
+}
+
+// Greeting returns this node's hello for a new connection.
+func (n *Node) Greeting(ctx context.Context, to hotline.Party) *link.Hello {
+	return n.heads.Greeting(ctx, to)
+}
+
+// Document accepts a document from a peer. It implements link.Host.
+func (n *Node) Document(ctx context.Context, from hotline.Party, raw []byte) *link.Answer {
+	return n.peers.receiver.acceptDocument(ctx, from, raw)
+}
+
+// Deliver commits a peer's statement and answers with the receipt. It implements link.Host.
+func (n *Node) Deliver(ctx context.Context, from hotline.Party, _ string, d *link.Delivery) *link.Answer {
+	return n.peers.receiver.deliver(ctx, from, string(from), d)
+}
+
+// Carry accepts an envelope addressed to us, or forwards it to its addressee. It implements
+// link.Carrier.
+func (n *Node) Carry(ctx context.Context, from hotline.Party, q *link.Question) *link.Answer {
+	return n.peers.relay.Carry(ctx, from, q)
+}
+
+// Piece returns part of a sealed file to a peer. It implements link.Keeper.
+func (n *Node) Piece(ctx context.Context, from hotline.Party, f *link.FilePart) *link.Answer {
+	return n.peers.files.Piece(ctx, from, f)
+}
+
+// Handle answers an officer's request. It implements desk.Host.
+func (n *Node) Handle(ctx context.Context, who desk.Officer, r *desk.Request, send func(*desk.Reply) error) error {
+	return n.local.desks.Handle(ctx, who, r, send)
+}
