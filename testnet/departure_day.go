@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // day is the state of one run: three parties exchange the same statements with and without a
@@ -194,29 +195,29 @@ func (d *day) paper(ctx context.Context) error {
 	if err := os.Mkdir(stick, 0o700); err != nil {
 		return err
 	}
-	if _, err := xa.WriteEnvelopes(ctx, code, "", stick); err != nil {
+	if _, err := xa.Courier().WriteEnvelopes(ctx, code, "", stick); err != nil {
 		return err
 	}
-	if _, _, err := xd.ReadEnvelopes(ctx, []string{stick}, stick); err != nil {
+	if _, _, err := xd.Courier().ReadEnvelopes(ctx, []string{stick}, stick); err != nil {
 		return err
 	}
-	v, st, _, err := xd.Read(ctx, question.ID.String())
+	v, st, _, err := xd.Reader().Read(ctx, question.ID.String())
 	if err != nil {
 		return err
 	}
-	ack, err := xd.Acknowledge(v, st, &hotline.Note{})
+	ack, err := xd.Composer().Acknowledge(v, st, &hotline.Note{})
 	if err != nil {
 		return err
 	}
-	sent, err := xd.Deliver(ctx, ack)
+	sent, err := xd.Signer().Deliver(ctx, ack)
 	if err != nil {
 		return err
 	}
-	list, _, err := xa.ReadEnvelopes(ctx, []string{sent.Files[0].File}, stick)
-	if err != nil || len(list) != 1 || list[0].Result != officer.EnvelopeTaken {
+	list, _, err := xa.Courier().ReadEnvelopes(ctx, []string{sent.Files[0].File}, stick)
+	if err != nil || len(list) != 1 || list[0].Result != view.EnvelopeTaken {
 		return errors.Join(err, fmt.Errorf("the acknowledgement of XD has the result %+v", list))
 	}
-	_, err = xd.Deliver(ctx, &officer.Message{Kind: hotline.KindText, Status: hotline.Actual,
+	_, err = xd.Signer().Deliver(ctx, &officer.Message{Kind: hotline.KindText, Status: hotline.Actual,
 		Precedence: hotline.Routine, To: []hotline.Party{d.xa.Code},
 		Body: &hotline.Note{Text: "We look at it."}})
 	return err

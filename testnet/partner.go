@@ -151,20 +151,20 @@ func (p *Partner) live(ctx context.Context, dir, code string) (err error) {
 
 // answer acknowledges every statement that waits.
 func (p *Partner) answer(ctx context.Context, s *officer.Session) error {
-	open, err := s.Waiting(ctx)
+	open, err := s.Reader().Waiting(ctx)
 	if err != nil {
 		return err
 	}
 	for i := range open {
-		v, st, err := s.Find(ctx, open[i].Subject.String())
+		v, st, err := s.Connection().Find(ctx, open[i].Subject.String())
 		if err != nil {
 			return err
 		}
-		m, err := s.Acknowledge(v, st, &hotline.Note{Text: "We have it.", Language: "en"})
+		m, err := s.Composer().Acknowledge(v, st, &hotline.Note{Text: "We have it.", Language: "en"})
 		if err != nil {
 			return err
 		}
-		if _, err := s.Deliver(ctx, m); err != nil {
+		if _, err := s.Signer().Deliver(ctx, m); err != nil {
 			return err
 		}
 		p.Tell("%s has received %s %s (%s) and acknowledges it.", s.Party(), st.Header.Kind, st.ID.Short(),

@@ -81,7 +81,7 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 	}
 	defer s.Close()
 	for {
-		v, err := s.Inbox(ctx, 10, 0)
+		v, err := s.Connection().Inbox(ctx, 10, 0)
 		if err != nil {
 			t.Fatal(err)
 		}

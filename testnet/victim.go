@@ -13,6 +13,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -46,21 +48,21 @@ func (o *Officer) session(ctx context.Context) (*officer.Session, error) {
 
 // act fills a form about a hit or a statement, signs it and sends it.
 func (o *Officer) act(ctx context.Context, kind hotline.Kind, about string,
-	a officer.Answers) (*officer.Message, *officer.Sent, error) {
+	a officer.Answers) (*officer.Message, *view.Sent, error) {
 	s, err := o.session(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer s.Close()
 	f := officer.FormOf(kind)
-	if a, err = s.Propose(ctx, f, about, a); err != nil {
+	if a, err = s.Composer().Propose(ctx, f, about, a); err != nil {
 		return nil, nil, err
 	}
-	m, err := s.Fill(ctx, f, about, a)
+	m, err := s.Composer().Fill(ctx, f, about, a)
 	if err != nil {
 		return nil, nil, err
 	}
-	sent, err := s.Deliver(ctx, m)
+	sent, err := s.Signer().Deliver(ctx, m)
 	return m, sent, err
 }
 
@@ -126,11 +128,11 @@ func (s *story) seen(ctx context.Context) (*hotline.Hit, error) {
 		return nil, err
 	}
 	defer o.Close()
-	hits, _, err := o.Hits(ctx)
+	hits, _, err := o.Reader().Hits(ctx)
 	if err != nil || len(hits) != 1 {
 		return nil, errors.Join(err, fmt.Errorf("%d hits wait in XB's triage, not one", len(hits)))
 	}
-	line := officer.NewSheet(io.Discard, codebook.Open(codebook.English)).HitLine(&hits[0])
+	line := terminal.NewSheet(io.Discard, codebook.Open(codebook.English)).HitLine(&hits[0])
 	s.step(s.xb, "XB's own sensor sees an attack that XA does not see", "XB's triage shows: "+line,
 		"addresses that XA lists as its own were used; who used them is not known")
 	return &hits[0], nil

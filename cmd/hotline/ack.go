@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
 
@@ -57,11 +58,11 @@ func newAckCmd(a *app) *cobra.Command {
 		if from != "" {
 			return s.acknowledgeAll(ctx, hotline.Party(from), &note)
 		}
-		v, err := s.Overview(ctx)
+		v, err := s.Reader().Overview(ctx)
 		if err != nil {
 			return err
 		}
-		open, _ := officer.WaitingRows(v)
+		open, _ := view.WaitingRows(v)
 		if len(open) == 0 {
 			return officer.Refuse(hotline.CodeNotOwed, "hotline inbox lists the statements",
 				"no statement waits for an acknowledgement")
@@ -74,22 +75,22 @@ func newAckCmd(a *app) *cobra.Command {
 // acknowledgeAll shows the waiting statements of a party, and acknowledges them if the officer
 // agrees.
 func (s *session) acknowledgeAll(ctx context.Context, from hotline.Party, note *hotline.Note) error {
-	r, err := s.Review(ctx, from, note)
+	r, err := s.Composer().Review(ctx, from, note)
 	if err != nil {
 		return err
 	}
 	p := s.newPrinter(s.err)
-	p.WriteReview(s.Describe(p, r))
+	p.WriteReview(s.Profile().Describe(*p.Formatter(), r))
 	if err := s.confirmYes(p.Say("review-confirm") + " "); err != nil {
 		return err
 	}
-	ids, err := s.AcknowledgeAll(ctx, r)
+	ids, err := s.Signer().AcknowledgeAll(ctx, r)
 	if err != nil {
 		p.Line(s.acknowledgedLine(r, ids))
 		return err
 	}
-	view := map[string]any{"from": string(from), "statements": officer.Plain(ids)}
-	return s.show(view, func(w io.Writer) { s.newPrinter(w).Line(s.acknowledgedLine(r, ids)) })
+	result := map[string]any{"from": string(from), "statements": view.Plain(ids)}
+	return s.show(result, func(w io.Writer) { s.newPrinter(w).Line(s.acknowledgedLine(r, ids)) })
 }
 
 func (s *session) acknowledgedLine(r *officer.Review, ids []hotline.ID) string {
@@ -99,12 +100,12 @@ func (s *session) acknowledgedLine(r *officer.Review, ids []hotline.ID) string {
 // acknowledge signs and sends the acknowledgement of a statement, and names the statement. With
 // ask, the officer first reads the statement and confirms.
 func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note, seats hotline.Seats, ask bool) error {
-	v, st, body, err := s.Read(ctx, id)
+	v, st, body, err := s.Reader().Read(ctx, id)
 	if err != nil && (ask || st == nil) {
 		// A statement whose body cannot be read can still be acknowledged.
 		return err
 	}
-	m, err := s.Acknowledge(v, st, note)
+	m, err := s.Composer().Acknowledge(v, st, note)
 	if err != nil {
 		return err
 	}
@@ -112,22 +113,22 @@ func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note
 	h := &st.Header
 	if ask {
 		p := s.newPrinter(s.err)
-		s.WriteStatement(p, st, body)
+		p.WriteStatement(s.Documents, st, body)
 		p.WriteMeaning(h, body, nil)
 		mine := m.Header()
 		if err := s.confirm(ctx, p, &mine, nil); err != nil {
 			return err
 		}
 	}
-	sent, err := s.Deliver(ctx, m)
+	sent, err := s.Signer().Deliver(ctx, m)
 	if err != nil {
 		return err
 	}
-	view := sentFields(sent)
-	view["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": officer.Plain(h.Kind),
-		"from": string(h.From), "status": officer.Plain(h.Status),
-		"precedence": officer.Plain(h.Precedence), "words": s.newPrinter(s.out).FirstWords(body)}
-	return s.show(view, func(w io.Writer) {
+	result := sentFields(sent)
+	result["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": view.Plain(h.Kind),
+		"from": string(h.From), "status": view.Plain(h.Status),
+		"precedence": view.Plain(h.Precedence), "words": s.newPrinter(s.out).Formatter().FirstWords(body)}
+	return s.show(result, func(w io.Writer) {
 		p := s.newPrinter(w)
 		p.WriteSent(sent)
 		p.Line("  "+p.Say("acknowledged"), p.Title(h, body))

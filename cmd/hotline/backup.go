@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // newBackupCmd returns the command that fetches a backup, from which a party that has lost its
@@ -39,11 +39,11 @@ func newBackupCmd(a *app) *cobra.Command {
 		if previous.dir != "" {
 			previousFiles = filepath.Join(previous.dir, "files")
 		}
-		kept, left, err := s.BackUpNewFiles(ctx, filepath.Join(args[0], "files"), previousFiles, *files)
+		kept, left, err := s.Courier().BackUpNewFiles(ctx, filepath.Join(args[0], "files"), previousFiles, *files)
 		if err != nil && *files {
 			return fmt.Errorf("%s is whole, but without files: %w", args[0], err)
 		}
-		told := map[string]any{"dir": args[0], "size": b.Size, "root": officer.Plain(b.Root), "files": len(kept),
+		told := map[string]any{"dir": args[0], "size": b.Size, "root": view.Plain(b.Root), "files": len(kept),
 			"reused": previous.reused}
 		return s.show(told, func(w io.Writer) {
 			fmt.Fprintf(w, "%s holds %d entries of %s and the state behind them, root %s\n", args[0],

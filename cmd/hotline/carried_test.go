@@ -12,12 +12,12 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // automatic makes an automatic alert of XA, the assessment in it, and the view that a node of XB
 // sends to an officer.
-func automatic(t *testing.T, a *hotlinetest.Party) (alert, assessment *hotline.Statement, view *desk.ShowView) {
+func automatic(t *testing.T, a *hotlinetest.Party) (alert, assessment *hotline.Statement, result *desk.ShowView) {
 	t.Helper()
 	at := hotlinetest.Epoch
 	says := &hotline.Assessment{Facts: hotline.Facts{Nature: 1, Category: 4, Relation: 1, Sectors: []uint16{1}, Actor: 1, State: 1,
@@ -43,8 +43,8 @@ func automatic(t *testing.T, a *hotlinetest.Party) (alert, assessment *hotline.S
 func TestAutomaticAlertIsReadAsAnAlert(t *testing.T) {
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)
-		alert, assessment, view := automatic(t, a)
-		if err := s.showStatement(view, alert); err != nil {
+		alert, assessment, result := automatic(t, a)
+		if err := s.showStatement(result, alert); err != nil {
 			t.Fatal(err)
 		}
 		out := s.out.(*strings.Builder).String()
@@ -59,8 +59,8 @@ func TestAutomaticAlertIsReadAsAnAlert(t *testing.T) {
 func TestAutomaticAlertInJSONHasFacts(t *testing.T) {
 	s, a, _ := readerAt(t, codebook.English)
 	s.json = true
-	alert, assessment, view := automatic(t, a)
-	if err := s.showStatement(view, alert); err != nil {
+	alert, assessment, result := automatic(t, a)
+	if err := s.showStatement(result, alert); err != nil {
 		t.Fatal(err)
 	}
 	var got struct {
@@ -76,7 +76,7 @@ func TestAutomaticAlertInJSONHasFacts(t *testing.T) {
 	if f := got.Body.Facts; f.Nature != "attack" || f.Relation != "origin" || f.State != "ongoing" ||
 		!strings.HasPrefix(got.Body.Note, "Two pumps") ||
 		len(got.Body.Assessment) != 2*len(assessment.Raw) || got.Carries.ID != assessment.ID.String() ||
-		got.Carries.Signatures != officer.Verified {
+		got.Carries.Signatures != view.Verified {
 		t.Errorf("%+v", got)
 	}
 }
@@ -85,12 +85,12 @@ func TestAutomaticAlertInJSONHasFacts(t *testing.T) {
 // missing.
 func TestAutomaticAlertSaysWhyFactsAreMissing(t *testing.T) {
 	s, a, _ := readerAt(t, codebook.English)
-	alert, _, view := automatic(t, a)
-	view.Body, view.Blind, view.Unreadable = nil, nil, "this role does not read bodies"
-	if err := s.showStatement(view, alert); err != nil {
+	alert, _, result := automatic(t, a)
+	result.Body, result.Blind, result.Unreadable = nil, nil, "this role does not read bodies"
+	if err := s.showStatement(result, alert); err != nil {
 		t.Fatal(err)
 	}
-	if out := s.out.(*strings.Builder).String(); !strings.Contains(out, view.Unreadable) || strings.Contains(out, "Two pumps") {
+	if out := s.out.(*strings.Builder).String(); !strings.Contains(out, result.Unreadable) || strings.Contains(out, "Two pumps") {
 		t.Error(out)
 	}
 }
@@ -99,9 +99,9 @@ func TestAutomaticAlertSaysWhyFactsAreMissing(t *testing.T) {
 // holds the assessment that the sender's officer signed.
 func TestAutomaticAlertIsDisclosed(t *testing.T) {
 	s, a, _ := readerAt(t, codebook.English)
-	alert, assessment, view := automatic(t, a)
+	alert, assessment, result := automatic(t, a)
 	file := filepath.Join(t.TempDir(), "shown.json")
-	if err := s.disclose(view, alert, file); err != nil {
+	if err := s.disclose(result, alert, file); err != nil {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(file)
@@ -119,13 +119,13 @@ func TestAutomaticAlertIsDisclosed(t *testing.T) {
 func TestWatchTellsTheFactsOfAnAutomaticAlert(t *testing.T) {
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)
-		alert, _, view := automatic(t, a)
-		says, err := officer.OpenBody(alert, view.Body, view.Blind)
+		alert, _, result := automatic(t, a)
+		says, err := view.OpenBody(alert, result.Body, result.Blind)
 		if err != nil {
 			t.Fatal(err)
 		}
 		p := s.newPrinter(s.out)
-		line := s.FactsLine(p, alert, says)
+		line := p.Formatter().FactsLine(s.Documents, alert, says)
 		for _, want := range []string{p.Say("not-released"), "XA-O1", p.Fact("nature", 1),
 			p.Fact("relation", 1), p.Fact("state", 1), "Two pumps stopped. Call the plant."} {
 			if !strings.Contains(line, want) {

@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // completionTime is the timeout of a shell completion. It is short because the shell blocks on it.
@@ -19,7 +20,7 @@ const completionTime = 2 * time.Second
 func (a *app) completeAnswers(cmd *cobra.Command, f *officer.Form) {
 	for _, field := range f.Fields() {
 		a.complete(cmd, field.Name, func(s *officer.Session) (list []cobra.Completion) {
-			for _, q := range s.Choices(f, answersFromFlags(cmd)) {
+			for _, q := range s.Composer().Choices(f, answersFromFlags(cmd)) {
 				for _, c := range q.Choices {
 					text := a.book().Text(c.Text)
 					switch {
@@ -76,7 +77,7 @@ func (a *app) completeID(ids func(context.Context, *officer.Session) ([]cobra.Co
 
 // waitingIDs returns the statements that wait for an acknowledgement, the most urgent first.
 func (a *app) waitingIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
-	open, err := s.Waiting(ctx)
+	open, err := s.Reader().Waiting(ctx)
 	for i := range open {
 		d := &open[i]
 		list = append(list, cobra.CompletionWithDesc(d.Subject.Short(),
@@ -89,13 +90,13 @@ func (a *app) waitingIDs(ctx context.Context, s *officer.Session) (list []cobra.
 func (a *app) subjectIDs(f *officer.Form) func(context.Context, *officer.Session) ([]cobra.Completion, error) {
 	return func(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
 		if f.Kind == hotline.KindDetection || f.Kind == hotline.KindInquiry {
-			hits, _, err := s.Hits(ctx)
+			hits, _, err := s.Reader().Hits(ctx)
 			for i := range hits {
-				list = append(list, cobra.CompletionWithDesc(hits[i].Key[:12], officer.OneLine(hits[i].Signatures[0])))
+				list = append(list, cobra.CompletionWithDesc(hits[i].Key[:12], view.OneLine(hits[i].Signatures[0])))
 			}
 			return list, err
 		}
-		subjects, err := s.Subjects(ctx, f)
+		subjects, err := s.Reader().Subjects(ctx, f)
 		for i := range subjects {
 			list = append(list, cobra.CompletionWithDesc(subjects[i].ID.Short(),
 				subjects[i].Kind.String()+" "+string(subjects[i].From)))
@@ -106,7 +107,7 @@ func (a *app) subjectIDs(f *officer.Form) func(context.Context, *officer.Session
 
 // draftIDs returns the drafts that this officer can release.
 func (a *app) draftIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
-	drafts, err := s.Drafts(ctx)
+	drafts, err := s.Reader().Drafts(ctx)
 	for i := range drafts {
 		if d := &drafts[i]; d.Next() == s.Self.Key.ID() {
 			list = append(list, cobra.CompletionWithDesc(d.Statement.ID.Short(), d.Statement.Header.Kind.String()))
@@ -117,7 +118,7 @@ func (a *app) draftIDs(ctx context.Context, s *officer.Session) (list []cobra.Co
 
 // newestIDs returns the newest statements of the log.
 func (a *app) newestIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
-	v, err := s.List(ctx, new(officer.Filter), maxMenuItems, 0)
+	v, err := s.Connection().List(ctx, new(officer.Filter), maxMenuItems, 0)
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 func newContactsCmd(a *app) *cobra.Command {
@@ -30,7 +31,7 @@ func newContactsSendCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		sent, err := s.SendContacts(ctx, points, partyCodes(*to))
+		sent, err := s.Signer().SendContacts(ctx, points, partyCodes(*to))
 		if err != nil {
 			return err
 		}
@@ -46,7 +47,7 @@ func newContactsFetchCmd(a *app) *cobra.Command {
 		Args:  cobra.NoArgs,
 	}
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		found, err := s.Contacts(ctx)
+		found, err := s.Reader().Contacts(ctx)
 		if err != nil {
 			return err
 		}
@@ -54,7 +55,7 @@ func newContactsFetchCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.show(map[string]any{"contacts": officer.Plain(found)}, func(w io.Writer) {
+		return s.show(map[string]any{"contacts": view.Plain(found)}, func(w io.Writer) {
 			for _, c := range list {
 				fmt.Fprintln(w, c.Party, c.Line())
 			}

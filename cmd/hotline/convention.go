@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 func newConventionCmd(a *app) *cobra.Command {
@@ -207,7 +208,7 @@ func (a *app) showDraft(d *ceremony.ConventionDraft, path, document string) erro
 		From: int64(d.Convention.ValidFrom), Missing: d.WaitsFor()}
 	return a.show(v, func(w io.Writer) {
 		fmt.Fprintf(w, "version %d, hash of the content %s\nvalid from %s\n", v.Version, v.Hash,
-			officer.Clock(d.Convention.ValidFrom))
+			view.Clock(d.Convention.ValidFrom))
 		if document != "" {
 			fmt.Fprintf(w, "every party has signed: %s\n", document)
 			return

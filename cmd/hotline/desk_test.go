@@ -26,6 +26,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet"
 )
 
@@ -350,16 +351,16 @@ func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {
 			return hotline.Refuse(code, "not now")
 		}
 	}))
-	m, err := s.Fill(t.Context(), detection, "", seen)
+	m, err := s.Composer().Fill(t.Context(), detection, "", seen)
 	if err != nil {
 		t.Fatal(err)
 	}
-	raw, err := s.Compose(t.Context(), m)
+	raw, err := s.Signer().Compose(t.Context(), m)
 	if err != nil {
 		t.Fatal(err)
 	}
 	send := func(ctx context.Context) error {
-		_, err := s.Send(ctx, raw, "")
+		_, err := s.Signer().Send(ctx, raw, "")
 		return err
 	}
 	told := func(what string, err error) {
@@ -553,12 +554,12 @@ func TestHitOfASensorWhoseClockIsAheadHasItsT0Now(t *testing.T) {
 			From: []string{"198.51.100.7"}, FromTotal: 1, To: []string{}, Protocol: "TCP",
 			Signatures: []string{"x"}, Evidence: hotline.HitObserved}
 		hit.Store(&h)
-		m, err := s.Fill(t.Context(), detection, h.Key, nil)
+		m, err := s.Composer().Fill(t.Context(), detection, h.Key, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if got := m.Detected; got > s.Time() || name == "before" && got != first {
-			t.Errorf("%s: T0 is %s, the hit of %s", name, officer.Clock(got), officer.Clock(first))
+			t.Errorf("%s: T0 is %s, the hit of %s", name, view.Clock(got), view.Clock(first))
 		}
 	}
 }
@@ -585,7 +586,7 @@ func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
 		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA", Peers: []desk.PeerView{{Party: "XB", Head: head}}}})
 	}))
-	raw, err := s.Compose(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
+	raw, err := s.Signer().Compose(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
 		To: []hotline.Party{"XB"}, Body: &hotline.Note{Text: "hello"}})
 	if err != nil {
 		t.Fatal(err)
@@ -600,7 +601,7 @@ func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 		h.Peer == nil || *h.Peer != *head {
 		t.Errorf("header %+v", h)
 	}
-	if err := s.Verify(st); err != nil {
+	if err := s.Profile().Verify(st); err != nil {
 		t.Error(err)
 	}
 	for _, code := range []hotline.Party{"XA", "XB"} {
@@ -612,7 +613,7 @@ func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 	if _, _, err := st.OpenSealed(hotlinetest.NewParty("XC", "seat").Sealing); err == nil {
 		t.Error("a third party reads it")
 	}
-	if _, err := s.Compose(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
+	if _, err := s.Signer().Compose(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
 		To: []hotline.Party{"XC"}, Body: &hotline.Note{Text: "hello"}}); hotline.CodeOf(err) == "" ||
 		officer.Explain(err).Code != string(hotline.CodeWrongAddressee) {
 		t.Errorf("to a party without a directory: %v", err)
@@ -647,11 +648,11 @@ func TestNodeThatShowsAnotherStatementIsNotBelieved(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
 		return send(&desk.Reply{Show: &desk.ShowView{Raw: st.Raw, Item: desk.InboxItem{ID: st.ID}, Scope: hotline.Common()}})
 	}))
-	if _, _, err := s.Find(t.Context(), st.ID.String()[:12]); err != nil {
+	if _, _, err := s.Connection().Find(t.Context(), st.ID.String()[:12]); err != nil {
 		t.Error(err)
 	}
 	other := strings.Repeat("0", 63) + "1"
-	if _, _, err := s.Find(t.Context(), other); !errors.Is(err, desk.ErrAnswer) {
+	if _, _, err := s.Connection().Find(t.Context(), other); !errors.Is(err, desk.ErrAnswer) {
 		t.Errorf("%v", err)
 	}
 }

@@ -16,6 +16,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -164,10 +166,10 @@ func (s *session) importFeed(ctx context.Context, path string, how *feedFlags) e
 	view := map[string]any{"lines": report.Lines, "alerts": report.Events, "merged": report.Merged,
 		"skipped": report.Skipped,
 		"broken":  report.Broken, "refused": report.Refused, "below": report.Below,
-		"hits": officer.Plain(report.Hits), "queued": taken,
+		"hits": view.Plain(report.Hits), "queued": taken,
 		"left_out": len(report.Hits) - len(list), "no_offset": report.NoOffset, "zone": how.opt.Zone.String(),
-		"problems": officer.Plain(report.Problems), "receipts": officer.Plain(receipts),
-		"omitted": officer.Plain(report.Omitted)}
+		"problems": view.Plain(report.Problems), "receipts": view.Plain(receipts),
+		"omitted": view.Plain(report.Omitted)}
 	err = s.show(view, func(w io.Writer) { writeFeed(s.newPrinter(w), &report, how, list, taken, receipts) })
 	if sendErr == nil && err == nil {
 		return checkFeedReadable(&report, how.from)
@@ -192,7 +194,7 @@ func checkFeedReadable(r *sensor.Report, kind string) error {
 		"%d of %d lines cannot be read as %s%s", r.Broken, r.Lines, kind, cause)
 }
 
-func writeFeed(p *officer.Sheet, r *sensor.Report, how *feedFlags, list []hotline.Hit, taken int,
+func writeFeed(p *terminal.Sheet, r *sensor.Report, how *feedFlags, list []hotline.Hit, taken int,
 	receipts []signedReceipt) {
 	var keys []string // keys that the group assigned to the queued hits
 	for i := range receipts {
@@ -203,7 +205,7 @@ func writeFeed(p *officer.Sheet, r *sensor.Report, how *feedFlags, list []hotlin
 		if i < min(taken, len(keys)) {
 			key, mark = keys[i], "queued"
 		}
-		p.Line(key[:12], mark, p.HitLine(&list[i]))
+		p.Line(key[:12], mark, p.Formatter().HitLine(&list[i]))
 	}
 	writeLeftOut(p, r.Hits, how)
 	writeOmitted(p, r.Omitted)
@@ -211,7 +213,7 @@ func writeFeed(p *officer.Sheet, r *sensor.Report, how *feedFlags, list []hotlin
 		if broken.Line > 0 { // errors in a report's sections have no line number
 			fmt.Fprintf(p, "line %d: ", broken.Line)
 		}
-		fmt.Fprintln(p, officer.OneLine(broken.Text))
+		fmt.Fprintln(p, view.OneLine(broken.Text))
 	}
 	if r.NoOffset > 0 {
 		fmt.Fprintf(p, "times without an offset: %d, read in %s: choose another with --zone\n",
@@ -229,7 +231,7 @@ func writeFeed(p *officer.Sheet, r *sensor.Report, how *feedFlags, list []hotlin
 	}
 	for i := range receipts {
 		fmt.Fprintf(p, "receipt: hits that wait at %s since %s: %d, signed by the group\n",
-			receipts[i].Node, officer.Clock(receipts[i].Time), len(receipts[i].Keys))
+			receipts[i].Node, view.Clock(receipts[i].Time), len(receipts[i].Keys))
 	}
 	fmt.Fprintf(p, "lines: %d; alerts: %d, merged: %d, skipped: %d, broken: %d; hits: %d, queued: %d, left out: %d\n",
 		r.Lines, r.Events, r.Merged, r.Skipped, r.Broken, len(r.Hits), taken, len(r.Hits)-len(list))
@@ -239,14 +241,14 @@ func writeFeed(p *officer.Sheet, r *sensor.Report, how *feedFlags, list []hotlin
 const omittedShown = 40
 
 // writeLeftOut names the hits that do not go into the queue, each with its reason.
-func writeLeftOut(p *officer.Sheet, hits []hotline.Hit, how *feedFlags) {
+func writeLeftOut(p *terminal.Sheet, hits []hotline.Hit, how *feedFlags) {
 	hits = slices.DeleteFunc(slices.Clone(hits), func(h hotline.Hit) bool { return how.shouldQueue(&h) })
 	for _, h := range hits[:min(len(hits), omittedShown)] {
 		reason := "it did not leave your territory"
 		if !how.shouldQueue(&hotline.Hit{Direction: hotline.HitOutbound, Nature: h.Nature}) {
 			reason = "--nature does not name " + h.Nature.String()
 		}
-		p.Line("left out ("+reason+")", p.HitLine(&h))
+		p.Line("left out ("+reason+")", p.Formatter().HitLine(&h))
 	}
 	if more := len(hits) - omittedShown; more > 0 {
 		fmt.Fprintf(p, "more hits that are left out: %d; --json lists all\n", more)
@@ -263,7 +265,7 @@ func writeOmitted(w io.Writer, list []sensor.Omission) {
 		if o.Own {
 			where = " IN YOUR TERRITORY"
 		}
-		fmt.Fprintf(w, "no hit for %s%s: %s (%s)\n", o.Address, where, o.Reason, officer.OneLine(o.Report))
+		fmt.Fprintf(w, "no hit for %s%s: %s (%s)\n", o.Address, where, o.Reason, view.OneLine(o.Report))
 	}
 	if more := len(list) - omittedShown; more > 0 {
 		fmt.Fprintf(w, "no hit for %d more addresses: --json lists all\n", more)

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // newDocumentsCmd shows and publishes documents.
@@ -67,14 +67,14 @@ func (s *session) describeWitnesses(c *hotline.SignedConvention, self hotline.Pa
 	case len(list) == 0:
 		return "no party witnesses the log of " + string(self)
 	case len(c.Parties) == 2:
-		return "the log of " + string(self) + " is witnessed by " + officer.JoinParties(list) +
+		return "the log of " + string(self) + " is witnessed by " + view.JoinParties(list) +
 			": in a convention of two no independent witness exists, agree on an observer"
 	case len(independent) == 0:
-		return "the log of " + string(self) + " is witnessed by " + officer.JoinParties(list) +
+		return "the log of " + string(self) + " is witnessed by " + view.JoinParties(list) +
 			": each is independent where it has no part itself"
 	}
-	return "the log of " + string(self) + " is witnessed by " + officer.JoinParties(list) +
-		"; independent of every pair: " + officer.JoinParties(independent)
+	return "the log of " + string(self) + " is witnessed by " + view.JoinParties(list) +
+		"; independent of every pair: " + view.JoinParties(independent)
 }
 
 func (s *session) writeDocuments(w io.Writer) {
@@ -95,7 +95,7 @@ func (s *session) writeDocuments(w io.Writer) {
 			role = " (" + m.Type().String() + ")"
 		}
 		fmt.Fprintf(w, "directory %d of %s%s, issued %s, nodes: %d\n", d.Number, p, role,
-			officer.Clock(d.Issued), len(d.Nodes))
+			view.Clock(d.Issued), len(d.Nodes))
 		if p != s.Party() {
 			continue
 		}
@@ -105,10 +105,10 @@ func (s *session) writeDocuments(w io.Writer) {
 				mark = ", " + o.Seat.InWords()
 			}
 			if o.Revoked != 0 {
-				mark += ", REVOKED " + officer.Clock(o.Revoked)
+				mark += ", REVOKED " + view.Clock(o.Revoked)
 			}
 			fmt.Fprintf(w, "  %-10s %s, until %s%s\n", o.Name, strings.Join(hotline.Strings(o.Roles), " "),
-				officer.Clock(o.Until), mark)
+				view.Clock(o.Until), mark)
 		}
 	}
 }

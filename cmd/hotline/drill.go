@@ -14,6 +14,8 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Error codes of the drill commands.
@@ -72,15 +74,15 @@ func newDrillCheckCmd(a *app) *cobra.Command {
 			}
 			view := map[string]any{"name": s.Name, "lead": s.Lead, "with": s.With,
 				"digest": fmt.Sprintf("%x", s.Digest), "lasts_ms": int64(s.Lasts),
-				"steps": officer.Plain(s.Steps), "expect": officer.Plain(s.Expect), "pass": officer.Plain(s.Pass)}
+				"steps": view.Plain(s.Steps), "expect": view.Plain(s.Expect), "pass": view.Plain(s.Pass)}
 			return a.show(view, func(w io.Writer) { a.writeScript(a.newPrinter(w), s) })
 		},
 	}
 }
 
-func (a *app) writeScript(p *officer.Sheet, s *drill.Script) {
+func (a *app) writeScript(p *terminal.Sheet, s *drill.Script) {
 	p.Line(p.Sign(hotline.Exercise)+" "+p.Status(hotline.Exercise), p.Isolate(s.Name),
-		p.Isolate(officer.JoinParties(s.Parties())), p.Isolate(fmt.Sprintf("SHA-256 %x", s.Digest)))
+		p.Isolate(view.JoinParties(s.Parties())), p.Isolate(fmt.Sprintf("SHA-256 %x", s.Digest)))
 	for i := range s.Steps {
 		x := &s.Steps[i]
 		line := fmt.Sprintf("  +%-9s %-8s %-12s %-16s", x.At, x.Party, x.Do, x.ID)
@@ -88,7 +90,7 @@ func (a *app) writeScript(p *officer.Sheet, s *drill.Script) {
 			line += " of " + x.Of
 		}
 		if to := s.To(x); len(to) > 0 {
-			line += " to " + officer.JoinParties(to) + ", " + x.Precedence.String()
+			line += " to " + view.JoinParties(to) + ", " + x.Precedence.String()
 		}
 		fmt.Fprintln(p, strings.TrimRight(line, " "))
 	}
@@ -202,7 +204,7 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 			}
 		}
 		return a.withSession(func(ctx context.Context, s *session, args []string) error {
-			st, in, err := s.FindCase(ctx, args[0])
+			st, in, err := s.Reader().FindCase(ctx, args[0])
 			if err != nil {
 				return err
 			}
@@ -225,7 +227,7 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 
 // showEvaluation prints an evaluation. It returns an error unless every expectation is met.
 func (s *session) showEvaluation(v *drill.Evaluation) error {
-	err := s.show(officer.Plain(v), func(w io.Writer) { writeEvaluation(s.newPrinter(w), v) })
+	err := s.show(view.Plain(v), func(w io.Writer) { writeEvaluation(s.newPrinter(w), v) })
 	if err == nil && !v.AllMet {
 		err = officer.Refuse(codeNotMet, "read the evaluation, and talk about it with the others",
 			"%d of %d expectations are met", v.OnTime, v.Judged)
@@ -233,7 +235,7 @@ func (s *session) showEvaluation(v *drill.Evaluation) error {
 	return err
 }
 
-func writeEvaluation(p *officer.Sheet, v *drill.Evaluation) {
+func writeEvaluation(p *terminal.Sheet, v *drill.Evaluation) {
 	p.Line(p.Sign(hotline.Exercise)+" "+p.Status(hotline.Exercise), p.Isolate(strings.TrimSpace(v.Name+" "+v.Script)),
 		p.Isolate("case "+v.Case.String()),
 		p.Isolate("by the ledger of "+string(v.Party)))

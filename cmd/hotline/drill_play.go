@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // pollInterval is the interval at which the log is polled, in case an event was missed.
@@ -78,7 +79,7 @@ func (s *session) subscribe(ctx context.Context) (heard <-chan struct{}, stop fu
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		s.Watch(ctx, func(*desk.Event) {
+		s.Connection().Watch(ctx, func(*desk.Event) {
 			select {
 			case ring <- struct{}{}:
 			default:
@@ -153,7 +154,7 @@ func (p *player) maySign(x *drill.Step) bool {
 func (p *player) logf(format string, args ...any) {
 	sh := p.newPrinter(p.err)
 	fmt.Fprintf(p.err, "%s %s  %s  %s\n", sh.Sign(hotline.Exercise), sh.Status(hotline.Exercise),
-		officer.Clock(p.Time()), officer.OneLine(fmt.Sprintf(format, args...)))
+		view.Clock(p.Time()), view.OneLine(fmt.Sprintf(format, args...)))
 }
 
 // dueTime returns the time of a step. A step is ready once the exercise has begun here and the
@@ -172,7 +173,7 @@ func (p *player) dueTime(x *drill.Step, now hotline.Time) (at hotline.Time, read
 func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 	if x.Do == drill.Detect && p.Time()+hotline.Time(p.script.Last()) >= p.notice.until {
 		return officer.Refuse(codeConsent, "announce another window: hotline drill announce FILE",
-			"the window ends at %s, before the last step", officer.Clock(p.notice.until))
+			"the window ends at %s, before the last step", view.Clock(p.notice.until))
 	}
 	if !p.yes {
 		h := p.message(x).Header()
@@ -186,7 +187,7 @@ func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 	if err := p.consent(ctx); err != nil {
 		return err
 	}
-	sent, err := p.Deliver(ctx, p.message(x))
+	sent, err := p.Signer().Deliver(ctx, p.message(x))
 	if err != nil {
 		return err
 	}

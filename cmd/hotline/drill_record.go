@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // notice is the advance notice of an exercise, as recorded in our log.
@@ -28,7 +29,7 @@ func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*notic
 	gone := map[hotline.ID]hotline.Kind{} // statements that were later retracted or disputed
 	var found desk.InboxItem
 	var n *notice
-	err := s.Search(ctx, func(it *desk.InboxItem) (more bool, err error) {
+	err := s.Connection().Search(ctx, func(it *desk.InboxItem) (more bool, err error) {
 		if it.Re != nil && it.Code == "" && (it.Kind == hotline.KindRetract || it.Kind == hotline.KindDispute) &&
 			gone[it.ID] != hotline.KindRetract && gone[*it.Re] != hotline.KindRetract {
 			gone[*it.Re] = it.Kind
@@ -57,7 +58,7 @@ func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*notic
 
 // openAnnouncement decrypts an advance notice and returns it if it announces script x, or else nil.
 func (s *session) openAnnouncement(ctx context.Context, it *desk.InboxItem, x *drill.Script) (*notice, error) {
-	_, st, body, err := s.Read(ctx, it.ID.String())
+	_, st, body, err := s.Reader().Read(ctx, it.ID.String())
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +87,7 @@ func (s *session) checkConsent(x *drill.Script, it *desk.InboxItem, n *notice) e
 	}
 	if now := s.Time(); now < n.from || now >= n.until {
 		return officer.Refuse(codeConsent, "begin within it, or announce another: hotline drill announce FILE",
-			"the window of the exercise is %s to %s", officer.Clock(n.from), officer.Clock(n.until))
+			"the window of the exercise is %s to %s", view.Clock(n.from), view.Clock(n.until))
 	}
 	return nil
 }
@@ -106,7 +107,7 @@ type drillRecord struct {
 
 // refresh reads new statements, and asks again for sent statements that lack a receipt.
 func (o *drillRecord) refresh(ctx context.Context) error {
-	v, err := o.Status(ctx)
+	v, err := o.Connection().Status(ctx)
 	if err != nil {
 		return err
 	}
@@ -143,7 +144,7 @@ func (o *drillRecord) refresh(ctx context.Context) error {
 
 // unreadStatements returns the exercise statements not read yet, oldest first.
 func (o *drillRecord) unreadStatements(ctx context.Context) (list []desk.InboxItem, err error) {
-	err = o.Search(ctx, func(it *desk.InboxItem) (more bool, err error) {
+	err = o.Connection().Search(ctx, func(it *desk.InboxItem) (more bool, err error) {
 		if it.Index <= max(o.walked, o.since) {
 			return false, nil
 		}
@@ -164,11 +165,11 @@ func (o *drillRecord) findCase(ctx context.Context, fresh []desk.InboxItem) erro
 		if it.From != o.script.Lead {
 			continue
 		}
-		_, st, body, err := o.Read(ctx, it.ID.String())
+		_, st, body, err := o.Reader().Read(ctx, it.ID.String())
 		if err != nil {
 			return err
 		}
-		if script, _, ok := drill.ReadMark(officer.TextOf(body)); ok && script == o.script.Short() {
+		if script, _, ok := drill.ReadMark(view.TextOf(body)); ok && script == o.script.Short() {
 			o.in = st.InCase()
 			return nil
 		}
@@ -178,7 +179,7 @@ func (o *drillRecord) findCase(ctx context.Context, fresh []desk.InboxItem) erro
 
 // addStatement fetches one statement and adds it, with its times, to the record.
 func (o *drillRecord) addStatement(ctx context.Context, id hotline.ID) error {
-	v, st, body, err := o.Read(ctx, id.String())
+	v, st, body, err := o.Reader().Read(ctx, id.String())
 	if err != nil {
 		return err
 	}
@@ -189,7 +190,7 @@ func (o *drillRecord) addStatement(ctx context.Context, id hotline.ID) error {
 	x := drill.Statement{ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Re: h.Re, Precedence: h.Precedence,
 		Interim: h.Disposition == hotline.Interim,
 		At:      v.Item.Time, Received: map[hotline.Party]hotline.Time{}}
-	x.Script, x.Step, _ = drill.ReadMark(officer.TextOf(body))
+	x.Script, x.Step, _ = drill.ReadMark(view.TextOf(body))
 	if v.Item.Direction == desk.Received {
 		x.Received[o.Party()] = v.Item.Time
 		if v.Tender != nil {

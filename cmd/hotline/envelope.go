@@ -14,6 +14,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
 
@@ -46,11 +47,11 @@ func newEnvelopeWriteCmd(a *app) *cobra.Command {
 		if id = officer.PlainID(id); id != "" && officer.CheckID(id) != nil {
 			return officer.Wrong("id", "%q is no id", id)
 		}
-		list, err := s.WriteEnvelopes(ctx, to, id, args[1])
+		list, err := s.Courier().WriteEnvelopes(ctx, to, id, args[1])
 		if err != nil {
 			return err
 		}
-		return s.show(officer.Plain(list), func(w io.Writer) { s.newPrinter(w).WriteOutgoing(to, list, s.Time()) })
+		return s.show(view.Plain(list), func(w io.Writer) { s.newPrinter(w).WriteOutgoing(to, list, s.Time()) })
 	})
 	return cmd
 }
@@ -72,9 +73,9 @@ func newEnvelopeReadCmd(a *app) *cobra.Command {
 		if dir == "" {
 			dir = dirOf(args[0])
 		}
-		list, files, err := s.ReadEnvelopes(ctx, args, dir)
+		list, files, err := s.Courier().ReadEnvelopes(ctx, args, dir)
 		tried := slices.DeleteFunc(slices.Clone(list),
-			func(o officer.EnvelopeOutcome) bool { return o.Result == officer.EnvelopeSkipped })
+			func(o view.EnvelopeOutcome) bool { return o.Result == view.EnvelopeSkipped })
 		if len(tried) == 0 && err == nil {
 			err = officer.Refuse(hotline.CodeNotFound, "name the directory, mail or archive that holds them",
 				"no envelope is in %s", strings.Join(args, ", "))
@@ -82,11 +83,11 @@ func newEnvelopeReadCmd(a *app) *cobra.Command {
 		if len(list) == 0 {
 			return err
 		}
-		view := map[string]any{"envelopes": officer.Plain(list), "answers": append([]string{}, files...)}
+		view := map[string]any{"envelopes": view.Plain(list), "answers": append([]string{}, files...)}
 		return errors.Join(s.show(view, func(w io.Writer) {
 			p := s.newPrinter(w)
 			p.WriteIncoming(list, files)
-			if s.Offline() {
+			if s.Profile().Offline() {
 				p.Line(p.Say("envelope-next"))
 			}
 		}), err, refusedEnvelopesError(tried))
@@ -104,11 +105,11 @@ func dirOf(path string) string {
 
 // refusedEnvelopesError returns an error that names the refused envelopes, or nil if there are
 // none.
-func refusedEnvelopesError(list []officer.EnvelopeOutcome) error {
+func refusedEnvelopesError(list []view.EnvelopeOutcome) error {
 	var names []string
-	var first officer.EnvelopeOutcome
+	var first view.EnvelopeOutcome
 	for _, o := range list {
-		if o.Result != officer.EnvelopeRefused && o.Result != officer.EnvelopeUnknown {
+		if o.Result != view.EnvelopeRefused && o.Result != view.EnvelopeUnknown {
 			continue
 		}
 		if names = append(names, filepath.Base(o.File)); len(names) == 1 {
@@ -120,7 +121,7 @@ func refusedEnvelopesError(list []officer.EnvelopeOutcome) error {
 	}
 	next := "ask the sender to write it again"
 	switch {
-	case first.Code == hotline.CodeBusy || first.Result == officer.EnvelopeUnknown:
+	case first.Code == hotline.CodeBusy || first.Result == view.EnvelopeUnknown:
 		next = "read the same envelopes again in a minute: the log takes each statement once"
 	case first.Code == hotline.CodeMalformed || first.Code == hotline.CodeTooLarge:
 		next = "do what the line of each file says, or ask the sender to write it again"
@@ -133,7 +134,7 @@ func refusedEnvelopesError(list []officer.EnvelopeOutcome) error {
 		next += "; the others are done"
 	}
 	return officer.Refuse(first.Code, next, "%d of %d not taken: %s", len(names), len(list),
-		officer.Cut(strings.Join(names, ", "), 200))
+		view.Cut(strings.Join(names, ", "), 200))
 }
 
 func newEnvelopeStatusCmd(a *app) *cobra.Command {
@@ -142,7 +143,7 @@ func newEnvelopeStatusCmd(a *app) *cobra.Command {
 		Short: "Show the statements that wait for a receipt and could travel in an envelope",
 		Args:  cobra.MaximumNArgs(1),
 		RunE: a.withSession(func(ctx context.Context, s *session, args []string) error {
-			v, err := s.Status(ctx)
+			v, err := s.Connection().Status(ctx)
 			if err != nil {
 				return err
 			}
@@ -159,12 +160,12 @@ func newEnvelopeStatusCmd(a *app) *cobra.Command {
 				if peers[i].Observer {
 					continue
 				}
-				list, err := s.WaitingFor(ctx, peers[i].Party)
+				list, err := s.Courier().WaitingFor(ctx, peers[i].Party)
 				if err != nil {
 					return err
 				}
 				all = append(all, map[string]any{"party": peers[i].Party, "link": peers[i].Link,
-					"waiting": officer.Plain(list)})
+					"waiting": view.Plain(list)})
 				p.WriteOutgoing(peers[i].Party, list, s.Time())
 			}
 			return s.show(all, func(w io.Writer) { fmt.Fprint(w, text.String()) })

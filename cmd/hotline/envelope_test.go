@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // envelopeFile writes an envelope from XB to XA and returns its path.
@@ -42,7 +43,7 @@ func TestReadingNamesTheFaultOfTheOwnGroup(t *testing.T) {
 		return hotline.Refuse(hotline.CodeBehind, "this log was set back")
 	}))
 	path := envelopeFile(t)
-	list, _, err := s.ReadEnvelopes(t.Context(), []string{path}, filepath.Dir(path))
+	list, _, err := s.Courier().ReadEnvelopes(t.Context(), []string{path}, filepath.Dir(path))
 	if f := officer.Explain(errors.Join(err, refusedEnvelopesError(list))); f.Code != string(hotline.CodeBehind) ||
 		!strings.Contains(f.Next, "technician") {
 		t.Errorf("the officer reads: %v", f)
@@ -62,7 +63,7 @@ func TestReceiptsFollowTheDocumentsOfAnEnvelope(t *testing.T) {
 		return reply(&desk.Reply{Incoming: &desk.IncomingView{Statement: &desk.EnvelopeItem{}}})
 	}))
 	path := envelopeFile(t)
-	if _, _, err := s.ReadEnvelopes(t.Context(), []string{path}, filepath.Dir(path)); err != nil {
+	if _, _, err := s.Courier().ReadEnvelopes(t.Context(), []string{path}, filepath.Dir(path)); err != nil {
 		t.Fatal(err)
 	}
 	if !slices.Equal(asked, []string{"envelope", "documents"}) {
@@ -72,9 +73,9 @@ func TestReceiptsFollowTheDocumentsOfAnEnvelope(t *testing.T) {
 
 // Promise: a directory full of bad files ends in one short line. Each file has its own line above.
 func TestFailureNamesFewFiles(t *testing.T) {
-	var list []officer.EnvelopeOutcome
+	var list []view.EnvelopeOutcome
 	for i := range 4096 {
-		list = append(list, officer.EnvelopeOutcome{File: fmt.Sprintf("stick/%04d.envelope", i), Result: officer.EnvelopeRefused})
+		list = append(list, view.EnvelopeOutcome{File: fmt.Sprintf("stick/%04d.envelope", i), Result: view.EnvelopeRefused})
 	}
 	if text := refusedEnvelopesError(list).Error(); len(text) > 400 {
 		t.Errorf("a line of %d bytes", len(text))

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // newExportCmd fetches the log for auditors.
@@ -54,7 +55,7 @@ func newExportCmd(a *app) *cobra.Command {
 			}
 			write = func(full, dir string) error { return audit.WritePair(full, dir, other) }
 		case inCase != "":
-			_, id, err := s.FindCase(ctx, inCase)
+			_, id, err := s.Reader().FindCase(ctx, inCase)
 			if err != nil {
 				return err
 			}
@@ -65,8 +66,8 @@ func newExportCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		told := map[string]any{"dir": args[0], "size": c.Size, "root": officer.Plain(c.Root),
-			"pair": pair, "case": inCase, "cosigned": officer.Plain(by),
+		told := map[string]any{"dir": args[0], "size": c.Size, "root": view.Plain(c.Root),
+			"pair": pair, "case": inCase, "cosigned": view.Plain(by),
 			"reused": previous.reused}
 		return s.show(told, func(w io.Writer) {
 			fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[0], c.Size, c.Origin,

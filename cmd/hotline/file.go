@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 func newFileCmd(a *app) *cobra.Command {
@@ -19,11 +19,11 @@ func newFileListCmd(a *app) *cobra.Command {
 	list := &cobra.Command{Use: "list", Short: "List the files with the part that has arrived, newest first",
 		Args: cobra.NoArgs}
 	list.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		files, err := s.Files(ctx)
+		files, err := s.Connection().Files(ctx)
 		if err != nil {
 			return err
 		}
-		return s.show(map[string]any{"files": officer.Plain(files)}, func(w io.Writer) {
+		return s.show(map[string]any{"files": view.Plain(files)}, func(w io.Writer) {
 			p := s.newPrinter(w)
 			for i := range files {
 				fmt.Fprintln(p, p.FileLine(&files[i]))
@@ -47,17 +47,17 @@ func newFileSaveCmd(a *app) *cobra.Command {
 	wait := save.Flags().Bool("wait", false, "wait until the whole file has arrived")
 	save.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		if *wait {
-			if err := s.AwaitFile(ctx, args[0]); err != nil {
+			if err := s.Reader().AwaitFile(ctx, args[0]); err != nil {
 				return err
 			}
 		}
-		f, err := s.SaveFile(ctx, args[0], strings.Join(args[1:], ""))
+		f, err := s.Courier().SaveFile(ctx, args[0], strings.Join(args[1:], ""))
 		if err != nil {
 			return err
 		}
-		return s.show(officer.Plain(f), func(w io.Writer) {
+		return s.show(view.Plain(f), func(w io.Writer) {
 			p := s.newPrinter(w)
-			fmt.Fprintln(p, p.Say("file-saved", "file", p.Isolate(f.Path), "size", officer.Bytes(f.Size),
+			fmt.Fprintln(p, p.Say("file-saved", "file", p.Isolate(f.Path), "size", view.Bytes(f.Size),
 				"party", p.Isolate(string(f.From)), "id", f.Statement.Short()))
 		})
 	})

@@ -87,7 +87,8 @@ func (f *flooded) handle(_ context.Context, r *desk.Request, send func(*desk.Rep
 func TestFloodIsOneRow(t *testing.T) {
 	s, f := newFlooded(t)
 	p := s.newPrinter(io.Discard)
-	lines, err := s.InboxLines(t.Context(), p, []desk.InboxItem{f.waiting[200].Item}, 30)
+	rows, err := s.Reader().InboxRows(t.Context(), []desk.InboxItem{f.waiting[200].Item}, 30)
+	lines := p.InboxLines(rows)
 	if err != nil || len(lines) != 3 || !strings.Contains(lines[0], "XC") ||
 		!strings.Contains(lines[2], "210; overdue: 0  (hotline ack --from XB)") {
 		t.Errorf("inbox: %q, %v", lines, err)
@@ -106,7 +107,7 @@ func TestFloodIsOneRow(t *testing.T) {
 	f.mu.Lock()
 	f.old = true
 	f.mu.Unlock()
-	v, err := s.Overview(t.Context())
+	v, err := s.Reader().Overview(t.Context())
 	if err != nil || v.Rows.Rows[1].Duty.Peer != "XC" && v.Rows.Rows[0].Duty.Peer != "XC" || v.Rows.More == 0 {
 		t.Errorf("an older node: %+v, %v", v, err)
 	}

@@ -159,22 +159,22 @@ func (s *session) sendOrPrompt(ctx context.Context, f *officer.Form, about strin
 
 // sendForm makes the statement of a form, signs and sends it.
 func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, given officer.Answers) error {
-	given, err := s.Propose(ctx, f, about, given)
+	given, err := s.Composer().Propose(ctx, f, about, given)
 	if err != nil {
 		return err
 	}
-	m, err := s.Fill(ctx, f, about, given)
+	m, err := s.Composer().Fill(ctx, f, about, given)
 	assumed := f.Kind == hotline.KindAssessment && given.Text("state") == ""
 	if !s.interactive() && assumesState(f, given, err) {
 		given["state"], assumed = []string{"ongoing"}, true
-		m, err = s.Fill(ctx, f, about, given)
+		m, err = s.Composer().Fill(ctx, f, about, given)
 	}
 	if err != nil {
 		return err
 	}
 	h, p := m.Header(), s.newPrinter(s.err)
-	p.WriteCautions(m)
-	writeSentence(p, s.Voteless(ctx, p.Book, &h))
+	p.WriteCautions(m.Hit, m.Body)
+	writeSentence(p, s.Reader().Voteless(ctx, p.Book, &h))
 	if m.Cosigner != nil {
 		h.Authors = []keys.ID{s.Self.Key.ID(), m.Cosigner.Key.ID()}
 	}
@@ -190,7 +190,7 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	if assumed {
 		fmt.Fprintln(s.err, "hotline: no --state was given, so the facts say ongoing: give --state")
 	}
-	writeSentence(p, s.Overtaken(ctx, p.Book, &h))
+	writeSentence(p, s.Reader().Overtaken(ctx, p.Book, &h))
 	return nil
 }
 
@@ -228,7 +228,7 @@ func (a *app) checkChoices(f *officer.Form, given officer.Answers) error {
 	if err != nil {
 		return err
 	}
-	return s.CheckChoices(f, given)
+	return s.Composer().CheckChoices(f, given)
 }
 
 // addAnswerFlags adds a flag for each answer of a form.

@@ -13,6 +13,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 )
 
 // maxMenuItems limits how many choices a prompt lists at once.
@@ -36,7 +38,7 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, about string,
 		}
 		st := u.Whole()
 		fmt.Fprintln(p)
-		s.WriteStatement(p, st, u.Body)
+		p.WriteStatement(s.Documents, st, u.Body)
 		p.WriteMeaning(&st.Header, u.Body, nil)
 		s.writeReaders(ctx, p, &st.Header, hit)
 		answer, err := s.promptLine(p.Say("confirm", "kind", p.Kind(f.Kind), "officer", s.Self.Name) +
@@ -53,7 +55,7 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, about string,
 		if err := s.confirmRepeat(ctx, &st.Header, u.Body, hit, true); err != nil {
 			return err
 		}
-		signed, err := s.SignAll(u)
+		signed, err := s.Signer().SignAll(u)
 		if err != nil {
 			return err
 		}
@@ -61,7 +63,7 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, about string,
 		if hit != nil {
 			key = hit.Key
 		}
-		sent, err := s.SendAll(ctx, signed, key)
+		sent, err := s.Signer().SendAll(ctx, signed, key)
 		if err != nil {
 			return err
 		}
@@ -72,11 +74,11 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, about string,
 // promptAnswers prompts until the answers make a valid statement. If more is set, it also asks the
 // optional questions. options holds the answers from the command line; given holds those and the
 // typed ones.
-func (s *session) promptAnswers(ctx context.Context, p *officer.Sheet, f *officer.Form, about string,
+func (s *session) promptAnswers(ctx context.Context, p *terminal.Sheet, f *officer.Form, about string,
 	options, given officer.Answers, more bool) (*officer.Unsigned, *hotline.Hit, error) {
 	asked, refused := map[string]bool{}, ""
 	for {
-		g, err := s.Guide(ctx, f, about, given)
+		g, err := s.Composer().Guide(ctx, f, about, given)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -117,14 +119,14 @@ func (s *session) buildStatement(ctx context.Context, g *officer.Guide, about st
 			all[q.Name] = q.Usual
 		}
 	}
-	m, err := s.Fill(ctx, g.Form, about, all)
+	m, err := s.Composer().Fill(ctx, g.Form, about, all)
 	if err != nil {
 		return nil, nil, err
 	}
-	if err = s.SendFile(ctx, m); err != nil {
+	if err = s.Courier().SendFile(ctx, m); err != nil {
 		return nil, nil, err
 	}
-	u, err := s.Prepare(ctx, m)
+	u, err := s.Composer().Prepare(ctx, m)
 	return u, m.Hit, err
 }
 
@@ -136,7 +138,7 @@ func alwaysAsked(g *officer.Guide, q *officer.Question) bool {
 }
 
 // promptQuestion prompts for the answer to q until it is valid.
-func (s *session) promptQuestion(p *officer.Sheet, q *officer.Question) ([]string, error) {
+func (s *session) promptQuestion(p *terminal.Sheet, q *officer.Question) ([]string, error) {
 	if len(q.Asks) > 0 {
 		return s.promptDecision(p, q)
 	}
@@ -173,7 +175,7 @@ func (a *app) promptLine(question string) (string, error) {
 }
 
 // promptText returns the input prompt for q. It shows the default, which an empty line accepts.
-func promptText(p *officer.Sheet, q *officer.Question) string {
+func promptText(p *terminal.Sheet, q *officer.Question) string {
 	text := ""
 	if q.Many && len(q.Choices) > 1 {
 		text = p.Text("terminal.several") + " "
@@ -185,7 +187,7 @@ func promptText(p *officer.Sheet, q *officer.Question) string {
 }
 
 // choiceText returns the label of a choice, in the reader's language if it is a code.
-func choiceText(p *officer.Sheet, c officer.Choice) string {
+func choiceText(p *terminal.Sheet, c officer.Choice) string {
 	if c.Text == "" {
 		return p.Isolate(cmp.Or(c.Words, c.Answer))
 	}
@@ -232,7 +234,7 @@ func parseAnswer(q *officer.Question, line string) (list []string, wrong string)
 }
 
 // promptDecision asks the convention's decision questions.
-func (s *session) promptDecision(p *officer.Sheet, q *officer.Question) (list []string, err error) {
+func (s *session) promptDecision(p *terminal.Sheet, q *officer.Question) (list []string, err error) {
 	for i, text := range q.Asks {
 		for {
 			answer, err := s.promptLine(fmt.Sprintf("%d. %s %s ", i+1, p.Isolate(text), p.Text("terminal.yes-no")))
@@ -262,18 +264,18 @@ func noSubjectHint(f *officer.Form) string {
 
 // chooseSubject asks which statement, case or hit a form refers to. It returns "" if that is
 // optional and the officer chose none.
-func (s *session) chooseSubject(ctx context.Context, p *officer.Sheet, f *officer.Form) (string, error) {
+func (s *session) chooseSubject(ctx context.Context, p *terminal.Sheet, f *officer.Form) (string, error) {
 	var ids, lines []string
 	if f.Kind == hotline.KindDetection {
-		hits, _, err := s.Hits(ctx)
+		hits, _, err := s.Reader().Hits(ctx)
 		if err != nil {
 			return "", err
 		}
 		for i := range hits {
-			ids, lines = append(ids, hits[i].Key), append(lines, p.HitLine(&hits[i]))
+			ids, lines = append(ids, hits[i].Key), append(lines, p.Formatter().HitLine(&hits[i]))
 		}
 	} else {
-		list, err := s.Subjects(ctx, f)
+		list, err := s.Reader().Subjects(ctx, f)
 		if err != nil {
 			return "", err
 		}
@@ -311,7 +313,7 @@ func (s *session) chooseSubject(ctx context.Context, p *officer.Sheet, f *office
 
 // pickFromMenu shows a numbered menu and returns the index of the choice; an empty answer selects
 // the first. For anything but a number on the menu it returns -1 and the answer.
-func (s *session) pickFromMenu(p *officer.Sheet, title, hint string, lines []string) (int, string, error) {
+func (s *session) pickFromMenu(p *terminal.Sheet, title, hint string, lines []string) (int, string, error) {
 	fmt.Fprintln(p, title)
 	typed := "+"
 	for shown := 0; typed == "+"; {
@@ -333,14 +335,14 @@ func (s *session) pickFromMenu(p *officer.Sheet, title, hint string, lines []str
 }
 
 // chooseForm asks which kind of statement the officer wants to send.
-func (s *session) chooseForm(p *officer.Sheet) (*officer.Form, error) {
+func (s *session) chooseForm(p *terminal.Sheet) (*officer.Form, error) {
 	var list []*officer.Form
 	fmt.Fprintln(p, p.Text("write.choose"))
 	for i := range officer.Forms {
-		if f := &officer.Forms[i]; topLevelCommands[f.Kind] == "" && s.MaySign(f) {
+		if f := &officer.Forms[i]; topLevelCommands[f.Kind] == "" && s.Profile().MaySign(f) {
 			list = append(list, f)
 			fmt.Fprintf(p, "  %2d  %s\n", len(list),
-				p.Short(officer.Pad(f.Kind.String(), 22)+p.Text(codebook.Key("write.does-"+f.Kind.String())), 6))
+				p.Short(terminal.Pad(f.Kind.String(), 22)+p.Text(codebook.Key("write.does-"+f.Kind.String())), 6))
 		}
 	}
 	for {
@@ -360,7 +362,7 @@ func (s *session) chooseForm(p *officer.Sheet) (*officer.Form, error) {
 }
 
 // chooseDraft asks which draft this officer releases. It returns nil if none waits for them.
-func (s *session) chooseDraft(ctx context.Context) (*officer.Draft, error) {
+func (s *session) chooseDraft(ctx context.Context) (*view.Draft, error) {
 	all, err := s.storedDrafts(ctx)
 	if err != nil {
 		return nil, err
@@ -381,7 +383,7 @@ func (s *session) chooseDraft(ctx context.Context) (*officer.Draft, error) {
 			if err != nil {
 				return nil, err
 			}
-			return s.Draft(ctx, ids[i])
+			return s.Reader().Draft(ctx, ids[i])
 		}
 	}
 }

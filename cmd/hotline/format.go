@@ -10,11 +10,12 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // writeFormat prints a statement with facts in the format of another tool.
 func (s *session) writeFormat(ctx context.Context, v *desk.ShowView, st *hotline.Statement, format string) error {
-	if proof := s.Proof(st); proof != officer.Verified {
+	if proof := s.Profile().Proof(st); proof != view.Verified {
 		return officer.Refuse(hotline.CodeBadSignature, "settle that first: hotline show "+st.ID.Short(),
 			"the statement is not proven: %s", proof)
 	}
@@ -22,20 +23,20 @@ func (s *session) writeFormat(ctx context.Context, v *desk.ShowView, st *hotline
 		return officer.Refuse(v.Item.Code, "hotline send text asks its author to send it again",
 			"our group rejected %s %s", st.Header.Kind, st.ID.Short())
 	}
-	if err := s.MarkRetracted(ctx, &v.Item); err != nil {
+	if err := s.Reader().MarkRetracted(ctx, &v.Item); err != nil {
 		return err
 	}
-	body, err := officer.OpenBody(st, v.Body, v.Blind)
+	body, err := view.OpenBody(st, v.Body, v.Blind)
 	if err != nil {
 		return err
 	}
-	facts := officer.FactsOf(body)
+	facts := view.FactsOf(body)
 	if facts == nil {
 		return officer.Refuse(hotline.CodeUnreadable,
 			"hotline inbox --kind alert,assessment,supplement lists statements with facts",
 			"%s %s shows no facts", st.Header.Kind, st.ID.Short())
 	}
-	said, _ := officer.PlainBody(body).(map[string]any)
+	said, _ := view.PlainBody(body).(map[string]any)
 	text, _ := said["text"].(string)
 	if note, ok := said["note"].(string); ok {
 		text = note

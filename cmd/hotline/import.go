@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 func newImportCmd(a *app) *cobra.Command {
@@ -70,7 +71,7 @@ type importResult struct {
 // publish submits documents to the group. It continues after a failure, and returns the first
 // error.
 func (s *session) publish(ctx context.Context, list []ceremony.Gathered, lockOut bool) error {
-	known, err := s.Published(ctx)
+	known, err := s.Connection().Published(ctx)
 	if err != nil {
 		return err
 	}
@@ -114,9 +115,9 @@ func writeImported(w io.Writer, results []importResult) {
 	for _, r := range results {
 		outcome := r.Outcome
 		if r.Why != "" {
-			outcome += ": " + officer.OneLine(r.Why)
+			outcome += ": " + view.OneLine(r.Why)
 		}
-		fmt.Fprintf(w, "%s  %s\n", cmp.Or(r.Document, officer.OneLine(r.File)), outcome)
+		fmt.Fprintf(w, "%s  %s\n", cmp.Or(r.Document, view.OneLine(r.File)), outcome)
 		if r.preview != nil {
 			fmt.Fprint(w, r.preview)
 		}

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
 
@@ -51,32 +52,34 @@ func newInboxCmd(a *app) *cobra.Command {
 		return err
 	}
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		list := s.Inbox
+		list := s.Connection().Inbox
 		if filter != nil {
 			list = func(ctx context.Context, limit, before uint64) (*desk.InboxView, error) {
-				return s.List(ctx, filter, limit, before)
+				return s.Connection().List(ctx, filter, limit, before)
 			}
 		}
-		view, err := list(ctx, limit, before)
+		result, err := list(ctx, limit, before)
 		if err != nil {
 			return err
 		}
-		items := view.Items
+		items := result.Items
 		var lines []string
 		switch {
 		case before != 0 || s.json:
 		case by.kinds != nil || by.party+by.since != "":
 			// list all statements that match, without a limit
-			items, err = s.UrgentFirst(ctx, items, 0)
+			items, err = s.Reader().UrgentFirst(ctx, items, 0)
 		default:
 			items = nil
-			lines, err = s.InboxLines(ctx, s.newPrinter(s.out), view.Items, limit)
+			var rows []view.InboxRow
+			rows, err = s.Reader().InboxRows(ctx, result.Items, limit)
+			lines = s.newPrinter(s.out).InboxLines(rows)
 		}
 		if err != nil {
 			return err
 		}
 		s.markRetracted(ctx, pointers(items)...)
-		return s.show(officer.Plain(view), func(w io.Writer) {
+		return s.show(view.Plain(result), func(w io.Writer) {
 			p := s.newPrinter(w)
 			for _, line := range lines {
 				p.Line(line)
@@ -84,8 +87,8 @@ func newInboxCmd(a *app) *cobra.Command {
 			for i := range items {
 				p.Line(p.ItemLine(&items[i]))
 			}
-			if n := len(view.Items); view.More && n > 0 {
-				p.Line(p.Say("older", "flag", fmt.Sprintf("--before %d", view.Items[n-1].Index)))
+			if n := len(result.Items); result.More && n > 0 {
+				p.Line(p.Say("older", "flag", fmt.Sprintf("--before %d", result.Items[n-1].Index)))
 			}
 			p.WriteNotice()
 		})

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/ladder"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // newLadderCmd returns the commands that show and change who is paged when a duty is overdue.
@@ -94,7 +95,7 @@ func newLadderCheckCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.show(officer.Plain(l), func(w io.Writer) {
+		return a.show(view.Plain(l), func(w io.Writer) {
 			writeLadder(w, l, *watches)
 			if in.Directory == nil {
 				fmt.Fprintln(w, "officers and terms were not checked: there are no settings here")
@@ -120,7 +121,7 @@ func newLadderShowCmd(a *app) *cobra.Command {
 	seat := seatFlag(cmd, "the ladder of this seat: diplomatic or technical")
 	at := cmd.Flags().String("at", "", "the time at which the duties open, as 2026-12-24T22:00:00Z, or now")
 	desked := a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		l, err := s.LadderOf(ctx, hotline.SeatsByName(*seat))
+		l, err := s.Connection().LadderOf(ctx, hotline.SeatsByName(*seat))
 		if err != nil {
 			return err
 		}
@@ -160,15 +161,15 @@ func (a *app) parseTime(text string) (hotline.Time, error) {
 
 func (a *app) showLadder(l *hotline.Ladder, terms *hotline.Terms, at string, watches bool) error {
 	if at == "" {
-		return a.show(officer.Plain(l), func(w io.Writer) { writeLadder(w, l, watches) })
+		return a.show(view.Plain(l), func(w io.Writer) { writeLadder(w, l, watches) })
 	}
 	t, err := a.parseTime(at)
 	if err != nil {
 		return err
 	}
 	climbs := ladder.Preview(l, terms, t)
-	return a.show(officer.Plain(climbs), func(w io.Writer) {
-		fmt.Fprintf(w, "duties that open at %s and stay undone\n", officer.Clock(t))
+	return a.show(view.Plain(climbs), func(w io.Writer) {
+		fmt.Fprintf(w, "duties that open at %s and stay undone\n", view.Clock(t))
 		for i := range climbs {
 			writeClimb(w, &climbs[i])
 		}
@@ -191,7 +192,7 @@ func newLadderSubmitCmd(a *app) *cobra.Command {
 			return err
 		}
 		if l.Number == 0 {
-			before, err := s.LadderOf(ctx, seat)
+			before, err := s.Connection().LadderOf(ctx, seat)
 			if err != nil {
 				return err
 			}
@@ -230,8 +231,8 @@ func writeLadder(w io.Writer, l *hotline.Ladder, watches bool) {
 		}
 		fmt.Fprintf(w, "%s: %s\n", side.name, strings.Join(names, ", "))
 		for _, r := range side.rungs {
-			fmt.Fprintf(w, "  %5.1f %%  %-12s %s", float64(r.Permille)/10, officer.OneLine(r.Office),
-				officer.OneLine(strings.Join(r.Targets, " ")))
+			fmt.Fprintf(w, "  %5.1f %%  %-12s %s", float64(r.Permille)/10, view.OneLine(r.Office),
+				view.OneLine(strings.Join(r.Targets, " ")))
 			if r.Repeat > 0 {
 				fmt.Fprintf(w, "  again after %.1f %%", float64(r.Repeat)/10)
 			}
@@ -243,7 +244,7 @@ func writeLadder(w io.Writer, l *hotline.Ladder, watches bool) {
 	}
 	if len(l.Rotas) > 0 {
 		fmt.Fprintf(w, "rotas from %s until %s; after that every person in them is woken\n",
-			officer.Clock(l.From), officer.Clock(l.Until))
+			view.Clock(l.From), view.Clock(l.Until))
 	}
 	for i := range l.Rotas {
 		writeRota(w, l, &l.Rotas[i], watches)
@@ -257,7 +258,7 @@ func writeLadder(w io.Writer, l *hotline.Ladder, watches bool) {
 }
 
 func writeRota(w io.Writer, l *hotline.Ladder, r *hotline.Rota, watches bool) {
-	fmt.Fprintf(w, "  %-12s %s, %d watches: %s\n", officer.OneLine(r.Name), officer.OneLine(r.Zone),
+	fmt.Fprintf(w, "  %-12s %s, %d watches: %s\n", view.OneLine(r.Name), view.OneLine(r.Zone),
 		len(r.Watches), strings.Join(r.People, " "))
 	if !watches {
 		return
@@ -265,7 +266,7 @@ func writeRota(w io.Writer, l *hotline.Ladder, r *hotline.Rota, watches bool) {
 	t := l.From
 	for _, x := range r.Watches {
 		until := t + hotline.Time(x.Minutes)*60_000
-		fmt.Fprintf(w, "    %s  %s  %s\n", officer.Clock(t), officer.Clock(until),
+		fmt.Fprintf(w, "    %s  %s  %s\n", view.Clock(t), view.Clock(until),
 			strings.Join(l.OnCall([]string{r.Name}, t), " "))
 		t = until
 	}
@@ -279,7 +280,7 @@ func writeClimb(w io.Writer, c *ladder.Climb) {
 	if c.Precedence != 0 {
 		of = c.Precedence.String()
 	}
-	fmt.Fprintf(w, "%s: %s, %s, within %s\n", side, c.Duty, of, officer.Span(time.Duration(c.Term)*time.Millisecond))
+	fmt.Fprintf(w, "%s: %s, %s, within %s\n", side, c.Duty, of, view.Span(time.Duration(c.Term)*time.Millisecond))
 	for _, s := range c.Steps {
 		var people []string
 		for _, x := range s.Wakes {
@@ -289,9 +290,9 @@ func writeClimb(w io.Writer, c *ladder.Climb) {
 			}
 			people = append(people, name)
 		}
-		fmt.Fprintf(w, "  %s  %-12s %s", officer.Clock(s.Due), officer.OneLine(s.Office), strings.Join(people, ", "))
+		fmt.Fprintf(w, "  %s  %-12s %s", view.Clock(s.Due), view.OneLine(s.Office), strings.Join(people, ", "))
 		if s.Again > 0 {
-			fmt.Fprintf(w, "  again every %s", officer.Span(time.Duration(s.Again)*time.Millisecond))
+			fmt.Fprintf(w, "  again every %s", view.Span(time.Duration(s.Again)*time.Millisecond))
 		}
 		if s.Overdue {
 			fmt.Fprint(w, "  OVERDUE")

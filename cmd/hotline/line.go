@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
 
@@ -32,18 +33,18 @@ func newLineCmd(a *app) *cobra.Command {
 			if test {
 				return s.testLine(ctx, args)
 			}
-			v, err := s.Status(ctx)
+			v, err := s.Connection().Status(ctx)
 			if err != nil {
 				return err
 			}
-			lines := officer.Lines{Node: v.Node, Clock: v.Clock, Lines: v.Peers}
+			lines := view.Lines{Node: v.Node, Clock: v.Clock, Lines: v.Peers}
 			if len(args) == 1 {
 				if lines.Lines = filterPeer(v.Peers, hotline.Party(strict.Party(args[0]))); len(lines.Lines) == 0 {
 					return officer.Refuse(hotline.CodeNotFound, "hotline line lists the lines",
 						"there is no line to %q", args[0])
 				}
 			}
-			return s.show(officer.Plain(&lines), func(w io.Writer) { s.newPrinter(w).WriteLines(&lines) })
+			return s.show(view.Plain(&lines), func(w io.Writer) { s.newPrinter(w).WriteLines(&lines) })
 		}),
 	}
 	cmd.Flags().BoolVar(&test, "test", false, "send a TEST to PARTY and wait for its receipt")
@@ -59,7 +60,7 @@ func (s *session) testLine(ctx context.Context, args []string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, testLineWait)
 	defer cancel()
-	t, err := s.TryLine(ctx, hotline.Party(strict.Party(args[0])))
+	t, err := s.Signer().TryLine(ctx, hotline.Party(strict.Party(args[0])))
 	if err != nil {
 		return err
 	}

@@ -47,7 +47,7 @@ func TestLineTestReportsTheTimeOfDelivery(t *testing.T) {
 			s.Now = func() time.Time { return epoch.Add(time.Since(start)) }
 			s.Client = desk.Local(desk.Officer{Name: "XA-O1", Roles: hotline.Roles}, delayedReceipt(delay))
 			defer s.Client.Close()
-			trial, err := s.TryLine(t.Context(), "XB")
+			trial, err := s.Signer().TryLine(t.Context(), "XB")
 			if err != nil || trial.Took < delay || trial.Took > delay+max(delay/20, time.Millisecond) {
 				t.Errorf("a delivery of %v: %+v, %v", delay, trial, err)
 			}

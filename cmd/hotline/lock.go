@@ -16,6 +16,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/setup"
 )
 
@@ -101,7 +102,7 @@ func (a *app) startAgent(passphrase []byte) error {
 	}
 	if ready, err := io.ReadAll(out); err != nil || len(ready) == 0 {
 		text, _ := io.ReadAll(trouble)
-		return errors.Join(err, errors.New(officer.OneLine(strings.TrimSpace(string(text)))), agent.Wait())
+		return errors.Join(err, errors.New(view.OneLine(strings.TrimSpace(string(text)))), agent.Wait())
 	}
 	return errors.Join(trouble.Close(), agent.Process.Release())
 }

@@ -147,11 +147,11 @@ func TestSameCommandGoesOn(t *testing.T) {
 				if err := s.Identify(); err != nil {
 					t.Fatal(err)
 				}
-				d, err := s.Draft(t.Context(), drafts[0].ID.String())
+				d, err := s.Reader().Draft(t.Context(), drafts[0].ID.String())
 				if err != nil {
 					t.Fatal(err)
 				}
-				if _, err := s.Release(t.Context(), d); err != nil {
+				if _, err := s.Signer().Release(t.Context(), d); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -168,7 +168,7 @@ func TestOneJudgementNamesEveryParty(t *testing.T) {
 	m := &officer.Message{Kind: hotline.KindAssessment, Status: hotline.Actual, Precedence: hotline.Flash,
 		Notify: append(sixty(), "XB"), Case: &hotline.CaseID{Party: "XA", ID: hotline.ID{1}},
 		Re: &hotline.ID{1}, Assessed: s.Time(), Verdict: hotline.Notifiable, Body: &hotline.Assessment{Facts: hotlinetest.Facts()}}
-	if _, err := s.Deliver(t.Context(), m); err != nil {
+	if _, err := s.Signer().Deliver(t.Context(), m); err != nil {
 		t.Fatal(err)
 	}
 	_, sent := c.held()
@@ -236,14 +236,14 @@ func TestOneReleaseReachesEveryParty(t *testing.T) {
 		t.Fatal(err)
 	}
 	drafts, _ := c.held()
-	d, err := s.Draft(t.Context(), drafts[2].ID.String())
+	d, err := s.Reader().Draft(t.Context(), drafts[2].ID.String())
 	if err != nil {
 		t.Fatal(err)
 	}
 	if n := len(d.Whole().Header.To); n != 59 {
 		t.Errorf("the releaser reads %d addressees", n)
 	}
-	if _, err := s.Release(t.Context(), d); err != nil {
+	if _, err := s.Signer().Release(t.Context(), d); err != nil {
 		t.Fatal(err)
 	}
 	c.check(t)

@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -37,7 +38,7 @@ func newNetworksSendCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		sent, err := s.SendNetworks(ctx, list, partyCodes(*to))
+		sent, err := s.Signer().SendNetworks(ctx, list, partyCodes(*to))
 		if err != nil {
 			return err
 		}
@@ -80,22 +81,22 @@ func newNetworksFetchCmd(a *app) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
-		found, err := s.Networks(ctx)
+		found, err := s.Reader().Networks(ctx)
 		if err != nil {
 			return err
 		}
 		left := map[hotline.Party]string{}
 		for p, list := range found {
-			if left[p], err = sensor.KeepNetworks(args[0], p, officer.Clock(list.Sent), list.Networks); err != nil {
+			if left[p], err = sensor.KeepNetworks(args[0], p, view.Clock(list.Sent), list.Networks); err != nil {
 				return err
 			}
 		}
-		return s.show(map[string]any{"networks": officer.Plain(found)}, func(w io.Writer) {
+		return s.show(map[string]any{"networks": view.Plain(found)}, func(w io.Writer) {
 			for _, p := range slices.Sorted(maps.Keys(found)) {
-				fmt.Fprintf(w, "%s  sent %s, networks: %d\n", p, officer.Clock(found[p].Sent),
+				fmt.Fprintf(w, "%s  sent %s, networks: %d\n", p, view.Clock(found[p].Sent),
 					strings.Count(string(found[p].Networks), "\n"))
 				if left[p] != "" {
-					fmt.Fprintf(w, "  not written: %s\n", officer.OneLine(left[p]))
+					fmt.Fprintf(w, "  not written: %s\n", view.OneLine(left[p]))
 				}
 			}
 			if len(found) == 0 {

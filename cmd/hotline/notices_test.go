@@ -46,7 +46,7 @@ func TestLongListOfNetworksArrivesWhole(t *testing.T) {
 			list = append(list, netip.PrefixFrom(netip.AddrFrom4([4]byte{45, byte(third + i/128), byte(i % 128 * 2), 0}), 24))
 		}
 		_, before := c.held()
-		if _, err := from.SendNetworks(t.Context(), list, []hotline.Party{"XB"}); err != nil {
+		if _, err := from.Signer().SendNetworks(t.Context(), list, []hotline.Party{"XB"}); err != nil {
 			t.Fatal(err)
 		}
 		_, all := c.held()
@@ -82,7 +82,7 @@ func TestLongListOfNetworksArrivesWhole(t *testing.T) {
 			if err := to.Identify(); err != nil {
 				t.Fatal(err)
 			}
-			found, err := to.Networks(t.Context())
+			found, err := to.Reader().Networks(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
 )
 
 // observedSeat is the machine of XB-L1 in a convention of XA, XB and the observers.
@@ -62,7 +63,7 @@ func TestObserverIsShownAsOne(t *testing.T) {
 		p.WriteStatus(&desk.StatusView{Party: "XC", Generation: 1, Observer: true,
 			Peers: []desk.PeerView{{Party: "XA", Link: desk.LinkUp}, {Party: "XD", Link: desk.LinkUp, Observer: true}}})
 		for _, want := range []string{p.Say("observes", "party", "XC"),
-			p.Say("line-observer", "party", officer.Pad("XD", 8), "link", p.Column("link", p.Word(codebook.Links, "up")))} {
+			p.Say("line-observer", "party", terminal.Pad("XD", 8), "link", p.Column("link", p.Word(codebook.Links, "up")))} {
 			if !strings.Contains(out.String(), want) {
 				t.Errorf("%s: the status lacks %q: %s", l, want, out.String())
 			}
@@ -78,7 +79,7 @@ func TestNothingIsComposedForAnObserver(t *testing.T) {
 	s.Self = s.Directory().OfficerByName("XB-L1")
 	m := &officer.Message{Kind: hotline.KindText, To: []hotline.Party{"XC"}, Status: hotline.Actual, Body: &hotline.Note{Text: "words"}}
 	var f *officer.Failure
-	if _, err := s.Prepare(t.Context(), m); !errors.As(err, &f) || f.Code != string(hotline.CodeObserver) {
+	if _, err := s.Composer().Prepare(t.Context(), m); !errors.As(err, &f) || f.Code != string(hotline.CodeObserver) {
 		t.Errorf("a body for an observer: %v", err)
 	}
 	d := &card.Deck{Self: "XB", Docs: s.Documents, Now: hotlinetest.Epoch}
@@ -100,7 +101,7 @@ func TestWhatIsSaidLikeAStatementGoesToWhoCanBeTold(t *testing.T) {
 		{[]hotline.Party{"XA", "XC", "XD"}, []hotline.Party{"XA"}}, // XD is no party
 		{[]hotline.Party{"XC", "XD"}, []hotline.Party{"XC", "XD"}},
 	} {
-		if got := s.Reachable(v.said); !slices.Equal(got, v.want) {
+		if got := s.Profile().Reachable(v.said); !slices.Equal(got, v.want) {
 			t.Errorf("what went to %v goes to %v, want %v", v.said, got, v.want)
 		}
 	}

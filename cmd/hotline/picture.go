@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // newPictureCmd returns the commands for the shared situation picture. Without a subcommand it
@@ -27,8 +28,8 @@ func newPictureCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.show(map[string]any{"picture": officer.PlainBody(of)},
-			func(w io.Writer) { s.newPrinter(w).WritePicture(of) })
+		return s.show(map[string]any{"picture": view.PlainBody(of)},
+			func(w io.Writer) { s.newPrinter(w).WriteBody(of) })
 	})
 	return cmd
 }
@@ -48,8 +49,8 @@ func newPictureSendCmd(a *app, week *string) *cobra.Command {
 			return err
 		}
 		p := s.newPrinter(s.err)
-		p.WritePicture(of)
-		m := s.Share(of, partyCodes(*to)...)
+		p.WriteBody(of)
+		m := s.Composer().Share(of, partyCodes(*to)...)
 		h := m.Header()
 		if err := s.confirm(ctx, p, &h, nil); err != nil {
 			return err
@@ -66,20 +67,20 @@ func newPictureShowCmd(a *app, week *string) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		list, err := s.Pictures(ctx, of)
+		list, err := s.Reader().Pictures(ctx, of)
 		if err != nil {
 			return err
 		}
 		parties := []map[string]any{}
 		for i := range list {
-			view := map[string]any{"party": list[i].Party, "sent": int64(list[i].Sent), "picture": nil}
+			result := map[string]any{"party": list[i].Party, "sent": int64(list[i].Sent), "picture": nil}
 			if list[i].Picture != nil {
-				view["picture"] = officer.PlainBody(list[i].Picture)
+				result["picture"] = view.PlainBody(list[i].Picture)
 			}
 			if why := list[i].Unreadable; why != "" {
-				view["unreadable"] = why
+				result["unreadable"] = why
 			}
-			parties = append(parties, view)
+			parties = append(parties, result)
 		}
 		return s.show(map[string]any{"week": int64(of), "parties": parties}, func(w io.Writer) {
 			p := s.newPrinter(w)
@@ -98,5 +99,5 @@ func (s *session) ownPicture(ctx context.Context, day string) (*hotline.Picture,
 	if err != nil {
 		return nil, err
 	}
-	return s.Picture(ctx, week)
+	return s.Reader().Picture(ctx, week)
 }

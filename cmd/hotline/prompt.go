@@ -16,6 +16,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
 )
 
 // askTerminal reads a passphrase from the terminal that started the program, without showing it.
@@ -65,19 +66,19 @@ const maxAnswer = 4096
 
 // writeReaders prints who will be able to read a statement, and any warnings for its signer. hit is
 // the hit that the statement is about, or nil.
-func (s *session) writeReaders(ctx context.Context, p *officer.Sheet, h *hotline.Header, hit *hotline.Hit) {
-	cautions := []string{s.Overtaken(ctx, p.Book, h), s.WiderLabel(ctx, p.Book, h, hit),
-		s.Voteless(ctx, p.Book, h)}
-	for _, text := range append(s.Readers(ctx, p.Book, h), cautions...) {
+func (s *session) writeReaders(ctx context.Context, p *terminal.Sheet, h *hotline.Header, hit *hotline.Hit) {
+	cautions := []string{s.Reader().Overtaken(ctx, p.Book, h), s.Reader().WiderLabel(ctx, p.Book, h, hit),
+		s.Reader().Voteless(ctx, p.Book, h)}
+	for _, text := range append(s.Reader().Readers(ctx, p.Book, h), cautions...) {
 		writeSentence(p, text)
 	}
 }
 
 // writeSentence prints a text that may be empty, within the width of the terminal.
-func writeSentence(p *officer.Sheet, text string) {
+func writeSentence(p *terminal.Sheet, text string) {
 	if p.Columns > 0 && !strings.Contains(text, "\u2068") {
 		// a Unicode bidi isolate must not span lines
-		text = strings.Join(officer.Wrap(text, max(p.Columns-1, 10)), "\n")
+		text = strings.Join(terminal.Wrap(text, max(p.Columns-1, 10)), "\n")
 	}
 	if text != "" {
 		p.Line(text)
@@ -85,7 +86,7 @@ func writeSentence(p *officer.Sheet, text string) {
 }
 
 // confirm names the readers of a statement, and asks whether to sign and send it.
-func (s *session) confirm(ctx context.Context, p *officer.Sheet, h *hotline.Header, hit *hotline.Hit) error {
+func (s *session) confirm(ctx context.Context, p *terminal.Sheet, h *hotline.Header, hit *hotline.Hit) error {
 	s.writeReaders(ctx, p, h, hit)
 	return s.confirmYes(p.Say("confirm", "kind", p.Kind(h.Kind), "officer", s.Self.Name) + " ")
 }

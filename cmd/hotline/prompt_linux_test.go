@@ -14,8 +14,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// terminal makes a terminal and the keyboard that types on it.
-func terminal(t *testing.T) (typist, tty *os.File) {
+// openTerminal makes a terminal and the keyboard that types on it.
+func openTerminal(t *testing.T) (typist, tty *os.File) {
 	t.Helper()
 	typist, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
 	if err != nil {
@@ -56,7 +56,7 @@ func TestInterruptAtAPromptPutsTheTerminalBack(t *testing.T) {
 	if err := os.Symlink(self, program); err != nil {
 		t.Fatal(err)
 	}
-	typist, tty := terminal(t)
+	typist, tty := openTerminal(t)
 	cmd := exec.CommandContext(t.Context(), program, "party", "init", "XA", "--dir", filepath.Join(dir, "XA"), "--kdf", "testnet")
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = tty, tty, tty
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}

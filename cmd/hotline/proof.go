@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // proofFile holds the files for a proof and its entry; "": no file.
@@ -58,7 +59,7 @@ func newProofCmd(a *app) *cobra.Command {
 // checkpoint covers the entry.
 func (s *session) proof(ctx context.Context, id string, wait bool) (*desk.ProofView, error) {
 	for {
-		v, err := s.LogProof(ctx, id)
+		v, err := s.Connection().LogProof(ctx, id)
 		switch {
 		case err != nil:
 			return nil, err
@@ -101,7 +102,7 @@ func (s *session) handOut(v *desk.ProofView, log *officer.VerifiedLog, f *proofF
 		return err
 	}
 	told := map[string]any{"origin": head.Origin, "index": v.Index, "size": head.Size,
-		"leaf": hex.EncodeToString(leaf[:]), "witnesses": officer.Plain(log.Witnesses), "proof": string(v.Proof)}
+		"leaf": hex.EncodeToString(leaf[:]), "witnesses": view.Plain(log.Witnesses), "proof": string(v.Proof)}
 	return s.show(told, func(io.Writer) {
 		p := s.newPrinter(words)
 		p.Line(p.Say("proven", "index", strconv.FormatUint(v.Index, 10), "log", head.Origin, "size",

@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // newQuestionCmd returns the commands for questions to the convention, with ask among them.
@@ -21,16 +22,16 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 		Args: cobra.ExactArgs(1), PreRunE: checkIDs, ValidArgsFunction: a.completeID(a.newestIDs),
 	}
 	show.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
-		_, st, asks, count, err := s.CountQuestion(ctx, args[0])
+		_, st, asks, count, err := s.Reader().CountQuestion(ctx, args[0])
 		if err != nil {
 			return err
 		}
-		view := map[string]any{"header": officer.Plain(st.Header), "body": officer.PlainBody(asks),
-			"signatures": s.Proof(st), "count": count}
+		view := map[string]any{"header": view.Plain(st.Header), "body": view.PlainBody(asks),
+			"signatures": s.Profile().Proof(st), "count": count}
 		return s.show(view, func(w io.Writer) {
 			p := s.newPrinter(w)
-			s.WriteStatement(p, st, asks)
-			p.WriteProof(s.Proof(st))
+			p.WriteStatement(s.Documents, st, asks)
+			p.WriteProof(s.Profile().Proof(st))
 			p.WriteCount(count, s.Time())
 			p.WriteMeaning(&st.Header, asks, nil)
 		})
@@ -44,7 +45,7 @@ const maxQuestionsListed = 30
 
 // noteOlderQuestions tells the officer if the list of questions was truncated.
 func (s *session) noteOlderQuestions(ctx context.Context) error {
-	v, err := s.List(ctx, &officer.Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, maxQuestionsListed, 0)
+	v, err := s.Connection().List(ctx, &officer.Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, maxQuestionsListed, 0)
 	if err == nil && v.More {
 		p := s.newPrinter(s.err)
 		before := strconv.FormatUint(v.Items[len(v.Items)-1].Index, 10)
@@ -56,7 +57,7 @@ func (s *session) noteOlderQuestions(ctx context.Context) error {
 func newQuestionListCmd(a *app) *cobra.Command {
 	list := &cobra.Command{Use: "list", Short: "List the newest questions with their counts", Args: cobra.NoArgs}
 	list.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		questions, err := s.Questions(ctx, maxQuestionsListed)
+		questions, err := s.Reader().Questions(ctx, maxQuestionsListed)
 		if err != nil {
 			return err
 		}

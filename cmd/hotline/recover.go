@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/recovery"
 	"example.org/hotline/ops/setup"
 	"example.org/hotline/ops/strict"
@@ -91,7 +92,7 @@ func (s *session) setLaddersAgain(ctx context.Context, p *prompter, r *recovery.
 		if err := l.Validate(); err != nil {
 			return err
 		}
-		now, err := s.LadderOf(ctx, old.Seat)
+		now, err := s.Connection().LadderOf(ctx, old.Seat)
 		if err != nil {
 			return err
 		}
@@ -106,7 +107,7 @@ func (s *session) setLaddersAgain(ctx context.Context, p *prompter, r *recovery.
 		}
 		m := &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual, Precedence: hotline.Routine,
 			Seats: old.Seat, Body: l}
-		if _, err := s.Deliver(ctx, m); err != nil {
+		if _, err := s.Signer().Deliver(ctx, m); err != nil {
 			return officer.Refuse(hotline.CodeOf(err), "an authority submits a current one: hotline ladder submit FILE",
 				"the ladder of the backup is not in force: %v", err)
 		}
@@ -151,7 +152,7 @@ func (s *session) reportLoss(ctx context.Context, p *prompter, r *recovery.Recor
 	}
 	var failed error
 	for _, party := range to {
-		_, err := s.Deliver(ctx,
+		_, err := s.Signer().Deliver(ctx,
 			&officer.Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority,
 				To: []hotline.Party{party}, Body: &hotline.Note{Language: "en", Text: text}})
 		if err != nil {
@@ -176,7 +177,7 @@ func newRecoverExportCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.show(map[string]any{"dir": args[1], "size": c.Size, "root": officer.Plain(c.Root)},
+			return a.show(map[string]any{"dir": args[1], "size": c.Size, "root": view.Plain(c.Root)},
 				func(w io.Writer) {
 					fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[1], c.Size, c.Origin,
 						hotline.ID(c.Root).Short())

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // newReleaseCmd signs a draft as its second officer.
@@ -31,11 +31,11 @@ func newReleaseCmd(a *app) *cobra.Command {
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	cmd.ValidArgsFunction = a.completeID(a.draftIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
-		var d *officer.Draft
+		var d *view.Draft
 		var err error
 		switch {
 		case len(args) == 1:
-			d, err = s.Draft(ctx, args[0])
+			d, err = s.Reader().Draft(ctx, args[0])
 		case a.interactive():
 			d, err = s.chooseDraft(ctx)
 		}
@@ -46,7 +46,7 @@ func newReleaseCmd(a *app) *cobra.Command {
 			return s.listDrafts(ctx)
 		}
 		p, st := s.newPrinter(s.err), d.Whole()
-		s.WriteStatement(p, st, d.Body)
+		p.WriteStatement(s.Documents, st, d.Body)
 		p.WriteMeaning(&st.Header, d.Body, nil)
 		if yes {
 			s.writeReaders(ctx, p, &st.Header, nil)
@@ -56,7 +56,7 @@ func newReleaseCmd(a *app) *cobra.Command {
 		if err := s.confirmRepeat(ctx, &d.Statement.Header, d.Body, nil, !yes && a.interactive()); err != nil {
 			return err
 		}
-		sent, err := s.Release(ctx, d)
+		sent, err := s.Signer().Release(ctx, d)
 		if err != nil {
 			return err
 		}
@@ -66,8 +66,8 @@ func newReleaseCmd(a *app) *cobra.Command {
 }
 
 // storedDrafts returns the drafts that the group holds, and names those that cannot be released.
-func (s *session) storedDrafts(ctx context.Context) ([]officer.Draft, error) {
-	list, bad, err := s.StoredDrafts(ctx)
+func (s *session) storedDrafts(ctx context.Context) ([]view.Draft, error) {
+	list, bad, err := s.Reader().StoredDrafts(ctx)
 	for _, d := range bad {
 		s.Warn(d)
 	}
@@ -79,21 +79,21 @@ func (s *session) listDrafts(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	view, english := []any{}, codebook.Open(codebook.English)
+	result, english := []any{}, codebook.Open(codebook.English)
 	for i := range list {
 		d := &list[i]
-		view = append(view, map[string]any{"id": d.Statement.ID.String(), "since": int64(d.Since),
-			"header":    officer.Plain(d.Statement.Header),
-			"waits_for": s.Author(english, s.Party(), d.Next()),
+		result = append(result, map[string]any{"id": d.Statement.ID.String(), "since": int64(d.Since),
+			"header":    view.Plain(d.Statement.Header),
+			"waits_for": s.Profile().Author(english, s.Party(), d.Next()),
 			"expired":   d.Expired(s.Time())})
 	}
-	list = slices.DeleteFunc(list, func(d officer.Draft) bool { return d.Expired(s.Time()) })
-	return s.show(view, func(w io.Writer) {
+	list = slices.DeleteFunc(list, func(d view.Draft) bool { return d.Expired(s.Time()) })
+	return s.show(result, func(w io.Writer) {
 		p := s.newPrinter(w)
 		for i := range list {
 			d := &list[i]
-			p.Line(p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since, s.Author(english, s.Party(), d.Next())))
-			writeSentence(p, s.Overtaken(ctx, p.Book, &d.Statement.Header))
+			p.Line(p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since, s.Profile().Author(english, s.Party(), d.Next())))
+			writeSentence(p, s.Reader().Overtaken(ctx, p.Book, &d.Statement.Header))
 		}
 		p.Line(p.Say("drafts", "count", strconv.Itoa(len(list))))
 		p.WriteNotice()

@@ -21,6 +21,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/render")
@@ -117,7 +119,7 @@ func TestEveryKindIsRendered(t *testing.T) {
 			h := a.Header(r.Kind, hotlinetest.Epoch, hotlinetest.Status(hotline.Exercise), hotlinetest.Reason(hotline.LateReasons[0]))
 			h.Verdict, h.Notify, h.Answers, h.Always, h.Disposition = hotline.Notifiable,
 				[]hotline.Party{"XB"}, []bool{true, false}, 1, hotline.Interim
-			s.WriteStatement(p, &hotline.Statement{Header: h}, body)
+			p.WriteStatement(s.Documents, &hotline.Statement{Header: h}, body)
 			p.WriteMeaning(&h, body, &desk.ShowView{Receipts: []hotline.Claims{{Party: "XB"}}})
 			if text := out.String(); raw.MatchString(strings.ReplaceAll(text, "[~]", "")) || !strings.Contains(text, p.Fixed("exercise")) {
 				t.Errorf("header of %s in %s:\n%s", r.Name, l, text)
@@ -281,7 +283,7 @@ func bodyLabels(typ reflect.Type, into map[string]bool) {
 // and a line is never cut inside one.
 func TestColumns(t *testing.T) {
 	for text, want := range map[string]int{"": 0, "FLASH": 5, "特提": 4, "е\u0301": 1, "\u2068XA\u2069": 2, "тревога": 7, "，": 2} {
-		if got := officer.Width(text); got != want {
+		if got := view.Width(text); got != want {
 			t.Errorf("%q takes %d columns, want %d", text, got, want)
 		}
 	}
@@ -290,11 +292,11 @@ func TestColumns(t *testing.T) {
 		n    int
 		want string
 	}{{"特提x", 3, "特"}, {"特提x", 4, "特提"}, {"abc", 3, "abc"}, {"abc", 0, ""}, {"приём", 3, "при"}} {
-		if got := officer.Cut(c.text, c.n); got != c.want {
+		if got := view.Cut(c.text, c.n); got != c.want {
 			t.Errorf("%q cut to %d is %q, want %q", c.text, c.n, got, c.want)
 		}
 	}
-	if got := officer.Pad("特", 4); got != "特  " {
+	if got := terminal.Pad("特", 4); got != "特  " {
 		t.Errorf("padded: %q", got)
 	}
 }

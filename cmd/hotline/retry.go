@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // newRetryCmd submits again each statement without a known outcome.
@@ -23,14 +23,14 @@ func newRetryCmd(a *app) *cobra.Command {
 }
 
 func (s *session) retry(ctx context.Context) error {
-	places, tried, failed := s.Retry(ctx)
-	err := s.show(officer.Plain(places), func(w io.Writer) {
+	places, tried, failed := s.Signer().Retry(ctx)
+	err := s.show(view.Plain(places), func(w io.Writer) {
 		for _, v := range places {
 			if v.Index == 0 {
 				fmt.Fprintf(w, "%s is a draft: hotline release lists the drafts that wait\n", v.ID)
 				continue
 			}
-			fmt.Fprintf(w, "%s is entry %d of the log, %s\n", v.ID, v.Index, officer.Clock(v.Time))
+			fmt.Fprintf(w, "%s is entry %d of the log, %s\n", v.ID, v.Index, view.Clock(v.Time))
 		}
 		fmt.Fprintf(w, "%d of %d are settled\n", len(places), tried)
 	})

@@ -20,6 +20,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 )
 
 // panel identifies what the full-screen watch currently shows.
@@ -134,7 +136,7 @@ func (s *screen) addLine(line string) {
 // addEvent adds a line for an event, with the local time. An acknowledgement's line names its
 // officer.
 func (s *screen) addEvent(ctx context.Context, e *desk.Event) {
-	p := officer.NewSheet(s.out, s.book())
+	p := terminal.NewSheet(s.out, s.book())
 	p.Zone = time.Local
 	shown := *e
 	if e.Type == desk.EventPage { // leaves room for the names of the woken officers
@@ -142,9 +144,9 @@ func (s *screen) addEvent(ctx context.Context, e *desk.Event) {
 	}
 	line := p.EventLine(&shown)
 	if e.Type == desk.EventAccepted && e.Kind == hotline.KindAcknowledgement {
-		if _, st, err := s.Find(ctx, e.ID.String()); err == nil && st.Header.Re != nil && len(st.Header.To) > 0 {
+		if _, st, err := s.Connection().Find(ctx, e.ID.String()); err == nil && st.Header.Re != nil && len(st.Header.To) > 0 {
 			line = p.Isolate(p.Hour(e.Time)) + "  " + p.Text("console.answered", "officer",
-				s.AuthorName(st), "id", st.Header.Re.Short(), "party", string(st.Header.To[0]))
+				s.Profile().AuthorName(st), "id", st.Header.Re.Short(), "party", string(st.Header.To[0]))
 		}
 	}
 	s.addLine(line)
@@ -179,7 +181,7 @@ func (s *screen) selectStatement(ctx context.Context, i int) {
 		return
 	}
 	c := &selection{duty: d}
-	c.view, c.st, c.body, c.why = s.Read(ctx, d.Subject.String())
+	c.view, c.st, c.body, c.why = s.Reader().Read(ctx, d.Subject.String())
 	s.chosen = c
 }
 
@@ -220,23 +222,23 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 		if s.chosen == nil || s.chosen.st == nil {
 			return
 		}
-		m, err := s.Acknowledge(s.chosen.view, s.chosen.st, new(hotline.Note))
+		m, err := s.Composer().Acknowledge(s.chosen.view, s.chosen.st, new(hotline.Note))
 		if err != nil {
 			s.lastResult = officer.Explain(err).Error()
 			return
 		}
 		s.showForSigning(ctx, m)
 	case "d":
-		if s.chosen == nil || s.chosen.st == nil || !s.Adoptable(s.chosen.st) {
+		if s.chosen == nil || s.chosen.st == nil || !s.Profile().Adoptable(s.chosen.st) {
 			return
 		}
-		m, err := s.Fill(ctx, officer.FormOf(hotline.KindDetection), s.chosen.st.ID.String(), officer.Answers{})
+		m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindDetection), s.chosen.st.ID.String(), officer.Answers{})
 		if err != nil {
 			s.lastResult = officer.Explain(err).Error()
 			return
 		}
 		h := m.Header()
-		if first := s.Reported(ctx, &h, m.Body); first != nil {
+		if first := s.Reader().Reported(ctx, &h, m.Body); first != nil {
 			s.lastResult, _, _ = officer.Explain(first).In(s.book())
 		}
 		s.showForSigning(ctx, m)
@@ -260,7 +262,7 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 // showForSigning shows a message for the officer's signature.
 func (s *screen) showForSigning(ctx context.Context, m *officer.Message) {
 	h := m.Header()
-	s.panel, s.pending, s.readers = panelSign, m, s.Readers(ctx, s.book(), &h)
+	s.panel, s.pending, s.readers = panelSign, m, s.Reader().Readers(ctx, s.book(), &h)
 }
 
 // handleSignKey handles a key on the signing panel: Enter signs and sends, any other key goes back.
@@ -278,7 +280,7 @@ func (s *screen) send(ctx context.Context) {
 		s.sendReview(ctx)
 		return
 	}
-	sent, err := s.Deliver(ctx, s.pending)
+	sent, err := s.Signer().Deliver(ctx, s.pending)
 	switch {
 	case err == nil && s.pending.Kind == hotline.KindDetection:
 		s.lastResult = s.book().Kind(s.pending.Kind) + " " + sent.Statement.ID.Short() + ": " +
@@ -357,17 +359,17 @@ func (s *screen) handlePagerKey(ctx context.Context, key string) {
 func (s *screen) detailLines(ctx context.Context) []string {
 	var out strings.Builder
 	p := s.newPrinter(&out)
-	list, err := s.History(ctx, s.chosen.view)
-	err = cmp.Or(err, s.MarkRetracted(ctx, append(pointers(list), &s.chosen.view.Item)...))
-	s.WriteEntry(p, s.chosen.view, s.chosen.st, s.chosen.body)
+	list, err := s.Reader().History(ctx, s.chosen.view)
+	err = cmp.Or(err, s.Reader().MarkRetracted(ctx, append(pointers(list), &s.chosen.view.Item)...))
+	p.WriteEntry(s.Documents, s.chosen.view, s.chosen.st, s.chosen.body)
 	p.Line()
 	for i := range list {
 		p.Line(p.ItemLine(&list[i]))
 	}
 	if err != nil {
-		p.Line(p.Text("console.story-missing"), officer.OneLine(err.Error()))
+		p.Line(p.Text("console.story-missing"), view.OneLine(err.Error()))
 	}
-	return officer.Wrap(strings.TrimRight(out.String(), "\n"), s.panelHeight())
+	return terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelHeight())
 }
 
 // helpKeys lists the texts of the help, in order.
@@ -376,14 +378,14 @@ var helpKeys = []codebook.Key{"acknowledge", "review", "open", "next", "adopt", 
 func (s *screen) helpLines() []string {
 	var lines []string
 	for _, k := range helpKeys {
-		lines = append(lines, officer.Wrap(s.book().Text("terminal.help-"+k, "commands",
+		lines = append(lines, terminal.Wrap(s.book().Text("terminal.help-"+k, "commands",
 			"hotline inbox, hotline assess, hotline send, hotline lock"), s.panelHeight())...)
 	}
 	return append(lines, s.book().Notice()...)
 }
 
 // newPrinter returns a printer that wraps lines at the screen's width.
-func (s *screen) newPrinter(to io.Writer) *officer.Sheet {
+func (s *screen) newPrinter(to io.Writer) *terminal.Sheet {
 	p := s.newPrinter(s.out)
 	p.Writer, p.Colour, p.Columns = to, false, s.panelHeight()
 	return p
@@ -428,11 +430,11 @@ func (s *screen) frame(width, height int) []string {
 	head := []string{p.Short(b.Isolate(s.Settings.Officer)+"  "+b.Isolate(p.Clock(s.groupTime())), 0)}
 	if s.lost != nil {
 		head = append(head, p.Paint(hotline.Actual,
-			p.Short(b.Say("line-lost", "why", officer.OneLine(s.lost.Error())), 0)))
+			p.Short(b.Say("line-lost", "why", view.OneLine(s.lost.Error())), 0)))
 	}
 	if s.drift != 0 {
-		head = append(head, officer.Wrap(b.Text("console.clock-wrong", "span",
-			officer.Span(time.Duration(max(s.drift, -s.drift))*time.Millisecond)), width)...)
+		head = append(head, terminal.Wrap(b.Text("console.clock-wrong", "span",
+			view.Span(time.Duration(max(s.drift, -s.drift))*time.Millisecond)), width)...)
 	}
 	if s.panel != panelAlarm && len(s.open) > 0 && (s.chosen == nil || s.chosen.duty.Subject != s.open[0].Subject) {
 		// it arrived while the officer was reading or signing another
@@ -442,7 +444,7 @@ func (s *screen) frame(width, height int) []string {
 				"party", string(d.Peer)), 0)))
 	}
 	if s.lastResult != "" {
-		head = append(head, officer.Wrap(s.lastResult, width)...)
+		head = append(head, terminal.Wrap(s.lastResult, width)...)
 	}
 	head = append(head, "")
 	room := height - len(head) - 2
@@ -452,7 +454,7 @@ func (s *screen) frame(width, height int) []string {
 	switch s.panel {
 	case panelSign:
 		lines, help = append(s.signingLines(width), ""), say("keys-sign")
-		lines = append(lines, officer.Wrap(strings.Join(s.readers, "\n"), width)...)
+		lines = append(lines, terminal.Wrap(strings.Join(s.readers, "\n"), width)...)
 	case panelUnlock:
 		lines, help = []string{b.Text("console.passphrase", "officer", s.Settings.Officer) + ": " +
 			strings.Repeat("*", utf8.RuneCount(s.pass))}, say("keys-sign")
@@ -462,12 +464,12 @@ func (s *screen) frame(width, height int) []string {
 			help = say("keys-reviewed")
 		}
 	case panelLeave:
-		lines, help = officer.Wrap(say("leave"), width), say("keys-leave")
+		lines, help = terminal.Wrap(say("leave"), width), say("keys-leave")
 	default:
 		if s.chosen != nil {
 			help = say("keys-alarm")
 		}
-		if s.chosen != nil && s.chosen.st != nil && s.Adoptable(s.chosen.st) {
+		if s.chosen != nil && s.chosen.st != nil && s.Profile().Adoptable(s.chosen.st) {
 			help = say("key-adopt") + "  " + help
 		}
 		if s.foldedRow() != nil {
@@ -485,22 +487,22 @@ func (s *screen) frame(width, height int) []string {
 func (s *screen) signingLines(width int) []string {
 	b := s.book()
 	if s.review != nil {
-		signs := s.Describe(s.newPrinter(io.Discard), s.review).Signs
-		return officer.Wrap(signs+"\n\n"+b.Fixed("acknowledgement"), width)
+		signs := s.Profile().Describe(*s.newPrinter(io.Discard).Formatter(), s.review).Signs
+		return terminal.Wrap(signs+"\n\n"+b.Fixed("acknowledgement"), width)
 	}
 	h := &s.chosen.st.Header
 	if s.pending.Kind == hotline.KindDetection {
-		lines := officer.Wrap(b.Text("write.sign-log", "officer", s.Settings.Officer, "kind",
+		lines := terminal.Wrap(b.Text("write.sign-log", "officer", s.Settings.Officer, "kind",
 			b.Kind(s.pending.Kind)), width)
-		return append(append(lines, ""), officer.Wrap(officer.NewSheet(nil, b).HitLine(s.pending.Hit), width)...)
+		return append(append(lines, ""), terminal.Wrap(terminal.NewSheet(nil, b).HitLine(s.pending.Hit), width)...)
 	}
-	lines := officer.Wrap(b.Text("console.sign-acknowledgement", "officer", s.Settings.Officer, "kind",
+	lines := terminal.Wrap(b.Text("console.sign-acknowledgement", "officer", s.Settings.Officer, "kind",
 		b.Kind(h.Kind), "id", s.chosen.st.ID.Short(), "party", string(h.From)), width)
-	return append(append(lines, ""), officer.Wrap(b.Fixed("acknowledgement"), width)...)
+	return append(append(lines, ""), terminal.Wrap(b.Fixed("acknowledgement"), width)...)
 }
 
 // alarmLines returns the chosen statement in full words, and below it the newest events.
-func (s *screen) alarmLines(p *officer.Sheet, width, room int) []string {
+func (s *screen) alarmLines(p *terminal.Sheet, width, room int) []string {
 	newest := make([]string, 0, newestLines)
 	for _, line := range s.newest {
 		newest = append(newest, p.Short(line, 0))
@@ -516,7 +518,7 @@ func (s *screen) alarmLines(p *officer.Sheet, width, room int) []string {
 		"  " + p.Isolate(d.Subject.Short()) + "  " + p.Isolate(fmt.Sprintf("%d/%d", s.dutyIndex(d.Subject)+1, len(s.open)))
 	lines := append([]string{p.Paint(d.Status, p.Short(title, 0))}, s.foldedLines(p)...)
 	lines = append(append(lines,
-		officer.Wrap(codebook.Sentence(p.Say("acknowledge-by", "time", p.Clock(d.Deadline)))+", "+s.timeLeft(d),
+		terminal.Wrap(codebook.Sentence(p.Say("acknowledge-by", "time", p.Clock(d.Deadline)))+", "+s.timeLeft(d),
 			width)...), "")
 	lines = append(lines, s.contentLines(p, width)...)
 	const events = 4
@@ -529,24 +531,24 @@ func (s *screen) alarmLines(p *officer.Sheet, width, room int) []string {
 
 // contentLines returns the content of the chosen statement: its kind, its coded facts as a
 // sentence, and the author's own words.
-func (s *screen) contentLines(p *officer.Sheet, width int) []string {
+func (s *screen) contentLines(p *terminal.Sheet, width int) []string {
 	c := s.chosen
 	if c.st == nil {
-		return officer.Wrap(officer.Explain(c.why).Error(), width)
+		return terminal.Wrap(officer.Explain(c.why).Error(), width)
 	}
 	lines := []string{strings.ToUpper(p.Kind(c.st.Header.Kind))}
-	if f := officer.FactsOf(c.body); f != nil {
-		lines = append(lines, officer.Wrap(p.Sentence(c.st.Header.From, f), width)...)
+	if f := view.FactsOf(c.body); f != nil {
+		lines = append(lines, terminal.Wrap(p.Sentence(c.st.Header.From, f), width)...)
 	}
-	if text := officer.TextOf(c.body); text != "" {
+	if text := view.TextOf(c.body); text != "" {
 		lines = append(lines, "")
-		for _, line := range officer.Wrap(text, width-2) {
+		for _, line := range terminal.Wrap(text, width-2) {
 			// indented, so that the sender's text cannot pass for this program's
 			lines = append(lines, "  "+p.Isolate(line))
 		}
 	}
 	if c.body == nil {
-		lines = append(lines, officer.Wrap(p.Say("hidden", "why", officer.OneLine(c.view.Unreadable)), width)...)
+		lines = append(lines, terminal.Wrap(p.Say("hidden", "why", view.OneLine(c.view.Unreadable)), width)...)
 	}
 	return lines
 }

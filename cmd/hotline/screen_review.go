@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
 )
 
 // openReview shows every waiting statement of the chosen statement's sender, grouped by content.
@@ -14,16 +15,16 @@ func (s *screen) openReview(ctx context.Context) {
 	if s.chosen == nil {
 		return
 	}
-	r, err := s.Review(ctx, s.chosen.duty.Peer, new(hotline.Note))
+	r, err := s.Composer().Review(ctx, s.chosen.duty.Peer, new(hotline.Note))
 	if err != nil {
 		s.lastResult = officer.Explain(err).Error()
 		return
 	}
 	var out strings.Builder
 	p := s.newPrinter(&out)
-	p.WriteReview(s.Describe(p, r))
+	p.WriteReview(s.Profile().Describe(*p.Formatter(), r))
 	s.panel, s.review, s.from = panelPages, r, 0
-	s.pages = officer.Wrap(strings.TrimRight(out.String(), "\n"), s.panelHeight())
+	s.pages = terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelHeight())
 }
 
 // pageSize returns the number of lines that the last frame had room for.
@@ -42,7 +43,7 @@ func (s *screen) atReviewEnd() bool {
 
 // sendReview acknowledges the statements of the review. A locked key needs the passphrase first.
 func (s *screen) sendReview(ctx context.Context) {
-	ids, err := s.AcknowledgeAll(ctx, s.review)
+	ids, err := s.Signer().AcknowledgeAll(ctx, s.review)
 	if err != nil && officer.Explain(err).Code == string(officer.CodeLocked) {
 		s.panel = panelUnlock
 		return
@@ -69,14 +70,14 @@ func (s *screen) foldedRow() *desk.DutyRow {
 
 // foldedLines describes a row that aggregates several statements: the selected one, or else the
 // first.
-func (s *screen) foldedLines(p *officer.Sheet) []string {
+func (s *screen) foldedLines(p *terminal.Sheet) []string {
 	if row := s.foldedRow(); row != nil {
-		return []string{p.Short(p.Folded(row), 0)}
+		return []string{p.Short(p.Formatter().Folded(row), 0)}
 	}
 	for _, row := range s.rows {
 		if d := &row.Duty; row.Count > 1 {
 			whose := p.Status(d.Status) + " " + p.Precedence(d.Precedence) + " " + p.Say("of", "party", string(d.Peer))
-			return []string{p.Short("+ "+whose+", "+p.Folded(&row), 0)}
+			return []string{p.Short("+ "+whose+", "+p.Formatter().Folded(&row), 0)}
 		}
 	}
 	return nil

@@ -14,6 +14,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 )
 
 // session combines an officer's session with the streams and flags of one command.
@@ -49,7 +51,7 @@ func (a *app) withSession(run func(ctx context.Context, s *session,
 
 // signAndSend signs and sends a message, and prints the outcome.
 func (s *session) signAndSend(ctx context.Context, m *officer.Message) error {
-	sent, err := s.Deliver(ctx, m)
+	sent, err := s.Signer().Deliver(ctx, m)
 	if err != nil {
 		return err
 	}
@@ -60,7 +62,7 @@ func (s *session) signAndSend(ctx context.Context, m *officer.Message) error {
 // confirm again.
 func (s *session) confirmRepeat(ctx context.Context, h *hotline.Header, body hotline.Body, hit *hotline.Hit,
 	asks bool) error {
-	first := s.Reported(ctx, h, body)
+	first := s.Reader().Reported(ctx, h, body)
 	if first == nil {
 		return nil
 	}
@@ -78,7 +80,7 @@ func (s *session) confirmRepeat(ctx context.Context, h *hotline.Header, body hot
 // material. At a terminal the officer must confirm.
 func (s *session) confirmLabel(ctx context.Context, h *hotline.Header, hit *hotline.Hit) error {
 	p := s.newPrinter(s.err)
-	wider := s.WiderLabel(ctx, p.Book, h, hit)
+	wider := s.Reader().WiderLabel(ctx, p.Book, h, hit)
 	if wider != "" && s.interactive() {
 		return s.confirm(ctx, p, h, hit)
 	}
@@ -86,18 +88,18 @@ func (s *session) confirmLabel(ctx context.Context, h *hotline.Header, hit *hotl
 	return nil
 }
 
-func (s *session) showSent(x *officer.Sent) error {
-	all := append([]*officer.Sent{x}, x.Further...)
+func (s *session) showSent(x *view.Sent) error {
+	all := append([]*view.Sent{x}, x.Further...)
 	var views []any
 	for _, part := range all {
-		view := sentFields(part)
-		views = append(views, view)
+		result := sentFields(part)
+		views = append(views, result)
 	}
-	view := any(views[0])
+	result := any(views[0])
 	if len(views) > 1 { // the addressees did not fit into one statement
-		view = map[string]any{"statements": views}
+		result = map[string]any{"statements": views}
 	}
-	return s.show(view, func(w io.Writer) {
+	return s.show(result, func(w io.Writer) {
 		p := s.newPrinter(w)
 		for _, part := range all {
 			p.WriteSent(part)
@@ -107,15 +109,15 @@ func (s *session) showSent(x *officer.Sent) error {
 
 // sentFields returns the JSON fields that say where a sent statement now is: its log entry, the
 // next signer of a draft, or the envelope files of a party without a log.
-func sentFields(x *officer.Sent) map[string]any {
+func sentFields(x *view.Sent) map[string]any {
 	if x.Place == nil {
 		return map[string]any{"draft": x.Statement.ID.String(), "waits_for": x.WaitsFor.Name}
 	}
-	view := officer.Plain(x.Place).(map[string]any)
+	result := view.Plain(x.Place).(map[string]any)
 	if x.Kept {
-		view["files"] = officer.Plain(x.Files)
+		result["files"] = view.Plain(x.Files)
 	}
-	return view
+	return result
 }
 
 // languageVariable names the environment variable with the reader's language. --lang overrides it.
@@ -142,8 +144,8 @@ func (a *app) checkLanguage() error {
 func languageList() string { return strings.Join(hotline.Strings(codebook.Languages), ", ") }
 
 // newPrinter returns a printer for w. It uses colour on a terminal, unless NO_COLOR is set.
-func (a *app) newPrinter(w io.Writer) *officer.Sheet {
-	p := officer.NewSheet(w, a.book())
+func (a *app) newPrinter(w io.Writer) *terminal.Sheet {
+	p := terminal.NewSheet(w, a.book())
 	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		p.Colour = os.Getenv("NO_COLOR") == ""
 		p.Columns, _, _ = term.GetSize(int(f.Fd())) // 0 if the size is unknown

@@ -14,6 +14,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/setup"
 )
 
@@ -136,7 +137,7 @@ func (p *prompter) wrap(text string) string {
 			fitting = append(fitting, line)
 			continue
 		}
-		for _, part := range officer.Wrap(words, columns-len(indent)-1) {
+		for _, part := range terminal.Wrap(words, columns-len(indent)-1) {
 			fitting = append(fitting, indent+part)
 		}
 	}

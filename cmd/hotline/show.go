@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
 
@@ -38,7 +39,7 @@ func newShowCmd(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&documents, "documents", "", "with --disclosed: directory of the convention and directories")
 	cmd.Flags().StringVar(&format, "format", "", "print an alert for another tool: stix or misp")
 	inLog := a.withSession(func(ctx context.Context, s *session, args []string) error {
-		v, st, err := s.Find(ctx, args[0])
+		v, st, err := s.Connection().Find(ctx, args[0])
 		if err != nil {
 			return err
 		}
@@ -72,7 +73,7 @@ func newShowCmd(a *app) *cobra.Command {
 // markRetracted flags the retracted statements among items. If the lookup fails, it prints a
 // warning and leaves the items unflagged.
 func (s *session) markRetracted(ctx context.Context, items ...*desk.InboxItem) {
-	if err := s.MarkRetracted(ctx, items...); err != nil {
+	if err := s.Reader().MarkRetracted(ctx, items...); err != nil {
 		fmt.Fprintf(s.err, "hotline: a retraction may not be shown: %s\n", officer.Explain(err).Text)
 	}
 }
@@ -86,30 +87,30 @@ func pointers(items []desk.InboxItem) (list []*desk.InboxItem) {
 }
 
 func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement) error {
-	body, err := officer.OpenBody(st, v.Body, v.Blind)
+	body, err := view.OpenBody(st, v.Body, v.Blind)
 	if err != nil {
 		return err
 	}
-	view := map[string]any{"item": officer.Plain(v.Item), "header": officer.Plain(st.Header),
-		"signatures": s.Proof(st), "scope": officer.Plain(v.Scope), "marks": uint64(v.Marks),
-		"tender": officer.Plain(v.Tender), "receipts": officer.Plain(v.Receipts), "body": officer.PlainBody(body),
-		"unreadable": v.Unreadable, "raw": officer.Plain(st.Raw),
-		"case": officer.Plain(v.Case), "late": officer.Plain(v.Late)}
+	result := map[string]any{"item": view.Plain(v.Item), "header": view.Plain(st.Header),
+		"signatures": s.Profile().Proof(st), "scope": view.Plain(v.Scope), "marks": uint64(v.Marks),
+		"tender": view.Plain(v.Tender), "receipts": view.Plain(v.Receipts), "body": view.PlainBody(body),
+		"unreadable": v.Unreadable, "raw": view.Plain(st.Raw),
+		"case": view.Plain(v.Case), "late": view.Plain(v.Late)}
 	if len(v.Handed) > 0 {
-		view["handed"] = officer.Plain(v.Handed)
+		result["handed"] = view.Plain(v.Handed)
 	}
 	if v.Brought != "" {
-		view["brought"] = v.Brought
+		result["brought"] = v.Brought
 	}
 	if len(v.PassedOn) > 0 {
-		view["passed_on"] = officer.Plain(v.PassedOn)
+		result["passed_on"] = view.Plain(v.PassedOn)
 	}
 	if in := st.Carried(); in != nil {
-		header := officer.Plain(in.Header).(map[string]any)
+		header := view.Plain(in.Header).(map[string]any)
 		delete(header, "disposition") // an assessment has no disposition
-		view["carries"] = map[string]any{"id": in.ID.String(), "header": header, "signatures": s.Proof(in)}
+		result["carries"] = map[string]any{"id": in.ID.String(), "header": header, "signatures": s.Profile().Proof(in)}
 	}
-	return s.show(view, func(w io.Writer) { s.WriteEntry(s.newPrinter(w), v, st, body) })
+	return s.show(result, func(w io.Writer) { s.newPrinter(w).WriteEntry(s.Documents, v, st, body) })
 }
 
 // disclose writes a file with which a third person can verify this statement's body.
@@ -117,9 +118,9 @@ func (s *session) disclose(v *desk.ShowView, st *hotline.Statement, path string)
 	if len(v.Blind) != 32 {
 		return officer.Refuse(hotline.CodeUnreadable,
 			"ask an officer whose role reads bodies: hotline documents lists the roles",
-			"there is no sealed body to disclose: %s", officer.OneLine(v.Unreadable))
+			"there is no sealed body to disclose: %s", view.OneLine(v.Unreadable))
 	}
-	if _, err := officer.OpenBody(st, v.Body, v.Blind); err != nil {
+	if _, err := view.OpenBody(st, v.Body, v.Blind); err != nil {
 		return err
 	}
 	sealed := st.SealedPart()
@@ -148,16 +149,16 @@ func (a *app) checkDisclosure(path, documents string) error {
 		if s.Documents, err = ceremony.LoadDocuments(documents, st.Header.Convention); err != nil {
 			return err
 		}
-		if err := s.Verify(st); err != nil {
+		if err := s.Profile().Verify(st); err != nil {
 			return err
 		}
-		proof = officer.Verified
+		proof = view.Verified
 	}
-	view := map[string]any{"header": officer.Plain(st.Header), "id": st.ID.String(),
-		"body": officer.PlainBody(body), "signatures": proof, "commitment": "verified"}
-	return a.show(view, func(w io.Writer) {
+	result := map[string]any{"header": view.Plain(st.Header), "id": st.ID.String(),
+		"body": view.PlainBody(body), "signatures": proof, "commitment": "verified"}
+	return a.show(result, func(w io.Writer) {
 		p := a.newPrinter(w)
-		s.WriteStatement(p, st, body)
+		p.WriteStatement(s.Documents, st, body)
 		p.Field("commitment", p.Say("committed"))
 		if documents == "" {
 			p.Field("signatures", p.Say("unchecked", "documents", "--documents"))

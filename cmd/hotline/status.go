@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // newStatusCmd shows the state of the group, its lines and its duties.
@@ -16,7 +16,7 @@ func newStatusCmd(a *app) *cobra.Command {
 		Short: "Show the node that answers, its group, the lines to other parties, and the open duties",
 		Args:  cobra.NoArgs,
 		RunE: a.withSession(func(ctx context.Context, s *session, _ []string) error {
-			v, err := s.Overview(ctx)
+			v, err := s.Reader().Overview(ctx)
 			if err != nil {
 				return err
 			}
@@ -29,7 +29,7 @@ func newStatusCmd(a *app) *cobra.Command {
 			}
 			v.Findings, v.Programs = report.Findings, report.Programs
 			v.Suite = s.Convention().Suite
-			return s.show(officer.Plain(v), func(w io.Writer) { s.newPrinter(w).WriteStatus(v) })
+			return s.show(view.Plain(v), func(w io.Writer) { s.newPrinter(w).WriteStatus(v) })
 		}),
 	}
 }

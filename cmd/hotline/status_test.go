@@ -15,6 +15,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/page"
 )
 
@@ -22,29 +24,29 @@ var everyStatus = []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Tes
 
 // renderings are all places in which this program shows a status to a person, each on a sheet of
 // its own.
-func renderings(t *testing.T, s *session, a *hotlinetest.Party, status hotline.Status) map[string]func(*officer.Sheet) {
+func renderings(t *testing.T, s *session, a *hotlinetest.Party, status hotline.Status) map[string]func(*terminal.Sheet) {
 	t.Helper()
 	h := a.Header(hotline.KindText, hotlinetest.Epoch, hotlinetest.To("XB"), hotlinetest.Status(status))
 	st := a.By(h, &hotline.Note{Text: "words"}, "O1")
 	d := desk.DutyView{Class: hotline.DutyAcknowledge, Subject: st.ID, Peer: "XA", Precedence: hotline.Flash,
 		Status: status, Deadline: hotlinetest.Epoch + 1000}
-	return map[string]func(*officer.Sheet){
-		"show": func(p *officer.Sheet) { s.WriteStatement(p, st, &hotline.Note{Text: "words"}) },
-		"inbox": func(p *officer.Sheet) {
+	return map[string]func(*terminal.Sheet){
+		"show": func(p *terminal.Sheet) { p.WriteStatement(s.Documents, st, &hotline.Note{Text: "words"}) },
+		"inbox": func(p *terminal.Sheet) {
 			p.Line(p.ItemLine(&desk.InboxItem{ID: st.ID, Kind: hotline.KindText, From: "XA",
 				Precedence: hotline.Flash, Status: status, Direction: desk.Received}))
 		},
-		"status": func(p *officer.Sheet) { p.Line(p.DutyLine(&d, hotlinetest.Epoch)) },
-		"watch": func(p *officer.Sheet) {
+		"status": func(p *terminal.Sheet) { p.Line(p.DutyLine(&d, hotlinetest.Epoch)) },
+		"watch": func(p *terminal.Sheet) {
 			p.Line(p.EventLine(&desk.Event{Type: desk.EventPage, ID: st.ID, Status: status, Duty: hotline.DutyAcknowledge}))
 		},
-		"countdown": func(p *officer.Sheet) {
+		"countdown": func(p *terminal.Sheet) {
 			w := &watch{session: s, open: []desk.DutyView{d}}
 			p.Line(p.Paint(status, w.countdown()))
 		},
-		"drafts": func(p *officer.Sheet) { p.Line(p.DraftLine(&h, st.ID, 0, "XA-R1")) },
-		"submitted": func(p *officer.Sheet) {
-			p.WriteSent(&officer.Sent{Statement: st, Place: &desk.SubmitView{ID: st.ID, Index: 7, Time: hotlinetest.Epoch}})
+		"drafts": func(p *terminal.Sheet) { p.Line(p.DraftLine(&h, st.ID, 0, "XA-R1")) },
+		"submitted": func(p *terminal.Sheet) {
+			p.WriteSent(&view.Sent{Statement: st, Place: &desk.SubmitView{ID: st.ID, Index: 7, Time: hotlinetest.Epoch}})
 		},
 	}
 }
@@ -121,8 +123,8 @@ func TestExercisesSaySo(t *testing.T) {
 	for _, l := range codebook.Languages {
 		a := &app{out: io.Discard, now: time.Now, lang: string(l)}
 		for _, colour := range []bool{false, true} {
-			for name, render := range map[string]func(*officer.Sheet){"check": func(p *officer.Sheet) { a.writeScript(p, script) },
-				"evaluate": func(p *officer.Sheet) { writeEvaluation(p, v) }} {
+			for name, render := range map[string]func(*terminal.Sheet){"check": func(p *terminal.Sheet) { a.writeScript(p, script) },
+				"evaluate": func(p *terminal.Sheet) { writeEvaluation(p, v) }} {
 				var out strings.Builder
 				p := a.newPrinter(&out)
 				p.Colour = colour
@@ -157,7 +159,7 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 						t.Errorf("%s, %d columns, panel %d: %d lines", l, width, w.panel, len(frame))
 					}
 					for _, line := range frame {
-						if n := officer.Width(line); n > width {
+						if n := view.Width(line); n > width {
 							t.Errorf("%s: %d columns of %d: %q", l, n, width, line)
 						}
 					}
@@ -165,7 +167,7 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 				w.panel = panelAlarm
 				text := strings.Join(w.frame(width, 24), "\n")
 				for _, part := range []string{codebook.MarkOf(d.Status).Sign, s.book().Status(d.Status),
-					officer.Span(time.Duration(max(left, -left)) * time.Millisecond), "XA"} {
+					view.Span(time.Duration(max(left, -left)) * time.Millisecond), "XA"} {
 					if !strings.Contains(text, part) {
 						t.Errorf("%s, %d columns: no %q in %q", l, width, part, text)
 					}
@@ -215,7 +217,7 @@ func TestTextOfOthersBeginsNoLine(t *testing.T) {
 				p.WriteBody(&hotline.Inquiry{Indicators: []string{said}})
 				p.WriteBody(&hotline.Note{Language: "en", Text: said + "\n" + said})
 				for line := range strings.Lines(out.String()) {
-					if n := officer.Width(strings.TrimRight(line, "\n")); n >= terminal ||
+					if n := view.Width(strings.TrimRight(line, "\n")); n >= terminal ||
 						!strings.HasPrefix(line, "  ") || strings.Contains(line, "\t") {
 						t.Fatalf("%s, %d of %d columns: %q", l, n, terminal, line)
 					}

@@ -43,7 +43,7 @@ func newTerminalSession(t *testing.T, program string, o *testnet.Officer) *termi
 		t.Fatal(err)
 	}
 	s := &terminalSession{t: t, program: program, home: o.Home, shown: make(chan string, 1024)}
-	s.typist, s.tty = terminal(t)
+	s.typist, s.tty = openTerminal(t)
 	if err := unix.IoctlSetWinsize(int(s.tty.Fd()), unix.TIOCSWINSZ, &unix.Winsize{Row: 24, Col: 80}); err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // newTriageCmd shows the sensor hits that wait for an operator.
@@ -20,20 +20,20 @@ func newTriageCmd(a *app) *cobra.Command {
 		Short: "List the sensor hits that wait for an operator",
 		Args:  cobra.NoArgs,
 		RunE: a.withSession(func(ctx context.Context, s *session, _ []string) error {
-			hits, lost, err := s.Hits(ctx)
+			hits, lost, err := s.Reader().Hits(ctx)
 			if err != nil {
 				return err
 			}
-			asked, drafts := s.Asked(ctx, hits), map[string]string{}
+			asked, drafts := s.Reader().Asked(ctx, hits), map[string]string{}
 			for key, d := range asked {
 				drafts[key] = d.Statement.ID.String()
 			}
-			return s.show(map[string]any{"hits": officer.Plain(hits), "lost": lost, "asked": drafts},
+			return s.show(map[string]any{"hits": view.Plain(hits), "lost": lost, "asked": drafts},
 				func(w io.Writer) {
 					p := s.newPrinter(w)
 					for i := range hits {
-						p.Line(p.Isolate(hits[i].Key[:12]), p.Isolate(officer.Clock(hotline.Time(hits[i].Last))),
-							s.TriageLine(p, &hits[i], asked[hits[i].Key]))
+						p.Line(p.Isolate(hits[i].Key[:12]), p.Isolate(view.Clock(hotline.Time(hits[i].Last))),
+							p.Formatter().TriageLine(s.Documents, &hits[i], asked[hits[i].Key]))
 					}
 					p.Line(p.Say("hits", "count", strconv.Itoa(len(hits)), "lost", strconv.FormatUint(lost, 10)))
 					p.WriteNotice()
@@ -45,7 +45,7 @@ func newTriageCmd(a *app) *cobra.Command {
 		Short: "Take a hit out of the queue without adopting it",
 		Args:  cobra.ExactArgs(1),
 		RunE: a.withSession(func(ctx context.Context, s *session, args []string) error {
-			h, err := s.Hit(ctx, args[0])
+			h, err := s.Reader().Hit(ctx, args[0])
 			if err != nil {
 				return err
 			}

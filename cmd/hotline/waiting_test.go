@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
 )
 
 // queue is a node with three texts that wait for an acknowledgement: an overdue one, a new FLASH,
@@ -69,7 +70,7 @@ func TestWatchNamesWhatIsMostUrgent(t *testing.T) {
 func TestInboxBeginsWithWhatIsMostUrgent(t *testing.T) {
 	s, overdue, flash, exercise := queue(t)
 	page := []desk.InboxItem{{ID: hotline.ID{9}}, {ID: exercise.ID}, {ID: hotline.ID{8}}}
-	got, err := s.UrgentFirst(t.Context(), page, 10)
+	got, err := s.Reader().UrgentFirst(t.Context(), page, 10)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +88,7 @@ func TestInboxBeginsWithWhatIsMostUrgent(t *testing.T) {
 // before the signature.
 func TestAckWithoutIDAsksAboutTheMostUrgent(t *testing.T) {
 	s, _, flash, _ := queue(t)
-	open, err := s.Waiting(t.Context())
+	open, err := s.Reader().Waiting(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,7 +153,7 @@ func TestVerbThatDidNothingFails(t *testing.T) {
 // output has UTC alone, as programs read it.
 func TestShownTimesAreLocalToo(t *testing.T) {
 	s, _, flash, _ := queue(t)
-	v, st, err := s.Find(t.Context(), flash.ID.String())
+	v, st, err := s.Connection().Find(t.Context(), flash.ID.String())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -160,9 +161,9 @@ func TestShownTimesAreLocalToo(t *testing.T) {
 	utc := regexp.MustCompile(`\d\d:\d\d:\d\dZ`)
 	for _, zone := range []*time.Location{nil, time.FixedZone("DESK", 3600)} {
 		var out strings.Builder
-		p := officer.NewSheet(&out, s.book())
+		p := terminal.NewSheet(&out, s.book())
 		p.Zone = zone
-		s.WriteEntry(p, v, st, nil)
+		p.WriteEntry(s.Documents, v, st, nil)
 		times, local := len(utc.FindAllString(out.String(), -1)), strings.Count(out.String(), " DESK)")
 		if want := map[bool]int{true: times}[zone != nil]; times < 3 || local != want {
 			t.Errorf("%d times, %d of them local too, want %d:\n%s", times, local, want, out.String())

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // ringEvery is how often the bell rings while a statement awaits acknowledgement.
@@ -72,7 +72,7 @@ func (w *watch) run(ctx context.Context) error {
 	defer wg.Wait()
 	defer cancel()
 	wg.Go(func() {
-		w.Watch(ctx, func(e *desk.Event) { sendCtx(ctx, events, e) }, func(err error) { sendCtx(ctx, broken, err) })
+		w.Connection().Watch(ctx, func(e *desk.Event) { sendCtx(ctx, events, e) }, func(err error) { sendCtx(ctx, broken, err) })
 	})
 	var keys <-chan string
 	if w.screen != nil {
@@ -125,7 +125,7 @@ func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 	w.lost = nil
 	folded := w.inFlood(e)
 	if w.json {
-		if err := json.NewEncoder(w.out).Encode(officer.Plain(e)); err != nil { // one event a line
+		if err := json.NewEncoder(w.out).Encode(view.Plain(e)); err != nil { // one event a line
 			w.printLine("%v", err)
 		}
 	} else if w.screen == nil {
@@ -172,13 +172,13 @@ func isRoutine(e *desk.Event) bool {
 
 // refresh refreshes the list of statements that await acknowledgement.
 func (w *watch) refresh(ctx context.Context) {
-	v, err := w.Overview(ctx)
+	v, err := w.Reader().Overview(ctx)
 	if err != nil {
 		w.printError("no-status", err)
 		return
 	}
-	w.rows, w.count = officer.WaitingRows(v)
-	w.open, w.drift, w.stale = nil, w.Drift(v), false
+	w.rows, w.count = view.WaitingRows(v)
+	w.open, w.drift, w.stale = nil, w.Profile().Drift(v), false
 	for _, row := range w.rows {
 		w.open = append(w.open, row.Duty)
 	}
@@ -193,10 +193,10 @@ func (w *watch) printFacts(ctx context.Context, e *desk.Event) {
 	if w.json || w.screen != nil || e.Type != desk.EventReceived || !e.Kind.Rules().OpensAck {
 		return
 	}
-	_, st, body, err := w.Read(ctx, e.ID.String())
-	if err == nil && officer.FactsOf(body) != nil {
+	_, st, body, err := w.Reader().Read(ctx, e.ID.String())
+	if err == nil && view.FactsOf(body) != nil {
 		// errors are left to hotline show, which explains them
-		w.printLine("    %s", w.FactsLine(w.newPrinter(w.out), st, body))
+		w.printLine("    %s", w.newPrinter(w.out).Formatter().FactsLine(w.Documents, st, body))
 	}
 }
 
@@ -220,7 +220,7 @@ func (w *watch) countdown() string {
 	if d.Seat != 0 {
 		seat = b.Word(codebook.Seats, d.Seat.String()) + ": "
 	}
-	return b.Isolate(officer.Clock(w.groupTime())) + "  " + w.statusLabel() + "  " + seat +
+	return b.Isolate(view.Clock(w.groupTime())) + "  " + w.statusLabel() + "  " + seat +
 		b.Say("countdown", "count", strconv.FormatUint(w.count, 10), "precedence", b.Precedence(d.Precedence),
 			"id", d.Subject.Short(), "party", string(d.Peer), "when", w.timeLeft(d), "command",
 			"hotline ack "+d.Subject.Short())
@@ -241,9 +241,9 @@ func (w *watch) statusLabel() string {
 func (w *watch) timeLeft(d *desk.DutyView) string {
 	left := time.Duration(d.Deadline-w.groupTime()) * time.Millisecond
 	if left < 0 {
-		return w.book().Say("overdue-by", "span", officer.Span(-left))
+		return w.book().Say("overdue-by", "span", view.Span(-left))
 	}
-	return w.book().Say("in", "span", officer.Span(left))
+	return w.book().Say("in", "span", view.Span(left))
 }
 
 func (w *watch) bell() {
@@ -269,5 +269,5 @@ func (w *watch) printLine(format string, args ...any) {
 // printError prints an error of the watch itself, using the codebook sentence called name.
 func (w *watch) printError(name string, err error) {
 	b := w.book()
-	w.printLine("%s  %s", b.Isolate(w.newPrinter(w.out).Hour(w.Time())), b.Say(name, "why", officer.OneLine(err.Error())))
+	w.printLine("%s  %s", b.Isolate(w.newPrinter(w.out).Hour(w.Time())), b.Say(name, "why", view.OneLine(err.Error())))
 }

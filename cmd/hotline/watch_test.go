@@ -89,7 +89,7 @@ func TestWatchNeedsAGroup(t *testing.T) {
 		return err
 	}))
 	ctx, end := context.WithCancel(t.Context())
-	s.Watch(ctx, func(*desk.Event) {
+	s.Connection().Watch(ctx, func(*desk.Event) {
 		if !led.Load() {
 			t.Error("an event of a node without a leader")
 		}

@@ -20,11 +20,11 @@ func newWithdrawCmd(a *app) *cobra.Command {
 	}
 	cmd.ValidArgsFunction = a.completeID(a.draftIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
-		drafts, err := s.Drafts(ctx)
+		drafts, err := s.Reader().Drafts(ctx)
 		if err != nil {
 			return err
 		}
-		id, err := s.Withdraw(ctx, args[0])
+		id, err := s.Signer().Withdraw(ctx, args[0])
 		if err != nil {
 			return err
 		}
@@ -33,7 +33,7 @@ func newWithdrawCmd(a *app) *cobra.Command {
 			overtaken := ""
 			for i := range drafts {
 				if st := drafts[i].Statement; st.ID == id {
-					overtaken = s.Overtaken(ctx, p.Book, &st.Header)
+					overtaken = s.Reader().Overtaken(ctx, p.Book, &st.Header)
 				}
 			}
 			if overtaken == "" {

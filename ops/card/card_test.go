@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // a4Lines is the number of lines of 12 points on an A4 page with margins of 15 mm.
@@ -50,8 +50,8 @@ func TestCardsFitOnePage(t *testing.T) {
 			t.Errorf("%s: %d lines, a page has %d", c.Title, len(c.Lines), a4Lines)
 		}
 		for _, line := range c.Lines {
-			if officer.Width(line) > cardWidth {
-				t.Errorf("%s: %d columns: %s", c.Title, officer.Width(line), line)
+			if view.Width(line) > cardWidth {
+				t.Errorf("%s: %d columns: %s", c.Title, view.Width(line), line)
 			}
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
 
@@ -83,7 +84,7 @@ func ParseContacts(text []byte) ([]Contact, error) {
 		}
 		for _, field := range []string{c.Office, c.Number, c.Hours + spoken(c.Languages)} {
 			// hours and languages share a line
-			if len([]rune(field)) > maxCardField || field != officer.OneLine(field) {
+			if len([]rune(field)) > maxCardField || field != view.OneLine(field) {
 				return nil, fmt.Errorf("contact %d: %q is over %d characters, or holds one that cannot be printed",
 					i+1, field, maxCardField)
 			}
@@ -168,8 +169,8 @@ func OwnPoints(home string, p hotline.Party) (list []hotline.ContactPoint, err e
 func Keep(home string, found map[hotline.Party]*hotline.Contacts) (list []Contact, err error) {
 	for _, p := range slices.Sorted(maps.Keys(found)) {
 		for _, x := range found[p].Points {
-			c := Contact{Party: string(p), Office: officer.OneLine(x.Office), Number: officer.OneLine(x.Number),
-				Hours: officer.OneLine(x.Hours), Languages: x.Languages, Seat: x.Seat}
+			c := Contact{Party: string(p), Office: view.OneLine(x.Office), Number: view.OneLine(x.Number),
+				Hours: view.OneLine(x.Hours), Languages: x.Languages, Seat: x.Seat}
 			for len(c.Languages) > 0 && len([]rune(c.Hours+spoken(c.Languages))) > maxCardField {
 				c.Languages = c.Languages[:len(c.Languages)-1]
 			}

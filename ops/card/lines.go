@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 func (d *Deck) head(title string) []string {
 	return []string{title, strings.Repeat("=", len(title)),
-		fmt.Sprintf("Printed %s, directory %d of %s, convention version %d.", officer.Clock(d.Now),
+		fmt.Sprintf("Printed %s, directory %d of %s, convention version %d.", view.Clock(d.Now),
 			d.Docs.Directory(d.Self).Number, d.Self,
 			d.convention().Version), ""}
 }
@@ -185,7 +185,7 @@ func (d *Deck) voices(p hotline.Party, word func(hotline.Seats) string) (list []
 func (d *Deck) offices(p hotline.Party) []string {
 	directory := d.Docs.Directory(p)
 	list := []string{fmt.Sprintf("   Who may speak for %s, by its directory %d (contacts confirmed %s):",
-		p, directory.Number, officer.Clock(directory.Confirmed))}
+		p, directory.Number, view.Clock(directory.Confirmed))}
 	for _, v := range d.voices(p, hotline.Seats.String) {
 		if v.more > 0 {
 			v.names = append(v.names, fmt.Sprintf("and %d more", v.more))
@@ -198,8 +198,8 @@ func (d *Deck) offices(p hotline.Party) []string {
 // fold breaks a line at blanks to the width of a card. The further lines begin with in.
 func fold(line, in string) []string {
 	var list []string
-	for officer.Width(line) > cardWidth {
-		at := strings.LastIndexByte(officer.Cut(line, cardWidth), ' ')
+	for view.Width(line) > cardWidth {
+		at := strings.LastIndexByte(view.Cut(line, cardWidth), ' ')
 		if at <= len(in) {
 			break // no blank where it could be broken
 		}

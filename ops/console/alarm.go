@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // alarm is the most urgent statement that waits for an acknowledgement.
@@ -40,9 +40,9 @@ func (c *Console) urgent(b *codebook.Book) *alarm {
 		if p.Status == nil || p.Urgent == nil {
 			continue
 		}
-		rows, n := officer.WaitingRows(p.Status)
+		rows, n := view.WaitingRows(p.Status)
 		count += n
-		if first == nil || cmp.Or(cmp.Compare(i.OthersOwe(&p.Urgent.Duty), of.OthersOwe(&first.Duty)),
+		if first == nil || cmp.Or(cmp.Compare(i.Profile().OthersOwe(&p.Urgent.Duty), of.Profile().OthersOwe(&first.Duty)),
 			compareRows(&rows[0], &row)) < 0 {
 			first, of, row = p.Urgent, i, rows[0]
 		}
@@ -53,9 +53,9 @@ func (c *Console) urgent(b *codebook.Book) *alarm {
 	a := &alarm{Instrument: of.Name, Duty: first.Duty, Row: row, More: int(count - row.Count),
 		Mine: of.mayAcknowledge(first.Duty.Seat)}
 	if first.Statement != nil {
-		a.Letter = letterOf(b, first.ID, &first.Header, first.Body, func(p *officer.Sheet) {
-			of.WriteEntry(p, first.Show, first.Statement, first.Body)
-		})
+		a.Letter = letterOf(first.ID, &first.Header, first.Body,
+			newFields(b).AddEntry(of.Documents, first.Show, first.Statement, first.Body).
+				AddMeaning(&first.Header, first.Body, first.Show))
 		a.Letter.Retracted = of.retracted(first.Statement.InCase(), first.Header.From, first.ID)
 	}
 	return a
@@ -70,24 +70,24 @@ func compareRows(a, b *desk.DutyRow) int {
 }
 
 // alarmView shows the most urgent statement that waits, or else the board.
-func alarmView(r *request) (*view, error) {
+func alarmView(r *request) (*response, error) {
 	if r.console.urgent(r.Book) == nil {
 		return goTo("/board"), nil
 	}
-	return &view{Name: "alarm", Title: r.say("alarm")}, nil
+	return &response{Name: "alarm", Title: r.say("alarm")}, nil
 }
 
 // acknowledgeView prepares the acknowledgement of a statement.
-func acknowledgeView(r *request) (*view, error) {
+func acknowledgeView(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
 		return nil, err
 	}
-	v, st, _, err := i.Read(r.Context(), r.PathValue("id"))
+	v, st, _, err := i.Reader().Read(r.Context(), r.PathValue("id"))
 	if st == nil { // a person can have a statement without its body
 		return nil, err
 	}
-	m, err := i.Acknowledge(v, st, new(hotline.Note))
+	m, err := i.Composer().Acknowledge(v, st, new(hotline.Note))
 	if err != nil {
 		return nil, err
 	}

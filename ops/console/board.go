@@ -3,13 +3,13 @@ package console
 import (
 	"cmp"
 	"context"
-	"io"
 	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // maxTitles bounds the statements that the board reads for titles.
@@ -83,12 +83,12 @@ func (g *group) Post(p hotline.Party) string {
 
 // WaitsSince returns the time since which the oldest statement to a party waits; 0: none does.
 func (g *group) WaitsSince(p hotline.Party) hotline.Time {
-	_, oldest := officer.Waiting(g.StatusView, p)
+	_, oldest := view.Waiting(g.StatusView, p)
 	return oldest
 }
 
 // boardView shows all that is owed, the most urgent first.
-func boardView(r *request) (*view, error) {
+func boardView(r *request) (*response, error) {
 	b := new(board)
 	for _, i := range r.console.instruments() {
 		if p := i.now(); p.Status != nil {
@@ -104,17 +104,17 @@ func boardView(r *request) (*view, error) {
 		slices.SortStableFunc(b.Ours, urgent)
 		slices.SortStableFunc(b.Theirs, urgent)
 	}
-	return &view{Name: "board", Title: r.say("board"), Data: b}, nil
+	return &response{Name: "board", Title: r.say("board"), Data: b}, nil
 }
 
 // add puts the state of an instrument on the board. Without a node that answers, the newest picture
 // alone is shown.
 func (b *board) add(r *request, i *instrument, p *picture) {
-	g := group{Instrument: i.Name, StatusView: p.Status, Share: i.HasPicture(), documents: i.Documents}
+	g := group{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(), documents: i.Documents}
 	answers := p.Lost == nil
 	for n, row := range p.Status.Rows.Rows {
-		d := openDuty{Instrument: i.Name, DutyView: row.Duty, Row: row, others: i.OthersOwe(&row.Duty)}
-		if side := officer.SideOf(d.Class); side == officer.Line {
+		d := openDuty{Instrument: i.Name, DutyView: row.Duty, Row: row, others: i.Profile().OthersOwe(&row.Duty)}
+		if side := view.SideOf(d.Class); side == view.Line {
 			if d.Overdue {
 				g.Line = append(g.Line, d)
 			}
@@ -126,7 +126,7 @@ func (b *board) add(r *request, i *instrument, p *picture) {
 		if d.Act != "" && d.Class == hotline.DutyAcknowledge && row.Count > 1 {
 			d.Act = "/review/" + i.Name + "/" + string(d.Peer)
 		}
-		if officer.SideOf(d.Class) == officer.Ours {
+		if view.SideOf(d.Class) == view.Ours {
 			b.Ours = append(b.Ours, d)
 		} else {
 			b.Theirs = append(b.Theirs, d)
@@ -134,8 +134,8 @@ func (b *board) add(r *request, i *instrument, p *picture) {
 	}
 	if answers {
 		b.waiting(r, i, p.Status)
-		if l, err := i.Ladder(r.Context()); err == nil {
-			g.Calls = i.OnCall(l, hotline.Flash)
+		if l, err := i.Connection().Ladder(r.Context()); err == nil {
+			g.Calls = i.Profile().OnCall(l, hotline.Flash)
 		}
 	}
 	b.Groups = append(b.Groups, g)
@@ -144,7 +144,7 @@ func (b *board) add(r *request, i *instrument, p *picture) {
 // title reads the subject of a duty.
 func (d *openDuty) title(r *request, i *instrument) {
 	if o := i.opened(r.Context(), d.Subject); o != nil {
-		d.Kind, d.Words = o.Header.Kind, officer.NewSheet(io.Discard, r.Book).FirstWords(o.Body)
+		d.Kind, d.Words = o.Header.Kind, r.format().FirstWords(o.Body)
 		d.Retracted = i.retracted(d.Case, o.Header.From, d.Subject)
 	}
 }
@@ -157,7 +157,7 @@ func actOn(i *instrument, d *desk.DutyView) string {
 		}
 		return "/acknowledge/" + i.Name + "/" + d.Subject.String()
 	}
-	if f := officer.FormFor(d.Class); f != nil && i.MaySign(f) {
+	if f := officer.FormFor(d.Class); f != nil && i.Profile().MaySign(f) {
 		return "/write/" + i.Name + "/" + f.Kind.String() + "?about=" + d.Subject.String()
 	}
 	return ""
@@ -178,20 +178,20 @@ func (b *board) waiting(r *request, i *instrument, v *desk.StatusView) {
 		drafts, unread := i.waitingDrafts(r)
 		b.Drafts, b.Unread = append(b.Drafts, drafts...), append(b.Unread, unread...)
 	}
-	if v.Triage == 0 || !i.MayTriage() {
+	if v.Triage == 0 || !i.Profile().MayTriage() {
 		b.MoreHits += v.Triage
 		return
 	}
-	hits, _, err := i.Hits(r.Context())
+	hits, _, err := i.Reader().Hits(r.Context())
 	if err != nil {
 		b.MoreHits += v.Triage
 		return
 	}
-	asked := i.Asked(r.Context(), hits)
-	p := officer.NewSheet(io.Discard, r.Book)
+	asked := i.Reader().Asked(r.Context(), hits)
+	p := r.format()
 	for n := range hits[:min(len(hits), maxHits)] {
-		h := waitingHit{i.Name, hits[n].Key, i.TriageLine(p, &hits[n], asked[hits[n].Key]),
-			officer.JoinParties(hits[n].SeenFrom()), hotline.Time(hits[n].Last), ""}
+		h := waitingHit{i.Name, hits[n].Key, p.TriageLine(i.Documents, &hits[n], asked[hits[n].Key]),
+			view.JoinParties(hits[n].SeenFrom()), hotline.Time(hits[n].Last), ""}
 		if d := asked[h.Key]; d != nil {
 			h.Draft = d.Statement.ID.String()
 		}
@@ -203,14 +203,14 @@ func (b *board) waiting(r *request, i *instrument, v *desk.StatusView) {
 // waitingDrafts returns the drafts of a group, and the causes for which some cannot be shown. An
 // officer without the right to see drafts gets none.
 func (i *instrument) waitingDrafts(r *request) (drafts []waitingDraft, unread []*officer.Failure) {
-	list, bad, err := i.StoredDrafts(r.Context())
+	list, bad, err := i.Reader().StoredDrafts(r.Context())
 	if err != nil && hotline.CodeOf(err) != hotline.CodeDenied {
 		unread = append(unread, officer.Explain(err))
 	}
 	for _, d := range bad {
 		unread = append(unread, d.Failure)
 	}
-	p := officer.NewSheet(io.Discard, r.Book)
+	p := r.format()
 	for n := range list {
 		d := &list[n]
 		if d.Expired(i.Time()) {
@@ -218,7 +218,7 @@ func (i *instrument) waitingDrafts(r *request) (drafts []waitingDraft, unread []
 		}
 		drafts = append(drafts, waitingDraft{Instrument: i.Name, Header: &d.Statement.Header,
 			ID: d.Statement.ID, Since: d.Since, Words: p.FirstWords(d.Body),
-			WaitsFor: i.Author(r.Book, i.Party(), d.Next()), Mine: d.Next() == i.Self.Key.ID()})
+			WaitsFor: i.Profile().Author(r.Book, i.Party(), d.Next()), Mine: d.Next() == i.Self.Key.ID()})
 	}
 	return drafts, unread
 }
@@ -241,7 +241,7 @@ func (i *instrument) opened(ctx context.Context, id hotline.ID) *opened {
 	if known != nil || i.now().Lost != nil {
 		return known
 	}
-	_, st, body, err := i.Read(ctx, id.String())
+	_, st, body, err := i.Reader().Read(ctx, id.String())
 	if st == nil || err != nil {
 		return nil
 	}

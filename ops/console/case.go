@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"context"
-	"io"
 	"slices"
 	"strconv"
 	"sync"
@@ -12,6 +11,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
 
@@ -27,7 +27,7 @@ type story struct {
 	ID         hotline.CaseID
 	Title      string // first words of the opening statement
 	Progress   *desk.CaseView
-	Late       []officer.Row
+	Late       []view.Row
 	Duties     []openDuty
 	Asked      []result
 	Steps      []step
@@ -37,7 +37,7 @@ type story struct {
 // result is the result of a question in the case.
 type result struct {
 	Letter *letter
-	Count  []officer.Row
+	Count  []view.Row
 	Open   bool // this officer can still take a position
 }
 
@@ -47,7 +47,7 @@ type step struct {
 	Ours   bool // this party signed it
 	Item   *desk.InboxItem
 	By     []string // names of its signers
-	Proofs []officer.Row
+	Proofs []view.Row
 
 	view *desk.ShowView
 	st   *hotline.Statement
@@ -62,7 +62,7 @@ var summaryLabels = []string{"nature", "category", "relation", "state", "sectors
 var proofLabels = []string{"signatures", "here", "tender", "receipt", "mark", "way", "acknowledged"}
 
 // caseView shows all statements of a case, the oldest first.
-func caseView(r *request) (*view, error) {
+func caseView(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
 		return nil, err
@@ -90,7 +90,7 @@ func caseView(r *request) (*view, error) {
 			}
 		}
 	}
-	return &view{Name: "case", Title: r.say("case", "party", string(in.Party)), Data: s}, nil
+	return &response{Name: "case", Title: r.say("case", "party", string(in.Party)), Data: s}, nil
 }
 
 // read asks for the statements of a case, several at a time.
@@ -116,13 +116,13 @@ func (s *story) read(r *request, i *instrument, entries []officer.CaseEntry) {
 			s.Title = x.Letter.Words
 		}
 		if x.Item.Code == "" && bearsOnCount(x) {
-			said = append(said, i.Said(x.view, x.st, x.body))
+			said = append(said, i.Profile().Said(x.view, x.st, x.body))
 		}
 		s.Steps = append(s.Steps, *x)
 		s.Progress = x.view.Case
 		if x.view.Late != nil {
-			s.Late = slices.DeleteFunc(officer.Rows(r.Book, func(p *officer.Sheet) { p.WriteCase(x.view) }),
-				func(row officer.Row) bool { return row.Label != "late" })
+			s.Late = slices.DeleteFunc(newFields(r.Book).AddCase(x.view).Rows,
+				func(row view.Row) bool { return row.Label != "late" })
 		}
 	}
 	s.count(r, i, said)
@@ -141,13 +141,13 @@ func (s *story) count(r *request, i *instrument, said []hotline.Said) {
 		if !ok {
 			continue
 		}
-		n, err := i.CountSaid(x.st, asks, said)
+		n, err := i.Profile().CountSaid(x.st, asks, said)
 		if s.Missing { // older positions may count
-			_, _, _, n, err = i.CountQuestion(r.Context(), x.st.ID.String())
+			_, _, _, n, err = i.Reader().CountQuestion(r.Context(), x.st.ID.String())
 		}
 		if err == nil {
 			s.Asked = append(s.Asked,
-				result{x.Letter, officer.Rows(r.Book, func(p *officer.Sheet) { p.WriteResult(n, r.now()) }),
+				result{x.Letter, newFields(r.Book).AddResult(n, r.now()).Rows,
 					i.mayAnswer(n, r.now())})
 		}
 	}
@@ -155,22 +155,20 @@ func (s *story) count(r *request, i *instrument, said []hotline.Said) {
 
 // mayAnswer reports whether this officer can take a position that still counts.
 func (i *instrument) mayAnswer(n *hotline.Count, now hotline.Time) bool {
-	return now < n.Closes && i.MaySign(officer.FormOf(hotline.KindPosition))
+	return now < n.Closes && i.Profile().MaySign(officer.FormOf(hotline.KindPosition))
 }
 
 // step reads one statement. It returns nil if the group does not show the statement.
 func (i *instrument) step(ctx context.Context, b *codebook.Book, id hotline.ID) *step {
-	v, st, body, err := i.Read(ctx, id.String())
+	v, st, body, err := i.Reader().Read(ctx, id.String())
 	if st == nil || err != nil {
 		return nil
 	}
 	x := &step{Ours: st.Header.From == i.Party(), Item: &v.Item, view: v, st: st, body: body}
-	x.Letter = letterOf(b, st.ID, &st.Header, body, func(p *officer.Sheet) {
-		p.WriteContent(&st.Header, body)
-		i.WriteProofs(p, v, st)
-	})
+	x.Letter = letterOf(st.ID, &st.Header, body,
+		newFields(b).AddContent(&st.Header, body).AddProofs(i.Documents, v, st))
 	x.Letter.Retracted = i.retracted(st.InCase(), st.Header.From, st.ID)
-	x.Letter.Fields = slices.DeleteFunc(x.Letter.Fields, func(row officer.Row) bool {
+	x.Letter.Fields = slices.DeleteFunc(x.Letter.Fields, func(row view.Row) bool {
 		if !slices.Contains(proofLabels, row.Label) && row.Label != "" {
 			return x.Letter.Summary != "" && slices.Contains(summaryLabels, row.Label)
 		}
@@ -178,7 +176,7 @@ func (i *instrument) step(ctx context.Context, b *codebook.Book, id hotline.ID) 
 		return true
 	})
 	for _, key := range st.Header.Authors {
-		x.By = append(x.By, i.Author(b, st.Header.From, key))
+		x.By = append(x.By, i.Profile().Author(b, st.Header.From, key))
 	}
 	return x
 }
@@ -199,11 +197,11 @@ type caseLine struct {
 }
 
 // casesView lists the cases of all instruments, those with the newest statement first.
-func casesView(r *request) (*view, error) {
+func casesView(r *request) (*response, error) {
 	skip, _ := strconv.Atoi(r.FormValue("skip")) // else the newest
 	skip = max(0, skip)
 	l := &caseList{Newer: -1, Older: -1}
-	p := officer.NewSheet(io.Discard, r.Book)
+	p := r.format()
 	for _, i := range r.console.instruments() {
 		list, total := i.cases.Newest(skip, casesPerView)
 		l.Total += total
@@ -222,7 +220,7 @@ func casesView(r *request) (*view, error) {
 	if skip > 0 {
 		l.Newer = max(0, skip-casesPerView)
 	}
-	return &view{Name: "cases", Title: r.say("cases"), Data: l}, nil
+	return &response{Name: "cases", Title: r.say("cases"), Data: l}, nil
 }
 
 // last returns the time of the newest statement.

@@ -8,7 +8,7 @@ import (
 )
 
 // chooseLanguage stores the reader's language in the browser.
-func chooseLanguage(r *request) (*view, error) {
+func chooseLanguage(r *request) (*response, error) {
 	v := goTo(back(r))
 	if l, ok := codebook.ParseLanguage(r.PostFormValue("language")); ok {
 		v.cookie = &http.Cookie{Name: languageCookie, Value: string(l), Path: "/", MaxAge: 365 * 24 * 3600,
@@ -18,7 +18,7 @@ func chooseLanguage(r *request) (*view, error) {
 }
 
 // closeLock makes the next signature ask for the passphrase.
-func closeLock(r *request) (*view, error) {
+func closeLock(r *request) (*response, error) {
 	r.console.lock.close()
 	return goTo(back(r)), nil
 }

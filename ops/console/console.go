@@ -7,7 +7,7 @@
 //
 // # A new view
 //
-// A view is a function func(*request) (*view, error) in a file of its own, with a template of the
+// A view is a function func(*request) (*response, error) in a file of its own, with a template of the
 // same name in html. Console.views lists each one with its pattern. The template defines "main";
 // base.html puts header, alarm and language around it, and main.html has parts to share: "letter"
 // shows a statement, "clock" a time, "left" a countdown, "fields" a list of names and values.

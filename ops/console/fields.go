@@ -54,12 +54,12 @@ type asked struct {
 }
 
 // fillIn shows a form with its present answers. failure is the refusal of the last try, or nil.
-func (r *request) fillIn(i *instrument, f *officer.Form, u *unsent, failure *officer.Failure) (*view, error) {
+func (r *request) fillIn(i *instrument, f *officer.Form, u *unsent, failure *officer.Failure) (*response, error) {
 	answers := given(u.Answers)
 	if _, answered := u.Answers["language"]; !answered {
 		answers["language"] = []string{string(r.Language())}
 	}
-	g, err := i.Guide(r.Context(), f, u.About, answers)
+	g, err := i.Composer().Guide(r.Context(), f, u.About, answers)
 	if err != nil {
 		return nil, err
 	}
@@ -69,15 +69,14 @@ func (r *request) fillIn(i *instrument, f *officer.Form, u *unsent, failure *off
 		d.Languages = append(d.Languages, language{l, languageNames[l]})
 	}
 	if st := g.Subject; st != nil {
-		d.About = letterOf(r.Book, st.ID, &st.Header, g.Body,
-			func(p *officer.Sheet) { i.WriteStatement(p, st, g.Body) })
+		d.About = letterOf(st.ID, &st.Header, g.Body, newFields(r.Book).AddStatement(i.Documents, st, g.Body))
 	}
 	h := g.Message.Hit
 	if of, ok := g.Body.(*hotline.Detection); ok {
 		h = of.Hit
 	}
 	if h != nil {
-		d.Hit = officer.NewSheet(nil, r.Book).HitLine(h)
+		d.Hit = r.format().HitLine(h)
 	}
 	now := officer.Answers{}
 	for _, q := range g.Questions {
@@ -100,11 +99,11 @@ func (r *request) fillIn(i *instrument, f *officer.Form, u *unsent, failure *off
 		}
 	}
 	slices.SortStableFunc(d.First, func(a, b *field) int { return cmp.Compare(ranks[a.Name], ranks[b.Name]) })
-	if m, err := i.Fill(r.Context(), f, u.About, now); err == nil {
+	if m, err := i.Composer().Fill(r.Context(), f, u.About, now); err == nil {
 		// without a preview the form says that answers are missing
 		d.Preview, _ = r.preview(i, m, d.PreviewIn)
 	}
-	v := &view{Name: "form", Title: r.Kind(f.Kind), Data: d}
+	v := &response{Name: "form", Title: r.Kind(f.Kind), Data: d}
 	if failure != nil {
 		v.Status = 422
 	}

@@ -11,7 +11,7 @@ import (
 
 // fileView gives the browser the file that follows a statement. The file lies open on this machine
 // only until the browser has it.
-func fileView(r *request) (*view, error) {
+func fileView(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
 		return nil, err
@@ -20,11 +20,11 @@ func fileView(r *request) (*view, error) {
 	if err != nil {
 		return nil, err
 	}
-	f, err := i.SaveFile(r.Context(), r.PathValue("id"), dir)
+	f, err := i.Courier().SaveFile(r.Context(), r.PathValue("id"), dir)
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
-	return &view{file: f.Path}, nil
+	return &response{file: f.Path}, nil
 }
 
 // sendFile sends a saved file as a download, which no browser shows or runs, and removes its

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 const (
@@ -97,7 +98,7 @@ func (i *instrument) now() picture {
 func (i *instrument) follow(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	wg.Go(func() { i.Watch(ctx, i.event, i.lost) })
+	wg.Go(func() { i.Connection().Watch(ctx, i.event, i.lost) })
 	wg.Go(func() { i.list(ctx) })
 	tick := time.NewTicker(renewEvery)
 	defer tick.Stop()
@@ -218,12 +219,12 @@ func (i *instrument) renew(ctx context.Context) {
 }
 
 func (i *instrument) look(ctx context.Context, next *picture) error {
-	status, err := i.Overview(ctx)
+	status, err := i.Reader().Overview(ctx)
 	if err != nil {
 		return err
 	}
-	next.At, next.Status, next.Drift = i.Now(), status, i.Drift(status)
-	waiting, _ := officer.WaitingRows(status)
+	next.At, next.Status, next.Drift = i.Now(), status, i.Profile().Drift(status)
+	waiting, _ := view.WaitingRows(status)
 	if len(waiting) == 0 {
 		next.Urgent = nil
 		return nil
@@ -241,7 +242,7 @@ func (i *instrument) look(ctx context.Context, next *picture) error {
 // receive reads the statement of a duty to acknowledge. The alarm goes on without the statement if
 // the group does not show it.
 func (i *instrument) receive(ctx context.Context, d desk.DutyView) (*received, error) {
-	v, st, body, err := i.Read(ctx, d.Subject.String())
+	v, st, body, err := i.Reader().Read(ctx, d.Subject.String())
 	if st == nil {
 		return &received{Duty: d}, err
 	}
@@ -255,12 +256,12 @@ func (i *instrument) name(ctx context.Context, next *picture) {
 	i.acks = nil
 	i.mu.Unlock()
 	for _, id := range acks {
-		v, st, err := i.Find(ctx, id.String())
+		v, st, err := i.Connection().Find(ctx, id.String())
 		if err != nil || st.Header.Re == nil || len(st.Header.To) == 0 {
 			continue
 		}
 		next.Answers = slices.Insert(slices.Clone(next.Answers), 0,
-			answer{By: i.AuthorName(st), At: v.Item.Time, Subject: *st.Header.Re, From: st.Header.To[0]})
+			answer{By: i.Profile().AuthorName(st), At: v.Item.Time, Subject: *st.Header.Re, From: st.Header.To[0]})
 	}
 	next.Answers = next.Answers[:min(len(next.Answers), maxAnswers)]
 }

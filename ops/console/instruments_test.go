@@ -33,7 +33,7 @@ func TestNewDocumentsNeedNoRestart(t *testing.T) {
 		t.Error("an officer with a revoked key is offered the desk")
 	}
 	i := b.Console.instruments()[0]
-	if _, err := i.Status(t.Context()); err != nil || i.Client.Node() != node.Name {
+	if _, err := i.Connection().Status(t.Context()); err != nil || i.Client.Node() != node.Name {
 		t.Errorf("%s answers, %v; the newest directory names %s alone", i.Client.Node(), err, node.Name)
 	}
 }

@@ -3,10 +3,11 @@ package console
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // letter is a statement as a person reads it.
@@ -17,21 +18,23 @@ type letter struct {
 	Summary  string // the coded facts as a sentence
 	Words    string // free text of the author
 	Language string // of Words
-	Fields   []officer.Row
+	Fields   []view.Row
 	Meaning  []string // limits of the statement's meaning
 
 	Retracted bool
 }
 
-// letterOf makes the letter of a statement. write prints its fields.
-func letterOf(b *codebook.Book, id hotline.ID, h *hotline.Header, body hotline.Body,
-	write func(*officer.Sheet)) *letter {
-	l := &letter{Header: h, ID: id, Facts: officer.FactsOf(body), Words: strings.TrimSpace(officer.TextOf(body)),
-		Language: officer.LanguageOf(body)}
+// newFields returns an empty list of rows whose times show this machine's local time too.
+func newFields(b *codebook.Book) *view.Fields {
+	return (&view.Formatter{Book: b, Zone: time.Local}).Fields()
+}
+
+// letterOf lays out a statement and its fields for the template "letter".
+func letterOf(id hotline.ID, h *hotline.Header, body hotline.Body, b *view.Fields) *letter {
+	l := &letter{Header: h, ID: id, Facts: view.FactsOf(body), Words: strings.TrimSpace(view.TextOf(body)),
+		Language: view.LanguageOf(body)}
 	if f := l.Facts; f != nil {
-		l.Summary = b.Text("console.facts", "party", string(h.From), "nature", b.Fact("nature", int(f.Nature)),
-			"category", b.Fact("category", int(f.Category)),
-			"relation", b.Fact("relation", int(f.Relation)), "state", b.Fact("state", int(f.State)))
+		l.Summary = b.Sentence(h.From, f)
 		var sectors []string
 		for _, n := range f.Sectors {
 			sectors = append(sectors, b.Fact("sector", int(n)))
@@ -40,7 +43,7 @@ func letterOf(b *codebook.Book, id hotline.ID, h *hotline.Header, body hotline.B
 			l.Summary += " " + b.Text("console.facts-sectors", "sectors", b.List(sectors))
 		}
 	}
-	for _, row := range officer.Rows(b, write) {
+	for _, row := range b.Rows {
 		if row.Name == "" {
 			l.Meaning = append(l.Meaning, row.Value)
 		} else if row.Label != "acknowledge" && !l.saysInWords(row) {
@@ -64,7 +67,7 @@ func (i *instrument) retracted(in *hotline.CaseID, author hotline.Party, id hotl
 func (l *letter) Status() string { return strings.ToLower(l.Header.Status.String()) }
 
 // saysInWords reports whether a field holds the free text, which stands above the fields.
-func (l *letter) saysInWords(row officer.Row) bool {
+func (l *letter) saysInWords(row view.Row) bool {
 	return slices.Contains([]string{"text", "note", "questions"}, row.Label) &&
 		strings.TrimSpace(codebook.WithoutIsolates(row.Value)) == l.Words
 }

@@ -2,11 +2,11 @@ package console
 
 import (
 	"context"
-	"io"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // weekPicture is the data of the picture's template: the counts of all parties for one week.
@@ -35,7 +35,7 @@ type pictureRow struct {
 }
 
 // pictureView shows what each party saw in a week.
-func pictureView(r *request) (*view, error) {
+func pictureView(r *request) (*response, error) {
 	now := hotline.Time(r.console.Now().UnixMilli())
 	week, err := officer.WeekOf(r.FormValue("week"), now)
 	if err != nil {
@@ -47,31 +47,31 @@ func pictureView(r *request) (*view, error) {
 		p.Newer = dayOf(of.End())
 	}
 	for _, i := range r.console.instruments() {
-		if !i.HasPicture() {
+		if !i.Profile().HasPicture() {
 			continue
 		}
-		shared := sharedPicture{Instrument: i.Name, Share: i.MayShare()}
+		shared := sharedPicture{Instrument: i.Name, Share: i.Profile().MayShare()}
 		if list, err := i.pictures(r.Context(), week); err != nil {
 			shared.Failure = officer.Explain(err)
 		} else {
-			shared.Rows = pictureRows(officer.NewSheet(io.Discard, r.Book), list)
+			shared.Rows = pictureRows(r.format(), list)
 		}
 		p.Instruments = append(p.Instruments, shared)
 	}
-	return &view{Name: "picture", Title: r.say("picture"), Data: p}, nil
+	return &response{Name: "picture", Title: r.say("picture"), Data: p}, nil
 }
 
 // pictures asks the group for the pictures of a week. It does not wait for a group that is known to
 // be silent.
-func (i *instrument) pictures(ctx context.Context, week hotline.Time) ([]officer.PartyPicture, error) {
+func (i *instrument) pictures(ctx context.Context, week hotline.Time) ([]view.PartyPicture, error) {
 	if lost := i.now().Lost; lost != nil {
 		return nil, lost
 	}
-	return i.Pictures(ctx, week)
+	return i.Reader().Pictures(ctx, week)
 }
 
 // pictureRows returns a row for each party, and the sum of all.
-func pictureRows(p *officer.Sheet, list []officer.PartyPicture) (rows []pictureRow) {
+func pictureRows(p *view.Formatter, list []view.PartyPicture) (rows []pictureRow) {
 	var all []hotline.SeenCount
 	var longest uint64
 	for _, x := range list {
@@ -99,7 +99,7 @@ func pictureRows(p *officer.Sheet, list []officer.PartyPicture) (rows []pictureR
 }
 
 // sharePicture counts the own events of a week, and shows the counts on the sheet to sign.
-func sharePicture(r *request) (*view, error) {
+func sharePicture(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
 		return nil, err
@@ -108,13 +108,13 @@ func sharePicture(r *request) (*view, error) {
 	if err != nil {
 		return nil, err
 	}
-	of, err := i.Picture(r.Context(), week)
+	of, err := i.Reader().Picture(r.Context(), week)
 	if err != nil {
 		return nil, err
 	}
-	m := i.Share(of, officer.Everybody)
+	m := i.Composer().Share(of, officer.Everybody)
 	says := r.Text("write.sign-send", "officer", i.Self.Name, "kind", r.Kind(m.Kind), "parties",
-		officer.JoinParties(m.To))
+		view.JoinParties(m.To))
 	return r.confirm(i, m, says, nil)
 }
 

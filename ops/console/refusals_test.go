@@ -34,16 +34,16 @@ func TestRefusalsOfFormsInEveryLanguage(t *testing.T) {
 			about = st.ID.String()
 		}
 		usual := officer.Answers{}
-		for _, q := range i.Choices(f, nil) {
+		for _, q := range i.Composer().Choices(f, nil) {
 			usual[q.Name] = []string{right(&q)}
 		}
 		for name := range usual {
 			for _, wrong := range wrongAnswers {
 				answers := maps.Clone(usual)
 				answers[name] = []string{wrong}
-				m, err := i.Fill(t.Context(), f, about, answers)
+				m, err := i.Composer().Fill(t.Context(), f, about, answers)
 				if err == nil {
-					_, err = i.Prepare(t.Context(), m)
+					_, err = i.Composer().Prepare(t.Context(), m)
 				}
 				if err != nil {
 					readAlike(t, officer.Explain(err), known)

@@ -2,20 +2,20 @@ package console
 
 import (
 	"context"
-	"io"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // reviewView reads the waiting statements of a party, and goes to the sheet that shows them. The
 // sheet keeps these statements, however many arrive while the officer reads.
-func reviewView(r *request) (*view, error) {
+func reviewView(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
 		return nil, err
 	}
-	review, err := i.Review(r.Context(), hotline.Party(r.PathValue("party")), new(hotline.Note))
+	review, err := i.Composer().Review(r.Context(), hotline.Party(r.PathValue("party")), new(hotline.Note))
 	if err != nil {
 		return nil, err
 	}
@@ -24,16 +24,16 @@ func reviewView(r *request) (*view, error) {
 
 // reviewing is the data of the review's template.
 type reviewing struct {
-	*officer.ReviewText
+	*view.ReviewText
 	Key        string
 	Instrument string
 	Locked     bool
 	Failure    *officer.Failure
 }
 
-func reviewWith(r *request, s *sheet, failure *officer.Failure) *view {
-	text := s.in.Describe(officer.NewSheet(io.Discard, r.Book), s.review)
-	v := &view{Name: "review", Title: r.say("review"),
+func reviewWith(r *request, s *sheet, failure *officer.Failure) *response {
+	text := s.in.Profile().Describe(*r.format(), s.review)
+	v := &response{Name: "review", Title: r.say("review"),
 		Data: &reviewing{text, s.Key, s.in.Name, r.console.lock.isClosedFor(s.in.Name), failure}}
 	if failure != nil {
 		v.Status = 422
@@ -47,6 +47,6 @@ func (s *sheet) acknowledgeAll(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	defer s.in.renewSoon()
-	_, err := s.in.AcknowledgeAll(ctx, s.review)
+	_, err := s.in.Signer().AcknowledgeAll(ctx, s.review)
 	return err
 }

@@ -3,13 +3,13 @@ package console
 import (
 	"context"
 	"crypto/rand"
-	"io"
 	"slices"
 	"sync"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 const (
@@ -28,14 +28,14 @@ type sheet struct {
 	hit    *hotline.Hit      // that the statement is about; nil: none
 	after  func()            // runs once when the statement is sent; nil: nothing
 	fresh  *officer.Unsigned // nil: a draft
-	draft  *officer.Draft    // of another officer; nil: a statement of this one
+	draft  *view.Draft       // of another officer; nil: a statement of this one
 	review *officer.Review   // acknowledged in place of one statement; nil: none
 
 	mu    sync.Mutex
 	told  bool     // the officer has seen any earlier report of the same event
 	tried bool     // the officer has signed once
 	raw   [][]byte // the signed statement, once for each part; nil: not yet, or a draft
-	sent  *officer.Sent
+	sent  *view.Sent
 }
 
 // sheets holds the newest sheets, the oldest first.
@@ -69,11 +69,11 @@ func (l *sheets) find(key string) (*sheet, error) {
 
 // confirm prepares a message and goes to the sheet that shows it for a signature. says names the
 // act in one sentence. after runs once when the statement is sent; nil: nothing.
-func (r *request) confirm(i *instrument, m *officer.Message, says string, after func()) (*view, error) {
-	if err := i.SendFile(r.Context(), m); err != nil {
+func (r *request) confirm(i *instrument, m *officer.Message, says string, after func()) (*response, error) {
+	if err := i.Courier().SendFile(r.Context(), m); err != nil {
 		return nil, err
 	}
-	u, err := i.Prepare(r.Context(), m)
+	u, err := i.Composer().Prepare(r.Context(), m)
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +83,7 @@ func (r *request) confirm(i *instrument, m *officer.Message, says string, after 
 
 // confirmDraft goes to the sheet that shows the draft of another officer for this officer's
 // signature.
-func (r *request) confirmDraft(i *instrument, d *officer.Draft, says string) (*view, error) {
+func (r *request) confirmDraft(i *instrument, d *view.Draft, says string) (*response, error) {
 	return goTo("/sheet/" + r.console.sheets.add(&sheet{in: i, Says: says, draft: d}).Key), nil
 }
 
@@ -98,7 +98,7 @@ func (s *sheet) statement() (*hotline.Statement, hotline.Body) {
 }
 
 // sheetView shows exactly what the officer signs.
-func sheetView(r *request) (*view, error) {
+func sheetView(r *request) (*response, error) {
 	s, err := r.console.sheets.find(r.PathValue("sheet"))
 	if err != nil {
 		return nil, err
@@ -118,21 +118,19 @@ type signing struct {
 	Cautions   []string         // may hold empty texts
 }
 
-func sheetWith(r *request, s *sheet, failure *officer.Failure) *view {
+func sheetWith(r *request, s *sheet, failure *officer.Failure) *response {
 	if s.review != nil {
 		return reviewWith(r, s, failure)
 	}
 	st, body := s.statement()
-	l := letterOf(r.Book, st.ID, &st.Header, body, func(p *officer.Sheet) {
-		s.in.WriteStatement(p, st, body)
-		p.WriteMeaning(&st.Header, body, nil)
-	})
+	l := letterOf(st.ID, &st.Header, body,
+		newFields(r.Book).AddStatement(s.in.Documents, st, body).AddMeaning(&st.Header, body, nil))
 	ctx, h := r.Context(), &st.Header
-	v := &view{Name: "sheet", Title: r.say("sign"), Data: &signing{
+	v := &response{Name: "sheet", Title: r.say("sign"), Data: &signing{
 		sheet: s, Instrument: s.in.Name, Letter: l, Answers: r.answers(s.in, h),
-		Locked: r.console.lock.isClosedFor(s.in.Name), Failure: failure, Readers: s.in.Readers(ctx, r.Book, h),
-		Cautions: []string{s.in.Overtaken(ctx, r.Book, h), s.in.WiderLabel(ctx, r.Book, h, s.hit),
-			s.in.Voteless(ctx, r.Book, h)},
+		Locked: r.console.lock.isClosedFor(s.in.Name), Failure: failure, Readers: s.in.Reader().Readers(ctx, r.Book, h),
+		Cautions: []string{s.in.Reader().Overtaken(ctx, r.Book, h), s.in.Reader().WiderLabel(ctx, r.Book, h, s.hit),
+			s.in.Reader().Voteless(ctx, r.Book, h)},
 	}}
 	if failure != nil {
 		v.Status = 422
@@ -149,12 +147,12 @@ func (r *request) answers(i *instrument, h *hotline.Header) string {
 	if o == nil || o.Body == nil || o.Header.From == i.Party() {
 		return ""
 	}
-	return officer.NewSheet(io.Discard, r.Book).FirstWords(o.Body)
+	return r.format().FirstWords(o.Body)
 }
 
 // signSheet signs the content of a sheet, sends it and goes to the receipt. The same sheet again
 // sends the same statement.
-func signSheet(r *request) (*view, error) {
+func signSheet(r *request) (*response, error) {
 	s, err := r.console.sheets.find(r.PathValue("sheet"))
 	if err != nil {
 		return nil, err
@@ -181,29 +179,29 @@ func signSheet(r *request) (*view, error) {
 
 // send signs at the first call, or at the second one if the first call names an earlier report of
 // the same event. Each later call sends the same bytes, which a ledger takes once.
-func (s *sheet) send(ctx context.Context, now time.Time) (*officer.Sent, error) {
+func (s *sheet) send(ctx context.Context, now time.Time) (*view.Sent, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.sent != nil {
 		return s.sent, nil
 	}
 	if !s.tried && now.Sub(s.made) > sheetTime {
-		return nil, officer.Say(hotline.CodeStale, "", "sheet-old", "span", officer.Span(sheetTime))
+		return nil, officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.Span(sheetTime))
 	}
 	if st, body := s.statement(); !s.told {
 		s.told = true
-		if first := s.in.Reported(ctx, &st.Header, body); first != nil {
+		if first := s.in.Reader().Reported(ctx, &st.Header, body); first != nil {
 			return nil, first
 		}
 	}
 	s.tried = true
 	var err error
 	if s.draft != nil {
-		s.sent, err = s.in.Release(ctx, s.draft)
+		s.sent, err = s.in.Signer().Release(ctx, s.draft)
 		return s.sent, err
 	}
 	if s.raw == nil {
-		if s.raw, err = s.in.SignAll(s.fresh); err != nil {
+		if s.raw, err = s.in.Signer().SignAll(s.fresh); err != nil {
 			return nil, err
 		}
 	}
@@ -211,7 +209,7 @@ func (s *sheet) send(ctx context.Context, now time.Time) (*officer.Sent, error) 
 	if s.hit != nil {
 		key = s.hit.Key
 	}
-	if s.sent, err = s.in.SendAll(ctx, s.raw, key); err == nil && s.after != nil {
+	if s.sent, err = s.in.Signer().SendAll(ctx, s.raw, key); err == nil && s.after != nil {
 		s.after()
 	}
 	return s.sent, err

@@ -4,6 +4,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // shift is the data of the shift's template, for one instrument.
@@ -16,15 +17,15 @@ type shift struct {
 }
 
 // shiftView shows the officer at the desk, and the form of a handover.
-func shiftView(r *request) (*view, error) {
+func shiftView(r *request) (*response, error) {
 	var list []shift
 	for _, i := range r.console.instruments() {
 		p := i.now()
 		if p.Status == nil {
 			continue
 		}
-		s := shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Successors(),
-			Open: officer.OpenWork(r.Book, p.Status)}
+		s := shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Profile().Successors(),
+			Open: view.OpenWork(r.Book, p.Status)}
 		if p.Lost == nil && p.Status.Drafts > 0 {
 			// the board tells the causes for which others cannot be shown
 			drafts, _ := i.waitingDrafts(r)
@@ -36,17 +37,17 @@ func shiftView(r *request) (*view, error) {
 		}
 		list = append(list, s)
 	}
-	return &view{Name: "shift", Title: r.say("shift"), Data: list}, nil
+	return &response{Name: "shift", Title: r.say("shift"), Data: list}, nil
 }
 
 // handOver prepares the handover of the desk. The other officer signs the same text.
-func handOver(r *request) (*view, error) {
+func handOver(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
 		return nil, err
 	}
 	to := r.PostFormValue("to")
-	m, err := i.Fill(r.Context(), officer.FormOf(hotline.KindHandover), "",
+	m, err := i.Composer().Fill(r.Context(), officer.FormOf(hotline.KindHandover), "",
 		officer.Answers{"releaser": {to}, "text": {officer.Typed(r.PostFormValue("text"))},
 			"language": {string(r.Language())}})
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // followed is the data of the statement's template: a statement of the log, or a draft.
@@ -15,7 +15,7 @@ type followed struct {
 	Letter     *letter
 	Answers    string          // first words of the other party's statement that this one answers
 	Item       *desk.InboxItem // nil: a draft
-	Draft      *officer.Draft  // nil: in the log
+	Draft      *view.Draft     // nil: in the log
 	WaitsFor   string          // officer who must sign the draft next
 	Overtaken  string          // says that an automatic alert left before the draft; "": none did
 	Mine       bool            // this officer must sign the draft next
@@ -34,97 +34,94 @@ type arrival struct {
 
 // arrived returns the state of the file that a body names, or nil.
 func (r *request) arrived(i *instrument, body hotline.Body) *arrival {
-	f := i.Arrived(r.Context(), body)
+	f := i.Reader().Arrived(r.Context(), body)
 	if f == nil {
 		return nil
 	}
-	return &arrival{f.Whole, officer.NewSheet(nil, r.Book).Part(f)}
+	return &arrival{f.Whole, r.format().Part(f)}
 }
 
 // statementView shows one statement with its way so far. The place stays the same from the draft to
 // the acknowledgement.
-func statementView(r *request) (*view, error) {
+func statementView(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
 		return nil, err
 	}
 	id := r.PathValue("id")
-	v, st, body, err := i.Read(r.Context(), id)
+	v, st, body, err := i.Reader().Read(r.Context(), id)
 	if st == nil {
 		if hotline.CodeOf(err) == hotline.CodeNotFound {
 			return draftView(r, i, id, err)
 		}
 		return nil, err
 	}
-	if err := i.MarkRetracted(r.Context(), &v.Item); err != nil && i.Warn != nil {
+	if err := i.Reader().MarkRetracted(r.Context(), &v.Item); err != nil && i.Warn != nil {
 		i.Warn(err)
 	}
 	f := &followed{Instrument: i.Name, Item: &v.Item, Answers: r.answers(i, &st.Header),
-		Adoptable: i.Adoptable(st), File: r.arrived(i, body)}
+		Adoptable: i.Profile().Adoptable(st), File: r.arrived(i, body)}
 	f.Owed = v.Item.Ack != nil && !v.Item.Ack.Acknowledged && i.mayAcknowledge(v.Item.Ack.Seats)
 	var count *hotline.Count
 	if _, ok := body.(*hotline.Question); ok {
-		if _, _, _, count, err = i.CountQuestion(r.Context(), st.ID.String()); err != nil {
+		if _, _, _, count, err = i.Reader().CountQuestion(r.Context(), st.ID.String()); err != nil {
 			return nil, err
 		}
 		f.Open = i.mayAnswer(count, r.now())
 	}
-	f.Letter = letterOf(r.Book, st.ID, &st.Header, body, func(p *officer.Sheet) {
-		i.WriteEntry(p, v, st, body)
-		if count != nil {
-			p.WriteCount(count, r.now())
-		}
-	})
+	fields := newFields(r.Book).AddEntry(i.Documents, v, st, body).AddMeaning(&st.Header, body, v)
+	if count != nil {
+		fields.AddCount(count, r.now())
+	}
+	f.Letter = letterOf(st.ID, &st.Header, body, fields)
 	f.Letter.Retracted = v.Item.Retracted != nil
-	return &view{Name: "statement", Title: r.Kind(st.Header.Kind), Data: f}, nil
+	return &response{Name: "statement", Title: r.Kind(st.Header.Kind), Data: f}, nil
 }
 
 // draftView shows a draft that waits for another signature. missing is the error if there is none.
-func draftView(r *request, i *instrument, id string, missing error) (*view, error) {
-	list, err := i.Drafts(r.Context())
+func draftView(r *request, i *instrument, id string, missing error) (*response, error) {
+	list, err := i.Reader().Drafts(r.Context())
 	if err != nil {
 		return nil, err
 	}
-	n := slices.IndexFunc(list, func(d officer.Draft) bool { return strings.HasPrefix(d.Statement.ID.String(), id) })
+	n := slices.IndexFunc(list, func(d view.Draft) bool { return strings.HasPrefix(d.Statement.ID.String(), id) })
 	if n < 0 {
 		return nil, missing
 	}
 	d := &list[n]
-	f := &followed{Instrument: i.Name, Draft: d, WaitsFor: i.Author(r.Book, i.Party(), d.Next()),
+	f := &followed{Instrument: i.Name, Draft: d, WaitsFor: i.Profile().Author(r.Book, i.Party(), d.Next()),
 		Mine:   d.Next() == i.Self.Key.ID(),
 		Author: slices.Contains(d.Statement.Header.Authors, i.Self.Key.ID())}
-	f.File, f.Overtaken = r.arrived(i, d.Body), i.Overtaken(r.Context(), r.Book, &d.Statement.Header)
-	f.Letter = letterOf(r.Book, d.Statement.ID, &d.Statement.Header, d.Body, func(p *officer.Sheet) {
-		i.WriteStatement(p, d.Statement, d.Body)
-		p.WriteMeaning(&d.Statement.Header, d.Body, nil)
-	})
-	return &view{Name: "statement", Title: r.say("draft"), Data: f}, nil
+	f.File, f.Overtaken = r.arrived(i, d.Body), i.Reader().Overtaken(r.Context(), r.Book, &d.Statement.Header)
+	f.Letter = letterOf(d.Statement.ID, &d.Statement.Header, d.Body,
+		newFields(r.Book).AddStatement(i.Documents, d.Statement, d.Body).AddMeaning(&d.Statement.Header, d.Body, nil))
+	return &response{Name: "statement", Title: r.say("draft"), Data: f}, nil
 }
 
 // withdrawDraft takes a draft out of the group and goes to the board.
-func withdrawDraft(r *request) (*view, error) {
+func withdrawDraft(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
 		return nil, err
 	}
-	if _, err := i.Withdraw(r.Context(), r.PathValue("id")); err != nil {
+	if _, err := i.Signer().Withdraw(r.Context(), r.PathValue("id")); err != nil {
 		return nil, err
 	}
 	return goTo("/board"), nil
 }
 
 // releaseView prepares this officer's signature below the draft of another.
-func releaseView(r *request) (*view, error) {
+func releaseView(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
 		return nil, err
 	}
-	d, err := i.Draft(r.Context(), r.PathValue("id"))
+	d, err := i.Reader().Draft(r.Context(), r.PathValue("id"))
 	if err != nil {
 		return nil, err
 	}
 	args := []string{"officer", i.Self.Name, "kind", r.Kind(d.Statement.Header.Kind), "parties",
-		officer.JoinParties(d.Whole().Header.To)}
+		view.JoinParties(d.Whole().Header.To)}
 	if len(d.Statement.Header.To) == 0 {
 		return r.confirmDraft(i, d, r.write("sign-log", args...))
 	}

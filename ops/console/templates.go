@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // templates holds every view in one language, by name.
@@ -25,7 +26,7 @@ type templates struct {
 
 // frame is the data of base.html: the surroundings of a view.
 type frame struct {
-	*view
+	*response
 	Language  codebook.Language
 	Languages []language
 	Notice    []string // remark on the wording
@@ -94,8 +95,8 @@ type answered struct {
 // shownFor is the time for which every console names the officer of the last acknowledgement.
 const shownFor = 10 * time.Minute
 
-func (c *Console) frame(r *request, v *view) *frame {
-	f := &frame{view: v, Language: r.Language(), Notice: r.Notice(), Path: r.URL.Path,
+func (c *Console) frame(r *request, v *response) *frame {
+	f := &frame{response: v, Language: r.Language(), Notice: r.Notice(), Path: r.URL.Path,
 		Several: len(c.current) > 1, Locked: c.lock.isClosed(), Closed: c.Closed,
 		Now: hotline.Time(c.Now().UnixMilli())}
 	for _, l := range codebook.Languages {
@@ -177,9 +178,9 @@ func functions(b *codebook.Book) template.FuncMap {
 		"kind":  b.Kind, "status": b.Status, "precedence": b.Precedence, "duty": b.Duty,
 		"seat": func(s hotline.Seats) string { return b.Word(codebook.Seats, s.String()) }, "fixed": b.Fixed,
 		"mark":  func(s hotline.Status) string { return codebook.MarkOf(s).Sign },
-		"local": local, "utc": utc, "iso": officer.Clock,
+		"local": local, "utc": utc, "iso": view.Clock,
 		"span": func(until, now hotline.Time) string {
-			return officer.Span(time.Duration(max(until-now, now-until)) * time.Millisecond)
+			return view.Span(time.Duration(max(until-now, now-until)) * time.Millisecond)
 		},
 		"lower": strings.ToLower,
 		"explain": func(f *officer.Failure) (x explained) {

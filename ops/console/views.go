@@ -10,13 +10,14 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 //go:embed html files
 var embedded embed.FS
 
-// view is an answer to a browser: a template with its data, or another place to go to.
-type view struct {
+// response is the answer to a browser: a template with its data, or another place to go to.
+type response struct {
 	Name   string // of the template
 	Title  string // in the reader's language
 	Status int    // of HTTP; 0: 200
@@ -27,7 +28,7 @@ type view struct {
 }
 
 // goTo sends the browser on, so that a reload repeats no POST.
-func goTo(place string) *view { return &view{place: place} }
+func goTo(place string) *response { return &response{place: place} }
 
 // request is a request of the officer's browser with the reader's book.
 type request struct {
@@ -35,6 +36,9 @@ type request struct {
 	*codebook.Book
 	console *Console
 }
+
+// format returns a formatter for the reader's language.
+func (r *request) format() *view.Formatter { return &view.Formatter{Book: r.Book, Compact: true} }
 
 // say returns a text of the console.
 func (r *request) say(name string, args ...string) string {
@@ -52,8 +56,8 @@ func (r *request) instrument() (*instrument, error) {
 }
 
 // views lists the function of each view by its pattern.
-func (c *Console) views() map[string]func(*request) (*view, error) {
-	return map[string]func(*request) (*view, error){
+func (c *Console) views() map[string]func(*request) (*response, error) {
+	return map[string]func(*request) (*response, error){
 		"GET /{$}":                            alarmView,
 		"GET /board":                          boardView,
 		"GET /cases":                          casesView,
@@ -90,7 +94,7 @@ func (c *Console) handler() http.Handler {
 	}
 	mux.Handle("GET /files/", http.StripPrefix("/files/", http.FileServerFS(files)))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		c.answer(w, r, func(*request) (*view, error) {
+		c.answer(w, r, func(*request) (*response, error) {
 			return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
 		})
 	})
@@ -98,7 +102,7 @@ func (c *Console) handler() http.Handler {
 }
 
 // answer writes a view, or the sheet of its error.
-func (c *Console) answer(w http.ResponseWriter, r *http.Request, show func(*request) (*view, error)) {
+func (c *Console) answer(w http.ResponseWriter, r *http.Request, show func(*request) (*response, error)) {
 	in := &request{Request: r, Book: c.bookOf(r), console: c}
 	v, err := show(in)
 	if err != nil {
@@ -146,7 +150,7 @@ func printable(page string) string {
 	}
 }
 
-func errorView(r *request, err error) *view {
+func errorView(r *request, err error) *response {
 	f := officer.Explain(err)
 	status := http.StatusConflict
 	switch f.Effect {
@@ -158,7 +162,7 @@ func errorView(r *request, err error) *view {
 	if f.Code == string(hotline.CodeNotFound) {
 		status = http.StatusNotFound
 	}
-	return &view{Name: "error", Title: r.say("refused"), Status: status, Data: f}
+	return &response{Name: "error", Title: r.say("refused"), Status: status, Data: f}
 }
 
 // languageCookie holds the language that the reader has chosen.

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // writing is the data of the view that lists the forms.
@@ -24,18 +25,18 @@ type formsOf struct {
 }
 
 // writeView lists the forms: those left open, then all others.
-func writeView(r *request) (*view, error) {
+func writeView(r *request) (*response, error) {
 	w := &writing{Open: r.console.unsent.list()}
 	for _, i := range r.console.instruments() {
 		of := formsOf{Instrument: i.Name}
 		for n := range officer.Forms {
-			if f := &officer.Forms[n]; i.MaySign(f) {
+			if f := &officer.Forms[n]; i.Profile().MaySign(f) {
 				of.Forms = append(of.Forms, f)
 			}
 		}
 		w.Desks = append(w.Desks, of)
 	}
-	return &view{Name: "write", Title: r.write("choose"), Data: w}, nil
+	return &response{Name: "write", Title: r.write("choose"), Data: w}, nil
 }
 
 // write returns a text of the forms.
@@ -67,7 +68,7 @@ func (r *request) now() hotline.Time { return hotline.Time(r.console.Now().UnixM
 
 // formView shows a form as the officer has left it. A form that needs a subject offers the
 // statements for it first.
-func formView(r *request) (*view, error) {
+func formView(r *request) (*response, error) {
 	i, f, u, err := r.form()
 	if err != nil {
 		return nil, err
@@ -101,21 +102,21 @@ type subject struct {
 // maxSubjects bounds the statements that a list of subjects opens to show their first words.
 const maxSubjects = 20
 
-func subjectsView(r *request, i *instrument, f *officer.Form) (*view, error) {
-	d, p := &subjects{Instrument: i.Name, Form: f}, officer.NewSheet(nil, r.Book)
-	v := &view{Name: "subjects", Title: r.Kind(f.Kind), Data: d}
+func subjectsView(r *request, i *instrument, f *officer.Form) (*response, error) {
+	d, p := &subjects{Instrument: i.Name, Form: f}, r.format()
+	v := &response{Name: "subjects", Title: r.Kind(f.Kind), Data: d}
 	if f.Kind == hotline.KindDetection {
-		hits, _, err := i.Hits(r.Context())
+		hits, _, err := i.Reader().Hits(r.Context())
 		for _, h := range hits {
 			d.Hits = append(d.Hits, hit{h.Key, p.HitLine(&h)})
 		}
 		return v, err
 	}
-	list, err := i.Subjects(r.Context(), f)
+	list, err := i.Reader().Subjects(r.Context(), f)
 	for n, s := range list {
 		x := subject{Subject: s}
 		if n < maxSubjects {
-			if _, _, body, err := i.Read(r.Context(), s.ID.String()); err == nil {
+			if _, _, body, err := i.Reader().Read(r.Context(), s.ID.String()); err == nil {
 				x.Words = firstWords(p, body)
 			}
 		}
@@ -125,7 +126,7 @@ func subjectsView(r *request, i *instrument, f *officer.Form) (*view, error) {
 }
 
 // firstWords returns the beginning of a body, or the hit of a detection without words.
-func firstWords(p *officer.Sheet, body hotline.Body) string {
+func firstWords(p *view.Formatter, body hotline.Body) string {
 	if d, ok := body.(*hotline.Detection); ok && d.Text == "" && d.Hit != nil {
 		return p.HitLine(d.Hit)
 	}
@@ -134,7 +135,7 @@ func firstWords(p *officer.Sheet, body hotline.Body) string {
 
 // written keeps the answers of a form, and goes on to the sheet for the signature if the officer
 // asks for it.
-func written(r *request) (*view, error) {
+func written(r *request) (*response, error) {
 	i, f, u, err := r.form()
 	if err != nil {
 		return nil, err
@@ -150,9 +151,9 @@ func written(r *request) (*view, error) {
 	if r.PostForm.Get("do") != "review" {
 		return goTo(u.Place()), nil
 	}
-	m, err := i.Fill(r.Context(), f, u.About, u.Answers)
+	m, err := i.Composer().Fill(r.Context(), f, u.About, u.Answers)
 	if err == nil {
-		var v *view
+		var v *response
 		if v, err = r.confirm(i, m, r.signs(i, m), func() { r.console.forget(u) }); err == nil {
 			return v, nil
 		}
@@ -169,7 +170,7 @@ func (c *Console) forget(u *unsent) {
 
 // signs names the act of signing a message in one sentence.
 func (r *request) signs(i *instrument, m *officer.Message) string {
-	args := []string{"officer", i.Self.Name, "kind", r.Kind(m.Kind), "parties", officer.JoinParties(m.To)}
+	args := []string{"officer", i.Self.Name, "kind", r.Kind(m.Kind), "parties", view.JoinParties(m.To)}
 	switch {
 	case len(m.To) == 0:
 		return r.write("sign-log", args...)
@@ -226,13 +227,13 @@ func given(a officer.Answers) officer.Answers {
 
 // preview shows a message as its reader will see it, in a language of the officer's choice.
 func (r *request) preview(i *instrument, m *officer.Message, l codebook.Language) (template.HTML, error) {
-	u, err := i.Prepare(r.Context(), m)
+	u, err := i.Composer().Prepare(r.Context(), m)
 	if err != nil {
 		return "", err
 	}
 	st := &hotline.Statement{Header: u.Header, Signed: 1}
-	letter := letterOf(codebook.Open(l), st.ID, &st.Header, u.Body,
-		func(p *officer.Sheet) { i.WriteStatement(p, st, u.Body) })
+	letter := letterOf(st.ID, &st.Header, u.Body,
+		newFields(codebook.Open(l)).AddStatement(i.Documents, st, u.Body))
 	var b strings.Builder
 	err = r.console.books[l].views["form"].ExecuteTemplate(&b, "preview", letter)
 	return template.HTML(b.String()), err

@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/view"
 )
 
 // An act with more addressees than one statement can have takes several statements. If the act
@@ -61,7 +62,7 @@ func (a *act) rest(m *Message) *Message {
 
 // actPath returns the place of the file of an act. Two acts share it if they say the same to the
 // same addressees.
-func (s *Session) actPath(m *Message) string {
+func (s *Composer) actPath(m *Message) string {
 	h := m.Header()
 	if m.toAll { // the parties that can be addressed may be others by then
 		h.To, h.Notify = nil, nil
@@ -76,7 +77,7 @@ func (s *Session) actPath(m *Message) string {
 
 // resume returns the act of a message: that of an earlier try that stopped midway, with its
 // statements that the group has, or an empty one.
-func (s *Session) resume(ctx context.Context, m *Message) (*act, error) {
+func (s *Composer) resume(ctx context.Context, m *Message) (*act, error) {
 	fresh := &act{path: s.actPath(m)}
 	b, err := ceremony.ReadFile(fresh.path, hotline.MaxDeskMessage)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -89,7 +90,7 @@ func (s *Session) resume(ctx context.Context, m *Message) (*act, error) {
 	if err != nil || s.Time()-before.Issued > hotline.Time(hotline.SubmitWindow.Milliseconds()) {
 		return fresh, err
 	}
-	drafts, err := s.Drafts(ctx)
+	drafts, err := s.reader.Drafts(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -102,8 +103,8 @@ func (s *Session) resume(ctx context.Context, m *Message) (*act, error) {
 			before.left = append(before.left, u)
 			continue
 		}
-		if !slices.ContainsFunc(drafts, func(d Draft) bool { return d.Statement.ID == part.ID }) {
-			if _, _, err := s.Find(ctx, part.ID.String()); isMissing(err) {
+		if !slices.ContainsFunc(drafts, func(d view.Draft) bool { return d.Statement.ID == part.ID }) {
+			if _, _, err := s.conn.Find(ctx, part.ID.String()); isMissing(err) {
 				continue // withdrawn, refused, or never sent
 			} else if err != nil {
 				return nil, err
@@ -119,7 +120,7 @@ func (s *Session) resume(ctx context.Context, m *Message) (*act, error) {
 
 // unsettled returns the statement with this id from the submissions without a known outcome, or
 // nil.
-func (s *Session) unsettled(id hotline.ID, body hotline.Body) (*Unsigned, error) {
+func (s *Composer) unsettled(id hotline.ID, body hotline.Body) (*Unsigned, error) {
 	req, err := readSubmission(filepath.Join(s.Settings.Home, openDir, id.String()))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil

@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Answers holds the given answers of a form by name. The answer "body" is the whole body as JSON,
@@ -29,7 +30,6 @@ var (
 	precedenceWords = []string{"FLASH", "IMMEDIATE", "PRIORITY", "ROUTINE"}
 	seatWords       = []string{"diplomatic", "technical", "both"}
 	verdictWords    = []string{"notifiable", "below-threshold"}
-	tlpWords        = []string{"RED", "AMBER+STRICT", "AMBER", "GREEN", "CLEAR"}
 )
 
 // codeOf returns the number of a coded word, from 1.
@@ -124,7 +124,7 @@ func (f *Form) readBody(a Answers, named hotline.Body) (hotline.Body, error) {
 		}
 	}
 	var inherited hotline.Facts
-	if of := FactsOf(named); of != nil {
+	if of := view.FactsOf(named); of != nil {
 		inherited = *of
 	}
 	if p, ok := b.(*hotline.Progress); ok {
@@ -274,3 +274,6 @@ func numberCodes(object map[string]any) error {
 	}
 	return nil
 }
+
+// Typed returns the text that an officer has typed into a form, with the line ends of the protocol.
+func Typed(text string) string { return strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n")) }

@@ -111,34 +111,34 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	ctx := t.Context()
 	liaison := openHome(t, homes[1])
 	for _, want := range []string{EnvelopeTaken, EnvelopeKnown} {
-		if list, files, err := liaison.ReadEnvelopes(ctx, []string{stick}, stick); err != nil ||
+		if list, files, err := liaison.Courier().ReadEnvelopes(ctx, []string{stick}, stick); err != nil ||
 			len(list) != 1 || list[0].Result != want || len(files) > 0 {
 			t.Fatalf("%+v, %v, %v", list, files, err)
 		}
 	}
-	waiting, err := liaison.Waiting(ctx)
+	waiting, err := liaison.Reader().Waiting(ctx)
 	if err != nil || len(waiting) != 1 || waiting[0].Subject != alert.Statement.ID {
 		t.Fatalf("waiting: %+v, %v", waiting, err)
 	}
 	then := liaison.Now
 	liaison.Now = func() time.Time { return then().Add(24 * time.Hour) }
-	late, err := liaison.Status(ctx)
+	late, err := liaison.Connection().Status(ctx)
 	if err != nil || !late.Duties[0].Overdue {
 		t.Errorf("a day later: %+v, %v", late, err)
 	}
-	if list, err := liaison.Inbox(ctx, 1, 0); err != nil || !list.Items[0].Ack.Overdue {
+	if list, err := liaison.Connection().Inbox(ctx, 1, 0); err != nil || !list.Items[0].Ack.Overdue {
 		t.Errorf("a day later: %+v, %v", list, err)
 	}
 	liaison.Now = then
-	v, st, body, err := liaison.Read(ctx, alert.Statement.ID.String())
-	if err != nil || FactsOf(body) == nil || liaison.Proof(st) != Verified {
+	v, st, body, err := liaison.Reader().Read(ctx, alert.Statement.ID.String())
+	if err != nil || FactsOf(body) == nil || liaison.Profile().Proof(st) != Verified {
 		t.Fatalf("%+v, %v", body, err)
 	}
-	m, err := liaison.Acknowledge(v, st, &hotline.Note{})
+	m, err := liaison.Composer().Acknowledge(v, st, &hotline.Note{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	sent, err := liaison.Deliver(ctx, m)
+	sent, err := liaison.Signer().Deliver(ctx, m)
 	if err != nil || len(sent.Files) != 1 {
 		t.Fatalf("%+v, %v", sent, err)
 	}
@@ -146,42 +146,42 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 		*ack.Header.Re != st.ID || ack.Verify(d.Keys) != nil {
 		t.Errorf("the file holds %+v", ack.Header)
 	}
-	if _, err := liaison.Deliver(ctx, m); err == nil || Explain(err).Code != string(hotline.CodeNotOwed) {
+	if _, err := liaison.Signer().Deliver(ctx, m); err == nil || Explain(err).Code != string(hotline.CodeNotOwed) {
 		t.Errorf("a second acknowledgement, which XA could not take: %v", err)
 	}
 	operator, releaser := openHome(t, homes[0]), openHome(t, homes[2])
-	if waiting, err := operator.Waiting(ctx); err != nil || len(waiting) != 0 {
+	if waiting, err := operator.Reader().Waiting(ctx); err != nil || len(waiting) != 0 {
 		t.Errorf("another officer of the machine still waits for %+v, %v", waiting, err)
 	}
 	text := &Message{Kind: hotline.KindInquiry, Status: hotline.Actual, Precedence: hotline.Flash, To: []hotline.Party{"XA"},
 		Cosigner: operator.Directory().OfficerByName(d.Name("R1")), Body: &hotline.Inquiry{Questions: []string{"Is this from you?"}}}
-	if sent, err := operator.Deliver(ctx, text); err != nil || sent.WaitsFor == nil {
+	if sent, err := operator.Signer().Deliver(ctx, text); err != nil || sent.WaitsFor == nil {
 		t.Fatalf("the draft: %+v, %v", sent, err)
 	}
-	if v, err := releaser.Status(ctx); err != nil || v.Drafts != 1 {
+	if v, err := releaser.Connection().Status(ctx); err != nil || v.Drafts != 1 {
 		// the console asks for drafts only then
 		t.Errorf("%+v, %v", v, err)
 	}
-	if _, err := operator.Deliver(ctx, text); err == nil || Explain(err).Code != string(hotline.CodeDuplicate) {
+	if _, err := operator.Signer().Deliver(ctx, text); err == nil || Explain(err).Code != string(hotline.CodeDuplicate) {
 		t.Errorf("the same draft a second time: %v", err)
 	}
-	drafts, err := releaser.Drafts(ctx)
+	drafts, err := releaser.Reader().Drafts(ctx)
 	if err != nil || len(drafts) != 1 || drafts[0].Body == nil {
 		t.Fatalf("drafts: %+v, %v", drafts, err)
 	}
-	if sent, err = releaser.Release(ctx, &drafts[0]); err != nil || len(sent.Files) != 1 {
+	if sent, err = releaser.Signer().Release(ctx, &drafts[0]); err != nil || len(sent.Files) != 1 {
 		t.Fatalf("%+v, %v", sent, err)
 	}
 	if st := opened(t, a, sent.Files[0].File); !st.Complete() || st.Verify(d.Keys) != nil {
 		t.Errorf("the file holds %+v", st.Header)
 	}
-	if again, err := releaser.Release(ctx, &drafts[0]); err != nil || again.Statement.ID != sent.Statement.ID {
+	if again, err := releaser.Signer().Release(ctx, &drafts[0]); err != nil || again.Statement.ID != sent.Statement.ID {
 		t.Errorf("the same release again, as after a lost answer: %+v, %v", again, err)
 	}
-	if _, err := releaser.Draft(ctx, sent.Statement.ID.String()); err == nil || Explain(err).Code != string(hotline.CodeDuplicate) {
+	if _, err := releaser.Reader().Draft(ctx, sent.Statement.ID.String()); err == nil || Explain(err).Code != string(hotline.CodeDuplicate) {
 		t.Errorf("a released draft is looked for: %v", err)
 	}
-	if drafts, err := releaser.Drafts(ctx); err != nil || len(drafts) != 0 {
+	if drafts, err := releaser.Reader().Drafts(ctx); err != nil || len(drafts) != 0 {
 		t.Errorf("a released draft stays: %+v, %v", drafts, err)
 	}
 	archive := filepath.Join(homes[0], "..", "archive")
@@ -191,10 +191,24 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 		}
 	}
 	after := openHome(t, homes[0])
-	if list, err := after.Inbox(ctx, 10, 0); err != nil || len(list.Items) != 2 {
+	if list, err := after.Connection().Inbox(ctx, 10, 0); err != nil || len(list.Items) != 2 {
 		t.Errorf("beside a damaged statement stand %+v, %v", list, err)
 	}
-	if v, err := after.Status(ctx); err != nil || len(v.Alarms) != 1 || !strings.Contains(v.Alarms[0], "2 files") {
+	if v, err := after.Connection().Status(ctx); err != nil || len(v.Alarms) != 1 || !strings.Contains(v.Alarms[0], "2 files") {
 		t.Errorf("the status beside damaged files: %+v, %v", v, err)
+	}
+}
+
+// Promise: Open needs no option but the home directory, which defaults to the current one.
+func TestOpenGivesDefaults(t *testing.T) {
+	_, _, homes := offline(t)
+	t.Chdir(homes[0])
+	s, err := Open(t.Context(), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	if d := time.Since(s.Now()); d.Abs() > time.Hour {
+		t.Errorf("the default clock is off by %v", d)
 	}
 }

@@ -89,7 +89,7 @@ type span struct{ from, until uint64 }
 func (c *Cases) read(ctx context.Context, s *Session, before, down uint64) (span, error) {
 	read := span{from: before, until: before}
 	for {
-		v, err := s.inbox(ctx, &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Before: read.from, InCases: true})
+		v, err := s.Connection().inbox(ctx, &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Before: read.from, InCases: true})
 		if err != nil {
 			return read, err
 		}

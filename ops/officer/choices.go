@@ -9,7 +9,7 @@ import (
 
 // Choices returns the questions of a form with the answers that the documents allow, without a
 // subject.
-func (s *Session) Choices(f *Form, given Answers) []Question {
+func (s *Composer) Choices(f *Form, given Answers) []Question {
 	g := &Guide{Form: f, Message: &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}}
 	s.ask(g, nil, given)
 	return g.Questions
@@ -17,7 +17,7 @@ func (s *Session) Choices(f *Form, given Answers) []Question {
 
 // CheckChoices refuses a given answer that is none of the choices of its question. It needs neither
 // key nor network.
-func (s *Session) CheckChoices(f *Form, given Answers) error {
+func (s *Composer) CheckChoices(f *Form, given Answers) error {
 	for _, q := range s.Choices(f, given) {
 		if len(q.Choices) == 0 {
 			continue

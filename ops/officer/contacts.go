@@ -5,19 +5,20 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 )
 
 // SendContacts tells parties how to reach the own party by voice. to may be Everybody.
-func (s *Session) SendContacts(ctx context.Context, points []hotline.ContactPoint, to []hotline.Party) (*Sent, error) {
+func (s *Signer) SendContacts(ctx context.Context, points []hotline.ContactPoint, to []hotline.Party) (*view.Sent, error) {
 	m := &Message{Kind: hotline.KindContacts, Status: hotline.Actual, Precedence: hotline.Routine,
 		To: to, Body: &hotline.Contacts{Points: points}}
-	s.everybody(m)
+	s.composer.everybody(m)
 	return s.Deliver(ctx, m)
 }
 
 // Contacts returns the newest contact points that each other party has sent. It verifies the
 // signature of each statement.
-func (s *Session) Contacts(ctx context.Context) (map[hotline.Party]*hotline.Contacts, error) {
+func (s *Reader) Contacts(ctx context.Context) (map[hotline.Party]*hotline.Contacts, error) {
 	found := map[hotline.Party]*hotline.Contacts{}
 	err := s.latest(ctx, hotline.KindContacts, 0, func(it *desk.InboxItem, body hotline.Body) bool {
 		found[it.From] = body.(*hotline.Contacts)

@@ -3,29 +3,21 @@ package officer
 import (
 	"context"
 	"slices"
-	"strconv"
-	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 )
-
-// Counted is a question with its count.
-type Counted struct {
-	desk.InboxItem
-	Asks  *hotline.Question
-	Count *hotline.Count
-}
 
 // Questions counts the newest questions of the log, at most limit. It leaves out those that cannot
 // be read here, with a warning.
-func (s *Session) Questions(ctx context.Context, limit uint64) ([]Counted, error) {
-	v, err := s.List(ctx, &Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, limit, 0)
+func (s *Reader) Questions(ctx context.Context, limit uint64) ([]view.Counted, error) {
+	v, err := s.conn.List(ctx, &Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, limit, 0)
 	if err != nil {
 		return nil, err
 	}
-	list := make([]Counted, 0, len(v.Items))
+	list := make([]view.Counted, 0, len(v.Items))
 	for _, it := range v.Items {
 		if it.Code != "" {
 			continue
@@ -33,7 +25,7 @@ func (s *Session) Questions(ctx context.Context, limit uint64) ([]Counted, error
 		_, _, asks, count, err := s.CountQuestion(ctx, it.ID.String())
 		switch {
 		case err == nil:
-			list = append(list, Counted{it, asks, count})
+			list = append(list, view.Counted{InboxItem: it, Asks: asks, Count: count})
 		case concernsOne(err):
 			s.warn(leftOut(it.Kind, it.ID, it.From, err))
 		default:
@@ -44,7 +36,7 @@ func (s *Session) Questions(ctx context.Context, limit uint64) ([]Counted, error
 }
 
 // CountQuestion finds a question and counts the positions on it.
-func (s *Session) CountQuestion(ctx context.Context,
+func (s *Reader) CountQuestion(ctx context.Context,
 	id string) (*desk.ShowView, *hotline.Statement, *hotline.Question, *hotline.Count, error) {
 	v, st, body, err := s.Read(ctx, id)
 	if err != nil {
@@ -68,7 +60,7 @@ func (s *Session) CountQuestion(ctx context.Context,
 		// An acknowledgement proves delivery where a receipt is missing.
 		kinds = append(kinds, hotline.KindAcknowledgement)
 	}
-	err = s.search(ctx, desk.InboxRequest{Kinds: kinds, Since: since}, func(it *desk.InboxItem) (bool, error) {
+	err = s.conn.search(ctx, desk.InboxRequest{Kinds: kinds, Since: since}, func(it *desk.InboxItem) (bool, error) {
 		acknowledges := it.Kind == hotline.KindAcknowledgement && it.Re != nil && *it.Re == st.ID
 		if acknowledges || it.Case != nil && *it.Case == *st.InCase() && TakesSides(it.Kind) {
 			about = append(about, it.ID)
@@ -84,14 +76,14 @@ func (s *Session) CountQuestion(ctx context.Context,
 
 // Voteless returns a sentence if h is a position of a member that has no vote on its question.
 // Otherwise it returns "".
-func (s *Session) Voteless(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
+func (s *Reader) Voteless(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	if h.Kind != hotline.KindPosition || h.Re == nil {
 		return ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, reportsWait)
 	defer cancel()
 	votes := s.Convention().May(s.Party(), hotline.ActVote)
-	if _, question, err := s.Find(ctx, h.Re.String()); err == nil {
+	if _, question, err := s.conn.Find(ctx, h.Re.String()); err == nil {
 		for _, c := range s.Documents.Conventions {
 			if c.Version == question.Header.ConventionVersion {
 				votes = c.May(s.Party(), hotline.ActVote)
@@ -109,7 +101,7 @@ func TakesSides(k hotline.Kind) bool { return k == hotline.KindPosition || k == 
 
 // Count counts the positions on a question. about holds the ids of the statements that
 // hotline.CountPositions needs.
-func (s *Session) Count(ctx context.Context, st *hotline.Statement, asks *hotline.Question,
+func (s *Reader) Count(ctx context.Context, st *hotline.Statement, asks *hotline.Question,
 	about []hotline.ID) (*hotline.Count, error) {
 	var said []hotline.Said
 	for _, id := range about {
@@ -126,7 +118,7 @@ func (s *Session) Count(ctx context.Context, st *hotline.Statement, asks *hotlin
 
 // CountSaid counts the positions on a question among statements of its case. It leaves out those
 // without a valid signature.
-func (s *Session) CountSaid(st *hotline.Statement, asks *hotline.Question,
+func (s *Profile) CountSaid(st *hotline.Statement, asks *hotline.Question,
 	said []hotline.Said) (*hotline.Count, error) {
 	i := slices.IndexFunc(s.Documents.Conventions, func(c *hotline.SignedConvention) bool {
 		return c.Version == st.Header.ConventionVersion
@@ -148,7 +140,7 @@ func (s *Session) CountSaid(st *hotline.Statement, asks *hotline.Question,
 
 // Said returns a statement with its places in the logs: the tender gives its place in the log of
 // its sender, and the receipts give those of others.
-func (s *Session) Said(v *desk.ShowView, st *hotline.Statement, body hotline.Body) hotline.Said {
+func (s *Profile) Said(v *desk.ShowView, st *hotline.Statement, body hotline.Body) hotline.Said {
 	x := hotline.Said{Statement: st, Body: body}
 	if v.Tender != nil {
 		x.Generation, x.Index = v.Tender.Generation, v.Tender.Index
@@ -164,111 +156,4 @@ func (s *Session) Said(v *desk.ShowView, st *hotline.Statement, body hotline.Bod
 			Index: v.Item.Index, Time: v.Item.Time})
 	}
 	return x
-}
-
-// WriteCount prints the result of a question, and every position with its proof. now tells whether
-// the question is still open.
-func (p *Sheet) WriteCount(n *hotline.Count, now hotline.Time) {
-	p.WriteResult(n, now)
-	for i := range n.Positions {
-		p.row("count", p.Isolate(string(n.Positions[i].Party)), p.stand(&n.Positions[i], now < n.Closes))
-	}
-	p.fixed("positions")
-}
-
-// WriteResult prints the options of a question with their parties, the members that answered
-// without a vote, and the parties without a position.
-func (p *Sheet) WriteResult(n *hotline.Count, now hotline.Time) {
-	number := strconv.Itoa
-	total := p.total(n)
-	if now < n.Closes {
-		total += "\n" + p.Say("still-open", "time", p.Clock(n.Closes))
-	} else if n.Reached {
-		total += "\n" + p.Say("share-reached")
-	} else if !n.Undecided {
-		total += "\n" + p.Say("share-missed")
-	}
-	p.Field("count", total)
-	for i, o := range n.Options {
-		if len(o.Parties) > 0 {
-			p.row("count", number(i+1), p.Isolate(o.Text)+"\n"+p.parties(o.Parties))
-		}
-	}
-	var voteless []string
-	for _, x := range n.Positions {
-		switch {
-		case x.State != hotline.StandNoVote:
-		case x.Position == nil:
-			voteless = append(voteless, p.Isolate(string(x.Party)))
-		default:
-			voteless = append(voteless, p.Isolate(string(x.Party))+": "+p.choice(x.Position))
-		}
-	}
-	if len(voteless) > 0 {
-		p.Field("no-vote", strings.Join(voteless, "\n"))
-	}
-	if len(n.Silent) > 0 {
-		p.Field("silent", p.parties(n.Silent))
-	}
-	if len(n.Unreached) > 0 {
-		p.Field("unreached", p.parties(n.Unreached)+"\n"+p.Say("question-unreached"))
-	}
-}
-
-// choice returns the option and the confidence of a position.
-func (p *Sheet) choice(b *hotline.Position) string {
-	confidence := p.Fact("confidence", int(b.Confidence))
-	return p.Say("position", "choice", strconv.Itoa(int(b.Choice)), "confidence", confidence)
-}
-
-// QuestionLines returns a question in two lines: its id, its author and its first words, then its
-// closing time and its count.
-func (p *Sheet) QuestionLines(q *Counted) []string {
-	return []string{p.Short(strings.Join([]string{q.ID.Short(), p.Isolate(string(q.From)), p.FirstWords(q.Asks)},
-		"  "), 0),
-		"    " + p.Label("closes") + " " + p.Clock(q.Count.Closes) + "; " + p.total(q.Count)}
-}
-
-// total says how many parties are for the first option, and how many are needed, or that
-// this cannot be told.
-func (p *Sheet) total(n *hotline.Count) string {
-	if n.Undecided {
-		return p.Say("share-undecided", "parties", strconv.Itoa(n.Parties), "need", strconv.Itoa(n.Needed))
-	}
-	return p.Say("count", "count", strconv.Itoa(n.For), "parties", strconv.Itoa(n.Parties), "need",
-		strconv.Itoa(n.Needed))
-}
-
-// stand returns a position with its reasons, its proof, and the cause for which it does not count.
-// open tells whether the question is still open.
-func (p *Sheet) stand(x *hotline.Stand, open bool) string {
-	text := ""
-	if b := x.Position; b != nil {
-		text = p.choice(b) + "\n"
-		if b.Text != "" {
-			text += p.Isolate(b.Text) + "\n"
-		}
-	}
-	if x.First != nil {
-		text += p.Say("position-proof", "party", string(x.First.Party), "time", p.Clock(x.First.Time))
-	}
-	switch x.State {
-	case hotline.StandLate:
-		late := "position-late"
-		if open {
-			late = "position-waits"
-		}
-		text += "\n" + p.Say(late)
-	case hotline.StandChanged:
-		text += "\n" + p.Say("position-changed")
-	case hotline.StandRetracted:
-		text += "\n" + p.Say("position-retracted")
-	case hotline.StandUnread:
-		text += "\n" + p.Say("position-sealed")
-	case hotline.StandVoid:
-		text += "\n" + p.Say("position-void")
-	case hotline.StandNoVote:
-		text += "\n" + p.Say("position-no-vote")
-	}
-	return text
 }

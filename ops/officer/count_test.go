@@ -97,7 +97,7 @@ func TestDeskCallsNoPartySilentThatWasNotReached(t *testing.T) {
 	l.list[0].Item.Direction = desk.Sent
 	want := func(parts ...string) {
 		t.Helper()
-		_, _, _, n, err := s.CountQuestion(t.Context(), question.ID.String())
+		_, _, _, n, err := s.Reader().CountQuestion(t.Context(), question.ID.String())
 		if err != nil {
 			t.Fatal(err)
 		}

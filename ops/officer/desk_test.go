@@ -84,7 +84,7 @@ func (l *deskLog) warnXB(at hotline.Time) (detection, alert *hotline.Statement) 
 // fill fills a form, and ends the test if that fails.
 func (l *deskLog) fill(t *testing.T, k hotline.Kind, about string, a Answers) *Message {
 	t.Helper()
-	m, err := l.Fill(t.Context(), FormOf(k), about, a)
+	m, err := l.Composer().Fill(t.Context(), FormOf(k), about, a)
 	if err != nil {
 		t.Fatalf("%s %v: %v", k, a, err)
 	}
@@ -94,7 +94,7 @@ func (l *deskLog) fill(t *testing.T, k hotline.Kind, about string, a Answers) *M
 // log signs and logs a message.
 func (l *deskLog) log(t *testing.T, m *Message) *hotline.Statement {
 	t.Helper()
-	raw, err := l.Compose(t.Context(), m)
+	raw, err := l.Signer().Compose(t.Context(), m)
 	if err == nil && m.Cosigner != nil {
 		raw, err = hotline.Countersign(raw, l.xa.Officer("R1"))
 	}
@@ -128,7 +128,7 @@ func TestEveryKindNamesItsReaders(t *testing.T) {
 			h.To = toXB
 			want[0] = "Officers of XB can read the content when it arrives. It leaves as soon as you sign"
 		}
-		got := strings.Join(l.Readers(t.Context(), english, &h), " ")
+		got := strings.Join(l.Reader().Readers(t.Context(), english, &h), " ")
 		for _, part := range want {
 			if !strings.Contains(got, part) {
 				t.Errorf("%s: no %q in %q", r.Name, part, got)
@@ -154,7 +154,7 @@ func TestAssessmentNamesItsLaterReaders(t *testing.T) {
 	} {
 		terms.Automatic = c.automatic
 		st := l.xa.Assessment(now, l.add(l.xa.Detection(c.opened)), toXB)
-		if got := l.Readers(t.Context(), english, &st.Header)[0]; !strings.Contains(got, c.want) {
+		if got := l.Reader().Readers(t.Context(), english, &st.Header)[0]; !strings.Contains(got, c.want) {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}
@@ -194,7 +194,7 @@ func TestEveryAnswerArrivesOrIsRefused(t *testing.T) {
 		about := map[string]string{"CASE": detection.ID.String(), "ALERT": alert.ID.String(),
 			"STATEMENT": alert.ID.String(), "REQUEST": question.ID.String(), "QUESTION": question.ID.String()}[f.About]
 		least, other := Answers{}, Answers{}
-		for _, q := range l.Choices(f, nil) {
+		for _, q := range l.Composer().Choices(f, nil) {
 			v, ok := values[q.Name]
 			if n := len(q.Choices); !ok && n > 0 {
 				v = [2]string{q.Choices[0].Answer, q.Choices[n-1].Answer}
@@ -218,7 +218,7 @@ func TestEveryAnswerArrivesOrIsRefused(t *testing.T) {
 			if given[x.Name] = other[x.Name]; given[x.Name] == nil {
 				given[x.Name] = []string{"other words"}
 			}
-			m, err := l.Fill(t.Context(), f, about, given)
+			m, err := l.Composer().Fill(t.Context(), f, about, given)
 			if err == nil && reflect.DeepEqual(m, before) {
 				t.Errorf("%s discards --%s %s", f.Kind, x.Name, given[x.Name])
 			}
@@ -231,7 +231,7 @@ func TestFactsNeedAState(t *testing.T) {
 	l := newDeskLog(t)
 	given := Answers{"to": {"XB"}, "text": {"Block it."}, "indicator": {"bad.example.org"}}
 	var wrong *Failure
-	_, err := l.Fill(t.Context(), FormOf(hotline.KindInformation), "", given)
+	_, err := l.Composer().Fill(t.Context(), FormOf(hotline.KindInformation), "", given)
 	if !errors.As(err, &wrong) || wrong.Field != "state" {
 		t.Errorf("without a state: %v", err)
 	}
@@ -254,12 +254,12 @@ func TestReportsAssumeNothing(t *testing.T) {
 	}
 	for _, a := range []Answers{{}, {"state": {"ongoing"}, "ended": past}} {
 		var wrong *Failure
-		_, err := l.Fill(t.Context(), FormOf(hotline.KindFinal), about, with(a))
+		_, err := l.Composer().Fill(t.Context(), FormOf(hotline.KindFinal), about, with(a))
 		if !errors.As(err, &wrong) || wrong.Field != "state" {
 			t.Errorf("%v: %v", a, err)
 		}
 	}
-	g, err := l.Guide(t.Context(), FormOf(hotline.KindFinal), about, nil)
+	g, err := l.Composer().Guide(t.Context(), FormOf(hotline.KindFinal), about, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -352,7 +352,7 @@ func TestFormsOfferEveryLiveStatement(t *testing.T) {
 			Kind: hotline.KindLineTest}})
 	}
 	for _, l.old = range []bool{false, true} {
-		list, err := l.Subjects(t.Context(), FormOf(hotline.KindSupplement))
+		list, err := l.Reader().Subjects(t.Context(), FormOf(hotline.KindSupplement))
 		var got []hotline.ID
 		for _, x := range list {
 			got = append(got, x.ID)
@@ -361,11 +361,11 @@ func TestFormsOfferEveryLiveStatement(t *testing.T) {
 			t.Errorf("old node %v: offered %v, want %v, error %v", l.old, got, want, err)
 		}
 	}
-	v, _, err := l.Find(t.Context(), text.ID.String())
+	v, _, err := l.Connection().Find(t.Context(), text.ID.String())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if list, err := l.History(t.Context(), v); err != nil || len(list) != 4 {
+	if list, err := l.Reader().History(t.Context(), v); err != nil || len(list) != 4 {
 		t.Errorf("the case has %d statements, error %v", len(list), err)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Codes of hotline.FactCodes.
@@ -42,7 +43,7 @@ func (a Answers) fillFacts(inherited hotline.Facts) (hotline.Facts, error) {
 // checkState refuses a message that would tell another party a state of the event that no officer
 // gave. A final report closes the case, so it does not inherit "ongoing".
 func checkState(m *Message, a Answers, named hotline.Body) error {
-	facts := FactsOf(m.Body)
+	facts := view.FactsOf(m.Body)
 	if facts == nil || !m.Kind.Rules().Delivered || a.Text("body") != "" {
 		return nil
 	}
@@ -55,7 +56,7 @@ func checkState(m *Message, a Answers, named hotline.Body) error {
 		return nil
 	case final && facts.State == stateOngoing:
 		return SayWrong("state", "final-state")
-	case answered || FactsOf(named) == nil:
+	case answered || view.FactsOf(named) == nil:
 		return SayWrong("state", "no-state")
 	}
 	return nil
@@ -67,11 +68,11 @@ var reportKinds = []hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAlert,
 
 // lastTold returns a body with the facts and the state that the addressees of a report were told
 // last, so that the next report undoes no correction. If there are none, it returns named.
-func (s *Session) lastTold(ctx context.Context, m *Message, named hotline.Body) (hotline.Body, error) {
+func (s *Reader) lastTold(ctx context.Context, m *Message, named hotline.Body) (hotline.Body, error) {
 	var state uint8
 	retracted := map[hotline.ID]bool{}
 	r := desk.InboxRequest{Kinds: append([]hotline.Kind{hotline.KindRetract}, reportKinds...)}
-	err := s.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
+	err := s.conn.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		untold := func(p hotline.Party) bool { return !slices.Contains(it.To, p) }
 		switch {
 		case !inCase(it, m.Case) || it.From != s.Party() || retracted[it.ID]:
@@ -83,14 +84,14 @@ func (s *Session) lastTold(ctx context.Context, m *Message, named hotline.Body) 
 				state = cmp.Or(state, p.State)
 				return true, nil
 			}
-			if FactsOf(body) != nil {
+			if view.FactsOf(body) != nil {
 				named = body
 			}
 			return false, err
 		}
 		return it.ID != *m.Re || it.Kind == hotline.KindProgress, nil
 	})
-	facts := FactsOf(named)
+	facts := view.FactsOf(named)
 	if err != nil || facts == nil {
 		return named, err
 	}

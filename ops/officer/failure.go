@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Effect is the effect of a failed request on the record.
@@ -109,7 +110,7 @@ func (f *Failure) say(b *codebook.Book) string {
 		case hotline.Kind:
 			texts[i] = b.Kind(arg)
 		default:
-			texts[i] = Cut(fmt.Sprint(arg), maxQuoted)
+			texts[i] = view.Cut(fmt.Sprint(arg), maxQuoted)
 		}
 	}
 	return b.Text(codebook.Key("failure."+f.name), texts...)
@@ -212,26 +213,26 @@ func Explain(err error) *Failure {
 	var r *hotline.Refusal
 	switch refused := errors.As(err, &r); {
 	case refused && r.Code == hotline.CodeUnknown:
-		return &Failure{Effect: Unknown, Code: string(r.Code), Text: OneLine(r.Text),
+		return &Failure{Effect: Unknown, Code: string(r.Code), Text: view.OneLine(r.Text),
 			Next: "look whether it was done; for a statement run hotline retry: it asks again with the same id"}
 	case errors.Is(err, desk.ErrKeyRefused):
 		return keyRefused("the group does not accept this key: it was suspended, removed or replaced, has ended, " +
 			"or its directory is not imported yet")
 	case errors.Is(err, desk.ErrNoAnswer):
-		return &Failure{Effect: Unreachable, Code: string(codeUnreachable), Text: OneLine(err.Error()),
+		return &Failure{Effect: Unreachable, Code: string(codeUnreachable), Text: view.OneLine(err.Error()),
 			name: "no-answer",
 			Next: "nothing was changed: try again in a minute; hotline card has the numbers to call meanwhile"}
 	case errors.Is(err, desk.ErrUnreachable):
-		return &Failure{Effect: Unreachable, Code: string(codeUnreachable), Text: OneLine(err.Error()),
+		return &Failure{Effect: Unreachable, Code: string(codeUnreachable), Text: view.OneLine(err.Error()),
 			Next: "nothing was done: check the network, then try again; hotline card has the numbers to call meanwhile"}
 	case errors.Is(err, desk.ErrAnswer):
-		return &Failure{Effect: Unreachable, Code: string(codeAnswer), Text: OneLine(err.Error()),
+		return &Failure{Effect: Unreachable, Code: string(codeAnswer), Text: view.OneLine(err.Error()),
 			Next: "tell a technician"}
 	case errors.Is(err, context.Canceled):
 		return &Failure{Code: string(CodeStopped), Text: "stopped",
 			Next: "hotline inbox shows the statements that were entered"}
 	case refused && groupMoves[r.Code] != "":
-		return &Failure{Code: string(r.Code), Text: OneLine(strings.Replace(err.Error(), r.Error(), r.Text, 1)),
+		return &Failure{Code: string(r.Code), Text: view.OneLine(strings.Replace(err.Error(), r.Error(), r.Text, 1)),
 			Next: groupMoves[r.Code]}
 	}
 	return ExplainFile(err)
@@ -276,6 +277,3 @@ func ExplainFile(err error) *Failure {
 	}
 	return f
 }
-
-// OneLine returns a text from elsewhere as one printable line.
-func OneLine(s string) string { return strings.ReplaceAll(hotline.Printable(s), "\n", " ") }

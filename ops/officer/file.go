@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -18,6 +17,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/officer/view"
 )
 
 // A file that evidence names follows in sealed form (SPEC §9.9). The officer's machine seals the
@@ -41,7 +41,7 @@ func (m *Message) attach(a Answers) (err error) {
 
 // SendFile seals the file of a message and gives it to the group, and puts the key into the body. A
 // message without a file stays as it is.
-func (s *Session) SendFile(ctx context.Context, m *Message) error {
+func (s *Courier) SendFile(ctx context.Context, m *Message) error {
 	if m.File == "" {
 		return nil
 	}
@@ -57,7 +57,7 @@ func (s *Session) SendFile(ctx context.Context, m *Message) error {
 	f := m.Body.(*hotline.Evidence).File
 	name, err := sealFile(sealed, m.File, f)
 	if err == nil {
-		err = s.upload(ctx, sealed, name)
+		err = s.conn.upload(ctx, sealed, name)
 	}
 	if err == nil {
 		f.Sealed = name
@@ -89,48 +89,6 @@ func sealFile(to *os.File, path string, f *hotline.File) (*hotline.SealedFile, e
 	return &hotline.SealedFile{Hash: hotline.ID(outer.Sum(nil)), Size: uint64(size), Key: key}, err
 }
 
-// uploadTries bounds the answers in a row after which the group holds no more than before.
-const uploadTries = 10
-
-// upload gives a sealed file to the group. After a failure of a node it goes on where a majority of
-// the nodes stands.
-func (s *Session) upload(ctx context.Context, src io.ReaderAt, f *hotline.SealedFile) error {
-	piece := make([]byte, hotline.DeskPiece)
-	for held, tries := uint64(0), 0; held < f.Size; {
-		part := piece[:min(uint64(len(piece)), f.Size-held)]
-		if _, err := src.ReadAt(part, int64(held)); err != nil {
-			return err
-		}
-		r, err := s.Client.Do(ctx,
-			&desk.Request{Keep: &desk.KeepRequest{Name: f.Hash, Size: f.Size, From: held, Piece: part}})
-		if err != nil {
-			return err
-		}
-		if r.Keep == nil {
-			return fmt.Errorf("%w: no number of bytes", desk.ErrAnswer)
-		}
-		if r.Keep.Held > held {
-			tries = 0
-		} else if tries++; tries == uploadTries || !sleep.For(ctx, hotline.DeskRetry) {
-			return Say(hotline.CodeBusy, "hotline status shows the nodes", "file-refused")
-		}
-		held = min(r.Keep.Held, f.Size)
-	}
-	return nil
-}
-
-// Files returns the files that statements name, newest first.
-func (s *Session) Files(ctx context.Context) (list []desk.FileView, err error) {
-	err = s.Client.Stream(ctx, &desk.Request{Files: &desk.FilesRequest{}}, func(r *desk.Reply) error {
-		if r.File == nil || len(list) >= hotline.MaxFileTags*hotline.MaxParties {
-			return fmt.Errorf("%w: no file", desk.ErrAnswer)
-		}
-		list = append(list, *r.File)
-		return nil
-	})
-	return list, err
-}
-
 // SavedFile is a file that was stored on this machine, with its author.
 type SavedFile struct {
 	*hotline.File
@@ -142,8 +100,8 @@ type SavedFile struct {
 // SaveFile stores the file of a statement at path, or under a harmless form of its name if path is
 // a directory or "". An existing file stays. The bytes are those that the signed statement names,
 // or nothing is stored.
-func (s *Session) SaveFile(ctx context.Context, id, path string) (*SavedFile, error) {
-	st, f, err := s.fileOf(ctx, id)
+func (s *Courier) SaveFile(ctx context.Context, id, path string) (*SavedFile, error) {
+	st, f, err := s.reader.fileOf(ctx, id)
 	if err != nil {
 		return nil, err
 	}
@@ -159,7 +117,7 @@ func (s *Session) SaveFile(ctx context.Context, id, path string) (*SavedFile, er
 	}
 	defer os.Remove(sealed.Name())
 	defer sealed.Close()
-	if err := s.download(ctx, sealed, f.Sealed); err != nil {
+	if err := s.conn.download(ctx, sealed, f.Sealed); err != nil {
 		return nil, err
 	}
 	return &SavedFile{File: f, Statement: st.ID, From: st.Header.From, Path: path}, openSealed(sealed, f, path)
@@ -176,15 +134,15 @@ func isFree(path string) error {
 
 // fileOf returns the file that a statement or a draft names: a releaser looks at the file before
 // the second signature.
-func (s *Session) fileOf(ctx context.Context, id string) (*hotline.Statement, *hotline.File, error) {
+func (s *Reader) fileOf(ctx context.Context, id string) (*hotline.Statement, *hotline.File, error) {
 	v, st, body, err := s.Read(ctx, id)
 	if err == nil && body == nil && st.Header.Kind == hotline.KindEvidence {
 		return nil, nil, Say(hotline.CodeUnreadable, "hotline send text --to PARTY asks another party for the file",
-			"unread-file", "id", st.ID.Short(), "why", OneLine(v.Unreadable))
+			"unread-file", "id", st.ID.Short(), "why", view.OneLine(v.Unreadable))
 	}
 	if hotline.CodeOf(err) == hotline.CodeNotFound {
 		list, other := s.Drafts(ctx)
-		if i := slices.IndexFunc(list, func(d Draft) bool {
+		if i := slices.IndexFunc(list, func(d view.Draft) bool {
 			return strings.HasPrefix(d.Statement.ID.String(), id)
 		}); other == nil && i >= 0 {
 			st, body, err = list[i].Statement, list[i].Body, nil
@@ -208,7 +166,7 @@ func (s *Session) fileOf(ctx context.Context, id string) (*hotline.Statement, *h
 
 // Arrived returns the state of the file that a body names, or nil if no file follows the statement.
 // Of a file that the group does not list, no byte is here.
-func (s *Session) Arrived(ctx context.Context, body hotline.Body) *desk.FileView {
+func (s *Reader) Arrived(ctx context.Context, body hotline.Body) *desk.FileView {
 	e, ok := body.(*hotline.Evidence)
 	if !ok || e.File == nil || e.File.Sealed == nil {
 		return nil
@@ -216,9 +174,9 @@ func (s *Session) Arrived(ctx context.Context, body hotline.Body) *desk.FileView
 	return s.arrivedOf(ctx, e.File)
 }
 
-func (s *Session) arrivedOf(ctx context.Context, f *hotline.File) *desk.FileView {
+func (s *Reader) arrivedOf(ctx context.Context, f *hotline.File) *desk.FileView {
 	// a node of an earlier version knows no files, and the statement is shown without them
-	list, _ := s.Files(ctx)
+	list, _ := s.conn.Files(ctx)
 	for i := range list {
 		if list[i].Sealed == f.Sealed.Hash {
 			return &list[i]
@@ -228,52 +186,11 @@ func (s *Session) arrivedOf(ctx context.Context, f *hotline.File) *desk.FileView
 }
 
 // AwaitFile waits until the file of a statement has arrived.
-func (s *Session) AwaitFile(ctx context.Context, id string) error {
+func (s *Reader) AwaitFile(ctx context.Context, id string) error {
 	_, f, err := s.fileOf(ctx, id)
 	for err == nil && !s.arrivedOf(ctx, f).Whole && sleep.For(ctx, time.Second) {
 	}
 	return errors.Join(err, ctx.Err())
-}
-
-// download takes a sealed file from the group. If the file has decayed on the disk of one node,
-// another node gives it.
-func (s *Session) download(ctx context.Context, to *os.File, f *hotline.SealedFile) error {
-	same, err := s.takePieces(ctx, to, f, false)
-	if err == nil && !same {
-		same, err = s.takePieces(ctx, to, f, true)
-	}
-	if err == nil && !same {
-		err = Say(hotline.CodeMalformed, "hotline file list shows the progress", "file-differs")
-	}
-	return err
-}
-
-// takePieces writes the pieces of a sealed file, and reports whether they have its hash. With
-// verify the node first reads its file again.
-func (s *Session) takePieces(ctx context.Context, to *os.File, f *hotline.SealedFile,
-	verify bool) (same bool, err error) {
-	h := sha256.New()
-	for held := uint64(0); held < f.Size; {
-		r, err := s.Client.Do(ctx,
-			&desk.Request{Piece: &desk.PieceRequest{Name: f.Hash, From: held, Verify: verify && held == 0}})
-		if err != nil {
-			return false, err
-		}
-		if r.Piece == nil || held+uint64(len(r.Piece.Bytes)) > f.Size {
-			return false, fmt.Errorf("%w: no piece of the file", desk.ErrAnswer)
-		}
-		if len(r.Piece.Bytes) == 0 {
-			return false, Say(hotline.CodeBusy, "hotline file list shows the progress", "file-waits",
-				"held", Bytes(held), "size", Bytes(f.Size))
-		}
-		h.Write(r.Piece.Bytes)
-		if _, err := to.Write(r.Piece.Bytes); err != nil {
-			return false, err
-		}
-		held += uint64(len(r.Piece.Bytes))
-	}
-	_, err = to.Seek(0, io.SeekStart)
-	return hotline.ID(h.Sum(nil)) == f.Hash, err
 }
 
 // openSealed writes the file in a sealed file to a new path. A file that differs from its signed
@@ -313,31 +230,4 @@ func SafeName(st *hotline.Statement, f *hotline.File) string {
 	}, f.Name))
 	// the end has the type
 	return st.ID.Short() + "-" + string(clean[max(0, len(clean)-longestName):])
-}
-
-// Bytes returns a number of bytes for people, as 3.2 MiB.
-func Bytes(n uint64) string {
-	unit, units := float64(n), []string{"B", "KiB", "MiB", "GiB"}
-	i := 0
-	for ; unit >= 1024 && i < len(units)-1; i++ {
-		unit /= 1024
-	}
-	if i == 0 {
-		return fmt.Sprintf("%d B", n)
-	}
-	return fmt.Sprintf("%.1f %s", unit, units[i])
-}
-
-// Part returns the size of a whole file, else the arrived part.
-func (p *Sheet) Part(f *desk.FileView) string {
-	if f.Whole {
-		return Bytes(f.Size)
-	}
-	return p.Say("arrived", "part", Bytes(f.Held), "whole", Bytes(f.Total))
-}
-
-// FileLine returns a line for a file: statement, author, arrived part, label and name.
-func (p *Sheet) FileLine(f *desk.FileView) string {
-	return p.Short(strings.Join([]string{f.Statement.Short(), p.Isolate(string(f.From)), p.Part(f),
-		p.Isolate(f.TLP.String()), p.Isolate(OneLine(f.Name))}, "  "), 0)
 }

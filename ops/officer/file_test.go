@@ -38,29 +38,29 @@ func TestCourierCarriesTheFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	m.Body.(*hotline.Evidence).File.TLP = hotline.TLPRed
-	sent, err := operator.Deliver(ctx, m)
+	sent, err := operator.Signer().Deliver(ctx, m)
 	if err != nil || len(sent.Files) != 1 || sent.Files[0].Sealed == "" {
 		t.Fatalf("%+v, %v", sent, err)
 	}
-	if err := os.RemoveAll(filepath.Join(operator.Settings.Archive, fileDir)); err != nil {
+	if err := os.RemoveAll(filepath.Join(operator.Settings.Archive, "files")); err != nil {
 		t.Fatal(err)
 	}
 	liaison, id := openHome(t, homes[1]), sent.Statement.ID.String()
-	if f, err := liaison.SaveFile(ctx, id, dir); err == nil {
+	if f, err := liaison.Courier().SaveFile(ctx, id, dir); err == nil {
 		t.Fatalf("%+v is saved without the courier", f)
 	}
-	list, _, err := liaison.ReadEnvelopes(ctx, []string{sent.Files[0].Sealed}, dir)
+	list, _, err := liaison.Courier().ReadEnvelopes(ctx, []string{sent.Files[0].Sealed}, dir)
 	if err != nil || len(list) != 1 || list[0].Result != EnvelopeFile {
 		t.Fatalf("%+v, %v", list, err)
 	}
-	f, err := liaison.SaveFile(ctx, id, dir)
+	f, err := liaison.Courier().SaveFile(ctx, id, dir)
 	if err != nil || filepath.Base(f.Path) != sent.Statement.ID.Short()+"-trace.pcap" {
 		t.Fatalf("%+v, %v", f, err)
 	}
 	if got, err := os.ReadFile(f.Path); err != nil || string(got) != "packets" {
 		t.Errorf("%q, %v", got, err)
 	}
-	if _, err := liaison.SaveFile(ctx, id, dir); !errors.Is(err, fs.ErrExist) {
+	if _, err := liaison.Courier().SaveFile(ctx, id, dir); !errors.Is(err, fs.ErrExist) {
 		t.Errorf("a second time: %v", err)
 	}
 }

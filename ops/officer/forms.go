@@ -136,14 +136,14 @@ func (f *Form) Fields() []Field {
 	add(chosen, "status", "", status+"; default: that of the case, or ACTUAL")
 	if f.To != OwnLog {
 		add(true, "tlp", "AMBER",
-			"RED, AMBER+STRICT, AMBER, GREEN or CLEAR; a stricter label of the case replaces the default")
+			"RED, AMBER+STRICT, AMBER, GREEN or CLEAR; a policy.Stricter label of the case replaces the default")
 	}
 	switch {
 	case f.Kind == hotline.KindDetection:
 		add(true, "status", "ACTUAL", status)
 		add(true, "precedence", "IMMEDIATE", precedence)
 		add(true, "tlp", "AMBER",
-			"label of the case: RED, AMBER+STRICT or AMBER; a stricter label of the hit or inquiry replaces the default")
+			"label of the case: RED, AMBER+STRICT or AMBER; a policy.Stricter label of the hit or inquiry replaces the default")
 		add(true, "detected", "",
 			"time of the first sight, as 2026-01-31T12:00:00Z; default: the hit's first event, or now")
 	case f.Kind == hotline.KindText:

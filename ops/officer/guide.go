@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -40,18 +41,10 @@ type Guide struct {
 	Body    hotline.Body       // of the subject; nil: not shown
 }
 
-// MaySign reports whether this officer can be the first author of a form that the convention has.
-func (s *Session) MaySign(f *Form) bool {
-	rules := f.Kind.Rules()
-	c := s.Convention()
-	return s.Self.Has(rules.Authors[0]...) && rules.Suite <= c.Suite &&
-		c.Excludes(s.Party(), &hotline.Header{Kind: f.Kind}) == ""
-}
-
 // Guide returns the questions of a form, with the answers that follow from the subject. about names
 // the subject: a statement, a case or a hit; "": none. A form without a subject of its own answers
 // the statement that about names. The answers given so far narrow the choices of other questions.
-func (s *Session) Guide(ctx context.Context, f *Form, about string, given Answers) (*Guide, error) {
+func (s *Composer) Guide(ctx context.Context, f *Form, about string, given Answers) (*Guide, error) {
 	g := &Guide{Form: f, Message: &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}}
 	named, err := s.about(ctx, f, g.Message, about)
 	if err != nil {
@@ -73,7 +66,7 @@ func (s *Session) Guide(ctx context.Context, f *Form, about string, given Answer
 }
 
 // ask sets the questions of a guide. named is the body that gives the coded facts.
-func (s *Session) ask(g *Guide, named hotline.Body, given Answers) {
+func (s *Composer) ask(g *Guide, named hotline.Body, given Answers) {
 	usual := s.usual(g, named, given)
 	for _, field := range g.Fields() {
 		if g.Kind == hotline.KindInquiry && field.Name == "text" {
@@ -105,7 +98,7 @@ func labelOf(k hotline.Kind, name string) codebook.Key {
 }
 
 // subject reads the statement that a form is about.
-func (s *Session) subject(ctx context.Context, g *Guide, about string) (err error) {
+func (s *Composer) subject(ctx context.Context, g *Guide, about string) (err error) {
 	id := ""
 	switch {
 	case g.Kind == hotline.KindDetection, g.Message.Hit != nil, about == "":
@@ -115,7 +108,7 @@ func (s *Session) subject(ctx context.Context, g *Guide, about string) (err erro
 	default:
 		id = statementOf(about)
 	}
-	_, g.Subject, g.Body, err = s.Read(ctx, id)
+	_, g.Subject, g.Body, err = s.reader.Read(ctx, id)
 	if g.Subject == nil {
 		return err
 	}
@@ -123,7 +116,7 @@ func (s *Session) subject(ctx context.Context, g *Guide, about string) (err erro
 }
 
 // usual returns the proposed answers of a form, by name.
-func (s *Session) usual(g *Guide, named hotline.Body, given Answers) Answers {
+func (s *Composer) usual(g *Guide, named hotline.Body, given Answers) Answers {
 	m, a := g.Message, Answers{}
 	a["status"], a["precedence"] = []string{m.Status.String()}, []string{m.Precedence.String()}
 	if m.TLP != 0 {
@@ -143,7 +136,7 @@ func (s *Session) usual(g *Guide, named hotline.Body, given Answers) Answers {
 	for _, p := range m.To {
 		a["to"] = append(a["to"], string(p))
 	}
-	if f := FactsOf(named); f != nil {
+	if f := view.FactsOf(named); f != nil {
 		a.propose(f)
 	}
 	if g.Kind == hotline.KindFinal {
@@ -158,7 +151,7 @@ func (s *Session) usual(g *Guide, named hotline.Body, given Answers) Answers {
 	if h := m.Hit; h != nil && g.Kind == hotline.KindInquiry {
 		a.proposeInquiry(h, given.Text("language"))
 	} else if h != nil {
-		a["detected"] = []string{Clock(hotline.Time(h.First))}
+		a["detected"] = []string{view.Clock(hotline.Time(h.First))}
 	}
 	return a
 }
@@ -216,7 +209,7 @@ func (a Answers) proposeHit(h *hotline.Hit) {
 var times = []string{"detected", "began", "ended", "begins", "until", "wanted", "proposed", "closes", "record"}
 
 // shape sets the choices and the limits of a question.
-func (s *Session) shape(g *Guide, q *Question, given Answers) {
+func (s *Composer) shape(g *Guide, q *Question, given Answers) {
 	rules := g.Kind.Rules()
 	below := strings.EqualFold(given.Text("verdict"), verdictWords[hotline.BelowThreshold-1])
 	q.Must, q.Time = needsAnswer(g.Kind, q.Name), slices.Contains(times, q.Name)
@@ -290,7 +283,7 @@ func (s *Session) shape(g *Guide, q *Question, given Answers) {
 
 // shapeSeat sets the choices of a seat. A handover passes a case to a seat, so without seats only
 // the desk passes.
-func (s *Session) shapeSeat(g *Guide, q *Question, given Answers) {
+func (s *Composer) shapeSeat(g *Guide, q *Question, given Answers) {
 	passes := g.Kind == hotline.KindHandover
 	switch {
 	case s.Convention().Suite < hotline.Suite2 && (passes || q.Name == "seat"):
@@ -336,7 +329,7 @@ func sensible(name string, words []string, given Answers) []string {
 
 // mustNotify reports whether the answers make a case notifiable by the convention, with any
 // verdict.
-func (s *Session) mustNotify(a Answers) bool {
+func (s *Composer) mustNotify(a Answers) bool {
 	yes := uint64(0)
 	for _, answer := range a["answer"] {
 		if answer == "yes" {
@@ -347,35 +340,8 @@ func (s *Session) mustNotify(a Answers) bool {
 	return a.Text("always") != "" || threshold != 0 && yes >= threshold
 }
 
-// parties lists the parties to which a kind can go.
-func (s *Session) parties(k hotline.Kind) []Choice {
-	list := []Choice{}
-	c := s.Convention()
-	for _, m := range c.Parties {
-		if m.Party != s.Party() && c.Excludes(m.Party, &hotline.Header{Kind: k}) == "" {
-			list = append(list, Choice{Answer: string(m.Party)})
-		}
-	}
-	return list
-}
-
-// releasers lists the officers who can sign after this one.
-func (s *Session) releasers(rules *hotline.Rules) []Choice {
-	list := []Choice{}
-	now := s.Time()
-	for _, o := range s.Directory().Officers {
-		same := !rules.SameRole || slices.ContainsFunc(s.Self.Roles, func(r hotline.Role) bool {
-			return o.Has(r) && slices.Contains(rules.Authors[1], r)
-		})
-		if o.Name != s.Self.Name && o.InForce(now) && same && o.Has(rules.Authors[1]...) {
-			list = append(list, Choice{Answer: o.Name})
-		}
-	}
-	return list
-}
-
 // alone reports whether one officer suffices for the statement as answered so far.
-func (s *Session) alone(g *Guide, given Answers) bool {
+func (s *Composer) alone(g *Guide, given Answers) bool {
 	m := *g.Message
 	if choose(given, "status", statusWords, &m.Status) != nil ||
 		choose(given, "precedence", precedenceWords, &m.Precedence) != nil {

@@ -30,7 +30,7 @@ func guided(t *testing.T, post string, k hotline.Kind, given Answers) (*Session,
 		t.Fatal(err)
 	}
 	g := &Guide{Form: FormOf(k), Message: &Message{Kind: k, Status: hotline.Actual, Precedence: hotline.Priority}}
-	s.ask(g, nil, given)
+	s.Composer().ask(g, nil, given)
 	list := map[string]Question{}
 	for _, q := range g.Questions {
 		list[q.Name] = q

@@ -8,26 +8,27 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
 
 // Propose returns the answers of a form with the proposed ones in place of those that are not
 // given. Only an inquiry about a sensor's hit needs them: the hit holds the whole question.
-func (s *Session) Propose(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
+func (s *Composer) Propose(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
 	if f.Kind != hotline.KindInquiry || about == "" {
 		return given, nil
 	}
-	h, err := s.Hit(ctx, about)
+	h, err := s.reader.Hit(ctx, about)
 	if err != nil {
 		return nil, err
 	}
-	if d := s.Asked(ctx, []hotline.Hit{*h})[h.Key]; d != nil {
+	if d := s.reader.Asked(ctx, []hotline.Hit{*h})[h.Key]; d != nil {
 		return nil, Say(hotline.CodeDuplicate, "hotline withdraw "+d.Statement.ID.Short()+" takes the question back",
 			"asked-already", "id", d.Statement.ID.Short())
 	}
 	if from := h.SeenFrom(); len(from) > 1 && given.Text("to") == "" {
-		return nil, SayWrong("to", "claimed", "parties", JoinParties(from))
+		return nil, SayWrong("to", "claimed", "parties", view.JoinParties(from))
 	}
 	g, err := s.Guide(ctx, f, about, given)
 	if err != nil {
@@ -55,8 +56,8 @@ func (a Answers) proposeInquiry(h *hotline.Hit, language string) {
 	if h.Port != 0 {
 		traffic += " " + b.Say("hit-port", "port", strconv.Itoa(int(h.Port)))
 	}
-	question := b.Text("write.seen-question", "first", Clock(hotline.Time(h.First)), "last",
-		Clock(hotline.Time(h.Last)),
+	question := b.Text("write.seen-question", "first", view.Clock(hotline.Time(h.First)), "last",
+		view.Clock(hotline.Time(h.Last)),
 		"count", strconv.FormatUint(h.Count, 10), "sources", strconv.FormatUint(uint64(h.FromTotal), 10),
 		"traffic", traffic)
 	a["question"], a["language"] = []string{codebook.WithoutIsolates(question)}, []string{string(b.Language())}
@@ -78,8 +79,8 @@ func hosts(list []string) (networks []string) {
 }
 
 // adoptInquiry makes a detection adopt an inquiry of another party, with its status and its label.
-func (s *Session) adoptInquiry(ctx context.Context, m *Message, name string) error {
-	v, st, body, err := s.Read(ctx, name)
+func (s *Composer) adoptInquiry(ctx context.Context, m *Message, name string) error {
+	v, st, body, err := s.reader.Read(ctx, name)
 	if st == nil {
 		return err
 	}
@@ -93,27 +94,12 @@ func (s *Session) adoptInquiry(ctx context.Context, m *Message, name string) err
 		return err
 	}
 	m.Hit = sensor.FromInquiry(st.Header.From, st.ID, v.Item.Time, q, territory)
-	m.Status, m.TLP = st.Header.Status, stricter(st.Header.TLP, hotline.TLPAmber)
+	m.Status, m.TLP = st.Header.Status, policy.Stricter(st.Header.TLP, hotline.TLPAmber)
 	return nil
 }
 
-// Adoptable reports whether a statement is an inquiry that this officer can adopt as a detection.
-func (s *Session) Adoptable(st *hotline.Statement) bool {
-	return st.Header.Kind == hotline.KindInquiry && st.Header.From != s.Party() &&
-		s.MaySign(FormOf(hotline.KindDetection))
-}
-
-// settleHit takes a hit out of triage after a statement other than a detection has been sent about
-// it.
-func (s *Session) settleHit(ctx context.Context, key string) {
-	_, err := s.Client.Do(ctx, &desk.Request{Dismiss: &desk.DismissRequest{Key: key}})
-	if !isMissing(err) {
-		s.warn(err)
-	}
-}
-
 // asksAbout reports whether a draft asks a party of a hit about each shown source of the hit.
-func (d *Draft) asksAbout(h *hotline.Hit) bool {
+func asksAbout(d *view.Draft, h *hotline.Hit) bool {
 	q, ok := d.Body.(*hotline.Inquiry)
 	from := h.SeenFrom()
 	if !ok || len(from) == 0 ||
@@ -125,8 +111,8 @@ func (d *Draft) asksAbout(h *hotline.Hit) bool {
 
 // Asked returns the drafts that ask about hits, by the key of the hit. Such a hit stays in triage
 // until its question is released.
-func (s *Session) Asked(ctx context.Context, hits []hotline.Hit) map[string]*Draft {
-	asked := map[string]*Draft{}
+func (s *Reader) Asked(ctx context.Context, hits []hotline.Hit) map[string]*view.Draft {
+	asked := map[string]*view.Draft{}
 	if !slices.ContainsFunc(hits, func(h hotline.Hit) bool { return len(h.SeenFrom()) > 0 }) {
 		return asked
 	}
@@ -134,7 +120,7 @@ func (s *Session) Asked(ctx context.Context, hits []hotline.Hit) map[string]*Dra
 	s.warn(err)
 	for i := range hits {
 		for j := range drafts {
-			if drafts[j].asksAbout(&hits[i]) {
+			if asksAbout(&drafts[j], &hits[i]) {
 				asked[hits[i].Key] = &drafts[j]
 			}
 		}
@@ -143,22 +129,12 @@ func (s *Session) Asked(ctx context.Context, hits []hotline.Hit) map[string]*Dra
 }
 
 // settleAsked takes the hits out of triage about which a released draft asks.
-func (s *Session) settleAsked(ctx context.Context, d *Draft) {
-	hits, _, err := s.Hits(ctx)
+func (s *Signer) settleAsked(ctx context.Context, d *view.Draft) {
+	hits, _, err := s.reader.Hits(ctx)
 	s.warn(err)
 	for i := range hits {
-		if d.asksAbout(&hits[i]) {
-			s.settleHit(ctx, hits[i].Key)
+		if asksAbout(d, &hits[i]) {
+			s.conn.settleHit(ctx, hits[i].Key)
 		}
 	}
-}
-
-// TriageLine returns a hit as one line, with the draft that asks about the hit; nil: there is none.
-func (s *Session) TriageLine(p *Sheet, h *hotline.Hit, asked *Draft) string {
-	line := p.HitLine(h)
-	if asked != nil {
-		line += "; " + p.Say("hit-asked", "id", asked.Statement.ID.Short(), "officer",
-			s.Author(p.Book, s.Party(), asked.Next()))
-	}
-	return line
 }

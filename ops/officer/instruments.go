@@ -61,6 +61,7 @@ func (c *Closed) Unwrap() error { return c.Err }
 // other key files too, but a token gets no secret that was meant for another key. failed holds a
 // Closed for each instrument that could not be opened; the error is set if none was.
 func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, err error) {
+	o.setDefaults()
 	homes, err := Homes(o.Home)
 	if err != nil {
 		return nil, nil, err

@@ -3,12 +3,16 @@ package officer
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
+	"io"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/agent"
 )
 
 // tries is the number of times that an officer may type a passphrase.
@@ -131,7 +135,7 @@ func unlock(path, source string, ask func(string) ([]byte, error)) (key *keys.Pr
 
 // agentOf returns the key that an agent holds, or nil if none holds the key of the settings.
 func agentOf(settings *Settings) keys.Signer {
-	key, err := dialAgent(settings.Home)
+	key, err := agent.Dial(settings.Home)
 	if err != nil {
 		return nil
 	}
@@ -139,5 +143,69 @@ func agentOf(settings *Settings) keys.Signer {
 		_ = key.Close()
 		return nil
 	}
-	return key
+	return agentKey{key}
+}
+
+// HoldKey opens the officer's key of a home directory, and holds the key for other commands until
+// the sitting is over, Lock asks for the end, ctx ends, or the socket is removed. ready is called
+// once commands can connect.
+func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) error {
+	settings, err := loadSettings(home)
+	if err != nil {
+		return err
+	}
+	key, err := keys.Load(settings.Key, keys.PurposeOfficer, passphrase)
+	clear(passphrase)
+	if err != nil {
+		return err
+	}
+	return agentFailure(agent.Hold(ctx, home, key, settings.sitting, ready))
+}
+
+// CodeLocked means that a sitting is over: the agent signs no statement any more.
+const CodeLocked hotline.Code = "locked"
+
+// CheckPassphrase refuses a passphrase, or PIN, that does not open the officer's key. After the end
+// of a sitting, the right one unlocks this session again.
+func (s *Session) CheckPassphrase(pass []byte) error {
+	key, err := ceremony.OpenKey(s.Settings.Key, keys.PurposeOfficer, pass)
+	if err != nil {
+		return ExplainFile(err)
+	}
+	if inToken, ok := key.(io.Closer); ok {
+		defer inToken.Close()
+	}
+	if key.Public().ID() != s.Key.Public().ID() {
+		return Say(CodeKey, "start again", "other-key", "file", s.Settings.Key)
+	}
+	held, byAgent := s.Key.(agentKey)
+	if own, inFile := key.(*keys.Private); byAgent && inFile {
+		held.Local.Store(own)
+	}
+	return nil
+}
+
+// Lock ends the sitting of a home directory. It reports whether an agent held the key.
+func Lock(home string) (bool, error) {
+	held, err := agent.Lock(home)
+	return held, agentFailure(err)
+}
+
+// agentKey is a key in an agent whose errors are failures with a hint.
+type agentKey struct{ *agent.Key }
+
+func (k agentKey) Sign(msg []byte) ([]byte, error) {
+	signature, err := k.Key.Sign(msg)
+	return signature, agentFailure(err)
+}
+
+// agentFailure adds a code and a hint to the agent's errors.
+func agentFailure(err error) error {
+	switch {
+	case errors.Is(err, agent.ErrGone), errors.Is(err, agent.ErrLocked):
+		return Refuse(CodeLocked, "run the command again and give the passphrase", "%v", err)
+	case errors.Is(err, agent.ErrRunning):
+		return Refuse(codeExists, "hotline lock ends it", "%v", err)
+	}
+	return err
 }

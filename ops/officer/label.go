@@ -3,38 +3,15 @@ package officer
 import (
 	"cmp"
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/sensor"
 )
-
-// labelPattern matches a TLP label. A hit has no field for the label of its report, because
-// released nodes refuse unknown fields: the label is part of the hit's texts.
-var labelPattern = regexp.MustCompile(`\bTLP:(RED|AMBER\+STRICT|AMBER|GREEN|CLEAR)\b`)
-
-// stricter returns the label that allows fewer readers. Zero means no label.
-func stricter(a, b hotline.TLP) hotline.TLP { return min(cmp.Or(a, b), cmp.Or(b, a)) }
-
-// hitLabel returns the strictest label in a hit, or zero. h may be nil.
-func hitLabel(h *hotline.Hit) (label hotline.TLP) {
-	if h == nil {
-		return 0
-	}
-	for _, text := range slices.Concat(h.Signatures, h.Notes) {
-		for _, m := range labelPattern.FindAllStringSubmatch(text, -1) {
-			label = stricter(label, hotline.TLP(slices.Index(tlpWords, m[1])+1))
-		}
-	}
-	return label
-}
-
-// stricterNote begins the note about a label from another report. The label ends the note.
-const stricterNote = "another report labels this source "
 
 func isReport(h *hotline.Hit) bool {
 	return h != nil && (h.Source == sensor.SourceSTIX || h.Source == sensor.SourceMISP)
@@ -46,9 +23,9 @@ type sourceLabels map[string]hotline.TLP
 
 func (l sourceLabels) add(h *hotline.Hit) {
 	if isReport(h) {
-		label := hitLabel(h)
+		label := policy.HitLabel(h)
 		for _, address := range h.From {
-			l[address] = stricter(l[address], label)
+			l[address] = policy.Stricter(l[address], label)
 		}
 	}
 }
@@ -58,13 +35,13 @@ func (l sourceLabels) apply(h *hotline.Hit) {
 	if !isReport(h) {
 		return
 	}
-	own := cmp.Or(hitLabel(h), hotline.TLPAmber)
+	own := cmp.Or(policy.HitLabel(h), hotline.TLPAmber)
 	label := own
 	for _, address := range h.From {
-		label = stricter(label, l[address])
+		label = policy.Stricter(label, l[address])
 	}
 	if label != own {
-		h.Notes = slices.Insert(slices.Clone(h.Notes), 0, stricterNote+label.String())
+		h.Notes = slices.Insert(slices.Clone(h.Notes), 0, policy.StricterNote+label.String())
 		h.Notes = h.Notes[:min(len(h.Notes), hotline.MaxHitNotes)]
 	}
 }
@@ -81,7 +58,7 @@ func relabel(hits []hotline.Hit) {
 }
 
 // relabelByAdopted does the same with the hits that recent detections took out of the queue.
-func (s *Session) relabelByAdopted(ctx context.Context, h *hotline.Hit) {
+func (s *Reader) relabelByAdopted(ctx context.Context, h *hotline.Hit) {
 	if !isReport(h) {
 		return
 	}
@@ -97,32 +74,18 @@ func (s *Session) relabelByAdopted(ctx context.Context, h *hotline.Hit) {
 	labels.apply(h)
 }
 
-// hitCautions returns the notes of a hit that limit who may learn of it. h may be nil.
-func (p *Sheet) hitCautions(h *hotline.Hit) (list []string) {
-	if h == nil {
-		return nil
-	}
-	if slices.ContainsFunc(h.Notes, func(note string) bool { return strings.HasPrefix(note, stricterNote) }) {
-		list = append(list, p.Say("hit-stricter", "tlp", hitLabel(h).String()))
-	}
-	if slices.Contains(h.Notes, sensor.NoteUnknownMarking) {
-		list = append(list, p.Say("hit-marking"))
-	}
-	return list
-}
-
 // labels returns the labels that an officer may give a message, the strictest first. The label of a
 // detection is that of its case, and can only be narrowed.
 func (m *Message) labels() []string {
 	if m.Kind != hotline.KindDetection {
-		return tlpWords
+		return policy.TLPWords
 	}
-	return tlpWords[:stricter(m.TLP, hotline.TLPAmber)]
+	return policy.TLPWords[:policy.Stricter(m.TLP, hotline.TLPAmber)]
 }
 
 // sourceLabel returns the strictest label of the material behind a statement: the hit, the first
 // statement of the case, and the statement that it refers to. Zero means that none has a label.
-func (s *Session) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotline.Hit) (hotline.TLP, error) {
+func (s *Reader) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotline.Hit) (hotline.TLP, error) {
 	var ids []hotline.ID
 	if h.Case != nil {
 		ids = append(ids, h.Case.ID)
@@ -130,7 +93,7 @@ func (s *Session) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotli
 	if h.Re != nil {
 		ids = append(ids, *h.Re)
 	}
-	label := hitLabel(hit)
+	label := policy.HitLabel(hit)
 	for _, id := range slices.Compact(ids) {
 		_, st, body, err := s.Read(ctx, id.String())
 		if isMissing(err) && h.Case != nil && id == h.Case.ID {
@@ -144,10 +107,10 @@ func (s *Session) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotli
 		}
 		// Nobody chooses the AMBER of a statement that stays in our log.
 		if of := &st.Header; of.Kind.Rules().Delivered || of.TLP < hotline.TLPAmber {
-			label = stricter(label, of.TLP)
+			label = policy.Stricter(label, of.TLP)
 		}
 		if d, ok := body.(*hotline.Detection); ok {
-			label = stricter(label, hitLabel(d.Hit))
+			label = policy.Stricter(label, policy.HitLabel(d.Hit))
 		}
 	}
 	return label, nil
@@ -155,8 +118,8 @@ func (s *Session) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotli
 
 // newestOfOpener returns the newest statement with content by the party that opened a case, or
 // nil. It tells the label of a case whose detection stays in that party's log.
-func (s *Session) newestOfOpener(ctx context.Context, in *hotline.CaseID) (st *hotline.Statement, err error) {
-	err = s.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
+func (s *Reader) newestOfOpener(ctx context.Context, in *hotline.CaseID) (st *hotline.Statement, err error) {
+	err = s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
 		func(it *desk.InboxItem) (more bool, err error) {
 			if !inCase(it, in) || it.From != in.Party {
 				return true, nil
@@ -164,15 +127,15 @@ func (s *Session) newestOfOpener(ctx context.Context, in *hotline.CaseID) (st *h
 			if r := it.Kind.Rules(); r == nil || !r.Sealed && it.Kind != hotline.KindAutomaticAlert || !r.OpensAck {
 				return true, nil
 			}
-			_, st, err = s.Find(ctx, it.ID.String())
+			_, st, err = s.conn.Find(ctx, it.ID.String())
 			return false, err
 		})
 	return st, err
 }
 
 // inheritLabel narrows the default label of a message to that of its material.
-func (s *Session) inheritLabel(ctx context.Context, m *Message) error {
-	label, err := s.sourceLabel(ctx, &hotline.Header{Case: m.Case, Re: m.Re}, m.Hit)
+func (s *Composer) inheritLabel(ctx context.Context, m *Message) error {
+	label, err := s.reader.sourceLabel(ctx, &hotline.Header{Case: m.Case, Re: m.Re}, m.Hit)
 	if label != 0 && label < cmp.Or(m.TLP, hotline.TLPAmber) {
 		m.TLP = label
 	}
@@ -182,7 +145,7 @@ func (s *Session) inheritLabel(ctx context.Context, m *Message) error {
 // WiderLabel returns a sentence if the TLP label of a statement allows more readers than that of
 // its case, of the statement that it refers to, or of its hit. Otherwise it returns "". hit may be
 // nil.
-func (s *Session) WiderLabel(ctx context.Context, b *codebook.Book, h *hotline.Header, hit *hotline.Hit) string {
+func (s *Reader) WiderLabel(ctx context.Context, b *codebook.Book, h *hotline.Header, hit *hotline.Hit) string {
 	own := cmp.Or(h.TLP, hotline.TLPAmber)
 	if own == hotline.TLPRed || h.Kind == hotline.KindAcknowledgement || !h.Kind.Rules().Delivered {
 		return ""

@@ -7,24 +7,25 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 )
 
 // latest calls take for the accepted statements of a kind that were logged from a time on, the
 // newest first. take reports whether a statement replaces the older ones of its party. The order of
 // signing decides, not the order of arrival: an envelope can bring an old statement after a newer
 // one. A statement without a valid signature is left out, and keeps no other back.
-func (s *Session) latest(ctx context.Context, k hotline.Kind, since hotline.Time,
+func (s *Reader) latest(ctx context.Context, k hotline.Kind, since hotline.Time,
 	take func(it *desk.InboxItem, body hotline.Body) (replaces bool)) error {
 	return s.latestOrSkipped(ctx, k, since, func(*desk.InboxItem, error) {}, take)
 }
 
 // latestOrSkipped is like latest, and calls skip for each statement that was rejected or cannot be
 // read.
-func (s *Session) latestOrSkipped(ctx context.Context, k hotline.Kind, since hotline.Time,
+func (s *Reader) latestOrSkipped(ctx context.Context, k hotline.Kind, since hotline.Time,
 	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (replaces bool),
 ) error {
 	signed := map[hotline.Party]hotline.Time{} // of the statement that replaces the older ones
-	return s.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
+	return s.conn.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
 		func(it *desk.InboxItem) (bool, error) {
 			if it.Time < since {
 				return false, nil
@@ -43,7 +44,7 @@ func (s *Session) latestOrSkipped(ctx context.Context, k hotline.Kind, since hot
 			}
 			unreadable := err == nil && body == nil
 			if unreadable {
-				err = errors.New(OneLine(v.Unreadable))
+				err = errors.New(view.OneLine(v.Unreadable))
 			}
 			if unreadable || concernsOne(err) {
 				skip(it, err)
@@ -75,11 +76,4 @@ func concernsOne(err error) bool {
 	var r *hotline.Refusal
 	return errors.As(err, &own) || desk.Decided(err) || errors.Is(err, desk.ErrAnswer) ||
 		errors.As(err, &r) && r.Code == hotline.CodeInternal
-}
-
-// warn tells of a trouble that stops nothing; nil: there is none.
-func (s *Session) warn(err error) {
-	if err != nil && s.Warn != nil {
-		s.Warn(err)
-	}
 }

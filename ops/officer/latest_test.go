@@ -94,7 +94,7 @@ func TestNewestNumbersCount(t *testing.T) {
 	other := hotlinetest.NewParty("XC", "another network")
 	hotlinetest.Convention(hotlinetest.Terms("crisis"), l.of, other)
 	l.take(at+6000, "", numbers(other, at+6000, "+00 8"))
-	found, err := s.Contacts(t.Context())
+	found, err := s.Reader().Contacts(t.Context())
 	if err != nil || len(found) != 2 || found["XB"].Points[0].Number != "+00 2" || found["XC"].Points[0].Number != "+00 3" {
 		t.Errorf("%v, %+v", err, found)
 	}
@@ -118,17 +118,17 @@ func TestOneBadMemberHidesNoOther(t *testing.T) {
 	for _, bad := range l.list[2:] { // of XC
 		bad.Raw = []byte{1}
 	}
-	if found, err := s.Contacts(t.Context()); err != nil || len(found) != 1 {
+	if found, err := s.Reader().Contacts(t.Context()); err != nil || len(found) != 1 {
 		t.Errorf("contacts of %d parties, %v", len(found), err)
 	}
-	if list, err := s.Questions(t.Context(), 10); err != nil || len(list) != 1 {
+	if list, err := s.Reader().Questions(t.Context(), 10); err != nil || len(list) != 1 {
 		t.Errorf("%d questions, %v", len(list), err)
 	}
 	hit := hotline.Hit{Key: strings.Repeat("a", 64), Sensor: "edge", Source: "suricata", First: 1,
 		Last: 1, Count: 1, Signatures: []string{"scan"}, From: []string{"203.0.113.7"}, FromTotal: 1,
 		Protocol: "TCP", Direction: hotline.HitInbound, Evidence: hotline.HitObserved}
 	l.hits = []hotline.Hit{{Key: strings.Repeat("b", 64)}, hit}
-	if list, _, err := s.Hits(t.Context()); err != nil || len(list) != 1 {
+	if list, _, err := s.Reader().Hits(t.Context()); err != nil || len(list) != 1 {
 		t.Errorf("%d hits, %v", len(list), err)
 	}
 	if len(said) != 3 {
@@ -136,10 +136,10 @@ func TestOneBadMemberHidesNoOther(t *testing.T) {
 	}
 	l.duties = []desk.DutyView{{Class: hotline.DutyAcknowledge, Subject: hotline.ID{1}, Peer: "XB"},
 		{Class: hotline.DutyLineTest, Subject: hotline.ID{2}, Overdue: true}}
-	if list, err := s.UrgentFirst(t.Context(), nil, 10); err != nil || len(list) != 1 || list[0].Ack == nil {
+	if list, err := s.Reader().UrgentFirst(t.Context(), nil, 10); err != nil || len(list) != 1 || list[0].Ack == nil {
 		t.Errorf("waiting: %+v, %v", list, err)
 	}
-	if _, err := s.Subjects(t.Context(), FormOf(hotline.KindLateReason)); err != nil {
+	if _, err := s.Reader().Subjects(t.Context(), FormOf(hotline.KindLateReason)); err != nil {
 		// a line test is no statement
 		t.Error(err)
 	}
@@ -160,7 +160,7 @@ func TestPositionBeforeItsQuestionCounts(t *testing.T) {
 	l.take(at+500, "", alert)
 	l.take(at+3000, "", position)
 	l.take(at+4000, "", question)
-	_, _, _, n, err := s.CountQuestion(t.Context(), question.ID.String())
+	_, _, _, n, err := s.Reader().CountQuestion(t.Context(), question.ID.String())
 	if err != nil || n.For != 1 || !n.Reached {
 		t.Errorf("%v, %+v", err, n)
 	}

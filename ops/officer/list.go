@@ -29,7 +29,7 @@ func (f *Filter) takes(it *desk.InboxItem) bool {
 
 // List returns at most limit statements that a filter chooses, before an entry of the log, the
 // newest first.
-func (s *Session) List(ctx context.Context, f *Filter, limit, before uint64) (*desk.InboxView, error) {
+func (s *Connection) List(ctx context.Context, f *Filter, limit, before uint64) (*desk.InboxView, error) {
 	v := &desk.InboxView{}
 	r := desk.InboxRequest{Limit: min(limit+1, hotline.MaxDeskInbox), Before: before,
 		Kinds: f.Kinds, Since: f.Since, NoLineTests: f.Kinds == nil && !f.LineTests}

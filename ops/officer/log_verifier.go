@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 )
 
 // LogVerifier checks what a node says about our party's log against the officer's documents. It
@@ -37,7 +38,7 @@ func (v LogVerifier) VerifyProof(id string, p *desk.ProofView) (*VerifiedLog, er
 	if err != nil {
 		return nil, badAnswer(err)
 	}
-	if !HasID(st, id) || proof.Index != p.Index {
+	if !view.HasID(st, id) || proof.Index != p.Index {
 		return nil, badAnswer(fmt.Errorf("it is of %s at entry %d", st.ID, proof.Index))
 	}
 	log := &VerifiedLog{Note: proof.Checkpoint, Cosigned: proof.Checkpoint}

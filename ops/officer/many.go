@@ -11,6 +11,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/view"
 )
 
 // A statement has at most hotline.MaxAddressees addressees. One act of an officer reaches more
@@ -21,7 +23,7 @@ const Everybody = "all"
 
 // everybody puts every party that can be addressed with this status in the place of Everybody. A
 // party without a directory here stops no warning to the others.
-func (s *Session) everybody(m *Message) {
+func (s *Composer) everybody(m *Message) {
 	list := &m.To
 	if slices.Contains(m.Notify, Everybody) {
 		list = &m.Notify
@@ -43,15 +45,6 @@ func (s *Session) everybody(m *Message) {
 	}
 }
 
-// mostAddressees returns the number of parties to which one statement can go. Without a case, only
-// a kind that opens one goes to several.
-func mostAddressees(k hotline.Kind, in *hotline.CaseID) int {
-	if in == nil && !k.Rules().Opens {
-		return 1
-	}
-	return hotline.MaxAddressees
-}
-
 // parts returns the message once for each group of addressees, or of parties to notify, that one
 // statement can have.
 func (m *Message) parts() (list []*Message) {
@@ -63,7 +56,7 @@ func (m *Message) parts() (list []*Message) {
 		}
 		return list
 	}
-	to, most := partySet(m.To), mostAddressees(m.Kind, m.Case)
+	to, most := partySet(m.To), policy.MostAddressees(m.Kind, m.Case)
 	if len(to) <= most {
 		return []*Message{m}
 	}
@@ -77,7 +70,7 @@ func (m *Message) parts() (list []*Message) {
 
 // SignAll signs a statement, and the same content for its further addressees. The same message
 // prepared again goes on with these statements until the group has taken all of them.
-func (s *Session) SignAll(u *Unsigned) (signed [][]byte, err error) {
+func (s *Signer) SignAll(u *Unsigned) (signed [][]byte, err error) {
 	for _, part := range append([]*Unsigned{u}, u.Further...) {
 		raw, err := s.Sign(part)
 		if err != nil {
@@ -92,9 +85,9 @@ func (s *Session) SignAll(u *Unsigned) (signed [][]byte, err error) {
 }
 
 // CountersignAll signs a draft, and the same content for its further addressees.
-func (s *Session) CountersignAll(d *Draft) (signed [][]byte, err error) {
-	for _, part := range append([]*Draft{d}, d.Further...) {
-		raw, err := hotline.Countersign(part.Statement.Raw, s.Key)
+func (s *Signer) CountersignAll(d *view.Draft) (signed [][]byte, err error) {
+	for _, part := range append([]*view.Draft{d}, d.Further...) {
+		raw, err := hotline.Countersign(part.Statement.Raw, s.key)
 		if err != nil {
 			return nil, err
 		}
@@ -105,7 +98,7 @@ func (s *Session) CountersignAll(d *Draft) (signed [][]byte, err error) {
 
 // SendAll sends signed statements one after the other, as Send does. After an error, Retry or the
 // same call sends the same bytes again, and a ledger takes each once.
-func (s *Session) SendAll(ctx context.Context, signed [][]byte, hit string) (first *Sent, err error) {
+func (s *Signer) SendAll(ctx context.Context, signed [][]byte, hit string) (first *view.Sent, err error) {
 	if len(signed) > 1 {
 		if err := s.noteAll(signed); err != nil {
 			return nil, err
@@ -127,7 +120,7 @@ func (s *Session) SendAll(ctx context.Context, signed [][]byte, hit string) (fir
 
 // noteAll stores the statements of one act on this machine: a new act would tell some parties
 // twice.
-func (s *Session) noteAll(signed [][]byte) error {
+func (s *Signer) noteAll(signed [][]byte) error {
 	for _, raw := range signed {
 		st, err := hotline.Parse(raw)
 		if err != nil {
@@ -142,7 +135,7 @@ func (s *Session) noteAll(signed [][]byte) error {
 
 // halted returns the error for the officer after the i-th statement of an act failed. If the group
 // has refused the first one, it takes none.
-func (s *Session) halted(signed [][]byte, i int, cause error) error {
+func (s *Signer) halted(signed [][]byte, i int, cause error) error {
 	if len(signed) == 1 {
 		return cause
 	}
@@ -155,7 +148,7 @@ func (s *Session) halted(signed [][]byte, i int, cause error) error {
 		return cause
 	}
 	return hotline.Refuse(hotline.CodeUnknown, "the last %d of %d statements of this act wait on this machine: %s",
-		len(signed)-i, len(signed), OneLine(cause.Error()))
+		len(signed)-i, len(signed), view.OneLine(cause.Error()))
 }
 
 // Whole returns the statement as its author signs it, with the addressees of all its parts.
@@ -168,20 +161,11 @@ func (u *Unsigned) Whole() *hotline.Statement {
 	return st
 }
 
-// Whole returns the statement of a draft with the addressees of all its parts.
-func (d *Draft) Whole() *hotline.Statement {
-	st := *d.Statement
-	for _, part := range d.Further {
-		st.Header.To = slices.Concat(st.Header.To, part.Statement.Header.To)
-	}
-	return &st
-}
-
 // gather sets the further parts of a draft: the drafts of the same authors with the same content
 // for other addressees.
-func (d *Draft) gather(list []Draft) {
+func gather(d *view.Draft, list []view.Draft) {
 	for i := range list {
-		if x := &list[i]; x.Statement.ID != d.Statement.ID && d.sameBut(x) {
+		if x := &list[i]; x.Statement.ID != d.Statement.ID && sameBut(d, x) {
 			d.Further = append(d.Further, x)
 		}
 	}
@@ -189,7 +173,7 @@ func (d *Draft) gather(list []Draft) {
 
 // says reports whether a draft differs from a statement only in the time of signing, and in the
 // fields that follow from that time.
-func (d *Draft) says(h *hotline.Header, body hotline.Body) bool {
+func says(d *view.Draft, h *hotline.Header, body hotline.Body) bool {
 	a := d.Statement.Header
 	a.Issued, a.Detected, a.Commitment, a.Peer, a.Directory = h.Issued, h.Detected, h.Commitment, h.Peer, h.Directory
 	return reflect.DeepEqual(&a, h) && reflect.DeepEqual(d.Body, body)
@@ -197,7 +181,7 @@ func (d *Draft) says(h *hotline.Header, body hotline.Body) bool {
 
 // sameBut reports whether two drafts differ only in their addressees, and in the fields that follow
 // from the addressees.
-func (d *Draft) sameBut(x *Draft) bool {
+func sameBut(d *view.Draft, x *view.Draft) bool {
 	a, b := d.Statement.Header, x.Statement.Header
 	a.To, a.Commitment, a.Peer = b.To, b.Commitment, b.Peer
 	return len(a.To) > 0 && d.Statement.Signed == x.Statement.Signed && reflect.DeepEqual(a, b) &&

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Message holds the choices of an officer for a statement. Prepare adds the rest of the header.
@@ -51,51 +52,10 @@ type Unsigned struct {
 	act     *act   // nil: one statement suffices
 }
 
-// Compose prepares and signs a message to at most MaxAddressees parties. The result is a draft if
-// the message names a cosigner.
-func (s *Session) Compose(ctx context.Context, m *Message) ([]byte, error) {
-	if err := s.SendFile(ctx, m); err != nil {
-		return nil, err
-	}
-	u, err := s.Prepare(ctx, m)
-	if err != nil {
-		return nil, err
-	}
-	return s.Sign(u)
-}
-
-// Deliver composes a message and sends the statement.
-func (s *Session) Deliver(ctx context.Context, m *Message) (*Sent, error) {
-	if err := s.SendFile(ctx, m); err != nil {
-		return nil, err
-	}
-	u, err := s.Prepare(ctx, m)
-	if err != nil {
-		return nil, err
-	}
-	signed, err := s.SignAll(u)
-	if err != nil {
-		return nil, err
-	}
-	hit := ""
-	if m.Hit != nil {
-		hit = m.Hit.Key
-	}
-	return s.SendAll(ctx, signed, hit)
-}
-
-// Sign signs a statement with this officer's key.
-func (s *Session) Sign(u *Unsigned) ([]byte, error) {
-	if u.signed != nil {
-		return u.signed, nil
-	}
-	return hotline.Sign(u.Header, u.payload, s.Key)
-}
-
 // Prepare makes the statement of a message. The body is sealed to the own party, the addressees and
 // the parties to notify, with the sealing keys of verified directories. If the same message was
 // sent before and stopped midway, the result tells only the parties without it.
-func (s *Session) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
+func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 	parts := m.parts()
 	if len(parts) == 1 && (!m.toAll || len(m.Notify) == 0) {
 		// of an assessment to all, this may be the rest
@@ -128,12 +88,12 @@ func (s *Session) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 	first := list[0]
 	first.Further, first.act, first.Told = list[1:], a, a.told()
 	if len(first.Told) > 0 {
-		s.warn(Say(hotline.CodeDuplicate, "", "goes-on", "count", len(first.Told), "parties", JoinParties(first.Told)))
+		s.warn(Say(hotline.CodeDuplicate, "", "goes-on", "count", len(first.Told), "parties", view.JoinParties(first.Told)))
 	}
 	return first, nil
 }
 
-func (s *Session) prepare(ctx context.Context, m *Message, issued hotline.Time) (*Unsigned, error) {
+func (s *Composer) prepare(ctx context.Context, m *Message, issued hotline.Time) (*Unsigned, error) {
 	if err := m.Body.Validate(); err != nil {
 		return nil, wrongInput(err)
 	}
@@ -163,7 +123,7 @@ func (s *Session) prepare(ctx context.Context, m *Message, issued hotline.Time) 
 		}
 	}
 	if h.Peer = m.head; rules.Delivered && h.Peer == nil {
-		if h.Peer, err = s.newestHead(ctx, h.To); err != nil {
+		if h.Peer, err = s.conn.newestHead(ctx, h.To); err != nil {
 			return nil, err
 		}
 	}
@@ -172,10 +132,10 @@ func (s *Session) prepare(ctx context.Context, m *Message, issued hotline.Time) 
 
 // refuseDrafted refuses a statement that a waiting draft holds already: released twice, one event
 // would pass for two.
-func (s *Session) refuseDrafted(ctx context.Context, u *Unsigned) error {
-	drafts, _ := s.Drafts(ctx) // a draft that cannot be read here stops no warning
+func (s *Composer) refuseDrafted(ctx context.Context, u *Unsigned) error {
+	drafts, _ := s.reader.Drafts(ctx) // a draft that cannot be read here stops no warning
 	for i := range drafts {
-		if d := &drafts[i]; d.says(&u.Header, u.Body) {
+		if d := &drafts[i]; says(d, &u.Header, u.Body) {
 			return Say(hotline.CodeDuplicate, "hotline withdraw "+d.Statement.ID.Short()+" takes it back",
 				"drafted-already", "id", d.Statement.ID.Short())
 		}
@@ -192,23 +152,8 @@ func wrongInput(err error) *Failure {
 	return &f
 }
 
-// newestHead returns the newest cosigned head of an addressee's log that the group knows, or nil.
-// The head proves that the statement is not older.
-func (s *Session) newestHead(ctx context.Context, to []hotline.Party) (*hotline.PeerHead, error) {
-	v, err := s.Status(ctx)
-	if err != nil {
-		return nil, err
-	}
-	for _, p := range v.Peers {
-		if slices.Contains(to, p.Party) && p.Head != nil {
-			return p.Head, nil
-		}
-	}
-	return nil, nil
-}
-
 // seal encrypts a body for the readers of a header, and sets the header's commitment.
-func (s *Session) seal(h *hotline.Header, body []byte) ([]byte, error) {
+func (s *Composer) seal(h *hotline.Header, body []byte) ([]byte, error) {
 	readers := []seal.Recipient{{Party: string(h.From), Key: s.Directory().Sealing}}
 	c := s.Convention()
 	for _, p := range partySet(slices.Concat(h.To, h.Notify)) {
@@ -237,17 +182,6 @@ func (s *Session) seal(h *hotline.Header, body []byte) ([]byte, error) {
 	payload, commitment, err := seal.SealBody(body, hotline.BodyContext(h.Convention, h.From, h.Status), readers)
 	h.Commitment = commitment
 	return payload, err
-}
-
-// Reachable returns the addressees that can still be addressed: members that do not only observe
-// (SPEC §6.3 rule 12). If none is left, it returns all of them, and Prepare refuses with the cause.
-func (s *Session) Reachable(to []hotline.Party) []hotline.Party {
-	c := s.Convention()
-	left := slices.DeleteFunc(slices.Clone(to), func(p hotline.Party) bool { return !c.May(p, hotline.ActSpeak) })
-	if len(left) == 0 {
-		return to
-	}
-	return left
 }
 
 // partySet returns the parties of a list once each, sorted.

@@ -8,12 +8,13 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
 
 // SendNetworks tells parties the networks of the own party, with as many statements as the list
 // takes. to may be Everybody.
-func (s *Session) SendNetworks(ctx context.Context, list []netip.Prefix, to []hotline.Party) (all *Sent, err error) {
+func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix, to []hotline.Party) (all *view.Sent, err error) {
 	parts, id := networkParts(sensor.Summarise(list))
 	if len(parts) == 0 || len(parts) > hotline.MaxNetworkParts {
 		return nil, SayWrong("", "networks-size", "count", len(list), "most", hotline.MaxNetworkParts)
@@ -21,7 +22,7 @@ func (s *Session) SendNetworks(ctx context.Context, list []netip.Prefix, to []ho
 	for i, text := range parts {
 		m := &Message{Kind: hotline.KindNetworks, Status: hotline.Actual, Precedence: hotline.Routine, To: to,
 			Body: &hotline.Networks{List: id, Part: uint64(i + 1), Parts: uint64(len(parts)), Networks: text}}
-		s.everybody(m)
+		s.composer.everybody(m)
 		sent, err := s.Deliver(ctx, m)
 		if err != nil {
 			return nil, err
@@ -64,7 +65,7 @@ type NetworkList struct {
 
 // Networks returns the newest complete list that each other party has sent. It verifies the
 // signature of each statement.
-func (s *Session) Networks(ctx context.Context) (map[hotline.Party]*NetworkList, error) {
+func (s *Reader) Networks(ctx context.Context) (map[hotline.Party]*NetworkList, error) {
 	type list struct {
 		from hotline.Party
 		id   hotline.ID

@@ -4,24 +4,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
-
-// PartyPicture is the newest picture of a party about a week.
-type PartyPicture struct {
-	Party   hotline.Party
-	Sent    hotline.Time // when it was logged here
-	Picture *hotline.Picture
-	// Unreadable is set if Picture is nil although the party sent a picture after the week. It
-	// holds the reason why that picture, and so its week, cannot be read.
-	Unreadable string
-}
 
 // WeekOf returns the begin of the week that holds a day, or of the last week that is over if day is
 // "".
@@ -38,13 +26,13 @@ func WeekOf(day string, now hotline.Time) (hotline.Time, error) {
 
 // Picture counts our events in a week (SPEC §4.42): those of the hits in triage, and of our ACTUAL
 // detections and inquiries. It refuses a week that is not over.
-func (s *Session) Picture(ctx context.Context, week hotline.Time) (*hotline.Picture, error) {
+func (s *Reader) Picture(ctx context.Context, week hotline.Time) (*hotline.Picture, error) {
 	if err := s.needsPicture(); err != nil {
 		return nil, err
 	}
 	of := &hotline.Picture{Week: week}
 	if of.End() > s.Time() {
-		return nil, SayWrong("week", "future", "time", Clock(of.End()))
+		return nil, SayWrong("week", "future", "time", view.Clock(of.End()))
 	}
 	hits, lost, err := s.Hits(ctx)
 	if err != nil {
@@ -80,10 +68,10 @@ func (s *Session) Picture(ctx context.Context, week hotline.Time) (*hotline.Pict
 }
 
 // loggedSightings returns what our ACTUAL detections and inquiries since a time report.
-func (s *Session) loggedSightings(ctx context.Context, since hotline.Time) (detected, asked []sighting, err error) {
+func (s *Reader) loggedSightings(ctx context.Context, since hotline.Time) (detected, asked []sighting, err error) {
 	assessed := map[hotline.CaseID][]uint16{}
 	kinds := []hotline.Kind{hotline.KindDetection, hotline.KindAssessment, hotline.KindInquiry}
-	err = s.search(ctx, desk.InboxRequest{Kinds: kinds, Since: since}, func(it *desk.InboxItem) (bool, error) {
+	err = s.conn.search(ctx, desk.InboxRequest{Kinds: kinds, Since: since}, func(it *desk.InboxItem) (bool, error) {
 		if it.Time < since || it.From != s.Party() || it.Status != hotline.Actual || !slices.Contains(kinds, it.Kind) {
 			return it.Time >= since, nil
 		}
@@ -95,7 +83,7 @@ func (s *Session) loggedSightings(ctx context.Context, since hotline.Time) (dete
 		case nil:
 			return false, Say(hotline.CodeUnreadable,
 				"hotline documents lists the roles: ask an officer who reads bodies",
-				"not-countable", "id", it.ID.Short(), "why", OneLine(v.Unreadable))
+				"not-countable", "id", it.ID.Short(), "why", view.OneLine(v.Unreadable))
 		case *hotline.Assessment:
 			if _, newer := assessed[*st.InCase()]; !newer {
 				assessed[*st.InCase()] = b.Facts.Sectors
@@ -117,24 +105,8 @@ func (s *Session) loggedSightings(ctx context.Context, since hotline.Time) (dete
 	return detected, asked, err
 }
 
-// HasPicture reports whether the convention in force has the shared picture.
-func (s *Session) HasPicture() bool { return s.Convention().Suite >= hotline.KindPicture.Rules().Suite }
-
-// needsPicture refuses a convention without the shared picture: its parties would wrongly seem
-// silent.
-func (s *Session) needsPicture() error {
-	if s.HasPicture() {
-		return nil
-	}
-	return Say(hotline.CodeUnknownKind, "hotline convention new --output FILE drafts a version; choose suite 2",
-		"no-picture", "version", s.Convention().Version)
-}
-
-// MayShare reports whether this officer can sign a picture under the convention in force.
-func (s *Session) MayShare() bool { return s.MaySign(&Form{Kind: hotline.KindPicture}) }
-
 // Share returns the message that tells parties a picture. to may be Everybody.
-func (s *Session) Share(p *hotline.Picture, to ...hotline.Party) *Message {
+func (s *Composer) Share(p *hotline.Picture, to ...hotline.Party) *Message {
 	m := &Message{Kind: hotline.KindPicture, Status: hotline.Actual, Precedence: hotline.Routine, To: to, Body: p}
 	s.everybody(m)
 	return m
@@ -142,22 +114,22 @@ func (s *Session) Share(p *hotline.Picture, to ...hotline.Party) *Message {
 
 // Pictures returns the newest picture of each party about a week, with the own party. Picture is
 // nil for a party without a readable one. It verifies the signature of each statement.
-func (s *Session) Pictures(ctx context.Context, week hotline.Time) ([]PartyPicture, error) {
+func (s *Reader) Pictures(ctx context.Context, week hotline.Time) ([]view.PartyPicture, error) {
 	if err := s.needsPicture(); err != nil {
 		return nil, err
 	}
-	list := []PartyPicture{{Party: s.Party()}}
+	list := []view.PartyPicture{{Party: s.Party()}}
 	for _, c := range s.parties(hotline.KindPicture) {
-		list = append(list, PartyPicture{Party: hotline.Party(c.Answer)})
+		list = append(list, view.PartyPicture{Party: hotline.Party(c.Answer)})
 	}
-	at := map[hotline.Party]*PartyPicture{}
+	at := map[hotline.Party]*view.PartyPicture{}
 	for i := range list {
 		at[list[i].Party] = &list[i]
 	}
 	skip := func(it *desk.InboxItem, why error) {
 		if of := at[it.From]; of != nil && of.Picture == nil && of.Unreadable == "" &&
 			it.Time >= (&hotline.Picture{Week: week}).End() {
-			of.Unreadable = OneLine(why.Error())
+			of.Unreadable = view.OneLine(why.Error())
 		}
 	}
 	err := s.latestOrSkipped(ctx, hotline.KindPicture, week, skip, func(it *desk.InboxItem, body hotline.Body) bool {
@@ -169,32 +141,4 @@ func (s *Session) Pictures(ctx context.Context, week hotline.Time) ([]PartyPictu
 		return true
 	})
 	return list, err
-}
-
-// WritePicture prints a picture as its readers see it.
-func (p *Sheet) WritePicture(of *hotline.Picture) { p.WriteBody(of) }
-
-// SeenLines returns a line for each count of a picture, and one for the natures without a count.
-func (p *Sheet) SeenLines(list []hotline.SeenCount) (lines []string) {
-	rest := "seen-few"
-	for _, x := range list {
-		sector := p.Say("seen-mixed")
-		if x.Sector != 0 {
-			sector = p.Fact("sector", int(x.Sector))
-		}
-		words := p.List([]string{p.Word(codebook.HitNatures, x.Nature.String()), sector})
-		lines, rest = append(lines, words+": "+strconv.FormatUint(x.Count, 10)), "seen-rest"
-	}
-	return append(lines, p.Say(rest, "least", strconv.Itoa(hotline.LeastSeen)))
-}
-
-// PictureLine returns the picture of one party as a line.
-func (p *Sheet) PictureLine(x *PartyPicture) string {
-	if x.Unreadable != "" {
-		return p.Isolate(string(x.Party)) + "  " + p.Say("seen-unread", "why", x.Unreadable)
-	}
-	if x.Picture == nil {
-		return p.Isolate(string(x.Party)) + "  " + p.Say("seen-unsent")
-	}
-	return p.Isolate(string(x.Party)) + "  " + strings.Join(p.SeenLines(x.Picture.Seen), "; ")
 }

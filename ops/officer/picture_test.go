@@ -25,7 +25,7 @@ func TestPictureCountsEachEventOnce(t *testing.T) {
 		Protocol: "TCP", Signatures: []string{"scan"}, Evidence: hotline.HitObserved, Nature: hotline.HitAttack}
 	check := func(when string, want uint64) {
 		t.Helper()
-		p, err := s.Picture(t.Context(), hotline.WeekOf(at))
+		p, err := s.Reader().Picture(t.Context(), hotline.WeekOf(at))
 		if err != nil || len(p.Seen) != 1 || p.Seen[0] != (hotline.SeenCount{Nature: hotline.HitAttack, Count: want}) {
 			t.Errorf("%s: %+v, %v; want %d attacks", when, p, err, want)
 		}
@@ -51,7 +51,7 @@ func TestPictureCountsEachEventOnce(t *testing.T) {
 	check("another hit of the same second", 157)
 
 	l.list[0].Body, l.list[0].Blind, l.list[0].Unreadable = nil, nil, "no key"
-	if p, err := s.Picture(t.Context(), hotline.WeekOf(at)); err == nil {
+	if p, err := s.Reader().Picture(t.Context(), hotline.WeekOf(at)); err == nil {
 		t.Errorf("a count without the unreadable inquiry: %+v", p)
 	}
 }
@@ -65,7 +65,7 @@ func TestUnreadablePictureIsNoSilence(t *testing.T) {
 	l.take(at, "", b.By(b.Header(hotline.KindPicture, at, hotlinetest.To("XA")), of, "R1"))
 	l.list[0].Body, l.list[0].Blind, l.list[0].Unreadable = nil, nil, "this role does not read bodies"
 	l.take(at, hotline.CodeRole, c.By(c.Header(hotline.KindPicture, at, hotlinetest.To("XA")), of, "R1"))
-	list, err := s.Pictures(t.Context(), of.Week)
+	list, err := s.Reader().Pictures(t.Context(), of.Week)
 	if err != nil {
 		t.Fatal(err)
 	}

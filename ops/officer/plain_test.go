@@ -7,7 +7,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Promise: JSON names the codes that a statement lacks, and no code that the statement has.
@@ -21,7 +22,7 @@ func TestAbsentCodesAreNamed(t *testing.T) {
 		{hotline.Header{Kind: hotline.KindAssessment, Precedence: hotline.Flash, Status: hotline.Actual, Verdict: hotline.Notifiable},
 			[]string{"tlp", "disposition"}},
 	} {
-		if got := officer.Plain(c.header).(map[string]any)["absent"]; !reflect.DeepEqual(got, c.want) {
+		if got := view.Plain(c.header).(map[string]any)["absent"]; !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%v lacks %v, want %v", c.header.Kind, got, c.want)
 		}
 	}
@@ -30,7 +31,7 @@ func TestAbsentCodesAreNamed(t *testing.T) {
 // Promise: a time near midnight names the day in the reader's zone, so that no officer takes
 // tonight for tomorrow.
 func TestLocalDayIsNamed(t *testing.T) {
-	p := officer.NewSheet(nil, codebook.Open(codebook.English))
+	p := terminal.NewSheet(nil, codebook.Open(codebook.English))
 	p.Zone = time.FixedZone("EST", -5*3600)
 	for at, want := range map[string]string{"2027-01-01T03:40:00Z": " (2026-12-31 22:40 EST)", "2027-01-01T12:00:00Z": " (07:00 EST)"} {
 		moment, err := time.Parse(time.RFC3339, at)

@@ -69,7 +69,7 @@ func (s *Session) preview(ctx context.Context, documents *ceremony.Documents, ra
 			break
 		}
 		// Without the ladder the preview is shorter; hotline ready still finds a stale one.
-		if l, err := s.LadderOf(ctx, seat); err == nil {
+		if l, err := s.Connection().LadderOf(ctx, seat); err == nil {
 			ladders = append(ladders, l)
 		}
 	}
@@ -86,7 +86,7 @@ func (s *Session) tookEffect(ctx context.Context, raw []byte, lost error) bool {
 	if code := hotline.CodeOf(lost); code != hotline.CodeUnknown && code != hotline.CodeDenied {
 		return false
 	}
-	list, err := s.Published(ctx)
+	list, err := s.Connection().Published(ctx)
 	if hotline.CodeOf(err) == hotline.CodeDenied {
 		// The key was accepted a moment ago. Now the group acts as this directory says.
 		return bytes.Equal(s.Directory().Raw, raw) && s.lockedOut()

@@ -12,9 +12,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/view"
 )
 
 // optionNumbers lists the answers to the choice of an option.
@@ -26,43 +26,6 @@ func optionsOf(q *hotline.Question) (list []Choice) {
 		list = append(list, Choice{Answer: strconv.Itoa(i + 1), Words: words})
 	}
 	return list
-}
-
-// options holds the options of the questions that this process has read. An id stands for the exact
-// content, so all sessions share them.
-var options optionTexts
-
-// optionTexts holds lists of options by the id of their question.
-type optionTexts struct {
-	mu sync.Mutex
-	by map[hotline.ID][]string
-}
-
-// maxOptionTexts bounds the questions. After a further one the lists are read again.
-const maxOptionTexts = 256
-
-// learn adds the options of a statement that is a question.
-func (o *optionTexts) learn(st *hotline.Statement, body hotline.Body) {
-	asks, ok := body.(*hotline.Question)
-	if !ok {
-		return
-	}
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.by == nil || len(o.by) >= maxOptionTexts {
-		o.by = map[hotline.ID][]string{}
-	}
-	o.by[st.ID] = asks.Options
-}
-
-// of returns the options of a question, or nil.
-func (o *optionTexts) of(question *hotline.ID) []string {
-	if question == nil {
-		return nil
-	}
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.by[*question]
 }
 
 // numberOption puts the number of an option in the place of its words. Without the question any
@@ -95,7 +58,7 @@ const recordPeriod = 90 * 86400_000
 // complete adds the parts of a body that do not come from answers: the record of a question, and
 // the label of a file. It refuses a position on an option that the question does not have, and a
 // question to more parties than one statement can have.
-func (s *Session) complete(ctx context.Context, m *Message, named hotline.Body) error {
+func (s *Composer) complete(ctx context.Context, m *Message, named hotline.Body) error {
 	switch b := m.Body.(type) {
 	case *hotline.Question:
 		if len(m.To) > hotline.MaxAddressees {
@@ -115,8 +78,8 @@ func (s *Session) complete(ctx context.Context, m *Message, named hotline.Body) 
 }
 
 // addRecord puts the duties of the party concerned into a question about repeated lapses.
-func (s *Session) addRecord(ctx context.Context, q *hotline.Question) (err error) {
-	if q.Matter != hotline.RepeatedLapses || len(q.Concerned) != 1 || s.Record == nil ||
+func (s *Composer) addRecord(ctx context.Context, q *hotline.Question) (err error) {
+	if q.Matter != hotline.RepeatedLapses || len(q.Concerned) != 1 || s.record == nil ||
 		q.Record != nil && len(q.Record.Duties) > 0 {
 		return nil
 	}
@@ -126,9 +89,9 @@ func (s *Session) addRecord(ctx context.Context, q *hotline.Question) (err error
 		from = q.Record.From
 	}
 	if from >= until {
-		return SayWrong("record", "future", "time", Clock(from))
+		return SayWrong("record", "future", "time", view.Clock(from))
 	}
-	q.Record, err = s.Record(ctx, q.Concerned[0], from, until)
+	q.Record, err = s.record(ctx, q.Concerned[0], from, until)
 	return err
 }
 
@@ -163,7 +126,7 @@ func nameFile(answer, path string) (*hotline.File, error) {
 	case err != nil:
 		return nil, SayWrong(answer, "no-file", "file", path)
 	case size == 0 || size > hotline.MaxFile:
-		return nil, SayWrong(answer, "file-size", "file", path, "most", Bytes(hotline.MaxFile))
+		return nil, SayWrong(answer, "file-size", "file", path, "most", view.Bytes(hotline.MaxFile))
 	}
 	return &hotline.File{Name: plainName(path), Hash: hotline.ID(h.Sum(nil)), Size: uint64(size)}, nil
 }
@@ -181,7 +144,7 @@ func openRegular(path string) (*os.File, error) {
 // plainName returns the name of a file as a statement may hold it: one visible line, without the
 // beginning of a name that is too long.
 func plainName(path string) string {
-	name := []rune(OneLine(filepath.Base(path)))
+	name := []rune(view.OneLine(filepath.Base(path)))
 	for len(string(name)) > hotline.MaxName {
 		name = name[1:]
 	}

@@ -7,11 +7,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Readers returns the sentences that tell an officer, before the signature, who may come to read
 // the content of a statement, and when.
-func (s *Session) Readers(ctx context.Context, b *codebook.Book, h *hotline.Header) []string {
+func (s *Reader) Readers(ctx context.Context, b *codebook.Book, h *hotline.Header) []string {
 	rules := h.Kind.Rules()
 	if !rules.Sealed {
 		return []string{b.Text("write.readers-unsealed")}
@@ -33,14 +34,14 @@ func (s *Session) Readers(ctx context.Context, b *codebook.Book, h *hotline.Head
 }
 
 // notifiedReaders says when the parties to notify get a NOTIFIABLE assessment (SPEC §4.8).
-func (s *Session) notifiedReaders(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
+func (s *Reader) notifiedReaders(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	c, parties := s.Convention(), b.List(hotline.Strings(h.Notify))
 	if !s.Directory().KeepsLog() || !c.Terms.Automatic || c.Reserves(s.Party(), hotline.ReserveAutomaticAlert) {
 		return b.Text("write.readers-sealed", "parties", parties)
 	}
 	ctx, cancel := context.WithTimeout(ctx, reportsWait)
 	defer cancel()
-	v, _, err := s.Find(ctx, h.Case.ID.String())
+	v, _, err := s.conn.Find(ctx, h.Case.ID.String())
 	if err != nil {
 		return b.Text("write.readers-automatic-undated", "parties", parties)
 	}
@@ -50,12 +51,12 @@ func (s *Session) notifiedReaders(ctx context.Context, b *codebook.Book, h *hotl
 	if due <= now {
 		return b.Text("write.readers-automatic-now", "parties", parties)
 	}
-	return b.Text("write.readers-automatic", "parties", parties, "time", Clock(due))
+	return b.Text("write.readers-automatic", "parties", parties, "time", view.Clock(due))
 }
 
 // Overtaken returns a sentence if h is an alert and our group has already sent an automatic alert
 // in its case, or if that cannot be checked. Otherwise it returns "".
-func (s *Session) Overtaken(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
+func (s *Reader) Overtaken(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	if h.Kind != hotline.KindAlert || h.Case == nil {
 		return ""
 	}
@@ -63,10 +64,10 @@ func (s *Session) Overtaken(ctx context.Context, b *codebook.Book, h *hotline.He
 	defer cancel()
 	var first *desk.InboxItem
 	var told []hotline.Party
-	opening, _, err := s.Find(ctx, h.Case.ID.String())
+	opening, _, err := s.conn.Find(ctx, h.Case.ID.String())
 	if err == nil {
 		r := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindAutomaticAlert}, Since: opening.Item.Time}
-		err = s.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
+		err = s.conn.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
 			if it.Kind == hotline.KindAutomaticAlert && it.From == s.Party() && inCase(it, h.Case) {
 				first, told = it, append(told, it.To...)
 			}
@@ -75,7 +76,7 @@ func (s *Session) Overtaken(ctx context.Context, b *codebook.Book, h *hotline.He
 	}
 	switch {
 	case first != nil:
-		return b.Text("write.overtaken", "id", first.ID.Short(), "time", Clock(first.Time),
+		return b.Text("write.overtaken", "id", first.ID.Short(), "time", view.Clock(first.Time),
 			"parties", b.List(hotline.Strings(partySet(told))))
 	case err != nil:
 		return b.Text("write.overtaken-unknown")

@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 )
 
 func keyRefused(text string) *Failure {
@@ -37,9 +38,9 @@ func keyFault(o *hotline.Officer, now hotline.Time) string {
 	case o.Revoked != 0:
 		return "is revoked"
 	case now >= o.Until:
-		return "ended at " + Clock(o.Until)
+		return "ended at " + view.Clock(o.Until)
 	case now < o.From:
-		return "is not valid before " + Clock(o.From)
+		return "is not valid before " + view.Clock(o.From)
 	}
 	return ""
 }

@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Two officers may report one event at the same minute. The second one hears of the first report
@@ -36,7 +37,7 @@ func (m *Message) Header() hotline.Header {
 // Reported returns a failure that names an earlier report of the same event, sent or drafted; nil:
 // there is none. Only reports of status ACTUAL count. A log that cannot be read here stops no
 // warning.
-func (s *Session) Reported(ctx context.Context, h *hotline.Header, body hotline.Body) error {
+func (s *Reader) Reported(ctx context.Context, h *hotline.Header, body hotline.Body) error {
 	if h.Status != hotline.Actual || !slices.Contains(reports, h.Kind) {
 		return nil
 	}
@@ -56,7 +57,7 @@ func (s *Session) Reported(ctx context.Context, h *hotline.Header, body hotline.
 }
 
 func repeated(next string, k hotline.Kind, id hotline.ID, t hotline.Time) error {
-	return Say(CodeRepeated, next, "reported-already", "kind", k, "id", id.Short(), "time", Clock(t))
+	return Say(CodeRepeated, next, "reported-already", "kind", k, "id", id.Short(), "time", view.Clock(t))
 }
 
 // meet reports whether two statements of one kind and status go to the same seats of a party, or
@@ -69,7 +70,7 @@ func meet(x, h *hotline.Header) bool {
 // sameEvent reports whether h is probably a second report of the event of x: the same words or
 // sensor's hit, an alert in the same case that is no more urgent, or an observation a few minutes
 // after one of another officer.
-func (s *Session) sameEvent(x *hotline.Header, text hotline.Body, h *hotline.Header, body hotline.Body) bool {
+func (s *Reader) sameEvent(x *hotline.Header, text hotline.Body, h *hotline.Header, body hotline.Body) bool {
 	switch d := body.(type) {
 	case *hotline.Alert:
 		if reflect.DeepEqual(x.Case, h.Case) && x.Precedence <= h.Precedence {
@@ -88,10 +89,10 @@ func (s *Session) sameEvent(x *hotline.Header, text hotline.Body, h *hotline.Hea
 
 // reported returns a failure that names the newest own statement of a kind for which same returns
 // true.
-func (s *Session) reported(ctx context.Context, k hotline.Kind,
+func (s *Reader) reported(ctx context.Context, k hotline.Kind,
 	same func(*hotline.Header, hotline.Body) bool) (found error) {
 	opened, since := 0, s.Time()-hotline.Time(repeatSpan.Milliseconds())
-	_ = s.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
+	_ = s.conn.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
 		func(it *desk.InboxItem) (bool, error) {
 			if it.Kind != k || it.From != s.Party() {
 				return it.Time >= since, nil
@@ -108,7 +109,7 @@ func (s *Session) reported(ctx context.Context, k hotline.Kind,
 
 // adopted returns a failure that names the detection which adopted the hit with this key; nil:
 // there is none.
-func (s *Session) adopted(ctx context.Context, key string) error {
+func (s *Reader) adopted(ctx context.Context, key string) error {
 	return s.reported(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
 		d, ok := body.(*hotline.Detection)
 		return ok && d.Hit != nil && strings.HasPrefix(d.Hit.Key, key)

@@ -23,13 +23,13 @@ func TestSecondReportNamesTheFirst(t *testing.T) {
 	told := func(what string, s *Session, m *Message, want bool) {
 		t.Helper()
 		h := m.Header()
-		if err := s.Reported(ctx, &h, m.Body); (err != nil) != want || want && Explain(err).Code != string(CodeRepeated) {
+		if err := s.Reader().Reported(ctx, &h, m.Body); (err != nil) != want || want && Explain(err).Code != string(CodeRepeated) {
 			t.Errorf("%s: %v, want a failure: %t", what, err, want)
 		}
 	}
 	worm := seen(hotline.Actual, "A worm leaves our networks")
 	told("the first detection", first, worm, false)
-	sent, err := first.Deliver(ctx, worm)
+	sent, err := first.Signer().Deliver(ctx, worm)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,7 +48,7 @@ func TestSecondReportNamesTheFirst(t *testing.T) {
 			Cosigner: first.Directory().OfficerByName("XD-R1"),
 			Body:     &hotline.Alert{Facts: hotline.Facts{Nature: 1, Category: 1, Relation: 1, Actor: 1, State: 1}, Text: words}}
 	}
-	if _, err := first.Deliver(ctx, alert(in, hotline.Immediate, "A worm")); err != nil {
+	if _, err := first.Signer().Deliver(ctx, alert(in, hotline.Immediate, "A worm")); err != nil {
 		t.Fatal(err)
 	}
 	told("an alert in the same case", second, alert(in, hotline.Immediate, "Hosts scan"), true)
@@ -60,12 +60,12 @@ func TestSecondReportNamesTheFirst(t *testing.T) {
 
 	later := openHome(t, homes[2])
 	later.Now = func() time.Time { return then().Add(25 * time.Hour) }
-	if list, err := later.Drafts(ctx); err != nil || len(list) != 0 {
+	if list, err := later.Reader().Drafts(ctx); err != nil || len(list) != 0 {
 		t.Errorf("a day later %d drafts wait, %v", len(list), err)
 	}
-	if list, _, err := later.StoredDrafts(ctx); err != nil || len(list) != 1 {
+	if list, _, err := later.Reader().StoredDrafts(ctx); err != nil || len(list) != 1 {
 		t.Errorf("a day later %d drafts are stored, %v", len(list), err)
-	} else if _, err := later.Draft(ctx, list[0].Statement.ID.String()); err == nil || Explain(err).Code != string(hotline.CodeStale) {
+	} else if _, err := later.Reader().Draft(ctx, list[0].Statement.ID.String()); err == nil || Explain(err).Code != string(hotline.CodeStale) {
 		t.Errorf("a draft that is too old can be released: %v", err)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 )
 
@@ -15,7 +14,7 @@ const clockMargin = hotline.Time(time.Hour / time.Millisecond)
 
 // MarkRetracted sets Retracted in each item that its author has retracted. It searches the log,
 // because the ledger forgets settled cases. After an error, marks may be missing.
-func (s *Session) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error {
+func (s *Reader) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error {
 	items = slices.DeleteFunc(slices.Clone(items), func(it *desk.InboxItem) bool {
 		return it.Case == nil || !it.Kind.Rules().OpensAck || it.Kind == hotline.KindRetract
 	})
@@ -29,7 +28,7 @@ func (s *Session) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) e
 			continue
 		}
 		// A retraction can overtake its statement, but is signed after it.
-		if _, st, err := s.Find(ctx, it.ID.String()); err == nil {
+		if _, st, err := s.conn.Find(ctx, it.ID.String()); err == nil {
 			since = min(since, st.Header.Issued)
 		} else if !concernsOne(err) {
 			return err
@@ -38,7 +37,7 @@ func (s *Session) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) e
 	since = max(0, since-clockMargin)
 	seen := 0
 	request := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindRetract}, Since: since}
-	return s.search(ctx, request, func(by *desk.InboxItem) (bool, error) {
+	return s.conn.search(ctx, request, func(by *desk.InboxItem) (bool, error) {
 		if seen++; seen == searchDepth {
 			return false, Say(hotline.CodeTooLarge, "hotline send text asks the author whether it still holds",
 				"retraction-unsearched", "most", searchDepth)
@@ -48,7 +47,7 @@ func (s *Session) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) e
 				continue
 			}
 			it.Retracted = &desk.Retraction{ID: by.ID, Issued: by.Time}
-			_, st, err := s.Find(ctx, by.ID.String())
+			_, st, err := s.conn.Find(ctx, by.ID.String())
 			if err != nil {
 				return false, err
 			}
@@ -62,13 +61,4 @@ func (s *Session) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) e
 func retracts(by, it *desk.InboxItem) bool {
 	return by.Kind == hotline.KindRetract && by.Code == "" && by.From == it.From &&
 		by.Re != nil && *by.Re == it.ID && by.Case != nil && *by.Case == *it.Case
-}
-
-// writeRetraction prints that a statement was retracted, when and why.
-func (p *Sheet) writeRetraction(r *desk.Retraction) {
-	if r == nil {
-		return
-	}
-	p.Field("mark", p.Say("retracted-by", "time", p.Clock(r.Issued), "id", r.ID.Short(),
-		"reason", p.Word(codebook.Reasons, string(r.Reason))))
 }

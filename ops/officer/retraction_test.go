@@ -39,9 +39,9 @@ func TestOnlyItsAuthorRetractsAStatement(t *testing.T) {
 				l.take(at+day, "", by.Detection(at+day))
 				l.take(at+3*day, "", alert)
 			}
-			v, _, err := s.Find(t.Context(), alert.ID.String())
+			v, _, err := s.Connection().Find(t.Context(), alert.ID.String())
 			if err == nil {
-				err = s.MarkRetracted(t.Context(), &v.Item)
+				err = s.Reader().MarkRetracted(t.Context(), &v.Item)
 			}
 			if err != nil || (v.Item.Retracted != nil) != c.want {
 				t.Errorf("%+v, %v", v.Item.Retracted, err)

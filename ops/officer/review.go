@@ -3,14 +3,13 @@ package officer
 import (
 	"cmp"
 	"context"
-	"io"
 	"slices"
 	"strconv"
 
-	"golang.org/x/sync/errgroup"
-
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+	"golang.org/x/sync/errgroup"
 )
 
 const (
@@ -59,12 +58,12 @@ func (r *Review) Count() (n int) {
 // Review reads every statement of a party that waits for this officer's acknowledgement. It leaves
 // out those whose body cannot be read or whose signatures fail. note goes into each
 // acknowledgement.
-func (s *Session) Review(ctx context.Context, from hotline.Party, note *hotline.Note) (*Review, error) {
-	v, err := s.Status(ctx)
+func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline.Note) (*Review, error) {
+	v, err := s.conn.Status(ctx)
 	if err != nil {
 		return nil, err
 	}
-	waiting, err := s.dutyRows(ctx, v, &desk.DutiesRequest{From: from})
+	waiting, err := s.conn.dutyRows(ctx, v, &desk.DutiesRequest{From: from})
 	if err != nil {
 		return nil, err
 	}
@@ -108,12 +107,12 @@ func (s *Session) Review(ctx context.Context, from hotline.Party, note *hotline.
 
 // readContent returns the content of one waiting statement, or nil if it cannot be read or
 // verified.
-func (s *Session) readContent(ctx context.Context, d *desk.DutyView, note *hotline.Note) (*content, error) {
-	v, st, body, err := s.Read(ctx, d.Subject.String())
+func (s *Composer) readContent(ctx context.Context, d *desk.DutyView, note *hotline.Note) (*content, error) {
+	v, st, body, err := s.reader.Read(ctx, d.Subject.String())
 	if st == nil {
 		return nil, err
 	}
-	if err != nil || body == nil || st.Carried() != nil && FactsOf(body) == nil || s.Verify(st) != nil {
+	if err != nil || body == nil || st.Carried() != nil && view.FactsOf(body) == nil || s.Verify(st) != nil {
 		return nil, nil
 	}
 	m, err := s.Acknowledge(v, st, note)
@@ -127,7 +126,7 @@ func (s *Session) readContent(ctx context.Context, d *desk.DutyView, note *hotli
 }
 
 // markContents marks the statements that their author has retracted.
-func (s *Session) markContents(ctx context.Context, read []*content) error {
+func (s *Composer) markContents(ctx context.Context, read []*content) error {
 	read = slices.DeleteFunc(slices.Clone(read), func(c *content) bool { return c == nil })
 	var items []*desk.InboxItem
 	for _, c := range read {
@@ -136,7 +135,7 @@ func (s *Session) markContents(ctx context.Context, read []*content) error {
 		it.Time, it.Direction = min(it.Time, c.issued), ""
 		items = append(items, &it)
 	}
-	err := s.MarkRetracted(ctx, items...)
+	err := s.reader.MarkRetracted(ctx, items...)
 	for i, c := range read {
 		c.item.Retracted = items[i].Retracted
 	}
@@ -162,7 +161,7 @@ func (c *content) key() string {
 	if r := c.item.Retracted; r != nil {
 		key = append(key, hotline.MustMarshal(r.Reason)...)
 	}
-	if body, ok := c.body.(*CarriedBody); ok {
+	if body, ok := c.body.(*view.CarriedBody); ok {
 		carried, bare := commonPart(c.statement.Carried().Header), *body
 		bare.Raw = nil
 		return string(slices.Concat(key, hotline.MustMarshal(&carried), hotline.MustMarshal(&bare)))
@@ -197,13 +196,13 @@ func distinct(read []*content) (list []*content) {
 // AcknowledgeAll signs and sends an acknowledgement for each statement of a review, and for no
 // other. It returns the statements that this call has acknowledged, also after an error. Another
 // call goes on with the rest.
-func (s *Session) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, error) {
+func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, error) {
 	var acks []*ack
 	for _, c := range r.contents {
 		acks = append(acks, c.acks...)
 	}
 	acks = slices.DeleteFunc(acks, func(a *ack) bool { return a.done })
-	head, err := s.newestHead(ctx, []hotline.Party{r.From}) // once: a status is costly in a flood
+	head, err := s.conn.newestHead(ctx, []hotline.Party{r.From}) // once: a status is costly in a flood
 	if err != nil {
 		return nil, err
 	}
@@ -239,38 +238,18 @@ func (s *Session) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, 
 	return ids, err
 }
 
-// ReviewText is a review in the reader's language.
-type ReviewText struct {
-	Title    string
-	Contents []ContentText
-	LeftOut  []string // what waits and is not shown
-	Signs    string   // the act in one sentence
-}
-
-// ContentText is one content of a review.
-type ContentText struct {
-	Header *hotline.Header
-	Count  string // how many statements say it, and when they came
-	// says that Fields has only the differences from the content before; "" if it has all
-	Same   string
-	Fields []Row
-}
-
-// Describe returns the texts of a review, fitted to the width of p.
-func (s *Session) Describe(p *Sheet, r *Review) *ReviewText {
+// Describe returns the texts of a review in the language of p.
+func (s *Profile) Describe(p view.Formatter, r *Review) *view.ReviewText {
+	p.Compact = false
 	count, from := strconv.Itoa(r.Count()), string(r.From)
-	text := &ReviewText{
+	text := &view.ReviewText{
 		Title: p.Say("review-title", "party", from, "count", count, "contents", strconv.Itoa(len(r.contents))),
 		Signs: p.Say("review-sign", "officer", s.Self.Name, "party", from, "count", count),
 	}
-	var before []Row
+	var before []view.Row
 	for _, c := range r.contents {
-		var rows []Row
-		collect := *p
-		collect.Writer, collect.rows = io.Discard, &rows
-		collect.writeRetraction(c.item.Retracted)
-		s.WriteStatement(&collect, &c.statement, c.body)
-		x := ContentText{Header: &c.statement.Header, Fields: rows,
+		rows := p.Fields().AddRetraction(c.item.Retracted).AddStatement(s.Documents, &c.statement, c.body).Rows
+		x := view.ContentText{Header: &c.statement.Header, Fields: rows,
 			Count: p.Say("review-content", "count", strconv.Itoa(len(c.acks)), "id", c.acks[0].message.Re.Short(),
 				"first", p.Clock(c.item.Time), "last", p.Clock(c.last))}
 		if changed := differences(before, rows); len(changed) > 0 {
@@ -290,8 +269,8 @@ func (s *Session) Describe(p *Sheet, r *Review) *ReviewText {
 
 // differences returns the rows whose values changed. It returns nil unless both lists have the same
 // fields, because a missing field would go unnoticed.
-func differences(before, rows []Row) (changed []Row) {
-	if !slices.EqualFunc(before, rows, func(a, b Row) bool { return a.Name == b.Name }) {
+func differences(before, rows []view.Row) (changed []view.Row) {
+	if !slices.EqualFunc(before, rows, func(a, b view.Row) bool { return a.Name == b.Name }) {
 		return nil
 	}
 	for i, row := range rows {
@@ -300,23 +279,4 @@ func differences(before, rows []Row) (changed []Row) {
 		}
 	}
 	return changed
-}
-
-// WriteReview prints every content of a review, and ends with what the officer would sign.
-func (p *Sheet) WriteReview(r *ReviewText) {
-	for _, c := range r.Contents {
-		p.Line(p.Title(c.Header, nil))
-		p.Line("  " + c.Count)
-		if c.Same != "" {
-			p.Line("  " + c.Same)
-		}
-		for _, row := range c.Fields {
-			p.row(row.Label, row.Name, row.Value)
-		}
-		p.Line()
-	}
-	for _, line := range slices.Concat([]string{r.Title}, r.LeftOut, []string{r.Signs}) {
-		p.Line(line)
-	}
-	p.fixed("acknowledgement")
 }

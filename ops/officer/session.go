@@ -1,28 +1,19 @@
-// Package officer holds the work of an officer on their own machine: open the key, find a node of
-// the own group that answers, list the statements that wait, compose a statement from answers, show
-// and sign it, follow it, and explain each failure with a next move.
-//
-// Open makes a Session. A Form lists the answers that a statement of a kind needs; Session.Fill
-// makes a Message of them, Session.Compose signs the message, and Session.Send hands it to the
-// group. A Sheet writes views as text.
-//
-// Commands and other faces decide nothing: they ask, call and show.
 package officer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/archive"
 )
 
 // missingDirectory is the next move where an officer's machine lacks the directory of the own
@@ -48,7 +39,7 @@ type Session struct {
 
 // Options are the ways in which a session meets its surroundings.
 type Options struct {
-	Home string
+	Home string // directory of the settings; "" for the current one
 	// Passphrase is the source of the key's passphrase (see keys.Passphrase); "": the source in the
 	// settings.
 	Passphrase string
@@ -56,8 +47,8 @@ type Options struct {
 	// Keep starts a process that calls HoldKey with a typed passphrase, and returns once the
 	// process holds the key. nil: every session asks.
 	Keep func(passphrase []byte) error
-	Now  func() time.Time
-	Warn func(error)
+	Now  func() time.Time // nil for time.Now
+	Warn func(error)      // gets problems that stop nothing; nil ignores them
 	// Later opens the session without a node that answers. The first request connects, and Renewed
 	// gets the newer documents.
 	Later bool
@@ -75,6 +66,7 @@ const knownFile = "documents.known"
 // Open reads the settings in o.Home, verifies the documents, opens the key and connects to a node.
 // Close ends the session.
 func Open(ctx context.Context, o Options) (*Session, error) {
+	o.setDefaults()
 	s := &Session{Now: o.Now, Warn: o.Warn}
 	var err error
 	if s.Settings, err = loadSettings(o.Home); err != nil {
@@ -126,6 +118,48 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	return s, nil
 }
 
+// Profile returns the officer's identity and rights.
+func (s *Session) Profile() *Profile { return &Profile{s.Settings, s.Documents, s.Self, s.Now, s.warn} }
+
+// Connection returns the transport to our group.
+func (s *Session) Connection() *Connection { return &Connection{s.Client, s.warn} }
+
+// Reader returns the part that queries the log.
+func (s *Session) Reader() *Reader { return &Reader{*s.Profile(), s.Connection()} }
+
+// Composer returns the part that drafts statements.
+func (s *Session) Composer() *Composer {
+	return &Composer{*s.Profile(), s.Connection(), s.Reader(), s.Record}
+}
+
+// Courier returns the part that moves envelopes and files.
+func (s *Session) Courier() *Courier {
+	return &Courier{*s.Profile(), s.Connection(), s.Reader(), s.Update}
+}
+
+// Signer returns the part that signs and submits statements.
+func (s *Session) Signer() *Signer {
+	return &Signer{*s.Profile(), s.Key, s.Connection(), s.Reader(), s.Composer(), s.Courier()}
+}
+
+// Party returns our party.
+func (s *Session) Party() hotline.Party { return s.Profile().Party() }
+
+// Directory returns our newest directory, or nil.
+func (s *Session) Directory() *hotline.SignedDirectory { return s.Profile().Directory() }
+
+// Time returns this machine's clock in the protocol's unit.
+func (s *Session) Time() hotline.Time { return s.Profile().Time() }
+
+// Convention returns the version of the convention now in force.
+func (s *Session) Convention() *hotline.SignedConvention { return s.Profile().Convention() }
+
+func (s *Session) warn(err error) {
+	if err != nil && s.Warn != nil {
+		s.Warn(err)
+	}
+}
+
 // takeBrought adds the documents that verify, in memory only, and reports whether our directory is
 // newer then. Publish says what is wrong with the others.
 func (s *Session) takeBrought(list [][]byte) bool {
@@ -161,7 +195,9 @@ func Load(home string) (*Settings, *ceremony.Documents, error) {
 // Local returns a session without key and network. It can verify, render, and offer the answers
 // that the documents on this machine allow.
 func Local(home string, now func() time.Time) (*Session, error) {
-	s := &Session{Now: now}
+	o := Options{Now: now}
+	o.setDefaults()
+	s := &Session{Now: o.Now}
 	var err error
 	if s.Settings, s.Documents, err = Load(home); err != nil {
 		return nil, ExplainFile(err)
@@ -209,7 +245,7 @@ func (s *Session) Update(ctx context.Context) error {
 	for _, p := range s.Documents.Parties() {
 		req.Have = append(req.Have, desk.Directory{Party: p, Number: s.Documents.Newest(p)})
 	}
-	err := s.streamDocuments(ctx, req, func(raw []byte) error {
+	err := s.Connection().streamDocuments(ctx, req, func(raw []byte) error {
 		if err := s.Documents.Add(raw); err != nil {
 			return fmt.Errorf("a document from the group does not fit the local ones: %w", err)
 		}
@@ -229,93 +265,47 @@ func (s *Session) nodes() (list []desk.Node) {
 	return list
 }
 
-func (s *Session) streamDocuments(ctx context.Context, req *desk.DocumentsRequest, take func(raw []byte) error) error {
-	return s.Client.Stream(ctx, &desk.Request{Documents: req}, func(r *desk.Reply) error {
-		if r.Documents == nil {
-			return fmt.Errorf("%w: no documents", desk.ErrAnswer)
-		}
-		for _, raw := range r.Documents.Raw {
-			if err := take(raw); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-}
-
 // store writes a verified document to the directory of documents.
 func (s *Session) store(raw []byte) error {
 	_, err := ceremony.StoreDocument(s.Settings.Documents, raw)
 	return err
 }
 
-// Published returns the documents that the group holds. The group forgets its oldest directories.
-func (s *Session) Published(ctx context.Context) (list [][]byte, err error) {
-	err = s.streamDocuments(ctx, &desk.DocumentsRequest{}, func(raw []byte) error {
-		if len(list) == ceremony.MaxDocumentFiles {
-			return fmt.Errorf("%w: too many documents", desk.ErrAnswer)
-		}
-		list = append(list, raw)
-		return nil
-	})
-	return list, err
+// openArchive returns a client that answers from the files of this machine.
+func (s *Session) openArchive(o *Options) (*desk.Client, error) {
+	settings := s.Settings
+	if settings.Sealing == "" {
+		return nil, Refuse(CodeKey, correctSettings,
+			"%s keeps no log, and sealing is missing in the settings: the path of the party's sealing key", s.Party())
+	}
+	pass, err := keys.Passphrase(settings.SealingPassphrase, o.Ask)
+	if err != nil {
+		return nil, err
+	}
+	defer clear(pass)
+	c := archive.Config{Dir: settings.Archive, Party: s.Party(), Now: s.Time, Refuse: Refuse,
+		Rotated: ceremony.OpenKeyring(filepath.Join(filepath.Dir(settings.Sealing), ceremony.KeyringDir), pass)}
+	if c.Sealing, err = keys.LoadSealing(settings.Sealing, keys.PurposeSealing, pass); err != nil {
+		return nil, err
+	}
+	docs, err := ceremony.OpenDocuments(settings.Documents, settings.Pin)
+	if err != nil {
+		return nil, err
+	}
+	a, err := archive.Open(c, docs)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.Identify(); err != nil {
+		return nil, err
+	}
+	return desk.Local(desk.Officer{Name: s.Self.Name, Roles: s.Self.Roles, Key: s.Self.Key.ID()}, a), nil
 }
 
-// Party returns the own party.
-func (s *Session) Party() hotline.Party { return hotline.Party(s.Settings.Party) }
-
-// Directory returns the newest own directory, or nil.
-func (s *Session) Directory() *hotline.SignedDirectory { return s.Documents.Directory(s.Party()) }
-
-// Time returns this machine's clock in the unit of the protocol.
-func (s *Session) Time() hotline.Time { return hotline.Time(s.Now().UnixMilli()) }
-
-// Convention returns the version of the convention in force now.
-func (s *Session) Convention() *hotline.SignedConvention { return s.Documents.ConventionAt(s.Time()) }
-
-// Verify checks the signatures of a statement, and of the assessment that an automatic alert
-// carries, with the keys of the documents.
-func (s *Session) Verify(st *hotline.Statement) error {
-	err := st.Verify(func(id keys.ID) (keys.Public, bool) {
-		key, _ := s.signer(st.Header.From, id)
-		return key, !key.IsZero()
-	})
-	if in := st.Carried(); err == nil && in != nil {
-		return s.Verify(in)
+// setDefaults fills in the options that have no usable zero value.
+func (o *Options) setDefaults() {
+	o.Home = cmp.Or(o.Home, ".")
+	if o.Now == nil {
+		o.Now = time.Now
 	}
-	return err
-}
-
-// signer finds a key in the directories of a party, the newest first. officer is nil for the
-// service key of the group.
-func (s *Session) signer(from hotline.Party, id keys.ID) (key keys.Public, officer *hotline.Officer) {
-	for _, d := range slices.Backward(s.Documents.Of(from)) {
-		if d.Service.ID() == id {
-			return d.Service, nil
-		}
-		if o := d.Officer(id); o != nil {
-			return o.Key, o
-		}
-	}
-	return keys.Public{}, nil
-}
-
-// AuthorName returns the role name of the first officer who signed a statement, or the party's code
-// for the group itself.
-func (s *Session) AuthorName(st *hotline.Statement) string {
-	if _, o := s.signer(st.Header.From, st.Header.Authors[0]); o != nil {
-		return o.Name
-	}
-	return string(st.Header.From)
-}
-
-// Author returns the name of a key's owner.
-func (s *Session) Author(b *codebook.Book, from hotline.Party, id keys.ID) string {
-	switch key, officer := s.signer(from, id); {
-	case officer != nil:
-		return b.Isolate(officer.Name)
-	case !key.IsZero():
-		return b.Say("group", "party", string(from))
-	}
-	return b.Say("key", "key", id.String()[:16])
 }

@@ -26,8 +26,8 @@ func FormFor(d hotline.Duty) *Form { return FormOf(fulfils[d]) }
 
 // Subjects returns statements that a form can be about: first those with a duty, the most urgent
 // first, then the newest.
-func (s *Session) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
-	status, err := s.Status(ctx)
+func (s *Reader) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
+	status, err := s.conn.Status(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func (s *Session) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
 		if fulfils[d.Class] != f.Kind && (f.Kind != hotline.KindLateReason || !d.Overdue) || has(d.Subject) {
 			continue
 		}
-		v, _, err := s.Find(ctx, d.Subject.String())
+		v, _, err := s.conn.Find(ctx, d.Subject.String())
 		if concernsOne(err) {
 			continue // such as the test of a line, which is no statement
 		}
@@ -66,7 +66,7 @@ func (s *Session) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
 // referable returns the statements that a form can be about, the newest first: all in the cases
 // that the ledger remembers, except retracted ones. The ledger remembers a case while a duty is
 // open, and for hotline.SettledMemory after its last statement (SPEC §6.9).
-func (s *Session) referable(ctx context.Context, f *Form, duties []desk.DutyView) ([]desk.InboxItem, error) {
+func (s *Reader) referable(ctx context.Context, f *Form, duties []desk.DutyView) ([]desk.InboxItem, error) {
 	recent := s.Time() - hotline.Time(hotline.SettledMemory.Milliseconds())
 	if f.Kind == hotline.KindPosition {
 		recent = s.Time() - recordPeriod // a question can stay open for months
@@ -81,7 +81,7 @@ func (s *Session) referable(ctx context.Context, f *Form, duties []desk.DutyView
 	var list []desk.InboxItem
 	retracted := map[hotline.ID]hotline.Party{}
 	walk := func(r desk.InboxRequest, until hotline.Time) error {
-		return s.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
+		return s.conn.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
 			if it.Time < r.Since || it.Time >= until || it.Case == nil || it.Code != "" {
 				return it.Time >= r.Since, nil
 			}
@@ -112,13 +112,13 @@ func (s *Session) referable(ctx context.Context, f *Form, duties []desk.DutyView
 
 // earliest returns the time when the oldest of some cases was opened, or limit if that is earlier.
 // cases holds a statement of each case, or zero for one that was opened after limit.
-func (s *Session) earliest(ctx context.Context, cases map[hotline.CaseID]hotline.ID,
+func (s *Reader) earliest(ctx context.Context, cases map[hotline.CaseID]hotline.ID,
 	limit hotline.Time) (hotline.Time, error) {
 	for _, id := range cases {
 		if id.IsZero() {
 			continue
 		}
-		v, _, err := s.Find(ctx, id.String())
+		v, _, err := s.conn.Find(ctx, id.String())
 		switch {
 		case err != nil && !concernsOne(err):
 			return 0, err
@@ -140,7 +140,7 @@ func caseKinds() (list []hotline.Kind) {
 }
 
 // History returns all statements in the case of a shown statement, the newest first.
-func (s *Session) History(ctx context.Context, v *desk.ShowView) (list []desk.InboxItem, err error) {
+func (s *Reader) History(ctx context.Context, v *desk.ShowView) (list []desk.InboxItem, err error) {
 	in, r := v.Item.Case, desk.InboxRequest{Kinds: caseKinds(), InCases: true}
 	if in == nil {
 		return nil, nil
@@ -148,7 +148,7 @@ func (s *Session) History(ctx context.Context, v *desk.ShowView) (list []desk.In
 	if v.Case != nil {
 		r.Since = v.Case.Opened
 	}
-	err = s.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
+	err = s.conn.search(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		if it.Case != nil && *it.Case == *in {
 			list = append(list, *it)
 		}

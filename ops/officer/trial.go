@@ -24,14 +24,14 @@ const trialPause = 200 * time.Millisecond
 
 // TryLine sends a TEST text to a party and waits for the receipt: a proof of the whole way through
 // both logs. Nothing is sent while the line is down. The wait ends with ctx.
-func (s *Session) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) {
+func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) {
 	if d := s.Documents.Directory(to); d != nil && !d.KeepsLog() {
 		return nil, Refuse(hotline.CodeWrongAddressee,
 			fmt.Sprintf("hotline envelope write %s DIR writes what waits for it", to),
 			"%s has no nodes, and so no line", to)
 	}
 	for {
-		v, err := s.Status(ctx)
+		v, err := s.conn.Status(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -44,32 +44,32 @@ func (s *Session) TryLine(ctx context.Context, to hotline.Party) (*Trial, error)
 				"the line to %s is down, and no test was sent", to)
 		}
 	}
-	m, err := s.Fill(ctx, FormOf(hotline.KindText), "",
+	m, err := s.composer.Fill(ctx, FormOf(hotline.KindText), "",
 		Answers{"to": {string(to)}, "status": {"TEST"}, "precedence": {"ROUTINE"},
 			"text": {"Test of the line. Please acknowledge."}})
 	if err != nil {
 		return nil, err
 	}
-	begin := s.Now()
+	begin := s.now()
 	sent, err := s.Deliver(ctx, m)
 	if err != nil {
 		return nil, err
 	}
 	t := &Trial{Party: to, ID: sent.Statement.ID}
 	for {
-		v, _, err := s.Find(ctx, t.ID.String())
+		v, _, err := s.conn.Find(ctx, t.ID.String())
 		if err != nil {
 			return nil, err
 		}
 		for i := range v.Receipts {
 			if v.Receipts[i].Party == to {
-				t.Receipt, t.Took = v.Receipts[i].Index, s.Now().Sub(begin)
+				t.Receipt, t.Took = v.Receipts[i].Index, s.now().Sub(begin)
 				return t, nil
 			}
 		}
 		// The pause adds to the result, so it is a small fraction of the time so far. A watch would
 		// be less exact: a follower emits the event only after the leader's next heartbeat.
-		if !sleep.For(ctx, min(max(s.Now().Sub(begin)/20, time.Millisecond), trialPause)) {
+		if !sleep.For(ctx, min(max(s.now().Sub(begin)/20, time.Millisecond), trialPause)) {
 			return nil, Refuse(codeUnreachable, "hotline show "+t.ID.Short()+" tells when it arrives",
 				"%s has not confirmed the test yet", to)
 		}

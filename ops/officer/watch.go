@@ -11,25 +11,14 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-const (
-	// rejoin is the wait between two streams of events while no node gives one.
-	rejoin = time.Second
-	// moveOn is the wait after a stream that gave events: another node takes its place.
-	moveOn = 50 * time.Millisecond
-)
-
-// errAlone means that a node is cut off from its group: it hears of no alarm.
-var errAlone = Refuse(hotline.CodeNotLeader, groupMoves[hotline.CodeNotLeader],
-	"the node has no leader and hears of no alarm")
-
 // Watch calls event for each event of the group, until ctx ends. When the node of a stream goes
 // away, falls silent or loses its group, Watch begins another stream, at another node if there is
 // one: the first event of a stream is EventBegin. Watch calls lost with the cause only if no node
 // gives a stream. Both functions run in the goroutine of Watch.
-func (s *Session) Watch(ctx context.Context, event func(*desk.Event), lost func(error)) {
+func (s *Connection) Watch(ctx context.Context, event func(*desk.Event), lost func(error)) {
 	for ctx.Err() == nil {
 		pause := rejoin
-		err := s.Client.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, func(r *desk.Reply) error {
+		err := s.client.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, func(r *desk.Reply) error {
 			if r.Event == nil {
 				return fmt.Errorf("%w: no event", desk.ErrAnswer)
 			}
@@ -44,7 +33,7 @@ func (s *Session) Watch(ctx context.Context, event func(*desk.Event), lost func(
 			return ctx.Err()
 		})
 		if errors.Is(err, errAlone) {
-			s.Client.Leave()
+			s.client.Leave()
 		} else if err == nil {
 			err = fmt.Errorf("%w: the node ended the watch", desk.ErrUnreachable)
 		}
@@ -57,7 +46,18 @@ func (s *Session) Watch(ctx context.Context, event func(*desk.Event), lost func(
 
 // isAlone reports whether the node in use has lost its group. A node tells its watches when another
 // node of the group falls silent.
-func (s *Session) isAlone(ctx context.Context) bool {
+func (s *Connection) isAlone(ctx context.Context) bool {
 	v, err := s.Status(ctx)
 	return err == nil && v.Leader == ""
 }
+
+const (
+	// rejoin is the wait between two streams of events while no node gives one.
+	rejoin = time.Second
+	// moveOn is the wait after a stream that gave events: another node takes its place.
+	moveOn = 50 * time.Millisecond
+)
+
+// errAlone means that a node is cut off from its group: it hears of no alarm.
+var errAlone = Refuse(hotline.CodeNotLeader, groupMoves[hotline.CodeNotLeader],
+	"the node has no leader and hears of no alarm")

@@ -86,7 +86,7 @@ func (c *Ceremony) testLine(ctx context.Context, s *officer.Session, p hotline.P
 	c.People.Tell("    waiting for %s, %v at most", p, lineTimeout)
 	ctx, cancel := context.WithTimeout(ctx, lineTimeout)
 	defer cancel()
-	t, err := s.TryLine(ctx, p)
+	t, err := s.Signer().TryLine(ctx, p)
 	if err != nil {
 		return err
 	}

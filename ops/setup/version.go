@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 const (
@@ -77,5 +77,5 @@ func (c *Ceremony) printVersion(party string) {
 		c.People.Tell("    program of %s: not known; its own public folder says it, unless the program is older", party)
 		return
 	}
-	c.People.Tell("    program of %s: %s, %s", party, officer.OneLine(v.Build.String()), hotline.Suites(v.Suite))
+	c.People.Tell("    program of %s: %s, %s", party, view.OneLine(v.Build.String()), hotline.Suites(v.Suite))
 }

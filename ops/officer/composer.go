@@ -11,7 +11,17 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/view"
 )
+
+// Composer turns an officer's answers into unsigned statements. It has no key.
+type Composer struct {
+	Profile
+	conn   *Connection
+	reader *Reader
+	record func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error)
+}
 
 // Check refuses answers that no session could make a statement of. It needs neither key nor
 // network.
@@ -38,7 +48,7 @@ func (f *Form) Check(about string, a Answers) error {
 		}
 	}
 	body, err := f.readBody(a, nil)
-	if err == nil && f.Kind == hotline.KindText && TextOf(body) == "" {
+	if err == nil && f.Kind == hotline.KindText && view.TextOf(body) == "" {
 		return SayWrong("text", "no-words")
 	}
 	return err
@@ -68,7 +78,7 @@ func checkVerdict(a Answers) error {
 }
 
 // Fill makes the message of a form. about names the statement, case or hit that the form is about.
-func (s *Session) Fill(ctx context.Context, f *Form, about string, a Answers) (*Message, error) {
+func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (*Message, error) {
 	if err := f.Check(about, a); err != nil {
 		return nil, err
 	}
@@ -163,7 +173,7 @@ func (f *Form) wrongBody(a Answers, named hotline.Body, broken error) error {
 
 // about takes case, status, precedence and addressees from the statement that a form is about, and
 // returns the body of that statement.
-func (s *Session) about(ctx context.Context, f *Form, m *Message, name string) (hotline.Body, error) {
+func (s *Composer) about(ctx context.Context, f *Form, m *Message, name string) (hotline.Body, error) {
 	switch {
 	case f.Kind == hotline.KindDetection:
 		m.Precedence = hotline.Immediate
@@ -171,28 +181,28 @@ func (s *Session) about(ctx context.Context, f *Form, m *Message, name string) (
 			return nil, nil
 		}
 		var err error
-		if m.Hit, err = s.Hit(ctx, name); isMissing(err) {
+		if m.Hit, err = s.reader.Hit(ctx, name); isMissing(err) {
 			if other := s.adoptInquiry(ctx, m, name); !isMissing(other) {
 				err = other
-			} else if first := s.adopted(ctx, name); first != nil {
+			} else if first := s.reader.adopted(ctx, name); first != nil {
 				err = first
 			}
 		} else if err == nil {
-			s.relabelByAdopted(ctx, m.Hit)
+			s.reader.relabelByAdopted(ctx, m.Hit)
 		}
 		return nil, err
 	case f.Kind == hotline.KindInquiry && name != "":
 		var err error
-		if m.Hit, err = s.Hit(ctx, name); isMissing(err) {
+		if m.Hit, err = s.reader.Hit(ctx, name); isMissing(err) {
 			return nil, nil // about a statement
 		}
 		return nil, err
 	case f.Kind == hotline.KindAssessment:
-		_, in, err := s.FindCase(ctx, name)
+		_, in, err := s.reader.FindCase(ctx, name)
 		if err != nil {
 			return nil, err
 		}
-		_, opening, err := s.Find(ctx, in.ID.String())
+		_, opening, err := s.conn.Find(ctx, in.ID.String())
 		if err != nil {
 			return nil, err
 		}
@@ -208,8 +218,8 @@ func (s *Session) about(ctx context.Context, f *Form, m *Message, name string) (
 }
 
 // aboutStatement is about for a form that refers to one statement.
-func (s *Session) aboutStatement(ctx context.Context, f *Form, m *Message, name string) (hotline.Body, error) {
-	v, st, body, err := s.Read(ctx, statementOf(name))
+func (s *Composer) aboutStatement(ctx context.Context, f *Form, m *Message, name string) (hotline.Body, error) {
+	v, st, body, err := s.reader.Read(ctx, statementOf(name))
 	if err != nil {
 		return nil, err
 	}
@@ -225,8 +235,8 @@ func (s *Session) aboutStatement(ctx context.Context, f *Form, m *Message, name 
 	m.Re, m.Case, m.Status, m.Precedence, m.TLP = &st.ID, st.InCase(), h.Status,
 		hotline.UsualPrecedence(f.Kind, h.Precedence), h.TLP
 	if h.From != s.Party() { // our words take neither a wide label nor the facts of another party
-		m.TLP = stricter(m.TLP, hotline.TLPAmber)
-		if FactsOf(body) != nil {
+		m.TLP = policy.Stricter(m.TLP, hotline.TLPAmber)
+		if view.FactsOf(body) != nil {
 			body = nil
 		}
 	}
@@ -253,7 +263,7 @@ func (s *Session) aboutStatement(ctx context.Context, f *Form, m *Message, name 
 		m.Cause = v.Late[i].Entry + 1
 	}
 	if slices.Contains(reportKinds, f.Kind) && m.Case != nil {
-		return s.lastTold(ctx, m, body)
+		return s.reader.lastTold(ctx, m, body)
 	}
 	return body, nil
 }
@@ -261,12 +271,12 @@ func (s *Session) aboutStatement(ctx context.Context, f *Form, m *Message, name 
 // aboutAssessment takes the header of an alert from the newest NOTIFIABLE assessment of a case, and
 // returns the body of the assessment. The alert goes to the parties of all assessments since the
 // last change of mind.
-func (s *Session) aboutAssessment(ctx context.Context, m *Message, name string) (hotline.Body, error) {
-	_, in, err := s.FindCase(ctx, name)
+func (s *Composer) aboutAssessment(ctx context.Context, m *Message, name string) (hotline.Body, error) {
+	_, in, err := s.reader.FindCase(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	found, to, err := s.named(ctx, in)
+	found, to, err := s.reader.named(ctx, in)
 	if err != nil {
 		return nil, err
 	}
@@ -274,15 +284,15 @@ func (s *Session) aboutAssessment(ctx context.Context, m *Message, name string) 
 		return nil, Say(hotline.CodeNotOwed, "hotline assess "+in.ID.Short()+" judges the case",
 			"no-assessment", "case", in)
 	}
-	_, st, body, err := s.Read(ctx, found.ID.String())
+	_, st, body, err := s.reader.Read(ctx, found.ID.String())
 	if err != nil {
 		return nil, err
 	}
-	if FactsOf(body) == nil {
+	if view.FactsOf(body) == nil {
 		return nil, Say(hotline.CodeUnreadable, "hotline show "+st.ID.Short()+" says why",
 			"unread-assessment", "id", st.ID.Short())
 	}
-	_, opening, err := s.Find(ctx, in.ID.String())
+	_, opening, err := s.conn.Find(ctx, in.ID.String())
 	if err != nil {
 		return nil, err
 	}
@@ -294,13 +304,13 @@ func (s *Session) aboutAssessment(ctx context.Context, m *Message, name string) 
 
 // named returns the newest NOTIFIABLE assessment of a case, or nil, and the parties that it names
 // together with the assessments before it, back to a retraction or an assessment BELOW-THRESHOLD.
-func (s *Session) named(ctx context.Context,
+func (s *Reader) named(ctx context.Context,
 	in *hotline.CaseID) (newest *hotline.Statement, to []hotline.Party, err error) {
-	err = s.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true}, func(it *desk.InboxItem) (bool, error) {
+	err = s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true}, func(it *desk.InboxItem) (bool, error) {
 		switch {
 		case it.Case == nil || *it.Case != *in || it.From != s.Party():
 		case it.Kind == hotline.KindAssessment && it.Verdict == hotline.Notifiable:
-			_, st, err := s.Find(ctx, it.ID.String())
+			_, st, err := s.conn.Find(ctx, it.ID.String())
 			if err != nil {
 				return false, err
 			}
@@ -318,11 +328,11 @@ func (s *Session) named(ctx context.Context,
 
 // leaveOutNamed removes the parties from an assessment to all that earlier assessments of the case
 // name. If there are no others, the list stays.
-func (s *Session) leaveOutNamed(ctx context.Context, m *Message) error {
+func (s *Composer) leaveOutNamed(ctx context.Context, m *Message) error {
 	if !m.toAll || len(m.Notify) == 0 || m.Case == nil {
 		return nil
 	}
-	_, before, err := s.named(ctx, m.Case)
+	_, before, err := s.reader.named(ctx, m.Case)
 	others := slices.DeleteFunc(slices.Clone(m.Notify),
 		func(p hotline.Party) bool { return slices.Contains(before, p) })
 	if len(others) > 0 {
@@ -333,16 +343,16 @@ func (s *Session) leaveOutNamed(ctx context.Context, m *Message) error {
 
 // refer sets the statement that the message answers, and the case, by their ids. The message takes
 // the status of the last one.
-func (s *Session) refer(ctx context.Context, m *Message, a Answers) error {
+func (s *Composer) refer(ctx context.Context, m *Message, a Answers) error {
 	if re := a.Text("re"); re != "" {
-		_, st, err := s.Find(ctx, re)
+		_, st, err := s.conn.Find(ctx, re)
 		if err != nil {
 			return err
 		}
 		m.Re, m.Case, m.Status = &st.ID, st.InCase(), st.Header.Status
 	}
 	if name := a.Text("case"); name != "" {
-		st, in, err := s.FindCase(ctx, name)
+		st, in, err := s.reader.FindCase(ctx, name)
 		if err != nil {
 			return err
 		}
@@ -386,11 +396,11 @@ func (f *Form) header(m *Message, a Answers) (err error) {
 	tlp := Answers{"tlp": {strings.TrimPrefix(strings.ToUpper(a.Text("tlp")), "TLP:")}}
 	return errors.Join(err, choose(a, "status", statusWords, &m.Status),
 		choose(a, "precedence", precedenceWords, &m.Precedence), choose(a, "seat", seatWords, &m.Seats),
-		choose(tlp, "tlp", tlpWords, &m.TLP))
+		choose(tlp, "tlp", policy.TLPWords, &m.TLP))
 }
 
 // enoughSigners refuses a message that needs a second officer and names none.
-func (s *Session) enoughSigners(m *Message) error {
+func (s *Composer) enoughSigners(m *Message) error {
 	rules := m.Kind.Rules()
 	if m.Cosigner != nil || len(rules.Authors) < 2 || rules.OneOfficer != nil && m.Status != hotline.Actual {
 		return nil
@@ -405,7 +415,7 @@ func (s *Session) enoughSigners(m *Message) error {
 }
 
 // judge sets the answers to the convention's decision questions, and the always-notifiable item.
-func (s *Session) judge(m *Message, a Answers) error {
+func (s *Composer) judge(m *Message, a Answers) error {
 	c := s.Convention()
 	if item := a.Text("always"); item != "" {
 		i := slices.Index(c.Always, item)
@@ -435,7 +445,7 @@ func (s *Session) judge(m *Message, a Answers) error {
 
 // dateDetection sets the time of a detection: the given one, or the hit's first event, or now. It
 // is never in the future.
-func (s *Session) dateDetection(m *Message, a Answers) (err error) {
+func (s *Composer) dateDetection(m *Message, a Answers) (err error) {
 	m.Detected = s.Time()
 	if m.Hit != nil && m.Hit.First > 0 {
 		m.Detected = min(hotline.Time(m.Hit.First), m.Detected) // the sensor's clock may be ahead
@@ -449,7 +459,7 @@ func (s *Session) dateDetection(m *Message, a Answers) (err error) {
 
 // Acknowledge makes the message that this officer has a received statement. It speaks for the
 // addressed seats of this officer that still have to answer.
-func (s *Session) Acknowledge(v *desk.ShowView, st *hotline.Statement, note *hotline.Note) (*Message, error) {
+func (s *Composer) Acknowledge(v *desk.ShowView, st *hotline.Statement, note *hotline.Note) (*Message, error) {
 	h := &st.Header
 	if v.Item.Direction != desk.Received || v.Item.Code != "" {
 		return nil, Say(hotline.CodeNotOwed, "hotline ack offers the statements that wait", "not-accepted",
@@ -472,4 +482,21 @@ func (s *Session) Acknowledge(v *desk.ShowView, st *hotline.Statement, note *hot
 	return &Message{Kind: hotline.KindAcknowledgement, Seats: seats, Status: h.Status, Precedence: h.Precedence,
 		TLP: h.TLP, To: []hotline.Party{h.From}, Case: st.InCase(),
 		Re: &st.ID, Body: note}, nil
+}
+
+// cosigner finds the officer who signs after this one, by name. It returns nil for no name.
+func (s *Composer) cosigner(name string) (*hotline.Officer, error) {
+	if name == "" {
+		return nil, nil
+	}
+	own := s.Directory()
+	switch o := own.OfficerByName(name); {
+	case o == nil:
+		return nil, Say(hotline.CodeUnknownKey, "hotline documents lists the names", "no-officer",
+			"number", own.Number, "party", own.Party, "officer", name)
+	case o.Name == s.Self.Name:
+		return nil, Say(hotline.CodeSameOfficer, secondOfficer, "signs-already", "officer", name)
+	default:
+		return o, nil
+	}
 }

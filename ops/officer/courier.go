@@ -10,13 +10,21 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/enclosed"
+	"example.org/hotline/ops/officer/view"
 )
+
+// Courier moves envelopes and sealed files between this machine and our group.
+type Courier struct {
+	Profile
+	conn   *Connection
+	reader *Reader
+	update func(context.Context) error // fetches newer documents
+}
 
 // Envelopes carry statements and receipts where no line does (SPEC §9.7). The group seals and opens
 // them; the officer's machine only moves files.
@@ -24,34 +32,23 @@ import (
 // maxEnvelopes bounds the files that one command reads.
 const maxEnvelopes = 4096
 
-// WrittenEnvelope is a file with an envelope for one statement.
-type WrittenEnvelope struct {
-	File string `json:"file,omitempty"`
-	// path of the sealed file that the statement names
-	Sealed string        `json:"sealed,omitempty"`
-	To     hotline.Party `json:"to,omitempty"`
-	// address for envelopes, "" if the directory names none; nil: a receipt follows
-	Post *string `json:"post,omitempty"`
-	desk.OutgoingView
-}
-
 // WriteEnvelopes writes an envelope to dir for each statement without a receipt of party to. An id,
 // or its first digits, limits this to one statement. An older envelope with the same name is
 // replaced: the content is the same.
-func (s *Session) WriteEnvelopes(ctx context.Context, to hotline.Party,
-	id, dir string) (list []WrittenEnvelope, err error) {
+func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
+	id, dir string) (list []view.WrittenEnvelope, err error) {
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
 		return nil, Refuse(CodeFile, "hotline envelope write PARTY DIR needs a directory that exists",
 			"there is no directory %s", dir)
 	}
-	err = s.outgoing(ctx, &desk.OutgoingRequest{To: to, ID: id}, func(v *desk.OutgoingView) error {
+	err = s.conn.outgoing(ctx, &desk.OutgoingRequest{To: to, ID: id}, func(v *desk.OutgoingView) error {
 		e, err := hotline.ParseEnvelope(v.Envelope)
 		if err != nil {
 			return fmt.Errorf("%w: %w", desk.ErrAnswer, err)
 		}
 		path, err := writeEnvelope(dir, e.Head.FileOf(v.Statement.ID.Short(), v.Envelope))
 		if err == nil {
-			list = append(list, WrittenEnvelope{File: path, To: to, Post: s.postOf(to), OutgoingView: *v})
+			list = append(list, view.WrittenEnvelope{File: path, To: to, Post: s.postOf(to), OutgoingView: *v})
 		}
 		return err
 	})
@@ -65,86 +62,25 @@ func (s *Session) WriteEnvelopes(ctx context.Context, to hotline.Party,
 	}
 	for i := range list { // only a written file is on its way
 		left := &desk.OutgoingRequest{To: to, ID: list[i].Statement.ID.String(), Left: true}
-		err = cmp.Or(err, s.outgoing(ctx, left, func(*desk.OutgoingView) error { return nil }))
+		err = cmp.Or(err, s.conn.outgoing(ctx, left, func(*desk.OutgoingView) error { return nil }))
 	}
 	return list, err
 }
 
 // WaitingFor returns the statements that wait for a party's receipt and may travel in an envelope,
 // the most urgent first. It writes no file.
-func (s *Session) WaitingFor(ctx context.Context, p hotline.Party) (list []WrittenEnvelope, err error) {
-	err = s.outgoing(ctx, &desk.OutgoingRequest{To: p, List: true}, func(v *desk.OutgoingView) error {
-		list = append(list, WrittenEnvelope{Post: s.postOf(p), OutgoingView: *v})
+func (s *Courier) WaitingFor(ctx context.Context, p hotline.Party) (list []view.WrittenEnvelope, err error) {
+	err = s.conn.outgoing(ctx, &desk.OutgoingRequest{To: p, List: true}, func(v *desk.OutgoingView) error {
+		list = append(list, view.WrittenEnvelope{Post: s.postOf(p), OutgoingView: *v})
 		return nil
 	})
 	return list, err
-}
-
-// postOf returns the address for envelopes to a party, or nil if the group of the party gives
-// receipts for them.
-func (s *Session) postOf(p hotline.Party) *string {
-	d := s.Documents.Directory(p)
-	if d == nil || d.KeepsLog() && !s.Offline() {
-		return nil
-	}
-	return &d.Post
-}
-
-func (s *Session) outgoing(ctx context.Context, r *desk.OutgoingRequest, take func(*desk.OutgoingView) error) error {
-	err := s.Client.Stream(ctx, &desk.Request{Outgoing: r}, func(reply *desk.Reply) error {
-		if reply.Outgoing == nil {
-			return fmt.Errorf("%w: no envelope", desk.ErrAnswer)
-		}
-		return take(reply.Outgoing)
-	})
-	return tooOld(err)
-}
-
-// tooOld explains the refusal of a node that does not know a request, or a part of one.
-func tooOld(err error) error {
-	var r *hotline.Refusal
-	if !errors.As(err, &r) || r.Code != hotline.CodeMalformed || !strings.HasPrefix(r.Text, "not strict cbor") {
-		return err
-	}
-	return Refuse(hotline.CodeVersion, "update hotlined on the nodes of your group",
-		"the program of the node that answers is too old for this request")
 }
 
 func writeEnvelope(dir string, f hotline.EnvelopeFile) (string, error) {
 	path := filepath.Join(dir, f.Name)
 	return path, keys.Replace(path, f.Raw, 0o644)
 }
-
-// EnvelopeOutcome holds the result for one statement or receipt in an envelope.
-type EnvelopeOutcome struct {
-	File   string        `json:"file"`
-	Result string        `json:"result"` // one of the constants below
-	Party  hotline.Party `json:"party,omitempty"`
-	desk.EnvelopeItem
-}
-
-// The results of an envelope.
-const (
-	EnvelopeTaken = "taken" // the log holds the statement now
-	EnvelopeKnown = "known" // the log held the statement or the receipt before
-	// the log holds the statement with the code of its rejection; a signed reject goes back
-	EnvelopeRejected  = "rejected"
-	EnvelopeReceipted = "receipted" // the delivery of an own statement is over
-	EnvelopeRefused   = "refused"   // nothing was logged
-	// the log may hold the statement: the same envelope may be read again
-	EnvelopeUnknown = "unknown"
-	EnvelopeFile    = "file"  // the group holds the sealed file now
-	EnvelopeOther   = "other" // the envelope is for Party: the file was left alone
-	// a file or an attachment that is no envelope by name or content
-	EnvelopeSkipped = "skipped"
-)
-
-// envelopeWords holds the sentence for each result.
-var envelopeWords = map[string]string{EnvelopeTaken: "envelope-taken", EnvelopeKnown: "envelope-known",
-	EnvelopeRejected:  "envelope-rejected",
-	EnvelopeReceipted: "envelope-receipted", EnvelopeRefused: "envelope-refused",
-	EnvelopeFile: "envelope-file", EnvelopeUnknown: "envelope-unknown", EnvelopeOther: "envelope-other",
-	EnvelopeSkipped: "envelope-skipped"}
 
 // openedFile is an envelope in a file that ReadEnvelopes reads, or a fault of that file.
 type openedFile struct {
@@ -161,8 +97,8 @@ type openedFile struct {
 // ReadEnvelopes hands envelopes to the group, the most urgent first, and writes the receipts for
 // their senders to the directory answers. A path is a file, or a directory that is searched for
 // envelopes. A file that fails keeps no other back. files holds the paths of the answers.
-func (s *Session) ReadEnvelopes(ctx context.Context, paths []string,
-	answers string) (list []EnvelopeOutcome, files []string, err error) {
+func (s *Courier) ReadEnvelopes(ctx context.Context, paths []string,
+	answers string) (list []view.EnvelopeOutcome, files []string, err error) {
 	opened, err := openFiles(paths)
 	if err != nil {
 		return nil, nil, err
@@ -170,7 +106,7 @@ func (s *Session) ReadEnvelopes(ctx context.Context, paths []string,
 	handErr := s.handIn(ctx, opened)
 	if handErr == nil {
 		// the receipts need the sealing keys of directories that came in the envelopes
-		handErr = s.Update(ctx)
+		handErr = s.update(ctx)
 	}
 	for _, f := range opened {
 		list = append(list, s.outcomes(f)...)
@@ -185,7 +121,7 @@ func (s *Session) ReadEnvelopes(ctx context.Context, paths []string,
 }
 
 // handIn gives each envelope to the group. It ends early if no node can take any.
-func (s *Session) handIn(ctx context.Context, opened []*openedFile) error {
+func (s *Courier) handIn(ctx context.Context, opened []*openedFile) error {
 	// the file whose envelopes are in list: all files together could fill the memory
 	var path string
 	var list [][]byte
@@ -204,7 +140,7 @@ func (s *Session) handIn(ctx context.Context, opened []*openedFile) error {
 				continue
 			}
 			r := &desk.Request{Incoming: &desk.IncomingRequest{Envelope: list[f.at]}}
-			f.view, f.err = ask(ctx, s, r, func(r *desk.Reply) *desk.IncomingView { return r.Incoming })
+			f.view, f.err = ask(ctx, s.conn, r, func(r *desk.Reply) *desk.IncomingView { return r.Incoming })
 			if err := f.err; err != nil && !desk.Decided(err) && hotline.CodeOf(err) != hotline.CodeBusy {
 				return halted(err)
 			}
@@ -303,45 +239,45 @@ func filesAt(path string) (names []string, err error) {
 }
 
 // outcomes returns a line for the statement, or for each receipt, of a file.
-func (s *Session) outcomes(f *openedFile) (list []EnvelopeOutcome) {
-	o := EnvelopeOutcome{File: f.path, Party: f.head.From}
+func (s *Courier) outcomes(f *openedFile) (list []view.EnvelopeOutcome) {
+	o := view.EnvelopeOutcome{File: f.path, Party: f.head.From}
 	switch {
 	case f.skipped:
-		o.Result, o.Text = EnvelopeSkipped, Explain(f.err).Text
+		o.Result, o.Text = view.EnvelopeSkipped, Explain(f.err).Text
 	case f.err != nil:
 		why := Explain(f.err)
-		o.Result, o.Code, o.Text = EnvelopeRefused, hotline.Code(why.Code), why.Text
+		o.Result, o.Code, o.Text = view.EnvelopeRefused, hotline.Code(why.Code), why.Text
 		if why.Effect == Unknown {
-			o.Result = EnvelopeUnknown
+			o.Result = view.EnvelopeUnknown
 		}
 	case f.head.To != s.Party():
-		o.Result, o.Party = EnvelopeOther, f.head.To
+		o.Result, o.Party = view.EnvelopeOther, f.head.To
 	case f.view == nil:
-		o.Result, o.Code, o.Text = EnvelopeRefused, hotline.CodeBusy, "not handed in: the group did not answer before"
+		o.Result, o.Code, o.Text = view.EnvelopeRefused, hotline.CodeBusy, "not handed in: the group did not answer before"
 	case f.view.Statement != nil:
-		o.EnvelopeItem, o.Result = *f.view.Statement, EnvelopeTaken
+		o.EnvelopeItem, o.Result = *f.view.Statement, view.EnvelopeTaken
 		if o.Code != "" {
-			o.Result = EnvelopeRejected
+			o.Result = view.EnvelopeRejected
 		} else if o.Known {
-			o.Result = EnvelopeKnown
+			o.Result = view.EnvelopeKnown
 		}
 	default:
 		for _, r := range f.view.Receipted {
-			o.EnvelopeItem, o.Result = r, EnvelopeReceipted
+			o.EnvelopeItem, o.Result = r, view.EnvelopeReceipted
 			if r.Code != "" {
-				o.Result = EnvelopeRefused
+				o.Result = view.EnvelopeRefused
 			} else if r.Known {
-				o.Result = EnvelopeKnown
+				o.Result = view.EnvelopeKnown
 			}
 			list = append(list, o)
 		}
 		return list
 	}
-	return []EnvelopeOutcome{o}
+	return []view.EnvelopeOutcome{o}
 }
 
 // answer writes the receipts of the group for each sender.
-func (s *Session) answer(opened []*openedFile, dir string) (paths []string, err error) {
+func (s *Courier) answer(opened []*openedFile, dir string) (paths []string, err error) {
 	receipts, highest := map[hotline.Party][][]byte{}, map[hotline.Party]hotline.Precedence{}
 	for _, f := range opened {
 		from := f.head.From
@@ -369,60 +305,23 @@ func (s *Session) answer(opened []*openedFile, dir string) (paths []string, err 
 	return paths, nil
 }
 
-// envelopeLine returns a statement of an envelope as one line.
-func (p *Sheet) envelopeLine(it *desk.EnvelopeItem) string {
-	if it.Kind == 0 {
-		return p.Isolate(it.ID.Short())
-	}
-	return p.Sign(it.Status) + " " + p.Isolate(it.ID.Short()) + "  " +
-		p.Column("precedence", p.Precedence(it.Precedence)) + " " +
-		p.Column("status", p.Status(it.Status)) + " " + p.Column("kind", p.Kind(it.Kind))
-}
+// outDir holds, below the home directory, the envelopes that wait to be given away.
+const outDir = "out"
 
-// WriteOutgoing prints the statements that wait for a party's receipt, with the file for each.
-func (p *Sheet) WriteOutgoing(to hotline.Party, list []WrittenEnvelope, now hotline.Time) {
-	if len(list) == 0 {
-		p.Line(p.Say("envelope-none", "party", string(to)))
-		return
+// writeOut writes an envelope with a signed statement for each of its addressees. The statement is
+// kept already, so a failure says how to write the envelopes again.
+func (s *Courier) writeOut(ctx context.Context, st *hotline.Statement) (files []view.WrittenEnvelope, err error) {
+	dir := filepath.Join(s.Settings.Home, outDir)
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, err
 	}
-	for i := range list {
-		v := &list[i]
-		line := p.envelopeLine(&v.Statement) + " " + p.Say("envelope-since", "time", p.Clock(v.Tendered),
-			"span", Span(time.Duration(now-v.Tendered)*time.Millisecond))
-		if v.File != "" {
-			line += "  " + p.Isolate(OneLine(v.File))
+	for _, p := range st.Header.To {
+		list, err := s.WriteEnvelopes(ctx, p, st.ID.String(), dir)
+		if err != nil {
+			return files, follow(Explain(err),
+				"the statement is signed and kept here: hotline envelope write "+string(p)+" DIR writes its file")
 		}
-		if v.Sealed != "" {
-			line += "  " + p.Isolate(OneLine(v.Sealed))
-		}
-		p.Line(line)
+		files = append(files, list...)
 	}
-	if post := list[0].Post; post != nil {
-		p.Line(strings.TrimSpace(p.Say("envelope-hand", "party", string(to)) + "  " + p.Isolate(OneLine(*post))))
-		return
-	}
-	p.Line(p.Say("envelope-until", "party", string(to)))
-}
-
-// WriteIncoming prints the outcome of each envelope, and the answers to bring back.
-func (p *Sheet) WriteIncoming(list []EnvelopeOutcome, answers []string) {
-	for i := range list {
-		o := &list[i]
-		line := p.Say(envelopeWords[o.Result], "party", string(o.Party))
-		if !o.ID.IsZero() {
-			line += "  " + p.envelopeLine(&o.EnvelopeItem)
-		}
-		if o.Code != "" {
-			line += "  " + p.Isolate(string(o.Code)+": "+OneLine(o.Text))
-		} else if o.Result == EnvelopeSkipped {
-			line += "  " + p.Isolate(OneLine(o.Text))
-		}
-		p.Line(line + "  " + p.Isolate(OneLine(o.File)))
-	}
-	if len(answers) > 0 {
-		p.Line(p.Say("envelope-answers"))
-	}
-	for _, path := range answers {
-		p.Line("  " + p.Isolate(OneLine(path)))
-	}
+	return files, nil
 }

@@ -1,10 +1,11 @@
-package officer
+package archive
 
 import (
 	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 )
 
 // The sealed files of a party without a log lie beside its statements (SPEC §9.9). A courier brings
@@ -35,7 +36,7 @@ func (a *archive) listFiles(send func(*desk.Reply) error) error {
 		if err != nil {
 			continue
 		}
-		body, err := OpenBody(x.st, raw, blind)
+		body, err := view.OpenBody(x.st, raw, blind)
 		if e, ok := body.(*hotline.Evidence); err == nil && ok && e.File != nil && e.File.Sealed != nil {
 			held, whole := a.files.Held(e.File.Sealed.Hash)
 			v := &desk.FileView{Statement: x.st.ID, From: x.st.Header.From, Since: x.At, Name: e.File.Name,

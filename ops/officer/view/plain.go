@@ -1,4 +1,4 @@
-package officer
+package view
 
 import (
 	"encoding/hex"
@@ -127,7 +127,7 @@ func PlainBody(b hotline.Body) any {
 // factWords returns coded facts by their words.
 func factWords(f *hotline.Facts) map[string]any {
 	word := func(name string, n int) string {
-		if words := codeWords[name]; n >= 1 && n <= len(words) {
+		if words := hotline.FactCodes[name]; n >= 1 && n <= len(words) {
 			return words[n-1]
 		}
 		return fmt.Sprint(n)

@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 )
 
 // The courier of an envelope also carries the sealed file that its evidence names (SPEC §9.9).
@@ -20,8 +21,8 @@ const sealedSuffix = ".sealed"
 
 // writeSealed writes the sealed file of an own statement to a directory, and returns its path.
 // Without a file that follows, or where the officer's role reads no bodies, the path is "".
-func (s *Session) writeSealed(ctx context.Context, id hotline.ID, dir string) (string, error) {
-	_, _, body, err := s.Read(ctx, id.String())
+func (s *Courier) writeSealed(ctx context.Context, id hotline.ID, dir string) (string, error) {
+	_, _, body, err := s.reader.Read(ctx, id.String())
 	e, ok := body.(*hotline.Evidence)
 	if err != nil || !ok || e.File == nil || e.File.Sealed == nil {
 		return "", err
@@ -32,14 +33,14 @@ func (s *Session) writeSealed(ctx context.Context, id hotline.ID, dir string) (s
 // BackUpFiles writes the sealed files of the group to a directory, from which hotline envelope read
 // takes them in. left holds those that the group does not hold in full. Without keep, BackUpFiles
 // writes nothing, and left holds all.
-func (s *Session) BackUpFiles(ctx context.Context, dir string, keep bool) (kept, left []desk.FileView, err error) {
+func (s *Courier) BackUpFiles(ctx context.Context, dir string, keep bool) (kept, left []desk.FileView, err error) {
 	return s.BackUpNewFiles(ctx, dir, "", keep)
 }
 
 // BackUpNewFiles is BackUpFiles, but fetches no file that the directory previous holds undamaged.
-func (s *Session) BackUpNewFiles(ctx context.Context, dir, previous string,
+func (s *Courier) BackUpNewFiles(ctx context.Context, dir, previous string,
 	keep bool) (kept, left []desk.FileView, err error) {
-	list, err := s.Files(ctx)
+	list, err := s.conn.Files(ctx)
 	if err != nil || !keep {
 		return nil, list, err
 	}
@@ -91,13 +92,13 @@ func reuseSealed(hash hotline.ID, from, to string) bool {
 }
 
 // copySealed writes a sealed file of the group to a directory, and returns its path.
-func (s *Session) copySealed(ctx context.Context, f *hotline.SealedFile, dir string) (string, error) {
+func (s *Courier) copySealed(ctx context.Context, f *hotline.SealedFile, dir string) (string, error) {
 	path := filepath.Join(dir, f.Hash.String()+sealedSuffix)
 	to, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
 	if err != nil {
 		return "", err
 	}
-	if err := errors.Join(s.download(ctx, to, f), to.Close()); err != nil {
+	if err := errors.Join(s.conn.download(ctx, to, f), to.Close()); err != nil {
 		return "", errors.Join(err, os.Remove(path))
 	}
 	return path, nil
@@ -123,20 +124,20 @@ func sealedIn(paths []string) (names []string) {
 }
 
 // bring gives a sealed file to the group.
-func (s *Session) bring(ctx context.Context, path string) EnvelopeOutcome {
-	o := EnvelopeOutcome{File: path, Result: EnvelopeFile}
+func (s *Courier) bring(ctx context.Context, path string) view.EnvelopeOutcome {
+	o := view.EnvelopeOutcome{File: path, Result: view.EnvelopeFile}
 	f, err := os.Open(path)
 	if err == nil {
 		defer f.Close()
 		h := sha256.New()
 		var size int64
 		if size, err = io.Copy(h, io.LimitReader(f, hotline.MaxSealedFile+1)); err == nil {
-			err = s.upload(ctx, f, &hotline.SealedFile{Hash: hotline.ID(h.Sum(nil)), Size: uint64(size)})
+			err = s.conn.upload(ctx, f, &hotline.SealedFile{Hash: hotline.ID(h.Sum(nil)), Size: uint64(size)})
 		}
 	}
 	if err != nil {
 		why := Explain(err)
-		o.Result, o.Code, o.Text = EnvelopeRefused, hotline.Code(why.Code), why.Text
+		o.Result, o.Code, o.Text = view.EnvelopeRefused, hotline.Code(why.Code), why.Text
 	}
 	return o
 }

@@ -1,4 +1,4 @@
-package officer
+package view
 
 import (
 	"reflect"
@@ -90,4 +90,11 @@ func LanguageOf(b hotline.Body) string {
 		return f.String()
 	}
 	return ""
+}
+
+// HasID reports whether the id of a statement, or of the assessment that the statement carries,
+// begins with these digits.
+func HasID(st *hotline.Statement, digits string) bool {
+	in := st.Carried()
+	return strings.HasPrefix(st.ID.String(), digits) || in != nil && strings.HasPrefix(in.ID.String(), digits)
 }

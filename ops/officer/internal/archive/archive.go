@@ -1,4 +1,5 @@
-package officer
+// Package archive serves desk requests from files on the officers' machine, for a party that has no nodes (SPEC §5.5).
+package archive
 
 import (
 	"context"
@@ -16,18 +17,37 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/view"
 )
+
+// Config describes an archive.
+type Config struct {
+	Dir     string // holds one numbered file per statement, and draftDir and newsDir
+	Party   hotline.Party
+	Sealing *keys.SealingPrivate
+	Rotated *ceremony.Keyring // the sealing keys that replaced Sealing
+	Now     func() hotline.Time
+	// Refuse makes a refusal that carries a hint for the officer.
+	Refuse func(code hotline.Code, hint, format string, args ...any) error
+}
+
+// Open creates the archive's directories if needed. It adds the documents that arrived in envelopes to docs.
+func Open(c Config, docs *ceremony.Documents) (desk.Host, error) {
+	for _, dir := range []string{draftDir, newsDir} {
+		if err := os.MkdirAll(filepath.Join(c.Dir, dir), 0o700); err != nil {
+			return nil, err
+		}
+	}
+	a := &archive{Config: c, docs: docs, files: files.Open(filepath.Join(c.Dir, fileDir))}
+	return a, a.learn()
+}
 
 // archive keeps the statements of a party without a log as files on its officers' machine, and
 // answers the requests that a group answers elsewhere (SPEC §5.5). Several officers may use the
 // same files.
 type archive struct {
-	dir     string // numbered files with one archived statement each; below it draftDir and newsDir
-	party   hotline.Party
-	sealing *keys.SealingPrivate
-	rotated *ceremony.Keyring // the sealing keys that replaced it
-	now     func() hotline.Time
-	files   *files.Folder
+	Config
+	files *files.Folder
 
 	mu   sync.Mutex
 	docs *ceremony.Documents
@@ -47,50 +67,15 @@ const (
 	newsDir  = "documents" // documents that came in envelopes, for every officer of the machine
 )
 
-// openArchive returns a client that answers from the files of this machine.
-func (s *Session) openArchive(o *Options) (*desk.Client, error) {
-	settings := s.Settings
-	if settings.Sealing == "" {
-		return nil, Refuse(CodeKey, correctSettings,
-			"%s keeps no log, and sealing is missing in the settings: the path of the party's sealing key", s.Party())
-	}
-	pass, err := keys.Passphrase(settings.SealingPassphrase, o.Ask)
-	if err != nil {
-		return nil, err
-	}
-	defer clear(pass)
-	a := &archive{dir: settings.Archive, party: s.Party(), now: s.Time,
-		files: files.Open(filepath.Join(settings.Archive, fileDir))}
-	if a.sealing, err = keys.LoadSealing(settings.Sealing, keys.PurposeSealing, pass); err != nil {
-		return nil, err
-	}
-	a.rotated = ceremony.OpenKeyring(filepath.Join(filepath.Dir(settings.Sealing), ceremony.KeyringDir), pass)
-	if a.docs, err = ceremony.OpenDocuments(settings.Documents, settings.Pin); err != nil {
-		return nil, err
-	}
-	for _, dir := range []string{draftDir, newsDir} {
-		if err := os.MkdirAll(filepath.Join(a.dir, dir), 0o700); err != nil {
-			return nil, err
-		}
-	}
-	if err := a.learn(); err != nil {
-		return nil, err
-	}
-	if err := s.Identify(); err != nil {
-		return nil, err
-	}
-	return desk.Local(desk.Officer{Name: s.Self.Name, Roles: s.Self.Roles, Key: s.Self.Key.ID()}, a), nil
-}
-
 // learn takes the documents that came to other officers of this machine.
 func (a *archive) learn() error {
-	files, err := os.ReadDir(filepath.Join(a.dir, newsDir))
+	files, err := os.ReadDir(filepath.Join(a.Dir, newsDir))
 	if err != nil {
 		return err
 	}
 	for range 2 { // a directory may need a version of the convention behind it
 		for _, f := range files[:min(len(files), ceremony.MaxDocumentFiles)] {
-			if raw, err := ceremony.ReadFile(filepath.Join(a.dir, newsDir, f.Name()), hotline.MaxDocument); err == nil {
+			if raw, err := ceremony.ReadFile(filepath.Join(a.Dir, newsDir, f.Name()), hotline.MaxDocument); err == nil {
 				_ = a.docs.Add(raw) // refuses a known document
 			}
 		}
@@ -101,7 +86,7 @@ func (a *archive) learn() error {
 // Handle answers a request from the files. It implements desk.Host.
 func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request, send func(*desk.Reply) error) error {
 	if r.Watch != nil { // nothing comes by itself
-		if err := send(&desk.Reply{Event: &desk.Event{Type: desk.EventBegin, Time: a.now()}}); err != nil {
+		if err := send(&desk.Reply{Event: &desk.Event{Type: desk.EventBegin, Time: a.Now()}}); err != nil {
 			return err
 		}
 		<-ctx.Done()
@@ -158,7 +143,7 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 		return send(&desk.Reply{Build: &b})
 	}
 	return hotline.Refuse(hotline.CodeNotFound, "%s keeps no log and has no nodes, so nothing here answers this",
-		a.party)
+		a.Party)
 }
 
 // read reads the statements that another officer has added. A damaged one keeps its number and no
@@ -171,7 +156,7 @@ func (a *archive) read() error {
 			return nil
 		}
 		if err != nil {
-			x = archived{st: &hotline.Statement{Header: hotline.Header{From: a.party}}}
+			x = archived{st: &hotline.Statement{Header: hotline.Header{From: a.Party}}}
 			a.damaged = append(a.damaged, path)
 		}
 		a.list = append(a.list, x)
@@ -191,14 +176,14 @@ func readArchived(path string) (x archived, err error) {
 	return x, err
 }
 
-func (a *archive) path(number int) string { return filepath.Join(a.dir, fmt.Sprintf("%08d", number)) }
+func (a *archive) path(number int) string { return filepath.Join(a.Dir, fmt.Sprintf("%08d", number)) }
 
 // add writes a statement to the next free number.
 func (a *archive) add(x archived) (number int, err error) {
 	for {
 		if len(a.list) >= hotline.MaxArchive {
 			return 0, hotline.Refuse(hotline.CodeTooLarge,
-				"%s holds %d statements: name another archive in the settings", a.dir, hotline.MaxArchive)
+				"%s holds %d statements: name another archive in the settings", a.Dir, hotline.MaxArchive)
 		}
 		number = len(a.list) + 1
 		err := keys.Write(a.path(number), hotline.MustMarshal(&x.Archived))
@@ -235,7 +220,7 @@ func (a *archive) acknowledgedBy(p hotline.Party, st *hotline.Statement) (done b
 // status tells of the statements that wait for a person here, and of the parties with statements
 // that wait for an answer.
 func (a *archive) status(who *desk.Officer) (*desk.Reply, error) {
-	now, drafts := a.now(), 0
+	now, drafts := a.Now(), 0
 	if err := a.eachDraft(func(x *archived) error {
 		if !x.expired(now) {
 			drafts++
@@ -249,11 +234,11 @@ func (a *archive) status(who *desk.Officer) (*desk.Reply, error) {
 	for _, f := range a.ready().Findings {
 		alarms = append(alarms, f.String())
 	}
-	v := &desk.StatusView{Alarms: alarms, Party: a.party, Node: who.Name, Role: "leader", Leader: who.Name,
+	v := &desk.StatusView{Alarms: alarms, Party: a.Party, Node: who.Name, Role: "leader", Leader: who.Name,
 		Size: uint64(len(a.list)), Drafts: uint64(drafts), Time: now, Clock: now, Convention: c.ID,
-		ConventionVersion: c.Version, Directory: a.docs.Directory(a.party).Number, Parties: uint64(len(c.Parties))}
+		ConventionVersion: c.Version, Directory: a.docs.Directory(a.Party).Number, Parties: uint64(len(c.Parties))}
 	for _, p := range a.docs.Parties() {
-		if p != a.party {
+		if p != a.Party {
 			v.Peers = append(v.Peers,
 				desk.PeerView{Party: p, Link: desk.LinkNone, Outbox: uint64(len(a.waitingFor(p))),
 					Directory: a.docs.Directory(p).Number})
@@ -264,10 +249,10 @@ func (a *archive) status(who *desk.Officer) (*desk.Reply, error) {
 }
 
 func (a *archive) duties() (list []desk.DutyView) {
-	now := a.now()
+	now := a.Now()
 	for _, x := range a.list {
 		if h := &x.st.Header; a.owed(&x) {
-			_, left := a.acknowledgedBy(a.party, x.st)
+			_, left := a.acknowledgedBy(a.Party, x.st)
 			list = append(list, desk.DutyView{Class: hotline.DutyAcknowledge, Subject: x.st.ID,
 				Case: x.st.InCase(), Peer: h.From, Precedence: h.Precedence,
 				Status: h.Status, Opened: x.At, Deadline: a.deadline(&x), Overdue: now > a.deadline(&x), Seat: left})
@@ -278,8 +263,8 @@ func (a *archive) duties() (list []desk.DutyView) {
 
 // owed reports whether a person here still has to acknowledge a statement.
 func (a *archive) owed(x *archived) bool {
-	done, _ := a.acknowledgedBy(a.party, x.st)
-	return x.st.Header.From != a.party && x.st.Header.Kind.Rules().OpensAck && !done
+	done, _ := a.acknowledgedBy(a.Party, x.st)
+	return x.st.Header.From != a.Party && x.st.Header.Kind.Rules().OpensAck && !done
 }
 
 func (a *archive) deadline(x *archived) hotline.Time {
@@ -308,9 +293,9 @@ func (a *archive) sendDocuments(r *desk.DocumentsRequest, send func(*desk.Reply)
 func (a *archive) publish(raw []byte) error {
 	// Our own statements would be sealed to a key that this machine lacks.
 	d, err := hotline.ProveDirectory(raw, a.docs.Conventions)
-	if err == nil && d.Party == a.party && !d.KeepsLog() && d.Number > a.docs.Newest(a.party) &&
-		d.Sealing != a.sealing.Public() {
-		if _, err := a.rotated.Key(keys.PurposeSealing, d.Sealing.ID()); err != nil {
+	if err == nil && d.Party == a.Party && !d.KeepsLog() && d.Number > a.docs.Newest(a.Party) &&
+		d.Sealing != a.Sealing.Public() {
+		if _, err := a.Rotated.Key(keys.PurposeSealing, d.Sealing.ID()); err != nil {
 			return hotline.Refuse(hotline.CodeDocument,
 				"directory %d names a new sealing key, and %v: copy it there as hotline key rotate says, then import again",
 				d.Number, err)
@@ -319,7 +304,7 @@ func (a *archive) publish(raw []byte) error {
 	if err := a.docs.Add(raw); err != nil {
 		return err
 	}
-	_, err = ceremony.StoreDocument(filepath.Join(a.dir, newsDir), raw)
+	_, err = ceremony.StoreDocument(filepath.Join(a.Dir, newsDir), raw)
 	return err
 }
 
@@ -329,7 +314,7 @@ func (a *archive) submit(raw []byte) (*desk.Reply, error) {
 	if err != nil {
 		return nil, err
 	}
-	now := a.now()
+	now := a.Now()
 	number := a.find(st.ID)
 	v := &desk.SubmitView{ID: st.ID, Index: uint64(number), Time: now, Existing: number > 0}
 	if v.Existing {
@@ -363,12 +348,12 @@ func (a *archive) judge(st *hotline.Statement) error {
 	if d == nil {
 		return hotline.Refuse(hotline.CodeNeed, "no directory of %s is here", h.From)
 	}
-	if err := d.CheckAuthors(st, a.now()); err != nil {
+	if err := d.CheckAuthors(st, a.Now()); err != nil {
 		return err
 	}
 	if h.Kind == hotline.KindAcknowledgement {
 		if n := a.find(*h.Re); n == 0 || !a.owed(&a.list[n-1]) {
-			return Refuse(hotline.CodeNotOwed,
+			return a.Refuse(hotline.CodeNotOwed,
 				fmt.Sprintf("hotline envelope write %s DIR writes the file again", h.To[0]),
 				"statement %s is acknowledged already", h.Re.Short())
 		}
@@ -391,11 +376,11 @@ func (a *archive) keysOf(p hotline.Party) func(keys.ID) (keys.Public, bool) {
 	}
 }
 
-func (a *archive) draftPath(id hotline.ID) string { return filepath.Join(a.dir, draftDir, id.String()) }
+func (a *archive) draftPath(id hotline.ID) string { return filepath.Join(a.Dir, draftDir, id.String()) }
 
 // expired reports whether a draft is too old at t to be released.
 func (x *archived) expired(t hotline.Time) bool {
-	return (&Draft{Statement: x.st}).Expired(t)
+	return (&view.Draft{Statement: x.st}).Expired(t)
 }
 
 // draft keeps a statement that another officer still has to sign, and removes the drafts that are
@@ -406,23 +391,23 @@ func (a *archive) draft(raw []byte) error {
 		return err
 	}
 	if err := a.eachDraft(func(x *archived) error {
-		if x.expired(a.now()) {
+		if x.expired(a.Now()) {
 			return os.Remove(a.draftPath(x.st.ID))
 		}
 		return nil
 	}); err != nil {
 		return err
 	}
-	return keys.Replace(a.draftPath(st.ID), hotline.MustMarshal(&hotline.Archived{At: a.now(), Statement: raw}), 0o600)
+	return keys.Replace(a.draftPath(st.ID), hotline.MustMarshal(&hotline.Archived{At: a.Now(), Statement: raw}), 0o600)
 }
 
 // eachDraft calls visit for each draft, at most hotline.MaxDrafts. It passes over a damaged one.
 func (a *archive) eachDraft(visit func(*archived) error) error {
-	files, err := os.ReadDir(filepath.Join(a.dir, draftDir))
+	files, err := os.ReadDir(filepath.Join(a.Dir, draftDir))
 	// half a file, of a process that ended while writing
 	files = slices.DeleteFunc(files, func(f fs.DirEntry) bool { return strings.HasPrefix(f.Name(), ".") })
 	for _, f := range files[:min(len(files), hotline.MaxDrafts)] {
-		path := filepath.Join(a.dir, draftDir, f.Name())
+		path := filepath.Join(a.Dir, draftDir, f.Name())
 		x, err := readArchived(path)
 		if errors.Is(err, fs.ErrNotExist) { // released at this moment
 			continue
@@ -454,9 +439,9 @@ func (a *archive) open(st *hotline.Statement) (body, blind []byte, err error) {
 	if sealed == nil {
 		return nil, nil, nil
 	}
-	b, body, err := a.rotated.OpenSealed(sealed)
+	b, body, err := a.Rotated.OpenSealed(sealed)
 	if err != nil {
-		b, body, err = sealed.OpenSealed(a.sealing)
+		b, body, err = sealed.OpenSealed(a.Sealing)
 	}
 	return body, b[:], err
 }
@@ -486,14 +471,14 @@ func (a *archive) item(number int) desk.InboxItem {
 		To: h.To, Case: x.st.InCase(), Re: h.Re,
 		Precedence: h.Precedence, Status: h.Status, Direction: desk.Kept, Verdict: h.Verdict}
 	switch {
-	case h.From != a.party:
+	case h.From != a.Party:
 		it.Direction = desk.Received
 		if h.Kind.Rules().OpensAck {
 			it.Ack = &desk.AckView{Acknowledged: !a.owed(x)}
 			if !it.Ack.Acknowledged {
 				it.Ack.Deadline = a.deadline(x)
-				it.Ack.Overdue = a.now() > it.Ack.Deadline
-				_, it.Ack.Seats = a.acknowledgedBy(a.party, x.st)
+				it.Ack.Overdue = a.Now() > it.Ack.Deadline
+				_, it.Ack.Seats = a.acknowledgedBy(a.Party, x.st)
 			}
 		}
 	case len(h.To) > 0:
@@ -510,7 +495,7 @@ func (a *archive) item(number int) desk.InboxItem {
 // numberOf returns the number of the one statement with an id that begins with these digits.
 func (a *archive) numberOf(digits string) (number int, err error) {
 	for i := range a.list {
-		if !HasID(a.list[i].st, digits) {
+		if !view.HasID(a.list[i].st, digits) {
 			continue
 		}
 		if number > 0 {

@@ -1,4 +1,4 @@
-package officer
+package terminal
 
 import (
 	"fmt"
@@ -9,13 +9,29 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 )
 
-// Lines are the lines to other parties, as one node sees them.
-type Lines struct {
-	Node  string          `json:"node"` // the node that answers
-	Clock hotline.Time    `json:"clock"`
-	Lines []desk.PeerView `json:"lines"`
+// foldLine returns the line below the first duty of a folded row.
+func (p *Sheet) foldLine(row *desk.DutyRow) string {
+	line := "    " + p.Formatter().Folded(row)
+	if row.Duty.Class == hotline.DutyAcknowledge {
+		line += "  (" + p.Isolate("hotline ack --from "+view.OneLine(string(row.Duty.Peer))) + ")"
+	}
+	return line
+}
+
+func (p *Sheet) writeDuties(v *desk.StatusView) {
+	all := view.DutyRows(v)
+	for _, row := range all.Rows {
+		p.Line(p.DutyLine(&row.Duty, v.Clock))
+		if row.Count > 1 {
+			p.Line(p.foldLine(&row))
+		}
+	}
+	if all.More > 0 {
+		p.Line(p.Say("more-duties", "count", strconv.FormatUint(all.More, 10)))
+	}
 }
 
 // WriteStatus prints the state of the group, its lines and its duties.
@@ -39,7 +55,7 @@ func (p *Sheet) WriteStatus(v *desk.StatusView) {
 	number := func(n uint64) string { return strconv.FormatUint(n, 10) }
 	p.Line(line)
 	for _, program := range v.Programs {
-		p.Line(p.Say("build", "build", OneLine(program.String())))
+		p.Line(p.Say("build", "build", view.OneLine(program.String())))
 	}
 	if v.Build != nil && len(v.Programs) == 0 {
 		p.Line(p.Say("build", "build", v.Build.String()))
@@ -70,7 +86,7 @@ func (p *Sheet) writeDesk(v *desk.StatusView) {
 	for i := range v.Peers {
 		l := &v.Peers[i]
 		if l.Link == desk.LinkNone {
-			count, since := Waiting(v, l.Party)
+			count, since := view.Waiting(v, l.Party)
 			line := p.Say("line-none", "party", Pad(string(l.Party), 8), "count", number(max(count, l.Outbox)))
 			if since != 0 {
 				line += "; " + p.Say("line-oldest") + " " + p.Clock(since)
@@ -85,7 +101,7 @@ func (p *Sheet) writeDesk(v *desk.StatusView) {
 		}
 		p.Line(p.Say("line", "party", Pad(string(l.Party), 8), "link",
 			p.Column("link", p.Word(codebook.Links, string(l.Link))),
-			"outbox", number(l.Outbox), "tested", Clock(l.Tested), "missed", number(l.Missed)))
+			"outbox", number(l.Outbox), "tested", view.Clock(l.Tested), "missed", number(l.Missed)))
 	}
 	for _, post := range v.Posts {
 		p.Line(p.Say("post", "role", p.Word(codebook.Roles, string(post.Role)), "officer", post.Officer,
@@ -93,13 +109,13 @@ func (p *Sheet) writeDesk(v *desk.StatusView) {
 	}
 	p.writeDuties(v)
 	for _, text := range v.Alarms {
-		p.Line(p.Say("alarm", "text", OneLine(text)))
+		p.Line(p.Say("alarm", "text", view.OneLine(text)))
 	}
 	p.WriteNotice()
 }
 
 // WriteLines prints a row for each line, its alarms, and a row for the path to each node.
-func (p *Sheet) WriteLines(v *Lines) {
+func (p *Sheet) WriteLines(v *view.Lines) {
 	number := func(n uint64) string { return strconv.FormatUint(n, 10) }
 	rows := [][]string{{p.Say("column-party"), p.Say("column-state"), p.Say("column-sent"),
 		p.Say("column-answered"), p.Say("column-ms"),
@@ -112,8 +128,8 @@ func (p *Sheet) WriteLines(v *Lines) {
 			trip = number(l.RoundTrip)
 		}
 		rows = append(rows, []string{string(l.Party), p.Word(codebook.Links, string(l.Link)),
-			Clock(l.Asked), Clock(l.Tested), trip, Clock(l.Heard),
-			number(l.Missed), person(l.There), person(l.Here), Clock(l.Confirmed)})
+			view.Clock(l.Asked), view.Clock(l.Tested), trip, view.Clock(l.Heard),
+			number(l.Missed), person(l.There), person(l.Here), view.Clock(l.Confirmed)})
 	}
 	p.table(rows)
 	for i := range v.Lines {
@@ -143,17 +159,9 @@ func (p *Sheet) path(x *desk.NodeView) []string {
 	if x.Greeted != 0 {
 		ahead = fmt.Sprintf("%+d", x.Ahead)
 	}
-	return []string{x.Node, p.Word(codebook.Links, string(x.Link)), Clock(x.Since), trip, ahead,
+	return []string{x.Node, p.Word(codebook.Links, string(x.Link)), view.Clock(x.Since), trip, ahead,
 		strconv.FormatUint(x.Taken, 10),
-		strconv.FormatUint(x.Failed, 10), Clock(x.TakenAt)}
-}
-
-// person returns the officer of a manual test and its time.
-func person(m desk.ManView) string {
-	if m.At == 0 {
-		return "-"
-	}
-	return m.By + " " + Clock(m.At)
+		strconv.FormatUint(x.Failed, 10), view.Clock(x.TakenAt)}
 }
 
 // WriteWitnesses prints how much of a log of total entries is cosigned, and by which parties, as of
@@ -165,7 +173,7 @@ func (p *Sheet) WriteWitnesses(v *desk.CosignedView, total, parties uint64, now 
 		p.Line(p.Say("cosigned", "size", strconv.FormatUint(v.Size, 10), "total", strconv.FormatUint(total, 10)))
 		for _, w := range v.By {
 			line := p.Say("witness", "party", string(w.Party), "time", p.Clock(w.At), "span",
-				Span(time.Duration(max(now-w.At, 0))*time.Millisecond))
+				view.Span(time.Duration(max(now-w.At, 0))*time.Millisecond))
 			if w.Observer {
 				line += ", " + p.Say("independent")
 			}
@@ -175,4 +183,12 @@ func (p *Sheet) WriteWitnesses(v *desk.CosignedView, total, parties uint64, now 
 	if parties == 2 {
 		p.Line(p.Say("two-parties"))
 	}
+}
+
+// person returns the officer of a manual test and its time.
+func person(m desk.ManView) string {
+	if m.At == 0 {
+		return "-"
+	}
+	return m.By + " " + view.Clock(m.At)
 }

@@ -1,4 +1,5 @@
-package officer
+// Package agent holds an officer's unlocked key in a background process for one sitting, as ssh-agent does. Commands send it messages and get signatures; the key never leaves it. Requests and replies are lines of JSON on a socket that only the officer can reach.
+package agent
 
 import (
 	"bufio"
@@ -20,9 +21,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// An agent is a process that holds an officer's open key for one sitting. Commands send the agent
-// messages and get signatures; the key never leaves the agent. Requests and replies are JSON, one a
-// line, over a socket in a directory that only the officer can enter.
+// Errors of an agent.
+var (
+	ErrGone    = errors.New("the key is locked: the agent that held it has ended")
+	ErrLocked  = errors.New("the key is locked: the sitting is over")
+	ErrRunning = errors.New("an agent holds the key already")
+)
 
 const (
 	agentDir  = "agent" // in the home directory, with mode 0700
@@ -36,13 +40,6 @@ const (
 	// agentWait bounds one signature. An agent that takes longer hangs.
 	agentWait = 10 * time.Second
 )
-
-// errAgentGone says that no agent holds the key any more.
-var errAgentGone = Refuse(CodeLocked, "run the command again and give the passphrase",
-	"the key is locked: the agent that held it has ended")
-
-// CodeLocked means that a sitting is over: the agent signs no statement any more.
-const CodeLocked hotline.Code = "locked"
 
 type agentRequest struct {
 	Sign []byte `json:"sign,omitempty"`
@@ -64,26 +61,10 @@ type agent struct {
 	over  context.Context // ends when the sitting ends
 }
 
-// HoldKey opens the officer's key of a home directory, and holds the key for other commands until
-// the sitting is over, Lock asks for the end, ctx ends, or the socket is removed. ready is called
-// once commands can connect.
-func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) error {
-	settings, err := loadSettings(home)
-	if err != nil {
-		return err
-	}
-	key, err := keys.Load(settings.Key, keys.PurposeOfficer, passphrase)
-	clear(passphrase)
-	if err != nil {
-		return err
-	}
-	return hold(ctx, home, key, settings.sitting, ready)
-}
-
-// hold is HoldKey with an open key. Commands that are connected at the end, such as a watch, may
+// Hold signs with key until the sitting ends. Commands that are connected at the end, such as a watch, may
 // still prove their key to a node until they close: a desk goes on ringing. The agent signs nothing
 // else for them.
-func hold(ctx context.Context, home string, key keys.Signer, sitting time.Duration, ready func()) error {
+func Hold(ctx context.Context, home string, key keys.Signer, sitting time.Duration, ready func()) error {
 	path, err := agentSocket(home)
 	if err != nil {
 		return err
@@ -140,7 +121,7 @@ func agentSocket(home string) (string, error) {
 	path := filepath.Join(dir, agentName)
 	if conn, err := net.Dial("unix", path); err == nil {
 		_ = conn.Close()
-		return "", Refuse(codeExists, "hotline lock ends it", "an agent holds the key already")
+		return "", ErrRunning
 	}
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return "", err
@@ -201,23 +182,23 @@ func isHandshake(msg []byte) bool {
 	return bytes.HasPrefix(msg, []byte(strings.Repeat(" ", 64)+"TLS 1.3, client CertificateVerify\x00"))
 }
 
-// agentKey is a key in an agent. It implements keys.Signer.
-type agentKey struct {
+// Key is a key in an agent. It implements keys.Signer.
+type Key struct {
 	public keys.Public
 	mu     sync.Mutex // one request at a time
 	conn   net.Conn
 	lines  *bufio.Scanner
-	// opened again in this process after the end of the sitting; nil: not
-	own atomic.Pointer[keys.Private]
+	// Local, if set, signs instead of the agent: the officer has unlocked the key again.
+	Local atomic.Pointer[keys.Private]
 }
 
-// dialAgent connects to the agent of a home directory.
-func dialAgent(home string) (*agentKey, error) {
+// Dial connects to the agent of a home directory.
+func Dial(home string) (*Key, error) {
 	conn, err := net.Dial("unix", filepath.Join(home, agentDir, agentName))
 	if err != nil {
 		return nil, err
 	}
-	k := &agentKey{conn: conn, lines: bufio.NewScanner(conn)}
+	k := &Key{conn: conn, lines: bufio.NewScanner(conn)}
 	k.lines.Buffer(nil, agentLine)
 	reply, err := k.ask(agentRequest{})
 	if err == nil {
@@ -230,14 +211,14 @@ func dialAgent(home string) (*agentKey, error) {
 	return k, nil
 }
 
-func (k *agentKey) ask(r agentRequest) (*agentReply, error) {
+func (k *Key) ask(r agentRequest) (*agentReply, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	var reply agentReply
 	if err := errors.Join(k.conn.SetDeadline(time.Now().Add(agentWait)),
 		json.NewEncoder(k.conn).Encode(r)); err != nil ||
 		!k.lines.Scan() {
-		return nil, errAgentGone
+		return nil, ErrGone
 	}
 	if err := json.Unmarshal(k.lines.Bytes(), &reply); err != nil {
 		return nil, err
@@ -248,30 +229,29 @@ func (k *agentKey) ask(r agentRequest) (*agentReply, error) {
 	return &reply, nil
 }
 
-func (k *agentKey) Public() keys.Public { return k.public }
+func (k *Key) Public() keys.Public { return k.public }
 
 // Sign returns the agent's signature, or that of the key that this process has opened again.
-func (k *agentKey) Sign(msg []byte) ([]byte, error) {
-	if own := k.own.Load(); own != nil {
-		return own.Sign(msg)
+func (k *Key) Sign(msg []byte) ([]byte, error) {
+	if Local := k.Local.Load(); Local != nil {
+		return Local.Sign(msg)
 	}
 	reply, err := k.ask(agentRequest{Sign: msg})
 	if err != nil {
 		return nil, err
 	}
 	if reply.Locked {
-		return nil, Refuse(CodeLocked, "run the command again and give the passphrase",
-			"the key is locked: the sitting is over")
+		return nil, ErrLocked
 	}
 	return reply.Signature, nil
 }
 
 // Close ends the connection. The agent goes on.
-func (k *agentKey) Close() error { return k.conn.Close() }
+func (k *Key) Close() error { return k.conn.Close() }
 
 // Lock ends the sitting of a home directory. It reports whether an agent held the key.
 func Lock(home string) (bool, error) {
-	k, err := dialAgent(home)
+	k, err := Dial(home)
 	if err != nil {
 		return false, nil // no agent answers
 	}

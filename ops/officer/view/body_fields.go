@@ -1,4 +1,4 @@
-package officer
+package view
 
 import (
 	"fmt"
@@ -9,142 +9,41 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/internal/options"
 )
 
-// WriteStatement prints the header and the body of a statement: coded facts in the reader's
-// language, free text as its author wrote it. WriteMeaning ends the sheet.
-func (s *Session) WriteStatement(p *Sheet, st *hotline.Statement, body hotline.Body) {
-	h := &st.Header
-	title := []string{p.Sign(h.Status) + " " + strings.ToUpper(p.Kind(h.Kind)), p.Status(h.Status),
-		p.Precedence(h.Precedence), p.Isolate(h.TLP.String())}
-	if !st.ID.IsZero() { // a statement without a signature has none
-		title = append(title, p.Isolate(st.ID.String()))
-	}
-	p.Line(title...)
-	if p.Language() != codebook.English {
-		p.given("codes", fmt.Sprintf("%s %s %s %s", h.Kind, h.Status, h.Precedence, h.TLP))
-	}
-	p.given("from", string(h.From))
-	if len(h.To) > 0 {
-		p.Field("to", p.parties(h.To))
-	}
-	if h.Seats != 0 {
-		p.Field("seat", p.Word(codebook.Seats, h.Seats.String()))
-	}
-	for i, id := range h.Authors {
-		label := "signed-by"
-		if i >= st.Signed {
-			label = "waits-for"
-		}
-		p.Field(label, s.Author(p.Book, h.From, id))
-	}
-	p.references(h)
-	s.decisions(p, h)
-	for _, t := range []struct {
-		label string
-		at    hotline.Time
-	}{{"detected", h.Detected}, {"assessed", h.Assessed}, {"issued", h.Issued}} {
-		if t.at != 0 {
-			p.given(t.label, p.Clock(t.at))
-		}
-	}
-	p.Field("tlp", p.TLP(h.TLP))
-	if in := st.Carried(); in != nil {
-		s.writeCarried(p, h, in)
-	}
-	p.WriteContent(h, body)
-}
-
-// WriteContent prints the body of a statement. A position shows the words of the chosen option.
-func (p *Sheet) WriteContent(h *hotline.Header, body hotline.Body) {
+// AddContent adds the body of a statement. A position shows the words of the chosen option.
+func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 	if x, ok := body.(*hotline.Position); ok {
-		if list := options.of(h.Re); x.Choice > 0 && int(x.Choice) <= len(list) {
-			p.Field("choice", strconv.Itoa(int(x.Choice))+": "+p.Isolate(OneLine(list[x.Choice-1])))
+		if list := options.Of(h.Re); x.Choice > 0 && int(x.Choice) <= len(list) {
+			p.add("choice", strconv.Itoa(int(x.Choice))+": "+p.Isolate(OneLine(list[x.Choice-1])))
 			rest := *x
 			rest.Choice = 0
 			body = &rest
 		}
 	}
 	if body != nil {
-		p.WriteBody(body)
+		p.AddBody(body)
 	}
+	return p
 }
 
-// references prints the ids that a header names.
-func (p *Sheet) references(h *hotline.Header) {
-	if h.Case != nil {
-		p.given("case", h.Case.Key())
-	}
-	if h.Re != nil {
-		p.given("re", h.Re.String())
-	}
-	if h.Supersedes != nil {
-		p.given("supersedes", h.Supersedes.String())
-	}
-}
-
-// decisions prints the author's decisions in a header.
-func (s *Session) decisions(p *Sheet, h *hotline.Header) {
-	if h.Verdict != 0 {
-		p.Field("verdict", p.Verdict(h.Verdict))
-	}
-	if len(h.Notify) > 0 {
-		p.Field("notify", p.parties(h.Notify))
-	}
-	if len(h.Answers) > 0 {
-		p.Field("answers", p.yesNo(h.Answers))
-	}
-	if h.Always != 0 {
-		p.given("always", s.alwaysNotifiable(h))
-	}
-	if h.Disposition != 0 {
-		p.Field("disposition", p.Disposition(h.Disposition))
-	}
-	switch {
-	case h.Reason == "":
-	case h.Kind == hotline.KindRetract || h.Kind == hotline.KindLateReason:
-		p.Field("reason", p.Word(codebook.Reasons, string(h.Reason)))
-	default:
-		p.Field("reason", p.refusal(h.Reason))
-	}
-}
-
-// refusal returns a code with its meaning.
-func (p *Sheet) refusal(c hotline.Code) string {
-	if text := p.Refusal(c); text != p.Isolate(string(c)) {
-		return p.Isolate(string(c)) + ": " + text
-	}
-	return p.Isolate(string(c))
-}
-
-// alwaysNotifiable returns an always-notifiable item, or its number where the documents lack that
-// version of the convention.
-func (s *Session) alwaysNotifiable(h *hotline.Header) string {
-	if s.Documents != nil {
-		for _, c := range s.Documents.Conventions {
-			if c.Version == h.ConventionVersion && h.Always <= uint64(len(c.Always)) {
-				return c.Always[h.Always-1]
-			}
-		}
-	}
-	return strconv.FormatUint(h.Always, 10)
-}
-
-// WriteBody prints the fields of a body in the order of the specification. A new kind needs no line
+// AddBody adds the fields of a body in the order of the specification. A new kind needs no line
 // here: the json tag of a field names its label in the book.
-func (p *Sheet) WriteBody(b hotline.Body) {
+func (p *Fields) AddBody(b hotline.Body) *Fields {
 	switch b := b.(type) {
-	case *hotline.AutomaticAlert: // without the facts: writeCarried prints the rest
+	case *hotline.AutomaticAlert: // without the facts: addCarried adds the rest
 	case *CarriedBody:
 		p.fields(reflect.ValueOf(&hotline.Assessment{Facts: b.Facts, Note: b.Note}).Elem(), "")
 	default:
 		p.fields(reflect.ValueOf(b).Elem(), "")
 	}
+	return p
 }
 
-// fields prints every field that is set. A structure with a field Language has free text in that
+// fields adds every field that is set. A structure with a field Language has free text in that
 // language, others in language.
-func (p *Sheet) fields(v reflect.Value, language string) {
+func (p *Fields) fields(v reflect.Value, language string) {
 	if own := v.FieldByName("Language"); own.IsValid() {
 		language = own.String()
 	}
@@ -160,14 +59,14 @@ func (p *Sheet) fields(v reflect.Value, language string) {
 	}
 }
 
-func (p *Sheet) bodyField(name, language string, value any) {
+func (p *Fields) bodyField(name, language string, value any) {
 	switch v := value.(type) {
 	case hotline.Facts:
 		p.fields(reflect.ValueOf(v), language)
 	case *hotline.Facts:
 		p.fields(reflect.ValueOf(*v), language)
 	case *hotline.Hit:
-		p.Field(name, p.HitLine(v))
+		p.add(name, p.HitLine(v))
 		if len(v.Notes) > 0 {
 			p.given("notes", strings.Join(v.Notes, "\n"))
 		}
@@ -176,39 +75,39 @@ func (p *Sheet) bodyField(name, language string, value any) {
 	case hotline.Party:
 		p.given(name, string(v))
 	case []hotline.Party:
-		p.Field(name, p.parties(v))
+		p.add(name, p.Parties(v))
 	case uint8:
-		p.Field(name, p.coded(name, int(v)))
+		p.add(name, p.coded(name, int(v)))
 	case []uint16:
-		p.Field(name, p.codedList(name, v))
+		p.add(name, p.codedList(name, v))
 	case hotline.Share:
 		p.given(name, fmt.Sprintf("%d/%d", v.Num, v.Den))
 	case *hotline.Record:
-		p.Field(name, p.record(v))
+		p.add(name, p.record(v))
 	case *hotline.File:
 		text := fmt.Sprintf("%s\nSHA-256 %s\n%s, %s", p.Isolate(OneLine(v.Name)), v.Hash, Bytes(v.Size),
 			p.Isolate(v.TLP.String()))
 		if v.Sealed != nil {
 			text += "\n" + p.Say("file-follows")
 		}
-		p.Field(name, text)
+		p.add(name, text)
 	case hotline.NetworkText:
 		p.given(name, p.networks(v))
 	case []hotline.ContactPoint:
 		p.given(name, p.points(v))
 	case []hotline.SeenCount:
-		p.Field(name, strings.Join(p.SeenLines(v), "\n"))
+		p.add(name, strings.Join(p.SeenLines(v), "\n"))
 	case []hotline.Rung:
-		p.Field(name, p.rungs(v))
+		p.add(name, p.rungs(v))
 	case []hotline.Rota:
 		p.given(name, rotas(v))
 	case []hotline.Reach:
 		p.given(name, contacts(v))
 	case []string:
-		p.Field(name, p.quoted(p.Label(name), joinStrings(name, v)))
+		p.quote(name, p.Label(name), joinStrings(name, v))
 	case string:
 		if name == "office" {
-			p.Field(name, p.Word(codebook.Offices, v))
+			p.add(name, p.Word(codebook.Offices, v))
 			return
 		}
 		p.words(name, language, v)
@@ -250,14 +149,14 @@ func joinStrings(name string, list []string) string {
 }
 
 // coded returns the text of a coded field. Codes count from 1.
-func (p *Sheet) coded(name string, n int) string {
+func (p *Formatter) coded(name string, n int) string {
 	if name == "activity" && n <= len(hotline.Activities) {
 		return p.Word(codebook.Activities, hotline.Activities[n-1])
 	}
 	return p.Fact(name, n)
 }
 
-func (p *Sheet) codedList(name string, list []uint16) string {
+func (p *Formatter) codedList(name string, list []uint16) string {
 	var words []string
 	for _, n := range list {
 		if name == "forms" && int(n) <= len(hotline.AssistanceForms) {
@@ -270,7 +169,7 @@ func (p *Sheet) codedList(name string, list []uint16) string {
 }
 
 // record returns a line for the period, and one for each duty.
-func (p *Sheet) record(r *hotline.Record) string {
+func (p *Fields) record(r *hotline.Record) string {
 	lines := []string{p.Clock(r.From) + " – " + p.Clock(r.Until)}
 	for i := range r.Duties {
 		d := &r.Duties[i]
@@ -296,7 +195,7 @@ const maxListed = 8
 
 // networks returns the networks of a text. Of a long list it returns the number, the first and the
 // last.
-func (p *Sheet) networks(text hotline.NetworkText) string {
+func (p *Fields) networks(text hotline.NetworkText) string {
 	list := strings.Fields(string(text))
 	if len(list) <= maxListed {
 		return strings.Join(list, "\n")
@@ -305,7 +204,7 @@ func (p *Sheet) networks(text hotline.NetworkText) string {
 }
 
 // points returns a line for each contact point.
-func (p *Sheet) points(list []hotline.ContactPoint) string {
+func (p *Fields) points(list []hotline.ContactPoint) string {
 	var lines []string
 	for _, c := range list {
 		parts := []string{OneLine(c.Office) + ": " + OneLine(c.Number)}
@@ -323,7 +222,7 @@ func (p *Sheet) points(list []hotline.ContactPoint) string {
 	return strings.Join(lines, "\n")
 }
 
-func (p *Sheet) rungs(list []hotline.Rung) string {
+func (p *Fields) rungs(list []hotline.Rung) string {
 	var lines []string
 	for _, r := range list {
 		lines = append(lines, p.Say("rung", "office", p.Word(codebook.Offices, r.Office), "targets",

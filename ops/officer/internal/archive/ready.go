@@ -1,4 +1,4 @@
-package officer
+package archive
 
 import (
 	"fmt"
@@ -9,7 +9,7 @@ import (
 
 // ready checks a party without nodes, which has only its documents and its archive.
 func (a *archive) ready() *ready.Report {
-	report := ready.Check(a.docs.Facts(a.party, a.now()))
+	report := ready.Check(a.docs.Facts(a.Party, a.Now()))
 	if n := len(a.damaged); n > 0 {
 		f := ready.BadDocument.Finding(fmt.Sprintf("%d files of the archive are damaged; the first is %s",
 			n, a.damaged[0]))

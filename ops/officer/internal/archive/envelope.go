@@ -1,9 +1,6 @@
-package officer
+package archive
 
 import (
-	"context"
-	"os"
-	"path/filepath"
 	"slices"
 
 	"example.org/hotline/crypto/keys"
@@ -13,16 +10,13 @@ import (
 
 // The envelopes of a party without a log (SPEC §5.5, §9.7).
 
-// outDir holds, below the home directory, the envelopes that wait to be given away.
-const outDir = "out"
-
 // waitingFor returns the numbers of the own statements that an envelope may still carry to a party:
 // no person there has acknowledged them, and they are not stale.
 func (a *archive) waitingFor(p hotline.Party) (numbers []int) {
-	oldest := a.now() - hotline.Time(hotline.SettledMemory.Milliseconds())
+	oldest := a.Now() - hotline.Time(hotline.SettledMemory.Milliseconds())
 	for i := range a.list {
 		h := &a.list[i].st.Header
-		if done, _ := a.acknowledgedBy(p, a.list[i].st); h.From == a.party && slices.Contains(h.To, p) &&
+		if done, _ := a.acknowledgedBy(p, a.list[i].st); h.From == a.Party && slices.Contains(h.To, p) &&
 			h.Issued > oldest && !done {
 			numbers = append(numbers, i+1)
 		}
@@ -31,7 +25,7 @@ func (a *archive) waitingFor(p hotline.Party) (numbers []int) {
 }
 
 func (a *archive) outgoing(r *desk.OutgoingRequest, send func(*desk.Reply) error) error {
-	if r.To == a.party || a.docs.Directory(r.To) == nil {
+	if r.To == a.Party || a.docs.Directory(r.To) == nil {
 		return hotline.Refuse(hotline.CodeWrongAddressee, "%s is no other party with a directory", r.To)
 	}
 	numbers := a.waitingFor(r.To)
@@ -40,7 +34,7 @@ func (a *archive) outgoing(r *desk.OutgoingRequest, send func(*desk.Reply) error
 		if err != nil {
 			return err
 		}
-		if h := &a.list[number-1].st.Header; h.From != a.party || !slices.Contains(h.To, r.To) {
+		if h := &a.list[number-1].st.Header; h.From != a.Party || !slices.Contains(h.To, r.To) {
 			return hotline.Refuse(hotline.CodeReference, "%s %s is no own statement to %s", h.Kind,
 				a.list[number-1].st.ID.Short(), r.To)
 		}
@@ -69,9 +63,9 @@ func itemOf(st *hotline.Statement) desk.EnvelopeItem {
 
 // seal returns an envelope with a statement and the newest own directory.
 func (a *archive) seal(st *hotline.Statement, to hotline.Party) ([]byte, error) {
-	head := hotline.EnvelopeHead{From: a.party, To: to, Convention: a.docs.Convention().ID,
+	head := hotline.EnvelopeHead{From: a.Party, To: to, Convention: a.docs.Convention().ID,
 		Precedence: st.Header.Precedence}
-	content := &hotline.EnvelopeContent{Documents: [][]byte{a.docs.Directory(a.party).Raw}, Statement: st.Raw}
+	content := &hotline.EnvelopeContent{Documents: [][]byte{a.docs.Directory(a.Party).Raw}, Statement: st.Raw}
 	return hotline.SealEnvelope(head, content, a.docs.Directory(to).Sealing)
 }
 
@@ -84,12 +78,12 @@ func (a *archive) incoming(raw []byte) (*desk.Reply, error) {
 	switch {
 	case e.Head.Convention != a.docs.Convention().ID:
 		return nil, hotline.Refuse(hotline.CodeConvention, "the envelope is of another convention")
-	case e.Head.To != a.party:
+	case e.Head.To != a.Party:
 		return nil, hotline.Refuse(hotline.CodeWrongAddressee, "the envelope is for %s", e.Head.To)
 	}
-	c, err := e.Open(a.sealing)
-	if hotline.CodeOf(err) == hotline.CodeUnreadable && len(a.rotated.IDs(keys.PurposeSealing, true)) > 0 {
-		err = a.rotated.Unseal(a.docs.Directory(a.party).Sealing.ID(), func(key *keys.SealingPrivate) (err error) {
+	c, err := e.Open(a.Sealing)
+	if hotline.CodeOf(err) == hotline.CodeUnreadable && len(a.Rotated.IDs(keys.PurposeSealing, true)) > 0 {
+		err = a.Rotated.Unseal(a.docs.Directory(a.Party).Sealing.ID(), func(key *keys.SealingPrivate) (err error) {
 			c, err = e.Open(key)
 			return err
 		})
@@ -101,7 +95,7 @@ func (a *archive) incoming(raw []byte) (*desk.Reply, error) {
 		// a known or a bad one changes nothing: the statement is judged without it
 		_ = a.publish(document)
 	}
-	x := archived{Archived: hotline.Archived{At: a.now()}}
+	x := archived{Archived: hotline.Archived{At: a.Now()}}
 	switch {
 	case c.Delivery != nil:
 		x.Statement, x.Tender = c.Delivery.Statement, c.Delivery.Tender
@@ -113,7 +107,7 @@ func (a *archive) incoming(raw []byte) (*desk.Reply, error) {
 		}
 	default:
 		err = hotline.Refuse(hotline.CodeReceipt,
-			"the envelope holds receipts, and %s keeps no log that they could be for", a.party)
+			"the envelope holds receipts, and %s keeps no log that they could be for", a.Party)
 	}
 	if err != nil {
 		return nil, err
@@ -153,26 +147,4 @@ func (a *archive) delivered(d *hotline.Delivery) (*hotline.Statement, error) {
 		return nil, err
 	}
 	return st, hotline.VerifyTender(tender, st, sender, a.docs.Convention().ID, page.Log)
-}
-
-// Offline reports whether the own party keeps no log: then this machine answers, and envelopes
-// carry every statement.
-func (s *Session) Offline() bool { return !s.Directory().KeepsLog() }
-
-// writeOut writes an envelope with a signed statement for each of its addressees. The statement is
-// kept already, so a failure says how to write the envelopes again.
-func (s *Session) writeOut(ctx context.Context, st *hotline.Statement) (files []WrittenEnvelope, err error) {
-	dir := filepath.Join(s.Settings.Home, outDir)
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, err
-	}
-	for _, p := range st.Header.To {
-		list, err := s.WriteEnvelopes(ctx, p, st.ID.String(), dir)
-		if err != nil {
-			return files, follow(Explain(err),
-				"the statement is signed and kept here: hotline envelope write "+string(p)+" DIR writes its file")
-		}
-		files = append(files, list...)
-	}
-	return files, nil
 }

@@ -1,0 +1,334 @@
+package officer
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Connection sends requests to our group and checks the form of the replies. The client under it
+// fails over between nodes. It has no documents and signs no statements.
+type Connection struct {
+	client *desk.Client
+	warn   warner
+}
+
+// ask sends a request to the group and returns the part of the reply that pick names.
+func ask[V any](ctx context.Context, s *Connection, req *desk.Request, pick func(*desk.Reply) *V) (*V, error) {
+	r, err := s.client.Do(ctx, req)
+	if err != nil {
+		return nil, tooOld(err)
+	}
+	v := pick(r)
+	if v == nil {
+		return nil, fmt.Errorf("%w: the reply holds no %T", desk.ErrAnswer, v)
+	}
+	return v, nil
+}
+
+// tooOld explains the refusal of a node that does not know a request, or a part of one.
+func tooOld(err error) error {
+	var r *hotline.Refusal
+	if !errors.As(err, &r) || r.Code != hotline.CodeMalformed || !strings.HasPrefix(r.Text, "not strict cbor") {
+		return err
+	}
+	return Refuse(hotline.CodeVersion, "update hotlined on the nodes of your group",
+		"the program of the node that answers is too old for this request")
+}
+
+// searchDepth bounds the statements that one search reads.
+const searchDepth = 100_000
+
+// uploadTries bounds the answers in a row after which the group holds no more than before.
+const uploadTries = 10
+
+// maxDutyRows limits the rows in one answer of a node, far above what a ledger can hold of a party.
+const maxDutyRows = 16 * hotline.MaxUnanswered
+
+func (s *Connection) outgoing(ctx context.Context, r *desk.OutgoingRequest, take func(*desk.OutgoingView) error) error {
+	err := s.client.Stream(ctx, &desk.Request{Outgoing: r}, func(reply *desk.Reply) error {
+		if reply.Outgoing == nil {
+			return fmt.Errorf("%w: no envelope", desk.ErrAnswer)
+		}
+		return take(reply.Outgoing)
+	})
+	return tooOld(err)
+}
+
+// upload gives a sealed file to the group. After a failure of a node it goes on where a majority of
+// the nodes stands.
+func (s *Connection) upload(ctx context.Context, src io.ReaderAt, f *hotline.SealedFile) error {
+	piece := make([]byte, hotline.DeskPiece)
+	for held, tries := uint64(0), 0; held < f.Size; {
+		part := piece[:min(uint64(len(piece)), f.Size-held)]
+		if _, err := src.ReadAt(part, int64(held)); err != nil {
+			return err
+		}
+		r, err := s.client.Do(ctx,
+			&desk.Request{Keep: &desk.KeepRequest{Name: f.Hash, Size: f.Size, From: held, Piece: part}})
+		if err != nil {
+			return err
+		}
+		if r.Keep == nil {
+			return fmt.Errorf("%w: no number of bytes", desk.ErrAnswer)
+		}
+		if r.Keep.Held > held {
+			tries = 0
+		} else if tries++; tries == uploadTries || !sleep.For(ctx, hotline.DeskRetry) {
+			return Say(hotline.CodeBusy, "hotline status shows the nodes", "file-refused")
+		}
+		held = min(r.Keep.Held, f.Size)
+	}
+	return nil
+}
+
+// Files returns the files that statements name, newest first.
+func (s *Connection) Files(ctx context.Context) (list []desk.FileView, err error) {
+	err = s.client.Stream(ctx, &desk.Request{Files: &desk.FilesRequest{}}, func(r *desk.Reply) error {
+		if r.File == nil || len(list) >= hotline.MaxFileTags*hotline.MaxParties {
+			return fmt.Errorf("%w: no file", desk.ErrAnswer)
+		}
+		list = append(list, *r.File)
+		return nil
+	})
+	return list, err
+}
+
+// download takes a sealed file from the group. If the file has decayed on the disk of one node,
+// another node gives it.
+func (s *Connection) download(ctx context.Context, to *os.File, f *hotline.SealedFile) error {
+	same, err := s.takePieces(ctx, to, f, false)
+	if err == nil && !same {
+		same, err = s.takePieces(ctx, to, f, true)
+	}
+	if err == nil && !same {
+		err = Say(hotline.CodeMalformed, "hotline file list shows the progress", "file-differs")
+	}
+	return err
+}
+
+// takePieces writes the pieces of a sealed file, and reports whether they have its hash. With
+// verify the node first reads its file again.
+func (s *Connection) takePieces(ctx context.Context, to *os.File, f *hotline.SealedFile,
+	verify bool) (same bool, err error) {
+	h := sha256.New()
+	for held := uint64(0); held < f.Size; {
+		r, err := s.client.Do(ctx,
+			&desk.Request{Piece: &desk.PieceRequest{Name: f.Hash, From: held, Verify: verify && held == 0}})
+		if err != nil {
+			return false, err
+		}
+		if r.Piece == nil || held+uint64(len(r.Piece.Bytes)) > f.Size {
+			return false, fmt.Errorf("%w: no piece of the file", desk.ErrAnswer)
+		}
+		if len(r.Piece.Bytes) == 0 {
+			return false, Say(hotline.CodeBusy, "hotline file list shows the progress", "file-waits",
+				"held", view.Bytes(held), "size", view.Bytes(f.Size))
+		}
+		h.Write(r.Piece.Bytes)
+		if _, err := to.Write(r.Piece.Bytes); err != nil {
+			return false, err
+		}
+		held += uint64(len(r.Piece.Bytes))
+	}
+	_, err = to.Seek(0, io.SeekStart)
+	return hotline.ID(h.Sum(nil)) == f.Hash, err
+}
+
+// Status returns the state of the group, its lines and its duties.
+func (s *Connection) Status(ctx context.Context) (*desk.StatusView, error) {
+	return ask(ctx, s, &desk.Request{Status: &desk.StatusRequest{}},
+		func(r *desk.Reply) *desk.StatusView { return r.Status })
+}
+
+// Ladder returns the escalation ladder in force.
+func (s *Connection) Ladder(ctx context.Context) (*hotline.Ladder, error) { return s.LadderOf(ctx, 0) }
+
+// LadderOf gets the ladder in force for a seat, or for the party as a whole.
+func (s *Connection) LadderOf(ctx context.Context, seat hotline.Seats) (*hotline.Ladder, error) {
+	return ask(ctx, s, &desk.Request{Ladder: &desk.LadderRequest{Seat: seat}},
+		func(r *desk.Reply) *hotline.Ladder { return r.Ladder })
+}
+
+// LogProof returns the proof that a statement stands in the own log. The caller verifies the proof.
+func (s *Connection) LogProof(ctx context.Context, id string) (*desk.ProofView, error) {
+	return ask(ctx, s, &desk.Request{Proof: &desk.ProofRequest{ID: id}},
+		func(r *desk.Reply) *desk.ProofView { return r.Proof })
+}
+
+// Inbox returns at most limit statements before an entry of the log, the newest first; before 0
+// means the end of the log.
+func (s *Connection) Inbox(ctx context.Context, limit, before uint64) (*desk.InboxView, error) {
+	return s.inbox(ctx, &desk.InboxRequest{Limit: limit, Before: before})
+}
+
+func (s *Connection) inbox(ctx context.Context, r *desk.InboxRequest) (*desk.InboxView, error) {
+	v, err := ask(ctx, s, &desk.Request{Inbox: r}, func(r *desk.Reply) *desk.InboxView { return r.Inbox })
+	if err != nil && (r.NoLineTests || r.InCases) && Explain(err).Code == string(hotline.CodeVersion) {
+		r.NoLineTests, r.InCases = false, false // an older node sends more, and the caller chooses
+		return s.inbox(ctx, r)
+	}
+	if err == nil && uint64(len(v.Items)) > r.Limit {
+		return nil, fmt.Errorf("%w: %d statements instead of %d", desk.ErrAnswer, len(v.Items), r.Limit)
+	}
+	return v, err
+}
+
+// Search calls visit for the newest statements of the log, the newest first, until visit returns
+// false.
+func (s *Connection) Search(ctx context.Context, visit func(*desk.InboxItem) (more bool, err error)) error {
+	return s.search(ctx, desk.InboxRequest{}, visit)
+}
+
+// search is Search among the statements that a request chooses. The group may add others: nodes of
+// a release without suite 2 cannot choose.
+func (s *Connection) search(ctx context.Context, r desk.InboxRequest,
+	visit func(*desk.InboxItem) (more bool, err error)) error {
+	r.Limit = cmp.Or(r.Limit, hotline.MaxDeskInbox) // of the first answer
+	for seen := 0; seen < searchDepth; {
+		v, err := s.inbox(ctx, &r)
+		chooses := r.Kinds != nil || r.Since != 0
+		if err != nil && chooses && Explain(err).Code == string(hotline.CodeVersion) {
+			r.Kinds, r.Since = nil, 0
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		next := v.Before
+		for i := range v.Items {
+			if more, err := visit(&v.Items[i]); err != nil || !more {
+				return err
+			}
+			next = cmp.Or(v.Before, v.Items[i].Index)
+		}
+		if seen += len(v.Items); !v.More || next == 0 || r.Before != 0 && next >= r.Before {
+			return nil
+		}
+		r.Before, r.Limit = next, hotline.MaxDeskInbox
+	}
+	s.warn(fmt.Errorf("the search ended after %d statements: hotline inbox --before %d lists older ones",
+		searchDepth, r.Before))
+	return nil
+}
+
+// Find gets a statement by its id or a unique beginning of the id, and checks that the node sent
+// this statement. The id of an assessment that only an automatic alert carries finds the alert.
+func (s *Connection) Find(ctx context.Context, id string) (*desk.ShowView, *hotline.Statement, error) {
+	if err := CheckID(id); err != nil {
+		return nil, nil, err
+	}
+	v, err := ask(ctx, s, &desk.Request{Show: &desk.ShowRequest{ID: id}},
+		func(r *desk.Reply) *desk.ShowView { return r.Show })
+	if err != nil {
+		return nil, nil, err
+	}
+	st, err := hotline.Parse(v.Raw)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%w: %w", desk.ErrAnswer, err)
+	}
+	if !view.HasID(st, id) || st.ID != v.Item.ID {
+		return nil, nil, fmt.Errorf("%w: asked for %s, got %s", desk.ErrAnswer, id, st.ID)
+	}
+	return v, st, nil
+}
+
+// settleHit takes a hit out of triage after a statement other than a detection has been sent about
+// it.
+func (s *Connection) settleHit(ctx context.Context, key string) {
+	_, err := s.client.Do(ctx, &desk.Request{Dismiss: &desk.DismissRequest{Key: key}})
+	if !isMissing(err) {
+		s.warn(err)
+	}
+}
+
+// newestHead returns the newest cosigned head of an addressee's log that the group knows, or nil.
+// The head proves that the statement is not older.
+func (s *Connection) newestHead(ctx context.Context, to []hotline.Party) (*hotline.PeerHead, error) {
+	v, err := s.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range v.Peers {
+		if slices.Contains(to, p.Party) && p.Head != nil {
+			return p.Head, nil
+		}
+	}
+	return nil, nil
+}
+
+// dutyRows answers a request from the status if that holds every duty, or if the node is too old
+// to tell more. Otherwise it asks the node.
+func (s *Connection) dutyRows(ctx context.Context, v *desk.StatusView, r *desk.DutiesRequest) (*desk.DutiesView, error) {
+	all := new(desk.DutiesView)
+	add := func(reply *desk.Reply) error {
+		if reply.Duties == nil || len(all.Rows) > maxDutyRows {
+			return fmt.Errorf("%w: no list of duties", desk.ErrAnswer)
+		}
+		all.Rows, all.More = append(all.Rows, reply.Duties.Rows...), all.More+reply.Duties.More
+		return nil
+	}
+	if v.MoreDuties > 0 {
+		err := s.client.Stream(ctx, &desk.Request{Duties: r}, add)
+		if hotline.CodeOf(err) != hotline.CodeMalformed {
+			return all, err
+		}
+	}
+	all = &desk.DutiesView{More: v.MoreDuties}
+	return all, r.Answer(v.Duties, add)
+}
+
+func (s *Connection) streamDocuments(ctx context.Context, req *desk.DocumentsRequest, take func(raw []byte) error) error {
+	return s.client.Stream(ctx, &desk.Request{Documents: req}, func(r *desk.Reply) error {
+		if r.Documents == nil {
+			return fmt.Errorf("%w: no documents", desk.ErrAnswer)
+		}
+		for _, raw := range r.Documents.Raw {
+			if err := take(raw); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// Published returns the documents that the group holds. The group forgets its oldest directories.
+func (s *Connection) Published(ctx context.Context) (list [][]byte, err error) {
+	err = s.streamDocuments(ctx, &desk.DocumentsRequest{}, func(raw []byte) error {
+		if len(list) == ceremony.MaxDocumentFiles {
+			return fmt.Errorf("%w: too many documents", desk.ErrAnswer)
+		}
+		list = append(list, raw)
+		return nil
+	})
+	return list, err
+}
+
+// hand gives a statement to the group: for the log, or as a draft for the next author. A draft has
+// no place, so its view has the id alone.
+func (s *Connection) hand(ctx context.Context, req *desk.SubmitRequest) (*desk.SubmitView, error) {
+	if st, err := hotline.Parse(req.Statement); err == nil && !st.Complete() {
+		_, err := s.client.Do(ctx, &desk.Request{Draft: &desk.DraftRequest{Statement: req.Statement}})
+		return &desk.SubmitView{ID: st.ID}, err
+	}
+	r, err := s.client.Do(ctx, &desk.Request{Submit: req})
+	if err != nil {
+		return nil, err
+	}
+	if r.Submit == nil {
+		return nil, hotline.Refuse(hotline.CodeUnknown, "the node answers without the place of the statement")
+	}
+	return r.Submit, nil
+}

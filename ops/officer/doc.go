@@ -1,0 +1,33 @@
+// Package officer does an officer's work on their own machine. Commands and the browser console
+// decide nothing: they collect input, call this package and render the result.
+//
+// [Open] unlocks the key, verifies the documents and connects. The [Session] that it returns owns
+// these, and hands out parts with one job each. A part uses only those above it:
+//
+//   - [Profile] knows who the officer is and what the documents allow. It is offline.
+//   - [Connection] sends requests to our group.
+//   - [Reader] queries the log and builds the models of package view.
+//   - [Courier] moves envelopes and sealed files.
+//   - [Composer] turns the [Answers] to a [Form] into an [Unsigned] statement.
+//   - [Signer] signs and submits. It is the only part that has the key.
+//
+// A part is cheap to make and reflects the session at that moment, so don't store one. To send a
+// text:
+//
+//	m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindText), "", answers)
+//	...
+//	sent, err := s.Signer().Deliver(ctx, m)
+//
+// [Explain] turns any error into a [Failure], which has a code and a hint.
+//
+// # Where new code goes
+//
+//   - A kind of statement: a row in [Forms]. Its command, flags and browser form follow from it.
+//   - A field of a body: its help in forms.go, its choices in guide.go. A field of a new type also
+//     needs a case in Answers.set and in package view.
+//   - A desk request: a method of Connection.
+//   - A screen: its model in package view, a method of Reader that builds it, and its rendering in
+//     package terminal or console.
+//   - An act of several statements: Composer prepares them all for review, then Signer sends them.
+//   - A client for other programs: a package of its own on top of Reader, Composer and Signer.
+package officer

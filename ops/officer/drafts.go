@@ -1,0 +1,112 @@
+package officer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// BadDraft is the error of a draft that does not verify on this machine: no officer can release it
+// here. The other drafts wait beside it.
+type BadDraft struct {
+	ID hotline.ID
+	*Failure
+}
+
+func (d *BadDraft) Unwrap() error { return d.Failure }
+
+// Drafts returns the drafts that wait for a signature and can still be released.
+func (s *Reader) Drafts(ctx context.Context) ([]view.Draft, error) {
+	list, _, err := s.StoredDrafts(ctx)
+	return slices.DeleteFunc(list, func(d view.Draft) bool { return d.Expired(s.Time()) }), err
+}
+
+// StoredDrafts returns the drafts that the group holds, expired ones too. Their signatures are
+// verified, and each body is the one that its header commits to. The drafts that fail these checks
+// are in bad.
+func (s *Reader) StoredDrafts(ctx context.Context) (list []view.Draft, bad []*BadDraft, err error) {
+	err = s.conn.client.Stream(ctx, &desk.Request{Drafts: &desk.DraftsRequest{}}, func(r *desk.Reply) error {
+		if r.Draft == nil || len(list)+len(bad) >= hotline.MaxDrafts {
+			return fmt.Errorf("%w: no draft", desk.ErrAnswer)
+		}
+		if d, err := s.openDraft(r.Draft); err != nil {
+			bad = append(bad, &BadDraft{r.Draft.ID, distrust(r.Draft.ID, err)})
+		} else {
+			list = append(list, *d)
+		}
+		return nil
+	})
+	return list, bad, err
+}
+
+// openDraft verifies a draft and opens its body.
+func (s *Reader) openDraft(v *desk.DraftView) (*view.Draft, error) {
+	st, err := hotline.Parse(v.Raw)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.Verify(st); err != nil {
+		return nil, err
+	}
+	body, err := view.OpenBody(st, v.Body, v.Blind)
+	return &view.Draft{Statement: st, Since: v.Since, Body: body}, err
+}
+
+// distrust returns the failure of a draft that does not verify.
+func distrust(id hotline.ID, cause error) *Failure {
+	code := hotline.CodeOf(cause)
+	return Explain(Say(code, "tell a technician; hotline withdraw "+id.Short()+" removes it",
+		"bad-draft", "id", id.Short(), "cause", codebook.Key("refusal."+string(code))))
+}
+
+// findDraft finds a waiting draft by the beginning of its id, and returns the draft with its
+// further parts. The refusal of a draft that was released has the code duplicate. The error of a
+// draft that does not verify is a BadDraft.
+func (s *Reader) findDraft(ctx context.Context, id string) (*view.Draft, error) {
+	list, bad, err := s.StoredDrafts(ctx)
+	if err != nil {
+		return nil, err
+	}
+	d, err := only(list, id, "hotline release lists the drafts that wait",
+		func(d *view.Draft) string { return d.Statement.ID.String() })
+	if isMissing(err) {
+		if i := slices.IndexFunc(bad, func(d *BadDraft) bool { return strings.HasPrefix(d.ID.String(), id) }); i >= 0 {
+			err = bad[i]
+		} else if _, st, unsent := s.conn.Find(ctx, id); unsent == nil {
+			err = Say(hotline.CodeDuplicate, "hotline retract "+st.ID.Short()+" takes it back",
+				"sent-already", "id", st.ID.Short())
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	gather(d, list)
+	return d, nil
+}
+
+// Draft finds a draft by the beginning of its id, and checks that this officer can release it.
+func (s *Reader) Draft(ctx context.Context, id string) (*view.Draft, error) {
+	d, err := s.findDraft(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if next := d.Next(); next != s.Self.Key.ID() {
+		return nil, Say(hotline.CodeMissingAuthor, "ask that officer to run hotline release", "draft-of",
+			"officer", s.Author(codebook.Open(codebook.English), s.Party(), next))
+	}
+	if d.Expired(s.Time()) {
+		return nil, Say(hotline.CodeStale, "hotline withdraw "+d.Statement.ID.Short()+" removes it; then draft it anew",
+			"old-draft", "id", d.Statement.ID.Short())
+	}
+	if d.Body == nil {
+		return nil, Say(hotline.CodeUnreadable, "ask an officer whose role reads bodies to run hotline release",
+			"unread-draft", "id", d.Statement.ID.Short())
+	}
+	return d, nil
+}

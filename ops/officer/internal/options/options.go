@@ -1,0 +1,40 @@
+// Package options caches the options of questions that this process has read, so that a position can be shown in words. An id identifies exact content, so all sessions share the cache.
+package options
+
+import (
+	"sync"
+
+	"example.org/hotline/hotline"
+)
+
+var (
+	mu sync.Mutex
+	by map[hotline.ID][]string // by the id of the question
+)
+
+// maxOptionTexts bounds the questions. After a further one the lists are read again.
+const maxOptionTexts = 256
+
+// Learn adds the options of a statement that is a question.
+func Learn(st *hotline.Statement, body hotline.Body) {
+	asks, ok := body.(*hotline.Question)
+	if !ok {
+		return
+	}
+	mu.Lock()
+	defer mu.Unlock()
+	if by == nil || len(by) >= maxOptionTexts {
+		by = map[hotline.ID][]string{}
+	}
+	by[st.ID] = asks.Options
+}
+
+// Of returns the options of a question, or nil.
+func Of(question *hotline.ID) []string {
+	if question == nil {
+		return nil
+	}
+	mu.Lock()
+	defer mu.Unlock()
+	return by[*question]
+}

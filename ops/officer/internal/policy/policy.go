@@ -1,0 +1,45 @@
+// Package policy holds the rules on TLP labels and addressees that composing and display must agree on.
+package policy
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+// TLPWords lists the labels, the strictest first.
+var TLPWords = []string{"RED", "AMBER+STRICT", "AMBER", "GREEN", "CLEAR"}
+
+// labelPattern matches a TLP label. A hit has no field for the label of its report, because
+// released nodes refuse unknown fields: the label is part of the hit's texts.
+var labelPattern = regexp.MustCompile(`\bTLP:(RED|AMBER\+STRICT|AMBER|GREEN|CLEAR)\b`)
+
+// Stricter returns the label that allows fewer readers. Zero means no label.
+func Stricter(a, b hotline.TLP) hotline.TLP { return min(cmp.Or(a, b), cmp.Or(b, a)) }
+
+// HitLabel returns the strictest label in a hit, or zero. h may be nil.
+func HitLabel(h *hotline.Hit) (label hotline.TLP) {
+	if h == nil {
+		return 0
+	}
+	for _, text := range slices.Concat(h.Signatures, h.Notes) {
+		for _, m := range labelPattern.FindAllStringSubmatch(text, -1) {
+			label = Stricter(label, hotline.TLP(slices.Index(TLPWords, m[1])+1))
+		}
+	}
+	return label
+}
+
+// StricterNote begins the note about a label from another report. The label ends the note.
+const StricterNote = "another report labels this source "
+
+// MostAddressees returns the number of parties to which one statement can go. Without a case, only
+// a kind that opens one goes to several.
+func MostAddressees(k hotline.Kind, in *hotline.CaseID) int {
+	if in == nil && !k.Rules().Opens {
+		return 1
+	}
+	return hotline.MaxAddressees
+}

@@ -1,0 +1,60 @@
+// Package signers finds the owners of keys in the signed directories, and verifies statements against them.
+package signers
+
+import (
+	"slices"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/ceremony"
+)
+
+// Find finds a key in the directories of a party, the newest first. officer is nil for the
+// service key of the group.
+func Find(docs *ceremony.Documents, from hotline.Party, id keys.ID) (key keys.Public, officer *hotline.Officer) {
+	for _, d := range slices.Backward(docs.Of(from)) {
+		if d.Service.ID() == id {
+			return d.Service, nil
+		}
+		if o := d.Officer(id); o != nil {
+			return o.Key, o
+		}
+	}
+	return keys.Public{}, nil
+}
+
+// Verify checks the signatures of a statement, and of the assessment that an automatic alert
+// carries, with the keys of the documents.
+func Verify(docs *ceremony.Documents, st *hotline.Statement) error {
+	err := st.Verify(func(id keys.ID) (keys.Public, bool) {
+		key, _ := Find(docs, st.Header.From, id)
+		return key, !key.IsZero()
+	})
+	if in := st.Carried(); err == nil && in != nil {
+		return Verify(docs, in)
+	}
+	return err
+}
+
+// Author returns the name of a key's owner.
+func Author(docs *ceremony.Documents, b *codebook.Book, from hotline.Party, id keys.ID) string {
+	switch key, officer := Find(docs, from, id); {
+	case officer != nil:
+		return b.Isolate(officer.Name)
+	case !key.IsZero():
+		return b.Say("group", "party", string(from))
+	}
+	return b.Say("key", "key", id.String()[:16])
+}
+
+// Verified is the result of Proof for valid signatures.
+const Verified = "verified"
+
+// Proof returns Verified, or why the signatures of a statement are invalid.
+func Proof(docs *ceremony.Documents, st *hotline.Statement) string {
+	if err := Verify(docs, st); err != nil {
+		return err.Error()
+	}
+	return Verified
+}

@@ -1,0 +1,70 @@
+package officer
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Overview returns the status with its Rows: all open duties, folded, those of this officer's seat
+// first.
+func (s *Reader) Overview(ctx context.Context) (*desk.StatusView, error) {
+	v, err := s.conn.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if v.Rows, err = s.conn.dutyRows(ctx, v, &desk.DutiesRequest{}); err != nil {
+		return nil, err
+	}
+	s.OwnSeatFirst(v.Duties)
+	slices.SortStableFunc(v.Rows.Rows, func(a, b desk.DutyRow) int {
+		return cmp.Compare(s.OthersOwe(&a.Duty), s.OthersOwe(&b.Duty))
+	})
+	return v, nil
+}
+
+// InboxRows orders a page of the inbox for display. Statements that wait for an acknowledgement
+// come first; at most limit of them are added to the page. Many similar ones share a row.
+func (s *Reader) InboxRows(ctx context.Context, page []desk.InboxItem, limit uint64) ([]view.InboxRow, error) {
+	v, err := s.Overview(ctx)
+	if err != nil {
+		return nil, err
+	}
+	rows, _ := view.WaitingRows(v)
+	var open []desk.DutyView
+	for _, row := range rows {
+		open = append(open, row.Duty)
+	}
+	items, err := s.putFirst(ctx, open, page, limit)
+	if err != nil {
+		return nil, err
+	}
+	var marked []*desk.InboxItem
+	for i := range items {
+		marked = append(marked, &items[i])
+	}
+	s.warn(s.MarkRetracted(ctx, marked...))
+	var list []view.InboxRow
+	for i := range items {
+		it := &items[i]
+		switch n := slices.IndexFunc(rows, func(row desk.DutyRow) bool { return folds(&row, it) }); {
+		case n < 0:
+			list = append(list, view.InboxRow{Item: it})
+		case rows[n].Duty.Subject == it.ID:
+			list = append(list, view.InboxRow{Item: it, Folded: &rows[n]})
+		}
+	}
+	return list, nil
+}
+
+// folds reports whether a waiting statement is one of the many in a row.
+func folds(row *desk.DutyRow, it *desk.InboxItem) bool {
+	d := &row.Duty
+	return row.Count > 1 && it.Ack != nil && !it.Ack.Acknowledged &&
+		it.From == d.Peer && it.Status == d.Status && it.Precedence == d.Precedence &&
+		(it.Ack.Seats == d.Seat || it.Ack.Seats&d.Seat != 0) &&
+		(row.AllCases || d.Case != nil && inCase(it, d.Case))
+}

@@ -1,0 +1,207 @@
+package officer
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/signers"
+)
+
+// Profile answers who the officer is and what the documents allow. It has neither key nor network.
+type Profile struct {
+	Settings  *Settings
+	Documents *ceremony.Documents
+	Self      *hotline.Officer
+	now       func() time.Time
+	warn      warner
+}
+
+// warner reports a problem that does not stop the operation. It ignores nil.
+type warner func(error)
+
+// OnCall returns the officers that the group wakes, one after the other, for a warning that arrives
+// now.
+func (s *Profile) OnCall(l *hotline.Ladder, p hotline.Precedence) []desk.RungView {
+	var list []desk.RungView
+	now, term := s.Time(), hotline.Time(s.Convention().Terms.Acknowledge[p-1])
+	for _, r := range l.Receiving {
+		if r.Permille <= hotline.Deadline {
+			due := now + term*hotline.Time(r.Permille)/1000
+			list = append(list, desk.RungView{Due: due, Office: r.Office, Targets: l.OnCall(r.Targets, due)})
+		}
+	}
+	return list
+}
+
+// MayTriage reports whether this officer may read the hits of the sensors.
+func (s *Profile) MayTriage() bool {
+	return s.Self.Has(hotline.Operator, hotline.Releaser, hotline.Authority)
+}
+
+// postOf returns the address for envelopes to a party, or nil if the group of the party gives
+// receipts for them.
+func (s *Profile) postOf(p hotline.Party) *string {
+	d := s.Documents.Directory(p)
+	if d == nil || d.KeepsLog() && !s.Offline() {
+		return nil
+	}
+	return &d.Post
+}
+
+// Drift returns the time by which this machine's clock is behind that of the node that gave a
+// status. Deadlines run by the clocks of the group.
+func (s *Profile) Drift(v *desk.StatusView) hotline.Time {
+	if d := v.Clock - s.Time(); v.Clock != 0 && max(d, -d) >= minDrift {
+		return d
+	}
+	return 0
+}
+
+// WaitingIn returns the duties to acknowledge a received statement, one for each statement: first
+// those of this officer's seat, each part with the most urgent first. The seat of a duty holds all
+// seats that still have to answer.
+func (s *Profile) WaitingIn(v *desk.StatusView) []desk.DutyView {
+	var list []desk.DutyView
+	for _, d := range v.Waiting() {
+		if i := slices.IndexFunc(list, func(x desk.DutyView) bool {
+			return x.Subject == d.Subject && x.Peer == d.Peer
+		}); i >= 0 {
+			list[i].Seat |= d.Seat
+		} else {
+			list = append(list, d)
+		}
+	}
+	s.OwnSeatFirst(list)
+	return list
+}
+
+// OwnSeatFirst puts the acknowledgements that a seat of other officers owes behind all other
+// duties.
+func (s *Profile) OwnSeatFirst(list []desk.DutyView) {
+	slices.SortStableFunc(list, func(a, b desk.DutyView) int { return cmp.Compare(s.OthersOwe(&a), s.OthersOwe(&b)) })
+}
+
+// OthersOwe returns 1 for an acknowledgement that a seat of other officers owes, else 0.
+func (s *Profile) OthersOwe(d *desk.DutyView) int {
+	if d.Class == hotline.DutyAcknowledge && d.Seat != 0 && s.Self.Among(d.Seat) == 0 {
+		return 1
+	}
+	return 0
+}
+
+// MaySign reports whether this officer can be the first author of a form that the convention has.
+func (s *Profile) MaySign(f *Form) bool {
+	rules := f.Kind.Rules()
+	c := s.Convention()
+	return s.Self.Has(rules.Authors[0]...) && rules.Suite <= c.Suite &&
+		c.Excludes(s.Party(), &hotline.Header{Kind: f.Kind}) == ""
+}
+
+// parties lists the parties to which a kind can go.
+func (s *Profile) parties(k hotline.Kind) []Choice {
+	list := []Choice{}
+	c := s.Convention()
+	for _, m := range c.Parties {
+		if m.Party != s.Party() && c.Excludes(m.Party, &hotline.Header{Kind: k}) == "" {
+			list = append(list, Choice{Answer: string(m.Party)})
+		}
+	}
+	return list
+}
+
+// releasers lists the officers who can sign after this one.
+func (s *Profile) releasers(rules *hotline.Rules) []Choice {
+	list := []Choice{}
+	now := s.Time()
+	for _, o := range s.Directory().Officers {
+		same := !rules.SameRole || slices.ContainsFunc(s.Self.Roles, func(r hotline.Role) bool {
+			return o.Has(r) && slices.Contains(rules.Authors[1], r)
+		})
+		if o.Name != s.Self.Name && o.InForce(now) && same && o.Has(rules.Authors[1]...) {
+			list = append(list, Choice{Answer: o.Name})
+		}
+	}
+	return list
+}
+
+// Successors returns the officers that can take over the desk from this one.
+func (s *Profile) Successors() []Choice { return s.releasers(hotline.KindHandover.Rules()) }
+
+// Adoptable reports whether a statement is an inquiry that this officer can adopt as a detection.
+func (s *Profile) Adoptable(st *hotline.Statement) bool {
+	return st.Header.Kind == hotline.KindInquiry && st.Header.From != s.Party() &&
+		s.MaySign(FormOf(hotline.KindDetection))
+}
+
+// Reachable returns the addressees that can still be addressed: members that do not only observe
+// (SPEC §6.3 rule 12). If none is left, it returns all of them, and Prepare refuses with the cause.
+func (s *Profile) Reachable(to []hotline.Party) []hotline.Party {
+	c := s.Convention()
+	left := slices.DeleteFunc(slices.Clone(to), func(p hotline.Party) bool { return !c.May(p, hotline.ActSpeak) })
+	if len(left) == 0 {
+		return to
+	}
+	return left
+}
+
+// HasPicture reports whether the convention in force has the shared picture.
+func (s *Profile) HasPicture() bool { return s.Convention().Suite >= hotline.KindPicture.Rules().Suite }
+
+// needsPicture refuses a convention without the shared picture: its parties would wrongly seem
+// silent.
+func (s *Profile) needsPicture() error {
+	if s.HasPicture() {
+		return nil
+	}
+	return Say(hotline.CodeUnknownKind, "hotline convention new --output FILE drafts a version; choose suite 2",
+		"no-picture", "version", s.Convention().Version)
+}
+
+// MayShare reports whether this officer can sign a picture under the convention in force.
+func (s *Profile) MayShare() bool { return s.MaySign(&Form{Kind: hotline.KindPicture}) }
+
+// Party returns the own party.
+func (s *Profile) Party() hotline.Party { return hotline.Party(s.Settings.Party) }
+
+// Directory returns the newest own directory, or nil.
+func (s *Profile) Directory() *hotline.SignedDirectory { return s.Documents.Directory(s.Party()) }
+
+// Time returns this machine's clock in the unit of the protocol.
+func (s *Profile) Time() hotline.Time { return hotline.Time(s.now().UnixMilli()) }
+
+// Convention returns the version of the convention in force now.
+func (s *Profile) Convention() *hotline.SignedConvention { return s.Documents.ConventionAt(s.Time()) }
+
+// AuthorName returns the role name of the first officer who signed a statement, or the party's code
+// for the group itself.
+func (s *Profile) AuthorName(st *hotline.Statement) string {
+	if _, o := signers.Find(s.Documents, st.Header.From, st.Header.Authors[0]); o != nil {
+		return o.Name
+	}
+	return string(st.Header.From)
+}
+
+// Proof returns view.Verified, or why the signatures of a statement are invalid.
+func (s *Profile) Proof(st *hotline.Statement) string { return signers.Proof(s.Documents, st) }
+
+// Offline reports whether the own party keeps no log: then this machine answers, and envelopes
+// carry every statement.
+func (s *Profile) Offline() bool { return !s.Directory().KeepsLog() }
+
+// Verify checks the signatures of a statement, and of the assessment inside an automatic alert.
+func (s *Profile) Verify(st *hotline.Statement) error { return signers.Verify(s.Documents, st) }
+
+// Author returns the name of a key's owner.
+func (s *Profile) Author(b *codebook.Book, from hotline.Party, id keys.ID) string {
+	return signers.Author(s.Documents, b, from, id)
+}
+
+// minDrift is the least difference between two clocks that counts. A slow network delays an answer
+// for less.
+const minDrift = 10_000

@@ -1,0 +1,213 @@
+package officer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/options"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
+)
+
+// Reader queries our log and builds view models from verified statements. It changes nothing.
+type Reader struct {
+	Profile
+	conn *Connection
+}
+
+// Waiting returns the received statements that wait for an acknowledgement, in the order of
+// WaitingIn.
+func (s *Reader) Waiting(ctx context.Context) ([]desk.DutyView, error) {
+	v, err := s.conn.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return s.WaitingIn(v), nil
+}
+
+// UrgentFirst returns statements in another order: first those that wait for an acknowledgement,
+// the most urgent first, then the rest. At most limit waiting statements are added that the list
+// lacks.
+func (s *Reader) UrgentFirst(ctx context.Context, list []desk.InboxItem, limit uint64) ([]desk.InboxItem, error) {
+	open, err := s.Waiting(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return s.putFirst(ctx, open, list, limit)
+}
+
+// putFirst puts the statements of open duties before the rest of a list, and adds at most limit.
+func (s *Reader) putFirst(ctx context.Context, open []desk.DutyView, list []desk.InboxItem,
+	limit uint64) ([]desk.InboxItem, error) {
+	var first []desk.InboxItem
+	rest := slices.Clone(list)
+	for i := range open {
+		if n := slices.IndexFunc(rest, func(it desk.InboxItem) bool { return it.ID == open[i].Subject }); n >= 0 {
+			first = append(first, rest[n])
+			rest = slices.Delete(rest, n, n+1)
+			continue
+		}
+		if limit == 0 {
+			continue
+		}
+		limit--
+		v, _, err := s.conn.Find(ctx, open[i].Subject.String())
+		switch {
+		case err == nil:
+			first = append(first, v.Item)
+		case concernsOne(err):
+			first = append(first, waitingItem(&open[i]))
+		default:
+			return nil, err
+		}
+	}
+	return append(first, rest...), nil
+}
+
+// waitingItem returns all that the duty to acknowledge a statement tells of the statement.
+func waitingItem(d *desk.DutyView) desk.InboxItem {
+	return desk.InboxItem{Time: d.Opened, ID: d.Subject, From: d.Peer, Case: d.Case, Precedence: d.Precedence,
+		Status: d.Status, Direction: desk.Received,
+		Ack: &desk.AckView{Deadline: d.Deadline, Overdue: d.Overdue, Seats: d.Seat}}
+}
+
+// Read finds a statement and opens its body. The body is nil where the group did not show it.
+func (s *Reader) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.Statement, hotline.Body, error) {
+	v, st, err := s.conn.Find(ctx, id)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	body, err := view.OpenBody(st, v.Body, v.Blind)
+	options.Learn(st, body)
+	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && options.Of(st.Header.Re) == nil {
+		if of, asked, err := s.conn.Find(ctx, st.Header.Re.String()); err == nil {
+			// else the position shows the number of its option alone
+			asks, _ := view.OpenBody(asked, of.Body, of.Blind)
+			options.Learn(asked, asks)
+		}
+	}
+	return v, st, body, err
+}
+
+// FindCase finds a case by the id of any of its statements, or by PARTY/ID. It returns the named
+// statement and the case. The detection that gives a case its id stays in the log of its party:
+// elsewhere the newest statement of the case stands for the detection.
+func (s *Reader) FindCase(ctx context.Context, name string) (*hotline.Statement, *hotline.CaseID, error) {
+	id := statementOf(name)
+	_, st, err := s.conn.Find(ctx, id)
+	if hotline.CodeOf(err) == hotline.CodeNotFound && len(id) == 2*len(hotline.ID{}) {
+		// a shorter id could begin several cases
+		missing := err
+		err = s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
+			func(it *desk.InboxItem) (more bool, err error) {
+				if it.Case == nil || it.Case.ID.String() != id {
+					return true, nil
+				}
+				_, st, err = s.conn.Find(ctx, it.ID.String())
+				return false, err
+			})
+		if st == nil && err == nil {
+			err = missing
+		}
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	in := st.InCase()
+	if in == nil {
+		return nil, nil, Say(hotline.CodeCase, "hotline inbox --kind detection,alert lists statements of cases",
+			"no-case", "kind", st.Header.Kind, "id", st.ID.Short())
+	}
+	return st, in, nil
+}
+
+// Hits returns the sensor hits that wait for an operator, oldest first, and the number of hits that
+// the queue has lost.
+func (s *Reader) Hits(ctx context.Context) (list []hotline.Hit, lost uint64, err error) {
+	seen := 0
+	err = s.conn.client.Stream(ctx, &desk.Request{Triage: &desk.TriageRequest{}}, func(r *desk.Reply) error {
+		if r.Triage == nil || seen+len(r.Triage.Hits) > hotline.MaxTriage {
+			return fmt.Errorf("%w: no triage queue", desk.ErrAnswer)
+		}
+		seen += len(r.Triage.Hits)
+		for i := range r.Triage.Hits {
+			if err := r.Triage.Hits[i].Validate(); err != nil {
+				s.warn(fmt.Errorf("hit %s is left out: %w", view.OneLine(view.Cut(r.Triage.Hits[i].Key, 12)), err))
+			} else {
+				list = append(list, r.Triage.Hits[i])
+			}
+		}
+		lost = r.Triage.Lost
+		return nil
+	})
+	relabel(list)
+	return list, lost, err
+}
+
+// Hit finds a waiting hit by the beginning of its key.
+func (s *Reader) Hit(ctx context.Context, prefix string) (*hotline.Hit, error) {
+	if len(prefix) < hotline.MinIDDigits || !lowerHex(prefix) {
+		return nil, follow(SayWrong("", "no-key", "answer", prefix, "least", hotline.MinIDDigits),
+			"hotline triage lists the keys")
+	}
+	list, _, err := s.Hits(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return only(list, prefix, "hotline triage lists the keys that wait", func(h *hotline.Hit) string { return h.Key })
+}
+
+// only returns the one element with a key that begins with prefix. next is the move after a
+// refusal.
+func only[E any](list []E, prefix, next string, key func(*E) string) (*E, error) {
+	var found *E
+	for i := range list {
+		if !strings.HasPrefix(key(&list[i]), prefix) {
+			continue
+		}
+		if found != nil {
+			return nil, Say(hotline.CodeReference, next, "several-keys", "id", prefix)
+		}
+		found = &list[i]
+	}
+	if found == nil {
+		return nil, Say(hotline.CodeNotFound, next, "no-such-key", "id", prefix)
+	}
+	return found, nil
+}
+
+func lowerHex(s string) bool { return strings.Trim(s, "0123456789abcdef") == "" }
+
+// statementOf returns the id in PARTY/ID, or name itself.
+func statementOf(name string) string {
+	if _, id, ok := strings.Cut(name, "/"); ok {
+		return id
+	}
+	return name
+}
+
+// PlainID returns an id, or a case as PARTY/ID, without blanks and without the dots of a shortened
+// id, with small digits.
+func PlainID(text string) string {
+	s := strings.ReplaceAll(strict.Bare(text), " ", "")
+	s = strings.TrimRight(s, "….")
+	party, id, ok := strings.Cut(s, "/")
+	if !ok {
+		return strings.ToLower(s)
+	}
+	return strict.Party(party) + "/" + strings.ToLower(id)
+}
+
+// CheckID refuses a text that is neither an id, nor a long enough beginning of one, nor PARTY/ID.
+func CheckID(text string) error {
+	id := statementOf(text)
+	if n := len(id); n < hotline.MinIDDigits || n > 2*len(hotline.ID{}) || !lowerHex(id) {
+		return follow(SayWrong("", "no-id", "answer", id, "least", hotline.MinIDDigits, "most", 2*len(hotline.ID{})),
+			"hotline inbox lists the ids")
+	}
+	return nil
+}

@@ -1,0 +1,229 @@
+package officer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Signer signs statements and submits them. It stores each submission on disk until the outcome
+// is known, so that a retry is idempotent.
+type Signer struct {
+	Profile
+	key      keys.Signer
+	conn     *Connection
+	reader   *Reader
+	composer *Composer
+	courier  *Courier
+}
+
+// Send submits a statement that all its authors have signed, or leaves a draft for the next author.
+// hit is the key of the sensor hit that the statement is about, or "": the hit leaves triage.
+func (s *Signer) Send(ctx context.Context, raw []byte, hit string) (*view.Sent, error) {
+	st, err := hotline.Parse(raw)
+	if err != nil {
+		return nil, err
+	}
+	if hit != "" && st.Header.Kind != hotline.KindDetection {
+		// a submission takes a hit out for a detection alone (SPEC §12 rule 11)
+		sent, err := s.Send(ctx, raw, "")
+		if err == nil && st.Complete() {
+			// a draft may never be released: until then the hit waits in triage
+			s.conn.settleHit(ctx, hit)
+		}
+		return sent, err
+	}
+	if !st.Complete() {
+		_, err := s.submit(ctx, st, "")
+		return &view.Sent{Statement: st, WaitsFor: s.Directory().Officer(st.Header.Authors[st.Signed])}, err
+	}
+	sent := &view.Sent{Statement: st}
+	if sent.Place, err = s.submit(ctx, st, hit); err == nil && s.Offline() {
+		sent.Kept = true
+		sent.Files, err = s.courier.writeOut(ctx, st)
+	}
+	return sent, err
+}
+
+// openDir holds, below the home directory, the submissions without a known outcome.
+const openDir = "unsettled"
+
+// submit stores the submission on this machine until the group has told the outcome. A second try
+// then has the same id.
+func (s *Signer) submit(ctx context.Context, st *hotline.Statement, hit string) (*desk.SubmitView, error) {
+	req := &desk.SubmitRequest{Statement: st.Raw, Adopts: hit}
+	path, err := s.note(st, req)
+	if errors.Is(err, fs.ErrExist) {
+		return s.resubmit(ctx, path)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return s.settle(ctx, path, req, false)
+}
+
+// note stores a submission on this machine and returns the path of its file.
+func (s *Signer) note(st *hotline.Statement, req *desk.SubmitRequest) (path string, err error) {
+	dir := filepath.Join(s.Settings.Home, openDir)
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return "", err
+	}
+	path = filepath.Join(dir, st.ID.String())
+	return path, keys.Write(path, hotline.MustMarshal(req))
+}
+
+func (s *Signer) resubmit(ctx context.Context, path string) (*desk.SubmitView, error) {
+	req, err := readSubmission(path)
+	if err != nil {
+		return nil, err
+	}
+	return s.settle(ctx, path, req, true)
+}
+
+// readSubmission returns a submission that note has stored.
+func readSubmission(path string) (*desk.SubmitRequest, error) {
+	b, err := ceremony.ReadFile(path, hotline.MaxDeskMessage)
+	if err != nil {
+		return nil, err
+	}
+	req := new(desk.SubmitRequest)
+	return req, hotline.Unmarshal(b, req, hotline.MaxDeskMessage)
+}
+
+// settle submits the request that stands at path, and removes the file once the outcome is known. A
+// request that was sent before may stand in the ledger: then only an answer of the ledger is an
+// outcome, not a busy or unreachable node.
+func (s *Signer) settle(ctx context.Context, path string, req *desk.SubmitRequest,
+	before bool) (*desk.SubmitView, error) {
+	place, err := s.conn.hand(ctx, req)
+	if err != nil && before && !desk.Decided(err) && hotline.CodeOf(err) != hotline.CodeUnknown {
+		err = hotline.Refuse(hotline.CodeUnknown, "%s", view.OneLine(err.Error()))
+	}
+	if hotline.CodeOf(err) == hotline.CodeUnknown {
+		return nil, err
+	}
+	if left := os.Remove(path); left != nil {
+		s.warn(fmt.Errorf("%w; remove the file by hand", left))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return place, nil
+}
+
+// Retry submits again each statement without a known outcome. It returns the places that are known
+// now, and the number of statements tried.
+func (s *Signer) Retry(ctx context.Context) (places []*desk.SubmitView, tried int, err error) {
+	dir := filepath.Join(s.Settings.Home, openDir)
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, 0, err
+	}
+	var failed error
+	for _, e := range entries {
+		if strings.HasPrefix(e.Name(), ".") { // half a file, of a process that ended while writing
+			continue
+		}
+		tried++
+		switch v, err := s.resubmit(ctx, filepath.Join(dir, e.Name())); {
+		case err == nil:
+			places = append(places, v)
+		case hotline.CodeOf(err) == hotline.CodeUnknown:
+			// stands first: the first failure decides the exit code
+			failed = errors.Join(fmt.Errorf("%s: %w", e.Name(), err), failed)
+		default:
+			failed = errors.Join(failed, fmt.Errorf("%s: %w", e.Name(), err))
+		}
+	}
+	return places, tried, failed
+}
+
+// Withdraw takes a draft with its further parts out of the group, and returns its id. Both officers
+// of the draft may do so.
+func (s *Signer) Withdraw(ctx context.Context, id string) (first hotline.ID, err error) {
+	d, err := s.reader.findDraft(ctx, id)
+	var bad *BadDraft
+	if errors.As(err, &bad) {
+		d, err = &view.Draft{Statement: &hotline.Statement{ID: bad.ID}}, nil
+	}
+	if err != nil {
+		return first, err
+	}
+	for _, part := range append([]*view.Draft{d}, d.Further...) {
+		if _, err := s.conn.client.Do(ctx,
+			&desk.Request{Withdraw: &desk.WithdrawRequest{ID: part.Statement.ID}}); err != nil {
+			return first, err
+		}
+	}
+	return d.Statement.ID, nil
+}
+
+// Release adds this officer's signature to a draft and sends the statement, with all its parts. It
+// refuses a draft that was withdrawn while this officer read it. The same release again, after a
+// lost answer, returns the place of the statement.
+func (s *Signer) Release(ctx context.Context, d *view.Draft) (*view.Sent, error) {
+	if _, err := s.reader.findDraft(ctx, d.Statement.ID.String()); err != nil &&
+		Explain(err).Code != string(hotline.CodeDuplicate) {
+		return nil, err
+	}
+	signed, err := s.CountersignAll(d)
+	if err != nil {
+		return nil, err
+	}
+	sent, err := s.SendAll(ctx, signed, "")
+	if err == nil && d.Statement.Header.Kind == hotline.KindInquiry && s.MayTriage() {
+		s.settleAsked(ctx, d)
+	}
+	return sent, err
+}
+
+// Compose prepares and signs a message to at most MaxAddressees parties. The result is a draft if
+// the message names a cosigner.
+func (s *Signer) Compose(ctx context.Context, m *Message) ([]byte, error) {
+	if err := s.courier.SendFile(ctx, m); err != nil {
+		return nil, err
+	}
+	u, err := s.composer.Prepare(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	return s.Sign(u)
+}
+
+// Deliver composes a message and sends the statement.
+func (s *Signer) Deliver(ctx context.Context, m *Message) (*view.Sent, error) {
+	if err := s.courier.SendFile(ctx, m); err != nil {
+		return nil, err
+	}
+	u, err := s.composer.Prepare(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	signed, err := s.SignAll(u)
+	if err != nil {
+		return nil, err
+	}
+	hit := ""
+	if m.Hit != nil {
+		hit = m.Hit.Key
+	}
+	return s.SendAll(ctx, signed, hit)
+}
+
+// Sign signs a statement with this officer's key.
+func (s *Signer) Sign(u *Unsigned) ([]byte, error) {
+	if u.signed != nil {
+		return u.signed, nil
+	}
+	return hotline.Sign(u.Header, u.payload, s.key)
+}

@@ -1,0 +1,75 @@
+package terminal
+
+import (
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// envelopeLine returns a statement of an envelope as one line.
+func (p *Sheet) envelopeLine(it *desk.EnvelopeItem) string {
+	if it.Kind == 0 {
+		return p.Isolate(it.ID.Short())
+	}
+	return p.Sign(it.Status) + " " + p.Isolate(it.ID.Short()) + "  " +
+		p.Column("precedence", p.Precedence(it.Precedence)) + " " +
+		p.Column("status", p.Status(it.Status)) + " " + p.Column("kind", p.Kind(it.Kind))
+}
+
+// WriteOutgoing prints the statements that wait for a party's receipt, with the file for each.
+func (p *Sheet) WriteOutgoing(to hotline.Party, list []view.WrittenEnvelope, now hotline.Time) {
+	if len(list) == 0 {
+		p.Line(p.Say("envelope-none", "party", string(to)))
+		return
+	}
+	for i := range list {
+		v := &list[i]
+		line := p.envelopeLine(&v.Statement) + " " + p.Say("envelope-since", "time", p.Clock(v.Tendered),
+			"span", view.Span(time.Duration(now-v.Tendered)*time.Millisecond))
+		if v.File != "" {
+			line += "  " + p.Isolate(view.OneLine(v.File))
+		}
+		if v.Sealed != "" {
+			line += "  " + p.Isolate(view.OneLine(v.Sealed))
+		}
+		p.Line(line)
+	}
+	if post := list[0].Post; post != nil {
+		p.Line(strings.TrimSpace(p.Say("envelope-hand", "party", string(to)) + "  " + p.Isolate(view.OneLine(*post))))
+		return
+	}
+	p.Line(p.Say("envelope-until", "party", string(to)))
+}
+
+// WriteIncoming prints the outcome of each envelope, and the answers to bring back.
+func (p *Sheet) WriteIncoming(list []view.EnvelopeOutcome, answers []string) {
+	for i := range list {
+		o := &list[i]
+		line := p.Say(envelopeWords[o.Result], "party", string(o.Party))
+		if !o.ID.IsZero() {
+			line += "  " + p.envelopeLine(&o.EnvelopeItem)
+		}
+		if o.Code != "" {
+			line += "  " + p.Isolate(string(o.Code)+": "+view.OneLine(o.Text))
+		} else if o.Result == view.EnvelopeSkipped {
+			line += "  " + p.Isolate(view.OneLine(o.Text))
+		}
+		p.Line(line + "  " + p.Isolate(view.OneLine(o.File)))
+	}
+	if len(answers) > 0 {
+		p.Line(p.Say("envelope-answers"))
+	}
+	for _, path := range answers {
+		p.Line("  " + p.Isolate(view.OneLine(path)))
+	}
+}
+
+// envelopeWords holds the sentence for each result.
+var envelopeWords = map[string]string{view.EnvelopeTaken: "envelope-taken", view.EnvelopeKnown: "envelope-known",
+	view.EnvelopeRejected:  "envelope-rejected",
+	view.EnvelopeReceipted: "envelope-receipted", view.EnvelopeRefused: "envelope-refused",
+	view.EnvelopeFile: "envelope-file", view.EnvelopeUnknown: "envelope-unknown", view.EnvelopeOther: "envelope-other",
+	view.EnvelopeSkipped: "envelope-skipped"}

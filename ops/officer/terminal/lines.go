@@ -1,0 +1,195 @@
+package terminal
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// QuestionLines returns a question in two lines: its id, its author and its first words, then its
+// closing time and its count.
+func (p *Sheet) QuestionLines(q *view.Counted) []string {
+	return []string{p.Short(strings.Join([]string{q.ID.Short(), p.Isolate(string(q.From)), p.Formatter().FirstWords(q.Asks)},
+		"  "), 0),
+		"    " + p.Label("closes") + " " + p.Clock(q.Count.Closes) + "; " + p.Formatter().Total(q.Count)}
+}
+
+// FileLine returns a line for a file: statement, author, arrived part, label and name.
+func (p *Sheet) FileLine(f *desk.FileView) string {
+	return p.Short(strings.Join([]string{f.Statement.Short(), p.Isolate(string(f.From)), p.Formatter().Part(f),
+		p.Isolate(f.TLP.String()), p.Isolate(view.OneLine(f.Name))}, "  "), 0)
+}
+
+// ItemLine returns a statement of the inbox as one line.
+func (p *Sheet) ItemLine(it *desk.InboxItem) string {
+	route := string(it.From)
+	if len(it.To) > 0 {
+		route += "→" + view.JoinParties(it.To)
+	}
+	parts := []string{p.Sign(it.Status) + " " + p.Isolate(it.ID.Short()), p.Isolate(p.Clock(it.Time)),
+		p.Column("direction", p.Word(codebook.Directions, string(it.Direction))) + " " +
+			p.Column("precedence", p.Precedence(it.Precedence)) + " " +
+			p.Column("status", p.Status(it.Status)) + " " + p.Column("kind", p.Kind(it.Kind)) + " " + p.Isolate(route)}
+	if it.Retracted != nil {
+		parts = append(parts, p.Word(codebook.Stages, "retracted"))
+	}
+	if it.Verdict != 0 {
+		parts = append(parts, p.Verdict(it.Verdict))
+	}
+	if it.Code != "" {
+		parts = append(parts, p.Say("rejected", "code", string(it.Code)))
+	}
+	if it.Seats != 0 {
+		parts = append(parts, p.Word(codebook.Seats, it.Seats.String()))
+	}
+	for _, a := range it.Addressees {
+		parts = append(parts, p.Isolate(string(a.Party))+":"+p.Word(codebook.Stages, string(a.Stage)))
+		if a.Awaited != 0 && a.Awaited != it.Seats {
+			parts = append(parts, p.Formatter().Awaited(a.Awaited))
+		}
+	}
+	switch a := it.Ack; {
+	case a == nil:
+	case a.Acknowledged:
+		parts = append(parts, p.Say("acknowledged"))
+	case a.Overdue:
+		parts = append(parts, p.Say("acknowledgement-overdue", "time", p.Clock(a.Deadline)))
+	default:
+		parts = append(parts, p.Say("acknowledge-by", "time", p.Clock(a.Deadline)))
+	}
+	if a := it.Ack; a != nil && a.Seats != 0 && a.Seats != it.Seats {
+		parts = append(parts, p.Formatter().Awaited(a.Seats))
+	}
+	return strings.Join(parts, "  ")
+}
+
+// DraftLine returns a draft as one line.
+func (p *Sheet) DraftLine(h *hotline.Header, id hotline.ID, since hotline.Time, waitsFor string) string {
+	return strings.Join([]string{p.Sign(h.Status) + " " + p.Isolate(id.Short()), p.Isolate(p.Clock(since)),
+		p.Column("precedence", p.Precedence(h.Precedence)) + " " + p.Column("status", p.Status(h.Status)) +
+			" " + p.Column("kind", p.Kind(h.Kind)) + " → " +
+			p.Formatter().Parties(h.To), p.Say("draft-waits", "officer", waitsFor)}, "  ")
+}
+
+// DutyLine returns an open duty as one line, as of now.
+func (p *Sheet) DutyLine(d *desk.DutyView, now hotline.Time) string {
+	line := Pad(p.Say("duty", "duty", p.Duty(d.Class)), 26) + " " + p.Isolate(d.Subject.Short())
+	if d.Peer != "" {
+		line += " " + p.Isolate(string(d.Peer))
+	}
+	line += p.Formatter().OfSeat(d.Seat)
+	if d.Status != 0 {
+		line += " " + p.Signed(d.Status)
+	}
+	if d.Precedence != 0 {
+		line += " " + p.Precedence(d.Precedence)
+	}
+	left := time.Duration(d.Deadline-now) * time.Millisecond
+	if d.Overdue || left < 0 {
+		line += ", " + p.Say("overdue-since", "time", p.Clock(d.Deadline))
+	} else {
+		line += ", " + p.Say("due", "time", p.Clock(d.Deadline), "span", view.Span(left))
+	}
+	if n := d.Next; n != nil && n.Office != "" {
+		line += "; " + p.Say("then", "office", p.Word(codebook.Offices, view.OneLine(n.Office)), "targets",
+			view.OneLine(strings.Join(n.Targets, " ")), "time", p.Clock(n.Due))
+	}
+	return line
+}
+
+// EventLine returns an event of a watch as one line.
+func (p *Sheet) EventLine(e *desk.Event) string {
+	parts := []string{p.Isolate(p.Hour(e.Time)) + " ", p.Column("event", p.Word(codebook.Events, string(e.Type)))}
+	add := func(part string) { parts = append(parts, part) }
+	if e.Status != 0 {
+		add(p.Signed(e.Status))
+	}
+	if e.Precedence != 0 {
+		add(p.Precedence(e.Precedence))
+	}
+	if e.Kind != 0 {
+		add(p.Kind(e.Kind))
+	}
+	if !e.ID.IsZero() {
+		add(p.Isolate(e.ID.Short()))
+	}
+	if e.From != "" {
+		add(p.Say("of", "party", string(e.From)))
+	}
+	if e.Peer != "" && e.Peer != e.From {
+		add(p.Isolate(string(e.Peer)))
+	}
+	if e.Duty != 0 {
+		add(p.Say("duty", "duty", p.Duty(e.Duty)) + p.Formatter().OfSeat(e.Seat))
+	}
+	if e.Overdue {
+		add(p.Say("overdue"))
+	}
+	if e.Office != "" {
+		add(p.Word(codebook.Offices, view.OneLine(e.Office)) + " (" + p.Isolate(view.OneLine(strings.Join(e.Targets, " "))) + ")")
+	}
+	if e.Text != "" {
+		add(p.Isolate(view.OneLine(e.Text)))
+	}
+	switch e.Type {
+	case desk.EventBegin:
+		add(p.Say("at-entry", "index", strconv.FormatUint(e.Index, 10)))
+	case desk.EventLost:
+		add(p.Say("missed", "count", strconv.FormatUint(e.Index, 10), "command", "hotline status, hotline inbox"))
+	}
+	return strings.Join(parts, " ")
+}
+
+// Title names a statement in one line: status, precedence, kind, sender and first words.
+func (p *Sheet) Title(h *hotline.Header, body hotline.Body) string {
+	line := p.Signed(h.Status) + " " + p.Precedence(h.Precedence) + " " + p.Kind(h.Kind) + " " +
+		p.Say("of", "party", string(h.From))
+	if words := p.Formatter().FirstWords(body); words != "" {
+		line += ": " + words
+	}
+	return line
+}
+
+// WriteSent prints the place of a sent statement in the log, or the officer who must sign the draft
+// next.
+func (p *Sheet) WriteSent(x *view.Sent) {
+	h, v := &x.Statement.Header, x.Place
+	if v == nil {
+		id := x.Statement.ID.Short()
+		fmt.Fprintf(p, "draft %s of %s waits for %s: hotline release %s  %s\n", id, h.Kind,
+			x.WaitsFor.Name, id, p.Signed(h.Status))
+		return
+	}
+	if x.Kept {
+		fmt.Fprintf(p, "%s %s is signed and kept on this machine  %s\n", h.Kind, v.ID, p.Signed(h.Status))
+		for i := range x.Files {
+			fmt.Fprintf(p, "  give this file to %s: %s\n", x.Files[i].To, view.OneLine(x.Files[i].File))
+		}
+		return
+	}
+	verb := "is entry"
+	if v.Existing {
+		verb = "was entry"
+	}
+	fmt.Fprintf(p, "%s %s %s %d of the log, %s  %s\n", h.Kind, v.ID, verb, v.Index, p.Clock(v.Time), p.Signed(h.Status))
+	for _, q := range v.Sequences {
+		fmt.Fprintf(p, "  tendered to %s as number %d\n", q.To, q.N)
+	}
+}
+
+// PictureLine returns the picture of one party as a line.
+func (p *Sheet) PictureLine(x *view.PartyPicture) string {
+	if x.Unreadable != "" {
+		return p.Isolate(string(x.Party)) + "  " + p.Say("seen-unread", "why", x.Unreadable)
+	}
+	if x.Picture == nil {
+		return p.Isolate(string(x.Party)) + "  " + p.Say("seen-unsent")
+	}
+	return p.Isolate(string(x.Party)) + "  " + strings.Join(p.Formatter().SeenLines(x.Picture.Seen), "; ")
+}

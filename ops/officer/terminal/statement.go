@@ -1,0 +1,115 @@
+package terminal
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/view"
+)
+
+func (p *Sheet) fields() *view.Fields { return p.Formatter().Fields() }
+
+// writeHeading prints the first line of a statement.
+func (p *Sheet) writeHeading(st *hotline.Statement) {
+	h := &st.Header
+	title := []string{p.Sign(h.Status) + " " + strings.ToUpper(p.Kind(h.Kind)), p.Status(h.Status),
+		p.Precedence(h.Precedence), p.Isolate(h.TLP.String())}
+	if !st.ID.IsZero() { // an unsigned statement has no id
+		title = append(title, p.Isolate(st.ID.String()))
+	}
+	p.Line(title...)
+}
+
+// WriteStatement prints the header and the body of a statement. End the output with WriteMeaning.
+func (p *Sheet) WriteStatement(docs *ceremony.Documents, st *hotline.Statement, body hotline.Body) {
+	p.writeHeading(st)
+	p.WriteRows(p.fields().AddStatement(docs, st, body).Rows...)
+}
+
+// WriteEntry prints a logged statement with its proofs, its case and its meaning.
+func (p *Sheet) WriteEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement, body hotline.Body) {
+	if v.Item.Retracted != nil { // before the content, which is no longer true
+		p.Line(p.Word(codebook.Stages, "retracted"))
+	}
+	p.writeHeading(st)
+	p.WriteRows(p.fields().AddEntry(docs, v, st, body).Rows...)
+	p.WriteMeaning(&st.Header, body, v)
+}
+
+// WriteMeaning prints the closing remarks on what a statement does not imply. v may be nil.
+func (p *Sheet) WriteMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowView) {
+	rows := p.fields().AddMeaning(h, body, v).Rows
+	last := len(rows)
+	if p.Language() != codebook.English {
+		last-- // the remark on translated codes ends the output
+	}
+	p.WriteRows(rows[:last]...)
+	if n, most := len(h.To), policy.MostAddressees(h.Kind, h.Case); n > most {
+		p.Line(p.Say("parts", "count", strconv.Itoa((n+most-1)/most), "most", strconv.Itoa(most)))
+	}
+	p.WriteRows(rows[last:]...)
+	p.WriteNotice()
+}
+
+// WriteCautions prints the warnings about a hit and a body, for an officer who signs without
+// seeing the statement first.
+func (p *Sheet) WriteCautions(h *hotline.Hit, body hotline.Body) {
+	for _, text := range p.Formatter().Cautions(h, body) {
+		if text != "" {
+			p.Line(text)
+		}
+	}
+}
+
+// InboxLines returns a line for each row, and a second one for a row that represents many.
+func (p *Sheet) InboxLines(rows []view.InboxRow) (lines []string) {
+	for _, r := range rows {
+		if lines = append(lines, p.ItemLine(r.Item)); r.Folded != nil {
+			lines = append(lines, p.foldLine(r.Folded))
+		}
+	}
+	return lines
+}
+
+// WriteReview prints every content of a review, and ends with what the officer would sign.
+func (p *Sheet) WriteReview(r *view.ReviewText) {
+	for _, c := range r.Contents {
+		p.Line(p.Title(c.Header, nil))
+		p.Line("  " + c.Count)
+		if c.Same != "" {
+			p.Line("  " + c.Same)
+		}
+		p.WriteRows(c.Fields...)
+		p.Line()
+	}
+	for _, line := range slices.Concat([]string{r.Title}, r.LeftOut, []string{r.Signs}) {
+		p.Line(line)
+	}
+	p.WriteRows(view.Row{Value: p.Fixed("acknowledgement")})
+}
+
+// WriteBody prints the fields of a body.
+func (p *Sheet) WriteBody(b hotline.Body) {
+	p.WriteRows(p.fields().AddBody(b).Rows...)
+}
+
+// WriteProof prints whether the signatures are valid.
+func (p *Sheet) WriteProof(proof string) {
+	p.WriteRows(p.fields().AddProof(proof).Rows...)
+}
+
+// WriteCase prints the stage and the overdue duties of a case.
+func (p *Sheet) WriteCase(v *desk.ShowView) {
+	p.WriteRows(p.fields().AddCase(v).Rows...)
+}
+
+// WriteCount prints the result of a question and every position.
+func (p *Sheet) WriteCount(n *hotline.Count, now hotline.Time) {
+	p.WriteRows(p.fields().AddCount(n, now).Rows...)
+}

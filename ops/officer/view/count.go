@@ -1,0 +1,99 @@
+package view
+
+import (
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+)
+
+// AddCount adds the result of a question, and every position with its proof. now tells whether
+// the question is still open.
+func (p *Fields) AddCount(n *hotline.Count, now hotline.Time) *Fields {
+	p.AddResult(n, now)
+	for i := range n.Positions {
+		p.row("count", p.Isolate(string(n.Positions[i].Party)), p.stand(&n.Positions[i], now < n.Closes))
+	}
+	p.fixed("positions")
+	return p
+}
+
+// AddResult adds the options of a question with their parties, the members that answered
+// without a vote, and the parties without a position.
+func (p *Fields) AddResult(n *hotline.Count, now hotline.Time) *Fields {
+	number := strconv.Itoa
+	total := p.Total(n)
+	if now < n.Closes {
+		total += "\n" + p.Say("still-open", "time", p.Clock(n.Closes))
+	} else if n.Reached {
+		total += "\n" + p.Say("share-reached")
+	} else if !n.Undecided {
+		total += "\n" + p.Say("share-missed")
+	}
+	p.add("count", total)
+	for i, o := range n.Options {
+		if len(o.Parties) > 0 {
+			p.row("count", number(i+1), p.Isolate(o.Text)+"\n"+p.Parties(o.Parties))
+		}
+	}
+	var voteless []string
+	for _, x := range n.Positions {
+		switch {
+		case x.State != hotline.StandNoVote:
+		case x.Position == nil:
+			voteless = append(voteless, p.Isolate(string(x.Party)))
+		default:
+			voteless = append(voteless, p.Isolate(string(x.Party))+": "+p.choice(x.Position))
+		}
+	}
+	if len(voteless) > 0 {
+		p.add("no-vote", strings.Join(voteless, "\n"))
+	}
+	if len(n.Silent) > 0 {
+		p.add("silent", p.Parties(n.Silent))
+	}
+	if len(n.Unreached) > 0 {
+		p.add("unreached", p.Parties(n.Unreached)+"\n"+p.Say("question-unreached"))
+	}
+	return p
+}
+
+// choice returns the option and the confidence of a position.
+func (p *Fields) choice(b *hotline.Position) string {
+	confidence := p.Fact("confidence", int(b.Confidence))
+	return p.Say("position", "choice", strconv.Itoa(int(b.Choice)), "confidence", confidence)
+}
+
+// stand returns a position with its reasons, its proof, and the cause for which it does not count.
+// open tells whether the question is still open.
+func (p *Fields) stand(x *hotline.Stand, open bool) string {
+	text := ""
+	if b := x.Position; b != nil {
+		text = p.choice(b) + "\n"
+		if b.Text != "" {
+			text += p.Isolate(b.Text) + "\n"
+		}
+	}
+	if x.First != nil {
+		text += p.Say("position-proof", "party", string(x.First.Party), "time", p.Clock(x.First.Time))
+	}
+	switch x.State {
+	case hotline.StandLate:
+		late := "position-late"
+		if open {
+			late = "position-waits"
+		}
+		text += "\n" + p.Say(late)
+	case hotline.StandChanged:
+		text += "\n" + p.Say("position-changed")
+	case hotline.StandRetracted:
+		text += "\n" + p.Say("position-retracted")
+	case hotline.StandUnread:
+		text += "\n" + p.Say("position-sealed")
+	case hotline.StandVoid:
+		text += "\n" + p.Say("position-void")
+	case hotline.StandNoVote:
+		text += "\n" + p.Say("position-no-vote")
+	}
+	return text
+}

@@ -1,0 +1,114 @@
+package view
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+)
+
+// Side is the party that must act on a duty.
+type Side uint8
+
+// The sides of a duty.
+const (
+	Ours   Side = iota // an officer of this party
+	Theirs             // the other party, and this one waits
+	Line               // neither: the groups test the line by themselves
+)
+
+// SideOf returns the side of a duty.
+func SideOf(d hotline.Duty) Side {
+	switch {
+	case d == hotline.DutyDeliver, d == hotline.DutyAwait, d.AwaitsReport():
+		return Theirs
+	case d == hotline.DutyLineTest, d == hotline.DutyLineReply, d == hotline.DutyLineAnswered,
+		d == hotline.DutyLineHeard, d == hotline.DutyWatchTest:
+		return Line
+	}
+	return Ours
+}
+
+// Waiting returns the number of statements to a party that wait for their envelope or for the
+// acknowledgement, and the time of the oldest.
+func Waiting(v *desk.StatusView, p hotline.Party) (count uint64, oldest hotline.Time) {
+	for _, row := range DutyRows(v).Rows {
+		if d := &row.Duty; d.Peer == p && (d.Class == hotline.DutyDeliver || d.Class == hotline.DutyAwait) {
+			if count == 0 || d.Opened < oldest {
+				oldest = d.Opened
+			}
+			count += row.Count
+		}
+	}
+	return count, oldest
+}
+
+// WaitingRows returns the rows of an Overview whose statements wait for an acknowledgement, and the
+// number of these statements. The seat of a row holds all seats that still have to answer.
+func WaitingRows(v *desk.StatusView) (rows []desk.DutyRow, count uint64) {
+	for _, row := range DutyRows(v).Rows {
+		if row.Duty.Class != hotline.DutyAcknowledge {
+			continue
+		}
+		same := func(x desk.DutyRow) bool { return x.Duty.Subject == row.Duty.Subject && x.Duty.Peer == row.Duty.Peer }
+		if i := slices.IndexFunc(rows, same); i >= 0 {
+			rows[i].Duty.Seat |= row.Duty.Seat
+			continue
+		}
+		rows, count = append(rows, row), count+row.Count
+	}
+	return rows, count
+}
+
+// DutyRows returns the rows of an Overview, or a row for each duty of a plain status.
+func DutyRows(v *desk.StatusView) *desk.DutiesView {
+	if v.Rows != nil {
+		return v.Rows
+	}
+	all := &desk.DutiesView{More: v.MoreDuties}
+	for _, d := range v.Duties {
+		all.Rows = append(all.Rows, desk.DutyRow{Duty: d, Count: 1})
+	}
+	return all
+}
+
+// OpenWork returns the open duties as text for a handover, a line each, the most urgent first:
+// those of the own party, then those of others. Duties that the groups fulfil by themselves are
+// left out. The text ends with the number of duties that do not fit.
+func OpenWork(b *codebook.Book, v *desk.StatusView) string {
+	var lines []string
+	size, omitted := 0, v.MoreDuties
+	for _, side := range []Side{Ours, Theirs} {
+		heading := map[Side]codebook.Key{Ours: "console.we-owe", Theirs: "console.owed-to-us"}[side]
+		for i := range v.Duties {
+			d := &v.Duties[i]
+			if SideOf(d.Class) != side {
+				continue
+			}
+			parts := []string{b.Status(d.Status), b.Precedence(d.Precedence), b.Duty(d.Class),
+				string(d.Peer), d.Subject.Short(),
+				b.Say("by", "time", time.UnixMilli(int64(d.Deadline)).UTC().Format("2006-01-02 15:04")+" UTC")}
+			line := "- " + strings.Join(strings.Fields(strings.Join(parts, " ")), " ")
+			if size += len(line) + 1; size > maxOpenWork {
+				omitted++
+				continue
+			}
+			if heading != "" {
+				lines, heading = append(lines, b.Text(heading)+":"), ""
+			}
+			lines = append(lines, line)
+		}
+	}
+	if omitted > 0 {
+		more := b.Say("more-duties", "count", strconv.FormatUint(omitted, 10))
+		lines = append(lines, codebook.WithoutIsolates(more))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// maxOpenWork bounds the text of OpenWork in bytes, and leaves room for the officer's own words.
+const maxOpenWork = 4000

@@ -1,0 +1,369 @@
+package view
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/signers"
+)
+
+// Fields collects the rows that describe a statement. Each Add method returns its receiver.
+type Fields struct {
+	*Formatter
+	Rows []Row
+}
+
+// Fields returns an empty list of rows.
+func (p *Formatter) Fields() *Fields { return &Fields{Formatter: p} }
+
+// add appends a value, which must be isolated or in the reader's language, under a codebook label.
+func (p *Fields) add(label, value string) { p.row(label, p.Label(label), value) }
+
+func (p *Fields) row(label, name, value string) { p.Rows = append(p.Rows, Row{label, name, value, ""}) }
+
+// quote appends text written by another party.
+func (p *Fields) quote(label, name, text string) {
+	p.Rows = append(p.Rows, Row{label, name, p.Isolate(text), text})
+}
+
+// fixed appends a remark from the codebook that is not part of the statement.
+func (p *Fields) fixed(name string) { p.row("", "", p.Fixed(name)) }
+
+// Row is a labelled value in the reader's language. A row with only a Value is a remark on what a
+// statement does not imply.
+type Row struct {
+	Label string // name of the field in the book's labels; "": the field has none
+	Name  string
+	Value string // may have several lines
+	// Quote is set if Value is text by another party: the same text without isolates, so that a
+	// renderer can wrap it.
+	Quote string
+}
+
+// AddStatement adds the header and the body of a statement: coded facts in the reader's
+// language, free text as its author wrote it.
+func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, body hotline.Body) *Fields {
+	h := &st.Header
+	if p.Language() != codebook.English {
+		p.given("codes", fmt.Sprintf("%s %s %s %s", h.Kind, h.Status, h.Precedence, h.TLP))
+	}
+	p.given("from", string(h.From))
+	if len(h.To) > 0 {
+		p.add("to", p.Parties(h.To))
+	}
+	if h.Seats != 0 {
+		p.add("seat", p.Word(codebook.Seats, h.Seats.String()))
+	}
+	for i, id := range h.Authors {
+		label := "signed-by"
+		if i >= st.Signed {
+			label = "waits-for"
+		}
+		p.add(label, signers.Author(docs, p.Book, h.From, id))
+	}
+	p.references(h)
+	p.decisions(docs, h)
+	for _, t := range []struct {
+		label string
+		at    hotline.Time
+	}{{"detected", h.Detected}, {"assessed", h.Assessed}, {"issued", h.Issued}} {
+		if t.at != 0 {
+			p.given(t.label, p.Clock(t.at))
+		}
+	}
+	p.add("tlp", p.TLP(h.TLP))
+	if in := st.Carried(); in != nil {
+		p.addCarried(docs, h, in)
+	}
+	p.AddContent(h, body)
+	return p
+}
+
+// references adds the ids that a header names.
+func (p *Fields) references(h *hotline.Header) {
+	if h.Case != nil {
+		p.given("case", h.Case.Key())
+	}
+	if h.Re != nil {
+		p.given("re", h.Re.String())
+	}
+	if h.Supersedes != nil {
+		p.given("supersedes", h.Supersedes.String())
+	}
+}
+
+// decisions adds the author's decisions in a header.
+func (p *Fields) decisions(docs *ceremony.Documents, h *hotline.Header) {
+	if h.Verdict != 0 {
+		p.add("verdict", p.Verdict(h.Verdict))
+	}
+	if len(h.Notify) > 0 {
+		p.add("notify", p.Parties(h.Notify))
+	}
+	if len(h.Answers) > 0 {
+		p.add("answers", p.yesNo(h.Answers))
+	}
+	if h.Always != 0 {
+		p.given("always", alwaysNotifiable(docs, h))
+	}
+	if h.Disposition != 0 {
+		p.add("disposition", p.Disposition(h.Disposition))
+	}
+	switch {
+	case h.Reason == "":
+	case h.Kind == hotline.KindRetract || h.Kind == hotline.KindLateReason:
+		p.add("reason", p.Word(codebook.Reasons, string(h.Reason)))
+	default:
+		p.add("reason", p.refusal(h.Reason))
+	}
+}
+
+func (p *Fields) yesNo(answers []bool) string {
+	var s []string
+	for _, a := range answers {
+		s = append(s, p.Say(map[bool]string{true: "yes", false: "no"}[a]))
+	}
+	return p.List(s)
+}
+
+// refusal returns a code with its meaning.
+func (p *Fields) refusal(c hotline.Code) string {
+	if text := p.Refusal(c); text != p.Isolate(string(c)) {
+		return p.Isolate(string(c)) + ": " + text
+	}
+	return p.Isolate(string(c))
+}
+
+// alwaysNotifiable returns an always-notifiable item, or its number where the documents lack that
+// version of the convention.
+func alwaysNotifiable(docs *ceremony.Documents, h *hotline.Header) string {
+	if docs != nil {
+		for _, c := range docs.Conventions {
+			if c.Version == h.ConventionVersion && h.Always <= uint64(len(c.Always)) {
+				return c.Always[h.Always-1]
+			}
+		}
+	}
+	return strconv.FormatUint(h.Always, 10)
+}
+
+// addCarried adds the assessment in an automatic alert with its signers, and that no officer
+// released the alert.
+func (p *Fields) addCarried(docs *ceremony.Documents, h *hotline.Header, in *hotline.Statement) {
+	p.add("released-by", p.Say("not-released"))
+	p.given("assessment", in.ID.String())
+	for _, id := range in.Header.Authors {
+		p.add("assessed-by", signers.Author(docs, p.Book, h.From, id))
+	}
+	p.decisions(docs, &in.Header)
+	p.given("assessed", p.Clock(in.Header.Assessed))
+}
+
+// AddRetraction adds that a statement was retracted, when and why.
+func (p *Fields) AddRetraction(r *desk.Retraction) *Fields {
+	if r == nil {
+		return p
+	}
+	p.add("mark", p.Say("retracted-by", "time", p.Clock(r.Issued), "id", r.ID.Short(),
+		"reason", p.Word(codebook.Reasons, string(r.Reason))))
+	return p
+}
+
+// Verified is the proof of a statement whose signatures are all valid.
+const Verified = signers.Verified
+
+// AddEntry adds a logged statement with its retraction, proofs and case.
+func (p *Fields) AddEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement, body hotline.Body) *Fields {
+	p.AddStatement(docs, st, body)
+	p.AddRetraction(v.Item.Retracted)
+	if body == nil || st.Carried() != nil && FactsOf(body) == nil {
+		p.add("body", p.Say("hidden", "why", OneLine(v.Unreadable)))
+	}
+	p.AddProofs(docs, v, st)
+	p.AddCase(v)
+	return p
+}
+
+// AddProof adds whether the signatures are good. proof is Verified, or the cause.
+func (p *Fields) AddProof(proof string) *Fields {
+	if proof == Verified {
+		p.add("signatures", p.Say("verified"))
+		return p
+	}
+	p.given("signatures", OneLine(proof))
+	return p
+}
+
+// AddProofs adds all that is provable of a statement: its signatures, its places in the logs,
+// and the state of its acknowledgement.
+func (p *Fields) AddProofs(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement) *Fields {
+	p.AddProof(signers.Proof(docs, st))
+	p.addPlaces(v)
+	p.addWay(v)
+	return p
+}
+
+// addPlaces adds the places of a statement in the logs, and the state of its acknowledgement.
+func (p *Fields) addPlaces(v *desk.ShowView) {
+	number := func(n uint64) string { return strconv.FormatUint(n, 10) }
+	p.add("here", p.Say("here", "index", number(v.Item.Index), "time", p.Clock(v.Item.Time),
+		"direction", p.Word(codebook.Directions, string(v.Item.Direction))))
+	for _, m := range []struct {
+		mark hotline.Marks
+		code string
+	}{{hotline.MarkTimeUnproven, "time-unproven"}, {hotline.MarkSkewed, "skewed"},
+		{hotline.MarkRevokedSince, "revoked-since"}} {
+		if v.Marks&m.mark != 0 {
+			p.add("mark", p.Word(codebook.Marks, m.code))
+		}
+	}
+	place := func(name string, c *hotline.Claims) {
+		p.add(name, p.Say(name, "index", number(c.Index), "log", fmt.Sprintf("%s/%d", c.Party, c.Generation),
+			"time", p.Clock(c.Time), "voters", number(c.Voters)))
+	}
+	if v.Tender != nil {
+		place("tender", v.Tender)
+	}
+	for i := range v.Receipts {
+		place("receipt", &v.Receipts[i])
+	}
+	for _, h := range v.Handed {
+		p.add("handed", p.Say("handed", "party", string(h.Party), "time", p.Clock(h.At), "by", h.By))
+	}
+	if v.Brought != "" {
+		p.add("brought", p.Say("brought", "by", v.Brought, "party", string(v.Item.From)))
+	}
+	for _, a := range v.Item.Addressees {
+		if a.Awaited != 0 {
+			p.add("seat", p.Awaited(a.Awaited))
+		}
+		p.named(p.Isolate(string(a.Party)),
+			p.Say("addressee", "stage", p.Word(codebook.Stages, string(a.Stage)), "sequence", number(a.Sequence)))
+	}
+	command := "  (" + p.Isolate("hotline ack "+v.Item.ID.Short()) + ")"
+	if a := v.Item.Ack; a != nil && a.Seats != 0 {
+		p.add("seat", p.Awaited(a.Seats))
+	}
+	switch a := v.Item.Ack; {
+	case a == nil:
+	case a.Acknowledged:
+		p.add("acknowledged", p.Say("yes"))
+	case a.Overdue:
+		p.add("acknowledge", p.Say("overdue-since", "time", p.Clock(a.Deadline))+command)
+	default:
+		p.add("acknowledge", p.Say("by", "time", p.Clock(a.Deadline))+command)
+	}
+}
+
+// addWay adds each party that signed that it passed an own statement on.
+func (p *Fields) addWay(v *desk.ShowView) {
+	for _, w := range v.PassedOn {
+		answer := p.Say("passed-answered")
+		if w.Answer != "" {
+			answer = p.Refusal(w.Answer)
+		}
+		p.add("way", p.Say("passed-on", "party", string(w.By), "time", p.Clock(w.Time), "to",
+			string(w.To), "answer", answer))
+	}
+}
+
+// AddCase adds the stage of a case, and its overdue duties.
+func (p *Fields) AddCase(v *desk.ShowView) *Fields {
+	if c := v.Case; c != nil {
+		p.add("case", p.Isolate(c.ID.Key())+"  "+p.Word(codebook.Stages, string(c.Stage)))
+		if c.Seat != 0 {
+			p.add("seat", p.Say("seat-has", "seat", p.Word(codebook.Seats, c.Seat.String())))
+		}
+		for _, l := range c.Lives {
+			words := []string{p.Word(codebook.Stages, string(l.Stage))}
+			for _, m := range l.Marks {
+				words = append(words, p.Word(codebook.Stages, m))
+			}
+			p.named(p.Isolate(string(l.Teller)+" → "+string(l.Told)), strings.Join(words, ", "))
+		}
+		for _, t := range []struct {
+			label string
+			at    hotline.Time
+		}{{"detected", c.Detected}, {"adopted", c.Opened}, {"assessed", c.Assessed}} {
+			if c.Detected != 0 && t.at != 0 {
+				p.given(t.label, p.Clock(t.at))
+			}
+		}
+	}
+	for i := range v.Late {
+		p.add("late", p.late(&v.Late[i]))
+	}
+	return p
+}
+
+// late returns an overdue duty with the time when it was done and the reason, as far as they are
+// known.
+func (p *Fields) late(l *desk.LateView) string {
+	parts := []string{p.Duty(l.Class) + " " + p.Isolate(strings.TrimSpace(l.Subject.Short()+" "+string(l.Peer))) +
+		p.OfSeat(l.Seat),
+		p.Say("overdue-since", "time", p.Clock(l.Due)), p.Say("at-entry", "index", strconv.FormatUint(l.Entry, 10))}
+	if l.Done != 0 {
+		parts = append(parts, p.Say("done", "time", p.Clock(l.Done)))
+	}
+	if l.Reason != "" {
+		parts = append(parts, p.Word(codebook.Reasons, string(l.Reason)))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// AddMeaning adds remarks about the limits of a statement's meaning. v is nil where
+// only the statement is known.
+func (p *Fields) AddMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowView) *Fields {
+	if text := p.onlyText(body); text != "" && v == nil { // while the author can still correct them
+		p.add("mark", text)
+	}
+	switch h.Status {
+	case hotline.Exercise:
+		p.fixed("exercise")
+	case hotline.Test:
+		p.fixed("test")
+	}
+	if h.Kind == hotline.KindAutomaticAlert {
+		p.fixed("automatic")
+	}
+	if v != nil && len(v.Receipts) > 0 {
+		p.fixed("receipt")
+	}
+	if h.Kind == hotline.KindAcknowledgement || v != nil && hasAcknowledgement(&v.Item) {
+		p.fixed("acknowledgement")
+	}
+	if body != nil && FactsOf(body) != nil {
+		p.fixed("territory")
+	}
+	if p.Language() != codebook.English {
+		p.fixed("codes")
+	}
+	return p
+}
+
+// hasAcknowledgement reports whether a person of any side has acknowledged the statement.
+func hasAcknowledgement(it *desk.InboxItem) bool {
+	return it.Ack != nil && it.Ack.Acknowledged ||
+		slices.ContainsFunc(it.Addressees, func(a desk.AddresseeView) bool { return a.Stage == desk.StageAcknowledged })
+}
+
+// named adds a value under a name that is no label of the book.
+func (p *Fields) named(name, value string) { p.row("", name, value) }
+
+// given adds a value that is the same in every language.
+func (p *Fields) given(label, value string) { p.add(label, p.Isolate(value)) }
+
+// words adds free text as its author wrote it, with the language that the author named.
+func (p *Fields) words(label, language, text string) {
+	name := p.Label(label)
+	if language != "" {
+		name += " (" + p.Isolate(language) + ")"
+	}
+	p.quote(label, name, text)
+}

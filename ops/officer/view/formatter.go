@@ -1,0 +1,252 @@
+package view
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/internal/signers"
+	"example.org/hotline/ops/sensor"
+)
+
+// Formatter turns models into phrases in the reader's language. It knows nothing of widths or colours.
+type Formatter struct {
+	*codebook.Book
+	Zone    *time.Location // of the local time shown after UTC; nil for UTC only
+	Compact bool           // join party codes as commands take them, without spaces
+}
+
+// Cautions returns the warnings about a hit and a body that an officer must see before signing.
+// Some may be empty.
+func (p *Formatter) Cautions(h *hotline.Hit, body hotline.Body) []string {
+	return append(p.hitCautions(h), p.onlyText(body))
+}
+
+// Clock returns a time in UTC, with the time of the reader's zone beside it, and the day where it
+// is another one there.
+func (p *Formatter) Clock(t hotline.Time) string {
+	if p.Zone == nil || t == 0 {
+		return Clock(t)
+	}
+	local := time.UnixMilli(int64(t)).In(p.Zone)
+	if _, offset := local.Zone(); offset == 0 {
+		return Clock(t)
+	}
+	if local.Day() != local.UTC().Day() {
+		return Clock(t) + local.Format(" (2006-01-02 15:04 MST)")
+	}
+	return Clock(t) + local.Format(" (15:04 MST)")
+}
+
+// Parties lists party codes.
+func (p *Formatter) Parties(list []hotline.Party) string {
+	if !p.Compact {
+		return p.Isolate(strings.Join(hotline.Strings(list), ", "))
+	}
+	return p.Isolate(JoinParties(list))
+}
+
+// Awaited says which seats still have to answer.
+func (p *Formatter) Awaited(seats hotline.Seats) string {
+	return p.Say("seat-awaited", "seat", p.Word(codebook.Seats, seats.String()))
+}
+
+// OfSeat returns the seat that owes a duty, as the end of the duty's name; "": the party as a
+// whole.
+func (p *Formatter) OfSeat(seat hotline.Seats) string {
+	if seat == 0 {
+		return ""
+	}
+	return " [" + p.Word(codebook.Seats, seat.String()) + "]"
+}
+
+// HitLine returns a sensor hit as one line.
+func (p *Formatter) HitLine(h *hotline.Hit) string {
+	text := p.Word(codebook.HitDirections, h.Direction.String()) + " " +
+		p.Word(codebook.HitEvidence, h.Evidence.String())
+	if from := h.SeenFrom(); from != nil {
+		text = p.Say("seen-from", "parties", JoinParties(from)) + ", " + text
+	}
+	if !h.RolesConfirmed {
+		text += ", " + p.Say("hit-unconfirmed")
+	}
+	if h.Nature != 0 {
+		text += ", " + p.Word(codebook.HitNatures, h.Nature.String())
+	}
+	to := ""
+	if len(h.To) > 0 {
+		to = " → " + firstOf(h.To, h.ToTotal)
+	}
+	port := ""
+	if h.Port != 0 {
+		port = " " + p.Say("hit-port", "port", strconv.Itoa(int(h.Port)))
+	}
+	if h.Reporter != "" {
+		port += " [" + p.Isolate(h.Reporter) + "]"
+	}
+	text += " " + p.Isolate(firstOf(h.From, h.FromTotal)+to) + port +
+		" " + p.Isolate(fmt.Sprintf("×%d %s: %s", h.Count, h.Protocol, h.Signatures[0]))
+	return strings.Join(append([]string{text}, p.hitCautions(h)...), "; ")
+}
+
+// hitCautions returns the notes of a hit that limit who may learn of it. h may be nil.
+func (p *Formatter) hitCautions(h *hotline.Hit) (list []string) {
+	if h == nil {
+		return nil
+	}
+	if slices.ContainsFunc(h.Notes, func(note string) bool { return strings.HasPrefix(note, policy.StricterNote) }) {
+		list = append(list, p.Say("hit-stricter", "tlp", policy.HitLabel(h).String()))
+	}
+	if slices.Contains(h.Notes, sensor.NoteUnknownMarking) {
+		list = append(list, p.Say("hit-marking"))
+	}
+	return list
+}
+
+// Sentence returns the coded facts of a party's statement as a sentence.
+func (p *Formatter) Sentence(from hotline.Party, f *hotline.Facts) string {
+	return p.Text("console.facts", "party", string(from), "nature", p.Fact("nature", int(f.Nature)),
+		"category", p.Fact("category", int(f.Category)),
+		"relation", p.Fact("relation", int(f.Relation)), "state", p.Fact("state", int(f.State)))
+}
+
+// FirstWords returns the beginning of a body: of its text, else of its first question, else its
+// coded facts.
+func (p *Formatter) FirstWords(body hotline.Body) string {
+	if body == nil {
+		return ""
+	}
+	var text string
+	v := reflect.ValueOf(body).Elem()
+	if f := v.FieldByName("Text"); f.IsValid() {
+		text = f.String()
+	}
+	if q := v.FieldByName("Questions"); text == "" && q.IsValid() && q.Len() > 0 {
+		text = q.Index(0).String()
+	}
+	if facts := FactsOf(body); text == "" && facts != nil {
+		return codebook.Sentence(p.Fact("nature", int(facts.Nature)) + ", " + p.Fact("category", int(facts.Category)))
+	}
+	text = strings.Join(strings.Fields(OneLine(text)), " ")
+	if part := Cut(text, titleColumns); part != text {
+		if end := strings.LastIndexByte(part, ' '); end > len(part)/2 {
+			// some languages have no blanks
+			part = part[:end]
+		}
+		text = part + "…"
+	}
+	return p.Isolate(text)
+}
+
+// Part returns the size of a whole file, else the arrived part.
+func (p *Formatter) Part(f *desk.FileView) string {
+	if f.Whole {
+		return Bytes(f.Size)
+	}
+	return p.Say("arrived", "part", Bytes(f.Held), "whole", Bytes(f.Total))
+}
+
+// SeenLines returns a line for each count of a picture, and one for the natures without a count.
+func (p *Formatter) SeenLines(list []hotline.SeenCount) (lines []string) {
+	rest := "seen-few"
+	for _, x := range list {
+		sector := p.Say("seen-mixed")
+		if x.Sector != 0 {
+			sector = p.Fact("sector", int(x.Sector))
+		}
+		words := p.List([]string{p.Word(codebook.HitNatures, x.Nature.String()), sector})
+		lines, rest = append(lines, words+": "+strconv.FormatUint(x.Count, 10)), "seen-rest"
+	}
+	return append(lines, p.Say(rest, "least", strconv.Itoa(hotline.LeastSeen)))
+}
+
+// Folded says how many duties a row holds, and how many of them are overdue.
+func (p *Formatter) Folded(row *desk.DutyRow) string {
+	return p.Say("folded", "count", strconv.FormatUint(row.Count, 10), "late", strconv.FormatUint(row.Overdue, 10))
+}
+
+// Total says how many parties are for the first option, and how many are needed, or that
+// this cannot be told.
+func (p *Formatter) Total(n *hotline.Count) string {
+	if n.Undecided {
+		return p.Say("share-undecided", "parties", strconv.Itoa(n.Parties), "need", strconv.Itoa(n.Needed))
+	}
+	return p.Say("count", "count", strconv.Itoa(n.For), "parties", strconv.Itoa(n.Parties), "need",
+		strconv.Itoa(n.Needed))
+}
+
+// onlyText names the indicators and networks of a body that no tool will detect, or returns "".
+func (p *Formatter) onlyText(body hotline.Body) string {
+	facts := FactsOf(body)
+	if facts == nil {
+		return ""
+	}
+	list := indicators.Untyped(slices.Concat(facts.Indicators, facts.Networks))
+	if len(list) == 0 {
+		return ""
+	}
+	return p.Say("only-text", "list", OneLine(strings.Join(list, "; ")))
+}
+
+// The most columns of free text in one line: behind a title, and behind facts.
+const (
+	titleColumns = 60
+	factsColumns = 120
+)
+
+// firstOf returns the first of a list, with the number of the others.
+func firstOf(list []string, total uint) string {
+	if total > 1 {
+		return fmt.Sprintf("%s (+%d)", list[0], total-1)
+	}
+	return list[0]
+}
+
+// FactsLine returns the coded facts of a statement and its first words as one line. For an
+// automatic alert the line names the officer of the assessment, and says that no officer released
+// the alert.
+func (p *Formatter) FactsLine(docs *ceremony.Documents, st *hotline.Statement, body hotline.Body) string {
+	var parts []string
+	add := func(label, value string) { parts = append(parts, p.Label(label)+": "+value) }
+	if in := st.Carried(); in != nil {
+		add("released-by", p.Say("not-released"))
+		add("assessed-by", signers.Author(docs, p.Book, in.Header.From, in.Header.Authors[0]))
+	}
+	f := FactsOf(body)
+	add("nature", p.coded("nature", int(f.Nature)))
+	add("category", p.coded("category", int(f.Category)))
+	add("relation", p.coded("relation", int(f.Relation)))
+	if len(f.Sectors) > 0 {
+		add("sectors", p.codedList("sectors", f.Sectors))
+	}
+	add("state", p.coded("state", int(f.State)))
+	if len(f.Networks) > 0 {
+		add("networks", p.Isolate(OneLine(firstOf(f.Networks, uint(len(f.Networks))))))
+	}
+	for _, name := range []string{"Text", "Note"} {
+		if text := reflect.ValueOf(body).Elem().FieldByName(name); text.IsValid() && text.String() != "" {
+			add(strings.ToLower(name),
+				p.Isolate(Cut(OneLine(strings.Join(strings.Fields(text.String()), " ")), factsColumns)))
+		}
+	}
+	return strings.Join(parts, "; ")
+}
+
+// TriageLine returns a hit as one line, with the draft that asks about the hit; nil: there is none.
+func (p *Formatter) TriageLine(docs *ceremony.Documents, h *hotline.Hit, asked *Draft) string {
+	line := p.HitLine(h)
+	if asked != nil {
+		line += "; " + p.Say("hit-asked", "id", asked.Statement.ID.Short(), "officer",
+			signers.Author(docs, p.Book, asked.Statement.Header.From, asked.Next()))
+	}
+	return line
+}

@@ -1,0 +1,130 @@
+// Package view holds what an officer sees, independent of any screen: plain data ([Sent], [Draft], [Counted]), phrases in the reader's language ([Formatter]) and labelled rows ([Fields]). It does no I/O. Package terminal and the browser console both render it.
+//
+// A new field of a body needs no code here: its json tag names its label in the codebook. A field of a new type needs a case in Fields.bodyField.
+package view
+
+import (
+	"slices"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+)
+
+// Sent is the outcome of a signed statement: a place in the log, or a draft that waits for another
+// officer.
+type Sent struct {
+	Statement *hotline.Statement
+	Place     *desk.SubmitView  // nil: a draft
+	WaitsFor  *hotline.Officer  // of a draft
+	Kept      bool              // on this machine, by an officer of a party without a log
+	Files     []WrittenEnvelope // of a kept statement: give each to its addressee
+	Further   []*Sent           // the same for further addressees
+}
+
+// Draft is a statement that waits for another signature.
+type Draft struct {
+	Statement *hotline.Statement
+	Since     hotline.Time
+	Body      hotline.Body // nil: the group did not show it
+	Further   []*Draft     // the same for further addressees
+}
+
+// Next returns the key that must sign next.
+func (d *Draft) Next() keys.ID { return d.Statement.Header.Authors[d.Statement.Signed] }
+
+// Expired reports whether a draft is too old at t to be released: its log refuses the statement.
+func (d *Draft) Expired(t hotline.Time) bool {
+	return d.Statement.Header.Issued < t-hotline.Time(hotline.SubmitWindow.Milliseconds())
+}
+
+// Whole returns the statement of a draft with the addressees of all its parts.
+func (d *Draft) Whole() *hotline.Statement {
+	st := *d.Statement
+	for _, part := range d.Further {
+		st.Header.To = slices.Concat(st.Header.To, part.Statement.Header.To)
+	}
+	return &st
+}
+
+// Counted is a question with its count.
+type Counted struct {
+	desk.InboxItem
+	Asks  *hotline.Question
+	Count *hotline.Count
+}
+
+// Lines are the lines to other parties, as one node sees them.
+type Lines struct {
+	Node  string          `json:"node"` // the node that answers
+	Clock hotline.Time    `json:"clock"`
+	Lines []desk.PeerView `json:"lines"`
+}
+
+// PartyPicture is the newest picture of a party about a week.
+type PartyPicture struct {
+	Party   hotline.Party
+	Sent    hotline.Time // when it was logged here
+	Picture *hotline.Picture
+	// Unreadable is set if Picture is nil although the party sent a picture after the week. It
+	// holds the reason why that picture, and so its week, cannot be read.
+	Unreadable string
+}
+
+// WrittenEnvelope is a file with an envelope for one statement.
+type WrittenEnvelope struct {
+	File string `json:"file,omitempty"`
+	// path of the sealed file that the statement names
+	Sealed string        `json:"sealed,omitempty"`
+	To     hotline.Party `json:"to,omitempty"`
+	// address for envelopes, "" if the directory names none; nil: a receipt follows
+	Post *string `json:"post,omitempty"`
+	desk.OutgoingView
+}
+
+// EnvelopeOutcome holds the result for one statement or receipt in an envelope.
+type EnvelopeOutcome struct {
+	File   string        `json:"file"`
+	Result string        `json:"result"` // one of the constants below
+	Party  hotline.Party `json:"party,omitempty"`
+	desk.EnvelopeItem
+}
+
+// The results of an envelope.
+const (
+	EnvelopeTaken = "taken" // the log holds the statement now
+	EnvelopeKnown = "known" // the log held the statement or the receipt before
+	// the log holds the statement with the code of its rejection; a signed reject goes back
+	EnvelopeRejected  = "rejected"
+	EnvelopeReceipted = "receipted" // the delivery of an own statement is over
+	EnvelopeRefused   = "refused"   // nothing was logged
+	// the log may hold the statement: the same envelope may be read again
+	EnvelopeUnknown = "unknown"
+	EnvelopeFile    = "file"  // the group holds the sealed file now
+	EnvelopeOther   = "other" // the envelope is for Party: the file was left alone
+	// a file or an attachment that is no envelope by name or content
+	EnvelopeSkipped = "skipped"
+)
+
+// ReviewText is a review in the reader's language.
+type ReviewText struct {
+	Title    string
+	Contents []ContentText
+	LeftOut  []string // what waits and is not shown
+	Signs    string   // the act in one sentence
+}
+
+// ContentText is one content of a review.
+type ContentText struct {
+	Header *hotline.Header
+	Count  string // how many statements say it, and when they came
+	// says that Fields has only the differences from the content before; "" if it has all
+	Same   string
+	Fields []Row
+}
+
+// InboxRow is a statement in the inbox.
+type InboxRow struct {
+	Item   *desk.InboxItem
+	Folded *desk.DutyRow // set if Item represents many similar statements
+}
