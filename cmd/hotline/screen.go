@@ -386,7 +386,7 @@ func (s *screen) helpLines() []string {
 
 // newPrinter returns a printer that wraps lines at the screen's width.
 func (s *screen) newPrinter(to io.Writer) *terminal.Sheet {
-	p := s.newPrinter(s.out)
+	p := s.app.newPrinter(s.out)
 	p.Writer, p.Colour, p.Columns = to, false, s.panelHeight()
 	return p
 }

@@ -117,9 +117,13 @@ func TestFactsComeFromTheNamedStatement(t *testing.T) {
 // Promise: the package serves every face alike: it reads no terminal or environment, knows no
 // command line, and prints only to a given writer.
 func TestPackageKnowsNoTerminal(t *testing.T) {
-	files, err := filepath.Glob("*.go")
-	if err != nil {
-		t.Fatal(err)
+	var files []string
+	for _, pattern := range []string{"*.go", "*/*.go", "internal/*/*.go"} {
+		found, err := filepath.Glob(pattern)
+		if err != nil || len(found) == 0 {
+			t.Fatal(pattern, err)
+		}
+		files = append(files, found...)
 	}
 	banned := regexp.MustCompile(`os\.(Std|Getenv|Exit|Args)|fmt\.Print|time\.Now|x/term|spf13`)
 	for _, name := range files {
@@ -128,9 +132,9 @@ func TestPackageKnowsNoTerminal(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, m := range banned.FindAll(text, -1) {
-			// an agent is a process of its own: its sitting ends by the machine's clock
-			agents := name == "agent.go" && string(m) == "time.Now"
-			if !agents && !strings.HasSuffix(name, "_test.go") {
+			// The clock is the default of Options.Now, and ends an agent's sitting.
+			clock := (name == "session.go" || filepath.Base(name) == "agent.go") && string(m) == "time.Now"
+			if !clock && !strings.HasSuffix(name, "_test.go") {
 				t.Errorf("%s uses %s", name, m)
 			}
 		}
