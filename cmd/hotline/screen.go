@@ -369,7 +369,7 @@ func (s *screen) detailLines(ctx context.Context) []string {
 	if err != nil {
 		p.Line(p.Text("console.story-missing"), view.OneLine(err.Error()))
 	}
-	return terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelHeight())
+	return terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelWidth())
 }
 
 // helpKeys lists the texts of the help, in order.
@@ -379,7 +379,7 @@ func (s *screen) helpLines() []string {
 	var lines []string
 	for _, k := range helpKeys {
 		lines = append(lines, terminal.Wrap(s.book().Text("terminal.help-"+k, "commands",
-			"hotline inbox, hotline assess, hotline send, hotline lock"), s.panelHeight())...)
+			"hotline inbox, hotline assess, hotline send, hotline lock"), s.panelWidth())...)
 	}
 	return append(lines, s.book().Notice()...)
 }
@@ -387,7 +387,7 @@ func (s *screen) helpLines() []string {
 // newPrinter returns a printer that wraps lines at the screen's width.
 func (s *screen) newPrinter(to io.Writer) *terminal.Sheet {
 	p := s.app.newPrinter(s.out)
-	p.Writer, p.Colour, p.Columns = to, false, s.panelHeight()
+	p.Writer, p.Colour, p.Columns = to, false, s.panelWidth()
 	return p
 }
 
@@ -399,7 +399,7 @@ func (s *screen) size() (width, height int) {
 	return width, max(height, leastHeight)
 }
 
-func (s *screen) panelHeight() int {
+func (s *screen) panelWidth() int {
 	width, _ := s.size()
 	return width - 1
 }

@@ -24,7 +24,7 @@ func (s *screen) openReview(ctx context.Context) {
 	p := s.newPrinter(&out)
 	p.WriteReview(s.Profile().Describe(*p.Formatter(), r))
 	s.panel, s.review, s.from = panelPages, r, 0
-	s.pages = terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelHeight())
+	s.pages = terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelWidth())
 }
 
 // pageSize returns the number of lines that the last frame had room for.

@@ -129,7 +129,7 @@ func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 // faceless lists the files of package officer with English refusals: no view of the console shows
 // them.
 var faceless = map[string]string{
-	"archive.go": "before the console opens", "console.go": "before the console opens", "key.go": "commands alone use the agent",
+	"console.go": "before the console opens", "key.go": "commands alone use the agent",
 	"session.go": "before the console opens", "settings.go": "before the console opens", "trial.go": "hotline setup tries a line",
 	"instruments.go": "before the console opens",
 	"suspend.go":     "only a command suspends a key",
