@@ -210,8 +210,12 @@ func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	below, err := filepath.Glob("../../ops/officer/*/*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
 	calls := 0
-	for _, name := range append(files, shared...) {
+	for _, name := range slices.Concat(files, shared, below, []string{"../../ops/officer/internal/signers/signers.go"}) {
 		if strings.HasSuffix(name, "_test.go") {
 			continue
 		}

@@ -202,7 +202,8 @@ func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, e
 		acks = append(acks, c.acks...)
 	}
 	acks = slices.DeleteFunc(acks, func(a *ack) bool { return a.done })
-	head, err := s.conn.newestHead(ctx, []hotline.Party{r.From}) // once: a status is costly in a flood
+	// once: a status is costly in a flood
+	head, err := s.conn.newestHead(ctx, []hotline.Party{r.From})
 	if err != nil {
 		return nil, err
 	}

@@ -18,7 +18,8 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// Formatter turns models into phrases in the reader's language. It knows nothing of widths or colours.
+// Formatter turns models into phrases in the reader's language. It knows nothing of widths or
+// colours.
 type Formatter struct {
 	*codebook.Book
 	Zone    *time.Location // of the local time shown after UTC; nil for UTC only

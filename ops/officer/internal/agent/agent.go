@@ -1,4 +1,6 @@
-// Package agent holds an officer's unlocked key in a background process for one sitting, as ssh-agent does. Commands send it messages and get signatures; the key never leaves it. Requests and replies are lines of JSON on a socket that only the officer can reach.
+// Package agent holds an officer's unlocked key in a background process for one sitting, as
+// ssh-agent does. Commands send it messages and get signatures; the key never leaves it. Requests
+// and replies are lines of JSON on a socket that only the officer can reach.
 package agent
 
 import (
@@ -61,9 +63,9 @@ type agent struct {
 	over  context.Context // ends when the sitting ends
 }
 
-// Hold signs with key until the sitting ends. Commands that are connected at the end, such as a watch, may
-// still prove their key to a node until they close: a desk goes on ringing. The agent signs nothing
-// else for them.
+// Hold signs with key until the sitting ends. Commands that are connected at the end, such as a
+// watch, may still prove their key to a node until they close: a desk goes on ringing. The agent
+// signs nothing else for them.
 func Hold(ctx context.Context, home string, key keys.Signer, sitting time.Duration, ready func()) error {
 	path, err := agentSocket(home)
 	if err != nil {

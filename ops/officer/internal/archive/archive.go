@@ -1,4 +1,5 @@
-// Package archive serves desk requests from files on the officers' machine, for a party that has no nodes (SPEC §5.5).
+// Package archive serves desk requests from files on the officers' machine, for a party that has no
+// nodes (SPEC §5.5).
 package archive
 
 import (
@@ -31,7 +32,8 @@ type Config struct {
 	Refuse func(code hotline.Code, hint, format string, args ...any) error
 }
 
-// Open creates the archive's directories if needed. It adds the documents that arrived in envelopes to docs.
+// Open creates the archive's directories if needed. It adds the documents that arrived in envelopes
+// to docs.
 func Open(c Config, docs *ceremony.Documents) (desk.Host, error) {
 	for _, dir := range []string{draftDir, newsDir} {
 		if err := os.MkdirAll(filepath.Join(c.Dir, dir), 0o700); err != nil {

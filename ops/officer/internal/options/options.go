@@ -1,4 +1,5 @@
-// Package options caches the options of questions that this process has read, so that a position can be shown in words. An id identifies exact content, so all sessions share the cache.
+// Package options caches the options of questions that this process has read, so that a position
+// can be shown in words. An id identifies exact content, so all sessions share the cache.
 package options
 
 import (

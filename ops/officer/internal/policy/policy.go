@@ -1,4 +1,5 @@
-// Package policy holds the rules on TLP labels and addressees that composing and display must agree on.
+// Package policy holds the rules on TLP labels and addressees that composing and display must agree
+// on.
 package policy
 
 import (

@@ -1,4 +1,5 @@
-// Package signers finds the owners of keys in the signed directories, and verifies statements against them.
+// Package signers finds the owners of keys in the signed directories, and verifies statements
+// against them.
 package signers
 
 import (
