@@ -17,7 +17,7 @@ func TestQUICPrintsNothing(t *testing.T) {
 	if os.Getenv(child) != "" {
 		most := new(atomic.Int64)
 		// QUIC cannot set the buffers of these sockets
-		prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB").startBehind(most)
+		prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB").startBehindTunnels(most)
 		return
 	}
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestQUICPrintsNothing$")

@@ -97,7 +97,8 @@ func (s *senders) senderFor(p hotline.Party) *sender {
 	if x != nil || s.closed {
 		return x
 	}
-	x = &sender{deliverer: s.deliverer, pool: s, peer: p, wake: make(chan struct{}, 1), documentsChanged: make(chan struct{}, 1),
+	x = &sender{deliverer: s.deliverer, pool: s, peer: p,
+		wake: make(chan struct{}, 1), documentsChanged: make(chan struct{}, 1),
 		outbox: link.NewOutbox(terms, paths), accepted: map[[32]byte]bool{}}
 	x.redelivery.wake = make(chan struct{}, 1)
 	s.all[p] = x
@@ -239,7 +240,7 @@ func (x *sender) attempt(a link.Attempt) {
 func (x *sender) sendStatement(a link.Attempt) (out link.Outcome, leader string) {
 	p, err := x.prover.signTender(a.Index)
 	if err != nil {
-		x.log.Error("cannot tender an own statement", "entry", a.Index, "why", err)
+		x.log.Error("cannot tender one of our statements", "entry", a.Index, "why", err)
 		return link.Failed, ""
 	}
 	q := &link.Question{Deliver: p}

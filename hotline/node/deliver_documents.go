@@ -35,7 +35,7 @@ func (x *sender) sendNeededDocuments(ctx context.Context, path int, need *link.N
 		a, by, err := x.line.AskAny(ctx, x.peer, path, false, &link.Question{Document: raw})
 		path = by
 		if err != nil || a.Code != "" {
-			x.log.Warn("peer did not take a document that it needs", "peer", x.peer, "why", failureText(a, err))
+			x.log.Warn("peer did not accept a document that it needs", "peer", x.peer, "why", failureText(a, err))
 			return true
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// sit opens an officer's desk at a party's nodes.
+// sit connects an officer's desk to the party's nodes.
 func (p *party) sit(t *testing.T, post string) (*desk.Client, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), deadline)
@@ -28,8 +28,8 @@ func (p *party) sit(t *testing.T, post string) (*desk.Client, error) {
 	return c, err
 }
 
-// served says why an officer gets no answer at a desk, or nil. In TLS 1.3 the
-// officer's side of a handshake may be over before the node has judged the key.
+// served returns nil if the officer's desk gets an answer, and otherwise the reason. Connecting is
+// not enough: in TLS 1.3 the client may finish its handshake before the server has checked its key.
 func (p *party) served(t *testing.T, post string) error {
 	t.Helper()
 	c, err := p.sit(t, post)
@@ -42,13 +42,13 @@ func (p *party) served(t *testing.T, post string) error {
 	return err
 }
 
-// revoke publishes the party's next directory, in which a post is revoked.
+// revoke publishes the party's next directory with an officer revoked.
 func (p *party) revoke(t *testing.T, number uint64, post string) {
 	t.Helper()
 	p.change(t, number, post, func(o *hotline.Officer) { o.Revoked = now() })
 }
 
-// change publishes the party's next directory, in which a post is another.
+// change publishes the party's next directory with an officer modified by f.
 func (p *party) change(t *testing.T, number uint64, post string, f func(*hotline.Officer)) {
 	t.Helper()
 	page := p.Page(number)
@@ -61,7 +61,7 @@ func (p *party) change(t *testing.T, number uint64, post string, f func(*hotline
 	p.publish(t, p.SignDirectory(page))
 }
 
-// watching opens a watch at a desk and returns how it ends.
+// watching starts a watch at a desk and returns a channel for its final error.
 func watching(t *testing.T, c *desk.Client) <-chan error {
 	t.Helper()
 	begun, ended := make(chan struct{}), make(chan error, 1)
@@ -77,8 +77,8 @@ func watching(t *testing.T, c *desk.Client) <-chan error {
 	return ended
 }
 
-// Promise: a revoked officer's open desk ends at once, and does not open again;
-// the others' desks stay.
+// Promise: a revoked officer is disconnected at once and cannot reconnect. Other officers stay
+// connected.
 func TestRevokedOfficersDeskEnds(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -110,9 +110,9 @@ func TestRevokedOfficersDeskEnds(t *testing.T) {
 	}
 }
 
-// Promise: an officer that loses a role or time in a new directory has only the rest from then on,
-// even at a desk that was open before. An officer that only gains rights keeps the connection and
-// the answer under way.
+// Promise: when a new directory removes an officer's role or shortens the key's validity, that
+// applies even to an open desk. An officer who only gains rights keeps the connection and any reply
+// in progress.
 func TestOpenDeskFollowsRolesAndTime(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -176,7 +176,8 @@ func TestRestartFromSnapshotKeepsRevokedOfficersOut(t *testing.T) {
 	w.startAll(p)
 	w.ready()
 	p.revoke(t, 2, "O1")
-	for range 40 { // so that the log behind the snapshot does not reach back
+	for range 40 {
+		// enough entries that the log kept after the snapshot no longer has the directory
 		p.submit(t, 0, p.By(p.Header(hotline.KindText, now(), hotlinetest.To("XB")), &hotline.Note{Text: "words"}, "O2"))
 	}
 	if err := p.nodes[0].SnapshotNow(t.Context()); err != nil {
@@ -308,7 +309,8 @@ func TestRepetitionAndGarbageAreNotCommitted(t *testing.T) {
 	if again := s.say(t, d); !bytes.Equal(again.Receipt, first.Receipt) {
 		t.Error("the same statement again has another receipt")
 	}
-	other := *w.parties["XB"].page // the root key signs another page of a number that is known
+	// The root key signs a different directory with a number that is already used.
+	other := *w.parties["XB"].page
 	other.UTCOffset += 60_000
 	for _, known := range [][]byte{s.Convention.Raw, s.SignDirectory(w.parties["XB"].page), s.SignDirectory(&other)} {
 		if a := ask(known); a.Code != "" {

@@ -217,7 +217,7 @@ func (ev *envelopes) checkHead(h *hotline.EnvelopeHead) (err error) {
 			err = hotline.Refuse(hotline.CodeConvention, "the envelope is of another convention")
 		case h.From == s.Self():
 			err = hotline.Refuse(hotline.CodeWrongSender,
-				"an envelope to %s came back: call %s, and bring the envelope on another way", h.To, h.To)
+				"an envelope to %s came back: call %s, and send the envelope another way", h.To, h.To)
 		case h.To != s.Self():
 			err = hotline.Refuse(hotline.CodeWrongAddressee, "the envelope is for %s", h.To)
 		case !slices.ContainsFunc(s.Conventions(), member):

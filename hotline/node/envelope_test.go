@@ -53,7 +53,7 @@ func TestEnvelopesCarryWhatNoLineCarries(t *testing.T) {
 	const all = 40
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	open := new(atomic.Int64) // largest datagram that passes; 0 blocks all
-	w.startBehind(open)
+	w.startBehindTunnels(open)
 	w.ready()
 	a, b := w.parties["XA"], w.parties["XB"]
 	for range all {
@@ -134,7 +134,7 @@ func TestEnvelopesCarryWhatNoLineCarries(t *testing.T) {
 func TestEnvelopeBringsItsDocuments(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
-	w.startBehind(new(atomic.Int64))
+	w.startBehindTunnels(new(atomic.Int64))
 	w.ready()
 	a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
 	next := *a.page

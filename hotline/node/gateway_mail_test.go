@@ -72,7 +72,7 @@ func TestOneRefusedAddressKeepsNoMailBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &side{t, dir, look}
+	s := &gatewaySide{t, dir, look}
 	for i := range 1024 {
 		s.put("out", fmt.Sprintf("%04d.envelope", i), nil)
 	}

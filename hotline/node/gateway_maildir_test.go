@@ -26,7 +26,7 @@ import (
 
 // mailbox is a node of XA that imports replies from XD, a party without a log, out of a Maildir.
 type mailbox struct {
-	*side
+	*gatewaySide
 	a, d  *party
 	cfg   config.Envelopes
 	later atomic.Int64 // nanoseconds that the node's clock is ahead
@@ -35,7 +35,7 @@ type mailbox struct {
 func newMailbox(t *testing.T, maildir string) *mailbox {
 	t.Helper()
 	w := prepareWithoutLog(t, hotlinetest.Terms("crisis"), "XA", "XD")
-	m := &mailbox{side: &side{t: t, dir: maildir}, a: w.parties["XA"], d: w.parties["XD"],
+	m := &mailbox{gatewaySide: &gatewaySide{t: t, dir: maildir}, a: w.parties["XA"], d: w.parties["XD"],
 		cfg: config.Envelopes{Dir: t.TempDir(), Maildir: maildir, Again: config.Duration{Duration: time.Hour}}}
 	m.a.nodes = append(m.a.nodes, w.startAt(m.a.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(m.later.Load())) }))
 	w.ready()

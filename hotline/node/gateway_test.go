@@ -16,24 +16,24 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// side is one end of a gateway.
-type side struct {
+// gatewaySide is one end of a gateway.
+type gatewaySide struct {
 	t    *testing.T
 	dir  string
 	look func(context.Context) []string // polls the gateway and returns its alarms
 }
 
-func (p *party) gateway(t *testing.T) *side {
+func (p *party) gateway(t *testing.T) *gatewaySide {
 	t.Helper()
 	dir := t.TempDir()
 	look, err := p.nodes[0].OpenGateway(config.Envelopes{Dir: dir, Again: config.Duration{Duration: time.Hour}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &side{t, dir, look}
+	return &gatewaySide{t, dir, look}
 }
 
-func (s *side) files(part string) []string {
+func (s *gatewaySide) files(part string) []string {
 	s.t.Helper()
 	list, err := filepath.Glob(filepath.Join(s.dir, part, "*"))
 	if err != nil {
@@ -43,7 +43,7 @@ func (s *side) files(part string) []string {
 }
 
 // carry moves all outgoing envelopes to the other side, polls that side, and returns their number.
-func (s *side) carry(to *side) int {
+func (s *gatewaySide) carry(to *gatewaySide) int {
 	s.t.Helper()
 	files := s.files("out")
 	for _, path := range files {
@@ -55,7 +55,7 @@ func (s *side) carry(to *side) int {
 	return len(files)
 }
 
-func (s *side) put(part, name string, content []byte) {
+func (s *gatewaySide) put(part, name string, content []byte) {
 	s.t.Helper()
 	if err := os.WriteFile(filepath.Join(s.dir, part, name), content, 0o600); err != nil {
 		s.t.Fatal(err)
@@ -81,7 +81,7 @@ func (p *party) enclose(t *testing.T, d *hotlinetest.Delivery) []byte {
 func TestGatewayExchangesEnvelopes(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	w.startBehind(new(atomic.Int64)) // blocks all datagrams
+	w.startBehindTunnels(new(atomic.Int64)) // blocks all datagrams
 	w.ready()
 	a, b := w.parties["XA"], w.parties["XB"]
 	atA, atB := a.gateway(t), b.gateway(t)
@@ -127,7 +127,7 @@ func TestGatewayExchangesEnvelopes(t *testing.T) {
 	if err != nil || re.Show.Item.Addressees[0].Stage != desk.StageAcknowledged {
 		t.Errorf("%+v, %v", re, err)
 	}
-	for _, s := range []*side{atA, atB} {
+	for _, s := range []*gatewaySide{atA, atB} {
 		if left := s.files("in"); len(left) != 0 {
 			t.Errorf("files are left: %v", left)
 		}
@@ -190,7 +190,7 @@ func TestGatewayLeavesBadFiles(t *testing.T) {
 func TestGatewayTakesNewEnvelopes(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	w.startBehind(new(atomic.Int64))
+	w.startBehindTunnels(new(atomic.Int64))
 	w.ready()
 	a, b := w.parties["XA"], w.parties["XB"]
 	s, journal := a.gateway(t), hotlinetest.NewJournal(b.Party, now())

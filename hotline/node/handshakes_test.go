@@ -46,8 +46,8 @@ func (s *firstPacket) Close() error {
 	return nil
 }
 
-// beginning returns the first datagram of a QUIC handshake that is then abandoned.
-func beginning(t *testing.T, p *party) []byte {
+// initialPacket returns the first datagram of a QUIC handshake that is then abandoned.
+func initialPacket(t *testing.T, p *party) []byte {
 	t.Helper()
 	cert, err := p.Officer("O1").Certificate()
 	if err != nil {
@@ -70,8 +70,8 @@ func beginning(t *testing.T, p *party) []byte {
 	return b
 }
 
-// held returns the bytes of heap and stack in use after a garbage collection.
-func held() uint64 {
+// memoryInUse returns the bytes of heap and stack in use after a garbage collection.
+func memoryInUse() uint64 {
 	runtime.GC()
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
@@ -88,14 +88,14 @@ func TestFirstPacketsHoldLittle(t *testing.T) {
 	const callers = 2000
 	packets := make([][]byte, callers)
 	for i := range packets {
-		packets[i] = beginning(t, a)
+		packets[i] = initialPacket(t, a)
 	}
 	socket, err := net.Dial("udp", a.cfgs[0].Listen)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer socket.Close()
-	before := held()
+	before := memoryInUse()
 	for _, b := range packets {
 		if _, err := socket.Write(b); err != nil {
 			t.Fatal(err)
@@ -103,16 +103,16 @@ func TestFirstPacketsHoldLittle(t *testing.T) {
 	}
 	// The officer's packets are read last, so once the officer is connected the node has handled
 	// all the others.
-	a.comesIn(t)
-	grown := int64(held()) - int64(before)
+	a.connectOfficer(t)
+	grown := int64(memoryInUse()) - int64(before)
 	t.Logf("%d first packets hold %d KiB", callers, grown>>10)
 	if grown > 16<<20 {
 		t.Errorf("%d first packets hold %d MiB", callers, grown>>20)
 	}
 }
 
-// comesIn connects an officer to the party's first node, and disconnects.
-func (p *party) comesIn(t *testing.T) {
+// connectOfficer connects an officer to the party's first node, and disconnects.
+func (p *party) connectOfficer(t *testing.T) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), deadline)
 	defer cancel()

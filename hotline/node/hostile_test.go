@@ -20,18 +20,17 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// stranger is a peer with the keys of a party of the convention and a log. The test writes its
-// messages.
+// stranger is a scripted peer that has a real party's keys and a log. The test writes its messages.
 type stranger struct {
 	*hotlinetest.Party
-	mu      sync.Mutex // held while the journal is used
+	mu      sync.Mutex // guards the journal
 	journal *hotlinetest.Journal
 	line    *link.Line
 	cert    tls.Certificate
 	socket  *quic.Transport
 	came    chan *hotline.Statement // statements from the node under test
-	greet   func(*link.Hello)       // changes the hello; nil: the hello is true
-	mute    bool                    // it gives no receipts
+	greet   func(*link.Hello)       // if set, alters the hello
+	mute    bool                    // withhold receipts
 }
 
 func (s *stranger) Deliver(_ context.Context, _ hotline.Party, _ string, d *link.Delivery) *link.Answer {
@@ -149,7 +148,7 @@ func delivery(d *hotlinetest.Delivery) *link.Delivery {
 	return &link.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}
 }
 
-// good delivers a good statement and demands the receipt: earlier refused ones must not delay it.
+// good delivers a valid statement and requires a receipt: earlier refusals must not delay it.
 func (s *stranger) good(t *testing.T) {
 	t.Helper()
 	if a := s.send(t, s.Text(now(), "XA", "line check")); a.Code != "" || len(a.Receipt) == 0 {
@@ -157,16 +156,15 @@ func (s *stranger) good(t *testing.T) {
 	}
 }
 
-// Promise: a delivery that does not prove a statement for this party is refused with its own code,
-// enters no log, and does not delay the next one.
+// Promise: a delivery that does not prove a statement for this party is refused with the matching
+// code, is not logged, and does not delay the next one.
 func TestHostileDeliveryIsRefused(t *testing.T) {
 	t.Parallel()
 	w, s := meet(t, nil)
 	text := func(o ...hotlinetest.Option) *hotline.Statement { return s.Text(now(), "XA", "words", o...) }
 	tampered := func(change func(d *link.Delivery)) *link.Delivery {
 		d := delivery(s.enter(text(), now()))
-		// The sequence that the journal gave is lost here: a hole, which the
-		// receiver's window must bear.
+		// This wastes a sequence number, and the receiver's window must tolerate the gap.
 		d.Statement = slices.Clone(d.Statement)
 		change(d)
 		return d
@@ -206,8 +204,8 @@ func TestHostileDeliveryIsRefused(t *testing.T) {
 	}
 }
 
-// Promise: an officer sees how a statement ended at its addressee, even when the ledger waits for
-// no answer any more: a rejected statement does not show as acknowledged.
+// Promise: an officer sees a statement's real outcome at its addressee, even after the ledger has
+// stopped waiting for an answer: a rejected statement is not shown as acknowledged.
 func TestEndOfAStatementIsToldAsItWas(t *testing.T) {
 	t.Parallel()
 	w, s := meet(t, nil)
@@ -259,9 +257,8 @@ func (p *party) size(t *testing.T) uint64 {
 	return re.Status.Size
 }
 
-// Promise: a statement that is verified but not acceptable is logged with its
-// code, answered with a signed reject, uses its sequence up, and does not hold
-// up the next one.
+// Promise: an authentic but unacceptable statement is logged with its code and answered with a
+// signed rejection. It consumes its sequence number and does not delay the next statement.
 func TestUnacceptableStatementIsRejectedBySignature(t *testing.T) {
 	t.Parallel()
 	w, s := meet(t, func(_, b *party) {
@@ -367,8 +364,8 @@ func (s *stranger) next(t *testing.T, kind hotline.Kind) *hotline.Statement {
 	}
 }
 
-// Promise: a mutilated copy that arrives first does not stand in the way of the
-// good one, and the good one twice is receipted by the same bytes.
+// Promise: a corrupted copy that arrives first does not block the intact one, and delivering that
+// twice returns identical receipts.
 func TestMutilatedCopyDoesNotBlockTheGoodOne(t *testing.T) {
 	t.Parallel()
 	_, s := meet(t, nil)
@@ -405,7 +402,7 @@ func TestStatusAndSignaturesCannotBeChanged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The ACTUAL header under the signature that was given for EXERCISE.
+	// An ACTUAL header combined with the signature made for EXERCISE.
 	replayed := bytes.Replace(forged, fm.Signatures[0].Bytes, m.Signatures[0].Bytes, 1)
 	st, err := hotline.Parse(replayed)
 	if err != nil {

@@ -182,14 +182,14 @@ var (
 	descAhead = lineDesc("line_clock_ahead_seconds",
 		"How far the clock of the peer's node is ahead of this one's, by its newest hello.", "peer", "node")
 	descTested = lineDesc("line_tested_seconds",
-		"Newest own line test that was answered, in seconds since 1970; 0 if none.", "peer")
+		"Our newest line test that was answered, in seconds since 1970; 0 if none.", "peer")
 	descTrip = lineDesc("line_round_trip_seconds",
 		"From that test to its reply, through both ledgers.", "peer")
 	descHeard = lineDesc("line_heard_seconds",
 		"Newest line test of the peer, in seconds since 1970; 0 if none.", "peer")
-	descMissed = lineDesc("line_missed", "Own line tests without reply, in a row.", "peer")
+	descMissed = lineDesc("line_missed", "Consecutive line tests of ours without a reply.", "peer")
 	descRings  = lineDesc("line_alarm",
-		"1 while the alarm of a direction rings: answered (own tests) or heard (the peer's).", "peer", "direction")
+		"1 while the alarm of a direction rings: answered (our tests) or heard (the peer's).", "peer", "direction")
 	descManned = lineDesc("watch_test_seconds",
 		"When a person here, or there, last acknowledged a TEST, in seconds since 1970; 0 if never.", "peer", "side")
 	descConfirmed = lineDesc("contacts_confirmed_seconds",

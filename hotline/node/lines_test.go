@@ -18,8 +18,8 @@ func (p *party) line(t *testing.T, i int) *desk.PeerView {
 	return &re.Status.Peers[0]
 }
 
-// figures returns the values of a gauge or counter, keyed by its label values.
-func figures(t *testing.T, n *node.Node, name string) map[string]float64 {
+// metricValues returns the values of a gauge or counter, keyed by its label values.
+func metricValues(t *testing.T, n *node.Node, name string) map[string]float64 {
 	t.Helper()
 	families, err := n.Registry().Gather()
 	if err != nil {
@@ -59,7 +59,7 @@ func TestLineTestsEnterByEachNode(t *testing.T) {
 			done = done && x.Taken > 0 && x.TakenAt > 0 && x.Link == desk.LinkUp && x.Greeted > 0
 		}
 	}
-	took := figures(t, a.nodes[a.leader(t)], "hotline_line_tests_total")
+	took := metricValues(t, a.nodes[a.leader(t)], "hotline_line_tests_total")
 	for _, name := range []string{"XB-1", "XB-2", "XB-3"} {
 		if took[" node="+name+" outcome=receipted peer=XB"] == 0 {
 			t.Errorf("no line test by %s: %v", name, took)
@@ -89,13 +89,13 @@ func TestDeadLineRingsAndStops(t *testing.T) {
 	if v := a.line(t, 0); v.Link != desk.LinkDown || len(v.Rings) != 2 || v.Tested != 0 || v.Asked == 0 || v.Nodes[0].Error == "" {
 		t.Errorf("line %+v", v)
 	}
-	if f := figures(t, a.nodes[0], "hotline_line_alarm"); f[" direction=answered peer=XB"] != 1 || f[" direction=heard peer=XB"] != 1 {
+	if f := metricValues(t, a.nodes[0], "hotline_line_alarm"); f[" direction=answered peer=XB"] != 1 || f[" direction=heard peer=XB"] != 1 {
 		t.Errorf("figures %v", f)
 	}
 	w.startAll(b)
 	wait(t, answered, rings(desk.EventStop, hotline.DutyLineAnswered))
 	wait(t, heard, rings(desk.EventStop, hotline.DutyLineHeard))
-	if f := figures(t, a.nodes[0], "hotline_line_up"); f[" node=XB-1 peer=XB"] != 1 {
+	if f := metricValues(t, a.nodes[0], "hotline_line_up"); f[" node=XB-1 peer=XB"] != 1 {
 		t.Errorf("figures %v", f)
 	}
 }
@@ -149,7 +149,7 @@ func TestStaleContactsAreAnAlarm(t *testing.T) {
 	if a.alarmed(t, "the contact data of XA") || !a.alarmed(t, "the contact data of XB") {
 		t.Error("the wrong alarm ended")
 	}
-	confirmed := figures(t, a.nodes[0], "hotline_contacts_confirmed_seconds")
+	confirmed := metricValues(t, a.nodes[0], "hotline_contacts_confirmed_seconds")
 	if confirmed[" party=XA"] != float64(page.Confirmed)/1000 || confirmed[" party=XB"] != 0 {
 		t.Errorf("figures %v", confirmed)
 	}

@@ -75,8 +75,8 @@ func (pr *prover) signTender(i uint64) (*hotline.Delivery, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &hotline.Delivery{Statement: sent.Statement, Sender: hotline.MustMarshal(hotline.SenderEntryOf(p.Entry, sent)),
-		Tender: tender}, nil
+	return &hotline.Delivery{Statement: sent.Statement, Tender: tender,
+		Sender: hotline.MustMarshal(hotline.SenderEntryOf(p.Entry, sent))}, nil
 }
 
 // signReceipt returns the signed proof that entry i holds a statement that we accepted from a peer.

@@ -196,7 +196,7 @@ func (rv *receiver) answerDuplicate(c *ledger.Command) *group.Reply {
 	rec, err := rv.store.Received(i)
 	switch {
 	case hotline.CodeOf(err) == hotline.CodeNotFound:
-		return group.Refusal(hotline.Refuse(hotline.CodeDuplicate, "an own statement has this id"))
+		return group.Refusal(hotline.Refuse(hotline.CodeDuplicate, "one of our statements has this id"))
 	case err != nil:
 		rv.log.Error("an entry cannot be read back", "entry", i, "why", err)
 		return &group.Reply{Code: hotline.CodeBusy, Text: "ask again"}

@@ -68,7 +68,8 @@ func (x *sender) redeliver() {
 // statementsToRedeliver returns the first directory of the peer's current generation, and all
 // unacknowledged statements, most urgent first. The ledger does not record which generation
 // receipted them.
-func statementsToRedeliver(s *ledger.State, newest *hotline.SignedDirectory) (opened *hotline.SignedDirectory, list []ledger.Sent) {
+func statementsToRedeliver(s *ledger.State,
+	newest *hotline.SignedDirectory) (opened *hotline.SignedDirectory, list []ledger.Sent) {
 	all := s.Directories(newest.Party)
 	opened = all[slices.IndexFunc(all,
 		func(d *hotline.SignedDirectory) bool { return d.Generation == newest.Generation })]

@@ -148,7 +148,7 @@ func (rl *relay) sendViaOthers(ctx context.Context, o lateStatement, attempt int
 			return
 		}
 		if err != nil || a.Code != "" {
-			rl.log.Info("another party brings no receipt", "peer", o.to, "by", by, "id", o.id.Short(),
+			rl.log.Info("relaying returned no receipt", "peer", o.to, "by", by, "id", o.id.Short(),
 				"why", failureText(a, err))
 		}
 		if asked++; asked == partiesPerAttempt || ctx.Err() != nil {
@@ -179,7 +179,7 @@ func (rl *relay) acceptReceipt(ctx context.Context, o lateStatement, by hotline.
 		}
 	}
 	if err != nil {
-		rl.log.Warn("the answer that another party brings is no receipt", "peer", o.to, "by", by, "id",
+		rl.log.Warn("the relayed answer is not a valid receipt", "peer", o.to, "by", by, "id",
 			o.id.Short(), "why", err)
 		return false
 	}

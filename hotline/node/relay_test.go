@@ -132,7 +132,7 @@ func TestStatementsPassThroughAThirdParty(t *testing.T) {
 func TestLyingRelayHarmsNothing(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
-	w.startBehind(new(atomic.Int64)) // blocks all datagrams
+	w.startBehindTunnels(new(atomic.Int64)) // blocks all datagrams
 	w.ready()
 	a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
 	first, second := a.Text(now(), "XB", "first"), a.Text(now(), "XB", "second")

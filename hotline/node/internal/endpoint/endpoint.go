@@ -143,7 +143,7 @@ func (e *Endpoint) Start(serve func(alpn string, conn *quic.Conn, who Caller)) e
 	allow := func(cs tls.ConnectionState, peer keys.Public) error {
 		if _, ok := e.cfg.Roster.Owner(cs.NegotiatedProtocol, peer); !ok {
 			e.cfg.Count("unauthenticated")
-			return fmt.Errorf("this key may not hold the conversation %q", cs.NegotiatedProtocol)
+			return fmt.Errorf("this key may not use the protocol %q", cs.NegotiatedProtocol)
 		}
 		return nil
 	}

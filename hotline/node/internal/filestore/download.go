@@ -104,7 +104,7 @@ func (s *Store) download(ctx context.Context, t *fileTag) (pause time.Duration) 
 	for ctx.Err() == nil {
 		held, whole := s.folder.Held(t.name())
 		if whole {
-			s.Log.Info("a sealed file is whole", "from", t.by, "statement", t.statement.Short(), "bytes", held)
+			s.Log.Info("a sealed file is complete", "from", t.by, "statement", t.statement.Short(), "bytes", held)
 			return 0
 		}
 		var piece []byte
@@ -122,7 +122,7 @@ func (s *Store) download(ctx context.Context, t *fileTag) (pause time.Duration) 
 			}
 		}
 		if _, err := s.folder.Add(t.name(), size, held, piece); err != nil {
-			s.Log.Warn("a sealed file cannot be kept", "from", t.by, "statement", t.statement.Short(), "why", err)
+			s.Log.Warn("a sealed file cannot be stored", "from", t.by, "statement", t.statement.Short(), "why", err)
 			return badFileDelay
 		}
 	}

@@ -201,6 +201,6 @@ func (s *Store) Scrub(ctx context.Context, rate int64) {
 		err = errors.Join(err, s.folder.Verify(f.Name))
 	}
 	if err != nil {
-		s.Log.Error("sealed files are damaged; they are taken again from other nodes", "why", err)
+		s.Log.Error("sealed files are damaged; they are downloaded again from other nodes", "why", err)
 	}
 }

@@ -165,7 +165,8 @@ func (g *Gateway) importFrom(ctx context.Context, d *fileTracker) (more bool, er
 	slices.SortStableFunc(list, func(a, b *arrival) int { return cmp.Compare(a.precedence(), b.precedence()) })
 	receipts := map[hotline.Party][][]byte{}
 	for _, a := range list {
-		a.err = decisiveError(append(g.importFile(ctx, a.content.Envelopes, receipts), a.content.Faults...), a.content.None)
+		failures := append(g.importFile(ctx, a.content.Envelopes, receipts), a.content.Faults...)
+		a.err = decisiveError(failures, a.content.None)
 	}
 	var unanswered error
 	for from, list := range receipts {

@@ -56,7 +56,8 @@ func (g *Gateway) mailErrors() (err error) {
 }
 
 // mailBody tells the reader of a mail what to do with its attachment.
-const mailBody = "Save the attached file on the officers' machine, and open it there:\r\n\r\n    hotline envelope read FILE\r\n\r\n" +
+const mailBody = "Save the attached file on the officers' machine, and open it there:\r\n\r\n" +
+	"    hotline envelope read FILE\r\n\r\n" +
 	"Send the files that hotline names back to this address, each as an attachment.\r\n"
 
 func subjectOf(h *hotline.EnvelopeHead) string {

@@ -44,8 +44,8 @@ func (s *tunnel) WriteTo(b []byte, to net.Addr) (int, error) {
 	return s.PacketConn.WriteTo(b, to)
 }
 
-// startBehind starts every node behind a tunnel.
-func (w *network) startBehind(most *atomic.Int64) {
+// startBehindTunnels starts every node behind a tunnel.
+func (w *network) startBehindTunnels(most *atomic.Int64) {
 	w.t.Helper()
 	for _, p := range w.parties {
 		w.startStopping(p, func(o *node.Options) {
@@ -64,7 +64,7 @@ func TestPathOfMTU1300CarriesEveryConversation(t *testing.T) {
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
 	most := new(atomic.Int64)
 	most.Store(ofMTU1300)
-	w.startBehind(most)
+	w.startBehindTunnels(most)
 	w.ready()
 	a, b := w.parties["XA"], w.parties["XB"]
 	came := b.watch(t, 0)
@@ -93,7 +93,7 @@ func TestPathThatNarrowsGoesOn(t *testing.T) {
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	most := new(atomic.Int64)
 	most.Store(ofMTU1500)
-	w.startBehind(most)
+	w.startBehindTunnels(most)
 	w.ready()
 	a, b := w.parties["XA"], w.parties["XB"]
 	came := b.watch(t, 0)
