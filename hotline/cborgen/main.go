@@ -1,6 +1,6 @@
-// Command cborgen writes wire_gen.go in the package of the current directory: a Written method for
-// each type named on the command line, made from the type's cbor tags. A Written method reads and
-// writes a value faster than the general codec (wire.go of package hotline). Start with generate.
+// Command cborgen generates wire_gen.go for the package in the current directory. For each type
+// named on the command line it writes a Written method from the type's cbor tags. These methods
+// encode and decode faster than the reflection-based codec; see wire.go in package hotline.
 package main
 
 import (
@@ -88,7 +88,8 @@ func load() (*types.Package, error) {
 	return pkg, nil
 }
 
-// method returns the Written method of a struct. The fields must stand in the order of their keys.
+// method returns the source of a struct's Written method. The fields must be declared in the order
+// of their keys.
 func (g *generator) method(name string) (string, error) {
 	object := g.pkg.Scope().Lookup(name)
 	if object == nil {
@@ -130,9 +131,9 @@ func (g *generator) method(name string) (string, error) {
 		g.from, name, lines), nil
 }
 
-// item returns the name of the function in wire.go for a value of type t; "" if there is none.
-func (g *generator) item(t types.Type) string {
-	if g.written(t) {
+// codecFunc returns the name of the function in wire.go for a value of type t; "" if there is none.
+func (g *generator) codecFunc(t types.Type) string {
+	if g.hasWrittenMethod(t) {
 		return "(*" + t.(*types.Named).Obj().Name() + ").Written"
 	}
 	if strings.HasSuffix(t.String(), "cbor/v2.RawMessage") {
@@ -154,8 +155,8 @@ func (g *generator) item(t types.Type) string {
 	return ""
 }
 
-// written reports whether t has a Written method or will get one.
-func (g *generator) written(t types.Type) bool {
+// hasWrittenMethod reports whether t has a Written method or will get one.
+func (g *generator) hasWrittenMethod(t types.Type) bool {
 	named, ok := t.(*types.Named)
 	if !ok {
 		return false
@@ -166,14 +167,14 @@ func (g *generator) written(t types.Type) bool {
 
 // element returns the call for an element of an array, or for a required field after its key.
 func (g *generator) element(t types.Type, value, wire string) string {
-	if item := g.item(t); item != "" {
+	if item := g.codecFunc(t); item != "" {
 		return fmt.Sprintf("%s(%s, %s)", item, value, wire)
 	}
 	switch t := t.Underlying().(type) {
 	case *types.Pointer:
-		return fmt.Sprintf("orNull(%s, %s, %s)", value, wire, g.item(t.Elem()))
+		return fmt.Sprintf("orNull(%s, %s, %s)", value, wire, g.codecFunc(t.Elem()))
 	case *types.Slice:
-		return fmt.Sprintf("list(%s, %s, %s)", value, wire, g.item(t.Elem()))
+		return fmt.Sprintf("list(%s, %s, %s)", value, wire, g.codecFunc(t.Elem()))
 	}
 	return ""
 }
@@ -183,7 +184,7 @@ func (g *generator) required(t types.Type, value, key string) string {
 		return g.element(t, value, "f.must("+key+")")
 	}
 	call := map[string]string{"number": "hotline.Number(&f, ", "integer": "hotline.Integer(&f, ",
-		"byteString": "f.Bytes("}[g.item(t)]
+		"byteString": "f.Bytes("}[g.codecFunc(t)]
 	if call == "" {
 		return ""
 	}
@@ -191,18 +192,18 @@ func (g *generator) required(t types.Type, value, key string) string {
 }
 
 func (g *generator) optional(t types.Type, value, key string) string {
-	item := g.item(t)
+	item := g.codecFunc(t)
 	call := map[string]string{"number": "MayNumber", "integer": "MayInteger", "text": "MayText",
 		"hash": "MayHash"}[item]
 	switch u := t.Underlying().(type) {
 	case *types.Pointer:
 		call = "MayAny"
-		if g.written(u.Elem()) {
+		if g.hasWrittenMethod(u.Elem()) {
 			call = "MayPart"
 		}
 	case *types.Slice:
 		call = "MayAnyList"
-		if of := g.item(u.Elem()); item == "" && g.home {
+		if of := g.codecFunc(u.Elem()); item == "" && g.home {
 			return fmt.Sprintf("mayList(&f, %s, %s, %s)", key, value, of)
 		} else if of == "text" {
 			call = "MayTexts"

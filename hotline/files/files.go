@@ -1,6 +1,6 @@
-// Package files keeps sealed files in a directory, beside the log (SPEC §9.9). A file grows from
-// its beginning until it is whole, and its name is the SHA-256 of its content. The package opens no
-// file's seal, and decides nothing.
+// Package files stores sealed (encrypted) attachments in a directory next to the log (SPEC §9.9). A
+// file is appended to piece by piece until it is complete, and is named by the SHA-256 of its
+// content. The package never decrypts a file and has no retention policy of its own.
 package files
 
 import (
@@ -20,17 +20,17 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Endings of names in the directory. A whole file has none.
+// File name suffixes. A complete file has none.
 const (
 	partial = ".part"
-	removed = ".removed" // an operator's mark: the node neither keeps nor takes the file
-	damaged = ".damaged" // a file that has decayed on the disk
+	removed = ".removed" // an operator's tombstone: the node neither keeps nor accepts the file
+	damaged = ".damaged" // a file that was corrupted on disk
 )
 
 // Folder is a directory of sealed files. It is safe for concurrent use.
 type Folder struct {
 	dir string
-	mu  sync.Mutex // held while a file grows
+	mu  sync.Mutex // held while a piece is appended
 }
 
 // Open returns the folder at dir. The directory is made with the first file.
@@ -38,8 +38,8 @@ func Open(dir string) *Folder { return &Folder{dir: dir} }
 
 func (f *Folder) path(name hotline.ID) string { return filepath.Join(f.dir, name.String()) }
 
-// Held returns the number of bytes here, and whether the file is whole. A file that an operator has
-// removed is not here.
+// Held returns the number of bytes stored, and whether the file is complete. A file that an
+// operator has removed counts as absent.
 func (f *Folder) Held(name hotline.ID) (size uint64, whole bool) {
 	for _, ending := range []string{"", partial} {
 		if about, err := os.Stat(f.path(name) + ending); err == nil {
@@ -55,20 +55,21 @@ func (f *Folder) Removed(name hotline.ID) bool {
 	return err == nil
 }
 
-// HasRoom reports whether the disk keeps hotline.FileSpare free bytes beside a file of this size:
-// the log on the same disk must never stop for a file. An unknown disk has room.
+// HasRoom reports whether hotline.FileSpare bytes would remain free after storing a file of this
+// size, so that files never fill the disk that the log is on. It returns true if the free space is
+// unknown.
 func (f *Folder) HasRoom(size uint64) bool {
 	free, disk := Space(filepath.Dir(f.dir))
 	return disk == 0 || free >= size+hotline.FileSpare
 }
 
-// ErrOther means that a whole file has another hash than its name. The file is dropped.
+// ErrOther means that a completed file's hash does not match its name. The file is deleted.
 var ErrOther = hotline.Refuse(hotline.CodeMalformed,
 	"the sealed file differs from its hash: it was dropped, and can be sent again")
 
-// Add writes a piece that begins at offset, and returns the number of bytes that are here now. It
-// passes over bytes that are here already, and over a piece behind a gap. With the last piece it
-// checks the hash.
+// Add writes a piece that begins at offset, and returns the number of bytes now stored. It skips
+// bytes that are already stored, and ignores a piece that would leave a gap. After the last piece
+// it checks the hash.
 func (f *Folder) Add(name hotline.ID, size, offset uint64, piece []byte) (held uint64, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -96,7 +97,7 @@ func (f *Folder) Add(name hotline.ID, size, offset uint64, piece []byte) (held u
 	return f.finish(name, held, file)
 }
 
-// finish gives a file with its last byte its name, or drops it.
+// finish renames a completed file to its final name, or deletes it if the hash is wrong.
 func (f *Folder) finish(name hotline.ID, held uint64, file *os.File) (uint64, error) {
 	if same, err := hasHash(file, name); err != nil {
 		return held, err
@@ -116,8 +117,8 @@ func hasHash(file *os.File, name hotline.ID) (bool, error) {
 	return hotline.ID(h.Sum(nil)) == name, err
 }
 
-// Verify reads a whole file again. A damaged file gets another name, and can come again. The error
-// names the file.
+// Verify rechecks the hash of a complete file. A damaged file is renamed, so that it can be fetched
+// again. The error names the file.
 func (f *Folder) Verify(name hotline.ID) error {
 	path := f.path(name)
 	file, err := os.Open(path)
@@ -166,7 +167,7 @@ func (f *Folder) Piece(name hotline.ID, offset uint64, limit int) ([]byte, error
 // Info describes a file of the folder.
 type Info struct {
 	Name    hotline.ID
-	Size    uint64 // bytes here
+	Size    uint64 // bytes stored
 	Changed time.Time
 
 	path, ending string
@@ -190,13 +191,13 @@ func (f *Folder) List() (list []Info, err error) {
 	return list, err
 }
 
-// Count holds the numbers of the files in a folder, and the size of all.
+// Count holds the numbers of files in a folder and their total size.
 type Count struct {
 	Whole, Growing, Damaged int
 	Bytes                   uint64
 }
 
-// Count returns the numbers of the files.
+// Count counts the files in the folder.
 func (f *Folder) Count() (c Count, err error) {
 	list, err := f.List()
 	for _, i := range list {

@@ -2,5 +2,5 @@
 
 package files
 
-// Space returns 0 twice: the disks of this system are unknown.
+// Space returns zeros, because disk space is unknown on this system.
 func Space(string) (free, size uint64) { return 0, 0 }

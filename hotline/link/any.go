@@ -9,12 +9,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// AskAny puts one question to a peer's nodes, beginning with the path-th, and returns the first
-// answer with its path. While a node is silent, the next one is asked as well; after a failure the
-// next one is asked at once. Repeating the question must do no harm. The error joins the errors of
-// all nodes.
+// AskAny sends one question to a peer's nodes, starting with the one at index path, and returns the
+// first answer and the path that gave it. If a node is slow the next one is asked concurrently, and
+// if it fails the next one is asked at once, so the question must be idempotent. The error joins
+// the errors of all nodes.
 func (l *Line) AskAny(ctx context.Context, to hotline.Party, path int, flash bool, q *Question) (*Answer, int, error) {
-	n := l.paths(to)
+	n := l.pathCount(to)
 	if n == 0 {
 		return nil, path, fmt.Errorf("%w: %s is no peer", ErrDown, to)
 	}
@@ -27,7 +27,7 @@ func (l *Line) AskAny(ctx context.Context, to hotline.Party, path int, flash boo
 	answers := make(chan outcome, n)
 	asked := 0
 	var errs []error
-	defer func() { // ends and awaits all goroutines
+	defer func() { // cancel the remaining attempts and wait for them
 		cancel()
 		for range asked - len(errs) {
 			<-answers
@@ -49,7 +49,7 @@ func (l *Line) AskAny(ctx context.Context, to hotline.Party, path int, flash boo
 			at := (path + asked) % n
 			next.Reset(SilentFirst << asked)
 			asked++
-			go func() { // the deferred function awaits it
+			go func() { // the deferred function waits for this goroutine
 				a, err := l.Ask(ctx, to, at, flash, q)
 				answers <- outcome{a, at, err}
 			}()
@@ -58,8 +58,8 @@ func (l *Line) AskAny(ctx context.Context, to hotline.Party, path int, flash boo
 	return nil, path, errors.Join(errs...)
 }
 
-// paths returns the number of a peer's nodes.
-func (l *Line) paths(to hotline.Party) int {
+// pathCount returns the number of a peer's nodes.
+func (l *Line) pathCount(to hotline.Party) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if p := l.peers[to]; p != nil {

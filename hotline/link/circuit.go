@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// circuit is one connection to one node of a peer. Both sides may ask on it, after each has sent a
-// hello.
+// circuit is one QUIC connection to one node of a peer. Once each side has sent a hello, both may
+// send questions on it.
 type circuit struct {
 	path    *path
 	conn    *quic.Conn
@@ -24,17 +24,17 @@ type circuit struct {
 	stop context.CancelCauseFunc
 	work sync.WaitGroup // streams being answered
 
-	// Under line.mu.
+	// Guarded by line.mu.
 	ready    bool      // our hello was accepted
 	answered time.Time // last answer to our hello
-	heard    time.Time // last proper hello of theirs
-	declined bool      // the last answer said that the node takes no statements
+	heard    time.Time // last valid hello from the peer
+	declined bool      // the last answer said that the node is not accepting statements
 }
 
 var errDeclined = errors.New("the node answers, but its group takes no statements")
 
-// declinedPause replaces HelloInterval while a node takes no statements, so that its return shows
-// soon.
+// declinedPause replaces HelloInterval while a node is not accepting statements, so that we notice
+// its recovery quickly.
 const declinedPause = 3 * time.Second
 
 func newCircuit(t *path, conn *quic.Conn, inbound bool) *circuit {
@@ -43,11 +43,11 @@ func newCircuit(t *path, conn *quic.Conn, inbound bool) *circuit {
 	return c
 }
 
-// carries reports whether both sides know envelopes and files.
-func (c *circuit) carries() bool { return c.conn.ConnectionState().TLS.NegotiatedProtocol == ALPN2 }
+// hasALPN2 reports whether both sides support envelopes and files.
+func (c *circuit) hasALPN2() bool { return c.conn.ConnectionState().TLS.NegotiatedProtocol == ALPN2 }
 
-// run keeps the circuit until the connection ends, and returns the cause after all its goroutines
-// have ended.
+// run serves the circuit until the connection ends. It waits for all its goroutines and returns the
+// cause.
 func (c *circuit) run() error {
 	gone := context.AfterFunc(c.conn.Context(), func() { c.stop(nil) })
 	defer gone()
@@ -55,12 +55,12 @@ func (c *circuit) run() error {
 	c.work.Go(c.serve)
 	err := c.greetLoop()
 	if ended := context.Cause(c.conn.Context()); ended != nil {
-		err = explain(ended)
+		err = explainClose(ended)
 	}
-	c.stop(&closing{CloseRefused})
+	c.stop(&closeCause{CloseRefused})
 	closeWith(c.conn, codeOf(context.Cause(c.ctx)))
 	c.work.Wait()
-	c.path.settle(c, false)
+	c.path.setReady(c, false)
 	return err
 }
 
@@ -78,7 +78,7 @@ func (c *circuit) greetLoop() error {
 		}
 		if err == nil {
 			greeted = true
-			c.path.settle(c, true)
+			c.path.setReady(c, true)
 			if l.cfg.Greeted != nil {
 				l.cfg.Greeted(c.path.peer.party, c.path.node.Name, a, roundTrip)
 			}
@@ -92,8 +92,8 @@ func (c *circuit) greetLoop() error {
 	return context.Cause(c.ctx)
 }
 
-// greet says hello once, and returns the peer's response time. A Refusal means that the peer, or
-// our own node, refuses the connection. After any other error the peer's decision is unknown.
+// greet sends one hello and returns the answer and the round-trip time. A Refusal means that the
+// peer, or our node, refuses the connection. After any other error the peer's decision is unknown.
 func (c *circuit) greet() (a *Answer, roundTrip time.Duration, err error) {
 	p := c.path.peer
 	l := p.line
@@ -132,8 +132,9 @@ func (c *circuit) greet() (a *Answer, roundTrip time.Duration, err error) {
 	return a, now.Sub(begun), nil
 }
 
-// serve answers the peer's streams until the circuit ends. It leaves streams unaccepted while the
-// peer has too many at work or has spent its bucket: QUIC then holds back this peer alone.
+// serve answers the peer's streams until the circuit ends. It stops accepting streams while the
+// peer has too many in progress or has exceeded its rate limit, so that QUIC flow control slows
+// down only this peer.
 func (c *circuit) serve() {
 	p := c.path.peer
 	if !c.awaitHello() {
@@ -155,7 +156,7 @@ func (c *circuit) serve() {
 		c.work.Go(func() {
 			defer func() { <-p.reading }()
 			hotline.Deep()
-			c.answer(s)
+			c.serveStream(s)
 		})
 	}
 }
@@ -175,7 +176,7 @@ func (c *circuit) awaitHello() bool {
 			return false
 		}
 		c.path.peer.arrive()
-		q, err := c.read(s, until)
+		q, err := c.readQuestion(s, until)
 		charged := c.path.peer.charge(true)
 		switch {
 		case hotline.CodeOf(err) == hotline.CodeVersion:
@@ -189,7 +190,7 @@ func (c *circuit) awaitHello() bool {
 			c.reject(CloseNoHello)
 			return false
 		}
-		a := c.hello(q.Hello)
+		a := c.answerHello(q.Hello)
 		c.reply(s, true, a)
 		if a.Code == "" {
 			return true
@@ -199,17 +200,17 @@ func (c *circuit) awaitHello() bool {
 
 func (c *circuit) reject(code quic.ApplicationErrorCode) {
 	c.count(EventNoHello)
-	c.stop(&closing{code})
+	c.stop(&closeCause{code})
 }
 
 func (c *circuit) count(event string) {
 	c.path.peer.line.cfg.Host.Count(event, c.path.peer.party)
 }
 
-// answer runs one stream of the peer. A fault ends this stream only.
-func (c *circuit) answer(s *quic.Stream) {
-	q, err := c.read(s, time.Now().Add(hotline.LinkExchange))
-	// A hello may use the reserve of FLASH: a backlog must not look like silence.
+// serveStream answers one stream from the peer. An error affects only this stream.
+func (c *circuit) serveStream(s *quic.Stream) {
+	q, err := c.readQuestion(s, time.Now().Add(hotline.LinkExchange))
+	// Hellos may use the capacity reserved for FLASH, so that a backlog does not look like silence.
 	urgent := q != nil && (q.Flash || q.Hello != nil)
 	charged := c.path.peer.charge(urgent)
 	var a *Answer
@@ -223,13 +224,13 @@ func (c *circuit) answer(s *quic.Stream) {
 	case err != nil:
 		a = refusalOf(err)
 	default:
-		a = c.ask(s.Context(), q)
+		a = c.askHost(s.Context(), q)
 	}
 	c.reply(s, urgent, a)
 }
 
-// read reads and decodes one question, and counts its faults.
-func (c *circuit) read(s *quic.Stream, until time.Time) (*Question, error) {
+// readQuestion reads and decodes one question, and counts failures in the metrics.
+func (c *circuit) readQuestion(s *quic.Stream, until time.Time) (*Question, error) {
 	// An error means that the connection is gone, and the read below fails too.
 	_ = s.SetDeadline(until)
 	frame, err := readFrame(s, usualQuestion)
@@ -251,13 +252,13 @@ func (c *circuit) read(s *quic.Stream, until time.Time) (*Question, error) {
 	return q, err
 }
 
-// ask passes a question to the host and returns the answer. The context asking ends when the peer
+// askHost passes a question to the host and returns the answer. asking is cancelled when the peer
 // stops waiting.
-func (c *circuit) ask(asking context.Context, q *Question) *Answer {
+func (c *circuit) askHost(asking context.Context, q *Question) *Answer {
 	if q.Hello != nil {
-		// Only later hellos come here. The first is always accepted, so that heads and documents
-		// reach a group that needs them to get well.
-		a := c.hello(q.Hello)
+		// Only repeated hellos get here. The first is always accepted, so that a group that needs
+		// heads and documents to recover can receive them.
+		a := c.answerHello(q.Hello)
 		if taking := c.path.peer.line.cfg.Taking; a.Code == "" && taking != nil && !taking() {
 			return &Answer{Code: hotline.CodeNotLeader, Text: "this node takes no statements now"}
 		}
@@ -279,12 +280,12 @@ func (c *circuit) ask(asking context.Context, q *Question) *Answer {
 	case len(q.Document) != 0:
 		return cfg.Host.Document(ctx, p.party, q.Document)
 	case len(q.Envelope) != 0:
-		if cfg.Carrier == nil || !c.carries() {
+		if cfg.Carrier == nil || !c.hasALPN2() {
 			return &Answer{Code: hotline.CodeDenied, Text: "this connection carries no envelopes"}
 		}
 		return cfg.Carrier.Carry(ctx, p.party, q)
 	case q.File != nil:
-		if cfg.Keeper == nil || !c.carries() {
+		if cfg.Keeper == nil || !c.hasALPN2() {
 			return &Answer{Code: hotline.CodeDenied, Text: "this connection carries no files"}
 		}
 		return cfg.Keeper.Piece(ctx, p.party, q.File)
@@ -294,9 +295,9 @@ func (c *circuit) ask(asking context.Context, q *Question) *Answer {
 	return &Answer{Code: hotline.CodeDenied, Text: "this node witnesses nothing"}
 }
 
-// hello returns the host's answer to a hello, and a refusal if the hello names another node than
-// the connection's key.
-func (c *circuit) hello(h *Hello) *Answer {
+// answerHello returns the host's answer to a hello, or a refusal if the hello names a different
+// node than the connection's key belongs to.
+func (c *circuit) answerHello(h *Hello) *Answer {
 	t := c.path
 	if h.Party != t.peer.party || h.Node != t.node.Name {
 		return &Answer{Code: hotline.CodeDenied, Text: "hello names another node than the connection's key"}
@@ -314,8 +315,8 @@ func (c *circuit) hello(h *Hello) *Answer {
 	return a
 }
 
-// reply sends an answer with this node's time. An answer that breaks a bound is a fault of this
-// node: the log gets the error, the peer CodeInternal.
+// reply sends an answer, stamped with this node's time. An answer that exceeds a limit is our bug:
+// it is logged, and the peer gets CodeInternal.
 func (c *circuit) reply(s *quic.Stream, urgent bool, a *Answer) {
 	out := Answer{Code: hotline.CodeInternal}
 	if a != nil {
@@ -333,12 +334,12 @@ func (c *circuit) reply(s *quic.Stream, urgent bool, a *Answer) {
 	if len(out.Piece) > 0 {
 		s.SetPriority(urgencyFile, true)
 	}
-	// An error means that the peer or the connection is gone: the peer asks again.
+	// An error means that the peer or the connection is gone, and the peer will retry.
 	_ = s.SetWriteDeadline(time.Now().Add(hotline.LinkExchange))
 	_ = writeFrame(s, frame)
 }
 
-// internalAnswer is the frame that replaces an answer with a fault.
+// internalAnswer is the frame sent instead of an answer that cannot be encoded.
 var internalAnswer = mustAnswer(&Answer{Code: hotline.CodeInternal})
 
 func mustAnswer(a *Answer) []byte {

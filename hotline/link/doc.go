@@ -1,12 +1,13 @@
-// Package link carries bytes between nodes of different parties: statements with their tenders one
-// way, receipts the other, and documents that one side lacks (SPEC §9). Start with Line and its
-// Host.
+// Package link is the transport between nodes of different parties (SPEC §9). It carries statements
+// with their tenders, the receipts for them, and documents that one side lacks. Start with [Line]
+// and its [Host].
 //
-// It verifies no statement and decides nothing: its cargo is opaque and bounded. The node admits
-// peers by the committed directories; the ledger judges statements.
+// Payloads are opaque and limited in size. The package verifies no statement: the node
+// authenticates peers against the committed directories, and the ledger judges statements.
 //
-// The package has three layers. Frames (frame.go) are one question or one answer in one encoding
-// and one size. The sender's Outbox and the receiver's Inbox (session.go, inbox.go) are pure: they
-// choose time and path of each delivery, and bound the intake. The Line (line.go, peer.go, quic.go)
-// keeps the connections of all peers open and runs exchanges on them.
+// There are three layers. A frame (frame.go) is one [Question] or [Answer], canonically encoded and
+// padded. The sender's [Outbox] (outbox.go) schedules deliveries and retries, and the receiver's
+// [Inbox] (inbox.go) limits the rate; both are free of I/O and take the time as an argument. The
+// [Line] (line.go, peer.go, quic.go) keeps connections to all peers open and runs the exchanges on
+// them.
 package link

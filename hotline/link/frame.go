@@ -11,32 +11,30 @@ import (
 
 //go:generate go run ../cborgen Question Answer
 
-// Question is the one message from the asking side of a stream. A question asks exactly one thing
-// (SPEC §9.4).
+// Question is the request sent on a stream. It asks for exactly one thing (SPEC §9.4).
 type Question struct {
 	Version uint64            `cbor:"1,keyasint"` // hotline.Protocol; set by EncodeQuestion
 	Hello   *Hello            `cbor:"2,keyasint,omitempty"`
 	Deliver *hotline.Delivery `cbor:"3,keyasint,omitempty"`
 	// a convention version or a directory, at most hotline.MaxDocument
 	Document []byte `cbor:"4,keyasint,omitempty"`
-	// Flash asks for the places reserved for FLASH. The receiver can check the claim only after
-	// verifying the statement, but a false claim uses up only the sender's own places.
+	// Flash asks for one of the slots reserved for FLASH. The receiver can check the claim only
+	// after verifying the statement, but a false claim uses up only the sender's own slots.
 	Flash bool `cbor:"5,keyasint,omitempty"`
 	// Checkpoint asks a witness for cosignatures: the body of add-checkpoint of
 	// C2SP tlog-witness, at most MaxCheckpoint.
 	Checkpoint []byte `cbor:"6,keyasint,omitempty"`
-	// Envelope is for the answerer, or for a party to which the answerer passes the envelope on.
-	// Only a connection of ALPN2 carries the question.
+	// Envelope is addressed to the answering party, or to a third party that it should relay the
+	// envelope to. It needs an ALPN2 connection.
 	Envelope []byte `cbor:"7,keyasint,omitempty"` // at most MaxEnvelope
-	// Statement is the id of the statement in the envelope, for the record of the party that passes
-	// the envelope on. nil: the party makes no record.
+	// Statement is the id of the statement in the envelope, for the relaying party to record. If it
+	// is nil, nothing is recorded.
 	Statement *hotline.ID `cbor:"8,keyasint,omitempty"`
-	// File asks for the next bytes of a sealed file. Only a connection of ALPN2 carries the
-	// question.
+	// File asks for the next bytes of a sealed file. It needs an ALPN2 connection.
 	File *FilePart `cbor:"9,keyasint,omitempty"`
 }
 
-// FilePart names a sealed file, and the number of bytes that the asker holds.
+// FilePart names a sealed file, and the number of bytes that the asker already has.
 type FilePart struct {
 	_    struct{} `cbor:",toarray"`
 	Name hotline.ID
@@ -57,8 +55,8 @@ type Hello struct {
 	Head *hotline.PeerHead `cbor:"6,keyasint,omitempty"`
 	// Nonce is chosen at random when the speaker's process starts, so a new value shows a restart.
 	Nonce [16]byte `cbor:"7,keyasint"`
-	// Proof proves Head. Without proof the listener ignores Head: otherwise any peer could stop a
-	// party from signing.
+	// Proof proves Head. The listener ignores an unproven Head, since otherwise any peer could stop
+	// a party from signing.
 	Proof *HeadProof `cbor:"8,keyasint,omitempty"`
 	// Unsure means that the speaker may not know its group's newest state, or cannot prove its
 	// newest Head. The listener then draws no conclusion from an old or missing Head.
@@ -94,8 +92,7 @@ type Answer struct {
 	// Cosignature answers a checkpoint: signature lines of a C2SP signed note, at most
 	// MaxCheckpoint.
 	Cosignature []byte `cbor:"7,keyasint,omitempty"`
-	// Leader is the name of the answering party's leading node, which takes deliveries soonest: a
-	// hint.
+	// Leader is a hint: the name of the answering party's leader, which accepts deliveries fastest.
 	Leader string `cbor:"8,keyasint,omitempty"` // at most hotline.MaxRoleName, printable
 	// Envelope answers an envelope: the addressee's receipt, sealed to the sender.
 	Envelope []byte `cbor:"9,keyasint,omitempty"` // at most MaxEnvelope
@@ -110,8 +107,8 @@ type Need struct {
 	Convention uint64 `cbor:"2,keyasint"`
 }
 
-// EncodeQuestion returns the frame of q. A broken bound gives CodeMalformed or CodeTooLarge, and is
-// a fault of the caller.
+// EncodeQuestion returns the frame for q. An invalid question is the caller's bug, and gives
+// CodeMalformed or CodeTooLarge.
 func EncodeQuestion(q *Question) ([]byte, error) {
 	out := *q
 	out.Version = hotline.Protocol
@@ -142,8 +139,8 @@ func DecodeQuestion(frame []byte) (*Question, error) {
 	return q, nil
 }
 
-// EncodeAnswer returns the frame of a. A long or unprintable text is shortened and cleaned; any
-// other broken bound is an error.
+// EncodeAnswer returns the frame for a. A long or unprintable text is truncated and sanitized; any
+// other invalid field is an error.
 func EncodeAnswer(a *Answer) ([]byte, error) {
 	out := *a
 	out.Text = Sanitize(a.Text)
@@ -169,7 +166,7 @@ func DecodeAnswer(frame []byte) (*Answer, error) {
 	return a, nil
 }
 
-// Sanitize returns a text that is fit for an answer: valid UTF-8, printable characters and plain
+// Sanitize makes text safe to put in an answer: valid UTF-8, only printable characters and plain
 // spaces, at most MaxAnswerText bytes.
 func Sanitize(text string) string {
 	clean := strings.Map(func(r rune) rune {
@@ -303,8 +300,8 @@ func pad(content []byte) ([]byte, error) {
 	return frame, nil
 }
 
-// unpad returns the content of a frame. It refuses a larger size class than necessary and padding
-// other than zeros, so that each content has one frame.
+// unpad returns the content of a frame. It refuses a larger size class than necessary and non-zero
+// padding, so that each content has exactly one frame.
 func unpad(frame []byte) ([]byte, error) {
 	if len(frame) > hotline.MaxFrame {
 		return nil, tooLarge("frame", len(frame), hotline.MaxFrame)

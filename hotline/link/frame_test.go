@@ -70,7 +70,7 @@ func drawAnswer(t *rapid.T) *Answer {
 	return a
 }
 
-// Promise: every question within its bounds fits a frame of a size class and survives encoding and
+// Promise: every question within its limits fits a frame of a size class and survives encoding and
 // decoding.
 func TestQuestionRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
@@ -93,7 +93,7 @@ func TestQuestionRoundTrip(t *testing.T) {
 	})
 }
 
-// Promise: every answer within its bounds fits a frame of a size class and survives encoding and
+// Promise: every answer within its limits fits a frame of a size class and survives encoding and
 // decoding.
 func TestAnswerRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
@@ -195,7 +195,7 @@ func TestFlippedBitNeverHides(t *testing.T) {
 	}
 }
 
-// Promise: encoder and decoder both keep each bound of a question and of an answer, with a code for
+// Promise: encoder and decoder both keep each limit of a question and of an answer, with a code for
 // each.
 func TestBoundsOfMessages(t *testing.T) {
 	hello := func(change func(*Hello)) *Question {

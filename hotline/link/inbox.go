@@ -4,15 +4,15 @@ package link
 
 import "example.org/hotline/hotline"
 
-// Inbox bounds the questions of one peer: by a token bucket, charged for every stream before any
-// signature is checked, and by a number of deliveries at the same time. Both keep a part for FLASH,
-// and the bucket also for hellos. Inbox is not safe for concurrent use.
+// Inbox limits the questions from one peer in two ways: a token bucket, charged for every stream
+// before any signature is checked, and a cap on concurrent deliveries. Both reserve a share for
+// FLASH, and the bucket's reserve also serves hellos. Inbox is not safe for concurrent use.
 //
-// Inbox lets repeated statements through: the receiver's ledger takes each statement once.
+// Inbox does not deduplicate statements; the receiver's ledger does.
 type Inbox struct {
 	rate    int64 // tokens per second, so thousandths of a token per millisecond
 	full    int64 // thousandths of a token
-	reserve int64 // of full, for FLASH and hellos alone
+	reserve int64 // the part of full that only FLASH and hellos may use
 	level   int64
 	last    hotline.Time
 	begun   bool
@@ -29,7 +29,7 @@ func NewInbox(rate, burst int) *Inbox {
 	return &Inbox{rate: int64(max(rate, 1)), full: full, reserve: full / token / flashTokens * token, level: full}
 }
 
-// Arrive counts a stream before it is read. One Charge must follow.
+// Arrive registers a stream before it is read. Each call must be followed by one call to Charge.
 func (b *Inbox) Arrive() { b.unread++ }
 
 // Charge takes one token for an arrived stream, readable or not, and returns false if the peer has
@@ -48,9 +48,10 @@ func (b *Inbox) Charge(flash bool, now hotline.Time) bool {
 	return true
 }
 
-// Pause returns the milliseconds for which the peer's next stream stays unread: 0 while an ordinary
-// token is left, otherwise at most the time of half a token. So a flood on one connection is read
-// at no more than about twice the rate, and half of its streams are answered busy at once.
+// Pause returns how many milliseconds to wait before reading the peer's next stream: 0 while an
+// ordinary token is left, otherwise at most the time to earn half a token. A flood on one
+// connection is thus read at about twice the rate at most, and half of its streams are answered
+// busy at once.
 func (b *Inbox) Pause(now hotline.Time) int64 {
 	b.refill(now)
 	missing := b.reserve + int64(b.unread+1)*token - b.level
@@ -60,9 +61,9 @@ func (b *Inbox) Pause(now hotline.Time) int64 {
 	return min((missing+b.rate-1)/b.rate, max(token/b.rate/2, 1))
 }
 
-// Enter takes a place for one delivery at work, or returns false: hotline.LinkInFlight places are
-// for ordinary deliveries, hotline.FlashInFlight for FLASH. Every successful Enter is followed by
-// one Leave.
+// Enter takes a slot for one delivery, or returns false if none is free. There are
+// hotline.LinkInFlight slots for ordinary deliveries and hotline.FlashInFlight for FLASH. Every
+// successful Enter must be followed by one Leave.
 func (b *Inbox) Enter(flash bool) bool {
 	l, bound := laneOf(flash)
 	if b.working[l] >= bound {
@@ -72,7 +73,7 @@ func (b *Inbox) Enter(flash bool) bool {
 	return true
 }
 
-// Leave gives back a place taken by Enter.
+// Leave releases a slot taken by Enter.
 func (b *Inbox) Leave(flash bool) {
 	l, _ := laneOf(flash)
 	b.working[l]--

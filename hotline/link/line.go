@@ -21,16 +21,16 @@ type Peer struct {
 	Nodes []hotline.Node
 }
 
-// Host answers the peers' questions. Many goroutines call its methods, at most as many as the
-// peers' Inboxes allow. Methods with a context must return soon after its end, other methods at
-// once: Close waits for them. A nil answer is sent as CodeInternal.
+// Host answers the peers' questions. Its methods are called concurrently, up to the limits of the
+// peers' Inboxes. Methods with a context must return soon after it ends, and the others must not
+// block, because Close waits for them. A nil answer is sent as CodeInternal.
 type Host interface {
 	// Deliver answers one statement from a peer's node, unverified.
 	Deliver(ctx context.Context, from hotline.Party, node string, d *Delivery) *Answer
 	// Document answers a convention version or a directory, unverified.
 	Document(ctx context.Context, from hotline.Party, raw []byte) *Answer
-	// Hello answers a peer's hello. party and node are proved by the connection's key, the content
-	// of h is not. A code in the answer refuses the connection.
+	// Hello answers a peer's hello. The connection's key authenticates from and node, but not the
+	// content of h. A code in the answer refuses the connection.
 	Hello(from hotline.Party, node string, h *Hello) *Answer
 	// Greeting returns this node's hello; the Line fills in Party and Node. The connection waits
 	// some seconds for the hello.
@@ -39,34 +39,35 @@ type Host interface {
 	Count(event string, from hotline.Party)
 }
 
-// Witness answers another party's checkpoint, raw and unverified. The rules of Host hold.
+// Witness answers another party's request to cosign a checkpoint, which is raw and unverified. The
+// concurrency rules of Host apply.
 type Witness interface {
 	Checkpoint(ctx context.Context, from hotline.Party, raw []byte) *Answer
 }
 
-// Carrier answers a question with an envelope of another party, raw and unverified: the envelope is
-// for this party, or for a third one. The rules of Host hold.
+// Carrier handles an envelope from another party, raw and unverified, that is addressed to this
+// party or is to be relayed. The concurrency rules of Host apply.
 type Carrier interface {
 	Carry(ctx context.Context, from hotline.Party, q *Question) *Answer
 }
 
-// Keeper answers a question for the next bytes of a sealed file. The rules of Host hold.
+// Keeper serves pieces of sealed files. The concurrency rules of Host apply.
 type Keeper interface {
 	Piece(ctx context.Context, from hotline.Party, f *FilePart) *Answer
 }
 
-// Counted events. Of unauthenticated content only these counts remain.
+// Events for Host.Count. Unauthenticated input leaves no trace other than these counts.
 const (
 	// connection of a node that is in no directory in force
 	EventUnauthenticated = "unauthenticated"
-	EventNoHello         = "no-hello"   // connection without a proper hello
-	EventMalformed       = "malformed"  // frame other than the one encoding of a question
-	EventTooLarge        = "too-large"  // frame or part over its bound
+	EventNoHello         = "no-hello"   // connection without a valid hello
+	EventMalformed       = "malformed"  // frame that is not a canonically encoded question
+	EventTooLarge        = "too-large"  // frame or part over its limit
 	EventVersion         = "version"    // question of another protocol version
 	EventFlooded         = "flooded"    // peer's bucket was empty
-	EventCrowded         = "crowded"    // peer has too many deliveries at work
-	EventUnread          = "unread"     // stream cut or late before its end
-	EventBadAnswer       = "bad-answer" // peer's answer is not in its one encoding
+	EventCrowded         = "crowded"    // peer has too many deliveries in progress
+	EventUnread          = "unread"     // stream was reset or timed out before its end
+	EventBadAnswer       = "bad-answer" // peer's answer is not canonically encoded
 )
 
 // Dialer opens an authenticated connection to a node: TLS 1.3, ALPN, pinned to
@@ -90,8 +91,8 @@ type Config struct {
 	Logger *slog.Logger // nil: none
 	Rate   int          // streams per second and peer; 0: hotline.LinkRate
 	Burst  int          // 0: hotline.LinkBurst
-	// Taking, if set, reports whether this node would receipt a statement now. While it does not,
-	// the peers see its paths as silent. It must not block.
+	// Taking, if set, reports whether this node can accept a statement now. While it cannot, peers
+	// see it as silent. Taking must not block.
 	Taking func() bool
 	// Changed, if set, is called when a path opens or closes, for Outbox.PathOpened and PathFailed.
 	// It must not block.
@@ -139,10 +140,10 @@ func New(cfg Config) *Line {
 	return l
 }
 
-// SetPeers replaces the list of peers, at most MaxPeers; our own party in the list is passed over.
-// Connections to removed nodes, and to nodes with a new key or address, are closed at once. New
-// nodes are dialled; unchanged ones keep their connections. Paths are indexes into Nodes as given
-// here: if they change, the caller also calls Outbox.Configure.
+// SetPeers replaces the list of peers, at most MaxPeers, and skips our own party in it. Connections
+// to removed nodes, and to nodes with a new key or address, are closed at once. New nodes are
+// dialled; unchanged ones keep their connections. A path is an index into Nodes as given here, so
+// if they change the caller must also call Outbox.Configure.
 func (l *Line) SetPeers(list []Peer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -184,7 +185,7 @@ func (l *Line) setNodes(p *peer, nodes []hotline.Node) {
 		l.wg.Go(t.dialLoop)
 	}
 	for _, t := range old {
-		t.stop(&closing{CloseRemoved})
+		t.stop(&closeCause{CloseRemoved})
 	}
 }
 
@@ -193,8 +194,8 @@ func (l *Line) setNodes(p *peer, nodes []hotline.Node) {
 // at once.
 func (l *Line) Serve(conn *quic.Conn, from hotline.Party, node string) {
 	l.mu.Lock()
-	t := l.find(from, node)
-	known := t != nil && !l.closed && shows(conn, t.node.Key)
+	t := l.findPath(from, node)
+	known := t != nil && !l.closed && hasPeerKey(conn, t.node.Key)
 	if known {
 		l.wg.Add(1)
 	}
@@ -213,15 +214,15 @@ func (l *Line) Serve(conn *quic.Conn, from hotline.Party, node string) {
 	}
 }
 
-// shows reports whether the peer of conn has proved to hold key. The caller of Serve has checked
-// this, but the directory may have changed since.
-func shows(conn *quic.Conn, key keys.Public) bool {
+// hasPeerKey reports whether the peer of conn authenticated with key. The caller of Serve has
+// checked this, but the directory may have changed since.
+func hasPeerKey(conn *quic.Conn, key keys.Public) bool {
 	shown, err := keys.PeerKey(conn.ConnectionState().TLS)
 	return err == nil && shown == key
 }
 
-// find returns the path to a node, or nil. l.mu is held.
-func (l *Line) find(party hotline.Party, node string) *path {
+// findPath returns the path to a node, or nil. l.mu is held.
+func (l *Line) findPath(party hotline.Party, node string) *path {
 	p := l.peers[party]
 	if p == nil {
 		return nil
@@ -234,10 +235,10 @@ func (l *Line) find(party hotline.Party, node string) *path {
 	return nil
 }
 
-// Ask puts one question to the path-th node of a peer and returns the answer. It waits for a place
-// among the exchanges with that node (FLASH has places of its own), and gives up after
-// hotline.LinkExchange. A hotline.Refusal means that the question breaks a bound. After any other
-// error the question's outcome at the peer is unknown.
+// Ask sends one question to the peer's node at index path and returns the answer. It waits for a
+// free slot among the exchanges with that node (FLASH has its own slots), and times out after
+// hotline.LinkExchange. A hotline.Refusal means that the question is invalid and was not sent.
+// After any other error it is unknown whether the peer acted on it.
 func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, q *Question) (*Answer, error) {
 	out := *q
 	out.Flash = flash
@@ -251,12 +252,12 @@ func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, 
 	if err != nil {
 		return nil, err
 	}
-	leave, err := t.enter(ctx, flash)
+	leave, err := t.acquireSlot(ctx, flash)
 	if err != nil {
 		return nil, err
 	}
 	defer leave()
-	conn := l.open(t, len(q.Envelope) != 0 || q.File != nil)
+	conn := l.openConn(t, len(q.Envelope) != 0 || q.File != nil)
 	if conn == nil {
 		return nil, fmt.Errorf("%w: %s path %d", ErrDown, to, path)
 	}
@@ -283,8 +284,9 @@ func (l *Line) pathTo(to hotline.Party, i int) (*path, error) {
 	return p.paths[i], nil
 }
 
-// open returns a usable connection of a path, or nil. second demands a connection of ALPN2.
-func (l *Line) open(t *path, second bool) *quic.Conn {
+// openConn returns a usable connection of a path, or nil. If second is set, it must be an ALPN2
+// connection.
+func (l *Line) openConn(t *path, second bool) *quic.Conn {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return t.usable(second)
@@ -295,7 +297,7 @@ func (l *Line) Close() {
 	l.mu.Lock()
 	l.closed = true
 	l.mu.Unlock()
-	l.stop(&closing{CloseEnd})
+	l.stop(&closeCause{CloseEnd})
 	l.wg.Wait()
 }
 
@@ -304,13 +306,13 @@ func closeWith(conn *quic.Conn, code quic.ApplicationErrorCode) {
 	_ = conn.CloseWithError(code, closeText(code))
 }
 
-// closing is the cause with which a circuit's context ends.
-type closing struct{ code quic.ApplicationErrorCode }
+// closeCause is the cause with which a circuit's context ends.
+type closeCause struct{ code quic.ApplicationErrorCode }
 
-func (c *closing) Error() string { return closeText(c.code) }
+func (c *closeCause) Error() string { return closeText(c.code) }
 
 func codeOf(cause error) quic.ApplicationErrorCode {
-	var c *closing
+	var c *closeCause
 	if errors.As(cause, &c) {
 		return c.code
 	}

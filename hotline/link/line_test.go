@@ -267,7 +267,7 @@ func TestGivenUpQuestionFreesItsPlaces(t *testing.T) {
 	mustReceipt(t, a, "XB", "next", "next")
 }
 
-// Promise: if this node's answer is missing or breaks a bound, the peer receives CodeInternal at
+// Promise: if this node's answer is missing or breaks a limit, the peer receives CodeInternal at
 // once.
 func TestOwnFaultyAnswerBecomesInternal(t *testing.T) {
 	a, b := pair(t)
@@ -433,7 +433,7 @@ func TestFlashPassesWhenAllOtherPlacesAreTaken(t *testing.T) {
 	if n := over.Load(); n != 0 {
 		t.Errorf("FLASH waited until %d others were over", n)
 	}
-	// The answering side keeps the bound even if the asking side does not.
+	// The answering side keeps the limit even if the asking side does not.
 	frame, err := EncodeQuestion(delivery("ordinary"))
 	if err != nil {
 		t.Fatal(err)
@@ -445,7 +445,7 @@ func TestFlashPassesWhenAllOtherPlacesAreTaken(t *testing.T) {
 	slow.Wait()
 }
 
-// Promise: a question that breaks a bound is refused before sending.
+// Promise: a question that breaks a limit is refused before sending.
 func TestAskRefusesWhatBreaksABound(t *testing.T) {
 	a, _ := pair(t)
 	q := delivery("x")
@@ -476,13 +476,13 @@ func TestLastErrorIsFitToBeShown(t *testing.T) {
 		name string
 		err  error
 	}{
-		{"transport", explain(fmt.Errorf("dial: %w",
+		{"transport", explainClose(fmt.Errorf("dial: %w",
 			&quic.TransportError{Remote: true, ErrorCode: quic.ConnectionRefused, ErrorMessage: "act now\xff\x1b[2J"}))},
-		{"application", explain(&quic.ApplicationError{Remote: true, ErrorCode: 77, ErrorMessage: "act now\xff\x1b[2J"})},
+		{"application", explainClose(&quic.ApplicationError{Remote: true, ErrorCode: 77, ErrorMessage: "act now\xff\x1b[2J"})},
 		{"long", hotline.Refuse(hotline.CodeConvention, "%s", strings.Repeat("\u00e9", 1000))},
 		{"any", errors.New("\xff\x1b[2J")},
 	} {
-		path.failed(c.err)
+		path.recordError(c.err)
 		got := path.status(time.Now()).LastError
 		if got == "" || len(got) > MaxAnswerText || !utf8.ValidString(got) || got != Sanitize(got) || strings.Contains(got, "act now") {
 			t.Errorf("%s: shown as %q", c.name, got)

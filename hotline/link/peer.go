@@ -15,13 +15,12 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// peer is one other party with its connections and bounds. No peer can use up another peer's
-// places.
+// peer is one other party with its connections and limits. No peer can use up another peer's slots.
 type peer struct {
 	line    *Line
 	party   hotline.Party
-	reading chan struct{} // the peer's streams being answered, over all connections
-	paths   []*path       // under line.mu
+	reading chan struct{} // semaphore for the peer's streams being answered, across all connections
+	paths   []*path       // guarded by line.mu
 
 	mu    sync.Mutex
 	inbox *Inbox
@@ -59,7 +58,7 @@ func (p *peer) release(flash bool) {
 	p.inbox.Leave(flash)
 }
 
-// pause leaves the peer's next stream unread while its bucket is empty.
+// pause delays reading the peer's next stream while its token bucket is empty.
 func (p *peer) pause(ctx context.Context) {
 	p.mu.Lock()
 	wait := p.inbox.Pause(wallClock())
@@ -77,12 +76,12 @@ type path struct {
 	ctx  context.Context // ends when the node is no longer in the directory, or with the Line
 	stop context.CancelCauseFunc
 
-	// Our questions in flight. Each node has its own places: a silent node takes none from the
-	// others.
+	// Semaphores for our questions in flight. They are per node, so that a silent node cannot block
+	// the others.
 	ordinary chan struct{}
 	flash    chan struct{}
 
-	// Under peer.line.mu.
+	// Guarded by peer.line.mu.
 	dialled  *circuit
 	accepted *circuit
 	up       bool
@@ -97,8 +96,8 @@ func newPath(p *peer, n hotline.Node) *path {
 	return t
 }
 
-// enter takes a place among the questions in flight to the node.
-func (t *path) enter(ctx context.Context, flash bool) (leave func(), err error) {
+// acquireSlot waits for a slot among the questions in flight to the node.
+func (t *path) acquireSlot(ctx context.Context, flash bool) (leave func(), err error) {
 	places := t.ordinary
 	if flash {
 		places = t.flash
@@ -111,19 +110,19 @@ func (t *path) enter(ctx context.Context, flash bool) (leave func(), err error) 
 	}
 }
 
-// usable returns a connection on which the peer has accepted our hello, or nil. second demands a
-// connection of ALPN2. line.mu is held.
+// usable returns a connection on which the peer has accepted our hello, or nil. If second is set,
+// it must be an ALPN2 connection. line.mu is held.
 func (t *path) usable(second bool) *quic.Conn {
 	for _, c := range []*circuit{t.dialled, t.accepted} {
-		if c != nil && c.ready && c.conn.Context().Err() == nil && (!second || c.carries()) {
+		if c != nil && c.ready && c.conn.Context().Err() == nil && (!second || c.hasALPN2()) {
 			return c.conn
 		}
 	}
 	return nil
 }
 
-// dialLoop keeps a connection to the node open until the path ends. The wait between tries doubles
-// up to hotline.LinkRedialMax, with jitter, and starts again from redialFirst after a connection
+// dialLoop keeps a connection to the node open until the path ends. The backoff doubles up to
+// hotline.LinkRedialMax, with jitter, and resets to redialFirst after a connection that lasted
 // longer than HelloInterval.
 func (t *path) dialLoop() {
 	defer t.stop(nil)
@@ -137,7 +136,7 @@ func (t *path) dialLoop() {
 		if t.ctx.Err() != nil {
 			return
 		}
-		t.failed(err)
+		t.recordError(err)
 		sleep.For(t.ctx, wait/2+rand.N(wait/2))
 		wait = min(2*wait, hotline.LinkRedialMax)
 	}
@@ -148,17 +147,17 @@ func (t *path) dialOnce() error {
 	defer cancel()
 	conn, err := t.peer.line.cfg.Dialer.Dial(ctx, t.node)
 	if err != nil {
-		return fmt.Errorf("dial %s at %s: %w", t.node.Name, t.node.Addr, explain(err))
+		return fmt.Errorf("dial %s at %s: %w", t.node.Name, t.node.Addr, explainClose(err))
 	}
-	if !shows(conn, t.node.Key) {
+	if !hasPeerKey(conn, t.node.Key) {
 		closeWith(conn, CloseRemoved)
 		return fmt.Errorf("dial %s at %s: it shows another key than its directory says", t.node.Name, t.node.Addr)
 	}
 	return newCircuit(t, conn, false).run()
 }
 
-// failed records the reason for a closed path.
-func (t *path) failed(err error) {
+// recordError records why the path is down.
+func (t *path) recordError(err error) {
 	l := t.peer.line
 	l.mu.Lock()
 	t.lastErr = err
@@ -166,35 +165,35 @@ func (t *path) failed(err error) {
 	l.log.Debug("connection ended", "peer", t.peer.party, "node", t.node.Name, "err", err)
 }
 
-// attach makes c the path's connection of its direction and closes an older one: the node has
-// restarted or dialled twice.
+// attach makes c the path's dialled or accepted connection. It closes the previous one, which is
+// left over from a restart or a second dial.
 func (t *path) attach(c *circuit) {
 	l := t.peer.line
 	l.mu.Lock()
-	place := t.place(c)
+	place := t.circuitField(c)
 	old := *place
 	*place = c
 	l.mu.Unlock()
 	if old != nil {
-		old.stop(&closing{CloseSuperseded})
+		old.stop(&closeCause{CloseSuperseded})
 	}
 }
 
-func (t *path) place(c *circuit) **circuit {
+func (t *path) circuitField(c *circuit) **circuit {
 	if c.inbound {
 		return &t.accepted
 	}
 	return &t.dialled
 }
 
-// settle records that c became ready or ended, and calls Changed if the path opened or closed with
-// it.
-func (t *path) settle(c *circuit, ready bool) {
+// setReady records that c became ready or ended, and calls Changed if that brought the path up or
+// down.
+func (t *path) setReady(c *circuit, ready bool) {
 	l := t.peer.line
 	l.mu.Lock()
 	c.ready = ready
-	if !ready && *t.place(c) == c {
-		*t.place(c) = nil
+	if !ready && *t.circuitField(c) == c {
+		*t.circuitField(c) = nil
 	}
 	up := t.usable(false) != nil
 	changed := up != t.up
@@ -221,7 +220,7 @@ type State string
 // The states of a path.
 const (
 	StateDown State = "down" // no connection
-	// a connection, but hellos go unanswered, or the node takes no statements
+	// connected, but hellos go unanswered, or the node is not accepting statements
 	StateSilent State = "silent"
 	StateUp     State = "up" // a connection, and hellos are answered
 )

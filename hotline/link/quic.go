@@ -21,7 +21,7 @@ const ALPN2 = "hotline-link/2"
 
 // Codes that close a connection (QUIC application errors, SPEC §9.3).
 const (
-	CloseEnd quic.ApplicationErrorCode = 0 // the process ends: dial again later
+	CloseEnd quic.ApplicationErrorCode = 0 // the process is shutting down: dial again later
 	// the directory in force no longer holds this node, key or address
 	CloseRemoved quic.ApplicationErrorCode = 1
 	// the first question was no valid hello, or none came in time
@@ -46,8 +46,8 @@ const (
 	urgencyFile     = 7 // pieces of files
 )
 
-// setPriority sends FLASH, hellos and the answers to them before all other streams of the
-// connection.
+// setPriority gives urgent streams (FLASH, hellos and their answers) priority over all others on
+// the connection.
 func setPriority(s *quic.Stream, urgent bool) {
 	if urgent {
 		s.SetPriority(urgencyFlash, true)
@@ -57,8 +57,8 @@ func setPriority(s *quic.Stream, urgent bool) {
 }
 
 // QUICConfig returns the QUIC configuration for connections between parties, without 0-RTT. A node
-// that serves other protocols on the same socket may raise the bounds of streams and windows, but
-// must keep the idle time.
+// that serves other protocols on the same socket may raise the limits on streams and windows, but
+// must keep the idle timeout.
 func QUICConfig() *quic.Config {
 	return &quic.Config{
 		InitialPacketSize: 1200, // fits every path (RFC 9000 §14)
@@ -85,9 +85,8 @@ const (
 // errUnread means that a stream ended before a whole frame: no answer is possible.
 var errUnread = errors.New("stream was cut or timed out before its end")
 
-// readFrame returns the bytes of s up to its end, since only a stream read to its end is freed.
-// After hotline.MaxFrame bytes it cuts the stream. It begins with memory for a frame of the usual
-// size.
+// readFrame reads s to its end, since QUIC frees a stream only then. It cancels the stream after
+// hotline.MaxFrame bytes. usual is the initial size of the buffer.
 func readFrame(s *quic.Stream, usual int) ([]byte, error) {
 	var frame bytes.Buffer
 	frame.Grow(usual + bytes.MinRead)
@@ -102,8 +101,8 @@ func readFrame(s *quic.Stream, usual int) ([]byte, error) {
 	return frame.Bytes(), nil
 }
 
-// writeFrame writes the frame of this direction and ends the direction. TryWriteAll queues the
-// whole frame, so its last packet also carries the end.
+// writeFrame writes a frame and closes the sending side of s. TryWriteAll queues the whole frame,
+// so that its last packet also carries the FIN.
 func writeFrame(s *quic.Stream, frame []byte) error {
 	err := s.TryWriteAll(frame)
 	if errors.Is(err, quic.ErrWouldBlock) {
@@ -123,7 +122,7 @@ func exchange(ctx context.Context, conn *quic.Conn, frame []byte, urgent bool) (
 	defer cancel()
 	s, err := conn.OpenStreamSync(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("open stream: %w", explain(err))
+		return nil, fmt.Errorf("open stream: %w", explainClose(err))
 	}
 	stop := context.AfterFunc(ctx, func() {
 		s.CancelWrite(StreamLate)
@@ -135,7 +134,7 @@ func exchange(ctx context.Context, conn *quic.Conn, frame []byte, urgent bool) (
 	var cut *quic.StreamError
 	if writeErr != nil && !errors.As(writeErr, &cut) {
 		s.CancelRead(StreamAborted)
-		return nil, fmt.Errorf("send question: %w", explain(writeErr))
+		return nil, fmt.Errorf("send question: %w", explainClose(writeErr))
 	}
 	// If the peer refused the rest of our question, its answer still holds the reason.
 	raw, err := readFrame(s, usualAnswer)
@@ -143,22 +142,22 @@ func exchange(ctx context.Context, conn *quic.Conn, frame []byte, urgent bool) (
 		if ctx.Err() != nil {
 			err = fmt.Errorf("%w: %w", err, context.Cause(ctx))
 		}
-		return nil, fmt.Errorf("read answer: %w", explain(err))
+		return nil, fmt.Errorf("read answer: %w", explainClose(err))
 	}
 	var a *Answer
 	if err == nil {
 		a, err = DecodeAnswer(raw)
 	}
 	if err != nil {
-		// Without wrapping: a Refusal here would mean a fault of our question.
+		// Do not wrap err: callers take a Refusal to mean that our question was invalid.
 		return nil, fmt.Errorf("%w: %s", ErrAnswer, err.Error())
 	}
 	return a, nil
 }
 
-// explain returns the meaning of a peer's close code. It never repeats the peer's own text, which
-// may hold anything.
-func explain(err error) error {
+// explainClose translates a peer's close code into an error. It leaves out the peer's own text,
+// which is untrusted.
+func explainClose(err error) error {
 	var transport *quic.TransportError
 	if errors.As(err, &transport) && transport.Remote {
 		code := *transport

@@ -11,7 +11,7 @@ import (
 // Preview says what a directory changes, and what Check would find once it is in force.
 type Preview struct {
 	Changes  []string  `json:"changes"`
-	Findings []Finding `json:"findings"` // that the directory brings about or leaves
+	Findings []Finding `json:"findings"` // that the directory causes or does not fix
 	// LocksOut is set if the directory leaves no officer able to act.
 	LocksOut bool `json:"locks_out"`
 }
@@ -28,11 +28,13 @@ func (f Facts) Preview(next *hotline.Directory) Preview {
 	return p
 }
 
-// aboutOthers holds the findings that say nothing about a change of one directory.
+// aboutOthers lists the findings about other parties, which a change to our directory does not
+// affect.
 var aboutOthers = []Code{NoDirectory, PeerNoLiaison, ContactsOld}
 
-// locksOut reports whether next leaves no officer able to act. A party that speaks needs one who
-// can read and sign a warning; an observer has only auditors and technicians, or never had any.
+// locksOut reports whether next leaves no officer able to act. A party that exchanges statements
+// needs someone who can read and sign a warning. An observer has only auditors and technicians, and
+// may never have had any.
 func (f *Facts) locksOut(next *hotline.Directory) bool {
 	if f.Directory == nil || len(f.Directory.Officers)+len(next.Officers) == 0 {
 		return false // there is nobody to lock out
@@ -73,8 +75,8 @@ type changeList []string
 
 func (l *changeList) add(format string, args ...any) { *l = append(*l, fmt.Sprintf(format, args...)) }
 
-// note adds a line if a value has changed.
-func (l *changeList) note(what, before, after string) {
+// addIfChanged adds a line if a value has changed.
+func (l *changeList) addIfChanged(what, before, after string) {
 	if before != after {
 		l.add("%s: %s, was %s", what, after, before)
 	}
@@ -85,19 +87,19 @@ func changes(old, next *hotline.Directory) []string {
 	if old == nil {
 		old = new(hotline.Directory)
 	} else {
-		l.group(old, next)
+		l.diffGroup(old, next)
 	}
-	l.nodes(old, next)
-	l.officers(old, next)
+	l.diffNodes(old, next)
+	l.diffOfficers(old, next)
 	if len(l) == 0 {
 		l.add("no node, officer or key changes")
 	}
 	return l
 }
 
-func (l *changeList) group(old, next *hotline.Directory) {
-	l.note("generation of the log", fmt.Sprint(old.Generation), fmt.Sprint(next.Generation))
-	l.note("address for envelopes", fmt.Sprintf("%q", old.Post), fmt.Sprintf("%q", next.Post))
+func (l *changeList) diffGroup(old, next *hotline.Directory) {
+	l.addIfChanged("generation of the log", fmt.Sprint(old.Generation), fmt.Sprint(next.Generation))
+	l.addIfChanged("address for envelopes", fmt.Sprintf("%q", old.Post), fmt.Sprintf("%q", next.Post))
 	for _, k := range []struct {
 		name    string
 		changed bool
@@ -128,7 +130,7 @@ func (l *changeList) group(old, next *hotline.Directory) {
 	}
 }
 
-func (l *changeList) nodes(old, next *hotline.Directory) {
+func (l *changeList) diffNodes(old, next *hotline.Directory) {
 	for _, n := range next.Nodes {
 		was := old.Node(n.Name)
 		if was == nil {
@@ -138,7 +140,7 @@ func (l *changeList) nodes(old, next *hotline.Directory) {
 		if was.Key != n.Key {
 			l.add("node %s has a new key", n.Name)
 		}
-		l.note("address of node "+n.Name, was.Addr, n.Addr)
+		l.addIfChanged("address of node "+n.Name, was.Addr, n.Addr)
 	}
 	for _, n := range old.Nodes {
 		if next.Node(n.Name) == nil {
@@ -147,7 +149,7 @@ func (l *changeList) nodes(old, next *hotline.Directory) {
 	}
 }
 
-func (l *changeList) officers(old, next *hotline.Directory) {
+func (l *changeList) diffOfficers(old, next *hotline.Directory) {
 	for _, o := range next.Officers {
 		was := old.OfficerByName(o.Name)
 		if was == nil {
@@ -157,10 +159,10 @@ func (l *changeList) officers(old, next *hotline.Directory) {
 		if was.Key != o.Key {
 			l.add("officer %s has a new key, valid until %s", o.Name, date(o.Until))
 		} else {
-			l.note("officer "+o.Name+" is valid from", date(was.From), date(o.From))
-			l.note("officer "+o.Name+" is valid until", date(was.Until), date(o.Until))
+			l.addIfChanged("officer "+o.Name+" is valid from", date(was.From), date(o.From))
+			l.addIfChanged("officer "+o.Name+" is valid until", date(was.Until), date(o.Until))
 		}
-		l.note("roles of officer "+o.Name, duties(was), duties(&o))
+		l.addIfChanged("roles of officer "+o.Name, duties(was), duties(&o))
 		switch {
 		case o.Revoked != 0 && o.Revoked != was.Revoked:
 			l.add("the key of officer %s is revoked as of %s", o.Name, date(o.Revoked))

@@ -5,11 +5,11 @@ import (
 	"slices"
 )
 
-// floodSize is the number of one party's waiting statements that makes a flood: more than a person
-// reads and acknowledges one by one within the term of a FLASH.
+// floodSize is the number of unacknowledged statements from one party that counts as a flood: more
+// than a person can read and acknowledge one by one within the FLASH deadline.
 const floodSize = 50
 
-func (c *checker) floods() {
+func (c *checker) checkFloods() {
 	for _, p := range slices.Sorted(maps.Keys(c.Waiting)) {
 		if n := c.Waiting[p]; n >= floodSize {
 			f := c.add(Flood, []string{string(p)}, "%d statements of %s wait for an acknowledgement", n, p)

@@ -8,9 +8,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-func (c *checker) group() {
+func (c *checker) checkGroup() {
 	if c.Leader == "" {
-		c.noLeader()
+		c.checkNoLeader()
 	}
 	if lead := c.LogTime - c.Now; lead > hotline.Time(hotline.SkewMark.Milliseconds()) {
 		c.add(LogTimeAhead, []string{c.Self}, "the log's time, %s, is %v ahead of the clock of %s",
@@ -29,7 +29,7 @@ func (c *checker) group() {
 			builds = append(builds, n.Name+" runs an older version, which reports nothing about itself")
 		default:
 			builds = append(builds, n.Name+" runs "+n.Build.String())
-			c.node(n)
+			c.checkNode(n)
 			if len(n.Channels) == 0 {
 				mute = append(mute, n.Name)
 			}
@@ -58,8 +58,9 @@ func (c *checker) group() {
 	}
 }
 
-// noLeader says no more than one node can know: the others may well have a leader.
-func (c *checker) noLeader() {
+// checkNoLeader reports that this node knows no leader. It claims no more than that, since the
+// other nodes may well have one.
+func (c *checker) checkNoLeader() {
 	switch {
 	case c.Removed:
 		f := c.add(NoLeader, nil, "node %s has left the directory, and sees no leader", c.Self)
@@ -73,7 +74,7 @@ func (c *checker) noLeader() {
 	}
 }
 
-func (c *checker) node(n *Node) {
+func (c *checker) checkNode(n *Node) {
 	about := []string{n.Name}
 	if n.Lagging {
 		c.add(NodeLags, about, "node %s is behind its group, at %d entries", n.Name, n.Size)
@@ -82,7 +83,8 @@ func (c *checker) node(n *Node) {
 		c.add(ClockWrong, []string{n.Name, c.Self}, "the clocks of %s and %s differ by %v", n.Name,
 			c.Self, n.Ahead.Abs().Round(time.Second))
 	}
-	// A share alone would cry wolf on a large disk, and a size alone on a small one.
+	// A percentage alone would give false alarms on a large disk, and a fixed size alone on a small
+	// one.
 	if n.DiskFree < min(n.DiskSize/10, 20<<30) {
 		f := c.add(DiskFull, about, "the disk of %s has %d MiB free, %d %% of its size", n.Name,
 			n.DiskFree>>20, n.DiskFree*100/n.DiskSize)
@@ -108,9 +110,9 @@ func (c *checker) node(n *Node) {
 	}
 }
 
-// lines reports the leader's lines, which carry every statement, and then those that would fail
-// after a change of leader.
-func (c *checker) lines() {
+// checkLines reports the leader's failed lines, which carry every statement, and then those that
+// would fail after a change of leader.
+func (c *checker) checkLines() {
 	carrier := c.Self
 	if slices.ContainsFunc(c.Nodes, func(n Node) bool { return n.Name == c.Leader && n.Silent == 0 && !n.Unreported }) {
 		carrier = c.Leader
@@ -145,8 +147,9 @@ func (c *checker) lines() {
 	}
 }
 
-// faults passes on what the nodes found by themselves. A fault that several share is one finding.
-func (c *checker) faults() {
+// checkFaults reports the faults that the nodes detected themselves. A fault that several share
+// becomes one finding.
+func (c *checker) checkFaults() {
 	type fault struct {
 		code Code
 		text string

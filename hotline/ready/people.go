@@ -9,9 +9,10 @@ import (
 
 // job is something that a party must always have officers for.
 type job struct {
-	act  hotline.Act // members without it do not have the job
+	act  hotline.Act // member types without this permission do not need the job
 	what string
-	// signers holds the roles that each of the job's signatures allows, all by different officers.
+	// signers lists the allowed roles for each signature that the job needs. Each must come from a
+	// different officer.
 	signers  [][]hotline.Role
 	severity Severity
 }
@@ -24,8 +25,8 @@ var jobs = []job{
 	{hotline.ActAlert, "set the ladder or ratify an alert (authority)", hotline.KindLadder.Rules().Authors, Degraded},
 }
 
-// active reports whether an officer can work at t. Nodes close the desk of a key as soon as a
-// directory revokes it, whatever the date of the revocation.
+// active reports whether an officer can work at t. Nodes disconnect a key as soon as a directory
+// revokes it, whatever the date of the revocation.
 func active(o *hotline.Officer, t hotline.Time) bool { return o.Revoked == 0 && o.InForce(t) }
 
 // staffed reports whether different officers, none of them in taken, can give the signatures at t.
@@ -52,9 +53,9 @@ func (c *checker) unstaffed(t hotline.Time) (list []job) {
 	return list
 }
 
-// suspensions reports the suspended keys that the directory still lists. The checks after it see
+// checkSuspensions reports the suspended keys that the directory still lists. Later checks treat
 // them as revoked.
-func (c *checker) suspensions() {
+func (c *checker) checkSuspensions() {
 	for _, x := range c.Suspended {
 		if o := c.Directory.Officer(x.Key); o != nil && o.Revoked == 0 {
 			c.add(KeySuspended, []string{x.Officer}, "%s suspended the key of %s on %s", x.By, x.Officer, date(x.Since))
@@ -76,7 +77,7 @@ func (f *Facts) withoutSuspended(d *hotline.Directory) *hotline.Directory {
 	return &out
 }
 
-func (c *checker) officers() {
+func (c *checker) checkOfficers() {
 	var ended, early []string
 	var first hotline.Time                // at which one of early begins
 	ending := map[hotline.Time][]string{} // by day
@@ -115,16 +116,16 @@ func (c *checker) officers() {
 	}
 }
 
-// rotaWarning is shorter than the horizon: rotas are planned for weeks, and their end wakes too
-// many people, never none.
+// rotaWarning is shorter than the horizon, because rotas are planned only weeks ahead, and an
+// expired one wakes too many people rather than none.
 const rotaWarning = 14 * day
 
-func (c *checker) ladders() {
+func (c *checker) checkLadders() {
 	var gone []string
 	var until hotline.Time
 	for _, l := range c.Ladders {
 		if l.Number == 0 {
-			continue // the default ladder follows the directory by itself
+			continue // the default ladder always matches the directory
 		}
 		if l.Until != 0 && (until == 0 || l.Until < until) {
 			until = l.Until
@@ -153,8 +154,8 @@ func (c *checker) ladders() {
 	}
 }
 
-// otherParties judges what the public directories say about the people at the other ends.
-func (c *checker) otherParties() {
+// checkOtherParties checks the staffing of the other parties, as far as their directories show it.
+func (c *checker) checkOtherParties() {
 	var missing, deaf, old []string
 	known := map[hotline.Party]bool{c.Directory.Party: true}
 	term := hotline.Time(c.Convention.Terms.Contacts)

@@ -68,8 +68,8 @@ func (p Program) String() string {
 	return fmt.Sprintf("%s, %s (%s)", p.Build, hotline.Suites(p.Suite), p.Node)
 }
 
-// Facts is what one node knows about its party at one moment. With the documents alone, and no
-// Nodes, Check judges the documents.
+// Facts is what one node knows about its party at one moment. If Nodes is empty, Check examines
+// only the documents.
 type Facts struct {
 	Now        hotline.Time
 	Convention *hotline.Convention
@@ -116,10 +116,10 @@ type Node struct {
 	Silent     hotline.Time  `json:"-"` // since when it has not answered; 0 if it answers
 	Unreported bool          `json:"-"` // it answers, but is too old to report
 	Lagging    bool          `json:"-"`
-	Ahead      time.Duration `json:"-"` // of its clock, over that of Self
+	Ahead      time.Duration `json:"-"` // how far its clock is ahead of that of Self
 }
 
-// Line is a line that takes no statements.
+// Line is a line to a peer that cannot carry statements at present.
 type Line struct {
 	Party hotline.Party `json:"party"`
 	State string        `json:"state"` // down or silent
@@ -138,16 +138,16 @@ const (
 func Check(f *Facts) Report {
 	c := &checker{Facts: f, found: []Finding{}}
 	if f.Directory != nil && f.Convention != nil {
-		c.suspensions()
-		c.officers()
-		c.ladders()
-		c.otherParties()
+		c.checkSuspensions()
+		c.checkOfficers()
+		c.checkLadders()
+		c.checkOtherParties()
 	}
-	c.floods()
+	c.checkFloods()
 	if len(f.Nodes) > 0 {
-		c.group()
-		c.lines()
-		c.faults()
+		c.checkGroup()
+		c.checkLines()
+		c.checkFaults()
 	}
 	slices.SortStableFunc(c.found, func(a, b Finding) int {
 		worse := slices.Index(severities, a.Severity) - slices.Index(severities, b.Severity)

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// retryPause is the wait before the leader is asked again after a failure or refusal. A change of
-// leadership ends the wait.
+// retryPause is the delay before the leader is asked again after a failure or refusal. A change of
+// leader cuts it short.
 const retryPause = 50 * time.Millisecond
 
 // gates holds one gate per member.
@@ -37,8 +37,8 @@ func (g *gates) of(member string) *gate {
 }
 
 // Ask sends a request to the current leader's Serve and returns the answer; on the leader it calls
-// Serve directly. It waits within ctx for a leader, and repeats the request only after a certain
-// non-delivery.
+// Serve directly. It waits for a leader until ctx ends, and retries only if the request was
+// certainly not delivered.
 //
 // ErrNoLeader, ErrBusy, ErrTooLarge (of the request) and ErrStopped mean that the request was not
 // delivered. ErrUnknown means that the leader may have served it.
@@ -48,7 +48,7 @@ func (m *Member) Ask(ctx context.Context, request []byte) ([]byte, error) {
 		err := error(ErrNoLeader)
 		if leader, ok := m.Leader(); ok {
 			var response []byte
-			asking, done := m.whileLeads(ctx, leader)
+			asking, done := m.contextWhileLeader(ctx, leader)
 			response, err = m.askOne(asking, leader, kindLeader, request)
 			done()
 			if !retriable(err) {
@@ -76,10 +76,10 @@ func (m *Member) Ask(ctx context.Context, request []byte) ([]byte, error) {
 // replacedGrace is the time in which a replaced leader may still answer earlier requests.
 const replacedGrace = 200 * time.Millisecond
 
-// whileLeads returns a context that ends soon after another member takes over from leader.
-// Otherwise a request to a dead leader would wait for the end of its connection, much longer than
-// the election of a successor takes. The caller must call done, which waits for the goroutine.
-func (m *Member) whileLeads(ctx context.Context, leader string) (_ context.Context, done func()) {
+// contextWhileLeader returns a context that is cancelled soon after leader is replaced. Without it,
+// a request to a dead leader would wait for the connection to time out, which takes much longer
+// than an election. The caller must call done, which waits for the goroutine.
+func (m *Member) contextWhileLeader(ctx context.Context, leader string) (_ context.Context, done func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	if leader == m.cfg.ID {
 		return ctx, cancel // Serve on the leader itself ends with its leadership
@@ -109,7 +109,7 @@ func (m *Member) whileLeads(ctx context.Context, leader string) (_ context.Conte
 	return ctx, func() { cancel(); <-ended }
 }
 
-// retriable reports whether the request was certainly not delivered and another try may succeed.
+// retriable reports whether the request was certainly not delivered and a retry may succeed.
 func retriable(err error) bool {
 	return errors.Is(err, ErrUnreachable) || errors.Is(err, ErrNotLeader) || errors.Is(err, ErrNotMember)
 }
@@ -144,8 +144,8 @@ func (m *Member) askOne(ctx context.Context, member string, kind byte, request [
 	return m.exchange(ctx, member, addr, kind, request)
 }
 
-// Here runs f on the leader, in one of the places for the leader's own requests. After
-// ErrNotLeader, ErrBusy, ErrStopped or ctx's error f did not run.
+// Here runs f if this member is the leader, in one of the slots for the leader's own requests. If
+// it returns ErrNotLeader, ErrBusy, ErrStopped or ctx's error, f did not run.
 func (m *Member) Here(ctx context.Context, f func(ctx context.Context)) error {
 	if m.stopped() {
 		return ErrStopped
@@ -196,8 +196,8 @@ func (m *Member) askSelf(ctx context.Context, kind byte, request []byte) ([]byte
 	return response, nil
 }
 
-// exchange sends one request on a new stream and returns the answer. The other member serves only a
-// complete request, so a request without its end was certainly not served.
+// exchange sends one request on a new stream and returns the answer. The other member serves only
+// complete requests, so one whose stream was not closed was certainly not served.
 func (m *Member) exchange(ctx context.Context, member, addr string, kind byte, request []byte) ([]byte, error) {
 	s, _, err := m.links.open(ctx, member, addr, kind)
 	if err != nil {
@@ -217,7 +217,7 @@ func (m *Member) exchange(ctx context.Context, member, addr string, kind byte, r
 		s.CancelWrite(noReason)
 	}
 	if err != nil || len(answer) == 0 {
-		return nil, outcome(finished, member, errors.Join(ctx.Err(), sendErr, noAnswer(err)))
+		return nil, exchangeError(finished, member, errors.Join(ctx.Err(), sendErr, noAnswer(err)))
 	}
 	return parseAnswer(member, answer)
 }
@@ -229,7 +229,7 @@ func noAnswer(err error) error {
 	return err
 }
 
-func outcome(finished bool, member string, err error) error {
+func exchangeError(finished bool, member string, err error) error {
 	if finished {
 		return fmt.Errorf("%w: no answer from %s: %w", ErrUnknown, member, err)
 	}

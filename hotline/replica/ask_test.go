@@ -65,7 +65,7 @@ func TestHereRunsOnTheLeaderAlone(t *testing.T) {
 	}
 }
 
-// Promise: requests and answers up to the bound pass, and larger requests are refused before
+// Promise: requests and answers up to the limit pass, and larger requests are refused before
 // delivery.
 func TestRequestSizes(t *testing.T) {
 	t.Parallel()
@@ -429,7 +429,7 @@ func TestInboundConnectionsAreBounded(t *testing.T) {
 	}
 }
 
-// Promise: a gate admits callers in their order, and bounds their number.
+// Promise: a gate admits callers in their order, and limits their number.
 func TestGate(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -454,7 +454,7 @@ func TestGate(t *testing.T) {
 	g.leave()
 }
 
-// Promise: proposals beyond the bounds on number and bytes are refused and not proposed, and every
+// Promise: proposals beyond the limits on number and bytes are refused and not proposed, and every
 // place becomes free again.
 func TestProposalBounds(t *testing.T) {
 	t.Parallel()

@@ -14,14 +14,17 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// A member without a log is either new, or a voter that has lost its disk and with it its votes and
-// confirmations. Only the leader can tell which, so it marks what it sends to voters. A founder has
-// an entry from its first start on, and Promote refuses a member that has none.
+// A member without a log is either new, or a voter that lost its disk and so forgot its votes and
+// the entries it acknowledged. Only the leader can tell which, so it marks the messages that it
+// sends to voters. Neither a founding member nor a promoted one can be a voter with an empty log:
+// the first has an entry from its first start, and Promote refuses the second.
 
-// voterForm is the whole field Leader of entries and snapshots for a voter. Raft ignores the field.
+// voterForm is the value of the Leader field in AppendEntries and InstallSnapshot messages to a
+// voter. Raft ignores that field.
 const voterForm = "\x01"
 
-// lostDiskFile keeps a member that was found out from starting again.
+// lostDiskFile marks the directory of a voter that was found to have lost its disk, and keeps it
+// from starting again.
 const lostDiskFile = "lost-disk"
 
 var (
@@ -47,9 +50,9 @@ func (t *serialTransport) InstallSnapshot(id raft.ServerID, at raft.ServerAddres
 	return t.NetworkTransport.InstallSnapshot(id, at, m, answer, data)
 }
 
-// refuseBlank answers a message that would let a member without a log vote or count, and reports
-// whether it did.
-func (t *serialTransport) refuseBlank(rpc raft.RPC) bool {
+// refuseIfLogEmpty refuses a message that would let a member without a log vote or count towards a
+// quorum. It reports whether it did.
+func (t *serialTransport) refuseIfLogEmpty(rpc raft.RPC) bool {
 	r := t.raft()
 	if r == nil || r.LastIndex() > 0 {
 		return false
@@ -58,7 +61,7 @@ func (t *serialTransport) refuseBlank(rpc raft.RPC) bool {
 	switch m := rpc.Command.(type) {
 	case *raft.AppendEntriesRequest:
 		if leader, _ := r.LeaderWithID(); leader == "" && m.PrevLogEntry == 0 && len(m.Entries) == 0 {
-			// a heartbeat has no mark, and its answer would prolong a lease
+			// a heartbeat has no voter mark, and answering it would extend the leader's lease
 			rpc.Respond(nil, errBlank)
 			return true
 		}
@@ -78,7 +81,8 @@ func (t *serialTransport) refuseBlank(rpc raft.RPC) bool {
 	return true
 }
 
-// checkLostDisk repeats an earlier refusal, also while no leader runs.
+// checkLostDisk refuses to start a member that was found to have lost its disk, even if no leader
+// is running to say so again.
 func checkLostDisk(dir string) error {
 	switch _, err := os.Stat(filepath.Join(dir, lostDiskFile)); {
 	case err == nil:

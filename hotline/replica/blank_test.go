@@ -56,7 +56,7 @@ func TestMemberWithoutLogDoesNotCount(t *testing.T) {
 		&raft.AppendEntriesRequest{RPCHeader: header, Term: 2},
 	} {
 		answers := make(chan raft.RPCResponse, 1)
-		if !blank.trans.refuseBlank(raft.RPC{Command: m, RespChan: answers}) || (<-answers).Error == nil {
+		if !blank.trans.refuseIfLogEmpty(raft.RPC{Command: m, RespChan: answers}) || (<-answers).Error == nil {
 			t.Errorf("%T is not refused", m)
 		}
 	}

@@ -10,15 +10,13 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A member gives Raft one entry at a time. Commands that arrive in the meantime leave together as
-// the next entry, a bundle. An entry costs the group its disk writes and messages only once for all
-// its commands, so a busy group does less work for each command. A single command never waits for
-// others to come.
+// A member hands Raft one entry at a time. Commands that arrive meanwhile are batched into the next
+// entry, a bundle. Disk writes and messages are paid once per entry, so a busy group does less work
+// per command. A lone command is sent at once.
 //
-// With two entries at a time each bundle would be smaller; measurements showed fewer commands a
-// second.
+// Keeping two entries in flight makes bundles smaller, and measured throughput lower.
 
-// Bounds of a bundle. A larger command is an entry of its own.
+// Limits of a bundle. A larger command is an entry of its own.
 const (
 	// maxBundle is the number of commands. SnapshotEvery counts entries, so a restart may apply up
 	// to maxBundle times as many commands.
@@ -32,14 +30,14 @@ const (
 // leader's hash follows.
 const bundleForm byte = 2
 
-// errBundle is the cause of Stop after an entry in another version's form.
+// errBundle is the cause of Stop after an entry in a format that this version cannot read.
 var errBundle = errors.New("malformed bundle of commands")
 
 // encodeBundle returns the commands, each after its length in 4 bytes, big endian.
 func encodeBundle(list []*proposal) []byte {
 	size := 0
 	for _, p := range list {
-		size += bundled(p)
+		size += bundledSize(p)
 	}
 	b := make([]byte, 0, size)
 	for _, p := range list {
@@ -49,8 +47,8 @@ func encodeBundle(list []*proposal) []byte {
 	return b
 }
 
-// bundled returns the size of a command in a bundle, in bytes.
-func bundled(p *proposal) int { return 4 + len(p.command) }
+// bundledSize returns the bytes that a command takes up in a bundle.
+func bundledSize(p *proposal) int { return 4 + len(p.command) }
 
 // decodeBundle returns the commands in b. They share its memory.
 func decodeBundle(b []byte) (list [][]byte, err error) {
@@ -71,11 +69,11 @@ func decodeBundle(b []byte) (list [][]byte, err error) {
 	return list, nil
 }
 
-// proposal is a command that waits for its place in the log or for the group's decision.
+// proposal is a command that is waiting to be appended to the log, or to be committed.
 type proposal struct {
 	command []byte
 	release func()
-	decided chan decision // holds one
+	decided chan decision // capacity 1
 }
 
 type decision struct {
@@ -89,17 +87,17 @@ func (p *proposal) answer(d decision) {
 	p.release()
 }
 
-// waiting holds the proposals that Raft does not have yet, in order of arrival. MaxProposals bounds
-// it.
-type waiting struct {
+// proposalQueue holds the proposals not yet handed to Raft, in order of arrival. MaxProposals
+// limits its length.
+type proposalQueue struct {
 	mu   sync.Mutex
 	list []*proposal
-	away bool // Raft has an undecided entry
+	away bool // an entry is in flight
 }
 
-// put adds a proposal. While Raft has an undecided entry, put returns nil. Otherwise it returns the
-// proposals for the next entry, p included, and the caller must send them.
-func (w *waiting) put(p *proposal) []*proposal {
+// put adds a proposal. If an entry is in flight it returns nil. Otherwise it returns the proposals
+// for the next entry, including p, and the caller must send them.
+func (w *proposalQueue) put(p *proposal) []*proposal {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.list = append(w.list, p)
@@ -110,8 +108,9 @@ func (w *waiting) put(p *proposal) []*proposal {
 	return w.take()
 }
 
-// next returns the proposals for the next entry after a decided one, nil if none waits.
-func (w *waiting) next() []*proposal {
+// next is called when the entry in flight is decided. It returns the proposals for the next entry,
+// or nil if there are none.
+func (w *proposalQueue) next() []*proposal {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if len(w.list) == 0 {
@@ -123,10 +122,10 @@ func (w *waiting) next() []*proposal {
 
 // take removes and returns as many of the oldest proposals as fit one entry, at least one. w.mu is
 // held.
-func (w *waiting) take() []*proposal {
-	n, size := 1, bundled(w.list[0])
-	for n < min(len(w.list), maxBundle) && size+bundled(w.list[n]) <= maxBundleBytes {
-		size += bundled(w.list[n])
+func (w *proposalQueue) take() []*proposal {
+	n, size := 1, bundledSize(w.list[0])
+	for n < min(len(w.list), maxBundle) && size+bundledSize(w.list[n]) <= maxBundleBytes {
+		size += bundledSize(w.list[n])
 		n++
 	}
 	list := slices.Clone(w.list[:n])
@@ -135,7 +134,7 @@ func (w *waiting) take() []*proposal {
 }
 
 // withdraw removes a waiting proposal. It returns false if Raft has the proposal already.
-func (w *waiting) withdraw(p *proposal) bool {
+func (w *proposalQueue) withdraw(p *proposal) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	i := slices.Index(w.list, p)
@@ -149,12 +148,12 @@ func (w *waiting) withdraw(p *proposal) bool {
 // arrived in the meantime.
 func (m *Member) send(list []*proposal) {
 	f := m.raft.ApplyLog(entryOf(list), enqueueWait)
-	// This goroutine has no owner: a wait for Raft's answer cannot be cancelled. Raft answers every
-	// entry while it runs, at the latest when leadership is lost.
+	// Nothing waits for this goroutine, because a Raft future cannot be cancelled. Raft resolves
+	// every future while it runs, at the latest when leadership is lost.
 	go func() {
-		m.settle(list, f)
+		m.awaitResults(list, f)
 		for list := m.waiting.next(); list != nil; list = m.waiting.next() {
-			m.settle(list, m.raft.ApplyLog(entryOf(list), enqueueWait))
+			m.awaitResults(list, m.raft.ApplyLog(entryOf(list), enqueueWait))
 		}
 	}()
 }
@@ -166,10 +165,10 @@ func entryOf(list []*proposal) raft.Log {
 	return raft.Log{Data: encodeBundle(list), Extensions: []byte{bundleForm}}
 }
 
-// settle waits for the decision on an entry and sends each proposer the result of its command.
-func (m *Member) settle(list []*proposal, f raft.ApplyFuture) {
+// awaitResults waits until an entry is decided and sends each proposer the result of its command.
+func (m *Member) awaitResults(list []*proposal, f raft.ApplyFuture) {
 	err := f.Error()
-	m.noteRefusal(err)
+	m.failIfHandOverStuck(err)
 	err = classify(err)
 	var results []any
 	if err == nil {

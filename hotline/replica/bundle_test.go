@@ -67,8 +67,8 @@ func TestWithdrawnProposalIsNotProposed(t *testing.T) {
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
 	// as with an entry that is never decided
-	m := &Member{ctx: t.Context(), waiting: waiting{away: true}}
-	if _, err := m.await(ended, []byte("left")); !errors.Is(err, ErrBusy) || !errors.Is(err, context.Canceled) ||
+	m := &Member{ctx: t.Context(), waiting: proposalQueue{away: true}}
+	if _, err := m.enqueueAndWait(ended, []byte("left")); !errors.Is(err, ErrBusy) || !errors.Is(err, context.Canceled) ||
 		errors.Is(err, ErrUnknown) {
 		t.Fatalf("a proposal that was withdrawn: %v", err)
 	}
@@ -89,16 +89,16 @@ func TestWithdrawnProposalIsNotProposed(t *testing.T) {
 func TestWaitingProposalsHearOfTheEnd(t *testing.T) {
 	t.Parallel()
 	member, stop := context.WithCancel(t.Context())
-	m := &Member{ctx: member, waiting: waiting{away: true}}
+	m := &Member{ctx: member, waiting: proposalQueue{away: true}}
 	asking := &asking{Context: t.Context(), waits: make(chan struct{})}
 	outcome := make(chan error, 1)
-	go func() { _, err := m.await(asking, []byte("x")); outcome <- err }()
+	go func() { _, err := m.enqueueAndWait(asking, []byte("x")); outcome <- err }()
 	<-asking.waits
 	stop()
 	if err := <-outcome; !errors.Is(err, ErrStopped) || errors.Is(err, ErrUnknown) {
 		t.Fatalf("a proposal that waited: %v", err)
 	}
-	if _, err := m.await(t.Context(), []byte("x")); !errors.Is(err, ErrStopped) {
+	if _, err := m.enqueueAndWait(t.Context(), []byte("x")); !errors.Is(err, ErrStopped) {
 		t.Fatalf("a proposal after the end: %v", err)
 	}
 }
@@ -114,10 +114,10 @@ func (a *asking) Done() <-chan struct{} {
 	return a.Context.Done()
 }
 
-// Promise: an entry keeps the bounds on commands and bytes, and a large first command still fits.
+// Promise: an entry keeps the limits on commands and bytes, and a large first command still fits.
 func TestBundlesAreBounded(t *testing.T) {
 	t.Parallel()
-	w := &waiting{away: true}
+	w := &proposalQueue{away: true}
 	large := make([]byte, MaxCommand)
 	half := make([]byte, maxBundleBytes/2-4)
 	for _, p := range proposalsOf(large, half, half, half, []byte("x")) {

@@ -9,8 +9,8 @@ import (
 	"syscall"
 )
 
-// lockDir locks the directory for this process until the process ends. Without the lock a second
-// process on the same directory would wait for ever in the metadata store, without an error.
+// lockDir locks the directory for this process. Without the lock, a second process on the same
+// directory would hang silently in the metadata store.
 func lockDir(dir string) (*os.File, error) {
 	f, err := os.OpenFile(filepath.Join(dir, "lock"), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {

@@ -71,7 +71,7 @@ func TestStopDoesNotWaitForTheLog(t *testing.T) {
 }
 
 // Promise: a leader with a stalled disk stops, and another member takes over. Raft alone would keep
-// the old leader for ever.
+// the old leader forever.
 func TestStalledDiskStopsAndAnotherLeads(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -242,12 +242,12 @@ func TestFlippedBitInMetadataIsContained(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		defer func() { _ = contained(disk.Close) }()
+		defer func() { _ = catchPanic(disk.Close) }()
 		s := &sealedLog{disk: disk, brk: &breaker{trip: func(error) {}}, bound: time.Minute}
 		_, err = s.Get([]byte("CurrentTerm"))
 		return errors.Join(err, s.write("storing something", func() error { return disk.Set([]byte("other"), make([]byte, 8)) }))
 	}
-	if err := contained(func() error { return use(whole) }); err != nil {
+	if err := catchPanic(func() error { return use(whole) }); err != nil {
 		t.Fatalf("undamaged: %v", err)
 	}
 	found := 0
@@ -256,7 +256,7 @@ func TestFlippedBitInMetadataIsContained(t *testing.T) {
 		for at := page; at < page+header; at++ {
 			damaged := slices.Clone(whole)
 			damaged[at] ^= 0x80
-			if contained(func() error { return use(damaged) }) != nil {
+			if catchPanic(func() error { return use(damaged) }) != nil {
 				found++
 			}
 		}
@@ -331,7 +331,7 @@ func TestDamagedSnapshotIsRefusedAtOpen(t *testing.T) {
 }
 
 // Promise: a leader with a damaged newest snapshot stops. Otherwise a new member would wait for it
-// for ever.
+// forever.
 func TestLeaderWithDamagedSnapshotStops(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)

@@ -7,11 +7,10 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// gate admits a bounded number of callers at a time, in their order, and bounds the number of
-// waiting ones.
+// gate is a FIFO semaphore that also limits the number of waiting callers.
 type gate struct {
 	places  *semaphore.Weighted
-	present atomic.Int64 // inside and waiting
+	present atomic.Int64 // callers admitted or waiting
 	limit   int64
 }
 

@@ -30,7 +30,7 @@ func TestMain(m *testing.M) {
 		goleak.IgnoreTopFunction("github.com/hashicorp/raft.(*Raft).leaderLoop.func2"))
 }
 
-// patience bounds the wait for an event that must come; no test measures time.
+// patience limits the wait for an event that must come; no test measures time.
 const patience = 3 * time.Minute
 
 func within(t *testing.T) context.Context {

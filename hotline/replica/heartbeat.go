@@ -11,21 +11,22 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// serialTransport is the transport of Raft. It passes every message, heartbeats included, to Raft's
-// main loop. Raft's own handler of heartbeats runs beside that loop and changes state and term: a
-// disconnected old leader could then write entries under a term that it never led, and two members
-// would hold different entries for one index and one term.
+// serialTransport wraps Raft's transport so that every message, including heartbeats, goes through
+// Raft's main loop. Raft's own heartbeat handler runs concurrently with that loop and changes state
+// and term. A disconnected old leader could then write entries under a term that it never led, and
+// two members would hold different entries for the same index and term.
 //
-// While the main loop writes to disk it takes no messages, and a leader without answers steps down.
-// So serialTransport itself answers heartbeats of the member's own term, without a change of state,
-// and passes them to the main loop later.
+// The main loop reads no messages while it writes to disk, and a leader that gets no answers steps
+// down. So serialTransport answers heartbeats of the current term itself, without changing state,
+// and passes them to the main loop afterwards.
 //
-// A leader sends its heartbeats to all followers together, so that an idle member wakes up rarely.
-// Each heartbeat also carries the leader's commit index in the field Leader, which Raft ignores.
+// A leader sends its heartbeats to all followers at the same moment, so that an idle member rarely
+// wakes up. Each heartbeat also carries the leader's commit index in the Leader field, which Raft
+// ignores.
 type serialTransport struct {
 	*raft.NetworkTransport
 	messages chan raft.RPC
-	// a message for the main loop that needs no answer any more
+	// a message for the main loop that was already answered
 	answered chan raft.RPC
 	raft     func() *raft.Raft             // nil before Raft has started
 	durable  func(index uint64) error      // waits until this member's disk holds an entry
@@ -36,8 +37,8 @@ type serialTransport struct {
 	id       string                        // of this member
 	dir      string                        // of this member
 	silence  time.Duration                 // silence after which a leader must have stepped down
-	heard    moment                        // last heartbeat
-	stood    moment                        // last candidacy of this member
+	heard    timestamp                     // last heartbeat
+	stood    timestamp                     // last candidacy of this member
 	ended    chan struct{}                 // closed by Close
 	once     sync.Once
 }
@@ -46,7 +47,7 @@ type serialTransport struct {
 func newSerialTransport(inner *raft.NetworkTransport, m *Member, log raft.LogStore) *serialTransport {
 	t := &serialTransport{NetworkTransport: inner, messages: make(chan raft.RPC), answered: make(chan raft.RPC, 1),
 		raft:    m.startedRaft,
-		durable: m.log.durable, holds: m.holds, log: log, trip: m.fail, beat: m.cfg.Timing.Lease * 2 / 3,
+		durable: m.log.awaitDurable, holds: m.holds, log: log, trip: m.fail, beat: m.cfg.Timing.Lease * 2 / 3,
 		id: m.cfg.ID, dir: m.cfg.Dir, silence: (m.cfg.Timing.Lease + m.cfg.Timing.Heartbeat) / 2,
 		ended: make(chan struct{})}
 	inner.SetHeartbeatHandler(t.heartbeat)
@@ -67,7 +68,7 @@ func (t *serialTransport) forward() {
 	for {
 		select {
 		case rpc := <-t.NetworkTransport.Consumer():
-			if t.refuseBlank(rpc) {
+			if t.refuseIfLogEmpty(rpc) {
 				continue
 			}
 			switch m := rpc.Command.(type) {
@@ -75,7 +76,7 @@ func (t *serialTransport) forward() {
 				offered.Add(1)
 				offers.Go(func() { // a snapshot may take long
 					defer offered.Add(-1)
-					t.offer(rpc)
+					t.receiveSnapshot(rpc)
 				})
 				continue
 			case *raft.AppendEntriesRequest:
@@ -84,20 +85,20 @@ func (t *serialTransport) forward() {
 					t.trimOverlap(m)
 				}
 			}
-			if !t.elect(rpc) {
-				t.hand(rpc)
+			if !t.interceptVote(rpc) {
+				t.passToRaft(rpc)
 			}
 		case rpc := <-t.answered:
-			t.completeReport(rpc.Command.(*raft.AppendEntriesRequest))
-			t.hand(rpc)
+			t.expandCommitIndex(rpc.Command.(*raft.AppendEntriesRequest))
+			t.passToRaft(rpc)
 		case <-t.ended:
 			return
 		}
 	}
 }
 
-// hand waits until the main loop takes a message.
-func (t *serialTransport) hand(rpc raft.RPC) {
+// passToRaft blocks until the main loop takes a message.
+func (t *serialTransport) passToRaft(rpc raft.RPC) {
 	select {
 	case t.messages <- rpc:
 	case <-t.ended:
@@ -107,31 +108,31 @@ func (t *serialTransport) hand(rpc raft.RPC) {
 // heartbeat answers a heartbeat of the member's own term, and passes any other one to the main
 // loop.
 func (t *serialTransport) heartbeat(rpc raft.RPC) {
-	if t.refuseBlank(rpc) {
+	if t.refuseIfLogEmpty(rpc) {
 		return
 	}
 	said := rpc.Command.(*raft.AppendEntriesRequest)
 	if r := t.raft(); r == nil || said.Term != r.CurrentTerm() {
-		t.hand(rpc)
+		t.passToRaft(rpc)
 		return
 	}
 	rpc.Respond(&raft.AppendEntriesResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax},
 		Term: said.Term, Success: true}, nil)
-	t.heard.now()
-	t.tell(said)
+	t.heard.setToNow()
+	t.notifyRaft(said)
 }
 
-// tell gives the main loop a message of the leader that needs no answer. The message is lost if
-// another one waits: the leader sends its next report soon.
-func (t *serialTransport) tell(m *raft.AppendEntriesRequest) {
+// notifyRaft passes the main loop a message from the leader that needs no answer. It drops the
+// message if another is pending, since the leader will soon send the next.
+func (t *serialTransport) notifyRaft(m *raft.AppendEntriesRequest) {
 	select {
 	case t.answered <- raft.RPC{Command: m, RespChan: make(chan raft.RPCResponse, 1)}:
 	default:
 	}
 }
 
-// AppendEntries sends a message of this leader to a follower. A heartbeat waits for its time. The
-// answer to entries counts only when this member's disk holds them too.
+// AppendEntries sends a message from this leader to a follower. A heartbeat is delayed until the
+// next common beat. The answer to entries is held back until they are on this member's disk too.
 func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress, m *raft.AppendEntriesRequest,
 	answer *raft.AppendEntriesResponse) error {
 	if n := len(m.Entries); n > 0 || m.PrevLogEntry > 0 {
@@ -149,7 +150,7 @@ func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 	*answer = raft.AppendEntriesResponse{}
 	r := t.awaitBeat()
 	if r == nil || r.State() != raft.Leader || r.CurrentTerm() != m.Term {
-		return nil // a late heartbeat would put off the next election
+		return nil // a late heartbeat would delay the next election
 	}
 	beat := *m
 	//lint:ignore SA1019 no version of Raft in use reads this field
@@ -157,9 +158,9 @@ func (t *serialTransport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 	return t.NetworkTransport.AppendEntries(id, at, &beat, answer)
 }
 
-// checkSent checks the entries of a message that a follower did not take, and the entry before
-// them. After damage in this leader's memory the member must stop: every follower would refuse the
-// entry, and the leader would keep its place and commit nothing.
+// checkSent verifies the hashes of entries that a follower refused, and of the entry before them.
+// If they were corrupted in this leader's memory, it must stop: every follower would refuse them,
+// and it would stay leader without committing anything.
 func (t *serialTransport) checkSent(m *raft.AppendEntriesRequest) error {
 	sent, before := m.Entries, new(raft.Log)
 	if t.log.GetLog(m.PrevLogEntry, before) == nil {
@@ -175,9 +176,9 @@ func (t *serialTransport) checkSent(m *raft.AppendEntriesRequest) error {
 	return nil
 }
 
-// awaitBeat waits for the next multiple of t.beat on the clock, and returns nil if the transport
-// ends first. Raft asks for the next heartbeat at least a fifth of t.beat after the last answer. So
-// an earlier call is late for the last multiple, and does not wait.
+// awaitBeat waits until the clock reaches the next multiple of t.beat, and returns nil if the
+// transport closes first. Raft asks for the next heartbeat at least a fifth of t.beat after the
+// last answer, so a call that comes sooner after a multiple is late for that one and does not wait.
 func (t *serialTransport) awaitBeat() *raft.Raft {
 	now := time.Now()
 	if late := now.Sub(now.Truncate(t.beat)); late >= t.beat/5 {
@@ -192,13 +193,13 @@ func (t *serialTransport) awaitBeat() *raft.Raft {
 	return t.raft()
 }
 
-// commitForm is the first byte of a heartbeat's field Leader if the leader's commit index follows.
+// commitForm is the first byte of a heartbeat's Leader field if the leader's commit index follows.
 // Earlier versions send the leader's name there.
 const commitForm = 0
 
-// completeReport turns a heartbeat with a new commit index into Raft's own report of that index, if
-// this member's log has the entry.
-func (t *serialTransport) completeReport(m *raft.AppendEntriesRequest) {
+// expandCommitIndex rewrites a heartbeat that carries a new commit index as the AppendEntries
+// message with which Raft would announce that index, provided our log has the entry.
+func (t *serialTransport) expandCommitIndex(m *raft.AppendEntriesRequest) {
 	//lint:ignore SA1019 no version of Raft in use reads this field
 	commit := m.Leader
 	if len(commit) != 9 || commit[0] != commitForm {
@@ -210,7 +211,7 @@ func (t *serialTransport) completeReport(m *raft.AppendEntriesRequest) {
 	}
 }
 
-// Close ends the transport. Raft calls Close at its own end.
+// Close closes the transport. Raft calls it when it shuts down.
 func (t *serialTransport) Close() error {
 	t.once.Do(func() { close(t.ended) })
 	return t.NetworkTransport.Close()

@@ -16,7 +16,7 @@ func (m *Member) followLeadership(notify <-chan bool, moved <-chan raft.Observat
 			m.publish(leading)
 		case <-moved:
 			m.mu.Lock()
-			m.announce()
+			m.signalLeaderChange()
 			m.mu.Unlock()
 		case <-m.quit:
 			return
@@ -24,23 +24,23 @@ func (m *Member) followLeadership(notify <-chan bool, moved <-chan raft.Observat
 	}
 }
 
-// publish sends every watcher the state: true if this member leads.
+// publish tells every watcher whether this member is the leader.
 func (m *Member) publish(leading bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.leading = leading && m.failure == nil
 	for ch := range m.watchers {
 		select {
-		case <-ch: // an older state that was not read
+		case <-ch: // discard an older state that was not read
 		default:
 		}
 		ch <- m.leading
 	}
-	m.announce()
+	m.signalLeaderChange()
 }
 
-// announce wakes the requests that wait for another leader. The caller holds m.mu.
-func (m *Member) announce() {
+// signalLeaderChange wakes the requests that wait for a new leader. The caller holds m.mu.
+func (m *Member) signalLeaderChange() {
 	close(m.changed)
 	m.changed = make(chan struct{})
 }

@@ -49,9 +49,9 @@ const (
 	bundleDomain = "hotline/replica/bundle/1\x00"
 )
 
-// sealOf returns the Extensions of an entry: its form, and a hash over form, index, term, type and
-// data. The leader computes the hash once. Followers check it before storing the entry, and every
-// member checks it on every read from disk and before Apply.
+// sealOf returns the Extensions of an entry: its format byte, and a hash (the seal) over format,
+// index, term, type and data. The leader computes the hash once. Followers check it before storing
+// the entry, and every member checks it on every read from disk and before Apply.
 func sealOf(l *raft.Log) []byte {
 	h := sha256.New()
 	domain, form := sealDomain, []byte(nil)
@@ -86,24 +86,24 @@ func checkSeal(l *raft.Log) error {
 	return nil
 }
 
-// sealedLog is Raft's LogStore and StableStore. It adds a hash to every entry and a time limit to
+// sealedLog is Raft's LogStore and StableStore. It adds a hash to every entry and a timeout to
 // every write.
 //
-// A leader sends a command to its followers while its own disk writes the command: StoreLogs
-// returns before the end of the write, and the transport holds back the followers' answers until
-// then (durable). So a commit takes the time of one write to disk instead of two, and still means
-// that a majority has the command on disk, the leader included.
+// A leader replicates a command while its own disk is still writing it: StoreLogs returns before
+// the write ends, and the transport holds back the followers' answers until it has (see
+// awaitDurable). A commit thus takes one disk write's time instead of two, and still means that a
+// quorum, including the leader, has the command on disk.
 type sealedLog struct {
 	disk  diskLog
 	tail  *tailMark
 	brk   *breaker
-	bound time.Duration // time limit of one write
-	votes atomic.Bool   // term and vote have been set: a missing one is damage
-	cut   atomic.Bool   // the end of the log was cut off, and no entry was written since
+	bound time.Duration // timeout of one write
+	votes atomic.Bool   // term and vote have been initialized, so a missing one means corruption
+	cut   atomic.Bool   // the end of the log was truncated, and no entry was written since
 
-	shared  func() bool // another member has a vote; nil: none has
+	shared  func() bool // reports whether there is another voter; nil: there is none
 	writing sync.Mutex  // held by the write under way
-	// first entry of a write under way behind StoreLogs, or of a failed write; 0: none
+	// first entry of a background write in progress, or of a failed write; 0: none
 	pending atomic.Uint64
 }
 
@@ -133,7 +133,7 @@ func (s *sealedLog) read(index uint64, l *raft.Log) (err error) {
 	case errors.Is(err, types.ErrClosed):
 		return err
 	case errors.Is(err, raft.ErrLogNotFound):
-		return s.missing(index, err)
+		return s.classifyMissing(index, err)
 	case err != nil:
 		if first, gone := s.disk.FirstIndex(); gone == nil && index < first {
 			// the read met the closed file of entries that were compacted away meanwhile
@@ -146,9 +146,9 @@ func (s *sealedLog) read(index uint64, l *raft.Log) (err error) {
 	return checkSeal(l)
 }
 
-// missing returns notFound for an entry that was compacted away or never written, and errCorrupt
-// for an entry that should exist.
-func (s *sealedLog) missing(index uint64, notFound error) error {
+// classifyMissing returns notFound for an entry that was compacted or never written, and errCorrupt
+// for one that should exist.
+func (s *sealedLog) classifyMissing(index uint64, notFound error) error {
 	first, err := s.disk.FirstIndex()
 	if err != nil {
 		return notFound
@@ -168,11 +168,11 @@ func (s *sealedLog) missing(index uint64, notFound error) error {
 	return fmt.Errorf("%w: entry %d is missing between %d and %d", errCorrupt, index, first, last)
 }
 
-// GetLog reads an entry, and waits for its write. A compaction empties the cache above, and Raft
-// would take an unwritten entry for a compacted one. A damaged entry is never returned, and stops
-// the process.
+// GetLog reads an entry, first waiting for any write of it to finish. Compaction empties Raft's
+// cache, and Raft would then mistake an entry still being written for a compacted one. A corrupt
+// entry is never returned, and stops the process.
 func (s *sealedLog) GetLog(index uint64, l *raft.Log) error {
-	if err := s.durable(index); err != nil {
+	if err := s.awaitDurable(index); err != nil {
 		return err
 	}
 	err := s.read(index, l)
@@ -191,15 +191,16 @@ func (s *sealedLog) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log
 func (s *sealedLog) StoreLogs(logs []*raft.Log) error {
 	proposed := s.shared != nil && len(logs) > 0
 	for _, l := range logs {
-		// A change of members may leave this member with the only vote, so it waits for the disk.
+		// A membership change may leave this member as the only voter, so it is written
+		// synchronously.
 		proposed = proposed && unsealed(l) && l.Type == raft.LogCommand
 		if unsealed(l) {
 			l.Extensions = sealOf(l)
 		} else if err := checkSeal(l); err != nil {
 			err = fmt.Errorf("refused entry from the leader: %w", err)
 			if s.cut.Load() {
-				// The process must stop: Raft has cut the end of the log for this entry, but still
-				// counts the old end. After a restart the log is consistent.
+				// Raft has truncated the log for this entry but still remembers the old last index,
+				// so the process must stop. After a restart the log is consistent.
 				s.brk.trip(fmt.Errorf("%w; start this node again", err))
 			}
 			return err
@@ -229,9 +230,9 @@ func (s *sealedLog) StoreLogs(logs []*raft.Log) error {
 	return nil
 }
 
-// durable waits until this member's disk holds the entry with the given index. It returns an error
+// awaitDurable waits until this member's disk holds the entry with the given index. It returns an error
 // if the write failed.
-func (s *sealedLog) durable(index uint64) error {
+func (s *sealedLog) awaitDurable(index uint64) error {
 	missing := func() bool { first := s.pending.Load(); return first > 0 && first <= index }
 	if !missing() {
 		return nil
@@ -246,8 +247,8 @@ func (s *sealedLog) durable(index uint64) error {
 
 var errUnwritten = errors.New("this member's disk did not take the entry")
 
-// DeleteRange cuts the beginning of the log (compaction) or its end: the uncommitted entries of a
-// former leader, or all entries below a snapshot from the leader.
+// DeleteRange removes a prefix of the log (compaction) or a suffix: the uncommitted entries of a
+// former leader, or all entries that a snapshot from the leader replaces.
 func (s *sealedLog) DeleteRange(low, high uint64) error {
 	return s.write("deleting log entries", func() error {
 		first, err := s.disk.FirstIndex()
@@ -283,7 +284,7 @@ func (s *sealedLog) write(what string, f func() error) error {
 
 // writeNow runs a write. The caller holds s.writing.
 func (s *sealedLog) writeNow(what string, f func() error) error {
-	err := s.brk.watch(what, s.bound, func() error { return contained(f) })
+	err := s.brk.watch(what, s.bound, func() error { return catchPanic(f) })
 	if err != nil && !errors.Is(err, types.ErrClosed) {
 		err = fmt.Errorf("%s failed, check the disk of this node: %w", what, err)
 		s.brk.trip(err)
@@ -291,9 +292,9 @@ func (s *sealedLog) writeNow(what string, f func() error) error {
 	return err
 }
 
-// contained runs f and returns a panic as an error. A flipped bit in the log's metadata can make
-// bbolt panic or read beyond its mapped file; the member then stops with the reason.
-func contained(f func() error) (err error) {
+// catchPanic runs f and returns a panic as an error. A flipped bit in the log's metadata can make
+// bbolt panic or read beyond its mapped file, and the member should then stop with a reason.
+func catchPanic(f func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		if p := recover(); p != nil {
@@ -313,8 +314,8 @@ func sealOfStable(key, val []byte) []byte {
 	return sum[:]
 }
 
-// Set stores term and vote. Raft panics after an error, so Set ends the goroutine first; see
-// breaker.abort.
+// Set stores the term or vote. Raft would panic on an error, so Set exits the goroutine instead;
+// see breaker.abort.
 func (s *sealedLog) Set(key, val []byte) error {
 	sealed := append(bytes.Clone(val), sealOfStable(key, val)...)
 	err := s.write("storing term or vote", func() error { return s.disk.Set(key, sealed) })
@@ -330,8 +331,8 @@ func (s *sealedLog) SetUint64(key []byte, val uint64) error {
 }
 
 // Raft's keys for term and vote, and keyVotes, which records that all of them have been set. A
-// flipped bit in a key makes its value disappear; without keyVotes the member would seem to have no
-// vote in any term.
+// flipped bit in a key makes its value disappear; without keyVotes the member would appear never to
+// have voted.
 var (
 	keyTerm     = []byte("CurrentTerm")
 	keyVoteTerm = []byte("LastVoteTerm")
@@ -339,9 +340,9 @@ var (
 	keyVotes    = []byte("hotline/votes")
 )
 
-// settleVotes writes the missing vote fields once, before Raft starts. An empty vote in term 0
-// counts as none.
-func (s *sealedLog) settleVotes() error {
+// initVotes writes any missing term and vote keys before Raft starts. An empty vote in term 0 means
+// no vote.
+func (s *sealedLog) initVotes() error {
 	said, err := s.Get(keyVotes)
 	if err != nil {
 		return err
@@ -372,7 +373,7 @@ func (s *sealedLog) settleVotes() error {
 // Get returns the value of a key, nil for a key that was never set.
 func (s *sealedLog) Get(key []byte) ([]byte, error) {
 	var sealed []byte
-	err := contained(func() (err error) {
+	err := catchPanic(func() (err error) {
 		sealed, err = s.disk.Get(key)
 		return err
 	})
@@ -433,6 +434,6 @@ func (s *sealedLog) verifyAll() error {
 	return nil
 }
 
-// rebuildAdvice is the next step after damage on a member's disk.
+// rebuildAdvice is the hint added to errors about a damaged disk.
 const rebuildAdvice = "remove this member from the group and add it again with an empty directory and a new id as a non-voter; " +
 	"a group of one restores from backup"

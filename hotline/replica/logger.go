@@ -38,8 +38,8 @@ func slogLevel(level hclog.Level) slog.Level {
 	}
 }
 
-// plain returns log arguments with hclog's own types as text, since slog does not know them.
-func plain(args []any) []any {
+// stringifyArgs returns log arguments with hclog's own types as text, since slog does not know them.
+func stringifyArgs(args []any) []any {
 	out := make([]any, len(args))
 	for i, a := range args {
 		switch v := a.(type) {
@@ -62,7 +62,7 @@ func plain(args []any) []any {
 
 func (l *raftLogger) Log(level hclog.Level, msg string, args ...any) {
 	if at := slogLevel(level); l.to.Enabled(context.Background(), at) {
-		l.to.Log(context.Background(), at, msg, plain(args)...)
+		l.to.Log(context.Background(), at, msg, stringifyArgs(args)...)
 	}
 }
 
@@ -87,7 +87,7 @@ func (l *raftLogger) Name() string       { return l.name }
 
 func (l *raftLogger) With(args ...any) hclog.Logger {
 	all := append(append([]any(nil), l.args...), args...)
-	return &raftLogger{to: l.to.With(plain(args)...), name: l.name, args: all}
+	return &raftLogger{to: l.to.With(stringifyArgs(args)...), name: l.name, args: all}
 }
 
 func (l *raftLogger) Named(name string) hclog.Logger {

@@ -14,8 +14,8 @@ import (
 // errMachine is the cause of Stop after a failure of the Machine.
 var errMachine = errors.New("state machine failed")
 
-// machine connects a Machine to Raft. A failure of the Machine leaves an undefined state and stops
-// the process. Until the end of the process machine neither changes nor saves that state.
+// machine adapts a Machine to Raft's FSM interface. A failure of the Machine leaves its state
+// undefined and stops the process; until then, machine neither changes nor snapshots that state.
 type machine struct {
 	m      Machine
 	brk    *breaker
@@ -96,7 +96,7 @@ func commandsOf(l *raft.Log) ([][]byte, error) {
 		return nil, fmt.Errorf("entry %d: %w: the members run different versions", l.Index, err)
 	}
 	for i := range list {
-		// without a copy, a kept part of one command would keep the whole bundle in memory
+		// copy, so that retaining part of one command does not retain the whole bundle
 		list[i] = bytes.Clone(list[i])
 	}
 	return list, nil
@@ -124,7 +124,7 @@ func (a *machine) Snapshot() (raft.FSMSnapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	return capture(write), nil
+	return snapshotWriter(write), nil
 }
 
 // Restore gives the Machine a verified snapshot. After an error the state is half replaced: the
@@ -157,11 +157,11 @@ func (a *machine) restoreFrom(r io.Reader) (err error) {
 	return err
 }
 
-// capture writes the state of the Machine at one index.
-type capture func(io.Writer) error
+// snapshotWriter writes the state that the Machine captured at one index.
+type snapshotWriter func(io.Writer) error
 
 // Persist writes the snapshot. Raft closes or cancels the sink.
-func (c capture) Persist(to raft.SnapshotSink) error {
+func (c snapshotWriter) Persist(to raft.SnapshotSink) error {
 	sink, ok := to.(*verifiedSink)
 	if !ok {
 		return fmt.Errorf("snapshot sink %T does not verify", to)
@@ -176,4 +176,4 @@ func (c capture) Persist(to raft.SnapshotSink) error {
 	return frames.finish()
 }
 
-func (c capture) Release() {}
+func (c snapshotWriter) Release() {}

@@ -25,12 +25,12 @@ const (
 	// cachedEntries is the number of newest entries in memory for followers. Each is checked again
 	// before Apply.
 	cachedEntries = maxAppend
-	// rpcTimeout bounds one exchange between Raft members. A snapshot gets more time, by its size.
+	// rpcTimeout is the timeout of one Raft RPC. A snapshot gets more time, depending on its size.
 	rpcTimeout = 5 * time.Second
 	// snapshotCheck is the time between Raft's checks of SnapshotEvery.
 	snapshotCheck = 30 * time.Second
-	// Close waits at most this long for the hand-over of leadership, then for undecided proposals,
-	// then for its goroutines. Raft itself ends a hand-over after Timing.Election.
+	// Timeouts of the steps of Close: the leadership transfer, undecided proposals, and the
+	// member's goroutines. Raft itself aborts a transfer after Timing.Election.
 	handOverWait = 2 * time.Second
 	drainWait    = 2 * time.Second
 	stopWait     = 10 * time.Second
@@ -50,7 +50,7 @@ type Member struct {
 	trans *serialTransport
 	raft  *raft.Raft
 	state *machine
-	links *links
+	links *connPool
 	layer *raftLayer
 
 	serveGates, askGates gates
@@ -58,7 +58,7 @@ type Member struct {
 	reading              *gate // callers of CatchUp
 
 	closing   atomic.Bool
-	waiting   waiting        // proposals that Raft does not have yet
+	waiting   proposalQueue  // proposals that Raft does not have yet
 	undecided sync.WaitGroup // requests without a decision
 
 	proposals, proposalBytes atomic.Int64
@@ -71,21 +71,21 @@ type Member struct {
 	changed  chan struct{} // closed and replaced after every change of leadership
 
 	handedOver time.Time // beginning of the last hand-over by this member
-	// value of changed when a caller of CatchUp last waited for a leader in vain
+	// value of changed when a caller of CatchUp last timed out waiting for a leader
 	vain <-chan struct{}
 
 	started   chan struct{} // closed when start has ended
 	ready     chan struct{} // closed when raft is set
-	quit      chan struct{} // ends the notices from Raft, after Raft's end
+	quit      chan struct{} // closed after Raft has shut down, to stop reading its notifications
 	closeOnce sync.Once
 	closeErr  error
 }
 
-// Open starts a member on its directory. It first verifies the log and the newest snapshot; an
-// error gives the next step. The caller must Close the member. Apply, Restore and Serve may be
+// Open starts a member on its directory. It first verifies the log and the newest snapshot, and its
+// errors say how to recover. The caller must Close the member. Apply, Restore and Serve may be
 // called before Open returns.
 func Open(cfg Config) (*Member, error) {
-	if err := cfg.complete(); err != nil {
+	if err := cfg.applyDefaults(); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -101,7 +101,7 @@ func Open(cfg Config) (*Member, error) {
 		ready:      make(chan struct{}),
 		quit:       make(chan struct{}),
 	}
-	m.links = newLinks(ctx, cfg.Network)
+	m.links = newConnPool(ctx, cfg.Network)
 	m.layer = newRaftLayer(cfg.ID, m.links, m.addressOf, m.ready)
 	err := m.awaitStart()
 	m.mu.Lock()
@@ -116,7 +116,7 @@ func Open(cfg Config) (*Member, error) {
 	err = fmt.Errorf("replica %s: %w", cfg.ID, err)
 	m.closing.Store(true)
 	if errors.Is(err, errStalled) {
-		go func() { <-m.started; _ = m.shutdown() }() // cleans up if the disk ever answers
+		go func() { <-m.started; _ = m.shutdown() }() // cleans up if the disk ever responds
 		return nil, err
 	}
 	return nil, errors.Join(err, m.shutdown())
@@ -139,7 +139,7 @@ func (m *Member) awaitStart() error {
 	select {
 	case <-m.started:
 		return err
-	case <-m.ctx.Done(): // only fail ends it here
+	case <-m.ctx.Done(): // at this stage only fail cancels ctx
 	}
 	m.mu.Lock()
 	failure := m.failure
@@ -168,12 +168,12 @@ func (m *Member) start() error {
 		return err
 	}
 	brk := &breaker{trip: m.fail}
-	log := &sealedLog{disk: m.disk, tail: m.tail, brk: brk, bound: m.cfg.Timing.Write, shared: m.shared}
+	log := &sealedLog{disk: m.disk, tail: m.tail, brk: brk, bound: m.cfg.Timing.Write, shared: m.hasOtherVoter}
 	m.log = log
 	if err := log.verifyAll(); err != nil {
 		return err
 	}
-	if err := log.settleVotes(); err != nil {
+	if err := log.initVotes(); err != nil {
 		return err
 	}
 	logger := newRaftLogger(m.cfg.Logger.With("member", m.cfg.ID), "raft")
@@ -184,8 +184,8 @@ func (m *Member) start() error {
 	if err := dropSuperseded(log, snapshots); err != nil {
 		return err
 	}
-	// The log syncs the content of its files. The names of the files are in directories, which must
-	// also be on disk before this member votes.
+	// The log syncs only the content of its files. Their directory entries must also be durable
+	// before this member votes.
 	if err := errors.Join(keys.SyncDir(m.cfg.Dir), keys.SyncDir(filepath.Dir(m.cfg.Dir))); err != nil {
 		return err
 	}
@@ -233,7 +233,7 @@ func (m *Member) raftConfig(logger *raftLogger, notify chan<- bool) *raft.Config
 	c.SnapshotThreshold = m.cfg.SnapshotEvery
 	c.SnapshotInterval = snapshotCheck
 	c.TrailingLogs = m.cfg.Trailing
-	// a removed member stays open, without a part in the group, until Close
+	// a removed member stays open, but idle, until Close
 	c.ShutdownOnRemove = false
 	c.PreVoteDisabled = false
 	c.NoLegacyTelemetry = true
@@ -252,7 +252,7 @@ func (m *Member) runRaft(fsm raft.FSM, logs raft.LogStore, stable raft.StableSto
 		return err
 	}
 	if known && len(m.cfg.Bootstrap) > 0 {
-		if known, err = m.begun(logs, stable, snapshots); err != nil {
+		if known, err = m.hasState(logs, stable, snapshots); err != nil {
 			return err
 		}
 	}
@@ -278,9 +278,10 @@ func (m *Member) runRaft(fsm raft.FSM, logs raft.LogStore, stable raft.StableSto
 	return nil
 }
 
-// begun reports whether this member has a log, a snapshot or a vote. A first start that ended
-// before it stored the members is repeated; otherwise the member would know no group for ever.
-func (m *Member) begun(logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore) (bool, error) {
+// hasState reports whether this member has a log, a snapshot or a vote. It returns false after a
+// first start that crashed before storing the members, so that the bootstrap is repeated; otherwise
+// the member would never know its group.
+func (m *Member) hasState(logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore) (bool, error) {
 	last, err := logs.LastIndex()
 	if err != nil || last > 0 {
 		return true, err
@@ -334,9 +335,9 @@ func configurationOf(servers []Server) raft.Configuration {
 	return c
 }
 
-// fail ends the member's part in the group, so that another can lead, and calls Stop; during Open
-// it makes Open return err instead. Only the first failure counts. fail never blocks, and so writes
-// no log line: a stalled disk may block the log.
+// fail takes the member out of the group, so that another can lead, and calls Stop; during Open it
+// makes Open return err instead. Only the first failure counts. fail never blocks, and so logs
+// nothing: a stalled disk may block the logger.
 func (m *Member) fail(err error) {
 	m.mu.Lock()
 	if m.failure != nil {
@@ -356,9 +357,9 @@ func (m *Member) fail(err error) {
 // stopped reports whether the member refuses new requests.
 func (m *Member) stopped() bool { return m.closing.Load() || m.ctx.Err() != nil }
 
-// Close hands leadership over if possible, waits for undecided proposals, and stops the member's
-// goroutines. Goroutines of requests that Raft never answers remain. Each wait is bounded, and the
-// error names the part that did not stop. Later calls return the same error.
+// Close transfers leadership if possible, waits for undecided proposals, and stops the member's
+// goroutines, except those waiting on requests that Raft never answers. Each step has a timeout,
+// and the error names the part that did not stop. Later calls return the same error.
 func (m *Member) Close() error {
 	m.closeOnce.Do(func() {
 		if m.IsLeader() {
@@ -380,7 +381,7 @@ func (m *Member) Close() error {
 // drain waits until Raft has answered its open requests, or until drainWait is over.
 func (m *Member) drain() {
 	idle := make(chan struct{})
-	// may remain: at its end Raft leaves some requests unanswered
+	// may leak: Raft leaves some requests unanswered when it shuts down
 	go func() { m.undecided.Wait(); close(idle) }()
 	select {
 	case <-idle:
@@ -396,20 +397,20 @@ func (m *Member) shutdown() error {
 	if m.raft != nil {
 		stopping = m.raft.Shutdown()
 	}
-	// Raft's goroutines may wait for another member: closing the streams ends their wait.
+	// Raft's goroutines may be blocked on another member; closing the streams unblocks them.
 	m.cancel()
 	_ = m.layer.Close()
 	defer m.publish(false)
-	stopped := endsWithin(stopWait, func() { m.stopRaft(stopping) })
+	stopped := returnsWithin(stopWait, func() { m.stopRaft(stopping) })
 	close(m.quit)
 	if !stopped {
 		return fmt.Errorf("raft did not stop within %v, the disk may be stalled: end the process", stopWait)
 	}
-	if !endsWithin(stopWait, func() { m.links.close(); m.wg.Wait(); m.layer.open.Wait() }) {
+	if !returnsWithin(stopWait, func() { m.links.close(); m.wg.Wait(); m.layer.open.Wait() }) {
 		return fmt.Errorf("requests did not end within %v: Serve, Dial and Accept must return when their context ends",
 			stopWait)
 	}
-	return m.release()
+	return m.closeFiles()
 }
 
 func (m *Member) stopRaft(stopping raft.Future) {
@@ -419,12 +420,12 @@ func (m *Member) stopRaft(stopping raft.Future) {
 		_ = m.trans.Close()
 	}
 	if m.log != nil {
-		_ = m.log.durable(math.MaxUint64) // a write may be under way
+		_ = m.log.awaitDurable(math.MaxUint64) // a write may be under way
 	}
 }
 
-// release closes the files of the directory and unlocks it.
-func (m *Member) release() error {
+// closeFiles closes the files of the directory and unlocks it.
+func (m *Member) closeFiles() error {
 	var err error
 	if m.disk != nil {
 		err = m.disk.Close()
@@ -438,9 +439,9 @@ func (m *Member) release() error {
 	return err
 }
 
-// endsWithin reports whether wait returns within bound. Otherwise its goroutine remains, and the
-// process must end.
-func endsWithin(bound time.Duration, wait func()) bool {
+// returnsWithin reports whether wait returns within the timeout. If not, its goroutine leaks, and
+// the process must exit.
+func returnsWithin(bound time.Duration, wait func()) bool {
 	done := make(chan struct{})
 	go func() { defer close(done); wait() }()
 	timer := time.NewTimer(bound)

@@ -12,10 +12,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// statusTimeout bounds a request for another member's progress.
+// statusTimeout is the timeout of a request for another member's progress.
 const statusTimeout = 5 * time.Second
 
-// maxChanges bounds the waiting changes of the group's members.
+// maxChanges limits the queued membership changes.
 const maxChanges = 16
 
 // errNoSuccessor means that no other member has a vote.
@@ -35,8 +35,8 @@ func (m *Member) Members() ([]Server, error) {
 	return all, nil
 }
 
-// shared reports whether another member has a vote.
-func (m *Member) shared() bool {
+// hasOtherVoter reports whether another member has a vote.
+func (m *Member) hasOtherVoter() bool {
 	all, err := m.Members()
 	return err == nil && slices.ContainsFunc(all, func(s Server) bool { return s.Voter && s.ID != m.cfg.ID })
 }
@@ -66,7 +66,7 @@ func (m *Member) AddNonvoter(ctx context.Context, id, address string) error {
 	if id == "" || address == "" {
 		return errors.New("a new member needs an id and an address")
 	}
-	return m.change(ctx, func(all []Server) (submission, error) {
+	return m.changeMembers(ctx, func(all []Server) (submission, error) {
 		known := false
 		for _, s := range all {
 			known = known || s.ID == id
@@ -83,12 +83,12 @@ func (m *Member) AddNonvoter(ctx context.Context, id, address string) error {
 	})
 }
 
-// Promote gives a non-voter a vote. ErrLagging refuses a member with more than MaxLag missing
-// entries or an error from CaughtUp: a voter without the log would bring the group one failure
-// nearer to a halt. Only the leader can promote. The other errors are those of Propose,
-// ErrNotMember and ErrUnreachable.
+// Promote makes a non-voter a voter. It returns ErrLagging if the member lacks more than MaxLag
+// entries or its CaughtUp returns an error, because a voter without the log reduces the group's
+// fault tolerance. Only the leader can promote. The other errors are those of Propose, ErrNotMember
+// and ErrUnreachable.
 func (m *Member) Promote(ctx context.Context, id string) error {
-	return m.change(ctx, func(all []Server) (submission, error) {
+	return m.changeMembers(ctx, func(all []Server) (submission, error) {
 		i := slices.IndexFunc(all, func(s Server) bool { return s.ID == id })
 		if i < 0 {
 			return nil, fmt.Errorf("%w: %s", ErrNotMember, id)
@@ -97,7 +97,7 @@ func (m *Member) Promote(ctx context.Context, id string) error {
 		if s.Voter {
 			return nil, nil
 		}
-		if err := m.caughtUp(ctx, s); err != nil {
+		if err := m.checkCaughtUp(ctx, s); err != nil {
 			return nil, err
 		}
 		return func(wait time.Duration) raft.Future {
@@ -106,7 +106,7 @@ func (m *Member) Promote(ctx context.Context, id string) error {
 	})
 }
 
-func (m *Member) caughtUp(ctx context.Context, s Server) error {
+func (m *Member) checkCaughtUp(ctx context.Context, s Server) error {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	p, err := m.progressOf(ctx, s.ID, s.Address)
@@ -130,7 +130,7 @@ func (m *Member) caughtUp(ctx context.Context, s Server) error {
 // removed member and must never use its id again. Only the leader can remove. The other errors are
 // those of Propose.
 func (m *Member) Remove(ctx context.Context, id string) error {
-	return m.change(ctx, func(all []Server) (submission, error) {
+	return m.changeMembers(ctx, func(all []Server) (submission, error) {
 		voters := 0
 		for _, s := range all {
 			if s.Voter && s.ID != id {
@@ -146,13 +146,13 @@ func (m *Member) Remove(ctx context.Context, id string) error {
 	})
 }
 
-// submission gives one change of the members to Raft.
+// submission submits one membership change to Raft.
 type submission func(wait time.Duration) raft.Future
 
-// change commits one change of the members. Changes run one after the other, so prepare sees the
-// members before its own change. Raft checks a change too, but a refusal by Raft looks like an
+// changeMembers commits one membership change. Changes are serialized, so prepare sees the current
+// members and can validate its change. Raft validates too, but its refusal cannot be told from an
 // unknown outcome.
-func (m *Member) change(ctx context.Context, prepare func(all []Server) (submission, error)) error {
+func (m *Member) changeMembers(ctx context.Context, prepare func(all []Server) (submission, error)) error {
 	if m.stopped() {
 		return ErrStopped
 	}
@@ -171,7 +171,7 @@ func (m *Member) change(ctx context.Context, prepare func(all []Server) (submiss
 	if err != nil || submit == nil {
 		return err
 	}
-	return m.decide(ctx, func() {}, submit)
+	return m.submitAndWait(ctx, func() {}, submit)
 }
 
 // TransferLeadership hands leadership to a voter that answers, if possible to one with the whole
@@ -191,14 +191,14 @@ func (m *Member) TransferLeadership(ctx context.Context) error {
 	if len(others) == 0 {
 		return errNoSuccessor
 	}
-	to, err := m.successor(ctx, others)
+	to, err := m.pickSuccessor(ctx, others)
 	if err != nil {
 		return err
 	}
-	return m.decide(ctx, func() {}, func(time.Duration) raft.Future { return m.handOver(to) })
+	return m.submitAndWait(ctx, func() {}, func(time.Duration) raft.Future { return m.handOver(to) })
 }
 
-// handOver starts Raft's hand-over of leadership to a member.
+// handOver starts Raft's leadership transfer to a member.
 func (m *Member) handOver(to Server) raft.Future {
 	m.mu.Lock()
 	m.handedOver = time.Now()
@@ -209,27 +209,27 @@ func (m *Member) handOver(to Server) raft.Future {
 // errHandOver is the cause of Stop when Raft never ends a hand-over.
 var errHandOver = errors.New("handing over leadership never ended")
 
-// noteRefusal stops the member if Raft refuses proposals because of a hand-over that should have
-// ended long ago. Raft can wait for a follower for ever, and then refuses every proposal, even
-// after this member is elected again.
-func (m *Member) noteRefusal(err error) {
+// failIfHandOverStuck stops the member if Raft refuses proposals because of a leadership transfer
+// that should have ended long ago. Raft can block on a follower forever, and then refuses every
+// proposal, even after this member is elected again.
+func (m *Member) failIfHandOverStuck(err error) {
 	if !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
 		return
 	}
 	m.mu.Lock()
 	since := time.Since(m.handedOver)
 	m.mu.Unlock()
-	// The successor needs time for the log and for its election, and each dial and each answer has
-	// its own bound.
+	// Allow for the successor to catch up and be elected, plus the timeouts of a dial and an
+	// answer.
 	if since > 2*m.cfg.Timing.Election+2*rpcTimeout {
 		m.fail(fmt.Errorf("%w, and this node refuses every command: start this node again", errHandOver))
 	}
 }
 
-// successor returns the first voter that reports the whole log, or else one that answers: Raft
-// sends it the missing entries first. Raft's own choice relies on old reports, perhaps from a voter
-// that is gone.
-func (m *Member) successor(ctx context.Context, voters []Server) (Server, error) {
+// pickSuccessor returns the first voter that reports having the whole log, or else any that
+// answers, to which Raft first sends the missing entries. Raft's own choice relies on stale
+// progress and may pick a voter that is down.
+func (m *Member) pickSuccessor(ctx context.Context, voters []Server) (Server, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -240,7 +240,7 @@ func (m *Member) successor(ctx context.Context, voters []Server) (Server, error)
 	}
 	answers := make(chan answer, len(voters))
 	for _, s := range voters {
-		wg.Go(func() { answers <- answer{s, m.caughtUp(ctx, s)} })
+		wg.Go(func() { answers <- answer{s, m.checkCaughtUp(ctx, s)} })
 	}
 	var late *Server
 	var err error
@@ -263,16 +263,16 @@ func (m *Member) successor(ctx context.Context, voters []Server) (Server, error)
 // Snapshot takes and verifies a snapshot now, unless no entry was applied since Open.
 // Config.SnapshotEvery sets the regular snapshots.
 func (m *Member) Snapshot(ctx context.Context) error {
-	err := m.decide(ctx, func() {}, func(time.Duration) raft.Future { return m.raft.Snapshot() })
+	err := m.submitAndWait(ctx, func() {}, func(time.Duration) raft.Future { return m.raft.Snapshot() })
 	if errors.Is(err, raft.ErrNothingNewToSnapshot) {
 		return nil
 	}
 	return err
 }
 
-// applied returns the index of the last entry whose commands the Machine has finished. Raft's own
-// index also counts queued entries. The Machine's index leaves out Raft's own entries, so applied
-// reads the entries in between.
+// applied returns the index of the last entry whose commands the Machine has finished. Raft's
+// applied index also counts entries that are only queued, and the Machine's leaves out Raft's
+// internal entries, so applied inspects the entries in between.
 func (m *Member) applied() uint64 {
 	queued, at := m.raft.AppliedIndex(), m.state.done.Load()
 	if at < queued {
@@ -289,9 +289,9 @@ func (m *Member) applied() uint64 {
 	return at
 }
 
-// Current reports whether this member knows a leader and its Machine has finished every entry in
-// its log. The group may have committed more: while a member catches up, Current is true again and
-// again.
+// Current reports whether this member knows a leader and its Machine has applied every entry in its
+// log. The group may have committed more, so Current can be true intermittently while a member
+// catches up.
 func (m *Member) Current() bool {
 	_, known := m.Leader()
 	return known && m.applied() >= m.raft.LastIndex()

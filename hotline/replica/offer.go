@@ -7,14 +7,14 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// errLongerLog is the cause of Stop after a snapshot took the place of a log with more entries.
+// errLongerLog is the cause of Stop after a snapshot replaced a longer log.
 var errLongerLog = errors.New("the leader's snapshot replaced a longer log, start this node again")
 
-// offer answers a snapshot from the leader. Raft drops the whole log for a snapshot, but still
-// counts the entries behind the snapshot. Entries that this member has confirmed would be gone, and
-// their commit would end the process. So a member with the snapshot's last entry keeps its log, and
-// answers as if it had taken up the snapshot.
-func (t *serialTransport) offer(rpc raft.RPC) {
+// receiveSnapshot handles a snapshot from the leader. Raft drops the whole log when it installs
+// one, yet still counts the entries after the snapshot as present. Entries that this member has
+// acknowledged would be lost, and committing them would crash the process. So a member that already
+// has the snapshot's last entry keeps its log, and answers as if it had installed the snapshot.
+func (t *serialTransport) receiveSnapshot(rpc raft.RPC) {
 	r := t.raft()
 	if r == nil {
 		// the leader offers the snapshot again
@@ -24,20 +24,21 @@ func (t *serialTransport) offer(rpc raft.RPC) {
 	said := rpc.Command.(*raft.InstallSnapshotRequest)
 	question := &raft.AppendEntriesRequest{RPCHeader: said.RPCHeader, Term: said.Term}
 	if said.LastLogIndex > r.AppliedIndex() {
-		// an applied entry is the leader's, and may no longer be in the log
+		// probe only an unapplied entry: an applied one matches the leader's, and may be compacted
 		question.PrevLogEntry, question.PrevLogTerm = said.LastLogIndex, said.LastLogTerm
 	}
-	answer, ok := t.ask(raft.RPC{Command: question})
+	answer, ok := t.askRaft(raft.RPC{Command: question})
 	if !ok {
 		return
 	}
 	if has, _ := answer.Response.(*raft.AppendEntriesResponse); has != nil && has.Success {
-		_, _ = io.Copy(io.Discard, rpc.Reader) // the next message stands behind the snapshot
+		// drain the snapshot to reach the next message on the stream
+		_, _ = io.Copy(io.Discard, rpc.Reader)
 		rpc.Respond(&raft.InstallSnapshotResponse{RPCHeader: has.RPCHeader, Term: has.Term, Success: true}, nil)
 		return
 	}
 	longer := r.LastIndex() > said.LastLogIndex // with entries that were never committed
-	if answer, ok = t.ask(rpc); !ok {
+	if answer, ok = t.askRaft(rpc); !ok {
 		return
 	}
 	if taken, _ := answer.Response.(*raft.InstallSnapshotResponse); longer && taken != nil && taken.Success {
@@ -46,11 +47,11 @@ func (t *serialTransport) offer(rpc raft.RPC) {
 	rpc.Respond(answer.Response, answer.Error)
 }
 
-// ask gives the main loop a message and returns the answer, or false after Close.
-func (t *serialTransport) ask(rpc raft.RPC) (raft.RPCResponse, bool) {
+// askRaft passes a message to the main loop and returns the answer, or false after Close.
+func (t *serialTransport) askRaft(rpc raft.RPC) (raft.RPCResponse, bool) {
 	answers := make(chan raft.RPCResponse, 1)
 	rpc.RespChan = answers
-	t.hand(rpc)
+	t.passToRaft(rpc)
 	select {
 	case a := <-answers:
 		return a, true

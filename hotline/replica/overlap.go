@@ -8,14 +8,14 @@ func limitCommit(m *raft.AppendEntriesRequest) {
 	m.LeaderCommitIndex = min(m.LeaderCommitIndex, m.PrevLogEntry+uint64(len(m.Entries)))
 }
 
-// trimOverlap removes the applied entries from a message that begins before our log. Raft looks
-// for the previous entry in the log alone, so it would refuse this message, and each earlier one
-// that the leader tries next.
+// trimOverlap removes the applied entries from a message that begins before our log. Raft looks for
+// the previous entry only in the log, not in the snapshot, so it would refuse this message and each
+// earlier one that the leader tries next.
 //
 // Skipping the comparison is safe: applied entries are committed, so the leader of our term or a
-// later one has the same entries. Raft still refuses an older term, and still compares the entries
-// that remain. No snapshot may be installed before Raft takes the message: Raft would store those
-// entries in the emptied log, below the new snapshot.
+// later one has the same entries. Raft still refuses an older term, and still compares the
+// remaining entries. No snapshot may be installed before Raft takes the message, or Raft would
+// store those entries in the emptied log, below the new snapshot.
 func (t *serialTransport) trimOverlap(m *raft.AppendEntriesRequest) {
 	r := t.raft()
 	if r == nil {
@@ -26,7 +26,7 @@ func (t *serialTransport) trimOverlap(m *raft.AppendEntriesRequest) {
 		return
 	}
 	if first, err := t.log.FirstIndex(); err != nil || first != 0 && first <= max(m.PrevLogEntry, 1) {
-		return // Raft can compare
+		return // Raft can do the comparison itself
 	}
 	m.Entries = m.Entries[min(applied-m.PrevLogEntry, uint64(len(m.Entries))):]
 	m.PrevLogEntry, m.PrevLogTerm = 0, 0

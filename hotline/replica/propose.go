@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// enqueueWait bounds the time until Raft's main loop takes a request.
+// enqueueWait is how long to wait for Raft's main loop to accept a request.
 const enqueueWait = 2 * time.Second
 
 // Propose commits a command through the group and returns the result of this member's Machine. Only
@@ -31,16 +31,16 @@ func (m *Member) Propose(ctx context.Context, command []byte) (any, error) {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	}
-	return m.await(ctx, command)
+	return m.enqueueAndWait(ctx, command)
 }
 
-// await adds a command to the waiting ones, and returns the group's decision.
-func (m *Member) await(ctx context.Context, command []byte) (any, error) {
+// enqueueAndWait queues a command and returns the group's decision.
+func (m *Member) enqueueAndWait(ctx context.Context, command []byte) (any, error) {
 	free, err := m.reserve(int64(len(command)))
 	if err != nil {
 		return nil, err
 	}
-	if !m.begin() {
+	if !m.beginRequest() {
 		free()
 		return nil, ErrStopped
 	}
@@ -62,16 +62,16 @@ func (m *Member) await(ctx context.Context, command []byte) (any, error) {
 		return nil, ErrStopped
 	}
 	select {
-	case d := <-p.decided: // if both are ready, the decision is worth more
+	case d := <-p.decided: // if both are ready, prefer the decision
 		return d.result, d.err
 	default:
-		return nil, m.unknown(ctx)
+		return nil, m.unknownOutcome(ctx)
 	}
 }
 
-// begin counts one undecided request, or returns false if the member is stopped. After true the
-// caller must call undecided.Done.
-func (m *Member) begin() bool {
+// beginRequest counts one undecided request, or returns false if the member is stopped. After true
+// the caller must call undecided.Done.
+func (m *Member) beginRequest() bool {
 	m.mu.Lock() // Close sets closing under mu: prevents undecided.Add after undecided.Wait
 	defer m.mu.Unlock()
 	if m.stopped() {
@@ -81,16 +81,16 @@ func (m *Member) begin() bool {
 	return true
 }
 
-// unknown returns the error of a request without Raft's answer.
-func (m *Member) unknown(ctx context.Context) error {
+// unknownOutcome returns the error for a request that Raft has not answered.
+func (m *Member) unknownOutcome(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("%w: %w", ErrUnknown, err)
 	}
 	return fmt.Errorf("%w: %w", ErrUnknown, ErrStopped)
 }
 
-// reserve takes a place for one proposal. The place is taken until Raft has decided, even if the
-// proposer leaves.
+// reserve takes a slot for one proposal. The slot is held until Raft has decided, even if the
+// proposer gives up.
 func (m *Member) reserve(size int64) (release func(), err error) {
 	release = func() {
 		m.proposals.Add(-1)
@@ -111,7 +111,7 @@ func (m *Member) Barrier(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	err = m.decide(ctx, release, m.raft.Barrier)
+	err = m.submitAndWait(ctx, release, m.raft.Barrier)
 	switch {
 	case errors.Is(err, ErrUnknown) && ctx.Err() == nil:
 		return fmt.Errorf("%w: %w", ErrNotLeader, err)
@@ -121,11 +121,11 @@ func (m *Member) Barrier(ctx context.Context) error {
 	return err
 }
 
-// decide gives a request to Raft and waits for the answer within ctx. A wait for Raft cannot be
-// cancelled, so it has its own goroutine. Raft answers every request while it runs, at the latest
-// when leadership is lost.
-func (m *Member) decide(ctx context.Context, release func(), submit func(wait time.Duration) raft.Future) error {
-	if !m.begin() {
+// submitAndWait submits a request to Raft and waits for the answer until ctx ends. A Raft future
+// cannot be cancelled, so a separate goroutine waits for it. Raft resolves every future while it
+// runs, at the latest when leadership is lost.
+func (m *Member) submitAndWait(ctx context.Context, release func(), submit func(wait time.Duration) raft.Future) error {
+	if !m.beginRequest() {
 		release()
 		return ErrStopped
 	}
@@ -138,7 +138,7 @@ func (m *Member) decide(ctx context.Context, release func(), submit func(wait ti
 		defer m.undecided.Done()
 		defer release()
 		err := submit(wait).Error()
-		m.noteRefusal(err)
+		m.failIfHandOverStuck(err)
 		answered <- err
 	}()
 	select {
@@ -148,10 +148,10 @@ func (m *Member) decide(ctx context.Context, release func(), submit func(wait ti
 	case <-m.ctx.Done():
 	}
 	select {
-	case err := <-answered: // if both are ready, the answer is worth more
+	case err := <-answered: // if both are ready, prefer the answer
 		return classify(err)
 	default:
-		return m.unknown(ctx)
+		return m.unknownOutcome(ctx)
 	}
 }
 

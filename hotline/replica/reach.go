@@ -14,8 +14,8 @@ const (
 	// maxWaitingReaders the number of waiting ones.
 	maxReaders        = 8
 	maxWaitingReaders = 1024
-	// applyPause is the time between two looks at this member's applied index. Raft gives no notice
-	// after its own entries.
+	// applyPause is the interval at which the applied index is polled. Raft gives no notice when it
+	// applies its internal entries.
 	applyPause = time.Millisecond
 )
 
@@ -42,10 +42,10 @@ func (m *Member) Answers(ctx context.Context, id string) error {
 	return err
 }
 
-// CatchUp waits until this member's Machine has finished every command that any member answered
-// before the call. It works on every member. ErrNoLeader means that no leader could be asked, and
-// the Machine may lack commands. In a group without a leader only the first caller waits for a new
-// one.
+// CatchUp waits until this member's Machine has applied every command whose result any member
+// returned before the call, so that a following read is not stale. It works on every member.
+// ErrNoLeader means that no leader could be asked, and the Machine may lack commands. In a group
+// without a leader only the first caller waits for an election.
 func (m *Member) CatchUp(ctx context.Context) error {
 	if err := m.reading.enter(ctx); err != nil {
 		return fmt.Errorf("%w: %w", ErrNoLeader, err)
@@ -55,8 +55,8 @@ func (m *Member) CatchUp(ctx context.Context) error {
 		changed := m.leaderChanged()
 		id, known := m.Leader()
 		if known {
-			asking, done := m.whileLeads(ctx, id)
-			caughtUp := m.followed(asking, id)
+			asking, done := m.contextWhileLeader(ctx, id)
+			caughtUp := m.catchUpWith(asking, id)
 			done()
 			if caughtUp {
 				return nil
@@ -84,9 +84,9 @@ func (m *Member) CatchUp(ctx context.Context) error {
 	}
 }
 
-// followed waits until this member's Machine has finished every entry that the leader had finished.
-// It returns false if the leader does not answer or is replaced.
-func (m *Member) followed(ctx context.Context, leader string) bool {
+// catchUpWith waits until this member's Machine has applied every entry that the leader had
+// applied. It returns false if the leader does not answer or is replaced.
+func (m *Member) catchUpWith(ctx context.Context, leader string) bool {
 	said := m.status()
 	if leader != m.cfg.ID {
 		address, err := m.addressOf(leader)
@@ -96,7 +96,7 @@ func (m *Member) followed(ctx context.Context, leader string) bool {
 		if said, err = m.progressOf(ctx, leader, address); err != nil {
 			return false
 		}
-		m.learn(leader, said)
+		m.learnCommitIndex(leader, said)
 	}
 	look := time.NewTicker(applyPause)
 	defer look.Stop()
@@ -107,31 +107,31 @@ func (m *Member) followed(ctx context.Context, leader string) bool {
 			return false
 		}
 	}
-	// A new leader has every command that the old one answered only after it has applied an entry
-	// of its own term.
+	// A new leader is known to have applied all of the old leader's commands only once it has
+	// applied an entry of its own term.
 	var l raft.Log
 	err := m.log.read(said.applied, &l)
 	return said.term >= m.raft.CurrentTerm() &&
 		(errors.Is(err, raft.ErrLogNotFound) || err == nil && l.Term == said.term)
 }
 
-// learn tells Raft the commit index from the leader's answer, like the leader's next report. A
-// member with an entry of a term knows the leader of the term, so another member's answer is never
-// taken for the leader's.
-func (m *Member) learn(leader string, said progress) {
+// learnCommitIndex passes Raft the commit index from the leader's answer, as the leader's next
+// message would. Having an entry of a term means knowing that term's leader, so another member's
+// answer is never mistaken for the leader's.
+func (m *Member) learnCommitIndex(leader string, said progress) {
 	if !m.holds(said.applied, said.term) {
 		return
 	}
 	if now, known := m.Leader(); !known || now != leader {
 		return
 	}
-	m.trans.tell(&raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax,
+	m.trans.notifyRaft(&raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax,
 		ID: []byte(leader), Addr: []byte(leader)},
 		Term: said.term, PrevLogEntry: said.applied, PrevLogTerm: said.term, LeaderCommitIndex: said.applied})
 }
 
-// holds reports whether this member's log holds an entry of a term at an index. Such an entry is
-// the same in the log of each member.
+// holds reports whether this member's log has an entry with this index and term. By Raft's log
+// matching property, that entry is the same on every member.
 func (m *Member) holds(index, term uint64) bool {
 	var l raft.Log
 	return m.log.read(index, &l) == nil && l.Term == term

@@ -150,7 +150,7 @@ func TestVotesOfAnEarlierVersionAreKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if err := s.settleVotes(); err != nil {
+		if err := s.initVotes(); err != nil {
 			t.Fatal(err)
 		}
 		if term, err := s.GetUint64(keyTerm); term != 7 || err != nil {
@@ -209,7 +209,7 @@ func TestEntryDamagedInMemoryStopsTheLeader(t *testing.T) {
 }
 
 // Promise: if the first start ended before it stored the group's members, the next start repeats
-// it. Otherwise the member would know no group for ever.
+// it. Otherwise the member would know no group forever.
 func TestFirstStartThatEndedEarlyBeginsAgain(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -238,7 +238,7 @@ func TestMemberThatHasVotedDoesNotBeginAgain(t *testing.T) {
 		if err := errors.Join(log.SetUint64(keyTerm, 3), log.SetUint64(keyVoteTerm, voted)); err != nil {
 			t.Fatal(err)
 		}
-		begun, err := new(Member).begun(log, log, snapshots)
+		begun, err := new(Member).hasState(log, log, snapshots)
 		if err != nil || begun != (voted > 0) {
 			t.Errorf("the last vote was in term %d: the member has begun: %t, %v", voted, begun, err)
 		}
@@ -625,7 +625,7 @@ func (deafNetwork) Accept(ctx context.Context) (*quic.Conn, string, error) {
 func TestNoDialBesideClose(t *testing.T) {
 	t.Parallel()
 	// a context that has not ended yet
-	p := newLinks(context.WithoutCancel(t.Context()), deafNetwork{})
+	p := newConnPool(context.WithoutCancel(t.Context()), deafNetwork{})
 	p.close()
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -640,7 +640,7 @@ func TestUnreadableLogIsAnErrorOfOpen(t *testing.T) {
 	g := newGroup(t)
 	n := g.prepare("XA-N1")
 	if err := os.MkdirAll(filepath.Join(n.cfg.Dir, logFolder, "wal-meta.db"), 0o700); err != nil {
-		// a directory in the place of a file
+		// a directory instead of a file
 		t.Fatal(err)
 	}
 	if m, err := Open(n.cfg); err == nil {

@@ -1,12 +1,13 @@
-// Package replica runs one member of a party's Raft group. Start with Open; Propose adds a command,
-// Ask reaches the leader.
+// Package replica runs one member of a party's Raft group. Start with [Open]. [Member.Propose]
+// commits a command, and [Member.Ask] sends a request to the leader.
 //
-// A Member commits a command once a majority of the group has it on disk. Every member gives the
-// committed commands to its Machine in the same order. A Member also takes and verifies snapshots,
-// changes the group's members, and carries requests between them. Commands and requests are opaque
-// bytes. The caller owns the socket and TLS: a Network gives authenticated connections.
+// A command is committed once a quorum of the group has it on disk. Every member applies the
+// committed commands to its [Machine] in the same order. A Member also takes and verifies
+// snapshots, changes the membership, and carries requests between members. Commands and requests
+// are opaque bytes. The caller owns the socket and TLS, and supplies authenticated connections
+// through a [Network].
 //
-// DESIGN.md lists the traps of the libraries in use, with the remedy and the test for each.
+// DESIGN.md lists the pitfalls of the libraries in use, with the workaround and the test for each.
 package replica
 
 import (
@@ -23,7 +24,7 @@ import (
 // ALPN is the protocol name of connections inside a group.
 const ALPN = "hotline-raft/1"
 
-// Bounds. A call beyond a bound fails at once.
+// Limits. A call that exceeds one fails at once.
 const (
 	// MaxCommand is the largest command that Propose accepts, in bytes.
 	MaxCommand = 1 << 20
@@ -31,15 +32,15 @@ const (
 	MaxRequest = 1 << 20
 	// MaxResponse is the largest answer that Serve may give, in bytes.
 	MaxResponse = 4 << 20
-	// MaxProposals bounds the undecided proposals of one member, MaxProposalBytes the sum of their
+	// MaxProposals limits the undecided proposals of one member, MaxProposalBytes the sum of their
 	// sizes.
 	MaxProposals     = 1024
 	MaxProposalBytes = 32 << 20
-	// MaxServing bounds the requests of another member that this member serves at a time,
+	// MaxServing limits the requests of another member that this member serves at a time,
 	// MaxServeQueue the waiting requests.
 	MaxServing    = 32
 	MaxServeQueue = 256
-	// MaxAsking bounds the open requests of this member to another member, MaxAskQueue the waiting
+	// MaxAsking limits the open requests of this member to another member, MaxAskQueue the waiting
 	// requests.
 	MaxAsking   = 32
 	MaxAskQueue = 1024
@@ -56,12 +57,12 @@ var (
 	ErrNotLeader = errors.New("not the leader of the group, ask the leader")
 	// ErrNoLeader: no leader could be reached in time. The request was not delivered.
 	ErrNoLeader = errors.New("no leader of the group could be reached, try again")
-	// ErrUnknown: the request may have taken effect, or may do so later. ErrUnknown is no refusal:
-	// the caller should repeat the request with the same id.
+	// ErrUnknown: the request may have taken effect, or may do so later. It is not a refusal: the
+	// caller should retry with the same id.
 	ErrUnknown = errors.New("outcome unknown, ask again with the same id")
 	// ErrBusy: a queue is full. The request was neither proposed nor served.
 	ErrBusy = errors.New("too many requests under way, try again later")
-	// ErrTooLarge: a command, a request or an answer is over its bound.
+	// ErrTooLarge: a command, a request or an answer is over its limit.
 	ErrTooLarge = errors.New("over the size limit")
 	// ErrNotMember: the named server is not a member of the group.
 	ErrNotMember = errors.New("not a member of the group")
@@ -86,7 +87,8 @@ type Network interface {
 
 // Command is one proposal that the group has committed.
 type Command struct {
-	Index uint64 // place in the Raft log; grows with gaps; commands of one bundle share it
+	// in the Raft log; increases with gaps, and is shared by the commands of one bundle
+	Index uint64
 	Data  []byte // the proposed bytes, shared with the log: must not be changed
 }
 
@@ -94,8 +96,8 @@ type Command struct {
 // but may come from several goroutines.
 type Machine interface {
 	// Apply applies committed commands in order, and returns one result for each. A proposer on
-	// this member gets the result of its command. Apply must be deterministic. After a restart
-	// Apply begins behind the newest snapshot. A panic leads to Config.Stop.
+	// this member gets the result of its command. Apply must be deterministic. After a restart it
+	// resumes after the newest snapshot. A panic leads to Config.Stop.
 	Apply(commands []Command) []any
 	// Snapshot captures the state now. The returned function writes the captured state later, while
 	// Apply and Restore may run.
@@ -118,7 +120,7 @@ type Timing struct {
 	// silence of the leader after which a follower stands for election; default 500 ms
 	Heartbeat time.Duration
 	Election  time.Duration // of one election round, at least Heartbeat; default 500 ms
-	// time without a majority after which a leader steps down, at most Heartbeat; default three
+	// time without a quorum after which a leader steps down, at most Heartbeat; default three
 	// quarters of Heartbeat
 	Lease time.Duration
 	// an idle leader repeats the commit index after a random time from Commit to twice Commit;
@@ -139,8 +141,8 @@ type Config struct {
 	Serve  func(ctx context.Context, from string, request []byte) []byte
 	Timing Timing
 	// SnapshotEvery is the number of log entries (of up to 32 commands each) between two snapshots;
-	// default 1024. Trailing is the number of entries that stay in the log behind a snapshot;
-	// default 10240. After a short absence a member needs only these entries, and no snapshot.
+	// default 1024. Trailing is the number of entries that compaction keeps, so that a member that
+	// was briefly absent can catch up without a snapshot; default 10240.
 	SnapshotEvery uint64
 	Trailing      uint64
 	Logger        *slog.Logger // nil: no log
@@ -173,7 +175,7 @@ type Stats struct {
 }
 
 // QUICConfig returns the settings of connections inside a group. A connection to a silent member
-// ends after 5 s. The number of streams follows from the bounds above.
+// ends after 5 s. The number of streams follows from the limits above.
 func QUICConfig() *quic.Config {
 	return &quic.Config{
 		InitialPacketSize:       1200, // fits every path (RFC 9000 §14)
@@ -198,8 +200,8 @@ func orDefault[T comparable](value *T, fallback T) {
 	}
 }
 
-// complete sets the defaults and returns an error for impossible values.
-func (c *Config) complete() error {
+// applyDefaults sets the defaults and returns an error for impossible values.
+func (c *Config) applyDefaults() error {
 	orDefault(&c.Timing.Heartbeat, 500*time.Millisecond)
 	orDefault(&c.Timing.Election, max(c.Timing.Heartbeat, 500*time.Millisecond))
 	// shorter, so that an old leader has stepped down before another is elected

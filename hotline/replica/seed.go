@@ -46,7 +46,7 @@ func Seed(dir string, self Server, state io.Reader, log *slog.Logger) error {
 	if err != nil {
 		return fmt.Errorf("replica: %w", err)
 	}
-	copied := capture(func(w io.Writer) error {
+	copied := snapshotWriter(func(w io.Writer) error {
 		_, err := io.Copy(w, state)
 		return err
 	})

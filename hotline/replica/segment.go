@@ -8,9 +8,9 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// segments makes the files of the log. A file system with a journal writes twice for a sync that
-// also records new blocks of the file, or the time of its change. So a segment writes zeros ahead
-// of its entries, and later syncs only data.
+// segments creates the log's segment files. On a journalling file system, a sync costs two writes
+// if it also has to record new blocks or the modification time. So a segment writes zeros ahead of
+// its entries, and then syncs only data.
 type segments struct{ *fs.FS }
 
 // aheadBytes is the number of zeros that a segment writes at a time.
@@ -18,7 +18,7 @@ const aheadBytes = 256 << 10
 
 var zeros [aheadBytes]byte
 
-// segmentFile is the file that takes new entries.
+// segmentFile is the segment that new entries are appended to.
 type segmentFile struct {
 	*os.File
 	size    int64 // reserved for the file
@@ -37,7 +37,7 @@ func (s segments) Create(dir, name string, size uint64) (types.WritableFile, err
 	return &segmentFile{File: &f.(*fs.File).File, size: int64(size)}, nil
 }
 
-// OpenWriter returns the file that took entries before a restart.
+// OpenWriter reopens the segment that was being appended to before a restart.
 func (s segments) OpenWriter(dir, name string) (types.WritableFile, error) {
 	f, err := s.FS.OpenWriter(dir, name)
 	if err != nil {
@@ -50,7 +50,8 @@ func (s segments) OpenWriter(dir, name string) (types.WritableFile, error) {
 	return &segmentFile{File: f.(*os.File), size: info.Size()}, nil
 }
 
-// WriteAt writes the newest entries. Zeros may follow, because the log ends there.
+// WriteAt writes the newest entries. It may write zeros after them, which is safe because the log
+// ends there.
 func (s *segmentFile) WriteAt(entries []byte, at int64) (int, error) {
 	n, err := s.File.WriteAt(entries, at)
 	end := at + int64(n)

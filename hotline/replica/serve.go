@@ -18,13 +18,13 @@ const (
 	answerBusy     byte = 1 // not served: a queue is full
 	answerStopped  byte = 2 // not served: the member is closing or has no Serve
 	answerFollower byte = 3 // not served: not the leader
-	answerTooLarge byte = 4 // request or answer over its bound
+	answerTooLarge byte = 4 // request or answer over its limit
 )
 
 const (
-	// transferTimeout bounds reading one request, and writing one answer.
+	// transferTimeout limits reading one request, and writing one answer.
 	transferTimeout = 30 * time.Second
-	// acceptPause is the wait after a failed Accept of the Network. It doubles after each further
+	// acceptPause is the backoff after a failed Network.Accept. It doubles after each further
 	// failure, up to maxAcceptPause.
 	acceptPause    = 100 * time.Millisecond
 	maxAcceptPause = 5 * time.Second
@@ -69,7 +69,7 @@ func keepNewest(conns []*quic.Conn) []*quic.Conn {
 	return alive
 }
 
-// serveConn answers the streams of one connection. MaxIncomingStreams of the connection bounds
+// serveConn answers the streams of one connection. MaxIncomingStreams of the connection limits
 // their number.
 func (m *Member) serveConn(conn *quic.Conn, from string) {
 	stop := context.AfterFunc(m.ctx, func() { _ = conn.CloseWithError(closedByUs, "closing") })
@@ -94,7 +94,7 @@ func (m *Member) serveStream(s *quic.Stream, conn *quic.Conn, from string) {
 	_ = s.SetReadDeadline(time.Time{})
 	switch kind[0] {
 	case kindRaft:
-		if err := m.layer.give(s, conn); err != nil {
+		if err := m.layer.passToTransport(s, conn); err != nil {
 			m.cfg.Logger.Warn("a stream for raft was not taken", "from", from, "error", err)
 		}
 	case kindRequest, kindLeader, kindStatus:
@@ -110,7 +110,7 @@ func refuse(s *quic.Stream) {
 	s.CancelWrite(noReason)
 }
 
-// serveRequest answers one request. It takes a place before it reads the body, so that waiting
+// serveRequest answers one request. It takes a slot before it reads the body, so that queued
 // requests use no memory here.
 func (m *Member) serveRequest(s *quic.Stream, from string, kind byte) {
 	ctx, cancel := context.WithCancel(s.Context())
@@ -159,8 +159,8 @@ func (m *Member) answer(ctx context.Context, s *quic.Stream, from string, kind b
 	return answerOK, response
 }
 
-// progress holds a member's term and applied index, and the reason against a vote. It is the answer
-// to kindStatus.
+// progress is the answer to kindStatus: a member's term and applied index, and the reason, if any,
+// why it is unfit to vote.
 type progress struct {
 	term    uint64
 	applied uint64

@@ -177,8 +177,7 @@ func noEOF(err error) error {
 }
 
 // snapshotStore verifies every snapshot after writing it. It stops the process if a finished
-// snapshot can no longer be opened: as leader, this member would keep a new member waiting for
-// ever.
+// snapshot can no longer be opened: as leader, this member would keep a new member waiting forever.
 type snapshotStore struct {
 	files *raft.FileSnapshotStore
 	dir   string // of the finished snapshots
@@ -197,7 +196,7 @@ func openSnapshots(dir string, logger *raftLogger, brk *breaker) (*snapshotStore
 // checkNewest removes the unfinished files of a crash and opens the newest finished snapshot. Raft
 // alone would silently use an older one, and then lack the log entries between the two.
 func (s *snapshotStore) checkNewest() error {
-	newest, left, err := s.onDisk()
+	newest, left, err := s.scanDir()
 	if err != nil {
 		return err
 	}
@@ -216,8 +215,8 @@ func (s *snapshotStore) checkNewest() error {
 	return nil
 }
 
-// onDisk returns the newest finished snapshot by its name, and the names of unfinished ones.
-func (s *snapshotStore) onDisk() (newest snapshotName, left []string, err error) {
+// scanDir returns the newest finished snapshot by its name, and the names of unfinished ones.
+func (s *snapshotStore) scanDir() (newest snapshotName, left []string, err error) {
 	entries, err := os.ReadDir(s.dir)
 	for _, e := range entries {
 		switch name := parseSnapshotName(e.Name()); {
@@ -264,7 +263,7 @@ func (s *snapshotStore) verify(id string) ([]byte, error) {
 	raw := sha256.New()
 	tee := io.TeeReader(r, raw)
 	frames := newFrameReader(tee)
-	if err = aboutThis(id, meta, frames.link); err == nil {
+	if err = checkMetadata(id, meta, frames.link); err == nil {
 		_, err = io.Copy(io.Discard, frames)
 	}
 	if rest, drainErr := io.Copy(io.Discard, tee); err == nil {
@@ -276,28 +275,28 @@ func (s *snapshotStore) verify(id string) ([]byte, error) {
 }
 
 // List returns the snapshots, the newest first. Raft's own list leaves out unreadable ones, and
-// would send a new member an older one for ever; List returns an error instead.
+// would send a new member an older one forever; List returns an error instead.
 func (s *snapshotStore) List() ([]*raft.SnapshotMeta, error) {
-	newest, _, err := s.onDisk()
+	newest, _, err := s.scanDir()
 	if err != nil {
 		return nil, err
 	}
 	list, err := s.files.List() // read last, so it may hold a newer snapshot
 	if err == nil && newest.text != "" && (len(list) == 0 || parseSnapshotName(list[0].ID).less(newest)) {
-		err = s.damaged(newest.text, fmt.Errorf("%w: its metadata cannot be read", errSnapshot))
+		err = s.failDamaged(newest.text, fmt.Errorf("%w: its metadata cannot be read", errSnapshot))
 	}
 	return list, err
 }
 
-// damaged stops the process because of a finished snapshot, and returns the error.
-func (s *snapshotStore) damaged(id string, why error) error {
+// failDamaged stops the process because a finished snapshot is damaged, and returns the error.
+func (s *snapshotStore) failDamaged(id string, why error) error {
 	err := fmt.Errorf("snapshot %s cannot be opened: %w; %s", filepath.Join(s.dir, id), why, rebuildAdvice)
 	s.brk.trip(err)
 	return err
 }
 
-// aboutThis returns an error unless metadata, name and state belong together.
-func aboutThis(id string, meta *raft.SnapshotMeta, first chain) error {
+// checkMetadata returns an error unless a snapshot's metadata, name and content belong together.
+func checkMetadata(id string, meta *raft.SnapshotMeta, first chain) error {
 	if meta.ID != id || meta.Version != raft.SnapshotVersionMax ||
 		first != firstLink(meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex) {
 		return fmt.Errorf("%w: its metadata is not that of its state", errSnapshot)
@@ -315,21 +314,21 @@ func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 	var first chain
 	if err == nil {
 		if _, err = io.ReadFull(r, first[:]); err == nil {
-			err = aboutThis(id, meta, first)
+			err = checkMetadata(id, meta, first)
 		}
 		if err != nil {
 			err = errors.Join(err, r.Close())
 		}
 	}
 	if err != nil {
-		return nil, nil, s.damaged(id, err)
+		return nil, nil, s.failDamaged(id, err)
 	}
 	return meta, rawSnapshot{io.MultiReader(bytes.NewReader(first[:]), r), r}, nil
 }
 
 // superseded reports whether a snapshot was removed because newer ones exist.
 func (s *snapshotStore) superseded(id string) bool {
-	newest, _, err := s.onDisk()
+	newest, _, err := s.scanDir()
 	_, gone := os.Stat(filepath.Join(s.dir, id))
 	return err == nil && parseSnapshotName(id).less(newest) && errors.Is(gone, fs.ErrNotExist)
 }
@@ -386,7 +385,7 @@ func (v *verifiedSink) Close() error {
 		return err
 	}
 	if err == nil {
-		err = v.store.passed(v.ID())
+		err = v.store.checkNotOvertaken(v.ID())
 	}
 	if err != nil {
 		return errors.Join(err, os.RemoveAll(filepath.Join(v.store.dir, v.ID())))
@@ -394,12 +393,12 @@ func (v *verifiedSink) Close() error {
 	return nil
 }
 
-// passed returns an error if a finished snapshot has more entries than snapshot id: this member
-// installed the leader's snapshot while writing its own. Raft would take the older one for its
-// newest and believe in a shorter log, and the member would vote for members without committed
-// entries.
-func (s *snapshotStore) passed(id string) error {
-	newest, _, err := s.onDisk()
+// checkNotOvertaken returns an error if a finished snapshot covers more entries than snapshot id.
+// That happens if this member installs the leader's snapshot while writing its own. Raft would take
+// the older one for its newest and assume a shorter log, so the member could vote for a candidate
+// that lacks committed entries.
+func (s *snapshotStore) checkNotOvertaken(id string) error {
+	newest, _, err := s.scanDir()
 	if own := parseSnapshotName(id); err == nil && slices.Compare(own.parts[:2], newest.parts[:2]) < 0 {
 		err = fmt.Errorf("snapshot %s is older than %s, which was installed meanwhile", id, newest.text)
 	}

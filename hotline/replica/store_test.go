@@ -122,7 +122,7 @@ func newSink(t *testing.T, s *snapshotStore, index uint64) *verifiedSink {
 
 // finish writes an empty state and closes the sink.
 func finish(sink raft.SnapshotSink) error {
-	empty := capture(func(io.Writer) error { return nil })
+	empty := snapshotWriter(func(io.Writer) error { return nil })
 	return errors.Join(empty.Persist(sink), sink.Close())
 }
 
@@ -172,7 +172,7 @@ func TestSnapshotIsReadBack(t *testing.T) {
 		if lie {
 			sink.SnapshotSink = lyingSink{sink.SnapshotSink, s.dir}
 		}
-		err := capture(func(w io.Writer) error { _, err := w.Write([]byte("state")); return err }).Persist(sink)
+		err := snapshotWriter(func(w io.Writer) error { _, err := w.Write([]byte("state")); return err }).Persist(sink)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -253,7 +253,7 @@ func TestSealBindsEveryField(t *testing.T) {
 }
 
 // Promise: a leader stops if its memory damaged an entry that a follower did not take, or the entry
-// before. Otherwise followers would refuse the first for ever, and cut their logs for the second.
+// before. Otherwise followers would refuse the first forever, and cut their logs for the second.
 func TestLeaderChecksRefusedEntries(t *testing.T) {
 	t.Parallel()
 	for damaged := range 3 {
@@ -564,12 +564,12 @@ func TestStoppedProcessIsNoStalledDisk(t *testing.T) {
 	over := 0
 	p := &watchdog{left: watchParts, part: time.Hour, over: func() { over++ }}
 	p.begin()
-	p.passed() // stands for a late timer
+	p.onTimer() // stands for a late timer
 	if over != 0 {
 		t.Error("one part of the time is taken for all of it")
 	}
 	for range watchParts {
-		p.passed()
+		p.onTimer()
 	}
 	if over != 1 {
 		t.Errorf("when all of it is over, that is told %d times", over)
@@ -579,7 +579,7 @@ func TestStoppedProcessIsNoStalledDisk(t *testing.T) {
 	q.begin()
 	q.end()
 	for range watchParts { // stands for timers that had fired already
-		q.passed()
+		q.onTimer()
 	}
 	if over != 1 {
 		t.Error("a write that was over in time is taken for a stalled one")

@@ -22,43 +22,43 @@ const (
 )
 
 const (
-	// maxRaftStreams is the number of Raft's streams on one connection, beside those for requests.
-	// Raft keeps raftPool of them for each member and opens a few more during elections and
-	// snapshots.
+	// maxRaftStreams is the number of Raft's streams on one connection, not counting those for
+	// requests. Raft keeps raftPool of them for each member and opens a few more during elections
+	// and snapshots.
 	maxRaftStreams = 64
 	raftPool       = 3
 	// maxInbound is the number of accepted connections kept for one member: after a restart its
 	// dead connection may still seem open.
 	maxInbound = 3
-	// dialTimeout bounds one dial with its handshake.
+	// dialTimeout is the timeout of one dial, including the handshake.
 	dialTimeout = 3 * time.Second
-	// headerTimeout bounds the wait for the first byte of a stream, and the wait until Raft accepts
-	// the stream.
+	// headerTimeout is the timeout for the first byte of a stream, and for Raft to accept the
+	// stream.
 	headerTimeout = 5 * time.Second
 	// closedByUs is the QUIC application error code of an orderly close.
 	closedByUs quic.ApplicationErrorCode = 0
 	noReason   quic.StreamErrorCode      = 0
 )
 
-// links holds one dialled connection to each other member.
-type links struct {
+// connPool holds one dialled connection to each other member.
+type connPool struct {
 	network Network
 	ctx     context.Context // ends when the member closes or fails
 
 	mu     sync.Mutex
-	peers  map[string]*link
+	peers  map[string]*pooledConn
 	closed bool // no new dial may begin
 	wg     sync.WaitGroup
 }
 
-// link is a connection that is being dialled or is in use.
-type link struct {
+// pooledConn is a connection that is being dialled or is in use.
+type pooledConn struct {
 	ready chan struct{} // closed when conn and err are set
 	conn  *quic.Conn
 	err   error
 }
 
-func (l *link) dead() bool {
+func (l *pooledConn) dead() bool {
 	select {
 	case <-l.ready:
 		return l.err != nil || l.conn.Context().Err() != nil
@@ -67,16 +67,16 @@ func (l *link) dead() bool {
 	}
 }
 
-func newLinks(ctx context.Context, network Network) *links {
-	return &links{network: network, ctx: ctx, peers: make(map[string]*link)}
+func newConnPool(ctx context.Context, network Network) *connPool {
+	return &connPool{network: network, ctx: ctx, peers: make(map[string]*pooledConn)}
 }
 
 // open returns a new stream to a member, after writing its first byte. If the connection proves
 // dead, it dials once more. After an error nothing was delivered.
-func (p *links) open(ctx context.Context, member, addr string, kind byte) (*quic.Stream, *quic.Conn, error) {
+func (p *connPool) open(ctx context.Context, member, addr string, kind byte) (*quic.Stream, *quic.Conn, error) {
 	var err error
 	for range 2 {
-		var l *link
+		var l *pooledConn
 		if l, err = p.get(ctx, member, addr); err != nil {
 			return nil, nil, err
 		}
@@ -95,7 +95,7 @@ func (p *links) open(ctx context.Context, member, addr string, kind byte) (*quic
 }
 
 // get returns an open connection, and dials if there is none. Simultaneous callers share one dial.
-func (p *links) get(ctx context.Context, member, addr string) (*link, error) {
+func (p *connPool) get(ctx context.Context, member, addr string) (*pooledConn, error) {
 	p.mu.Lock()
 	if p.closed || p.ctx.Err() != nil {
 		p.mu.Unlock()
@@ -103,7 +103,7 @@ func (p *links) get(ctx context.Context, member, addr string) (*link, error) {
 	}
 	l := p.peers[member]
 	if l == nil || l.dead() {
-		l = &link{ready: make(chan struct{})}
+		l = &pooledConn{ready: make(chan struct{})}
 		p.peers[member] = l
 		p.wg.Go(func() { p.dial(l, member, addr) })
 	}
@@ -118,7 +118,7 @@ func (p *links) get(ctx context.Context, member, addr string) (*link, error) {
 	}
 }
 
-func (p *links) dial(l *link, member, addr string) {
+func (p *connPool) dial(l *pooledConn, member, addr string) {
 	ctx, cancel := context.WithTimeout(p.ctx, dialTimeout)
 	defer cancel()
 	conn, err := p.network.Dial(ctx, member, addr)
@@ -135,7 +135,7 @@ func (p *links) dial(l *link, member, addr string) {
 	}
 }
 
-func (p *links) drop(member string, l *link) {
+func (p *connPool) drop(member string, l *pooledConn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.peers[member] == l {
@@ -145,7 +145,7 @@ func (p *links) drop(member string, l *link) {
 }
 
 // close waits for dials under way and closes their connections. ctx must have ended.
-func (p *links) close() {
+func (p *connPool) close() {
 	p.mu.Lock()
 	p.closed = true // get begins no dial after this
 	p.mu.Unlock()
@@ -184,8 +184,8 @@ func (s *streamConn) Close() error {
 	return err
 }
 
-// Write queues a whole message where the other member has room for it, so that Raft does not wait
-// until the packets have left.
+// Write queues the whole message if flow control allows, so that Raft does not block until the
+// packets are sent.
 func (s *streamConn) Write(p []byte) (int, error) {
 	err := s.TryWriteAll(p)
 	if errors.Is(err, quic.ErrWouldBlock) {
@@ -197,7 +197,7 @@ func (s *streamConn) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Read returns io.EOF for every kind of end at the other side: Raft logs every other error.
+// Read returns io.EOF however the other side ended the stream, because Raft logs every other error.
 func (s *streamConn) Read(p []byte) (int, error) {
 	n, err := s.Stream.Read(p)
 	if err != nil && farEndGone(err) {
@@ -224,7 +224,7 @@ func (a raftAddr) String() string { return string(a) }
 // raftLayer is the raft.StreamLayer. It works before Raft starts.
 type raftLayer struct {
 	id      string
-	links   *links
+	links   *connPool
 	address func(member string) (string, error)
 	ready   <-chan struct{} // closed when address may be called
 	inbound chan net.Conn
@@ -238,7 +238,7 @@ var (
 	_ raft.ServerAddressProvider = (*raftLayer)(nil)
 )
 
-func newRaftLayer(id string, l *links, address func(string) (string, error), ready <-chan struct{}) *raftLayer {
+func newRaftLayer(id string, l *connPool, address func(string) (string, error), ready <-chan struct{}) *raftLayer {
 	return &raftLayer{
 		id: id, links: l, address: address, ready: ready,
 		inbound: make(chan net.Conn), closed: make(chan struct{}),
@@ -270,8 +270,8 @@ func (r *raftLayer) Dial(member raft.ServerAddress, timeout time.Duration) (net.
 	return &streamConn{Stream: s, conn: conn}, nil
 }
 
-// give passes an accepted stream to Raft's transport, which closes it.
-func (r *raftLayer) give(s *quic.Stream, conn *quic.Conn) error {
+// passToTransport passes an accepted stream to Raft's transport, which closes it.
+func (r *raftLayer) passToTransport(s *quic.Stream, conn *quic.Conn) error {
 	timer := time.NewTimer(headerTimeout)
 	defer timer.Stop()
 	r.open.Add(1)

@@ -10,12 +10,12 @@ import (
 	"path/filepath"
 )
 
-// tailMark stores the length of the log in a separate file. raft-wal takes a damaged last batch for
-// an unfinished write and silently drops it: the member would then vote without entries that it had
-// confirmed.
+// tailMark records the log's last index in a separate file. raft-wal mistakes a corrupt last batch
+// for a torn write and silently drops it, and the member would then vote without entries that it
+// had acknowledged.
 //
-// The mark is written after each write of the log, without a sync, so on disk it is never newer
-// than the log. Before a deliberate cut of the log's end the mark is synced.
+// The mark is written after each write to the log, without a sync, so on disk it is never ahead of
+// the log. It is synced before the log is deliberately truncated.
 type tailMark struct {
 	f *os.File
 }

@@ -8,27 +8,27 @@ import (
 	"time"
 )
 
-// errStalled is the cause of Stop after a write without an answer from the disk.
+// errStalled is the cause of Stop after a disk write timed out.
 var errStalled = errors.New("disk write stalled")
 
-// breaker reports failures in the code below Raft after which the process must stop.
+// breaker reports fatal failures in the storage layer below Raft.
 type breaker struct {
 	// trip reports the first failure; later ones are ignored. It never blocks.
 	trip func(error)
 }
 
-// abort reports err and ends the calling goroutine. After such an error (a lost vote or term, an
-// unreadable committed entry) Raft would panic and end the process before Stop could give the
-// reason. The end of the goroutine runs Raft's deferred clean-up. Open runs Raft's start on a
-// goroutine of its own for the same reason.
+// abort reports err and exits the calling goroutine, which runs Raft's deferred clean-up. On such
+// an error (a lost vote or term, an unreadable committed entry) Raft would otherwise panic, and end
+// the process before Stop could give the reason. This is also why Open starts Raft on a separate
+// goroutine.
 func (b *breaker) abort(err error) {
 	b.trip(err)
 	runtime.Goexit()
 }
 
-// watch runs one write to disk, and trips the breaker if the write takes longer than bound; the
-// write itself cannot be interrupted. Without watch a leader with a stalled disk would lead for
-// ever, since its heartbeats continue.
+// watch runs one disk write, and trips the breaker if it takes longer than bound; the write itself
+// cannot be interrupted. Without this, a leader with a stalled disk would lead forever, since its
+// heartbeats continue.
 func (b *breaker) watch(what string, bound time.Duration, write func() error) error {
 	p := &watchdog{left: watchParts, part: bound / watchParts, over: func() {
 		b.trip(fmt.Errorf("%w: %s took longer than %v, check the disk of this node", errStalled, what, bound))
@@ -38,11 +38,11 @@ func (b *breaker) watch(what string, bound time.Duration, write func() error) er
 	return write()
 }
 
-// watchParts is the number of parts into which the time of a write is divided.
+// watchParts is the number of consecutive timers that a write's timeout is split into.
 const watchParts = 8
 
-// watchdog calls over after watchParts parts of the time, counted one after the other. A suspended
-// process finds only one part over when it continues: its disk had no time to answer.
+// watchdog calls over once watchParts consecutive timers have expired. A process that was suspended
+// finds only one of them expired when it resumes, so the pause is not mistaken for a stalled disk.
 type watchdog struct {
 	part time.Duration
 	over func()
@@ -55,10 +55,10 @@ type watchdog struct {
 func (p *watchdog) begin() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.timer = time.AfterFunc(p.part, p.passed)
+	p.timer = time.AfterFunc(p.part, p.onTimer)
 }
 
-func (p *watchdog) passed() {
+func (p *watchdog) onTimer() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.left == 0 {

@@ -32,8 +32,8 @@ func (s *Store) apply(commands []replica.Command) (results []any, effects []ledg
 		if !verified {
 			var err error
 			if c, err = ledger.DecodeCommand(raw.Data); err != nil {
-				// No leader of this version proposes such a command. A state that skips the command
-				// would differ from the states of the other nodes.
+				// No leader of this version proposes such a command. Skipping it would make our
+				// state diverge from that of the other nodes.
 				panic(fmt.Sprintf("committed command %d cannot be read: %v", raw.Index, err))
 			}
 		}
@@ -45,10 +45,10 @@ func (s *Store) apply(commands []replica.Command) (results []any, effects []ledg
 			s.recents.add(&Applied{Command: c, Result: r, Verified: verified})
 		}
 		entries = append(entries, r.Entries...)
-		effects = append(effects, s.fresh(r)...)
+		effects = append(effects, s.newEffects(r)...)
 		results = append(results, r)
-		if r.Placed && r.Index >= r.First { // a repeated statement has its rows already
-			if st, err := c.ParseStatement(); err == nil { // the state has parsed the statement
+		if r.Placed && r.Index >= r.First { // a duplicate statement is already indexed
+			if st, err := c.ParseStatement(); err == nil { // cached: Apply has parsed the statement
 				placed = append(placed, rowsOf(st, r.Index)...)
 			}
 		}
@@ -60,10 +60,10 @@ func (s *Store) apply(commands []replica.Command) (results []any, effects []ledg
 	return results, effects
 }
 
-// fresh returns the effects that this node must act on. Effects from before the start were acted
-// on: no phone may ring for them again. Open duties follow from the state, and documents are
-// followed again.
-func (s *Store) fresh(r *ledger.Result) []ledger.Effect {
+// newEffects returns the effects that this node must carry out. It leaves out those of entries
+// written before this process started, so that replaying the Raft log pages nobody again. Open
+// duties are derived from the state instead, and effects for documents are always kept.
+func (s *Store) newEffects(r *ledger.Result) []ledger.Effect {
 	if r.First >= s.before {
 		return r.Effects
 	}
@@ -72,12 +72,13 @@ func (s *Store) fresh(r *ledger.Result) []ledger.Effect {
 	})
 }
 
-// maxBacklog bounds the bytes of entries that wait for history. Beyond this size the process must
-// stop.
+// maxBacklog limits the bytes of entries held in memory while history is fetched. Beyond it the
+// process must stop.
 const maxBacklog = 256 << 20
 
-// write appends entries to the files, or to the backlog while history is fetched. After a start the
-// files may be ahead of the state, which came from a snapshot: they are cut back first. mu is held.
+// write appends entries to the files, or to the backlog while history is being fetched. After a
+// restart the files may be ahead of the state, which came from a snapshot, and are then truncated
+// first. mu is held.
 func (s *Store) write(first uint64, entries [][]byte, placed []row) error {
 	if s.Size() > first && !s.behind {
 		if err := s.files.Truncate(first); err != nil {
@@ -88,7 +89,7 @@ func (s *Store) write(first uint64, entries [][]byte, placed []row) error {
 		return nil
 	}
 	if s.behind || s.Size() < first {
-		if err := s.fallBehind(); err != nil {
+		if err := s.beginFetch(); err != nil {
 			return err
 		}
 		for _, e := range entries {
@@ -106,14 +107,14 @@ func (s *Store) write(first uint64, entries [][]byte, placed []row) error {
 	if s.files.Root() != s.state.Root() {
 		return fmt.Errorf("files and state of size %d disagree on the root", s.Size())
 	}
-	if err := s.catchUp(); err != nil {
+	if err := s.endFetch(); err != nil {
 		return err
 	}
 	return s.index.add(first, uint64(len(entries)), placed)
 }
 
-// Snapshot implements replica.Machine. The files are synced first: after a power cut they hold all
-// entries that the snapshot counts.
+// Snapshot implements replica.Machine. It syncs the files first, so that after a power cut they
+// hold every entry that the snapshot covers.
 func (s *Store) Snapshot() (func(io.Writer) error, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -133,11 +134,11 @@ func (s *Store) Snapshot() (func(io.Writer) error, error) {
 	}, nil
 }
 
-// maxSnapshot bounds a snapshot in bytes: the open state of a party.
+// maxSnapshot limits the size of a snapshot in bytes.
 const maxSnapshot = 1 << 30
 
-// Restore implements replica.Machine: it replaces the state by a snapshot, at a start or when the
-// leader sends one. Files that do not reach the snapshot fetch the rest.
+// Restore implements replica.Machine: it replaces the state with a snapshot, at startup or when the
+// leader sends one. If the files end before the snapshot, the missing entries must be fetched.
 func (s *Store) Restore(r io.Reader) error {
 	b, err := io.ReadAll(io.LimitReader(r, maxSnapshot+1))
 	if err != nil {
@@ -172,7 +173,7 @@ func (s *Store) replace(state *ledger.State) error {
 	whole := s.Size() == state.Size() && (state.Size() == 0 || s.files.Root() == state.Root())
 	switch {
 	case whole:
-		return s.catchUp()
+		return s.endFetch()
 	case s.marked && s.Size() > s.checked.Load() && (!s.behind || s.Size() == state.Size()):
 		// The fetched entries are wrong, or the last process ended before their check.
 		if err := s.files.Truncate(s.checked.Load()); err != nil {
@@ -182,5 +183,5 @@ func (s *Store) replace(state *ledger.State) error {
 		return fmt.Errorf("ledger files of size %d do not have the root of the snapshot: restore this node from its group",
 			state.Size())
 	}
-	return s.fallBehind()
+	return s.beginFetch()
 }

@@ -10,19 +10,20 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Missing returns the range of entries that the files lack before the backlog, and whether history
-// must be fetched.
+// Missing returns the range of entries between the end of the files and the backlog, and whether
+// history must be fetched from another node.
 func (s *Store) Missing() (from, to uint64, behind bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.Size(), s.state.Size() - uint64(len(s.backlog)), s.behind
 }
 
-// fallBehind begins a fetch of history. The root of fetched entries can be checked only at the end:
-// the file fetching says how many entries were checked before, and a later process cuts off the
-// rest. mu is held.
-func (s *Store) fallBehind() error {
-	if s.behind { // a second snapshot has checked no fetched entry
+// beginFetch starts fetching history. Fetched entries can be checked against the root only at the
+// end, so the file "fetching" records how many entries were already verified. After a crash, the
+// next process truncates the rest. mu is held.
+func (s *Store) beginFetch() error {
+	if s.behind {
+		// a second snapshot arrived mid-fetch; the entries fetched so far are still unverified
 		return nil
 	}
 	s.checked.Store(s.Size())
@@ -33,21 +34,21 @@ func (s *Store) fallBehind() error {
 	return nil
 }
 
-// catchUp notes that the files are whole and checked. mu is held.
-func (s *Store) catchUp() error {
+// endFetch records that the files are complete and verified. mu is held.
+func (s *Store) endFetch() error {
 	if !s.behind && !s.marked {
 		return nil
 	}
-	if err := missing(os.Remove(s.checked.path)); err != nil {
+	if err := ignoreNotExist(os.Remove(s.checked.path)); err != nil {
 		return err
 	}
 	s.behind, s.marked, s.backlog, s.size = false, false, nil, 0
 	return nil
 }
 
-// Fill appends fetched entries that begin at from. The last part is followed by the backlog and a
-// check of the root that the group agreed on. After an error the process must stop. Wrong history
-// is cut off first, so that the next start fetches it again.
+// Fill appends fetched entries, starting at index from. After the last ones it appends the backlog
+// and checks the root against the group's. After an error the process must stop; wrong history is
+// truncated first, so that the next start fetches it again.
 func (s *Store) Fill(from uint64, entries [][]byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -71,19 +72,19 @@ func (s *Store) Fill(from uint64, entries [][]byte) error {
 		return err
 	}
 	defer s.wake()
-	return s.catchUp()
+	return s.endFetch()
 }
 
-// syncEntries bounds the entries that a start must read again: more are never written between two
-// syncs.
+// syncEntries is the most entries written between two syncs, which limits how many must be reread
+// at startup.
 const syncEntries = 8192
 
-// Flush syncs the ledger files after each syncEntries entries, and writes the index after each
-// flushEntries. One goroutine calls Flush every second, beside Apply. After an error the process
-// must stop: the disk fails.
+// Flush syncs the ledger files every syncEntries entries, and writes the index every flushEntries.
+// One goroutine calls it every second, concurrently with Apply. An error means that the disk is
+// failing, and the process must stop.
 func (s *Store) Flush() error {
-	due := s.index.waiting() >= flushEntries
-	// A start drops the part of the index that is ahead of the files, so the files come first.
+	due := s.index.unflushed() >= flushEntries
+	// Sync the files first: any part of the index that is ahead of them is dropped at startup.
 	if size, last := s.Size(), s.synced.Load(); due || size >= last+syncEntries || size < last {
 		s.synced.Store(size)
 		if err := s.files.Sync(); err != nil {
@@ -98,8 +99,8 @@ func (s *Store) Flush() error {
 	return s.index.maintain()
 }
 
-// Index adds the entries to the index that Apply has not indexed: those from before a start, and
-// fetched history. Apply waits for one batch at a time. After an error the process must stop.
+// Index indexes the entries that Apply has not: those from before startup, and fetched history. It
+// blocks Apply for only one batch at a time. After an error the process must stop.
 func (s *Store) Index() error { return s.IndexUntil(context.Background()) }
 
 // IndexUntil is Index, but returns nil early when ctx ends: a long log takes minutes.
@@ -113,43 +114,44 @@ func (s *Store) IndexUntil(ctx context.Context) (err error) {
 }
 
 func (s *Store) indexBatch() (more bool, err error) {
-	s.mu.RLock() // the files must not be cut back meanwhile
+	s.mu.RLock() // keeps the files from being truncated
 	defer s.mu.RUnlock()
 	first := s.index.size()
-	list, err := s.batch(first, s.Size())
+	list, err := s.readEntries(first, s.Size())
 	if err != nil || len(list) == 0 {
 		return false, err
 	}
 	return true, s.index.add(first, uint64(len(list)), rowsIn(first, list))
 }
 
-// committed returns the size of the files, and whether they are complete. An id that is not among
+// committedSize returns the size of the files, and whether they are complete. An id that is not among
 // that many entries of complete files is not in the log (SPEC §12 rule 12).
-func (s *Store) committed() (size uint64, complete bool) {
+func (s *Store) committedSize() (size uint64, complete bool) {
 	s.mu.RLock() // Apply indexes its entries under the lock
 	defer s.mu.RUnlock()
 	return s.Size(), !s.behind && s.Size() == s.state.Size()
 }
 
-// Find returns the entry of a statement. Without all, files or index are incomplete, and ok = false
-// says nothing.
+// Find returns the index of a statement's entry. If all is false, the files or the index are
+// incomplete, and a statement that was not found may still exist.
 func (s *Store) Find(id hotline.ID) (at uint64, ok, all bool) {
-	size, complete := s.committed()
+	size, complete := s.committedSize()
 	at, ok, searched := s.index.find(id)
 	return at, ok && at < s.Size(), complete && searched >= size
 }
 
-// FindPrefix returns the ids that begin with p, at most max from the files of the index and all
-// from memory. Without all, files or index are incomplete, and statements may be missing.
+// FindPrefix returns the ids that begin with p: at most max from the index files, and all from
+// memory. If all is false, the files or the index are incomplete, and statements may be missing.
 func (s *Store) FindPrefix(p []byte, max int) (list []hotline.ID, all bool) {
-	size, complete := s.committed() // first: a statement that comes meanwhile may be missed
-	list, searched := s.index.prefix(p, max)
+	// read the size first, since the search may miss a statement that arrives during it
+	size, complete := s.committedSize()
+	list, searched := s.index.findPrefix(p, max)
 	return list, complete && searched >= size
 }
 
 // Newest returns the entries below before that hold a statement of one of these kinds, newest
-// first; with inCases only statements of cases. One call does a bounded amount of work: it covers
-// the entries from rest on, and the next call takes rest as before.
+// first; with inCases, only statements in a case. Results are paginated: one call covers the
+// entries from rest up to before, and the next call passes rest as before.
 func (s *Store) Newest(kinds []hotline.Kind, inCases bool, before uint64) (list []uint64, rest uint64, err error) {
 	keys := map[hotline.ID]bool{}
 	for _, k := range kinds {
@@ -158,7 +160,7 @@ func (s *Store) Newest(kinds []hotline.Kind, inCases bool, before uint64) (list 
 			keys[kindKey(k, false)] = true
 		}
 	}
-	size, _ := s.committed()
+	size, _ := s.committedSize()
 	if before = min(before, size); before == 0 {
 		return nil, 0, nil
 	}
@@ -166,8 +168,9 @@ func (s *Store) Newest(kinds []hotline.Kind, inCases bool, before uint64) (list 
 	if ok {
 		return list, rest, nil
 	}
-	rest = (before - 1) / readBatch * readBatch // the log itself answers while the index is built
-	entries, err := s.batch(rest, before)
+	// scan the log itself while the index is being built
+	rest = (before - 1) / readBatch * readBatch
+	entries, err := s.readEntries(rest, before)
 	for _, r := range slices.Backward(rowsIn(rest, entries)) {
 		if keys[r.key] {
 			list = append(list, r.at)

@@ -17,18 +17,19 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// index finds the entries of statements by id and by kind. The assessment inside an automatic alert
-// is found by its id at the entry of the alert. The first entry of an id counts, so our
-// assessment is found at its own entry.
+// index finds the entries of statements by id and by kind. An assessment embedded in an automatic
+// alert is indexed at the alert's entry. The first entry with an id wins, so our own assessments
+// are found at their own entries.
 //
-// The index is derived from the log. Segments hold its older part, without a gap from entry 0, and
-// memory holds the rest. A crash loses only that rest. A damaged segment is built again.
+// The index is derived from the log. Immutable segment files hold its older part, contiguously from
+// entry 0, and memory holds the rest. A crash loses only the part in memory. A damaged segment is
+// rebuilt.
 type index struct {
 	dir string
 	log *slog.Logger
 
-	// Each is held for a whole change of the files, and locked before mu, in this order. A flush
-	// only appends a segment, so it need not wait for a long merge.
+	// merging and flushing are each held for the whole operation. The lock order is merging,
+	// flushing, mu. A flush only appends a segment, so it need not wait for a long merge.
 	merging, flushing sync.Mutex
 
 	damage atomic.Pointer[damageError] // found by a lookup; cleared by repair
@@ -41,10 +42,10 @@ type index struct {
 }
 
 const (
-	// maxFresh bounds the rows in memory. With more, Apply waits for a flush.
+	// maxFresh limits the rows in memory. With more, Apply waits for a flush.
 	maxFresh = 1 << 16
-	// flushEntries is the number of entries that are worth a segment. A start after a crash reads
-	// that many again.
+	// flushEntries is the number of entries after which a new segment is written. Up to that many
+	// are reindexed after a crash.
 	flushEntries = 16384
 )
 
@@ -52,8 +53,9 @@ const (
 // not belong to it: leftovers of a crash, and segments beyond the end of the log.
 func openIndex(data string, size uint64, log *slog.Logger) (*index, error) {
 	x := &index{dir: filepath.Join(data, "index"), log: log, first: map[hotline.ID]uint64{}}
-	earlier := filepath.Join(data, "index.db") // an earlier release builds it again if it returns
-	err := errors.Join(missing(os.Remove(earlier+".sha256")), missing(os.Remove(earlier)),
+	// the index of earlier releases, which rebuild it after a downgrade
+	earlier := filepath.Join(data, "index.db")
+	err := errors.Join(ignoreNotExist(os.Remove(earlier+".sha256")), ignoreNotExist(os.Remove(earlier)),
 		os.MkdirAll(x.dir, 0o700))
 	if err != nil {
 		return nil, err
@@ -67,7 +69,7 @@ func openIndex(data string, size uint64, log *slog.Logger) (*index, error) {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(x.dir, e.Name())))
 		}
 	}
-	// The result of an interrupted merge comes before its parts.
+	// After an interrupted merge, the merged segment sorts before its inputs.
 	slices.SortFunc(all, func(a, b *segment) int {
 		return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(b.to, a.to))
 	})
@@ -91,23 +93,23 @@ func (x *index) size() uint64 {
 	return x.next
 }
 
-// stored returns the number of entries in the segments. mu is held.
-func (x *index) stored() uint64 {
+// flushedSize returns the number of entries in the segments. mu is held.
+func (x *index) flushedSize() uint64 {
 	if len(x.segments) == 0 {
 		return 0
 	}
 	return x.segments[len(x.segments)-1].to
 }
 
-// waiting returns the number of entries that are indexed in memory only.
-func (x *index) waiting() uint64 {
+// unflushed returns the number of entries that are indexed only in memory.
+func (x *index) unflushed() uint64 {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	return x.next - x.stored()
+	return x.next - x.flushedSize()
 }
 
-// kindPrefix is the number of zero bytes that begin the key of a kind. No id begins so: it is a
-// SHA-256.
+// kindPrefix is the number of leading zero bytes in the key of a kind. Ids are SHA-256 hashes, so
+// none starts that way.
 const kindPrefix = keySize - 9
 
 // kindKey returns the key of all statements of a kind, either in a case or outside one.
@@ -119,7 +121,7 @@ func kindKey(k hotline.Kind, inCase bool) (key hotline.ID) {
 	return key
 }
 
-// leastID follows all keys of kinds.
+// leastID is the smallest key that sorts after the keys of all kinds.
 var leastID = hotline.ID{kindPrefix - 1: 1}
 
 // rowsOf returns the rows of a statement at an entry.
@@ -141,8 +143,8 @@ func rowsIn(first uint64, entries [][]byte) (rows []row) {
 	return rows
 }
 
-// add indexes count entries that begin at first and have these rows, in the order of the log.
-// Entries after a gap are left out, and Store.Index adds them later.
+// add indexes count entries, starting at first, whose rows are given in log order. Entries after a
+// gap are skipped; Store.Index adds them later.
 func (x *index) add(first, count uint64, rows []row) error {
 	x.mu.Lock()
 	if first <= x.next {
@@ -169,12 +171,12 @@ func (x *index) remember(r row) {
 	}
 }
 
-// flush moves the rows in memory to a new segment. Other calls go on beside the write.
+// flush moves the rows in memory to a new segment. Other calls can proceed during the write.
 func (x *index) flush() error {
 	x.flushing.Lock()
 	defer x.flushing.Unlock()
 	x.mu.RLock()
-	batch, from, to := slices.Clone(x.fresh), x.stored(), x.next
+	batch, from, to := slices.Clone(x.fresh), x.flushedSize(), x.next
 	x.mu.RUnlock()
 	if from == to {
 		return nil
@@ -198,7 +200,7 @@ func (x *index) flush() error {
 }
 
 // maintain drops a damaged segment, and merges the newest segments until each is longer than all
-// newer ones together. So their number grows with the logarithm of the log's size.
+// newer ones together. This keeps their number logarithmic in the size of the log.
 func (x *index) maintain() error {
 	x.merging.Lock()
 	defer x.merging.Unlock()
@@ -206,14 +208,14 @@ func (x *index) maintain() error {
 		return fmt.Errorf("index: %w", err)
 	}
 	x.mu.RLock()
-	list, to := slices.Clone(x.segments), x.stored()
+	list, to := slices.Clone(x.segments), x.flushedSize()
 	x.mu.RUnlock()
 	i := slices.IndexFunc(list, func(s *segment) bool { return s.to-s.from <= to-s.to })
 	if i < 0 {
 		return nil
 	}
 	s, err := writeSegment(x.dir, list[i].from, to, merged(list[i:]))
-	if x.damaged(err) {
+	if x.noteDamage(err) {
 		return x.repair()
 	}
 	if err != nil {
@@ -225,8 +227,8 @@ func (x *index) maintain() error {
 	return removeSegments(list[i:])
 }
 
-// damaged reports whether err is a damaged segment, and notes it for repair.
-func (x *index) damaged(err error) bool {
+// noteDamage reports whether err is about a damaged segment, and if so marks it for repair.
+func (x *index) noteDamage(err error) bool {
 	damage, is := errors.AsType[*damageError](err)
 	if is {
 		x.damage.Store(damage)
@@ -267,7 +269,7 @@ func (x *index) find(id hotline.ID) (at uint64, ok bool, searched uint64) {
 			at, ok = r.at, r.key == id
 			return false
 		})
-		if x.damaged(err) {
+		if x.noteDamage(err) {
 			return 0, false, s.from
 		}
 		if ok {
@@ -278,9 +280,9 @@ func (x *index) find(id hotline.ID) (at uint64, ok bool, searched uint64) {
 	return at, ok, x.next
 }
 
-// prefix returns the ids that begin with p, each once: about limit from the segments, and all from
-// memory. It also returns the number of entries that were searched.
-func (x *index) prefix(p []byte, limit int) (list []hotline.ID, searched uint64) {
+// findPrefix returns the distinct ids that begin with p: about limit from the segments, and all
+// from memory. It also returns the number of entries searched.
+func (x *index) findPrefix(p []byte, limit int) (list []hotline.ID, searched uint64) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	var least hotline.ID
@@ -298,7 +300,7 @@ func (x *index) prefix(p []byte, limit int) (list []hotline.ID, searched uint64)
 			}
 			return more
 		})
-		if x.damaged(err) {
+		if x.noteDamage(err) {
 			searched = min(searched, s.from)
 		}
 	}
@@ -310,18 +312,18 @@ func (x *index) prefix(p []byte, limit int) (list []hotline.ID, searched uint64)
 	return slices.Collect(maps.Keys(found)), searched
 }
 
-// listBatch bounds the entries in one result of newest.
+// listBatch limits the entries in one result of newest.
 const listBatch = 128
 
-// newest returns entries below before with one of these keys, newest first: all of them from entry
-// rest on. Without ok the index cannot tell: it does not reach before, or is damaged there.
+// newest returns the entries from rest up to before that have one of these keys, newest first. ok
+// is false if the index does not reach before yet, or is damaged there.
 func (x *index) newest(keys map[hotline.ID]bool, before uint64) (list []uint64, rest uint64, ok bool) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	if before > x.next {
 		return nil, 0, false
 	}
-	if rest = x.stored(); before > rest {
+	if rest = x.flushedSize(); before > rest {
 		for _, r := range x.fresh {
 			if r.at < before && keys[r.key] {
 				list = append(list, r.at)
@@ -338,7 +340,7 @@ func (x *index) newest(keys map[hotline.ID]bool, before uint64) (list []uint64, 
 				}
 				return r.key == key && len(list) < end
 			})
-			if x.damaged(err) {
+			if x.noteDamage(err) {
 				return nil, 0, false
 			}
 		}

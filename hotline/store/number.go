@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// Number is the progress of a check, in memory and in a small file. A power cut may lose the last
-// saved numbers: the check then repeats some work.
+// Number is a progress counter for a background check, kept in memory and in a small file. A power
+// cut may lose the latest saves, in which case the check repeats some work.
 type Number struct {
 	atomic.Uint64
 	path string
@@ -31,7 +31,7 @@ func openNumber(path string) (n *Number, exists bool, err error) {
 	n = &Number{path: path}
 	b, err := os.ReadFile(path)
 	if err != nil {
-		return n, false, missing(err)
+		return n, false, ignoreNotExist(err)
 	}
 	if v, err := strconv.ParseUint(strings.TrimSuffix(string(b), "\n"), 10, 64); err == nil {
 		n.Store(v)
@@ -39,16 +39,16 @@ func openNumber(path string) (n *Number, exists bool, err error) {
 	return n, true, nil
 }
 
-// Save writes the number to its file. One goroutine at a time may call Save. After an error the
-// process must stop: the disk fails.
+// Save writes the number to its file. It must not be called concurrently. An error means that the
+// disk is failing, and the process must stop.
 func (n *Number) Save() error { return n.save(false) }
 
 func (n *Number) save(durable bool) error {
 	return Replace(n.path, fmt.Appendf(nil, "%d\n", n.Load()), durable)
 }
 
-// Replace writes a whole file beside the old one and renames it. With durable the new file survives
-// a power cut that follows the return.
+// Replace atomically replaces a file, by writing a temporary one and renaming it. If durable is
+// set, it also syncs, so that the new file survives a power cut.
 func Replace(path string, data []byte, durable bool) error {
 	tmp := path + ".tmp"
 	f, err := os.OpenFile(tmp, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
@@ -63,7 +63,7 @@ func Replace(path string, data []byte, durable bool) error {
 		err = os.Rename(tmp, path)
 	}
 	if err != nil {
-		return fmt.Errorf("%s cannot be written: %w", filepath.Base(path), errors.Join(err, missing(os.Remove(tmp))))
+		return fmt.Errorf("%s cannot be written: %w", filepath.Base(path), errors.Join(err, ignoreNotExist(os.Remove(tmp))))
 	}
 	if durable {
 		return keys.SyncDir(filepath.Dir(path))
@@ -71,8 +71,8 @@ func Replace(path string, data []byte, durable bool) error {
 	return nil
 }
 
-// missing returns nil for the error of an absent file, and every other error as it is.
-func missing(err error) error {
+// ignoreNotExist returns nil if err says that a file does not exist, and otherwise err.
+func ignoreNotExist(err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

@@ -22,25 +22,25 @@ func (s *Store) Entry(i uint64) ([]byte, error) {
 	return s.files.Entry(i)
 }
 
-// readBatch is the number of entries that are read or written at once: one bundle of the log. Apply
-// waits for a batch.
+// readBatch is the number of entries read or written at once: one entry bundle of the log. Apply is
+// blocked for at most one batch.
 const readBatch = 256
 
-// Committed reads the next entries from the files, with a judge that knows their documents. The
-// list is empty while history is fetched.
+// Committed reads the next entries from the files, and returns a judge that can verify them. The
+// list is empty while history is being fetched.
 func (s *Store) Committed(from uint64) (j *ledger.Judge, list [][]byte, err error) {
-	s.mu.RLock() // the files must not be cut back meanwhile
+	s.mu.RLock() // keeps the files from being truncated
 	defer s.mu.RUnlock()
 	if s.behind {
 		return nil, nil, nil
 	}
-	list, err = s.batch(from, s.state.Size())
+	list, err = s.readEntries(from, s.state.Size())
 	return s.state.Judge(), list, err
 }
 
-// batch reads at most readBatch entries below end. Without mu it fails if the files are cut back
-// meanwhile.
-func (s *Store) batch(from, end uint64) (list [][]byte, err error) {
+// readEntries reads at most readBatch entries below end. Unless the caller holds mu, it can fail
+// because the files are truncated concurrently.
+func (s *Store) readEntries(from, end uint64) (list [][]byte, err error) {
 	if from >= min(end, s.Size()) {
 		return nil, nil
 	}
@@ -53,7 +53,7 @@ func (s *Store) batch(from, end uint64) (list [][]byte, err error) {
 	return list, nil
 }
 
-// Own returns the own statement at entry i, for the check of a receipt.
+// Own returns the local statement at entry i, for the check of a receipt.
 func (s *Store) Own(i uint64) (*ledger.Own, error) {
 	if a := s.Recent(i); a != nil {
 		return a.readOwn(i)
@@ -65,7 +65,8 @@ func (s *Store) Own(i uint64) (*ledger.Own, error) {
 	return ledger.ReadOwn(raw)
 }
 
-// Leaf is an entry in the tree that ends with this entry. Tenders and receipts sign its root.
+// Leaf is a log entry with its inclusion proof in the tree that ends with it. Tenders and receipts
+// sign that tree's root.
 type Leaf struct {
 	Entry   *hotline.Entry
 	Content any
@@ -74,15 +75,15 @@ type Leaf struct {
 	Path    []tlog.Hash
 }
 
-// Leaf reads entry i from the files and computes its root from the bytes read: a node signs only
-// entries that its disk holds. Memory spares the decoding where the bytes are equal.
+// Leaf reads entry i from the files and computes the root from the bytes read, so that a node signs
+// only entries that are on its disk. If the bytes match the copy in memory, decoding is skipped.
 func (s *Store) Leaf(i uint64) (*Leaf, error) {
 	raw, err := s.Entry(i)
 	if err != nil {
 		return nil, err
 	}
 	l := &Leaf{Carried: new(ledger.Command)}
-	if a := s.Recent(i); a != nil && a.placed(i) && bytes.Equal(raw, a.entry(i)) {
+	if a := s.Recent(i); a != nil && a.holdsStatement(i) && bytes.Equal(raw, a.entry(i)) {
 		l.Entry, l.Content, l.Carried, l.Path = a.Result.Entry, a.Result.Content, a.Command, a.Result.Path
 	} else {
 		if l.Entry, l.Content, err = hotline.DecodeEntry(raw); err != nil {
@@ -147,10 +148,10 @@ func (s *Store) Received(i uint64) (*hotline.Received, error) {
 func (s *Store) Accepted(i uint64) (*hotline.Statement, error) {
 	none := hotline.Refuse(hotline.CodeNotFound, "entry %d is no accepted statement of a peer", i)
 	if a := s.Recent(i); a != nil {
-		if a.Command.Type != ledger.Receive && a.Command.Type != ledger.Bring || a.Result.Reject != "" || !a.placed(i) {
+		if a.Command.Type != ledger.Receive && a.Command.Type != ledger.Bring || a.Result.Reject != "" || !a.holdsStatement(i) {
 			return nil, none
 		}
-		return a.Command.ParseStatement() // the state has parsed the statement
+		return a.Command.ParseStatement() // cached: Apply has parsed the statement
 	}
 	st, _, content, err := s.Statement(i)
 	if err != nil {

@@ -20,19 +20,19 @@ type Applied struct {
 	err  error
 }
 
-// Recent returns the command that made entry i, or nil if the command has left memory. The files
-// hold every entry.
+// Recent returns the command that made entry i, or nil if it is no longer cached. The files hold
+// every entry.
 func (s *Store) Recent(i uint64) *Applied { return s.recents.at(i) }
 
-// recents holds the last applied commands without a gap, in the order of their entries.
+// recents caches the most recently applied commands, contiguously and in log order.
 type recents struct {
 	mu    sync.Mutex
 	list  []*Applied
 	bytes int
 }
 
-// maxRecents and maxRecentBytes bound the commands in memory: a second of a busy line. Each garbage
-// collection looks at them all.
+// maxRecents and maxRecentBytes limit the cache to about one second of heavy traffic, because every
+// garbage collection has to scan it.
 const (
 	maxRecents     = 1024
 	maxRecentBytes = 4 << 20
@@ -50,7 +50,7 @@ func (x *recents) add(a *Applied) {
 	if x.bytes <= maxRecentBytes && len(x.list) <= maxRecents {
 		return
 	}
-	// An eighth at a time, because a deletion moves the rest of the list.
+	// Evict an eighth at a time, because each deletion moves the rest of the list.
 	drop := 0
 	for ; x.bytes > maxRecentBytes/8*7 || len(x.list)-drop > maxRecents/8*7; drop++ {
 		x.bytes -= x.list[drop].size()
@@ -76,7 +76,7 @@ func (x *recents) at(index uint64) *Applied {
 	return x.list[i]
 }
 
-// End returns the number of the first entry behind those of this command.
+// End returns the index after this command's last entry.
 func (a *Applied) End() uint64 { return a.Result.First + uint64(len(a.Result.Entries)) }
 
 func (a *Applied) size() int {
@@ -88,36 +88,38 @@ func (a *Applied) size() int {
 	return n
 }
 
-// placed reports whether entry index holds the statement of the command. A command may make other
-// entries too, as those of clocks.
-func (a *Applied) placed(index uint64) bool { return a.Result.Placed && a.Result.Index == index }
+// holdsStatement reports whether the entry at index holds the command's statement. A command may
+// make other entries too, such as due entries.
+func (a *Applied) holdsStatement(index uint64) bool {
+	return a.Result.Placed && a.Result.Index == index
+}
 
 func (a *Applied) entry(index uint64) []byte { return a.Result.Entries[index-a.Result.First] }
 
 func (a *Applied) readOwn(index uint64) (*ledger.Own, error) {
 	sent, ok := a.Result.Content.(*hotline.Sent)
-	if !ok || !a.placed(index) {
+	if !ok || !a.holdsStatement(index) {
 		return ledger.ReadOwn(a.entry(index)) // returns the refusal
 	}
 	a.once.Do(func() {
 		var st *hotline.Statement
 		if st, a.err = a.Command.ParseStatement(); a.err == nil {
-			// the state has parsed the statement
+			// cached: Apply has parsed the statement
 			a.own = ledger.OwnOf(st, a.Result.Entry, sent)
 		}
 	})
 	return a.own, a.err
 }
 
-// proposals holds the commands that this node has proposed and not yet applied, by their bytes.
-// Apply neither parses nor verifies them again.
+// proposals holds the commands that this node has proposed and not yet applied, keyed by their
+// bytes, so that Apply need not parse or verify them again.
 type proposals struct {
 	mu  sync.Mutex
 	all map[string]*ledger.Command
 }
 
-// Expect keeps a verified command for Apply. The proposer calls Expect before it proposes raw, and
-// done when its wait ends.
+// Expect caches a verified command for Apply. Call it before proposing raw, and call done once the
+// proposal has finished or been abandoned.
 func (s *Store) Expect(raw []byte, c *ledger.Command) (done func()) {
 	return s.proposals.expect(raw, c)
 }

@@ -38,8 +38,8 @@ const (
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // segment is an immutable file with the sorted rows of the entries from..to-1. Each row has its own
-// checksum, so that a start reads nothing and a lookup checks just the rows that it uses. bbolt has
-// no checksums, and its memory map would count towards the memory of the node.
+// checksum, so that startup reads nothing and a lookup checks only the rows it uses. bbolt is not
+// used because it has no checksums and its memory map would count towards the node's memory.
 type segment struct {
 	from, to uint64
 	rows     int
@@ -77,7 +77,7 @@ func openSegment(dir, name string) (*segment, error) {
 	return s, nil
 }
 
-// checksum covers the place of row i too, so that a misplaced block of the disk is noticed.
+// checksum also covers the position of row i, to detect a misplaced disk block.
 func (s *segment) checksum(i int, b []byte) uint32 {
 	return crc32.Update(uint32(s.from*31+s.to)+uint32(i), castagnoli, b[:rowData])
 }
@@ -209,7 +209,7 @@ func (s *segment) fill(rows iter.Seq2[row, error]) error {
 // removeSegments closes and removes segments that no reader uses any more.
 func removeSegments(list []*segment) (err error) {
 	for _, s := range list {
-		err = errors.Join(err, s.file.Close(), missing(os.Remove(s.file.Name())))
+		err = errors.Join(err, s.file.Close(), ignoreNotExist(os.Remove(s.file.Name())))
 	}
 	return err
 }

@@ -1,9 +1,10 @@
-// Package store is the log on this node's disk: the ledger's state, and the files that are derived
-// from it. It decides nothing and sends nothing.
+// Package store keeps the ledger on this node's disk: its state, and the log files and index
+// derived from it. It makes no decisions and sends nothing.
 //
-// Start at Store. Apply, Snapshot and Restore are called by the group's Raft log (apply.go); a
-// state that is ahead of its files fetches history (history.go). The index finds statements by id
-// and kind (index.go), and the last commands stay in memory (recent.go).
+// Start with [Store]. Raft calls its Apply, Snapshot and Restore methods (apply.go). When a
+// snapshot puts the state ahead of the files, the missing entries are fetched from another node
+// (history.go). An index finds statements by id and kind (index.go), and recent commands are cached
+// in memory (recent.go).
 package store
 
 import (
@@ -21,9 +22,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Files reads the ledger files. Its methods take no lock and run beside Apply. While the group's
-// log is replayed after a start, the files may be cut back under a reader: Complete reports this
-// time.
+// Files reads the ledger files. Its methods take no lock and run concurrently with Apply. While the
+// Raft log is replayed after a restart, the files may be truncated under a reader; Store.Complete
+// returns an error during that time.
 type Files interface {
 	Size() uint64
 	RootAt(size uint64) (tlog.Hash, error)
@@ -33,9 +34,9 @@ type Files interface {
 	Scrub(from, to uint64) (read int64, err error)
 }
 
-// Store holds the ledger's state and its files. The Raft log is the durability: the files are
-// written without a sync, synced before a snapshot names their size, and cut back and written again
-// after a start. All methods may be called by any goroutine.
+// Store holds the ledger's state and its files. Durability comes from the Raft log: the files are
+// written without a sync, synced before each snapshot, and truncated and rewritten after a restart.
+// It is safe for concurrent use.
 type Store struct {
 	Files
 
@@ -43,10 +44,11 @@ type Store struct {
 	files    *tlog.Store
 	emit     func([]ledger.Effect)
 	restored func()
-	before   uint64 // size of the files at the start: the effects of earlier entries were acted on
-	index    *index
+	// size of the files at startup; the effects of earlier entries were already carried out
+	before uint64
+	index  *index
 
-	// Under mu. Apply holds mu while it writes.
+	// Guarded by mu, which Apply holds while it writes.
 	mu      sync.RWMutex
 	grown   chan struct{} // closed and replaced with each change of state or files
 	state   *ledger.State
@@ -54,17 +56,17 @@ type Store struct {
 	backlog [][]byte // entries applied while behind
 	size    int      // bytes in backlog
 	checked *Number  // entries in the files before a fetch of history; the later ones are unchecked
-	marked  bool     // the file of checked exists; a power cut may bring the file back
+	marked  bool     // the file behind checked exists, or may reappear after a power cut
 
-	// With locks of their own.
+	// These synchronize themselves.
 	synced    atomic.Uint64 // size of the files at the last sync
 	recents   recents
 	proposals proposals
 	judge     atomic.Pointer[ledger.Judge] // with the documents of the state; nil: outdated
 }
 
-// Open opens the log in a data directory. After each change Apply hands the new effects to emit,
-// and Restore calls restored: both must return at once.
+// Open opens the log in a data directory. Apply calls emit with the new effects after each change,
+// and Restore calls restored. Neither may block.
 func Open(dir string, log *slog.Logger, emit func([]ledger.Effect), restored func()) (*Store, error) {
 	files, err := tlog.Open(filepath.Join(dir, "ledger"))
 	if err != nil {
@@ -84,7 +86,7 @@ func Open(dir string, log *slog.Logger, emit func([]ledger.Effect), restored fun
 	return s, nil
 }
 
-// Close syncs and closes all files. The Raft log must be closed before: Apply would fail.
+// Close syncs and closes all files. Close the Raft member first, or Apply would fail.
 func (s *Store) Close() error {
 	return errors.Join(s.files.Sync(), s.files.Close(), s.index.close())
 }
@@ -119,25 +121,25 @@ func Create(dir string, entries iter.Seq2[[]byte, error], size uint64, root tlog
 	return files.Sync()
 }
 
-// View calls f with the state under the read lock, which holds up Apply. f must neither change nor
-// keep the state.
+// View calls f with the state under the read lock, which blocks Apply. f must not modify or retain
+// the state.
 func (s *Store) View(f func(*ledger.State)) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	f(s.state)
 }
 
-// NextDeadline returns the earliest deadline. It takes the write lock, because the state drops
-// obsolete clocks on the way.
+// NextDeadline returns the earliest deadline. It takes the write lock, because looking it up
+// discards stale timers.
 func (s *Store) NextDeadline() (due hotline.Time, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.state.NextDeadline()
 }
 
-// Complete returns nil if the files hold exactly the entries of the state, and the reason
-// otherwise. A node signs nothing before: after a start, the state follows from the Raft log only
-// once the group has a leader.
+// Complete returns an error unless the files hold exactly the entries of the state. Until they do,
+// the node must sign nothing. After a restart, the state catches up from the Raft log only once the
+// group has a leader.
 func (s *Store) Complete() error {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -151,7 +153,7 @@ func (s *Store) Complete() error {
 	return nil
 }
 
-// Grown returns a channel that the next change of state or files closes.
+// Grown returns a channel that is closed at the next change of the state or the files.
 func (s *Store) Grown() <-chan struct{} {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -175,19 +177,19 @@ func (s *Store) Await(ctx context.Context, size uint64) bool {
 	return false
 }
 
-// wake ends the waits for a change. mu is held.
+// wake wakes the goroutines that wait on Grown. mu is held.
 func (s *Store) wake() {
 	close(s.grown)
 	s.grown = make(chan struct{})
 }
 
-// Judge returns a judge with the documents of the state. The judge verifies signatures without a
-// lock, beside Apply.
+// Judge returns a judge with the state's current documents. It verifies signatures without a lock,
+// concurrently with Apply.
 func (s *Store) Judge() *ledger.Judge {
 	if j := s.judge.Load(); j != nil {
 		return j
 	}
-	s.mu.RLock() // Apply outdates judges: it must wait until this one is stored
+	s.mu.RLock() // keeps Apply from invalidating the judge before it is stored
 	defer s.mu.RUnlock()
 	j := s.state.Judge()
 	s.judge.Store(j)

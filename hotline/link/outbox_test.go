@@ -138,7 +138,7 @@ ROUTINE   receipted 30000 30000 30000 30000 30000 30000 30000 30000`
 // Promise: jitter shortens a wait by at most a quarter, and depends only on the id and the try.
 func TestJitterIsBoundedAndForetellable(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		p := &parcel{fails: rapid.IntRange(0, 40).Draw(t, "fails")}
+		p := &pendingItem{fails: rapid.IntRange(0, 40).Draw(t, "fails")}
 		copy(p.ID[:], rapid.SliceOfN(rapid.Byte(), 32, 32).Draw(t, "id"))
 		q := *p
 		first, limit := hotline.Time(500), hotline.Time(rapid.IntRange(500, 600_000).Draw(t, "limit"))

@@ -16,18 +16,19 @@ type Item struct {
 	Sequence   uint64 // in the numbering towards this peer
 	ID         hotline.ID
 	Precedence hotline.Precedence
-	Index      uint64 // index of the own entry; only for the caller
-	// Turn, if not 0, selects the path of the first try: path 1 for turn 1, and so on around the
-	// paths. Line tests use it to test every node of the peer, not only its leader (SPEC §6.12). An
-	// avoided path is replaced.
+	Index      uint64 // index in our log; used only by the caller
+	// Turn, if not 0, selects the path of the first attempt, modulo the number of paths. Line tests
+	// use it to reach every node of the peer, not only its leader (SPEC §6.12). A path that is
+	// being avoided is skipped.
 	Turn uint64
 }
 
-// Attempt is one try that the caller must make now: send the item by the path, then call Answered.
+// Attempt is a delivery that the caller must make now: send the item over the path, then call
+// Answered.
 type Attempt struct {
 	Item
 	Path int    // index into the peer's nodes
-	Try  uint64 // number of the try, from 1; tells late answers from current ones
+	Try  uint64 // number of the attempt, from 1; distinguishes late answers from current ones
 	sent hotline.Time
 }
 
@@ -36,8 +37,8 @@ type Outcome uint8
 
 // The outcomes, each with the next step of the Outbox (SPEC §9.6).
 const (
-	// Failed: no readable answer. The next path is tried after RetryFirst, doubling, but no later
-	// than the next-path wait after the beginning of this try.
+	// Failed: no readable answer. The next path is tried with a backoff that starts at RetryFirst,
+	// but no later than Terms.NextPath after this attempt began.
 	Failed Outcome = iota + 1
 	// Receipted: a receipt came. The item stays until Settle. Without Settle within SettleWait the
 	// receipt is requested again.
@@ -45,11 +46,11 @@ const (
 	// Needed: the peer lacked documents, and the caller has sent them. The same path is tried again
 	// at once, up to NeedAtOnce times, and then as after Refused.
 	Needed
-	// Busy: the peer is at a bound or has no leader. The next try follows after BusyFirst, doubling
-	// up to BusyMax or the next-path wait, the shorter of the two.
+	// Busy: the peer is at a limit or has no leader. The backoff starts at BusyFirst and doubles up
+	// to the shorter of BusyMax and Terms.NextPath.
 	Busy
-	// Refused: any other code. The next try follows after the next-path wait, doubling up to
-	// RetryMax: the cause may lie in one node or may be removed later, so haste does not help.
+	// Refused: any other code. The backoff starts at Terms.NextPath and doubles up to RetryMax. A
+	// retry may succeed on another node or once the cause is fixed, but a quick one would not help.
 	Refused
 )
 
@@ -71,59 +72,60 @@ func OutcomeOf(a *Answer, err error) Outcome {
 	return Refused
 }
 
-// parcel is an item with its tries. It is in exactly one queue of its lane.
-type parcel struct {
+// pendingItem is an Item with its retry state. It is in exactly one queue of its lane.
+type pendingItem struct {
 	Item
 	try     uint64
 	path    int
-	started hotline.Time // beginning of the current round of tries
+	started hotline.Time // start of the current round of attempts
 	asked   uint64       // paths tried in this round, one bit each
-	// in waiting: time of the next try; in flying: time to ask another node or to end the round
+	// in waiting: time of the next attempt; in flying: time to ask another node or end the round
 	due   hotline.Time
 	fails int
 	needs int
 	last  Outcome
-	again bool // the next try goes by the same path
+	again bool // the next attempt uses the same path
 	in    *queue
 	pos   int
 }
 
-// lane holds the items of one precedence. New and repeated items take turns: neither many new
-// statements nor many refused ones can block the others.
+// lane holds the items of one precedence. New items and retries alternate, so that neither can
+// starve the other.
 type lane struct {
 	share   int
 	fresh   queue // never tried, by sequence
-	waiting queue // to be repeated, by due time, then sequence
-	flying  queue // tried and without an answer, by due time
-	turn    bool  // the next place is for an item of waiting
+	waiting queue // to be retried, by due time, then sequence
+	flying  queue // in flight, by due time
+	turn    bool  // the next free slot goes to a retry
 }
 
-// Outbox decides the time and the path of each delivery to one peer. It holds at most
-// hotline.MaxOutbox items, hotline.FlashReserve of them only for FLASH. Items of one precedence go
-// in order of sequence, but an item that must be repeated does not delay the next. Outbox is not
-// safe for concurrent use.
+// Outbox schedules the deliveries to one peer: when to send each, and to which node. It holds at
+// most hotline.MaxOutbox items, of which hotline.FlashReserve are reserved for FLASH. Items of one
+// precedence are sent in sequence order, but one that needs a retry does not delay the next. Outbox
+// is not safe for concurrent use.
 //
-// Tries go in rounds. While the first node of a round is silent, the other nodes are asked as well,
-// each once; the first answer counts. A round without an answer ends after the terms' next-path
-// wait.
+// Attempts are made in rounds. If the first node of a round is silent, the request is hedged to
+// each of the other nodes in turn, and the first answer wins. A round without an answer ends after
+// Terms.NextPath.
 //
-// All times come from the caller's clock. If the clock steps back, the waits move with it.
+// All times come from the caller's clock. If the clock steps back, pending timers are shifted with
+// it.
 type Outbox struct {
-	items    map[hotline.ID]*parcel
+	items    map[hotline.ID]*pendingItem
 	lanes    [4]lane
 	ordinary int // items that are not FLASH
 	nextPath hotline.Durations
-	avoid    []hotline.Time // by path: end of the time in which other paths are preferred
-	calm     []hotline.Time // by path: end of the time in which its return hurries no item
-	// path for first tries: set by Prefer, else the path of the last receipt
+	avoid    []hotline.Time // by path: until when other paths are preferred
+	calm     []hotline.Time // by path: until when a reconnect triggers no immediate retries
+	// path for first attempts: set by Prefer, else the path of the last receipt
 	first int
-	usual hotline.Time // smoothed time from a try to its receipt, at most UsualMax
+	usual hotline.Time // smoothed latency from an attempt to its receipt, at most UsualMax
 	now   hotline.Time
 }
 
 // NewOutbox returns an empty Outbox under these terms, for a peer with paths nodes (at least 1).
 func NewOutbox(terms hotline.Terms, paths int) *Outbox {
-	o := &Outbox{items: map[hotline.ID]*parcel{}}
+	o := &Outbox{items: map[hotline.ID]*pendingItem{}}
 	for i := range o.lanes {
 		l := &o.lanes[i]
 		l.share = laneShare[i]
@@ -134,8 +136,8 @@ func NewOutbox(terms hotline.Terms, paths int) *Outbox {
 	return o
 }
 
-// Configure changes the terms and the number of the peer's nodes. Tries in flight keep their old
-// waits.
+// Configure changes the terms and the number of the peer's nodes. Attempts in flight keep their
+// timeouts.
 func (o *Outbox) Configure(terms hotline.Terms, paths int) {
 	paths = max(paths, 1)
 	o.nextPath = terms.NextPath
@@ -144,8 +146,8 @@ func (o *Outbox) Configure(terms hotline.Terms, paths int) {
 	}
 }
 
-// Add puts an item into the Outbox; an item that is there already changes nothing. A full Outbox
-// gives CodeBusy: the ledger still holds the statement, and the caller adds it later.
+// Add puts an item into the Outbox, unless it is there already. If the Outbox is full it returns
+// CodeBusy; the ledger still holds the statement, and the caller adds it later.
 func (o *Outbox) Add(it Item) error {
 	if it.Precedence < hotline.Flash || it.Precedence > hotline.Routine {
 		return hotline.Refuse(hotline.CodeHeader, "precedence %d", it.Precedence)
@@ -158,7 +160,7 @@ func (o *Outbox) Add(it Item) error {
 		return hotline.Refuse(hotline.CodeBusy, "outbox holds %d statements, add again when some are settled",
 			len(o.items))
 	}
-	p := &parcel{Item: it}
+	p := &pendingItem{Item: it}
 	o.items[it.ID] = p
 	if !flash {
 		o.ordinary++
@@ -167,21 +169,21 @@ func (o *Outbox) Add(it Item) error {
 	return nil
 }
 
-// Next returns the attempts to make now, FLASH first. An item is in flight until Answered or until
-// the terms' next-path wait is over. If its node is silent, Next returns the item again for another
+// Next returns the attempts to make now, FLASH first. An item is in flight until Answered is called
+// or Terms.NextPath has passed. If its node is silent, Next returns the item again for another
 // node.
 func (o *Outbox) Next(now hotline.Time) []Attempt {
-	o.sync(now)
+	o.setNow(now)
 	var out []Attempt
 	for i := range o.lanes {
 		l := &o.lanes[i]
-		out = o.besides(l, out)
+		out = o.appendHedges(l, out)
 		for l.flying.Len() < l.share {
 			p := l.pick(now)
 			if p == nil {
 				break
 			}
-			out = append(out, o.launch(l, p))
+			out = append(out, o.startRound(l, p))
 		}
 	}
 	return out
@@ -190,7 +192,7 @@ func (o *Outbox) Next(now hotline.Time) []Attempt {
 // Wake returns the time at which to call Next again, now or later. ok is false if only an answer or
 // a new item can bring work.
 func (o *Outbox) Wake(now hotline.Time) (at hotline.Time, ok bool) {
-	o.sync(now)
+	o.setNow(now)
 	earlier := func(t hotline.Time) {
 		if !ok || t < at {
 			at, ok = t, true
@@ -217,7 +219,7 @@ func (o *Outbox) Wake(now hotline.Time) (at hotline.Time, ok bool) {
 // Answered records the outcome of an attempt. For an attempt that was replaced or given up, only a
 // receipt counts.
 func (o *Outbox) Answered(a Attempt, outcome Outcome, now hotline.Time) {
-	o.sync(now)
+	o.setNow(now)
 	p := o.items[a.ID]
 	if p == nil {
 		return
@@ -237,28 +239,28 @@ func (o *Outbox) Answered(a Attempt, outcome Outcome, now hotline.Time) {
 		}
 		o.usual += (min(max(now-a.sent, 0), millis(UsualMax)) - o.usual) / 8
 		p.fails = 0
-		o.wait(p, now+millis(SettleWait))
+		o.scheduleRetry(p, now+millis(SettleWait))
 	case Needed:
 		if p.needs++; p.needs <= NeedAtOnce {
 			p.again = true
-			o.wait(p, now)
+			o.scheduleRetry(p, now)
 			return
 		}
-		o.wait(p, now+p.backoff(o.term(p), millis(RetryMax)))
+		o.scheduleRetry(p, now+p.backoff(o.roundTimeout(p), millis(RetryMax)))
 	case Busy:
-		pause := p.backoff(millis(BusyFirst), min(millis(BusyMax), o.term(p)))
-		o.wait(p, o.atLatest(p, now, now+pause))
+		pause := p.backoff(millis(BusyFirst), min(millis(BusyMax), o.roundTimeout(p)))
+		o.scheduleRetry(p, o.capAtRoundEnd(p, now, now+pause))
 	case Refused:
-		o.wait(p, now+p.backoff(o.term(p), millis(RetryMax)))
+		o.scheduleRetry(p, now+p.backoff(o.roundTimeout(p), millis(RetryMax)))
 	default:
-		o.wait(p, o.atLatest(p, now, now+p.backoff(millis(RetryFirst), o.term(p))))
+		o.scheduleRetry(p, o.capAtRoundEnd(p, now, now+p.backoff(millis(RetryFirst), o.roundTimeout(p))))
 	}
 }
 
-// Prefer sets the path of first tries, unless the path is avoided. The caller prefers the peer's
+// Prefer sets the path for first attempts, unless it is being avoided. The caller passes the peer's
 // leader.
 func (o *Outbox) Prefer(path int, now hotline.Time) {
-	o.sync(now)
+	o.setNow(now)
 	if path >= 0 && path < len(o.avoid) && o.avoid[path] <= now {
 		o.first = path
 	}
@@ -280,7 +282,8 @@ func (o *Outbox) Settle(id hotline.ID) {
 // Outstanding returns the number of items without a settled receipt.
 func (o *Outbox) Outstanding() int { return len(o.items) }
 
-// InFlight returns the number of items with a try that is neither answered nor given up.
+// InFlight returns the number of items with an attempt that has neither been answered nor timed
+// out.
 func (o *Outbox) InFlight() int {
 	n := 0
 	for i := range o.lanes {
@@ -289,10 +292,10 @@ func (o *Outbox) InFlight() int {
 	return n
 }
 
-// PathFailed records a lost connection to a node, and avoids the path for PathPenalty. Items in
-// flight on the path move to another path: at once at their first failure.
+// PathFailed records a lost connection to a node, and avoids that path for PathPenalty. Items in
+// flight on it are retried on another path, immediately if this is their first failure.
 func (o *Outbox) PathFailed(path int, now hotline.Time) {
-	o.sync(now)
+	o.setNow(now)
 	if path < 0 || path >= len(o.avoid) {
 		return
 	}
@@ -309,19 +312,19 @@ func (o *Outbox) PathFailed(path int, now hotline.Time) {
 			}
 			p.last = Failed
 			hurry := other && p.fails == 0
-			due := o.atLatest(p, now, now+p.backoff(millis(RetryFirst), o.term(p)))
+			due := o.capAtRoundEnd(p, now, now+p.backoff(millis(RetryFirst), o.roundTimeout(p)))
 			if hurry {
 				due = now
 			}
-			o.wait(p, due)
+			o.scheduleRetry(p, due)
 		}
 	}
 }
 
-// PathOpened records that a node is reachable again. Failed items are due at once, but only once in
-// PathPenalty: an unstable connection must not cause more tries.
+// PathOpened records that a node is reachable again. Failed items are retried at once, but at most
+// once per PathPenalty, so that a flapping connection does not cause a retry storm.
 func (o *Outbox) PathOpened(path int, now hotline.Time) {
-	o.sync(now)
+	o.setNow(now)
 	if path < 0 || path >= len(o.avoid) {
 		return
 	}
@@ -334,19 +337,21 @@ func (o *Outbox) PathOpened(path int, now hotline.Time) {
 		for _, p := range o.lanes[i].waiting.all() {
 			if p.last == Failed {
 				p.fails = 0
-				o.wait(p, min(p.due, now))
+				o.scheduleRetry(p, min(p.due, now))
 			}
 		}
 	}
 }
 
-func (o *Outbox) lane(p *parcel) *lane { return &o.lanes[p.Precedence-hotline.Flash] }
+func (o *Outbox) lane(p *pendingItem) *lane { return &o.lanes[p.Precedence-hotline.Flash] }
 
-// term returns the time after which a round without an answer ends.
-func (o *Outbox) term(p *parcel) hotline.Time { return hotline.Time(o.nextPath.At(p.Precedence)) }
+// roundTimeout returns the time after which a round without an answer ends.
+func (o *Outbox) roundTimeout(p *pendingItem) hotline.Time {
+	return hotline.Time(o.nextPath.At(p.Precedence))
+}
 
-// sync sets the current time. If the clock went back, all waits move with it.
-func (o *Outbox) sync(now hotline.Time) {
+// setNow sets the current time. If the clock went back, all timers are shifted with it.
+func (o *Outbox) setNow(now hotline.Time) {
 	if back := o.now - now; back > 0 {
 		for _, p := range o.items {
 			p.due -= back
@@ -360,23 +365,23 @@ func (o *Outbox) sync(now hotline.Time) {
 	o.now = now
 }
 
-// besides appends to out a try by another node for each item with a silent node. Items without an
-// answer at the end of their round go back to waiting.
-func (o *Outbox) besides(l *lane, out []Attempt) []Attempt {
+// appendHedges appends to out an attempt on another node for each item whose node is silent. Items
+// whose round has timed out go back to waiting.
+func (o *Outbox) appendHedges(l *lane, out []Attempt) []Attempt {
 	for l.flying.Len() > 0 && l.flying.list[0].due <= o.now {
 		p := l.flying.list[0]
 		if o.first == p.path {
 			o.first = o.pathAfter(p.path)
 		}
-		end := p.started + o.term(p)
-		next, ok := o.beside(p)
+		end := p.started + o.roundTimeout(p)
+		next, ok := o.hedgePath(p)
 		switch {
 		case o.now >= end:
 			p.last = Failed
-			o.wait(p, end)
+			o.scheduleRetry(p, end)
 		case ok:
 			l.flying.remove(p)
-			out = append(out, o.send(l, p, next))
+			out = append(out, o.attempt(l, p, next))
 		default: // the other node has been lost since
 			l.flying.remove(p)
 			p.due = end
@@ -386,8 +391,8 @@ func (o *Outbox) besides(l *lane, out []Attempt) []Attempt {
 	return out
 }
 
-// beside returns the next path that is neither avoided nor tried in p's round.
-func (o *Outbox) beside(p *parcel) (path int, ok bool) {
+// hedgePath returns the next path that is not being avoided and was not yet tried in p's round.
+func (o *Outbox) hedgePath(p *pendingItem) (path int, ok bool) {
 	for i := 1; i < len(o.avoid); i++ {
 		if path = (p.path + i) % len(o.avoid); o.avoid[path] <= o.now && p.asked&(1<<path) == 0 {
 			return path, true
@@ -396,21 +401,20 @@ func (o *Outbox) beside(p *parcel) (path int, ok bool) {
 	return 0, false
 }
 
-// wait moves p to the waiting queue until due.
-func (o *Outbox) wait(p *parcel, due hotline.Time) {
+// scheduleRetry moves p to the waiting queue until due.
+func (o *Outbox) scheduleRetry(p *pendingItem, due hotline.Time) {
 	p.in.remove(p)
 	p.due = due
 	o.lane(p).waiting.put(p)
 }
 
-// atLatest returns due, or the end of the last round's next-path wait if the wait ends earlier. The
-// terms promise this limit.
-func (o *Outbox) atLatest(p *parcel, now, due hotline.Time) hotline.Time {
-	return min(due, max(now, p.started+o.term(p)))
+// capAtRoundEnd caps due at Terms.NextPath after the start of p's last round, as the terms require.
+func (o *Outbox) capAtRoundEnd(p *pendingItem, now, due hotline.Time) hotline.Time {
+	return min(due, max(now, p.started+o.roundTimeout(p)))
 }
 
-// launch begins a round of tries.
-func (o *Outbox) launch(l *lane, p *parcel) Attempt {
+// startRound begins a new round of attempts for p.
+func (o *Outbox) startRound(l *lane, p *pendingItem) Attempt {
 	path := o.pathAfter(p.path)
 	switch {
 	case p.again:
@@ -426,16 +430,16 @@ func (o *Outbox) launch(l *lane, p *parcel) Attempt {
 		}
 	}
 	p.started, p.asked = o.now, 0
-	return o.send(l, p, path)
+	return o.attempt(l, p, path)
 }
 
-// send returns a try by a path. If the node stays silent, the next node is asked after SilentFirst
-// or twice the usual time of a receipt, the longer of the two; each further node after twice the
-// wait before.
-func (o *Outbox) send(l *lane, p *parcel, path int) Attempt {
+// attempt returns an attempt over a path, and sets the time at which to hedge it. That is after
+// SilentFirst or twice the usual receipt latency, whichever is longer, and doubles for each further
+// node.
+func (o *Outbox) attempt(l *lane, p *pendingItem, path int) Attempt {
 	wait := max(millis(SilentFirst), 2*o.usual) << bits.OnesCount64(p.asked)
-	p.path, p.due, p.asked = path, p.started+o.term(p), p.asked|1<<path
-	if _, ok := o.beside(p); ok {
+	p.path, p.due, p.asked = path, p.started+o.roundTimeout(p), p.asked|1<<path
+	if _, ok := o.hedgePath(p); ok {
 		p.due = min(p.due, o.now+wait)
 	}
 	p.try++
@@ -456,7 +460,7 @@ func (o *Outbox) pathAfter(path int) int {
 }
 
 // pick removes and returns the next item of the lane that may go now, or nil.
-func (l *lane) pick(now hotline.Time) *parcel {
+func (l *lane) pick(now hotline.Time) *pendingItem {
 	ready := l.waiting.Len() > 0 && l.waiting.list[0].due <= now
 	from := &l.fresh
 	switch {
@@ -472,10 +476,10 @@ func (l *lane) pick(now hotline.Time) *parcel {
 	return p
 }
 
-// backoff returns the wait before the next try: first, doubled for every failure up to limit, less
-// a jitter of up to a quarter. The jitter depends on the id and the number of failures: two peers
-// do not retry in step, and tests can predict it.
-func (p *parcel) backoff(first, limit hotline.Time) hotline.Time {
+// backoff returns the delay before the next attempt: first, doubled for every failure up to limit,
+// minus up to a quarter of jitter. The jitter is derived from the id and the number of failures, so
+// peers do not retry in lockstep and tests can predict it.
+func (p *pendingItem) backoff(first, limit hotline.Time) hotline.Time {
 	pause := limit
 	if p.fails < 24 {
 		pause = min(first<<p.fails, limit)
@@ -487,31 +491,31 @@ func (p *parcel) backoff(first, limit hotline.Time) hotline.Time {
 
 func millis(d time.Duration) hotline.Time { return hotline.Time(d.Milliseconds()) }
 
-// queue is a heap of parcels.
+// queue is a heap of pending items.
 type queue struct {
-	list []*parcel
-	by   func(a, b *parcel) bool
+	list []*pendingItem
+	by   func(a, b *pendingItem) bool
 }
 
-func bySequence(a, b *parcel) bool { return a.Sequence < b.Sequence }
+func bySequence(a, b *pendingItem) bool { return a.Sequence < b.Sequence }
 
-func byDue(a, b *parcel) bool {
+func byDue(a, b *pendingItem) bool {
 	if a.due != b.due {
 		return a.due < b.due
 	}
 	return a.Sequence < b.Sequence
 }
 
-func (q *queue) put(p *parcel) { heap.Push(q, p) }
+func (q *queue) put(p *pendingItem) { heap.Push(q, p) }
 
-func (q *queue) remove(p *parcel) {
+func (q *queue) remove(p *pendingItem) {
 	if p.in == q {
 		heap.Remove(q, p.pos)
 	}
 }
 
-// all returns a copy of the list, safe to walk while parcels change queues.
-func (q *queue) all() []*parcel { return append([]*parcel(nil), q.list...) }
+// all returns a copy of the items, which is safe to iterate while they move between queues.
+func (q *queue) all() []*pendingItem { return append([]*pendingItem(nil), q.list...) }
 
 // Len, Less, Swap, Push and Pop implement heap.Interface.
 func (q *queue) Len() int           { return len(q.list) }
@@ -521,7 +525,7 @@ func (q *queue) Swap(i, j int) {
 	q.list[i].pos, q.list[j].pos = i, j
 }
 func (q *queue) Push(x any) {
-	p := x.(*parcel)
+	p := x.(*pendingItem)
 	p.in, p.pos = q, len(q.list)
 	q.list = append(q.list, p)
 }
