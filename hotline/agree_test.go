@@ -8,14 +8,14 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// strangers lists the values that replace each part of a good encoding, one part at a time.
-var strangers = []any{uint64(0), uint64(4), uint64(1 << 63), int64(-1), "", "x", "XA\u202e", "<b>", []byte{}, []byte{0}, make([]byte, 32),
+// oddValues are substituted for each part of a valid encoding, one part at a time.
+var oddValues = []any{uint64(0), uint64(4), uint64(1 << 63), int64(-1), "", "x", "XA\u202e", "<b>", []byte{}, []byte{0}, make([]byte, 32),
 	[]any{}, []any{uint64(1)}, map[any]any{}, map[any]any{uint64(1): uint64(1)}, nil, true, false, 1.5}
 
-// variants calls yield with v after every single change: a part replaced by a
-// stranger, left out, doubled, or added.
+// variants calls yield with every single mutation of v: a part replaced by one of oddValues,
+// removed, duplicated or added.
 func variants(v any, yield func(any)) {
-	for _, s := range strangers {
+	for _, s := range oddValues {
 		yield(s)
 	}
 	switch x := v.(type) {
@@ -69,7 +69,7 @@ func agree(t *testing.T, rules cddl, rule string, good []byte, decode func([]byt
 			t.Errorf("%s: SPEC refuses %x (%v), the code accepts it", rule, b, rules.check(rule, b))
 		}
 	})
-	if refused < len(strangers) {
+	if refused < len(oddValues) {
 		t.Errorf("%s: only %d variants tried", rule, refused)
 	}
 }
@@ -110,7 +110,7 @@ func TestCodeRefusesWhatSpecRefuses(t *testing.T) {
 	})
 }
 
-// message builds a COSE_Sign with any header and false signatures.
+// message builds a COSE_Sign with any header and invalid signatures.
 func message(header, payload []byte, signatures int) []byte {
 	protected := append([]byte{0xa2, 0x02, 0x81, 0x3a, 0x00, 0x01, 0x11, 0x70, 0x3a, 0x00, 0x01, 0x11, 0x70}, header...)
 	list := make([]any, signatures)
@@ -133,8 +133,8 @@ func proofMessage(claims []byte, size, index uint64, path []any) []byte {
 	return append([]byte{0xd2}, MustMarshal([]any{protected, unprotected, nil, make([]byte, 64)})...)
 }
 
-// TestHandMadeMessagesAreAcceptedWhenGood: the frames of these tests are accepted around good
-// parts. Otherwise the tests above would prove nothing.
+// TestHandMadeMessagesAreAcceptedWhenGood: the hand-built wrappers of these tests are accepted when
+// their content is valid. Otherwise the tests above would prove nothing.
 func TestHandMadeMessagesAreAcceptedWhenGood(t *testing.T) {
 	w := newWorld()
 	for _, r := range Kinds() {

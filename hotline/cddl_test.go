@@ -346,7 +346,7 @@ func (c cddl) matchControl(t *cddlType, v any, path string) error {
 	return nil
 }
 
-// flat puts the entries of named groups in place of their names.
+// flat expands references to named groups into their entries.
 func (c cddl) flat(entries []*cddlEntry) []*cddlEntry {
 	var list []*cddlEntry
 	for _, e := range entries {

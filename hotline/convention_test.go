@@ -166,7 +166,7 @@ func TestAmendmentShareRoundsUp(t *testing.T) {
 	}
 }
 
-// TestConventionBounds: every rule about one version by itself.
+// TestConventionBounds checks every rule that applies to a single version of a convention.
 func TestConventionBounds(t *testing.T) {
 	w := newWorld()
 	mldsa := w.a.WitnessPQ.Public()

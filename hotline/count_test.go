@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// assembly is five parties, a question of XB to the four others, and the statements about it.
+// assembly is a fixture of five parties, a question from XB to the other four, and the statements
+// about it.
 type assembly struct {
 	parties  map[Party]*hotlinetest.Party
 	conv     *SignedConvention
@@ -33,7 +34,7 @@ func newAssembly() *assembly {
 	return a
 }
 
-// says adds a statement of a party that another party logged at a time; 0: none did.
+// says adds a party's statement, with the time at which another party logged it, or 0 if none did.
 func (a *assembly) says(p Party, kind Kind, re ID, index uint64, logged Time, body Body) *Statement {
 	by := a.parties[p]
 	posts := map[Kind][]string{KindPosition: {"A1"}, KindRetract: {"O1", "R1"}, KindAcknowledgement: {"L1"}}[kind]
@@ -61,8 +62,8 @@ func (a *assembly) count() *Count {
 	return CountPositions(a.question, a.asks, &a.conv.Convention, a.said)
 }
 
-// Promise: three positions, a dissent and a silence are counted as what they are, and the share is
-// that of all parties.
+// Promise: three votes in favour, a dissent and a silent party are each counted correctly, and the
+// required share is computed from all parties.
 func TestCountOfPositions(t *testing.T) {
 	a := newAssembly()
 	for i, p := range []Party{"XC", "XB", "XD"} {
@@ -80,15 +81,15 @@ func TestCountOfPositions(t *testing.T) {
 	}
 }
 
-// Promise: the last position counts that another party logged before the question closed; each
-// other one is shown with its state.
+// Promise: a party's vote is its last position that another party logged before the question
+// closed. Its other positions are listed with their states.
 func TestOnlyTheLastPositionInTimeCounts(t *testing.T) {
 	a := newAssembly()
 	a.position("XA", 1, 5, at+1)
 	a.position("XA", 2, 7, at+2)
 	// at the closing time itself
 	a.position("XA", 1, 8, at+1000)
-	// by its own log alone
+	// logged only by its sender
 	a.position("XA", 1, 9, 0)
 	// of no effect
 	a.says("XA", KindPosition, someID("another question"), 10, at, &Position{Choice: 1, Confidence: 1})
@@ -111,7 +112,7 @@ func TestOnlyTheLastPositionInTimeCounts(t *testing.T) {
 	}
 }
 
-// Promise: a party with two positions at one place of its log has none that counts.
+// Promise: if a party has two positions at one index of its log, neither counts.
 func TestTwoPositionsAtOnePlaceCountForNone(t *testing.T) {
 	a := newAssembly()
 	a.position("XA", 1, 5, at+1)

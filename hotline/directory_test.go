@@ -50,7 +50,7 @@ func TestDirectoryIsSignedByItsRootAlone(t *testing.T) {
 	wantCode(t, "signature of another number", err, CodeBadSignature)
 }
 
-// TestNoKeyStandsTwice: in no two places of a directory, and no root key in a directory.
+// TestNoKeyStandsTwice: a directory may not list a key twice, nor list the root key.
 func TestNoKeyStandsTwice(t *testing.T) {
 	w := newWorld()
 	officer := w.a.Officer("O1").Public()
@@ -92,7 +92,7 @@ func TestDirectoryProvesPossession(t *testing.T) {
 	wantCode(t, "as it is", directory(func(*Directory) {}), "")
 	for i, k := range w.b.Page(1).ListedKeys() {
 		of := w.b.Page(1)
-		take := func(d *Directory) { // the owner's key and proof, into the same place
+		take := func(d *Directory) { // copy the owner's key and proof into the same field
 			switch {
 			case i < 4:
 				*[]*keys.Public{&d.Log, &d.Service, &d.Witness, &d.WitnessPQ}[i] = k.Key
@@ -126,8 +126,8 @@ func TestDirectoryProvesPossession(t *testing.T) {
 	wantCode(t, "in another directory and convention", err, "")
 }
 
-// TestTheLargestDirectoryFits: as many nodes and officers as may be, each with everything that one
-// can have, with the proofs of all their keys; only the hashes of prefixes are left out.
+// TestTheLargestDirectoryFits: a directory with the most nodes and officers, every optional field
+// and all proofs of possession fits the size limit. Only the hashes of prefixes are left out.
 func TestTheLargestDirectoryFits(t *testing.T) {
 	w := newWorld()
 	d := fullDirectory(w)
@@ -150,7 +150,7 @@ func TestTheLargestDirectoryFits(t *testing.T) {
 	}
 }
 
-// TestDirectoryBounds: every rule about one number by itself.
+// TestDirectoryBounds checks every rule that applies to a single directory.
 func TestDirectoryBounds(t *testing.T) {
 	w := newWorld()
 	es256 := w.a.Officer("O2").Public()
@@ -204,7 +204,8 @@ func TestDirectoryBounds(t *testing.T) {
 	}
 }
 
-// TestDirectoryFinds: officers by key and name, nodes by name, roles.
+// TestDirectoryFinds checks the lookups of officers by key and name, of nodes by name, and of
+// roles.
 func TestDirectoryFinds(t *testing.T) {
 	w := newWorld()
 	d := w.a.Directory(1)

@@ -9,8 +9,8 @@ import (
 	. "example.org/hotline/hotline"
 )
 
-// TestSecondEncodingsAreRefused: a value has one encoding; every other way to
-// write the same statement is refused as malformed (SPEC §2).
+// TestSecondEncodingsAreRefused: every non-canonical encoding of a statement is refused as
+// malformed (SPEC §2).
 func TestSecondEncodingsAreRefused(t *testing.T) {
 	w := newWorld()
 	raw := w.a.LineTest(at, "XB", 1, 2).Raw
@@ -30,7 +30,7 @@ type namedBytes struct {
 	code Code
 }
 
-// secondEncodings makes bad copies of a good line test by hand, byte for byte.
+// secondEncodings builds non-canonical copies of a valid line test, byte by byte.
 func secondEncodings(raw []byte) []namedBytes {
 	v, err := lenient(raw[2:])
 	if err != nil {
@@ -117,7 +117,7 @@ func secondBodies(st func(body []byte) []byte) []namedBytes {
 }
 
 // TestSignedContextsAreTheirArrays: the contexts of signatures and page keys are the arrays of SPEC
-// §3.3 and §6.10, as the general encoder writes them.
+// §3.3 and §6.10, as the reflection-based encoder writes them.
 func TestSignedContextsAreTheirArrays(t *testing.T) {
 	for _, index := range []uint64{0, 23, 24, 1 << 40} {
 		want := must(MarshalAny([]any{"hotline/page", someID("c"), "XA", uint64(1), index}))

@@ -29,7 +29,7 @@ func deliveryOf(d *hotlinetest.Delivery) *Delivery {
 }
 
 // sealedAnyhow returns an envelope to XB without the checks of SealEnvelope. fill is the padding
-// behind the content.
+// after the content.
 func sealedAnyhow(x *exchange, h EnvelopeHead, content any, fill func(b []byte) []byte) []byte {
 	info := MustMarshal([]any{"hotline sealed envelope/1", h})
 	return MustMarshal([]any{"hotline-envelope/1", h, must(x.b.Sealing.Public().Seal(info, fill(MustMarshal(content))))})

@@ -79,7 +79,7 @@ const (
 	CodeConflict Code = "conflict"
 	// the checkpoint does not extend the one that the witness cosigned
 	CodeInconsistent Code = "inconsistent"
-	CodeInternal     Code = "internal" // fault of this node: see its log
+	CodeInternal     Code = "internal" // internal error of this node: see its log
 )
 
 // wellFormed reports whether c consists of 1 to 32 characters from a-z, 0-9 and hyphen. A newer

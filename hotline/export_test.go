@@ -1,10 +1,10 @@
 package hotline
 
-// For the tests that hold the coded types against the general codec.
+// Exports for the tests that compare the generated codec with the reflection-based one.
 
 type Protected = protected
 
 var UnmarshalAny = unmarshalAny
 
-// MarshalAny is the general encoder.
+// MarshalAny is the reflection-based encoder.
 func MarshalAny(v any) ([]byte, error) { return encoder.Marshal(v) }

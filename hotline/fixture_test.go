@@ -160,7 +160,7 @@ func wantCode(t testing.TB, what string, err error, code Code) {
 	}
 }
 
-// body makes a body of a kind: the least, or every optional field set.
+// body returns a body of a kind, either minimal or with every optional field set.
 func body(w *world, k Kind, full bool) Body {
 	if full {
 		return fullBody(w, k)
@@ -256,7 +256,7 @@ func fullBody(w *world, k Kind) Body {
 	panic("no full body of " + k.String() + ": add one here and its CDDL to SPEC §4")
 }
 
-// stagedBody is the least body of the kinds by which a case goes on.
+// stagedBody returns a minimal body for the kinds that follow an alert.
 func stagedBody(k Kind, facts Facts) Body {
 	switch k {
 	case KindSupplement:
@@ -367,7 +367,7 @@ func fullDirectory(w *world) *Directory {
 	for i := range d.Officers {
 		d.Officers[i].Revoked, d.Officers[i].Person = at, someID(d.Officers[i].Name)
 	}
-	d.Officers[0].Roles = Roles[:len(Roles)-1] // a reporter stands alone
+	d.Officers[0].Roles = Roles[:len(Roles)-1] // a reporter may have no other role
 	d.Officers[1].Seat = Technical
 	d.Possession = w.a.Possession(d)
 	return d
@@ -379,7 +379,7 @@ func minimalConvention(w *world) *Convention {
 	return c
 }
 
-// newcomer joins by fullConvention.
+// newcomer is the party that joins in fullConvention.
 var newcomer = hotlinetest.NewParty("XD", "1")
 
 func fullConvention(w *world) *Convention {

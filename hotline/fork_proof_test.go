@@ -16,8 +16,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// forkWorld is a convention with a second version, in which XA has another root
-// key, and with the directories that XA signed with the one and the other.
+// forkWorld is a convention whose second version gives XA a new root key, and the directories that
+// XA signed with each key.
 type forkWorld struct {
 	a, later    *hotlinetest.Party
 	conventions []*SignedConvention
@@ -39,7 +39,7 @@ func (f *forkWorld) note(size uint64, root tlog.Hash, log *keys.Private) SignedH
 	return SignedHead{Note: must(tlog.SignCheckpoint(tlog.Checkpoint{Origin: "hotline/XA/1", Size: size, Root: root}, log))}
 }
 
-// otherRoot is the root of a tree of n leaves that differs in one of treeOf.
+// otherRoot returns the root of a tree of n leaves that differs from treeOf(n) in one leaf.
 func otherRoot(n uint64) tlog.Hash {
 	var tree tlog.Frontier
 	for i := range n {
@@ -211,8 +211,8 @@ func TestForkProofNamesItsKeys(t *testing.T) {
 	agree(t, specRules(t), "fork-proof", raw, func(b []byte) error { _, err := ParseForkProof(b); return err })
 }
 
-// Promise: no single bit of a fork proof can be changed unseen. By default every
-// 997th bit is; with HOTLINE_EVERY_BIT set, every one.
+// Promise: flipping any single bit of a fork proof is detected. By default every 997th bit is
+// tried; with HOTLINE_EVERY_BIT set, every one.
 func TestNoBitFlipOfForkProofUnseen(t *testing.T) {
 	f := newForkWorld()
 	head, index := f.tendered()

@@ -41,8 +41,8 @@ func FuzzParseStatement(f *testing.F) {
 		if err != nil || !bytes.Equal(again.Raw, raw) || again.ID != st.ID {
 			t.Fatalf("accepted %x, encodes to another: %v", raw, err)
 		}
-		// A sealed body is another one in each process that fuzzes, and so is
-		// the id of whatever holds one.
+		// Sealed bodies differ between fuzzing processes, and so do the ids of statements that
+		// contain them.
 		fixed := !st.Header.Kind.Rules().Sealed && st.Header.Kind != KindAutomaticAlert
 		if fixed && st.Verify(w.a.Keys) == nil && !signed[st.ID] {
 			t.Fatalf("a forgery verifies: %x", raw)

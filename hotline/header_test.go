@@ -55,7 +55,8 @@ func TestHeaderRulesOfEveryKind(t *testing.T) {
 				with = try(func(h *Header) { h.Notify, h.Verdict = []Party{"XB"}, Notifiable })
 				without = try(func(h *Header) { h.Notify, h.Verdict = nil, BelowThreshold })
 			}
-			if r.Kind == KindHandover && p.rule == May { // the case and the seat stand together
+			if r.Kind == KindHandover && p.rule == May {
+				// a handover has both a case and a seat, or neither
 				wantCode(t, r.Name+" "+p.name+" alone", with, CodeHeader)
 				with = try(func(h *Header) { set["case"](h); set["seats"](h) })
 			}
@@ -81,7 +82,7 @@ func TestHeaderRulesOfEveryKind(t *testing.T) {
 			wantCode(t, r.Name+" as an exercise", try(func(h *Header) { h.Status = Exercise }), CodeStatus)
 		}
 		if r.Class == ByGroup && r.OpensAck && r.Kind != KindAutomaticAlert {
-			// no officer stands behind it
+			// no officer signs it
 			for _, status := range []Status{Actual, Exercise} {
 				wantCode(t, r.Name+" that is "+status.String(), try(func(h *Header) { h.Status = status }), CodeStatus)
 			}
@@ -92,8 +93,8 @@ func TestHeaderRulesOfEveryKind(t *testing.T) {
 	}
 }
 
-// wrongFor are changes that make a good header of a kind a wrong one, apart
-// from the fields that each kind chooses for itself.
+// wrongFor returns mutations that make a valid header of a kind invalid, except for the fields
+// whose presence each kind decides.
 func wrongFor(r *Rules) map[string]func(*Header) {
 	wrong := map[string]func(*Header){"no convention version": func(h *Header) { h.ConventionVersion = 0 },
 		"a disposition of no kind": func(h *Header) { h.Disposition = Resumed + 1 }}
@@ -128,7 +129,7 @@ func wrongFor(r *Rules) map[string]func(*Header) {
 	return wrong
 }
 
-// TestHeaderRanges: each value that is out of range or in a second form has its own code (SPEC
+// TestHeaderRanges: each out-of-range or non-canonical value is refused with the right code (SPEC
 // §3.2, §3.5).
 func TestHeaderRanges(t *testing.T) {
 	w := newWorld()

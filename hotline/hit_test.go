@@ -14,7 +14,7 @@ func soundHit() Hit {
 	}
 }
 
-// TestHitValidateHoldsEveryBound defends the triage queue: a hit beyond any bound is refused, and
+// TestHitValidateHoldsEveryBound protects the triage queue: a hit over any limit is refused, and
 // the error names the rule.
 func TestHitValidateHoldsEveryBound(t *testing.T) {
 	sound := soundHit()

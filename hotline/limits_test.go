@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// TestLimitsFitEachOther: no limit forbids a value that another bound allows.
+// TestLimitsFitEachOther: no limit forbids a value that another limit allows.
 func TestLimitsFitEachOther(t *testing.T) {
-	const heads = 512 // of arrays, maps and numbers around the parts
+	const heads = 512 // CBOR overhead around the parts
 	for name, fits := range map[string]bool{
 		"every party can sign":                             MaxParties <= MaxAuthors && MaxAuthors <= seal.MaxSignatures,
 		"every addressee and the sender can read":          MaxAddressees+1 <= seal.MaxRecipients,
@@ -41,8 +41,8 @@ func TestLargestConventionFits(t *testing.T) {
 	wantCode(t, "one party more", c.Validate(), CodeDocument)
 }
 
-// largeConvention returns a convention that all its parties have signed, with the most texts, of
-// these lengths.
+// largeConvention returns a fully signed convention with the maximum number of texts, of these
+// lengths.
 func largeConvention(parties, question, always int) *Convention {
 	list := manyParties(parties)
 	c := hotlinetest.Draft(hotlinetest.Terms("crisis"), list...)

@@ -145,7 +145,7 @@ func checkExcludes(t *testing.T, c *Convention, may map[Act][]Party, h Header) {
 	}
 }
 
-// Promise: an observer that is listed as acceding is refused for what it is.
+// Promise: an observer listed as acceding is refused, and the error says why.
 func TestObserverCannotAccede(t *testing.T) {
 	a := newAssembly()
 	before := *a.conv

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// exchange is one delivery with its tender and receipt, at places in both logs
-// where the proofs have several hashes.
+// exchange is one delivery with its tender and receipt, at log indexes where the proofs have
+// several hashes.
 type exchange struct {
 	*world
 	st      *Statement
@@ -136,7 +136,7 @@ func TestEveryFieldOfTenderIsBound(t *testing.T) {
 	wantCode(t, "another party's log", x.verifyTender(foreign.Tender, x.st, x.sent.Sender), CodeTender)
 }
 
-// tendered logs and proves an entry as its sender could, and verifies that.
+// tendered logs an entry and signs a tender as its sender could, and verifies the tender.
 func (x *exchange) tendered(t *testing.T, sent *Sent, scope Scope, change func(*Claims)) error {
 	t.Helper()
 	j := hotlinetest.NewJournal(x.a, at)

@@ -110,8 +110,8 @@ func noZero(t *testing.T, path string, v reflect.Value) {
 	}
 }
 
-// united returns the last struct of a list and fills its unset fields from the others: fields that
-// exclude each other are set in different structs.
+// united returns the last struct of a list with its unset fields filled from the others, since
+// mutually exclusive fields are set in different structs.
 func united(list reflect.Value) reflect.Value {
 	all := reflect.New(list.Type().Elem()).Elem()
 	all.Set(list.Index(list.Len() - 1))
@@ -175,7 +175,7 @@ func TestEveryEntryMatchesSpec(t *testing.T) {
 			t.Errorf("no sample of entry type %d: add one here and its CDDL to SPEC §7.2", typ)
 		}
 		last := samples[typ][len(samples[typ])-1]
-		if typ == EntryPage { // an intent and an end share no more than their numbers
+		if typ == EntryPage { // an intent and an outcome have only their numbers in common
 			both := *last.(*Page)
 			both.Routes = samples[typ][0].(*Page).Routes
 			last = &both

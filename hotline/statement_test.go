@@ -185,8 +185,7 @@ func TestNoBitFlipsUnseen(t *testing.T) {
 	}
 }
 
-// TestIDIsOfContentAlone: signatures have no part in the id; everything else
-// has (SPEC §3.4).
+// TestIDIsOfContentAlone: the id covers everything except the signatures (SPEC §3.4).
 func TestIDIsOfContentAlone(t *testing.T) {
 	w := newWorld()
 	st := w.a.Alert(at, w.assessment(), []Party{"XB"})

@@ -26,7 +26,7 @@ type proof struct {
 	Path  []string `json:"path"`
 }
 
-// The classes of failure of SPEC §7.5 that are no codes of refusals.
+// The failure classes of SPEC §7.5 that are not refusal codes.
 const (
 	classCheckpoint  Code = "checkpoint"
 	classCosignature Code = "cosignature"
@@ -211,7 +211,7 @@ func checkpointVectors(t *testing.T, x *exchange, c tlog.Checkpoint) []vector {
 	}
 }
 
-// respelt changes bits of base64 that no byte holds.
+// respelt changes the unused trailing bits of a base64 string.
 func respelt(s string) string {
 	const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
 	i := len(s) - 2 // the last before one "="
@@ -339,7 +339,7 @@ func flippedHash(s string) string {
 	return hex.EncodeToString(b)
 }
 
-// badProofs are wrong in any proof that has a path of two or more.
+// badProofs returns mutations that invalidate any proof with a path of two or more hashes.
 func badProofs(of vector) []vector {
 	return []vector{
 		changedProof(of, "another root", func(p *proof) { p.Root = flippedHash(p.Root) }),

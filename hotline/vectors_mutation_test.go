@@ -12,16 +12,16 @@ import (
 	. "example.org/hotline/hotline"
 )
 
-// A bad vector is a good one with one change. The tables below list the good vector, the place, the
-// new value and the class of the failure. Each change is made in the decoded value, so the bytes
-// have no other fault.
+// A bad vector is a good one with one change. The tables below list the good vector, the path to
+// change, the new value and the class of failure. Each change is made in the decoded value, so the
+// bytes have no other fault.
 
 // mutation is one change of a good vector.
 type mutation struct {
 	of   string // name of a good vector of the file
 	name string // of the fault
-	path []any  // keys of maps (int) and places of arrays (at); an item at the end: add
-	put  any    // nil: take it away
+	path []any  // map keys (int) and array indexes (at); add appends an item
+	put  any    // nil: remove the item
 	code Code
 }
 
@@ -172,7 +172,7 @@ func many(n int, s string) []any {
 
 func words(n int) string { return strings.TrimSpace(strings.Repeat("word ", n)) }
 
-// to is the way to a place.
+// to builds the path of a mutation.
 func to(path ...any) []any { return path }
 
 var headerMutations = []mutation{
@@ -282,7 +282,7 @@ func distinctKeys(n int) []any {
 	return list
 }
 
-// signatureVectors are bad in a signature alone.
+// signatureVectors returns vectors whose only fault is in a signature.
 func signatureVectors(t *testing.T, of vector, es256 vector) []vector {
 	t.Helper()
 	part := func(v vector, change func(signature []any)) []byte {

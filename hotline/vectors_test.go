@@ -18,9 +18,10 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// The vectors tell other implementations which input to accept, and which to refuse with which
-// code. The tests make them from fixed seeds. -update writes the files; without it the files must
-// be equal to the made vectors. Then the tests read the files back and judge them alone.
+// The test vectors tell other implementations which input to accept, and which to refuse with which
+// code. They are generated from fixed seeds. -update writes the files; without it the files must
+// equal the generated vectors. The tests then read the files back and check them using nothing
+// else.
 
 // vectorFile is one file of testdata/vectors.
 type vectorFile struct {
@@ -254,7 +255,7 @@ func makeVectors(t *testing.T) map[string]*vectorFile {
 			Context: receipt, Vectors: receiptVectors(x)},
 	})
 	maps.Copy(files, observedVectors())
-	// the last ones, so that the random values of the others stay the same
+	// generated last, so that the random values of the others do not change
 	files["fork-proofs"] = forkVectors(t)
 	files["envelopes"] = envelopeVectors(x)
 	files["directories-without-log"] = withoutLogVectors()
@@ -472,7 +473,7 @@ func directoryVectors(x *exchange) []vector {
 	})...)
 }
 
-// claimed is a signer that names another key as its own.
+// claimed is a signer that claims a public key other than its own.
 type claimed struct {
 	public keys.Public
 	keys.Signer

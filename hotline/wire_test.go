@@ -30,8 +30,8 @@ var codedTypes = []func() any{
 	func() any { return new(PeerHead) },
 }
 
-// decodeAny decodes an entry as DecodeEntry does, but by the general codec alone and without the
-// checks of the content.
+// decodeAny decodes an entry as DecodeEntry does, but by the reflection-based codec alone and
+// without the checks of the content.
 func decodeAny(raw []byte) (*Entry, any, error) {
 	var e Entry
 	if len(raw) > MaxEntry {
@@ -54,8 +54,8 @@ func decodeAny(raw []byte) (*Entry, any, error) {
 	return &e, content, nil
 }
 
-// agreeOn decodes b as each coded type, by the Written method and by the general codec. It fails if
-// the two differ in the refusal's code, in the value, or in the value's encoding.
+// agreeOn decodes b as each coded type, by the Written method and by the reflection-based codec. It
+// fails if the two differ in the refusal's code, in the value, or in the value's encoding.
 func agreeOn(t *testing.T, b []byte) {
 	t.Helper()
 	for _, make := range codedTypes {
@@ -170,8 +170,8 @@ func vectorBytes(t testing.TB) (list [][]byte) {
 	return list
 }
 
-// TestCodedTypesAgreeWithTheGeneralCodec: a generated method and the general codec accept the same
-// bytes, also after changes to a good encoding.
+// TestCodedTypesAgreeWithTheGeneralCodec: a generated method and the reflection-based codec accept
+// the same bytes, also after changes to a good encoding.
 func TestCodedTypesAgreeWithTheGeneralCodec(t *testing.T) {
 	for _, good := range vectorBytes(t) {
 		agreeOn(t, good)
@@ -187,7 +187,7 @@ func TestCodedTypesAgreeWithTheGeneralCodec(t *testing.T) {
 				agreeOn(t, b)
 			}
 		})
-		for i := len(good) % 4; i < len(good); i += 4 { // FuzzCodedTypes tries the other places
+		for i := len(good) % 4; i < len(good); i += 4 { // FuzzCodedTypes tries the other offsets
 			for _, bit := range []byte{1, 0x20} {
 				b := bytes.Clone(good)
 				b[i] ^= bit

@@ -199,8 +199,7 @@ func markNames(t *testing.T) []string {
 	return list
 }
 
-// free lists the groups with keys that only this program defines: the English book holds their
-// list.
+// free lists the groups whose keys do not come from the protocol. The English book defines them.
 var free = []Group{"label", "fixed", "say", "unit", "audit", "card", "console", "terminal", "write", "failure", "next"}
 
 // Promise: every code has a text in every language, and every text has a code.
@@ -249,8 +248,8 @@ func TestEveryFieldOfABodyHasALabel(t *testing.T) {
 	}
 }
 
-// fields returns the names of a body's fields that people read: each fact by itself, and no
-// language, which stands beside its text.
+// fields returns the names of the body's fields that are shown to people. Facts count one by one,
+// and the language is left out, since it is shown with its text.
 func fields(typ reflect.Type) []string {
 	if typ.Kind() == reflect.Pointer {
 		typ = typ.Elem()
@@ -297,8 +296,8 @@ func TestTextsAgree(t *testing.T) {
 	}
 }
 
-// Promise: a text is right for one thing and for many. No word follows the number in a slot that
-// would change with the number: "waiting drafts: 1".
+// Promise: texts need no plural forms. A number is never followed by a word that would have to
+// agree with it, as in "waiting drafts: 1".
 func TestNumbersBendNoWord(t *testing.T) {
 	counted := regexp.MustCompile(`\{(count|hits|drafts|size|questions|sources|lost|outbox)\} (?:de )?(\p{L}{4,})`)
 	always := map[Key]string{"say.parts": "two or more", "say.network-count": "nine or more",

@@ -404,14 +404,14 @@ func TestSlowAnswerIsAwaited(t *testing.T) {
 	}
 }
 
-// Promise: an officer hears the truth about a slow node: it was reached. A program that knows only
-// ErrUnreachable still understands the error.
+// Promise: the error for a slow node says that the node was reached. It still matches
+// ErrUnreachable, for programs that know only that.
 func TestSlowNodeIsNoLostNetwork(t *testing.T) {
 	t.Parallel()
 	p := hotlinetest.NewParty("XA", "desk")
 	ctx, cancel := context.WithCancel(t.Context())
 	slow := &fakeHost{handle: func(served context.Context, _ Officer, _ *Request, _ func(*Reply) error) error {
-		cancel() // the officer's patience ends
+		cancel() // the officer gives up
 		<-served.Done()
 		return served.Err()
 	}}
@@ -422,7 +422,7 @@ func TestSlowNodeIsNoLostNetwork(t *testing.T) {
 	}
 }
 
-// Promise: the fault of one node, such as a damaged file, hides no list from an officer: the next
+// Promise: if one node fails to produce a list, for example because of a damaged file, the next
 // node is asked.
 func TestFaultOfOneNodeHidesNoList(t *testing.T) {
 	t.Parallel()

@@ -19,8 +19,8 @@ func owed(p hotline.Party, precedence hotline.Precedence, since hotline.Time, n 
 	return list
 }
 
-// Promise: many like duties of one case or party are one row, behind other parties' equally urgent
-// statements. A few stay single, with the parties in turn.
+// Promise: many similar duties of one case or party are folded into one row, after other parties'
+// equally urgent statements. A few are not folded, and are interleaved by party.
 func TestFoldIsFair(t *testing.T) {
 	oneCase := owed("XB", hotline.Flash, 100, 8)
 	for i := range 7 {

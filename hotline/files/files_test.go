@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: a file is whole only with exactly the bytes of its name, in any cut of pieces, repeated
-// ones and ones behind a gap included.
+// Promise: a file is complete only if its content matches its name, however it is split into
+// pieces, including duplicate and out-of-order ones.
 func TestFileGrowsToItsHash(t *testing.T) {
 	f, content := Open(t.TempDir()+"/files"), []byte("0123456789")
 	name := hotline.ID(sha256.Sum256(content))
@@ -22,7 +22,7 @@ func TestFileGrowsToItsHash(t *testing.T) {
 		}
 	}
 	add(0, "0123", 4)
-	add(6, "6789", 4) // behind a gap
+	add(6, "6789", 4) // after a gap
 	add(2, "2345", 6)
 	add(0, "01", 6)
 	if _, whole := f.Held(name); whole {
@@ -41,8 +41,8 @@ func TestFileGrowsToItsHash(t *testing.T) {
 	}
 }
 
-// Promise: a file with other bytes than its name is dropped and can come again, and no piece makes
-// it longer than it is.
+// Promise: a file whose content does not match its name is deleted and can be sent again, and no
+// piece can extend it beyond its size.
 func TestOtherBytesAreDropped(t *testing.T) {
 	f, content := Open(t.TempDir()), []byte("evidence")
 	name := hotline.ID(sha256.Sum256(content))
@@ -57,7 +57,7 @@ func TestOtherBytesAreDropped(t *testing.T) {
 	}
 }
 
-// Promise: an operator's mark keeps a file away, and the list of files does not show the mark.
+// Promise: an operator's tombstone keeps a file from being stored, and is not listed as a file.
 func TestOperatorRemovesAFile(t *testing.T) {
 	f, content := Open(t.TempDir()), []byte("evidence")
 	name := hotline.ID(sha256.Sum256(content))
@@ -72,8 +72,8 @@ func TestOperatorRemovesAFile(t *testing.T) {
 	}
 }
 
-// Promise: a file that has decayed on the disk counts as missing, so that it comes again. Its bytes
-// stay for a technician.
+// Promise: a file corrupted on disk counts as missing, so that it is fetched again. Its bytes are
+// kept for a technician.
 func TestDamagedFileComesAgain(t *testing.T) {
 	f, content := Open(t.TempDir()), []byte("evidence")
 	name := hotline.ID(sha256.Sum256(content))

@@ -99,7 +99,7 @@ func hit(name string) *hotline.Hit {
 		Evidence: hotline.HitObserved}
 }
 
-// show looks at a ledger and changes nothing.
+// show prints part of a ledger's state without changing it.
 func (s *story) show(m *member, verb string, a args) {
 	switch verb {
 	case "case":
@@ -180,15 +180,15 @@ func (s *story) do(m *member, a args, c *ledger.Command) *ledger.Result {
 	}
 	r, err := w.propose(m, c, a.has("unverified"))
 	if a.has("quiet") && err == nil && r.Code == "" && r.Reject == "" {
-		w.tell(new(strings.Builder), m, r, nil) // names are given all the same
+		w.tell(new(strings.Builder), m, r, nil) // still assigns names to the statements
 	} else {
 		w.tell(&s.b, m, r, err)
 	}
 	return r
 }
 
-// says makes a statement. The ledger takes it, unless the line says "kept". The log of a rogue
-// records it unchecked.
+// says makes a statement and submits it to the ledger, unless the line says "kept". A rogue member
+// logs it unchecked.
 func (s *story) says(m *member, verb string, a args) {
 	w := s.w
 	st := w.made(m, verb, a)
@@ -226,8 +226,8 @@ func (s *story) log(m *member, st *hotline.Statement, a args) {
 	s.w.log(m, st, at, sent, scope, generation)
 }
 
-// again writes a statement into the log of a rogue once more, under the next sequence number, and
-// gives the tender of this second place a name: again q1 tender=q1b seq=9 generation=2.
+// again logs a statement a second time in a rogue's log, under the next sequence number, and names
+// the new tender: again q1 tender=q1b seq=9 generation=2.
 func (s *story) again(m *member, a args) {
 	st := s.w.st(a.word(0))
 	first := m.tenders[st.ID]

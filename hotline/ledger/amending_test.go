@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// TestAmendmentsDecideAlike is TestInvariants with a convention that is amended again and again:
-// terms end and begin, a party only observes for a while, and clocks that an amendment ended are
-// skipped.
+// TestAmendmentsDecideAlike is TestInvariants with a convention that is amended repeatedly: terms
+// are added and removed, a party becomes an observer for a while, and clocks that an amendment
+// ended are skipped.
 func TestAmendmentsDecideAlike(t *testing.T) {
 	play(t, "15", func(g *game) {
 		for range rapid.IntRange(10, 50).Draw(g.T, "steps") {
@@ -65,8 +65,8 @@ func (g *game) amend() {
 	}
 }
 
-// Promise: committed time does not go back behind a clock that an amendment ended without an entry,
-// even if the command that passed the clock was refused and the next command has no readings (SPEC
+// Promise: committed time never goes back before a clock that an amendment ended without an entry,
+// even if the command that passed that clock was refused and the next one has no readings (SPEC
 // §6.1 rules 2 and 3).
 func TestTimeStaysAheadOfPassedClocks(t *testing.T) {
 	w, a, b := pairWorld(t, func(c *hotline.Convention) { c.Terms.Contacts, c.Terms.LineAlarm = 0, 0 })

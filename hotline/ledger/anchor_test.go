@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// anchored changes the making of an anchor; zero fields change nothing.
+// anchored holds options for building an anchor; zero fields keep the defaults.
 type anchored struct {
 	origin    string
 	size      uint64 // 0: all entries
@@ -76,8 +76,8 @@ func (w *world) logged(m *member, anchor []byte) bool {
 	return len(got) > 0
 }
 
-// Promise: an entry bears the anchor of its command if that keeps the rules of the log, and a
-// command with any other is done all the same (SPEC §7.13 rule 3).
+// Promise: a valid anchor in a command is logged with the entry. An invalid one is left out, and
+// the command still succeeds (SPEC §7.13 rule 3).
 func TestAnchorThatBreaksARuleIsLeftOut(t *testing.T) {
 	w, a := anchorWorld(t)
 	b := w.members["XB"]
@@ -139,8 +139,8 @@ func TestAnchorOfTheOwnLogIsVerified(t *testing.T) {
 	}
 }
 
-// Promise: a receiver refuses a statement with a false anchor, accepts an anchor of an unknown
-// witness, and keeps the anchor beside the statement (SPEC §7.13 rule 5).
+// Promise: a receiver refuses a statement with a forged anchor, accepts an anchor with an unknown
+// witness, and logs the anchor with the statement (SPEC §7.13 rule 5).
 func TestReceiverVerifiesTheAnchor(t *testing.T) {
 	w, a := anchorWorld(t)
 	b := w.members["XB"]
@@ -188,7 +188,7 @@ func TestNoWitnessStandsInTheWayOfAStatement(t *testing.T) {
 			d.Witness = c.Key(keys.Ed25519, place).Public()
 			w.must(m, &ledger.Command{Type: ledger.Document, Document: c.SignDirectory(d)})
 		}
-		publish(a, 2, "witness 62793") // two keys of one hash, found by trying
+		publish(a, 2, "witness 62793") // two keys with the same key hash, found by brute force
 		publish(b, 3, "witness 115411")
 		if first {
 			publish(b, 2, "witness 62793")
@@ -204,8 +204,8 @@ func TestNoWitnessStandsInTheWayOfAStatement(t *testing.T) {
 	}
 }
 
-// delivered is a text of m behind the entries that m has logged and an entry with this anchor,
-// unchecked.
+// delivered returns the delivery of a text from m whose entry, appended unchecked to m's log, has
+// this anchor.
 func (w *world) delivered(m *member, anchor []byte) *ledger.Command {
 	w.t.Helper()
 	st := m.Text(w.now, "XB", "Please call.")

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// unwell is a peer of XA that gives no receipts: its outbox here is full, and each of its
+// unwell sets up a peer of XA that gives no receipts: XA's outbox for it is full, and each of its
 // statements in this case is rejected.
 func (w *world) unwell(t *testing.T, a, b *member) (in hotlinetest.Option) {
 	t.Helper()
@@ -63,9 +63,9 @@ func TestNoStatementWithoutRoomIsComposed(t *testing.T) {
 	}
 }
 
-// Promise: a peer that gives no receipts can fill only a part of its outbox with answers of the
-// group. The rest stays free for the duties towards it and others, and the answers go out when
-// there is room again.
+// Promise: the group's automatic answers to a peer that gives no receipts fill only a part of its
+// outbox. The rest stays free for statements that we owe, and the answers are sent when there is
+// room again.
 func TestAnswersLeaveRoomForDuties(t *testing.T) {
 	w, a, b := pairWorld(t, func(c *hotline.Convention) { c.Terms.LineTest, c.Terms.WatchTest = 0, 0 })
 	inquiry := w.made(b, "inquiry", args{pairs: map[string]string{"to": "XA", "as": "q"}})
@@ -74,7 +74,7 @@ func TestAnswersLeaveRoomForDuties(t *testing.T) {
 	a.state.FillKnown(hotlinetest.CaseOf(inquiry), "XB")
 	w.twins = 1000 // as above
 	for i, kind := range []hotline.Kind{hotline.KindReject, hotline.KindLineReply, hotline.KindEscalation, hotline.KindUnreadable} {
-		// in the end all places but one
+		// finally all slots but one
 		a.state.FillOutboxWith("XB", kind, (i+1)*hotline.AnswerPlaces/4-i/3)
 	}
 	var wrong []*ledger.Result
@@ -111,9 +111,9 @@ func TestAnswersLeaveRoomForDuties(t *testing.T) {
 	wantCode(t, "unreadable, with room again", w.submit(a, unreadable).Code, "")
 }
 
-// Promise: the answers that wait for a peer without receipts are bounded, also after a restart. A
-// statement that needs one more is refused as busy, leaves no trace and may come again. A statement
-// that needs no answer is accepted.
+// Promise: the answers queued for a peer that gives no receipts are limited, also after a restart.
+// A statement that needs one more is refused as busy, is not logged, and may be retried. A
+// statement that needs no answer is accepted.
 func TestAnswersThatWaitForAPeerAreBounded(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	in := w.unwell(t, a, b)

@@ -44,7 +44,7 @@ func wantCode(t *testing.T, what string, got, want hotline.Code) {
 	}
 }
 
-// Promise: the outbox of a peer is bounded, and its last places are for FLASH.
+// Promise: the outbox of a peer is limited, and its last slots are reserved for FLASH.
 func TestOutboxKeepsPlacesForFlash(t *testing.T) {
 	w, a, _ := pairWorld(t, nil)
 	say := func(i int, p hotline.Precedence) hotline.Code {
@@ -170,7 +170,7 @@ func TestWorkingStateIsBounded(t *testing.T) {
 		for range hotline.MaxDraftsOfOne {
 			wantCode(t, "draft", draft(post), "")
 		}
-		if n < len(posts)-1 { // no officer keeps the others from a draft
+		if n < len(posts)-1 { // no officer can fill the queue of drafts alone
 			wantCode(t, "one draft too many of one officer", draft(post), hotline.CodeBusy)
 		}
 	}
@@ -181,8 +181,8 @@ func TestWorkingStateIsBounded(t *testing.T) {
 	wantCode(t, "no draft", a.state.Apply(&ledger.Command{Type: ledger.Draft, Time: w.now}).Code, hotline.CodeMalformed)
 }
 
-// Promise: a directory's memory is bounded, and its keys with it. A number that
-// falls out of it cannot be learned again and again.
+// Promise: only a limited number of directories, and their keys, are remembered. An evicted
+// directory cannot be submitted again and again.
 func TestDirectoryMemoryIsBounded(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	w.twins = 16 // a snapshot verifies every directory again
@@ -223,8 +223,8 @@ func TestDirectoryMemoryIsBounded(t *testing.T) {
 	w.check()
 }
 
-// Promise: a root key that signs directories without end fills no log and keeps out no directory of
-// another party.
+// Promise: a root key that signs an endless stream of directories can neither fill a log nor block
+// another party's directory.
 func TestAFloodOfPagesIsPaced(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	w.twins = 64 // a snapshot decodes every directory again
@@ -363,8 +363,8 @@ func TestAFullCaseIsFullForOneAlone(t *testing.T) {
 	wantCode(t, "the retraction by another", w.deliver(back, c).Reject, "")
 }
 
-// Promise: no time that a document or a statement names makes a sum overflow: Apply
-// would never come back, or forget an id at once.
+// Promise: no time in a document or statement causes an overflow, which would make Apply loop
+// forever or forget an id at once.
 func TestTimesEnd(t *testing.T) {
 	w, a, _ := pairWorld(t, nil)
 	wantCode(t, "a statement", w.submit(a, a.Text(math.MaxInt64, "XB", "words")).Code, hotline.CodeStale)
@@ -447,8 +447,8 @@ func TestAFullOutboxHoldsUpNoAutomaticAlert(t *testing.T) {
 	}
 }
 
-// Promise: answered asks are forgotten when their time is over, oldest first, in a restored state
-// as in a running one. No command goes through all of them.
+// Promise: answered asks expire oldest first, in a restored state as in a running one, and no
+// command scans them all.
 func TestAnsweredAsksAreForgotten(t *testing.T) {
 	w, a, b := pairWorld(t, func(c *hotline.Convention) {
 		c.Terms.LineTest, c.Terms.WatchTest, c.Terms.LineAlarm, c.Terms.Contacts = 0, 0, 0, 0
@@ -458,7 +458,7 @@ func TestAnsweredAsksAreForgotten(t *testing.T) {
 	wantCode(t, "inquiry", w.deliver(inquiry, a).Reject, "")
 	a.state.FillKnown(hotlinetest.CaseOf(inquiry), "XB")
 	hour := hotline.Time(time.Hour.Milliseconds())
-	for range 3 { // each is rejected, and the reject said
+	for range 3 { // each is rejected, and the reject is sent
 		w.now += hour
 		st := b.Text(w.now, "XA", "words", hotlinetest.In(hotlinetest.CaseOf(inquiry)))
 		wantCode(t, "one too many", w.submit(b, st).Code, "")
@@ -483,7 +483,8 @@ func TestAnsweredAsksAreForgotten(t *testing.T) {
 	w.now += hotline.Time(hotline.SubmitWindow.Milliseconds()) - 3*hour + 1
 	for n := range 3 {
 		w.now += hour
-		for i := range 2 { // the command behind the entry that ends the time forgets
+		for i := range 2 {
+			// eviction happens in the command after the entry that passes the expiry time
 			wantCode(t, "own", w.submit(a, a.Text(w.now, "XC", fmt.Sprint("words ", n, i))).Code, "")
 		}
 		now := left()

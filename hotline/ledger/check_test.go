@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// check holds the promises for every log: a replay of the whole log, and of the part shown to
-// another party, makes the same entries and the same state.
+// check verifies, for every log, that a replay of the whole log and of the part shown to another
+// party produces the same entries and state.
 func (w *world) check() {
 	w.t.Helper()
 	for _, code := range w.order {
@@ -24,9 +24,8 @@ func (w *world) check() {
 			w.t.Errorf("%s: replay: %v", code, err)
 			continue
 		}
-		// A command without an entry may have dropped memory that the replay still has, or skipped
-		// a clock that an amendment ended: the replay never saw the command. So both take a tick at
-		// a time beyond every command.
+		// A command without an entry may have evicted state or skipped an obsolete clock, and the
+		// replay never saw that command. So tick both past every command before comparing them.
 		live := restored(w.t, m.state)
 		for _, s := range []*ledger.State{live, r.State()} {
 			c := &ledger.Command{Type: ledger.Tick, Time: max(s.Time(), w.now) + 2*3600_000}
@@ -70,7 +69,7 @@ func (w *world) checkCases(m *member) {
 	}
 }
 
-// cases lists the cases in the scopes of a log, as they come.
+// cases lists the cases in the scopes of a log, in order of appearance.
 func (m *member) cases() (list []hotline.CaseID) {
 	for _, raw := range m.entries {
 		if e, _, err := hotline.DecodeEntry(raw); err == nil && e.Scope.Case != nil && !slices.Contains(list, *e.Scope.Case) {
@@ -80,7 +79,7 @@ func (m *member) cases() (list []hotline.CaseID) {
 	return list
 }
 
-// shownOf is the filter of SPEC §7.6 for a case; also adds entries.
+// shownOf returns the filter of SPEC §7.6 for a case. Entries that also accepts are shown too.
 func (m *member) shownOf(id hotline.CaseID, also func(*hotline.Scope) bool) func(*hotline.Entry, any) bool {
 	said := map[hotline.ID]bool{}
 	return func(e *hotline.Entry, content any) bool {
@@ -125,7 +124,7 @@ func (m *member) shown(with hotline.Party) func(*hotline.Scope) bool {
 	}
 }
 
-// replay decides the log again, or the part that shows lets see.
+// replay replays the log, or the part of it that the filter shows accepts.
 func (m *member) replay(shows func(*hotline.Scope) bool, only ...hotline.Party) (*ledger.Replay, error) {
 	if shows == nil {
 		return m.project(nil, nil)
@@ -142,7 +141,7 @@ func (m *member) project(shows func(*hotline.Entry, any) bool, part *ledger.Part
 	r := ledger.NewReplay(part)
 	verify := func(c *ledger.Command) error { return r.State().Verify(c, ledger.OwnFrom(m.entry)) }
 	if part != nil && part.Case != nil {
-		verify = nil // it was verified with the whole
+		verify = nil // already verified in the replay of the whole log
 	}
 	hidden := false
 	for i, raw := range m.entries {
@@ -167,7 +166,7 @@ func (m *member) project(shows func(*hotline.Entry, any) bool, part *ledger.Part
 	return r, r.End()
 }
 
-// dump writes the record state down, so that two can be compared by eye.
+// dump formats the record state as text, for comparison.
 func dump(s *ledger.State) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s/%d size %d time %d voters %v ladder %d conventions %d\n", s.Self(), s.Generation(), s.Size(), s.Time(),

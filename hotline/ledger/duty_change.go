@@ -26,7 +26,7 @@ const (
 	DutyOpened     TurnType = 1
 	DutyDischarged TurnType = 2
 	DutyDropped    TurnType = 3
-	// the statement behind the duty was retracted, or a new assessment replaced it
+	// the statement that opened the duty was retracted, or a new assessment replaced it
 	DutyWithdrawn TurnType = 4
 )
 

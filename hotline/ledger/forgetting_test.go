@@ -10,12 +10,13 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// TestPartsForgetAsTheLog holds SPEC §7.3 rule 4 around the day and the month of memory. Three
-// parties speak in each other's cases, nearly all of it is settled, and then enough time passes to
-// forget a part. Each pair and each case decides as the whole log.
+// TestPartsForgetAsTheLog checks SPEC §7.3 rule 4 around the expiry times of one day and 30 days.
+// Three parties exchange statements in each other's cases, nearly all are settled, and then enough
+// time passes for some to expire. The projection of each pair and each case must agree with the
+// whole log.
 func TestPartsForgetAsTheLog(t *testing.T) {
 	play(t, "20", func(g *game) {
-		g.w.observe, g.w.twins = nil, 40 // a case that is opened anew numbers its clocks anew
+		g.w.observe, g.w.twins = nil, 40 // a reopened case restarts its clock numbers
 		for range rapid.IntRange(20, 80).Draw(g.T, "steps") {
 			g.pass()
 			m := g.party()
@@ -27,7 +28,7 @@ func TestPartsForgetAsTheLog(t *testing.T) {
 	})
 }
 
-// pass lets as much time pass as makes some things forgotten and others not.
+// pass advances time so that some state expires and some does not.
 func (g *game) pass() {
 	const day = 24 * 3600_000
 	pauses := []hotline.Time{0, 1, 20_000, 3600_000, day / 2, day + 3600_000, 10 * day, 10 * day, 16 * day, 16 * day, 31 * day}

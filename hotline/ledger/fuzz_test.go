@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// prepared is a state in the middle of things, and one encoded command of each
-// type that fits it or came before it.
+// prepared returns a snapshot with open cases and duties, and one encoded command of each type that
+// applies to it or preceded it.
 func prepared(t tester) (snap []byte, commands [][]byte) {
 	w := newWorld(t, setup{parties: []hotline.Party{"XA", "XB", "XC"}, voters: 1, at: hotlinetest.Epoch + 9*3600*1000})
 	a, b := w.members["XA"], w.members["XB"]
@@ -103,7 +103,7 @@ func FuzzDecodeCommand(f *testing.F) {
 	})
 }
 
-// FuzzRestoreState: a damaged snapshot is an error and never a fall.
+// FuzzRestoreState: a damaged snapshot causes an error, never a panic.
 func FuzzRestoreState(f *testing.F) {
 	snap, _ := prepared(f)
 	f.Add(snap)
@@ -115,10 +115,10 @@ func FuzzRestoreState(f *testing.F) {
 	})
 }
 
-// plain is a Command to the general codec, which reads the tags.
+// plain is a Command without its Written method, so that it is encoded by reflection.
 type plain ledger.Command
 
-// everything is a command with every field: it finds a field that Written leaves out.
+// everything is a command with every field set, to detect a field that Written leaves out.
 var everything = ledger.Command{Type: ledger.Tick, Time: -1, Seed: []byte("s"), Readings: []hotline.Reading{{Node: "XA-1", Time: 1}},
 	Genesis: &hotline.Genesis{Party: "XA", Generation: 1}, Statement: []byte("st"), Sender: []byte("se"),
 	Tender: []byte("t"), Receipt: []byte("r"),
@@ -127,8 +127,8 @@ var everything = ledger.Command{Type: ledger.Tick, Time: -1, Seed: []byte("s"), 
 	Extension: []byte("e"), Witnessed: &hotline.Witnessed{Heads: []hotline.WitnessedHead{{Party: "XB"}}}, Anchor: []byte("a"),
 	By: "XA-L1", Handed: &hotline.Handed{Statement: hotline.ID{1}, Index: 1, To: "XD", By: "XA-O1"}}
 
-// FuzzCommand: Command.Written accepts, refuses and writes the same bytes as the general codec does
-// by the field tags.
+// FuzzCommand: Command.Written accepts, refuses and writes the same bytes as the reflection-based
+// codec does by the field tags.
 func FuzzCommand(f *testing.F) {
 	for v, i := reflect.ValueOf(everything), 0; i < v.NumField(); i++ {
 		if field := v.Type().Field(i); field.IsExported() && v.Field(i).IsZero() {

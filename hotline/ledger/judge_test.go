@@ -50,8 +50,8 @@ func flipped(b []byte) []byte {
 	return b
 }
 
-// Promise: an entry made under a directory that is no longer remembered is not
-// judged, and is not called wrong.
+// Promise: an entry made under a directory that has been evicted is reported as not judged, rather
+// than as invalid.
 func TestJudgeSaysWhatItCannotJudge(t *testing.T) {
 	w, a := history(t)
 	b := w.members["XB"]

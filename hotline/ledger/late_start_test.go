@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Promise: a new generation takes a peer's statements although the peer's sequence numbers are
-// years ahead, each once. A log under the first rules decides as before.
+// Promise: a new generation of a log accepts each of a peer's statements once, although the peer's
+// sequence numbers are years ahead. A log under rules version 1 behaves as before.
 func TestLaterGenerationTakesAnySequenceOnce(t *testing.T) {
 	for rules, want := range map[uint64]hotline.Code{ledger.RulesFor(1): hotline.CodeBusy, ledger.RulesFor(2): ""} {
 		w := newParties(t, setup{parties: []hotline.Party{"XA", "XB"}, at: 1_800_000_000_000})

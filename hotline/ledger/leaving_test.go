@@ -14,10 +14,10 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// TestPartsDecideAsTheLogWhenOneLeaves holds SPEC §6.3 rules 12 and 13 in random runs: one of three
-// parties leaves or becomes an observer, and perhaps takes part again. Each pair and each case
-// decides as the whole log. Towards a party that has left nothing becomes overdue and no ask is in
-// vain, and no duty without a counterpart is left without a clock.
+// TestPartsDecideAsTheLogWhenOneLeaves checks SPEC §6.3 rules 12 and 13 in random runs: one of
+// three parties leaves or becomes an observer, and may come back. The projection of each pair and
+// each case must agree with the whole log. Nothing owed to a party that has left becomes overdue,
+// no ask is refused, and every duty without a counterpart still has a clock to end it.
 func TestPartsDecideAsTheLogWhenOneLeaves(t *testing.T) {
 	play(t, "20", func(g *game) {
 		invariants := g.w.observe
@@ -38,7 +38,8 @@ func TestPartsDecideAsTheLogWhenOneLeaves(t *testing.T) {
 			g.wait()
 			steps[g.pick(len(steps), "step")](g.party())
 		}
-		g.w.now += 2 * 3600_000 // later than a wrong clock may have passed without an entry
+		// beyond any time that a skewed clock may have reached without an entry
+		g.w.now += 2 * 3600_000
 		for _, p := range g.w.order {
 			g.w.must(g.w.members[p], &ledger.Command{Type: ledger.Members, Voters: g.w.members[p].nodes(2)})
 		}
@@ -53,7 +54,7 @@ func (g *game) wait() {
 	}
 }
 
-// leave makes XC an observer, ends its part, or takes it back; all learn of it.
+// leave makes XC an observer, removes it, or readmits it, and tells every ledger.
 func (g *game) leave(back bool) {
 	w := g.w
 	c := w.convention.Convention
@@ -78,7 +79,7 @@ func (g *game) leave(back bool) {
 		w.must(w.members[p], &ledger.Command{Type: ledger.Document, Document: w.convention.Raw})
 	}
 	w.now = max(w.now, c.ValidFrom)
-	for _, over := range g.over { // a line that is taken up again is waited for anew
+	for _, over := range g.over { // a resumed line restarts its timeouts
 		maps.DeleteFunc(over.late, func(name string, _ bool) bool { return strings.HasPrefix(name, "line-") })
 	}
 }

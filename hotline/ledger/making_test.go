@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// args holds the words and key=value pairs behind the verb of a line.
+// args holds the words and key=value pairs after the verb of a story line.
 type args struct {
 	words []string
 	pairs map[string]string
@@ -383,12 +383,12 @@ func toSame(st *hotline.Statement) []hotlinetest.Option {
 	return []hotlinetest.Option{about(st), func(h *hotline.Header) { h.To = st.Header.To }}
 }
 
-// answerTo refers to a peer's request and disposes of it.
+// answerTo returns the options for an answer to a peer's request, with a disposition.
 func answerTo(st *hotline.Statement, disposition string) []hotlinetest.Option {
 	return []hotlinetest.Option{about(st), toSender(st), hotlinetest.Disposes(dispositionOf[disposition])}
 }
 
-// made makes the statement of a line and names it.
+// made builds and names the statement of a story line.
 func (w *world) made(m *member, verb string, a args) *hotline.Statement {
 	w.t.Helper()
 	p := verbs[verb](w, m, a)

@@ -72,7 +72,7 @@ func TestAnHourOfManyParties(t *testing.T) {
 	}
 }
 
-// each runs an act for every member, on all cores. An act changes its own member alone.
+// each runs act for every member, concurrently. act may change only its own member.
 func (w *world) each(act func(m *member)) {
 	var wg sync.WaitGroup
 	next := make(chan *member)
@@ -144,8 +144,8 @@ func (w *world) settle() (statements int) {
 	}
 }
 
-// warn lets the parties in turn detect, assess and alert a case, to the parties behind them, and
-// every addressee acknowledge. It returns the number of acknowledgements.
+// warn has the parties take turns to detect, assess and send an alert to the parties that follow
+// them, and has every addressee acknowledge it. It returns the number of acknowledgements.
 func (w *world) warn(alerts int) int {
 	sent := w.exchange(func(m *member) (list []*hotline.Statement) {
 		place := slices.Index(w.order, m.Code)

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: a secretariat tries the lines and leads exercises, but no ACTUAL statement goes to a
-// secretariat or comes from one.
+// Promise: a secretariat tests the lines and leads exercises, but neither sends nor receives ACTUAL
+// statements.
 func TestSecretariatOnlyDrills(t *testing.T) {
 	w, a, _ := pairWorld(t, func(c *hotline.Convention) {
 		c.Suite = hotline.Suite2

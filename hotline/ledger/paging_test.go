@@ -184,7 +184,7 @@ func (g *game) wake(m *member) {
 }
 
 // Promise: a page shows the deadline of its duty, not the time of its rung. It says overdue
-// whenever the duty is: on a rung behind the deadline, in a repetition, and after a restart.
+// whenever the duty is: on a rung after the deadline, in a repetition, and after a restart.
 func TestPageCarriesTheDeadlineAndTheTruth(t *testing.T) {
 	s := &story{t: t}
 	for _, line := range []string{"world parties=XA,XB", "XA text to=XB prec=flash as=t1", "XB receive t1"} {

@@ -39,7 +39,7 @@ func (w *world) tell(b *strings.Builder, m *member, r *ledger.Result, err error)
 	}
 }
 
-// legible puts names instead of ids and keys, which differ with each run.
+// legible replaces ids and keys, which differ in each run, with names.
 func (w *world) legible(s string) string {
 	for id, name := range w.names {
 		s = strings.ReplaceAll(s, id.Short(), "$"+name)
@@ -219,7 +219,7 @@ func (w *world) tellDuties(b *strings.Builder, list []*ledger.Duty) {
 	}
 }
 
-// tellPair writes down how a line is.
+// tellPair prints the state of a line.
 func (w *world) tellPair(b *strings.Builder, m *member, with hotline.Party) {
 	p := m.state.Pair(with)
 	if p == nil {

@@ -318,7 +318,7 @@ func (r *Replay) assumeReceived(e *hotline.Entry, st *hotline.Statement, code ho
 	r.assumeCase(e, st, code)
 	if k := s.caseOf(in); k != nil && s.pairExpired(k, h.From, e.Time) &&
 		(k.Status == h.Status) != (code != hotline.CodeStatus) {
-		k.Status = caseStatusFor(h, code) // the party that opened the case opened it anew
+		k.Status = caseStatusFor(h, code) // the party that opened the case has reopened it
 	}
 	return func() {
 		switch {

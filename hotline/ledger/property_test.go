@@ -16,10 +16,10 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// TestInvariants interleaves commands of three parties at random and holds the promises for every
-// log: committed time never falls; a clock fires once, not before its time, and never for a
-// finished duty; sequence numbers are dense; no due clock is skipped; replay, projections and
-// snapshots agree.
+// TestInvariants interleaves commands of three parties at random and checks for every log that
+// committed time never goes back; that a clock fires once, not early, and never for a finished
+// duty; that sequence numbers have no gaps; that no due clock is skipped; and that replay,
+// projections and snapshots agree.
 //
 // An ordinary run is short, a long one (HOTLINE_LONG) longer. Run it with -rapid.checks=2000 before
 // a release.
@@ -31,8 +31,8 @@ func TestInvariants(t *testing.T) {
 	})
 }
 
-// play makes random runs and replays the logs of each at its end. checks is their number among the
-// long tests.
+// play makes random runs and replays the logs at the end of each. checks is the number of runs in a
+// long test.
 func play(t *testing.T, checks string, run func(*game)) {
 	defer setChecks(t, checks)()
 	rapid.Check(t, func(rt *rapid.T) {
@@ -43,8 +43,8 @@ func play(t *testing.T, checks string, run func(*game)) {
 	})
 }
 
-// setChecks sets the number of random runs: n among the long tests, else 10. The function that it
-// returns takes the number back.
+// setChecks sets the number of random runs: n in a long test, else 10. It returns a function that
+// restores the old value.
 func setChecks(t *testing.T, n string) (restore func()) {
 	checks := flag.Lookup("rapid.checks")
 	if checks.Value.String() != checks.DefValue {
@@ -59,7 +59,7 @@ func setChecks(t *testing.T, n string) (restore func()) {
 	return func() { _ = checks.Value.Set(checks.DefValue) }
 }
 
-// game is a random run: its world, its statements, and a watch over each log.
+// game is one random run: its world, its statements, and an independent checker for each log.
 type game struct {
 	*rapid.T
 	w    *world
@@ -142,7 +142,7 @@ func (g *game) step() {
 	steps[g.pick(len(steps), "step")](m)
 }
 
-// propose lets the leader's clock be off now and then, and its readings fail.
+// propose proposes a command, sometimes with a skewed leader clock or without clock readings.
 func (g *game) propose(m *member, c *ledger.Command) *ledger.Result {
 	if g.chance(10, "clock off") {
 		c.Time = g.w.now + rapid.SampledFrom([]hotline.Time{-3600_000, -1, 1, 20_000, 3600_000}).Draw(g.T, "by")
@@ -231,7 +231,7 @@ func (g *game) acknowledge(m *member) {
 	}
 }
 
-// deliver hands something tendered to an addressee, perhaps for the second time.
+// deliver delivers a tendered statement to an addressee, possibly for the second time.
 func (g *game) deliver(m *member) {
 	st := g.statement(func(st *hotline.Statement) bool { return slices.Contains(st.Header.To, m.Code) })
 	if st == nil {
@@ -365,7 +365,7 @@ func bodyOf(m *member, k hotline.Kind) hotline.Body {
 	return &hotline.Note{}
 }
 
-// reasonOf is a reason that a statement of a kind may bear.
+// reasonOf returns a reason that is valid for a kind of statement.
 func reasonOf(k hotline.Kind) hotline.Code {
 	switch k {
 	case hotline.KindRetract:

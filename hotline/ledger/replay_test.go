@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// history is a log with entries of every type but rules.
+// history returns a log with entries of every type except EntryRules.
 func history(t *testing.T) (*world, *member) {
 	w, a, b := pairWorld(t, func(c *hotline.Convention) { c.Terms.LineTest = 0 })
 	d := a.Detection(w.now)
@@ -62,8 +62,8 @@ func altered(t *testing.T, raw []byte, change func(*hotline.Entry, any)) []byte 
 	return b
 }
 
-// Promise: an entry that the ledger would not have made is a difference, and it
-// is found where it stands or behind; the salts are taken as given.
+// Promise: an entry that the ledger would not have made is reported as a Difference, at its index
+// or later. Salts are not checked.
 func TestReplayFindsWhatWasNotDecided(t *testing.T) {
 	_, a := history(t)
 	if err := replayAll(a.entries); err != nil {
@@ -109,8 +109,8 @@ func TestReplayFindsWhatWasNotDecided(t *testing.T) {
 	}
 }
 
-// place is where a change of entry i may be found first: clock readings are
-// judged by the command behind them.
+// place returns the first index at which a change to entry i can be detected. Clock readings are
+// checked with the command that follows them.
 func place(entries [][]byte, i int) uint64 {
 	if i > 0 {
 		if e, _, err := hotline.DecodeEntry(entries[i-1]); err == nil && e.Type == hotline.EntryClock {
@@ -149,7 +149,7 @@ func alterContent(_ *hotline.Entry, content any) {
 	}
 }
 
-// Promise: a decided entry cannot be left out, doubled, or cut off.
+// Promise: a replay detects a derived entry that was omitted, duplicated or truncated.
 func TestReplayFindsMissingEntries(t *testing.T) {
 	_, a := history(t)
 	for i, raw := range a.entries {
@@ -166,7 +166,7 @@ func TestReplayFindsMissingEntries(t *testing.T) {
 		if err := replayAll(slices.Delete(slices.Clone(a.entries), i, i+1)); err == nil {
 			t.Errorf("entry %d is left out and not found", i)
 		}
-		// Where a command is cut in two, the end of the log tells.
+		// If the log ends in the middle of a command's entries, End reports it.
 		if _, _, err := hotline.DecodeEntry(a.entries[i-1]); err == nil && e.Cause == hotline.Derived {
 			cut := a.entries[:i]
 			if before, _, _ := hotline.DecodeEntry(cut[i-1]); before.Type == hotline.EntryReceived || before.Type == hotline.EntryClock {
@@ -291,8 +291,8 @@ func TestDamagedSnapshotIsRefused(t *testing.T) {
 	}
 }
 
-// Promise: before the genesis, and before our directory and members, a log takes nothing that
-// depends on them, and does not fall.
+// Promise: before the genesis, our directory and the members are logged, commands that depend on
+// them are refused without a panic.
 func TestNothingBeforeItsTime(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	text := b.Text(w.now, "XA", "words")
@@ -357,7 +357,7 @@ func TestGarbageIsRefused(t *testing.T) {
 		hotline.CodeDocument)
 	submitted := &ledger.Command{Type: ledger.Submit, Time: w.now, Statement: w.documents["XA/1"]}
 	wantCode(t, "a document as statement", a.state.Apply(submitted).Code, hotline.CodeHeader)
-	// A convention of other parties, and a root key that stands elsewhere.
+	// A convention of other parties, and a root key that is already in use elsewhere.
 	y, z := hotlinetest.NewParty("XY", "other"), hotlinetest.NewParty("XZ", "other")
 	wantCode(t, "another convention", ledgerOf(w, a).Apply(&ledger.Command{Type: ledger.Document, Time: w.now,
 		Document: hotlinetest.Convention(hotlinetest.Terms("crisis"), y, z).Raw}).Code, hotline.CodeConvention)
@@ -426,15 +426,14 @@ func TestReceiptNeedsItsEntry(t *testing.T) {
 	if err := a.state.Verify(c, ledger.OwnFrom(a.entry)); err != nil {
 		t.Error(err)
 	}
-	// Bound to the place: the receipt for another entry or sequence number is refused by Apply,
-	// too.
+	// Apply, too, refuses a receipt for another entry or sequence number.
 	twin := restored(t, b.state)
 	wantCode(t, "XB takes its own receipt",
 		twin.Apply(&ledger.Command{Type: ledger.Receipt, Time: w.now, Receipt: c.Receipt, Tender: c.Tender}).Code, hotline.CodeDuplicate)
 }
 
-// Promise: in the part of a log that shows one case, too, a reject of another status
-// that was taken, and with it ended a delivery of the case, is found.
+// Promise: a projection by case also detects that a reject with the wrong status was accepted and
+// ended a delivery in the case.
 func TestCaseFindsRejectOfAnotherStatusTaken(t *testing.T) {
 	s := &story{t: t}
 	s.block([]string{"world parties=XA,XB rogue=XB", "XA detect as=d1", "XA assess d1 XB as=a1", "XA alert a1 as=w1",
@@ -452,8 +451,8 @@ func TestCaseFindsRejectOfAnotherStatusTaken(t *testing.T) {
 	}
 }
 
-// Promise: a receipt names a place in a log of its party that can be demanded: one of a generation
-// which no directory opens is none.
+// Promise: a receipt must refer to a log that can be demanded from its party, so one for a
+// generation that no directory opens is refused.
 func TestReceiptNeedsItsGeneration(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	text := a.Text(w.now, "XB", "words")

@@ -132,8 +132,8 @@ func (r *run) peerAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	}, nil
 }
 
-// awaitAnswer opens the wait for an answer when the receipt of a local request arrives. The answer
-// may have come first.
+// awaitAnswer starts timing the peer's answer when the receipt of our request arrives, unless the
+// answer came first.
 func (r *run) awaitAnswer(o *Sent, peer hotline.Party) {
 	k := r.s.caseOf(o.Case)
 	a := answerRules[o.Kind]

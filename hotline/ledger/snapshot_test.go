@@ -31,7 +31,7 @@ func TestSnapshotOfAnotherVersionIsRefused(t *testing.T) {
 			t.Errorf("a snapshot of version %d: %v", version, err)
 		}
 	}
-	// One of this version that has more is not read either.
+	// A snapshot of this version with an unknown field is refused too.
 	var good map[string]cbor.RawMessage
 	if err := cbor.Unmarshal(snapshot(t, a.state), &good); err != nil {
 		t.Fatal(err)

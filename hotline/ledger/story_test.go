@@ -16,13 +16,13 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the outcomes of the stories in testdata")
 
-// TestStories runs testdata/*.txt: lines of a small language, then "----", then their result, then
-// an empty line. The stories defend SPEC §6 and §7 line by line. After each story, replay and
-// snapshots must agree.
+// TestStories runs the scripts in testdata/*.txt. Each block has commands in a small language, then
+// "----", then the expected output, then an empty line. The stories cover SPEC §6 and §7 rule by
+// rule. After each story, replay and snapshots must agree.
 //
-// Commit a rewrite by -update only with the change of a rule that it shows, or of a refusal text,
-// and read each changed line against SPEC first. A golden result is the verdict of a log, and an
-// old log keeps its verdicts.
+// Commit the result of -update only together with the change of a rule or error text that explains
+// it, and first check each changed line against SPEC. The golden output is what a log records, and
+// old logs must replay unchanged.
 func TestStories(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {
@@ -79,7 +79,7 @@ func runStory(t *testing.T, name string) {
 	}
 }
 
-// story is one file under way. The first line sets up its world.
+// story is one script being run. Its first line sets up its world.
 type story struct {
 	t testing.TB
 	w *world

@@ -60,8 +60,7 @@ func TestDismissalOfAHitKeepsDrafts(t *testing.T) {
 	}
 }
 
-// Promise: one reporter cannot take the places of the sensors and of the other
-// reporters.
+// Promise: one reporter cannot fill the triage queue and crowd out sensors and other reporters.
 func TestOneReporterCannotFillTheQueue(t *testing.T) {
 	w, a, _ := pairWorld(t, nil)
 	put := func(reporter string, i int) hotline.Code {

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// watch reads a log entry by entry, without the code of the ledger, and keeps the clocks that fired
-// and the duties that were done.
+// watch is an independent checker. It reads a log entry by entry, without the ledger's code, and
+// tracks the clocks that fired and the duties that were done.
 type watch struct {
 	self  hotline.Party
 	size  uint64
@@ -91,8 +91,8 @@ func (w *watch) did(d hotline.Duty, subject hotline.ID, peer hotline.Party) {
 // §6.9).
 var settled = hotline.Time(hotline.SettledMemory.Milliseconds())
 
-// due holds SPEC §6.3: a clock fires once, at or after its due time, with its
-// duty open, and says overdue once.
+// due checks SPEC §6.3: a clock fires once, at or after its due time, while its duty is open, and a
+// duty is reported overdue once.
 func (w *watch) due(t tester, e *hotline.Entry, d *hotline.Due) {
 	t.Helper()
 	owner := "pair " + string(d.Peer)
@@ -200,14 +200,14 @@ func (w *watch) closes(st *hotline.Statement, p hotline.Party, reports, answers 
 	}
 }
 
-// closing returns the place where closes notes the end of a duty: an answer by its request, all
-// others by their case.
+// closing returns the index of the entry that last closed a duty, looked up by request for an
+// answer and by case otherwise.
 func (w *watch) closing(e *hotline.Entry, d *hotline.Due) string {
 	switch d.Duty {
 	case hotline.DutyReply, hotline.DutyConsult, hotline.DutyAssist, hotline.DutyAwaitReply,
 		hotline.DutyAwaitConsult, hotline.DutyAwaitAssist:
 		if closed := duty(d.Duty, w.refers[d.Subject], d.Peer); w.closed[closed] != 0 {
-			return closed // it hangs on an interim answer
+			return closed // its subject is an interim answer
 		}
 		return duty(d.Duty, d.Subject, d.Peer)
 	}

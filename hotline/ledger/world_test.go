@@ -52,7 +52,7 @@ type member struct {
 	sequences  map[hotline.Party]uint64
 }
 
-// parcel is the proof that travels with a statement.
+// parcel holds the sender's entry and the tender that accompany a statement.
 type parcel struct{ sender, tender []byte }
 
 // setup says how a world begins.
@@ -101,7 +101,7 @@ func newParties(t tester, s setup) *world {
 	return w
 }
 
-// found makes the first entries of a party's log.
+// found writes the first entries of a party's log.
 func (w *world) found(m *member, rogue bool, voters int) {
 	if rogue {
 		m.journal = hotlinetest.NewJournal(m.Party, w.now)
@@ -177,7 +177,7 @@ func (w *world) propose(m *member, c *ledger.Command, unverified bool) (*ledger.
 	return result, nil
 }
 
-// apply applies a command, and now and then to a twin as well.
+// apply applies a command, and periodically also to a copy restored from a snapshot.
 func (w *world) apply(m *member, c *ledger.Command) *ledger.Result {
 	w.t.Helper()
 	if w.twins > 1 && m.commands%w.twins != 0 {
@@ -217,8 +217,8 @@ func snapshot(t tester, s *ledger.State) []byte {
 	return b
 }
 
-// restored holds the promise of snapshots: restoring gives a state with the
-// same snapshot, to the byte.
+// restored returns a copy of s restored from a snapshot, and checks that its own snapshot is
+// identical.
 func restored(t tester, s *ledger.State) *ledger.State {
 	t.Helper()
 	b := snapshot(t, s)
@@ -235,7 +235,7 @@ func restored(t tester, s *ledger.State) *ledger.State {
 	return twin
 }
 
-// prove makes the tender or receipt of a placed statement, as the node does.
+// prove makes the tender or receipt of a logged statement, as the node does.
 func (w *world) prove(m *member, c *ledger.Command, r *ledger.Result) {
 	e, content, err := hotline.DecodeEntry(m.entries[r.Index])
 	if err != nil {
@@ -350,8 +350,8 @@ func (w *world) answer(m *member, a *ledger.Ask) *hotline.Statement {
 	return w.draft(m, h, body, []keys.Signer{m.Service}, -1)
 }
 
-// log records a statement in the log of a rogue, which decides nothing. Zero fields of sent get the
-// values of an honest log.
+// log appends a statement to a rogue's log, without any checks. Zero fields of sent get the values
+// of an honest log.
 func (w *world) log(m *member, st *hotline.Statement, at hotline.Time, sent hotline.Sent, scope *hotline.Scope, generation uint64) {
 	sent.Statement = st.Raw
 	if sent.Directory == 0 {

@@ -6,8 +6,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: a peer with unstable connections causes no more tries than a peer with failing
-// exchanges. Each try costs this node a read tender and a proof.
+// Promise: a peer with flapping connections causes no more attempts than a peer with failing
+// exchanges. Each attempt costs this node a disk read and a proof.
 func TestFlappingPathsHurryNothing(t *testing.T) {
 	for paths := 1; paths <= 3; paths++ {
 		o := NewOutbox(crisis(t), paths)

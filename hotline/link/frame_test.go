@@ -364,14 +364,14 @@ func FuzzAnswer(f *testing.F) {
 	f.Fuzz(func(t *testing.T, content []byte) { checkOneFrame(t, content, DecodeAnswer, EncodeAnswer) })
 }
 
-// These types have no Written method, so the general codec encodes them by their tags.
+// These types have no Written method, so the reflection-based codec encodes them by their tags.
 type (
 	plainQuestion Question
 	plainAnswer   Answer
 )
 
-// FuzzMessagesByTags: the generated codec and the general codec accept the same bytes and write the
-// same bytes.
+// FuzzMessagesByTags: the generated codec and the reflection-based codec accept the same bytes and
+// write the same bytes.
 func FuzzMessagesByTags(f *testing.F) {
 	seedFrames(f)
 	// The seeds have every field set, so that a field missing in the generated codec shows.

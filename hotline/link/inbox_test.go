@@ -79,7 +79,7 @@ func TestInboxNeverExceedsItsRate(t *testing.T) {
 	})
 }
 
-// Promise: deliveries at the same time are bounded, with places for FLASH alone.
+// Promise: concurrent deliveries are limited, with slots reserved for FLASH.
 func TestInboxPlaces(t *testing.T) {
 	b := NewInbox(1, 1)
 	for i := range hotline.LinkInFlight + 1 {

@@ -161,7 +161,7 @@ func TestBadFramesHurtOnlyThemselves(t *testing.T) {
 	}
 }
 
-// Promise: a stream that is cut before its end is counted, and frees its place.
+// Promise: a stream that is cut before its end is counted, and frees its slot.
 func TestCutStreamIsCountedAndForgotten(t *testing.T) {
 	a, b := pair(t)
 	conn := a.conn(b.node)
@@ -238,7 +238,7 @@ func greet(t testing.TB, conn *quic.Conn) {
 	_, _ = io.ReadAll(s)
 }
 
-// Promise: a cancelled question frees its places on both sides and ends the host's context.
+// Promise: a cancelled question frees its slots on both sides and ends the host's context.
 func TestGivenUpQuestionFreesItsPlaces(t *testing.T) {
 	a, b := pair(t)
 	stopped := make(chan struct{}, 1)
@@ -403,7 +403,7 @@ func TestFloodOfOnePeerLeavesAnotherAlone(t *testing.T) {
 	}
 }
 
-// Promise: FLASH has places of its own on both sides, even if all others are taken.
+// Promise: FLASH has slots of its own on both sides, even if all others are taken.
 func TestFlashPassesWhenAllOtherPlacesAreTaken(t *testing.T) {
 	a, b := pair(t)
 	release := make(chan struct{})

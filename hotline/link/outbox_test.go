@@ -63,8 +63,8 @@ func TestTurnsGoRound(t *testing.T) {
 	}
 }
 
-// Promise: a failed try is repeated soon by another path, with growing waits, but never later than
-// the next-path wait after its beginning.
+// Promise: a failed attempt is retried soon on another path, with backoff, but never later than
+// Terms.NextPath after it began.
 func TestFailureBacksOffWithinTheTerm(t *testing.T) {
 	terms := crisis(t)
 	for p := hotline.Flash; p <= hotline.Routine; p++ {
@@ -135,7 +135,7 @@ ROUTINE   receipted 30000 30000 30000 30000 30000 30000 30000 30000`
 	}
 }
 
-// Promise: jitter shortens a wait by at most a quarter, and depends only on the id and the try.
+// Promise: jitter shortens a wait by at most a quarter, and depends only on the id and the attempt.
 func TestJitterIsBoundedAndForetellable(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := &pendingItem{fails: rapid.IntRange(0, 40).Draw(t, "fails")}
@@ -156,7 +156,7 @@ func TestJitterIsBoundedAndForetellable(t *testing.T) {
 	})
 }
 
-// Promise: FLASH leaves first, each precedence has its own share of places, and within a precedence
+// Promise: FLASH leaves first, each precedence has its own share of slots, and within a precedence
 // statements leave in the order of their sequence.
 func TestLanes(t *testing.T) {
 	o := NewOutbox(crisis(t), 1)
@@ -190,7 +190,7 @@ func TestLanes(t *testing.T) {
 }
 
 // Promise: items that the peer never accepts do not delay others, even ten times as many as there
-// are places.
+// are slots.
 func TestPoisonDoesNotBlock(t *testing.T) {
 	o := NewOutbox(crisis(t), 2)
 	const poison = 10 * hotline.FlashInFlight
@@ -275,8 +275,8 @@ func TestOutboxIsBounded(t *testing.T) {
 	}
 }
 
-// Promise: after a try was given up, its late receipt still counts, and its late failure does not
-// disturb the newer try.
+// Promise: after an attempt was given up, its late receipt still counts, and its late failure does
+// not disturb the newer attempt.
 func TestLateAnswers(t *testing.T) {
 	terms := crisis(t)
 	wait := hotline.Time(terms.NextPath.At(hotline.Flash))
@@ -324,7 +324,7 @@ func TestPathsComeAndGo(t *testing.T) {
 	if a := o.Next(3); len(a) != 1 || a[0].Path != 1 {
 		t.Fatalf("a new item while path 0 is avoided: %+v", a)
 	}
-	o.PathFailed(1, 4) // without another path there is no hurry
+	o.PathFailed(1, 4) // without another path there is no immediate retry
 	if got := o.Next(4); len(got) != 0 {
 		t.Fatalf("hammering with no path left: %+v", got)
 	}
@@ -335,7 +335,7 @@ func TestPathsComeAndGo(t *testing.T) {
 	}
 }
 
-// Promise: first tries go by the path of the last receipt. After a receipt, waits begin from the
+// Promise: first attempts go by the path of the last receipt. After a receipt, waits begin from the
 // shortest again.
 func TestWhatWorkedIsTriedFirst(t *testing.T) {
 	o := NewOutbox(crisis(t), 3)
@@ -367,8 +367,8 @@ func TestWhatWorkedIsTriedFirst(t *testing.T) {
 	}
 }
 
-// Promise: first tries go to the peer's leader unless its path has just failed. An impossible path
-// changes nothing.
+// Promise: first attempts go to the peer's leader unless its path has just failed. An impossible
+// path changes nothing.
 func TestFirstTriesGoToTheLeader(t *testing.T) {
 	o := NewOutbox(crisis(t), 3)
 	now := hotline.Time(1_000)

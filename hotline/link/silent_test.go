@@ -6,9 +6,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: while a node is silent, the others are asked soon as well, each once and with growing
-// waits; the first answer counts. An absent party gets no more questions in each next-path wait
-// than it has nodes.
+// Promise: while a node is silent, the request is hedged to each of the others once, with growing
+// delays, and the first answer wins. An unreachable party gets at most one question per node in
+// each Terms.NextPath.
 func TestSilentNodeIsNotWaitedFor(t *testing.T) {
 	terms := crisis(t)
 	for p := hotline.Flash; p <= hotline.Routine; p++ {
@@ -35,8 +35,8 @@ func TestSilentNodeIsNotWaitedFor(t *testing.T) {
 	}
 }
 
-// Promise: an absent party causes no storm. One FLASH is tried at most once by each path in a
-// next-path wait, and without a connection once in each next-path wait.
+// Promise: an unreachable party causes no retry storm. In each Terms.NextPath a FLASH is tried at
+// most once per path, and only once if there is no connection.
 func TestAbsentPartyCausesNoStorm(t *testing.T) {
 	const paths = 3
 	terms := crisis(t)

@@ -21,7 +21,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// patience ends a hanging test. It is far longer than any step on a busy machine.
+// patience is the timeout for a hanging test. It is far longer than any step takes on a busy
+// machine.
 const patience = 3 * time.Minute
 
 // bell lets a test wait for a condition, and checks the condition only after an event.
@@ -68,7 +69,7 @@ type station struct {
 	listener  *quic.Listener
 	line      *Line
 	bell      *bell
-	declines  atomic.Bool // to take statements
+	declines  atomic.Bool // refuses to accept statements
 	serving   sync.WaitGroup
 	once      sync.Once
 

@@ -49,8 +49,8 @@ func (s *station) isUp(party hotline.Party) bool {
 	return s.up[party][0]
 }
 
-// Promise: a connection that opens and is refused again and again is dialled with growing waits,
-// even if one side accepts it each time.
+// Promise: a connection that opens and is refused again and again is dialled with backoff, even if
+// one side accepts it each time.
 func TestFlappingIsPaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &router{}
@@ -144,7 +144,7 @@ func TestRedialIsPaced(t *testing.T) {
 		dials := func() int { a.mu.Lock(); defer a.mu.Unlock(); return a.dials[b.node.Name] }
 		before := dials()
 		time.Sleep(10 * time.Minute)
-		// Each try takes up to LinkExchange and half to all of LinkRedialMax.
+		// Each attempt takes up to LinkExchange and half to all of LinkRedialMax.
 		tries := dials() - before
 		least, most := int(10*time.Minute/(hotline.LinkExchange+hotline.LinkRedialMax)), int(10*time.Minute/(hotline.LinkRedialMax/2))+1
 		if tries < least || tries > most {
@@ -396,7 +396,7 @@ func sender(ctx context.Context, s *station, to hotline.Party, o *Outbox, change
 }
 
 // Promise: if a node of the peer is lost in the middle, every outstanding statement arrives by the
-// others and gets its receipt, FLASH within its next-path wait.
+// others and gets its receipt, FLASH within Terms.NextPath.
 func TestEverythingArrivesWhenANodeIsLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		nets := []*router{{}, {}}
@@ -441,8 +441,8 @@ func TestEverythingArrivesWhenANodeIsLost(t *testing.T) {
 	})
 }
 
-// Promise: unanswered questions to one node take no place from another node. A FLASH given up on
-// one path leaves by the next at once, even if the next-path wait is shorter than
+// Promise: unanswered questions to one node take no slot from another node. A FLASH that times out
+// on one path is sent on the next at once, even if Terms.NextPath is shorter than
 // hotline.LinkExchange.
 func TestStuckNodeTakesNoPlaceFromAnother(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

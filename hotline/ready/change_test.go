@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/ready"
 )
 
-// Promise: a preview names each change and what it brings about, and knows a lock-out.
+// Promise: a preview lists each change and its consequences, and detects a lock-out.
 func TestPreview(t *testing.T) {
 	party := hotlinetest.NewParty("XA", "preview")
 	only := func(names ...string) func(*hotline.Directory) {

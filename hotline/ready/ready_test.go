@@ -52,8 +52,8 @@ func ladder(target string, until hotline.Time, channels ...string) func(*ready.F
 	}
 }
 
-// Promise: whatever makes a party deaf or mute is a finding with a severity, names and a fix, and a
-// sound party has none.
+// Promise: whatever keeps a party from receiving or sending warnings is a finding with a severity,
+// names and a fix, and a healthy party has none.
 func TestFindings(t *testing.T) {
 	const nobody = "broken no-officer, broken no-officer, broken no-officer, degraded no-officer"
 	down := []ready.Line{{Party: "XB", State: "down"}}
@@ -138,8 +138,8 @@ func TestFindings(t *testing.T) {
 	}
 }
 
-// Promise: a long report keeps the worst findings, says that it was cut, and prints the text of
-// others as text.
+// Promise: a long report keeps the worst findings, says that it was truncated, and escapes
+// untrusted text.
 func TestLongReportIsCut(t *testing.T) {
 	f := sound()
 	for i := range 150 {

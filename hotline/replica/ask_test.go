@@ -36,8 +36,8 @@ func TestAskReachesLeaderAndMembers(t *testing.T) {
 	}
 }
 
-// Promise: Here runs the function on the leader, in a place for the leader's own requests. On
-// another member, or without a free place, nothing runs.
+// Promise: Here runs the function on the leader, in a slot for the leader's own requests. On
+// another member, or without a free slot, nothing runs.
 func TestHereRunsOnTheLeaderAlone(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -442,7 +442,7 @@ func TestGate(t *testing.T) {
 	if err := g.enter(given); !errors.Is(err, context.Canceled) {
 		t.Fatalf("waited behind the end: %v", err)
 	}
-	g.present.Add(1) // stands for a waiting caller
+	g.present.Add(1) // simulates a waiting caller
 	if err := g.enter(ctx); !errors.Is(err, ErrBusy) {
 		t.Fatalf("entered beyond the bound: %v", err)
 	}
@@ -455,7 +455,7 @@ func TestGate(t *testing.T) {
 }
 
 // Promise: proposals beyond the limits on number and bytes are refused and not proposed, and every
-// place becomes free again.
+// slot becomes free again.
 func TestProposalBounds(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)

@@ -42,8 +42,8 @@ func TestWipedVoterIsRefused(t *testing.T) {
 	}
 }
 
-// Promise: before a leader has judged it, a member without a log neither votes nor prolongs a
-// lease.
+// Promise: until a leader has told it whether it is a voter, a member without a log neither votes
+// nor extends a lease.
 func TestMemberWithoutLogDoesNotCount(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t)

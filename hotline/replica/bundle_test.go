@@ -47,7 +47,7 @@ func TestManyProposalsShareEntries(t *testing.T) {
 		if o.err != nil {
 			t.Fatalf("%s: %v", o.line, o.err)
 		}
-		at[o.at.(int)] = o.line // the journal returns the place of each command
+		at[o.at.(int)] = o.line // the journal returns the position of each command
 	}
 	if n := l.Stats().Last - before; n >= many {
 		t.Errorf("%d commands took %d entries", many, n)

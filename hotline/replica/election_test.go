@@ -7,8 +7,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Promise: a follower refuses a candidate while its leader may still lead, and agrees soon
-// afterwards, while it still waits before it stands for election itself.
+// Promise: a follower refuses a candidate while its leader's lease may still hold, and grants its
+// vote soon afterwards, before its own election timeout expires.
 func TestFollowerAgreesOnceTheLeaderIsSilent(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -29,7 +29,7 @@ func TestFollowerAgreesOnceTheLeaderIsSilent(t *testing.T) {
 		}
 		last := n.raft.LastIndex()
 		for known := true; known && !agreed; _, known = n.Leader() {
-			// a slow machine begins again: the follower's own wait is over
+			// on a slow machine the follower's own timeout has expired, so start again
 			time.Sleep(20 * time.Millisecond)
 			var answer raft.RequestPreVoteResponse
 			ask := &raft.RequestPreVoteRequest{RPCHeader: candidate.header(), Term: term + 1, LastLogIndex: last, LastLogTerm: term}

@@ -174,7 +174,7 @@ func TestFlippedBitInServiceStopsAndIsNotServed(t *testing.T) {
 
 // Promise: one flipped bit at rest, in the first entry, in the middle, or in the last (which
 // raft-wal alone takes for an unfinished write and drops), is found before the member may vote, and
-// the error names the next step.
+// the error gives a hint.
 func TestFlippedBitAtRestIsFoundAtOpen(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -266,8 +266,8 @@ func TestFlippedBitInMetadataIsContained(t *testing.T) {
 	}
 }
 
-// Promise: a damaged newest snapshot is an error with the next step; the member does not silently
-// use an older one. Unfinished files of a crash are removed.
+// Promise: a damaged newest snapshot is an error with a hint; the member does not silently use an
+// older one. Unfinished files of a crash are removed.
 func TestDamagedSnapshotIsRefusedAtOpen(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)

@@ -168,8 +168,8 @@ func newGroup(t testing.TB) *group {
 	return &group{t: t, keys: &testKeys{pins: map[string]string{}}, dir: t.TempDir()}
 }
 
-// testTiming has long waits, so that a leader on a busy machine keeps its place during a test.
-// hurry skips the first wait.
+// testTiming has long timeouts, so that a leader on a busy machine stays leader during a test.
+// hurry skips the first election timeout.
 var testTiming = Timing{Heartbeat: 2 * time.Second, Election: 2 * time.Second, Lease: 1500 * time.Millisecond,
 	Commit: 10 * time.Millisecond, Write: 30 * time.Second}
 

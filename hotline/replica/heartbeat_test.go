@@ -32,8 +32,8 @@ func TestOldLeaderWritesNothingUnderANewerTerm(t *testing.T) {
 	}
 }
 
-// Promise: a follower answers heartbeats while it writes to a slow disk, so the leader keeps its
-// place. A heartbeat of a newer term waits for the end of the write.
+// Promise: a follower answers heartbeats while it writes to a slow disk, so the leader is not
+// deposed. A heartbeat of a newer term waits for the write to end.
 func TestHeartbeatsPassASlowDisk(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -80,8 +80,8 @@ func TestHeartbeatsPassASlowDisk(t *testing.T) {
 	}
 }
 
-// Promise: a leader sends heartbeats to a follower that answers nothing else, so a slow disk of the
-// followers costs no leader its office.
+// Promise: a leader sends heartbeats to a follower that answers nothing else, so that slow follower
+// disks do not depose it.
 func TestHeartbeatsComeWhenNothingElseIsAnswered(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)

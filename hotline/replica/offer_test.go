@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// patient is the timing of a follower that waits for a leader played by the test.
+// patient gives a follower long timeouts, so that it waits for a leader played by the test.
 func patient(n *node) {
 	n.cfg.Timing.Heartbeat, n.cfg.Timing.Election, n.cfg.Timing.Lease = patience, patience, patience/2
 }
@@ -79,8 +79,8 @@ func (s *scripted) install(n *node, index, term uint64, lines ...string) (raft.I
 	return answer, err
 }
 
-// Promise: a snapshot costs a follower no entry behind it. The follower has confirmed these
-// entries, and a new leader commits them.
+// Promise: a follower keeps the entries that come after a snapshot from the leader. It has
+// acknowledged them, and a new leader commits them.
 func TestSnapshotCostsNoEntryBehindIt(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)
@@ -102,8 +102,8 @@ func TestSnapshotCostsNoEntryBehindIt(t *testing.T) {
 	}
 }
 
-// Promise: a follower with entries that were never committed takes up the snapshot in their place,
-// and follows the leader after a restart.
+// Promise: a follower with entries that were never committed replaces them with the snapshot, and
+// follows the leader after a restart.
 func TestSnapshotReplacesUncommittedEntries(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)

@@ -53,8 +53,8 @@ func TestCatchUpNeedsNoReport(t *testing.T) {
 	}
 }
 
-// Promise: in a group without a leader, the first reader waits for its whole time, and later
-// readers fail at once.
+// Promise: in a group without a leader, the first reader waits until its timeout, and later readers
+// fail at once.
 func TestReadersDoNotWaitForALeaderForEver(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)

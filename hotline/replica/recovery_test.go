@@ -75,8 +75,8 @@ func TestEndWhileASnapshotIsTakenUp(t *testing.T) {
 	f.journal.wait(t, ctx, has("after"))
 }
 
-// Promise: a member does not start with a gap between its snapshot and its log. The error names the
-// next step.
+// Promise: a member does not start with a gap between its snapshot and its log. The error gives a
+// hint.
 func TestGapBehindASnapshotIsRefusedAtOpen(t *testing.T) {
 	t.Parallel()
 	ctx := within(t)

@@ -252,8 +252,9 @@ func TestSealBindsEveryField(t *testing.T) {
 	}
 }
 
-// Promise: a leader stops if its memory damaged an entry that a follower did not take, or the entry
-// before. Otherwise followers would refuse the first forever, and cut their logs for the second.
+// Promise: a leader stops if an entry that a follower refused, or the one before it, is corrupt in
+// its memory. Otherwise followers would refuse the first forever, or truncate their logs because of
+// the second.
 func TestLeaderChecksRefusedEntries(t *testing.T) {
 	t.Parallel()
 	for damaged := range 3 {
@@ -564,7 +565,7 @@ func TestStoppedProcessIsNoStalledDisk(t *testing.T) {
 	over := 0
 	p := &watchdog{left: watchParts, part: time.Hour, over: func() { over++ }}
 	p.begin()
-	p.onTimer() // stands for a late timer
+	p.onTimer() // simulates a late timer
 	if over != 0 {
 		t.Error("one part of the time is taken for all of it")
 	}
@@ -578,7 +579,7 @@ func TestStoppedProcessIsNoStalledDisk(t *testing.T) {
 	q := &watchdog{left: watchParts, part: time.Hour, over: func() { over++ }}
 	q.begin()
 	q.end()
-	for range watchParts { // stands for timers that had fired already
+	for range watchParts { // simulates timers that had already fired
 		q.onTimer()
 	}
 	if over != 1 {

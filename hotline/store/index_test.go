@@ -96,7 +96,8 @@ func TestIndexHasNoGapsAndSurvivesAKill(t *testing.T) {
 	if len(x.segments) != 3 {
 		t.Errorf("7 flushes leave %d segments, want 3", len(x.segments))
 	}
-	// The process is killed in two merges: one has not removed its parts, one has not ended.
+	// Simulate a kill during two merges: one has not removed its inputs, the other has not
+	// finished.
 	s, err := writeSegment(x.dir, 400, 700, merged(x.segments[1:]))
 	must(t, err, s.file.Close(), os.WriteFile(filepath.Join(x.dir, "tmp-1"), []byte("half"), 0o600))
 	must(t, os.WriteFile(filepath.Join(dir, "index.db"), nil, 0o600))
@@ -109,7 +110,7 @@ func TestIndexHasNoGapsAndSurvivesAKill(t *testing.T) {
 	x = opened(t, dir, 1000)
 	holds(t, x, 750)
 	must(t, x.close())
-	x = opened(t, dir, 749) // the log lost its end with the power: the index must not be ahead
+	x = opened(t, dir, 749) // a power cut truncated the log, and the index must not be ahead of it
 	holds(t, x, 700)
 	must(t, x.close())
 }

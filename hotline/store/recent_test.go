@@ -76,9 +76,8 @@ func TestProposalsAreKnownByTheirBytes(t *testing.T) {
 	}
 }
 
-// Promise: of a command that made several entries only the one that holds its
-// statement counts as a statement: another would be opened, and complained of,
-// in its place.
+// Promise: if a command made several entries, only the one that holds its statement is treated as a
+// statement. Otherwise the node would try to decrypt another entry and report it as unreadable.
 func TestOnlyTheEntryOfAStatementIsOne(t *testing.T) {
 	t.Parallel()
 	s := &Store{}
