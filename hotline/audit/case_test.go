@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -269,16 +270,16 @@ func TestCaseExportRefuses(t *testing.T) {
 		t.Error("something was written")
 	}
 	// A case export that shows a text of the line too.
-	x, err := openExport(full)
+	x, err := export.Open(full)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer x.close()
-	h := x.head
+	defer x.Close()
+	h := x.Head
 	h.Kind, h.Case = Case, alert.InCase().Key()
-	shows := ofCase(*alert.InCase())
-	if err := writePart(x, out, h, func(e *hotline.Entry, c any) bool {
-		text := statementOf(c)
+	shows := export.CaseFilter(*alert.InCase())
+	if err := export.WritePartial(x, out, h, func(e *hotline.Entry, c any) bool {
+		text := export.StatementOf(c)
 		return shows(e, c) || text != nil && text.ID == st.ID
 	}); err != nil {
 		t.Fatal(err)

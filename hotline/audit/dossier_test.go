@@ -14,6 +14,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/dossier"
+	"example.org/hotline/hotline/audit/internal/export"
 )
 
 // disclosureOf writes the disclosed body of a sealed statement and returns the file's path.
@@ -205,7 +207,7 @@ func TestDossierOfPartialExports(t *testing.T) {
 func TestDossierRefusesBodies(t *testing.T) {
 	t.Parallel()
 	id, dirs, shown, st := toldCase(t)
-	d, _, _, err := readDisclosure(shown)
+	d, _, _, err := export.ReadDisclosure(shown)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -247,7 +249,7 @@ func fitting(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	defer root.Close()
-	b, err := manifestOf(root)
+	b, err := export.BuildManifest(root)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -368,7 +370,7 @@ func TestDossierOfAFork(t *testing.T) {
 	if sum.Exit != ExitProtocol || sum.Exports != 3 {
 		t.Errorf("%+v", sum)
 	}
-	if proofs, err := filepath.Glob(filepath.Join(out, dirForks, "*")); err != nil || len(proofs) == 0 {
+	if proofs, err := filepath.Glob(filepath.Join(out, dossier.DirForks, "*")); err != nil || len(proofs) == 0 {
 		t.Errorf("no proof of the fork: %v", err)
 	}
 	if b := mustRead(t, out, "observations.txt"); !bytes.Contains(b, []byte("exports/XA-1-2")) {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/judge"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -22,7 +23,7 @@ func TestFloodIsShownBesideItsLapses(t *testing.T) {
 		return st
 	}
 	var waiting []*hotline.Statement
-	for range floodSize {
+	for range judge.FloodSize {
 		waiting = append(waiting, write("XA"))
 	}
 	waiting = append(waiting, write("XC"))
@@ -47,11 +48,11 @@ func TestFloodIsShownBesideItsLapses(t *testing.T) {
 	if len(r.Floods) != 1 || r.ExitCode() != ExitTerms {
 		t.Fatalf("exit code %d, floods %+v", r.ExitCode(), r.Floods)
 	}
-	if f := r.Floods[0]; f.Party != "XB" || f.From != "XA" || f.Peak != floodSize || f.Missed != floodSize+1 ||
+	if f := r.Floods[0]; f.Party != "XB" || f.From != "XA" || f.Peak != judge.FloodSize || f.Missed != judge.FloodSize+1 ||
 		f.Others != 1 || f.Ended == 0 {
 		t.Errorf("the flood is %+v", f)
 	}
-	if n := strings.Count(verdicts.String(), "during a flood"); n != floodSize+1 {
+	if n := strings.Count(verdicts.String(), "during a flood"); n != judge.FloodSize+1 {
 		t.Errorf("%d verdicts name the flood", n)
 	}
 	for out, want := range map[*strings.Builder]string{&text: "ACTUAL: 52).\nOn ", &object: `"floods":[`, &page: "a flood of statements from"} {

@@ -15,6 +15,8 @@ import (
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/judge"
 )
 
 // FuzzBundle: on any bytes the reader of bundles neither panics nor reads more than a record's
@@ -29,21 +31,21 @@ func FuzzBundle(f *testing.F) {
 	f.Add([]byte{0, 0, 0, 1, 0x80})
 	f.Add([]byte{0xff, 0xff, 0xff, 0xff})
 	f.Fuzz(func(t *testing.T, data []byte) {
-		r := newBundleReader(bytes.NewReader(data))
-		h, err := r.next()
+		r := export.NewBundleReader(bytes.NewReader(data))
+		h, err := r.ReadRecord()
 		if err != nil {
 			return
 		}
 		var again bytes.Buffer
-		if err := putRecord(&again, h); err != nil {
+		if err := export.WriteRecord(&again, h); err != nil {
 			t.Fatal(err)
 		}
 		for i := uint64(0); ; i++ {
-			l, err := r.leaf(i)
+			l, err := r.ReadLeaf(i)
 			if err != nil {
 				break
 			}
-			if err := recordOf(l).put(&again); err != nil {
+			if err := export.NewRecord(l).Write(&again); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -138,7 +140,7 @@ func TestHostileFileNamesAreShownHarmless(t *testing.T) {
 	if err := os.WriteFile(body, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_, _, _, disclosed := readDisclosure(body)
+	_, _, _, disclosed := export.ReadDisclosure(body)
 	for what, err := range map[string]error{"added": extra, "missing": missing, "in a dossier": added,
 		"link in a dossier": link, "disclosed": disclosed} {
 		if !errors.Is(err, ErrUnusable) || strings.ContainsAny(err.Error(), "\x1b\n") || !strings.Contains(err.Error(), "x⟨U+001B⟩[2J") {
@@ -233,7 +235,7 @@ func TestUnusableInputIsRefusedByName(t *testing.T) {
 		}
 		return os.Symlink(filepath.Join(full, FileCheckpoint), filepath.Join(dir, FileCheckpoint))
 	})
-	change("export.json", full, write(FileHead, []byte(strings.Repeat(" ", maxHead+1))))
+	change("export.json", full, write(FileHead, []byte(strings.Repeat(" ", export.MaxHead+1))))
 	change("export.json", full, write(FileHead, append(head.Encode(), '\n')))
 	change("checkpoint", full, write(FileHead, edited(func(h *Head) { h.Size++ })))
 	change("checkpoint", full, write(FileHead, edited(func(h *Head) { h.Party = "XB" })))
@@ -314,28 +316,6 @@ func sameForAllWorkers(t *testing.T, dir string) {
 	}
 }
 
-func sameWithNothingAhead(t *testing.T, dir string) {
-	x, err := openExport(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer x.close()
-	j := newJudged(x, t.TempDir(), newDocketRows(t.TempDir()),
-		func(hotline.Party, uint64, uint64, hotline.Party, string) bool { return false })
-	defer j.close()
-	err = x.src.each(func(l leaf) error {
-		it := &item{leaf: l}
-		j.exam.examine(it) // without read: no key and no own statement is known ahead
-		return j.take(it)
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if j.log.Decided != j.log.Shown || j.proofs.count == 0 {
-		t.Errorf("decided %d of %d, %d proofs", j.log.Decided, x.head.Size, j.proofs.count)
-	}
-}
-
 func text(t testing.TB, r *Report) string {
 	t.Helper()
 	var b strings.Builder
@@ -343,4 +323,19 @@ func text(t testing.TB, r *Report) string {
 		t.Fatal(err)
 	}
 	return b.String()
+}
+
+func sameWithNothingAhead(t *testing.T, dir string) {
+	x, err := export.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer x.Close()
+	log, proofs, err := judge.ReplaySequentially(x, t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if log.Decided != log.Shown || proofs == 0 {
+		t.Errorf("decided %d of %d, %d proofs", log.Decided, x.Head.Size, proofs)
+	}
 }

@@ -2,8 +2,6 @@ package audit
 
 import (
 	"bytes"
-	"fmt"
-	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
@@ -341,57 +339,4 @@ func TestForkedLogHasNoInterval(t *testing.T) {
 	if i, err := r.Interval("XA", 1, sent); err == nil {
 		t.Errorf("%+v", i)
 	}
-}
-
-// Promise: the bounds in a file of blocks equal the result of a plain search over all facts.
-func TestWeaveIsAPlainSearch(t *testing.T) {
-	t.Parallel()
-	const size = 7*blockRecords*maxBlocks + 13
-	w := &weave{names: []hotline.Party{""}, number: map[hotline.Party]uint32{}, logs: map[logKey][]*array[bounds]{}}
-	defer w.close()
-	table := newBounds(t.TempDir(), size)
-	key := logKey{"XA", 1}
-	w.tables, w.logs[key] = append(w.tables, table), append(w.logs[key], table)
-	random := rand.New(rand.NewPCG(1, 2))
-	var known, seen [size]Interval
-	for range 300 {
-		var err error
-		at, when, by := random.Uint64N(size), hotline.Time(1+random.Uint64N(100)), hotline.Party(fmt.Sprintf("X%c", 'B'+random.IntN(5)))
-		if random.IntN(2) == 0 {
-			known[at] = known[at].within(Interval{After: when, AfterBy: by})
-			err = w.known(0, at, by, when)
-		} else {
-			seen[at] = seen[at].within(Interval{Before: when, BeforeBy: by})
-			err = w.seen(0, at, by, when)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	if err := w.finish(); err != nil {
-		t.Fatal(err)
-	}
-	r := &Report{weave: w}
-	for entry := range uint64(size) {
-		var want Interval
-		for at := range known {
-			if uint64(at) <= entry {
-				want.After, want.AfterBy = later(want, known[at])
-			}
-			if uint64(at) >= entry {
-				want = want.within(Interval{Before: seen[at].Before, BeforeBy: seen[at].BeforeBy})
-			}
-		}
-		got, err := r.Interval("XA", 1, entry)
-		if err != nil || got.After != want.After || got.Before != want.Before {
-			t.Fatalf("entry %d: %+v, %v; want %+v", entry, got, err, want)
-		}
-	}
-}
-
-func later(a, b Interval) (hotline.Time, hotline.Party) {
-	if b.After > a.After {
-		return b.After, b.AfterBy
-	}
-	return a.After, a.AfterBy
 }

@@ -15,6 +15,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/audit/internal/render"
+	"example.org/hotline/hotline/audit/internal/spill"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -115,7 +118,7 @@ func checkPage(t testing.TB, l codebook.Language, s string) {
 		t.Errorf("elements: %v", open)
 	}
 	if !strings.Contains(s, fmt.Sprintf("<html lang=%q dir=%q>", l, l.Direction())) ||
-		l == codebook.English && !strings.Contains(s, disclaimer) {
+		l == codebook.English && !strings.Contains(s, render.Disclaimer) {
 		t.Error("the page has no language or does not say what it is not")
 	}
 }
@@ -218,7 +221,7 @@ func TestPageMarksEachStatus(t *testing.T) {
 var hostile = []string{
 	`<script>alert(1)</script>`, `"><img src=x onerror=alert(1)>`, `</title></svg></style><script>`, `' onload='x`, `{{.Convention}}`, `]]>--><!--`,
 	"\u202egnp.exe\u202c \u2066x\u2069", "a\u200bb\u0000c\u001bd\x7fe\ufeff", "\xff\xfe broken", "javascript:alert(1)", `&lt;b&gt;&#60;`,
-	strings.Repeat("W", 5000), strings.Repeat("é", maxPageText+5), "line\u2028line\u2029", "\U000e0041tag", "http://x.example/",
+	strings.Repeat("W", 5000), strings.Repeat("é", render.MaxPageText+5), "line\u2028line\u2029", "\U000e0041tag", "http://x.example/",
 }
 
 // Promise: texts from parties stay text on a page. They cannot run, hide, reverse other text or
@@ -262,7 +265,7 @@ func TestHostileTextIsText(t *testing.T) {
 		if found := regexp.MustCompile("[\u200b\u202a-\u202e\u2066-\u2069\u2028\u2029\ufeff\u0000-\u0009\u000b-\u001f\u007f\U000e0041]").FindString(s); found != "" {
 			t.Errorf("%d leaves %q in the page", i, found)
 		}
-		if n := longestText(s); n > 8*maxPageText {
+		if n := longestText(s); n > 8*render.MaxPageText {
 			t.Errorf("%d makes a text of %d characters", i, n)
 		}
 	}
@@ -282,37 +285,40 @@ func hostileReport(t *testing.T, bad string) *Report {
 	t.Helper()
 	dir := t.TempDir()
 	p := hotline.Party(bad)
-	r := &Report{dir: dir, Convention: bad, NotJudged: []string{bad}, Views: []View{{Party: p, Text: bad}},
-		Logs: []Log{{Dir: "/x/" + bad, Kind: Kind(bad), Party: p, With: p, Root: bad, First: 1,
-			Last: 2, Witnesses: []Witness{{Party: p}}}},
-		Observations: []Observation{{Class: Terms, Code: Code(bad), Section: bad, Party: p, Status: bad, Text: bad}}}
+	r := judge.Streams{Dir: dir}
+	logs := []Log{{Dir: "/x/" + bad, Kind: Kind(bad), Party: p, With: p, Root: bad, First: 1,
+		Last: 2, Witnesses: []Witness{{Party: p}}}}
+	observations := []Observation{{Class: Terms, Code: Code(bad), Section: bad, Party: p, Status: bad, Text: bad}}
 	at := hotlinetest.Epoch
-	r.events = []*spool[Event]{spoolOf(t, dir, "e",
+	r.Events = []*spill.Spool[Event]{spoolOf(t, dir, "e",
 		Event{Time: at, Party: p, Type: "sent", Kind: bad, Case: bad, Status: bad, Statement: bad, Text: bad},
 		Event{Time: at + 1, Party: p, Type: "overdue", Kind: bad, Case: bad, Status: "EXERCISE", Text: bad})}
-	r.statements = []*spool[Statement]{spoolOf(t, dir, "s",
+	r.Statements = []*spill.Spool[Statement]{spoolOf(t, dir, "s",
 		Statement{ID: bad, Kind: bad, Status: bad, Precedence: bad, Case: bad, From: p, To: p + "2",
 			Tendered: at, Received: at + 5, Rejected: hotline.Code(bad)})}
-	r.rungs = []*spool[Rung]{spoolOf(t, dir, "r",
+	r.Rungs = []*spill.Spool[Rung]{spoolOf(t, dir, "r",
 		Rung{Time: at, Party: p, Duty: bad, Subject: bad, Peer: p, Case: bad, Status: bad, Office: bad, Whom: bad, Page: bad})}
-	r.tests = []*spool[LineTest]{spoolOf(t, dir, "t", LineTest{From: p, To: p, Status: bad, Sent: at, Missed: true})}
-	r.verdicts = newSorter(dir, "v", compareVerdicts)
-	if err := r.verdicts.add(&Verdict{Party: p, Log: p, Peer: p, Case: bad, Due: at, Outcome: Outcome(bad),
+	r.Tests = []*spill.Spool[LineTest]{spoolOf(t, dir, "t", LineTest{From: p, To: p, Status: bad, Sent: at, Missed: true})}
+	r.Verdicts = spill.NewSorter(dir, "v", judge.CompareVerdicts)
+	if err := r.Verdicts.Add(&Verdict{Party: p, Log: p, Peer: p, Case: bad, Due: at, Outcome: Outcome(bad),
 		Overdue: true, Reason: hotline.Code(bad), Awaited: &Awaited{Party: p, Outcome: Outcome(bad), Differs: true}}); err != nil {
 		t.Fatal(err)
 	}
-	return r
+	report := (*Report)(judge.NewReport(r))
+	report.Convention, report.NotJudged, report.Views = bad, []string{bad}, []View{{Party: p, Text: bad}}
+	report.Logs, report.Observations = logs, observations
+	return report
 }
 
-func spoolOf[T any](t *testing.T, dir, name string, values ...T) *spool[T] {
+func spoolOf[T any](t *testing.T, dir, name string, values ...T) *spill.Spool[T] {
 	t.Helper()
-	s := newSpool[T](dir, name)
+	s := spill.NewSpool[T](dir, name)
 	for i := range values {
-		if err := s.add(&values[i]); err != nil {
+		if err := s.Add(&values[i]); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := s.finish(); err != nil {
+	if err := s.Finish(); err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -327,36 +333,37 @@ func TestPageIsBounded(t *testing.T) {
 	var events []Event
 	var tests []LineTest
 	var rungs []Rung
-	for i := range 3 * maxPageCases {
+	for i := range 3 * render.MaxPageCases {
 		for k := range 5 {
 			events = append(events, Event{Time: at + hotline.Time(i), Party: "XA", Type: "sent",
 				Kind: "alert", Case: fmt.Sprintf("XA/%d", i), Status: "ACTUAL", Entry: uint64(k)})
 		}
 	}
 	var statements []Statement
-	for i := range 2 * maxCaseRows {
+	for i := range 2 * render.MaxCaseRows {
 		events = append(events, Event{Time: at + hotline.Time(1000+i), Party: hotline.Party(fmt.Sprintf("X%d", i%20)),
 			Type: "overdue", Kind: "alert", Case: "XA/0", Status: "ACTUAL"})
 		statements = append(statements, Statement{ID: fmt.Sprint(i), Kind: "text", From: "XA",
 			To: hotline.Party(fmt.Sprintf("X%d", i%20)), Case: "XA/0", Status: "ACTUAL", Tendered: at})
 	}
-	for i := range maxPageGroups + 3 {
+	for i := range render.MaxPageGroups + 3 {
 		tests = append(tests, LineTest{From: "XA", To: hotline.Party(fmt.Sprintf("Y%d", i)), Status: "TEST", Sent: at, Missed: true})
 	}
-	for range 2 * maxPageRungs {
+	for range 2 * render.MaxPageRungs {
 		rungs = append(rungs, Rung{Time: at, Party: "XA", Duty: "alert", Status: "ACTUAL"})
 	}
-	r := &Report{dir: dir, MoreProtocol: 7, statements: []*spool[Statement]{spoolOf(t, dir, "s", statements...)},
-		events: []*spool[Event]{spoolOf(t, dir, "e", events...)},
-		tests:  []*spool[LineTest]{spoolOf(t, dir, "t", tests...)}, rungs: []*spool[Rung]{spoolOf(t, dir, "r", rungs...)}}
+	r := (*Report)(judge.NewReport(judge.Streams{Dir: dir, Statements: []*spill.Spool[Statement]{spoolOf(t, dir, "s", statements...)},
+		Events: []*spill.Spool[Event]{spoolOf(t, dir, "e", events...)},
+		Tests:  []*spill.Spool[LineTest]{spoolOf(t, dir, "t", tests...)}, Rungs: []*spill.Spool[Rung]{spoolOf(t, dir, "r", rungs...)}}))
+	r.MoreProtocol = 7
 	s := pageOf(t, r)
-	for what, want := range map[string]int{"broken rules": 7, "cases": 2 * maxPageCases,
-		"rows and parties of a case": maxCaseRows + 21 - maxLanes, "rungs": maxPageRungs, "lines": 3} {
+	for what, want := range map[string]int{"broken rules": 7, "cases": 2 * render.MaxPageCases,
+		"rows and parties of a case": render.MaxCaseRows + 21 - render.MaxLanes, "rungs": render.MaxPageRungs, "lines": 3} {
 		if !strings.Contains(s, fmt.Sprintf("<strong>Not shown here: %d.", want)) {
 			t.Errorf("%s: the page does not say that %d are not shown", what, want)
 		}
 	}
-	if strings.Count(s, "<article") != maxPageCases || !strings.Contains(s, ">XA/0<") {
+	if strings.Count(s, "<article") != render.MaxPageCases || !strings.Contains(s, ">XA/0<") {
 		t.Errorf("%d cases are shown; the overdue one: %t", strings.Count(s, "<article"), strings.Contains(s, ">XA/0<"))
 	}
 }
@@ -365,14 +372,14 @@ func TestPageIsBounded(t *testing.T) {
 // every party, and broken rules before lapses.
 func TestPageHidesNoObservationBehindMany(t *testing.T) {
 	t.Parallel()
-	r := &Report{dir: t.TempDir()}
-	for i := range 2 * maxPageBroken {
-		r.Observations = append(r.Observations, observe(TenderInvalid, "XA", uint64(i), "a wrong tender"))
+	r := (*Report)(judge.NewReport(judge.Streams{Dir: t.TempDir()}))
+	for i := range 2 * render.MaxPageBroken {
+		r.Observations = append(r.Observations, judge.NewObservation(TenderInvalid, "XA", uint64(i), "a wrong tender"))
 	}
-	r.Observations = append(r.Observations, observe(TenderInvalid, "XB", 7, "a wrong tender"),
-		observe(Fork, "XC", 8, "two histories"), observe(Fork, "XC", 9, "three histories"))
+	r.Observations = append(r.Observations, judge.NewObservation(TenderInvalid, "XB", 7, "a wrong tender"),
+		judge.NewObservation(Fork, "XC", 8, "two histories"), judge.NewObservation(Fork, "XC", 9, "three histories"))
 	s := pageOf(t, r)
-	for _, want := range []string{"XB", "two histories", fmt.Sprintf("Not shown here: %d.", maxPageBroken+3)} {
+	for _, want := range []string{"XB", "two histories", fmt.Sprintf("Not shown here: %d.", render.MaxPageBroken+3)} {
 		if !strings.Contains(s, want) {
 			t.Errorf("the page does not show %q", want)
 		}

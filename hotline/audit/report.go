@@ -1,225 +1,131 @@
 package audit
 
 import (
-	"cmp"
+	"context"
 	"iter"
-	"os"
-	"slices"
+	"runtime/debug"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/judge"
 )
 
-// Report holds the findings of an audit. Chronology, statements and other parts that grow with the
-// logs are in temporary files until Close.
+// Options configures an audit. The zero value works; set Convention to pin the convention.
+type Options = judge.Options
+
+// Report holds the findings of an audit. Its main fields are Logs, Observations and NotJudged (what
+// the exports leave open). Parts that grow with the logs are read from temporary files, as often as
+// needed, until Close.
 //
 // A report shows whether agreed procedure was followed. It attributes nothing and is no legal
 // determination.
-type Report struct {
-	Convention string `json:"convention"` // id, in hexadecimal
-	// the auditor gave the id; otherwise it comes from the logs
-	Pinned       bool          `json:"pinned"`
-	Logs         []Log         `json:"logs"`         // sorted by party and generation
-	Observations []Observation `json:"observations"` // sorted by party, entry and code
-	// MoreProtocol and MoreTerms count the observations that are not listed because of
-	// MaxObservations.
-	MoreProtocol uint64 `json:"more_protocol,omitempty"`
-	MoreTerms    uint64 `json:"more_terms,omitempty"`
-	// duties that the logs of both sides judge differently
-	Views []View `json:"views,omitempty"`
-	// by direction between two parties, if Options.Cross was set
-	Exchanges []Exchange `json:"exchanges,omitempty"`
-	// oldest first; set by the first use of Verdicts
-	Floods    []Flood  `json:"floods,omitempty"`
-	Provable  Widths   `json:"provable"`   // of the notifications
-	NotJudged []string `json:"not_judged"` // limits of the material
+type Report judge.Report
 
-	limits     []limit // of the texts in NotJudged
-	events     []*spool[Event]
-	statements []*spool[Statement]
-	rungs      []*spool[Rung]
-	tests      []*spool[LineTest]
-	weave      *weave
-	duties     *sorter[docketRow]
-	verdicts   *sorter[Verdict] // nil before the first use of Verdicts
-	gaps       *sorter[Gap]
-	dir        string
-	said       map[string][]said // disclosed bodies by case, for the page
-	voices     []voice           // about questions
+func (r *Report) inner() *judge.Report { return (*judge.Report)(r) }
 
-	conventions []*hotline.SignedConvention // the longest list of versions in one log
-}
-
-// MaxObservations bounds the listed observations of one class for one log. The first of each kind
-// is always listed (SPEC §10.2 rule 11).
-const MaxObservations = 1000
-
-// Log describes one export and the result of its replay.
-type Log struct {
-	Dir        string        `json:"dir"`
-	Kind       Kind          `json:"kind"`
-	Party      hotline.Party `json:"party"`
-	With       hotline.Party `json:"with,omitempty"`
-	Case       string        `json:"case,omitempty"` // of a case export: PARTY/ID
-	Generation uint64        `json:"generation"`
-	Size       uint64        `json:"size"`    // leaves
-	Shown      uint64        `json:"shown"`   // entries that the export shows
-	Decided    uint64        `json:"decided"` // entries with the same result in the replay
-	Root       string        `json:"root"`    // of the checkpoint, in hexadecimal
-	// of the first and the last entry shown, Unix milliseconds
-	First hotline.Time `json:"first"`
-	Last  hotline.Time `json:"last"`
-	Rungs []RungCount  `json:"rungs"` // rungs climbed, sorted by duty and office
-	// Witnesses have cosigned the log, up to Cosigned entries.
-	Witnesses []Witness `json:"witnesses,omitempty"`
-	Cosigned  uint64    `json:"cosigned,omitempty"`
-}
-
-// Witness is a party that has cosigned a log with both its keys.
-type Witness struct {
-	Party hotline.Party `json:"party"`
-	// time of the cosignature by the witness's clock, since 1970: the cosigned entries existed by
-	// then
-	Seconds     uint64 `json:"seconds"`
-	Independent bool   `json:"independent"` // no party to the shown entries
-	Observer    bool   `json:"observer,omitempty"`
-}
-
-// RungCount is the number of times that a rung was climbed.
-type RungCount struct {
-	Duty   string `json:"duty"`
-	Office string `json:"office"`
-	Count  uint64 `json:"count"`
-}
-
-// Event is one line of the chronology.
-type Event struct {
-	Time  hotline.Time  `json:"time"` // of the entry, Unix milliseconds
-	Party hotline.Party `json:"party"`
-	// Generation and Entry are the place in the log of Party.
-	Generation uint64        `json:"generation"`
-	Entry      uint64        `json:"entry"`
-	Type       string        `json:"type"`
-	Kind       string        `json:"kind,omitempty"` // of the statement; of a due entry: its duty
-	Peer       hotline.Party `json:"peer,omitempty"`
-	Statement  string        `json:"statement,omitempty"` // id, in hexadecimal
-	Case       string        `json:"case,omitempty"`
-	// of the statement or duty; absent without one, or if it is not shown
-	Status string `json:"status,omitempty"`
-	Text   string `json:"text"` // for people
-	// line tests, clocks, members: left out of texts by default
-	Routine bool `json:"routine,omitempty"`
-
-	// Passage is the word of a third party that it passed an envelope on; nil: the event tells of
-	// no other.
-	Passage *Passage `json:"passage,omitempty"`
-
-	Verdict hotline.Verdict `json:"-"` // of an assessment
-}
-
-// Passage names the statement that a third party passed on.
-type Passage struct {
-	Statement string        `json:"statement"` // id, in hexadecimal
-	To        hotline.Party `json:"to"`
-	Signed    hotline.Time  `json:"signed"` // by the clock of the third party
-}
-
-// Statement is the progress of one statement towards one addressee. Times are Unix milliseconds,
-// each from the log of the acting party; 0: not shown.
-type Statement struct {
-	ID           string        `json:"id"`
-	Kind         string        `json:"kind"`
-	Status       string        `json:"status"`
-	Precedence   string        `json:"precedence"`
-	Case         string        `json:"case,omitempty"`
-	From         hotline.Party `json:"from"`
-	To           hotline.Party `json:"to"`
-	Sequence     uint64        `json:"sequence"`
-	Generation   uint64        `json:"generation"`  // of the sender's log
-	TenderedAs   uint64        `json:"tendered_as"` // entry of the sender's log
-	Tendered     hotline.Time  `json:"tendered"`
-	Received     hotline.Time  `json:"received,omitempty"`
-	Acknowledged hotline.Time  `json:"acknowledged,omitempty"`
-	Rejected     hotline.Code  `json:"rejected,omitempty"`
-}
-
-// Chronology yields the events of all logs in the order of their times. It may be called until
-// Close.
-func (r *Report) Chronology() iter.Seq2[Event, error] {
-	return merge(read(r.events), func(a, b *Event) int {
-		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Party, b.Party))
-	})
-}
-
-// Statements yields the statements between parties, log by log. Finished statements come first, in
-// the order of their end, and then the open ones. It may be called until Close.
-func (r *Report) Statements() iter.Seq2[Statement, error] {
-	return inTurn(r.statements)
-}
-
-// inTurn yields the values of one spool after the other.
-func inTurn[T any](spools []*spool[T]) iter.Seq2[T, error] {
-	return func(yield func(T, error) bool) {
-		for _, s := range spools {
-			for v, err := range s.all() {
-				if !yield(v, err) || err != nil {
-					return
-				}
-			}
-		}
-	}
-}
-
-// Close removes the temporary files.
-func (r *Report) Close() error {
-	if r.dir == "" {
-		return nil
-	}
-	dir := r.dir
-	r.dir = ""
-	if r.weave != nil {
-		r.weave.close()
-	}
-	return os.RemoveAll(dir)
-}
+const (
+	MaxLogs         = export.MaxLogs        // exports in one audit
+	MaxObservations = judge.MaxObservations // listed observations of one class in one log
+	ProgressEvery   = judge.ProgressEvery   // leaves between two calls of Options.Progress
+)
 
 // Exit codes of hotline-audit.
 const (
-	ExitClean    = 0 // nothing to observe
-	ExitTerms    = 1 // lapses only
-	ExitUnusable = 2 // the input cannot be judged
-	ExitProtocol = 3 // a rule or a proof is broken
+	ExitClean    = judge.ExitClean    // nothing to observe
+	ExitTerms    = judge.ExitTerms    // only missed deadlines
+	ExitUnusable = judge.ExitUnusable // the input cannot be judged
+	ExitProtocol = judge.ExitProtocol // a rule or a proof is broken
 )
 
-// ExitCode returns the exit code for the gravest observation.
-func (r *Report) ExitCode() int {
-	code := ExitClean
-	if r.MoreTerms > 0 {
-		code = ExitTerms
-	}
-	for i := range r.Observations {
-		if r.Observations[i].Class == Protocol {
-			return ExitProtocol
-		}
-		code = ExitTerms
-	}
-	if r.MoreProtocol > 0 {
-		return ExitProtocol
-	}
-	return code
+// Replay audits the exports in dirs. An error wraps ErrUnusable if an export cannot be judged; any
+// other error is a fault of this machine, or comes from ctx. The caller must close the report.
+func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
+	r, err := judge.Replay(ctx, dirs, opt)
+	return (*Report)(r), err
 }
 
-// sort puts logs and observations into an order that does not depend on the order of the
-// directories.
-func (r *Report) sort() {
-	slices.SortStableFunc(r.Logs, func(a, b Log) int {
-		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation))
-	})
-	slices.SortStableFunc(r.Observations, func(a, b Observation) int {
-		// other and text decide too, since two logs may show the same observation
-		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Entry, b.Entry), cmp.Compare(a.Code, b.Code),
-			cmp.Compare(a.Other, b.Other), cmp.Compare(a.Text, b.Text))
-	})
-	r.Observations = slices.CompactFunc(r.Observations, func(a, b Observation) bool { return a == b })
-	slices.Sort(r.NotJudged)
-	r.NotJudged = slices.Compact(r.NotJudged)
+// Close removes the temporary files.
+func (r *Report) Close() error { return r.inner().Close() }
+
+// ExitCode returns the exit code for the most severe observation.
+func (r *Report) ExitCode() int { return r.inner().ExitCode() }
+
+// Chronology yields the events of all logs in time order.
+func (r *Report) Chronology() iter.Seq2[Event, error] { return r.inner().Chronology() }
+
+// Statements yields the statements between parties, log by log.
+func (r *Report) Statements() iter.Seq2[Statement, error] { return r.inner().Statements() }
+
+// Verdicts yields the duties of all logs in the order of their deadlines.
+func (r *Report) Verdicts() iter.Seq2[Verdict, error] { return r.inner().Verdicts() }
+
+// Ladders yields the escalation steps that were reached, log by log.
+func (r *Report) Ladders() iter.Seq2[Rung, error] { return r.inner().Ladders() }
+
+// LineTests yields the line tests, log by log.
+func (r *Report) LineTests() iter.Seq2[LineTest, error] { return r.inner().LineTests() }
+
+// Gaps yields what one side shows and the other does not, if Options.Cross was set.
+func (r *Report) Gaps() iter.Seq2[Gap, error] { return r.inner().Gaps() }
+
+// Interval returns the provable interval of an entry, shown or hidden. It fails if the exports lack
+// the entry or show two histories of its log.
+func (r *Report) Interval(party hotline.Party, generation, entry uint64) (Interval, error) {
+	return r.inner().Interval(party, generation, entry)
+}
+
+// Disclose adds the bodies in disclosure files to the output of WritePage. dirs are the report's
+// exports. A body that belongs to no case in them is refused.
+func (r *Report) Disclose(dirs, files []string) error { return r.inner().Disclose(dirs, files) }
+
+// Questions counts the positions on each question, in order of closing time, from the disclosure
+// files given. unread lists the questions that cannot be counted because their body is sealed.
+func (r *Report) Questions(files []string) (counts []*hotline.Count, unread []*hotline.Statement, err error) {
+	return r.inner().Questions(files)
+}
+
+// Record returns the ACTUAL duties of a party that were due in a period, for a question about its
+// lapses (SPEC §4.36). A record has a bound: if there are more duties, the period begins later.
+func (r *Report) Record(p hotline.Party, from, until hotline.Time) (*hotline.Record, error) {
+	list := &hotline.Record{From: from, Until: until, Duties: []hotline.Recorded{}}
+	for v, err := range r.Verdicts() {
+		if err != nil {
+			return nil, err
+		}
+		done := v.Outcome == InTime || v.Outcome == DoneLate
+		duty := judge.OwedDuty(&v)
+		if v.Party != p || v.Status != hotline.Actual.String() || v.Due < from || v.Due >= until ||
+			!done && !v.Overdue || !duty.Recorded() {
+			continue
+		}
+		d := hotline.Recorded{Duty: duty, Subject: v.Subject, Due: v.Due, Reason: v.Reason}
+		if done {
+			d.Done = v.Ended
+		}
+		list.Duties = append(list.Duties, d)
+	}
+	if over := len(list.Duties) - hotline.MaxRecorded; over > 0 {
+		list.From = list.Duties[over-1].Due + 1
+		for len(list.Duties) > 0 && list.Duties[0].Due < list.From {
+			list.Duties = list.Duties[1:]
+		}
+	}
+	return list, nil
+}
+
+// Bounds of the memory of an auditing process, for TuneMemory. Garbage may reach gcPercent of the
+// live memory before a collection, as long as the whole stays below memoryLimit.
+const (
+	gcPercent   = 400
+	memoryLimit = 112 << 20
+)
+
+// TuneMemory sets the garbage collector of this process for an audit, which allocates much and
+// keeps little. restore sets the old values back.
+func TuneMemory() (restore func()) {
+	percent, limit := debug.SetGCPercent(gcPercent), debug.SetMemoryLimit(memoryLimit)
+	return func() {
+		debug.SetGCPercent(percent)
+		debug.SetMemoryLimit(limit)
+	}
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -43,8 +44,8 @@ func conference(t *testing.T) (dirs []string, w *world) {
 
 func reviewOf(t *testing.T, from, until hotline.Time, dirs ...string) *Review {
 	t.Helper()
-	s, err := audited(t, dirs...).Review([]Article{{"Article 7: warning", []hotline.Duty{hotline.DutyAssess, hotline.DutyAlert}},
-		{"Article 8: answer", []hotline.Duty{hotline.DutyAcknowledge}}}, from, until)
+	s, err := audited(t, dirs...).Review([]Article{{Name: "Article 7: warning", Duties: []hotline.Duty{hotline.DutyAssess, hotline.DutyAlert}},
+		{Name: "Article 8: answer", Duties: []hotline.Duty{hotline.DutyAcknowledge}}}, from, until)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,7 +118,7 @@ func TestReviewHoldsNoContent(t *testing.T) {
 	t.Parallel()
 	dirs, w := conference(t)
 	r := audited(t, dirs...)
-	s, err := r.Review([]Article{{"=1+1 <b>", []hotline.Duty{hotline.DutyAssess, hotline.DutyAlert}}}, w.now-24*60*minute, w.now)
+	s, err := r.Review([]Article{{Name: "=1+1 <b>", Duties: []hotline.Duty{hotline.DutyAssess, hotline.DutyAlert}}}, w.now-24*60*minute, w.now)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -176,10 +177,10 @@ func TestReviewOfARunningPeriod(t *testing.T) {
 	t.Parallel()
 	dirs, w := conference(t)
 	from, until := w.now-24*60*minute, w.now+24*60*minute
-	if got := reviewOf(t, from, until, dirs...).Parties[0].words(); !strings.HasPrefix(got, "every entry until") {
+	if got := render.DescribeCoverage(&reviewOf(t, from, until, dirs...).Parties[0]); !strings.HasPrefix(got, "every entry until") {
 		t.Errorf("a full export: %s", got)
 	}
-	if got := reviewOf(t, from, until, w.at("XA").pair("XB")).Parties[0].words(); !strings.HasPrefix(got, "a part") {
+	if got := render.DescribeCoverage(&reviewOf(t, from, until, w.at("XA").pair("XB")).Parties[0]); !strings.HasPrefix(got, "a part") {
 		t.Errorf("a pair export: %s", got)
 	}
 }

@@ -62,7 +62,7 @@ func TestFiguresCountWhatWasDone(t *testing.T) {
 		}
 	}
 	for key, want := range map[string]DutyCount{
-		"XB acknowledge ACTUAL ROUTINE":     {Count: 20, InTime: 20, Figures: &Figures{20, 1000, 10 * minute, &tail}},
+		"XB acknowledge ACTUAL ROUTINE":     {Count: 20, InTime: 20, Figures: &Figures{Done: 20, OnTimePermille: 1000, Median: 10 * minute, Percentile95: &tail}},
 		"XB acknowledge ACTUAL IMMEDIATE":   {Count: 1, Late: 1},
 		"XB acknowledge EXERCISE IMMEDIATE": {Count: 1, Late: 1},
 		"XA assess EXERCISE IMMEDIATE":      {Count: 1, Late: 1},

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -379,25 +380,25 @@ func hideEntry(t testing.TB, full string, with hotline.Party, index uint64) stri
 // hideIn hides one more entry in a pair or case export.
 func hideIn(t testing.TB, dir string, index uint64) string {
 	t.Helper()
-	x, err := openExport(dir)
+	x, err := export.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer x.close()
+	defer x.Close()
 	var b bytes.Buffer
-	if err := putRecord(&b, bundleHeader(x.head)); err != nil {
+	if err := export.WriteRecord(&b, export.BundleHeader(x.Head)); err != nil {
 		t.Fatal(err)
 	}
-	err = x.src.each(func(l leaf) error {
-		if l.index == index {
-			l = leaf{hash: tlog.LeafHash(l.raw)}
+	err = x.Reader.Each(func(l export.Leaf) error {
+		if l.Index == index {
+			l = export.Leaf{Hash: tlog.LeafHash(l.Raw)}
 		}
-		return recordOf(l).put(&b)
+		return export.NewRecord(l).Write(&b)
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(dir, x.head.leaves()), b.Bytes(), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, export.LeavesFile(&x.Head)), b.Bytes(), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	return dir

@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -122,31 +121,6 @@ func TestAnchorBesideATenderOfItsSize(t *testing.T) {
 		if text := r.Observations[0].Text; !strings.Contains(text, "its tender is in entry") ||
 			!strings.Contains(text, "its checkpoint in an anchor is in entry") {
 			t.Errorf("%s: %s", name, text)
-		}
-	}
-}
-
-// Promise: values come in order from memory and from files. Equal values keep the order of adding,
-// and each call yields the same.
-func TestSorterIsStable(t *testing.T) {
-	t.Parallel()
-	s := newSorter(t.TempDir(), "values", func(a, b *delay) int { return cmp.Compare(a.Group, b.Group) })
-	const n = 2*maxRuns*maxHeld + maxHeld/2
-	for i := range n {
-		if err := s.add(&delay{uint64(i % 7), hotline.Time(i)}); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for range 2 {
-		last, count := delay{Time: -1}, 0
-		for v, err := range s.all() {
-			if err != nil || v.Group < last.Group || v.Group == last.Group && v.Time <= last.Time {
-				t.Fatalf("%+v after %+v, %v", v, last, err)
-			}
-			last, count = v, count+1
-		}
-		if count != n {
-			t.Errorf("%d values of %d", count, n)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/render"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -128,7 +129,7 @@ func TestVerdictBesideAnotherView(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, part := range []string{"in time", "XA sees it differently (provisional)", "(signed by XA)",
-		"clocks of the line, which --all shows", disclaimer} {
+		"clocks of the line, which --all shows", render.Disclaimer} {
 		if !strings.Contains(out.String(), part) {
 			t.Errorf("%q is not told in\n%s", part, &out)
 		}
@@ -249,8 +250,8 @@ func TestVerdictsTowardsOneThatObservesNow(t *testing.T) {
 		list := verdictsOf(t, audited(t, dirs...), towards)
 		wantVerdicts(t, list, "XA: owed supplement lifted", "XA: owed report-final lifted")
 		for _, v := range list {
-			if v.Overdue || v.Awaited != nil && v.Awaited.Differs || !strings.Contains(v.fate(), "has no party left") {
-				t.Errorf("%s: %+v", v.fate(), v)
+			if v.Overdue || v.Awaited != nil && v.Awaited.Differs || !strings.Contains(render.DescribeOutcome(&v), "has no party left") {
+				t.Errorf("%s: %+v", render.DescribeOutcome(&v), v)
 			}
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -133,7 +134,7 @@ func TestDossierWithEarlierCountOpens(t *testing.T) {
 		if err := root.WriteFile(FileQuestions, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		manifest, err := manifestOf(root)
+		manifest, err := export.BuildManifest(root)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -176,7 +177,7 @@ func TestUndisclosedPositionsGiveNoResult(t *testing.T) {
 	if err := root.WriteFile(FileQuestions, bytes.Replace(ours, []byte(`,"undecided":true`), nil, 1), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	manifest, err := manifestOf(root)
+	manifest, err := export.BuildManifest(root)
 	if err = errors.Join(err, root.WriteFile(FileManifest, manifest, 0o600)); err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/render"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/testnet/long"
@@ -340,7 +341,7 @@ func audited(t testing.TB, dirs ...string) *Report {
 func found(r *Report) []string {
 	list := []string{}
 	for _, o := range r.Observations {
-		list = append(list, fmt.Sprintf("%s@%s", o.Code, o.parties("|")))
+		list = append(list, fmt.Sprintf("%s@%s", o.Code, render.JoinEither(o.Party, o.Other, "|")))
 	}
 	return list
 }

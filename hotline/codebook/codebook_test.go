@@ -64,8 +64,8 @@ func coded(t *testing.T) map[Key]string {
 	}{
 		{"../errors.go", "Code", "refusal"}, {"../desk/messages.go", "Stage", Stages}, {"../desk/messages.go", "Direction", Directions},
 		{"../desk/messages.go", "EventType", Events}, {"../desk/messages.go", "LinkState", Links},
-		{"../audit/observation.go", "Code", "observation"}, {"../audit/observation.go", "Class", "class"},
-		{"../audit/verdict.go", "Outcome", "outcome"}, {"../audit/limit.go", "question", "limit"},
+		{"../audit/internal/judge/observation.go", "Code", "observation"}, {"../audit/internal/judge/observation.go", "Class", "class"},
+		{"../audit/internal/judge/verdict.go", "Outcome", "outcome"}, {"../audit/internal/judge/caveat.go", "CaveatKind", "limit"},
 	} {
 		add(c.file, c.group, constants(t, c.file, c.name)...)
 	}

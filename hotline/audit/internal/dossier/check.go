@@ -1,0 +1,189 @@
+package dossier
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/judge"
+)
+
+// maxManifest bounds the manifest of a checked dossier, in bytes.
+const maxManifest = 64 << 20
+
+// Check verifies the dossier in dir (SPEC §7.12). The dossier must hold exactly the files of
+// its manifest, unchanged, and its facts must follow from its own exports and disclosed bodies. An
+// error wraps ErrUnusable and names the first file with other facts. Another version of this
+// program may have worded the texts for people differently: Dossier.Reworded lists them.
+func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, err error) {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return nil, export.Unusable(dir, "", "%v", err)
+	}
+	defer root.Close()
+	x := &export.Dir{Path: dir, Root: root} // for export.read, which reads untrusted files safely
+	said, err := x.ReadFile(export.FileManifest, maxManifest)
+	if err != nil {
+		return nil, err
+	}
+	found, err := export.BuildManifest(root)
+	if err != nil {
+		return nil, export.Unusable(dir, export.FileManifest, "%v", err)
+	}
+	if name := export.FirstDifference(string(said), string(found)); name != "" {
+		return nil, export.Unusable(dir, name, "does not match %s: it was changed, added or removed", export.FileManifest)
+	}
+	id, exports, bodies, err := export.DossierInputs(dir, root)
+	if err != nil {
+		return nil, err
+	}
+	tmp, err := os.MkdirTemp(opt.TempDir, "hotline-dossier-")
+	if err != nil {
+		return nil, fmt.Errorf("temporary directory: %w", err)
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
+	again := filepath.Join(tmp, "dossier")
+	d, err := build(ctx, again, id, exports, bodies, opt)
+	if err != nil {
+		return nil, err
+	}
+	made, err := os.ReadFile(filepath.Join(again, export.FileManifest))
+	if err != nil {
+		return nil, err
+	}
+	stored, now := export.ParseManifest(string(said)), export.ParseManifest(string(made))
+	if count := stored[export.FileQuestions]; count != now[export.FileQuestions] && slices.Contains(d.earlierCounts, count) {
+		d.sum.Outdated, now[export.FileQuestions] = true, count
+	}
+	d.sum.Reworded, err = compareManifests(dir, again, stored, now)
+	return &d.sum, err
+}
+
+// compareManifests compares the manifests of a stored dossier and of one newly made from its exports and
+// bodies. It returns the texts with the same facts in other words, or an error that names the first
+// file with other facts.
+func compareManifests(dir, again string, stored, now map[string]string) (reworded string, err error) {
+	for _, name := range slices.Sorted(maps.Keys(now)) {
+		if stored[name] == "" {
+			return "", export.Unusable(dir, name, "is missing: the exports and bodies of this dossier make it")
+		}
+	}
+	var texts []string
+	for _, name := range slices.Sorted(maps.Keys(stored)) {
+		switch {
+		case now[name] == "":
+			return "", export.Unusable(dir, name, "does not follow from the exports and bodies of this dossier: remove it")
+		case stored[name] == now[name]:
+		case name == export.FileChronology || name == export.FileVerdicts:
+			if err := compareFacts(filepath.Join(dir, name), filepath.Join(again, name)); err != nil {
+				return "", export.Unusable(dir, name, "%v", err)
+			}
+		case path.Ext(name) == ".txt":
+			texts = append(texts, name)
+		default:
+			return "", export.Unusable(dir, name, "does not belong to a dossier of these exports and bodies")
+		}
+	}
+	return strings.Join(texts, " "), nil
+}
+
+// laterFields are fields of chronology.json and verdicts.json that a dossier of an earlier release
+// lacks.
+var laterFields = []string{"carries"}
+
+// compareFacts compares two files of facts row by row. Texts for people may differ.
+func compareFacts(stored, made string) error {
+	given, err := os.Stat(stored)
+	if err != nil {
+		return err
+	}
+	own, err := os.Stat(made)
+	if err != nil {
+		return err
+	}
+	if given.Size() > 4*own.Size() {
+		return fmt.Errorf("it has %d bytes, and the exports make %d", given.Size(), own.Size())
+	}
+	a, stopA := iter.Pull2(factRows(stored))
+	defer stopA()
+	b, stopB := iter.Pull2(factRows(made))
+	defer stopB()
+	for n := 1; ; n++ {
+		x, err, more := a()
+		y, err2, more2 := b()
+		switch {
+		case err != nil || err2 != nil:
+			return errors.Join(err, err2)
+		case more != more2:
+			return fmt.Errorf("it has another number of rows than the exports make")
+		case !more:
+			return nil
+		}
+		for _, later := range laterFields {
+			if _, there := x[later]; !there {
+				delete(y, later)
+			}
+		}
+		delete(x, "text")
+		delete(y, "text")
+		if !reflect.DeepEqual(x, y) {
+			return fmt.Errorf("row %d has other facts than the exports make", n)
+		}
+	}
+}
+
+// factRows yields the objects of a file that writeArray wrote: the case, then each element of the
+// list.
+func factRows(name string) iter.Seq2[map[string]any, error] {
+	return func(yield func(map[string]any, error) bool) {
+		f, err := os.Open(name)
+		if err != nil {
+			yield(nil, err)
+			return
+		}
+		defer f.Close()
+		in := json.NewDecoder(f)
+		in.UseNumber()
+		head := map[string]any{}
+		for i := range 5 { // { "case" : value "list" : [
+			t, err := in.Token()
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			head[strconv.Itoa(i)] = t
+		}
+		if !yield(head, nil) {
+			return
+		}
+		for in.More() {
+			var row map[string]any
+			if err := in.Decode(&row); !yield(row, err) || err != nil {
+				return
+			}
+		}
+		var rest []json.Token
+		for {
+			t, err := in.Token()
+			if err != nil {
+				if !errors.Is(err, io.EOF) || len(rest) != 2 {
+					yield(nil, fmt.Errorf("it breaks off, or goes on behind its end"))
+				}
+				return
+			}
+			rest = append(rest, t)
+		}
+	}
+}

@@ -1,0 +1,280 @@
+package dossier
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/audit/internal/render"
+)
+
+// Dossier is the summary of a folder about one case: the case, the counts of its contents, and the
+// outcome of the audit.
+type Dossier struct {
+	Case       string `json:"case"` // PARTY/ID
+	Convention string `json:"convention"`
+	Exports    int    `json:"exports"`
+	Entries    int    `json:"entries"`    // of the case, each with its proof
+	Statements int    `json:"statements"` // of the case
+	Disclosed  int    `json:"disclosed"`  // shown sealed bodies
+	Sealed     int    `json:"sealed"`     // sealed bodies that stay sealed
+	// Reworded holds the names of texts in a checked dossier that another version of this program
+	// worded, separated by blanks.
+	Reworded string `json:"reworded,omitempty"`
+	// Outdated reports that a checked dossier holds a count of a question by the rules of an
+	// earlier release, and that today's rules give another (SPEC §7.12 rule 5).
+	Outdated bool `json:"outdated_count,omitempty"`
+	Exit     int  `json:"exit"` // Report.ExitCode of an audit of the dossier's exports
+}
+
+// DirForks holds the fork proofs of a dossier.
+const DirForks = "forks"
+
+// Write writes the dossier of a case (SPEC §7.12) to the new directory out, from full, pair
+// or case exports and files of disclosed bodies. The directory appears only when it is complete.
+// Options.Proofs is ignored: the dossier has its own directory for proofs of forks. An error wraps
+// ErrUnusable if the input cannot be judged, or if a disclosed body belongs to no statement of the
+// case.
+func Write(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string,
+	opt judge.Options) (*Dossier, error) {
+	d, err := build(ctx, out, id, dirs, disclosed, opt)
+	if err != nil {
+		return nil, err
+	}
+	return &d.sum, nil
+}
+
+func build(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string,
+	opt judge.Options) (*builder, error) {
+	d := &builder{id: id, opt: opt, disclosed: map[hotline.ID]*export.Disclosure{}, shown: map[hotline.ID]hotline.Body{},
+		officers: export.OfficerNames{}, sum: Dossier{Case: id.Key()}}
+	defer d.close()
+	err := export.CreateDir("dossier", out, func(tmp string) error {
+		d.dir = tmp
+		return d.fill(ctx, dirs, disclosed)
+	})
+	return d, err
+}
+
+// builder is the state of WriteDossier: the exports, the report on them, and the statements of the
+// case.
+type builder struct {
+	dir        string
+	id         hotline.CaseID
+	opt        judge.Options
+	names      []string // of the exports: PARTY-GENERATION
+	exports    export.Set
+	report     *judge.Report
+	statements []*hotline.Statement // of the case, each once, in the order of exports and entries
+	disclosed  map[hotline.ID]*export.Disclosure
+	shown      map[hotline.ID]hotline.Body // of statements with a disclosed body
+	officers   export.OfficerNames
+	sum        Dossier
+
+	earlierCounts []string // SHA-256 of FileQuestions as earlier releases wrote it, in hexadecimal
+}
+
+func (d *builder) fill(ctx context.Context, dirs, disclosed []string) error {
+	if err := d.writeCaseExports(ctx, dirs); err != nil {
+		return err
+	}
+	var paths []string
+	for _, name := range d.names {
+		paths = append(paths, filepath.Join(d.dir, export.DirExports, name))
+	}
+	var err error
+	if d.exports, err = export.OpenAll(paths); err != nil {
+		return err
+	}
+	opt := d.opt
+	opt.Proofs = filepath.Join(d.dir, DirForks)
+	if d.report, err = judge.Replay(ctx, paths, opt); err != nil {
+		return err
+	}
+	d.sum.Convention, d.sum.Exports, d.sum.Exit = d.report.Convention, len(d.names), d.report.ExitCode()
+	if err := os.Remove(opt.Proofs); err != nil && !errors.Is(err, fs.ErrNotExist) && d.forkCount() == 0 {
+		return err
+	}
+	for _, step := range []func() error{d.collectStatements, func() error { return d.readDisclosures(disclosed) },
+		d.writeBodyFiles, d.writeTexts, d.writeProofs, d.writeReadme, d.writeManifest} {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// forkCount returns the number of forks with a proof file.
+func (d *builder) forkCount() (n int) {
+	for i := range d.report.Observations {
+		if d.report.Observations[i].Proof != "" {
+			n++
+		}
+	}
+	return n
+}
+
+// writeCaseExports writes the case exports and moves them to their places in the dossier.
+func (d *builder) writeCaseExports(ctx context.Context, dirs []string) error {
+	given, err := export.OpenAll(dirs)
+	if err != nil {
+		return err
+	}
+	defer given.Close()
+	progress := judge.ProgressCounter(given, &d.opt)
+	base := filepath.Join(d.dir, export.DirExports)
+	if err := os.Mkdir(base, 0o700); err != nil {
+		return err
+	}
+	var list []export.HashedExport
+	for i, x := range given {
+		x.BeforeEachLeaf(func() error { progress(); return ctx.Err() })
+		to := filepath.Join(base, fmt.Sprintf("made-%d", i))
+		if err := x.WriteCase(to, d.id); err != nil {
+			return err
+		}
+		made, err := export.HashExport(to)
+		if err != nil {
+			return err
+		}
+		list = append(list, made)
+	}
+	slices.SortFunc(list, func(a, b export.HashedExport) int {
+		x, y := &a.Head, &b.Head
+		return cmp.Or(cmp.Compare(x.Party, y.Party), cmp.Compare(x.Generation, y.Generation),
+			cmp.Compare(x.With, y.With),
+			cmp.Compare(x.Size, y.Size), bytes.Compare(a.Hash[:], b.Hash[:]))
+	})
+	count := map[string]int{}
+	for i, made := range list {
+		if i > 0 && made.Hash == list[i-1].Hash {
+			if err := os.RemoveAll(made.Dir); err != nil {
+				return err
+			}
+			continue
+		}
+		name := fmt.Sprintf("%s-%d", made.Head.Party, made.Head.Generation)
+		if count[name]++; count[name] > 1 {
+			name = fmt.Sprintf("%s-%d", name, count[name])
+		}
+		if err := os.Rename(made.Dir, filepath.Join(base, name)); err != nil {
+			return err
+		}
+		d.names = append(d.names, name)
+	}
+	return nil
+}
+
+// collectStatements finds the statements of the case, including assessments embedded in automatic alerts: a
+// receiver's export holds the sender's assessment only there.
+func (d *builder) collectStatements() error {
+	seen := map[hotline.ID]bool{}
+	for _, x := range d.exports {
+		err := d.officers.ScanStatements(x, func(st, _ *hotline.Statement) {
+			if !seen[st.ID] {
+				seen[st.ID] = true
+				d.statements = append(d.statements, st)
+			}
+		})
+		if err != nil {
+			return err
+		}
+	}
+	d.sum.Statements = len(d.statements)
+	return nil
+}
+
+// readDisclosures adds the disclosed bodies, each of a statement of the case.
+func (d *builder) readDisclosures(files []string) error {
+	for _, name := range files {
+		given, st, says, err := export.ReadDisclosure(name)
+		if err != nil {
+			return err
+		}
+		i := slices.IndexFunc(d.statements, func(x *hotline.Statement) bool { return x.ID == st.ID })
+		if i < 0 {
+			return export.Unusable(name, "", "statement %s is none of case %s by these exports", st.ID.Short(), d.id)
+		}
+		// the logged bytes: the id does not cover the signatures
+		given.Statement = d.statements[i].Raw
+		d.disclosed[st.ID], d.shown[st.ID] = given, says
+	}
+	return nil
+}
+
+// writeBodyFiles writes the disclosed bodies and the unsealed ones.
+func (d *builder) writeBodyFiles() error {
+	for _, st := range d.statements {
+		says, err := st.OpenBody()
+		if st.Header.Kind.Rules().Sealed {
+			given := d.disclosed[st.ID]
+			if given == nil {
+				d.sum.Sealed++
+				continue
+			}
+			d.sum.Disclosed++
+			if err := export.WriteFile(d.dir, path.Join(export.DirBodies, st.ID.String()+".json"), given.Encode()); err != nil {
+				return err
+			}
+			says, err = st.Disclose([32]byte(given.Blind), given.Body)
+		}
+		if err != nil {
+			return fmt.Errorf("%w: the body of statement %s: %w", export.ErrUnusable, st.ID.Short(), err)
+		}
+		if err := export.WriteFile(d.dir, path.Join(export.DirBodies, st.ID.String()+".txt"),
+			[]byte(render.BodyText(d.officers, st, says))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (d *builder) writeManifest() error {
+	root, err := os.OpenRoot(d.dir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	b, err := export.BuildManifest(root)
+	if err != nil {
+		return err
+	}
+	return export.WriteFile(d.dir, export.FileManifest, b)
+}
+
+func (d *builder) close() {
+	d.exports.Close()
+	if d.report != nil {
+		_ = d.report.Close() // removes only temporary files, so an error loses no data
+	}
+}
+
+// writeProofs writes the proofs of the entries of the case.
+func (d *builder) writeProofs() error {
+	for i, x := range d.exports {
+		ofCase := func(e *hotline.Entry) bool { return e.Scope.Class != hotline.ScopeCommon }
+		err := x.InclusionProofs(ofCase, func(index uint64, raw []byte, p *tlog.Proof) error {
+			name := path.Join("proofs", d.names[i], fmt.Sprint(index))
+			d.sum.Entries++
+			if err := export.WriteFile(d.dir, name+".entry", raw); err != nil {
+				return err
+			}
+			return export.WriteFile(d.dir, name+".tlog-proof", p.Encode())
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

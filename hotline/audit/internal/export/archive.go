@@ -1,0 +1,77 @@
+package export
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"example.org/hotline/hotline"
+)
+
+// This file holds the statements of a party without a log against the archive that the party shows
+// (SPEC §5.5 rule 9).
+
+// maxArchived bounds the file of one archived statement.
+const maxArchived = 1 << 20
+
+// Archive is the archive that a party shows: its statements, and the newest time in it.
+type Archive struct {
+	Ids   map[hotline.ID]bool
+	Last  hotline.Time
+	Ended bool // a log holds a statement that was issued after the newest time
+}
+
+// OpenArchives reads the archives of parties without a log. The officers of a party may use
+// several.
+func OpenArchives(dirs map[hotline.Party][]string) (map[hotline.Party]*Archive, error) {
+	all := map[hotline.Party]*Archive{}
+	for p, list := range dirs {
+		all[p] = &Archive{Ids: map[hotline.ID]bool{}}
+		for _, dir := range list {
+			if err := all[p].readDir(dir); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return all, nil
+}
+
+func (a *Archive) readDir(dir string) error {
+	for number := 1; number <= hotline.MaxArchive; number++ {
+		name := fmt.Sprintf("%08d", number)
+		err := a.readFile(filepath.Join(dir, name))
+		if errors.Is(err, fs.ErrNotExist) && number > 1 {
+			return nil
+		}
+		if err != nil {
+			return Unusable(dir, name, "%v", err)
+		}
+	}
+	return nil
+}
+
+// readFile takes the statement of one file.
+func (a *Archive) readFile(path string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	raw, err := io.ReadAll(io.LimitReader(f, maxArchived+1))
+	if err != nil {
+		return err
+	}
+	var x hotline.Archived
+	if err := hotline.Unmarshal(raw, &x, maxArchived); err != nil {
+		return err
+	}
+	st, err := hotline.Parse(x.Statement)
+	if err != nil {
+		return err
+	}
+	a.Ids[st.ID], a.Last = true, max(a.Last, x.At)
+	return nil
+}

@@ -1,0 +1,241 @@
+package export
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+)
+
+// A bundle is the file of a pair or a case export, a row of records. A record is a uint32 with the
+// length, the most significant byte first, and that many bytes of deterministic CBOR (SPEC §2). The
+// first record is the header. Then one record for each leaf follows, in order: the whole entry or
+// the hash of the leaf. No byte follows the last record (SPEC §7.6).
+const (
+	pairMagic    = "hotline pair bundle/1"
+	caseMagic    = "hotline case bundle/1"
+	maxRecord    = hotline.MaxEntry + 16
+	bundleBuffer = 1 << 16
+)
+
+// BundleHeader returns the head of the export as the first record. It must equal the bundle's own
+// first record.
+func BundleHeader(h Head) []byte {
+	parts := []any{pairMagic, h.Party, h.With, h.Generation, h.Size}
+	if h.Kind == Case {
+		var with any
+		if h.With != "" {
+			with = h.With
+		}
+		id, _ := ParseCase(h.Case) // the case was parsed when the head was read or made
+		parts = []any{caseMagic, h.Party, with, h.Generation, h.Size, id}
+	}
+	return hotline.MustMarshal(parts)
+}
+
+// bundleRecord is one leaf. Bytes is the entry if Shown, otherwise the hash of the leaf.
+type bundleRecord struct {
+	_     struct{} `cbor:",toarray"`
+	Shown bool
+	Bytes []byte
+}
+
+// NewRecord returns the record of a leaf.
+func NewRecord(l Leaf) bundleRecord {
+	if l.Raw != nil {
+		return bundleRecord{Shown: true, Bytes: l.Raw}
+	}
+	return bundleRecord{Bytes: l.Hash[:]}
+}
+
+// Write writes the record of a leaf.
+func (rec bundleRecord) Write(w io.Writer) error { return WriteRecord(w, hotline.MustMarshal(rec)) }
+
+// WriteRecord writes the length of b in four bytes, and then b.
+func WriteRecord(w io.Writer, b []byte) error {
+	if _, err := w.Write(binary.BigEndian.AppendUint32(nil, uint32(len(b)))); err != nil {
+		return err
+	}
+	_, err := w.Write(b)
+	return err
+}
+
+// bundleReader reads a bundle strictly, one record at a time.
+type bundleReader struct {
+	r      *bufio.Reader
+	offset int64 // of the next record
+	buf    []byte
+}
+
+func NewBundleReader(r io.Reader) *bundleReader {
+	return &bundleReader{r: bufio.NewReaderSize(r, bundleBuffer)}
+}
+
+// ReadRecord returns the bytes of one record, valid until the next call. It returns io.EOF at the end,
+// and io.ErrUnexpectedEOF within a record.
+func (b *bundleReader) ReadRecord() ([]byte, error) {
+	var head [4]byte
+	if _, err := io.ReadFull(b.r, head[:]); err != nil {
+		return nil, err
+	}
+	n := binary.BigEndian.Uint32(head[:])
+	if n == 0 || n > maxRecord {
+		return nil, fmt.Errorf("record of %d bytes, 1 to %d are possible", n, maxRecord)
+	}
+	if cap(b.buf) < int(n) {
+		b.buf = make([]byte, n)
+	}
+	b.buf = b.buf[:n]
+	if _, err := io.ReadFull(b.r, b.buf); err != nil {
+		return nil, io.ErrUnexpectedEOF
+	}
+	b.offset += int64(n) + 4
+	return b.buf, nil
+}
+
+// ReadLeaf reads one leaf. The entry is a fresh slice.
+func (b *bundleReader) ReadLeaf(index uint64) (Leaf, error) {
+	l := Leaf{Index: index, Offset: b.offset}
+	raw, err := b.ReadRecord()
+	if err != nil {
+		return l, err
+	}
+	rec, err := decodeRecord(raw)
+	if err != nil {
+		return l, err
+	}
+	if rec.Shown {
+		l.Raw = rec.Bytes
+	} else {
+		l.Hash = tlog.Hash(rec.Bytes)
+	}
+	return l, nil
+}
+
+func decodeRecord(raw []byte) (rec bundleRecord, err error) {
+	if err := hotline.Unmarshal(raw, &rec, maxRecord); err != nil {
+		return rec, err
+	}
+	switch {
+	case rec.Shown && (len(rec.Bytes) == 0 || len(rec.Bytes) > hotline.MaxEntry):
+		return rec, fmt.Errorf("an entry of %d bytes", len(rec.Bytes))
+	case !rec.Shown && len(rec.Bytes) != len(tlog.Hash{}):
+		return rec, fmt.Errorf("a leaf hash of %d bytes", len(rec.Bytes))
+	}
+	return rec, nil
+}
+
+// bundleFile is the source of a pair or a case export.
+type bundleFile struct {
+	x *Dir
+	f *os.File
+}
+
+func openBundle(x *Dir) (LeafReader, error) {
+	f, err := x.openFile(LeavesFile(&x.Head))
+	if err != nil {
+		return nil, err
+	}
+	return &bundleFile{x, f}, nil
+}
+
+func (b *bundleFile) Each(fn func(Leaf) error) error {
+	size := b.x.Head.Size
+	r := NewBundleReader(io.NewSectionReader(b.f, 0, 1<<62))
+	name := LeavesFile(&b.x.Head)
+	h, err := r.ReadRecord()
+	if err != nil {
+		return Unusable(b.x.Path, name, "header: %v", err)
+	}
+	if !bytes.Equal(h, BundleHeader(b.x.Head)) {
+		return Unusable(b.x.Path, name, "its header is of another export than %s", FileHead)
+	}
+	for index := range size {
+		l, err := r.ReadLeaf(index)
+		if err != nil {
+			return Unusable(b.x.Path, name, "leaf %d: %v", index, err)
+		}
+		if err := fn(l); err != nil {
+			return err
+		}
+	}
+	if _, err := r.ReadRecord(); err != io.EOF {
+		return Unusable(b.x.Path, name, "bytes after the last leaf")
+	}
+	return nil
+}
+
+func (b *bundleFile) Entry(index uint64, offset int64) ([]byte, error) {
+	l, err := NewBundleReader(io.NewSectionReader(b.f, offset, maxRecord+4)).ReadLeaf(index)
+	if err == nil && l.Raw == nil {
+		err = fmt.Errorf("entry %d is not shown", index)
+	}
+	return l.Raw, err
+}
+
+func (b *bundleFile) close() { b.f.Close() }
+
+// filter reports whether a part of an export shows an entry. It is called once for each shown
+// entry, in order.
+type filter func(*hotline.Entry, any) bool
+
+// WritePartial writes a part of x to the new directory outDir, under the head h. Entries for which
+// shows returns false, and entries that x hides, appear as their hashes.
+func WritePartial(x *Dir, outDir string, h Head, shows filter) error {
+	return CreateDir("export", outDir, func(tmp string) error {
+		if err := writeBundle(filepath.Join(tmp, LeavesFile(&h)), x, h, shows); err != nil {
+			return err
+		}
+		return writeMetadata(tmp, h, x.Checkpoint, x.Cosigned)
+	})
+}
+
+func writeBundle(name string, x *Dir, h Head, shows filter) (err error) {
+	f, err := os.Create(name)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, f.Close()) }()
+	w := bufio.NewWriterSize(f, bundleBuffer)
+	if err := WriteRecord(w, BundleHeader(h)); err != nil {
+		return err
+	}
+	err = x.scanVerified(func(l Leaf, e *hotline.Entry, content any) error {
+		if e != nil && !shows(e, content) {
+			l.Raw = nil
+		}
+		return NewRecord(l).Write(w)
+	})
+	if err != nil {
+		return err
+	}
+	return w.Flush()
+}
+
+// scanVerified reads an export once, passes each leaf to look, with its entry if the export shows it, and
+// compares the leaves with the checkpoint. An audit checks the checkpoint's signature.
+func (x *Dir) scanVerified(look func(l Leaf, e *hotline.Entry, content any) error) error {
+	var tree tlog.Frontier
+	err := x.Reader.Each(func(l Leaf) error {
+		tree.Append(l.Sum())
+		if l.Raw == nil {
+			return look(l, nil, nil)
+		}
+		e, content, err := hotline.DecodeEntry(l.Raw)
+		if err != nil {
+			return Unusable(x.Path, "", "entry %d: %v", l.Index, err)
+		}
+		return look(l, e, content)
+	})
+	if err == nil && tree.Root() != x.Claimed.Root {
+		err = Unusable(x.Path, FileCheckpoint, "the entries do not lead to its root")
+	}
+	return err
+}

@@ -1,0 +1,154 @@
+package export
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+)
+
+// WriteCase writes the case export of case id (SPEC §7.6) from the export in dir to the new
+// directory outDir: all common entries, all entries of the case, and rejects of its statements
+// outside the case. Hidden entries stay hidden. An export without any entry of the case is refused.
+// WriteCase reads the export twice and holds the ids of the case's statements in memory.
+func WriteCase(dir, outDir string, id hotline.CaseID) error {
+	x, err := Open(dir)
+	if err != nil {
+		return err
+	}
+	defer x.Close()
+	found := false
+	err = x.scanVerified(func(_ Leaf, e *hotline.Entry, _ any) error {
+		found = found || e != nil && e.Scope.Case != nil && *e.Scope.Case == id
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if !found {
+		return fmt.Errorf("export: %s shows nothing of case %s: name a case that stands in it", dir, id)
+	}
+	return x.WriteCase(outDir, id)
+}
+
+// WriteCase is WriteCase in one reading, also for an export without any entry of the case. It
+// refuses a case export of another case.
+func (x *Dir) WriteCase(outDir string, id hotline.CaseID) error {
+	h := x.Head
+	if h.Case != "" && h.Case != id.Key() {
+		return fmt.Errorf("export: %s is of case %s, not of %s", x.Path, ShortCase(h.Case), id)
+	}
+	h.Kind, h.Case = Case, id.Key()
+	return WritePartial(x, outDir, h, CaseFilter(id))
+}
+
+// CaseFilter is the filter of SPEC §7.6 rule 8.
+func CaseFilter(id hotline.CaseID) filter {
+	said := map[hotline.ID]bool{} // statements of the case
+	return func(e *hotline.Entry, content any) bool {
+		switch s := &e.Scope; {
+		case s.Class == hotline.ScopeCommon:
+			return true
+		case s.Case != nil && *s.Case == id:
+			if st := StatementOf(content); st != nil {
+				said[st.ID] = true
+			}
+			return true
+		}
+		st := StatementOf(content)
+		return st != nil && st.Header.Kind == hotline.KindReject && said[*st.Header.Re]
+	}
+}
+
+// StatementOf returns the statement in a sent, received or brought entry, or nil.
+func StatementOf(content any) *hotline.Statement {
+	var raw []byte
+	switch x := content.(type) {
+	case *hotline.Sent:
+		raw = x.Statement
+	case *hotline.Received:
+		raw = x.Statement
+	case *hotline.Brought:
+		raw = x.Statement
+	default:
+		return nil
+	}
+	st, err := hotline.Parse(raw)
+	if err != nil {
+		return nil
+	}
+	return st
+}
+
+// ParseCase parses PARTY/ID, the id in 64 lower-case hexadecimal digits.
+func ParseCase(s string) (id hotline.CaseID, err error) {
+	party, digits, ok := strings.Cut(s, "/")
+	id.Party = hotline.Party(party)
+	if id.ID, err = ParseID(digits); err != nil || !ok || !id.Party.Valid() || id.ID.IsZero() {
+		return id, errors.New("a case is PARTY/ID with 64 lower-case hexadecimal digits")
+	}
+	return id, nil
+}
+
+// FindCase returns the case whose name begins with name, if the exports in dirs hold exactly one.
+// name is the beginning of an id, or of PARTY/ID, with at least hotline.MinIDDigits digits of the
+// id. FindCase reads each export once.
+func FindCase(dirs []string, name string) (hotline.CaseID, error) {
+	party, digits, ok := strings.Cut(name, "/")
+	if !ok {
+		party, digits = "", name
+	}
+	if len(digits) < hotline.MinIDDigits || len(digits) > 64 || strings.Trim(digits, "0123456789abcdef") != "" {
+		return hotline.CaseID{},
+			fmt.Errorf("%q is no case: write PARTY/ID, or the id, with at least %d lower-case hexadecimal digits of it",
+				name, hotline.MinIDDigits)
+	}
+	var found []hotline.CaseID
+	for _, dir := range dirs {
+		x, err := Open(dir)
+		if err != nil {
+			return hotline.CaseID{}, err
+		}
+		err = x.scanVerified(func(_ Leaf, e *hotline.Entry, _ any) error {
+			if e == nil {
+				return nil
+			}
+			if c := e.Scope.Case; c != nil && strings.HasPrefix(c.ID.String(), digits) &&
+				(party == "" || string(c.Party) == party) &&
+				len(found) < 2 && !slices.Contains(found, *c) {
+				found = append(found, *c)
+			}
+			return nil
+		})
+		x.Close()
+		if err != nil {
+			return hotline.CaseID{}, err
+		}
+	}
+	switch len(found) {
+	case 0:
+		return hotline.CaseID{},
+			fmt.Errorf("no case in these exports is called %s: see the chronology of hotline-audit replay", name)
+	case 1:
+		return found[0], nil
+	}
+	return hotline.CaseID{}, fmt.Errorf("several cases begin with %s: give more digits", name)
+}
+
+// CaseKey returns the whole name of a case, or "".
+func CaseKey(id *hotline.CaseID) string {
+	if id == nil {
+		return ""
+	}
+	return id.Key()
+}
+
+// ShortCase returns the name of a case for people.
+func ShortCase(key string) string {
+	if id, err := ParseCase(key); err == nil {
+		return id.String()
+	}
+	return key
+}

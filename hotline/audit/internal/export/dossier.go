@@ -1,0 +1,173 @@
+package export
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"hash"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+)
+
+// The parts of a dossier (SPEC §7.12).
+const (
+	FileManifest   = "MANIFEST"
+	FileChronology = "chronology.json"
+	FileVerdicts   = "verdicts.json"
+	FileQuestions  = "questions.json"
+	DirExports     = "exports"
+	DirBodies      = "bodies"
+)
+
+// HashedExport is a case export made from a given export.
+type HashedExport struct {
+	Dir  string // temporary directory below the dossier
+	Head Head
+	Hash [sha256.Size]byte // over all files
+}
+
+func HashExport(dir string) (made HashedExport, err error) {
+	x, err := Open(dir)
+	if err != nil {
+		return made, err
+	}
+	defer x.Close()
+	h := sha256.New()
+	for _, name := range []string{FileHead, FileCheckpoint, FileCosigned, FileCase} {
+		fmt.Fprintf(h, "%s\n", name)
+		if err := hashFile(h, x.Root, name); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return made, err
+		}
+	}
+	return HashedExport{dir, x.Head, [sha256.Size]byte(h.Sum(nil))}, nil
+}
+
+func hashFile(h hash.Hash, root *os.Root, name string) error {
+	f, err := root.Open(name)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	_, err = io.Copy(h, f)
+	return err
+}
+
+// listFiles returns the paths of the regular files below a directory, sorted, without the manifest. Any
+// other type of file is refused.
+func listFiles(root *os.Root) (list []string, err error) {
+	err = fs.WalkDir(root.FS(), ".", func(name string, e fs.DirEntry, err error) error {
+		switch {
+		case err != nil || e.IsDir():
+			return err
+		case !e.Type().IsRegular():
+			return fmt.Errorf("%s is not a regular file", name)
+		case name != FileManifest:
+			list = append(list, name)
+		}
+		return nil
+	})
+	slices.Sort(list)
+	return list, err
+}
+
+// BuildManifest returns the manifest of the files below a directory.
+func BuildManifest(root *os.Root) ([]byte, error) {
+	list, err := listFiles(root)
+	if err != nil {
+		return nil, err
+	}
+	var b bytes.Buffer
+	for _, name := range list {
+		h := sha256.New()
+		if err := hashFile(h, root, name); err != nil {
+			return nil, err
+		}
+		fmt.Fprintf(&b, "%x  %s\n", h.Sum(nil), name)
+	}
+	return b.Bytes(), nil
+}
+
+// ParseManifest returns the hash of each file that a manifest lists.
+func ParseManifest(manifest string) map[string]string {
+	list := map[string]string{}
+	for line := range strings.Lines(manifest) {
+		if hash, name, ok := strings.Cut(strings.TrimSuffix(line, "\n"), "  "); ok {
+			list[name] = hash
+		}
+	}
+	return list
+}
+
+// DossierInputs returns the case, the exports and the disclosed bodies in a dossier, from which it can
+// be made again.
+func DossierInputs(dir string, root *os.Root) (id hotline.CaseID, exports, bodies []string, err error) {
+	list, err := fs.ReadDir(root.FS(), DirExports)
+	if err != nil || len(list) == 0 || len(list) > MaxLogs {
+		return id, nil, nil, Unusable(dir, DirExports, "holds no exports, or more than %d", MaxLogs)
+	}
+	for _, e := range list {
+		exports = append(exports, filepath.Join(dir, DirExports, e.Name()))
+	}
+	x, err := Open(exports[0])
+	if err != nil {
+		return id, nil, nil, err
+	}
+	defer x.Close()
+	if id, err = ParseCase(x.Head.Case); err != nil {
+		return id, nil, nil, Unusable(x.Path, FileHead, "a dossier holds case exports alone")
+	}
+	given, err := fs.Glob(root.FS(), DirBodies+"/*.json")
+	for _, name := range given {
+		bodies = append(bodies, filepath.Join(dir, filepath.FromSlash(name)))
+	}
+	return id, exports, bodies, err
+}
+
+// Inputs returns the exports in a list of directories, and the files of disclosed bodies. A dossier
+// stands for its own exports and bodies.
+func Inputs(dirs []string) (exports, bodies []string, err error) {
+	for _, dir := range dirs {
+		if _, err := os.Stat(filepath.Join(dir, FileManifest)); err != nil {
+			exports = append(exports, dir) // Open refuses a directory without an export
+			continue
+		}
+		root, err := os.OpenRoot(dir)
+		if err != nil {
+			return nil, nil, Unusable(dir, "", "%v", err)
+		}
+		_, its, shown, err := DossierInputs(dir, root)
+		_ = root.Close() // nothing was written
+		if err != nil {
+			return nil, nil, err
+		}
+		exports, bodies = append(exports, its...), append(bodies, shown...)
+	}
+	return exports, bodies, nil
+}
+
+// FirstDifference returns the first file on which two manifests differ, "" for equal manifests.
+func FirstDifference(a, b string) string {
+	if a == b {
+		return ""
+	}
+	x, y := ParseManifest(a), ParseManifest(b)
+	for _, name := range slices.Sorted(maps.Keys(x)) {
+		if x[name] == y[name] {
+			delete(x, name)
+			delete(y, name)
+		}
+	}
+	maps.Copy(x, y)
+	if len(x) == 0 {
+		return FileManifest
+	}
+	return slices.Min(slices.Collect(maps.Keys(x)))
+}

@@ -1,0 +1,400 @@
+package export
+
+import (
+	"bytes"
+	"encoding/binary"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+)
+
+// MaxLogs bounds the exports of one audit.
+const MaxLogs = 512
+
+// Names and bounds of the files of an export.
+const (
+	FileHead       = "export.json"
+	FileCheckpoint = "checkpoint"
+	FileCosigned   = "cosigned"    // only if witnesses have cosigned a checkpoint
+	FilePair       = "pair.bundle" // of a pair export
+	FileCase       = "case.bundle" // of a case export
+	dirTiles       = "tile"        // of a full export
+
+	// FormatVersion is the only version of the export directory.
+	FormatVersion = 1
+	MaxHead       = 4 << 10
+)
+
+// ErrUnusable is wrapped by every error about an export that cannot be judged: a file is missing,
+// damaged, or not proven by the checkpoint. The text names the file.
+var ErrUnusable = errors.New("unusable export")
+
+// Unusable returns an error that wraps ErrUnusable. Its text may quote untrusted names and appears
+// on terminals, so it has one line and no control characters.
+func Unusable(dir, file, format string, args ...any) error {
+	text := hotline.Printable(filepath.Join(dir, file) + ": " + fmt.Sprintf(format, args...))
+	return fmt.Errorf("%w: %s", ErrUnusable, strings.ReplaceAll(text, "\n", "⟨U+000A⟩"))
+}
+
+// Kind is the shown part of a log.
+type Kind string
+
+// The kinds of export (SPEC §7.6).
+const (
+	Full Kind = "full"
+	Pair Kind = "pair"
+	Case Kind = "case"
+)
+
+// Head is the content of export.json, the directory's claims about itself. The audit compares every
+// claim with the entries and the checkpoint.
+type Head struct {
+	Format     int           `json:"format"`
+	Kind       Kind          `json:"kind"`
+	Party      hotline.Party `json:"party"`
+	Generation uint64        `json:"generation"`
+	Convention string        `json:"convention"` // id, 64 hexadecimal digits
+	Size       uint64        `json:"size"`
+	// the other party of a pair export, or of a case export made from one
+	With hotline.Party `json:"with,omitempty"`
+	// of a case export: PARTY/ID, 64 hexadecimal digits
+	Case string `json:"case,omitempty"`
+}
+
+// LeavesFile returns the name of the file or directory with the leaves.
+func LeavesFile(h *Head) string {
+	switch h.Kind {
+	case Pair:
+		return FilePair
+	case Case:
+		return FileCase
+	}
+	return dirTiles
+}
+
+// MustShow reports whether the export must show an entry between its party and another one in a
+// case; "" is an entry without a case.
+func MustShow(h *Head, with hotline.Party, inCase string) bool {
+	return (h.With == "" || h.With == with) && (h.Case == "" || h.Case == inCase)
+}
+
+// Encode returns the bytes of export.json; each Head has one form.
+func (h Head) Encode() []byte { return IndentedJSON(h) }
+
+// IndentedJSON returns strings, numbers and bytes as JSON for people.
+func IndentedJSON(v any) []byte {
+	b, err := json.MarshalIndent(v, "", "  ")
+	if err != nil {
+		panic("audit: " + err.Error()) // they always encode
+	}
+	return append(b, '\n')
+}
+
+// ParseHead is the strict inverse of Encode.
+func ParseHead(b []byte) (Head, error) {
+	var h Head
+	d := json.NewDecoder(bytes.NewReader(b))
+	d.DisallowUnknownFields()
+	if err := d.Decode(&h); err != nil {
+		return h, fmt.Errorf("not the form of an export's head: %w", err)
+	}
+	id, err := ParseID(h.Convention)
+	_, badCase := ParseCase(h.Case)
+	switch {
+	case h.Format != FormatVersion:
+		return h, fmt.Errorf("format %d; known is %d: use the program that belongs to it", h.Format, FormatVersion)
+	case h.Kind != Full && h.Kind != Pair && h.Kind != Case:
+		return h, fmt.Errorf("kind %q is neither full nor pair nor case", h.Kind)
+	case !h.Party.Valid() || h.Generation == 0 || h.Size == 0 || h.Size >= tlog.MaxSize:
+		return h, errors.New("party, generation or size is out of range")
+	case err != nil || id.IsZero():
+		return h, errors.New("convention is not 64 lower-case hexadecimal digits")
+	case h.Kind == Pair && h.With == "" || h.Kind == Full && h.With != "" ||
+		h.With != "" && (!h.With.Valid() || h.With == h.Party):
+		return h, errors.New("with names the other party of a pair export, or of a case export made of one, and nothing else")
+	case (h.Kind == Case) != (h.Case != "") || h.Case != "" && badCase != nil:
+		return h, errors.New("case names the case of a case export, PARTY/ID with 64 lower-case hexadecimal digits, and nothing else")
+	case !bytes.Equal(h.Encode(), b):
+		return h, errors.New("not the one form of its content")
+	}
+	return h, nil
+}
+
+// ParseID reads an id of 64 lower-case hexadecimal digits.
+func ParseID(s string) (id hotline.ID, err error) {
+	b, err := hex.DecodeString(s)
+	if err != nil || len(b) != len(id) || strings.ToLower(s) != s {
+		return id, errors.New("an id is 64 lower-case hexadecimal digits")
+	}
+	return hotline.ID(b), nil
+}
+
+// Source is a log that can write its tiles, such as *tlog.Store.
+type Source interface {
+	Export(w func(path string, data []byte) error, size uint64) error
+}
+
+// WriteFull writes a full export of the log to the new directory dir: the tiles up to the
+// checkpoint's size, the unchanged checkpoint, and export.json. The directory appears only when it
+// is complete, and only its owner can read the files.
+//
+// The caller must make sure that checkpoint and cosigned belong to src. cosigned is the same or an
+// earlier checkpoint with cosignatures, or nil.
+func WriteFull(dir string, src Source, checkpoint, cosigned []byte) error {
+	c, err := tlog.ClaimedCheckpoint(checkpoint)
+	if err != nil {
+		return fmt.Errorf("export: checkpoint: %w", err)
+	}
+	party, generation, ok := hotline.SplitOrigin(c.Origin)
+	if !ok || c.Size == 0 {
+		return fmt.Errorf("export: checkpoint of %q and size %d is not that of a party's log with entries",
+			c.Origin, c.Size)
+	}
+	h := Head{Format: FormatVersion, Kind: Full, Party: party, Generation: generation, Size: c.Size}
+	return CreateDir("export", dir, func(tmp string) error {
+		first := true
+		err := src.Export(func(name string, data []byte) error {
+			if first && strings.HasPrefix(name, "tile/entries/000") {
+				first = false
+				g, err := genesisOf(data)
+				if err != nil {
+					return err
+				}
+				h.Convention = g.Convention.String()
+			}
+			return WriteFile(tmp, name, data)
+		}, c.Size)
+		if err != nil {
+			return err
+		}
+		return writeMetadata(tmp, h, checkpoint, cosigned)
+	})
+}
+
+// genesisOf returns the first entry in the first bundle of tiles.
+func genesisOf(bundle []byte) (*hotline.Genesis, error) {
+	if len(bundle) < 2 || len(bundle)-2 < int(binary.BigEndian.Uint16(bundle)) {
+		return nil, errors.New("the first bundle holds no entry")
+	}
+	return decodeGenesis(bundle[2 : 2+int(binary.BigEndian.Uint16(bundle))])
+}
+
+func decodeGenesis(raw []byte) (*hotline.Genesis, error) {
+	_, content, err := hotline.DecodeEntry(raw)
+	if err != nil {
+		return nil, fmt.Errorf("entry 0: %w", err)
+	}
+	g, ok := content.(*hotline.Genesis)
+	if !ok {
+		return nil, errors.New("entry 0 is no genesis")
+	}
+	return g, nil
+}
+
+func writeMetadata(dir string, h Head, checkpoint, cosigned []byte) error {
+	if err := WriteFile(dir, FileCheckpoint, checkpoint); err != nil {
+		return err
+	}
+	if len(cosigned) > 0 {
+		if err := WriteFile(dir, FileCosigned, cosigned); err != nil {
+			return err
+		}
+	}
+	return WriteFile(dir, FileHead, h.Encode())
+}
+
+func WriteFile(dir, name string, data []byte) error {
+	full := filepath.Join(dir, filepath.FromSlash(name))
+	if err := os.MkdirAll(filepath.Dir(full), 0o700); err != nil {
+		return err
+	}
+	return os.WriteFile(full, data, 0o600)
+}
+
+// CreateDir creates dir by filling a temporary directory beside it and renaming the result. product is
+// its name in errors.
+func CreateDir(product, dir string, fill func(tmp string) error) (err error) {
+	dir = filepath.Clean(dir)
+	if _, err := os.Lstat(dir); err == nil {
+		return fmt.Errorf("%s: %s exists already; name a directory that does not", product, dir)
+	}
+	tmp, err := os.MkdirTemp(filepath.Dir(dir), "."+filepath.Base(dir)+"-")
+	if err != nil {
+		return fmt.Errorf("%s: %w", product, err)
+	}
+	defer func() {
+		if err != nil {
+			os.RemoveAll(tmp)
+		}
+	}()
+	tmp = filepath.Clean(tmp) // the form that filepath.Join gives to paths below it
+	if err := fill(tmp); err != nil {
+		return fmt.Errorf("%s: %w", product, err)
+	}
+	if err := os.Rename(tmp, dir); err != nil {
+		return fmt.Errorf("%s: %w", product, err)
+	}
+	return nil
+}
+
+// Dir is an opened export directory.
+type Dir struct {
+	Path       string
+	Root       *os.Root
+	Head       Head
+	Convention hotline.ID
+	Checkpoint []byte
+	Claimed    tlog.Checkpoint // content of checkpoint; its signatures are not verified
+	Cosigned   []byte          // nil: no cosigned checkpoint
+	Reader     LeafReader
+}
+
+// Open opens an export and checks that its files and their claims fit together. The replay
+// checks the entries and the checkpoint's signature.
+func Open(dir string) (*Dir, error) {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return nil, Unusable(dir, "", "%v", err)
+	}
+	x := &Dir{Path: dir, Root: root}
+	if err := x.load(); err != nil {
+		x.Close()
+		return nil, err
+	}
+	return x, nil
+}
+
+// Set are the exports of one audit.
+type Set []*Dir
+
+func OpenAll(dirs []string) (all Set, err error) {
+	if len(dirs) == 0 || len(dirs) > MaxLogs {
+		return nil, fmt.Errorf("%w: %d directories given, 1 to %d are possible", ErrUnusable, len(dirs), MaxLogs)
+	}
+	for _, dir := range dirs {
+		x, err := Open(dir)
+		if err != nil {
+			all.Close()
+			return nil, err
+		}
+		all = append(all, x)
+	}
+	return all, nil
+}
+
+func (all Set) Close() {
+	for _, x := range all {
+		x.Close()
+	}
+}
+
+// Shows reports whether one of the exports reaches the entry and must show it, as a teller asks
+// (shown).
+func (all Set) Shows(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool {
+	return slices.ContainsFunc(all, func(x *Dir) bool {
+		return x.Head.Party == p && x.Head.Generation == generation && index < x.Head.Size &&
+			MustShow(&x.Head, with, inCase)
+	})
+}
+
+func (x *Dir) load() error {
+	b, err := x.ReadFile(FileHead, MaxHead)
+	if err != nil {
+		return err
+	}
+	if x.Head, err = ParseHead(b); err != nil {
+		return Unusable(x.Path, FileHead, "%v", err)
+	}
+	x.Convention, _ = ParseID(x.Head.Convention)
+	if x.Checkpoint, err = x.ReadFile(FileCheckpoint, tlog.MaxCheckpoint); err != nil {
+		return err
+	}
+	if x.Claimed, err = tlog.ClaimedCheckpoint(x.Checkpoint); err != nil {
+		return Unusable(x.Path, FileCheckpoint, "%v", err)
+	}
+	if want := tlog.Origin(string(x.Head.Party), x.Head.Generation); x.Claimed.Origin != want ||
+		x.Claimed.Size != x.Head.Size {
+		return Unusable(x.Path, FileCheckpoint, "is of %s at size %d, but %s says %s at size %d",
+			x.Claimed.Origin, x.Claimed.Size, FileHead, want, x.Head.Size)
+	}
+	if err := x.checkFileNames(); err != nil {
+		return err
+	}
+	if _, err := x.Root.Lstat(FileCosigned); err == nil {
+		if x.Cosigned, err = x.ReadFile(FileCosigned, tlog.MaxCheckpoint); err != nil {
+			return err
+		}
+	}
+	if x.Head.Kind == Full {
+		x.Reader, err = openTiles(x)
+	} else {
+		x.Reader, err = openBundle(x)
+	}
+	return err
+}
+
+// checkFileNames returns an error if the directory holds an unexpected file.
+func (x *Dir) checkFileNames() error {
+	list, err := fs.ReadDir(x.Root.FS(), ".")
+	if err != nil {
+		return Unusable(x.Path, "", "%v", err)
+	}
+	data := LeavesFile(&x.Head)
+	for _, e := range list {
+		if n := e.Name(); n != FileHead && n != FileCheckpoint && n != FileCosigned && n != data {
+			return Unusable(x.Path, n, "does not belong to a %s export; remove it", x.Head.Kind)
+		}
+	}
+	return nil
+}
+
+// ReadFile returns the content of a regular file of at most limit bytes.
+func (x *Dir) ReadFile(name string, limit int) ([]byte, error) {
+	f, err := x.openFile(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	b, err := io.ReadAll(io.LimitReader(f, int64(limit)+1))
+	if err != nil {
+		return nil, Unusable(x.Path, name, "%v", err)
+	}
+	if len(b) > limit {
+		return nil, Unusable(x.Path, name, "is longer than %d bytes", limit)
+	}
+	return b, nil
+}
+
+// openFile opens a regular file of the directory. It refuses links and devices.
+func (x *Dir) openFile(name string) (*os.File, error) {
+	info, err := x.Root.Lstat(path.Clean(name))
+	if err != nil {
+		return nil, Unusable(x.Path, name, "%v", err)
+	}
+	if !info.Mode().IsRegular() {
+		return nil, Unusable(x.Path, name, "is not a regular file")
+	}
+	f, err := x.Root.Open(name)
+	if err != nil {
+		return nil, Unusable(x.Path, name, "%v", err)
+	}
+	return f, nil
+}
+
+func (x *Dir) Close() {
+	if x.Reader != nil {
+		x.Reader.close()
+	}
+	x.Root.Close()
+}

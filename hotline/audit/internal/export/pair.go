@@ -1,0 +1,52 @@
+package export
+
+import (
+	"fmt"
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+// WritePair writes the pair export for party with (SPEC §7.6) from the full export in fullDir to
+// the new directory outDir. The pair export shows all common entries and the entries of the pair.
+// Of each case that concerns with, it shows the entries with the scope of with or of the own party
+// alone. Every other leaf is a hash. WritePair reads the full export twice and holds the names of
+// those cases in memory.
+func WritePair(fullDir, outDir string, with hotline.Party) error {
+	x, err := Open(fullDir)
+	if err != nil {
+		return err
+	}
+	defer x.Close()
+	h := x.Head
+	if h.Kind != Full || !with.Valid() || with == h.Party {
+		return fmt.Errorf("export: a pair export is made of a full export of %s and another party", h.Party)
+	}
+	cases := caseSet{}
+	err = x.scanVerified(func(_ Leaf, e *hotline.Entry, _ any) error {
+		if e != nil && e.Scope.Case != nil && slices.Contains(e.Scope.Parties, with) {
+			cases[e.Scope.Case.Key()] = true
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	h.Kind, h.With = Pair, with
+	return WritePartial(x, outDir, h, func(e *hotline.Entry, _ any) bool { return cases.shows(&e.Scope, h.Party, with) })
+}
+
+// caseSet holds cases by their name.
+type caseSet map[string]bool
+
+// shows is the filter of SPEC §7.6 rule 6.
+func (c caseSet) shows(s *hotline.Scope, self, with hotline.Party) bool {
+	switch s.Class {
+	case hotline.ScopeCommon:
+		return true
+	case hotline.ScopePair:
+		return slices.Contains(s.Parties, self) && slices.Contains(s.Parties, with)
+	}
+	alone := len(s.Parties) == 1 && s.Parties[0] == self
+	return slices.Contains(s.Parties, with) || (alone && c[s.Case.Key()])
+}

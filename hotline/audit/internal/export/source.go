@@ -1,0 +1,106 @@
+package export
+
+import (
+	"errors"
+	"fmt"
+	"sync"
+
+	"example.org/hotline/crypto/tlog"
+)
+
+// LeafReader yields the entries of an export, in order and by index.
+type LeafReader interface {
+	// Each calls fn with every leaf in order until fn fails. A hidden entry has a leaf hash and no
+	// raw bytes.
+	Each(fn func(leaf Leaf) error) error
+	// Entry reads one shown entry again. It is safe for concurrent use. The caller compares the
+	// leaf hash with the first reading.
+	Entry(index uint64, offset int64) ([]byte, error)
+	close()
+}
+
+// Leaf is one entry as an export shows it: in full, or only its hash.
+type Leaf struct {
+	Index  uint64
+	Offset int64     // in the file of a pair export
+	Raw    []byte    // nil: hidden
+	Hash   tlog.Hash // zero: not computed yet; see sum
+}
+
+// Sum returns the hash of the leaf, and computes the hash only once.
+func (l *Leaf) Sum() tlog.Hash {
+	if l.Raw != nil && l.Hash == (tlog.Hash{}) {
+		l.Hash = tlog.LeafHash(l.Raw)
+	}
+	return l.Hash
+}
+
+// hookedReader is a source that calls before ahead of each leaf, and ends with its error.
+type hookedReader struct {
+	LeafReader
+	before func() error
+}
+
+func (w hookedReader) Each(fn func(Leaf) error) error {
+	return w.LeafReader.Each(func(l Leaf) error {
+		if err := w.before(); err != nil {
+			return err
+		}
+		return fn(l)
+	})
+}
+
+// tileReader is the source of a full export.
+type tileReader struct {
+	x    *Dir
+	all  *tlog.Archive
+	mu   sync.Mutex
+	some *tlog.Archive // reads single entries: an Archive serves one reader at a time
+}
+
+func openTiles(x *Dir) (LeafReader, error) {
+	t := &tileReader{x: x}
+	var err error
+	if t.all, err = tlog.OpenArchive(x.Root.FS(), x.Head.Size); err != nil {
+		return nil, Unusable(x.Path, "", "%v", err)
+	}
+	if t.some, err = tlog.OpenArchive(x.Root.FS(), x.Head.Size); err != nil {
+		return nil, Unusable(x.Path, "", "%v", err)
+	}
+	return t, nil
+}
+
+func (t *tileReader) Each(fn func(Leaf) error) error {
+	index := uint64(0)
+	for l, err := range t.all.Leaves(0, t.x.Head.Size) {
+		if err != nil {
+			return Unusable(t.x.Path, "", "%v", err)
+		}
+		if err := fn(Leaf{Index: index, Raw: l.Entry, Hash: l.Hash}); err != nil {
+			return err
+		}
+		index++
+	}
+	return nil
+}
+
+func (t *tileReader) Entry(index uint64, _ int64) ([]byte, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	var found []byte
+	for raw, err := range t.some.Entries(index, index+1) {
+		if err != nil {
+			return nil, err
+		}
+		found = raw
+	}
+	if found == nil {
+		return nil, fmt.Errorf("entry %d: %w", index, errors.ErrUnsupported)
+	}
+	return found, nil
+}
+
+func (t *tileReader) close() {}
+
+// BeforeEachLeaf makes every later scan call hook before each leaf, and stop if it fails.
+func (x *Dir) BeforeEachLeaf(hook func() error) { x.Reader = hookedReader{x.Reader, hook} }

@@ -1,0 +1,69 @@
+package export
+
+import (
+	"cmp"
+	"strings"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+)
+
+// OfficerNames holds the role names of officers, by their keys.
+type OfficerNames map[keys.ID]string
+
+// learn adds the officers of the directory in an entry.
+func (p OfficerNames) learn(content any) {
+	document, ok := content.(*hotline.Document)
+	if !ok {
+		return
+	}
+	st, err := hotline.Parse(document.Raw)
+	if err != nil || st.Header.Kind != hotline.KindDirectory {
+		return
+	}
+	if says, err := st.OpenBody(); err == nil {
+		for _, o := range says.(*hotline.Directory).Officers {
+			p[o.Key.ID()] = o.Name
+		}
+	}
+}
+
+// ScanStatements calls take for each statement of an export outside the common scope. For an automatic
+// alert it also passes the embedded assessment, with the alert as carrier. It adds the officers of
+// all directories in the export.
+func (p OfficerNames) ScanStatements(x *Dir, take func(st, carrier *hotline.Statement)) error {
+	return x.Reader.Each(func(l Leaf) error {
+		if l.Raw == nil {
+			return nil
+		}
+		e, content, err := hotline.DecodeEntry(l.Raw)
+		if err != nil { // the replay observes an unreadable entry
+			return nil
+		}
+		if e.Scope.Class == hotline.ScopeCommon {
+			p.learn(content)
+			return nil
+		}
+		st := StatementOf(content)
+		if st == nil {
+			return nil
+		}
+		take(st, nil)
+		if in := st.Carried(); in != nil {
+			take(in, st)
+		}
+		return nil
+	})
+}
+
+// Signers returns the role names of a statement's authors.
+func (p OfficerNames) Signers(st *hotline.Statement) string {
+	if st.Header.Kind.Rules().Class == hotline.ByGroup {
+		return "the group itself"
+	}
+	var names []string
+	for _, id := range st.Header.Authors {
+		names = append(names, cmp.Or(p[id], "an unknown key"))
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,29 @@
+package human
+
+import (
+	"fmt"
+	"time"
+
+	"example.org/hotline/hotline"
+)
+
+// Time returns a time for people, UTC with milliseconds.
+func Time(t hotline.Time) string {
+	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04:05.000Z")
+}
+
+// Duration returns a duration for people.
+func Duration(ms hotline.Time) string {
+	return (time.Duration(ms) * time.Millisecond).Round(time.Millisecond).String()
+}
+
+// Day returns the UTC day of a time, or "".
+func Day(t hotline.Time) string {
+	if t == 0 {
+		return ""
+	}
+	return time.UnixMilli(int64(t)).UTC().Format(time.DateOnly)
+}
+
+// Permille returns a share for people, in percent with one decimal.
+func Permille(n uint64) string { return fmt.Sprintf("%d.%d %%", n/10, n%10) }

@@ -1,0 +1,31 @@
+package judge
+
+import (
+	"fmt"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/human"
+)
+
+// checkArchived observes a statement of a party without a log that its archive lacks. An archive that
+// ends before the time of the statement shows nothing.
+func (j *logAudit) checkArchived(it *item) {
+	st := it.facts.st
+	if _, ok := it.content.(*hotline.Brought); !ok || st == nil {
+		return
+	}
+	h := &st.Header
+	a := j.archives[h.From]
+	switch {
+	case a == nil || a.Ids[st.ID]:
+	case h.Issued > a.Last && !a.Ended:
+		a.Ended = true
+		j.notJudged = append(j.notJudged,
+			fmt.Sprintf("statements of %s after %s: the given archive ends there", h.From, human.Time(a.Last)))
+		j.caveats = append(j.caveats, Caveat{endsEarly, h.From})
+	case h.Issued <= a.Last:
+		j.observe(NewObservation(NotInArchive, h.From, it.Index,
+			fmt.Sprintf("entry %d of %s holds %s, signed by %s, and the archive that %s shows lacks the statement",
+				it.Index, j.export.Head.Party, statementTitle(st), j.chronology.signerNames(st), h.From)))
+	}
+}

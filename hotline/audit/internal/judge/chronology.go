@@ -1,0 +1,442 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/audit/internal/spill"
+)
+
+// Bounds of a teller's memory.
+const (
+	maxOpenRows = 1 << 16 // open statements; beyond this the oldest half is written unfinished
+	maxRungs    = 256     // kinds of rung with a count of their own
+)
+
+// chronology writes the chronology of one log in plain words, and the progress of each statement.
+type chronology struct {
+	docs       *documents
+	self       hotline.Party
+	generation uint64
+	others     showsFunc // places that the exports of other parties show
+	events     *spill.Spool[Event]
+	rows       *spill.Spool[Statement]
+	open       map[deliveryKey]*openStatement
+	rungCount  map[RungCount]uint64
+	ladder     rungTracker
+	lines      lineTestTracker
+}
+
+// showsFunc reports whether an export reaches an entry of a party's log and must show the entry to the
+// party with in a case.
+type showsFunc func(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool
+
+// deliveryKey is a statement and its addressee.
+type deliveryKey struct {
+	id hotline.ID
+	to hotline.Party
+}
+
+type openStatement struct {
+	Statement
+	id    hotline.ID
+	kind  hotline.Kind
+	seats hotline.Seats // that still have to acknowledge; 0: none, or the party as a whole
+}
+
+func newChronology(c *documents, h *export.Head, tmp string, others showsFunc) *chronology {
+	return &chronology{docs: c, self: h.Party, generation: h.Generation, others: others, open: map[deliveryKey]*openStatement{},
+		rungCount: map[RungCount]uint64{},
+		events:    spill.NewSpool[Event](tmp, "events"), rows: spill.NewSpool[Statement](tmp, "statements"),
+		ladder: rungTracker{open: map[uint64]*Rung{}, rungs: spill.NewSpool[Rung](tmp, "rungs")},
+		lines:  lineTestTracker{open: map[hotline.ID]*openTest{}, tests: spill.NewSpool[LineTest](tmp, "tests")}}
+}
+
+// processEntry writes the event of one entry. verified means that the entry's signatures are valid;
+// otherwise the event attributes no act to another party. told means that another export of the log
+// has given the event already; then only the progress of statements is updated.
+func (t *chronology) processEntry(it *item, status hotline.Status, verified, told bool) error {
+	e := t.newEvent(it, status)
+	if !verified && e.Type != "" && hasSignature(it.content) {
+		e.Passage = nil
+		e.Text += "; not verified: the signatures within do not hold, or their keys are not known here"
+	}
+	if err := t.trackStatement(it, verified); err != nil || told {
+		return err
+	}
+	if err := t.ladder.processEntry(it, &e); err != nil {
+		return err
+	}
+	if _, received := it.content.(*hotline.Received); verified || !received {
+		if err := t.lines.processEntry(it, &e); err != nil {
+			return err
+		}
+	}
+	return t.events.Add(&e)
+}
+
+// newEvent returns the event of an entry, as if its signatures were valid.
+func (t *chronology) newEvent(it *item, status hotline.Status) Event {
+	e := Event{Time: it.entry.Time, Party: t.self, Generation: t.generation, Entry: it.Index,
+		Case: export.CaseKey(it.entry.Scope.Case)}
+	if status != 0 {
+		e.Status = status.String()
+	}
+	switch c := it.content.(type) {
+	case *hotline.Genesis:
+		e.Type, e.Text = "genesis", fmt.Sprintf("%s opens generation %d of its log", c.Party, c.Generation)
+	case *hotline.Document:
+		e.Type, e.Text = "document", t.describeDocument(c)
+	case *hotline.Clock:
+		e.Type, e.Text, e.Routine = "clock", fmt.Sprintf("%s: the clocks of a majority let time step", t.self), true
+	case *hotline.Members:
+		e.Type, e.Text, e.Routine = "members",
+			fmt.Sprintf("%s: the voters are %s", t.self, strings.Join(c.Voters, ", ")), true
+	case *hotline.RulesVersion:
+		e.Type, e.Text = "rules", fmt.Sprintf("%s: rules version %d is in force", t.self, c.Version)
+	case *hotline.Sent:
+		t.describeSent(&e, it, c)
+	case *hotline.Received:
+		t.describeReceived(&e, it, c)
+	case *hotline.Receipted:
+		t.describeReceipted(&e, it)
+	case *hotline.Brought:
+		t.describeBrought(&e, it, c)
+	case *hotline.Handed:
+		e.Type, e.Statement, e.Peer = "handed", c.Statement.String(), c.To
+		e.Text = fmt.Sprintf("%s hands statement %s over for %s, by %s; no receipt: %s keeps no log",
+			t.self, c.Statement.Short(), c.To, c.By, c.To)
+	case *hotline.Due:
+		t.describeDue(&e, c)
+	case *hotline.Page:
+		t.describePage(&e, c)
+	case *hotline.Witnessed:
+		e.Type, e.Text, e.Routine = "witnessed",
+			fmt.Sprintf("%s has cosigned the logs of %s", t.self, describeHeads(c)), true
+	}
+	return e
+}
+
+// hasSignature reports whether an entry holds a signature that the audit verifies.
+func hasSignature(content any) bool {
+	switch content.(type) {
+	case *hotline.Sent, *hotline.Received, *hotline.Receipted, *hotline.Witnessed, *hotline.Brought:
+		return true
+	}
+	return false
+}
+
+func (t *chronology) describeDocument(c *hotline.Document) string {
+	st, err := hotline.Parse(c.Raw)
+	if err != nil {
+		return string(t.self) + " logs a document that cannot be read"
+	}
+	if st.Header.Kind == hotline.KindConvention {
+		return fmt.Sprintf("%s: version %d of the convention stands in the ledger", t.self, st.Header.ConventionVersion)
+	}
+	return fmt.Sprintf("%s: directory %d of %s stands in the ledger", t.self, st.Header.Directory, st.Header.From)
+}
+
+// statementTitle returns the name of a statement for people.
+func statementTitle(st *hotline.Statement) string {
+	h := &st.Header
+	text := fmt.Sprintf("%s %s %s (%s)", h.Precedence, h.Kind, st.ID.Short(), h.Status)
+	if h.Disposition != 0 {
+		text += ", " + h.Disposition.String()
+	}
+	if h.Re != nil && h.Kind.Rules().Class == hotline.ByOfficers {
+		text += ", about " + h.Re.Short()
+	}
+	if h.Kind == hotline.KindRetract {
+		text += ", " + string(h.Reason)
+	}
+	return text
+}
+
+// seatSuffix returns the seats that a statement names, as the end of a sentence; "": the party as a
+// whole.
+func seatSuffix(h *hotline.Header) string {
+	switch {
+	case h.Seats == 0:
+		return ""
+	case h.Kind == hotline.KindEscalation:
+		return " about " + h.Seats.InWords()
+	}
+	return " for " + h.Seats.InWords()
+}
+
+func (t *chronology) describeSent(e *Event, it *item, c *hotline.Sent) {
+	e.Type = "sent"
+	st := it.facts.st
+	if st == nil {
+		e.Text = fmt.Sprintf("%s logs a statement that cannot be read", t.self)
+		return
+	}
+	h := &st.Header
+	e.Statement, e.Kind, e.Routine = st.ID.String(), h.Kind.String(), isLineTest(h.Kind)
+	who := t.signerNames(st)
+	switch h.Kind {
+	case hotline.KindDetection:
+		e.Text = fmt.Sprintf("%s adopts a detection, case %s/%s (%s), detected at %s: it must be assessed",
+			who, t.self, st.ID.Short(), h.Status, human.Time(h.Detected))
+	case hotline.KindAssessment:
+		e.Verdict = h.Verdict
+		e.Text = fmt.Sprintf("%s assesses case %s: %s", who, h.Case, h.Verdict)
+		if len(h.Notify) > 0 {
+			e.Text += ", " + partyList(h.Notify) + " must be told"
+		}
+	case hotline.KindAcknowledgement:
+		e.Text = fmt.Sprintf("%s acknowledges statement %s of %s%s: this person has it, which means neither agreement nor admission",
+			who, h.Re.Short(), partyList(h.To), seatSuffix(h))
+	case hotline.KindHandover:
+		e.Text = fmt.Sprintf("%s: the desk passes from the first of them to the second", who)
+		if h.Case != nil {
+			e.Text = fmt.Sprintf("%s: the first of them passes case %s to the second, for %s", who,
+				h.Case, h.Seats.AsOne().InWords())
+		}
+	case hotline.KindLateReason:
+		e.Text = fmt.Sprintf("%s gives the reason for the lapse of entry %d about %s: %s; the duty stays overdue",
+			who, h.Cause-1, h.Re.Short(), h.Reason)
+	case hotline.KindAutomaticAlert:
+		e.Text = fmt.Sprintf("%s's group sends an automatic alert to %s, since no officer released one in time; it is no officer's word",
+			t.self, partyList(h.To))
+	case hotline.KindNonDelivery:
+		e.Text = fmt.Sprintf("%s's group records that no receipt came for statement %s", t.self, h.Re.Short())
+	default:
+		e.Text = fmt.Sprintf("%s: %s", who, statementTitle(st))
+		if len(h.To) > 0 {
+			var to []string
+			for _, q := range c.Sequences {
+				to = append(to, fmt.Sprintf("%s (sequence %d)", q.To, q.N))
+			}
+			e.Text += " is tendered to " + strings.Join(to, ", ")
+		}
+		e.Text += seatSuffix(h)
+	}
+	if len(h.To) == 1 {
+		e.Peer = h.To[0]
+	}
+}
+
+func (t *chronology) describeReceived(e *Event, it *item, c *hotline.Received) {
+	e.Type = "received"
+	st := it.facts.st
+	if st == nil || it.facts.sender == nil {
+		e.Text = fmt.Sprintf("%s logs a received statement that cannot be read", t.self)
+		return
+	}
+	h := &st.Header
+	e.Statement, e.Kind, e.Routine, e.Peer = st.ID.String(), h.Kind.String(), isLineTest(h.Kind), h.From
+	e.Text = fmt.Sprintf("%s receives %s of %s, tendered at %s, sequence %d%s", t.self, statementTitle(st), h.From,
+		human.Time(it.facts.sender.Time), it.facts.sender.Sent.SequenceFor(t.self), seatSuffix(h))
+	switch {
+	case c.Code != "":
+		e.Type = "rejected"
+		e.Text = fmt.Sprintf("%s verifies but does not accept %s of %s: %s", t.self, statementTitle(st), h.From, c.Code)
+	case h.Kind == hotline.KindAcknowledgement:
+		e.Text = fmt.Sprintf("%s holds the acknowledgement of statement %s by %s%s", t.self, h.Re.Short(),
+			t.signerNames(st), seatSuffix(h))
+	case h.Kind == hotline.KindPassedOn:
+		if body, err := st.OpenBody(); err == nil {
+			p := body.(*hotline.PassedOn)
+			e.Passage = &Passage{p.Statement.String(), p.To, h.Issued}
+			e.Text = fmt.Sprintf("%s holds the word of %s that it passed statement %s on to %s at %s",
+				t.self, h.From, p.Statement.Short(), p.To, human.Time(h.Issued))
+		}
+	case h.Kind == hotline.KindReject:
+		e.Text = fmt.Sprintf("%s learns that %s does not accept statement %s: %s", t.self, h.From,
+			h.Re.Short(), h.Reason)
+	}
+	if c.Marks&hotline.MarkTimeUnproven != 0 {
+		e.Text += "; no majority of clocks backed the time"
+	}
+	if c.Marks&hotline.MarkRevokedSince != 0 {
+		e.Text += "; a key of its authors was revoked since"
+	}
+}
+
+// describeBrought tells of a statement of a party without a log. The officer's machine gives the time of
+// issue, this log that of the arrival.
+func (t *chronology) describeBrought(e *Event, it *item, c *hotline.Brought) {
+	e.Type = "brought"
+	st := it.facts.st
+	if st == nil {
+		e.Text = fmt.Sprintf("%s logs a brought statement that cannot be read", t.self)
+		return
+	}
+	h := &st.Header
+	e.Statement, e.Kind, e.Peer = st.ID.String(), h.Kind.String(), h.From
+	e.Text = fmt.Sprintf("%s gets %s of %s, issued at %s, by %s%s", t.self, statementTitle(st), h.From,
+		human.Time(h.Issued), c.By, seatSuffix(h))
+	if h.Kind == hotline.KindAcknowledgement {
+		e.Text = fmt.Sprintf("%s gets the acknowledgement of statement %s by %s%s, issued at %s, by %s",
+			t.self, h.Re.Short(), t.signerNames(st), seatSuffix(h), human.Time(h.Issued), c.By)
+	}
+	if timeUnproven(c.Marks) {
+		e.Text += "; no majority of clocks backed the time"
+	}
+}
+
+func (t *chronology) describeReceipted(e *Event, it *item) {
+	e.Type, e.Text = "receipted", fmt.Sprintf("%s logs a receipt that cannot be read", t.self)
+	r := it.facts.proof
+	if r == nil {
+		return
+	}
+	e.Statement, e.Peer = r.Statement.String(), r.Party
+	if row := t.open[deliveryKey{r.Statement, r.Party}]; row != nil {
+		e.Kind, e.Routine = row.kind.String(), isLineTest(row.kind)
+	}
+	e.Text = fmt.Sprintf("%s holds the receipt of %s for statement %s: stored at %s as entry %d, %d voters",
+		t.self, r.Party, r.Statement.Short(), human.Time(r.Time), r.Index, r.Voters)
+}
+
+func (t *chronology) describeDue(e *Event, d *hotline.Due) {
+	e.Type, e.Kind, e.Peer = "rung", d.Duty.String(), d.Peer
+	if !d.Subject.IsZero() {
+		e.Statement = d.Subject.String()
+	}
+	if len(d.Targets) > 0 {
+		t.countRung(d)
+	}
+	subject, due := d.Subject.Short(), human.Time(d.Due)
+	switch {
+	case t.describeStandingDuty(e, d):
+	case d.Overdue && d.Duty == hotline.DutyDeliver:
+		e.Type = "undelivered"
+		e.Text = fmt.Sprintf("%s holds no receipt of %s for statement %s by %s: the other channel is to be used",
+			t.self, d.Peer, subject, due)
+	case d.Overdue && d.Duty == hotline.DutyAwait:
+		e.Type = "waiting"
+		e.Text = fmt.Sprintf("no acknowledgement of statement %s by %s%s had reached %s by %s (provisional: the log of %s says whether it was late)",
+			subject, formatSeat("the %s seat of ", d.Seat), d.Peer, t.self, due, d.Peer)
+	case d.Overdue && d.Duty.Provisional():
+		e.Type = "waiting"
+		e.Text = fmt.Sprintf("%s waits for %s: %s about statement %s was due at %s (provisional: the log of %s says whether it was late)",
+			t.self, d.Peer, d.Duty, subject, due, d.Peer)
+	case d.Overdue:
+		e.Type = "overdue"
+		e.Text = fmt.Sprintf("OVERDUE: the duty of %s%s to %s statement %s was due at %s",
+			formatSeat("the %s seat of ", d.Seat), t.self, d.Duty, subject, due)
+	default:
+		owner, awaited := formatSeat("the %s seat of ", d.Seat)+string(t.self), ""
+		if d.Duty.Provisional() {
+			owner, awaited = string(t.self), formatSeat(" by the %s seat of "+string(d.Peer), d.Seat)
+		}
+		e.Text = fmt.Sprintf("%s: the ladder climbs for the duty to %s statement %s%s", owner, d.Duty, subject, awaited)
+	}
+	if len(d.Targets) > 0 {
+		e.Text += fmt.Sprintf("; rung %s: %s", d.Office, strings.Join(d.Targets, ", "))
+	}
+}
+
+// describeStandingDuty writes the event of a duty without a statement, about the line or the contact data. It
+// returns false for other duties.
+func (t *chronology) describeStandingDuty(e *Event, d *hotline.Due) bool {
+	due := human.Time(d.Due)
+	switch d.Duty {
+	case hotline.DutyLineTest:
+		e.Type, e.Routine, e.Text = "line-test", true,
+			fmt.Sprintf("%s: the next line test with %s is due", t.self, d.Peer)
+	case hotline.DutyWatchTest:
+		e.Type, e.Routine, e.Text = "line-test", true,
+			fmt.Sprintf("%s: the next test of the watch of %s is due", t.self, d.Peer)
+	case hotline.DutyLineReply:
+		e.Type, e.Routine = "line-reply", true
+		e.Text = fmt.Sprintf("%s: line test %s was not answered by %s until %s", t.self, d.Subject.Short(), d.Peer, due)
+	case hotline.DutyLineAnswered:
+		e.Type, e.Text = "line-alarm",
+			fmt.Sprintf("ALARM: no line test of %s to %s was answered any more by %s", t.self, d.Peer, due)
+	case hotline.DutyLineHeard:
+		e.Type, e.Text = "line-alarm",
+			fmt.Sprintf("ALARM: no line test of %s reached %s any more by %s", d.Peer, t.self, due)
+	case hotline.DutyContacts:
+		e.Type, e.Text = "contacts", fmt.Sprintf("%s: its contact data have to be confirmed again", t.self)
+		if d.Overdue {
+			e.Text = fmt.Sprintf("OVERDUE: %s did not confirm its contact data again by %s", t.self, due)
+		}
+	default:
+		return false
+	}
+	return true
+}
+
+func (t *chronology) countRung(d *hotline.Due) {
+	k := RungCount{Duty: d.Duty.String(), Office: d.Office}
+	if _, ok := t.rungCount[k]; !ok && len(t.rungCount) >= maxRungs {
+		k.Office = "others"
+	}
+	t.rungCount[k]++
+}
+
+func (t *chronology) rungCounts() []RungCount {
+	list := []RungCount{}
+	for k, n := range t.rungCount {
+		k.Count = n
+		list = append(list, k)
+	}
+	slices.SortFunc(list, func(a, b RungCount) int {
+		return cmp.Or(cmp.Compare(a.Duty, b.Duty), cmp.Compare(a.Office, b.Office))
+	})
+	return list
+}
+
+// signerNames returns the role names of the signers, or the words for the group.
+func (t *chronology) signerNames(st *hotline.Statement) string {
+	h := &st.Header
+	if h.Kind.Rules().Class == hotline.ByGroup {
+		return string(h.From) + "'s group"
+	}
+	var names []string
+	for _, id := range h.Authors {
+		names = append(names, t.officerName(h.From, id))
+	}
+	return strings.Join(names, " and ")
+}
+
+func (t *chronology) officerName(p hotline.Party, id keys.ID) string {
+	list := t.docs.directories[p]
+	for i := len(list) - 1; i >= 0; i-- {
+		if o := list[i].Officer(id); o != nil {
+			return o.Name
+		}
+	}
+	return "an unknown key of " + string(p)
+}
+
+// isLineTest reports whether statements of this kind only show that the line is alive.
+func isLineTest(k hotline.Kind) bool { return k == hotline.KindLineTest || k == hotline.KindLineReply }
+
+func partyList(list []hotline.Party) string { return strings.Join(hotline.Strings(list), ", ") }
+
+// describePage writes the event of a page. The answers of its channels are the claim of the log's own
+// party, which no other party can confirm.
+func (t *chronology) describePage(e *Event, x *hotline.Page) {
+	e.Type = "page"
+	alarm := fmt.Sprintf("the rung of entry %d", x.Due)
+	if x.Repeat > 0 {
+		alarm += fmt.Sprintf(", repeat %d", x.Repeat)
+	}
+	if x.Intent() {
+		var ways []string
+		for i := range x.Routes {
+			ways = append(ways, fmt.Sprintf("%s by %s", strings.Join(x.Routes[i].Targets, ", "),
+				strings.Join(x.Routes[i].Channels, ", then ")))
+		}
+		e.Text = fmt.Sprintf("%s intends to page for %s: %s", t.self, alarm, strings.Join(ways, "; "))
+		return
+	}
+	e.Text = fmt.Sprintf("%s: the page for %s was %s by %s", t.self, alarm, x.End, x.Node)
+	for _, a := range x.Attempts {
+		e.Text += fmt.Sprintf("; %s %s at %s", a.Channel, a.Result, human.Time(a.Last))
+		if a.Tries > 1 {
+			e.Text += fmt.Sprintf(", the last of %d tries", a.Tries)
+		}
+	}
+}

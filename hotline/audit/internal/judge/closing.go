@@ -1,0 +1,140 @@
+package judge
+
+import (
+	"fmt"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+)
+
+// maxClosings bounds the closing heads of one log.
+const maxClosings = 1 << 12
+
+// closingHead is the head at which a party's root key closed a generation of its log, by a directory of
+// the next generation (SPEC §7.5).
+type closingHead struct {
+	size      uint64
+	root      tlog.Hash
+	directory uint64 // number of the directory
+	holder    hotline.Party
+}
+
+// recordClosingHead keeps the closing heads of directories: the first of each generation, and the first other
+// head of the same generation.
+func (c *documents) recordClosingHead(d *hotline.SignedDirectory) {
+	if d.Closed == nil {
+		return
+	}
+	log := logKey{d.Party, d.Generation - 1}
+	list, x := c.closings[log], closingHead{d.Closed.Size, tlog.Hash(d.Closed.Root), d.Number, c.self}
+	switch {
+	case len(list) == 0 && len(c.closings) >= maxClosings:
+		c.moreClosings++
+	case len(list) == 0, len(list) == 1 && !list[0].same(&x):
+		c.closings[log] = append(list, x)
+	}
+}
+
+func (x *closingHead) same(y *closingHead) bool { return x.size == y.size && x.root == y.root }
+
+// describe returns the place of the closing head for people.
+func (x *closingHead) describe() string {
+	return fmt.Sprintf("directory %d, in the log of %s", x.directory, x.holder)
+}
+
+// closedLog holds the evidence about one closed generation.
+type closedLog struct {
+	closingHead
+	shown bool   // an export or a proof reaches this head
+	at    uint64 // lowest place that contradicts the head
+	text  string // the contradiction for people; "": none
+	count uint64
+}
+
+// collectClosingHeads gathers the closing heads of all logs and compares them.
+func (c *crossCheck) collectClosingHeads() {
+	for _, j := range c.logs {
+		for log, list := range j.docs.closings {
+			for i := range list {
+				x := &list[i]
+				if f := c.closed[log]; f == nil {
+					c.closed[log] = &closedLog{closingHead: *x}
+				} else if !f.same(x) {
+					f.contradict(x.size-1, fmt.Sprintf("%s names another head of size %d", x.describe(), x.size))
+				}
+			}
+		}
+		if n := j.docs.moreClosings; n > 0 {
+			j.addCaveat(unjudgedSignatures, "%d directories in the log of %s that close a generation: they are too many",
+				n, j.export.Head.Party)
+		}
+	}
+}
+
+func (f *closedLog) contradict(at uint64, text string) {
+	if f.count++; f.text == "" || at < f.at {
+		f.at, f.text = at, text
+	}
+}
+
+// checkAgainstClosingHead compares a signature of a log with the head at which the log was closed.
+func (c *crossCheck) checkAgainstClosingHead(holder int, p *proof) {
+	f := c.closed[p.log()]
+	if f == nil || p.Kind == headProof || p.Index+1 < f.size {
+		return
+	}
+	f.shown = true
+	if at := p.Index + 1; at > f.size || p.Root != f.root {
+		f.contradict(p.Index, fmt.Sprintf("it signed another head of size %d (%s)", at,
+			c.describeSignature(&heldProof{uint64(holder), *p})))
+	}
+}
+
+// reportClosingHeads compares the closing heads with the exports, and observes each contradiction.
+func (c *crossCheck) reportClosingHeads() error {
+	for _, j := range c.logs {
+		f := c.closed[logOf(&j.export.Head)]
+		if f == nil || j.leaves.Size < f.size {
+			continue
+		}
+		f.shown = true
+		k, err := j.leaves.At(f.size - 1)
+		switch {
+		case err != nil:
+			return err
+		case k.root != f.root:
+			f.contradict(f.size-1, "the log that it shows has another root there")
+		case j.leaves.Size > f.size:
+			f.contradict(f.size, fmt.Sprintf("the log that it shows goes on to size %d", j.leaves.Size))
+		}
+	}
+	for log, f := range c.closed {
+		if f.count > 0 {
+			c.observe(NewObservation(ClosedOtherwise, log.Party, f.at,
+				fmt.Sprintf("the root key of %s closed generation %d of its log at size %d (%s), but %s (%d such in all)",
+					log.Party, log.Generation, f.size, f.describe(), f.text, f.count)))
+			continue
+		}
+		if !f.shown {
+			c.report.addCaveat(endsEarly, log.Party,
+				"the last head of the log of %s (generation %d), which its root key closed at size %d: it lies beyond the end of everything that was given of that log",
+				log.Party, log.Generation, f.size)
+		}
+		if given := c.longestExport(log); given < f.size {
+			c.report.addCaveat(endsEarly, log.Party,
+				"entries %d to %d of the log of %s (generation %d) are lost, or were not given: its root key closed it at size %d",
+				given, f.size-1, log.Party, log.Generation, f.size)
+		}
+	}
+	return nil
+}
+
+// longestExport returns the size of the longest export of a log.
+func (c *crossCheck) longestExport(log logKey) (size uint64) {
+	for _, j := range c.logs {
+		if logOf(&j.export.Head) == log {
+			size = max(size, j.leaves.Size)
+		}
+	}
+	return size
+}

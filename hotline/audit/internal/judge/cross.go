@@ -1,0 +1,403 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/spill"
+)
+
+// proof is a place in another party's log, with that party's signature, found in this log.
+type proof struct {
+	Kind proofKind
+	Own  uint64 // own entry that holds the signature
+	// of the own entry; of a head in a statement: time of the sender's entry
+	OwnTime    hotline.Time
+	Statement  hotline.ID
+	Party      hotline.Party // owner of the other log
+	Generation uint64
+	Index      uint64
+	Time       hotline.Time // signed time of the other entry; of an anchor: time of the cosignature
+	Sequence   uint64       // of a tender: the sequence towards this party
+	Case       string       // PARTY/ID; "": no case, or a checkpoint
+	Leaf, Root tlog.Hash    // Leaf is zero in a head and in an anchor
+	// OwnUnproven and Unproven mean that no majority of clocks backed OwnTime, or Time.
+	OwnUnproven, Unproven bool
+	// of a head in a statement: its sender; of an anchor: the witness
+	By hotline.Party
+	// of a receipt: the own entry of the statement; of a head in a statement and of an anchor: the
+	// sender's entry
+	Stated   uint64
+	Tendered tlog.Hash     // of a receipt: root of the tender under it
+	What     hotline.Kind  // of a receipt: kind of the statement
+	Rejected hotline.Code  // of a received statement: the code of its reject
+	Seats    hotline.Seats // of an acknowledgement
+}
+
+type proofKind uint8
+
+const (
+	// a received statement with its tender, or an own tender for a tree that differs from the own
+	// log
+	tenderProof  proofKind = 1
+	receiptProof proofKind = 2 // a receipt of an own statement
+	headProof    proofKind = 3 // a checkpoint that the author of a statement knew
+	// a checkpoint that this party cosigned, with the signature of its log
+	witnessProof proofKind = 4
+	anchorProof  proofKind = 5 // a cosignature in an anchor, of this log or of the sender's log
+	// the own acknowledgement of a statement of this party; it names no place
+	answerProof proofKind = 6
+	shownEntry  proofKind = 7 // an entry that the export of this log shows; never kept
+)
+
+func (p *proof) log() logKey { return logKey{p.Party, p.Generation} }
+
+// isHead reports whether the proof is a checkpoint, either named in a statement or cosigned.
+func (p *proof) isHead() bool { return p.Kind == headProof || p.Kind == witnessProof }
+
+// ofEntry reports whether the proof covers one entry with its leaf and time. A head and an anchor
+// cover only a tree.
+func (p *proof) ofEntry() bool { return p.Kind == tenderProof || p.Kind == receiptProof }
+
+// collectProofs keeps the proofs that a verified entry holds about another log, and compares the two
+// times.
+func (j *logAudit) collectProofs(it *item) error {
+	f := &it.facts
+	if f.place == nil {
+		switch c := it.content.(type) { // no worker could read the own entry before
+		case *hotline.Received:
+			j.preverifier.examineReceived(f, it.entry, c)
+		case *hotline.Receipted:
+			j.preverifier.examineReceipted(f, it.Index, it.entry, c)
+		}
+	}
+	switch c := it.content.(type) {
+	case *hotline.Witnessed:
+		return j.collectWitnessedHeads(it, c)
+	case *hotline.Sent:
+		if f.st == nil || f.st.Header.From != j.export.Head.Party {
+			// another party signed this content, so the entry proves neither time nor head
+			return nil
+		}
+	}
+	if err := j.collectNamedHead(it); err != nil {
+		return err
+	}
+	if err := j.collectAnchor(it); err != nil {
+		return err
+	}
+	if f.place == nil {
+		return j.collectAcknowledgement(it)
+	}
+	p := j.proofOf(it)
+	if c, ok := it.content.(*hotline.Received); ok {
+		j.checkKeyInForce(it, c)
+	}
+	proven := !p.Unproven && !p.OwnUnproven
+	if p.Kind == receiptProof {
+		if proven {
+			j.checkTimeOrder(p.Statement, timedEntry{f.proof.Party, f.proof.Index, f.proof.Time},
+				timedEntry{j.export.Head.Party, p.Stated, f.sentTime})
+		}
+		if err := j.collectForkedTender(it); err != nil {
+			return err
+		}
+	}
+	if proven {
+		j.checkTimeOrder(p.Statement, timedEntry{j.export.Head.Party, it.Index, it.entry.Time}, timedEntry{p.Party, p.Index, p.Time})
+	}
+	return j.proofs.Add(&p)
+}
+
+// proofOf returns the proof of an entry in another log that a received or receipted entry holds.
+func (j *logAudit) proofOf(it *item) proof {
+	f := &it.facts
+	p := proof{Own: it.Index, OwnTime: it.entry.Time, Statement: f.proof.Statement, Party: f.place.party,
+		Generation: f.place.generation, Index: f.place.index, Time: f.place.time, Leaf: f.place.leaf,
+		Root: f.place.root}
+	st := f.st
+	if st == nil {
+		st = f.own
+	}
+	p.Case = export.CaseKey(st.InCase()) // the signed case; the entry's scope is only this log's claim
+	switch c := it.content.(type) {
+	case *hotline.Received:
+		p.Kind, p.Sequence, p.Rejected = tenderProof, f.sender.Sent.SequenceFor(j.export.Head.Party), c.Code
+		p.OwnUnproven, p.Unproven = timeUnproven(c.Marks), timeUnproven(f.sender.Sent.Marks)
+	case *hotline.Receipted:
+		// A receipted entry has no mark: its time is unproven if it equals the last permitted time.
+		p.Kind, p.Unproven = receiptProof, timeUnproven(f.proof.Of.Marks)
+		p.OwnUnproven = j.timeUnproven(it)
+		p.Stated, p.Tendered, p.What = f.proof.Of.Index, f.tendered, f.own.Header.Kind
+	}
+	return p
+}
+
+// collectForkedTender keeps a tender for the own statement if the tender belongs to another tree than
+// this log's, and a log key of the own party signed it. Any log key counts, since the key may have
+// changed. Without such a signature the tender proves nothing.
+func (j *logAudit) collectForkedTender(it *item) error {
+	f, t, self := &it.facts, it.entry.Parts.Tender, j.export.Head.Party
+	if t.Party != self || t.Generation != j.export.Head.Generation || t.Index != f.proof.Of.Index ||
+		f.tendered == (tlog.Hash{}) {
+		return nil
+	}
+	k, err := j.leaves.At(t.Index)
+	if err != nil || k.root == f.tendered {
+		return err
+	}
+	signed := func(d *hotline.SignedDirectory) bool {
+		return t.VerifyRoot(f.tendered, j.export.Convention, d.Log) == nil
+	}
+	if !slices.ContainsFunc(j.docs.directories[self], signed) {
+		return nil
+	}
+	return j.proofs.Add(&proof{Kind: tenderProof, Own: it.Index, OwnTime: it.entry.Time,
+		Statement: t.Statement, Party: self,
+		Generation: t.Generation, Index: t.Index, Time: t.Time, Leaf: k.leaf, Root: f.tendered,
+		Case: export.CaseKey(f.own.InCase())})
+}
+
+// collectAcknowledgement keeps an own acknowledgement for the comparison with the log of the statement's
+// sender.
+func (j *logAudit) collectAcknowledgement(it *item) error {
+	st := it.facts.st
+	if _, ok := it.content.(*hotline.Sent); !ok || st == nil || st.Header.Kind != hotline.KindAcknowledgement {
+		return nil
+	}
+	for _, to := range st.Header.To {
+		if err := j.proofs.Add(&proof{Kind: answerProof, Own: it.Index, OwnTime: it.entry.Time,
+			Statement: *st.Header.Re, Party: to, Seats: st.Header.Seats}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// timeUnproven reports whether the marks say that no majority of clocks backed the time.
+func timeUnproven(m hotline.Marks) bool { return m&hotline.MarkTimeUnproven != 0 }
+
+// crossCheck compares the proofs of all logs with the logs.
+type crossCheck struct {
+	logs      []*logAudit
+	report    *Report
+	limiter   observationLimiter      // observations of logs that were not given
+	unchecked map[uncheckedKey]uint64 // signatures of places that could not be judged
+	forks     map[logPair]*forkEvidence
+	bounds    *timeBounds
+	unreached *spill.Sorter[heldProof] // signed places of logs, or parts of logs, that were not given
+	// heads in statements that their log cannot have had, and signatures that may prove the
+	// contrary
+	heads   *spill.Sorter[heldProof]
+	closed  map[logKey]*closedLog
+	forked  map[logKey]uint64 // lowest place at which two trees of a log differ
+	order   orderEvidence
+	tenders *spill.Sorter[tenderedAt]
+	proofs  string // directory for proofs of forks; "": none are written
+}
+
+// newCrossCheck returns a crossing that writes proofs of forks to the directory proofs.
+func newCrossCheck(r *Report, proofs string) *crossCheck {
+	return &crossCheck{report: r, unchecked: map[uncheckedKey]uint64{}, forks: map[logPair]*forkEvidence{},
+		closed: map[logKey]*closedLog{}, forked: map[logKey]uint64{}, order: newOrderEvidence(),
+		unreached: spill.NewSorter(r.streams.Dir, "unseen", compareByIndex),
+		heads:     spill.NewSorter(r.streams.Dir, "heads", compareHeads),
+		tenders:   spill.NewSorter(r.streams.Dir, "tenders", compareTenders), proofs: proofs}
+}
+
+func (c *crossCheck) close() {
+	for _, j := range c.logs {
+		j.close()
+	}
+}
+
+// uncheckedKey is the reason for unjudged places in one log that another log claims.
+type uncheckedKey struct {
+	party      hotline.Party
+	generation uint64
+	// "": the places lie beyond the end of the export, whichever log claims them
+	holder hotline.Party
+}
+
+// addCaveat adds the limit that n such places set.
+func (m uncheckedKey) addCaveat(r *Report, n uint64) {
+	if m.holder == "" {
+		r.addCaveat(endsEarly, m.party, "%d places in the log of %s lie beyond the end of its export", n, m.party)
+		return
+	}
+	r.addCaveat(notGiven, m.party,
+		"the log of %s (generation %d) was not given: %d signatures of it in the log of %s were verified by themselves, not against it",
+		m.party, m.generation, n, m.holder)
+}
+
+// check judges the proofs of every log.
+func (c *crossCheck) check() error {
+	c.collectClosingHeads()
+	for n, j := range c.logs {
+		for p, err := range j.proofs.All() {
+			if err != nil {
+				return err
+			}
+			if err := c.checkProof(n, &p); err != nil {
+				return err
+			}
+		}
+	}
+	if err := c.checkEarlyCosignatures(); err != nil {
+		return err
+	}
+	if err := c.boundByCosignatures(); err != nil {
+		return err
+	}
+	if err := c.compareExportsOfSameLog(); err != nil {
+		return err
+	}
+	if err := c.bounds.finish(); err != nil {
+		return err
+	}
+	if err := c.checkUnreached(); err != nil {
+		return err
+	}
+	c.reportOrderForks()
+	if err := c.reportForks(); err != nil {
+		// forks come first: other parties can cause many of the later observations, which must not
+		// hide a fork
+		return err
+	}
+	if err := c.reportClosingHeads(); err != nil {
+		return err
+	}
+	if err := c.reportImpossibleHeads(); err != nil {
+		return err
+	}
+	if err := c.reportRepeatedTenders(); err != nil {
+		return err
+	}
+	c.reportClockConflicts()
+	c.compareViews()
+	for m, n := range c.unchecked {
+		m.addCaveat(c.report, n)
+	}
+	return nil
+}
+
+func (c *crossCheck) checkProof(holder int, p *proof) error {
+	if p.Kind == answerProof {
+		c.applyAcknowledgement(c.logs[holder].export.Head.Party, p)
+		return nil
+	}
+	if err := c.boundHolderEntry(holder, p); err != nil {
+		return err
+	}
+	if err := c.recordTender(holder, p); err != nil {
+		return err
+	}
+	c.checkAgainstClosingHead(holder, p)
+	found, seen := false, false
+	for n, of := range c.logs {
+		if of.export.Head.Party != p.Party || of.export.Head.Generation != p.Generation {
+			continue
+		}
+		found = true
+		if p.Index >= of.leaves.Size {
+			if err := c.recordBeyondExport(holder, p); err != nil {
+				return err
+			}
+			continue
+		}
+		seen = true
+		if err := c.compareWithLog(holder, n, p); err != nil {
+			return err
+		}
+	}
+	if !found {
+		c.unchecked[uncheckedKey{p.Party, p.Generation, c.logs[holder].export.Head.Party}]++
+	}
+	if !seen {
+		if found {
+			c.order.recordBeyondEnd(holder, p)
+			c.checkTreeHeldTooEarly(holder, p)
+		}
+		return c.recordUnreached(holder, p)
+	}
+	return nil
+}
+
+// applyAcknowledgement passes an acknowledgement to the sender's log, in case that log ends before the
+// acknowledgement.
+func (c *crossCheck) applyAcknowledgement(by hotline.Party, p *proof) {
+	for _, of := range c.logs {
+		if of.export.Head.Party == p.Party {
+			of.chronology.markAcknowledged(p.Statement, by, p.Seats, p.OwnTime)
+		}
+	}
+}
+
+// compareWithLog compares one proof with one log.
+func (c *crossCheck) compareWithLog(holder, n int, p *proof) error {
+	of, self := c.logs[n], c.logs[holder].export.Head.Party
+	k, err := of.leaves.At(p.Index)
+	if err != nil {
+		return err
+	}
+	if k.root == p.Root {
+		c.order.recordKnownTree(holder, n, p)
+		if err := c.boundProvenLog(holder, n, p, k); err != nil {
+			return err
+		}
+	}
+	switch {
+	case p.isHead():
+		return c.checkHead(holder, n, p, k)
+	case p.Kind == anchorProof:
+		return c.checkAnchor(holder, n, p, k)
+	}
+	if k.leaf != p.Leaf {
+		code, what := TenderNotInLog, "tendered"
+		if p.Kind == receiptProof {
+			code, what = ReceiptNotInLog, "receipted"
+		}
+		of.observe(NewObservation(code, p.Party, p.Index,
+			fmt.Sprintf("%s signed that it %s statement %s in this place; another entry stands here (the signature is in entry %d of %s)",
+				p.Party, what, p.Statement.Short(), p.Own, self)))
+		if err := c.checkSequenceReuse(of, self, p); err != nil {
+			return err
+		}
+	}
+	if k.leaf == p.Leaf && !k.shown && export.MustShow(&of.export.Head, self, p.Case) {
+		of.observe(NewObservation(NotShown, p.Party, p.Index,
+			fmt.Sprintf("%s shows statement %s in this place as a hash: the export must show it in full, because it concerns the export's subject (entry %d of %s proves it)",
+				p.Party, p.Statement.Short(), p.Own, self)))
+	}
+	if k.root != p.Root {
+		if err := c.recordFork(holder, n, p); err != nil {
+			return err
+		}
+	}
+	c.checkCaseOpened(of, self, p)
+	if p.Kind == tenderProof && k.leaf == p.Leaf {
+		of.chronology.markReceived(p.Statement, self, p.OwnTime, p.Rejected)
+	}
+	return nil
+}
+
+// checkSequenceReuse observes two statements with the same sequence number.
+func (c *crossCheck) checkSequenceReuse(of *logAudit, self hotline.Party, p *proof) error {
+	s := of.sequences[self]
+	if p.Kind != tenderProof || s == nil {
+		return nil
+	}
+	if p.Sequence == 0 || p.Sequence > s.Size {
+		return nil
+	}
+	here, err := s.At(p.Sequence - 1)
+	if err == nil && here.id != p.Statement {
+		of.observe(NewObservation(SequenceReused, p.Party, here.index,
+			fmt.Sprintf("sequence %d to %s is statement %s here, and statement %s by the tender in entry %d of %s",
+				p.Sequence, self, here.id.Short(), p.Statement.Short(), p.Own, self)))
+	}
+	return err
+}

@@ -1,0 +1,68 @@
+package judge
+
+import (
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+)
+
+// DisclosedBody is a disclosed body on the page.
+type DisclosedBody struct {
+	Statement string // id
+	Kind      string
+	Party     hotline.Party
+	Signers   string
+	Automatic string // id of the automatic alert that embeds the statement; "": none
+
+	st   *hotline.Statement
+	Body hotline.Body
+}
+
+// Disclose adds disclosed bodies (SPEC §3.6) to the page that WriteHTML writes. dirs are the
+// report's exports, and files come from `hotline show --disclose`. A body of a case outside these
+// exports is refused with its file name.
+func (r *Report) Disclose(dirs, files []string) error {
+	if len(files) == 0 {
+		return nil
+	}
+	given, names := map[hotline.ID]*DisclosedBody{}, map[hotline.ID]string{}
+	for _, name := range files {
+		_, st, body, err := export.ReadDisclosure(name)
+		if err != nil {
+			return err
+		}
+		given[st.ID], names[st.ID] = &DisclosedBody{st: st, Body: body}, name
+	}
+	officers, found := export.OfficerNames{}, map[hotline.ID]bool{}
+	for _, dir := range dirs {
+		x, err := export.Open(dir)
+		if err != nil {
+			return err
+		}
+		err = officers.ScanStatements(x, func(st, carrier *hotline.Statement) {
+			s := given[st.ID]
+			if s == nil {
+				return
+			}
+			found[st.ID] = true
+			if carrier != nil {
+				s.Automatic = carrier.ID.String()
+			}
+		})
+		x.Close()
+		if err != nil {
+			return err
+		}
+	}
+	r.said = map[string][]DisclosedBody{}
+	for id, name := range names {
+		s := given[id]
+		in := s.st.InCase()
+		if !found[id] || in == nil {
+			return export.Unusable(name, "", "statement %s is of no case in these exports", id.Short())
+		}
+		s.Statement, s.Kind, s.Party, s.Signers = id.String(), s.st.Header.Kind.String(),
+			s.st.Header.From, officers.Signers(s.st)
+		r.said[in.Key()] = append(r.said[in.Key()], *s)
+	}
+	return nil
+}

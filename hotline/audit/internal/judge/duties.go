@@ -1,0 +1,359 @@
+package judge
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/spill"
+	"example.org/hotline/hotline/ledger"
+)
+
+// dutyTracker follows the duties of one log, from the entry that opens a duty to the entry that ends it
+// (SPEC §6.3). Memory holds only the open duties; ended duties go to rows.
+type dutyTracker struct {
+	head *export.Head
+	rows *dutyRows
+	open map[dutyID]*Verdict
+}
+
+// dutyRows holds the rows of all logs, and the notifications a second time: an audit counts them
+// at its end, and settles duties only for a reader.
+type dutyRows struct{ all, notifications *spill.Sorter[dutyRow] }
+
+func newDutyRows(dir string) *dutyRows {
+	return &dutyRows{spill.NewSorter(dir, "docket", compareDutyRows), spill.NewSorter(dir, "notifications", compareDutyRows)}
+}
+
+// dutyRow is a duty of one log, the reason for a late duty, or a notification.
+type dutyRow struct {
+	Verdict
+	RowKind dutyRowKind
+}
+
+type dutyRowKind uint8
+
+const (
+	rowDuty dutyRowKind = 0
+	// Log gives Reason in ReasonEntry for the duty that entry Said calls overdue
+	rowReason       dutyRowKind = 1
+	rowNotification dutyRowKind = 2 // Notification is the alert that the subject names
+)
+
+// key returns the beginning of the opening statement's id. A duty, the other side's view of the
+// duty, its reason and its notification share this number. For a clock without a statement the key
+// is the opening entry.
+func (d *dutyRow) key() uint64 {
+	if d.Subject.IsZero() {
+		return d.OpenedBy
+	}
+	return binary.BigEndian.Uint64(d.Subject[:8])
+}
+
+func compareDutyRows(a, b *dutyRow) int { return cmp.Compare(a.key(), b.key()) }
+
+func newDutyTracker(h *export.Head, rows *dutyRows) *dutyTracker {
+	return &dutyTracker{head: h, rows: rows, open: map[dutyID]*Verdict{}}
+}
+
+// processEntry follows one entry with the changes of duties that it causes. verified means that the entry's
+// signatures are valid.
+func (d *dutyTracker) processEntry(it *item, verified bool, changes []ledger.DutyChange) error {
+	if due, ok := it.content.(*hotline.Due); ok && due.Overdue {
+		if err := d.recordOverdue(it, due); err != nil {
+			return err
+		}
+	}
+	for i := range changes {
+		if err := d.applyChange(it, &changes[i]); err != nil {
+			return err
+		}
+	}
+	if st := it.facts.st; st != nil && verified {
+		return d.recordStatement(it, st)
+	}
+	return nil
+}
+
+// recordStatement keeps the reason for a late duty, or a notification.
+func (d *dutyTracker) recordStatement(it *item, st *hotline.Statement) error {
+	h, own := &st.Header, st.Header.From == d.head.Party
+	row := dutyRow{Verdict: Verdict{Log: d.head.Party, Generation: d.head.Generation, Subject: st.ID}}
+	received, _ := it.content.(*hotline.Received)
+	alert := h.Kind == hotline.KindAlert || h.Kind == hotline.KindAutomaticAlert
+	switch {
+	case own && h.Kind == hotline.KindLateReason && h.Re != nil && h.Cause != 0:
+		row.RowKind, row.Subject, row.Said, row.Reason, row.ReasonEntry = rowReason, *h.Re, h.Cause-1,
+			h.Reason, it.Index
+	case own && alert:
+		row.RowKind, row.Notification = rowNotification,
+			&Notification{Party: h.From, Generation: d.head.Generation, Entry: it.Index, Time: it.entry.Time}
+	case alert && received != nil && received.Code == "" && it.facts.place != nil:
+		at := it.facts.place
+		row.RowKind, row.Notification = rowNotification,
+			&Notification{Party: at.party, Generation: at.generation, Entry: at.index, Time: at.time}
+	default:
+		return nil
+	}
+	if row.RowKind == rowNotification {
+		if err := d.rows.notifications.Add(&row); err != nil {
+			return err
+		}
+	}
+	return d.rows.all.Add(&row)
+}
+
+// recordOverdue keeps the entry that calls a duty overdue. In a partial export the opening entry may be
+// hidden.
+func (d *dutyTracker) recordOverdue(it *item, due *hotline.Due) error {
+	v := d.open[dutyID{due.Duty, due.Subject, due.Peer, due.Seat}]
+	if v != nil {
+		v.Overdue, v.Said = true, it.Index
+		return nil
+	}
+	if d.head.With == "" || due.Peer != "" || due.Duty != hotline.DutyAlert && due.Duty != hotline.DutyRatify {
+		return nil
+	}
+	v = &Verdict{Party: d.head.Party, Log: d.head.Party, Generation: d.head.Generation, Class: due.Duty,
+		Subject: due.Subject, Due: due.Due,
+		Case: export.CaseKey(it.entry.Scope.Case), Overdue: true, Said: it.Index, Outcome: Hidden}
+	return d.store(v)
+}
+
+func (d *dutyTracker) applyChange(it *item, t *ledger.DutyChange) error {
+	key := dutyID{t.Duty.Class, t.Duty.Subject, t.Duty.Peer, t.Duty.Seat}
+	if t.Unseen {
+		return nil
+	}
+	if t.What == ledger.DutyOpened {
+		d.open[key] = d.newVerdict(t)
+		return nil
+	}
+	v := d.open[key]
+	if v == nil {
+		return nil
+	}
+	delete(d.open, key)
+	v.Overdue = t.Duty.Overdue
+	v.Ended, v.Entry = t.Time, t.Entry
+	if v.Outcome = d.outcome(it, t); v.Outcome == Hidden || v.Outcome == NotDone {
+		v.Ended, v.Entry = 0, 0
+	}
+	if v.Class == hotline.DutyLineReply && v.Overdue {
+		v.Said = t.Entry
+	}
+	return d.store(v)
+}
+
+func (d *dutyTracker) newVerdict(t *ledger.DutyChange) *Verdict {
+	v := &Verdict{Party: d.head.Party, Log: d.head.Party, Generation: d.head.Generation, Class: t.Duty.Class,
+		Subject: t.Duty.Subject, Peer: t.Duty.Peer, Seat: t.Duty.Seat,
+		Case: export.CaseKey(t.Duty.Case), Opened: t.Duty.Opened, OpenedBy: t.Entry, Due: t.Duty.Deadline}
+	if t.Duty.Status != 0 {
+		v.Status, v.Precedence = t.Duty.Status.String(), t.Duty.Precedence.String()
+	}
+	if v.Class.Provisional() {
+		v.Party, v.Peer = v.Peer, v.Log
+	}
+	return v
+}
+
+// outcome returns the outcome of a duty that this entry ended.
+func (d *dutyTracker) outcome(it *item, t *ledger.DutyChange) Outcome {
+	class, lineAlarm := t.Duty.Class, t.Duty.Class == hotline.DutyLineAnswered || t.Duty.Class == hotline.DutyLineHeard
+	_, received := it.content.(*hotline.Received)
+	switch {
+	case t.What == ledger.DutyWithdrawn:
+		return Withdrawn
+	case t.What == ledger.DutyDropped && class == hotline.DutyLineReply:
+		return NotDone
+	case t.What == ledger.DutyDropped && d.mayHide(class):
+		return Hidden
+	case t.What == ledger.DutyDropped && !class.Recurs() && !(lineAlarm && received), lineAlarm && !received:
+		return Lifted
+	case t.Duty.Overdue:
+		return DoneLate
+	}
+	return InTime
+}
+
+// mayHide reports whether this export may hide the entry that ends a duty of this class: a partial
+// export hides alerts to third parties, and assessments that name third parties (SPEC §7.6).
+func (d *dutyTracker) mayHide(class hotline.Duty) bool {
+	return d.head.With != "" && (class == hotline.DutyAssess || class == hotline.DutyAlert)
+}
+
+// finish writes the duties that are open at the end of the log.
+func (d *dutyTracker) finish(stopped bool) error {
+	for _, v := range d.open {
+		switch {
+		case stopped:
+			v.Outcome = Unjudged
+		case d.mayHide(v.Class):
+			v.Outcome = Hidden
+		case v.Overdue:
+			v.Outcome = NotDone
+		default:
+			v.Outcome = Running
+		}
+		if err := d.store(v); err != nil {
+			return err
+		}
+	}
+	clear(d.open)
+	return nil
+}
+
+func (d *dutyTracker) store(v *Verdict) error { return d.rows.all.Add(&dutyRow{Verdict: *v}) }
+
+// mergeDutyRows returns the duties in the rows of one key, each once with its reason and the other
+// side's view, and the alerts by id.
+func mergeDutyRows(rows []*dutyRow) (list []*Verdict, alerts map[hotline.ID]*Notification) {
+	duties, reasons := map[dutyKey][]*Verdict{}, map[overdueEntry]*dutyRow{}
+	alerts = map[hotline.ID]*Notification{}
+	for _, row := range rows {
+		v := &row.Verdict
+		switch row.RowKind {
+		case rowReason:
+			if key := (overdueEntry{v.Log, v.Generation, v.Said}); reasons[key] == nil {
+				reasons[key] = row
+			}
+		case rowNotification:
+			alerts[v.Subject] = v.Notification
+		case rowDuty:
+			key := dutyKeyOf(v)
+			i := slices.IndexFunc(duties[key], func(o *Verdict) bool { return sameDuty(o, v) })
+			if i < 0 {
+				duties[key] = append(duties[key], v)
+				list = append(list, v)
+			} else if duties[key][i].outcomeRank() < v.outcomeRank() {
+				*duties[key][i] = *v
+			}
+		}
+	}
+	for _, v := range list {
+		if reason := reasons[overdueEntry{v.Log, v.Generation, v.Said}]; reason != nil && v.Said != 0 {
+			v.Reason, v.ReasonEntry = reason.Reason, reason.ReasonEntry
+		}
+	}
+	return slices.DeleteFunc(list, func(v *Verdict) bool { return attachAwaited(v, duties[dutyKeyOf(v)]) }), alerts
+}
+
+// dutyKey is the same for both sides of a duty.
+type dutyKey struct {
+	party, peer hotline.Party
+	class       hotline.Duty
+	subject     hotline.ID
+	seat        hotline.Seats
+	clock       uint64 // of a recurring clock: the entry that opened it
+}
+
+// overdueEntry is an entry that calls a duty overdue.
+type overdueEntry struct {
+	party             hotline.Party
+	generation, entry uint64
+}
+
+func dutyKeyOf(v *Verdict) dutyKey {
+	key := dutyKey{party: v.Party, peer: v.Peer, class: v.Class, subject: v.Subject, seat: v.Seat}
+	if roleOf(v.Class) == Clock {
+		key.clock = v.OpenedBy
+	}
+	if owed := awaits[v.Class]; owed != 0 {
+		key.class = owed
+	}
+	return key
+}
+
+// sameDuty reports whether a and b are one duty in two exports of one log.
+func sameDuty(a, b *Verdict) bool {
+	return a.Class == b.Class && a.Log == b.Log && a.Generation == b.Generation &&
+		(a.OpenedBy == b.OpenedBy || a.OpenedBy == 0 || b.OpenedBy == 0)
+}
+
+// outcomeRank returns the rank of the outcome among several exports of one log: the highest rank tells
+// the most.
+func (v *Verdict) outcomeRank() int {
+	n := map[Outcome]int{Hidden: 0, Unjudged: 1, Running: 2, NotDone: 3}
+	if k, ok := n[v.Outcome]; ok {
+		return k
+	}
+	return len(n)
+}
+
+// attachAwaited adds the waiting party's view of a duty to the duty itself. It returns false if no other
+// log holds the duty.
+func attachAwaited(v *Verdict, same []*Verdict) bool {
+	if roleOf(v.Class) != Provisional {
+		return false
+	}
+	var owed *Verdict
+	for _, o := range same {
+		if roleOf(o.Class) == Owed && (owed == nil || owed.outcomeRank() < o.outcomeRank()) {
+			owed = o
+		}
+	}
+	if owed == nil {
+		return false
+	}
+	if owed.Awaited == nil {
+		owed.Awaited = &Awaited{Party: v.Log, Generation: v.Generation, Due: v.Due, Outcome: v.Outcome,
+			Overdue: v.Overdue, Said: v.Said,
+			Ended: v.Ended, Entry: v.Entry, Differs: owed.decided() && v.decided() && owed.Overdue != v.Overdue}
+	}
+	return true
+}
+
+// decided reports whether the log decides if the deadline was kept.
+func (v *Verdict) decided() bool {
+	return v.Overdue || v.Outcome == InTime
+}
+
+// ComputeVerdicts computes the verdicts of all logs, once.
+func (r *Report) ComputeVerdicts() error {
+	if r.streams.Verdicts != nil {
+		return nil
+	}
+	settled := spill.NewSorter(r.streams.Dir, "verdicts", CompareVerdicts)
+	waits := spill.NewSorter(r.streams.Dir, "waits", compareEdges)
+	for same, err := range r.duties.Groups() {
+		if err != nil {
+			return err
+		}
+		list, alerts := mergeDutyRows(same)
+		if err := addWaitEdges(waits, list); err != nil {
+			return err
+		}
+		if err := r.addAlertIntervals(alerts); err != nil {
+			return err
+		}
+		for _, v := range list {
+			if err := r.addIntervals(v, alerts); err != nil {
+				return err
+			}
+			if err := settled.Add(v); err != nil {
+				return err
+			}
+		}
+	}
+	r.streams.Verdicts = settled
+	return r.findFloods(waits)
+}
+
+// addIntervals adds the provable intervals of the entry that did a duty, and of the notification that the
+// duty demands or follows.
+func (r *Report) addIntervals(v *Verdict, alerts map[hotline.ID]*Notification) (err error) {
+	if v.Entry != 0 {
+		if v.Provable, err = r.IntervalOrNil(v.Log, v.Generation, v.Entry); err != nil {
+			return err
+		}
+	}
+	v.Notification = alerts[v.Subject]
+	if v.Class == hotline.DutyAlert && v.Entry != 0 {
+		v.Notification = &Notification{Party: v.Log, Generation: v.Generation, Entry: v.Entry,
+			Time: v.Ended, Provable: v.Provable}
+	}
+	return nil
+}

@@ -1,0 +1,315 @@
+package judge
+
+import (
+	"sync"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/ledger"
+)
+
+// Bounds of the memory used while a log is read.
+const (
+	maxKeyring   = 1 << 16 // public keys; beyond it the ring is emptied
+	maxSentBytes = 8 << 20 // own statements kept for later receipts
+)
+
+// item is one leaf on its way through the pipeline.
+type item struct {
+	export.Leaf
+	entry   *hotline.Entry
+	content any
+	err     error // the entry does not decode
+	facts   facts
+}
+
+// facts holds the findings about one entry that do not depend on the ledger's state. Workers verify
+// signatures ahead: a key's id is its hash, so a signature can be verified before the state
+// confirms the key. The state is asked later, in order, and gives the same result as a sequential
+// run.
+type facts struct {
+	st       *hotline.Statement // of a sent or received entry
+	sender   *hotline.SenderEntry
+	proof    *hotline.Receipt   // tender of a received, receipt of a receipted entry
+	place    *signedLeaf        // place of the leaf by the proof
+	sentTime hotline.Time       // of a receipted entry: time of the tender
+	own      *hotline.Statement // of a receipted entry: the statement
+	log      keys.Public        // log key under which the proof verifies
+	// of a receipted entry: root of the tree in which the tender puts the own entry
+	tendered tlog.Hash
+	verified bool // every signature verifies, under keys found by content and log
+}
+
+// signedLeaf is one leaf in another party's log, as that party signed it.
+type signedLeaf struct {
+	party      hotline.Party
+	generation uint64
+	index      uint64
+	time       hotline.Time
+	leaf, root tlog.Hash
+}
+
+// keyring holds the public keys of every directory read so far, proven or not.
+type keyring struct {
+	mu   sync.RWMutex
+	keys map[keys.ID]keys.Public
+	logs map[hotline.Party][]numberedKey
+}
+
+type numberedKey struct {
+	number uint64
+	key    keys.Public
+}
+
+func newKeyring() *keyring {
+	return &keyring{keys: map[keys.ID]keys.Public{}, logs: map[hotline.Party][]numberedKey{}}
+}
+
+// add takes the keys of a directory.
+func (r *keyring) add(raw []byte) {
+	st, err := hotline.Parse(raw)
+	if err != nil || st.Header.Kind != hotline.KindDirectory {
+		return
+	}
+	body, err := st.OpenBody()
+	if err != nil {
+		return
+	}
+	d := body.(*hotline.Directory)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(r.keys) > maxKeyring {
+		clear(r.keys)
+		clear(r.logs)
+	}
+	r.keys[d.Service.ID()] = d.Service
+	for _, o := range d.Officers {
+		r.keys[o.Key.ID()] = o.Key
+	}
+	list := append(r.logs[d.Party], numberedKey{d.Number, d.Log})
+	if len(list) > hotline.DirectoryMemory {
+		list = list[1:]
+	}
+	r.logs[d.Party] = list
+}
+
+func (r *keyring) find(id keys.ID) (keys.Public, bool) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	k, ok := r.keys[id]
+	return k, ok
+}
+
+// logKeys returns the log keys of p in the order in which they were read. The slice is never
+// changed.
+func (r *keyring) logKeys(p hotline.Party) []numberedKey {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.logs[p]
+}
+
+// sentEntry is the entry of an own statement. The first worker that needs the entry decodes it, once.
+type sentEntry struct {
+	raw     []byte
+	once    sync.Once
+	entry   *hotline.Entry
+	content any
+	err     error // the entry does not decode
+	st      *hotline.Statement
+	bad     error // the entry holds no statement
+}
+
+func (o *sentEntry) decode() *sentEntry {
+	o.once.Do(func() {
+		if o.entry, o.content, o.err = hotline.DecodeEntry(o.raw); o.err != nil {
+			o.bad = o.err
+			return
+		}
+		if sent, ok := o.content.(*hotline.Sent); ok {
+			o.st, o.bad = hotline.Parse(sent.Statement)
+			return
+		}
+		o.bad = hotline.Refuse(hotline.CodeReceipt, "the own entry is no statement")
+	})
+	return o
+}
+
+// sentEntryOverhead is the memory of a decoded own entry beside its bytes.
+const sentEntryOverhead = 2 << 10
+
+// sentCache keeps the newest own statements' entries by index.
+type sentCache struct {
+	mu    sync.Mutex
+	at    map[uint64]*sentEntry
+	queue []uint64
+	bytes int
+}
+
+func (c *sentCache) add(index uint64, raw []byte) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.at[index] = &sentEntry{raw: raw}
+	c.queue = append(c.queue, index)
+	c.bytes += len(raw) + sentEntryOverhead
+	for c.bytes > maxSentBytes && len(c.queue) > 1 {
+		c.bytes -= len(c.at[c.queue[0]].raw) + sentEntryOverhead
+		delete(c.at, c.queue[0])
+		c.queue = c.queue[1:]
+	}
+}
+
+func (c *sentCache) find(index uint64) *sentEntry {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.at[index]
+}
+
+// preverifier finds the facts of entries. It is safe for concurrent use.
+type preverifier struct {
+	generation uint64
+	convention hotline.ID
+	keyring    *keyring
+	sent       sentCache
+	reread     func(index uint64) ([]byte, error) // reads an own entry that left the cache
+}
+
+// isType reports whether an entry may be of type t. An entry is an array, and its first element is
+// the type, one byte.
+func isType(raw []byte, t hotline.EntryType) bool {
+	return len(raw) > 1 && raw[1] == byte(t)
+}
+
+// preload runs in order, before a worker gets the leaf.
+func (x *preverifier) preload(l export.Leaf) {
+	switch {
+	case isType(l.Raw, hotline.EntrySent):
+		x.sent.add(l.Index, l.Raw)
+	case isType(l.Raw, hotline.EntryDocument):
+		if _, content, err := hotline.DecodeEntry(l.Raw); err == nil {
+			if d, ok := content.(*hotline.Document); ok {
+				x.keyring.add(d.Raw)
+			}
+		}
+	}
+}
+
+// sentEntry returns the entry of an own statement.
+func (x *preverifier) sentEntry(index uint64) (*sentEntry, error) {
+	o := x.sent.find(index)
+	if o == nil {
+		raw, err := x.reread(index)
+		if err != nil {
+			return nil, err
+		}
+		o = &sentEntry{raw: raw}
+	}
+	return o, o.decode().bad
+}
+
+// sentBefore returns own for the ledger, limited to entries before entry: workers may have read
+// later entries already.
+func (x *preverifier) sentBefore(entry uint64) func(index uint64) (*ledger.Own, error) {
+	return func(index uint64) (*ledger.Own, error) {
+		if index >= entry {
+			return nil, hotline.Refuse(hotline.CodeReceipt, "entry %d does not stand before it", index)
+		}
+		o, err := x.sentEntry(index)
+		if err != nil {
+			return nil, err
+		}
+		return ledger.OwnOf(o.st, o.entry, o.content.(*hotline.Sent)), nil
+	}
+}
+
+// examine sets the facts of an item. It reports no failure: the state verifies the item again, in
+// order, and reports it.
+func (x *preverifier) examine(it *item) {
+	if it.Raw == nil {
+		return
+	}
+	it.Sum()
+	if isType(it.Raw, hotline.EntrySent) {
+		o := x.sent.find(it.Index)
+		if o == nil {
+			o = &sentEntry{raw: it.Raw} // the entry left the cache
+		}
+		o.decode()
+		it.entry, it.content, it.err, it.facts.st = o.entry, o.content, o.err, o.st
+		it.facts.verified = x.verifyStatement(o.st) && len(o.content.(*hotline.Sent).Anchor) == 0
+		return
+	}
+	it.entry, it.content, it.err = hotline.DecodeEntry(it.Raw)
+	switch c := it.content.(type) {
+	case *hotline.Received:
+		x.examineReceived(&it.facts, it.entry, c)
+	case *hotline.Brought:
+		if st, err := hotline.Parse(c.Statement); err == nil {
+			it.facts.st, it.facts.verified = st, x.verifyStatement(st)
+		}
+	case *hotline.Receipted:
+		x.examineReceipted(&it.facts, it.Index, it.entry, c)
+	}
+}
+
+// verifyStatement verifies a statement's signatures. It leaves automatic alerts, which carry a second
+// statement, and entries with an anchor to the state.
+func (x *preverifier) verifyStatement(st *hotline.Statement) bool {
+	return st != nil && st.Header.Kind != hotline.KindAutomaticAlert && st.Verify(x.keyring.find) == nil
+}
+
+func (x *preverifier) examineReceived(f *facts, e *hotline.Entry, c *hotline.Received) {
+	var err error
+	f.sender, f.proof = e.Parts.Sender, e.Parts.Tender
+	if f.st, err = hotline.Parse(c.Statement); err != nil {
+		return
+	}
+	leaf, err := hotline.TenderedLeaf(f.proof, f.st, f.sender)
+	if err != nil {
+		return
+	}
+	f.verified = x.verifyProof(f, leaf, x.keyring.logKeys(f.st.Header.From), f.sender.Sent.Directory) &&
+		x.verifyStatement(f.st) && len(f.sender.Sent.Anchor) == 0
+}
+
+func (x *preverifier) examineReceipted(f *facts, index uint64, e *hotline.Entry, c *hotline.Receipted) {
+	f.proof = e.Parts.Receipt
+	if f.proof.Of == nil || f.proof.Of.Index >= index {
+		return
+	}
+	o, err := x.sentEntry(f.proof.Of.Index)
+	if err != nil {
+		return
+	}
+	f.sentTime, f.own = o.entry.Time, o.st
+	// zero is the root of no tree: such a tender covers nothing
+	f.tendered, _ = e.Parts.Tender.Root(tlog.LeafHash(o.raw))
+	r, s := f.proof, hotline.SenderEntryOf(o.entry, o.content.(*hotline.Sent))
+	leaf, err := hotline.ReceiptedLeaf(r, r.Party, o.st, r.Of.Index, x.generation, s, hotline.MustMarshal(s), c.Tender)
+	if err != nil {
+		return
+	}
+	f.verified = x.verifyProof(f, leaf, x.keyring.logKeys(r.Party), 0)
+}
+
+// verifyProof reports whether one of the log keys in list signed the proof for this leaf, and keeps that
+// key in f.log. It tries only keys of the directory with this number; 0 means all directories, the
+// newest first.
+func (x *preverifier) verifyProof(f *facts, leaf tlog.Hash, list []numberedKey, number uint64) bool {
+	root, err := f.proof.Root(leaf)
+	if err != nil {
+		return false
+	}
+	f.place = &signedLeaf{f.proof.Party, f.proof.Generation, f.proof.Index, f.proof.Time, leaf, root}
+	for i := len(list) - 1; i >= 0; i-- {
+		if number != 0 && list[i].number != number || number == 0 && i < len(list)-1 && list[i].key == list[i+1].key {
+			continue
+		}
+		if f.proof.VerifyRoot(root, x.convention, list[i].key) == nil {
+			f.log = list[i].key
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,436 @@
+package judge
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/spill"
+)
+
+// Both logs hold each statement between two parties: the sender's log with the receipt, the
+// receiver's log with the tender. Receipt and tender are signed by the other side and name a place
+// in its log (SPEC §8). So each log proves entries that the other log must hold (SPEC §10.6).
+
+// Exchange counts the statements from one party to another, by both logs. A field named Found
+// counts the entries that the other log holds at the signed place.
+type Exchange struct {
+	From hotline.Party `json:"from"`
+	To   hotline.Party `json:"to"`
+	// Statements in the log of From, and the part of them that the log of To also holds.
+	Sent      uint64 `json:"sent"`
+	SentFound uint64 `json:"sent_found"`
+	// Tenders of From in the log of To.
+	Tendered      uint64 `json:"tendered"`
+	TenderedFound uint64 `json:"tendered_found"`
+	// Receipts of To in the log of From.
+	Receipted      uint64 `json:"receipted"`
+	ReceiptedFound uint64 `json:"receipted_found"`
+	// Acknowledgements and rejects of To in the log of From.
+	Acknowledged      uint64 `json:"acknowledged"`
+	AcknowledgedFound uint64 `json:"acknowledged_found"`
+	Rejected          uint64 `json:"rejected"`
+	RejectedFound     uint64 `json:"rejected_found"`
+	// Gaps of this direction, by their state.
+	LeftOut  uint64 `json:"left_out"`
+	NotYet   uint64 `json:"not_yet_shown"`
+	NotShown uint64 `json:"not_shown"`
+	NoProof  uint64 `json:"no_proof"`
+}
+
+// Gap is a statement, a tender or a receipt that one side shows and the other does not.
+type Gap struct {
+	From      hotline.Party `json:"from"` // of the statement
+	To        hotline.Party `json:"to"`
+	Statement string        `json:"statement"` // id, in hexadecimal
+	// of the statement; absent if neither log shows the statement
+	Kind  string   `json:"kind,omitempty"`
+	What  GapWhat  `json:"what"`
+	State GapState `json:"state"`
+	// Holder shows the statement in Entry of this generation of its log.
+	Holder     hotline.Party `json:"holder"`
+	Generation uint64        `json:"generation"`
+	Entry      uint64        `json:"entry"`
+	// Missing is the side that does not show the entry. Place is the index that Missing has signed
+	// for the entry; 0: no signature.
+	Missing           hotline.Party `json:"missing"`
+	MissingGeneration uint64        `json:"missing_generation,omitempty"`
+	Place             uint64        `json:"place,omitempty"`
+	// Code names the observation, and Section the section of SPEC with the broken rule.
+	Code    Code   `json:"code,omitempty"`
+	Section string `json:"section"`
+	Text    string `json:"text"` // for people: the signatures that prove the gap
+}
+
+// GapWhat is the kind of a missing entry.
+type GapWhat string
+
+// The kinds of missing entry.
+const (
+	GapStatement GapWhat = "statement" // sent, and not in the receiver's log
+	GapTender    GapWhat = "tender"    // received, and not in the sender's log
+	GapReceipt   GapWhat = "receipt"   // received, and the sender shows no receipt
+)
+
+// GapState is the reason why the other side does not show an entry.
+type GapState string
+
+// The states. Only the first is an observation.
+const (
+	// the other side signed this place, but shows another entry there, or hides an entry that its
+	// export must show
+	LeftOut GapState = "left-out"
+	NotYet  GapState = "not-yet-shown" // the other side's export ends before the place
+	// the other side's export shows a hash there, or is not for these two parties
+	Unshown GapState = "not-shown"
+	NoProof GapState = "no-proof" // no signature of the other side proves the entry
+)
+
+// Gaps yields the gaps between two sides by direction and entry, if Options.Cross was set. It may
+// be called until Close.
+func (r *Report) Gaps() iter.Seq2[Gap, error] {
+	return r.gaps.All()
+}
+
+// side is one side's entry of a statement between two parties.
+type side struct {
+	Role       sideRole
+	Statement  hotline.ID
+	From, To   hotline.Party
+	Generation uint64 // of the log with this entry
+	Entry      uint64
+	Time       hotline.Time
+	Case       string // key of the case; "": none
+	Kind       hotline.Kind
+	Code       hotline.Code // of a rejected statement
+	At         signedIndex
+}
+
+type sideRole uint8
+
+const (
+	sentSide      sideRole = 1
+	receivedSide  sideRole = 2
+	receiptedSide sideRole = 3
+)
+
+// signedIndex is a place in the log of the other side, signed by that side.
+type signedIndex struct {
+	Generation, Index uint64
+	Leaf              tlog.Hash
+}
+
+func compareSides(a, b *side) int { return bytes.Compare(a.Statement[:], b.Statement[:]) }
+
+// collectSides keeps an entry's evidence about a statement between this party and another.
+func (j *logAudit) collectSides(it *item, verified bool) error {
+	f, self := &it.facts, j.export.Head.Party
+	s := side{Generation: j.export.Head.Generation, Entry: it.Index, Time: it.entry.Time}
+	if f.st != nil {
+		s.Statement, s.Kind, s.Case = f.st.ID, f.st.Header.Kind, export.CaseKey(f.st.InCase())
+	}
+	if c, ok := it.content.(*hotline.Sent); ok && f.st != nil {
+		for _, q := range c.Sequences {
+			s.Role, s.From, s.To = sentSide, self, q.To
+			if err := j.sides.Add(&s); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	if !verified || f.place == nil {
+		return nil
+	}
+	s.At = signedIndex{f.place.generation, f.place.index, f.place.leaf}
+	switch c := it.content.(type) {
+	case *hotline.Received:
+		s.Role, s.From, s.To, s.Code = receivedSide, f.place.party, self, c.Code
+	case *hotline.Receipted:
+		s.Role, s.From, s.To, s.Statement = receiptedSide, self, f.place.party, f.proof.Statement
+	default:
+		return nil
+	}
+	return j.sides.Add(&s)
+}
+
+// bothSides holds the two sides of one statement to one addressee; nil: no given log shows that
+// side.
+type bothSides struct {
+	sent, received, receipted *side
+	kind                      hotline.Kind
+	inCase                    string // key of the case; "": none, or not shown
+}
+
+type exchangeKey struct {
+	statement hotline.ID
+	from, to  hotline.Party
+}
+
+// exchangeCheck compares the two sides of every statement.
+type exchangeCheck struct {
+	*crossCheck
+	ways map[[2]hotline.Party]*Exchange
+}
+
+func (c *crossCheck) compareExchanges(sides *spill.Sorter[side]) error {
+	x := &exchangeCheck{crossCheck: c, ways: map[[2]hotline.Party]*Exchange{}}
+	c.report.gaps = spill.NewSorter(c.report.streams.Dir, "gaps", compareGaps)
+	for same, err := range sides.Groups() {
+		if err != nil {
+			return err
+		}
+		order, both := pairSides(same)
+		for _, key := range order {
+			if err := x.checkStatement(key, both[key]); err != nil {
+				return err
+			}
+		}
+	}
+	for _, way := range x.ways {
+		c.report.Exchanges = append(c.report.Exchanges, *way)
+	}
+	slices.SortFunc(c.report.Exchanges, func(a, b Exchange) int {
+		return cmp.Or(strings.Compare(string(a.From), string(b.From)), strings.Compare(string(a.To), string(b.To)))
+	})
+	return nil
+}
+
+// pairSides puts the sides of each statement together. Of two exports of one log the first that shows
+// an entry counts.
+func pairSides(rows []*side) (order []exchangeKey, both map[exchangeKey]*bothSides) {
+	both = map[exchangeKey]*bothSides{}
+	for _, s := range rows {
+		key := exchangeKey{s.Statement, s.From, s.To}
+		e := both[key]
+		if e == nil {
+			e = &bothSides{}
+			both[key], order = e, append(order, key)
+		}
+		e.kind, e.inCase = cmp.Or(e.kind, s.Kind), cmp.Or(e.inCase, s.Case)
+		to := map[sideRole]**side{sentSide: &e.sent, receivedSide: &e.received, receiptedSide: &e.receipted}[s.Role]
+		if *to == nil {
+			*to = s
+		}
+	}
+	return order, both
+}
+
+// direction returns the Exchange between two parties, or nil unless the logs of both were given.
+func (x *exchangeCheck) direction(from, to hotline.Party) *Exchange {
+	key := [2]hotline.Party{from, to}
+	if w := x.ways[key]; w != nil {
+		return w
+	}
+	given := func(p hotline.Party) bool {
+		return slices.ContainsFunc(x.logs, func(j *logAudit) bool { return j.export.Head.Party == p })
+	}
+	if !given(from) || !given(to) {
+		return nil
+	}
+	x.ways[key] = &Exchange{From: from, To: to}
+	return x.ways[key]
+}
+
+func (x *exchangeCheck) checkStatement(key exchangeKey, e *bothSides) error {
+	way := x.direction(key.from, key.to)
+	if way == nil {
+		return nil
+	}
+	if e.sent != nil {
+		way.Sent++
+		if e.received != nil {
+			way.SentFound++
+		}
+	}
+	if err := x.checkTender(key, e, way); err != nil {
+		return err
+	}
+	if err := x.checkReceipt(key, e, way); err != nil {
+		return err
+	}
+	switch {
+	case e.sent != nil && e.received == nil && e.receipted == nil:
+		return x.addGap(way, key, e, GapStatement, x.unsignedGapState(key.to, key.from, e.sent), "", e.sent)
+	case e.received != nil && e.received.Code == "" && e.sent != nil && e.receipted == nil:
+		return x.addGap(way, key, e, GapReceipt, x.unsignedGapState(key.from, key.to, e.received), "", e.received)
+	}
+	return nil
+}
+
+// checkTender looks up a received statement in the log of its sender.
+func (x *exchangeCheck) checkTender(key exchangeKey, e *bothSides, way *Exchange) error {
+	if e.received == nil {
+		return nil
+	}
+	state, code, err := x.findSignedEntry(key.from, key.to, e.inCase, e.received.At)
+	if err != nil {
+		return err
+	}
+	found := uint64(0)
+	if state == "" {
+		found = 1
+	} else if err := x.addGap(way, key, e, GapTender, state, code, e.received); err != nil {
+		return err
+	}
+	way.Tendered++
+	way.TenderedFound += found
+	back := x.direction(key.to, key.from)
+	switch e.kind {
+	case hotline.KindAcknowledgement:
+		back.Acknowledged++
+		back.AcknowledgedFound += found
+	case hotline.KindReject:
+		back.Rejected++
+		back.RejectedFound += found
+	}
+	return nil
+}
+
+// checkReceipt looks up a receipted statement in the log of the receipt's signer.
+func (x *exchangeCheck) checkReceipt(key exchangeKey, e *bothSides, way *Exchange) error {
+	if e.receipted == nil {
+		return nil
+	}
+	way.Receipted++
+	state, code, err := x.findSignedEntry(key.to, key.from, e.inCase, e.receipted.At)
+	if code == TenderNotInLog {
+		code = ReceiptNotInLog
+	}
+	switch {
+	case err != nil:
+		return err
+	case state != "":
+		return x.addGap(way, key, e, GapStatement, state, code, e.receipted)
+	}
+	way.ReceiptedFound++
+	if e.sent != nil && e.received == nil {
+		way.SentFound++ // the log holds the statement, although its signatures are invalid
+	}
+	return nil
+}
+
+// findSignedEntry returns the reason why a party's exports do not show a place that the party signed, and the
+// code of the observation. Both are "" if an export shows the entry.
+func (x *exchangeCheck) findSignedEntry(p, other hotline.Party, inCase string, at signedIndex) (best GapState, code Code, err error) {
+	rank := []GapState{Unshown, NotYet, "", LeftOut}
+	best = Unshown // if only another generation was given
+	first := true
+	for _, j := range x.logs {
+		if j.export.Head.Party != p || j.export.Head.Generation != at.Generation {
+			continue
+		}
+		state, why, err := j.gapState(other, inCase, at)
+		if err != nil {
+			return "", "", err
+		}
+		if first || slices.Index(rank, state) > slices.Index(rank, best) {
+			best, code, first = state, why, false
+		}
+	}
+	return best, code, nil
+}
+
+// gapState is look for one export. An entry that the export must show to the other party and hides
+// counts as left out (SPEC §7.6).
+func (j *logAudit) gapState(other hotline.Party, inCase string, at signedIndex) (GapState, Code, error) {
+	if at.Index >= j.leaves.Size {
+		return NotYet, "", nil
+	}
+	k, err := j.leaves.At(at.Index)
+	switch {
+	case err != nil:
+		return "", "", err
+	case k.leaf != at.Leaf:
+		return LeftOut, TenderNotInLog, nil
+	case k.shown:
+		return "", "", nil
+	case export.MustShow(&j.export.Head, other, inCase):
+		return LeftOut, NotShown, nil
+	}
+	return Unshown, "", nil
+}
+
+// unsignedGapState returns the reason why the log of a party does not show an entry of another log, without a
+// signature of the party.
+func (x *exchangeCheck) unsignedGapState(p, other hotline.Party, s *side) GapState {
+	state := Unshown
+	for _, j := range x.logs {
+		switch h := &j.export.Head; {
+		case h.Party != p || !export.MustShow(h, other, s.Case):
+		case j.log.Last > s.Time:
+			return NoProof
+		default:
+			state = NotYet
+		}
+	}
+	return state
+}
+
+// addGap adds a gap. s is the entry of the side that shows the statement.
+func (x *exchangeCheck) addGap(way *Exchange, key exchangeKey, e *bothSides, what GapWhat, state GapState,
+	code Code, s *side) error {
+	g := &Gap{From: key.from, To: key.to, Statement: key.statement.String(), What: what, State: state,
+		Holder: key.from, Generation: s.Generation,
+		Entry: s.Entry, Missing: key.to, Code: code, Section: "8.3"}
+	if e.kind != 0 {
+		g.Kind = e.kind.String()
+	}
+	if what != GapStatement {
+		g.Holder, g.Missing = key.to, key.from
+	}
+	if what != GapReceipt && s.Role != sentSide {
+		g.MissingGeneration, g.Place = s.At.Generation, s.At.Index
+	}
+	if what == GapTender {
+		g.Section = "8.2"
+	}
+	if code != "" {
+		g.Section = codeInfo[code].Section
+	}
+	*map[GapState]*uint64{LeftOut: &way.LeftOut, NotYet: &way.NotYet, Unshown: &way.NotShown,
+		NoProof: &way.NoProof}[state]++
+	g.Text = g.describe()
+	return x.report.gaps.Add(g)
+}
+
+// describe returns the signature that proves the gap, for people.
+func (g *Gap) describe() string {
+	proof := fmt.Sprintf("entry %d of %s holds it", g.Entry, g.Holder)
+	switch {
+	case g.Place != 0 && g.What == GapTender:
+		proof += fmt.Sprintf(", with the tender that %s signed for entry %d of its log", g.Missing, g.Place)
+	case g.Place != 0:
+		proof = fmt.Sprintf("entry %d of %s holds the receipt that %s signed for entry %d of its log",
+			g.Entry, g.Holder, g.Missing, g.Place)
+	}
+	switch {
+	case g.Code == NotShown:
+		return proof + "; its export shows only a hash there, though the statement concerns the export's subject"
+	case g.State == LeftOut:
+		return proof + "; another entry stands there"
+	case g.State == NotYet && g.Place != 0:
+		return proof + "; its export ends before"
+	case g.State == NotYet:
+		return proof + fmt.Sprintf("; the export of %s ends before that time", g.Missing)
+	case g.State == Unshown && g.Place != 0:
+		return proof + "; that export shows no more than a hash there, or is of another generation"
+	case g.State == Unshown:
+		return proof + fmt.Sprintf("; no export of %s that was given shows what concerns %s", g.Missing, g.Holder)
+	case g.What == GapReceipt:
+		return proof + fmt.Sprintf("; that its receipt reached %s is not shown", g.Missing)
+	}
+	return proof + fmt.Sprintf("; no signature of %s shows that it arrived", g.Missing)
+}
+
+func compareGaps(a, b *Gap) int {
+	return cmp.Or(strings.Compare(string(a.From), string(b.From)), strings.Compare(string(a.To), string(b.To)),
+		strings.Compare(string(a.Holder), string(b.Holder)),
+		cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Entry, b.Entry),
+		strings.Compare(a.Statement, b.Statement), strings.Compare(string(a.What), string(b.What)))
+}

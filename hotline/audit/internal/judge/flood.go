@@ -1,0 +1,158 @@
+package judge
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/spill"
+)
+
+// A flood begins when FloodSize statements of one party wait for an acknowledgement, and ends when
+// fewer than floodEnd do (SPEC §10.6). The gap keeps a backlog that wavers from counting as many.
+const (
+	FloodSize = 50
+	floodEnd  = 10
+)
+
+// Flood is a time in which very many statements of one sender and status waited for a party's
+// acknowledgement, by that party's log. It changes no verdict: the reader decides what it excuses.
+type Flood struct {
+	Party      hotline.Party `json:"party"`
+	Generation uint64        `json:"generation"`
+	From       hotline.Party `json:"from"`
+	Status     string        `json:"status"`
+	Began      hotline.Time  `json:"began"`
+	Ended      hotline.Time  `json:"ended,omitempty"` // 0: not by the end of the log
+	Peak       uint64        `json:"peak"`            // statements that waited at once
+	// Missed counts the deadlines that Party missed during the flood. Others is the part of them
+	// that it did not owe to From.
+	Missed uint64 `json:"missed"`
+	Others uint64 `json:"others"`
+}
+
+// waitEdge is the beginning or end of one statement's wait.
+type waitEdge struct {
+	Party, From hotline.Party
+	Generation  uint64
+	Status      string
+	Time        hotline.Time
+	Step        int64 // 1 or -1
+}
+
+func compareBacklogs(a, b *waitEdge) int {
+	return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation),
+		cmp.Compare(a.From, b.From), cmp.Compare(a.Status, b.Status))
+}
+
+func compareEdges(a, b *waitEdge) int {
+	return cmp.Or(compareBacklogs(a, b), cmp.Compare(a.Time, b.Time), cmp.Compare(b.Step, a.Step))
+}
+
+// addWaitEdges adds the edges of the acknowledgements among related verdicts. A statement to two seats
+// waits once, until both have answered.
+func addWaitEdges(edges *spill.Sorter[waitEdge], list []*Verdict) error {
+	var waits []Verdict
+	for _, v := range list {
+		if v.Class != hotline.DutyAcknowledge || v.Opened == 0 || v.Outcome == Hidden || v.Outcome == Unjudged {
+			continue
+		}
+		i := slices.IndexFunc(waits, func(w Verdict) bool {
+			return w.Subject == v.Subject && w.Log == v.Log && w.Generation == v.Generation
+		})
+		if i < 0 {
+			waits = append(waits, *v)
+		} else if v.Ended == 0 || waits[i].Ended != 0 && v.Ended > waits[i].Ended {
+			waits[i].Ended = v.Ended
+		}
+	}
+	for _, w := range waits {
+		if err := edges.Add(&waitEdge{w.Log, w.Peer, w.Generation, w.Status, w.Opened, 1}); err != nil {
+			return err
+		}
+		if w.Ended == 0 {
+			continue
+		}
+		if err := edges.Add(&waitEdge{w.Log, w.Peer, w.Generation, w.Status, w.Ended, -1}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findFloods fills Floods, and counts the lapses during each.
+func (r *Report) findFloods(edges *spill.Sorter[waitEdge]) error {
+	var before waitEdge
+	var waiting int64
+	var open *Flood
+	for e, err := range edges.All() {
+		if err != nil {
+			return err
+		}
+		if compareBacklogs(&before, &e) != 0 {
+			waiting, open = 0, nil
+		}
+		before, waiting = e, waiting+e.Step
+		if open == nil && waiting >= FloodSize {
+			r.Floods = append(r.Floods,
+				Flood{Party: e.Party, Generation: e.Generation, From: e.From, Status: e.Status, Began: e.Time})
+			open = &r.Floods[len(r.Floods)-1]
+		}
+		switch {
+		case open == nil:
+		case waiting < floodEnd:
+			open.Ended, open = e.Time, nil
+		default:
+			open.Peak = max(open.Peak, uint64(waiting))
+		}
+	}
+	if len(r.Floods) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(r.Floods, func(a, b Flood) int { return cmp.Compare(a.Began, b.Began) })
+	for v, err := range r.Verdicts() {
+		if err != nil {
+			return err
+		}
+		if f := r.floodDuring(&v); f != nil {
+			if f.Missed++; v.Peer != f.From {
+				f.Others++
+			}
+		}
+	}
+	return nil
+}
+
+// floodDuring returns the flood during which a party missed a deadline, or nil. An acknowledgement
+// counts if any part of its term fell into the flood. The flood of the duty's own peer comes first.
+func (r *Report) floodDuring(v *Verdict) (found *Flood) {
+	if !v.Overdue || v.Role != Owed {
+		return nil
+	}
+	from := v.Due
+	if v.Class == hotline.DutyAcknowledge && v.Opened != 0 {
+		from = v.Opened
+	}
+	for i := range r.Floods {
+		f := &r.Floods[i]
+		during := f.Party == v.Log && f.Generation == v.Generation && f.Began <= v.Due &&
+			(f.Ended == 0 || from <= f.Ended)
+		if during && (found == nil || found.From != v.Peer && f.From == v.Peer) {
+			found = f
+		}
+	}
+	return found
+}
+
+// VerdictsWithFloods yields the verdicts, each with its flood. Dossiers go without: their files are
+// compared with those that earlier versions wrote.
+func (r *Report) VerdictsWithFloods() iter.Seq2[Verdict, error] {
+	return func(yield func(Verdict, error) bool) {
+		for v, err := range r.Verdicts() {
+			if v.Flood = r.floodDuring(&v); !yield(v, err) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,228 @@
+package judge
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+)
+
+// logPair names two exports by number: the log that holds the signatures, and the log that they
+// contradict.
+type logPair struct{ holder, of int }
+
+// forkEvidence is the signature at the lowest place where two trees differ, and the number of such
+// signatures.
+type forkEvidence struct {
+	least proof
+	count uint64
+}
+
+// recordFork keeps a signature of a log that does not fit the tree in the log's export.
+func (c *crossCheck) recordFork(holder, of int, p *proof) error {
+	f := c.forks[logPair{holder, of}]
+	if f == nil {
+		f = &forkEvidence{least: *p}
+		c.forks[logPair{holder, of}] = f
+	}
+	if p.Index < f.least.Index {
+		f.least = *p
+	}
+	f.count++
+	c.markForked(p.log(), p.Index)
+	return c.heads.Add(&heldProof{uint64(holder), *p})
+}
+
+// markForked keeps the lowest place at or before which two trees of a log differ.
+func (c *crossCheck) markForked(log logKey, at uint64) {
+	if least, ok := c.forked[log]; !ok || at < least {
+		c.forked[log] = at
+	}
+}
+
+// reportForks makes one observation of all signatures in one log that contradict the tree of another.
+func (c *crossCheck) reportForks() error {
+	for holder, by := range c.logs {
+		for n, of := range c.logs {
+			f := c.forks[logPair{holder, n}]
+			if f == nil {
+				continue
+			}
+			o := NewObservation(Fork, of.export.Head.Party, f.least.Index,
+				fmt.Sprintf("%s signed another tree of size %d than that of the log which it shows (the signature is in entry %d of %s; %d such in all)",
+					of.export.Head.Party, f.least.Index+1, f.least.Own, by.export.Head.Party, f.count))
+			head, err := by.signedHead(&f.least)
+			if err != nil {
+				return fmt.Errorf("entry %d of %s: %w", f.least.Own, by.export.Path, err)
+			}
+			if o.Proof, err = c.writeForkProof(of, by, head, f.least.Index+1); err != nil {
+				return err
+			}
+			of.observe(o)
+		}
+	}
+	return nil
+}
+
+// compareExportsOfSameLog compares exports of one log with each other.
+func (c *crossCheck) compareExportsOfSameLog() error {
+	for a, x := range c.logs {
+		for _, y := range c.logs[a+1:] {
+			if x.export.Head.Party != y.export.Head.Party || x.export.Head.Generation != y.export.Head.Generation {
+				continue
+			}
+			size := min(x.leaves.Size, y.leaves.Size)
+			k, err := x.leaves.At(size - 1)
+			if err != nil {
+				return err
+			}
+			l, err := y.leaves.At(size - 1)
+			if err != nil {
+				return err
+			}
+			if k.root == l.root {
+				continue
+			}
+			c.bounds.forked[logOf(&y.export.Head)] = true
+			c.markForked(logOf(&y.export.Head), 0)
+			o := NewObservation(Fork, y.export.Head.Party, size-1,
+				fmt.Sprintf("%s and %s are of one log and differ at size %d or before: %s signed both",
+					x.export.Path, y.export.Path, size, y.export.Head.Party))
+			shorter, longer := x, y
+			if y.leaves.Size < x.leaves.Size {
+				shorter, longer = y, x
+			}
+			if o.Proof, err = c.writeForkProof(longer, shorter, hotline.SignedHead{Note: shorter.export.Checkpoint},
+				size); err != nil {
+				return err
+			}
+			y.observe(o)
+		}
+	}
+	return nil
+}
+
+// signedHead returns the signature behind p from the entry that holds it.
+func (j *logAudit) signedHead(p *proof) (h hotline.SignedHead, err error) {
+	raw, err := j.reread(p.Own)
+	if err != nil {
+		return h, err
+	}
+	e, content, err := hotline.DecodeEntry(raw)
+	if err != nil {
+		return h, err
+	}
+	if p.Kind == anchorProof {
+		a, err := hotline.ParseAnchor(anchorIn(e, content))
+		if err != nil {
+			return h, err
+		}
+		return hotline.SignedHead{Note: a.Own()}, nil
+	}
+	switch c := content.(type) {
+	case *hotline.Received:
+		return hotline.SignedHead{Receipt: c.Tender, Leaf: p.Leaf}, nil
+	case *hotline.Receipted:
+		if p.Kind == tenderProof {
+			return hotline.SignedHead{Receipt: c.Tender, Leaf: p.Leaf}, nil
+		}
+		return hotline.SignedHead{Receipt: c.Receipt, Leaf: p.Leaf}, nil
+	case *hotline.Witnessed:
+		for i := range c.Heads {
+			if c.Heads[i].Party == p.Party {
+				return hotline.SignedHead{Note: c.Heads[i].Checkpoint}, nil
+			}
+		}
+	}
+	return h, errors.New("the entry holds no head of the other log")
+}
+
+// anchorIn returns the anchor of an own or a received statement.
+func anchorIn(e *hotline.Entry, content any) []byte {
+	switch c := content.(type) {
+	case *hotline.Sent:
+		return c.Anchor
+	case *hotline.Received:
+		return e.Parts.Sender.Sent.Anchor
+	}
+	return nil
+}
+
+// writeForkProof writes the proof that a party signed a head of this size beside the tree of its export
+// (SPEC §7.11), and returns the file's name. The name is empty if no proofs are written, or if no
+// proof is possible; then the report names the reason. by is the log that holds the head.
+func (c *crossCheck) writeForkProof(of, by *logAudit, head hotline.SignedHead, size uint64) (name string, err error) {
+	if c.proofs == "" {
+		return "", nil
+	}
+	path, err := of.consistencyPath(size)
+	if err != nil {
+		return "", err
+	}
+	return c.writeProofOfHeads(logOf(&of.export.Head), size, of, by, hotline.SignedHead{Note: of.export.Checkpoint}, head, path)
+}
+
+// writeProofOfHeads writes the proof of two heads of one log; size is that of the smaller head. one and
+// two are the logs that hold the heads.
+func (c *crossCheck) writeProofOfHeads(log logKey, size uint64, one, two *logAudit, a, b hotline.SignedHead,
+	path []tlog.Hash) (name string, err error) {
+	directories := one.docs.directories[log.Party]
+	if two != one {
+		directories = slices.Concat(two.docs.directories[log.Party], directories)
+	}
+	var raw []byte
+	for _, documents := range []*documents{one.docs, two.docs} {
+		if raw, err = hotline.MakeForkProof(documents.conventions, directories, a, b, path); err == nil {
+			break
+		}
+	}
+	if err != nil {
+		c.report.addCaveat(unjudgedSignatures, log.Party,
+			"the fork of %s at size %d: these exports allow no proof for others: %v", log.Party, size, err)
+		return "", nil
+	}
+	sum := sha256.Sum256(raw)
+	name = fmt.Sprintf("fork-%s-%d-%x.proof", log.Party, log.Generation, sum[:8])
+	return name, saveProof(filepath.Join(c.proofs, name), raw)
+}
+
+// consistencyPath returns the consistency path from a smaller size to the tree of the export, or nil for the
+// same size.
+func (j *logAudit) consistencyPath(size uint64) (path []tlog.Hash, err error) {
+	for _, r := range tlog.ConsistencyRanges(size, j.leaves.Size) {
+		var tree tlog.Frontier
+		for i := r[0]; i < r[1]; i++ {
+			k, err := j.leaves.At(i)
+			if err != nil {
+				return nil, err
+			}
+			tree.Append(k.leaf)
+		}
+		path = append(path, tree.Root())
+	}
+	return path, nil
+}
+
+// saveProof writes a file unless it exists: an audit of the same exports writes the same bytes.
+func saveProof(name string, raw []byte) error {
+	err := keys.Write(name, raw)
+	if errors.Is(err, fs.ErrExist) {
+		old, err := os.ReadFile(name)
+		if err == nil && !bytes.Equal(old, raw) {
+			err = fmt.Errorf("%s holds something else: name another directory for proofs", name)
+		}
+		return err
+	}
+	if err != nil {
+		return fmt.Errorf("proof of a fork: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,67 @@
+package judge
+
+import (
+	"fmt"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+)
+
+// ForkProof is the content of a fork proof, for a reader without any export (SPEC §7.11).
+type ForkProof struct {
+	File       string `json:"file"`
+	Convention string `json:"convention"` // id, in hexadecimal
+	// the reader gave the id; otherwise the id comes from the file
+	Pinned     bool          `json:"pinned"`
+	Version    uint64        `json:"version"` // newest version of the convention in the file
+	Party      hotline.Party `json:"party"`   // signer of both heads
+	Generation uint64        `json:"generation"`
+	Older      ForkedHead    `json:"older"`
+	Newer      ForkedHead    `json:"newer"`
+	// Held is the root, in hexadecimal, of the first leaves of the newer tree, as many as the older
+	// head covers.
+	Held string `json:"held"`
+}
+
+// ForkedHead is one of the two signed heads that prove a fork.
+type ForkedHead struct {
+	Size      uint64 `json:"size"`
+	Root      string `json:"root"`      // in hexadecimal
+	Form      string `json:"form"`      // checkpoint, tender or receipt
+	Key       string `json:"key"`       // id of the signing log key, in hexadecimal
+	Directory uint64 `json:"directory"` // number of the directory that names the key
+	// Of a tender or receipt: the statement, and the time of the entry by that log.
+	Statement string       `json:"statement,omitempty"`
+	Time      hotline.Time `json:"time,omitempty"` // Unix milliseconds
+}
+
+// ReadForkProof checks the proof in a file. pin is the convention's id from a source that the
+// reader trusts; with a zero pin the file's own id counts. The error names the file and the reason
+// why the file proves nothing.
+func ReadForkProof(name string, pin hotline.ID) (*ForkProof, error) {
+	raw, err := export.ReadLimited(name, hotline.MaxForkProof)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	p, err := hotline.ParseForkProof(raw)
+	if err != nil {
+		return nil, fmt.Errorf("%s proves nothing: %w", name, err)
+	}
+	f, err := p.Check(pin)
+	if err != nil {
+		return nil, fmt.Errorf("%s proves nothing: %w", name, err)
+	}
+	return &ForkProof{File: name, Convention: f.Convention.ID.String(), Pinned: !pin.IsZero(),
+		Version: f.Convention.Version,
+		Party:   f.Party, Generation: f.Generation, Older: forkedHead(&f.Older), Newer: forkedHead(&f.Newer),
+		Held: fmt.Sprintf("%x", f.Held)}, nil
+}
+
+func forkedHead(h *hotline.ProvenHead) ForkedHead {
+	f := ForkedHead{Size: h.Size, Root: fmt.Sprintf("%x", h.Root), Form: h.Form(), Key: h.Key.ID().String(),
+		Directory: h.Directory}
+	if h.Claims != nil {
+		f.Statement, f.Time = h.Claims.Statement.String(), h.Claims.Time
+	}
+	return f
+}

@@ -1,0 +1,130 @@
+package judge
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/human"
+)
+
+// A statement may name a head of another party's log. Only the statement's sender has signed it
+// there, not the log's own key (SPEC §3.2). So heads are judged last, when all signatures of the
+// log's own key are known.
+
+// collectNamedHead keeps the head that a statement names.
+func (j *logAudit) collectNamedHead(it *item) error {
+	f := &it.facts
+	if f.st == nil || f.st.Header.Peer == nil || f.st.Header.Peer.Size == 0 {
+		return nil
+	}
+	peer := f.st.Header.Peer
+	party, generation, ok := hotline.SplitOrigin(peer.Origin)
+	if !ok {
+		return nil
+	}
+	p := proof{Kind: headProof, Own: it.Index, OwnTime: it.entry.Time, Statement: f.st.ID, Party: party,
+		Generation: generation,
+		Index:      peer.Size - 1, Root: peer.Root, By: f.st.Header.From, Stated: it.Index}
+	if f.sender != nil {
+		p.OwnTime, p.OwnUnproven, p.Stated = f.sender.Time, timeUnproven(f.sender.Sent.Marks), f.proof.Index
+	} else if sent, ok := it.content.(*hotline.Sent); ok {
+		p.OwnUnproven = timeUnproven(sent.Marks)
+	}
+	return j.proofs.Add(&p)
+}
+
+// compareHeads orders impossible heads by log, size and root. The signature of the log's own key
+// comes before statements that name the head.
+func compareHeads(a, b *heldProof) int {
+	word := func(p *heldProof) int {
+		if p.Kind == headProof {
+			return 1
+		}
+		return 0
+	}
+	return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Index, b.Index),
+		bytes.Compare(a.Root[:], b.Root[:]), cmp.Compare(word(a), word(b)), cmp.Compare(a.Holder, b.Holder),
+		cmp.Compare(a.Own, b.Own))
+}
+
+// verifyCheckpoint compares a head with the log that it names.
+func (c *crossCheck) checkHead(holder, n int, p *proof, k leafInfo) error {
+	of, by := c.logs[n], c.logs[holder]
+	switch {
+	case k.root != p.Root && p.Kind == witnessProof:
+		return c.recordFork(holder, n, p)
+	case k.root != p.Root:
+		return c.heads.Add(&heldProof{uint64(holder), *p})
+	case !k.shown || k.unproven || p.OwnUnproven || !tooEarly(p.OwnTime, k.time):
+		return nil
+	}
+	party, entry, what := p.By, p.Stated, "statement "+p.Statement.Short()
+	if p.Kind == witnessProof {
+		party, entry, what = by.export.Head.Party, p.Own, "the cosigned checkpoint"
+	}
+	by.observeClockConflict(BackDated, party, entry, of.export.Head.Party,
+		fmt.Sprintf("%s was logged by %s at %s, but names a checkpoint of %s whose last entry, %d, is of %s, %s later: %s",
+			what, party, human.Time(p.OwnTime), of.export.Head.Party, p.Index, human.Time(k.time), human.Duration(k.time-p.OwnTime),
+			oneIsFalse))
+	return nil
+}
+
+// recordBeyondExport keeps a place after the end of an export. Usually such a place is only not shown. If the
+// log itself holds the statement that names the place, the head is false: when the statement was
+// logged, the log had only the entries before it.
+func (c *crossCheck) recordBeyondExport(holder int, p *proof) error {
+	c.unchecked[uncheckedKey{party: p.Party}]++
+	self := &c.logs[holder].export.Head
+	if own := p.Party == self.Party && p.Generation == self.Generation; p.Kind == headProof &&
+		!(own && p.Index >= p.Own) {
+		return nil
+	}
+	return c.heads.Add(&heldProof{uint64(holder), *p})
+}
+
+// reportImpossibleHeads judges the kept heads.
+func (c *crossCheck) reportImpossibleHeads() error {
+	passed := map[logKey]uint64{}
+	var signed *heldProof // signature of the log's own key under the current head
+	for p, err := range c.heads.All() {
+		if err != nil {
+			return err
+		}
+		if signed != nil && (signed.Party != p.Party || signed.Generation != p.Generation ||
+			signed.Index != p.Index || signed.Root != p.Root) {
+			signed = nil
+		}
+		key := p.log()
+		at, forked := c.forked[key]
+		switch {
+		case p.Kind != headProof:
+			signed = &p
+		case signed != nil && !(forked && at <= p.Index):
+			c.reportRewrittenTail(signed, &p)
+		case signed != nil:
+		case forked && at <= p.Index:
+			passed[key]++
+		default:
+			c.logs[p.Holder].observe(NewObservation(HeadNotInLog, p.By, p.Stated, fmt.Sprintf(
+				"statement %s of %s names a checkpoint of %s at size %d that its log, as it is shown, cannot have had; which of the two is false, the statement or that log, is not shown",
+				p.Statement.Short(), p.By, p.Party, p.Index+1)))
+		}
+	}
+	for key, n := range passed {
+		c.report.addCaveat(unjudgedSignatures, key.Party,
+			"%d heads of %s (generation %d) that statements name: it signed more than one tree, so its export proves nothing against them",
+			n, key.Party, key.Generation)
+	}
+	return nil
+}
+
+// reportRewrittenTail observes a statement that names a tree of its own log, but has a place within that tree.
+// The log had signed the tree before the statement existed, so the tree cannot hold the statement.
+func (c *crossCheck) reportRewrittenTail(signed, p *heldProof) {
+	c.forked[p.log()] = min(p.Own, p.Index)
+	c.logs[p.Holder].observe(NewObservation(Fork, p.Party, p.Own,
+		fmt.Sprintf("%s signed a tree of size %d (%s), and shows here, before its end, statement %s, which names it: these are two histories",
+			p.Party, p.Index+1, c.describeSignature(signed), p.Statement.Short())))
+}

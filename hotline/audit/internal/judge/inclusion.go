@@ -1,0 +1,125 @@
+package judge
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+)
+
+// Inclusion is the content of a tlog-proof (SPEC §7.9): an entry stands in a party's log, and
+// witnesses have cosigned the log with the entry.
+type Inclusion struct {
+	Party      hotline.Party `json:"party"`
+	Generation uint64        `json:"generation"`
+	Index      uint64        `json:"index"`
+	Size       uint64        `json:"size"` // of the log under the checkpoint
+	Leaf       hotline.ID    `json:"leaf"`
+	// absent: the entry was not given, or holds no statement
+	Statement *Shown `json:"statement,omitempty"`
+	// by party; Independent is set only if the entry was given
+	Witnesses []Witness `json:"witnesses"`
+	// number of cosignatures without a key in the documents
+	Others  int  `json:"others"`
+	Parties int  `json:"parties"` // of the newest convention
+	shown   bool // the entry was given
+}
+
+// Shown is the statement in a given entry. Its signatures were not verified.
+type Shown struct {
+	ID   hotline.ID      `json:"id"`
+	Kind string          `json:"kind"`
+	From hotline.Party   `json:"from"`
+	To   []hotline.Party `json:"to,omitempty"`
+	Time hotline.Time    `json:"time"` // of the entry, by the log
+}
+
+// CheckInclusion verifies a tlog-proof for an entry or, with a nil entry, for its leaf hash. The
+// caller must have verified the documents: the newest convention, and directories of the log's
+// party and of its witnesses. Every error names the reason why the proof fails.
+func CheckInclusion(file, entry []byte, leaf hotline.ID, c *hotline.SignedConvention,
+	pages []*hotline.SignedDirectory) (*Inclusion, error) {
+	p, err := tlog.ParseProof(file)
+	if err != nil {
+		return nil, err
+	}
+	claimed, err := tlog.ClaimedCheckpoint(p.Checkpoint)
+	if err != nil {
+		return nil, err
+	}
+	x := &Inclusion{Index: p.Index, Leaf: leaf, Parties: len(c.Parties), Witnesses: []Witness{}, shown: entry != nil}
+	var ok bool
+	if x.Party, x.Generation, ok = hotline.SplitOrigin(claimed.Origin); !ok {
+		return nil, fmt.Errorf("%w: %q is no log of a party", tlog.ErrCheckpoint, claimed.Origin)
+	}
+	var with []hotline.Party
+	if entry != nil {
+		x.Leaf = hotline.ID(tlog.LeafHash(entry))
+		if with, err = x.readEntry(entry); err != nil {
+			return nil, err
+		}
+	}
+	head, err := x.verify(p, claimed.Origin, pages)
+	if err != nil {
+		return nil, err
+	}
+	x.Size = head.Size
+	by, others, err := hotline.CosignedBy(p.Checkpoint, head, pages)
+	if err != nil {
+		return nil, err
+	}
+	x.Others = others
+	for _, w := range by {
+		x.Witnesses = append(x.Witnesses, Witness{Party: w.Party, Seconds: w.Seconds,
+			Independent: x.shown && x.Parties > 2 && !slices.Contains(with, w.Party), Observer: c.Observes(w.Party)})
+	}
+	return x, nil
+}
+
+// verify verifies the checkpoint with a log key from the party's directories of this generation.
+func (x *Inclusion) verify(p *tlog.Proof, origin string,
+	directories []*hotline.SignedDirectory) (tlog.Checkpoint, error) {
+	err := fmt.Errorf("%w: no directory of %s with generation %d is among the documents", tlog.ErrCheckpoint,
+		x.Party, x.Generation)
+	for _, d := range slices.Backward(directories) {
+		if d.Party != x.Party || d.Generation != x.Generation {
+			continue
+		}
+		var head tlog.Checkpoint
+		if head, err = p.Verify(tlog.Hash(x.Leaf), origin, d.Log); err == nil || !errors.Is(err, tlog.ErrCheckpoint) {
+			return head, err
+		}
+	}
+	return tlog.Checkpoint{}, err
+}
+
+// readEntry reads the entry and returns the parties that it concerns (SPEC §7.8 rule 8).
+func (x *Inclusion) readEntry(entry []byte) ([]hotline.Party, error) {
+	e, st, err := hotline.StatementIn(entry)
+	switch {
+	case hotline.CodeOf(err) == hotline.CodeNotFound:
+		e, _, err = hotline.DecodeEntry(entry)
+	case err == nil:
+		x.Statement = &Shown{ID: st.ID, Kind: st.Header.Kind.String(), From: st.Header.From,
+			To: st.Header.To, Time: e.Time}
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the entry cannot be read: %w", err)
+	}
+	return concernedParties(e, st), nil
+}
+
+// concernedParties returns the parties that have a part in an entry (SPEC §7.8 rule 8). st is the entry's
+// statement, or nil.
+func concernedParties(e *hotline.Entry, st *hotline.Statement) []hotline.Party {
+	if st == nil {
+		return e.Scope.Parties
+	}
+	h := &st.Header
+	return slices.Concat(e.Scope.Parties, []hotline.Party{h.From}, h.To, h.Notify)
+}
+
+// EntryGiven reports whether the entry itself was checked, and not only its leaf hash.
+func (x *Inclusion) EntryGiven() bool { return x.shown }

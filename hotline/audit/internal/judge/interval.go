@@ -1,0 +1,92 @@
+package judge
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"example.org/hotline/hotline"
+)
+
+// The provable interval of an entry (SPEC §7.10) is the time of its arrival in the log by
+// signatures of other parties alone. The bounds are gathered while the logs are compared, and lie
+// in one file per log.
+
+// Interval is the provable interval of an entry. Times are Unix milliseconds by the clock of the
+// party beside each; 0: no signature bounds this end.
+type Interval struct {
+	// the entry, or one before it, holds a signature of this time
+	After    hotline.Time  `json:"after,omitempty"`
+	AfterBy  hotline.Party `json:"after_by,omitempty"`  // signer
+	Before   hotline.Time  `json:"before,omitempty"`    // a signature of this time covers the entry
+	BeforeBy hotline.Party `json:"before_by,omitempty"` // signer
+}
+
+// Bounded reports whether both ends are bounded.
+func (i Interval) Bounded() bool { return i.After != 0 && i.Before != 0 }
+
+// Width returns the length of the interval. ok is false if an end is unbounded, or if the two ends
+// contradict each other.
+func (i Interval) Width() (d time.Duration, ok bool) {
+	if !i.Bounded() || i.After > i.Before {
+		return 0, false
+	}
+	return milliseconds(i.Before - i.After), true
+}
+
+// Contradiction returns the time by which the two signers' clocks contradict each other. ok is
+// false if they do not.
+func (i Interval) Contradiction() (d time.Duration, ok bool) {
+	if !i.Bounded() || i.After <= i.Before {
+		return 0, false
+	}
+	return milliseconds(i.After - i.Before), true
+}
+
+func milliseconds(t hotline.Time) time.Duration { return time.Duration(t) * time.Millisecond }
+
+// intersect returns the intersection of two true intervals of one entry.
+func (i Interval) intersect(o Interval) Interval {
+	if o.After > i.After || o.After == i.After && o.AfterBy < i.AfterBy {
+		i.After, i.AfterBy = o.After, o.AfterBy
+	}
+	if o.Before != 0 && (i.Before == 0 || o.Before < i.Before || o.Before == i.Before && o.BeforeBy < i.BeforeBy) {
+		i.Before, i.BeforeBy = o.Before, o.BeforeBy
+	}
+	return i
+}
+
+var errNoInterval = errors.New("no provable interval")
+
+// Interval returns the provable interval of an entry, shown or hidden. It may be called until
+// Close. The error means that the exports lack the entry, that they show two histories of its log,
+// or that a temporary file cannot be read.
+func (r *Report) Interval(party hotline.Party, generation, entry uint64) (Interval, error) {
+	var found Interval
+	key := logKey{party, generation}
+	if r.bounds == nil || len(r.bounds.logs[key]) == 0 {
+		return found, fmt.Errorf("%w: no log of %s (generation %d) was given", errNoInterval, party, generation)
+	}
+	if r.bounds.forked[key] {
+		return found, fmt.Errorf("%w: two histories of the log of %s (generation %d) were given: entry %d has no one place; audit them apart",
+			errNoInterval, party, generation, entry)
+	}
+	given := false
+	for _, t := range r.bounds.logs[key] {
+		if entry >= t.Size {
+			continue
+		}
+		given = true
+		b, err := t.At(entry)
+		if err != nil {
+			return Interval{}, err
+		}
+		found = found.intersect(Interval{After: b.after, AfterBy: r.bounds.names[b.afterBy], Before: b.before,
+			BeforeBy: r.bounds.names[b.beforeBy]})
+	}
+	if !given {
+		return found, fmt.Errorf("%w: entry %d lies beyond the end of the export of the log of %s (generation %d)",
+			errNoInterval, entry, party, generation)
+	}
+	return found, nil
+}

@@ -1,0 +1,193 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/spill"
+)
+
+// Rung is one climbed rung, by the log of the party that owns the ladder. The results of pages are
+// that party's word about its own channels.
+type Rung struct {
+	Time       hotline.Time  `json:"time"` // of the entry, Unix milliseconds
+	Party      hotline.Party `json:"party"`
+	Generation uint64        `json:"generation"`
+	Entry      uint64        `json:"entry"`
+	Duty       string        `json:"duty"`
+	// the statement that opened the duty, in hexadecimal
+	Subject  string        `json:"subject,omitempty"`
+	Peer     hotline.Party `json:"peer,omitempty"`
+	Case     string        `json:"case,omitempty"`
+	Status   string        `json:"status,omitempty"`
+	Permille uint64        `json:"permille"` // of the term
+	Overdue  bool          `json:"overdue,omitempty"`
+	Office   string        `json:"office"`
+	Whom     string        `json:"whom"` // officers by role name
+	// Page holds the end of the pages for this rung and the answer of each channel; "": the log
+	// shows no end.
+	Page string `json:"page,omitempty"`
+}
+
+// LineTest is one test of the line, by the log of the party that sent it.
+type LineTest struct {
+	From   hotline.Party `json:"from"`
+	To     hotline.Party `json:"to"`
+	Status string        `json:"status"`
+	Sent   hotline.Time  `json:"sent"` // Unix milliseconds
+	// time of the reply in the log; 0: no reply in time
+	Answered hotline.Time `json:"answered,omitempty"`
+	// no reply came in time; if Answered is 0 too, the log ends before
+	Missed bool `json:"missed,omitempty"`
+}
+
+// Bounds of the open rungs and tests of a teller. Beyond a bound the oldest half is written as it
+// stands.
+const (
+	maxOpenRungs  = 1 << 12
+	maxOpenTests  = 1 << 12
+	maxPageLength = 600 // characters of Rung.Page; the rest is left out
+)
+
+// Ladders yields the climbed rungs, log by log. It may be called until Close.
+func (r *Report) Ladders() iter.Seq2[Rung, error] {
+	return spill.Concat(r.streams.Rungs)
+}
+
+// LineTests yields the line tests, log by log; tests of a party without an export are missing. It
+// may be called until Close.
+func (r *Report) LineTests() iter.Seq2[LineTest, error] {
+	return spill.Concat(r.streams.Tests)
+}
+
+// rungTracker follows the rungs of one log until their pages have ended.
+type rungTracker struct {
+	open  map[uint64]*Rung // by the due entry
+	rungs *spill.Spool[Rung]
+}
+
+// processEntry takes one entry.
+func (c *rungTracker) processEntry(it *item, e *Event) error {
+	switch x := it.content.(type) {
+	case *hotline.Due:
+		if len(x.Targets) == 0 {
+			return nil
+		}
+		if len(c.open) >= maxOpenRungs {
+			if err := c.flush(len(c.open) / 2); err != nil {
+				return err
+			}
+		}
+		w := &Rung{Time: e.Time, Party: e.Party, Generation: e.Generation, Entry: e.Entry,
+			Duty: x.Duty.String(), Peer: x.Peer, Case: e.Case,
+			Status: e.Status, Permille: x.Permille, Overdue: x.Overdue, Office: x.Office,
+			Whom: strings.Join(x.Targets, ", ")}
+		if !x.Subject.IsZero() {
+			w.Subject = x.Subject.String()
+		}
+		c.open[e.Entry] = w
+	case *hotline.Page:
+		if w := c.open[x.Due]; w != nil && !x.Intent() && len(w.Page) < maxPageLength {
+			w.Page += describePage(x)
+		}
+	}
+	return nil
+}
+
+// describePage returns the result of one page as an element of a list.
+func describePage(x *hotline.Page) string {
+	text := x.End.String()
+	if x.Repeat > 0 {
+		text = fmt.Sprintf("; repeat %d %s", x.Repeat, x.End)
+	}
+	var ways []string
+	for _, a := range x.Attempts {
+		ways = append(ways, a.Channel+" "+a.Result.String())
+	}
+	if len(ways) > 0 {
+		text += " (" + strings.Join(ways, ", ") + ")"
+	}
+	return text
+}
+
+// flush writes the oldest n rungs.
+func (c *rungTracker) flush(n int) error {
+	for _, w := range oldest(c.open, n, func(a, b *Rung) int { return cmp.Compare(a.Entry, b.Entry) }) {
+		delete(c.open, w.Entry)
+		if err := c.rungs.Add(w); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// lineTestTracker follows the own line tests of one log.
+type lineTestTracker struct {
+	open  map[hotline.ID]*openTest
+	tests *spill.Spool[LineTest]
+}
+
+type openTest struct {
+	LineTest
+	id    hotline.ID
+	entry uint64
+}
+
+// processEntry takes one entry.
+func (l *lineTestTracker) processEntry(it *item, e *Event) error {
+	st := it.facts.st
+	switch x := it.content.(type) {
+	case *hotline.Sent:
+		if st == nil || st.Header.Kind != hotline.KindLineTest || len(st.Header.To) == 0 {
+			return nil
+		}
+		if len(l.open) >= maxOpenTests {
+			if err := l.flush(len(l.open) / 2); err != nil {
+				return err
+			}
+		}
+		l.open[st.ID] = &openTest{LineTest{From: e.Party, To: st.Header.To[0], Status: st.Header.Status.String(),
+			Sent: e.Time}, st.ID, e.Entry}
+	case *hotline.Received:
+		if x.Code != "" || st == nil || st.Header.Kind != hotline.KindLineReply || st.Header.Re == nil {
+			return nil
+		}
+		return l.finishTest(*st.Header.Re, func(t *openTest) { t.Answered = e.Time })
+	case *hotline.Due:
+		if x.Duty == hotline.DutyLineReply && x.Overdue {
+			return l.finishTest(x.Subject, func(t *openTest) { t.Missed = true })
+		}
+	}
+	return nil
+}
+
+// finishTest writes a finished test.
+func (l *lineTestTracker) finishTest(id hotline.ID, change func(*openTest)) error {
+	t := l.open[id]
+	if t == nil {
+		return nil
+	}
+	delete(l.open, id)
+	change(t)
+	return l.tests.Add(&t.LineTest)
+}
+
+// flush writes the oldest n tests.
+func (l *lineTestTracker) flush(n int) error {
+	for _, t := range oldest(l.open, n, func(a, b *openTest) int { return cmp.Compare(a.entry, b.entry) }) {
+		if err := l.finishTest(t.id, func(*openTest) {}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// oldest returns the first n values of a map in the order of compare.
+func oldest[K comparable, V any](m map[K]V, n int, compare func(a, b V) int) []V {
+	return slices.SortedFunc(maps.Values(m), compare)[:n]
+}

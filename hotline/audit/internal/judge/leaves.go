@@ -1,0 +1,65 @@
+package judge
+
+import (
+	"encoding/binary"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/spill"
+)
+
+// leafInfo holds the facts of one leaf, for the comparison with proofs in other logs.
+type leafInfo struct {
+	leaf     tlog.Hash
+	root     tlog.Hash // of the tree that ends with this leaf
+	time     hotline.Time
+	offset   int64
+	shown    bool
+	unproven bool // no majority of clocks backed the time, as far as the log shows
+}
+
+const leafInfoSize = 32 + 32 + 8 + 8 + 1
+
+// Bits of the last byte of a mark.
+const (
+	flagShown    = 1
+	flagUnproven = 2
+)
+
+func newLeafInfos(dir string) *spill.Array[leafInfo] {
+	return spill.NewArray(dir, "marks", 0, leafInfoSize, encodeLeafInfo, decodeLeafInfo)
+}
+
+func encodeLeafInfo(b []byte, k *leafInfo) {
+	copy(b, k.leaf[:])
+	copy(b[32:], k.root[:])
+	binary.BigEndian.PutUint64(b[64:], uint64(k.time))
+	binary.BigEndian.PutUint64(b[72:], uint64(k.offset))
+	if k.shown {
+		b[80] |= flagShown
+	}
+	if k.unproven {
+		b[80] |= flagUnproven
+	}
+}
+
+func decodeLeafInfo(b []byte, k *leafInfo) {
+	*k = leafInfo{leaf: tlog.Hash(b[:32]), root: tlog.Hash(b[32:64]), time: hotline.Time(binary.BigEndian.Uint64(b[64:])),
+		offset: int64(binary.BigEndian.Uint64(b[72:])), shown: b[80]&flagShown != 0, unproven: b[80]&flagUnproven != 0}
+}
+
+// sequenced is a statement of a log, and its entry.
+type sequenced struct {
+	id    hotline.ID
+	index uint64
+}
+
+// newSequences makes the array of the statements sent to one peer: sequence n is record n-1.
+func newSequences(dir string) *spill.Array[sequenced] {
+	return spill.NewArray(dir, "sequences", 0, 32+8, func(b []byte, s *sequenced) {
+		copy(b, s.id[:])
+		binary.BigEndian.PutUint64(b[32:], s.index)
+	}, func(b []byte, s *sequenced) {
+		*s = sequenced{hotline.ID(b[:32]), binary.BigEndian.Uint64(b[32:])}
+	})
+}

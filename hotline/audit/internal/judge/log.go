@@ -1,0 +1,534 @@
+package judge
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/spill"
+	"example.org/hotline/hotline/ledger"
+)
+
+// shownPart returns the shown part of the log, nil for the whole log.
+func shownPart(h *export.Head) *ledger.Part {
+	if h.Kind == export.Full {
+		return nil
+	}
+	part := &ledger.Part{}
+	if h.With != "" {
+		part.Parties = map[hotline.Party]bool{h.Party: true, h.With: true}
+	}
+	if h.Kind == export.Case {
+		id, _ := export.ParseCase(h.Case) // ParseHead has checked it
+		part.Case = &id
+	}
+	return part
+}
+
+// logAudit is one log during the audit. One goroutine uses it; workers call only again.
+type logAudit struct {
+	export      *export.Dir
+	preverifier *preverifier
+	replay      *ledger.Replay
+	docs        *documents
+	tree        tlog.Frontier
+
+	leaves     *spill.Array[leafInfo]
+	sequences  map[hotline.Party]*spill.Array[sequenced]
+	proofs     *spill.Spool[proof]
+	chronology *chronology
+	duties     *dutyTracker
+	sides      *spill.Sorter[side]               // nil: Options.Cross is not set
+	archives   map[hotline.Party]*export.Archive // of parties without a log
+	log        Log
+
+	cosignatures []cosignature // of the cosigned checkpoint
+	// by party: the latest entry of its log that an entry of this log proves under a cosignature
+	latestProven map[hotline.Party]timedEntry
+	// cosignatures in anchors with a time before that of the last entry under them
+	earlyCosignatures map[earlyCosignature]bool
+	latest            timedEntry // the shown entry with the latest proven time
+
+	observations   []Observation
+	clockConflicts []Observation      // observations of contradicting times, not told yet
+	clockLimiter   observationLimiter // of clocks
+	limiter        observationLimiter
+	more           map[Class]uint64
+	lapses         map[dutyID]int  // index of the observation of an open overdue duty
+	reasoned       map[uint64]bool // "overdue" entries that have an observation with a reason
+	overdues       overdueDuties
+	notJudged      []string
+	caveats        []Caveat       // of the same texts
+	stopped        bool           // the replay has found a difference
+	unopened       hotline.CaseID // an own case without the entry that opens it; zero: none
+	unjudged       uint64
+	countInputs    []countInput
+	asked          map[hotline.ID]bool // the questions among the voices
+	known          map[author]bool     // keys in the state; cleared by each document
+	statuses       statusCache
+	concerned      map[hotline.Party]bool // parties that a case export concerns
+	earlier        []*logAudit            // exports of the same log that were read before
+	tmp            string
+}
+
+// author is a key that a party uses.
+type author struct {
+	party hotline.Party
+	key   keys.ID
+}
+
+// dutyID identifies a duty.
+type dutyID struct {
+	duty    hotline.Duty
+	subject hotline.ID
+	peer    hotline.Party
+	seat    hotline.Seats // that owes the duty, or that is awaited; 0: the party as a whole
+}
+
+func newLogAudit(x *export.Dir, tmp string, rows *dutyRows, others showsFunc) *logAudit {
+	h := x.Head
+	j := &logAudit{export: x, replay: ledger.NewReplay(shownPart(&h)), docs: newDocuments(h.Party),
+		sequences: map[hotline.Party]*spill.Array[sequenced]{},
+		more:      map[Class]uint64{}, lapses: map[dutyID]int{}, reasoned: map[uint64]bool{},
+		overdues: overdueDuties{owed: map[dutyID]bool{}}, known: map[author]bool{}, concerned: map[hotline.Party]bool{},
+		tmp: tmp,
+		log: Log{Dir: x.Path, Kind: h.Kind, Party: h.Party, With: h.With, Case: h.Case, Generation: h.Generation,
+			Size: h.Size}}
+	j.duties = newDutyTracker(&x.Head, rows)
+	j.preverifier = &preverifier{generation: h.Generation, convention: x.Convention, keyring: newKeyring(),
+		sent: sentCache{at: map[uint64]*sentEntry{}}, reread: j.reread}
+	j.leaves, j.proofs, j.chronology = newLeafInfos(tmp), spill.NewSpool[proof](tmp, "proofs"), newChronology(j.docs, &h, tmp, others)
+	return j
+}
+
+// reread reads an own entry a second time and returns an error if its bytes differ from the first
+// reading.
+func (j *logAudit) reread(index uint64) ([]byte, error) {
+	k, err := j.leaves.At(index)
+	if err != nil {
+		return nil, err
+	}
+	if !k.shown {
+		return nil, fmt.Errorf("entry %d is not shown", index)
+	}
+	raw, err := j.export.Reader.Entry(index, k.offset)
+	if err != nil {
+		return nil, err
+	}
+	if tlog.LeafHash(raw) != k.leaf {
+		return nil, fmt.Errorf("entry %d changed while it was read", index)
+	}
+	return raw, nil
+}
+
+// readLog judges the log alone, before it is compared with others.
+func (j *logAudit) readLog(ctx context.Context, workers int, progress func()) error {
+	err := runPipeline(ctx, j.export.Reader, j.preverifier, workers, func(it *item) error {
+		progress()
+		return j.processLeaf(it)
+	})
+	if err != nil {
+		return err
+	}
+	if err := j.verifyCheckpoint(); err != nil {
+		return err
+	}
+	if !j.stopped {
+		if err := j.replay.End(); err != nil {
+			j.observeDifference(j.export.Head.Size-1, err, nil)
+		}
+	}
+	err = j.finish()
+	j.preverifier, j.replay = nil, nil // the rest of the audit needs neither
+	return err
+}
+
+// verifyCheckpoint verifies the chain from the convention's root keys over the own directory and the log
+// key to the checkpoint, and compares its root with the entries.
+func (j *logAudit) verifyCheckpoint() error {
+	x := j.export
+	d := j.docs.newestDirectory(x.Head.Party)
+	if d == nil {
+		return export.Unusable(x.Path, export.FileCheckpoint,
+			"cannot be verified: the log holds no directory of %s proven by a convention", x.Head.Party)
+	}
+	c, err := tlog.ParseCheckpoint(x.Checkpoint, x.Claimed.Origin, d.Log)
+	if err != nil {
+		return export.Unusable(x.Path, export.FileCheckpoint, "%v", err)
+	}
+	if id := j.docs.conventions[0].ID; id != x.Convention {
+		return export.Unusable(x.Path, export.FileHead, "names convention %s; the log holds %s", x.Convention, id)
+	}
+	if c.Root != j.tree.Root() || c.Size != j.tree.Size {
+		return export.Unusable(x.Path, export.FileCheckpoint, "the entries do not lead to its root: one of the files was changed")
+	}
+	j.log.Root = hex.EncodeToString(c.Root[:])
+	return j.checkWitnesses()
+}
+
+// processLeaf judges one leaf. A fault of the log becomes an observation; an error stops the audit.
+func (j *logAudit) processLeaf(it *item) error {
+	k, err := j.addLeaf(it)
+	if err != nil {
+		return err
+	}
+	if it.Raw == nil {
+		return j.skipHidden(it.Index)
+	}
+	j.log.Shown++
+	if it.err != nil {
+		j.observe(NewObservation(EntryMalformed, j.export.Head.Party, it.Index, "the entry cannot be read: "+it.err.Error()))
+		j.stopReplay(it.Index)
+		return nil
+	}
+	if it.Index == 0 {
+		if err := j.checkGenesis(it); err != nil {
+			return err
+		}
+	}
+	j.extendTimeSpan(it.entry.Time)
+	j.noteConcerned(it)
+	j.noteUnopenedCase(it)
+	verified := j.replayEntry(it)
+	if d, ok := it.content.(*hotline.Document); ok {
+		j.addDocument(it.Index, d)
+	}
+	if verified {
+		if err := j.collectEvidence(it); err != nil {
+			return err
+		}
+	}
+	j.trackLapses(it, verified)
+	if err := j.trackDuties(it, verified); err != nil {
+		return err
+	}
+	if j.sides != nil {
+		if err := j.collectSides(it, verified); err != nil {
+			return err
+		}
+	}
+	told, err := j.shownByEarlierExport(it.Index, k)
+	if err != nil {
+		return err
+	}
+	return j.chronology.processEntry(it, j.statusOf(it), verified, told)
+}
+
+// addLeaf adds the leaf to the tree, and returns its new mark.
+func (j *logAudit) addLeaf(it *item) (leafInfo, error) {
+	j.tree.Append(it.Hash)
+	k := leafInfo{leaf: it.Hash, root: j.tree.Root(), offset: it.Offset, shown: it.Raw != nil}
+	if it.entry != nil {
+		k.time, k.unproven = it.entry.Time, j.timeUnproven(it)
+		if !k.unproven && k.time > j.latest.time {
+			j.latest = timedEntry{j.export.Head.Party, it.Index, k.time}
+		}
+	}
+	return k, j.leaves.Add(k)
+}
+
+// noteConcerned adds the parties of an entry to the parties that a case export concerns.
+func (j *logAudit) noteConcerned(it *item) {
+	if j.export.Head.Kind != export.Case || it.entry.Scope.Case == nil {
+		return
+	}
+	for _, p := range concernedParties(it.entry, it.facts.st) {
+		j.concerned[p] = true
+	}
+}
+
+// addDocument adds a document to the chain. The replay refuses a document that does not prove
+// itself; a stopped replay leaves this check to the chain.
+func (j *logAudit) addDocument(index uint64, d *hotline.Document) {
+	clear(j.known)
+	if err := j.docs.add(d.Raw); err != nil && j.stopped {
+		j.observe(NewObservation(SignatureInvalid, j.export.Head.Party, index, "the document does not prove itself: "+err.Error()))
+	}
+}
+
+// collectEvidence keeps the facts of a verified entry for the comparison with other logs and archives, and
+// for the counts of questions.
+func (j *logAudit) collectEvidence(it *item) error {
+	if err := j.recordSequences(it); err != nil {
+		return err
+	}
+	j.checkArchived(it)
+	j.collectCountInput(it)
+	return j.collectProofs(it)
+}
+
+// shownByEarlierExport reports whether another export of this log, read before, shows the entry in the same
+// history (SPEC §10.5 rule 6).
+func (j *logAudit) shownByEarlierExport(index uint64, k leafInfo) (bool, error) {
+	for _, e := range j.earlier {
+		if index >= e.leaves.Size {
+			continue
+		}
+		if m, err := e.leaves.At(index); err != nil || m.shown && m.root == k.root {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+// timeUnproven reports whether no majority of clocks backed the time of an entry. The entry's mark says
+// so; an entry without marks is unproven if its time is the last permitted one (SPEC §6.1). After a
+// difference the last permitted time is unknown, and every time without a mark counts as unproven.
+func (j *logAudit) timeUnproven(it *item) bool {
+	switch c := it.content.(type) {
+	case *hotline.Sent:
+		return timeUnproven(c.Marks)
+	case *hotline.Received:
+		return timeUnproven(c.Marks)
+	case *hotline.Brought:
+		return timeUnproven(c.Marks)
+	}
+	return j.stopped || it.Index > 0 && j.replay.State().AtLimit(it.entry.Time)
+}
+
+// statusOf returns the status of the statement, duty or case that an entry concerns, or 0.
+func (j *logAudit) statusOf(it *item) hotline.Status {
+	if st := it.facts.st; st != nil {
+		j.statuses.add(st.ID, st.Header.Status)
+		return st.Header.Status
+	}
+	if s := j.statuses.lookup(it); s != 0 || j.stopped {
+		return s
+	}
+	if in := it.entry.Scope.Case; in != nil {
+		if k := j.replay.State().Case(*in); k != nil {
+			return k.Status
+		}
+	}
+	return 0
+}
+
+func (j *logAudit) extendTimeSpan(t hotline.Time) {
+	if j.log.First == 0 {
+		j.log.First = t
+	}
+	j.log.Last = t
+}
+
+func (j *logAudit) skipHidden(index uint64) error {
+	if index == 0 {
+		return export.Unusable(j.export.Path, export.LeavesFile(&j.export.Head), "the genesis is not shown")
+	}
+	if j.stopped {
+		return nil
+	}
+	if err := j.replay.Skip(index + 1); err != nil {
+		j.observe(NewObservation(NotShown, j.export.Head.Party, index, err.Error()))
+		j.stopReplay(index)
+	}
+	return nil
+}
+
+func (j *logAudit) checkGenesis(it *item) error {
+	g, ok := it.content.(*hotline.Genesis)
+	h := j.export.Head
+	if !ok {
+		return export.Unusable(j.export.Path, "", "entry 0 is no genesis")
+	}
+	if g.Party != h.Party || g.Generation != h.Generation || g.Convention != j.export.Convention {
+		return export.Unusable(j.export.Path, export.FileHead, "names %s, generation %d, convention %s; the genesis %s, %d, %s",
+			h.Party, h.Generation, h.Convention, g.Party, g.Generation, g.Convention)
+	}
+	return nil
+}
+
+// replayEntry makes the entry's decision again, or after a difference only checks its signatures. It
+// returns true if the signatures are valid.
+func (j *logAudit) replayEntry(it *item) bool {
+	if j.stopped {
+		j.unjudged++
+		return j.verifySignaturesOnly(it)
+	}
+	if j.checkSequenceGap(it) {
+		return j.verifySignaturesOnly(it)
+	}
+	var refused error
+	verified := false
+	err := j.replay.Feed(it.Index, it.entry, it.content, func(c *ledger.Command) error {
+		if it.facts.st != nil {
+			c.TakeStatement(it.facts.st)
+		}
+		verified = it.facts.verified && j.stateConfirmsKeys(&it.facts)
+		if verified {
+			return nil
+		}
+		refused = j.replay.State().Verify(c, j.preverifier.sentBefore(it.Index))
+		verified = refused == nil
+		return refused
+	})
+	if err != nil {
+		j.observeDifference(it.Index, err, refused)
+		return verified || (refused == nil && j.verifySignaturesOnly(it))
+	}
+	j.log.Decided++
+	return verified
+}
+
+func (j *logAudit) verifySignaturesOnly(it *item) bool {
+	err := j.docs.verify(j.preverifier, it)
+	if err == nil {
+		return true
+	}
+	if hotline.CodeOf(err) != hotline.CodeNeed {
+		j.observe(NewObservation(codeOfRefusal(err), j.export.Head.Party, it.Index, err.Error()))
+	}
+	return false
+}
+
+// stateConfirmsKeys reports whether the state would verify the entry with the same keys as the worker did.
+func (j *logAudit) stateConfirmsKeys(f *facts) bool {
+	s := j.replay.State()
+	if f.st != nil {
+		for _, id := range f.st.Header.Authors[:f.st.Signed] {
+			a := author{f.st.Header.From, id}
+			if j.known[a] {
+				continue
+			}
+			if _, ok := s.Key(a.party, a.key); !ok {
+				return false
+			}
+			j.known[a] = true
+		}
+	}
+	switch {
+	case f.sender != nil:
+		d := s.DirectoryNumber(f.st.Header.From, f.sender.Sent.Directory)
+		return d != nil && d.Log == f.log && d.Generation == f.proof.Generation
+	case f.proof != nil:
+		return s.SignsLog(f.proof.Party, f.proof.Generation, f.log)
+	}
+	return true
+}
+
+// checkSequenceGap observes a gap in the sequence numbers of a pair export: an own statement is missing that
+// the export must show.
+func (j *logAudit) checkSequenceGap(it *item) bool {
+	sent, ok := it.content.(*hotline.Sent)
+	if !ok || j.export.Head.Kind != export.Pair {
+		return false
+	}
+	n, last := sent.SequenceFor(j.export.Head.With), uint64(0)
+	if s := j.sequences[j.export.Head.With]; s != nil {
+		last = s.Size
+	}
+	if n <= last+1 {
+		return false
+	}
+	j.observe(NewObservation(NotShown, j.export.Head.Party, it.Index,
+		fmt.Sprintf("the sequence to %s is %d after %d: the export does not show the statements between them",
+			j.export.Head.With, n, last)))
+	j.stopReplay(it.Index)
+	return true
+}
+
+// recordSequences keeps the statement of each sequence number. Only parties of a convention get a file, so a
+// log cannot cause any number of files.
+func (j *logAudit) recordSequences(it *item) error {
+	sent, ok := it.content.(*hotline.Sent)
+	if !ok || it.facts.st == nil {
+		return nil
+	}
+	for _, q := range sent.Sequences {
+		if !j.docs.isMember(q.To) {
+			continue
+		}
+		s := j.sequences[q.To]
+		if s == nil {
+			s = newSequences(j.tmp)
+			j.sequences[q.To] = s
+		}
+		if q.N != s.Size+1 {
+			continue
+		}
+		if err := s.Add(sequenced{it.facts.st.ID, it.Index}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// observeDifference observes a difference, and stops the replay.
+func (j *logAudit) observeDifference(index uint64, err, refused error) {
+	var d *ledger.Difference
+	text := err.Error()
+	if errors.As(err, &d) {
+		index, text = d.Index, d.Text
+	} else {
+		d = &ledger.Difference{Index: index}
+	}
+	j.observe(NewObservation(codeOfDifference(d, refused), j.export.Head.Party, index, text))
+	j.stopReplay(index)
+}
+
+func (j *logAudit) stopReplay(index uint64) {
+	if !j.stopped {
+		j.stopped = true
+		j.addCaveat(Undecided, "the decisions of %s after entry %d were not made again: after a difference there is nothing to compare with; signatures, tree and proofs were checked",
+			j.export.Head.Party, index)
+	}
+}
+
+// observe adds an observation to the list. Each class has its own bound, so many lapses do not hide
+// a fork.
+func (j *logAudit) observe(o Observation) {
+	if !j.limiter.admit(&o) {
+		j.more[o.Class]++
+		return
+	}
+	j.observations = append(j.observations, o)
+}
+
+// trackDuties passes the entry to the docket, with the changes of duties while decisions are made again.
+func (j *logAudit) trackDuties(it *item, verified bool) error {
+	if j.stopped {
+		return j.duties.processEntry(it, verified, nil)
+	}
+	return j.duties.processEntry(it, verified, j.replay.DutyChanges())
+}
+
+func (j *logAudit) finish() error {
+	j.closeLapses()
+	if err := j.duties.finish(j.stopped); err != nil {
+		return err
+	}
+	j.log.Rungs = j.chronology.rungCounts()
+	switch h := &j.export.Head; {
+	case h.Kind == export.Case:
+		j.addCaveat(showsPart, "%s shows the %d entries of %d that concern case %s%s: other cases and the lines are not shown, and neither is whether an entry of this case is hidden among them from which nothing shown had to follow",
+			h.Party, j.log.Shown, j.log.Size, export.ShortCase(h.Case), andParty(h.With))
+	case h.Kind == export.Pair:
+		j.addCaveat(showsPart, "%s shows %s the %d entries of %d that concern both: entries of other parties are not shown, and neither is whether one that concerns both is hidden among them",
+			j.export.Head.Party, j.export.Head.With, j.log.Shown, j.log.Size)
+	}
+	return nil
+}
+
+// andParty returns the words for the only other party that sees a case, "" for none.
+func andParty(with hotline.Party) string {
+	if with == "" {
+		return ""
+	}
+	return " and " + string(with)
+}
+
+// close closes the temporary files. Files of the report stay readable.
+func (j *logAudit) close() {
+	j.leaves.Close()
+	for _, s := range []interface{ Finish() error }{j.proofs, j.chronology.events, j.chronology.rows,
+		j.chronology.ladder.rungs, j.chronology.lines.tests} {
+		_ = s.Finish() // the reader of the file reports the error
+	}
+	for _, s := range j.sequences {
+		s.Close()
+	}
+}

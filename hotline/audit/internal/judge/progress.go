@@ -1,0 +1,216 @@
+package judge
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+)
+
+// trackStatement follows statements from the tender to the acknowledgement. The sender's log decides, since
+// it holds the receiver's signatures for the later times. The receiver's log counts only if the
+// sender's log was not given. An act of another party counts only with a verified signature.
+func (t *chronology) trackStatement(it *item, verified bool) error {
+	if _, own := it.content.(*hotline.Sent); !own && !verified {
+		return nil
+	}
+	switch c := it.content.(type) {
+	case *hotline.Sent:
+		return t.trackSent(it, c)
+	case *hotline.Received:
+		return t.trackReceived(it, c)
+	case *hotline.Brought:
+		return t.trackBrought(it)
+	case *hotline.Receipted:
+		if r := it.facts.proof; r != nil {
+			return t.updateRow(deliveryKey{r.Statement, r.Party}, func(w *openStatement) { w.Received = r.Time })
+		}
+	}
+	return nil
+}
+
+func (t *chronology) trackSent(it *item, c *hotline.Sent) error {
+	st := it.facts.st
+	if st == nil || st.Header.From != t.self {
+		return nil
+	}
+	for _, q := range c.Sequences {
+		w := newOpenStatement(st, q.To, q.N, t.generation, it.Index)
+		w.Tendered = it.entry.Time
+		if err := t.openRow(w); err != nil {
+			return err
+		}
+	}
+	if h := &st.Header; h.Kind == hotline.KindAcknowledgement {
+		return t.updateRow(deliveryKey{*h.Re, t.self}, func(w *openStatement) { w.acknowledge(h.Seats, it.entry.Time) })
+	}
+	return nil
+}
+
+func (t *chronology) trackReceived(it *item, c *hotline.Received) error {
+	f := &it.facts
+	if f.st == nil || f.sender == nil || f.proof == nil {
+		return nil
+	}
+	h := &f.st.Header
+	if !t.others(h.From, f.proof.Generation, f.proof.Index, t.self, export.CaseKey(f.st.InCase())) {
+		w := newOpenStatement(f.st, t.self, f.sender.Sent.SequenceFor(t.self), f.proof.Generation, f.proof.Index)
+		w.Tendered, w.Received, w.Rejected = f.sender.Time, it.entry.Time, c.Code
+		if err := t.openRow(w); err != nil {
+			return err
+		}
+		if err := t.updateRow(deliveryKey{f.st.ID, t.self}, func(*openStatement) {}); err != nil {
+			return err
+		}
+	}
+	switch {
+	case c.Code != "" || h.Re == nil:
+		return nil
+	case h.Kind == hotline.KindAcknowledgement:
+		return t.updateRow(deliveryKey{*h.Re, h.From}, func(w *openStatement) { w.acknowledge(h.Seats, f.sender.Time) })
+	case h.Kind == hotline.KindReject:
+		return t.updateRow(deliveryKey{*h.Re, h.From}, func(w *openStatement) { w.Rejected = h.Reason })
+	}
+	return nil
+}
+
+// trackBrought notes a statement of a party without a log, which tenders nothing.
+func (t *chronology) trackBrought(it *item) error {
+	st := it.facts.st
+	if st == nil {
+		return nil
+	}
+	w := newOpenStatement(st, t.self, 0, 0, 0)
+	w.Tendered, w.Received = st.Header.Issued, it.entry.Time
+	if err := t.openRow(w); err != nil {
+		return err
+	}
+	if err := t.updateRow(deliveryKey{st.ID, t.self}, func(*openStatement) {}); err != nil ||
+		st.Header.Kind != hotline.KindAcknowledgement {
+		return err
+	}
+	return t.updateRow(deliveryKey{*st.Header.Re, st.Header.From}, func(w *openStatement) {
+		w.acknowledge(st.Header.Seats, it.entry.Time)
+	})
+}
+
+func newOpenStatement(st *hotline.Statement, to hotline.Party, sequence, generation, index uint64) *openStatement {
+	h := &st.Header
+	return &openStatement{id: st.ID, kind: h.Kind, seats: h.Seats,
+		Statement: Statement{ID: st.ID.String(), Kind: h.Kind.String(), Status: h.Status.String(),
+			Precedence: h.Precedence.String(), From: h.From, To: to, Sequence: sequence,
+			Generation: generation, TenderedAs: index, Case: export.CaseKey(st.InCase())}}
+}
+
+// acknowledge notes an acknowledgement for some seats. The statement is acknowledged at the time of
+// the last one.
+func (w *openStatement) acknowledge(by hotline.Seats, at hotline.Time) {
+	if w.seats &^= by; w.seats == 0 {
+		w.Acknowledged = at
+	}
+}
+
+func (t *chronology) openRow(w *openStatement) error {
+	key := deliveryKey{w.id, w.To}
+	if t.open[key] != nil {
+		return nil
+	}
+	if len(t.open) >= maxOpenRows {
+		rows := t.openRows()
+		for _, old := range rows[:len(rows)/2] {
+			if err := t.closeRow(old); err != nil {
+				return err
+			}
+		}
+	}
+	t.open[key] = w
+	return nil
+}
+
+// updateRow changes an open statement, and writes it when nothing more can follow.
+func (t *chronology) updateRow(key deliveryKey, change func(*openStatement)) error {
+	w := t.open[key]
+	if w == nil {
+		return nil
+	}
+	change(w)
+	if w.Rejected != "" || (w.Received != 0 && (w.Acknowledged != 0 || !w.kind.Rules().OpensAck)) {
+		return t.closeRow(w)
+	}
+	return nil
+}
+
+func (t *chronology) closeRow(w *openStatement) error {
+	delete(t.open, deliveryKey{w.id, w.To})
+	return t.rows.Add(&w.Statement)
+}
+
+func (t *chronology) openRows() []*openStatement {
+	return slices.SortedFunc(maps.Values(t.open), func(a, b *openStatement) int {
+		return cmp.Or(cmp.Compare(a.Tendered, b.Tendered), cmp.Compare(a.TenderedAs, b.TenderedAs),
+			cmp.Compare(a.To, b.To))
+	})
+}
+
+// finish writes the open statements. The teller takes no entry after it.
+func (t *chronology) finish() error {
+	for _, w := range t.openRows() {
+		if err := t.closeRow(w); err != nil {
+			return err
+		}
+	}
+	return errors.Join(t.ladder.flush(len(t.ladder.open)), t.lines.flush(len(t.lines.open)), t.rows.Finish(),
+		t.ladder.rungs.Finish(), t.lines.tests.Finish(), t.events.Finish())
+}
+
+// statusCache holds the status of the newest statements and due entries, at most 2 maxOpenRows of
+// them, because later entries refer to them without their status.
+type statusCache struct {
+	statements, older map[hotline.ID]hotline.Status
+	dues, earlier     map[uint64]hotline.Status
+}
+
+func (s *statusCache) add(id hotline.ID, status hotline.Status) {
+	if s.statements == nil || len(s.statements) >= maxOpenRows {
+		s.statements, s.older = map[hotline.ID]hotline.Status{}, s.statements
+	}
+	s.statements[id] = status
+}
+
+// lookup returns the status for an entry without a statement, or 0.
+func (s *statusCache) lookup(it *item) hotline.Status {
+	switch c := it.content.(type) {
+	case *hotline.Receipted:
+		if r := it.facts.proof; r != nil {
+			return cmp.Or(s.statements[r.Statement], s.older[r.Statement])
+		}
+	case *hotline.Page:
+		return cmp.Or(s.dues[c.Due], s.earlier[c.Due])
+	case *hotline.Due:
+		status := cmp.Or(s.statements[c.Subject], s.older[c.Subject])
+		if s.dues == nil || len(s.dues) >= maxOpenRows {
+			s.dues, s.earlier = map[uint64]hotline.Status{}, s.dues
+		}
+		s.dues[it.Index] = status
+		return status
+	}
+	return 0
+}
+
+// markReceived completes a statement from the receiver's log, if the sender's log shows no answer.
+// rejected is the code of the receiver's reject, or "".
+func (t *chronology) markReceived(id hotline.ID, to hotline.Party, at hotline.Time, rejected hotline.Code) {
+	if w := t.open[deliveryKey{id, to}]; w != nil && w.Received == 0 {
+		w.Received, w.Rejected = at, rejected
+	}
+}
+
+// markAcknowledged completes a statement with an acknowledgement from the receiver's log.
+func (t *chronology) markAcknowledged(id hotline.ID, to hotline.Party, by hotline.Seats, at hotline.Time) {
+	if w := t.open[deliveryKey{id, to}]; w != nil && w.Received != 0 && w.Rejected == "" && w.Acknowledged == 0 {
+		w.acknowledge(by, at)
+	}
+}

@@ -1,0 +1,157 @@
+package judge
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+)
+
+// maxCountInputs bounds the statements about questions that one log keeps in memory, with their
+// receipts. Beyond it the report says that some are missing.
+const maxCountInputs = 1 << 16
+
+// countInput is a statement that bears on a count, in one entry, with its place in the sender's log.
+type countInput struct {
+	st    *hotline.Statement // header and id alone
+	index uint64
+	// generation of the sender's log; 0: the sender keeps none
+	generation uint64
+	seen       *hotline.Sighting // by the log of another party; nil: the entry of the sender
+}
+
+// collectCountInput keeps the voice in a verified entry.
+func (j *logAudit) collectCountInput(it *item) {
+	v := countInput{st: it.facts.st, generation: j.export.Head.Generation, index: it.Index}
+	here := &hotline.Sighting{Party: j.export.Head.Party, Generation: j.export.Head.Generation, Index: it.Index,
+		Time: it.entry.Time}
+	switch c := it.content.(type) {
+	case *hotline.Sent:
+	case *hotline.Brought:
+		v.generation, v.index, v.seen = 0, 0, here
+	case *hotline.Received:
+		if c.Code != "" {
+			return
+		}
+		v.generation, v.index, v.seen = it.facts.proof.Generation, it.facts.proof.Index, here
+	case *hotline.Receipted:
+		r := it.facts.proof
+		v.st, v.index, v.seen = it.facts.own, c.Index,
+			&hotline.Sighting{Party: r.Party, Generation: r.Generation, Index: r.Index, Time: r.Time}
+	default:
+		return
+	}
+	if v.st == nil || v.st.InCase() == nil || !j.affectsCount(&v.st.Header) {
+		return
+	}
+	if len(j.countInputs) == maxCountInputs {
+		j.addCaveat(Undecided, "%s shows more than %d statements about questions: the count of its later ones is not whole",
+			j.export.Head.Party, maxCountInputs)
+	}
+	if len(j.countInputs) <= maxCountInputs {
+		v.st = &hotline.Statement{ID: v.st.ID, Header: v.st.Header}
+		j.countInputs = append(j.countInputs, v)
+		if v.st.Header.Kind == hotline.KindQuestion {
+			if j.asked == nil {
+				j.asked = map[hotline.ID]bool{}
+			}
+			j.asked[v.st.ID] = true
+		}
+	}
+}
+
+// affectsCount reports whether a statement can change the count of a question. A log that holds the
+// acknowledgement of a question holds the question before it.
+func (j *logAudit) affectsCount(h *hotline.Header) bool {
+	if h.Kind == hotline.KindAcknowledgement {
+		return h.Re != nil && j.asked[*h.Re]
+	}
+	return h.Kind == hotline.KindQuestion || h.Kind == hotline.KindPosition || h.Kind == hotline.KindRetract
+}
+
+// CountFunc is the type of hotline.CountPositions.
+type CountFunc func(*hotline.Statement, *hotline.Question, *hotline.Convention, []hotline.Said) *hotline.Count
+
+// CountWithNonVoters counts as earlier releases did: they took the positions of members without a vote,
+// and called an addressee silent without proof of delivery. It serves only to recognize the
+// dossiers that they wrote.
+func CountWithNonVoters(question *hotline.Statement, asks *hotline.Question, c *hotline.Convention,
+	said []hotline.Said) *hotline.Count {
+	everybody := &hotline.Convention{}
+	for _, m := range c.Parties {
+		everybody.Parties = append(everybody.Parties, hotline.Member{Party: m.Party})
+	}
+	said = slices.DeleteFunc(slices.Clone(said), func(s hotline.Said) bool { return s.Statement.ID == question.ID })
+	n := CountWithoutUndecided(question, asks, everybody, said)
+	n.Parties = len(c.Voters())
+	n.Needed = asks.Share.Of(n.Parties)
+	n.Reached = n.For >= n.Needed
+	return n
+}
+
+// CountWithoutUndecided is the count of releases that called a share not reached although positions that
+// were not shown could reach it. Like CountWithNonVoters, it only recognizes their dossiers.
+func CountWithoutUndecided(question *hotline.Statement, asks *hotline.Question, c *hotline.Convention,
+	said []hotline.Said) *hotline.Count {
+	n := hotline.CountPositions(question, asks, c, said)
+	n.Undecided = false
+	return n
+}
+
+// CountQuestions returns the counts of the questions with a shown body, by closing time, and the other
+// questions. Only entries and receipts with valid signatures count (SPEC §6.14).
+func (r *Report) CountQuestions(shown map[hotline.ID]hotline.Body,
+	count CountFunc) (counts []*hotline.Count, unread []*hotline.Statement) {
+	said := map[hotline.ID]*hotline.Said{}
+	var order []hotline.ID
+	for _, v := range r.countInputs {
+		s := said[v.st.ID]
+		if s == nil {
+			s = &hotline.Said{Statement: v.st, Body: shown[v.st.ID], Generation: v.generation, Index: v.index}
+			said[v.st.ID], order = s, append(order, v.st.ID)
+		}
+		if v.seen != nil {
+			s.Seen = append(s.Seen, *v.seen)
+		}
+	}
+	cases := map[hotline.CaseID][]hotline.Said{}
+	for _, id := range order {
+		in := *said[id].Statement.InCase()
+		cases[in] = append(cases[in], *said[id])
+	}
+	slices.SortFunc(order, func(a, b hotline.ID) int { return slices.Compare(a[:], b[:]) })
+	for _, id := range order {
+		st := said[id].Statement
+		if st.Header.Kind != hotline.KindQuestion {
+			continue
+		}
+		n := slices.IndexFunc(r.conventions, func(c *hotline.SignedConvention) bool {
+			return c.Version == st.Header.ConventionVersion
+		})
+		asks, ok := said[id].Body.(*hotline.Question)
+		if !ok || n < 0 {
+			unread = append(unread, st)
+			continue
+		}
+		counts = append(counts, count(st, asks, &r.conventions[n].Convention, cases[*st.InCase()]))
+	}
+	slices.SortStableFunc(counts, func(a, b *hotline.Count) int { return cmp.Compare(a.Closes, b.Closes) })
+	return counts, unread
+}
+
+// Questions returns the counts of the questions in the exports, by closing time. files hold
+// disclosed bodies, as `hotline show --disclose` writes them. unread lists the questions without a
+// disclosed body: nothing can be counted there.
+func (r *Report) Questions(files []string) (counts []*hotline.Count, unread []*hotline.Statement, err error) {
+	given := map[hotline.ID]hotline.Body{}
+	for _, name := range files {
+		_, st, body, err := export.ReadDisclosure(name)
+		if err != nil {
+			return nil, nil, err
+		}
+		given[st.ID] = body
+	}
+	counts, unread = r.CountQuestions(given, hotline.CountPositions)
+	return counts, unread, nil
+}

@@ -1,0 +1,77 @@
+package judge
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+// tenderedAt is a place in a party's log that the party has signed for a statement.
+type tenderedAt struct {
+	logKey
+	Statement     hotline.ID
+	Index, Holder uint64
+	Own           uint64 // entry of the holder
+}
+
+// compareTenders sorts the tenders of one statement by one log together, even from several
+// holders: a sender may tender one place to one addressee and another place to another.
+func compareTenders(a, b *tenderedAt) int {
+	return cmp.Or(bytes.Compare(a.Statement[:], b.Statement[:]), cmp.Compare(a.Party, b.Party),
+		cmp.Compare(a.Generation, b.Generation))
+}
+
+// repetition holds the first two tenders of one statement from different places of a log, and the
+// number of such tenders.
+type repetition struct {
+	one, two tenderedAt
+	count    uint64
+}
+
+// recordTender keeps the place of a tender.
+func (c *crossCheck) recordTender(holder int, p *proof) error {
+	if p.Kind != tenderProof {
+		return nil
+	}
+	return c.tenders.Add(&tenderedAt{p.log(), p.Statement, p.Index, uint64(holder), p.Own})
+}
+
+// reportRepeatedTenders observes a party that tendered one statement from two places of its log (SPEC §6.6).
+func (c *crossCheck) reportRepeatedTenders() error {
+	found := map[logKey]*repetition{}
+	for same, err := range c.tenders.Groups() {
+		if err != nil {
+			return err
+		}
+		for _, x := range same[1:] {
+			if x.Index == same[0].Index {
+				continue
+			}
+			f := found[x.logKey]
+			if f == nil {
+				f = &repetition{one: *same[0], two: *x}
+				found[x.logKey] = f
+			}
+			f.count++
+		}
+	}
+	logs := slices.SortedFunc(maps.Keys(found), func(a, b logKey) int {
+		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation))
+	})
+	for _, log := range logs {
+		f := found[log]
+		one, two := f.one, f.two
+		if one.Index > two.Index {
+			one, two = two, one
+		}
+		c.observe(NewObservation(StatementRepeated, log.Party, two.Index,
+			fmt.Sprintf("%s signed that statement %s stands in this place and in entry %d of its log (the tenders are in entry %d of %s and entry %d of %s; %d such in all)",
+				log.Party, two.Statement.Short(), one.Index, two.Own, c.logs[two.Holder].export.Head.Party,
+				one.Own, c.logs[one.Holder].export.Head.Party, f.count)))
+	}
+	return nil
+}

@@ -1,0 +1,177 @@
+package judge
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/spill"
+)
+
+// Options are the settings of an audit. The zero value is good.
+type Options struct {
+	// Convention is the id of the convention of all logs, from a source that the auditor trusts.
+	// With a zero id the logs name the convention themselves, and the report says so.
+	Convention hotline.ID
+	// Cross adds Report.Exchanges and Report.Gaps: each statement and receipt is looked up in the
+	// log of the other side.
+	Cross bool
+	// Workers is the number of goroutines that verify signatures; 0: one for each processor.
+	Workers int
+	// TempDir holds the temporary files, some 100 bytes a leaf and the chronology; "": the system's
+	// directory.
+	TempDir string
+	// Proofs is the directory for proofs of forks, created if missing; "": none are written. Each
+	// file proves one fork to a reader without any export (SPEC §7.11).
+	Proofs string
+	// Archives holds, for parties without a log, the directories of the archives that they show
+	// (SPEC §5.5 rule 9).
+	Archives map[hotline.Party][]string
+	// Progress runs on the caller's goroutine after every ProgressEvery leaves, and at the end.
+	Progress func(done, total uint64)
+}
+
+// ProgressEvery is the number of leaves between two calls of Options.Progress.
+const ProgressEvery = 256
+
+// Replay audits the exports in dirs. An error wraps ErrUnusable if an export cannot be judged; any
+// other error is a fault of this machine, or comes from ctx. The caller closes the report.
+func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
+	open, err := export.OpenAll(dirs)
+	if err != nil {
+		return nil, err
+	}
+	defer open.Close()
+	if err := checkSameConvention(open, opt.Convention); err != nil {
+		return nil, err
+	}
+	if opt.Proofs != "" {
+		if err := os.MkdirAll(opt.Proofs, 0o700); err != nil {
+			return nil, fmt.Errorf("directory for proofs: %w", err)
+		}
+	}
+	slices.SortStableFunc(open, func(x, y *export.Dir) int {
+		// the report does not depend on the order of dirs
+		a, b := &x.Head, &y.Head
+		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation),
+			cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.With, b.With))
+	})
+	tmp, err := os.MkdirTemp(opt.TempDir, "hotline-audit-")
+	if err != nil {
+		return nil, fmt.Errorf("temporary directory: %w", err)
+	}
+	report := NewReport(Streams{Dir: tmp})
+	report.Convention, report.Pinned = open[0].Convention.String(), !opt.Convention.IsZero()
+	if err := report.judgeExports(ctx, open, opt); err != nil {
+		report.Close()
+		return nil, err
+	}
+	return report, nil
+}
+
+// checkSameConvention refuses exports of different conventions, and one export given twice.
+func checkSameConvention(open export.Set, pin hotline.ID) error {
+	for i, x := range open {
+		if !pin.IsZero() && x.Convention != pin {
+			return export.Unusable(x.Path, export.FileHead, "is of convention %s, not of %s which was demanded", x.Convention, pin)
+		}
+		if x.Convention != open[0].Convention {
+			return export.Unusable(x.Path, export.FileHead, "is of another convention than %s: audit them apart", open[0].Path)
+		}
+		for _, y := range open[:i] {
+			if filepath.Clean(x.Path) == filepath.Clean(y.Path) {
+				return export.Unusable(x.Path, "", "was given twice")
+			}
+		}
+	}
+	return nil
+}
+
+func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options) error {
+	workers := opt.Workers
+	if workers <= 0 {
+		workers = runtime.GOMAXPROCS(0)
+	}
+	progress := ProgressCounter(open, &opt)
+	archives, err := export.OpenArchives(opt.Archives)
+	if err != nil {
+		return err
+	}
+	cross := newCrossCheck(r, opt.Proofs)
+	defer cross.close()
+	rows := newDutyRows(r.streams.Dir)
+	r.duties = rows.all
+	var sides *spill.Sorter[side]
+	if opt.Cross {
+		sides = spill.NewSorter(r.streams.Dir, "sides", compareSides)
+	}
+	for _, x := range open {
+		j := newLogAudit(x, r.streams.Dir, rows, open.Shows)
+		j.sides, j.archives = sides, archives
+		j.earlier = cross.exportsOfLog(&x.Head)
+		cross.logs = append(cross.logs, j)
+		if err := j.readLog(ctx, workers, progress); err != nil {
+			return err
+		}
+	}
+	r.bounds = newTimeBounds(r.streams.Dir, cross.logs)
+	cross.bounds = r.bounds
+	if err := cross.check(); err != nil {
+		return err
+	}
+	if err := cross.compareExchanges(sides); err != nil {
+		return err
+	}
+	for _, j := range cross.logs {
+		if err := r.addLog(j); err != nil {
+			return err
+		}
+	}
+	if err := r.mergeStatements(cross.logs); err != nil {
+		return err
+	}
+	r.sort()
+	r.Provable, err = r.countWidths(rows.notifications)
+	return err
+}
+
+// addLog adds the findings of one log to the report.
+func (r *Report) addLog(j *logAudit) error {
+	if err := j.chronology.finish(); err != nil {
+		return err
+	}
+	r.streams.Events = append(r.streams.Events, j.chronology.events)
+	r.streams.Statements = append(r.streams.Statements, j.chronology.rows)
+	r.streams.Rungs = append(r.streams.Rungs, j.chronology.ladder.rungs)
+	r.streams.Tests = append(r.streams.Tests, j.chronology.lines.tests)
+	r.Logs = append(r.Logs, j.log)
+	r.countInputs = append(r.countInputs, j.countInputs...)
+	if len(j.docs.conventions) > len(r.conventions) {
+		r.conventions = j.docs.conventions
+	}
+	r.Observations = append(r.Observations, j.observations...)
+	r.NotJudged = append(r.NotJudged, j.notJudged...)
+	r.limits = append(r.limits, j.caveats...)
+	r.MoreProtocol += j.more[Protocol]
+	r.MoreTerms += j.more[Terms]
+	return nil
+}
+
+// ProgressCounter returns a function that counts one leaf of all exports for Options.Progress.
+func ProgressCounter(all export.Set, opt *Options) func() {
+	total, done := uint64(0), uint64(0)
+	for _, x := range all {
+		total += x.Head.Size
+	}
+	return func() {
+		if done++; opt.Progress != nil && (done%ProgressEvery == 0 || done == total) {
+			opt.Progress(done, total)
+		}
+	}
+}

@@ -1,0 +1,237 @@
+package judge
+
+import (
+	"cmp"
+	"iter"
+	"os"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/spill"
+)
+
+// Report holds the findings of an audit. Chronology, statements and other parts that grow with the
+// logs are in temporary files until Close.
+//
+// A report shows whether agreed procedure was followed. It attributes nothing and is no legal
+// determination.
+type Report struct {
+	Convention string `json:"convention"` // id, in hexadecimal
+	// the auditor gave the id; otherwise it comes from the logs
+	Pinned       bool          `json:"pinned"`
+	Logs         []Log         `json:"logs"`         // sorted by party and generation
+	Observations []Observation `json:"observations"` // sorted by party, entry and code
+	// MoreProtocol and MoreTerms count the observations that are not listed because of
+	// MaxObservations.
+	MoreProtocol uint64 `json:"more_protocol,omitempty"`
+	MoreTerms    uint64 `json:"more_terms,omitempty"`
+	// duties that the logs of both sides judge differently
+	Views []View `json:"views,omitempty"`
+	// by direction between two parties, if Options.Cross was set
+	Exchanges []Exchange `json:"exchanges,omitempty"`
+	// oldest first; set by the first use of Verdicts
+	Floods    []Flood  `json:"floods,omitempty"`
+	Provable  Widths   `json:"provable"`   // of the notifications
+	NotJudged []string `json:"not_judged"` // limits of the material
+
+	limits      []Caveat // of the texts in NotJudged
+	streams     Streams
+	bounds      *timeBounds
+	duties      *spill.Sorter[dutyRow]
+	gaps        *spill.Sorter[Gap]
+	said        map[string][]DisclosedBody // disclosed bodies by case, for the page
+	countInputs []countInput               // about questions
+
+	conventions []*hotline.SignedConvention // the longest list of versions in one log
+}
+
+// Streams are the parts of a report that grow with the logs, and so are kept in temporary files.
+// Each slice has one spool per export.
+type Streams struct {
+	Dir        string // holds the files; "" after Close
+	Events     []*spill.Spool[Event]
+	Statements []*spill.Spool[Statement]
+	Rungs      []*spill.Spool[Rung]
+	Tests      []*spill.Spool[LineTest]
+	Verdicts   *spill.Sorter[Verdict] // nil before the first use of Report.Verdicts
+}
+
+// NewReport returns a report without findings that reads its rows from s.
+func NewReport(s Streams) *Report {
+	return &Report{streams: s, Observations: []Observation{}, NotJudged: []string{}}
+}
+
+// TempDir returns a directory for temporary files, which Close removes.
+func (r *Report) TempDir() string { return r.streams.Dir }
+
+// ConventionVersions returns the longest chain of convention versions found in any one log.
+func (r *Report) ConventionVersions() []*hotline.SignedConvention { return r.conventions }
+
+// AllCaveats returns the structured form of NotJudged.
+func (r *Report) AllCaveats() []Caveat { return r.limits }
+
+// DisclosedIn returns the bodies of a case that were added with Disclose.
+func (r *Report) DisclosedIn(caseKey string) []DisclosedBody { return r.said[caseKey] }
+
+// MaxObservations bounds the listed observations of one class for one log. The first of each kind
+// is always listed (SPEC §10.2 rule 11).
+const MaxObservations = 1000
+
+// Log describes one export and the result of its replay.
+type Log struct {
+	Dir        string        `json:"dir"`
+	Kind       export.Kind   `json:"kind"`
+	Party      hotline.Party `json:"party"`
+	With       hotline.Party `json:"with,omitempty"`
+	Case       string        `json:"case,omitempty"` // of a case export: PARTY/ID
+	Generation uint64        `json:"generation"`
+	Size       uint64        `json:"size"`    // leaves
+	Shown      uint64        `json:"shown"`   // entries that the export shows
+	Decided    uint64        `json:"decided"` // entries with the same result in the replay
+	Root       string        `json:"root"`    // of the checkpoint, in hexadecimal
+	// of the first and the last entry shown, Unix milliseconds
+	First hotline.Time `json:"first"`
+	Last  hotline.Time `json:"last"`
+	Rungs []RungCount  `json:"rungs"` // rungs climbed, sorted by duty and office
+	// Witnesses have cosigned the log, up to Cosigned entries.
+	Witnesses []Witness `json:"witnesses,omitempty"`
+	Cosigned  uint64    `json:"cosigned,omitempty"`
+}
+
+// Witness is a party that has cosigned a log with both its keys.
+type Witness struct {
+	Party hotline.Party `json:"party"`
+	// time of the cosignature by the witness's clock, since 1970: the cosigned entries existed by
+	// then
+	Seconds     uint64 `json:"seconds"`
+	Independent bool   `json:"independent"` // no party to the shown entries
+	Observer    bool   `json:"observer,omitempty"`
+}
+
+// RungCount is the number of times that a rung was climbed.
+type RungCount struct {
+	Duty   string `json:"duty"`
+	Office string `json:"office"`
+	Count  uint64 `json:"count"`
+}
+
+// Event is one line of the chronology.
+type Event struct {
+	Time  hotline.Time  `json:"time"` // of the entry, Unix milliseconds
+	Party hotline.Party `json:"party"`
+	// Generation and Entry are the place in the log of Party.
+	Generation uint64        `json:"generation"`
+	Entry      uint64        `json:"entry"`
+	Type       string        `json:"type"`
+	Kind       string        `json:"kind,omitempty"` // of the statement; of a due entry: its duty
+	Peer       hotline.Party `json:"peer,omitempty"`
+	Statement  string        `json:"statement,omitempty"` // id, in hexadecimal
+	Case       string        `json:"case,omitempty"`
+	// of the statement or duty; absent without one, or if it is not shown
+	Status string `json:"status,omitempty"`
+	Text   string `json:"text"` // for people
+	// line tests, clocks, members: left out of texts by default
+	Routine bool `json:"routine,omitempty"`
+
+	// Passage is the word of a third party that it passed an envelope on; nil: the event tells of
+	// no other.
+	Passage *Passage `json:"passage,omitempty"`
+
+	Verdict hotline.Verdict `json:"-"` // of an assessment
+}
+
+// Passage names the statement that a third party passed on.
+type Passage struct {
+	Statement string        `json:"statement"` // id, in hexadecimal
+	To        hotline.Party `json:"to"`
+	Signed    hotline.Time  `json:"signed"` // by the clock of the third party
+}
+
+// Statement is the progress of one statement towards one addressee. Times are Unix milliseconds,
+// each from the log of the acting party; 0: not shown.
+type Statement struct {
+	ID           string        `json:"id"`
+	Kind         string        `json:"kind"`
+	Status       string        `json:"status"`
+	Precedence   string        `json:"precedence"`
+	Case         string        `json:"case,omitempty"`
+	From         hotline.Party `json:"from"`
+	To           hotline.Party `json:"to"`
+	Sequence     uint64        `json:"sequence"`
+	Generation   uint64        `json:"generation"`  // of the sender's log
+	TenderedAs   uint64        `json:"tendered_as"` // entry of the sender's log
+	Tendered     hotline.Time  `json:"tendered"`
+	Received     hotline.Time  `json:"received,omitempty"`
+	Acknowledged hotline.Time  `json:"acknowledged,omitempty"`
+	Rejected     hotline.Code  `json:"rejected,omitempty"`
+}
+
+// Chronology yields the events of all logs in the order of their times. It may be called until
+// Close.
+func (r *Report) Chronology() iter.Seq2[Event, error] {
+	return spill.Merge(spill.Readers(r.streams.Events), func(a, b *Event) int {
+		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Party, b.Party))
+	})
+}
+
+// Statements yields the statements between parties, log by log. Finished statements come first, in
+// the order of their end, and then the open ones. It may be called until Close.
+func (r *Report) Statements() iter.Seq2[Statement, error] {
+	return spill.Concat(r.streams.Statements)
+}
+
+// Close removes the temporary files.
+func (r *Report) Close() error {
+	if r.streams.Dir == "" {
+		return nil
+	}
+	dir := r.streams.Dir
+	r.streams.Dir = ""
+	if r.bounds != nil {
+		r.bounds.close()
+	}
+	return os.RemoveAll(dir)
+}
+
+// Exit codes of hotline-audit.
+const (
+	ExitClean    = 0 // nothing to observe
+	ExitTerms    = 1 // lapses only
+	ExitUnusable = 2 // the input cannot be judged
+	ExitProtocol = 3 // a rule or a proof is broken
+)
+
+// ExitCode returns the exit code for the gravest observation.
+func (r *Report) ExitCode() int {
+	code := ExitClean
+	if r.MoreTerms > 0 {
+		code = ExitTerms
+	}
+	for i := range r.Observations {
+		if r.Observations[i].Class == Protocol {
+			return ExitProtocol
+		}
+		code = ExitTerms
+	}
+	if r.MoreProtocol > 0 {
+		return ExitProtocol
+	}
+	return code
+}
+
+// sort puts logs and observations into an order that does not depend on the order of the
+// directories.
+func (r *Report) sort() {
+	slices.SortStableFunc(r.Logs, func(a, b Log) int {
+		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation))
+	})
+	slices.SortStableFunc(r.Observations, func(a, b Observation) int {
+		// other and text decide too, since two logs may show the same observation
+		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Entry, b.Entry), cmp.Compare(a.Code, b.Code),
+			cmp.Compare(a.Other, b.Other), cmp.Compare(a.Text, b.Text))
+	})
+	r.Observations = slices.CompactFunc(r.Observations, func(a, b Observation) bool { return a == b })
+	slices.Sort(r.NotJudged)
+	r.NotJudged = slices.Compact(r.NotJudged)
+}

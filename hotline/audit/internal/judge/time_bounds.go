@@ -1,0 +1,300 @@
+package judge
+
+import (
+	"encoding/binary"
+	"fmt"
+	"math"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/audit/internal/spill"
+)
+
+// timeBounds holds two times for every leaf of every log: the latest time before which the leaf cannot
+// have existed, and the earliest time by which it did (SPEC §7.10). Only signatures of other
+// parties count.
+type timeBounds struct {
+	logs   map[logKey][]*spill.Array[leafBounds] // by log, one for each export, in the order given
+	tables []*spill.Array[leafBounds]            // by number of the export
+	forked map[logKey]bool                       // logs with two histories in the exports
+	names  []hotline.Party                       // signers by number; number 0 is no signer
+	number map[hotline.Party]uint32
+}
+
+// logKey identifies a log. A party begins a new generation when it closes its old log.
+type logKey struct {
+	Party      hotline.Party
+	Generation uint64
+}
+
+func logOf(h *export.Head) logKey { return logKey{h.Party, h.Generation} }
+
+func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
+	w := &timeBounds{logs: map[logKey][]*spill.Array[leafBounds]{}, forked: map[logKey]bool{}, names: []hotline.Party{""},
+		number: map[hotline.Party]uint32{}}
+	for _, j := range logs {
+		t := newLeafBounds(dir, j.leaves.Size)
+		key := logOf(&j.export.Head)
+		w.tables, w.logs[key] = append(w.tables, t), append(w.logs[key], t)
+	}
+	return w
+}
+
+// signerNumber returns the number of a party.
+func (w *timeBounds) signerNumber(p hotline.Party) uint32 {
+	n, ok := w.number[p]
+	if !ok {
+		n = uint32(len(w.names))
+		w.names, w.number[p] = append(w.names, p), n
+	}
+	return n
+}
+
+// boundAfter records that an entry of log n holds a signature made at t.
+func (w *timeBounds) boundAfter(n int, index uint64, by hotline.Party, t hotline.Time) error {
+	return w.tables[n].Update(index, func(b *leafBounds) {
+		if t > b.after || t == b.after && by < w.names[b.afterBy] {
+			b.after, b.afterBy = t, w.signerNumber(by)
+		}
+	})
+}
+
+// boundBefore records that a signature made at t covers log n up to an entry.
+func (w *timeBounds) boundBefore(n int, index uint64, by hotline.Party, t hotline.Time) error {
+	return w.tables[n].Update(index, func(b *leafBounds) {
+		if b.before == 0 || t < b.before || t == b.before && by < w.names[b.beforeBy] {
+			b.before, b.beforeBy = t, w.signerNumber(by)
+		}
+	})
+}
+
+// finish applies each time to every entry that it bounds.
+func (w *timeBounds) finish() error {
+	for _, t := range w.tables {
+		if err := propagateBounds(t); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *timeBounds) close() {
+	for _, t := range w.tables {
+		t.Close()
+	}
+}
+
+// boundHolderEntry records the earliest possible time of the entry that holds a tender, a receipt or an
+// anchor: the time of the signature in it. A receipt also covers the own statement, if the tender
+// under it belongs to this log.
+func (c *crossCheck) boundHolderEntry(holder int, p *proof) error {
+	by := p.Party
+	if p.Kind == anchorProof {
+		by = p.By
+	}
+	if p.isHead() || p.Unproven || by == c.logs[holder].export.Head.Party {
+		return nil
+	}
+	if p.ofEntry() {
+		c.logs[holder].noteLatestProven(p.Own, timedEntry{by, p.Index, p.Time})
+	}
+	if err := c.bounds.boundAfter(holder, p.Own, by, p.Time); err != nil || p.Kind != receiptProof {
+		return err
+	}
+	k, err := c.logs[holder].leaves.At(p.Stated)
+	if err != nil || k.root != p.Tendered {
+		return err
+	}
+	return c.bounds.boundBefore(holder, p.Stated, p.Party, p.Time)
+}
+
+// boundProvenLog records the time by which log n had reached the place of a true proof. k is the mark of
+// the last covered leaf.
+func (c *crossCheck) boundProvenLog(holder, n int, p *proof, k leafInfo) error {
+	of, self := c.logs[n].export.Head.Party, c.logs[holder].export.Head.Party
+	if p.isHead() && k.shown && !k.unproven && of != self {
+		c.logs[holder].noteLatestProven(p.Own, timedEntry{of, p.Index, k.time})
+		if err := c.bounds.boundAfter(holder, p.Own, of, k.time); err != nil {
+			return err
+		}
+	}
+	by, t, unproven := self, p.OwnTime, p.OwnUnproven
+	switch p.Kind {
+	case headProof:
+		by = p.By
+	case anchorProof:
+		by, t, unproven = p.By, p.Time+wholeSecond, false
+		if s := (cosignature{p.By, p.Time}); isEarly(k, s) && c.logs[n].deferEarlyCosignature(earlyCosignature{p.Index, s}) {
+			return nil // checkEarlyCosignatures judges it after all proofs
+		}
+		c.logs[n].checkCosignatureTime(p.Index, k, cosignature{p.By, p.Time})
+	}
+	if unproven || by == of {
+		return nil
+	}
+	return c.bounds.boundBefore(n, p.Index, by, t)
+}
+
+// boundByCosignatures records the cosignatures beside the exports.
+func (c *crossCheck) boundByCosignatures() error {
+	for n, j := range c.logs {
+		if len(j.cosignatures) == 0 {
+			continue
+		}
+		k, err := j.leaves.At(j.log.Cosigned - 1)
+		if err != nil {
+			return err
+		}
+		for _, s := range j.cosignatures {
+			if j.checkWitnessOwnTime(j.latestProven[s.by], j.log.Cosigned-1, k, s) {
+				continue // this cosignature bounds nothing
+			}
+			j.checkCosignatureTime(j.log.Cosigned-1, k, s)
+			if err := c.bounds.boundBefore(n, j.log.Cosigned-1, s.by, s.time+wholeSecond); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// cosignature is one verified line under a checkpoint.
+type cosignature struct {
+	by   hotline.Party
+	time hotline.Time // beginning of the signed second
+}
+
+// MaxSeconds is the last second with a time in milliseconds. A later cosignature bounds nothing.
+const MaxSeconds = math.MaxInt64/1000 - 1
+
+// wholeSecond is the time from the beginning of a cosignature's second to its end. A sighting
+// counts up to the end (SPEC §7.10 rule 4).
+const wholeSecond hotline.Time = 999
+
+// cosignatures returns the found cosignatures, each once, with the parties of their witnesses.
+// Cosignatures later than MaxSeconds are left out.
+func (c *documents) cosignatures(found []tlog.Cosignature) (list []cosignature) {
+	for p := range c.directories {
+		for _, line := range found {
+			if line.Name == tlog.WitnessName(string(p)) && line.Seconds <= MaxSeconds {
+				list = append(list, cosignature{p, hotline.Time(line.Seconds * 1000)})
+			}
+		}
+	}
+	return list
+}
+
+// checkCosignatureTime observes a cosignature that is older than the last entry under it by more than
+// clocks may differ.
+func (j *logAudit) checkCosignatureTime(index uint64, k leafInfo, s cosignature) {
+	end := s.time + wholeSecond
+	if isEarly(k, s) {
+		j.observeClockConflict(TimeContradiction, j.export.Head.Party, index, s.by,
+			fmt.Sprintf("%s cosigned the log of %s at %s, %s before the time of the last entry that it covers, %s: %s",
+				s.by, j.export.Head.Party, human.Time(s.time), human.Duration(k.time-end), human.Time(k.time), oneIsFalse))
+	}
+}
+
+// collectAnchor keeps the proofs in the anchor of an own or a received statement.
+func (j *logAudit) collectAnchor(it *item) error {
+	f := &it.facts
+	if f.st == nil {
+		return nil
+	}
+	p := proof{Kind: anchorProof, Own: it.Index, OwnTime: it.entry.Time, Statement: f.st.ID}
+	sent, from, generation, index := &hotline.Sent{}, f.st.Header.From, j.export.Head.Generation, it.Index
+	switch c := it.content.(type) {
+	case *hotline.Sent:
+		sent = c
+	case *hotline.Received:
+		sent, p.OwnTime, generation, index = &f.sender.Sent, f.sender.Time, f.proof.Generation, f.proof.Index
+	}
+	d := j.docs.directory(from, sent.Directory)
+	if len(sent.Anchor) == 0 || d == nil {
+		return nil
+	}
+	found, err := j.docs.verifyAnchor(sent.Anchor, from, generation, index, d.Log)
+	if err != nil {
+		// the anchor is of another log or of a later checkpoint, which is observed elsewhere, or
+		// its directories are not proven here: it bounds nothing
+		return nil
+	}
+	a, err := hotline.ParseAnchor(sent.Anchor)
+	if err != nil {
+		return err
+	}
+	p.Party, p.Generation, p.Index, p.Root, p.OwnUnproven = a.Party, a.Generation, a.Checkpoint.Size-1,
+		a.Checkpoint.Root, timeUnproven(sent.Marks)
+	for _, s := range j.docs.cosignatures(found) {
+		p.By, p.Time = s.by, s.time
+		if !p.OwnUnproven && tooEarly(p.OwnTime, p.Time) {
+			// Only the sender is named: its ledger must leave out such an anchor (SPEC §7.13 rule
+			// 3), so the witness's time does not matter.
+			j.observeClockConflict(BackDated, from, index, "",
+				fmt.Sprintf("statement %s was logged at %s, but stands on a cosignature of %s of %s, which a ledger that keeps the rules leaves out",
+					f.st.ID.Short(), human.Time(p.OwnTime), s.by, human.Time(p.Time)))
+		}
+		if err := j.proofs.Add(&p); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkAnchor compares a cosigned head in an anchor with the log.
+func (c *crossCheck) checkAnchor(holder, n int, p *proof, k leafInfo) error {
+	if k.root != p.Root {
+		return c.recordFork(holder, n, p)
+	}
+	return nil
+}
+
+// leafBounds holds the latest knowledge and the earliest sighting of one leaf, and the numbers of their
+// signers. Zero is unbounded.
+type leafBounds struct {
+	after, before     hotline.Time
+	afterBy, beforeBy uint32
+}
+
+func newLeafBounds(dir string, size uint64) *spill.Array[leafBounds] {
+	return spill.NewArray(dir, "weave", size, 8+8+4+4, func(b []byte, x *leafBounds) {
+		binary.BigEndian.PutUint64(b, uint64(x.after))
+		binary.BigEndian.PutUint64(b[8:], uint64(x.before))
+		binary.BigEndian.PutUint32(b[16:], x.afterBy)
+		binary.BigEndian.PutUint32(b[20:], x.beforeBy)
+	}, func(b []byte, x *leafBounds) {
+		*x = leafBounds{hotline.Time(binary.BigEndian.Uint64(b)), hotline.Time(binary.BigEndian.Uint64(b[8:])),
+			binary.BigEndian.Uint32(b[16:]), binary.BigEndian.Uint32(b[20:])}
+	})
+}
+
+// propagateBounds applies each earliest time to all later leaves, and each latest time to all earlier ones.
+func propagateBounds(t *spill.Array[leafBounds]) error {
+	var last leafBounds
+	for index := range t.Size {
+		err := t.Update(index, func(b *leafBounds) {
+			if b.after < last.after {
+				b.after, b.afterBy = last.after, last.afterBy
+			}
+			last = *b
+		})
+		if err != nil {
+			return err
+		}
+	}
+	last = leafBounds{}
+	for index := t.Size; index > 0; index-- {
+		err := t.Update(index-1, func(b *leafBounds) {
+			if b.before == 0 || last.before != 0 && last.before < b.before {
+				b.before, b.beforeBy = last.before, last.beforeBy
+			}
+			last = *b
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,197 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/human"
+)
+
+// heldProof is a signed place that no export reaches, with the number of the log that holds the
+// signature. It can be compared only with other signatures.
+type heldProof struct {
+	Holder uint64
+	proof
+}
+
+func compareByIndex(a, b *heldProof) int {
+	return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Index, b.Index),
+		cmp.Compare(a.Holder, b.Holder), cmp.Compare(a.Own, b.Own))
+}
+
+// recordUnreached keeps a signed place. It ignores a head in a statement: only the statement's sender has
+// signed it, so it proves nothing about the log.
+func (c *crossCheck) recordUnreached(holder int, p *proof) error {
+	if p.Kind == headProof {
+		return nil
+	}
+	return c.unreached.Add(&heldProof{uint64(holder), *p})
+}
+
+// unreachedLog holds the evidence about one log while checkUnreached goes through its places in order.
+type unreachedLog struct {
+	last, newest *heldProof // the previous place, and the earlier place with the latest time
+	forks, back  contradiction
+}
+
+// contradiction holds the first contradicting pair of places, and the number of pairs.
+type contradiction struct {
+	a, b  heldProof
+	count uint64
+}
+
+func (f *contradiction) add(a, b *heldProof) {
+	if f.count++; f.count == 1 {
+		f.a, f.b = *a, *b
+	}
+}
+
+// checkUnreached compares the signed places that no export reaches with each other and with earlier
+// shown entries. Each size has one tree (SPEC §7.5), and time never goes back (SPEC §6.1).
+func (c *crossCheck) checkUnreached() error {
+	var log unreachedLog
+	for p, err := range c.unreached.All() {
+		if err != nil {
+			return err
+		}
+		if log.last != nil && (log.last.Party != p.Party || log.last.Generation != p.Generation) {
+			if err := c.reportUnreached(&log); err != nil {
+				return err
+			}
+			log = unreachedLog{}
+		}
+		if log.last == nil {
+			log.newest = c.newestShown(p.log())
+		}
+		log.add(&p)
+	}
+	return c.reportUnreached(&log)
+}
+
+func (l *unreachedLog) add(p *heldProof) {
+	if x := l.last; x != nil && x.Index == p.Index &&
+		(x.Root != p.Root || x.ofEntry() && p.ofEntry() && x.Leaf != p.Leaf) {
+		l.forks.add(x, p)
+	}
+	l.last = p
+	if !p.ofEntry() || p.Unproven {
+		return
+	}
+	switch x := l.newest; {
+	case x == nil || p.Time >= x.Time:
+		l.newest = p
+	case x.Index < p.Index && tooEarly(p.Time, x.Time):
+		l.back.add(x, p)
+	}
+}
+
+func (c *crossCheck) reportUnreached(l *unreachedLog) (err error) {
+	if f := &l.forks; f.count > 0 {
+		c.markForked(f.b.log(), f.b.Index)
+		o := NewObservation(Fork, f.b.Party, f.b.Index,
+			fmt.Sprintf("%s signed two trees of size %d (%s and %s; %d such in all)",
+				f.b.Party, f.b.Index+1, c.describeSignature(&f.a), c.describeSignature(&f.b), f.count))
+		if o.Proof, err = c.writeUnreachedForkProof(&f.a, &f.b); err != nil {
+			return err
+		}
+		c.observe(o)
+	}
+	if f := &l.back; f.count > 0 {
+		c.observe(NewObservation(TimeContradiction, f.b.Party, f.b.Index,
+			fmt.Sprintf("%s signed that this entry is of %s, and that entry %d before it is of %s, %s later (%s and %s; %d such in all)",
+				f.b.Party, human.Time(f.b.Time), f.a.Index, human.Time(f.a.Time), human.Duration(f.a.Time-f.b.Time),
+				c.describeSignature(&f.b), c.describeSignature(&f.a), f.count)))
+	}
+	return nil
+}
+
+// writeUnreachedForkProof writes the proof of two trees of one size.
+func (c *crossCheck) writeUnreachedForkProof(a, b *heldProof) (name string, err error) {
+	if c.proofs == "" {
+		return "", nil
+	}
+	one, two := c.logs[a.Holder], c.logs[b.Holder]
+	first, err := one.signedHead(&a.proof)
+	if err != nil {
+		return "", fmt.Errorf("entry %d of %s: %w", a.Own, one.export.Path, err)
+	}
+	second, err := two.signedHead(&b.proof)
+	if err != nil {
+		return "", fmt.Errorf("entry %d of %s: %w", b.Own, two.export.Path, err)
+	}
+	return c.writeProofOfHeads(a.log(), a.Index+1, one, two, first, second, nil)
+}
+
+// observe adds an observation about a log without a whole export.
+func (c *crossCheck) observe(o Observation) {
+	if !c.limiter.admit(&o) {
+		c.report.MoreProtocol++
+		return
+	}
+	c.report.Observations = append(c.report.Observations, o)
+}
+
+// describeSignature returns the place of a signature for people.
+func (c *crossCheck) describeSignature(p *heldProof) string {
+	if p.Kind == shownEntry {
+		return "this one is in the log that it shows"
+	}
+	what := map[proofKind]string{tenderProof: "its tender", receiptProof: "its receipt",
+		witnessProof: "its checkpoint", anchorProof: "its checkpoint in an anchor"}[p.Kind]
+	return fmt.Sprintf("%s is in entry %d of %s", what, p.Own, c.logs[p.Holder].export.Head.Party)
+}
+
+// checkKeyInForce observes a peer that logged and tendered a statement under an officer's key that was not
+// in force (SPEC §3.5). Both ledgers judge the key by the peer's directory and the time of the
+// peer's entry, so an honest peer would have refused the statement.
+func (j *logAudit) checkKeyInForce(it *item, c *hotline.Received) {
+	if j.stopped || c.Code != hotline.CodeRevoked && c.Code != hotline.CodeExpired {
+		return
+	}
+	f := &it.facts
+	h, number := &f.st.Header, f.sender.Sent.Directory
+	j.observe(NewObservation(KeyNotInForce, h.From, f.place.index,
+		fmt.Sprintf("statement %s, logged at %s, bears the signature of %s, and directory %d of %s says that the key is not in force (%s; the tender is in entry %d of %s)",
+			f.st.ID.Short(), human.Time(f.sender.Time), j.invalidSignerName(f), number, h.From, c.Code, it.Index, j.export.Head.Party)))
+}
+
+// invalidSignerName returns the first author with a key that is not in force at the sender's entry.
+func (j *logAudit) invalidSignerName(f *facts) string {
+	t := f.sender.Time
+	if d := j.docs.directory(f.st.Header.From, f.sender.Sent.Directory); d != nil {
+		for _, id := range f.st.Header.Authors {
+			if o := d.Officer(id); o != nil && !o.InForce(t) {
+				return o.Name
+			}
+		}
+	}
+	return "an officer"
+}
+
+// noteUnopenedCase keeps an own case that a statement names but the log never opens. The replay observes the
+// consequences. A pair export may hide the opening entry, so it is not judged.
+func (j *logAudit) noteUnopenedCase(it *item) {
+	st := it.facts.st
+	if st == nil || st.Header.Case == nil || st.Header.Case.Party != j.export.Head.Party || j.export.Head.Kind != export.Full ||
+		j.stopped {
+		return
+	}
+	if rec, ok := it.content.(*hotline.Received); ok && rec.Code != "" {
+		return
+	}
+	if in := *st.Header.Case; j.replay.State().Case(in) == nil {
+		j.unopened = in
+	}
+}
+
+// checkCaseOpened observes a party that receipted a statement in its own case although its log never opens
+// the case.
+func (c *crossCheck) checkCaseOpened(of *logAudit, self hotline.Party, p *proof) {
+	if p.Kind == receiptProof && of.unopened.Party != "" && p.Case == of.unopened.Key() {
+		of.observe(NewObservation(OpeningNotInLog, p.Party, p.Index,
+			fmt.Sprintf("%s signed that it received %s %s in case %s, which it opened; no entry before opens that case (the signature is in entry %d of %s)",
+				p.Party, p.What, p.Statement.Short(), of.unopened, p.Own, self)))
+	}
+}

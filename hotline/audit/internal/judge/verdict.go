@@ -1,0 +1,204 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"strings"
+
+	"example.org/hotline/hotline"
+)
+
+// A verdict judges a duty by the log of the party that owes it (SPEC §10.6): the deadline, and the
+// time at which the duty was done. The other side's view is provisional. A verdict applies agreed
+// terms to committed times, and is no legal determination.
+
+// Verdict is one duty. Times are Unix milliseconds by the log in Log, and entries are indexes in
+// that log; 0: none, since entry 0 is the genesis.
+type Verdict struct {
+	// party that owes the duty; owner of a clock of the line or of delivery
+	Party hotline.Party `json:"party"`
+	// owner of the log behind this verdict: Party, unless the verdict is provisional
+	Log        hotline.Party `json:"log"`
+	Generation uint64        `json:"generation"` // of the log
+	Duty       string        `json:"duty"`
+	Role       Role          `json:"role"`
+	Section    string        `json:"section"` // of the specification: the rule concerned
+	// of Party that owes the duty; absent: the party as a whole
+	Seat hotline.Seats `json:"seat,omitempty"`
+	Peer hotline.Party `json:"peer,omitempty"`
+	Case string        `json:"case,omitempty"`
+	// id of the opening statement, in hexadecimal
+	Statement string `json:"statement,omitempty"`
+	// absent if the opening statement is not shown
+	Status     string       `json:"status,omitempty"`
+	Precedence string       `json:"precedence,omitempty"` // likewise
+	Opened     hotline.Time `json:"opened,omitempty"`     // likewise
+	OpenedBy   uint64       `json:"opened_by,omitempty"`  // entry; likewise
+	Due        hotline.Time `json:"due"`
+	Outcome    Outcome      `json:"outcome"`
+	// Overdue means that the log calls the duty overdue, in entry Said. A later end of the duty
+	// does not change this.
+	Overdue bool   `json:"overdue,omitempty"`
+	Said    uint64 `json:"said,omitempty"`
+	Code    Code   `json:"code,omitempty"` // of the observation, if it is a lapse of Party
+	// Ended is the time at which the duty ended, done or not, and Entry the entry that ended it.
+	Ended hotline.Time `json:"ended,omitempty"`
+	Entry uint64       `json:"entry,omitempty"`
+	Late  hotline.Time `json:"late,omitempty"` // of a duty done late: the delay in milliseconds
+	// Signed reason for the delay, and its entry.
+	Reason      hotline.Code `json:"reason,omitempty"`
+	ReasonEntry uint64       `json:"reason_entry,omitempty"`
+	// Provable is the interval of Entry by signatures of other parties (SPEC §7.10).
+	Provable *Interval `json:"provable,omitempty"`
+	// the alert that the duty demands or follows
+	Notification *Notification `json:"notification,omitempty"`
+	// view of the waiting party; absent if its log was not given
+	Awaited *Awaited `json:"awaited,omitempty"`
+	// during which the deadline was missed; only in WriteVerdictsJSON
+	Flood *Flood `json:"flood,omitempty"`
+	Text  string `json:"text"` // the duty for people
+
+	// Class and Subject are behind Duty and Statement.
+	Class   hotline.Duty `json:"-"`
+	Subject hotline.ID   `json:"-"`
+}
+
+// Awaited is the provisional view of the party that waits for the duty. The fields have the meaning
+// of a Verdict's, by that party's log.
+type Awaited struct {
+	Party      hotline.Party `json:"party"`
+	Generation uint64        `json:"generation"`
+	Due        hotline.Time  `json:"due"`
+	Outcome    Outcome       `json:"outcome"`
+	Overdue    bool          `json:"overdue,omitempty"`
+	Said       uint64        `json:"said,omitempty"`
+	Ended      hotline.Time  `json:"ended,omitempty"`
+	Entry      uint64        `json:"entry,omitempty"`
+	// only one of the two logs calls the duty overdue
+	Differs bool `json:"differs,omitempty"`
+}
+
+// Role is the part of a log in a duty (SPEC §6.3).
+type Role string
+
+// The roles.
+const (
+	Owed Role = "owed" // by people of this party: duties 1 to 3, 5, 9 to 14
+	// awaited from another party, duties 6 and 15 to 20, if that party's log does not show the duty
+	Provisional Role = "provisional"
+	// of delivery, of the line, of the contact data: no lapse towards a peer
+	Clock Role = "clock"
+)
+
+// Outcome is the state of a duty at the end of the log.
+type Outcome string
+
+// The outcomes.
+const (
+	InTime   Outcome = "in-time"
+	DoneLate Outcome = "late"
+	NotDone  Outcome = "not-done" // overdue, and not done by the end of the log
+	Running  Outcome = "running"  // the deadline lies behind the end of the log
+	// the opening statement was retracted, or the case was assessed anew
+	Withdrawn Outcome = "withdrawn"
+	// the convention no longer has the duty, or its other party has left
+	Lifted   Outcome = "lifted"
+	Hidden   Outcome = "not-shown"  // this part of a log does not show the outcome
+	Unjudged Outcome = "not-judged" // the decisions of the log were not made again up to its end
+)
+
+// Routine reports whether the duty is a clock of the line without a fault.
+func (v *Verdict) Routine() bool {
+	return v.Role == Clock && !v.Overdue && v.Class != hotline.DutyDeliver
+}
+
+// Verdicts yields the duties of all logs in the order of their deadlines. It may be called until
+// Close.
+func (r *Report) Verdicts() iter.Seq2[Verdict, error] {
+	return func(yield func(Verdict, error) bool) {
+		if err := r.ComputeVerdicts(); err != nil {
+			yield(Verdict{}, err)
+			return
+		}
+		for v, err := range r.streams.Verdicts.All() {
+			v.fillDerived()
+			if !yield(v, err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+// fillDerived sets the fields that follow from the stored ones.
+func (v *Verdict) fillDerived() {
+	v.Duty, v.Role, v.Section = v.Class.String(), roleOf(v.Class), "6.3"
+	if !v.Subject.IsZero() {
+		v.Statement = v.Subject.String()
+	}
+	if owed := awaits[v.Class]; owed != 0 {
+		v.Duty = owed.String()
+	}
+	if v.Outcome == DoneLate {
+		v.Late = v.Ended - v.Due
+	}
+	if v.Overdue {
+		v.Code = lapseCodes[v.Class]
+	}
+	v.Text = v.describe()
+}
+
+func roleOf(d hotline.Duty) Role {
+	switch {
+	case d.Owned():
+		return Owed
+	case d.Provisional():
+		return Provisional
+	}
+	return Clock
+}
+
+// describe returns a short description of the duty for readers of a report, such as "assess
+// detection 1f2e3d4c".
+func (v *Verdict) describe() string {
+	short, d, peer := v.Subject.Short(), v.Class, v.Peer
+	if owed := awaits[d]; owed != 0 {
+		d, peer = owed, v.Log
+	}
+	switch d {
+	case hotline.DutyAssess:
+		return fmt.Sprintf("assess detection %s", short)
+	case hotline.DutyAlert:
+		return fmt.Sprintf("alert everybody whom assessment %s names", short)
+	case hotline.DutyRatify:
+		return fmt.Sprintf("ratify alert %s, which one officer released", short)
+	case hotline.DutyDeliver:
+		return fmt.Sprintf("receipt of %s for statement %s", peer, short)
+	case hotline.DutyLineTest:
+		return fmt.Sprintf("next line test with %s", peer)
+	case hotline.DutyLineReply:
+		return fmt.Sprintf("reply of %s to line test %s", peer, short)
+	case hotline.DutyLineAnswered:
+		return fmt.Sprintf("one of the line tests to %s is answered", peer)
+	case hotline.DutyLineHeard:
+		return fmt.Sprintf("one of the line tests of %s comes", peer)
+	case hotline.DutyWatchTest:
+		return fmt.Sprintf("next test of the watch of %s", peer)
+	case hotline.DutyContacts:
+		return "confirm the contact data again"
+	}
+	return describeDuty(d, v.Subject) + formatSeat(" by the %s seat", v.Seat) + ", towards " + string(peer)
+}
+
+// CompareVerdicts orders verdicts by deadline, then by party.
+func CompareVerdicts(a, b *Verdict) int {
+	return cmp.Or(cmp.Compare(a.Due, b.Due), strings.Compare(string(a.Party), string(b.Party)),
+		strings.Compare(string(a.Log), string(b.Log)),
+		cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.OpenedBy, b.OpenedBy),
+		cmp.Compare(a.Said, b.Said), cmp.Compare(a.Class, b.Class),
+		strings.Compare(string(a.Peer), string(b.Peer)), strings.Compare(string(a.Subject[:]), string(b.Subject[:])),
+		cmp.Compare(a.Seat, b.Seat))
+}
+
+// Concerns reports whether p owed the duty, waited for it, or is the peer of its timer.
+func (v *Verdict) Concerns(p hotline.Party) bool { return v.Party == p || v.Peer == p }

@@ -1,0 +1,142 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/human"
+)
+
+// The ledger of the party that owes a duty judges it; the waiting party's ledger keeps a
+// provisional view (SPEC §6.3). Two honest ledgers may differ if an act was done in time and
+// delivered late. The auditor reports each difference for the reader to judge.
+
+// View is a duty that the waiting party's log calls overdue and the debtor's log does not.
+type View struct {
+	Party     hotline.Party `json:"party"` // waiting party
+	Entry     uint64        `json:"entry"` // of its log
+	Of        hotline.Party `json:"of"`    // debtor
+	Duty      string        `json:"duty"`  // class of the debtor's duty
+	Statement string        `json:"statement"`
+	Due       hotline.Time  `json:"due"` // by the waiting party's log, Unix milliseconds
+	Text      string        `json:"text"`
+}
+
+// awaits maps each waiting duty to the debtor's duty.
+var awaits = map[hotline.Duty]hotline.Duty{
+	hotline.DutyAwait:           hotline.DutyAcknowledge,
+	hotline.DutyAwaitSupplement: hotline.DutySupplement,
+	hotline.DutyAwaitProgress:   hotline.DutyProgress,
+	hotline.DutyAwaitFinal:      hotline.DutyFinal,
+	hotline.DutyAwaitReply:      hotline.DutyReply,
+	hotline.DutyAwaitAssist:     hotline.DutyAssist,
+	hotline.DutyAwaitConsult:    hotline.DutyConsult,
+}
+
+// maxViews bounds the compared overdue duties of one log, and the listed differences of one log.
+const maxViews = 10_000
+
+// overdueDuties holds the overdue duties of one log.
+type overdueDuties struct {
+	owed   map[dutyID]bool
+	waited []awaitedDuty
+	more   uint64 // beyond maxViews
+}
+
+// awaitedDuty is a duty of another party, by the waiting party's log.
+type awaitedDuty struct {
+	dutyID
+	due    hotline.Time
+	entry  uint64
+	inCase string
+}
+
+// add keeps a due entry that calls a duty overdue.
+func (o *overdueDuties) add(due *hotline.Due, entry uint64, inCase string) {
+	key := dutyID{due.Duty, due.Subject, due.Peer, due.Seat}
+	owed := awaits[due.Duty]
+	switch {
+	case len(o.owed) >= maxViews || len(o.waited) >= maxViews:
+		o.more++
+	case owed != 0:
+		key.duty = owed
+		o.waited = append(o.waited, awaitedDuty{key, due.Due, entry, inCase})
+	case lapseCodes[due.Duty] != "":
+		o.owed[key] = true
+	}
+}
+
+// compareViews compares each duty awaited in vain with the debtor's log, if that log was given, was judged
+// to its end, and reaches beyond the deadline.
+func (c *crossCheck) compareViews() {
+	for _, j := range c.logs {
+		for _, w := range j.overdues.waited {
+			if c.debtorJudgedPastDeadline(w, j.export.Head.Party) && !c.debtorAdmitsOverdue(w, j.export.Head.Party) {
+				c.report.Views = append(c.report.Views,
+					View{Party: j.export.Head.Party, Entry: w.entry, Of: w.peer, Duty: w.duty.String(),
+						Statement: w.subject.String(), Due: w.due,
+						Text: fmt.Sprintf("%s waited in vain for %s to %s by %s, by its own log; the log of %s does not call it overdue",
+							j.export.Head.Party, w.debtor(), describeDuty(w.duty, w.subject), human.Time(w.due), w.peer)})
+			}
+		}
+		if n := j.overdues.more; n > 0 {
+			c.report.addCaveat(unjudgedSignatures, j.export.Head.Party,
+				"%d overdue duties in the log of %s were not compared with the other side's", n, j.export.Head.Party)
+		}
+	}
+}
+
+// debtorJudgedPastDeadline reports whether a log of the party that owes the duty, as shown to the waiting party,
+// was judged beyond the deadline.
+func (c *crossCheck) debtorJudgedPastDeadline(w awaitedDuty, by hotline.Party) bool {
+	past := false
+	for _, j := range c.logs {
+		if j.export.Head.Party != w.peer || !export.MustShow(&j.export.Head, by, w.inCase) {
+			continue
+		}
+		if j.stopped || j.overdues.more > 0 {
+			return false
+		}
+		past = past || j.log.Last > w.due+maxSkew
+	}
+	return past
+}
+
+// debtorAdmitsOverdue reports whether a log of the debtor calls the duty overdue.
+func (c *crossCheck) debtorAdmitsOverdue(w awaitedDuty, by hotline.Party) bool {
+	for _, j := range c.logs {
+		if j.export.Head.Party == w.peer && j.overdues.owed[dutyID{w.duty, w.subject, by, w.seat}] {
+			return true
+		}
+	}
+	return false
+}
+
+// debtor returns the party that owes the duty, with its seat.
+func (w *awaitedDuty) debtor() string { return formatSeat("the %s seat of ", w.seat) + string(w.peer) }
+
+// formatSeat returns words with the name of a seat, or "" for the party as a whole.
+func formatSeat(format string, seat hotline.Seats) string {
+	if seat == 0 {
+		return ""
+	}
+	return fmt.Sprintf(format, seat)
+}
+
+// describeDuty returns the owed act for people.
+func describeDuty(d hotline.Duty, subject hotline.ID) string {
+	return fmt.Sprintf(map[hotline.Duty]string{
+		hotline.DutyAcknowledge: "acknowledge statement %s",
+		hotline.DutySupplement:  "supplement alert %s",
+		hotline.DutyProgress:    "report on statement %s",
+		hotline.DutyFinal:       "end alert %s with a final report",
+		hotline.DutyReply:       "reply to statement %s",
+		hotline.DutyAssist:      "respond to statement %s",
+		hotline.DutyConsult:     "answer the consult %s",
+	}[d], subject.Short())
+}
+
+// OwedDuty returns the class of a duty as its debtor sees it, even if v is the waiting party's view.
+func OwedDuty(v *Verdict) hotline.Duty { return cmp.Or(awaits[v.Class], v.Class) }

@@ -1,0 +1,180 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+)
+
+// checkWitnesses verifies the cosigned checkpoint of the export, and sets the witnesses of the log
+// (SPEC §7.8). Any log key of the party counts: the key may have changed since.
+func (j *logAudit) checkWitnesses() error {
+	x := j.export
+	if x.Cosigned == nil {
+		return j.addWitnessCaveats()
+	}
+	var c tlog.Checkpoint
+	var err error
+	for _, d := range slices.Backward(j.docs.directories[x.Head.Party]) {
+		if c, err = tlog.ParseCheckpoint(x.Cosigned, x.Claimed.Origin, d.Log); err == nil {
+			break
+		}
+	}
+	if err != nil {
+		return export.Unusable(x.Path, export.FileCosigned, "%v", err)
+	}
+	if c.Size == 0 || c.Size > j.tree.Size {
+		return export.Unusable(x.Path, export.FileCosigned, "is of size %d, the export of %d", c.Size, j.tree.Size)
+	}
+	k, err := j.leaves.At(c.Size - 1)
+	if err != nil {
+		return err
+	}
+	if k.root != c.Root {
+		return export.Unusable(x.Path, export.FileCosigned,
+			"the first %d entries do not lead to its root: its log key has signed two histories", c.Size)
+	}
+	directories := j.peerDirectories()
+	both, others, err := hotline.CosignedBy(x.Cosigned, c, directories)
+	if err != nil {
+		return export.Unusable(x.Path, export.FileCosigned, "%v", err)
+	}
+	// the time counts even with one of the witness's two keys
+	found, _, err := tlog.VerifyCosignatures(x.Cosigned, c, cosigners(directories))
+	if err != nil {
+		return export.Unusable(x.Path, export.FileCosigned, "%v", err)
+	}
+	if others > 0 {
+		j.addCaveat(unjudgedSignatures,
+			"%d further signatures on the cosigned checkpoint of %s were not judged: no directory in the log holds their keys",
+			others, x.Head.Party)
+	}
+	j.log.Cosigned = c.Size
+	j.addWitnesses(both)
+	j.cosignatures = j.docs.cosignatures(found)
+	return j.addWitnessCaveats()
+}
+
+// peerDirectories returns the directories of the other parties in the log, the newest of each first: a
+// witness may have new keys since it cosigned.
+func (j *logAudit) peerDirectories() (list []*hotline.SignedDirectory) {
+	for p, directories := range j.docs.directories {
+		if p != j.export.Head.Party {
+			directories = slices.Clone(directories)
+			slices.Reverse(directories)
+			list = append(list, directories...)
+		}
+	}
+	return list
+}
+
+// addWitnesses adds the witnesses of the log. A party counts once, and only if both keys of one
+// of its directories have signed.
+func (j *logAudit) addWitnesses(list []hotline.Cosigned) {
+	for _, c := range list {
+		j.log.Witnesses = append(j.log.Witnesses, Witness{Party: c.Party, Seconds: c.Seconds,
+			Independent: len(j.parties()) > 2 && c.Party != j.export.Head.With && !j.concerned[c.Party],
+			Observer:    j.isObserver(c.Party)})
+	}
+}
+
+// cosigners returns the witness keys in directories, each once.
+func cosigners(directories []*hotline.SignedDirectory) (list []tlog.Cosigner) {
+	for _, d := range directories {
+		for _, w := range d.Cosigners() {
+			if !slices.Contains(list, w) {
+				list = append(list, w)
+			}
+		}
+	}
+	return list
+}
+
+// parties returns the members of the newest convention in the log.
+func (j *logAudit) parties() []hotline.Member {
+	if list := j.docs.conventions; len(list) > 0 {
+		return list[len(list)-1].Parties
+	}
+	return nil
+}
+
+// isObserver reports whether a party is an observer by the newest convention in the log. An observer
+// is independent of every pair (SPEC §7.8).
+func (j *logAudit) isObserver(p hotline.Party) bool {
+	return slices.ContainsFunc(j.parties(), func(m hotline.Member) bool {
+		return m.Party == p && !m.Type().May(hotline.ActSpeak)
+	})
+}
+
+// addWitnessCaveats notes the limits of the evidence about witnesses.
+func (j *logAudit) addWitnessCaveats() error {
+	independent := slices.ContainsFunc(j.log.Witnesses, func(w Witness) bool { return w.Independent })
+	switch {
+	case len(j.parties()) == 2:
+		j.addCaveat(unwitnessed, "that the log of %s was not rewritten as a whole: in a convention of two parties no independent witness exists",
+			j.export.Head.Party)
+	case !independent:
+		j.addCaveat(unwitnessed, "that the log of %s was not rewritten as a whole: no independent witness has cosigned it",
+			j.export.Head.Party)
+	case j.log.Cosigned < j.log.Size:
+		j.addCaveat(newestUnwitnessed, "%d entries at the end of the log of %s are not cosigned yet",
+			j.log.Size-j.log.Cosigned, j.export.Head.Party)
+	}
+	return nil
+}
+
+// collectWitnessedHeads keeps the proofs of other logs in a witnessed entry.
+func (j *logAudit) collectWitnessedHeads(it *item, w *hotline.Witnessed) error {
+	for i := range w.Heads {
+		generation, c, err := w.Heads[i].Head()
+		if err != nil {
+			return err
+		}
+		p := proof{Kind: witnessProof, Own: it.Index, OwnTime: it.entry.Time, OwnUnproven: j.timeUnproven(it),
+			Party: w.Heads[i].Party, Generation: generation, Index: c.Size - 1, Root: c.Root}
+		if err := j.proofs.Add(&p); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// verifyWitnessed checks that each checkpoint is signed with a log key of its party.
+func (c *documents) verifyWitnessed(w *hotline.Witnessed) error {
+	for i := range w.Heads {
+		h := &w.Heads[i]
+		generation, _, err := h.Head()
+		if err != nil {
+			return err
+		}
+		err = hotline.Refuse(hotline.CodeNeed, "no directory of %s stands in the log", h.Party)
+		for _, d := range c.directories[h.Party] {
+			if _, err = tlog.ParseCheckpoint(h.Checkpoint, tlog.Origin(string(h.Party), generation),
+				d.Log); err == nil {
+				break
+			}
+		}
+		if err != nil && hotline.CodeOf(err) != hotline.CodeNeed {
+			err = hotline.Refuse(hotline.CodeBadSignature, "checkpoint of %s: %v", h.Party, err)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// describeHeads returns the checkpoints of a witnessed entry for people.
+func describeHeads(w *hotline.Witnessed) string {
+	var list []string
+	for i := range w.Heads {
+		if _, c, err := w.Heads[i].Head(); err == nil {
+			list = append(list, fmt.Sprintf("%s (%d entries)", w.Heads[i].Party, c.Size))
+		}
+	}
+	return strings.Join(list, ", ")
+}

@@ -1,0 +1,122 @@
+package render
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/codebook"
+)
+
+// Field is one named value of a body, in English.
+type Field struct{ Name, Value string }
+
+// Fields returns the content of a body in the order of the specification: codes as words, texts
+// unchanged.
+func Fields(b hotline.Body) []Field {
+	return translatedFields(codebook.Open(codebook.English), b)
+}
+
+// translatedFields returns the content of a body with the codes in the book's language.
+func translatedFields(book *codebook.Book, b hotline.Body) []Field {
+	return structFields(book, reflect.ValueOf(b).Elem())
+}
+
+func structFields(book *codebook.Book, v reflect.Value) (list []Field) {
+	for i := range v.NumField() {
+		name, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("json"), ",")
+		if v.Field(i).IsZero() || name == "" || name == "-" {
+			continue
+		}
+		if part := reflect.Indirect(v.Field(i)); part.Type() == reflect.TypeFor[hotline.Facts]() {
+			list = append(list, structFields(book, part)...)
+			continue
+		}
+		list = append(list, Field{name, formatValue(book, name, v.Field(i).Interface())})
+	}
+	return list
+}
+
+// codeTables holds the words of coded fields outside hotline.FactCodes.
+var codeTables = map[string][]string{"activity": hotline.Activities, "forms": hotline.AssistanceForms}
+
+func formatValue(book *codebook.Book, name string, value any) string {
+	word := func(n int) string {
+		if table := codeTables[name]; n >= 1 && n <= len(table) {
+			return table[n-1]
+		}
+		return book.Fact(strings.TrimSuffix(name, "s"), n)
+	}
+	switch v := value.(type) {
+	case string:
+		return v
+	case hotline.Time:
+		return human.Time(v)
+	case uint8:
+		return word(int(v))
+	case []uint16:
+		var words []string
+		for _, n := range v {
+			words = append(words, word(int(n)))
+		}
+		return strings.Join(words, ", ")
+	case []string:
+		return strings.Join(v, ", ")
+	case hotline.Share:
+		return fmt.Sprintf("%d/%d", v.Num, v.Den)
+	case *hotline.File:
+		return fmt.Sprintf("%s, SHA-256 %s, %d bytes, %s", v.Name, v.Hash, v.Size, v.TLP)
+	case *hotline.Record:
+		return recordLines(v)
+	}
+	text, err := json.Marshal(value)
+	if err != nil {
+		return err.Error()
+	}
+	return string(text)
+}
+
+// recordLines returns a line for the period of a record, and one for each duty.
+func recordLines(r *hotline.Record) string {
+	lines := []string{human.Time(r.From) + " to " + human.Time(r.Until)}
+	for i := range r.Duties {
+		d := &r.Duties[i]
+		line := fmt.Sprintf("%s %s: due %s", d.Duty, d.Subject.Short(), human.Time(d.Due))
+		switch late := d.LateBy(); {
+		case d.Done == 0:
+			line += ", not done"
+		case late > 0:
+			line += fmt.Sprintf(", done %s, %s late", human.Time(d.Done), time.Duration(late)*time.Millisecond)
+		default:
+			line += ", done " + human.Time(d.Done)
+		}
+		if d.Reason != "" {
+			line += ", reason given: " + string(d.Reason)
+		}
+		lines = append(lines, line)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// BodyText returns the text of a statement's body for people: the statement and its signers, then
+// one line for each field.
+func BodyText(p export.OfficerNames, st *hotline.Statement, says hotline.Body) string {
+	h := &st.Header
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s %s\nof %s (%s, %s), signed by %s\n\n", h.Kind, st.ID, h.From, h.Status,
+		h.Precedence, p.Signers(st))
+	if in := st.Carried(); in != nil {
+		fmt.Fprintf(&b, "No officer released this alert: the group sent it after the deadline. The facts are those of the assessment\n%s, signed by %s.\n",
+			in.ID, p.Signers(in))
+		return b.String()
+	}
+	for _, f := range Fields(says) {
+		fmt.Fprintf(&b, "%s: %s\n", f.Name, strings.ReplaceAll(hotline.Printable(f.Value), "\n", "\n  "))
+	}
+	return b.String()
+}

@@ -1,0 +1,186 @@
+package render
+
+import (
+	"bytes"
+	_ "embed"
+	"fmt"
+	"html/template"
+	"io"
+	"strings"
+	"unicode/utf8"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/audit/internal/tally"
+	"example.org/hotline/hotline/codebook"
+)
+
+// Bounds of the HTML page, which shows a report to people without this program (SPEC §10.5): one
+// file without scripts and outside resources. The page gives the number of the parts beyond a
+// bound.
+const (
+	MaxPageBroken    = 500 // observations of broken rules and proofs
+	MaxPageGroups    = 200 // rows of one table of the summary
+	maxPageQuestions = 60  // questions that stay open
+	MaxPageCases     = 40  // cases with a late duty come first
+	MaxPageRungs     = 400 // of all ladders
+	maxPageNotes     = 200 // limits in exact words
+	MaxPageText      = 400 // characters of one text
+)
+
+//go:embed page.html
+var pageSource string
+
+//go:embed parts.html
+var partsSource string // style, marks and times of every page
+
+// htmlReport holds the data for the template.
+type htmlReport struct {
+	*judge.Report
+	Language    codebook.Language
+	Direction   string // of the text: ltr or rtl
+	Notices     []string
+	Headline    string
+	Parties     []hotline.Party // of the logs
+	First, Last hotline.Time
+	Broken      []judge.Observation
+	BrokenMore  uint64
+	Warnings    []warningRow
+	Lapses      []lapseRow
+	Questions   []openQuestion
+	GroupsMore  uint64 // rows of the summary that are not shown
+	Cases       []*caseTable
+	passed      map[passageKey]*judge.Event // words of third parties that they passed a statement on
+	CasesMore   uint64
+	Duties      []judge.Verdict
+	DutiesMore  uint64
+	Rungs       []judge.Rung
+	RungsMore   uint64
+	Lines       []lineOutage
+	Notes       []string
+	NotesMore   int
+
+	tr translator
+}
+
+// WritePage writes the report as one HTML page in a language. It builds the page in memory first,
+// so after an error nothing is written.
+func WritePage(r *judge.Report, w io.Writer, language codebook.Language) error {
+	words := translator{codebook.Open(language)}
+	p := &htmlReport{Report: r, Language: language, Direction: language.Direction(), Notices: words.book.Notice(),
+		tr: words}
+	for i := range r.Logs {
+		l := &r.Logs[i]
+		if n := len(p.Parties); n == 0 || p.Parties[n-1] != l.Party {
+			p.Parties = append(p.Parties, l.Party)
+		}
+		if l.First != 0 && (p.First == 0 || l.First < p.First) {
+			p.First = l.First
+		}
+		p.Last = max(p.Last, l.Last)
+	}
+	lead, err := newHeadline(r)
+	if err != nil {
+		return err
+	}
+	p.Headline = strings.Join(lead.sentences(words.book), " ")
+	p.fillBroken()
+	p.Notes = r.NotJudged[:min(len(r.NotJudged), maxPageNotes)]
+	p.NotesMore = len(r.NotJudged) - len(p.Notes)
+	for _, fill := range []func() error{p.fillCases, p.fillSummary, p.fillRungs, p.fillLines} {
+		if err := fill(); err != nil {
+			return err
+		}
+	}
+	return words.execute(w, pageSource, p)
+}
+
+// execute fills the template of a page with data. It builds the page in memory first.
+func (w translator) execute(out io.Writer, source string, data any) error {
+	t, err := template.New("page").Funcs(w.functions()).Parse(partsSource + source)
+	if err != nil {
+		return fmt.Errorf("page: %w", err)
+	}
+	var b bytes.Buffer
+	if err := t.Execute(&b, data); err != nil {
+		return fmt.Errorf("page: %w", err)
+	}
+	_, err = io.WriteString(out, hotline.Printable(b.String()))
+	return err
+}
+
+// fillBroken lists the broken rules and proofs. Late duties stand in the summary and in their
+// cases.
+func (p *htmlReport) fillBroken() {
+	var all []judge.Observation
+	for i := range p.Observations {
+		if p.Observations[i].Class == judge.Protocol {
+			all = append(all, p.Observations[i])
+		}
+	}
+	p.Broken = judge.SelectObservations(all, MaxPageBroken)
+	p.BrokenMore = uint64(len(all)-len(p.Broken)) + p.MoreProtocol
+}
+
+// fillRungs fills the table of rungs.
+func (p *htmlReport) fillRungs() error {
+	for w, err := range p.Ladders() {
+		switch {
+		case err != nil:
+			return err
+		case len(p.Rungs) < MaxPageRungs:
+			p.Rungs = append(p.Rungs, w)
+		default:
+			p.RungsMore++
+		}
+	}
+	return nil
+}
+
+// statusMark is the sign, word and colour class of a status.
+type statusMark struct{ Sign, Word, Class string }
+
+// The tables of the page, by status.
+
+func (p *htmlReport) WarningsByStatus() []tally.StatusPart[warningRow] {
+	return tally.SplitByStatus(p.Warnings, func(w *warningRow) string { return w.Status })
+}
+
+func (p *htmlReport) LapsesByStatus() []tally.StatusPart[lapseRow] {
+	return tally.SplitByStatus(p.Lapses, func(l *lapseRow) string { return l.Status })
+}
+
+func (p *htmlReport) DutiesByStatus() []tally.StatusPart[judge.Verdict] {
+	return tally.SplitByStatus(p.Duties, func(v *judge.Verdict) string { return v.Status })
+}
+
+func (p *htmlReport) RungsByStatus() []tally.StatusPart[judge.Rung] {
+	return tally.SplitByStatus(p.Rungs, func(w *judge.Rung) string { return w.Status })
+}
+
+// shorten returns a value as text of at most MaxPageText characters.
+func shorten(v any) string { return clip(fmt.Sprint(v), MaxPageText) }
+
+func clip(s string, limit int) string {
+	n := utf8.RuneCountInString(s)
+	if n <= limit {
+		return s
+	}
+	return fmt.Sprintf("%s… (+%d)", string([]rune(s)[:limit]), n-limit)
+}
+
+// shortID returns the beginning of an id for people; a case keeps its party.
+func shortID(s string) string {
+	party, id, ok := strings.Cut(s, "/")
+	if !ok {
+		return clipHex(s)
+	}
+	return party + "/" + clipHex(id)
+}
+
+func clipHex(s string) string {
+	if len(s) == 2*len(hotline.ID{}) {
+		return s[:12]
+	}
+	return shorten(s)
+}

@@ -1,0 +1,261 @@
+package render
+
+import (
+	"cmp"
+	"html/template"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/audit/internal/tally"
+)
+
+// Bounds of the cases on a page.
+const (
+	maxKnownCases = 1 << 14
+	MaxCaseRows   = 200
+	MaxLanes      = 8 // parties with a column of their own
+)
+
+// caseTable is the story of one case: a row for each act in the order of time, a column for each
+// party. Receipts and acknowledgements stand in the row of their statement.
+type caseTable struct {
+	Number    int
+	Name      string // PARTY/id
+	Status    string
+	Overdue   bool
+	First     hotline.Time
+	Last      hotline.Time
+	Lanes     []hotline.Party
+	LanesMore int
+	Rows      []*caseRow
+	More      uint64                // rows that are not shown
+	Unproven  bool                  // a row rests on one party's own clock
+	Within    hotline.Time          // widest provable interval of the other rows
+	Said      []judge.DisclosedBody // disclosed bodies, in the order of their ids
+
+	sent   map[string]*caseRow // by statement
+	hidden map[hotline.Party]bool
+}
+
+// passageKey is a statement on its way to one addressee.
+type passageKey struct {
+	statement string
+	to        hotline.Party
+}
+
+// caseRow is one act of a case.
+type caseRow struct {
+	Time     hotline.Time
+	NewDay   bool // the row above is of another day, or there is none
+	Unproven bool // no signature of another party bounds the time
+	Late     bool
+	Cells    [][]template.HTML // by lane
+
+	by    hotline.Party
+	order int
+	said  map[hotline.Party][]template.HTML
+}
+
+// fillCases chooses the shown cases and collects their acts.
+func (p *htmlReport) fillCases() error {
+	known, beyond, err := p.knownCases()
+	if err != nil {
+		return err
+	}
+	slices.SortFunc(known, func(a, b *caseTable) int {
+		return cmp.Or(tally.CompareStatus(a.Status, b.Status), -tally.CompareBool(a.Overdue, b.Overdue),
+			cmp.Compare(a.First, b.First), cmp.Compare(a.Name, b.Name))
+	})
+	p.Cases = known[:min(len(known), MaxPageCases)]
+	p.CasesMore = uint64(len(known)-len(p.Cases)) + beyond
+	slices.SortFunc(p.Cases, func(a, b *caseTable) int {
+		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.First, b.First), cmp.Compare(a.Name, b.Name))
+	})
+	shown := map[string]*caseTable{}
+	for i, c := range p.Cases {
+		c.Number, c.sent, c.hidden = i+1, map[string]*caseRow{}, map[hotline.Party]bool{}
+		c.Said = slices.SortedFunc(slices.Values(p.DisclosedIn(c.Name)), func(a, b judge.DisclosedBody) int {
+			return cmp.Compare(a.Statement, b.Statement)
+		})
+		shown[c.Name] = c
+	}
+	for s, err := range p.Statements() {
+		if err != nil {
+			return err
+		}
+		if c := shown[s.Case]; c != nil && !slices.Contains(replyKinds, s.Kind) {
+			p.addStatement(c, &s)
+		}
+	}
+	for e, err := range p.Chronology() {
+		if err != nil {
+			return err
+		}
+		if c := shown[e.Case]; c != nil && slices.Contains(localKinds, e.Kind) && e.Type == "sent" {
+			row := c.addRow(e.Time, e.Party)
+			p.noteInterval(c, row, e.Party, e.Generation, e.Entry)
+			words := []rendered{p.tr.plain("kind", e.Kind)}
+			if e.Verdict != 0 {
+				words = append(words, p.tr.plain("verdict", e.Verdict))
+			}
+			c.addLine(row, e.Party, p.tr.join(words...))
+		}
+	}
+	return nil
+}
+
+// knownCases returns the cases, and the number of entries in cases beyond the bound.
+func (p *htmlReport) knownCases() (list []*caseTable, beyond uint64, err error) {
+	at := map[string]*caseTable{}
+	p.passed = map[passageKey]*judge.Event{}
+	for e, err := range p.Chronology() {
+		if err != nil {
+			return nil, 0, err
+		}
+		if x := e.Passage; x != nil && len(p.passed) < maxKnownCases {
+			p.passed[passageKey{x.Statement, x.To}] = &e
+		}
+		if e.Case == "" {
+			continue
+		}
+		c := at[e.Case]
+		if c == nil {
+			if len(at) >= maxKnownCases {
+				beyond++
+				continue
+			}
+			c = &caseTable{Name: e.Case, First: e.Time}
+			at[e.Case] = c
+			list = append(list, c)
+		}
+		c.Status = cmp.Or(c.Status, e.Status)
+		c.Overdue = c.Overdue || e.Type == "overdue"
+		c.Last = e.Time
+	}
+	return list, beyond, nil
+}
+
+var (
+	// replyKinds are the kinds of statement without a row of their own: the row of another statement,
+	// or of a late duty, tells of them.
+	replyKinds = []string{hotline.KindAcknowledgement.String(), hotline.KindReject.String(),
+		hotline.KindEscalation.String(), hotline.KindNonDelivery.String()}
+	// localKinds are the kinds of statement that stay in the own log.
+	localKinds = []string{hotline.KindDetection.String(), hotline.KindAssessment.String(),
+		hotline.KindRatification.String()}
+)
+
+// addStatement adds a statement to one addressee.
+func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
+	row := c.sent[s.ID]
+	if row == nil {
+		if row = c.addRow(s.Tendered, s.From); row == nil {
+			return
+		}
+		c.sent[s.ID] = row
+		p.noteInterval(c, row, s.From, s.Generation, s.TenderedAs)
+		c.addLine(row, s.From, p.tr.join(p.tr.plain("kind", s.Kind), p.tr.plain("precedence", s.Precedence)))
+	}
+	if e := p.passed[passageKey{s.ID, s.To}]; e != nil {
+		c.addLine(row, s.To, p.tr.say("passed-on", "party", e.Peer, "time", timeOfDay(e.Passage.Signed)))
+	}
+	switch {
+	case s.Rejected != "":
+		c.addLine(row, s.To, p.tr.say("unaccepted", "reason", p.tr.plain("refusal", s.Rejected)))
+		return
+	case s.Received == 0:
+		c.addLine(row, s.To, p.tr.say("unreceived"))
+	default:
+		c.addLine(row, s.To, p.tr.say("got", "span", p.tr.upperBound(s.Received-s.Tendered)))
+	}
+	if s.Acknowledged != 0 {
+		c.addLine(row, s.To, p.tr.say("had", "span", p.tr.upperBound(s.Acknowledged-s.Tendered)))
+	}
+}
+
+// addLapse adds a late duty of the case at its deadline.
+func (c *caseTable) addLapse(v *judge.Verdict, words translator) {
+	if !v.Overdue || v.Role == judge.Clock {
+		return
+	}
+	duty, party := words.plain("duty", v.Duty), v.Party
+	var text template.HTML
+	switch {
+	case v.Role == judge.Provisional:
+		party, text = v.Log, words.say("in-vain", "party", v.Party, "duty", duty)
+	case v.Outcome == judge.DoneLate:
+		text = words.say("late-by", "span", words.span(v.Late), "duty", duty)
+	case v.Outcome == judge.NotDone:
+		text = words.say("undone", "duty", duty)
+	default:
+		text = words.say("overdue", "duty", duty, "outcome", words.plain("outcome", v.Outcome))
+	}
+	row := c.addRow(v.Due, party)
+	if row == nil {
+		return
+	}
+	row.Late = v.Role == judge.Owed
+	c.addLine(row, party, text)
+	if v.Reason != "" {
+		c.addLine(row, party, words.say("reason", "reason", words.plain("reason", v.Reason)))
+	}
+}
+
+// addRow adds a row; nil: the case has too many.
+func (c *caseTable) addRow(at hotline.Time, by hotline.Party) *caseRow {
+	if len(c.Rows) >= MaxCaseRows {
+		c.More++
+		return nil
+	}
+	row := &caseRow{Time: at, by: by, order: len(c.Rows), said: map[hotline.Party][]template.HTML{}}
+	c.Rows = append(c.Rows, row)
+	return row
+}
+
+// addLine adds a line to the cell of a party.
+func (c *caseTable) addLine(row *caseRow, party hotline.Party, line template.HTML) {
+	if row == nil {
+		return
+	}
+	if !slices.Contains(c.Lanes, party) {
+		if len(c.Lanes) >= MaxLanes {
+			if len(c.hidden) < MaxPageGroups {
+				c.hidden[party] = true
+			}
+			return
+		}
+		c.Lanes = append(c.Lanes, party)
+	}
+	row.said[party] = append(row.said[party], line)
+}
+
+// noteInterval notes how well the signatures of other parties bound the time of a row.
+func (p *htmlReport) noteInterval(c *caseTable, row *caseRow, party hotline.Party, generation, entry uint64) {
+	if row == nil {
+		return
+	}
+	i, err := p.Interval(party, generation, entry)
+	width, ok := i.Width()
+	if err != nil || !ok {
+		row.Unproven, c.Unproven = true, true
+		return
+	}
+	c.Within = max(c.Within, hotline.Time(width.Milliseconds()))
+}
+
+// finish sorts the rows by time, and gives each party its column.
+func (c *caseTable) finish() {
+	slices.Sort(c.Lanes)
+	slices.SortFunc(c.Rows, func(a, b *caseRow) int {
+		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.by, b.by), cmp.Compare(a.order, b.order))
+	})
+	for i, row := range c.Rows {
+		row.NewDay = i == 0 || human.Day(row.Time) != human.Day(c.Rows[i-1].Time)
+		for _, party := range c.Lanes {
+			row.Cells = append(row.Cells, row.said[party])
+		}
+	}
+	c.LanesMore = len(c.hidden)
+}

@@ -1,0 +1,270 @@
+package render
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/audit/internal/tally"
+)
+
+// The summary of a page answers four questions: who warned whom, who was late, by how much, and
+// what cannot be said. Its rows are counts, so it stays short however long the logs are.
+
+// warningRow counts the alerts of one status from one party to another.
+type warningRow struct {
+	Status                  string
+	From, To                hotline.Party
+	Count, Arrived, Had     uint64       // all, received, acknowledged by a person
+	First                   hotline.Time // of the first alert
+	LongestWay, LongestWait hotline.Time // until the receipt, and until the acknowledgement
+}
+
+// lapseRow counts the duties of one kind that a party owed, by its own log.
+type lapseRow struct {
+	Status  string
+	Party   hotline.Party
+	Duty    string
+	Total   uint64 // duties with a known end
+	Missed  uint64 // late or not done
+	Undone  uint64 // of Missed
+	Longest hotline.Time
+	Reasons [maxReasons]hotline.Code // given by the party, without repetition
+}
+
+// maxReasons bounds the reasons for lateness in one row.
+const maxReasons = 3
+
+// openQuestion is a question about lateness that the signatures do not answer.
+type openQuestion struct {
+	Text       string // of the codebook's group audit
+	Status     string
+	Party, Log hotline.Party
+	Duty       string
+	Count      uint64
+}
+
+// The questions about lateness.
+const (
+	// only the waiting party's log calls the duty overdue, and no log of the debtor tells of it
+	oneSided = "one-sided"
+	disputed = "disputed" // the two logs differ
+	ownWord  = "own-word" // no signature of another party confirms that the duty was done in time
+)
+
+// summary gathers the rows of the summary.
+type summary struct {
+	warned    tally.Groups[warningRow]
+	late      tally.Groups[lapseRow]
+	questions tally.Groups[openQuestion]
+	more      uint64 // events without a place in a full table
+}
+
+// warningKinds are the kinds of statement that warn another party.
+var warningKinds = []string{hotline.KindAlert.String(), hotline.KindAutomaticAlert.String()}
+
+// fillSummary fills the summary, the table of duties, and the late duties of each case.
+func (p *htmlReport) fillSummary() error {
+	s := &summary{}
+	for w, err := range p.Statements() {
+		if err != nil {
+			return err
+		}
+		if slices.Contains(warningKinds, w.Kind) {
+			s.addWarning(&w)
+		}
+	}
+	cases := map[string]*caseTable{}
+	for _, c := range p.Cases {
+		cases[c.Name] = c
+	}
+	var rest []judge.Verdict // duties that are not late
+	for v, err := range p.Verdicts() {
+		if err != nil {
+			return err
+		}
+		s.addVerdict(&v)
+		if c := cases[v.Case]; c != nil {
+			c.addLapse(&v, p.tr)
+		}
+		switch {
+		case v.Role == judge.Clock && !v.Overdue: // of delivery and of the line
+		case v.Overdue && len(p.Duties) < tally.MaxTableRows:
+			p.Duties = append(p.Duties, v)
+		case !v.Overdue && len(rest) < tally.MaxTableRows:
+			rest = append(rest, v)
+		default:
+			p.DutiesMore++
+		}
+	}
+	room := min(len(rest), tally.MaxTableRows-len(p.Duties))
+	p.DutiesMore += uint64(len(rest) - room)
+	p.Duties = append(p.Duties, rest[:room]...)
+	s.copyTo(p)
+	for _, c := range p.Cases {
+		c.finish()
+	}
+	return nil
+}
+
+func (s *summary) addWarning(w *judge.Statement) {
+	g, _ := s.warned.Get(warningRow{Status: w.Status, From: w.From, To: w.To})
+	if g == nil {
+		s.more++
+		return
+	}
+	g.Count++
+	if g.First == 0 || w.Tendered < g.First {
+		g.First = w.Tendered
+	}
+	if w.Received != 0 && w.Rejected == "" {
+		g.Arrived++
+		g.LongestWay = max(g.LongestWay, w.Received-w.Tendered)
+	}
+	if w.Acknowledged != 0 {
+		g.Had++
+		g.LongestWait = max(g.LongestWait, w.Acknowledged-w.Tendered)
+	}
+}
+
+func (s *summary) addVerdict(v *judge.Verdict) {
+	switch {
+	case v.Role == judge.Clock:
+		return
+	case v.Role == judge.Provisional:
+		if v.Overdue {
+			s.addQuestion(oneSided, v, v.Log)
+		}
+		return
+	case !v.Overdue && v.Awaited != nil && v.Awaited.Overdue:
+		s.addQuestion(disputed, v, v.Awaited.Party)
+	case v.Outcome == judge.InTime && (v.Provable == nil || v.Provable.Before == 0 || v.Provable.Before > v.Due):
+		s.addQuestion(ownWord, v, v.Log)
+	}
+	column := tally.ColumnOf(v)
+	if !column.Missed() && column != tally.ColumnInTime {
+		return
+	}
+	g, _ := s.late.Get(lapseRow{Status: v.Status, Party: v.Party, Duty: v.Duty})
+	if g == nil {
+		s.more++
+		return
+	}
+	g.Total++
+	if !column.Missed() {
+		return
+	}
+	g.Missed++
+	g.Longest = max(g.Longest, v.Late)
+	if column == tally.ColumnNotDone {
+		g.Undone++
+	}
+	if i := slices.Index(g.Reasons[:], ""); i >= 0 && v.Reason != "" && !slices.Contains(g.Reasons[:], v.Reason) {
+		g.Reasons[i] = v.Reason
+	}
+}
+
+func (s *summary) addQuestion(text string, v *judge.Verdict, log hotline.Party) {
+	if g, _ := s.questions.Get(openQuestion{Text: text, Status: v.Status, Party: v.Party, Log: log,
+		Duty: v.Duty}); g != nil {
+		g.Count++
+	} else {
+		s.more++
+	}
+}
+
+// copyTo sorts the rows and gives them to the page.
+func (s *summary) copyTo(p *htmlReport) {
+	p.Warnings = s.warned.Values()
+	slices.SortFunc(p.Warnings, func(a, b warningRow) int {
+		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.First, b.First), cmp.Compare(a.From, b.From),
+			cmp.Compare(a.To, b.To))
+	})
+	p.Lapses = slices.DeleteFunc(s.late.Values(), func(l lapseRow) bool { return l.Missed == 0 })
+	slices.SortFunc(p.Lapses, func(a, b lapseRow) int {
+		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.Party, b.Party), cmp.Compare(a.Duty, b.Duty))
+	})
+	p.Questions = s.questions.Values()
+	slices.SortFunc(p.Questions, func(a, b openQuestion) int {
+		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.Text, b.Text), cmp.Compare(a.Party, b.Party),
+			cmp.Compare(a.Log, b.Log), cmp.Compare(a.Duty, b.Duty))
+	})
+	p.GroupsMore = s.more + truncate(&p.Warnings, MaxPageGroups) + truncate(&p.Lapses, MaxPageGroups) +
+		truncate(&p.Questions, maxPageQuestions)
+}
+
+// truncate keeps the first values of a list, and returns the number of the others.
+func truncate[T any](list *[]T, most int) uint64 {
+	n := min(len(*list), most)
+	more := uint64(len(*list) - n)
+	*list = (*list)[:n]
+	return more
+}
+
+// Limit is one sentence about what the material leaves open.
+type caveatRow struct {
+	Question judge.CaveatKind
+	Parties  []hotline.Party
+}
+
+// Limits returns the limits of the material, each with the parties that it concerns.
+func (p *htmlReport) Limits() (list []caveatRow) {
+	for _, l := range p.AllCaveats() {
+		i := slices.IndexFunc(list, func(x caveatRow) bool { return x.Question == l.Question })
+		if i < 0 {
+			i, list = len(list), append(list, caveatRow{Question: l.Question})
+		}
+		if !slices.Contains(list[i].Parties, l.Party) {
+			list[i].Parties = append(list[i].Parties, l.Party)
+		}
+	}
+	for i := range list {
+		slices.Sort(list[i].Parties)
+	}
+	slices.SortFunc(list, func(a, b caveatRow) int { return cmp.Compare(a.Question, b.Question) })
+	return list
+}
+
+// lineOutage counts the line tests of one direction, by the log of their sender.
+type lineOutage struct {
+	From, To      hotline.Party
+	Tests, Missed uint64
+	// longest time of unanswered tests: its first test, and the time until the next answered or the
+	// last test
+	Since, Length hotline.Time
+
+	since hotline.Time
+}
+
+// fillLines fills the table of line tests.
+func (p *htmlReport) fillLines() error {
+	lines := tally.Groups[lineOutage]{}
+	for t, err := range p.LineTests() {
+		if err != nil {
+			return err
+		}
+		g, _ := lines.Get(lineOutage{From: t.From, To: t.To})
+		if g == nil {
+			p.GroupsMore++
+			continue
+		}
+		g.Tests++
+		if t.Missed && t.Answered == 0 {
+			g.Missed++
+			g.since = cmp.Or(g.since, t.Sent)
+		}
+		if g.since != 0 && t.Sent-g.since >= g.Length {
+			g.Since, g.Length = g.since, t.Sent-g.since
+		}
+		if t.Answered != 0 {
+			g.since = 0
+		}
+	}
+	p.Lines = lines.Values()
+	slices.SortFunc(p.Lines, func(a, b lineOutage) int {
+		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
+	})
+	p.GroupsMore += truncate(&p.Lines, MaxPageGroups)
+	return nil
+}

@@ -1,0 +1,138 @@
+package render
+
+import (
+	"html/template"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/codebook"
+)
+
+// translator renders the texts of a page in one language.
+type translator struct{ book *codebook.Book }
+
+func (w translator) functions() template.FuncMap {
+	return template.FuncMap{
+		"say": w.say, "word": w.word, "mark": w.mark, "span": w.span, "bound": w.upperBound, "list": w.list,
+		"text": shorten, "id": shortID, "instant": formatRFC3339,
+		"date": human.Day, "clock": timeOfDay, "fixed": func(name string) string { return w.book.Fixed(name) },
+		"label": func(name string) string { return w.book.Label(name) }, "plain": w.plain,
+		"reached": w.reachedShare, "notice": markup, "question": w.question,
+		"limit": func(l caveatRow) template.HTML {
+			return w.text("limit", string(l.Question), "parties", w.parties(l.Parties))
+		},
+		"heading": w.articleHeading, "delays": w.delays, "grounds": w.reasons, "outcomes": w.outcomes,
+		"fields": func(s judge.DisclosedBody) []Field { return translatedFields(w.book, s.Body) },
+		"add":    func(a uint64, b int) uint64 { return a + uint64(b) },
+		"witnesses": func(l judge.Log) (list []hotline.Party) {
+			for _, w := range l.Witnesses {
+				if w.Independent {
+					list = append(list, w.Party)
+				}
+			}
+			return list
+		},
+	}
+}
+
+// reachedShare says how many of the warnings came so far, and after which time at most.
+func (w translator) reachedShare(count, total uint64, longest hotline.Time) template.HTML {
+	if count == 0 {
+		return w.text("say", "no")
+	}
+	within := w.say("within", "span", w.upperBound(longest))
+	if total == 1 {
+		return within
+	}
+	return w.say("share", "count", count, "total", total) + " " + within
+}
+
+func (w translator) question(q openQuestion) template.HTML {
+	return w.say(q.Text, "party", q.Party, "log", q.Log, "duty", w.plain("duty", q.Duty), "count", q.Count)
+}
+
+// say renders a text of the codebook's group audit, with its slots as Book.Text takes them. A value
+// may be of any type.
+func (w translator) say(name string, slots ...any) template.HTML {
+	return w.text("audit", name, slots...)
+}
+
+func (w translator) text(group, name string, slots ...any) template.HTML {
+	args := make([]string, len(slots))
+	for i, v := range slots {
+		if known, ok := v.(rendered); ok {
+			args[i] = string(known)
+			continue
+		}
+		args[i] = hotline.Printable(shorten(v))
+	}
+	return markup(w.book.Text(codebook.Key(group+"."+name), args...))
+}
+
+// word renders a code of a group.
+func (w translator) word(group string, code any) template.HTML {
+	return markup(w.book.Word(codebook.Group(group), hotline.Printable(shorten(code))))
+}
+
+// bidi replaces the isolates of the codebook, which are for terminals, by elements.
+var bidi = strings.NewReplacer("\u2068", "<bdi>", "\u2069", "</bdi>")
+
+// markup returns a text of the codebook as HTML. Its values must be printable, so that all isolates
+// are the codebook's own.
+func markup(text string) template.HTML {
+	return template.HTML(bidi.Replace(template.HTMLEscapeString(text))) //nolint:gosec // the text is escaped
+}
+
+// mark returns the mark of a status. An absent or unknown status has a class of its own.
+func (w translator) mark(status string) statusMark {
+	s := hotline.StatusByName(status)
+	if s == 0 {
+		return statusMark{"", "-", "none"}
+	}
+	m := codebook.MarkOf(s)
+	return statusMark{m.Sign, w.book.Status(s), m.Colour}
+}
+
+// span renders a duration.
+func (w translator) span(t hotline.Time) rendered {
+	return rendered(noIsolates.Replace(w.book.Length(time.Duration(t) * time.Millisecond)))
+}
+
+// upperBound renders a duration that was not exceeded, in whole seconds.
+func (w translator) upperBound(t hotline.Time) rendered {
+	return w.span((max(t, 1) + 999) / 1000 * 1000)
+}
+
+// list joins parties as the language does.
+func (w translator) list(parties []hotline.Party) template.HTML {
+	return markup(string(w.parties(parties)))
+}
+
+func (w translator) parties(parties []hotline.Party) rendered {
+	var list []string
+	for _, p := range parties {
+		list = append(list, w.book.Isolate(hotline.Printable(shorten(p))))
+	}
+	return rendered(w.book.List(list))
+}
+
+// join joins texts of the codebook as the language does.
+func (w translator) join(texts ...rendered) template.HTML {
+	return markup(w.book.List(hotline.Strings(texts)))
+}
+
+// rendered is a text of the codebook as a value for say, which adds its own isolates.
+type rendered string
+
+var noIsolates = strings.NewReplacer("\u2068", "", "\u2069", "")
+
+// plain renders a code as a value for say.
+func (w translator) plain(group codebook.Group, code any) rendered {
+	return rendered(noIsolates.Replace(w.book.Word(group, hotline.Printable(shorten(code)))))
+}
+
+// timeOfDay returns the UTC time of day.
+func timeOfDay(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format(time.TimeOnly) }

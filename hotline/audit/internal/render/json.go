@@ -1,0 +1,73 @@
+package render
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"iter"
+
+	"example.org/hotline/hotline/audit/internal/judge"
+)
+
+// WriteFacts writes one JSON object: the case, and a list of facts about it.
+func WriteFacts[T any](w io.Writer, id, name string, list iter.Seq2[T, error]) error {
+	b := bufio.NewWriter(w)
+	fmt.Fprintf(b, "{%q:%q", "case", id)
+	if err := writeArray(b, name, list); err != nil {
+		return err
+	}
+	fmt.Fprintln(b, "}")
+	return b.Flush()
+}
+
+// writeObject writes the fields of Report, then the output of more.
+func writeObject(r *judge.Report, w io.Writer, more ...func(*bufio.Writer) error) error {
+	if err := r.ComputeVerdicts(); err != nil { // finds the floods
+		return err
+	}
+	b := bufio.NewWriter(w)
+	head, err := json.Marshal(r)
+	if err != nil {
+		return err
+	}
+	if _, err := b.Write(head[:len(head)-1]); err != nil {
+		return err
+	}
+	for _, f := range more {
+		if err := f(b); err != nil {
+			return err
+		}
+	}
+	fmt.Fprintln(b, "}")
+	return b.Flush()
+}
+
+// WriteJSON writes one JSON object: the fields of Report, then the arrays statements (of Statement)
+// and chronology (of Event).
+func WriteJSON(r *judge.Report, w io.Writer) error {
+	return writeObject(r, w,
+		func(b *bufio.Writer) error { return writeArray(b, "statements", r.Statements()) },
+		func(b *bufio.Writer) error { return writeArray(b, "chronology", r.Chronology()) })
+}
+
+func writeArray[T any](b *bufio.Writer, name string, all iter.Seq2[T, error]) error {
+	fmt.Fprintf(b, ",\n%q:[", name)
+	sep := "\n"
+	for v, err := range all {
+		if err != nil {
+			return err
+		}
+		line, err := json.Marshal(v)
+		if err != nil {
+			return err
+		}
+		b.WriteString(sep)
+		if _, err := b.Write(line); err != nil {
+			return err
+		}
+		sep = ",\n"
+	}
+	b.WriteString("]")
+	return nil
+}

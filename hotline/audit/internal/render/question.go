@@ -1,0 +1,103 @@
+package render
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/human"
+)
+
+// standTexts tells for people why a position does not count.
+var standTexts = map[hotline.StandState]string{
+	hotline.StandCounted:   "counted",
+	hotline.StandLate:      "not counted: no other party logged it before the question closed",
+	hotline.StandChanged:   "not counted: the party changed it",
+	hotline.StandRetracted: "not counted: the party took it back",
+	hotline.StandUnread:    "not counted: its body is not disclosed",
+	hotline.StandVoid:      "not counted: the question has no such option, or the party logged two positions at one place",
+	hotline.StandNoVote:    "not counted: this member has no vote",
+}
+
+// WriteQuestions prints counts for people, and the questions that cannot be counted.
+func WriteQuestions(w io.Writer, counts []*hotline.Count, unread []*hotline.Statement) error {
+	b := bufio.NewWriter(w)
+	fmt.Fprintln(b, Disclaimer)
+	fmt.Fprintln(b, "These are positions of parties. Silence is no consent.")
+	for _, n := range counts {
+		writeCount(b, n)
+	}
+	for _, st := range unread {
+		fmt.Fprintf(b, "\nQuestion %s of %s cannot be counted: its body is not disclosed. hotline show %s --disclose FILE writes the body.\n",
+			st.ID.Short(), st.Header.From, st.ID.Short())
+	}
+	if len(counts)+len(unread) == 0 {
+		fmt.Fprintln(b, "\nThese exports show no question.")
+	}
+	return b.Flush()
+}
+
+func writeCount(w io.Writer, n *hotline.Count) {
+	reached := map[bool]string{true: "share reached", false: "share not reached"}
+	fmt.Fprintf(w, "\nQuestion %.12s of %s to %s, closes %s\n  %s\n", n.Question, n.From, joinParties(n.Asked),
+		human.Time(n.Closes), oneLine(n.Text))
+	if n.Undecided {
+		fmt.Fprintf(w, "  cannot be counted: positions that are not disclosed decide whether the share is reached\n"+
+			"  %d of %d parties are needed for option 1; disclosed positions for it: %d\n"+
+			"  to disclose a position, run: hotline show ID --disclose FILE\n", n.Needed, n.Parties, n.For)
+	} else {
+		fmt.Fprintf(w, "  %d of %d parties are for option 1, %d are needed: %s\n", n.For, n.Parties,
+			n.Needed, reached[n.Reached])
+	}
+	for i, o := range n.Options {
+		fmt.Fprintf(w, "  option %d, %s: %s\n", i+1, oneLine(o.Text), joinParties(o.Parties))
+	}
+	if len(n.Silent) > 0 || len(n.Unreached) == 0 {
+		fmt.Fprintf(w, "  no position: %s\n", joinParties(n.Silent))
+	}
+	if len(n.Unreached) > 0 {
+		fmt.Fprintf(w, "  no position, and no proof here that the question arrived before it closed: %s\n",
+			joinParties(n.Unreached))
+	}
+	for i := range n.Positions {
+		x := &n.Positions[i]
+		fmt.Fprintf(w, "  %-8s position %.12s, entry %d of %s/%d", x.Party, x.Statement, x.Index, x.Party, x.Generation)
+		if p := x.Position; p != nil {
+			fmt.Fprintf(w, ", option %d, confidence %s", p.Choice, hotline.FactCodes["confidence"][p.Confidence-1])
+		}
+		fmt.Fprintf(w, ": %s\n", standTexts[x.State])
+		if f := x.First; f != nil {
+			fmt.Fprintf(w, "           logged by %s in entry %d, %s\n", f.Party, f.Index, human.Time(f.Time))
+		}
+		if p := x.Position; p != nil && p.Text != "" {
+			fmt.Fprintf(w, "           %s\n", oneLine(p.Text))
+		}
+	}
+}
+
+// oneLine returns a text of a party on one line.
+func oneLine(s string) string { return strings.Join(strings.Fields(hotline.Printable(s)), " ") }
+
+// joinParties returns the parties of a list, or "none".
+func joinParties(list []hotline.Party) string {
+	if len(list) == 0 {
+		return "none"
+	}
+	return strings.Join(hotline.Strings(list), ", ")
+}
+
+// WriteQuestionsJSON prints counts as one JSON object, with the ids of the questions that cannot be
+// counted.
+func WriteQuestionsJSON(w io.Writer, counts []*hotline.Count, unread []*hotline.Statement) error {
+	out := struct {
+		Questions []*hotline.Count `json:"questions"`
+		Unread    []string         `json:"unread"`
+	}{append([]*hotline.Count{}, counts...), []string{}}
+	for _, st := range unread {
+		out.Unread = append(out.Unread, st.ID.String())
+	}
+	return json.NewEncoder(w).Encode(out)
+}

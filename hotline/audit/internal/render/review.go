@@ -1,0 +1,223 @@
+package render
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/audit/internal/tally"
+)
+
+// WriteReviewJSON writes the review as one JSON object.
+func WriteReviewJSON(s *tally.Review, w io.Writer) error {
+	_, err := w.Write(export.IndentedJSON(s))
+	return err
+}
+
+// WriteReview writes the review for people, with one table for each article.
+func WriteReview(s *tally.Review, w io.Writer, how Text) error {
+	b := bufio.NewWriter(w)
+	fmt.Fprintf(b, "%s\n\nConvention %s. Duties with a deadline from %s until before %s, both at 00:00 UTC.\n"+
+		"A delay counts whole, also beyond the period. No text, case, statement or person is named.\n",
+		Disclaimer, s.Convention, s.From, s.To)
+	writeTable(b, "Logs", "party\tshown", s.Parties, func(c *tally.Coverage) string {
+		return fmt.Sprintf("%s\t%s", c.Party, DescribeCoverage(c))
+	})
+	for i := range s.Articles {
+		a := &s.Articles[i]
+		if len(a.Counts) == 0 {
+			fmt.Fprintf(b, "\n%s\n", articleTitle(a))
+		} else {
+			writeCounts(a, b, how)
+		}
+		if len(a.Idle) > 0 {
+			fmt.Fprintf(b, "  nothing was due: %s\n", joinParties(a.Idle))
+		}
+		if len(a.Unseen) > 0 {
+			fmt.Fprintf(b, "  not shown, or not fully: %s\n", joinParties(a.Unseen))
+		}
+	}
+	if s.More > 0 {
+		fmt.Fprintf(b, "\n%d more duties are not counted above: a review has at most %d rows\n", s.More, tally.MaxDirections)
+	}
+	return b.Flush()
+}
+
+func writeCounts(a *tally.ArticleReview, b *bufio.Writer, how Text) {
+	writeTable(b, articleTitle(a), "status\tduty\tparty\tto\tduties\tin time\tlate\tnot done\tother outcomes\tdelay\treasons",
+		a.Counts, func(g *tally.ReviewCount) string {
+			return strings.Join([]string{how.statusCell(g.Status), g.Duty, debtorCell(g), cmp.Or(string(g.Peer), "-"),
+				formatCount(g.Owed), inTimeCell(g), formatCount(g.Late),
+				formatCount(g.NotDone), otherOutcomesCell(g), delayCell(g), reasonsCell(g)}, "\t")
+		})
+	for i := range a.Counts {
+		if g := &a.Counts[i]; g.Differs > 0 {
+			fmt.Fprintf(b, "  %s%s of %s to %s: %d of the %d above late only by the log of the other side\n",
+				how.statusPrefix(g.Status), g.Duty, g.Party, g.Peer, g.Differs, g.Owed)
+		}
+	}
+}
+
+// articleTitle returns the heading of an article.
+func articleTitle(a *tally.ArticleReview) string {
+	if a.Name == "" {
+		return "Other duties"
+	}
+	return oneLine(a.Name)
+}
+
+// DescribeCoverage returns the shown part of a log for people.
+func DescribeCoverage(c *tally.Coverage) string {
+	text := map[tally.Extent]string{tally.ShownWhole: "every entry of the period", tally.ShownPart: "a part",
+		tally.ShownNothing: "nothing: only logs of other parties tell of it"}[c.Shown]
+	if c.SoFar {
+		text = "every entry until the export, which ends before the period does"
+	} else if len(c.With) > 0 {
+		text += ", entries with " + joinParties(c.With)
+	}
+	if c.Until != "" {
+		text += ", last entry " + c.Until
+	}
+	return text
+}
+
+// debtorCell returns the party that owes the duties, with the log behind the row if another party keeps
+// this log.
+func debtorCell(g *tally.ReviewCount) string {
+	if g.Log == g.Party {
+		return string(g.Party)
+	}
+	return fmt.Sprintf("%s (log of %s)", g.Party, g.Log)
+}
+
+// otherOutcomesCell returns the outcomes without a column.
+func otherOutcomesCell(g *tally.ReviewCount) string {
+	var list []string
+	for _, part := range otherOutcomes(g) {
+		list = append(list, fmt.Sprintf("%d %s", part.count, part.word))
+	}
+	return cmp.Or(strings.Join(list, ", "), "-")
+}
+
+// outcomeCount is a number of duties with one outcome.
+type outcomeCount struct {
+	word  judge.Outcome
+	count uint64
+}
+
+// otherOutcomes returns the outcomes for which a table has no column of its own.
+func otherOutcomes(g *tally.ReviewCount) []outcomeCount {
+	return slices.DeleteFunc([]outcomeCount{{judge.Running, g.Running}, {judge.Lifted, g.Cancelled}, {judge.Hidden, g.NotShown}},
+		func(p outcomeCount) bool { return p.count == 0 })
+}
+
+// inTimeCell returns the number of duties done in time, and their share of those with a known end.
+func inTimeCell(g *tally.ReviewCount) string {
+	if g.OnTimePermille == nil {
+		return formatCount(g.InTime)
+	}
+	return fmt.Sprintf("%d (%s)", g.InTime, human.Permille(*g.OnTimePermille))
+}
+
+// delayCell returns the median and the longest delay.
+func delayCell(g *tally.ReviewCount) string {
+	switch {
+	case g.LongestDelay == 0:
+		return "-"
+	case g.MedianDelay == g.LongestDelay:
+		return human.Duration(g.LongestDelay)
+	}
+	return fmt.Sprintf("%s, at most %s", human.Duration(g.MedianDelay), human.Duration(g.LongestDelay))
+}
+
+// reasonsCell returns the signed reasons with their numbers.
+func reasonsCell(g *tally.ReviewCount) string {
+	var list []string
+	for _, code := range slices.Sorted(maps.Keys(g.Reasons)) {
+		list = append(list, fmt.Sprintf("%d %s", g.Reasons[code], code))
+	}
+	if g.NoReason > 0 {
+		list = append(list, fmt.Sprintf("%d without a reason", g.NoReason))
+	}
+	return cmp.Or(strings.Join(list, ", "), "-")
+}
+
+// reviewLine is a line of the table: a count, or a party without one.
+type reviewLine struct {
+	article *tally.ArticleReview
+	tally.ReviewCount
+	shown string // yes, or no if the exports do not show the duties of the party
+}
+
+// WriteReviewCSV writes the review as CSV, as Report.WriteCSV does. A party without a duty has one line
+// for each article, with 0 duties if its log shows so, and with empty cells if the exports do not
+// show its duties.
+func WriteReviewCSV(s *tally.Review, w io.Writer) error {
+	out := csv.NewWriter(w)
+	out.UseCRLF = true
+	err := writeRows(out, "article,duty,status,party,to,log,shown,owed,in_time,late,not_done,running,cancelled,not_shown,differs,on_time_permille,"+
+		"median_delay_ms,longest_delay_ms,reasons,no_reason", reviewLines(s), (*reviewLine).cells)
+	out.Flush()
+	return errors.Join(err, out.Error())
+}
+
+func reviewLines(s *tally.Review) iter.Seq2[reviewLine, error] {
+	return func(yield func(reviewLine, error) bool) {
+		for i := range s.Articles {
+			a := &s.Articles[i]
+			var list []reviewLine
+			for _, g := range a.Counts {
+				list = append(list, reviewLine{a, g, "yes"})
+			}
+			for _, p := range a.Idle {
+				list = append(list, reviewLine{a, tally.ReviewCount{Party: p, Log: p}, "yes"})
+			}
+			for _, p := range a.Unseen {
+				list = append(list, reviewLine{a, tally.ReviewCount{Party: p}, "no"})
+			}
+			for _, line := range list {
+				if !yield(line, nil) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func (l *reviewLine) cells() []string {
+	line := []string{articleTitle(l.article), cmp.Or(l.Duty, strings.Join(l.article.Duties, " ")), l.Status,
+		string(l.Party), string(l.Peer), string(l.Log), l.shown}
+	if l.shown == "no" {
+		return append(line, make([]string, 13)...)
+	}
+	for _, n := range []uint64{l.Owed, l.InTime, l.Late, l.NotDone, l.Running, l.Cancelled, l.NotShown, l.Differs} {
+		line = append(line, formatCount(n))
+	}
+	share, median, longest := "", "", ""
+	if l.OnTimePermille != nil {
+		share = formatCount(*l.OnTimePermille)
+	}
+	if l.LongestDelay != 0 {
+		median, longest = formatCount(uint64(l.MedianDelay)), formatCount(uint64(l.LongestDelay))
+	}
+	return append(line, share, median, longest, l.reasonsCell(), formatCount(l.NoReason))
+}
+
+// reasonsCell returns the signed reasons as one cell.
+func (l *reviewLine) reasonsCell() string {
+	var list []string
+	for _, code := range slices.Sorted(maps.Keys(l.Reasons)) {
+		list = append(list, fmt.Sprintf("%s %d", code, l.Reasons[code]))
+	}
+	return strings.Join(list, ", ")
+}

@@ -1,0 +1,221 @@
+package render
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/codebook"
+)
+
+// describeWitnesses returns the witnesses of a log for people.
+func describeWitnesses(l *judge.Log) string {
+	if len(l.Witnesses) == 0 {
+		return "no witness"
+	}
+	var list []string
+	for _, w := range l.Witnesses {
+		text := fmt.Sprintf("%s at %s", w.Party, human.Time(hotline.Time(w.Seconds*1000)))
+		switch {
+		case w.Observer:
+			text += " (observer)"
+		case !w.Independent:
+			text += " (not independent)"
+		}
+		list = append(list, text)
+	}
+	return fmt.Sprintf("the first %d entries cosigned by %s", l.Cosigned, strings.Join(list, ", "))
+}
+
+// JoinEither returns party, or party and other joined by or.
+func JoinEither(party, other hotline.Party, or string) string {
+	if other == "" {
+		return string(party)
+	}
+	return string(party) + or + string(other)
+}
+
+// Disclaimer stands in every report.
+const Disclaimer = "This shows whether agreed procedure was followed. It attributes nothing and is no legal determination."
+
+// Text holds the options of a report for people.
+type Text struct {
+	All    bool // with routine: line tests, clocks, members
+	Colour bool // the sign of each status in its colour, for a terminal
+}
+
+// statusPrefix returns the sign and the word of a status for the beginning of a line, or "".
+func (t Text) statusPrefix(status string) string {
+	s := hotline.StatusByName(status)
+	if s == 0 {
+		return ""
+	}
+	m := codebook.MarkOf(s)
+	if t.Colour {
+		return m.Paint(m.Sign) + " " + status + " "
+	}
+	return m.Sign + " " + status + " "
+}
+
+// WriteOverview writes the text report up to and including the heading of the chronology.
+func WriteOverview(r *judge.Report, b *bufio.Writer, how Text) error {
+	lead, err := newHeadline(r)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(b, Disclaimer)
+	lead.write(b)
+	if r.Pinned {
+		fmt.Fprintf(b, "\nConvention %s, as demanded.\n", r.Convention)
+	} else {
+		fmt.Fprintf(b, "\nConvention %s: this id is what the logs say of themselves.\nCompare it with one known from elsewhere, or give that with --convention.\n", r.Convention)
+	}
+	writeLogs(r, b)
+	writeFloods(r, b, how)
+	writeObservations(r, b, lead, how)
+	writeViews(r, b)
+	writeNotJudged(r, b)
+	fmt.Fprintf(b, "\nStatements between parties (times are UTC; each comes from the log of the acting party)\n")
+	for s, err := range r.Statements() {
+		if err != nil {
+			return err
+		}
+		if how.All || (s.Kind != hotline.KindLineTest.String() && s.Kind != hotline.KindLineReply.String()) {
+			writeStatement(b, &s, how)
+		}
+	}
+	fmt.Fprintf(b, "\nChronology (UTC)\n")
+	return nil
+}
+
+// WriteEvent writes one line of the chronology. It skips routine events unless how.All is set.
+func WriteEvent(w io.Writer, e *judge.Event, how Text) {
+	if how.All || !e.Routine {
+		fmt.Fprintf(w, "  %s  %-8s %6d  %s%s\n", human.Time(e.Time), e.Party, e.Entry, how.statusPrefix(e.Status), e.Text)
+	}
+}
+
+func writeNotJudged(r *judge.Report, b *bufio.Writer) {
+	if len(r.NotJudged) == 0 {
+		return
+	}
+	fmt.Fprintf(b, "\nWhat the material does not show\n")
+	for _, s := range r.NotJudged {
+		fmt.Fprintf(b, "  - %s\n", s)
+	}
+}
+
+func writeLogs(r *judge.Report, b *bufio.Writer) {
+	fmt.Fprintf(b, "\nLogs\n")
+	for _, l := range r.Logs {
+		kind := string(l.Kind)
+		if l.Case != "" {
+			kind += " " + export.ShortCase(l.Case)
+		}
+		if l.With != "" {
+			kind += " with " + string(l.With)
+		}
+		fmt.Fprintf(b, "  %s generation %d, %s: %d entries, %d shown, %d decided again; %s to %s\n",
+			l.Party, l.Generation, kind, l.Size, l.Shown, l.Decided, human.Time(l.First), human.Time(l.Last))
+		fmt.Fprintf(b, "      witnesses: %s\n", describeWitnesses(&l))
+		for _, c := range l.Rungs {
+			fmt.Fprintf(b, "      %s climbed rung %s %d times for the duty: %s\n", l.Party, c.Office, c.Count, c.Duty)
+		}
+	}
+}
+
+func writeObservations(r *judge.Report, b *bufio.Writer, lead *headline, how Text) {
+	if r.ExitCode() == judge.ExitClean && len(lead.alleged) > 0 {
+		fmt.Fprintf(b, "\nNo log given here calls its own party late. hotline-audit verdicts lists the duties that others waited for.\n")
+		return
+	}
+	if r.ExitCode() == judge.ExitClean {
+		fmt.Fprintf(b, "\nNothing to observe.\n")
+		return
+	}
+	fmt.Fprintf(b, "\nObservations\n")
+	for i := range r.Observations {
+		writeObservation(&r.Observations[i], b, how)
+	}
+	if r.MoreProtocol+r.MoreTerms > 0 {
+		fmt.Fprintf(b, "  and %d more of class protocol, %d of class terms\n", r.MoreProtocol, r.MoreTerms)
+	}
+}
+
+func writeObservation(o *judge.Observation, w io.Writer, how Text) {
+	parties := string(o.Party)
+	if o.Other != "" {
+		parties = JoinEither(o.Party, o.Other, " or ") + ", " + parties
+	}
+	fmt.Fprintf(w, "  %s %s (SPEC §%s), %s entry %d: %s%s\n", o.Class, o.Code, o.Section, parties,
+		o.Entry, how.statusPrefix(o.Status), o.Text)
+	if o.Proof != "" {
+		fmt.Fprintf(w, "      proof for others: %s (hotline-audit proof)\n", o.Proof)
+	}
+}
+
+// WriteProtocolObservations prints the observations of class protocol, or nothing if there are none.
+func WriteProtocolObservations(r *judge.Report, w io.Writer) error {
+	b, title := bufio.NewWriter(w), "\nObservations about these logs\n"
+	for i := range r.Observations {
+		if o := &r.Observations[i]; o.Class == judge.Protocol {
+			fmt.Fprint(b, title)
+			writeObservation(o, b, Text{})
+			title = ""
+		}
+	}
+	return b.Flush()
+}
+
+// writeViews writes the duties that only the waiting party calls overdue.
+func writeViews(r *judge.Report, b *bufio.Writer) {
+	if len(r.Views) == 0 {
+		return
+	}
+	fmt.Fprintf(b, "\nWhere two logs see a duty differently\n")
+	for _, v := range r.Views {
+		fmt.Fprintf(b, "  %s entry %d: %s\n", v.Party, v.Entry, v.Text)
+	}
+}
+
+func writeStatement(b *bufio.Writer, s *judge.Statement, how Text) {
+	number, began := fmt.Sprintf(", %d", s.Sequence), "tendered"
+	if s.Generation == 0 { // of a party without a log, which counts and tenders nothing
+		number, began = "", "issued"
+	}
+	fmt.Fprintf(b, "  %s to %s%s: %s%s %s %s, %s %s", s.From, s.To, number, how.statusPrefix(s.Status),
+		s.Precedence, s.Kind, s.ID[:12], began, human.Time(s.Tendered))
+	switch {
+	case s.Rejected != "":
+		fmt.Fprintf(b, ", not accepted: %s", s.Rejected)
+	case s.Received == 0:
+		fmt.Fprintf(b, ", no receipt")
+	default:
+		fmt.Fprintf(b, ", received %s", human.Time(s.Received))
+	}
+	if s.Acknowledged != 0 {
+		fmt.Fprintf(b, ", acknowledged %s", human.Time(s.Acknowledged))
+	}
+	fmt.Fprintln(b)
+}
+
+// WriteFindings writes the observations.txt of a dossier: headline, logs, observations and caveats.
+func WriteFindings(r *judge.Report, w io.Writer) error {
+	lead, err := newHeadline(r)
+	if err != nil {
+		return err
+	}
+	b := bufio.NewWriter(w)
+	fmt.Fprintln(b, Disclaimer)
+	lead.write(b)
+	writeLogs(r, b)
+	writeObservations(r, b, lead, Text{})
+	writeViews(r, b)
+	writeNotJudged(r, b)
+	return b.Flush()
+}

@@ -1,0 +1,198 @@
+package render
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"iter"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/audit/internal/judge"
+)
+
+func describeFlood(f *judge.Flood) string {
+	end := "the end of the log"
+	if f.Ended != 0 {
+		end = human.Time(f.Ended)
+	}
+	return fmt.Sprintf("up to %d statements of %s waited at once, from %s to %s", f.Peak, f.From, human.Time(f.Began), end)
+}
+
+func writeFloods(r *judge.Report, w io.Writer, how Text) {
+	if len(r.Floods) > 0 {
+		fmt.Fprintf(w, "\nFloods (SPEC §10.6; a flood changes no verdict)\n")
+	}
+	for _, f := range r.Floods {
+		fmt.Fprintf(w, "  %s: %s%s\n      deadlines that %s missed meanwhile: %d, of them not owed to %s: %d\n",
+			f.Party, how.statusPrefix(f.Status), describeFlood(&f), f.Party, f.Missed, f.From, f.Others)
+	}
+}
+
+// WriteDossierVerdicts leaves out floods: a dossier is checked byte for byte, also by earlier
+// releases.
+func WriteDossierVerdicts(r *judge.Report, w io.Writer, keep func(*judge.Verdict) bool) error {
+	list := NewVerdictList(w, Text{All: true})
+	for v, err := range Filter(r.Verdicts(), keep) {
+		if err != nil {
+			return err
+		}
+		list.Add(&v)
+	}
+	list.end(r)
+	return list.out.Flush()
+}
+
+// verdictList prints duties one by one, and counts the routine ones that it leaves out.
+type verdictList struct {
+	out            *bufio.Writer
+	how            Text
+	shown, routine int
+}
+
+func NewVerdictList(w io.Writer, how Text) *verdictList {
+	l := &verdictList{out: bufio.NewWriter(w), how: how}
+	fmt.Fprintln(l.out, Disclaimer)
+	fmt.Fprintf(l.out, "\nDuties in the order of their deadlines (SPEC §6.3; times are UTC, by the log that is named; a provable interval rests on signatures of other parties, SPEC §7.10)\n")
+	return l
+}
+
+func (l *verdictList) Add(v *judge.Verdict) {
+	if !l.how.All && v.Routine() {
+		l.routine++
+		return
+	}
+	l.shown++
+	writeVerdict(l.out, v, l.how)
+}
+
+func (l *verdictList) end(r *judge.Report) {
+	if l.shown == 0 {
+		fmt.Fprintln(l.out, "  none")
+	}
+	if l.routine > 0 {
+		fmt.Fprintf(l.out, "  and %d clocks of the line, which --all shows\n", l.routine)
+	}
+	writeWidths(r, l.out)
+	writeNotJudged(r, l.out)
+}
+
+// EndWithFloods writes the totals, the caveats and the floods, and flushes the output.
+func (l *verdictList) EndWithFloods(r *judge.Report) error {
+	l.end(r)
+	writeFloods(r, l.out, l.how)
+	return l.out.Flush()
+}
+
+func writeVerdict(b *bufio.Writer, v *judge.Verdict, how Text) {
+	fmt.Fprintf(b, "  %s: %s%s%s\n", v.Party, how.statusPrefix(v.Status), withSpace(v.Precedence), v.Text)
+	if v.Case != "" {
+		fmt.Fprintf(b, "      case %s\n", v.Case)
+	}
+	fmt.Fprintf(b, "      due %s; %s\n", human.Time(v.Due), DescribeOutcome(v))
+	if v.Flood != nil {
+		fmt.Fprintf(b, "      during a flood: %s\n", describeFlood(v.Flood))
+	}
+	if v.Role == judge.Clock && v.Overdue {
+		fmt.Fprintf(b, "      a clock of this party alone: no lapse towards a peer\n")
+	}
+	if v.Role == judge.Provisional {
+		fmt.Fprintf(b, "      provisional: %s waits, by its own log; no log that was given tells this of %s\n",
+			v.Log, v.Party)
+	}
+	if v.Entry != 0 {
+		fmt.Fprintf(b, "      provable, entry %d of %s: %s\n", v.Entry, v.Log, v.Provable.Words())
+	}
+	if n := v.Notification; n != nil {
+		fmt.Fprintf(b, "      notification, entry %d of %s at %s: %s\n", n.Entry, n.Party, human.Time(n.Time),
+			n.Provable.Words())
+	}
+	if a := v.Awaited; a != nil && a.Differs {
+		fmt.Fprintf(b, "      %s sees it differently (provisional): due %s, %s\n", a.Party, human.Time(a.Due), describeAwaited(a))
+	}
+}
+
+func withSpace(word string) string {
+	if word == "" {
+		return ""
+	}
+	return word + " "
+}
+
+// DescribeOutcome returns the outcome of a duty for people.
+func DescribeOutcome(v *judge.Verdict) string {
+	var text string
+	switch v.Outcome {
+	case judge.InTime:
+		text = fmt.Sprintf("done %s by entry %d: in time", human.Time(v.Ended), v.Entry)
+	case judge.DoneLate:
+		text = fmt.Sprintf("done %s by entry %d: %s late", human.Time(v.Ended), v.Entry, human.Duration(v.Late))
+	case judge.NotDone:
+		text = "not done by the end of the log"
+	case judge.Running:
+		text = "running at the end of the log"
+	case judge.Withdrawn:
+		text = fmt.Sprintf("withdrawn %s by entry %d, which takes back the statement that opened it",
+			human.Time(v.Ended), v.Entry)
+	case judge.Lifted:
+		text = fmt.Sprintf("ended %s: the convention has no party left to which it is owed", human.Time(v.Ended))
+		if v.Class >= hotline.DutyLineAnswered {
+			text = fmt.Sprintf("ended %s: the convention knows it no more", human.Time(v.Ended))
+		}
+	case judge.Hidden:
+		text = "whether it was done is not shown"
+	default:
+		text = "not judged up to the end of the log"
+	}
+	if v.Overdue {
+		text += fmt.Sprintf("; entry %d says overdue", v.Said)
+		if v.Code != "" {
+			text += fmt.Sprintf(" (%s)", v.Code)
+		}
+	}
+	if v.Reason != "" {
+		text += fmt.Sprintf("; the reason given in entry %d is %q", v.ReasonEntry, v.Reason)
+	}
+	return text
+}
+
+func describeAwaited(a *judge.Awaited) string {
+	v := judge.Verdict{Due: a.Due, Outcome: a.Outcome, Overdue: a.Overdue, Said: a.Said, Ended: a.Ended, Entry: a.Entry}
+	if v.Outcome == judge.DoneLate {
+		v.Late = v.Ended - v.Due
+	}
+	return DescribeOutcome(&v)
+}
+
+func writeWidths(r *judge.Report, b *bufio.Writer) {
+	w := &r.Provable
+	fmt.Fprintf(b, "\nNotifications: %d", w.Notifications)
+	if n := w.Bounded(); n > 0 {
+		fmt.Fprintf(b, ", %d with a bounded provable interval; its median width is %s", n, human.Duration(w.Median))
+	}
+	if w.Unbounded > 0 {
+		fmt.Fprintf(b, "; %d unbounded: no signature of another party bounds one end", w.Unbounded)
+	}
+	if w.Contradicting > 0 {
+		fmt.Fprintf(b, "; of %d the signatures contradict each other", w.Contradicting)
+	}
+	fmt.Fprintln(b)
+}
+
+// WriteVerdictsJSON writes one JSON object: the fields of Report, then the array verdicts of the
+// duties that keep accepts; a nil keep accepts all.
+func WriteVerdictsJSON(r *judge.Report, w io.Writer, keep func(*judge.Verdict) bool) error {
+	return writeObject(r, w, func(b *bufio.Writer) error {
+		return writeArray(b, "verdicts", Filter(r.VerdictsWithFloods(), keep))
+	})
+}
+
+func Filter[T any](all iter.Seq2[T, error], keep func(*T) bool) iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
+		for v, err := range all {
+			if (err != nil || keep == nil || keep(&v)) && !yield(v, err) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,134 @@
+package spill
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"sync"
+)
+
+// Bounds of the records of one array in memory. Most readers go through an array nearly in order.
+const (
+	BlockRecords = 1 << 7
+	MaxBlocks    = 16
+)
+
+// Array is a temporary file of records of equal length, each found by its number. It is safe for
+// concurrent use.
+type Array[T any] struct {
+	dir    string
+	name   string
+	mu     sync.Mutex
+	f      *os.File         // nil: every block is still in memory
+	width  int              // bytes of a record
+	write  func([]byte, *T) // sets the bytes of a record
+	read   func([]byte, *T) // sets a record from its bytes
+	Size   uint64
+	blocks []*block[T] // the last used one first
+}
+
+// block holds neighbouring records of an array.
+type block[T any] struct {
+	first   uint64
+	records []T
+	changed bool
+}
+
+// NewArray returns an array of size zero records. All bytes of a zero record are zero.
+func NewArray[T any](dir, name string, size uint64, width int, write, read func([]byte, *T)) *Array[T] {
+	return &Array[T]{dir: dir, name: name, width: width, write: write, read: read, Size: size}
+}
+
+func (a *Array[T]) Close() { a.f.Close() } // a nil file gives an error that does not matter
+
+// Add appends a record.
+func (a *Array[T]) Add(v T) error {
+	a.mu.Lock()
+	a.Size++
+	index := a.Size - 1
+	a.mu.Unlock()
+	return a.Update(index, func(r *T) { *r = v })
+}
+
+// At returns record index.
+func (a *Array[T]) At(index uint64) (v T, err error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	b, err := a.findBlock(index)
+	if err != nil {
+		return v, err
+	}
+	return b.records[index-b.first], nil
+}
+
+// Update calls set with a pointer to record index and keeps the changes.
+func (a *Array[T]) Update(index uint64, set func(*T)) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	b, err := a.findBlock(index)
+	if err != nil {
+		return err
+	}
+	b.changed = true
+	set(&b.records[index-b.first])
+	return nil
+}
+
+// findBlock returns the block with a record, and puts it first. If there are too many blocks, the one
+// used longest ago is written to the file.
+func (a *Array[T]) findBlock(index uint64) (*block[T], error) {
+	if index >= a.Size {
+		return nil, fmt.Errorf("record %d of %d is not there", index, a.Size)
+	}
+	first := index / BlockRecords * BlockRecords
+	i := slices.IndexFunc(a.blocks, func(b *block[T]) bool { return b.first == first })
+	if i < 0 {
+		if i = len(a.blocks); i < MaxBlocks {
+			a.blocks = append(a.blocks, &block[T]{records: make([]T, BlockRecords)})
+		} else if i--; a.blocks[i].changed {
+			if err := a.save(a.blocks[i]); err != nil {
+				return nil, err
+			}
+		}
+		if err := a.load(a.blocks[i], first); err != nil {
+			return nil, err
+		}
+	}
+	b := a.blocks[i]
+	copy(a.blocks[1:i+1], a.blocks[:i])
+	a.blocks[0] = b
+	return b, nil
+}
+
+// load reads a block. Records behind the end of the file are zero.
+func (a *Array[T]) load(b *block[T], first uint64) error {
+	raw := make([]byte, BlockRecords*a.width)
+	if a.f != nil {
+		if _, err := a.f.ReadAt(raw, int64(first)*int64(a.width)); err != nil && !errors.Is(err, io.EOF) {
+			return fmt.Errorf("temporary file: %w", err)
+		}
+	}
+	b.first, b.changed = first, false
+	for i := range b.records {
+		a.read(raw[i*a.width:], &b.records[i])
+	}
+	return nil
+}
+
+func (a *Array[T]) save(b *block[T]) (err error) {
+	if a.f == nil {
+		if a.f, err = os.CreateTemp(a.dir, a.name+"-*"); err != nil {
+			return fmt.Errorf("temporary file: %w", err)
+		}
+	}
+	raw := make([]byte, BlockRecords*a.width)
+	for i := range b.records {
+		a.write(raw[i*a.width:], &b.records[i])
+	}
+	if _, err := a.f.WriteAt(raw, int64(b.first)*int64(a.width)); err != nil {
+		return fmt.Errorf("temporary file: %w", err)
+	}
+	return nil
+}

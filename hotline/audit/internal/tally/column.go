@@ -1,0 +1,43 @@
+package tally
+
+import "example.org/hotline/hotline/audit/internal/judge"
+
+// column is the one place of a duty in a table of counts. Figures, reviews and the page all use it,
+// so their numbers agree and each row adds up (SPEC §10.5 rule 7).
+type column uint8
+
+const (
+	ColumnInTime    column = iota
+	columnLate             // overdue, and then done, withdrawn, lifted or no longer shown
+	ColumnNotDone          // overdue, and still open at the end of the log
+	columnRunning          // the log ends before the deadline
+	columnCancelled        // withdrawn or lifted before the deadline
+	columnNotShown         // the exports don't show the outcome
+)
+
+func ColumnOf(v *judge.Verdict) column {
+	switch {
+	case v.Outcome == judge.NotDone:
+		return ColumnNotDone
+	case v.Overdue || v.Outcome == judge.DoneLate:
+		return columnLate
+	case v.Outcome == judge.InTime:
+		return ColumnInTime
+	case v.Outcome == judge.Running:
+		return columnRunning
+	case v.Outcome == judge.Withdrawn || v.Outcome == judge.Lifted:
+		return columnCancelled
+	}
+	return columnNotShown
+}
+
+// Missed reports whether the deadline passed before the duty ended.
+func (c column) Missed() bool { return c == columnLate || c == ColumnNotDone }
+
+// onTimePermille returns the share of duties done in time among those done or overdue.
+func onTimePermille(inTime, late, notDone uint64) uint64 {
+	return inTime * 1000 / max(inTime+late+notDone, 1)
+}
+
+// MaxTableRows limits the rows of a table of duties in an HTML report.
+const MaxTableRows = 1000

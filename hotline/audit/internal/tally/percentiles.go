@@ -1,0 +1,61 @@
+package tally
+
+import (
+	"cmp"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/spill"
+)
+
+// delays computes exact percentiles of any number of delays, for each group.
+type delays struct {
+	all    *spill.Sorter[delay]
+	counts []uint64 // by group
+}
+
+// delay is one value of a group.
+type delay struct {
+	Group uint64
+	Time  hotline.Time
+}
+
+func newDelays(dir string) *delays {
+	return &delays{all: spill.NewSorter(dir, "delays", func(a, b *delay) int {
+		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Time, b.Time))
+	})}
+}
+
+// add takes one delay of a group. Groups are numbered from 0 without gaps.
+func (d *delays) add(group uint64, time hotline.Time) error {
+	for uint64(len(d.counts)) <= group {
+		d.counts = append(d.counts, 0)
+	}
+	d.counts[group]++
+	return d.all.Add(&delay{group, time})
+}
+
+// percentiles calls found for each group, in order. It leaves out a group with fewer delays than
+// least. values holds the percentiles by nearest rank: the smallest delay that the given percentage
+// of the group does not exceed.
+func (d *delays) percentiles(least uint64, percents []uint64, found func(group uint64, values []hotline.Time)) error {
+	place := uint64(0) // in the group
+	var values []hotline.Time
+	for v, err := range d.all.All() {
+		if err != nil {
+			return err
+		}
+		place++
+		n := d.counts[v.Group]
+		for len(values) < len(percents) && place >= (n*percents[len(values)]+99)/100 {
+			values = append(values, v.Time)
+		}
+		if place < n {
+			continue
+		}
+		if n >= least {
+			found(v.Group, values)
+		}
+		place, values = 0, nil
+	}
+	return nil
+}

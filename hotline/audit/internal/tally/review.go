@@ -1,0 +1,299 @@
+package tally
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/audit/internal/judge"
+)
+
+// Article is one article of a convention with the duties that the article demands.
+type Article struct {
+	Name   string // "" for the duties that no article of an annex names
+	Duties []hotline.Duty
+}
+
+// ReviewDuties lists the duties that a review counts, in the order of SPEC §6.3: the duties of
+// people, replies to line tests, and the confirmation of contact data.
+var ReviewDuties = func() (list []hotline.Duty) {
+	for d := hotline.DutyAssess; d <= hotline.DutyContacts; d++ {
+		if d.Owned() || d == hotline.DutyLineReply || d == hotline.DutyContacts {
+			list = append(list, d)
+		}
+	}
+	return list
+}()
+
+// Articles returns one article for each duty, with the name that SPEC §6.3 gives the duty.
+func Articles() (list []Article) {
+	for _, d := range ReviewDuties {
+		list = append(list, Article{d.String(), []hotline.Duty{d}})
+	}
+	return list
+}
+
+// Review counts the duties with a deadline in a period, by article, party and direction. A review
+// holds no text, and names no case, statement, person or node (SPEC §10.7).
+type Review struct {
+	Convention string `json:"convention"` // id, in hexadecimal
+	// the auditor gave the id; otherwise it comes from the logs
+	Pinned   bool            `json:"pinned"`
+	From     string          `json:"from"` // first UTC day of the period
+	To       string          `json:"to"`   // first UTC day after the period
+	Parties  []Coverage      `json:"parties"`
+	Articles []ArticleReview `json:"articles"`
+	// duties that are not counted because there are more than MaxDirections counts
+	More uint64 `json:"more,omitempty"`
+}
+
+// Coverage tells which part of a party's log the exports show for the period.
+type Coverage struct {
+	Party hotline.Party   `json:"party"`
+	Shown Extent          `json:"shown"`
+	With  []hotline.Party `json:"with,omitempty"` // other parties of the pair exports
+	// UTC day of the last shown entry, if the log ends before the period does
+	Until string `json:"until,omitempty"`
+	// SoFar reports that the part holds every entry from the start of the period to Until.
+	SoFar bool `json:"so_far,omitempty"`
+}
+
+// Extent is the shown part of a party's log.
+type Extent string
+
+// The extents.
+const (
+	ShownWhole Extent = "whole" // every entry of the period
+	// some entries: pair or case exports, or a log that ends early, begins late or was not judged
+	// to its end
+	ShownPart    Extent = "part"
+	ShownNothing Extent = "nothing" // no log of the party was given
+)
+
+// ArticleReview holds the counts of one article.
+type ArticleReview struct {
+	Name   string        `json:"name"`
+	Duties []string      `json:"duties"`
+	Counts []ReviewCount `json:"counts"`
+	// Parties without a count: Idle ones have a log that shows every entry of the period, so
+	// nothing was due. Of Unseen ones the exports do not show it.
+	Idle   []hotline.Party `json:"idle,omitempty"`
+	Unseen []hotline.Party `json:"unseen,omitempty"`
+}
+
+// ReviewCount counts the duties of one class and status that a party owed to another one. Owed is
+// the sum of InTime, Late, NotDone, Running, Cancelled and NotShown.
+type ReviewCount struct {
+	Duty   string        `json:"duty"`
+	Status string        `json:"status,omitempty"`
+	Party  hotline.Party `json:"party"`
+	Peer   hotline.Party `json:"peer,omitempty"` // absent: the duty names no single party
+	Log    hotline.Party `json:"log"`            // owner of the log that shows the duties
+	Owed   uint64        `json:"owed"`
+	InTime uint64        `json:"in_time"`
+	// overdue, and then done, withdrawn, lifted or no longer shown
+	Late      uint64 `json:"late"`
+	NotDone   uint64 `json:"not_done"`  // overdue, and still open at the end of the log
+	Running   uint64 `json:"running"`   // the log ends before the deadline
+	Cancelled uint64 `json:"cancelled"` // withdrawn or no longer owed before the deadline
+	NotShown  uint64 `json:"not_shown"` // the exports do not show the outcome
+	// of Owed: only the log of the other side calls the duty late
+	Differs uint64 `json:"differs"`
+
+	// share of InTime in InTime, Late and NotDone
+	OnTimePermille *uint64 `json:"on_time_permille,omitempty"`
+	// Delays beyond the deadline in milliseconds, of the duties that were done late: the median by
+	// nearest rank, and the longest.
+	MedianDelay  hotline.Time `json:"median_delay,omitempty"`
+	LongestDelay hotline.Time `json:"longest_delay,omitempty"`
+	// signed reasons for missed deadlines
+	Reasons map[hotline.Code]uint64 `json:"reasons,omitempty"`
+	// missed deadlines without one; absent if the log does not show it
+	NoReason uint64 `json:"no_reason,omitempty"`
+}
+
+// MaxDirections bounds the counts of a review: enough for three duties between every two of 193
+// parties.
+const MaxDirections = 1 << 17
+
+// reviewKey is a direction of one duty.
+type reviewKey struct {
+	duty             hotline.Duty
+	status           string
+	party, peer, log hotline.Party
+}
+
+// reviewCounter collects the counts of a period.
+type reviewCounter struct {
+	review      *Review
+	from, until hotline.Time
+	keys        Groups[reviewKey]
+	counts      []*ReviewCount
+	delays      *delays
+	whole       map[hotline.Party]bool // the exports show every entry of the party in the period
+}
+
+// NewReviewCounter returns a counter for the duties with a deadline in [from, until).
+func NewReviewCounter(r *judge.Report, from, until hotline.Time) *reviewCounter {
+	c := &reviewCounter{from: from, until: until, keys: Groups[reviewKey]{limit: MaxDirections},
+		delays: newDelays(r.TempDir()), whole: map[hotline.Party]bool{},
+		review: &Review{Convention: r.Convention, Pinned: r.Pinned, From: human.Day(from), To: human.Day(until),
+			Parties: coverage(r, from, until), Articles: []ArticleReview{}}}
+	for _, p := range c.review.Parties {
+		c.whole[p.Party] = p.Shown == ShownWhole
+	}
+	return c
+}
+
+// Finish returns the review, with the counts grouped by article.
+func (c *reviewCounter) Finish(articles []Article) (*Review, error) {
+	s := c.review
+	err := c.delays.percentiles(1, []uint64{50, 100}, func(n uint64, values []hotline.Time) {
+		c.counts[n].MedianDelay, c.counts[n].LongestDelay = values[0], values[1]
+	})
+	for _, a := range append(slices.Clone(articles), Article{Duties: unnamedDuties(articles)}) {
+		if len(a.Duties) > 0 {
+			s.Articles = append(s.Articles, c.article(a, s.Parties))
+		}
+	}
+	return s, err
+}
+
+// unnamedDuties returns the duties of a review that no article names.
+func unnamedDuties(articles []Article) []hotline.Duty {
+	return slices.DeleteFunc(slices.Clone(ReviewDuties), func(d hotline.Duty) bool {
+		return slices.ContainsFunc(articles, func(a Article) bool { return slices.Contains(a.Duties, d) })
+	})
+}
+
+// Add counts a duty, unless it is outside the period or not one of ReviewDuties.
+func (c *reviewCounter) Add(v *judge.Verdict) error {
+	if v.Due < c.from || v.Due >= c.until || !slices.Contains(ReviewDuties, judge.OwedDuty(v)) {
+		return nil
+	}
+	key := reviewKey{judge.OwedDuty(v), v.Status, v.Party, v.Peer, v.Log}
+	if v.Class == hotline.DutyLineReply { // a clock of the tester, which waits for the other party
+		key.party, key.peer = v.Peer, v.Party
+	}
+	g, n := c.keys.Get(key)
+	if g == nil {
+		c.review.More++
+		return nil
+	}
+	if n == uint64(len(c.counts)) {
+		c.counts = append(c.counts,
+			&ReviewCount{Duty: key.duty.String(), Status: key.status, Party: key.party, Peer: key.peer, Log: key.log})
+	}
+	c.counts[n].add(v, c.whole[v.Log])
+	if v.Outcome == judge.DoneLate {
+		return c.delays.add(n, v.Late)
+	}
+	return nil
+}
+
+// add counts a duty. whole means that the log shows every entry of the period.
+func (g *ReviewCount) add(v *judge.Verdict, whole bool) {
+	g.Owed++
+	column := ColumnOf(v)
+	cells := [...]*uint64{ColumnInTime: &g.InTime, columnLate: &g.Late, ColumnNotDone: &g.NotDone,
+		columnRunning: &g.Running, columnCancelled: &g.Cancelled, columnNotShown: &g.NotShown}
+	*cells[column]++
+	switch {
+	case !column.Missed():
+	case v.Reason != "":
+		if g.Reasons == nil {
+			g.Reasons = map[hotline.Code]uint64{}
+		}
+		g.Reasons[v.Reason]++
+	case v.Role == judge.Owed && whole:
+		g.NoReason++
+	}
+	if !v.Overdue && v.Awaited != nil && v.Awaited.Differs {
+		g.Differs++
+	}
+}
+
+// article returns the counts of one article, ACTUAL first, and the parties without a count.
+func (c *reviewCounter) article(a Article, parties []Coverage) ArticleReview {
+	out := ArticleReview{Name: a.Name, Counts: []ReviewCount{}}
+	for _, d := range a.Duties {
+		out.Duties = append(out.Duties, d.String())
+	}
+	counted := map[hotline.Party]bool{}
+	for n, g := range c.counts {
+		if !slices.Contains(a.Duties, c.keys.list[n].duty) {
+			continue
+		}
+		if g.InTime+g.Late+g.NotDone > 0 {
+			share := onTimePermille(g.InTime, g.Late, g.NotDone)
+			g.OnTimePermille = &share
+		}
+		out.Counts, counted[g.Party] = append(out.Counts, *g), true
+	}
+	slices.SortFunc(out.Counts, func(a, b ReviewCount) int {
+		return cmp.Or(CompareStatus(a.Status, b.Status),
+			cmp.Compare(slices.Index(out.Duties, a.Duty), slices.Index(out.Duties, b.Duty)),
+			strings.Compare(string(a.Party), string(b.Party)), strings.Compare(string(a.Peer), string(b.Peer)),
+			strings.Compare(string(a.Log), string(b.Log)))
+	})
+	replies := slices.Contains(a.Duties, hotline.DutyLineReply) // the logs of the testers show them
+	for _, p := range parties {
+		switch {
+		case counted[p.Party]:
+		case p.Shown == ShownWhole &&
+			!(replies && slices.ContainsFunc(parties, func(q Coverage) bool { return q.Shown != ShownWhole })):
+			out.Idle = append(out.Idle, p.Party)
+		default:
+			out.Unseen = append(out.Unseen, p.Party)
+		}
+	}
+	return out
+}
+
+// coverage returns the parties that the convention names in a period, each with the shown part of
+// its log.
+func coverage(r *judge.Report, from, until hotline.Time) (list []Coverage) {
+	var parties []hotline.Party
+	conventions := r.ConventionVersions()
+	for i, c := range conventions {
+		if c.ValidFrom < until && (i+1 == len(conventions) || conventions[i+1].ValidFrom > from) {
+			parties = append(parties, c.Speakers()...)
+		}
+	}
+	slices.Sort(parties)
+	for _, p := range slices.Compact(parties) {
+		list = append(list, partyCoverage(r, p, from, until))
+	}
+	return list
+}
+
+// partyCoverage returns the part of a party's log that the exports show for a period.
+func partyCoverage(r *judge.Report, p hotline.Party, from, until hotline.Time) Coverage {
+	c := Coverage{Party: p, Shown: ShownNothing}
+	var begins, ends bool
+	var last, lastFull hotline.Time
+	for i := range r.Logs { // by generation
+		l := &r.Logs[i]
+		if l.Party != p {
+			continue
+		}
+		c.Shown, last = ShownPart, max(last, l.Last)
+		if l.Kind == export.Full {
+			begins, ends = begins || l.Generation == 1 || l.First <= from, l.Last >= until
+			lastFull = max(lastFull, l.Last)
+		} else if l.With != "" && !slices.Contains(c.With, l.With) {
+			c.With = append(c.With, l.With)
+		}
+	}
+	broken := slices.ContainsFunc(r.AllCaveats(), func(l judge.Caveat) bool { return l.Party == p && l.Question == judge.Undecided })
+	if begins && ends && !broken {
+		return Coverage{Party: p, Shown: ShownWhole}
+	}
+	if last < until {
+		c.Until, c.SoFar = human.Day(last), begins && !broken && lastFull == last && last >= from
+	}
+	return c
+}

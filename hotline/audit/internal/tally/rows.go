@@ -1,0 +1,101 @@
+package tally
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/audit/internal/judge"
+)
+
+// statusPart is the part of a list with one status. Each part has its own table, so that no
+// exercise appears among real events.
+type statusPart[T any] struct {
+	Status string
+	List   []*T
+}
+
+// SplitByStatus divides a list by status and keeps the order within each part.
+func SplitByStatus[T any](list []T, status func(*T) string) (all []statusPart[T]) {
+	for _, word := range []string{hotline.Actual.String(), hotline.Exercise.String(), hotline.Test.String(), ""} {
+		part := statusPart[T]{Status: word}
+		for i := range list {
+			if s := status(&list[i]); s == word || word == "" && hotline.StatusByName(s) == 0 {
+				part.List = append(part.List, &list[i])
+			}
+		}
+		if len(part.List) > 0 {
+			all = append(all, part)
+		}
+	}
+	return all
+}
+
+func CompareBool(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case b:
+		return -1
+	}
+	return 1
+}
+
+// IsSingleDuty reports whether the article is a single duty under the duty's own name.
+func IsSingleDuty(a *ArticleReview) bool { return len(a.Duties) == 1 && a.Name == a.Duties[0] }
+
+// Mixed reports whether the rows of an article need a column for the duty.
+func (a ArticleReview) Mixed() bool { return !IsSingleDuty(&a) }
+
+// ByStatus returns the rows of an article, with a table for each status. If there are too many rows
+// for a page, those with a late duty come first.
+func (a ArticleReview) ByStatus() []statusPart[ReviewCount] {
+	rows := a.Counts
+	if a.Left() > 0 {
+		rows = slices.Clone(rows)
+		slices.SortStableFunc(rows, func(a, b ReviewCount) int {
+			return -CompareBool(a.Late+a.NotDone > 0, b.Late+b.NotDone > 0)
+		})
+		rows = rows[:MaxTableRows]
+	}
+	return SplitByStatus(rows, func(g *ReviewCount) string { return g.Status })
+}
+
+// Left returns the number of rows that the page leaves out.
+func (a ArticleReview) Left() int { return max(0, len(a.Counts)-MaxTableRows) }
+
+// Percent returns the share done in time for people, or "".
+func (g *ReviewCount) Percent() string {
+	if g.OnTimePermille == nil {
+		return ""
+	}
+	return human.Permille(*g.OnTimePermille)
+}
+
+// Name returns the duty, and a remark if only the other side's log shows it.
+func (d *DutyCount) Name() string {
+	if d.Role == judge.Provisional {
+		return d.Duty + " (provisional)"
+	}
+	return d.Duty
+}
+
+// Tail returns the 95th percentile for people.
+func (f *Figures) Tail() string {
+	if f.Percentile95 == nil {
+		return "-"
+	}
+	return human.Duration(*f.Percentile95)
+}
+
+// Words returns the availability for people.
+func (l *LineCount) Words() string {
+	if l.Availability == nil {
+		return "-"
+	}
+	return human.Permille(*l.Availability)
+}
+
+// StatusPart names statusPart for other packages. The released ArticleReview.ByStatus returns it
+// under its unexported name.
+type StatusPart[T any] = statusPart[T]

@@ -1,0 +1,312 @@
+package tally
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/audit/internal/judge"
+)
+
+// Statistics holds figures about all exports: parties, kinds, counts, delays. It holds no text, and
+// names no case, statement, person, node or place in a log, so parties may publish it (SPEC §10.5).
+// Figures of different statuses are never added up.
+type Statistics struct {
+	From         string             `json:"from"` // UTC days of the first and the last shown entry
+	To           string             `json:"to"`
+	Logs         []LogCount         `json:"logs"`
+	Observations []ObservationCount `json:"observations"`
+	Statements   []StatementCount   `json:"statements"`
+	Duties       []DutyCount        `json:"duties"`
+	Lines        []LineCount        `json:"lines"`
+	// number of events left out above: groups beyond MaxGroups, and observations beyond
+	// MaxObservations
+	More uint64 `json:"more,omitempty"`
+}
+
+// Bounds of published figures.
+const (
+	MaxGroups = 1 << 13 // groups of one table; a group has one party, kind, status and precedence
+	// least number of done duties with a published delay and share: fewer would reveal a single
+	// delay
+	MinSample = 5
+	// least number of done duties with a published 95th percentile: fewer would reveal the slowest
+	// one
+	MinTail = 20
+)
+
+// LogCount tells how many entries a log has, and how many of them the export shows.
+type LogCount struct {
+	Party      hotline.Party `json:"party"`
+	Generation uint64        `json:"generation"`
+	Kind       export.Kind   `json:"kind"`
+	With       hotline.Party `json:"with,omitempty"`
+	Entries    uint64        `json:"entries"`
+	Shown      uint64        `json:"shown"`
+	Witnesses  int           `json:"witnesses"` // independent ones
+}
+
+// ObservationCount is the number of observations with one code about one party, or about one of two
+// parties.
+type ObservationCount struct {
+	Party  hotline.Party `json:"party"`
+	Other  hotline.Party `json:"other,omitempty"`
+	Class  judge.Class   `json:"class"`
+	Code   judge.Code    `json:"code"`
+	Status string        `json:"status,omitempty"`
+	Count  uint64        `json:"count"`
+}
+
+// StatementCount counts statements, once for each addressee.
+type StatementCount struct {
+	From       hotline.Party `json:"from"`
+	Kind       string        `json:"kind"`
+	Status     string        `json:"status"`
+	Precedence string        `json:"precedence"`
+	Count      uint64        `json:"count"`
+	Received   uint64        `json:"received"` // a receipt is shown, or the receiver's log shows it
+	Rejected   uint64        `json:"rejected"`
+}
+
+// DutyCount counts one party's duties of one class, status and precedence.
+type DutyCount struct {
+	Party      hotline.Party `json:"party"`
+	Duty       string        `json:"duty"`
+	Role       judge.Role    `json:"role"`
+	Status     string        `json:"status,omitempty"`
+	Precedence string        `json:"precedence,omitempty"`
+	Count      uint64        `json:"count"`
+	InTime     uint64        `json:"in_time"`
+	Late       uint64        `json:"late"`
+	NotDone    uint64        `json:"not_done"`
+	Running    uint64        `json:"running"`
+	// not overdue, and withdrawn, lifted, not shown or not judged
+	Other uint64 `json:"other"`
+	// absent if fewer than MinSample duties were done
+	Figures *Figures `json:"figures,omitempty"`
+}
+
+// Figures hold the times from the opening of duties until they were done.
+type Figures struct {
+	Done uint64 `json:"done"` // number of duties in these figures
+	// share of duties done in time among all done or overdue ones
+	OnTimePermille uint64 `json:"on_time_permille"`
+	// Delays in milliseconds, exact by nearest rank.
+	Median hotline.Time `json:"median"`
+	// absent if fewer than MinTail duties were done
+	Percentile95 *hotline.Time `json:"percentile_95,omitempty"`
+}
+
+// LineCount counts the line tests of one direction, by the log of the tests' sender.
+type LineCount struct {
+	From      hotline.Party `json:"from"`
+	To        hotline.Party `json:"to"`
+	Status    string        `json:"status"`
+	Tests     uint64        `json:"tests"`
+	Answered  uint64        `json:"answered"`
+	Missed    uint64        `json:"missed"`
+	MostInRow uint64        `json:"most_missed_in_a_row"`
+	// Availability is the permille of answered tests among the answered and missed ones; absent
+	// without any.
+	Availability *uint64 `json:"availability_permille,omitempty"`
+
+	row uint64
+}
+
+// NewStatistics counts the events of the report. Delays are sorted in temporary files, so memory does
+// not grow with the logs.
+func NewStatistics(r *judge.Report) (s *Statistics, err error) {
+	s = &Statistics{Logs: []LogCount{}, Observations: countObservations(r), More: r.MoreProtocol + r.MoreTerms}
+	var first, last hotline.Time
+	for i := range r.Logs {
+		l := &r.Logs[i]
+		n := 0
+		for _, w := range l.Witnesses {
+			if w.Independent {
+				n++
+			}
+		}
+		s.Logs = append(s.Logs, LogCount{l.Party, l.Generation, l.Kind, l.With, l.Size, l.Shown, n})
+		if l.First != 0 && (first == 0 || l.First < first) {
+			first = l.First
+		}
+		last = max(last, l.Last)
+	}
+	s.From, s.To = human.Day(first), human.Day(last)
+	for _, count := range []func(*judge.Report, *Statistics) error{countStatements, countDuties, countLines} {
+		if err := count(r, s); err != nil {
+			return nil, err
+		}
+	}
+	return s, nil
+}
+
+func countObservations(r *judge.Report) []ObservationCount {
+	groups := Groups[ObservationCount]{}
+	for i := range r.Observations {
+		o := &r.Observations[i]
+		if g, _ := groups.Get(ObservationCount{Party: o.Party, Other: o.Other, Class: o.Class,
+			Code: o.Code, Status: o.Status}); g != nil {
+			g.Count++
+		}
+	}
+	slices.SortFunc(groups.list, func(a, b *ObservationCount) int {
+		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Other, b.Other), cmp.Compare(a.Code, b.Code),
+			CompareStatus(a.Status, b.Status))
+	})
+	return groups.Values()
+}
+
+func countStatements(r *judge.Report, s *Statistics) error {
+	groups := Groups[StatementCount]{}
+	for v, err := range r.Statements() {
+		if err != nil {
+			return err
+		}
+		g, _ := groups.Get(StatementCount{From: v.From, Kind: v.Kind, Status: v.Status, Precedence: v.Precedence})
+		if g == nil {
+			s.More++
+			continue
+		}
+		g.Count++
+		if v.Received != 0 && v.Rejected == "" {
+			g.Received++
+		}
+		if v.Rejected != "" {
+			g.Rejected++
+		}
+	}
+	slices.SortFunc(groups.list, func(a, b *StatementCount) int {
+		return cmp.Or(CompareStatus(a.Status, b.Status), strings.Compare(string(a.From), string(b.From)),
+			strings.Compare(a.Kind, b.Kind),
+			comparePrecedence(a.Precedence, b.Precedence))
+	})
+	s.Statements = groups.Values()
+	return nil
+}
+
+func countDuties(r *judge.Report, s *Statistics) error {
+	delays := newDelays(r.TempDir())
+	groups := Groups[DutyCount]{}
+	for v, err := range r.Verdicts() {
+		if err != nil {
+			return err
+		}
+		if v.Role == judge.Clock {
+			continue // clocks of delivery, the line and contacts: lines have a table of their own
+		}
+		g, n := groups.Get(DutyCount{Party: v.Party, Duty: v.Duty, Role: v.Role, Status: v.Status,
+			Precedence: v.Precedence})
+		if g == nil {
+			s.More++
+			continue
+		}
+		g.add(&v)
+		if (v.Outcome == judge.InTime || v.Outcome == judge.DoneLate) && v.Opened != 0 && v.Ended >= v.Opened {
+			if err := delays.add(n, v.Ended-v.Opened); err != nil {
+				return err
+			}
+		}
+	}
+	err := delays.percentiles(MinSample, []uint64{50, 95}, func(n uint64, values []hotline.Time) {
+		g := groups.list[n]
+		g.Figures = &Figures{Done: delays.counts[n], OnTimePermille: onTimePermille(g.InTime, g.Late, g.NotDone),
+			Median: values[0]}
+		if delays.counts[n] >= MinTail {
+			g.Figures.Percentile95 = &values[1]
+		}
+	})
+	slices.SortFunc(groups.list, func(a, b *DutyCount) int {
+		return cmp.Or(CompareStatus(a.Status, b.Status), strings.Compare(string(a.Party), string(b.Party)),
+			strings.Compare(a.Duty, b.Duty),
+			strings.Compare(string(a.Role), string(b.Role)), comparePrecedence(a.Precedence, b.Precedence))
+	})
+	s.Duties = groups.Values()
+	return err
+}
+
+func (g *DutyCount) add(v *judge.Verdict) {
+	g.Count++
+	cells := [...]*uint64{ColumnInTime: &g.InTime, columnLate: &g.Late, ColumnNotDone: &g.NotDone,
+		columnRunning: &g.Running, columnCancelled: &g.Other, columnNotShown: &g.Other}
+	*cells[ColumnOf(v)]++
+}
+
+func countLines(r *judge.Report, s *Statistics) error {
+	groups := Groups[LineCount]{}
+	for v, err := range r.LineTests() {
+		if err != nil {
+			return err
+		}
+		g, _ := groups.Get(LineCount{From: v.From, To: v.To, Status: v.Status})
+		if g == nil {
+			s.More++
+			continue
+		}
+		g.Tests++
+		switch {
+		case v.Answered != 0:
+			g.Answered, g.row = g.Answered+1, 0
+		case v.Missed:
+			g.Missed, g.row = g.Missed+1, g.row+1
+			g.MostInRow = max(g.MostInRow, g.row)
+		}
+	}
+	for _, g := range groups.list {
+		if n := g.Answered + g.Missed; n > 0 {
+			share := g.Answered * 1000 / n
+			g.Availability = &share
+		}
+	}
+	slices.SortFunc(groups.list, func(a, b *LineCount) int {
+		return cmp.Or(strings.Compare(string(a.From), string(b.From)), strings.Compare(string(a.To), string(b.To)),
+			CompareStatus(a.Status, b.Status))
+	})
+	s.Lines = groups.Values()
+	return nil
+}
+
+// Groups holds counts by their key: at most MaxGroups, or the number in most if that is set.
+type Groups[T comparable] struct {
+	at    map[T]uint64
+	list  []*T
+	limit uint64
+}
+
+// Get returns the count with this key, and its number; nil: there are too many groups.
+func (g *Groups[T]) Get(key T) (*T, uint64) {
+	if n, ok := g.at[key]; ok {
+		return g.list[n], n
+	}
+	n := uint64(len(g.list))
+	if n >= cmp.Or(g.limit, MaxGroups) {
+		return nil, 0
+	}
+	if g.at == nil {
+		g.at = map[T]uint64{}
+	}
+	g.at[key] = n
+	g.list = append(g.list, &key)
+	return g.list[n], n
+}
+
+func (g *Groups[T]) Values() []T {
+	list := make([]T, 0, len(g.list))
+	for _, v := range g.list {
+		list = append(list, *v)
+	}
+	return list
+}
+
+// CompareStatus puts ACTUAL first, then EXERCISE, then TEST, then no status.
+func CompareStatus(a, b string) int {
+	return cmp.Compare(hotline.StatusByName(a)-1, hotline.StatusByName(b)-1)
+}
+
+// comparePrecedence puts FLASH first.
+func comparePrecedence(a, b string) int {
+	return cmp.Compare(hotline.PrecedenceByName(a)-1, hotline.PrecedenceByName(b)-1)
+}
