@@ -6,8 +6,8 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-func cross(code *int) *cobra.Command {
-	in := inputs{cross: true}
+func newCrossCmd(code *int) *cobra.Command {
+	in := auditFlags{cross: true}
 	var asJSON bool
 	c := &cobra.Command{
 		Use:   "cross DIR DIR...",
@@ -19,15 +19,15 @@ func cross(code *int) *cobra.Command {
 			exitCodes,
 		Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.judge(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
 				if asJSON {
 					return r.WriteCrossJSON(cmd.OutOrStdout())
 				}
-				return r.WriteCross(cmd.OutOrStdout(), audit.Text{Colour: colours(cmd.OutOrStdout())})
+				return r.WriteCross(cmd.OutOrStdout(), audit.Text{Colour: useColour(cmd.OutOrStdout())})
 			})
 		},
 	}
 	c.Flags().BoolVar(&asJSON, "json", false, "print one JSON object")
-	in.flags(c)
+	in.register(c)
 	return c
 }

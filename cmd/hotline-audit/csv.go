@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-func table(code *int) *cobra.Command {
-	var in inputs
+func newCSVCmd(code *int) *cobra.Command {
+	var in auditFlags
 	var what string
 	c := &cobra.Command{
 		Use:   "csv DIR...",
@@ -24,10 +24,11 @@ func table(code *int) *cobra.Command {
 			if !slices.Contains(audit.Tables, what) {
 				return fmt.Errorf("--what %q is no table: choose one of %s", what, strings.Join(audit.Tables, ", "))
 			}
-			return in.judge(cmd, dirs, code, func(r *audit.Report) error { return r.WriteCSV(cmd.OutOrStdout(), what) })
+			return in.withReport(cmd, dirs, code,
+				func(r *audit.Report) error { return r.WriteCSV(cmd.OutOrStdout(), what) })
 		},
 	}
 	c.Flags().StringVar(&what, "what", audit.Tables[0], "which table: "+strings.Join(audit.Tables, ", "))
-	in.flags(c)
+	in.register(c)
 	return c
 }

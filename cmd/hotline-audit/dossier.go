@@ -15,16 +15,16 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// request holds the flags and arguments of the command dossier.
-type request struct {
-	inputs
+// dossierFlags holds the flags and arguments of the command dossier.
+type dossierFlags struct {
+	auditFlags
 	out, check string
 	disclosed  []string
 	asJSON     bool
 }
 
-func dossier(code *int) *cobra.Command {
-	var r request
+func newDossierCmd(code *int) *cobra.Command {
+	var r dossierFlags
 	c := &cobra.Command{
 		Use:   "dossier CASE --out DIR EXPORT... | dossier --check DIR",
 		Short: "make one folder that shows one case to readers who trust no party, or check one",
@@ -40,7 +40,7 @@ func dossier(code *int) *cobra.Command {
 				return err
 			}
 			*code = sum.Exit
-			return r.tell(cmd.OutOrStdout(), sum)
+			return r.printSummary(cmd.OutOrStdout(), sum)
 		},
 	}
 	f := c.Flags()
@@ -48,16 +48,16 @@ func dossier(code *int) *cobra.Command {
 	f.StringVar(&r.check, "check", "", "check the dossier in this directory")
 	f.StringArrayVar(&r.disclosed, "disclose", nil, "file of a disclosed body; may be given several times")
 	f.BoolVar(&r.asJSON, "json", false, "print one JSON object")
-	r.flags(c)
+	r.register(c)
 	return c
 }
 
-func (r *request) run(cmd *cobra.Command, args []string) (*audit.Dossier, error) {
-	bar := progress(cmd.ErrOrStderr())
+func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, error) {
+	bar := newProgressBar(cmd.ErrOrStderr())
 	defer bar.clear()
 	opt := audit.Options{Workers: r.workers, TempDir: r.temp, Progress: bar.show}
 	var err error
-	if opt.Convention, err = pinned(r.pin); err != nil {
+	if opt.Convention, err = parseConventionID(r.pin); err != nil {
 		return nil, err
 	}
 	if r.check != "" {
@@ -76,7 +76,7 @@ func (r *request) run(cmd *cobra.Command, args []string) (*audit.Dossier, error)
 	return audit.WriteDossier(cmd.Context(), r.out, id, args[1:], r.disclosed, opt)
 }
 
-func (r *request) tell(w io.Writer, sum *audit.Dossier) error {
+func (r *dossierFlags) printSummary(w io.Writer, sum *audit.Dossier) error {
 	if r.asJSON {
 		return json.NewEncoder(w).Encode(sum)
 	}
@@ -98,14 +98,14 @@ func (r *request) tell(w io.Writer, sum *audit.Dossier) error {
 		return err
 	}
 	_, err = fmt.Fprintf(w, "Texts in other words than those of this program: %s.\nTheir facts were not compared. To read today's texts, make the dossier again from %s and the files in %s:\n  hotline-audit dossier %s --out NEW %s\n",
-		sum.Reworded, filepath.Join(r.check, "exports"), filepath.Join(r.check, "bodies"), sum.Case, r.again())
+		sum.Reworded, filepath.Join(r.check, "exports"), filepath.Join(r.check, "bodies"), sum.Case, r.rebuildArgs())
 	return err
 }
 
-// again returns the arguments that would make the checked dossier again.
-func (r *request) again() string {
+// rebuildArgs returns the arguments that would make the checked dossier again.
+func (r *dossierFlags) rebuildArgs() string {
 	var words []string
-	exports, _ := fs.Glob(os.DirFS(r.check), "exports/*") // the pattern is good
+	exports, _ := fs.Glob(os.DirFS(r.check), "exports/*") // the pattern is constant and valid
 	for _, name := range exports {
 		words = append(words, strict.Shell(filepath.Join(r.check, name)))
 	}

@@ -15,7 +15,7 @@ import (
 // superfluous argument is a usage error of one line that makes nothing.
 func TestDossierCommand(t *testing.T) {
 	var id string
-	dir, convention := journal(t, func(j *hotlinetest.Journal) {
+	dir, convention := writeTestExport(t, func(j *hotlinetest.Journal) {
 		st := j.Party.Detection(hotlinetest.Epoch)
 		id = st.ID.String()
 		j.Send(st, hotlinetest.Epoch)
@@ -41,7 +41,7 @@ func TestDossierCommand(t *testing.T) {
 		{[]string{"dossier", "--check", out, "--convention", "x"}, audit.ExitUnusable, "", "--convention"},
 		{[]string{"dossier", id, "--out", no, dir, "--disclose", filepath.Join(no, "x.json")}, audit.ExitUnusable, "", "x.json"},
 	} {
-		code, stdout, stderr := call(c.args...)
+		code, stdout, stderr := runCommand(c.args...)
 		if code != c.code || !strings.Contains(stdout, c.out) || !strings.Contains(stderr, c.err) ||
 			strings.Count(stderr, "\n") > 1 || (c.err == "" && stderr != "") {
 			t.Errorf("%v: exit %d, stdout %q, stderr %q", c.args, code, stdout, stderr)
@@ -56,7 +56,7 @@ func TestDossierCommand(t *testing.T) {
 		// the commands in its README.txt work unchanged
 		if args, ok := strings.CutPrefix(strings.TrimSpace(line), "hotline-audit "); ok {
 			ran++
-			if code, _, stderr := call(strings.Fields(args)...); code != audit.ExitProtocol || stderr != "" {
+			if code, _, stderr := runCommand(strings.Fields(args)...); code != audit.ExitProtocol || stderr != "" {
 				t.Errorf("%s: exit %d, %s", line, code, stderr)
 			}
 		}
@@ -64,7 +64,7 @@ func TestDossierCommand(t *testing.T) {
 	if ran != 2 {
 		t.Errorf("README.txt has %d commands", ran)
 	}
-	_, stdout, _ := call("dossier", "--check", out, "--json")
+	_, stdout, _ := runCommand("dossier", "--check", out, "--json")
 	var sum audit.Dossier
 	if err := json.Unmarshal([]byte(stdout), &sum); err != nil || sum.Case != "XA/"+id ||
 		sum.Exit != audit.ExitProtocol || sum.Entries != 1 {

@@ -13,14 +13,14 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// outsider holds the flags of a reader without any log.
-type outsider struct {
+// inclusionFlags holds the flags of a reader without any log.
+type inclusionFlags struct {
 	documents, pin, entry, leaf string
 	json                        bool
 }
 
-func inclusion() *cobra.Command {
-	var o outsider
+func newInclusionCmd() *cobra.Command {
+	var o inclusionFlags
 	c := &cobra.Command{
 		Use:   "inclusion FILE",
 		Short: "check a proof that a statement was logged and witnessed",
@@ -49,11 +49,11 @@ func inclusion() *cobra.Command {
 	return c
 }
 
-func (o *outsider) check(file string) (*audit.Inclusion, error) {
+func (o *inclusionFlags) check(file string) (*audit.Inclusion, error) {
 	if o.documents == "" || (o.entry == "") == (o.leaf == "") {
 		return nil, errors.New("give --documents, and either --entry or --leaf")
 	}
-	pin, err := pinned(o.pin)
+	pin, err := parseConventionID(o.pin)
 	if err != nil {
 		return nil, err
 	}

@@ -14,15 +14,15 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// outside holds the files of an outsider, in one directory.
-type outside struct {
+// inclusionFixture holds the files of an outsider, in one directory.
+type inclusionFixture struct {
 	t          *testing.T
 	dir        string
 	convention hotline.ID
 	leaf       string
 }
 
-func (o *outside) put(name string, b []byte) {
+func (o *inclusionFixture) put(name string, b []byte) {
 	o.t.Helper()
 	if err := os.MkdirAll(filepath.Dir(filepath.Join(o.dir, name)), 0o700); err != nil {
 		o.t.Fatal(err)
@@ -32,17 +32,17 @@ func (o *outside) put(name string, b []byte) {
 	}
 }
 
-// proven returns a text from XA to XB with its proof: entry 1 of 2, under a checkpoint that all
-// other parties have cosigned.
-func proven(t *testing.T, codes ...hotline.Party) *outside {
+// newInclusionFixture returns a text from XA to XB with its proof: entry 1 of 2, under a checkpoint
+// that all other parties have cosigned.
+func newInclusionFixture(t *testing.T, codes ...hotline.Party) *inclusionFixture {
 	t.Helper()
-	return provenUnder(t, hotline.PairScope("XA", "XB"), codes...)
+	return newInclusionFixtureWithScope(t, hotline.PairScope("XA", "XB"), codes...)
 }
 
-// provenUnder is proven with the scope under which XA logs the text.
-func provenUnder(t *testing.T, scope hotline.Scope, codes ...hotline.Party) *outside {
+// newInclusionFixtureWithScope is newInclusionFixture with the scope under which XA logs the text.
+func newInclusionFixtureWithScope(t *testing.T, scope hotline.Scope, codes ...hotline.Party) *inclusionFixture {
 	t.Helper()
-	o := &outside{t: t, dir: t.TempDir()}
+	o := &inclusionFixture{t: t, dir: t.TempDir()}
 	var list []*hotlinetest.Party
 	for _, c := range codes {
 		list = append(list, hotlinetest.NewParty(c, "inclusion"))
@@ -91,9 +91,9 @@ func provenUnder(t *testing.T, scope hotline.Scope, codes ...hotline.Party) *out
 // statement's place, its witnesses, and their independence. A proof of another entry, a forged one,
 // and missing documents end with 2.
 func TestInclusionForAnOutsider(t *testing.T) {
-	three, two := proven(t, "XA", "XB", "XC"), proven(t, "XA", "XB")
+	three, two := newInclusionFixture(t, "XA", "XB", "XC"), newInclusionFixture(t, "XA", "XB")
 	for _, c := range []struct {
-		of   *outside
+		of   *inclusionFixture
 		args string
 		code int
 		want string
@@ -120,7 +120,7 @@ func TestInclusionForAnOutsider(t *testing.T) {
 		{three, "good", 2, "either --entry or --leaf"},
 	} {
 		t.Chdir(c.of.dir)
-		code, out, errs := call(append([]string{"inclusion", "--documents", "documents"}, strings.Fields(c.args)...)...)
+		code, out, errs := runCommand(append([]string{"inclusion", "--documents", "documents"}, strings.Fields(c.args)...)...)
 		if code != c.code || !strings.Contains(out+errs, c.want) || strings.Count(errs, "\n") > 1 ||
 			(code != audit.ExitClean) != (out == "") {
 			t.Errorf("%s: exit %d, %s%s; want %d, %s", c.args, code, out, errs, c.code, c.want)
@@ -130,7 +130,7 @@ func TestInclusionForAnOutsider(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Chdir(three.dir)
-	if code, _, errs := call("inclusion", "--documents", "documents", "good", "--entry", "entry"); code != audit.ExitUnusable ||
+	if code, _, errs := runCommand("inclusion", "--documents", "documents", "good", "--entry", "entry"); code != audit.ExitUnusable ||
 		!strings.Contains(errs, "no directory of XA") {
 		t.Errorf("without XA's directory: exit %d, %s", code, errs)
 	}
@@ -140,9 +140,9 @@ func TestInclusionForAnOutsider(t *testing.T) {
 // statement under other parties, its addressee still does not count as an independent witness.
 func TestInclusionUnderAnotherScope(t *testing.T) {
 	for _, scope := range []hotline.Scope{hotline.Common(), hotline.PairScope("XA", "XC")} {
-		o := provenUnder(t, scope, "XA", "XB", "XC", "XD")
+		o := newInclusionFixtureWithScope(t, scope, "XA", "XB", "XC", "XD")
 		t.Chdir(o.dir)
-		_, out, errs := call("inclusion", "--documents", "documents", "good", "--entry", "entry")
+		_, out, errs := runCommand("inclusion", "--documents", "documents", "good", "--entry", "entry")
 		for party, want := range map[string]string{"XB": "not independent: it is concerned", "XD": "independent"} {
 			if line := "witnessed: by " + party + " no later than 2027-01-15 08:00:00.000Z by its clock (" +
 				want + ")"; !strings.Contains(out, line) {

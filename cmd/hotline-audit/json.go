@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-func everything(code *int) *cobra.Command {
-	in := inputs{cross: true}
+func newJSONCmd(code *int) *cobra.Command {
+	in := auditFlags{cross: true}
 	c := &cobra.Command{
 		Use:   "json DIR...",
 		Short: "everything that is found, as one JSON object for other programs",
@@ -20,12 +20,12 @@ func everything(code *int) *cobra.Command {
 			exitCodes,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.judge(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
 				return writeEverything(cmd.OutOrStdout(), r)
 			})
 		},
 	}
-	in.flags(c)
+	in.register(c)
 	return c
 }
 

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-// inputs holds the flags that all commands over exports share.
-type inputs struct {
+// auditFlags holds the flags that all commands over exports share.
+type auditFlags struct {
 	pin, temp, proofs string
 	workers           int
 	archives          []string // of parties without a log, as XD=DIR
@@ -22,7 +22,7 @@ type inputs struct {
 // exitCodes is the part of these commands' help about exit codes.
 const exitCodes = "Exit codes: 0 nothing to observe, 1 lapses only (terms), 2 unusable input, 3 a rule or proof is broken (protocol)."
 
-func (in *inputs) flags(c *cobra.Command) {
+func (in *auditFlags) register(c *cobra.Command) {
 	f := c.Flags()
 	f.StringVar(&in.pin, "convention", "", "the convention's id, known from elsewhere: 64 hexadecimal digits")
 	f.StringVar(&in.temp, "temp", "",
@@ -32,9 +32,9 @@ func (in *inputs) flags(c *cobra.Command) {
 	f.IntVar(&in.workers, "workers", 0, "goroutines that verify signatures (default: one for each processor)")
 }
 
-// pinned reads the value of --convention. Without the flag the id is zero, so no auditor can demand
-// the zero id.
-func pinned(text string) (id hotline.ID, err error) {
+// parseConventionID reads the value of --convention. Without the flag the id is zero, so no auditor
+// can demand the zero id.
+func parseConventionID(text string) (id hotline.ID, err error) {
 	if text == "" {
 		return id, nil
 	}
@@ -47,17 +47,17 @@ func pinned(text string) (id hotline.ID, err error) {
 	return id, nil
 }
 
-// judge audits the exports in dirs together, sets the exit code, and hands the report to use.
-func (in *inputs) judge(cmd *cobra.Command, dirs []string, code *int, use func(*audit.Report) error) error {
+// withReport audits the exports in dirs together, sets the exit code, and hands the report to use.
+func (in *auditFlags) withReport(cmd *cobra.Command, dirs []string, code *int, use func(*audit.Report) error) error {
 	opt := audit.Options{Workers: in.workers, TempDir: in.temp, Proofs: in.proofs, Cross: in.cross}
 	var err error
-	if opt.Convention, err = pinned(in.pin); err != nil {
+	if opt.Convention, err = parseConventionID(in.pin); err != nil {
 		return err
 	}
-	if opt.Archives, err = archivesOf(in.archives); err != nil {
+	if opt.Archives, err = parseArchives(in.archives); err != nil {
 		return err
 	}
-	bar := progress(cmd.ErrOrStderr())
+	bar := newProgressBar(cmd.ErrOrStderr())
 	opt.Progress = bar.show
 	report, err := audit.Replay(cmd.Context(), dirs, opt)
 	bar.clear()
@@ -68,8 +68,8 @@ func (in *inputs) judge(cmd *cobra.Command, dirs []string, code *int, use func(*
 	return errors.Join(use(report), report.Close())
 }
 
-// archivesOf reads the values of --archive.
-func archivesOf(list []string) (map[hotline.Party][]string, error) {
+// parseArchives reads the values of --archive.
+func parseArchives(list []string) (map[hotline.Party][]string, error) {
 	all := map[hotline.Party][]string{}
 	for _, text := range list {
 		code, dir, _ := strings.Cut(text, "=")

@@ -1,6 +1,6 @@
-// Command hotline-audit verifies and replays exported logs on the auditor's own machine, without
-// network and key. The work is in package hotline/audit. Start with command, which lists the
-// subcommands, and with inputs.judge, which audits the exports.
+// Command hotline-audit verifies and replays exported logs on the auditor's machine, without a
+// network or a private key. Package hotline/audit does the work. newRootCmd lists the subcommands;
+// most of them call auditFlags.withReport.
 package main
 
 import (
@@ -23,7 +23,7 @@ import (
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	audit.TuneMemory() // only for a process with no other work
+	audit.TuneMemory() // safe here, because this process does nothing else
 	code := run(ctx, os.Args[1:], os.Stdout, os.Stderr)
 	stop()
 	os.Exit(code)
@@ -32,7 +32,7 @@ func main() {
 // run runs the command line and returns the exit code.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	code := audit.ExitClean
-	root := command(&code)
+	root := newRootCmd(&code)
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
@@ -43,7 +43,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	return code
 }
 
-func command(code *int) *cobra.Command {
+func newRootCmd(code *int) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "hotline-audit",
 		Short: "verify and replay the exported logs of one or several parties",
@@ -56,16 +56,16 @@ func command(code *int) *cobra.Command {
 		DisableSuggestions: true, // an error is one line
 	}
 	root.SetVersionTemplate("{{.Version}}\n")
-	root.AddCommand(replay(code), versionCommand())
-	root.AddCommand(verdicts(code), cross(code), question(code))
-	root.AddCommand(page(code), review(code), stats(code), table(code), everything(code))
-	root.AddCommand(proof(code), inclusion())
-	root.AddCommand(dossier(code), manual.Command("1"))
+	root.AddCommand(newReplayCmd(code), newVersionCmd())
+	root.AddCommand(newVerdictsCmd(code), newCrossCmd(code), newQuestionCmd(code))
+	root.AddCommand(newReportCmd(code), newReviewCmd(code), newStatsCmd(code), newCSVCmd(code), newJSONCmd(code))
+	root.AddCommand(newProofCmd(code), newInclusionCmd())
+	root.AddCommand(newDossierCmd(code), manual.Command("1"))
 	return root
 }
 
-func replay(code *int) *cobra.Command {
-	var in inputs
+func newReplayCmd(code *int) *cobra.Command {
+	var in auditFlags
 	var asJSON, all bool
 	c := &cobra.Command{
 		Use:   "replay DIR...",
@@ -73,11 +73,11 @@ func replay(code *int) *cobra.Command {
 		Long:  "replay audits what `hotline export` wrote, full, pair or case exports, together.\n\n" + exitCodes,
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.judge(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
 				if asJSON {
 					return r.WriteJSON(cmd.OutOrStdout())
 				}
-				return r.WriteText(cmd.OutOrStdout(), audit.Text{All: all, Colour: colours(cmd.OutOrStdout())})
+				return r.WriteText(cmd.OutOrStdout(), audit.Text{All: all, Colour: useColour(cmd.OutOrStdout())})
 			})
 		},
 	}
@@ -86,41 +86,41 @@ func replay(code *int) *cobra.Command {
 	f.BoolVar(&all, "all", false, "show routine too: line tests, clocks, members")
 	f.StringVar(&in.proofs, "proofs", "",
 		"directory for files that prove each fork observed to others (default: none is written)")
-	in.flags(c)
+	in.register(c)
 	return c
 }
 
-// colours reports whether w is a terminal and NO_COLOR is unset.
-func colours(w io.Writer) bool {
+// useColour reports whether w is a terminal and NO_COLOR is unset.
+func useColour(w io.Writer) bool {
 	f, ok := w.(*os.File)
 	return ok && os.Getenv("NO_COLOR") == "" && term.IsTerminal(int(f.Fd()))
 }
 
-// bar shows progress on a terminal. Without a terminal it shows nothing.
-type bar struct{ p *progressbar.ProgressBar }
+// progressBar shows progress on a terminal. Without a terminal it shows nothing.
+type progressBar struct{ p *progressbar.ProgressBar }
 
-func progress(w io.Writer) *bar {
+func newProgressBar(w io.Writer) *progressBar {
 	f, ok := w.(*os.File)
 	if !ok || !term.IsTerminal(int(f.Fd())) {
-		return &bar{}
+		return &progressBar{}
 	}
-	return &bar{progressbar.NewOptions64(-1, progressbar.OptionSetWriter(f),
+	return &progressBar{progressbar.NewOptions64(-1, progressbar.OptionSetWriter(f),
 		progressbar.OptionSetDescription("entries"),
 		progressbar.OptionShowCount(), progressbar.OptionShowIts(), progressbar.OptionSetItsString("entries"),
 		progressbar.OptionSetPredictTime(true),
 		progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionClearOnFinish())}
 }
 
-func (b *bar) show(done, total uint64) {
+func (b *progressBar) show(done, total uint64) {
 	if b.p != nil {
 		b.p.ChangeMax64(int64(total))
 		_ = b.p.Set64(int64(done)) // an error of the bar must not stop the audit
 	}
 }
 
-func (b *bar) clear() {
+func (b *progressBar) clear() {
 	if b.p != nil {
-		_ = b.p.Clear() // as above
+		_ = b.p.Clear() // nor must an error in clearing it
 	}
 }
 
@@ -129,7 +129,7 @@ func version() string {
 		hotline.ThisBuild(), hotline.Protocol, audit.FormatVersion, hotline.Suites(hotline.MaxSuite))
 }
 
-func versionCommand() *cobra.Command {
+func newVersionCmd() *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
 		Short: "print the version",

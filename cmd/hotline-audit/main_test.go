@@ -15,9 +15,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// journal returns the directory of a full export of XA's log, with its documents, and the
+// writeTestExport returns the directory of a full export of XA's log, with its documents, and the
 // convention's id.
-func journal(t *testing.T, more func(j *hotlinetest.Journal)) (dir string, convention hotline.ID) {
+func writeTestExport(t *testing.T, more func(j *hotlinetest.Journal)) (dir string, convention hotline.ID) {
 	t.Helper()
 	a, b := hotlinetest.NewParty("XA", "cmd"), hotlinetest.NewParty("XB", "cmd")
 	terms := hotlinetest.Terms("crisis")
@@ -49,7 +49,7 @@ func journal(t *testing.T, more func(j *hotlinetest.Journal)) (dir string, conve
 	return dir, c.ID
 }
 
-func call(args ...string) (code int, stdout, stderr string) {
+func runCommand(args ...string) (code int, stdout, stderr string) {
 	var out, errs bytes.Buffer
 	code = run(context.Background(), args, &out, &errs)
 	return code, out.String(), errs.String()
@@ -58,8 +58,8 @@ func call(args ...string) (code int, stdout, stderr string) {
 // Promise: a clean log, a broken rule and unusable input have different exit codes, and every error
 // is one line.
 func TestExitCodes(t *testing.T) {
-	good, id := journal(t, nil)
-	bad, _ := journal(t, func(j *hotlinetest.Journal) {
+	good, id := writeTestExport(t, nil)
+	bad, _ := writeTestExport(t, func(j *hotlinetest.Journal) {
 		j.Send(j.Party.Text(hotlinetest.Epoch, "XB", "no voters yet"), hotlinetest.Epoch)
 	})
 	for _, c := range []struct {
@@ -79,7 +79,7 @@ func TestExitCodes(t *testing.T) {
 		{[]string{"version"}, audit.ExitClean, "protocol 1", ""},
 		{[]string{"completion", "bash"}, audit.ExitClean, "hotline-audit", ""},
 	} {
-		code, out, errs := call(c.args...)
+		code, out, errs := runCommand(c.args...)
 		if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(errs, c.err) ||
 			strings.Count(errs, "\n") > 1 || (c.err == "" && errs != "") {
 			t.Errorf("%v: exit %d, stdout %q, stderr %q", c.args, code, out, errs)
@@ -89,8 +89,8 @@ func TestExitCodes(t *testing.T) {
 
 // Promise: --json prints one JSON object with every part of the report.
 func TestJSON(t *testing.T) {
-	dir, id := journal(t, nil)
-	code, out, _ := call("replay", "--json", dir)
+	dir, id := writeTestExport(t, nil)
+	code, out, _ := runCommand("replay", "--json", dir)
 	var got struct {
 		audit.Report
 		Statements []audit.Statement `json:"statements"`
@@ -113,10 +113,10 @@ func TestProofOfAFork(t *testing.T) {
 	detection := func(at hotline.Time) func(*hotlinetest.Journal) {
 		return func(j *hotlinetest.Journal) { j.Send(j.Party.Text(at, "XB", "words"), at) }
 	}
-	one, id := journal(t, detection(hotlinetest.Epoch))
-	two, _ := journal(t, detection(hotlinetest.Epoch+1))
+	one, id := writeTestExport(t, detection(hotlinetest.Epoch))
+	two, _ := writeTestExport(t, detection(hotlinetest.Epoch+1))
 	proofs := filepath.Join(t.TempDir(), "proofs")
-	code, out, errs := call("replay", one, two, "--proofs", proofs)
+	code, out, errs := runCommand("replay", one, two, "--proofs", proofs)
 	list, err := filepath.Glob(filepath.Join(proofs, "fork-XA-1-*.proof"))
 	if err != nil || len(list) != 1 || code != audit.ExitProtocol || !strings.Contains(out, filepath.Base(list[0])) {
 		t.Fatalf("exit %d, %v, %v, %s%s", code, list, err, out, errs)
@@ -138,7 +138,7 @@ func TestProofOfAFork(t *testing.T) {
 		{[]string{"proof", list[0], "--convention", "ab"}, audit.ExitUnusable, "", "--convention"},
 		{[]string{"proof"}, audit.ExitUnusable, "", "requires at least 1 arg"},
 	} {
-		code, out, errs := call(c.args...)
+		code, out, errs := runCommand(c.args...)
 		if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(errs, c.err) ||
 			strings.Count(errs, "\n") > 1 || (c.err == "" && errs != "") {
 			t.Errorf("%v: exit %d, stdout %q, stderr %q", c.args, code, out, errs)
@@ -150,7 +150,7 @@ func TestProofOfAFork(t *testing.T) {
 // the terminal's cursor.
 func TestErrorsArePrintable(t *testing.T) {
 	for _, args := range [][]string{{"replay", "--from\x1b[2J", "x"}, {"proof", "a\x1b[2J\xff"}, {"\x1b[2J"}, {"replay", "a\x1b[2J\xff"}} {
-		if code, _, stderr := call(args...); code != audit.ExitUnusable || !utf8.ValidString(stderr) ||
+		if code, _, stderr := runCommand(args...); code != audit.ExitUnusable || !utf8.ValidString(stderr) ||
 			strings.Contains(stderr, "\x1b") || strings.Count(stderr, "\n") != 1 {
 			t.Errorf("%q: exit code %d, %q", args, code, stderr)
 		}

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-func proof(code *int) *cobra.Command {
+func newProofCmd(code *int) *cobra.Command {
 	var asJSON bool
 	var pin string
 	c := &cobra.Command{
@@ -21,7 +21,7 @@ func proof(code *int) *cobra.Command {
 			"Exit codes: 0 every file proves what is printed, 2 one of them proves nothing.",
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, files []string) error {
-			id, err := pinned(pin)
+			id, err := parseConventionID(pin)
 			if err != nil {
 				return err
 			}

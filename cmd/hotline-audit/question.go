@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-func question(code *int) *cobra.Command {
-	var in inputs
+func newQuestionCmd(code *int) *cobra.Command {
+	var in auditFlags
 	var disclosed []string
 	var asJSON bool
 	c := &cobra.Command{
@@ -26,7 +26,7 @@ func question(code *int) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return in.judge(cmd, exports, code, func(r *audit.Report) error {
+			return in.withReport(cmd, exports, code, func(r *audit.Report) error {
 				counts, unread, err := r.Questions(append(bodies, disclosed...))
 				if err != nil {
 					return err
@@ -41,6 +41,6 @@ func question(code *int) *cobra.Command {
 	}
 	c.Flags().StringArrayVar(&disclosed, "disclose", nil, "file of a disclosed body; may be given several times")
 	c.Flags().BoolVar(&asJSON, "json", false, "print one JSON object")
-	in.flags(c)
+	in.register(c)
 	return c
 }

@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-func page(code *int) *cobra.Command {
-	var in inputs
+func newReportCmd(code *int) *cobra.Command {
+	var in auditFlags
 	var html, lang string
 	var disclosed []string
 	c := &cobra.Command{
@@ -37,7 +37,7 @@ func page(code *int) *cobra.Command {
 			if !ok {
 				return fmt.Errorf("--lang: %q is not one of %s", lang, languages())
 			}
-			return in.judge(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
 				if err := r.Disclose(dirs, disclosed); err != nil {
 					return err
 				}
@@ -53,7 +53,7 @@ func page(code *int) *cobra.Command {
 	c.Flags().StringVar(&lang, "lang", string(codebook.English), "language of the page: "+languages())
 	c.Flags().StringArrayVar(&disclosed, "disclose", nil,
 		"file of a disclosed body to show in its case; may be given several times")
-	in.flags(c)
+	in.register(c)
 	return c
 }
 

@@ -24,8 +24,8 @@ func TestResults(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata",
 		Setup: func(env *testscript.Env) error {
-			good, id := journal(t, nil)
-			bad, _ := journal(t, func(j *hotlinetest.Journal) {
+			good, id := writeTestExport(t, nil)
+			bad, _ := writeTestExport(t, func(j *hotlinetest.Journal) {
 				j.Send(j.Party.Text(hotlinetest.Epoch, "XB", "no voters yet"), hotlinetest.Epoch)
 			})
 			env.Setenv("ID", id.String())
@@ -59,7 +59,7 @@ func exits(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
-// private FILE fails unless only the owner may read the file and no partial file lies beside it.
+// private FILE fails unless only the owner may read the file and no partial file lies next to it.
 func private(ts *testscript.TestScript, _ bool, args []string) {
 	if len(args) != 1 {
 		ts.Fatalf("usage: private FILE")

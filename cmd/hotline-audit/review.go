@@ -16,16 +16,16 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// reviewing holds the flags of review.
-type reviewing struct {
+// reviewFlags holds the flags of review.
+type reviewFlags struct {
 	from, to, articles string
 	html, lang         string
 	csv, json          bool
 }
 
-func review(code *int) *cobra.Command {
-	var in inputs
-	var flags reviewing
+func newReviewCmd(code *int) *cobra.Command {
+	var in auditFlags
+	var flags reviewFlags
 	c := &cobra.Command{
 		Use:   "review --from DAY --to DAY DIR...",
 		Short: "duties of a period by article of the convention, for a review conference",
@@ -43,7 +43,7 @@ func review(code *int) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			articles, err := flags.annex()
+			articles, err := flags.readAnnex()
 			if err != nil {
 				return err
 			}
@@ -51,7 +51,7 @@ func review(code *int) *cobra.Command {
 			if !ok {
 				return fmt.Errorf("--lang: %q is not one of %s", flags.lang, languages())
 			}
-			return in.judge(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
 				s, err := r.Review(articles, from, until)
 				if err != nil {
 					return err
@@ -70,7 +70,7 @@ func review(code *int) *cobra.Command {
 	f.BoolVar(&flags.csv, "csv", false, "print a table for a spreadsheet")
 	f.BoolVar(&flags.json, "json", false, "print one JSON object")
 	c.MarkFlagsMutuallyExclusive("html", "csv", "json")
-	in.flags(c)
+	in.register(c)
 	return c
 }
 
@@ -84,7 +84,7 @@ func dutyNames() string {
 }
 
 // period reads --from and --to.
-func (f *reviewing) period() (from, until hotline.Time, err error) {
+func (f *reviewFlags) period() (from, until hotline.Time, err error) {
 	for _, day := range []struct {
 		flag, text string
 		to         *hotline.Time
@@ -106,15 +106,15 @@ func (f *reviewing) period() (from, until hotline.Time, err error) {
 	return from, until, nil
 }
 
-// maxAnnex bounds the file of articles in bytes.
+// maxAnnex limits the file of articles in bytes.
 const maxAnnex = 1 << 16
 
-// annex reads the file of articles. Without a file it returns the default.
-func (f *reviewing) annex() ([]audit.Article, error) {
+// readAnnex reads the file of articles. Without a file it returns the default.
+func (f *reviewFlags) readAnnex() ([]audit.Article, error) {
 	if f.articles == "" {
 		return audit.Articles(), nil
 	}
-	text, err := readBounded(f.articles, maxAnnex)
+	text, err := readLimited(f.articles, maxAnnex)
 	if err != nil {
 		return nil, fmt.Errorf("--articles: %w", err)
 	}
@@ -125,8 +125,7 @@ func (f *reviewing) annex() ([]audit.Article, error) {
 	return list, nil
 }
 
-// parseAnnex reads articles. Each duty stands in one article at most, so that nothing is counted
-// twice.
+// parseAnnex reads articles. Each duty is in one article at most, so that nothing is counted twice.
 func parseAnnex(text []byte) (list []audit.Article, err error) {
 	var in struct {
 		Article []struct {
@@ -167,8 +166,8 @@ func parseAnnex(text []byte) (list []audit.Article, err error) {
 	return list, file.Err()
 }
 
-// readBounded reads a file of at most limit bytes.
-func readBounded(name string, limit int64) ([]byte, error) {
+// readLimited reads a file of at most limit bytes.
+func readLimited(name string, limit int64) ([]byte, error) {
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, err
@@ -178,7 +177,7 @@ func readBounded(name string, limit int64) ([]byte, error) {
 }
 
 // write prints the review in the chosen form.
-func (f *reviewing) write(out io.Writer, s *audit.Review, language codebook.Language) error {
+func (f *reviewFlags) write(out io.Writer, s *audit.Review, language codebook.Language) error {
 	page := func(w io.Writer) error { return s.WritePage(w, language) }
 	switch {
 	case f.json:
@@ -190,5 +189,5 @@ func (f *reviewing) write(out io.Writer, s *audit.Review, language codebook.Lang
 	case f.html != "":
 		return writeFile(f.html, page)
 	}
-	return s.WriteText(out, audit.Text{Colour: colours(out)})
+	return s.WriteText(out, audit.Text{Colour: useColour(out)})
 }

@@ -21,7 +21,7 @@ import (
 // Promise: over the logs of one story, the auditor's commands print the output in testdata/story.
 func TestScriptsOfTheStory(t *testing.T) {
 	story := t.TempDir()
-	incident := tell(t, story)
+	incident := writeStoryExports(t, story)
 	testscript.Run(t, testscript.Params{
 		Dir: filepath.Join("testdata", "story"),
 		Setup: func(env *testscript.Env) error {
@@ -37,10 +37,10 @@ func TestScriptsOfTheStory(t *testing.T) {
 // the gaps; json prints all of them as one.
 func TestJSONOfDutiesAndSides(t *testing.T) {
 	story := t.TempDir()
-	tell(t, story)
+	writeStoryExports(t, story)
 	decode := func(to any, args ...string) {
 		t.Helper()
-		_, out, errs := call(args...)
+		_, out, errs := runCommand(args...)
 		d := json.NewDecoder(strings.NewReader(out))
 		d.DisallowUnknownFields()
 		if err := d.Decode(to); err != nil || errs != "" {
@@ -69,7 +69,7 @@ func TestJSONOfDutiesAndSides(t *testing.T) {
 		t.Error("json leaves out the report, or the duties")
 	}
 	for verb, part := range map[string]json.RawMessage{"cross": all.Cross, "stats": all.Stats} {
-		_, alone, _ := call(verb, "--json", filepath.Join(story, "XA"), filepath.Join(story, "XB-bare"))
+		_, alone, _ := runCommand(verb, "--json", filepath.Join(story, "XA"), filepath.Join(story, "XB-bare"))
 		if !bytes.Equal(bytes.TrimSpace(part), bytes.TrimSpace([]byte(alone))) {
 			t.Errorf("the part %s is not what %s --json prints", verb, verb)
 		}
@@ -102,7 +102,7 @@ func (p *party) do(c *ledger.Command) *ledger.Result {
 	return r
 }
 
-// submit logs an own statement, and returns it with its place.
+// submit logs a local statement, and returns it with its index.
 func (p *party) submit(st *hotline.Statement) (*hotline.Statement, *ledger.Result) {
 	p.t.Helper()
 	return st, p.do(&ledger.Command{Type: ledger.Submit, Statement: st.Raw})
@@ -161,10 +161,10 @@ func (p *party) write(dir string, entries [][]byte) {
 	}
 }
 
-// tell writes the logs XA and XB of one story to dir: a late alert, acknowledged in time. Beside
-// them lie XB-bare, in which XB left out a receipted statement, XB-short, which ends before XB's
-// first statement, and pair exports.
-func tell(t *testing.T, dir string) (incident hotline.CaseID) {
+// writeStoryExports writes the logs XA and XB of one story to dir: a late alert, acknowledged in
+// time. Together with them lie XB-bare, in which XB left out a receipted statement, XB-short, which
+// ends before XB's first statement, and pair exports.
+func writeStoryExports(t *testing.T, dir string) (incident hotline.CaseID) {
 	now := hotlinetest.Epoch
 	a := &party{Party: hotlinetest.NewParty("XA", "script"), t: t, now: &now, state: ledger.New()}
 	b := &party{Party: hotlinetest.NewParty("XB", "script"), t: t, now: &now, state: ledger.New()}

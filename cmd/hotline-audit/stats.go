@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-func stats(code *int) *cobra.Command {
-	var in inputs
+func newStatsCmd(code *int) *cobra.Command {
+	var in auditFlags
 	var asJSON bool
 	c := &cobra.Command{
 		Use:   "stats DIR...",
@@ -22,7 +22,7 @@ func stats(code *int) *cobra.Command {
 			audit.MinSample, audit.MinTail) + exitCodes,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.judge(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
 				s, err := r.Statistics()
 				if err != nil {
 					return err
@@ -30,11 +30,11 @@ func stats(code *int) *cobra.Command {
 				if asJSON {
 					return s.WriteJSON(cmd.OutOrStdout())
 				}
-				return s.WriteText(cmd.OutOrStdout(), audit.Text{Colour: colours(cmd.OutOrStdout())})
+				return s.WriteText(cmd.OutOrStdout(), audit.Text{Colour: useColour(cmd.OutOrStdout())})
 			})
 		},
 	}
 	c.Flags().BoolVar(&asJSON, "json", false, "print one JSON object")
-	in.flags(c)
+	in.register(c)
 	return c
 }

@@ -10,20 +10,20 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-// choice holds the flags that select duties.
-type choice struct {
+// verdictFilter holds the flags that select duties.
+type verdictFilter struct {
 	inCase, party string
 	late          bool
 }
 
-func (c *choice) keeps(v *audit.Verdict) bool {
+func (c *verdictFilter) matches(v *audit.Verdict) bool {
 	return (c.inCase == "" || strings.HasPrefix(v.Case, c.inCase)) &&
 		(c.party == "" || v.Concerns(hotline.Party(c.party))) && (!c.late || v.Overdue)
 }
 
-func verdicts(code *int) *cobra.Command {
-	var in inputs
-	var which choice
+func newVerdictsCmd(code *int) *cobra.Command {
+	var in auditFlags
+	var which verdictFilter
 	var asJSON, all bool
 	c := &cobra.Command{
 		Use:   "verdicts DIR...",
@@ -38,12 +38,12 @@ func verdicts(code *int) *cobra.Command {
 			if p := hotline.Party(which.party); p != "" && !p.Valid() {
 				return fmt.Errorf("--party: %q is no code of a party", which.party)
 			}
-			return in.judge(cmd, dirs, code, func(r *audit.Report) error {
+			return in.withReport(cmd, dirs, code, func(r *audit.Report) error {
 				if asJSON {
-					return r.WriteVerdictsJSON(cmd.OutOrStdout(), which.keeps)
+					return r.WriteVerdictsJSON(cmd.OutOrStdout(), which.matches)
 				}
-				return r.WriteVerdicts(cmd.OutOrStdout(), audit.Text{All: all, Colour: colours(cmd.OutOrStdout())},
-					which.keeps)
+				return r.WriteVerdicts(cmd.OutOrStdout(), audit.Text{All: all, Colour: useColour(cmd.OutOrStdout())},
+					which.matches)
 			})
 		},
 	}
@@ -53,6 +53,6 @@ func verdicts(code *int) *cobra.Command {
 	f.BoolVar(&which.late, "late", false, "only duties that are overdue by their own log")
 	f.BoolVar(&asJSON, "json", false, "print one JSON object")
 	f.BoolVar(&all, "all", false, "show the clocks of the line too")
-	in.flags(c)
+	in.register(c)
 	return c
 }

@@ -29,7 +29,7 @@ func TestTheOtherVerifierJudgesAnchors(t *testing.T) {
 	two.anchored("XB", forked)
 	with := func(anchor []byte) string {
 		sent := newestOf(t, a, hotline.EntrySent)
-		changed := reenter(t, entries[sent], func(_ *hotline.Entry, c any) { c.(*hotline.Sent).Anchor = anchor })
+		changed := editEntry(t, entries[sent], func(_ *hotline.Entry, c any) { c.(*hotline.Sent).Anchor = anchor })
 		return a.exportOf(append(slices.Clone(entries[:sent]), changed))
 	}
 	for _, c := range []struct {

@@ -12,10 +12,10 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// denial is a story in which an officer of XD, which keeps no log, acknowledges an alert of XA and
-// writes a text later. It returns the export of XA, and a function that writes an archive of XD
-// with some of the statements.
-func denial(t *testing.T) (export string, ack, text *hotline.Statement, archive func(...*hotline.Statement) string) {
+// archiveStory is a story in which an officer of XD, which keeps no log, acknowledges an alert of
+// XA and writes a text later. It returns the export of XA, and a function that writes an archive of
+// XD with some of the statements.
+func archiveStory(t *testing.T) (export string, ack, text *hotline.Statement, archive func(...*hotline.Statement) string) {
 	t.Helper()
 	w := newWorldUnder(t, func(all []*hotlinetest.Party) *hotline.SignedConvention {
 		all[1].OfficersOnly = true
@@ -50,7 +50,7 @@ func denial(t *testing.T) (export string, ack, text *hotline.Statement, archive 
 // the signature in the other log. A complete archive, and one that ends before the acknowledgement,
 // accuse no party.
 func TestArchiveCannotDenyAnAcknowledgement(t *testing.T) {
-	export, ack, text, archive := denial(t)
+	export, ack, text, archive := archiveStory(t)
 	for _, x := range []struct {
 		what string
 		dir  string
@@ -78,8 +78,8 @@ func TestArchiveCannotDenyAnAcknowledgement(t *testing.T) {
 	}
 }
 
-// Promise: the page of a case says which third party passed a statement on, and when, by that
-// party's signature.
+// Promise: the page of a case says which third party passed a statement on, and when, according to
+// that party's signature.
 func TestPageNamesTheCarrierOfAnEnvelope(t *testing.T) {
 	w := newWorldUnder(t, func(all []*hotlinetest.Party) *hotline.SignedConvention {
 		c := hotlinetest.Draft(terms(), all...)

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// prompt returns a story in which every duty is done in time.
-func prompt(t testing.TB, codes ...hotline.Party) *world {
+// promptStory returns a story in which every duty is done in time.
+func promptStory(t testing.TB, codes ...hotline.Party) *world {
 	w := newWorld(t, terms(), codes...)
 	a := w.at("XA")
 	d := a.submit(a.Detection(w.now))
@@ -26,10 +26,10 @@ func prompt(t testing.TB, codes ...hotline.Party) *world {
 }
 
 // Promise: an honest story without lapses gives no observation, from any of its logs, and every
-// entry is decided again.
+// entry is replayed.
 func TestPromptStoryHasNothingToObserve(t *testing.T) {
 	t.Parallel()
-	w := prompt(t, "XA", "XB")
+	w := promptStory(t, "XA", "XB")
 	a, b := w.at("XA").export(), w.at("XB").export()
 	for _, dirs := range [][]string{{a}, {b}, {a, b}, {b, a}} {
 		r := audited(t, dirs...)
@@ -52,7 +52,7 @@ func TestPromptStoryHasNothingToObserve(t *testing.T) {
 // Promise: a statement has the times of both sides, from the log of either side.
 func TestStatementsFollowTenderReceiptAndAcknowledgement(t *testing.T) {
 	t.Parallel()
-	w := prompt(t, "XA", "XB")
+	w := promptStory(t, "XA", "XB")
 	for _, dirs := range [][]string{{w.at("XA").export()}, {w.at("XB").export()}, {w.at("XA").export(), w.at("XB").export()}} {
 		var kinds []string
 		for s, err := range audited(t, dirs...).Statements() {

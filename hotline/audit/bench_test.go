@@ -19,8 +19,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// busy returns a world in which each of two parties has sent n messages, all with receipts.
-func busy(t testing.TB, n int) *world {
+// busyWorld returns a world in which each of two parties has sent n messages, all with receipts.
+func busyWorld(t testing.TB, n int) *world {
 	w := newWorld(t, terms(), "XA", "XB")
 	for range n {
 		w.exchange()
@@ -62,8 +62,9 @@ func longLog(b *testing.B, size int) (dir string, entries, signatures int) {
 	return a.export(), len(a.entries), signatures
 }
 
-// floor returns the number of plain Ed25519 signatures a second that all cores together verify.
-func floor(b *testing.B) float64 {
+// verifyRate returns the number of plain Ed25519 signatures a second that all cores together
+// verify.
+func verifyRate(b *testing.B) float64 {
 	public, private, err := ed25519.GenerateKey(nil)
 	if err != nil {
 		b.Fatal(err)
@@ -86,31 +87,31 @@ func floor(b *testing.B) float64 {
 	return float64(each*runtime.GOMAXPROCS(0)) / time.Since(began).Seconds()
 }
 
-// BenchmarkReplay prints the entries and signatures a second in a replay of 100,000 entries, beside
-// the machine's plain rate of verifying, measured before and after the replay.
+// BenchmarkReplay prints the entries and signatures a second in a replay of 100,000 entries, next
+// to the machine's plain rate of verifying, measured before and after the replay.
 func BenchmarkReplay(b *testing.B) {
 	defer TuneMemory()()
 	dir, entries, signatures := longLog(b, 100_000)
-	before := floor(b)
+	before := verifyRate(b)
 	for b.Loop() {
 		r, err := Replay(context.Background(), []string{dir}, Options{TempDir: b.TempDir()})
 		if err != nil {
 			b.Fatal(err)
 		}
 		if r.ExitCode() != ExitClean {
-			b.Fatal(found(r))
+			b.Fatal(observationCodes(r))
 		}
 		r.Close()
 	}
 	perSecond := float64(b.N) / b.Elapsed().Seconds()
-	plain := (before + floor(b)) / 2
+	plain := (before + verifyRate(b)) / 2
 	b.ReportMetric(perSecond*float64(entries), "entries/s")
 	b.ReportMetric(perSecond*float64(signatures), "signatures/s")
 	b.ReportMetric(plain, "plain-signatures/s")
 	b.ReportMetric(100*perSecond*float64(signatures)/plain, "%-of-plain")
 }
 
-// BenchmarkPage prints the time for the HTML page of 2,000 cases, beside the time for the audit.
+// BenchmarkPage prints the time for the HTML page of 2,000 cases, next to the time for the audit.
 func BenchmarkPage(b *testing.B) {
 	defer TuneMemory()()
 	w := newWorld(b, terms(), "XA", "XB")

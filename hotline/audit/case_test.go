@@ -41,8 +41,8 @@ func caseExport(t testing.TB, from string, id hotline.CaseID) string {
 // from a pair export. The lapses are those of the full log in the case.
 func TestCaseExportsOfThreeParties(t *testing.T) {
 	t.Parallel()
-	sweep(t)
-	w := three(t)
+	skipUnlessLong(t)
+	w := threePartyStory(t)
 	for _, code := range []hotline.Party{"XA", "XB", "XC"} {
 		p := w.at(code)
 		full := p.export()
@@ -104,7 +104,7 @@ func caseOfPairs(t *testing.T, p *peer, full string, id hotline.CaseID) {
 // Promise: case exports are compared with each other, and with full and pair exports of other logs.
 func TestCaseExportsCrossCheck(t *testing.T) {
 	t.Parallel()
-	w := three(t)
+	w := threePartyStory(t)
 	full := map[hotline.Party]string{}
 	for code := range w.parties {
 		full[code] = w.at(code).export()
@@ -141,8 +141,8 @@ func TestCaseExportsCrossCheck(t *testing.T) {
 // statement or a receipt that another party's log proves.
 func TestHiddenEntryOfACaseIsObserved(t *testing.T) {
 	t.Parallel()
-	sweep(t)
-	w := three(t)
+	skipUnlessLong(t)
+	w := threePartyStory(t)
 	a, tried := w.at("XA"), map[hotline.EntryType]int{}
 	full, others := a.export(), []string{w.at("XB").export(), w.at("XC").export()}
 	for i, raw := range a.entries {
@@ -244,7 +244,7 @@ func TestCaseExportTakesSequencesAsGiven(t *testing.T) {
 	entries := slices.Clone(a.entries)
 	i := int(a.results[more.ID].Index)
 	entries = entries[:i+1]
-	entries[i] = reenter(t, entries[i], func(_ *hotline.Entry, c any) { c.(*hotline.Sent).Sequences[0].N = 1 })
+	entries[i] = editEntry(t, entries[i], func(_ *hotline.Entry, c any) { c.(*hotline.Sent).Sequences[0].N = 1 })
 	wantCodes(t, audited(t, caseOf(t, a.exportOf(entries), alert)), "decision-differs@XA")
 }
 
@@ -252,7 +252,7 @@ func TestCaseExportTakesSequencesAsGiven(t *testing.T) {
 // another case in a case export is a difference.
 func TestCaseExportRefuses(t *testing.T) {
 	t.Parallel()
-	w, st := short(t, "one")
+	w, st := shortStory(t, "one")
 	a := w.at("XA")
 	alert := w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
 	other := w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// by lets a party act with a clock that differs from the others' by offset.
-func (w *world) by(offset hotline.Time, act func()) {
+// withClockOffset lets a party act with a clock that differs from the others' by offset.
+func (w *world) withClockOffset(offset hotline.Time, act func()) {
 	w.now += offset
 	act()
 	w.now -= offset
@@ -34,8 +34,8 @@ func wantEach(t *testing.T, r *Report, want ...string) {
 	}
 }
 
-// Promise: a witness that cosigns with a far too early time accuses no party alone, neither by a
-// cosigned checkpoint nor by an anchor: the witness is named beside the log, and beside each
+// Promise: a witness that cosigns with a far too early time cannot get another party blamed alone,
+// through a cosigned checkpoint or an anchor. The witness is named with the log, and in each
 // interval that it bounds.
 func TestEarlyCosignatureNamesItsWitnessToo(t *testing.T) {
 	t.Parallel()
@@ -46,8 +46,8 @@ func TestEarlyCosignatureNamesItsWitnessToo(t *testing.T) {
 	a.submit(a.Detection(w.now))
 	last := uint64(len(a.entries) - 1)
 	var note, anchor []byte
-	w.by(-60*minute, func() { note, anchor = a.cosignedBy(len(a.entries), "XC"), a.anchor("XC") })
-	r := audited(t, with(t, a.export(), note))
+	w.withClockOffset(-60*minute, func() { note, anchor = a.cosignedBy(len(a.entries), "XC"), a.anchor("XC") })
+	r := audited(t, addCosigned(t, a.export(), note))
 	wantEach(t, r, "time-contradiction@XA|XC")
 	if o := r.Observations[0]; o.Entry != last {
 		t.Errorf("it stands at entry %d, want the last under the cosignature, %d", o.Entry, last)
@@ -66,8 +66,8 @@ func TestIntervalThatContradictsItselfNamesBothSigners(t *testing.T) {
 	b.send(b.submit(b.Text(w.now, "XA", "Please call.")), "XA")
 	received := newestOf(t, a, hotline.EntryReceived)
 	var note []byte
-	w.by(-60*minute, func() { note = a.cosignedBy(len(a.entries), "XC") })
-	r := audited(t, with(t, a.export(), note))
+	w.withClockOffset(-60*minute, func() { note = a.cosignedBy(len(a.entries), "XC") })
+	r := audited(t, addCosigned(t, a.export(), note))
 	i, err := r.Interval("XA", 1, received)
 	if err != nil {
 		t.Fatal(err)
@@ -78,28 +78,28 @@ func TestIntervalThatContradictsItselfNamesBothSigners(t *testing.T) {
 	}
 }
 
-// Promise: a witness that cosigns with a time before its own earlier signature, held by the log, is
-// named alone. Its cosignature bounds no entry, and contradicts the log only as far as the
-// witness's earlier signature does. Signatures that the log got later do not count.
+// Promise: a witness that dates a cosignature before one of its own signatures already in the log
+// is named alone. That cosignature gives no time bound, and contradicts the log only as far as the
+// earlier signature does. Signatures logged later do not count.
 func TestWitnessThatContradictsItselfIsNamedAlone(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
 	a, c := w.at("XA"), w.at("XC")
 	w.pass(120 * minute)
 	early := func() (note []byte) {
-		w.by(-60*minute, func() { note = a.cosignedBy(len(a.entries), "XC") })
+		w.withClockOffset(-60*minute, func() { note = a.cosignedBy(len(a.entries), "XC") })
 		return note
 	}
 	before := early()
-	if r := audited(t, with(t, a.export(), before)); len(r.Observations) != 0 {
+	if r := audited(t, addCosigned(t, a.export(), before)); len(r.Observations) != 0 {
 		t.Fatalf("before anything: %+v", r.Observations)
 	}
 	a.submit(a.Detection(w.now))
 	before = early()
 	st := c.submit(c.Text(w.now, "XA", "Please call."))
 	c.send(st, "XA")
-	wantEach(t, audited(t, with(t, a.export(), before)), "time-contradiction@XA|XC")
-	r := audited(t, with(t, a.export(), early()))
+	wantEach(t, audited(t, addCosigned(t, a.export(), before)), "time-contradiction@XA|XC")
+	r := audited(t, addCosigned(t, a.export(), early()))
 	wantFound(t, r, "time-contradiction@XC")
 	if o := r.Observations[0]; o.Entry != c.results[st.ID].Index || !strings.Contains(o.Text, "XA") || r.ExitCode() != ExitProtocol {
 		t.Errorf("observed %+v, want entry %d", o, c.results[st.ID].Index)
@@ -109,18 +109,18 @@ func TestWitnessThatContradictsItselfIsNamedAlone(t *testing.T) {
 	}
 	w.pass(6 * minute)
 	a.submit(a.Detection(w.now))
-	wantFound(t, audited(t, with(t, a.export(), early())), "time-contradiction@XC", "time-contradiction@XA|XC")
+	wantFound(t, audited(t, addCosigned(t, a.export(), early())), "time-contradiction@XC", "time-contradiction@XA|XC")
 }
 
-// Promise: a party with a fast clock accuses no other party that names a head of its log in a
-// statement or as a witness.
+// Promise: a party with a fast clock cannot get others blamed alone for naming or cosigning a head
+// of its log.
 func TestFastClockIsNamedBesideWhoNamesItsHead(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
 	a, b, c := w.at("XA"), w.at("XB"), w.at("XC")
 	w.pass(60 * minute)
-	w.by(30*minute, func() { b.submit(b.Detection(w.now)) })
-	st := a.submit(naming(a, b.state.Size(), b.state.Root()))
+	w.withClockOffset(30*minute, func() { b.submit(b.Detection(w.now)) })
+	st := a.submit(textWithHead(a, b.state.Size(), b.state.Root()))
 	r := audited(t, a.export(), b.export())
 	wantEach(t, r, "back-dated@XA|XB")
 	if o := r.Observations[0]; o.Entry != a.results[st.ID].Index {
@@ -139,7 +139,7 @@ func TestTenderAndReceiptNameBothClocks(t *testing.T) {
 	w.pass(60 * minute)
 	st := a.submit(a.Text(w.now, "XB", "one"))
 	var receipt, tender []byte
-	w.by(-30*minute, func() { receipt, tender = a.deliver(st, "XB") })
+	w.withClockOffset(-30*minute, func() { receipt, tender = a.deliver(st, "XB") })
 	w.pass(minute)
 	a.do(&ledger.Command{Type: ledger.Receipt, Receipt: receipt, Tender: tender})
 	for _, dirs := range [][]string{{a.export()}, {b.export()}, {a.export(), b.export()}} {
@@ -152,7 +152,7 @@ func TestTenderAndReceiptNameBothClocks(t *testing.T) {
 	w = newWorld(t, terms(), "XA", "XB")
 	a, b = w.at("XA"), w.at("XB")
 	st = a.submit(a.Text(w.now, "XB", "one"))
-	w.by(30*minute, func() { receipt, tender = a.deliver(st, "XB") })
+	w.withClockOffset(30*minute, func() { receipt, tender = a.deliver(st, "XB") })
 	a.do(&ledger.Command{Type: ledger.Receipt, Receipt: receipt, Tender: tender})
 	wantEach(t, audited(t, a.export(), b.export()), "time-contradiction@XA|XB")
 }
@@ -161,7 +161,7 @@ func TestTenderAndReceiptNameBothClocks(t *testing.T) {
 // without it.
 func TestWrongClockIsAlwaysNamed(t *testing.T) {
 	t.Parallel()
-	sweep(t)
+	skipUnlessLong(t)
 	all := []hotline.Party{"XA", "XB", "XC"}
 	for _, offset := range []hotline.Time{-30 * minute, 30 * minute} {
 		for _, wrong := range all {
@@ -179,8 +179,8 @@ func TestWrongClockIsAlwaysNamed(t *testing.T) {
 				for _, q := range []*peer{w.at(all[(i+1)%3]), w.at(all[(i+2)%3])} {
 					var st *hotline.Statement
 					var anchor, receipt, tender []byte
-					w.by(clock(q), func() { anchor = p.anchor(q.Code) })
-					w.by(clock(p), func() {
+					w.withClockOffset(clock(q), func() { anchor = p.anchor(q.Code) })
+					w.withClockOffset(clock(p), func() {
 						st = p.Text(w.now, q.Code, "words", func(h *hotline.Header) {
 							h.Peer = &hotline.PeerHead{Origin: fmt.Sprintf("hotline/%s/1", q.Code),
 								Size: q.state.Size(), Root: q.state.Root()}
@@ -188,15 +188,18 @@ func TestWrongClockIsAlwaysNamed(t *testing.T) {
 						p.results[st.ID] = p.do(&ledger.Command{Type: ledger.Submit, Statement: st.Raw, Anchor: anchor})
 					})
 					w.pass(second)
-					w.by(clock(q), func() { receipt, tender = p.deliver(st, q.Code) })
-					w.by(clock(p), func() { p.do(&ledger.Command{Type: ledger.Receipt, Receipt: receipt, Tender: tender}) })
-					w.by(clock(q), func() { q.witness(from, p.checkpoint(p.entries)); notes[from] = p.cosignedBy(len(p.entries), q.Code) })
+					w.withClockOffset(clock(q), func() { receipt, tender = p.deliver(st, q.Code) })
+					w.withClockOffset(clock(p), func() { p.do(&ledger.Command{Type: ledger.Receipt, Receipt: receipt, Tender: tender}) })
+					w.withClockOffset(clock(q), func() {
+						q.witness(from, p.checkpoint(p.entries))
+						notes[from] = p.cosignedBy(len(p.entries), q.Code)
+					})
 					w.pass(61 * minute)
 				}
 			}
 			var every []string
 			for _, p := range all {
-				dir := with(t, w.at(p).export(), notes[p])
+				dir := addCosigned(t, w.at(p).export(), notes[p])
 				every = append(every, dir)
 			}
 			subsets := [][]string{every}
@@ -218,14 +221,14 @@ func TestWrongClockIsAlwaysNamed(t *testing.T) {
 	}
 }
 
-// Promise: no number of times with which a peer contradicts a log hides that this log was forked.
+// Promise: however many clock conflicts a peer causes, a fork of the log is still reported.
 func TestForkIsToldBesideManyContradictions(t *testing.T) {
 	t.Parallel()
-	sweep(t)
+	skipUnlessLong(t)
 	w := newWorld(t, terms(), "XA", "XB")
 	a, b := w.at("XA"), w.at("XB")
 	var sent []*hotline.Statement
-	w.by(10*minute, func() {
+	w.withClockOffset(10*minute, func() {
 		for range MaxObservations + 1 {
 			sent = append(sent, a.submit(a.Text(w.now, "XB", "words")))
 		}
@@ -237,15 +240,16 @@ func TestForkIsToldBesideManyContradictions(t *testing.T) {
 	b.send(b.submit(b.Text(w.now, "XA", "words")), "XA")
 	entries := slices.Clone(b.entries)
 	i := last(t, entries, hotline.EntrySent)
-	entries[i] = reenter(t, entries[i], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 })
+	entries[i] = editEntry(t, entries[i], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 })
 	r := audited(t, a.export(), b.exportOf(entries))
-	if got := found(r); !slices.Contains(got, "fork@XB") || !slices.Contains(got, "time-contradiction@XB|XA") || r.MoreProtocol == 0 {
+	if got := observationCodes(r); !slices.Contains(got, "fork@XB") || !slices.Contains(got, "time-contradiction@XB|XA") ||
+		r.MoreProtocol == 0 {
 		t.Errorf("no fork among %d observations, %d more", len(got), r.MoreProtocol)
 	}
 }
 
 // Promise: wherever an observation names one of two parties, it names both: in the text, the table,
-// the page and the figures.
+// the page and the statistics.
 func TestBothPartiesAreShownEverywhere(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -253,8 +257,8 @@ func TestBothPartiesAreShownEverywhere(t *testing.T) {
 	w.pass(120 * minute)
 	a.submit(a.Detection(w.now))
 	var note []byte
-	w.by(-60*minute, func() { note = a.cosignedBy(len(a.entries), "XC") })
-	r := audited(t, with(t, a.export(), note))
+	w.withClockOffset(-60*minute, func() { note = a.cosignedBy(len(a.entries), "XC") })
+	r := audited(t, addCosigned(t, a.export(), note))
 	var table, page, figures bytes.Buffer
 	s, err := r.Statistics()
 	if err != nil {
@@ -283,11 +287,11 @@ func TestBothPartiesAreShownEverywhere(t *testing.T) {
 // Promise: many contradictions with one peer do not hide a contradiction with another.
 func TestManyContradictionsOfOneHideNoOther(t *testing.T) {
 	t.Parallel()
-	sweep(t)
+	skipUnlessLong(t)
 	w := newWorld(t, terms(), "XA", "XB", "XC")
 	a, b, c := w.at("XA"), w.at("XB"), w.at("XC")
 	var sent []*hotline.Statement
-	w.by(10*minute, func() {
+	w.withClockOffset(10*minute, func() {
 		for range MaxObservations + 1 {
 			sent = append(sent, a.submit(a.Text(w.now, "XB", "words")))
 		}
@@ -298,7 +302,8 @@ func TestManyContradictionsOfOneHideNoOther(t *testing.T) {
 		w.pass(1)
 	}
 	r := audited(t, b.export())
-	if got := found(r); len(got) != MaxObservations+1 || !slices.Contains(got, "time-contradiction@XB|XC") || r.MoreProtocol != 1 {
+	if got := observationCodes(r); len(got) != MaxObservations+1 || !slices.Contains(got, "time-contradiction@XB|XC") ||
+		r.MoreProtocol != 1 {
 		t.Errorf("%d observations, %d more, and XC is among them: %v", len(got), r.MoreProtocol,
 			slices.Contains(got, "time-contradiction@XB|XC"))
 	}
@@ -329,7 +334,7 @@ func TestWitnessOfAnAnchorThatContradictsItselfIsNamedAlone(t *testing.T) {
 		a.submit(a.Detection(w.now))
 		last := uint64(len(a.entries) - 1)
 		var anchor []byte
-		w.by(-60*minute, func() { anchor = a.anchor("XC") })
+		w.withClockOffset(-60*minute, func() { anchor = a.anchor("XC") })
 		if !c.word {
 			witness.send(st, "XA") // too late to count
 		}

@@ -21,9 +21,9 @@ func rootOf(entries [][]byte) hotline.ID {
 	return hotline.ID(tree.Root())
 }
 
-// closes returns the command with a directory that opens the second generation of a party's log and
-// closes the first at a head.
-func closes(p *peer, size int, root hotline.ID) *ledger.Command {
+// closingCommand returns the command with a directory that opens the second generation of a party's
+// log and closes the first at a head.
+func closingCommand(p *peer, size int, root hotline.ID) *ledger.Command {
 	return renewed(p, func(d *hotline.Directory) {
 		d.Generation, d.Closed = 2, &hotline.ClosedLog{Size: uint64(size), Root: root}
 		d.Log = p.Key(keys.Ed25519, "log of the second generation").Public()
@@ -44,7 +44,7 @@ func TestClosingAtTheLastHeadAccusesNobody(t *testing.T) {
 	a.send(a.submit(a.Text(w.now, "XC", "words")), "XC")
 	c.witness("XA", a.checkpoint(a.entries))
 	cut := a.exportOf(a.entries[:len(a.entries)-1])
-	b.do(closes(a, len(a.entries), rootOf(a.entries)))
+	b.do(closingCommand(a, len(a.entries), rootOf(a.entries)))
 	wantFound(t, audited(t, a.export(), b.export(), c.export()))
 	wantFound(t, audited(t, b.export(), c.export()))
 	for _, dirs := range [][]string{{b.export()}, {cut, b.export()}} {
@@ -66,7 +66,7 @@ func TestLostRangeIsNamed(t *testing.T) {
 	backup := a.exportOf(a.entries)
 	a.send(a.submit(a.Text(w.now, "XB", "words")), "XB")
 	b.witness("XA", a.checkpoint(a.entries))
-	b.do(closes(a, len(a.entries), rootOf(a.entries)))
+	b.do(closingCommand(a, len(a.entries), rootOf(a.entries)))
 	r := audited(t, backup, b.export())
 	wantFound(t, r)
 	if want := fmt.Sprintf("entries %d to %d of the log of XA (generation 1) are lost", kept, len(a.entries)-1); !notJudged(r, want) {
@@ -77,12 +77,12 @@ func TestLostRangeIsNamed(t *testing.T) {
 	}
 }
 
-// Promise: if a party's root key closes its log at another head than the log key signed, only this
-// party is named. The evidence is its old log, signatures in other logs, or a directory with
-// another closing head.
+// Promise: if a party's root key closes its log at a head that contradicts its log key's
+// signatures, only that party is named. The evidence may be its old log, signatures in other logs,
+// or a directory with another closing head.
 func TestClosingThatTheOldLogContradictsIsObserved(t *testing.T) {
 	t.Parallel()
-	sweep(t)
+	skipUnlessLong(t)
 	for name, is := range map[string]struct {
 		size int // difference from the last head that others hold
 		root func(entries [][]byte) hotline.ID
@@ -106,7 +106,9 @@ func TestClosingThatTheOldLogContradictsIsObserved(t *testing.T) {
 			a.w.pass(second)
 			a.send(a.anchored("XC", anchor), "XC")
 		}},
-		"a directory that closes otherwise": {root: rootOf, hold: func(a, c *peer) { c.do(closes(a, len(a.entries), hotline.ID{2})) }},
+		"a directory that closes otherwise": {root: rootOf, hold: func(a, c *peer) {
+			c.do(closingCommand(a, len(a.entries), hotline.ID{2}))
+		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, terms(), "XA", "XB", "XC")
@@ -115,7 +117,7 @@ func TestClosingThatTheOldLogContradictsIsObserved(t *testing.T) {
 				is.hold(a, c)
 			}
 			size := len(a.entries) + is.size
-			b.do(closes(a, size, is.root(a.entries[:size])))
+			b.do(closingCommand(a, size, is.root(a.entries[:size])))
 			dirs := []string{b.export(), c.export()}
 			if is.old {
 				dirs = append(dirs, a.export())

@@ -11,11 +11,10 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// In these tests one party, or two together, break the protocol so that the auditor accuses a third
-// party.
+// In these tests one or two parties break the protocol in an attempt to get a third party blamed.
 
-// placed returns the place of a statement as the last of these entries.
-func placed(st *hotline.Statement, entries [][]byte) *ledger.Result {
+// resultFor returns the ledger's result for a statement that is the last of these entries.
+func resultFor(st *hotline.Statement, entries [][]byte) *ledger.Result {
 	var tree tlog.Frontier
 	for _, raw := range entries {
 		tree.Append(tlog.LeafHash(raw))
@@ -23,8 +22,8 @@ func placed(st *hotline.Statement, entries [][]byte) *ledger.Result {
 	return &ledger.Result{ID: st.ID, Index: tree.Size - 1, Root: tree.Root(), Path: tree.LastProof()}
 }
 
-// taken lets a party log a statement and sign its receipt, with any tender.
-func taken(p *peer, st *hotline.Statement, index uint64, sender, tender []byte) (receipt []byte) {
+// receiveWithTender lets a party log a statement and sign its receipt, with any tender.
+func receiveWithTender(p *peer, st *hotline.Statement, index uint64, sender, tender []byte) (receipt []byte) {
 	p.w.t.Helper()
 	s, err := hotline.ParseSenderEntry(sender)
 	if err != nil {
@@ -37,24 +36,24 @@ func taken(p *peer, st *hotline.Statement, index uint64, sender, tender []byte) 
 		p.w.t.Fatal(err)
 	}
 	p.entries = append(p.entries, raw)
-	return p.prove(placed(st, p.entries), hotline.Claims{Statement: st.ID, Time: p.w.now, Voters: 3,
+	return p.prove(resultFor(st, p.entries), hotline.Claims{Statement: st.ID, Time: p.w.now, Voters: 3,
 		Of: &hotline.Of{Party: st.Header.From, Generation: 1, Index: index, Sequence: s.Sent.SequenceFor(p.Code), Salt: salt}})
 }
 
-// accomplice exports a log with the receipt of a peer for an unsigned tender.
-func accomplice(t *testing.T) string {
+// accompliceExport exports a log with the receipt of a peer for an unsigned tender.
+func accompliceExport(t *testing.T) string {
 	w := newWorld(t, terms(), "XA", "XB")
 	a, b := w.at("XA"), w.at("XB")
 	st := a.submit(a.Text(w.now, "XB", "one"))
 	sender, tender := a.tendered(st)
 	tender = slices.Clone(tender)
 	flipLast(tender)
-	receipt := taken(b, st, a.results[st.ID].Index, sender, tender)
+	receipt := receiveWithTender(b, st, a.results[st.ID].Index, sender, tender)
 	a.do(&ledger.Command{Type: ledger.Receipt, Receipt: receipt, Tender: tender})
 	return a.export()
 }
 
-// Promise: a receipt before its own statement is observed, and the audit of all other entries
+// Promise: a receipt before its local statement is observed, and the audit of all other entries
 // continues.
 func TestReceiptBeforeItsStatementIsObserved(t *testing.T) {
 	t.Parallel()
@@ -63,9 +62,9 @@ func TestReceiptBeforeItsStatementIsObserved(t *testing.T) {
 	st := a.Text(w.now, "XB", "one")
 	place := uint64(len(a.entries))
 	later := a.forge(append(slices.Clone(a.entries), []byte("another entry")), st.Raw, hotline.Sequence{To: "XB", N: 1})
-	a.entries, a.results[st.ID] = later, placed(st, later)
+	a.entries, a.results[st.ID] = later, resultFor(st, later)
 	sender, tender := a.tendered(st)
-	receipt := taken(b, st, place+1, sender, tender)
+	receipt := receiveWithTender(b, st, place+1, sender, tender)
 	raw, err := hotline.EncodeEntry(hotline.EntryReceipted, w.now, [16]byte{2}, hotline.ReceivedScope("XB", st), hotline.Outside,
 		&hotline.Receipted{Statement: st.ID, Index: place + 1, Tender: tender, Receipt: receipt})
 	if err != nil {
@@ -92,7 +91,7 @@ func TestForgedAnswersAreNotTold(t *testing.T) {
 	for _, kind := range []hotline.EntryType{hotline.EntryReceipted, hotline.EntryReceived} {
 		entries := slices.Clone(a.entries)
 		i := last(t, entries, kind)
-		entries[i] = reenter(t, entries[i], func(_ *hotline.Entry, c any) {
+		entries[i] = editEntry(t, entries[i], func(_ *hotline.Entry, c any) {
 			switch c := c.(type) {
 			case *hotline.Receipted:
 				c.Receipt = bytes.Clone(c.Receipt)
@@ -126,7 +125,7 @@ func TestScopeOfOneLogDoesNotAccuseAnother(t *testing.T) {
 	a.send(text, "XB")
 	entries := slices.Clone(a.entries)
 	i := last(t, entries, hotline.EntryReceipted)
-	entries[i] = reenter(t, entries[i], func(e *hotline.Entry, _ any) {
+	entries[i] = editEntry(t, entries[i], func(e *hotline.Entry, _ any) {
 		e.Scope = hotline.ReceivedScope("XB", alert)
 	})
 	r := audited(t, a.exportOf(entries), caseOf(t, b.export(), alert))

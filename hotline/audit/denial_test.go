@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// asked returns three parties, with a question of XB to the other two.
-func asked(t *testing.T) *assembly {
+// newQuestionAssembly returns three parties, with a question of XB to the other two.
+func newQuestionAssembly(t *testing.T) *assembly {
 	a := &assembly{world: newSuite2(t, "XA", "XB", "XC")}
 	b := a.at("XB")
 	a.asks = &hotline.Question{Matter: 1, Text: "Is it the same attack?", Options: []string{"Yes", "No"},
@@ -23,8 +23,8 @@ func asked(t *testing.T) *assembly {
 	return a
 }
 
-// says gives a position of XA on the question and delivers it to some of its addressees.
-func (a *assembly) says(choice uint8, to ...hotline.Party) *hotline.Statement {
+// sendPosition gives a position of XA on the question and delivers it to some of its addressees.
+func (a *assembly) sendPosition(choice uint8, to ...hotline.Party) *hotline.Statement {
 	a.pass(minute)
 	p := a.at("XA")
 	st := p.submit(p.By(p.Header(hotline.KindPosition, a.now, hotlinetest.To("XB", "XC"),
@@ -35,8 +35,8 @@ func (a *assembly) says(choice uint8, to ...hotline.Party) *hotline.Statement {
 	return st
 }
 
-// words returns the text of `hotline-audit question` for exports.
-func (a *assembly) words(exports ...string) string {
+// questionText returns the text of `hotline-audit question` for exports.
+func (a *assembly) questionText(exports ...string) string {
 	a.t.Helper()
 	r := audited(a.t, exports...)
 	counts, unread, err := r.Questions(a.bodies)
@@ -50,7 +50,7 @@ func (a *assembly) words(exports ...string) string {
 	return b.String()
 }
 
-// Promise: a party that changes its position, signs two at one place of its log, or leaves one out
+// Promise: a party that changes its position, signs two at one index of its log, or leaves one out
 // of its log is shown by its own signatures.
 func TestSignaturesShowEachPosition(t *testing.T) {
 	t.Parallel()
@@ -59,8 +59,8 @@ func TestSignaturesShowEachPosition(t *testing.T) {
 		want    []string
 	}{
 		"changes it later": {func(a *assembly) []string {
-			a.says(1, "XB", "XC")
-			a.says(2, "XB", "XC")
+			a.sendPosition(1, "XB", "XC")
+			a.sendPosition(2, "XB", "XC")
 			return []string{a.at("XB").export()}
 		}, []string{"option 1, confidence high: not counted: the party changed it",
 			"option 2, confidence high: counted", "logged by XB in entry"}},
@@ -71,22 +71,22 @@ func TestSignaturesShowEachPosition(t *testing.T) {
 				a.t.Fatal(err)
 			}
 			length, now := len(p.entries), a.now
-			a.says(1, "XB")
+			a.sendPosition(1, "XB")
 			if p.state, err = ledger.RestoreState(before); err != nil {
 				a.t.Fatal(err)
 			}
 			p.entries, a.now = p.entries[:length:length], now
-			a.says(2, "XC")
+			a.sendPosition(2, "XC")
 			return []string{a.at("XB").export(), a.at("XC").export()}
 		}, []string{"fork", "logged by XB in entry", "logged by XC in entry", "the party logged two positions at one place"}},
 		"denies it": {func(a *assembly) []string {
-			a.says(1, "XB", "XC")
-			return []string{a.at("XA").exportOf(without(a.t, a.at("XA"), hotline.EntrySent, "position")), a.at("XB").export()}
+			a.sendPosition(1, "XB", "XC")
+			return []string{a.at("XA").exportOf(replaceEntry(a.t, a.at("XA"), hotline.EntrySent, "position")), a.at("XB").export()}
 		}, []string{string(TenderNotInLog), "option 1, confidence high: counted", "logged by XB in entry"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a := asked(t)
-			all := a.words(c.exports(a)...)
+			a := newQuestionAssembly(t)
+			all := a.questionText(c.exports(a)...)
 			for _, part := range c.want {
 				if !strings.Contains(all, part) {
 					t.Errorf("no word of %q in\n%s", part, all)

@@ -43,10 +43,10 @@ func dossierOf(t testing.TB, id hotline.CaseID, dirs []string, disclosed ...stri
 	return out, sum
 }
 
-// toldCase returns a case of two parties with lapses, its exports, a disclosed body, and the alert
-// with this body.
-func toldCase(t testing.TB) (id hotline.CaseID, dirs []string, shown string, alert *hotline.Statement) {
-	w := late(t)
+// disclosedCase returns a case of two parties with lapses, its exports, a disclosed body, and the
+// alert with this body.
+func disclosedCase(t testing.TB) (id hotline.CaseID, dirs []string, shown string, alert *hotline.Statement) {
+	w := lateStory(t)
 	a, b := w.at("XA"), w.at("XB")
 	alert = sentOf(t, a, hotline.KindProgress)
 	return *alert.InCase(), []string{a.export(), b.export()}, b.disclosureOf(alert), alert
@@ -57,7 +57,7 @@ func toldCase(t testing.TB) (id hotline.CaseID, dirs []string, shown string, ale
 // from the dossier's own exports.
 func TestDossierIsWholeAndTheSame(t *testing.T) {
 	t.Parallel()
-	id, dirs, shown, st := toldCase(t)
+	id, dirs, shown, st := disclosedCase(t)
 	out, sum := dossierOf(t, id, dirs, shown)
 	if sum.Disclosed != 1 || sum.Sealed == 0 || sum.Entries < 10 || sum.Exports != 2 || sum.Exit != ExitTerms {
 		t.Errorf("%+v", sum)
@@ -93,11 +93,11 @@ func TestDossierIsWholeAndTheSame(t *testing.T) {
 	}
 }
 
-// Promise: a dossier tells its progress from the first reading of the given exports on, and a
-// person can stop it there.
+// Promise: writing a dossier reports progress from the first pass over the exports, and can be
+// cancelled there.
 func TestDossierTellsProgressAndStops(t *testing.T) {
 	t.Parallel()
-	id, dirs, _, _ := toldCase(t)
+	id, dirs, _, _ := disclosedCase(t)
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 	calls := 0
@@ -129,7 +129,7 @@ func TestDossierProvesEachEntry(t *testing.T) {
 	cosigned := a.cosignedBy(len(a.entries), "XC")
 	covered := uint64(len(a.entries))
 	a.send(alert, "XB")
-	out, sum := dossierOf(t, *alert.InCase(), []string{with(t, a.export(), cosigned), w.at("XB").export()})
+	out, sum := dossierOf(t, *alert.InCase(), []string{addCosigned(t, a.export(), cosigned), w.at("XB").export()})
 	logs := map[string]*peer{"XA-1": a, "XB-1": w.at("XB")}
 	found := 0
 	for name, p := range logs {
@@ -161,11 +161,11 @@ func TestDossierProvesEachEntry(t *testing.T) {
 // Promise: a dossier written under a relative name in the current directory has the same bytes as
 // one written elsewhere.
 func TestDossierUnderAPlainName(t *testing.T) {
-	w := late(t)
+	w := lateStory(t)
 	a := w.at("XA")
 	id := *sentOf(t, a, hotline.KindProgress).InCase()
 	last := len(a.entries) - 1
-	rewritten := append(slices.Clone(a.entries[:last]), reenter(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
+	rewritten := append(slices.Clone(a.entries[:last]), editEntry(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
 	dirs := []string{a.export(), a.exportOf(rewritten), w.at("XB").export()}
 	elsewhere, _ := dossierOf(t, id, dirs)
 	t.Chdir(t.TempDir())
@@ -184,7 +184,7 @@ func TestDossierUnderAPlainName(t *testing.T) {
 // exports of one log stay apart in the dossier.
 func TestDossierOfPartialExports(t *testing.T) {
 	t.Parallel()
-	w := three(t)
+	w := threePartyStory(t)
 	a := w.at("XA")
 	id := a.cases()[0]
 	full := a.export()
@@ -206,7 +206,7 @@ func TestDossierOfPartialExports(t *testing.T) {
 // with its file name, and no files remain.
 func TestDossierRefusesBodies(t *testing.T) {
 	t.Parallel()
-	id, dirs, shown, st := toldCase(t)
+	id, dirs, shown, st := disclosedCase(t)
 	d, _, _, err := export.ReadDisclosure(shown)
 	if err != nil {
 		t.Fatal(err)
@@ -241,8 +241,8 @@ func TestDossierRefusesBodies(t *testing.T) {
 	}
 }
 
-// fitting writes a new manifest for a changed dossier.
-func fitting(t *testing.T, dir string) {
+// rewriteManifest rewrites the manifest to match a changed dossier.
+func rewriteManifest(t *testing.T, dir string) {
 	t.Helper()
 	root, err := os.OpenRoot(dir)
 	if err != nil {
@@ -262,8 +262,8 @@ func fitting(t *testing.T, dir string) {
 // other facts are refused, and other wording is reported.
 func TestChangedDossierIsFound(t *testing.T) {
 	t.Parallel()
-	sweep(t)
-	id, dirs, shown, _ := toldCase(t)
+	skipUnlessLong(t)
+	id, dirs, shown, _ := disclosedCase(t)
 	good, _ := dossierOf(t, id, dirs, shown)
 	check := func(what, dir string) {
 		t.Helper()
@@ -275,7 +275,7 @@ func TestChangedDossierIsFound(t *testing.T) {
 			t.Errorf("%s leaves temporary files: %v", what, left)
 		}
 	}
-	kinds := map[string]bool{} // the slow half changes one file of each directory and ending
+	kinds := map[string]bool{} // the slow half changes only one file per directory and extension
 	err := fs.WalkDir(os.DirFS(good), ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
 			return err
@@ -288,7 +288,7 @@ func TestChangedDossierIsFound(t *testing.T) {
 			return nil
 		}
 		kinds[kind] = true
-		fitting(t, dir)
+		rewriteManifest(t, dir)
 		if filepath.Ext(name) != ".txt" {
 			check(name+" with a manifest that fits", dir)
 		} else if sum, err := CheckDossier(context.Background(), dir, Options{TempDir: t.TempDir()}); err != nil || sum.Reworded != name {
@@ -314,7 +314,7 @@ func TestChangedDossierIsFound(t *testing.T) {
 		}
 		check(what, dir)
 		if what != "a link" {
-			fitting(t, dir)
+			rewriteManifest(t, dir)
 			check(what+" with a manifest that fits", dir)
 		}
 	}
@@ -324,7 +324,7 @@ func TestChangedDossierIsFound(t *testing.T) {
 // Promise: the commands in README.txt for the manifest and the other verifier work unchanged.
 func TestDossierReadmeWorks(t *testing.T) {
 	t.Parallel()
-	id, dirs, shown, _ := toldCase(t)
+	id, dirs, shown, _ := disclosedCase(t)
 	out, _ := dossierOf(t, id, dirs, shown)
 	checkReadme(t, out, 3)
 }
@@ -365,7 +365,7 @@ func TestDossierOfAFork(t *testing.T) {
 	alert := w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
 	a.send(alert, "XB")
 	last := len(a.entries) - 1
-	other := append(slices.Clone(a.entries[:last]), reenter(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
+	other := append(slices.Clone(a.entries[:last]), editEntry(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
 	out, sum := dossierOf(t, *alert.InCase(), []string{a.export(), a.exportOf(other), w.at("XB").export()})
 	if sum.Exit != ExitProtocol || sum.Exports != 3 {
 		t.Errorf("%+v", sum)
@@ -385,7 +385,7 @@ func TestDossierOfAFork(t *testing.T) {
 // in its chronology or verdicts does not.
 func TestStoredDossierOutlivesItsWording(t *testing.T) {
 	t.Parallel()
-	id, dirs, shown, _ := toldCase(t)
+	id, dirs, shown, _ := disclosedCase(t)
 	good, _ := dossierOf(t, id, dirs, shown)
 	for _, c := range []struct {
 		name, old, new string
@@ -407,7 +407,7 @@ func TestStoredDossierOutlivesItsWording(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, c.name), bytes.Replace(text, []byte(c.old), []byte(c.new), 1), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		fitting(t, dir)
+		rewriteManifest(t, dir)
 		if _, err := CheckDossier(context.Background(), dir, Options{TempDir: t.TempDir()}); (err != nil) != c.facts {
 			t.Errorf("%s with %q for %q: %v", c.name, c.new, c.old, err)
 		}
@@ -419,7 +419,7 @@ func TestStoredDossierOutlivesItsWording(t *testing.T) {
 // the other verifier accept the dossier.
 func TestDossierShowsAnAutomaticAlert(t *testing.T) {
 	t.Parallel()
-	w := late(t)
+	w := lateStory(t)
 	a, b := w.at("XA"), w.at("XB")
 	auto := sentOf(t, a, hotline.KindAutomaticAlert)
 	assessment := auto.Carried()

@@ -31,9 +31,9 @@ func strideOfBits() int {
 	return bitStride
 }
 
-// slim returns a world in which each party has one node and one officer and has logged one line
-// test with its receipt: the smallest log with every kind of proof.
-func slim(t testing.TB) *world {
+// minimalWorld returns a world in which each party has one node and one officer and has logged one
+// line test with its receipt: the smallest log with every kind of proof.
+func minimalWorld(t testing.TB) *world {
 	t.Helper()
 	w := &world{t: t, now: hotlinetest.Epoch + 24*60*minute, parties: map[hotline.Party]*peer{}}
 	a, b := hotlinetest.NewParty("XA", "slim"), hotlinetest.NewParty("XB", "slim")
@@ -69,10 +69,10 @@ func slim(t testing.TB) *world {
 // counts that witness. A default run changes one bit of bitStride.
 func TestEveryChangedBitIsNoticed(t *testing.T) {
 	t.Parallel()
-	sweep(t)
-	a := slim(t).at("XA")
+	skipUnlessLong(t)
+	a := minimalWorld(t).at("XA")
 	pair := pairOf(t, a.export(), "XB")
-	full := with(t, a.export(), a.cosignedBy(len(a.entries), "XB"))
+	full := addCosigned(t, a.export(), a.cosignedBy(len(a.entries), "XB"))
 	for name, dir := range map[string]string{"full": full, "pair": pair} {
 		t.Run(name, func(t *testing.T) {
 			r := audited(t, dir)

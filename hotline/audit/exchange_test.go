@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// crossed audits exports with Options.Cross.
-func crossed(t testing.TB, dirs ...string) (*Report, []Gap) {
+// auditWithCross audits exports with Options.Cross.
+func auditWithCross(t testing.TB, dirs ...string) (*Report, []Gap) {
 	t.Helper()
 	r, err := Replay(context.Background(), dirs, Options{TempDir: t.TempDir(), Cross: true})
 	if err != nil {
@@ -33,9 +33,9 @@ func crossed(t testing.TB, dirs ...string) (*Report, []Gap) {
 	return r, gaps
 }
 
-// talk returns a world with an alert from XA to XB and its acknowledgement, a text back, and a text
-// that XA rejects.
-func talk(t testing.TB) (w *world, a, b *peer) {
+// conversationStory returns a world with an alert from XA to XB and its acknowledgement, a text
+// back, and a text that XA rejects.
+func conversationStory(t testing.TB) (w *world, a, b *peer) {
 	w = newWorld(t, terms(), "XA", "XB")
 	a, b = w.at("XA"), w.at("XB")
 	alert := w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
@@ -51,13 +51,13 @@ func talk(t testing.TB) (w *world, a, b *peer) {
 // other, without a difference.
 func TestCrossOfHonestLogs(t *testing.T) {
 	t.Parallel()
-	_, a, b := talk(t)
+	_, a, b := conversationStory(t)
 	for name, dirs := range map[string][]string{
 		"full": {a.export(), b.export()}, "pair": {a.pair("XB"), b.pair("XA")},
 		"both": {a.export(), a.pair("XB"), b.pair("XA"), b.export()},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r, gaps := crossed(t, dirs...)
+			r, gaps := auditWithCross(t, dirs...)
 			want := []Exchange{
 				{From: "XA", To: "XB", Sent: 1, SentFound: 1, Tendered: 1, TenderedFound: 1, Receipted: 1,
 					ReceiptedFound: 1, Acknowledged: 1, AcknowledgedFound: 1},
@@ -68,7 +68,7 @@ func TestCrossOfHonestLogs(t *testing.T) {
 			}
 		})
 	}
-	r, _ := crossed(t, a.export())
+	r, _ := auditWithCross(t, a.export())
 	if len(r.Exchanges) != 0 {
 		t.Errorf("one log alone: %+v", r.Exchanges)
 	}
@@ -90,10 +90,10 @@ func TestCrossNamesWhatOneSideLeftOut(t *testing.T) {
 		want []gap
 	}{
 		"the sender left out what it tendered": {func(w *world, a, b *peer) []string {
-			return []string{a.export(), b.exportOf(without(t, b, hotline.EntrySent, "text"))}
+			return []string{a.export(), b.exportOf(replaceEntry(t, b, hotline.EntrySent, "text"))}
 		}, []gap{{"XB", "XB", GapTender, LeftOut, TenderNotInLog}}},
 		"the receiver left out what it receipted": {func(w *world, a, b *peer) []string {
-			return []string{a.export(), b.exportOf(without(t, b, hotline.EntryReceived, "alert"))}
+			return []string{a.export(), b.exportOf(replaceEntry(t, b, hotline.EntryReceived, "alert"))}
 		}, []gap{{"XA", "XB", GapStatement, LeftOut, ReceiptNotInLog}}},
 		"the export hides what it must show": {func(w *world, a, b *peer) []string {
 			for id, r := range b.results {
@@ -125,8 +125,8 @@ func TestCrossNamesWhatOneSideLeftOut(t *testing.T) {
 		}, []gap{{"XA", "XA", GapReceipt, NoProof, ""}}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, a, b := talk(t)
-			r, gaps := crossed(t, c.make(w, a, b)...)
+			w, a, b := conversationStory(t)
+			r, gaps := auditWithCross(t, c.make(w, a, b)...)
 			var got []gap
 			for _, g := range gaps {
 				if g.State != Unshown { // other tests cover the further gaps of the cut logs
@@ -151,8 +151,8 @@ func TestCrossNamesWhatOneSideLeftOut(t *testing.T) {
 	}
 }
 
-// without returns the entries of a log with one entry replaced by a copy of its neighbour.
-func without(t testing.TB, p *peer, of hotline.EntryType, kind string) [][]byte {
+// replaceEntry returns the entries of a log with one entry replaced by a copy of its neighbour.
+func replaceEntry(t testing.TB, p *peer, of hotline.EntryType, kind string) [][]byte {
 	t.Helper()
 	list := slices.Clone(p.entries)
 	for i, raw := range list {
@@ -188,7 +188,7 @@ func TestCrossOfAnExportForAnother(t *testing.T) {
 	alert := w.alertTo("XA", []hotline.Party{"XB", "XC"}, []hotline.Party{"XB", "XC"})
 	a.send(alert, "XB", "XC")
 	a.send(a.submit(a.Text(w.now, "XB", "Words.")), "XB")
-	r, gaps := crossed(t, a.pair("XC"), b.export())
+	r, gaps := auditWithCross(t, a.pair("XC"), b.export())
 	if len(gaps) == 0 {
 		t.Fatal("no gap")
 	}
@@ -203,7 +203,7 @@ func TestCrossOfAnExportForAnother(t *testing.T) {
 		}
 	}
 	// A case export also hides statements without a case.
-	_, gaps = crossed(t, a.export(), caseOf(t, b.export(), alert))
+	_, gaps = auditWithCross(t, a.export(), caseOf(t, b.export(), alert))
 	for _, g := range gaps {
 		if g.State != Unshown || g.Kind != "text" {
 			t.Errorf("%+v", g)
@@ -212,7 +212,7 @@ func TestCrossOfAnExportForAnother(t *testing.T) {
 	if len(gaps) != 1 {
 		t.Errorf("%+v", gaps)
 	}
-	if _, gaps = crossed(t, caseOf(t, a.export(), alert), caseOf(t, b.export(), alert)); len(gaps) != 0 {
+	if _, gaps = auditWithCross(t, caseOf(t, a.export(), alert), caseOf(t, b.export(), alert)); len(gaps) != 0 {
 		t.Errorf("of one case alone: %+v", gaps)
 	}
 	var out bytes.Buffer

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// Promise: a flood is shown beside the deadlines that were missed during it, and excuses none. A
+// Promise: a flood is shown with the deadlines that were missed during it, and excuses none. A
 // lapse after its end has no flood.
 func TestFloodIsShownBesideItsLapses(t *testing.T) {
 	t.Parallel()

@@ -14,9 +14,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// proven audits exports and fails unless they show one fork of a party with a proof. It checks the
-// proof file with only the convention's id.
-func proven(t *testing.T, w *world, of hotline.Party, exports ...string) *ForkProof {
+// wantForkProof audits exports and fails unless they show one fork of a party with a proof. It
+// checks the proof file with only the convention's id.
+func wantForkProof(t *testing.T, w *world, of hotline.Party, exports ...string) *ForkProof {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "proofs")
 	r, err := Replay(context.Background(), exports, Options{TempDir: t.TempDir(), Proofs: dir})
@@ -56,7 +56,7 @@ func proven(t *testing.T, w *world, of hotline.Party, exports ...string) *ForkPr
 // has forked its log. A pair export suffices on either side.
 func TestTenderProvesAForkToAnybody(t *testing.T) {
 	t.Parallel()
-	honest, _ := short(t, "one")
+	honest, _ := shortStory(t, "one")
 	for _, more := range []int{0, 1, 6} {
 		other := newWorld(t, terms(), "XA", "XB")
 		a := other.at("XA")
@@ -65,11 +65,11 @@ func TestTenderProvesAForkToAnybody(t *testing.T) {
 			a.submit(a.Detection(other.now))
 		}
 		full := a.export()
-		p := proven(t, honest, "XA", full, honest.at("XB").export())
+		p := wantForkProof(t, honest, "XA", full, honest.at("XB").export())
 		if p.Older.Size+uint64(more) != p.Newer.Size || p.Older.Form != "tender" && more > 0 {
 			t.Errorf("%+v", p)
 		}
-		proven(t, honest, "XA", pairOf(t, full, "XB"), honest.at("XB").pair("XA"))
+		wantForkProof(t, honest, "XA", pairOf(t, full, "XB"), honest.at("XB").pair("XA"))
 	}
 }
 
@@ -77,14 +77,14 @@ func TestTenderProvesAForkToAnybody(t *testing.T) {
 // has forked its log.
 func TestReceiptProvesAForkToAnybody(t *testing.T) {
 	t.Parallel()
-	honest, _ := short(t, "one")
+	honest, _ := shortStory(t, "one")
 	other := newWorld(t, terms(), "XA", "XB")
 	b := other.at("XB")
 	other.pass(minute)
 	for range 3 {
 		b.submit(b.Detection(other.now))
 	}
-	if p := proven(t, honest, "XB", b.export(), honest.at("XA").export()); p.Older.Form != "receipt" || p.Older.Statement == "" {
+	if p := wantForkProof(t, honest, "XB", b.export(), honest.at("XA").export()); p.Older.Form != "receipt" || p.Older.Statement == "" {
 		t.Errorf("%+v", p)
 	}
 }
@@ -98,21 +98,21 @@ func TestCheckpointsProveAForkToAnybody(t *testing.T) {
 	w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
 	c.witness("XA", a.checkpoint(a.entries))
 	last := len(a.entries) - 1
-	rewritten := append(slices.Clone(a.entries[:last]), reenter(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
+	rewritten := append(slices.Clone(a.entries[:last]), editEntry(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
 	long := append(slices.Clone(rewritten), a.forge(rewritten, a.Detection(w.now).Raw)[len(rewritten)])
-	proven(t, w, "XA", a.exportOf(rewritten), c.export())
-	if p := proven(t, w, "XA", a.exportOf(long), c.export()); p.Older.Form != "checkpoint" || p.Newer.Size != p.Older.Size+1 {
+	wantForkProof(t, w, "XA", a.exportOf(rewritten), c.export())
+	if p := wantForkProof(t, w, "XA", a.exportOf(long), c.export()); p.Older.Form != "checkpoint" || p.Newer.Size != p.Older.Size+1 {
 		t.Errorf("%+v", p)
 	}
-	proven(t, w, "XA", a.exportOf(long), a.export())
-	proven(t, w, "XA", a.export(), pairOf(t, a.exportOf(long), "XB"))
+	wantForkProof(t, w, "XA", a.exportOf(long), a.export())
+	wantForkProof(t, w, "XA", a.export(), pairOf(t, a.exportOf(long), "XB"))
 }
 
 // Promise: a proof holds if two log keys signed the two heads, the second key from a later
 // directory.
 func TestForkIsProvenAcrossAChangeOfKeys(t *testing.T) {
 	t.Parallel()
-	honest, _ := short(t, "one")
+	honest, _ := shortStory(t, "one")
 	other := newWorld(t, terms(), "XA", "XB")
 	a := other.at("XA")
 	a.submit(a.Text(other.now, "XB", "two"))
@@ -120,7 +120,7 @@ func TestForkIsProvenAcrossAChangeOfKeys(t *testing.T) {
 	page.Log = a.Key(page.Log.Algorithm(), "second log").Public()
 	a.do(&ledger.Command{Type: ledger.Document, Document: a.SignDirectory(page)})
 	a.Log = a.Key(page.Log.Algorithm(), "second log")
-	p := proven(t, honest, "XA", a.export(), honest.at("XB").export())
+	p := wantForkProof(t, honest, "XA", a.export(), honest.at("XB").export())
 	if p.Older.Directory != 1 || p.Newer.Directory != 2 || p.Older.Key == p.Newer.Key {
 		t.Errorf("%+v", p)
 	}
@@ -129,7 +129,7 @@ func TestForkIsProvenAcrossAChangeOfKeys(t *testing.T) {
 // Promise: honest logs give no proof file, and without Options.Proofs no audit does.
 func TestHonestLogsLeaveNoProof(t *testing.T) {
 	t.Parallel()
-	w, _ := short(t, "one")
+	w, _ := shortStory(t, "one")
 	dir := filepath.Join(t.TempDir(), "proofs")
 	r, err := Replay(context.Background(), []string{w.at("XA").export(), w.at("XB").export()}, Options{TempDir: t.TempDir(), Proofs: dir})
 	if err != nil {
@@ -144,7 +144,7 @@ func TestHonestLogsLeaveNoProof(t *testing.T) {
 // Promise: a file without a valid proof is refused with its name and the reason.
 func TestReadForkProofRefuses(t *testing.T) {
 	t.Parallel()
-	w, _ := short(t, "one")
+	w, _ := shortStory(t, "one")
 	a := w.at("XA")
 	conventions, pages := []*hotline.SignedConvention{a.Convention}, []*hotline.SignedDirectory{a.Directory(1)}
 	var tree tlog.Frontier

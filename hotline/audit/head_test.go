@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// naming returns a text from XA to XB with a head of XB's log.
-func naming(p *peer, size uint64, root tlog.Hash) *hotline.Statement {
+// textWithHead returns a text from XA to XB with a head of XB's log.
+func textWithHead(p *peer, size uint64, root tlog.Hash) *hotline.Statement {
 	return p.Text(p.w.now, "XB", "words", func(h *hotline.Header) {
 		h.Peer = &hotline.PeerHead{Origin: "hotline/XB/1", Size: size, Root: root}
 	})
@@ -25,7 +25,7 @@ func TestFalseHeadIsToldOfItsSender(t *testing.T) {
 	for name, beyond := range map[string]int{"another root": 0, "the entry itself": 1, "beyond the end": 1000} {
 		w := newWorld(t, terms(), "XA", "XB")
 		a, b := w.at("XA"), w.at("XB")
-		st := a.submit(naming(a, uint64(len(b.entries)+beyond), tlog.Hash{1}))
+		st := a.submit(textWithHead(a, uint64(len(b.entries)+beyond), tlog.Hash{1}))
 		receipt, tender := a.deliver(st, "XB")
 		short := b.export()
 		b.submit(b.Detection(w.now))
@@ -42,7 +42,7 @@ func TestFalseHeadIsToldOfItsSender(t *testing.T) {
 	}
 }
 
-// Promise: a head beyond the end of its log's export accuses no party, as long as the log does not
+// Promise: a head beyond the end of its log's export blames no party, as long as the log does not
 // hold the statement that names the head.
 func TestHeadBeyondACutExportIsNotShown(t *testing.T) {
 	t.Parallel()
@@ -50,7 +50,7 @@ func TestHeadBeyondACutExportIsNotShown(t *testing.T) {
 	a, b := w.at("XA"), w.at("XB")
 	cut := b.export()
 	b.submit(b.Detection(w.now))
-	a.send(a.submit(naming(a, b.state.Size(), b.state.Root())), "XB")
+	a.send(a.submit(textWithHead(a, b.state.Size(), b.state.Root())), "XB")
 	r := audited(t, a.export(), cut)
 	wantFound(t, r)
 	if !slices.ContainsFunc(r.NotJudged, func(s string) bool { return strings.Contains(s, "beyond the end of its export") }) {
@@ -69,7 +69,7 @@ func TestForkedLogDoesNotAccuseWhoNamedItsHead(t *testing.T) {
 	b.submit(b.Detection(w.now))
 	b.submit(b.Detection(w.now))
 	a.witness("XB", b.checkpoint(b.entries))
-	st := a.submit(naming(a, b.state.Size(), b.state.Root()))
+	st := a.submit(textWithHead(a, b.state.Size(), b.state.Root()))
 	sender, tender := a.tendered(st)
 	raw, err := hotline.EncodeEntry(hotline.EntryReceived, w.now, [16]byte{1}, hotline.ReceivedScope("XB", st), hotline.Outside,
 		&hotline.Received{Statement: st.Raw, Sender: sender, Tender: tender, Voters: 3})
@@ -78,23 +78,23 @@ func TestForkedLogDoesNotAccuseWhoNamedItsHead(t *testing.T) {
 	}
 	shorter := append(before, raw) // XB drops its later entries
 	for name, entries := range map[string][][]byte{"shorter": shorter, "as long": append(slices.Clone(shorter), b.entries[len(before)])} {
-		got := found(audited(t, a.export(), b.exportOf(entries)))
+		got := observationCodes(audited(t, a.export(), b.exportOf(entries)))
 		if slices.ContainsFunc(got, func(s string) bool { return strings.HasSuffix(s, "@XA") }) || !slices.Contains(got, "fork@XB") {
 			t.Errorf("%s: observed %v", name, got)
 		}
 	}
 	// Here another signature proves the fork, but no signature covers the named head.
 	c := newWorld(t, terms(), "XA", "XB")
-	honest, _ := short(t, "one")
+	honest, _ := shortStory(t, "one")
 	x := c.at("XB")
 	x.submit(x.Text(c.now, "XA", "another history"))
 	for range 6 {
 		x.submit(x.Detection(c.now))
 	}
 	h := honest.at("XA")
-	h.submit(naming(h, honest.at("XB").state.Size(), honest.at("XB").state.Root()))
+	h.submit(textWithHead(h, honest.at("XB").state.Size(), honest.at("XB").state.Root()))
 	r := audited(t, h.export(), x.export())
-	if got := found(r); slices.Contains(got, "head-not-in-log@XA") || !slices.Contains(got, "fork@XB") {
+	if got := observationCodes(r); slices.Contains(got, "head-not-in-log@XA") || !slices.Contains(got, "fork@XB") {
 		t.Errorf("observed %v", got)
 	}
 	if !slices.ContainsFunc(r.NotJudged, func(s string) bool { return strings.Contains(s, "heads of XB") }) {
@@ -102,7 +102,7 @@ func TestForkedLogDoesNotAccuseWhoNamedItsHead(t *testing.T) {
 	}
 }
 
-// Promise: if a log holds another party's statement as an own one, that party is accused of neither
+// Promise: if a log presents another party's statement as its own, that party is blamed for neither
 // a false time nor a false head.
 func TestStatementOfAnotherInTheOwnPlaceAccusesNobodyElse(t *testing.T) {
 	t.Parallel()
@@ -117,7 +117,7 @@ func TestStatementOfAnotherInTheOwnPlaceAccusesNobodyElse(t *testing.T) {
 	entries := a.forge(a.entries, a.Text(w.now, "XB", "zero").Raw, hotline.Sequence{To: "XB", N: 7})
 	at := len(entries)
 	entries = a.forge(entries, st.Raw, hotline.Sequence{To: "XC", N: 1})
-	entries[at] = reenter(t, entries[at], func(e *hotline.Entry, _ any) { e.Time = w.now - 59*minute })
+	entries[at] = editEntry(t, entries[at], func(e *hotline.Entry, _ any) { e.Time = w.now - 59*minute })
 	r := audited(t, a.exportOf(entries), b.export(), c.export())
 	for _, o := range r.Observations {
 		if o.Party != "XA" {
@@ -159,18 +159,18 @@ func TestBackDatedStatementIsToldAtItsEntry(t *testing.T) {
 // Promise: many false heads from one peer do not hide a fork of the log that holds them.
 func TestForkIsToldBesideManyFalseHeads(t *testing.T) {
 	t.Parallel()
-	sweep(t)
+	skipUnlessLong(t)
 	w := newWorld(t, terms(), "XA", "XB")
 	a, b := w.at("XA"), w.at("XB")
 	for range MaxObservations + 1 {
-		a.send(a.submit(naming(a, 1, tlog.Hash{1})), "XB")
+		a.send(a.submit(textWithHead(a, 1, tlog.Hash{1})), "XB")
 		w.pass(second)
 	}
 	entries := slices.Clone(b.entries)
 	i := last(t, entries, hotline.EntryReceived)
-	entries[i] = reenter(t, entries[i], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 })
+	entries[i] = editEntry(t, entries[i], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 })
 	r := audited(t, a.export(), b.exportOf(entries))
-	if got := found(r); !slices.Contains(got, "fork@XB") || !slices.Contains(got, "head-not-in-log@XA") {
+	if got := observationCodes(r); !slices.Contains(got, "fork@XB") || !slices.Contains(got, "head-not-in-log@XA") {
 		t.Errorf("no fork among %d observations, %d more", len(got), r.MoreProtocol)
 	}
 }

@@ -13,8 +13,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// ignored returns a world in which XA has sent a text and the time to acknowledge it has passed.
-func ignored(t *testing.T, delivered bool) *world {
+// unacknowledgedStory returns a world in which XA has sent a text and the time to acknowledge it
+// has passed.
+func unacknowledgedStory(t *testing.T, delivered bool) *world {
 	w := newWorld(t, terms(), "XA", "XB")
 	a := w.at("XA")
 	text := a.submit(a.Text(w.now, "XB", "Is this yours?"))
@@ -31,7 +32,7 @@ func ignored(t *testing.T, delivered bool) *world {
 // name missed deadlines by status, and give the all-clear only if no deadline has passed.
 func TestHeadlineIsSafeToQuote(t *testing.T) {
 	t.Parallel()
-	both, unanswered := mixed(t), ignored(t, true)
+	both, unanswered := mixedStory(t), unacknowledgedStory(t, true)
 	quiet := newWorld(t, terms(), "XA", "XB")
 	for name, x := range map[string]struct {
 		dirs []string
@@ -43,7 +44,7 @@ func TestHeadlineIsSafeToQuote(t *testing.T) {
 			"Deadlines were missed (ACTUAL: 1)."},
 		"waiting party": {[]string{unanswered.at("XA").export()},
 			"Deadlines were missed according to the waiting party's log alone (ACTUAL: 1)."},
-		"undelivered": {[]string{ignored(t, false).at("XA").export()},
+		"undelivered": {[]string{unacknowledgedStory(t, false).at("XA").export()},
 			"Time limits for delivery, line tests or contact data ran out (ACTUAL: 1)."},
 		"nothing": {[]string{quiet.at("XA").export()},
 			"The entries given here show no missed deadline and no broken rule."},
@@ -76,7 +77,7 @@ func TestHeadlineIsSafeToQuote(t *testing.T) {
 // Promise: review and stats put each duty into exactly one column, and into the same one.
 func TestReviewAddsUpAndAgreesWithStats(t *testing.T) {
 	t.Parallel()
-	dirs, _ := conference(t)
+	dirs, _ := reviewStory(t)
 	w := newWorld(t, terms(), "XA", "XB")
 	a := w.at("XA")
 	// XB misses the deadlines of an inquiry, which XA then retracts.

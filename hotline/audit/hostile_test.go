@@ -20,7 +20,7 @@ import (
 )
 
 // FuzzBundle: on any bytes the reader of bundles neither panics nor reads more than a record's
-// bound, and accepted bytes have one form.
+// limit, and accepted bytes have one form.
 func FuzzBundle(f *testing.F) {
 	w := newWorld(f, terms(), "XA", "XB")
 	alert := w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
@@ -117,7 +117,7 @@ func unusableWith(t *testing.T, text string, opt Options, dirs ...string) {
 func TestHostileFileNamesAreShownHarmless(t *testing.T) {
 	t.Parallel()
 	const name = "x\x1b[2J\nnothing to observe"
-	w := late(t)
+	w := lateStory(t)
 	a := w.at("XA")
 	full := a.export()
 	if err := os.WriteFile(filepath.Join(full, name), nil, 0o600); err != nil {
@@ -185,8 +185,9 @@ func TestManyAddresseesOpenFewFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if most > 1 || !slices.Contains(found(r), "decision-differs@XA") && !slices.Contains(found(r), "signature-invalid@XA") {
-			t.Errorf("%s: %d files of sequences, observed %v", name, most, found(r))
+		if most > 1 || !slices.Contains(observationCodes(r), "decision-differs@XA") &&
+			!slices.Contains(observationCodes(r), "signature-invalid@XA") {
+			t.Errorf("%s: %d files of sequences, observed %v", name, most, observationCodes(r))
 		}
 		if err := r.Close(); err != nil {
 			t.Error(err)
@@ -197,7 +198,7 @@ func TestManyAddresseesOpenFewFiles(t *testing.T) {
 // Promise: unusable input is refused with the file's name, and no temporary files remain.
 func TestUnusableInputIsRefusedByName(t *testing.T) {
 	t.Parallel()
-	w, _ := short(t, "one")
+	w, _ := shortStory(t, "one")
 	a := w.at("XA")
 	full := a.export()
 	pair := pairOf(t, full, "XB")
@@ -275,7 +276,7 @@ func mustRead(t testing.TB, dir, name string) []byte {
 // remain.
 func TestCancelledAuditEnds(t *testing.T) {
 	t.Parallel()
-	dir := busy(t, 300).at("XA").export()
+	dir := busyWorld(t, 300).at("XA").export()
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	tmp := t.TempDir()
@@ -291,7 +292,7 @@ func TestCancelledAuditEnds(t *testing.T) {
 // Promise: the result is the same for every number of workers, and without verification ahead.
 func TestResultDoesNotDependOnTheWorkers(t *testing.T) {
 	t.Parallel()
-	full := late(t).at("XA").export()
+	full := lateStory(t).at("XA").export()
 	for _, dir := range []string{full, pairOf(t, full, "XB")} {
 		sameForAllWorkers(t, dir)
 		sameWithNothingAhead(t, dir)

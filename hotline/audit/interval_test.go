@@ -22,9 +22,9 @@ func wantInterval(t *testing.T, r *Report, p hotline.Party, entry uint64, want I
 	}
 }
 
-// exchange returns a world in which XB has receipted and answered a text of XA, each step one
+// exchangeStory returns a world in which XB has receipted and answered a text of XA, each step one
 // second after the one before, and the indexes of the entries.
-func exchange(t *testing.T) (w *world, sent, received, receipted, answer uint64) {
+func exchangeStory(t *testing.T) (w *world, sent, received, receipted, answer uint64) {
 	w = newWorld(t, terms(), "XA", "XB", "XC")
 	a, b := w.at("XA"), w.at("XB")
 	st := a.submit(a.Text(w.now, "XB", "Please call."))
@@ -50,11 +50,11 @@ func newestOf(t *testing.T, p *peer, kind hotline.EntryType) uint64 {
 	return 0
 }
 
-// Promise: each end of an interval is the tightest signature of another party in the material; an
+// Promise: each end of an interval is the tightest signature of another party in the exports; an
 // end without a signature is unbounded.
 func TestIntervalIsTheTightestThatOthersSigned(t *testing.T) {
 	t.Parallel()
-	w, sent, received, receipted, answer := exchange(t)
+	w, sent, received, receipted, answer := exchangeStory(t)
 	t0 := w.now - 3*second
 	a, b := w.at("XA"), w.at("XB")
 	alone := audited(t, a.export())
@@ -85,7 +85,7 @@ func TestIntervalIsTheTightestThatOthersSigned(t *testing.T) {
 // hold the same signatures.
 func TestIntervalOfAPairExport(t *testing.T) {
 	t.Parallel()
-	w, sent, _, receipted, answer := exchange(t)
+	w, sent, _, receipted, answer := exchangeStory(t)
 	a := w.at("XA")
 	other := a.submit(a.Text(w.now, "XC", "For you alone."))
 	w.pass(second)
@@ -118,11 +118,11 @@ func TestIntervalByWitnesses(t *testing.T) {
 	t0 := w.now
 	w.now = (t0/second + 20) * second
 	note := a.cosignedBy(len(a.entries), "XB")
-	wantInterval(t, audited(t, with(t, a.export(), note)), "XA", last, Interval{Before: w.now + 999, BeforeBy: "XB"})
+	wantInterval(t, audited(t, addCosigned(t, a.export(), note)), "XA", last, Interval{Before: w.now + 999, BeforeBy: "XB"})
 	w.now -= 10 * second
 	c.witness("XA", a.checkpoint(a.entries))
 	recorded := uint64(len(c.entries) - 1)
-	r := audited(t, with(t, a.export(), note), c.export())
+	r := audited(t, addCosigned(t, a.export(), note), c.export())
 	wantInterval(t, r, "XA", last, Interval{Before: w.now, BeforeBy: "XC"})
 	wantInterval(t, r, "XC", recorded, Interval{After: t0, AfterBy: "XA"})
 
@@ -146,7 +146,7 @@ func TestIntervalByWitnesses(t *testing.T) {
 func (p *peer) anchor(witnesses ...hotline.Party) []byte {
 	p.w.t.Helper()
 	lines := bytes.SplitAfter(p.cosignedBy(len(p.entries), witnesses...), []byte("\n"))
-	// with the line of the log; each witness has one of Ed25519 first
+	// up to the log's signature line; each witness's Ed25519 line comes first
 	note := bytes.Join(lines[:5], nil)
 	for i := range witnesses {
 		note = append(note, lines[5+2*i]...)
@@ -154,7 +154,7 @@ func (p *peer) anchor(witnesses ...hotline.Party) []byte {
 	return note
 }
 
-// anchored logs an own text with an anchor.
+// anchored logs a local text with an anchor.
 func (p *peer) anchored(to hotline.Party, anchor []byte) *hotline.Statement {
 	p.w.t.Helper()
 	st := p.Text(p.w.now, to, "Please call.")
@@ -217,7 +217,7 @@ func TestAnchorIsHeldAgainstTheLog(t *testing.T) {
 	a = w.at("XA")
 	a.anchored("XB", a.anchor("XB"))
 	last := len(a.entries) - 1
-	forged := reenter(t, a.entries[last], func(_ *hotline.Entry, content any) {
+	forged := editEntry(t, a.entries[last], func(_ *hotline.Entry, content any) {
 		s := content.(*hotline.Sent)
 		s.Anchor = bytes.Clone(s.Anchor)
 		s.Anchor[len(s.Anchor)-30] = map[bool]byte{true: 'B', false: 'A'}[s.Anchor[len(s.Anchor)-30] == 'A']
@@ -255,7 +255,7 @@ func TestIntervalOfContradictingClocks(t *testing.T) {
 	}
 }
 
-// Promise: a time without a majority of clocks behind it bounds nothing and accuses no party.
+// Promise: a time that no quorum of clocks backed gives no time bound and blames nobody.
 func TestUnprovenTimeBoundsNothing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -270,8 +270,8 @@ func TestUnprovenTimeBoundsNothing(t *testing.T) {
 	wantInterval(t, r, "XB", newestOf(t, b, hotline.EntryReceived), Interval{After: w.now, AfterBy: "XA", Before: w.now, BeforeBy: "XA"})
 }
 
-// Promise: the same holds after a difference. The backed times are then unknown, so no entry
-// without a mark counts.
+// Promise: unproven times also give no bound after the replay has stopped. It is then unknown which
+// times were backed, so entries without marks do not count.
 func TestUnprovenTimeBoundsNothingAfterADifference(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -285,10 +285,10 @@ func TestUnprovenTimeBoundsNothingAfterADifference(t *testing.T) {
 	wantFound(t, audited(t, a.export(), b.export()))
 	entries := slices.Clone(a.entries)
 	i := last(t, entries, hotline.EntrySent)
-	entries[i] = reenter(t, entries[i], func(_ *hotline.Entry, c any) { c.(*hotline.Sent).Voters = 2 })
+	entries[i] = editEntry(t, entries[i], func(_ *hotline.Entry, c any) { c.(*hotline.Sent).Voters = 2 })
 	r := audited(t, a.exportOf(entries), b.export())
 	if slices.ContainsFunc(r.Observations, func(o Observation) bool { return o.Code == TimeContradiction }) {
-		t.Errorf("an unproven time accuses: %v", found(r))
+		t.Errorf("an unproven time accuses: %v", observationCodes(r))
 	}
 	received, err := r.Interval("XB", 1, newestOf(t, b, hotline.EntryReceived))
 	if err != nil || received.Before != 0 && received.Before < w.now {
@@ -322,19 +322,19 @@ func TestCosignatureBeforeTheEntry(t *testing.T) {
 	a := w.at("XA")
 	a.submit(a.Detection(w.now))
 	w.pass(-5 * minute)
-	wantFound(t, audited(t, with(t, a.export(), a.cosignedBy(len(a.entries), "XB"))))
+	wantFound(t, audited(t, addCosigned(t, a.export(), a.cosignedBy(len(a.entries), "XB"))))
 	w.pass(-2 * second)
-	wantFound(t, audited(t, with(t, a.export(), a.cosignedBy(len(a.entries), "XB"))), "time-contradiction@XA|XB")
+	wantFound(t, audited(t, addCosigned(t, a.export(), a.cosignedBy(len(a.entries), "XB"))), "time-contradiction@XA|XB")
 }
 
 // Promise: two histories of one log have no interval.
 func TestForkedLogHasNoInterval(t *testing.T) {
 	t.Parallel()
-	w, sent, _, _, _ := exchange(t)
+	w, sent, _, _, _ := exchangeStory(t)
 	a := w.at("XA")
 	last := len(a.entries) - 1
 	other := append(append([][]byte(nil), a.entries[:last]...),
-		reenter(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
+		editEntry(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
 	r := audited(t, a.export(), a.exportOf(other))
 	if i, err := r.Interval("XA", 1, sent); err == nil {
 		t.Errorf("%+v", i)

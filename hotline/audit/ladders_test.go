@@ -9,9 +9,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// line returns a world with half a day of line tests between XA and XB. XB is down for four of the
-// hours, and its statements from that time arrive late.
-func line(t testing.TB) *world {
+// lineOutageStory returns a world with half a day of line tests between XA and XB. XB is down for
+// four of the hours, and its statements from that time arrive late.
+func lineOutageStory(t testing.TB) *world {
 	terms := hotlinetest.Terms("crisis")
 	terms.WatchTest = 0
 	w := newWorld(t, terms, "XA", "XB")
@@ -23,21 +23,21 @@ func line(t testing.TB) *world {
 			if dead && code == "XB" {
 				continue
 			}
-			waiting = append(waiting, w.at(code).asked()...)
+			waiting = append(waiting, w.at(code).runTimers()...)
 		}
 		for !dead && len(waiting) > 0 {
 			st := waiting[0]
 			to := st.Header.To[0]
 			w.at(st.Header.From).send(st, to)
-			waiting = append(waiting[1:], w.at(to).asked()...)
+			waiting = append(waiting[1:], w.at(to).runTimers()...)
 		}
 	}
 	return w
 }
 
-// asked runs the due clocks, submits the statements that the ledger requires, and returns the
-// statements to send.
-func (p *peer) asked() (list []*hotline.Statement) {
+// runTimers fires the due timers, submits the automatic statements that the ledger asks for, and
+// returns those to send.
+func (p *peer) runTimers() (list []*hotline.Statement) {
 	p.w.t.Helper()
 	p.do(&ledger.Command{Type: ledger.Tick})
 	for _, a := range p.state.Asks(p.state.Time()) {
@@ -64,7 +64,7 @@ func all[T any](t testing.TB, seq iter.Seq2[T, error]) (list []T) {
 // missed, even if the answer comes later.
 func TestLineTestsAreToldWithTheirAnswers(t *testing.T) {
 	t.Parallel()
-	w := line(t)
+	w := lineOutageStory(t)
 	r := audited(t, w.at("XA").export(), w.at("XB").export())
 	wantFound(t, r)
 	missed, answered := 0, 0

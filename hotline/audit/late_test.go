@@ -10,7 +10,7 @@ import (
 )
 
 // Promise: every late duty in a long case is one lapse of the party that owed it, with the time at
-// which it was done. Waiting is no lapse. A signed reason appears beside the lapse and does not
+// which it was done. Waiting is no lapse. A signed reason appears next to the lapse and does not
 // remove it.
 func TestReportsAndAnswersThatAreLate(t *testing.T) {
 	t.Parallel()
@@ -106,7 +106,7 @@ func (p *peer) explain(at uint64, reason hotline.Code) []byte {
 // Promise: an unsigned reason does not count as the reason for a lapse.
 func TestUnsignedReasonExplainsNothing(t *testing.T) {
 	t.Parallel()
-	w := late(t)
+	w := lateStory(t)
 	a := w.at("XA")
 	at := audited(t, a.export()).Observations[0].Entry
 	reason := a.explain(at, "staff")
@@ -128,7 +128,7 @@ func TestUnsignedReasonExplainsNothing(t *testing.T) {
 // and cannot lengthen the report with more reasons.
 func TestFirstReasonStands(t *testing.T) {
 	t.Parallel()
-	w := late(t)
+	w := lateStory(t)
 	a := w.at("XA")
 	at := audited(t, a.export()).Observations[0].Entry
 	entries := a.entries[:at+1]

@@ -51,7 +51,7 @@ func checkPage(t testing.TB, l codebook.Language, s string) {
 	ids, wanted := map[string]bool{}, []string{}
 	open, named := map[string]int{}, 0
 	columns, cells := 0, 0
-	foreign := 0 // depth within an element whose text is no wording of the page
+	foreign := 0 // nesting depth inside elements whose text is not translated
 	d := xml.NewDecoder(strings.NewReader(s))
 	for {
 		token, err := d.Token()
@@ -123,9 +123,9 @@ func checkPage(t testing.TB, l codebook.Language, s string) {
 	}
 }
 
-// named replaces ids and hashes by names in the order of their appearance, because sealing makes
-// new ids in each run.
-func named(s string) string {
+// normalizeIDs replaces ids and hashes by names in the order of their appearance, because sealing
+// makes new ids in each run.
+func normalizeIDs(s string) string {
 	names := map[string]string{}
 	return regexp.MustCompile(`\b(?:[0-9a-f]{64}|[0-9a-f]{12})\b`).ReplaceAllStringFunc(s, func(id string) string {
 		if names[id[:12]] == "" {
@@ -139,13 +139,13 @@ func named(s string) string {
 // material gives the same bytes.
 func TestGoldenPage(t *testing.T) {
 	t.Parallel()
-	w := mixed(t)
+	w := mixedStory(t)
 	dirs := []string{w.at("XA").export(), w.at("XB").export()}
 	page := pageOf(t, audited(t, dirs...))
 	if again := pageOf(t, audited(t, dirs[1], dirs[0])); again != page {
 		t.Error("the same material makes another page")
 	}
-	golden(t, "page.html", named(page))
+	golden(t, "page.html", normalizeIDs(page))
 }
 
 // golden fails unless got equals a file of testdata.
@@ -166,11 +166,11 @@ func golden(t *testing.T, file, got string) {
 	}
 }
 
-// Promise: a page shows any part of the material: one log alone, a pair export, tests of the line,
+// Promise: a page shows any part of the exports: one log alone, a pair export, tests of the line,
 // nothing at all.
 func TestPagesOfEveryKindOfMaterial(t *testing.T) {
 	t.Parallel()
-	w, l, none := mixed(t), line(t), newWorld(t, terms(), "XA", "XB")
+	w, l, none := mixedStory(t), lineOutageStory(t), newWorld(t, terms(), "XA", "XB")
 	for name, dirs := range map[string][]string{
 		"sender alone":   {w.at("XA").export()},
 		"receiver alone": {w.at("XB").export()},
@@ -327,7 +327,7 @@ func spoolOf[T any](t *testing.T, dir, name string, values ...T) *spill.Spool[T]
 // Promise: the number of drawn parts is bounded, and the rest is counted and mentioned.
 func TestPageIsBounded(t *testing.T) {
 	t.Parallel()
-	sweep(t)
+	skipUnlessLong(t)
 	dir := t.TempDir()
 	at := hotlinetest.Epoch
 	var events []Event
@@ -391,7 +391,7 @@ func TestPageHidesNoObservationBehindMany(t *testing.T) {
 // party's signature confirms.
 func TestSummarySaysNoMoreThanSignaturesShow(t *testing.T) {
 	t.Parallel()
-	w := mixed(t)
+	w := mixedStory(t)
 	a, b := w.at("XA").export(), w.at("XB").export()
 	const late, open = `XB</bdi></th><td>acknowledge</td>`, "Whether XB was late: acknowledge (1). Only the log of XA says so."
 	for name, c := range map[string]struct {

@@ -8,9 +8,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// three returns a story in which cases concern two or three parties, in every way that a pair
-// export must be able to hide.
-func three(t testing.TB) *world {
+// threePartyStory returns a story in which cases concern two or three parties, in every way that a
+// pair export must be able to hide.
+func threePartyStory(t testing.TB) *world {
 	tm := hotlinetest.Terms("crisis") // with line tests
 	w := newWorld(t, tm, "XA", "XB", "XC")
 	w.wakes = true
@@ -20,7 +20,7 @@ func three(t testing.TB) *world {
 	both := w.alertTo("XA", []hotline.Party{"XB", "XC"}, []hotline.Party{"XB", "XC"})
 	a.send(both, "XB", "XC")
 	b.acknowledge(both)
-	w.everybody(40 * minute)
+	w.advanceAll(40 * minute)
 	c.acknowledge(both)
 
 	// Both parties are named, and each gets its own alert. The hidden alert is the last one, and
@@ -28,7 +28,7 @@ func three(t testing.TB) *world {
 	d := a.submit(a.Detection(w.now))
 	as := a.submit(a.Assessment(w.now, d, []hotline.Party{"XB", "XC"}))
 	toB := a.submit(a.Alert(w.now, as, []hotline.Party{"XB"}))
-	w.everybody(20 * minute)
+	w.advanceAll(20 * minute)
 	toC := a.submit(a.Alert(w.now, as, []hotline.Party{"XC"}))
 	a.send(toB, "XB")
 	a.send(toC, "XC")
@@ -39,7 +39,7 @@ func three(t testing.TB) *world {
 	d = a.submit(a.Detection(w.now))
 	as = a.submit(a.Assessment(w.now, d, []hotline.Party{"XB", "XC"}))
 	a.submit(a.Alert(w.now, as, []hotline.Party{"XC"}))
-	w.everybody(70 * minute)
+	w.advanceAll(70 * minute)
 	auto := sentOf(t, a, hotline.KindAutomaticAlert)
 	a.send(auto, "XB")
 	b.acknowledge(auto)
@@ -50,15 +50,15 @@ func three(t testing.TB) *world {
 	flash := a.submit(a.FlashAlert(w.now, as, []hotline.Party{"XC"}))
 	a.send(flash, "XC")
 	a.send(a.submit(a.Text(w.now, "XB", "For your information.", hotlinetest.In(hotlinetest.CaseOf(d)))), "XB")
-	w.everybody(30 * minute)
+	w.advanceAll(30 * minute)
 	c.acknowledge(flash)
 
 	// Only XC is named and alerted; XB gets a later alert.
 	d = a.submit(a.Detection(w.now))
-	w.everybody(35 * minute)
+	w.advanceAll(35 * minute)
 	as = a.submit(a.Assessment(w.now, d, []hotline.Party{"XC"}))
 	toC = a.submit(a.Alert(w.now, as, []hotline.Party{"XC"}))
-	w.everybody(30 * minute)
+	w.advanceAll(30 * minute)
 	toB = a.submit(a.Alert(w.now, as, []hotline.Party{"XB"}))
 	a.send(toC, "XC")
 	a.send(toB, "XB")
@@ -71,7 +71,7 @@ func three(t testing.TB) *world {
 	b.send(b.submit(b.Text(w.now, "XA", "Yes.", hotlinetest.In(hotlinetest.CaseOf(fromC)))), "XA")
 	a.acknowledge(fromC)
 	b.acknowledge(fromC)
-	w.everybody(25 * 60 * minute)
+	w.advanceAll(25 * 60 * minute)
 	return w
 }
 
@@ -86,20 +86,20 @@ func (w *world) alertTo(from hotline.Party, notify, to []hotline.Party) *hotline
 	return p.submit(p.Alert(w.now, as, to))
 }
 
-// everybody moves the time for all parties, in steps, and delivers line tests.
-func (w *world) everybody(d hotline.Time) {
+// advanceAll moves the time for all parties, in steps, and delivers line tests.
+func (w *world) advanceAll(d hotline.Time) {
 	w.t.Helper()
 	for ; d > 0; d -= 5 * minute {
 		w.pass(min(d, 5*minute))
 		for _, code := range []hotline.Party{"XA", "XB", "XC"} {
 			w.at(code).tick()
 		}
-		w.carry()
+		w.deliverLineTests()
 	}
 }
 
-// carry delivers all line tests and replies.
-func (w *world) carry() {
+// deliverLineTests delivers all line tests and replies.
+func (w *world) deliverLineTests() {
 	w.t.Helper()
 	for again := true; again; {
 		again = false
@@ -131,7 +131,7 @@ func (w *world) carry() {
 // the full log in the same entries.
 func TestPairExportsOfThreeParties(t *testing.T) {
 	t.Parallel()
-	w := three(t)
+	w := threePartyStory(t)
 	full := map[hotline.Party]string{}
 	var all []string
 	for code := range w.parties {
@@ -167,7 +167,7 @@ func TestPairExportsOfThreeParties(t *testing.T) {
 // Promise: pair exports are compared with each other and with full exports.
 func TestPairExportsCrossCheck(t *testing.T) {
 	t.Parallel()
-	w := three(t)
+	w := threePartyStory(t)
 	a, b := w.at("XA").export(), w.at("XB").export()
 	for _, dirs := range [][]string{{pairOf(t, a, "XB"), pairOf(t, b, "XA")}, {pairOf(t, a, "XB"), b},
 		{a, pairOf(t, b, "XA"), pairOf(t, a, "XC")}} {
@@ -184,8 +184,8 @@ func TestPairExportsCrossCheck(t *testing.T) {
 // demand the deadline before the next entry.
 func TestHiddenDeadlineOfAPairIsObserved(t *testing.T) {
 	t.Parallel()
-	sweep(t)
-	w := three(t)
+	skipUnlessLong(t)
+	w := threePartyStory(t)
 	a := w.at("XA")
 	full := a.export()
 	tried := 0

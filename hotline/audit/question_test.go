@@ -85,7 +85,7 @@ func (a *assembly) position(p hotline.Party, choice uint8) {
 
 // Promise: from a dossier alone, every reader counts the same positions, the same dissent and the
 // same silence, and sees every change of a position with the signatures for it. The record of the
-// lapses stands in the question.
+// lapses is in the question.
 func TestDossierCountsPositions(t *testing.T) {
 	t.Parallel()
 	a := newAssembly(t)

@@ -85,7 +85,8 @@ func (r *Report) Questions(files []string) (counts []*hotline.Count, unread []*h
 }
 
 // Record returns the ACTUAL duties of a party that were due in a period, for a question about its
-// lapses (SPEC §4.36). A record has a bound: if there are more duties, the period begins later.
+// lapses (SPEC §4.36). A record has a size limit: if there are more duties, the period begins
+// later.
 func (r *Report) Record(p hotline.Party, from, until hotline.Time) (*hotline.Record, error) {
 	list := &hotline.Record{From: from, Until: until, Duties: []hotline.Recorded{}}
 	for v, err := range r.Verdicts() {
@@ -113,7 +114,7 @@ func (r *Report) Record(p hotline.Party, from, until hotline.Time) (*hotline.Rec
 	return list, nil
 }
 
-// Bounds of the memory of an auditing process, for TuneMemory. Garbage may reach gcPercent of the
+// Limits on the memory of an auditing process, for TuneMemory. Garbage may reach gcPercent of the
 // live memory before a collection, as long as the whole stays below memoryLimit.
 const (
 	gcPercent   = 400

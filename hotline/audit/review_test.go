@@ -15,10 +15,10 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// conference returns the exports of XA and XB for a review: XA assesses late with a signed reason,
+// reviewStory returns the exports of XA and XB for a review: XA assesses late with a signed reason,
 // XB acknowledges late, and XC, without an export, never acknowledges. An exercise follows. Both
 // logs reach over the end of the day.
-func conference(t *testing.T) (dirs []string, w *world) {
+func reviewStory(t *testing.T) (dirs []string, w *world) {
 	w = newWorld(t, terms(), "XA", "XB", "XC")
 	a, b := w.at("XA"), w.at("XB")
 	for _, status := range []hotline.Status{hotline.Actual, hotline.Exercise} {
@@ -44,7 +44,8 @@ func conference(t *testing.T) (dirs []string, w *world) {
 
 func reviewOf(t *testing.T, from, until hotline.Time, dirs ...string) *Review {
 	t.Helper()
-	s, err := audited(t, dirs...).Review([]Article{{Name: "Article 7: warning", Duties: []hotline.Duty{hotline.DutyAssess, hotline.DutyAlert}},
+	s, err := audited(t, dirs...).Review([]Article{{Name: "Article 7: warning",
+		Duties: []hotline.Duty{hotline.DutyAssess, hotline.DutyAlert}},
 		{Name: "Article 8: answer", Duties: []hotline.Duty{hotline.DutyAcknowledge}}}, from, until)
 	if err != nil {
 		t.Fatal(err)
@@ -56,7 +57,7 @@ func reviewOf(t *testing.T, from, until hotline.Time, dirs ...string) *Review {
 // signed reason. Duties that the exports do not show are never called done, late or absent.
 func TestReviewCountsDuties(t *testing.T) {
 	t.Parallel()
-	dirs, w := conference(t)
+	dirs, w := reviewStory(t)
 	day := w.now - 24*60*minute
 	s := reviewOf(t, day, w.now, dirs...)
 	warning, answer := s.Articles[0], s.Articles[1]
@@ -82,7 +83,7 @@ func TestReviewCountsDuties(t *testing.T) {
 // deadline.
 func TestReviewsInARowCountEachDutyOnce(t *testing.T) {
 	t.Parallel()
-	dirs, w := conference(t)
+	dirs, w := reviewStory(t)
 	r := audited(t, dirs...)
 	owed := func(from, until hotline.Time) (n uint64) {
 		s, err := r.Review(Articles(), from, until)
@@ -116,9 +117,10 @@ func TestReviewsInARowCountEachDutyOnce(t *testing.T) {
 // Promise: a review is free of content in each of its forms, and its table cannot run formulas.
 func TestReviewHoldsNoContent(t *testing.T) {
 	t.Parallel()
-	dirs, w := conference(t)
+	dirs, w := reviewStory(t)
 	r := audited(t, dirs...)
-	s, err := r.Review([]Article{{Name: "=1+1 <b>", Duties: []hotline.Duty{hotline.DutyAssess, hotline.DutyAlert}}}, w.now-24*60*minute, w.now)
+	s, err := r.Review([]Article{{Name: "=1+1 <b>", Duties: []hotline.Duty{hotline.DutyAssess, hotline.DutyAlert}}},
+		w.now-24*60*minute, w.now)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -156,7 +158,7 @@ func TestReviewHoldsNoContent(t *testing.T) {
 // Promise: the page of a review equals the golden file, and is sound in every language.
 func TestGoldenReview(t *testing.T) {
 	t.Parallel()
-	dirs, w := conference(t)
+	dirs, w := reviewStory(t)
 	s := reviewOf(t, w.now-24*60*minute, w.now, dirs...)
 	var page bytes.Buffer
 	for _, l := range codebook.Languages {
@@ -169,13 +171,13 @@ func TestGoldenReview(t *testing.T) {
 		}
 		checkPage(t, l, strings.ReplaceAll(strings.ReplaceAll(b.String(), "Article 7: warning", "7"), "Article 8: answer", "8"))
 	}
-	golden(t, "review.html", named(page.String()))
+	golden(t, "review.html", normalizeIDs(page.String()))
 }
 
 // Promise: a full export is not called a part because the period still runs.
 func TestReviewOfARunningPeriod(t *testing.T) {
 	t.Parallel()
-	dirs, w := conference(t)
+	dirs, w := reviewStory(t)
 	from, until := w.now-24*60*minute, w.now+24*60*minute
 	if got := render.DescribeCoverage(&reviewOf(t, from, until, dirs...).Parties[0]); !strings.HasPrefix(got, "every entry until") {
 		t.Errorf("a full export: %s", got)

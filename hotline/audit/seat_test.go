@@ -9,7 +9,7 @@ import (
 )
 
 // Promise: an auditor judges the duty of each seat by itself. One seat acknowledges in time, and
-// the other one's lapse stands under its own name, with the sender's view beside it. A statement
+// the other one's lapse stands under its own name, with the sender's view next to it. A statement
 // counts as acknowledged when both seats have answered.
 func TestEachSeatIsJudged(t *testing.T) {
 	t.Parallel()

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// Promise: the table of observations in SPEC has the codes, classes, sections and order of the
-// program.
+// Promise: the table of observations in SPEC has the same codes, classes, sections and order as
+// Codes.
 func TestSpecificationListsTheObservations(t *testing.T) {
 	t.Parallel()
 	b, err := os.ReadFile("../SPEC.md")

@@ -12,9 +12,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// mixed returns a story with every kind of fact that figures separate: a late ACTUAL alert, an
-// exercise, a text, pages, and line tests.
-func mixed(t testing.TB) *world {
+// mixedStory returns a story with every kind of fact that statistics separate: a late ACTUAL alert,
+// an exercise, a text, pages, and line tests.
+func mixedStory(t testing.TB) *world {
 	w := newWorld(t, terms(), "XA", "XB")
 	w.wakes = true
 	a, b := w.at("XA"), w.at("XB")
@@ -43,11 +43,11 @@ func mixed(t testing.TB) *world {
 	return w
 }
 
-// Promise: figures are separate for each status. Groups with enough done duties have exact delays,
-// smaller groups only counts.
+// Promise: statistics are separate for each status. Groups with enough done duties have exact
+// delays, smaller groups only counts.
 func TestFiguresCountWhatWasDone(t *testing.T) {
 	t.Parallel()
-	w := mixed(t)
+	w := mixedStory(t)
 	s, err := audited(t, w.at("XA").export(), w.at("XB").export()).Statistics()
 	if err != nil {
 		t.Fatal(err)
@@ -62,7 +62,8 @@ func TestFiguresCountWhatWasDone(t *testing.T) {
 		}
 	}
 	for key, want := range map[string]DutyCount{
-		"XB acknowledge ACTUAL ROUTINE":     {Count: 20, InTime: 20, Figures: &Figures{Done: 20, OnTimePermille: 1000, Median: 10 * minute, Percentile95: &tail}},
+		"XB acknowledge ACTUAL ROUTINE": {Count: 20, InTime: 20,
+			Figures: &Figures{Done: 20, OnTimePermille: 1000, Median: 10 * minute, Percentile95: &tail}},
 		"XB acknowledge ACTUAL IMMEDIATE":   {Count: 1, Late: 1},
 		"XB acknowledge EXERCISE IMMEDIATE": {Count: 1, Late: 1},
 		"XA assess EXERCISE IMMEDIATE":      {Count: 1, Late: 1},
@@ -81,7 +82,7 @@ func TestFiguresCountWhatWasDone(t *testing.T) {
 // Promise: availability is the share of the tests that were answered.
 func TestFiguresOfTheLine(t *testing.T) {
 	t.Parallel()
-	w := line(t)
+	w := lineOutageStory(t)
 	s, err := audited(t, w.at("XA").export(), w.at("XB").export()).Statistics()
 	if err != nil {
 		t.Fatal(err)
@@ -97,11 +98,11 @@ func TestFiguresOfTheLine(t *testing.T) {
 	}
 }
 
-// Promise: figures are fit for publication. Neither the text nor the JSON holds any word, id,
-// person, node, case or time of the material.
+// Promise: statistics are fit for publication. Neither the text nor the JSON holds any word, id,
+// person, node, case or time of the exports.
 func TestFiguresHoldNoContent(t *testing.T) {
 	t.Parallel()
-	w := mixed(t)
+	w := mixedStory(t)
 	r := audited(t, w.at("XA").export(), w.at("XB").export())
 	s, err := r.Statistics()
 	if err != nil {

@@ -10,9 +10,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// late returns a story in which every duty is done too late: the assessment after two hours, an
-// automatic alert, a late acknowledgement and a late ratification.
-func late(t testing.TB) *world {
+// lateStory returns a story in which every duty is done too late: the assessment after two hours,
+// an automatic alert, a late acknowledgement and a late ratification.
+func lateStory(t testing.TB) *world {
 	w := newWorld(t, terms(), "XA", "XB")
 	a, b := w.at("XA"), w.at("XB")
 	d := a.submit(a.Detection(w.now))
@@ -47,7 +47,7 @@ func late(t testing.TB) *world {
 	return w
 }
 
-// sentOf returns the newest own statement of a kind.
+// sentOf returns the newest local statement of a kind.
 func sentOf(t testing.TB, p *peer, kind hotline.Kind) *hotline.Statement {
 	t.Helper()
 	for _, raw := range slices.Backward(p.entries) {
@@ -73,7 +73,7 @@ func sentOf(t testing.TB, p *peer, kind hotline.Kind) *hotline.Statement {
 // owed the duty, with the time at which it was done. There is none of class protocol.
 func TestLapsesAreTermsObservationsOfTheOwner(t *testing.T) {
 	t.Parallel()
-	w := late(t)
+	w := lateStory(t)
 	r := audited(t, w.at("XA").export(), w.at("XB").export())
 	wantFound(t, r, "assess-overdue@XA", "alert-overdue@XA", "acknowledge-overdue@XB", "ratify-overdue@XA")
 	if r.ExitCode() != ExitTerms {
@@ -193,7 +193,7 @@ func TestRejectIsToldWhereTheSendersLogEndsWithTheTender(t *testing.T) {
 	a, b := w.at("XA"), w.at("XB")
 	early := a.export()
 	st := a.Acknowledgement(w.now, b.Text(w.now, "XA", "never sent"))
-	a.slip(st, 1, "XB")
+	a.sendUnchecked(st, 1, "XB")
 	w.pass(minute)
 	if receipt, _ := a.deliver(st, "XB"); receipt != nil {
 		t.Fatal("XB accepts the acknowledgement of what it never sent")

@@ -16,8 +16,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// short returns a story with one text, received and receipted.
-func short(t testing.TB, words string) (*world, *hotline.Statement) {
+// shortStory returns a story with one text, received and receipted.
+func shortStory(t testing.TB, words string) (*world, *hotline.Statement) {
 	w := newWorld(t, terms(), "XA", "XB")
 	a := w.at("XA")
 	st := a.submit(a.Text(w.now, "XB", words))
@@ -29,7 +29,7 @@ func short(t testing.TB, words string) (*world, *hotline.Statement) {
 // wantCodes fails unless the observations of class protocol have exactly these codes.
 func wantCodes(t testing.TB, r *Report, want ...string) {
 	t.Helper()
-	got := found(r)
+	got := observationCodes(r)
 	for _, w := range want {
 		if !slices.Contains(got, w) {
 			t.Errorf("observed %v, want %s", got, w)
@@ -54,7 +54,7 @@ func wantCodes(t testing.TB, r *Report, want ...string) {
 // by the tender, the sequence number and the tree.
 func TestRewrittenStatementIsProvenByTheTender(t *testing.T) {
 	t.Parallel()
-	honest, _ := short(t, "one")
+	honest, _ := shortStory(t, "one")
 	other := newWorld(t, terms(), "XA", "XB")
 	a := other.at("XA")
 	a.submit(a.Text(other.now, "XB", "two"))
@@ -64,17 +64,17 @@ func TestRewrittenStatementIsProvenByTheTender(t *testing.T) {
 }
 
 // Promise: if a sender rewrites an entry before its statement, its own log proves it: the tender
-// beside the receipt is its signature for another tree.
+// next to the receipt is its signature for another tree.
 func TestRewrittenEntryIsProvenByTheOwnTender(t *testing.T) {
 	t.Parallel()
-	w, st := short(t, "one")
+	w, st := shortStory(t, "one")
 	a := w.at("XA")
 	entries := slices.Clone(a.entries)
-	entries[1] = reenter(t, entries[1], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 })
+	entries[1] = editEntry(t, entries[1], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 })
 	full := a.exportOf(entries)
 	wantCodes(t, audited(t, full), "fork@XA")
 	wantCodes(t, audited(t, pairOf(t, full, "XB")), "fork@XA")
-	if p := proven(t, w, "XA", full); p.Older.Form != "tender" || p.Older.Statement != st.ID.String() {
+	if p := wantForkProof(t, w, "XA", full); p.Older.Form != "tender" || p.Older.Statement != st.ID.String() {
 		t.Errorf("%+v", p)
 	}
 	honest := audited(t, a.export())
@@ -87,10 +87,10 @@ func TestRewrittenEntryIsProvenByTheOwnTender(t *testing.T) {
 // Promise: many lapses do not hide a fork.
 func TestForkIsToldBesideManyLapses(t *testing.T) {
 	t.Parallel()
-	sweep(t)
+	skipUnlessLong(t)
 	w := newWorld(t, terms(), "XA", "XB")
 	a := w.at("XA")
-	for range 21 { // in parts, because one entry runs only a few clocks
+	for range 21 { // in parts, because one entry runs only a few timers
 		for range MaxObservations / 20 {
 			w.pass(1)
 			a.submit(a.Detection(w.now))
@@ -102,13 +102,13 @@ func TestForkIsToldBesideManyLapses(t *testing.T) {
 	a.send(st, "XB")
 	at := a.results[st.ID].Index
 	entries := slices.Clone(a.entries[:at+1])
-	entries[at] = reenter(t, entries[at], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 })
+	entries[at] = editEntry(t, entries[at], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 })
 	r := audited(t, a.exportOf(entries), w.at("XB").export())
-	lapses := slices.DeleteFunc(found(r), func(code string) bool { return code != "assess-overdue@XA" })
+	lapses := slices.DeleteFunc(observationCodes(r), func(code string) bool { return code != "assess-overdue@XA" })
 	if len(lapses) != MaxObservations || r.MoreTerms != MaxObservations/20 || r.MoreProtocol != 0 {
 		t.Errorf("%d lapses, %d more, %d more of class protocol", len(lapses), r.MoreTerms, r.MoreProtocol)
 	}
-	if !slices.Contains(found(r), "fork@XA") || r.ExitCode() != ExitProtocol {
+	if !slices.Contains(observationCodes(r), "fork@XA") || r.ExitCode() != ExitProtocol {
 		t.Errorf("no fork among %d observations, exit code %d", len(r.Observations), r.ExitCode())
 	}
 }
@@ -137,7 +137,7 @@ func TestRenewedLogKeyIsNoFork(t *testing.T) {
 // Promise: if a receiver's log lacks a receipted statement, the sender's log proves it.
 func TestRemovedReceptionIsProvenByTheReceipt(t *testing.T) {
 	t.Parallel()
-	honest, _ := short(t, "one")
+	honest, _ := shortStory(t, "one")
 	other := newWorld(t, terms(), "XA", "XB")
 	b := other.at("XB")
 	other.pass(minute)
@@ -147,8 +147,8 @@ func TestRemovedReceptionIsProvenByTheReceipt(t *testing.T) {
 	wantCodes(t, audited(t, b.export(), honest.at("XA").export()), "receipt-not-in-log@XB", "fork@XB")
 }
 
-// reenter decodes an entry, lets change change it, and encodes it again.
-func reenter(t testing.TB, raw []byte, change func(*hotline.Entry, any)) []byte {
+// editEntry decodes an entry, lets change change it, and encodes it again.
+func editEntry(t testing.TB, raw []byte, change func(*hotline.Entry, any)) []byte {
 	t.Helper()
 	e, content, err := hotline.DecodeEntry(raw)
 	if err != nil {
@@ -178,15 +178,15 @@ func last(t testing.TB, entries [][]byte, want hotline.EntryType) int {
 // was signed again.
 func TestBackDatedEntryIsProvenByTheReceipt(t *testing.T) {
 	t.Parallel()
-	w, _ := short(t, "one")
+	w, _ := shortStory(t, "one")
 	b := w.at("XB")
 	entries := slices.Clone(b.entries)
 	i := last(t, entries, hotline.EntryReceived)
-	entries[i] = reenter(t, entries[i], func(e *hotline.Entry, _ any) { e.Time -= 20_000 })
+	entries[i] = editEntry(t, entries[i], func(e *hotline.Entry, _ any) { e.Time -= 20_000 })
 	r := audited(t, b.exportOf(entries), w.at("XA").export())
 	for _, code := range []string{"receipt-not-in-log@XB", "fork@XB"} {
-		if !slices.Contains(found(r), code) {
-			t.Errorf("observed %v, want %s", found(r), code)
+		if !slices.Contains(observationCodes(r), code) {
+			t.Errorf("observed %v, want %s", observationCodes(r), code)
 		}
 	}
 }
@@ -218,11 +218,11 @@ func TestOmittedDeadlineIsObserved(t *testing.T) {
 	i := last(t, a.entries, hotline.EntryDue)
 	wantCodes(t, audited(t, a.exportOf(slices.Delete(slices.Clone(a.entries), i, i+1))), "deadline-omitted@XA")
 	entries := slices.Clone(a.entries)
-	entries[i] = reenter(t, entries[i], func(_ *hotline.Entry, c any) { c.(*hotline.Due).Due += 1000 })
+	entries[i] = editEntry(t, entries[i], func(_ *hotline.Entry, c any) { c.(*hotline.Due).Due += 1000 })
 	wantCodes(t, audited(t, a.exportOf(entries)), "decision-differs@XA")
 }
 
-// forge appends an entry with an own statement that no ledger decided.
+// forge appends an entry with a local statement that no ledger decided.
 func (p *peer) forge(entries [][]byte, st []byte, sequences ...hotline.Sequence) [][]byte {
 	p.w.t.Helper()
 	parsed, err := hotline.Parse(st)
@@ -284,28 +284,28 @@ func TestSignaturesAreJudgedAfterADifferenceToo(t *testing.T) {
 // the other log.
 func TestTendersAreJudgedAfterADifferenceToo(t *testing.T) {
 	t.Parallel()
-	w, _ := short(t, "one")
+	w, _ := shortStory(t, "one")
 	a, b := w.at("XA"), w.at("XB")
 	i := last(t, b.entries, hotline.EntryReceived)
 	forged := b.forge(b.entries[:i], b.Text(w.now, "XA", "three").Raw, hotline.Sequence{To: "XA", N: 3})
 	wantCodes(t, audited(t, b.exportOf(append(forged, b.entries[i])), a.export()),
 		"decision-differs@XB", "receipt-not-in-log@XB", "fork@XB")
-	bad := reenter(t, b.entries[i], func(_ *hotline.Entry, c any) { flipLast(c.(*hotline.Received).Tender) })
+	bad := editEntry(t, b.entries[i], func(_ *hotline.Entry, c any) { flipLast(c.(*hotline.Received).Tender) })
 	wantCodes(t, audited(t, b.exportOf(append(forged, bad))), "decision-differs@XB", "tender-invalid@XB")
 }
 
 // Promise: a damaged tender or receipt inside a log with a newly signed tree is named.
 func TestDamagedProofsAreObserved(t *testing.T) {
 	t.Parallel()
-	w, _ := short(t, "one")
+	w, _ := shortStory(t, "one")
 	a, b := w.at("XA"), w.at("XB")
 	entries := slices.Clone(b.entries)
 	i := last(t, entries, hotline.EntryReceived)
-	entries[i] = reenter(t, entries[i], func(_ *hotline.Entry, c any) { flipLast(c.(*hotline.Received).Tender) })
+	entries[i] = editEntry(t, entries[i], func(_ *hotline.Entry, c any) { flipLast(c.(*hotline.Received).Tender) })
 	wantCodes(t, audited(t, b.exportOf(entries)), "tender-invalid@XB")
 	entries = slices.Clone(a.entries)
 	i = last(t, entries, hotline.EntryReceipted)
-	entries[i] = reenter(t, entries[i], func(_ *hotline.Entry, c any) { flipLast(c.(*hotline.Receipted).Receipt) })
+	entries[i] = editEntry(t, entries[i], func(_ *hotline.Entry, c any) { flipLast(c.(*hotline.Receipted).Receipt) })
 	wantCodes(t, audited(t, a.exportOf(entries)), "receipt-invalid@XA")
 	entries[i] = []byte{0x80}
 	wantCodes(t, audited(t, a.exportOf(entries)), "entry-malformed@XA")
@@ -314,7 +314,7 @@ func TestDamagedProofsAreObserved(t *testing.T) {
 func flipLast(b []byte) { b[len(b)-1] ^= 1 }
 
 // Promise: a statement with a false head is observed: the peer's log never had that checkpoint, or
-// the checkpoint is younger than the statement's own entry.
+// the checkpoint is newer than the statement's own entry.
 func TestPeerHeadsAreChecked(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -347,8 +347,8 @@ func TestForkBetweenExportsOfOneLog(t *testing.T) {
 	wantFound(t, audited(t, before, one))
 	a.entries = a.entries[:len(a.entries)-1]
 	two := a.exportOf(a.forge(a.entries, a.Detection(w.now).Raw))
-	if r := audited(t, one, two); !slices.Contains(found(r), "fork@XA") {
-		t.Errorf("observed %v", found(r))
+	if r := audited(t, one, two); !slices.Contains(observationCodes(r), "fork@XA") {
+		t.Errorf("observed %v", observationCodes(r))
 	}
 }
 
@@ -404,7 +404,7 @@ func hideIn(t testing.TB, dir string, index uint64) string {
 	return dir
 }
 
-// Promise: a valid checkpoint of another party in an anchor accuses no other party. An anchor of
+// Promise: a valid checkpoint of another party in an anchor blames no other party. An anchor of
 // another log than the sender's breaks a rule at its own entry, before a difference and after it.
 func TestAnchorOfAnotherLogAccusesNobody(t *testing.T) {
 	t.Parallel()
@@ -435,7 +435,7 @@ func TestAnchorOfAnotherLogAccusesNobody(t *testing.T) {
 			}
 			at := len(entries)
 			entries = a.forge(entries, a.Text(w.now, "XB", "one").Raw, hotline.Sequence{To: "XB", N: 1})
-			entries[at] = reenter(t, entries[at], func(_ *hotline.Entry, c any) { c.(*hotline.Sent).Anchor = raw })
+			entries[at] = editEntry(t, entries[at], func(_ *hotline.Entry, c any) { c.(*hotline.Sent).Anchor = raw })
 			for _, dirs := range [][]string{{a.exportOf(entries)}, {a.exportOf(entries), b.export()}} {
 				r := audited(t, dirs...)
 				for _, o := range r.Observations {

@@ -99,8 +99,8 @@ func TestVerdictsOfOneCase(t *testing.T) {
 	wantVerdicts(t, alone, "XA: provisional supplement not-done", "XA: provisional report-final running")
 }
 
-// Promise: if two honest logs judge a duty differently, it is reported once, by the log of the
-// party that owed it, with the other view beside it.
+// Promise: if two honest logs judge a duty differently, it is reported once, according to the log
+// of the party that owed it, with the other view next to it.
 func TestVerdictBesideAnotherView(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, hotlinetest.Terms("crisis"), "XA", "XB")
@@ -186,9 +186,9 @@ func TestWhatIsRetractedLateIsNotToldAsDone(t *testing.T) {
 	}
 }
 
-// Promise: after an alert to one party and its retraction, the other named parties may stay without
-// an alert only after a new assessment. All of them see it, and it withdraws the duty before or
-// after its deadline. Every export shows an overdue duty.
+// Promise: if an alert to one party is retracted, the other named parties are still owed an alert
+// until a new assessment. They all see that assessment, and it withdraws the duty before or after
+// its deadline. Every export shows an overdue duty.
 func TestWhoWasNamedAndNeverToldSeesTheAssessmentAnew(t *testing.T) {
 	t.Parallel()
 	for wait, lapses := range map[hotline.Time][]string{minute: nil, 61 * minute: {"alert-overdue@XA"}} {
@@ -296,11 +296,11 @@ func TestVerdictsWithTheirNotification(t *testing.T) {
 	}
 }
 
-// Promise: a pair export gives the same duties as the full export and names its limits. Beside the
-// full export of the same log no duty appears twice.
+// Promise: a pair export gives the same duties as the full export and names its limits. Together
+// with the full export of the same log no duty appears twice.
 func TestVerdictsOfPairExports(t *testing.T) {
 	t.Parallel()
-	w := three(t)
+	w := threePartyStory(t)
 	a := w.at("XA").export()
 	key := func(v *Verdict) string {
 		return fmt.Sprint(v.Log, v.Class, v.Party, v.Peer, v.Subject, v.Due)
@@ -348,7 +348,7 @@ func TestVerdictsAfterADifference(t *testing.T) {
 	list[len(list)-1] = list[len(list)-2] // replaces the text by a second copy of the detection
 	r := audited(t, a.exportOf(list))
 	if r.ExitCode() != ExitProtocol {
-		t.Fatal(found(r))
+		t.Fatal(observationCodes(r))
 	}
 	wantVerdicts(t, verdictsOf(t, r, owed), "XA: owed assess not-judged")
 }

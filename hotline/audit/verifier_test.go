@@ -102,8 +102,8 @@ func lapsesOf(list []Observation) map[uint64]Code {
 	return m
 }
 
-// judge returns the other verifier's judgement of an export. The zero convention stands for the one
-// in the log.
+// judge returns the other verifier's judgement of an export. The zero convention means the one in
+// the log.
 func (v *otherVerifier) judge(t *testing.T, dir string, convention hotline.ID) *seen {
 	t.Helper()
 	return v.judgeWith(t, dir, convention, nil)
@@ -171,7 +171,7 @@ func bothJudge(t *testing.T, other *otherVerifier, dir string) *seen {
 func TestTheOtherVerifierAgreesOnHonestExports(t *testing.T) {
 	t.Parallel()
 	node := verifier(t)
-	w := late(t)
+	w := lateStory(t)
 	for _, code := range []hotline.Party{"XA", "XB"} {
 		full := w.at(code).export()
 		s := bothJudge(t, node, full)
@@ -191,7 +191,7 @@ func TestTheOtherVerifierAgreesOnHonestExports(t *testing.T) {
 			bothJudge(t, node, caseExport(t, full, id))
 		}
 	}
-	_, st := short(t, "one")
+	_, st := shortStory(t, "one")
 	three := newWorld(t, terms(), "XA", "XB", "XC")
 	a := three.at("XA")
 	a.send(a.submit(a.Text(three.now, "XC", string(st.Header.From))), "XC")
@@ -205,7 +205,7 @@ func TestTheOtherVerifierAgreesOnHonestExports(t *testing.T) {
 func TestTheOtherVerifierHoldsAnExportToTheConvention(t *testing.T) {
 	t.Parallel()
 	node := verifier(t)
-	w, _ := short(t, "one")
+	w, _ := shortStory(t, "one")
 	a := w.at("XA")
 	dir := a.export()
 	if s := node.judge(t, dir, a.Convention.ID); s.Exit != ExitClean {
@@ -256,7 +256,7 @@ func flip(t *testing.T, name string, at int) {
 func TestTheOtherVerifierRefusesDamagedFiles(t *testing.T) {
 	t.Parallel()
 	node := verifier(t)
-	w, _ := short(t, "one")
+	w, _ := shortStory(t, "one")
 	alert := w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
 	full := w.at("XA").export()
 	pair, one := pairOf(t, full, "XB"), caseOf(t, full, alert)
@@ -337,7 +337,7 @@ func TestTheOtherVerifierRefusesDamagedFiles(t *testing.T) {
 func TestTheOtherVerifierJudgesCosignatures(t *testing.T) {
 	t.Parallel()
 	node := verifier(t)
-	w, _ := short(t, "one")
+	w, _ := shortStory(t, "one")
 	a, b := w.at("XA"), w.at("XB")
 	full := a.export()
 	older := a.checkpoint(a.entries[:len(a.entries)-2])
@@ -384,7 +384,7 @@ func TestTheOtherVerifierJudgesCosignatures(t *testing.T) {
 func TestTheOtherVerifierFindsForgeries(t *testing.T) {
 	t.Parallel()
 	node := verifier(t)
-	w, _ := short(t, "one")
+	w, _ := shortStory(t, "one")
 	a, b := w.at("XA"), w.at("XB")
 	stranger := a.Key(keys.Ed25519, "stranger")
 	unknown := a.Make(a.Header(hotline.KindText, w.now, hotlinetest.To("XB")), &hotline.Note{Text: "x"}, stranger)
@@ -394,7 +394,7 @@ func TestTheOtherVerifierFindsForgeries(t *testing.T) {
 	change := func(p *peer, kind hotline.EntryType, change func(any)) string {
 		entries := slices.Clone(p.entries)
 		i := last(t, entries, kind)
-		entries[i] = reenter(t, entries[i], func(_ *hotline.Entry, c any) { change(c) })
+		entries[i] = editEntry(t, entries[i], func(_ *hotline.Entry, c any) { change(c) })
 		return p.exportOf(entries)
 	}
 	cut := slices.Clone(a.entries)
@@ -427,32 +427,32 @@ func TestTheOtherVerifierFindsForgeries(t *testing.T) {
 	}
 }
 
-// Promise: if a sender signed another tree than the shown one, in a tender beside a receipt or in
+// Promise: if a sender signed another tree than the shown one, in a tender next to a receipt or in
 // an anchor, both report the same code at the same place. If the tender is not the receipted one,
 // the receipt is invalid.
 func TestTheOtherVerifierFindsForksInOneLog(t *testing.T) {
 	t.Parallel()
 	node := verifier(t)
-	w, st := short(t, "one")
+	w, st := shortStory(t, "one")
 	a := w.at("XA")
 	w.pass(minute)
 	next := a.submit(a.Text(w.now, "XB", "two"))
 	a.send(next, "XB")
 	rewrite := func(entries [][]byte) [][]byte {
 		entries = slices.Clone(entries)
-		entries[1] = reenter(t, entries[1], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 })
+		entries[1] = editEntry(t, entries[1], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 })
 		return entries
 	}
-	// contradicts two statements; the lower place is reported
+	// contradicts two statements; the lower index is reported
 	tender := a.exportOf(rewrite(a.entries))
 	entries := slices.Clone(a.entries)
 	i := last(t, entries, hotline.EntryReceipted)
-	entries[i] = reenter(t, entries[i], func(_ *hotline.Entry, c any) {
+	entries[i] = editEntry(t, entries[i], func(_ *hotline.Entry, c any) {
 		r := c.(*hotline.Receipted)
 		r.Tender = slices.Clone(r.Tender)
 		r.Tender[len(r.Tender)-1] ^= 1
 	})
-	unsigned := accomplice(t)
+	unsigned := accompliceExport(t)
 	three := newWorld(t, terms(), "XA", "XB", "XC")
 	c := three.at("XA")
 	size := uint64(len(c.entries))
@@ -484,14 +484,14 @@ func TestTheOtherVerifierFindsForksInOneLog(t *testing.T) {
 	}
 }
 
-// Promise: both find a false head of the own log in a statement.
+// Promise: both find a false head of its own log in a statement.
 func TestTheOtherVerifierFindsFalseHeads(t *testing.T) {
 	t.Parallel()
 	node := verifier(t)
 	for what, beyond := range map[string]int{"another root": 0, "the entry itself": 1, "beyond the end": 1000} {
 		w := newWorld(t, terms(), "XA", "XB")
 		a, b := w.at("XA"), w.at("XB")
-		st := a.submit(naming(a, uint64(len(b.entries)+beyond), tlog.Hash{1}))
+		st := a.submit(textWithHead(a, uint64(len(b.entries)+beyond), tlog.Hash{1}))
 		b.submit(b.Detection(w.now))
 		a.deliver(st, "XB")
 		s := bothJudge(t, node, b.export())
@@ -513,7 +513,7 @@ func TestTheOtherVerifierHoldsClosingsToWhatWasSigned(t *testing.T) {
 		if !signed {
 			root, want = hotline.ID{1}, ClosedOtherwise
 		}
-		b.do(closes(a, len(a.entries), root))
+		b.do(closingCommand(a, len(a.entries), root))
 		s := bothJudge(t, node, b.export())
 		if first(s.Observations) != want ||
 			want != "" && (s.Observations[0].Party != "XA" || s.Observations[0].Entry != uint64(len(a.entries)-1)) {
@@ -522,9 +522,9 @@ func TestTheOtherVerifierHoldsClosingsToWhatWasSigned(t *testing.T) {
 	}
 }
 
-// shifted returns an Ed25519 signature with a point of order 2 added to R. It is valid only by the
-// equation with the cofactor.
-func shifted(t *testing.T, seed [32]byte, msg []byte) []byte {
+// addTorsionPoint returns an Ed25519 signature with a point of order 2 added to R. It is valid only
+// by the equation with the cofactor.
+func addTorsionPoint(t *testing.T, seed [32]byte, msg []byte) []byte {
 	t.Helper()
 	scalar := func(parts ...[]byte) *edwards25519.Scalar {
 		h := sha512.Sum512(bytes.Join(parts, nil))
@@ -556,7 +556,7 @@ func shifted(t *testing.T, seed [32]byte, msg []byte) []byte {
 func TestBothVerifiersKnowOneEquation(t *testing.T) {
 	t.Parallel()
 	node := verifier(t)
-	a := prompt(t, "XA", "XB").at("XA")
+	a := promptStory(t, "XA", "XB").at("XA")
 	dir := a.export()
 	note := mustRead(t, dir, FileCheckpoint)
 	text, lines, err := tlog.SplitNote(note)
@@ -567,7 +567,7 @@ func TestBothVerifiersKnowOneEquation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sig := shifted(t, a.Seed("log"), []byte(text))
+	sig := addTorsionPoint(t, a.Seed("log"), []byte(text))
 	again := text + "\n\u2014 " + lines[0].Name + " " + base64.StdEncoding.EncodeToString(append(line[:4], sig...)) + "\n"
 	if err := os.WriteFile(filepath.Join(dir, FileCheckpoint), []byte(again), 0o600); err != nil {
 		t.Fatal(err)

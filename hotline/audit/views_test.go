@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: a receipt committed without a majority of clocks has the last permitted time, and
+// Promise: a receipt committed without a quorum of clocks has the last permitted time, and
 // contradicts no other time.
 func TestUnprovenTimeOfAReceiptContradictsNothing(t *testing.T) {
 	t.Parallel()

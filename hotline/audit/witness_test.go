@@ -34,8 +34,8 @@ func (p *peer) cosignedBy(size int, witnesses ...hotline.Party) []byte {
 	return note
 }
 
-// with adds a cosigned checkpoint to an export.
-func with(t *testing.T, dir string, note []byte) string {
+// addCosigned adds a cosigned checkpoint to an export.
+func addCosigned(t *testing.T, dir string, note []byte) string {
 	t.Helper()
 	if err := os.WriteFile(filepath.Join(dir, FileCosigned), note, 0o600); err != nil {
 		t.Fatal(err)
@@ -60,7 +60,7 @@ func TestWitnessesAreCounted(t *testing.T) {
 	size := len(a.entries)
 	w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
 	note := a.cosignedBy(size, "XB", "XC")
-	full := with(t, a.export(), note)
+	full := addCosigned(t, a.export(), note)
 	r := audited(t, full)
 	wantFound(t, r)
 	if l := r.Logs[0]; len(l.Witnesses) != 2 || l.Cosigned != uint64(size) || !l.Witnesses[0].Independent {
@@ -74,7 +74,7 @@ func TestWitnessesAreCounted(t *testing.T) {
 		t.Errorf("in the pair export %+v", l.Witnesses)
 	}
 	oneKey := note[:bytes.LastIndexByte(note[:len(note)-1], '\n')+1] // without the last line
-	r = audited(t, with(t, a.export(), oneKey))
+	r = audited(t, addCosigned(t, a.export(), oneKey))
 	if l := r.Logs[0]; len(l.Witnesses) != 1 || l.Witnesses[0].Party != "XB" {
 		t.Errorf("with one key of XC missing %+v", l.Witnesses)
 	}
@@ -83,7 +83,7 @@ func TestWitnessesAreCounted(t *testing.T) {
 		t.Error(all)
 	}
 	two := newWorld(t, terms(), "XA", "XB").at("XA")
-	r = audited(t, with(t, two.export(), two.cosignedBy(len(two.entries), "XB")))
+	r = audited(t, addCosigned(t, two.export(), two.cosignedBy(len(two.entries), "XB")))
 	if all := text(t, r); !strings.Contains(all, "no independent witness exists") || r.Logs[0].Witnesses[0].Independent {
 		t.Error(all)
 	}
@@ -98,7 +98,7 @@ func TestObserverWitnessesForTwoParties(t *testing.T) {
 	a, c := w.at("XA"), w.at("XC")
 	w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
 	c.witness("XA", a.checkpoint(a.entries))
-	full := with(t, a.export(), a.cosignedBy(len(a.entries), "XC"))
+	full := addCosigned(t, a.export(), a.cosignedBy(len(a.entries), "XC"))
 	r := audited(t, full, w.at("XB").export(), c.export())
 	wantFound(t, r)
 	if l := r.Logs[0]; len(l.Witnesses) != 1 || !l.Witnesses[0].Independent || !l.Witnesses[0].Observer {
@@ -123,11 +123,11 @@ func TestObserverWitnessesForTwoParties(t *testing.T) {
 		t.Errorf("in the pair export %+v", l.Witnesses)
 	}
 	last := len(a.entries) - 1
-	rewritten := append(slices.Clone(a.entries[:last]), reenter(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
+	rewritten := append(slices.Clone(a.entries[:last]), editEntry(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
 	wantFound(t, audited(t, a.exportOf(rewritten), c.export()), "fork@XA")
 }
 
-// Promise: a cosigned checkpoint that is not the log's, or bears a forged line, makes the export
+// Promise: a cosigned checkpoint that is not the log's, or has a forged line, makes the export
 // unusable.
 func TestForgedCosignedCheckpointIsUnusable(t *testing.T) {
 	t.Parallel()
@@ -138,14 +138,14 @@ func TestForgedCosignedCheckpointIsUnusable(t *testing.T) {
 	flipped := bytes.Clone(good)
 	at := len(flipped) - 100 // in the base64 of the last signature
 	flipped[at] = map[bool]byte{true: 'B', false: 'A'}[flipped[at] == 'A']
-	unusableWith(t, "cosignature", Options{}, with(t, a.export(), flipped))
-	unusableWith(t, FileCosigned, Options{}, with(t, a.export(), w.at("XB").cosignedBy(size, "XC")))
+	unusableWith(t, "cosignature", Options{}, addCosigned(t, a.export(), flipped))
+	unusableWith(t, FileCosigned, Options{}, addCosigned(t, a.export(), w.at("XB").cosignedBy(size, "XC")))
 	forked := slices.Clone(a.entries)
 	a.entries = slices.Clone(forked)
 	a.entries[size-1] = []byte("another entry")
 	other := a.cosignedBy(size, "XB")
 	a.entries = forked
-	unusableWith(t, "two histories", Options{}, with(t, a.export(), other))
+	unusableWith(t, "two histories", Options{}, addCosigned(t, a.export(), other))
 }
 
 // Promise: a log that was rewritten after another party had recorded its checkpoint is a fork,
@@ -158,7 +158,7 @@ func TestWitnessedEntryProvesAFork(t *testing.T) {
 	c.witness("XA", a.checkpoint(a.entries))
 	wantFound(t, audited(t, a.export(), c.export()))
 	last := len(a.entries) - 1
-	rewritten := append(slices.Clone(a.entries[:last]), reenter(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
+	rewritten := append(slices.Clone(a.entries[:last]), editEntry(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
 	r := audited(t, a.exportOf(rewritten), c.export())
 	wantFound(t, r, "fork@XA")
 }
@@ -181,7 +181,7 @@ func TestCosignedUnderTheKeyBefore(t *testing.T) {
 	a.do(renewed(a, func(d *hotline.Directory) { d.Log = next.Public() }))
 	a.Log = next
 	for _, note := range [][]byte{note, a.cosignedBy(len(a.entries), "XC")} {
-		r := audited(t, with(t, a.export(), note))
+		r := audited(t, addCosigned(t, a.export(), note))
 		wantFound(t, r)
 		if l := r.Logs[0]; len(l.Witnesses) != 1 || l.Witnesses[0].Party != "XC" {
 			t.Errorf("%+v", l.Witnesses)
@@ -190,7 +190,7 @@ func TestCosignedUnderTheKeyBefore(t *testing.T) {
 	a.Log = a.Key(keys.Ed25519, "of no directory")
 	foreign := a.cosignedBy(len(a.entries), "XC")
 	a.Log = next
-	unusableWith(t, FileCosigned, Options{}, with(t, a.export(), foreign))
+	unusableWith(t, FileCosigned, Options{}, addCosigned(t, a.export(), foreign))
 }
 
 // Promise: a witness that changed its keys after cosigning still counts, if both keys come from one
@@ -211,7 +211,7 @@ func TestCosignedWithTheWitnessKeysBefore(t *testing.T) {
 		note []byte
 		want int
 	}{{"old", old, 1}, {"new", a.cosignedBy(size, "XC"), 1}, {"mixed", mixed, 0}} {
-		r := audited(t, with(t, a.export(), is.note))
+		r := audited(t, addCosigned(t, a.export(), is.note))
 		wantFound(t, r)
 		l := r.Logs[0]
 		if len(l.Witnesses) != is.want || strings.Contains(text(t, r), "were not judged") {

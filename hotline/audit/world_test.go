@@ -18,15 +18,15 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// sweep skips slow tests, which audit many logs or long ones.
-func sweep(t *testing.T) {
+// skipUnlessLong skips slow tests, which audit many logs or long ones.
+func skipUnlessLong(t *testing.T) {
 	t.Helper()
 	long.Test(t, "many logs, or long ones")
 }
 
 const minute = hotline.Time(60_000)
 
-// world is a few parties with ledgers in memory. The test moves the time and delivers the
+// world is a few parties with in-memory ledgers. The test advances the time and delivers the
 // statements.
 type world struct {
 	t       testing.TB
@@ -43,7 +43,7 @@ type peer struct {
 	entries [][]byte
 	results map[hotline.ID]*ledger.Result // of placed statements, by id
 	seeds   uint64
-	mute    bool // no majority of clocks can be read
+	mute    bool // no quorum of clocks can be read
 }
 
 // terms returns the terms of the crisis profile without line tests.
@@ -80,7 +80,7 @@ func newWorldUnder(t testing.TB, sign func([]*hotlinetest.Party) *hotline.Signed
 	for _, code := range codes {
 		p := w.parties[code]
 		if p.OfficersOnly {
-			continue // it keeps no log
+			continue // this party keeps no log
 		}
 		p.do(&ledger.Command{Type: ledger.Genesis, Genesis: &hotline.Genesis{Party: code, Generation: 1, Convention: c.ID, Rules: 1}})
 		p.do(&ledger.Command{Type: ledger.Members, Voters: []string{p.Name("1"), p.Name("2"), p.Name("3")}})
@@ -128,14 +128,14 @@ func (p *peer) do(c *ledger.Command) *ledger.Result {
 	return r
 }
 
-// submit logs an own statement.
+// submit logs a local statement.
 func (p *peer) submit(st *hotline.Statement) *hotline.Statement {
 	p.w.t.Helper()
 	p.results[st.ID] = p.do(&ledger.Command{Type: ledger.Submit, Statement: st.Raw})
 	return st
 }
 
-// tick runs the due clocks, and lets the group submit the statements that the ledger then requires.
+// tick fires the due timers, and submits the automatic statements that the ledger then asks for.
 func (p *peer) tick() {
 	p.w.t.Helper()
 	p.do(&ledger.Command{Type: ledger.Tick})
@@ -336,9 +336,9 @@ func audited(t testing.TB, dirs ...string) *Report {
 	return r
 }
 
-// found returns the observations as code@party, or code@party|other if they name two possible
-// parties.
-func found(r *Report) []string {
+// observationCodes returns the observations as code@party, or code@party|other if they name two
+// possible parties.
+func observationCodes(r *Report) []string {
 	list := []string{}
 	for _, o := range r.Observations {
 		list = append(list, fmt.Sprintf("%s@%s", o.Code, render.JoinEither(o.Party, o.Other, "|")))
@@ -348,7 +348,7 @@ func found(r *Report) []string {
 
 func wantFound(t testing.TB, r *Report, want ...string) {
 	t.Helper()
-	got := found(r)
+	got := observationCodes(r)
 	slices.Sort(got)
 	slices.Sort(want)
 	if !slices.Equal(got, want) {

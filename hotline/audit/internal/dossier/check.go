@@ -20,20 +20,20 @@ import (
 	"example.org/hotline/hotline/audit/internal/judge"
 )
 
-// maxManifest bounds the manifest of a checked dossier, in bytes.
+// maxManifest limits the manifest of a checked dossier, in bytes.
 const maxManifest = 64 << 20
 
-// Check verifies the dossier in dir (SPEC §7.12). The dossier must hold exactly the files of
-// its manifest, unchanged, and its facts must follow from its own exports and disclosed bodies. An
+// Check verifies the dossier in dir (SPEC §7.12). The dossier must hold exactly the files of its
+// manifest, unchanged, and its facts must follow from its own exports and disclosed bodies. An
 // error wraps ErrUnusable and names the first file with other facts. Another version of this
-// program may have worded the texts for people differently: Dossier.Reworded lists them.
+// program may have worded the human-readable texts differently: Dossier.Reworded lists them.
 func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, err error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return nil, export.Unusable(dir, "", "%v", err)
 	}
 	defer root.Close()
-	x := &export.Dir{Path: dir, Root: root} // for export.read, which reads untrusted files safely
+	x := &export.Dir{Path: dir, Root: root} // only for ReadFile, which reads untrusted files safely
 	said, err := x.ReadFile(export.FileManifest, maxManifest)
 	if err != nil {
 		return nil, err
@@ -43,7 +43,8 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 		return nil, export.Unusable(dir, export.FileManifest, "%v", err)
 	}
 	if name := export.FirstDifference(string(said), string(found)); name != "" {
-		return nil, export.Unusable(dir, name, "does not match %s: it was changed, added or removed", export.FileManifest)
+		return nil, export.Unusable(dir, name, "does not match %s: it was changed, added or removed",
+			export.FileManifest)
 	}
 	id, exports, bodies, err := export.DossierInputs(dir, root)
 	if err != nil {
@@ -64,16 +65,17 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 		return nil, err
 	}
 	stored, now := export.ParseManifest(string(said)), export.ParseManifest(string(made))
-	if count := stored[export.FileQuestions]; count != now[export.FileQuestions] && slices.Contains(d.earlierCounts, count) {
+	if count := stored[export.FileQuestions]; count != now[export.FileQuestions] &&
+		slices.Contains(d.earlierCounts, count) {
 		d.sum.Outdated, now[export.FileQuestions] = true, count
 	}
 	d.sum.Reworded, err = compareManifests(dir, again, stored, now)
 	return &d.sum, err
 }
 
-// compareManifests compares the manifests of a stored dossier and of one newly made from its exports and
-// bodies. It returns the texts with the same facts in other words, or an error that names the first
-// file with other facts.
+// compareManifests compares a stored dossier with one rebuilt from its exports and bodies. It
+// returns the names of the text files that differ only in wording, or an error that names the first
+// file whose facts differ.
 func compareManifests(dir, again string, stored, now map[string]string) (reworded string, err error) {
 	for _, name := range slices.Sorted(maps.Keys(now)) {
 		if stored[name] == "" {
@@ -84,7 +86,8 @@ func compareManifests(dir, again string, stored, now map[string]string) (reworde
 	for _, name := range slices.Sorted(maps.Keys(stored)) {
 		switch {
 		case now[name] == "":
-			return "", export.Unusable(dir, name, "does not follow from the exports and bodies of this dossier: remove it")
+			return "", export.Unusable(dir, name,
+				"does not follow from the exports and bodies of this dossier: remove it")
 		case stored[name] == now[name]:
 		case name == export.FileChronology || name == export.FileVerdicts:
 			if err := compareFacts(filepath.Join(dir, name), filepath.Join(again, name)); err != nil {
@@ -103,7 +106,7 @@ func compareManifests(dir, again string, stored, now map[string]string) (reworde
 // lacks.
 var laterFields = []string{"carries"}
 
-// compareFacts compares two files of facts row by row. Texts for people may differ.
+// compareFacts compares two JSON files row by row, ignoring the human-readable "text" field.
 func compareFacts(stored, made string) error {
 	given, err := os.Stat(stored)
 	if err != nil {
@@ -144,8 +147,8 @@ func compareFacts(stored, made string) error {
 	}
 }
 
-// factRows yields the objects of a file that writeArray wrote: the case, then each element of the
-// list.
+// factRows yields the objects in a file written by render.WriteFacts: first the header, then each
+// row.
 func factRows(name string) iter.Seq2[map[string]any, error] {
 	return func(yield func(map[string]any, error) bool) {
 		f, err := os.Open(name)
@@ -157,7 +160,7 @@ func factRows(name string) iter.Seq2[map[string]any, error] {
 		in := json.NewDecoder(f)
 		in.UseNumber()
 		head := map[string]any{}
-		for i := range 5 { // { "case" : value "list" : [
+		for i := range 5 { // the five tokens before the first row: { "case" ID "list" [
 			t, err := in.Token()
 			if err != nil {
 				yield(nil, err)

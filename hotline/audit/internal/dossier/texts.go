@@ -17,13 +17,14 @@ import (
 	"example.org/hotline/hotline/audit/internal/render"
 )
 
-// The texts of a dossier follow only from the exports and bodies in it, so that a check can make
-// them again (SPEC §7.12).
+// Every text file of a dossier is derived only from the exports and bodies in it, so that Check can
+// rebuild and compare it (SPEC §7.12).
 
 // ProvableEvent is a line of the chronology with its provable interval.
 type ProvableEvent struct {
 	judge.Event
-	Provable *judge.Interval `json:"provable,omitempty"` // absent if two histories of the log were given
+	// absent if two histories of the log were given
+	Provable *judge.Interval `json:"provable,omitempty"`
 }
 
 // caseEvents yields the events of the case, without the events common to all cases.
@@ -48,7 +49,7 @@ func (d *builder) caseEvents() iter.Seq2[ProvableEvent, error] {
 	}
 }
 
-// dossierText is a file of a dossier that follows from the others.
+// dossierText is a derived file of a dossier and the function that writes it.
 type dossierText struct {
 	name  string
 	write func(io.Writer) error
@@ -58,7 +59,9 @@ func (d *builder) writeTexts() error {
 	ofCase := func(v *judge.Verdict) bool { return v.Case == d.sum.Case }
 	list := []dossierText{
 		{"chronology.txt", d.writeChronology},
-		{export.FileChronology, func(w io.Writer) error { return render.WriteFacts(w, d.sum.Case, "chronology", d.caseEvents()) }},
+		{export.FileChronology, func(w io.Writer) error {
+			return render.WriteFacts(w, d.sum.Case, "chronology", d.caseEvents())
+		}},
 		{"verdicts.txt", func(w io.Writer) error { return render.WriteDossierVerdicts(d.report, w, ofCase) }},
 		{export.FileVerdicts, func(w io.Writer) error {
 			return render.WriteFacts(w, d.sum.Case, "verdicts", render.Filter(d.report.Verdicts(), ofCase))
@@ -77,7 +80,9 @@ func (d *builder) writeTexts() error {
 		}
 		list = append(list, dossierText{"questions.txt",
 			func(w io.Writer) error { return render.WriteQuestions(w, counts, unread) }},
-			dossierText{export.FileQuestions, func(w io.Writer) error { return render.WriteQuestionsJSON(w, counts, unread) }})
+			dossierText{export.FileQuestions, func(w io.Writer) error {
+				return render.WriteQuestionsJSON(w, counts, unread)
+			}})
 	}
 	for _, t := range list {
 		var b bytes.Buffer
@@ -129,8 +134,8 @@ func (d *builder) writeBodyIndex(w io.Writer) error {
 	return b.Flush()
 }
 
-// writeReadme writes README.txt: the content of the dossier, and the commands that check it. Readers run
-// them in the dossier's directory.
+// writeReadme writes README.txt: the content of the dossier, and the commands that check it.
+// Readers run them in the dossier's directory.
 func (d *builder) writeReadme() error {
 	var b strings.Builder
 	fmt.Fprintf(&b, readmeHead, d.sum.Case, d.sum.Convention, hotline.Protocol)
@@ -150,7 +155,7 @@ func (d *builder) writeReadme() error {
 	return export.WriteFile(d.dir, "README.txt", []byte(b.String()))
 }
 
-// describePart returns the limits of a partial export in words, "" for a full export.
+// describePart names the party for which a partial export was made, or returns "".
 func describePart(h *export.Head) string {
 	if h.With == "" {
 		return ""

@@ -25,12 +25,12 @@ type Dossier struct {
 	Case       string `json:"case"` // PARTY/ID
 	Convention string `json:"convention"`
 	Exports    int    `json:"exports"`
-	Entries    int    `json:"entries"`    // of the case, each with its proof
-	Statements int    `json:"statements"` // of the case
-	Disclosed  int    `json:"disclosed"`  // shown sealed bodies
+	Entries    int    `json:"entries"`    // entries of the case, each with an inclusion proof
+	Statements int    `json:"statements"` // statements of the case
+	Disclosed  int    `json:"disclosed"`  // sealed bodies that are disclosed
 	Sealed     int    `json:"sealed"`     // sealed bodies that stay sealed
-	// Reworded holds the names of texts in a checked dossier that another version of this program
-	// worded, separated by blanks.
+	// Reworded lists, separated by spaces, the text files of a checked dossier whose wording
+	// differs because another version of this program wrote them.
 	Reworded string `json:"reworded,omitempty"`
 	// Outdated reports that a checked dossier holds a count of a question by the rules of an
 	// earlier release, and that today's rules give another (SPEC §7.12 rule 5).
@@ -57,7 +57,8 @@ func Write(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed [
 
 func build(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string,
 	opt judge.Options) (*builder, error) {
-	d := &builder{id: id, opt: opt, disclosed: map[hotline.ID]*export.Disclosure{}, shown: map[hotline.ID]hotline.Body{},
+	d := &builder{id: id, opt: opt, disclosed: map[hotline.ID]*export.Disclosure{},
+		shown:    map[hotline.ID]hotline.Body{},
 		officers: export.OfficerNames{}, sum: Dossier{Case: id.Key()}}
 	defer d.close()
 	err := export.CreateDir("dossier", out, func(tmp string) error {
@@ -67,18 +68,18 @@ func build(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed [
 	return d, err
 }
 
-// builder is the state of WriteDossier: the exports, the report on them, and the statements of the
+// builder holds the state of Write: the exports, their audit report, and the statements of the
 // case.
 type builder struct {
 	dir        string
 	id         hotline.CaseID
 	opt        judge.Options
-	names      []string // of the exports: PARTY-GENERATION
+	names      []string // directory name of each export: PARTY-GENERATION
 	exports    export.Set
 	report     *judge.Report
 	statements []*hotline.Statement // of the case, each once, in the order of exports and entries
 	disclosed  map[hotline.ID]*export.Disclosure
-	shown      map[hotline.ID]hotline.Body // of statements with a disclosed body
+	shown      map[hotline.ID]hotline.Body // disclosed bodies by statement ID
 	officers   export.OfficerNames
 	sum        Dossier
 
@@ -125,7 +126,8 @@ func (d *builder) forkCount() (n int) {
 	return n
 }
 
-// writeCaseExports writes the case exports and moves them to their places in the dossier.
+// writeCaseExports reduces each given export to the case, drops duplicates, and stores the results
+// under names that do not depend on the order of dirs.
 func (d *builder) writeCaseExports(ctx context.Context, dirs []string) error {
 	given, err := export.OpenAll(dirs)
 	if err != nil {
@@ -176,8 +178,8 @@ func (d *builder) writeCaseExports(ctx context.Context, dirs []string) error {
 	return nil
 }
 
-// collectStatements finds the statements of the case, including assessments embedded in automatic alerts: a
-// receiver's export holds the sender's assessment only there.
+// collectStatements finds the statements of the case, including assessments embedded in automatic
+// alerts: a receiver's export holds the sender's assessment only there.
 func (d *builder) collectStatements() error {
 	seen := map[hotline.ID]bool{}
 	for _, x := range d.exports {
@@ -206,7 +208,7 @@ func (d *builder) readDisclosures(files []string) error {
 		if i < 0 {
 			return export.Unusable(name, "", "statement %s is none of case %s by these exports", st.ID.Short(), d.id)
 		}
-		// the logged bytes: the id does not cover the signatures
+		// Use the logged bytes, because the ID does not cover the signatures.
 		given.Statement = d.statements[i].Raw
 		d.disclosed[st.ID], d.shown[st.ID] = given, says
 	}
@@ -224,7 +226,8 @@ func (d *builder) writeBodyFiles() error {
 				continue
 			}
 			d.sum.Disclosed++
-			if err := export.WriteFile(d.dir, path.Join(export.DirBodies, st.ID.String()+".json"), given.Encode()); err != nil {
+			if err := export.WriteFile(d.dir, path.Join(export.DirBodies, st.ID.String()+".json"),
+				given.Encode()); err != nil {
 				return err
 			}
 			says, err = st.Disclose([32]byte(given.Blind), given.Body)

@@ -11,17 +11,15 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file holds the statements of a party without a log against the archive that the party shows
-// (SPEC §5.5 rule 9).
-
-// maxArchived bounds the file of one archived statement.
+// maxArchived limits the file of one archived statement.
 const maxArchived = 1 << 20
 
-// Archive is the archive that a party shows: its statements, and the newest time in it.
+// Archive lists the statements that a party without a log presents as its complete record (SPEC
+// §5.5 rule 9), with the newest time among them.
 type Archive struct {
 	Ids   map[hotline.ID]bool
 	Last  hotline.Time
-	Ended bool // a log holds a statement that was issued after the newest time
+	Ended bool // set once the audit has reported that a logged statement is newer than the archive
 }
 
 // OpenArchives reads the archives of parties without a log. The officers of a party may use
@@ -53,7 +51,7 @@ func (a *Archive) readDir(dir string) error {
 	return nil
 }
 
-// readFile takes the statement of one file.
+// readFile adds the statement in one archive file.
 func (a *Archive) readFile(path string) error {
 	f, err := os.Open(path)
 	if err != nil {

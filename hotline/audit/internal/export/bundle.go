@@ -14,10 +14,10 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// A bundle is the file of a pair or a case export, a row of records. A record is a uint32 with the
-// length, the most significant byte first, and that many bytes of deterministic CBOR (SPEC §2). The
-// first record is the header. Then one record for each leaf follows, in order: the whole entry or
-// the hash of the leaf. No byte follows the last record (SPEC §7.6).
+// A bundle file holds the leaves of a pair or case export as a sequence of records. A record is a
+// big-endian uint32 length followed by that many bytes of deterministic CBOR (SPEC §2). The first
+// record is the header; then comes one record per leaf, holding the entry or only its hash. Nothing
+// follows the last record (SPEC §7.6).
 const (
 	pairMagic    = "hotline pair bundle/1"
 	caseMagic    = "hotline case bundle/1"
@@ -25,8 +25,7 @@ const (
 	bundleBuffer = 1 << 16
 )
 
-// BundleHeader returns the head of the export as the first record. It must equal the bundle's own
-// first record.
+// BundleHeader returns the record with which the bundle of an export with this head must begin.
 func BundleHeader(h Head) []byte {
 	parts := []any{pairMagic, h.Party, h.With, h.Generation, h.Size}
 	if h.Kind == Case {
@@ -78,8 +77,8 @@ func NewBundleReader(r io.Reader) *bundleReader {
 	return &bundleReader{r: bufio.NewReaderSize(r, bundleBuffer)}
 }
 
-// ReadRecord returns the bytes of one record, valid until the next call. It returns io.EOF at the end,
-// and io.ErrUnexpectedEOF within a record.
+// ReadRecord returns the bytes of one record, valid until the next call. It returns io.EOF at the
+// end, and io.ErrUnexpectedEOF within a record.
 func (b *bundleReader) ReadRecord() ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(b.r, head[:]); err != nil {
@@ -132,7 +131,7 @@ func decodeRecord(raw []byte) (rec bundleRecord, err error) {
 	return rec, nil
 }
 
-// bundleFile is the source of a pair or a case export.
+// bundleFile is the LeafReader of a pair or case export.
 type bundleFile struct {
 	x *Dir
 	f *os.File
@@ -182,12 +181,12 @@ func (b *bundleFile) Entry(index uint64, offset int64) ([]byte, error) {
 
 func (b *bundleFile) close() { b.f.Close() }
 
-// filter reports whether a part of an export shows an entry. It is called once for each shown
-// entry, in order.
+// filter reports whether a partial export should show an entry. It is called once for each entry
+// that the source shows, in order.
 type filter func(*hotline.Entry, any) bool
 
-// WritePartial writes a part of x to the new directory outDir, under the head h. Entries for which
-// shows returns false, and entries that x hides, appear as their hashes.
+// WritePartial writes a partial export of x with head h to the new directory outDir. Entries that
+// shows rejects, and those that x already hides, appear only as hashes.
 func WritePartial(x *Dir, outDir string, h Head, shows filter) error {
 	return CreateDir("export", outDir, func(tmp string) error {
 		if err := writeBundle(filepath.Join(tmp, LeavesFile(&h)), x, h, shows); err != nil {
@@ -219,8 +218,8 @@ func writeBundle(name string, x *Dir, h Head, shows filter) (err error) {
 	return w.Flush()
 }
 
-// scanVerified reads an export once, passes each leaf to look, with its entry if the export shows it, and
-// compares the leaves with the checkpoint. An audit checks the checkpoint's signature.
+// scanVerified calls look for each leaf, with the decoded entry unless it is hidden, and then
+// checks that the leaves have the checkpoint's root. It does not verify the checkpoint's signature.
 func (x *Dir) scanVerified(look func(l Leaf, e *hotline.Entry, content any) error) error {
 	var tree tlog.Frontier
 	err := x.Reader.Each(func(l Leaf) error {

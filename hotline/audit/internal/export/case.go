@@ -33,8 +33,8 @@ func WriteCase(dir, outDir string, id hotline.CaseID) error {
 	return x.WriteCase(outDir, id)
 }
 
-// WriteCase is WriteCase in one reading, also for an export without any entry of the case. It
-// refuses a case export of another case.
+// WriteCase writes the case export in a single pass, even if x has no entry of the case. It fails
+// if x is the export of another case.
 func (x *Dir) WriteCase(outDir string, id hotline.CaseID) error {
 	h := x.Head
 	if h.Case != "" && h.Case != id.Key() {
@@ -44,7 +44,7 @@ func (x *Dir) WriteCase(outDir string, id hotline.CaseID) error {
 	return WritePartial(x, outDir, h, CaseFilter(id))
 }
 
-// CaseFilter is the filter of SPEC §7.6 rule 8.
+// CaseFilter returns the filter that selects the entries of a case export (SPEC §7.6 rule 8).
 func CaseFilter(id hotline.CaseID) filter {
 	said := map[hotline.ID]bool{} // statements of the case
 	return func(e *hotline.Entry, content any) bool {
@@ -137,7 +137,7 @@ func FindCase(dirs []string, name string) (hotline.CaseID, error) {
 	return hotline.CaseID{}, fmt.Errorf("several cases begin with %s: give more digits", name)
 }
 
-// CaseKey returns the whole name of a case, or "".
+// CaseKey returns the full PARTY/ID of a case, or "" for nil.
 func CaseKey(id *hotline.CaseID) string {
 	if id == nil {
 		return ""
@@ -145,7 +145,7 @@ func CaseKey(id *hotline.CaseID) string {
 	return id.Key()
 }
 
-// ShortCase returns the name of a case for people.
+// ShortCase abbreviates a PARTY/ID for display.
 func ShortCase(key string) string {
 	if id, err := ParseCase(key); err == nil {
 		return id.String()

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// MaxDisclosure bounds the file of a disclosed body, in bytes.
+	// MaxDisclosure limits the file of a disclosed body, in bytes.
 	MaxDisclosure = 256 << 10
 
 	// disclosureFormat is the only version of the file.
@@ -54,7 +54,7 @@ func ParseDisclosure(b []byte) (d *Disclosure, st *hotline.Statement, says hotli
 	return d, st, says, err
 }
 
-// ReadDisclosure reads the file of a disclosed body, and refuses a statement without a case.
+// ReadDisclosure reads and parses a disclosure file. Every error wraps ErrUnusable.
 func ReadDisclosure(name string) (*Disclosure, *hotline.Statement, hotline.Body, error) {
 	b, err := ReadLimited(name, MaxDisclosure)
 	if err != nil {

@@ -27,11 +27,12 @@ const (
 	DirBodies      = "bodies"
 )
 
-// HashedExport is a case export made from a given export.
+// HashedExport is an export directory with a hash of its content, by which a dossier sorts its
+// exports and drops duplicates.
 type HashedExport struct {
-	Dir  string // temporary directory below the dossier
+	Dir  string
 	Head Head
-	Hash [sha256.Size]byte // over all files
+	Hash [sha256.Size]byte // of all files of the export
 }
 
 func HashExport(dir string) (made HashedExport, err error) {
@@ -60,8 +61,8 @@ func hashFile(h hash.Hash, root *os.Root, name string) error {
 	return err
 }
 
-// listFiles returns the paths of the regular files below a directory, sorted, without the manifest. Any
-// other type of file is refused.
+// listFiles returns the paths of the regular files below a directory, sorted, without the manifest.
+// Any other type of file is refused.
 func listFiles(root *os.Root) (list []string, err error) {
 	err = fs.WalkDir(root.FS(), ".", func(name string, e fs.DirEntry, err error) error {
 		switch {
@@ -106,8 +107,8 @@ func ParseManifest(manifest string) map[string]string {
 	return list
 }
 
-// DossierInputs returns the case, the exports and the disclosed bodies in a dossier, from which it can
-// be made again.
+// DossierInputs returns the case, the exports and the disclosed bodies in a dossier, from which it
+// can be made again.
 func DossierInputs(dir string, root *os.Root) (id hotline.CaseID, exports, bodies []string, err error) {
 	list, err := fs.ReadDir(root.FS(), DirExports)
 	if err != nil || len(list) == 0 || len(list) > MaxLogs {
@@ -131,8 +132,8 @@ func DossierInputs(dir string, root *os.Root) (id hotline.CaseID, exports, bodie
 	return id, exports, bodies, err
 }
 
-// Inputs returns the exports in a list of directories, and the files of disclosed bodies. A dossier
-// stands for its own exports and bodies.
+// Inputs expands each dossier in dirs to its exports and disclosure files. Any other directory is
+// returned as an export.
 func Inputs(dirs []string) (exports, bodies []string, err error) {
 	for _, dir := range dirs {
 		if _, err := os.Stat(filepath.Join(dir, FileManifest)); err != nil {

@@ -19,10 +19,10 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// MaxLogs bounds the exports of one audit.
+// MaxLogs limits the exports of one audit.
 const MaxLogs = 512
 
-// Names and bounds of the files of an export.
+// Names and limits of the files of an export.
 const (
 	FileHead       = "export.json"
 	FileCheckpoint = "checkpoint"
@@ -47,7 +47,7 @@ func Unusable(dir, file, format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrUnusable, strings.ReplaceAll(text, "\n", "⟨U+000A⟩"))
 }
 
-// Kind is the shown part of a log.
+// Kind says which part of a log an export shows.
 type Kind string
 
 // The kinds of export (SPEC §7.6).
@@ -83,20 +83,21 @@ func LeavesFile(h *Head) string {
 	return dirTiles
 }
 
-// MustShow reports whether the export must show an entry between its party and another one in a
-// case; "" is an entry without a case.
+// MustShow reports whether an export with head h has to show the entries exchanged with the given
+// party in the given case. inCase is "" for entries outside any case.
 func MustShow(h *Head, with hotline.Party, inCase string) bool {
 	return (h.With == "" || h.With == with) && (h.Case == "" || h.Case == inCase)
 }
 
-// Encode returns the bytes of export.json; each Head has one form.
+// Encode returns the canonical bytes of export.json.
 func (h Head) Encode() []byte { return IndentedJSON(h) }
 
-// IndentedJSON returns strings, numbers and bytes as JSON for people.
+// IndentedJSON returns v as indented JSON. It panics unless v consists of strings, numbers and
+// bytes.
 func IndentedJSON(v any) []byte {
 	b, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
-		panic("audit: " + err.Error()) // they always encode
+		panic("audit: " + err.Error()) // such values always encode
 	}
 	return append(b, '\n')
 }
@@ -222,8 +223,8 @@ func WriteFile(dir, name string, data []byte) error {
 	return os.WriteFile(full, data, 0o600)
 }
 
-// CreateDir creates dir by filling a temporary directory beside it and renaming the result. product is
-// its name in errors.
+// CreateDir creates dir atomically: it fills a temporary sibling directory and renames it. Errors
+// begin with the word product.
 func CreateDir(product, dir string, fill func(tmp string) error) (err error) {
 	dir = filepath.Clean(dir)
 	if _, err := os.Lstat(dir); err == nil {
@@ -275,7 +276,7 @@ func Open(dir string) (*Dir, error) {
 	return x, nil
 }
 
-// Set are the exports of one audit.
+// Set is the list of exports in one audit.
 type Set []*Dir
 
 func OpenAll(dirs []string) (all Set, err error) {
@@ -299,8 +300,8 @@ func (all Set) Close() {
 	}
 }
 
-// Shows reports whether one of the exports reaches the entry and must show it, as a teller asks
-// (shown).
+// Shows reports whether any export contains entry index of p's log and has to show it (see
+// MustShow).
 func (all Set) Shows(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool {
 	return slices.ContainsFunc(all, func(x *Dir) bool {
 		return x.Head.Party == p && x.Head.Generation == generation && index < x.Head.Size &&

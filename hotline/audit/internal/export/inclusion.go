@@ -9,15 +9,15 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// signedTree is a tree of an export with its checkpoint, for proofs of inclusion.
+// signedTree is the size and root of a Merkle tree, with the checkpoint that signs them.
 type signedTree struct {
 	size uint64
 	root tlog.Hash
 	note []byte
 }
 
-// signedTrees returns the cosigned checkpoint of an export, if any, and its checkpoint. An audit has
-// verified both.
+// signedTrees returns the cosigned checkpoint of an export, if any, and its checkpoint. An audit
+// has verified both.
 func (x *Dir) signedTrees() (list []signedTree, err error) {
 	if x.Cosigned != nil {
 		c, err := tlog.ClaimedCheckpoint(x.Cosigned)
@@ -29,9 +29,10 @@ func (x *Dir) signedTrees() (list []signedTree, err error) {
 	return append(list, signedTree{x.Claimed.Size, x.Claimed.Root, x.Checkpoint}), nil
 }
 
-// InclusionProofs calls put for each shown entry that want accepts, with its proof of inclusion (SPEC
-// §7.9). The proof is under the cosigned checkpoint if that covers the entry, otherwise under the
-// newest checkpoint. InclusionProofs reads the export twice, and holds about 50 hashes for each entry.
+// InclusionProofs calls put for each shown entry that want accepts, with its proof of inclusion
+// (SPEC §7.9). The proof is under the cosigned checkpoint if that covers the entry, otherwise under
+// the newest checkpoint. InclusionProofs reads the export twice, and holds about 50 hashes for each
+// entry.
 func (x *Dir) InclusionProofs(want func(*hotline.Entry) bool,
 	put func(index uint64, raw []byte, p *tlog.Proof) error) error {
 	trees, err := x.signedTrees()
@@ -84,7 +85,7 @@ func (x *Dir) InclusionProofs(want func(*hotline.Entry) bool,
 	})
 }
 
-// hashSubtrees computes the hash of each node from the leaves in its range, in one reading.
+// hashSubtrees computes the root of each leaf range in nodes, in one pass over the export.
 func (x *Dir) hashSubtrees(nodes map[[2]uint64]*tlog.Frontier) error {
 	order := slices.SortedFunc(maps.Keys(nodes), func(a, b [2]uint64) int { return cmp.Compare(a[0], b[0]) })
 	var open [][2]uint64

@@ -7,11 +7,10 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// WritePair writes the pair export for party with (SPEC §7.6) from the full export in fullDir to
-// the new directory outDir. The pair export shows all common entries and the entries of the pair.
-// Of each case that concerns with, it shows the entries with the scope of with or of the own party
-// alone. Every other leaf is a hash. WritePair reads the full export twice and holds the names of
-// those cases in memory.
+// WritePair writes the pair export for the party with (SPEC §7.6), from the full export in fullDir
+// to the new directory outDir. It shows the common entries, the entries between the two parties
+// and, in each case that concerns with, the exporting party's local entries. Every other leaf is a
+// hash. WritePair reads the full export twice and keeps the names of those cases in memory.
 func WritePair(fullDir, outDir string, with hotline.Party) error {
 	x, err := Open(fullDir)
 	if err != nil {
@@ -33,13 +32,15 @@ func WritePair(fullDir, outDir string, with hotline.Party) error {
 		return err
 	}
 	h.Kind, h.With = Pair, with
-	return WritePartial(x, outDir, h, func(e *hotline.Entry, _ any) bool { return cases.shows(&e.Scope, h.Party, with) })
+	return WritePartial(x, outDir, h, func(e *hotline.Entry, _ any) bool {
+		return cases.shows(&e.Scope, h.Party, with)
+	})
 }
 
-// caseSet holds cases by their name.
+// caseSet is a set of cases, keyed by PARTY/ID.
 type caseSet map[string]bool
 
-// shows is the filter of SPEC §7.6 rule 6.
+// shows reports whether a pair export shows an entry with this scope (SPEC §7.6 rule 6).
 func (c caseSet) shows(s *hotline.Scope, self, with hotline.Party) bool {
 	switch s.Class {
 	case hotline.ScopeCommon:

@@ -22,9 +22,9 @@ type LeafReader interface {
 // Leaf is one entry as an export shows it: in full, or only its hash.
 type Leaf struct {
 	Index  uint64
-	Offset int64     // in the file of a pair export
+	Offset int64     // position in the bundle file of a partial export
 	Raw    []byte    // nil: hidden
-	Hash   tlog.Hash // zero: not computed yet; see sum
+	Hash   tlog.Hash // zero until Sum computes it
 }
 
 // Sum returns the hash of the leaf, and computes the hash only once.
@@ -35,7 +35,7 @@ func (l *Leaf) Sum() tlog.Hash {
 	return l.Hash
 }
 
-// hookedReader is a source that calls before ahead of each leaf, and ends with its error.
+// hookedReader calls a hook before each leaf, and stops if the hook fails.
 type hookedReader struct {
 	LeafReader
 	before func() error
@@ -50,10 +50,10 @@ func (w hookedReader) Each(fn func(Leaf) error) error {
 	})
 }
 
-// tileReader is the source of a full export.
+// tileReader is the LeafReader of a full export.
 type tileReader struct {
 	x    *Dir
-	all  *tlog.Archive
+	all  *tlog.Archive // for sequential scans
 	mu   sync.Mutex
 	some *tlog.Archive // reads single entries: an Archive serves one reader at a time
 }

@@ -11,7 +11,7 @@ import (
 // OfficerNames holds the role names of officers, by their keys.
 type OfficerNames map[keys.ID]string
 
-// learn adds the officers of the directory in an entry.
+// learn adds the officers of a directory, if the entry holds one.
 func (p OfficerNames) learn(content any) {
 	document, ok := content.(*hotline.Document)
 	if !ok {
@@ -28,9 +28,9 @@ func (p OfficerNames) learn(content any) {
 	}
 }
 
-// ScanStatements calls take for each statement of an export outside the common scope. For an automatic
-// alert it also passes the embedded assessment, with the alert as carrier. It adds the officers of
-// all directories in the export.
+// ScanStatements calls take for each statement of an export outside the common scope. For an
+// automatic alert it also passes the embedded assessment, with the alert as carrier. It adds the
+// officers of all directories in the export.
 func (p OfficerNames) ScanStatements(x *Dir, take func(st, carrier *hotline.Statement)) error {
 	return x.Reader.Each(func(l Leaf) error {
 		if l.Raw == nil {

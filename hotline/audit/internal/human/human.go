@@ -1,3 +1,4 @@
+// Package human formats times, durations and shares for the English texts of an audit.
 package human
 
 import (
@@ -7,12 +8,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Time returns a time for people, UTC with milliseconds.
+// Time returns a time for display, UTC with milliseconds.
 func Time(t hotline.Time) string {
 	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04:05.000Z")
 }
 
-// Duration returns a duration for people.
+// Duration returns a duration for display.
 func Duration(ms hotline.Time) string {
 	return (time.Duration(ms) * time.Millisecond).Round(time.Millisecond).String()
 }
@@ -25,5 +26,5 @@ func Day(t hotline.Time) string {
 	return time.UnixMilli(int64(t)).UTC().Format(time.DateOnly)
 }
 
-// Permille returns a share for people, in percent with one decimal.
+// Permille returns a share for display, in percent with one decimal.
 func Permille(n uint64) string { return fmt.Sprintf("%d.%d %%", n/10, n%10) }

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline/audit/internal/human"
 )
 
-// checkArchived observes a statement of a party without a log that its archive lacks. An archive that
-// ends before the time of the statement shows nothing.
+// checkArchived reports a statement of a party without a log that is missing from that party's
+// archive (SPEC §5.5 rule 9). A statement newer than the archive only causes a caveat.
 func (j *logAudit) checkArchived(it *item) {
 	st := it.facts.st
 	if _, ok := it.content.(*hotline.Brought); !ok || st == nil {

@@ -6,17 +6,17 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Caveat is a question about one party that the material leaves open. Report.NotJudged has the exact
-// words for an examiner.
+// Caveat is something about one party that the exports cannot prove. It is the translatable form of
+// a sentence in Report.NotJudged.
 type Caveat struct {
 	Question CaveatKind
 	Party    hotline.Party
 }
 
-// CaveatKind is a code of the codebook's group limit.
+// CaveatKind names a text in the codebook's group "limit".
 type CaveatKind string
 
-// The questions.
+// The kinds of caveat.
 const (
 	notGiven           CaveatKind = "not-given"
 	endsEarly          CaveatKind = "early-end"
@@ -27,13 +27,13 @@ const (
 	unjudgedSignatures CaveatKind = "signatures"
 )
 
-// addCaveat adds a limit and its exact words.
+// addCaveat records a caveat about a party, and its English text in NotJudged.
 func (r *Report) addCaveat(q CaveatKind, about hotline.Party, format string, args ...any) {
 	r.NotJudged = append(r.NotJudged, fmt.Sprintf(format, args...))
 	r.limits = append(r.limits, Caveat{q, about})
 }
 
-// addCaveat adds a limit of this log and its exact words.
+// addCaveat records a caveat about this log, with its English text.
 func (j *logAudit) addCaveat(q CaveatKind, format string, args ...any) {
 	j.notJudged = append(j.notJudged, fmt.Sprintf(format, args...))
 	j.caveats = append(j.caveats, Caveat{q, j.export.Head.Party})

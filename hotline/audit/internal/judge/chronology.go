@@ -13,18 +13,19 @@ import (
 	"example.org/hotline/hotline/audit/internal/spill"
 )
 
-// Bounds of a teller's memory.
+// Limits on the memory of a chronology.
 const (
 	maxOpenRows = 1 << 16 // open statements; beyond this the oldest half is written unfinished
-	maxRungs    = 256     // kinds of rung with a count of their own
+	maxRungs    = 256     // distinct duty and office pairs; further offices are counted as "others"
 )
 
-// chronology writes the chronology of one log in plain words, and the progress of each statement.
+// chronology turns the entries of one log into events, and tracks each statement from tender to
+// acknowledgement.
 type chronology struct {
 	docs       *documents
 	self       hotline.Party
 	generation uint64
-	others     showsFunc // places that the exports of other parties show
+	others     showsFunc // tells which entries the other parties' exports show
 	events     *spill.Spool[Event]
 	rows       *spill.Spool[Statement]
 	open       map[deliveryKey]*openStatement
@@ -33,8 +34,7 @@ type chronology struct {
 	lines      lineTestTracker
 }
 
-// showsFunc reports whether an export reaches an entry of a party's log and must show the entry to the
-// party with in a case.
+// showsFunc has the signature of export.Set.Shows.
 type showsFunc func(p hotline.Party, generation, index uint64, with hotline.Party, inCase string) bool
 
 // deliveryKey is a statement and its addressee.
@@ -47,20 +47,21 @@ type openStatement struct {
 	Statement
 	id    hotline.ID
 	kind  hotline.Kind
-	seats hotline.Seats // that still have to acknowledge; 0: none, or the party as a whole
+	seats hotline.Seats // seats that have yet to acknowledge; 0: none, or the party as a whole
 }
 
 func newChronology(c *documents, h *export.Head, tmp string, others showsFunc) *chronology {
-	return &chronology{docs: c, self: h.Party, generation: h.Generation, others: others, open: map[deliveryKey]*openStatement{},
+	return &chronology{docs: c, self: h.Party, generation: h.Generation, others: others,
+		open:      map[deliveryKey]*openStatement{},
 		rungCount: map[RungCount]uint64{},
 		events:    spill.NewSpool[Event](tmp, "events"), rows: spill.NewSpool[Statement](tmp, "statements"),
 		ladder: rungTracker{open: map[uint64]*Rung{}, rungs: spill.NewSpool[Rung](tmp, "rungs")},
 		lines:  lineTestTracker{open: map[hotline.ID]*openTest{}, tests: spill.NewSpool[LineTest](tmp, "tests")}}
 }
 
-// processEntry writes the event of one entry. verified means that the entry's signatures are valid;
-// otherwise the event attributes no act to another party. told means that another export of the log
-// has given the event already; then only the progress of statements is updated.
+// processEntry records the event for one entry. Unless verified is set, the event attributes no act
+// to another party. If told is set, another export of this log already produced the event, and only
+// the progress of statements is updated.
 func (t *chronology) processEntry(it *item, status hotline.Status, verified, told bool) error {
 	e := t.newEvent(it, status)
 	if !verified && e.Type != "" && hasSignature(it.content) {
@@ -143,7 +144,7 @@ func (t *chronology) describeDocument(c *hotline.Document) string {
 	return fmt.Sprintf("%s: directory %d of %s stands in the ledger", t.self, st.Header.Directory, st.Header.From)
 }
 
-// statementTitle returns the name of a statement for people.
+// statementTitle returns a short title of a statement for display.
 func statementTitle(st *hotline.Statement) string {
 	h := &st.Header
 	text := fmt.Sprintf("%s %s %s (%s)", h.Precedence, h.Kind, st.ID.Short(), h.Status)
@@ -261,8 +262,8 @@ func (t *chronology) describeReceived(e *Event, it *item, c *hotline.Received) {
 	}
 }
 
-// describeBrought tells of a statement of a party without a log. The officer's machine gives the time of
-// issue, this log that of the arrival.
+// describeBrought describes a statement that arrived by envelope from a party without a log. The
+// time of issue comes from the officer's machine, the time of arrival from this log.
 func (t *chronology) describeBrought(e *Event, it *item, c *hotline.Brought) {
 	e.Type = "brought"
 	st := it.facts.st
@@ -336,8 +337,8 @@ func (t *chronology) describeDue(e *Event, d *hotline.Due) {
 	}
 }
 
-// describeStandingDuty writes the event of a duty without a statement, about the line or the contact data. It
-// returns false for other duties.
+// describeStandingDuty describes a timer of the line or of the contact data, which no statement
+// opened. It returns false for other duties.
 func (t *chronology) describeStandingDuty(e *Event, d *hotline.Due) bool {
 	due := human.Time(d.Due)
 	switch d.Duty {
@@ -415,8 +416,8 @@ func isLineTest(k hotline.Kind) bool { return k == hotline.KindLineTest || k == 
 
 func partyList(list []hotline.Party) string { return strings.Join(hotline.Strings(list), ", ") }
 
-// describePage writes the event of a page. The answers of its channels are the claim of the log's own
-// party, which no other party can confirm.
+// describePage describes the paging of an officer. The channels' results are only the claim of the
+// log's owner; no other party can confirm them.
 func (t *chronology) describePage(e *Event, x *hotline.Page) {
 	e.Type = "page"
 	alarm := fmt.Sprintf("the rung of entry %d", x.Due)

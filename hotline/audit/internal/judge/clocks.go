@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/audit/internal/human"
 )
 
-// Signatures prove the order of two facts. If the later fact has the earlier time, they do not
-// prove which clock was wrong, so one observation names both parties (SPEC §10.2 rule 10).
+// Signatures prove which of two entries came first. If the later entry has the earlier time,
+// nothing proves whose clock was wrong, so the observation names both parties (SPEC §10.2 rule 10).
 
 // timedEntry is an entry with the time that its party signed.
 type timedEntry struct {
@@ -20,8 +20,7 @@ type timedEntry struct {
 	time  hotline.Time
 }
 
-// tooEarly reports whether the later fact has a time before the earlier fact's, by more than clocks
-// may differ.
+// tooEarly reports whether later precedes earlier by more than the permitted clock skew.
 func tooEarly(later, earlier hotline.Time) bool { return later+maxSkew < earlier }
 
 var maxSkew = hotline.Time(hotline.SkewMark.Milliseconds())
@@ -29,8 +28,8 @@ var maxSkew = hotline.Time(hotline.SkewMark.Milliseconds())
 // oneIsFalse ends the text of an observation about two parties.
 const oneIsFalse = "one of these two times is false, and nothing here shows which"
 
-// checkTimeOrder adds an observation if an entry has a time far before an earlier entry of another
-// log. The text is the same from either log.
+// checkTimeOrder reports a clock conflict if an entry is dated well before an entry of another log
+// that provably preceded it. The text is the same whichever log finds it.
 func (j *logAudit) checkTimeOrder(id hotline.ID, later, earlier timedEntry) {
 	if tooEarly(later.time, earlier.time) {
 		j.observeClockConflict(TimeContradiction, later.party, later.entry, earlier.party,
@@ -40,8 +39,8 @@ func (j *logAudit) checkTimeOrder(id hotline.ID, later, earlier timedEntry) {
 	}
 }
 
-// noteLatestProven keeps the latest entry of another log that an own entry proves, if a cosigned checkpoint
-// covers the own entry.
+// noteLatestProven remembers, for each other party, its newest entry that is proven in the cosigned
+// part of this log.
 func (j *logAudit) noteLatestProven(own uint64, f timedEntry) {
 	if own >= j.log.Cosigned || f.time <= j.latestProven[f.party].time {
 		return
@@ -52,9 +51,9 @@ func (j *logAudit) noteLatestProven(own uint64, f timedEntry) {
 	j.latestProven[f.party] = f
 }
 
-// checkWitnessOwnTime observes a witness that cosigned this log with a time before word. Word is the
-// witness's own entry, and this log already held its proof. index is the last entry under the
-// cosignature, and k its mark. The cosignature contradicts k only if k is later than word, too.
+// checkWitnessOwnTime reports a witness that contradicts itself: its cosignature s is dated before
+// its own entry word, although the cosigned log already held the proof of that entry. index and k
+// describe the last cosigned entry, which is blamed too only if it is also dated after word.
 func (j *logAudit) checkWitnessOwnTime(word timedEntry, index uint64, k leafInfo, s cosignature) bool {
 	end := s.time + wholeSecond
 	if !tooEarly(end, word.time) {
@@ -69,10 +68,10 @@ func (j *logAudit) checkWitnessOwnTime(word timedEntry, index uint64, k leafInfo
 	return true
 }
 
-// earlyCosignature is a cosignature in an anchor with a time before the last entry under it.
-// checkEarlyCosignatures judges it after every entry of the log is read.
+// earlyCosignature is a cosignature in an anchor that is dated before the last entry it covers. It
+// is checked only after all logs were read.
 type earlyCosignature struct {
-	index uint64 // of the last entry
+	index uint64 // last entry that the cosignature covers
 	cosignature
 }
 
@@ -81,8 +80,8 @@ func isEarly(k leafInfo, s cosignature) bool {
 	return k.shown && !k.unproven && tooEarly(s.time+wholeSecond, k.time)
 }
 
-// deferEarlyCosignature keeps an early cosignature once. Beyond the bound it returns false, and the observation
-// then names both the log and the witness.
+// deferEarlyCosignature queues e for checkEarlyCosignatures. It returns false if the queue is full;
+// the caller then blames both the log and the witness.
 func (j *logAudit) deferEarlyCosignature(e earlyCosignature) bool {
 	if j.earlyCosignatures == nil {
 		j.earlyCosignatures = map[earlyCosignature]bool{}
@@ -131,8 +130,8 @@ func (c *crossCheck) checkEarlyCosignatures() error {
 	return nil
 }
 
-// provenEntry returns the entry of another log that a proof proves. A zero fact means: no entry, or no
-// proven time.
+// provenEntry returns the other log's entry that p proves, or the zero value if p proves no entry
+// with a trustworthy time.
 func (c *crossCheck) provenEntry(p *proof) (f timedEntry, err error) {
 	if p.ofEntry() && !p.Unproven {
 		return timedEntry{p.Party, p.Index, p.Time}, nil
@@ -153,21 +152,22 @@ func (c *crossCheck) provenEntry(p *proof) (f timedEntry, err error) {
 	return f, nil
 }
 
-// checkEarlyCosignature judges an early cosignature by the entries of other logs that stand under it in log
-// n.
+// checkEarlyCosignature decides whether an early cosignature of log n contradicts the witness's own
+// entries in words, or only the log.
 func (c *crossCheck) checkEarlyCosignature(n int, words map[hotline.Party]timedEntry, e earlyCosignature) error {
 	j := c.logs[n]
 	k, err := j.leaves.At(e.index)
 	if err != nil || j.checkWitnessOwnTime(words[e.by], e.index, k, e.cosignature) {
-		return err // this cosignature bounds nothing
+		return err // the cosignature is discredited, so it gives no time bound
 	}
 	j.checkCosignatureTime(e.index, k, e.cosignature)
 	return c.bounds.boundBefore(n, e.index, e.by, e.time+wholeSecond)
 }
 
-// observeClockConflict keeps an observation of two clocks until forks are told: a peer with a wrong clock
-// causes one observation for each of its statements.
-func (j *logAudit) observeClockConflict(code Code, party hotline.Party, entry uint64, other hotline.Party, text string) {
+// observeClockConflict queues an observation about two clocks. It is reported after forks, because
+// a peer with a wrong clock causes one per statement, and those must not crowd out a fork.
+func (j *logAudit) observeClockConflict(code Code, party hotline.Party, entry uint64, other hotline.Party,
+	text string) {
 	o := NewObservation(code, party, entry, text)
 	if other != party {
 		o.Other = other
@@ -179,7 +179,7 @@ func (j *logAudit) observeClockConflict(code Code, party hotline.Party, entry ui
 	j.clockConflicts = append(j.clockConflicts, o)
 }
 
-// reportClockConflicts tells the observations that disagree kept.
+// reportClockConflicts adds the queued clock conflicts to the observations.
 func (c *crossCheck) reportClockConflicts() {
 	for _, j := range c.logs {
 		for _, o := range j.clockConflicts {

@@ -7,11 +7,11 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// maxClosings bounds the closing heads of one log.
+// maxClosings limits the closing heads of one log.
 const maxClosings = 1 << 12
 
-// closingHead is the head at which a party's root key closed a generation of its log, by a directory of
-// the next generation (SPEC §7.5).
+// closingHead is the head at which a party's root key closed a generation of its log, by a
+// directory of the next generation (SPEC §7.5).
 type closingHead struct {
 	size      uint64
 	root      tlog.Hash
@@ -19,8 +19,8 @@ type closingHead struct {
 	holder    hotline.Party
 }
 
-// recordClosingHead keeps the closing heads of directories: the first of each generation, and the first other
-// head of the same generation.
+// recordClosingHead stores the final head that a directory declares for the previous generation:
+// the first one seen, and the first that differs from it.
 func (c *documents) recordClosingHead(d *hotline.SignedDirectory) {
 	if d.Closed == nil {
 		return
@@ -37,7 +37,7 @@ func (c *documents) recordClosingHead(d *hotline.SignedDirectory) {
 
 func (x *closingHead) same(y *closingHead) bool { return x.size == y.size && x.root == y.root }
 
-// describe returns the place of the closing head for people.
+// describe says where the closing head was found.
 func (x *closingHead) describe() string {
 	return fmt.Sprintf("directory %d, in the log of %s", x.directory, x.holder)
 }
@@ -46,8 +46,8 @@ func (x *closingHead) describe() string {
 type closedLog struct {
 	closingHead
 	shown bool   // an export or a proof reaches this head
-	at    uint64 // lowest place that contradicts the head
-	text  string // the contradiction for people; "": none
+	at    uint64 // lowest index that contradicts the head
+	text  string // the contradiction in English; "": none
 	count uint64
 }
 
@@ -65,7 +65,8 @@ func (c *crossCheck) collectClosingHeads() {
 			}
 		}
 		if n := j.docs.moreClosings; n > 0 {
-			j.addCaveat(unjudgedSignatures, "%d directories in the log of %s that close a generation: they are too many",
+			j.addCaveat(unjudgedSignatures,
+				"%d directories in the log of %s that close a generation: they are too many",
 				n, j.export.Head.Party)
 		}
 	}
@@ -77,7 +78,8 @@ func (f *closedLog) contradict(at uint64, text string) {
 	}
 }
 
-// checkAgainstClosingHead compares a signature of a log with the head at which the log was closed.
+// checkAgainstClosingHead checks that a signature of a closed log fits the head at which that log
+// was closed.
 func (c *crossCheck) checkAgainstClosingHead(holder int, p *proof) {
 	f := c.closed[p.log()]
 	if f == nil || p.Kind == headProof || p.Index+1 < f.size {

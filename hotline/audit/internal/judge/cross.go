@@ -10,47 +10,48 @@ import (
 	"example.org/hotline/hotline/audit/internal/spill"
 )
 
-// proof is a place in another party's log, with that party's signature, found in this log.
+// proof is a signature over another party's log that was found in this log (the holder). It commits
+// that party to the leaf or root at Index.
 type proof struct {
 	Kind proofKind
-	Own  uint64 // own entry that holds the signature
-	// of the own entry; of a head in a statement: time of the sender's entry
+	Own  uint64 // index of the holder's entry that contains the signature
+	// time of that entry; for a head named in a statement, the time of the sender's entry
 	OwnTime    hotline.Time
 	Statement  hotline.ID
 	Party      hotline.Party // owner of the other log
 	Generation uint64
 	Index      uint64
-	Time       hotline.Time // signed time of the other entry; of an anchor: time of the cosignature
-	Sequence   uint64       // of a tender: the sequence towards this party
-	Case       string       // PARTY/ID; "": no case, or a checkpoint
-	Leaf, Root tlog.Hash    // Leaf is zero in a head and in an anchor
-	// OwnUnproven and Unproven mean that no majority of clocks backed OwnTime, or Time.
+	// signed time of the other entry; for an anchor, the time of the cosignature
+	Time       hotline.Time
+	Sequence   uint64    // tenders only: the sequence number towards the holder
+	Case       string    // PARTY/ID; "": no case, or a checkpoint
+	Leaf, Root tlog.Hash // Leaf is zero in a head and in an anchor
+	// OwnUnproven and Unproven mean that no quorum of clocks backed OwnTime, or Time.
 	OwnUnproven, Unproven bool
-	// of a head in a statement: its sender; of an anchor: the witness
+	// for a head named in a statement, its sender; for an anchor, the witness
 	By hotline.Party
-	// of a receipt: the own entry of the statement; of a head in a statement and of an anchor: the
-	// sender's entry
+	// index of the statement's entry in the sender's log
 	Stated   uint64
-	Tendered tlog.Hash     // of a receipt: root of the tender under it
-	What     hotline.Kind  // of a receipt: kind of the statement
-	Rejected hotline.Code  // of a received statement: the code of its reject
-	Seats    hotline.Seats // of an acknowledgement
+	Tendered tlog.Hash     // receipts only: root signed by the tender that the receipt covers
+	What     hotline.Kind  // receipts only: kind of the statement
+	Rejected hotline.Code  // tenders only: why the statement was rejected, if it was
+	Seats    hotline.Seats // acknowledgements only: the seats that acknowledged
 }
 
 type proofKind uint8
 
 const (
-	// a received statement with its tender, or an own tender for a tree that differs from the own
-	// log
+	// the tender of a received statement, or the holder's tender for a tree that is not in its log
 	tenderProof  proofKind = 1
-	receiptProof proofKind = 2 // a receipt of an own statement
+	receiptProof proofKind = 2 // a receipt for a statement that the holder sent
 	headProof    proofKind = 3 // a checkpoint that the author of a statement knew
 	// a checkpoint that this party cosigned, with the signature of its log
 	witnessProof proofKind = 4
 	anchorProof  proofKind = 5 // a cosignature in an anchor, of this log or of the sender's log
-	// the own acknowledgement of a statement of this party; it names no place
+	// the holder's acknowledgement of a statement by Party; it has no Index
 	answerProof proofKind = 6
-	shownEntry  proofKind = 7 // an entry that the export of this log shows; never kept
+	// an entry shown in an export; used only for comparisons, never stored
+	shownEntry proofKind = 7
 )
 
 func (p *proof) log() logKey { return logKey{p.Party, p.Generation} }
@@ -62,12 +63,13 @@ func (p *proof) isHead() bool { return p.Kind == headProof || p.Kind == witnessP
 // cover only a tree.
 func (p *proof) ofEntry() bool { return p.Kind == tenderProof || p.Kind == receiptProof }
 
-// collectProofs keeps the proofs that a verified entry holds about another log, and compares the two
-// times.
+// collectProofs extracts the signatures over other logs from a verified entry, and checks their
+// times against the entry's.
 func (j *logAudit) collectProofs(it *item) error {
 	f := &it.facts
 	if f.place == nil {
-		switch c := it.content.(type) { // no worker could read the own entry before
+		switch c := it.content.(type) {
+		// the worker could not yet read the sent entry that this one refers to
 		case *hotline.Received:
 			j.preverifier.examineReceived(f, it.entry, c)
 		case *hotline.Receipted:
@@ -107,12 +109,13 @@ func (j *logAudit) collectProofs(it *item) error {
 		}
 	}
 	if proven {
-		j.checkTimeOrder(p.Statement, timedEntry{j.export.Head.Party, it.Index, it.entry.Time}, timedEntry{p.Party, p.Index, p.Time})
+		j.checkTimeOrder(p.Statement, timedEntry{j.export.Head.Party, it.Index, it.entry.Time},
+			timedEntry{p.Party, p.Index, p.Time})
 	}
 	return j.proofs.Add(&p)
 }
 
-// proofOf returns the proof of an entry in another log that a received or receipted entry holds.
+// proofOf returns the proof in a received or receipted entry.
 func (j *logAudit) proofOf(it *item) proof {
 	f := &it.facts
 	p := proof{Own: it.Index, OwnTime: it.entry.Time, Statement: f.proof.Statement, Party: f.place.party,
@@ -122,13 +125,15 @@ func (j *logAudit) proofOf(it *item) proof {
 	if st == nil {
 		st = f.own
 	}
-	p.Case = export.CaseKey(st.InCase()) // the signed case; the entry's scope is only this log's claim
+	// the signed case; the entry's scope is only this log's claim
+	p.Case = export.CaseKey(st.InCase())
 	switch c := it.content.(type) {
 	case *hotline.Received:
 		p.Kind, p.Sequence, p.Rejected = tenderProof, f.sender.Sent.SequenceFor(j.export.Head.Party), c.Code
 		p.OwnUnproven, p.Unproven = timeUnproven(c.Marks), timeUnproven(f.sender.Sent.Marks)
 	case *hotline.Receipted:
-		// A receipted entry has no mark: its time is unproven if it equals the last permitted time.
+		// A receipted entry has no flag for this: its time is unproven if it is the latest that the
+		// ledger permitted.
 		p.Kind, p.Unproven = receiptProof, timeUnproven(f.proof.Of.Marks)
 		p.OwnUnproven = j.timeUnproven(it)
 		p.Stated, p.Tendered, p.What = f.proof.Of.Index, f.tendered, f.own.Header.Kind
@@ -136,9 +141,9 @@ func (j *logAudit) proofOf(it *item) proof {
 	return p
 }
 
-// collectForkedTender keeps a tender for the own statement if the tender belongs to another tree than
-// this log's, and a log key of the own party signed it. Any log key counts, since the key may have
-// changed. Without such a signature the tender proves nothing.
+// collectForkedTender records evidence that this party tendered a statement from a tree other than
+// the one in its export. Any of its log keys may have signed, since keys rotate; an unsigned tender
+// proves nothing.
 func (j *logAudit) collectForkedTender(it *item) error {
 	f, t, self := &it.facts, it.entry.Parts.Tender, j.export.Head.Party
 	if t.Party != self || t.Generation != j.export.Head.Generation || t.Index != f.proof.Of.Index ||
@@ -161,8 +166,8 @@ func (j *logAudit) collectForkedTender(it *item) error {
 		Case: export.CaseKey(f.own.InCase())})
 }
 
-// collectAcknowledgement keeps an own acknowledgement for the comparison with the log of the statement's
-// sender.
+// collectAcknowledgement records an acknowledgement sent by this party, to complete the statement's
+// row in the sender's chronology.
 func (j *logAudit) collectAcknowledgement(it *item) error {
 	st := it.facts.st
 	if _, ok := it.content.(*hotline.Sent); !ok || st == nil || st.Header.Kind != hotline.KindAcknowledgement {
@@ -177,29 +182,28 @@ func (j *logAudit) collectAcknowledgement(it *item) error {
 	return nil
 }
 
-// timeUnproven reports whether the marks say that no majority of clocks backed the time.
+// timeUnproven reports whether the marks say that no quorum of clocks backed the time.
 func timeUnproven(m hotline.Marks) bool { return m&hotline.MarkTimeUnproven != 0 }
 
-// crossCheck compares the proofs of all logs with the logs.
+// crossCheck compares the proofs found in each log with the logs that they are about.
 type crossCheck struct {
 	logs      []*logAudit
 	report    *Report
-	limiter   observationLimiter      // observations of logs that were not given
-	unchecked map[uncheckedKey]uint64 // signatures of places that could not be judged
+	limiter   observationLimiter      // limits the observations about logs without an export
+	unchecked map[uncheckedKey]uint64 // counts the signatures that no export could confirm
 	forks     map[logPair]*forkEvidence
 	bounds    *timeBounds
-	unreached *spill.Sorter[heldProof] // signed places of logs, or parts of logs, that were not given
-	// heads in statements that their log cannot have had, and signatures that may prove the
-	// contrary
+	unreached *spill.Sorter[heldProof] // proofs of indexes that no export reaches
+	// heads named in statements that do not fit their log, and signatures that may confirm them
 	heads   *spill.Sorter[heldProof]
 	closed  map[logKey]*closedLog
-	forked  map[logKey]uint64 // lowest place at which two trees of a log differ
+	forked  map[logKey]uint64 // lowest index at which two trees of a log differ
 	order   orderEvidence
 	tenders *spill.Sorter[tenderedAt]
 	proofs  string // directory for proofs of forks; "": none are written
 }
 
-// newCrossCheck returns a crossing that writes proofs of forks to the directory proofs.
+// newCrossCheck returns a crossCheck that writes fork proofs to the directory proofs.
 func newCrossCheck(r *Report, proofs string) *crossCheck {
 	return &crossCheck{report: r, unchecked: map[uncheckedKey]uint64{}, forks: map[logPair]*forkEvidence{},
 		closed: map[logKey]*closedLog{}, forked: map[logKey]uint64{}, order: newOrderEvidence(),
@@ -214,15 +218,16 @@ func (c *crossCheck) close() {
 	}
 }
 
-// uncheckedKey is the reason for unjudged places in one log that another log claims.
+// uncheckedKey groups the signatures that could not be compared with their log, for one caveat per
+// group.
 type uncheckedKey struct {
 	party      hotline.Party
 	generation uint64
-	// "": the places lie beyond the end of the export, whichever log claims them
+	// the log in which they were found; "" if they are beyond the end of a given export
 	holder hotline.Party
 }
 
-// addCaveat adds the limit that n such places set.
+// addCaveat reports that n signatures could not be compared with their log.
 func (m uncheckedKey) addCaveat(r *Report, n uint64) {
 	if m.holder == "" {
 		r.addCaveat(endsEarly, m.party, "%d places in the log of %s lie beyond the end of its export", n, m.party)
@@ -263,8 +268,8 @@ func (c *crossCheck) check() error {
 	}
 	c.reportOrderForks()
 	if err := c.reportForks(); err != nil {
-		// forks come first: other parties can cause many of the later observations, which must not
-		// hide a fork
+		// Forks are reported first: other parties can cause many of the later observations, which
+		// must not crowd out a fork.
 		return err
 	}
 	if err := c.reportClosingHeads(); err != nil {
@@ -326,8 +331,8 @@ func (c *crossCheck) checkProof(holder int, p *proof) error {
 	return nil
 }
 
-// applyAcknowledgement passes an acknowledgement to the sender's log, in case that log ends before the
-// acknowledgement.
+// applyAcknowledgement passes an acknowledgement to the sender's log, in case that log ends before
+// the acknowledgement.
 func (c *crossCheck) applyAcknowledgement(by hotline.Party, p *proof) {
 	for _, of := range c.logs {
 		if of.export.Head.Party == p.Party {
@@ -384,7 +389,7 @@ func (c *crossCheck) compareWithLog(holder, n int, p *proof) error {
 	return nil
 }
 
-// checkSequenceReuse observes two statements with the same sequence number.
+// checkSequenceReuse reports two statements with the same sequence number.
 func (c *crossCheck) checkSequenceReuse(of *logAudit, self hotline.Party, p *proof) error {
 	s := of.sequences[self]
 	if p.Kind != tenderProof || s == nil {

@@ -5,7 +5,7 @@ import (
 	"example.org/hotline/hotline/audit/internal/export"
 )
 
-// DisclosedBody is a disclosed body on the page.
+// DisclosedBody is the revealed body of a sealed statement, for the HTML report.
 type DisclosedBody struct {
 	Statement string // id
 	Kind      string
@@ -17,9 +17,9 @@ type DisclosedBody struct {
 	Body hotline.Body
 }
 
-// Disclose adds disclosed bodies (SPEC §3.6) to the page that WriteHTML writes. dirs are the
-// report's exports, and files come from `hotline show --disclose`. A body of a case outside these
-// exports is refused with its file name.
+// Disclose adds disclosed bodies (SPEC §3.6) for the HTML report. dirs are the report's exports,
+// and files come from `hotline show --disclose`. A body that belongs to no case in these exports is
+// refused with its file name.
 func (r *Report) Disclose(dirs, files []string) error {
 	if len(files) == 0 {
 		return nil

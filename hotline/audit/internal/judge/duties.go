@@ -11,20 +11,21 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// dutyTracker follows the duties of one log, from the entry that opens a duty to the entry that ends it
-// (SPEC §6.3). Memory holds only the open duties; ended duties go to rows.
+// dutyTracker follows the duties of one log, from the entry that opens a duty to the entry that
+// ends it (SPEC §6.3). Memory holds only the open duties; ended duties go to rows.
 type dutyTracker struct {
 	head *export.Head
 	rows *dutyRows
 	open map[dutyID]*Verdict
 }
 
-// dutyRows holds the rows of all logs, and the notifications a second time: an audit counts them
-// at its end, and settles duties only for a reader.
+// dutyRows collects the rows of all logs. Notifications are also kept separately, because every
+// audit counts them, whereas verdicts are computed only on demand.
 type dutyRows struct{ all, notifications *spill.Sorter[dutyRow] }
 
 func newDutyRows(dir string) *dutyRows {
-	return &dutyRows{spill.NewSorter(dir, "docket", compareDutyRows), spill.NewSorter(dir, "notifications", compareDutyRows)}
+	return &dutyRows{spill.NewSorter(dir, "docket", compareDutyRows),
+		spill.NewSorter(dir, "notifications", compareDutyRows)}
 }
 
 // dutyRow is a duty of one log, the reason for a late duty, or a notification.
@@ -37,14 +38,14 @@ type dutyRowKind uint8
 
 const (
 	rowDuty dutyRowKind = 0
-	// Log gives Reason in ReasonEntry for the duty that entry Said calls overdue
+	// Reason and ReasonEntry explain the duty that entry Said of Log calls overdue
 	rowReason       dutyRowKind = 1
-	rowNotification dutyRowKind = 2 // Notification is the alert that the subject names
+	rowNotification dutyRowKind = 2 // Notification describes the alert whose ID is Subject
 )
 
-// key returns the beginning of the opening statement's id. A duty, the other side's view of the
-// duty, its reason and its notification share this number. For a clock without a statement the key
-// is the opening entry.
+// key returns the sort key that brings together a duty, the other side's view of it, its reason and
+// its notification: a prefix of the opening statement's ID or, for a timer without a statement, the
+// opening entry.
 func (d *dutyRow) key() uint64 {
 	if d.Subject.IsZero() {
 		return d.OpenedBy
@@ -58,8 +59,8 @@ func newDutyTracker(h *export.Head, rows *dutyRows) *dutyTracker {
 	return &dutyTracker{head: h, rows: rows, open: map[dutyID]*Verdict{}}
 }
 
-// processEntry follows one entry with the changes of duties that it causes. verified means that the entry's
-// signatures are valid.
+// processEntry applies one entry and the duty changes that it caused. verified means that the
+// entry's signatures are valid.
 func (d *dutyTracker) processEntry(it *item, verified bool, changes []ledger.DutyChange) error {
 	if due, ok := it.content.(*hotline.Due); ok && due.Overdue {
 		if err := d.recordOverdue(it, due); err != nil {
@@ -77,7 +78,7 @@ func (d *dutyTracker) processEntry(it *item, verified bool, changes []ledger.Dut
 	return nil
 }
 
-// recordStatement keeps the reason for a late duty, or a notification.
+// recordStatement records the reason for a late duty, or a notification.
 func (d *dutyTracker) recordStatement(it *item, st *hotline.Statement) error {
 	h, own := &st.Header, st.Header.From == d.head.Party
 	row := dutyRow{Verdict: Verdict{Log: d.head.Party, Generation: d.head.Generation, Subject: st.ID}}
@@ -105,8 +106,8 @@ func (d *dutyTracker) recordStatement(it *item, st *hotline.Statement) error {
 	return d.rows.all.Add(&row)
 }
 
-// recordOverdue keeps the entry that calls a duty overdue. In a partial export the opening entry may be
-// hidden.
+// recordOverdue records the entry that calls a duty overdue. In a partial export the opening entry
+// may be hidden.
 func (d *dutyTracker) recordOverdue(it *item, due *hotline.Due) error {
 	v := d.open[dutyID{due.Duty, due.Subject, due.Peer, due.Seat}]
 	if v != nil {
@@ -208,8 +209,8 @@ func (d *dutyTracker) finish(stopped bool) error {
 
 func (d *dutyTracker) store(v *Verdict) error { return d.rows.all.Add(&dutyRow{Verdict: *v}) }
 
-// mergeDutyRows returns the duties in the rows of one key, each once with its reason and the other
-// side's view, and the alerts by id.
+// mergeDutyRows combines the rows with one key into one verdict per duty, with its reason and the
+// other side's view. It also returns the alerts among the rows, by ID.
 func mergeDutyRows(rows []*dutyRow) (list []*Verdict, alerts map[hotline.ID]*Notification) {
 	duties, reasons := map[dutyKey][]*Verdict{}, map[overdueEntry]*dutyRow{}
 	alerts = map[hotline.ID]*Notification{}
@@ -241,13 +242,13 @@ func mergeDutyRows(rows []*dutyRow) (list []*Verdict, alerts map[hotline.ID]*Not
 	return slices.DeleteFunc(list, func(v *Verdict) bool { return attachAwaited(v, duties[dutyKeyOf(v)]) }), alerts
 }
 
-// dutyKey is the same for both sides of a duty.
+// dutyKey identifies a duty in the same way in the debtor's and the waiting party's log.
 type dutyKey struct {
 	party, peer hotline.Party
 	class       hotline.Duty
 	subject     hotline.ID
 	seat        hotline.Seats
-	clock       uint64 // of a recurring clock: the entry that opened it
+	clock       uint64 // for a recurring timer, the entry that started it
 }
 
 // overdueEntry is an entry that calls a duty overdue.
@@ -273,8 +274,7 @@ func sameDuty(a, b *Verdict) bool {
 		(a.OpenedBy == b.OpenedBy || a.OpenedBy == 0 || b.OpenedBy == 0)
 }
 
-// outcomeRank returns the rank of the outcome among several exports of one log: the highest rank tells
-// the most.
+// outcomeRank ranks outcomes by how much they reveal, to choose among several exports of one log.
 func (v *Verdict) outcomeRank() int {
 	n := map[Outcome]int{Hidden: 0, Unjudged: 1, Running: 2, NotDone: 3}
 	if k, ok := n[v.Outcome]; ok {
@@ -283,8 +283,8 @@ func (v *Verdict) outcomeRank() int {
 	return len(n)
 }
 
-// attachAwaited adds the waiting party's view of a duty to the duty itself. It returns false if no other
-// log holds the duty.
+// attachAwaited adds the waiting party's view of a duty to the duty itself. It returns false if no
+// other log holds the duty.
 func attachAwaited(v *Verdict, same []*Verdict) bool {
 	if roleOf(v.Class) != Provisional {
 		return false
@@ -306,7 +306,7 @@ func attachAwaited(v *Verdict, same []*Verdict) bool {
 	return true
 }
 
-// decided reports whether the log decides if the deadline was kept.
+// decided reports whether the log shows if the deadline was met.
 func (v *Verdict) decided() bool {
 	return v.Overdue || v.Outcome == InTime
 }
@@ -342,8 +342,8 @@ func (r *Report) ComputeVerdicts() error {
 	return r.findFloods(waits)
 }
 
-// addIntervals adds the provable intervals of the entry that did a duty, and of the notification that the
-// duty demands or follows.
+// addIntervals sets the provable intervals of the entry that fulfilled a duty, and of the alert
+// that the duty demands or follows.
 func (r *Report) addIntervals(v *Verdict, alerts map[hotline.ID]*Notification) (err error) {
 	if v.Entry != 0 {
 		if v.Provable, err = r.IntervalOrNil(v.Log, v.Generation, v.Entry); err != nil {

@@ -15,15 +15,15 @@ import (
 )
 
 // Both logs hold each statement between two parties: the sender's log with the receipt, the
-// receiver's log with the tender. Receipt and tender are signed by the other side and name a place
+// receiver's log with the tender. Receipt and tender are signed by the other side and name an index
 // in its log (SPEC §8). So each log proves entries that the other log must hold (SPEC §10.6).
 
-// Exchange counts the statements from one party to another, by both logs. A field named Found
-// counts the entries that the other log holds at the signed place.
+// Exchange counts the statements from one party to another, according to both logs. A field named
+// Found counts the entries that the other log holds at the signed index.
 type Exchange struct {
 	From hotline.Party `json:"from"`
 	To   hotline.Party `json:"to"`
-	// Statements in the log of From, and the part of them that the log of To also holds.
+	// Statements in the log of From, and how many of them are also in the log of To.
 	Sent      uint64 `json:"sent"`
 	SentFound uint64 `json:"sent_found"`
 	// Tenders of From in the log of To.
@@ -65,7 +65,7 @@ type Gap struct {
 	// Code names the observation, and Section the section of SPEC with the broken rule.
 	Code    Code   `json:"code,omitempty"`
 	Section string `json:"section"`
-	Text    string `json:"text"` // for people: the signatures that prove the gap
+	Text    string `json:"text"` // in English: the signatures that prove the gap
 }
 
 // GapWhat is the kind of a missing entry.
@@ -83,10 +83,10 @@ type GapState string
 
 // The states. Only the first is an observation.
 const (
-	// the other side signed this place, but shows another entry there, or hides an entry that its
+	// the other side signed this index, but shows another entry there, or hides an entry that its
 	// export must show
 	LeftOut GapState = "left-out"
-	NotYet  GapState = "not-yet-shown" // the other side's export ends before the place
+	NotYet  GapState = "not-yet-shown" // the other side's export ends before the index
 	// the other side's export shows a hash there, or is not for these two parties
 	Unshown GapState = "not-shown"
 	NoProof GapState = "no-proof" // no signature of the other side proves the entry
@@ -98,7 +98,7 @@ func (r *Report) Gaps() iter.Seq2[Gap, error] {
 	return r.gaps.All()
 }
 
-// side is one side's entry of a statement between two parties.
+// side is the entry about a statement in the log of either its sender or its receiver.
 type side struct {
 	Role       sideRole
 	Statement  hotline.ID
@@ -120,7 +120,7 @@ const (
 	receiptedSide sideRole = 3
 )
 
-// signedIndex is a place in the log of the other side, signed by that side.
+// signedIndex is a leaf and its position in the other side's log, as that side signed them.
 type signedIndex struct {
 	Generation, Index uint64
 	Leaf              tlog.Hash
@@ -128,7 +128,7 @@ type signedIndex struct {
 
 func compareSides(a, b *side) int { return bytes.Compare(a.Statement[:], b.Statement[:]) }
 
-// collectSides keeps an entry's evidence about a statement between this party and another.
+// collectSides records this log's side of a statement exchanged with another party.
 func (j *logAudit) collectSides(it *item, verified bool) error {
 	f, self := &it.facts, j.export.Head.Party
 	s := side{Generation: j.export.Head.Generation, Entry: it.Index, Time: it.entry.Time}
@@ -159,8 +159,8 @@ func (j *logAudit) collectSides(it *item, verified bool) error {
 	return j.sides.Add(&s)
 }
 
-// bothSides holds the two sides of one statement to one addressee; nil: no given log shows that
-// side.
+// bothSides holds the entries about one statement to one addressee; each is nil if no export shows
+// it.
 type bothSides struct {
 	sent, received, receipted *side
 	kind                      hotline.Kind
@@ -201,8 +201,8 @@ func (c *crossCheck) compareExchanges(sides *spill.Sorter[side]) error {
 	return nil
 }
 
-// pairSides puts the sides of each statement together. Of two exports of one log the first that shows
-// an entry counts.
+// pairSides groups the sides by statement and addressee. If several exports show the same entry,
+// the first wins.
 func pairSides(rows []*side) (order []exchangeKey, both map[exchangeKey]*bothSides) {
 	both = map[exchangeKey]*bothSides{}
 	for _, s := range rows {
@@ -315,9 +315,10 @@ func (x *exchangeCheck) checkReceipt(key exchangeKey, e *bothSides, way *Exchang
 	return nil
 }
 
-// findSignedEntry returns the reason why a party's exports do not show a place that the party signed, and the
-// code of the observation. Both are "" if an export shows the entry.
-func (x *exchangeCheck) findSignedEntry(p, other hotline.Party, inCase string, at signedIndex) (best GapState, code Code, err error) {
+// findSignedEntry looks for an entry that p signed in p's exports. It returns why they do not show
+// it and the code of the observation, or two empty values if one does.
+func (x *exchangeCheck) findSignedEntry(p, other hotline.Party, inCase string,
+	at signedIndex) (best GapState, code Code, err error) {
 	rank := []GapState{Unshown, NotYet, "", LeftOut}
 	best = Unshown // if only another generation was given
 	first := true
@@ -336,8 +337,8 @@ func (x *exchangeCheck) findSignedEntry(p, other hotline.Party, inCase string, a
 	return best, code, nil
 }
 
-// gapState is look for one export. An entry that the export must show to the other party and hides
-// counts as left out (SPEC §7.6).
+// gapState is findSignedEntry for a single export. Hiding an entry that the export has to show
+// counts as leaving it out (SPEC §7.6).
 func (j *logAudit) gapState(other hotline.Party, inCase string, at signedIndex) (GapState, Code, error) {
 	if at.Index >= j.leaves.Size {
 		return NotYet, "", nil
@@ -356,8 +357,8 @@ func (j *logAudit) gapState(other hotline.Party, inCase string, at signedIndex) 
 	return Unshown, "", nil
 }
 
-// unsignedGapState returns the reason why the log of a party does not show an entry of another log, without a
-// signature of the party.
+// unsignedGapState explains why p's exports lack the counterpart of s, when p has signed nothing
+// about it.
 func (x *exchangeCheck) unsignedGapState(p, other hotline.Party, s *side) GapState {
 	state := Unshown
 	for _, j := range x.logs {
@@ -399,7 +400,7 @@ func (x *exchangeCheck) addGap(way *Exchange, key exchangeKey, e *bothSides, wha
 	return x.report.gaps.Add(g)
 }
 
-// describe returns the signature that proves the gap, for people.
+// describe explains the gap and the signature that proves it, in English.
 func (g *Gap) describe() string {
 	proof := fmt.Sprintf("entry %d of %s holds it", g.Entry, g.Holder)
 	switch {

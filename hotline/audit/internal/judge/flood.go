@@ -9,15 +9,17 @@ import (
 	"example.org/hotline/hotline/audit/internal/spill"
 )
 
-// A flood begins when FloodSize statements of one party wait for an acknowledgement, and ends when
-// fewer than floodEnd do (SPEC §10.6). The gap keeps a backlog that wavers from counting as many.
+// A flood begins when FloodSize statements of one party await acknowledgement, and ends when fewer
+// than floodEnd do (SPEC §10.6). The hysteresis keeps a fluctuating backlog from counting as many
+// floods.
 const (
 	FloodSize = 50
 	floodEnd  = 10
 )
 
-// Flood is a time in which very many statements of one sender and status waited for a party's
-// acknowledgement, by that party's log. It changes no verdict: the reader decides what it excuses.
+// Flood is a period in which very many statements of one sender and status awaited a party's
+// acknowledgement, according to that party's log. It changes no verdict: the reader decides what it
+// excuses.
 type Flood struct {
 	Party      hotline.Party `json:"party"`
 	Generation uint64        `json:"generation"`
@@ -32,7 +34,7 @@ type Flood struct {
 	Others uint64 `json:"others"`
 }
 
-// waitEdge is the beginning or end of one statement's wait.
+// waitEdge is the moment at which a statement starts or stops waiting for acknowledgement.
 type waitEdge struct {
 	Party, From hotline.Party
 	Generation  uint64
@@ -50,8 +52,8 @@ func compareEdges(a, b *waitEdge) int {
 	return cmp.Or(compareBacklogs(a, b), cmp.Compare(a.Time, b.Time), cmp.Compare(b.Step, a.Step))
 }
 
-// addWaitEdges adds the edges of the acknowledgements among related verdicts. A statement to two seats
-// waits once, until both have answered.
+// addWaitEdges adds the start and end of each acknowledgement duty in list. A statement to two
+// seats counts once, until both have answered.
 func addWaitEdges(edges *spill.Sorter[waitEdge], list []*Verdict) error {
 	var waits []Verdict
 	for _, v := range list {
@@ -145,8 +147,8 @@ func (r *Report) floodDuring(v *Verdict) (found *Flood) {
 	return found
 }
 
-// VerdictsWithFloods yields the verdicts, each with its flood. Dossiers go without: their files are
-// compared with those that earlier versions wrote.
+// VerdictsWithFloods is Verdicts with Verdict.Flood set. Dossiers must not use it, because their
+// files are compared with those that earlier versions wrote.
 func (r *Report) VerdictsWithFloods() iter.Seq2[Verdict, error] {
 	return func(yield func(Verdict, error) bool) {
 		for v, err := range r.Verdicts() {

@@ -19,14 +19,14 @@ import (
 // contradict.
 type logPair struct{ holder, of int }
 
-// forkEvidence is the signature at the lowest place where two trees differ, and the number of such
+// forkEvidence is the signature at the lowest index where two trees differ, and the number of such
 // signatures.
 type forkEvidence struct {
 	least proof
 	count uint64
 }
 
-// recordFork keeps a signature of a log that does not fit the tree in the log's export.
+// recordFork records a signature that does not fit the tree in the signer's export.
 func (c *crossCheck) recordFork(holder, of int, p *proof) error {
 	f := c.forks[logPair{holder, of}]
 	if f == nil {
@@ -41,14 +41,15 @@ func (c *crossCheck) recordFork(holder, of int, p *proof) error {
 	return c.heads.Add(&heldProof{uint64(holder), *p})
 }
 
-// markForked keeps the lowest place at or before which two trees of a log differ.
+// markForked records the lowest index at or before which two trees of a log differ.
 func (c *crossCheck) markForked(log logKey, at uint64) {
 	if least, ok := c.forked[log]; !ok || at < least {
 		c.forked[log] = at
 	}
 }
 
-// reportForks makes one observation of all signatures in one log that contradict the tree of another.
+// reportForks makes one observation of all signatures in one log that contradict the tree of
+// another.
 func (c *crossCheck) reportForks() error {
 	for holder, by := range c.logs {
 		for n, of := range c.logs {
@@ -110,7 +111,7 @@ func (c *crossCheck) compareExportsOfSameLog() error {
 	return nil
 }
 
-// signedHead returns the signature behind p from the entry that holds it.
+// signedHead rereads the entry in which p was found and returns the original signed bytes.
 func (j *logAudit) signedHead(p *proof) (h hotline.SignedHead, err error) {
 	raw, err := j.reread(p.Own)
 	if err != nil {
@@ -145,7 +146,7 @@ func (j *logAudit) signedHead(p *proof) (h hotline.SignedHead, err error) {
 	return h, errors.New("the entry holds no head of the other log")
 }
 
-// anchorIn returns the anchor of an own or a received statement.
+// anchorIn returns the anchor in a sent or received entry, or nil.
 func anchorIn(e *hotline.Entry, content any) []byte {
 	switch c := content.(type) {
 	case *hotline.Sent:
@@ -156,9 +157,9 @@ func anchorIn(e *hotline.Entry, content any) []byte {
 	return nil
 }
 
-// writeForkProof writes the proof that a party signed a head of this size beside the tree of its export
-// (SPEC §7.11), and returns the file's name. The name is empty if no proofs are written, or if no
-// proof is possible; then the report names the reason. by is the log that holds the head.
+// writeForkProof writes a file that proves that head, found in the log by, contradicts the export
+// of (SPEC §7.11). It returns the file's name, or "" if proofs are switched off or none can be
+// built; the report then says why.
 func (c *crossCheck) writeForkProof(of, by *logAudit, head hotline.SignedHead, size uint64) (name string, err error) {
 	if c.proofs == "" {
 		return "", nil
@@ -167,11 +168,12 @@ func (c *crossCheck) writeForkProof(of, by *logAudit, head hotline.SignedHead, s
 	if err != nil {
 		return "", err
 	}
-	return c.writeProofOfHeads(logOf(&of.export.Head), size, of, by, hotline.SignedHead{Note: of.export.Checkpoint}, head, path)
+	return c.writeProofOfHeads(logOf(&of.export.Head), size, of, by, hotline.SignedHead{Note: of.export.Checkpoint},
+		head, path)
 }
 
-// writeProofOfHeads writes the proof of two heads of one log; size is that of the smaller head. one and
-// two are the logs that hold the heads.
+// writeProofOfHeads writes the proof of two heads of one log; size is that of the smaller head. one
+// and two are the logs that hold the heads.
 func (c *crossCheck) writeProofOfHeads(log logKey, size uint64, one, two *logAudit, a, b hotline.SignedHead,
 	path []tlog.Hash) (name string, err error) {
 	directories := one.docs.directories[log.Party]
@@ -194,8 +196,8 @@ func (c *crossCheck) writeProofOfHeads(log logKey, size uint64, one, two *logAud
 	return name, saveProof(filepath.Join(c.proofs, name), raw)
 }
 
-// consistencyPath returns the consistency path from a smaller size to the tree of the export, or nil for the
-// same size.
+// consistencyPath returns the consistency path from a smaller size to the tree of the export, or
+// nil for the same size.
 func (j *logAudit) consistencyPath(size uint64) (path []tlog.Hash, err error) {
 	for _, r := range tlog.ConsistencyRanges(size, j.leaves.Size) {
 		var tree tlog.Frontier

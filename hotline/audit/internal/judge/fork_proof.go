@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline/audit/internal/export"
 )
 
-// ForkProof is the content of a fork proof, for a reader without any export (SPEC §7.11).
+// ForkProof is a verified proof that a party signed two histories of its log. It can be checked
+// without any export (SPEC §7.11).
 type ForkProof struct {
 	File       string `json:"file"`
 	Convention string `json:"convention"` // id, in hexadecimal
@@ -18,8 +19,7 @@ type ForkProof struct {
 	Generation uint64        `json:"generation"`
 	Older      ForkedHead    `json:"older"`
 	Newer      ForkedHead    `json:"newer"`
-	// Held is the root, in hexadecimal, of the first leaves of the newer tree, as many as the older
-	// head covers.
+	// Held is the root, in hexadecimal, of the newer tree truncated to the older head's size.
 	Held string `json:"held"`
 }
 

@@ -9,11 +9,11 @@ import (
 	"example.org/hotline/hotline/audit/internal/human"
 )
 
-// A statement may name a head of another party's log. Only the statement's sender has signed it
-// there, not the log's own key (SPEC §3.2). So heads are judged last, when all signatures of the
-// log's own key are known.
+// A statement may name a head of another party's log. That claim is signed by the sender, not by
+// the log's key (SPEC §3.2). So named heads are checked last, once all signatures by the log's key
+// are known.
 
-// collectNamedHead keeps the head that a statement names.
+// collectNamedHead records the head that a statement names.
 func (j *logAudit) collectNamedHead(it *item) error {
 	f := &it.facts
 	if f.st == nil || f.st.Header.Peer == nil || f.st.Header.Peer.Size == 0 {
@@ -35,8 +35,8 @@ func (j *logAudit) collectNamedHead(it *item) error {
 	return j.proofs.Add(&p)
 }
 
-// compareHeads orders impossible heads by log, size and root. The signature of the log's own key
-// comes before statements that name the head.
+// compareHeads orders heads by log, size and root. Among equal heads, one signed by the log's key
+// sorts before the statements that name it.
 func compareHeads(a, b *heldProof) int {
 	word := func(p *heldProof) int {
 		if p.Kind == headProof {
@@ -49,7 +49,7 @@ func compareHeads(a, b *heldProof) int {
 		cmp.Compare(a.Own, b.Own))
 }
 
-// verifyCheckpoint compares a head with the log that it names.
+// checkHead compares a named or cosigned head with export n, whose leaf at that size is k.
 func (c *crossCheck) checkHead(holder, n int, p *proof, k leafInfo) error {
 	of, by := c.logs[n], c.logs[holder]
 	switch {
@@ -66,14 +66,15 @@ func (c *crossCheck) checkHead(holder, n int, p *proof, k leafInfo) error {
 	}
 	by.observeClockConflict(BackDated, party, entry, of.export.Head.Party,
 		fmt.Sprintf("%s was logged by %s at %s, but names a checkpoint of %s whose last entry, %d, is of %s, %s later: %s",
-			what, party, human.Time(p.OwnTime), of.export.Head.Party, p.Index, human.Time(k.time), human.Duration(k.time-p.OwnTime),
+			what, party, human.Time(p.OwnTime), of.export.Head.Party, p.Index, human.Time(k.time),
+			human.Duration(k.time-p.OwnTime),
 			oneIsFalse))
 	return nil
 }
 
-// recordBeyondExport keeps a place after the end of an export. Usually such a place is only not shown. If the
-// log itself holds the statement that names the place, the head is false: when the statement was
-// logged, the log had only the entries before it.
+// recordBeyondExport handles a proof for an index beyond the end of an export, which usually only
+// means that the export is old. But a head named by a statement in that same log is false if it
+// reaches the statement's own index: the log was shorter then.
 func (c *crossCheck) recordBeyondExport(holder int, p *proof) error {
 	c.unchecked[uncheckedKey{party: p.Party}]++
 	self := &c.logs[holder].export.Head
@@ -84,10 +85,11 @@ func (c *crossCheck) recordBeyondExport(holder int, p *proof) error {
 	return c.heads.Add(&heldProof{uint64(holder), *p})
 }
 
-// reportImpossibleHeads judges the kept heads.
+// reportImpossibleHeads decides for each head that does not fit its log whether the statement's
+// sender is to blame, or the log has forked.
 func (c *crossCheck) reportImpossibleHeads() error {
 	passed := map[logKey]uint64{}
-	var signed *heldProof // signature of the log's own key under the current head
+	var signed *heldProof // the log key's signature for the current head, if any
 	for p, err := range c.heads.All() {
 		if err != nil {
 			return err
@@ -120,8 +122,9 @@ func (c *crossCheck) reportImpossibleHeads() error {
 	return nil
 }
 
-// reportRewrittenTail observes a statement that names a tree of its own log, but has a place within that tree.
-// The log had signed the tree before the statement existed, so the tree cannot hold the statement.
+// reportRewrittenTail reports a fork: a statement names a head that its log had signed, yet is
+// logged at an index inside that head. The signed tree is older than the statement, so it cannot
+// contain it.
 func (c *crossCheck) reportRewrittenTail(signed, p *heldProof) {
 	c.forked[p.log()] = min(p.Own, p.Index)
 	c.logs[p.Holder].observe(NewObservation(Fork, p.Party, p.Own,

@@ -9,13 +9,13 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Inclusion is the content of a tlog-proof (SPEC §7.9): an entry stands in a party's log, and
-// witnesses have cosigned the log with the entry.
+// Inclusion is a verified tlog-proof (SPEC §7.9): an entry is in a party's log, and these witnesses
+// have cosigned a checkpoint that covers it.
 type Inclusion struct {
 	Party      hotline.Party `json:"party"`
 	Generation uint64        `json:"generation"`
 	Index      uint64        `json:"index"`
-	Size       uint64        `json:"size"` // of the log under the checkpoint
+	Size       uint64        `json:"size"` // size of the log at the checkpoint
 	Leaf       hotline.ID    `json:"leaf"`
 	// absent: the entry was not given, or holds no statement
 	Statement *Shown `json:"statement,omitempty"`
@@ -23,7 +23,7 @@ type Inclusion struct {
 	Witnesses []Witness `json:"witnesses"`
 	// number of cosignatures without a key in the documents
 	Others  int  `json:"others"`
-	Parties int  `json:"parties"` // of the newest convention
+	Parties int  `json:"parties"` // number of parties in the newest convention
 	shown   bool // the entry was given
 }
 
@@ -33,7 +33,7 @@ type Shown struct {
 	Kind string          `json:"kind"`
 	From hotline.Party   `json:"from"`
 	To   []hotline.Party `json:"to,omitempty"`
-	Time hotline.Time    `json:"time"` // of the entry, by the log
+	Time hotline.Time    `json:"time"` // of the entry, according to the log
 }
 
 // CheckInclusion verifies a tlog-proof for an entry or, with a nil entry, for its leaf hash. The
@@ -111,8 +111,8 @@ func (x *Inclusion) readEntry(entry []byte) ([]hotline.Party, error) {
 	return concernedParties(e, st), nil
 }
 
-// concernedParties returns the parties that have a part in an entry (SPEC §7.8 rule 8). st is the entry's
-// statement, or nil.
+// concernedParties returns the parties that have a part in an entry (SPEC §7.8 rule 8). st is the
+// entry's statement, or nil.
 func concernedParties(e *hotline.Entry, st *hotline.Statement) []hotline.Party {
 	if st == nil {
 		return e.Scope.Parties

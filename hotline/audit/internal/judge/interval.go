@@ -8,12 +8,12 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// The provable interval of an entry (SPEC §7.10) is the time of its arrival in the log by
-// signatures of other parties alone. The bounds are gathered while the logs are compared, and lie
-// in one file per log.
+// The provable interval of an entry (SPEC §7.10) is the span in which it must have been logged,
+// judging only by other parties' signatures. timeBounds collects the bounds while the logs are
+// compared.
 
-// Interval is the provable interval of an entry. Times are Unix milliseconds by the clock of the
-// party beside each; 0: no signature bounds this end.
+// Interval is the provable interval of an entry. Each end is in Unix milliseconds by the clock of
+// its signer, and 0 if no signature bounds it.
 type Interval struct {
 	// the entry, or one before it, holds a signature of this time
 	After    hotline.Time  `json:"after,omitempty"`

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline/audit/internal/spill"
 )
 
-// Rung is one climbed rung, by the log of the party that owns the ladder. The results of pages are
-// that party's word about its own channels.
+// Rung is one step of an escalation ladder that was reached, according to the log of the ladder's
+// owner. Nobody else can confirm the results of its pages.
 type Rung struct {
 	Time       hotline.Time  `json:"time"` // of the entry, Unix milliseconds
 	Party      hotline.Party `json:"party"`
@@ -25,16 +25,16 @@ type Rung struct {
 	Peer     hotline.Party `json:"peer,omitempty"`
 	Case     string        `json:"case,omitempty"`
 	Status   string        `json:"status,omitempty"`
-	Permille uint64        `json:"permille"` // of the term
+	Permille uint64        `json:"permille"` // how much of the time to the deadline had passed
 	Overdue  bool          `json:"overdue,omitempty"`
 	Office   string        `json:"office"`
 	Whom     string        `json:"whom"` // officers by role name
-	// Page holds the end of the pages for this rung and the answer of each channel; "": the log
-	// shows no end.
+	// Page says how paging for this rung ended and what each channel answered; "" if the log does
+	// not show it.
 	Page string `json:"page,omitempty"`
 }
 
-// LineTest is one test of the line, by the log of the party that sent it.
+// LineTest is one test of the line, according to the log of the party that sent it.
 type LineTest struct {
 	From   hotline.Party `json:"from"`
 	To     hotline.Party `json:"to"`
@@ -46,8 +46,8 @@ type LineTest struct {
 	Missed bool `json:"missed,omitempty"`
 }
 
-// Bounds of the open rungs and tests of a teller. Beyond a bound the oldest half is written as it
-// stands.
+// Limits on unfinished rungs and line tests in memory. At a limit, the oldest half is written out
+// unfinished.
 const (
 	maxOpenRungs  = 1 << 12
 	maxOpenTests  = 1 << 12
@@ -71,7 +71,7 @@ type rungTracker struct {
 	rungs *spill.Spool[Rung]
 }
 
-// processEntry takes one entry.
+// processEntry opens a rung for a due entry, and adds the results of later pages to it.
 func (c *rungTracker) processEntry(it *item, e *Event) error {
 	switch x := it.content.(type) {
 	case *hotline.Due:
@@ -138,7 +138,7 @@ type openTest struct {
 	entry uint64
 }
 
-// processEntry takes one entry.
+// processEntry opens a test when it is sent, and finishes it at its reply or timeout.
 func (l *lineTestTracker) processEntry(it *item, e *Event) error {
 	st := it.facts.st
 	switch x := it.content.(type) {

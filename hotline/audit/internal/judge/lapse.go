@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// lapseCodes holds the duties that a party owes by its own log. If a party only waited for a duty,
-// it has no lapse.
+// lapseCodes maps each duty that a party owes to the observation for missing its deadline. Duties
+// that it only waits for have none.
 var lapseCodes = map[hotline.Duty]Code{
 	hotline.DutyAssess:      AssessOverdue,
 	hotline.DutyAlert:       AlertOverdue,
@@ -24,8 +24,8 @@ var lapseCodes = map[hotline.Duty]Code{
 	hotline.DutyConsult:     ConsultOverdue,
 }
 
-// trackLapses observes passed deadlines, and adds the time at which the duty was done and the signed
-// reason.
+// trackLapses reports missed deadlines, and later adds to each observation when the duty was done
+// and the signed reason.
 func (j *logAudit) trackLapses(it *item, verified bool) {
 	if due, ok := it.content.(*hotline.Due); ok && due.Overdue {
 		j.overdues.add(due, it.Index, export.CaseKey(it.entry.Scope.Case))
@@ -104,7 +104,8 @@ func (j *logAudit) lapseText(e *hotline.Entry, due *hotline.Due) string {
 	return fmt.Sprintf(what, due.Subject.Short()) + where + " by " + human.Time(due.Due)
 }
 
-// closeLapses ends the text of each open lapse with the end of the log.
+// closeLapses appends to the text of each lapse that is still open what the end of the log says
+// about it.
 func (j *logAudit) closeLapses() {
 	for key, n := range j.lapses {
 		switch {

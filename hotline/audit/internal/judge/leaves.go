@@ -8,19 +8,19 @@ import (
 	"example.org/hotline/hotline/audit/internal/spill"
 )
 
-// leafInfo holds the facts of one leaf, for the comparison with proofs in other logs.
+// leafInfo is what the audit keeps about each leaf, to compare it with proofs in other logs.
 type leafInfo struct {
 	leaf     tlog.Hash
 	root     tlog.Hash // of the tree that ends with this leaf
 	time     hotline.Time
 	offset   int64
 	shown    bool
-	unproven bool // no majority of clocks backed the time, as far as the log shows
+	unproven bool // no quorum of clocks backed the time, as far as the log shows
 }
 
 const leafInfoSize = 32 + 32 + 8 + 8 + 1
 
-// Bits of the last byte of a mark.
+// Flags in the last byte of an encoded leafInfo.
 const (
 	flagShown    = 1
 	flagUnproven = 2
@@ -44,11 +44,12 @@ func encodeLeafInfo(b []byte, k *leafInfo) {
 }
 
 func decodeLeafInfo(b []byte, k *leafInfo) {
-	*k = leafInfo{leaf: tlog.Hash(b[:32]), root: tlog.Hash(b[32:64]), time: hotline.Time(binary.BigEndian.Uint64(b[64:])),
+	*k = leafInfo{leaf: tlog.Hash(b[:32]), root: tlog.Hash(b[32:64]),
+		time:   hotline.Time(binary.BigEndian.Uint64(b[64:])),
 		offset: int64(binary.BigEndian.Uint64(b[72:])), shown: b[80]&flagShown != 0, unproven: b[80]&flagUnproven != 0}
 }
 
-// sequenced is a statement of a log, and its entry.
+// sequenced is the ID of a sent statement and the index of its entry.
 type sequenced struct {
 	id    hotline.ID
 	index uint64

@@ -30,7 +30,8 @@ func shownPart(h *export.Head) *ledger.Part {
 	return part
 }
 
-// logAudit is one log during the audit. One goroutine uses it; workers call only again.
+// logAudit is the state of the audit of one export. One goroutine uses it; workers call only
+// reread.
 type logAudit struct {
 	export      *export.Dir
 	preverifier *preverifier
@@ -44,39 +45,41 @@ type logAudit struct {
 	chronology *chronology
 	duties     *dutyTracker
 	sides      *spill.Sorter[side]               // nil: Options.Cross is not set
-	archives   map[hotline.Party]*export.Archive // of parties without a log
+	archives   map[hotline.Party]*export.Archive // archives of the parties without a log
 	log        Log
 
-	cosignatures []cosignature // of the cosigned checkpoint
-	// by party: the latest entry of its log that an entry of this log proves under a cosignature
+	cosignatures []cosignature // signatures on the cosigned checkpoint
+	// for each other party, its newest entry that is proven in the cosigned part of this log
 	latestProven map[hotline.Party]timedEntry
 	// cosignatures in anchors with a time before that of the last entry under them
 	earlyCosignatures map[earlyCosignature]bool
 	latest            timedEntry // the shown entry with the latest proven time
 
 	observations   []Observation
-	clockConflicts []Observation      // observations of contradicting times, not told yet
-	clockLimiter   observationLimiter // of clocks
+	clockConflicts []Observation      // queued by observeClockConflict
+	clockLimiter   observationLimiter // limits clockConflicts
 	limiter        observationLimiter
 	more           map[Class]uint64
 	lapses         map[dutyID]int  // index of the observation of an open overdue duty
 	reasoned       map[uint64]bool // "overdue" entries that have an observation with a reason
 	overdues       overdueDuties
 	notJudged      []string
-	caveats        []Caveat       // of the same texts
-	stopped        bool           // the replay has found a difference
-	unopened       hotline.CaseID // an own case without the entry that opens it; zero: none
-	unjudged       uint64
-	countInputs    []countInput
-	asked          map[hotline.ID]bool // the questions among the voices
-	known          map[author]bool     // keys in the state; cleared by each document
-	statuses       statusCache
-	concerned      map[hotline.Party]bool // parties that a case export concerns
-	earlier        []*logAudit            // exports of the same log that were read before
-	tmp            string
+	caveats        []Caveat // structured form of notJudged
+	stopped        bool     // the replay has found a difference
+	// a case of this party that its log uses but never opens; zero if none
+	unopened    hotline.CaseID
+	unjudged    uint64
+	countInputs []countInput
+	asked       map[hotline.ID]bool // the questions among countInputs
+	// cache of keys that the ledger's state confirmed; every document clears it
+	known     map[author]bool
+	statuses  statusCache
+	concerned map[hotline.Party]bool // parties that a case export concerns
+	earlier   []*logAudit            // exports of the same log that were read before
+	tmp       string
 }
 
-// author is a key that a party uses.
+// author is a signing key and the party that it belongs to.
 type author struct {
 	party hotline.Party
 	key   keys.ID
@@ -87,7 +90,7 @@ type dutyID struct {
 	duty    hotline.Duty
 	subject hotline.ID
 	peer    hotline.Party
-	seat    hotline.Seats // that owes the duty, or that is awaited; 0: the party as a whole
+	seat    hotline.Seats // the seat that owes the duty or is awaited; 0: the party as a whole
 }
 
 func newLogAudit(x *export.Dir, tmp string, rows *dutyRows, others showsFunc) *logAudit {
@@ -102,12 +105,12 @@ func newLogAudit(x *export.Dir, tmp string, rows *dutyRows, others showsFunc) *l
 	j.duties = newDutyTracker(&x.Head, rows)
 	j.preverifier = &preverifier{generation: h.Generation, convention: x.Convention, keyring: newKeyring(),
 		sent: sentCache{at: map[uint64]*sentEntry{}}, reread: j.reread}
-	j.leaves, j.proofs, j.chronology = newLeafInfos(tmp), spill.NewSpool[proof](tmp, "proofs"), newChronology(j.docs, &h, tmp, others)
+	j.leaves, j.proofs, j.chronology = newLeafInfos(tmp), spill.NewSpool[proof](tmp, "proofs"),
+		newChronology(j.docs, &h, tmp, others)
 	return j
 }
 
-// reread reads an own entry a second time and returns an error if its bytes differ from the first
-// reading.
+// reread reads an entry again, and fails if it changed since the first pass.
 func (j *logAudit) reread(index uint64) ([]byte, error) {
 	k, err := j.leaves.At(index)
 	if err != nil {
@@ -148,8 +151,8 @@ func (j *logAudit) readLog(ctx context.Context, workers int, progress func()) er
 	return err
 }
 
-// verifyCheckpoint verifies the chain from the convention's root keys over the own directory and the log
-// key to the checkpoint, and compares its root with the entries.
+// verifyCheckpoint follows the chain of trust from the convention's root keys through the party's
+// directory and log key to the checkpoint, and compares the checkpoint's root with the entries.
 func (j *logAudit) verifyCheckpoint() error {
 	x := j.export
 	d := j.docs.newestDirectory(x.Head.Party)
@@ -165,7 +168,8 @@ func (j *logAudit) verifyCheckpoint() error {
 		return export.Unusable(x.Path, export.FileHead, "names convention %s; the log holds %s", x.Convention, id)
 	}
 	if c.Root != j.tree.Root() || c.Size != j.tree.Size {
-		return export.Unusable(x.Path, export.FileCheckpoint, "the entries do not lead to its root: one of the files was changed")
+		return export.Unusable(x.Path, export.FileCheckpoint,
+			"the entries do not lead to its root: one of the files was changed")
 	}
 	j.log.Root = hex.EncodeToString(c.Root[:])
 	return j.checkWitnesses()
@@ -182,7 +186,8 @@ func (j *logAudit) processLeaf(it *item) error {
 	}
 	j.log.Shown++
 	if it.err != nil {
-		j.observe(NewObservation(EntryMalformed, j.export.Head.Party, it.Index, "the entry cannot be read: "+it.err.Error()))
+		j.observe(NewObservation(EntryMalformed, j.export.Head.Party, it.Index,
+			"the entry cannot be read: "+it.err.Error()))
 		j.stopReplay(it.Index)
 		return nil
 	}
@@ -219,7 +224,7 @@ func (j *logAudit) processLeaf(it *item) error {
 	return j.chronology.processEntry(it, j.statusOf(it), verified, told)
 }
 
-// addLeaf adds the leaf to the tree, and returns its new mark.
+// addLeaf appends the leaf to the Merkle tree and stores its leafInfo.
 func (j *logAudit) addLeaf(it *item) (leafInfo, error) {
 	j.tree.Append(it.Hash)
 	k := leafInfo{leaf: it.Hash, root: j.tree.Root(), offset: it.Offset, shown: it.Raw != nil}
@@ -242,17 +247,18 @@ func (j *logAudit) noteConcerned(it *item) {
 	}
 }
 
-// addDocument adds a document to the chain. The replay refuses a document that does not prove
-// itself; a stopped replay leaves this check to the chain.
+// addDocument stores a convention or directory. An invalid one is reported here only if the replay
+// has stopped; otherwise the replay reports it.
 func (j *logAudit) addDocument(index uint64, d *hotline.Document) {
 	clear(j.known)
 	if err := j.docs.add(d.Raw); err != nil && j.stopped {
-		j.observe(NewObservation(SignatureInvalid, j.export.Head.Party, index, "the document does not prove itself: "+err.Error()))
+		j.observe(NewObservation(SignatureInvalid, j.export.Head.Party, index,
+			"the document does not prove itself: "+err.Error()))
 	}
 }
 
-// collectEvidence keeps the facts of a verified entry for the comparison with other logs and archives, and
-// for the counts of questions.
+// collectEvidence records the facts of a verified entry for the comparison with other logs and
+// archives, and for the counts of questions.
 func (j *logAudit) collectEvidence(it *item) error {
 	if err := j.recordSequences(it); err != nil {
 		return err
@@ -262,8 +268,8 @@ func (j *logAudit) collectEvidence(it *item) error {
 	return j.collectProofs(it)
 }
 
-// shownByEarlierExport reports whether another export of this log, read before, shows the entry in the same
-// history (SPEC §10.5 rule 6).
+// shownByEarlierExport reports whether another export of this log, read before, shows the entry in
+// the same history (SPEC §10.5 rule 6).
 func (j *logAudit) shownByEarlierExport(index uint64, k leafInfo) (bool, error) {
 	for _, e := range j.earlier {
 		if index >= e.leaves.Size {
@@ -276,9 +282,9 @@ func (j *logAudit) shownByEarlierExport(index uint64, k leafInfo) (bool, error) 
 	return false, nil
 }
 
-// timeUnproven reports whether no majority of clocks backed the time of an entry. The entry's mark says
-// so; an entry without marks is unproven if its time is the last permitted one (SPEC §6.1). After a
-// difference the last permitted time is unknown, and every time without a mark counts as unproven.
+// timeUnproven reports whether an entry's time was not backed by a quorum of clocks. Entries with
+// marks say so themselves. Any other entry is unproven if its time is the latest that the ledger
+// permitted (SPEC §6.1), or if the replay has stopped and that limit is unknown.
 func (j *logAudit) timeUnproven(it *item) bool {
 	switch c := it.content.(type) {
 	case *hotline.Sent:
@@ -336,14 +342,15 @@ func (j *logAudit) checkGenesis(it *item) error {
 		return export.Unusable(j.export.Path, "", "entry 0 is no genesis")
 	}
 	if g.Party != h.Party || g.Generation != h.Generation || g.Convention != j.export.Convention {
-		return export.Unusable(j.export.Path, export.FileHead, "names %s, generation %d, convention %s; the genesis %s, %d, %s",
+		return export.Unusable(j.export.Path, export.FileHead,
+			"names %s, generation %d, convention %s; the genesis %s, %d, %s",
 			h.Party, h.Generation, h.Convention, g.Party, g.Generation, g.Convention)
 	}
 	return nil
 }
 
-// replayEntry makes the entry's decision again, or after a difference only checks its signatures. It
-// returns true if the signatures are valid.
+// replayEntry feeds the entry to the ledger and compares the decision. Once the replay has stopped
+// it only checks signatures. It reports whether they are valid.
 func (j *logAudit) replayEntry(it *item) bool {
 	if j.stopped {
 		j.unjudged++
@@ -385,7 +392,8 @@ func (j *logAudit) verifySignaturesOnly(it *item) bool {
 	return false
 }
 
-// stateConfirmsKeys reports whether the state would verify the entry with the same keys as the worker did.
+// stateConfirmsKeys reports whether the ledger's state accepts the keys with which a worker
+// verified the entry.
 func (j *logAudit) stateConfirmsKeys(f *facts) bool {
 	s := j.replay.State()
 	if f.st != nil {
@@ -410,8 +418,8 @@ func (j *logAudit) stateConfirmsKeys(f *facts) bool {
 	return true
 }
 
-// checkSequenceGap observes a gap in the sequence numbers of a pair export: an own statement is missing that
-// the export must show.
+// checkSequenceGap reports a gap in the sequence numbers of a pair export, which means that it
+// hides a statement that it has to show.
 func (j *logAudit) checkSequenceGap(it *item) bool {
 	sent, ok := it.content.(*hotline.Sent)
 	if !ok || j.export.Head.Kind != export.Pair {
@@ -431,8 +439,8 @@ func (j *logAudit) checkSequenceGap(it *item) bool {
 	return true
 }
 
-// recordSequences keeps the statement of each sequence number. Only parties of a convention get a file, so a
-// log cannot cause any number of files.
+// recordSequences stores which statement has each sequence number. It ignores addressees outside
+// the convention, so that a hostile log cannot make us open any number of files.
 func (j *logAudit) recordSequences(it *item) error {
 	sent, ok := it.content.(*hotline.Sent)
 	if !ok || it.facts.st == nil {
@@ -457,7 +465,7 @@ func (j *logAudit) recordSequences(it *item) error {
 	return nil
 }
 
-// observeDifference observes a difference, and stops the replay.
+// observeDifference reports that the log differs from the ledger's decision, and stops the replay.
 func (j *logAudit) observeDifference(index uint64, err, refused error) {
 	var d *ledger.Difference
 	text := err.Error()
@@ -478,8 +486,8 @@ func (j *logAudit) stopReplay(index uint64) {
 	}
 }
 
-// observe adds an observation to the list. Each class has its own bound, so many lapses do not hide
-// a fork.
+// observe adds an observation. Each class has its own limit, so that many lapses cannot crowd out a
+// fork.
 func (j *logAudit) observe(o Observation) {
 	if !j.limiter.admit(&o) {
 		j.more[o.Class]++
@@ -488,7 +496,8 @@ func (j *logAudit) observe(o Observation) {
 	j.observations = append(j.observations, o)
 }
 
-// trackDuties passes the entry to the docket, with the changes of duties while decisions are made again.
+// trackDuties passes the entry to the duty tracker, with the ledger's duty changes unless the
+// replay has stopped.
 func (j *logAudit) trackDuties(it *item, verified bool) error {
 	if j.stopped {
 		return j.duties.processEntry(it, verified, nil)
@@ -513,7 +522,7 @@ func (j *logAudit) finish() error {
 	return nil
 }
 
-// andParty returns the words for the only other party that sees a case, "" for none.
+// andParty returns " and PARTY", or "" for no party.
 func andParty(with hotline.Party) string {
 	if with == "" {
 		return ""

@@ -20,13 +20,14 @@ func (c *crossCheck) exportsOfLog(h *export.Head) (list []*logAudit) {
 	return list
 }
 
-// numberedRow is a statement with its place among the statements of all exports.
+// numberedRow is a statement row with its position, so that the order can be restored after
+// merging.
 type numberedRow struct {
 	Statement
 	Place uint64
 }
 
-// mergeKey is one statement at its place in the sender's log, and one addressee.
+// mergeKey identifies one statement to one addressee across exports.
 type mergeKey struct {
 	id                string
 	from, to          hotline.Party
@@ -50,7 +51,8 @@ func (r *Report) mergeStatements(logs []*logAudit) error {
 		}
 		place++
 	}
-	inOrder := spill.NewSorter(r.streams.Dir, "told-once", func(a, b *numberedRow) int { return cmp.Compare(a.Place, b.Place) })
+	inOrder := spill.NewSorter(r.streams.Dir, "told-once",
+		func(a, b *numberedRow) int { return cmp.Compare(a.Place, b.Place) })
 	for same, err := range rows.Groups() {
 		if err != nil {
 			return err

@@ -18,7 +18,7 @@ type Notification struct {
 	Party      hotline.Party `json:"party"`
 	Generation uint64        `json:"generation"`
 	Entry      uint64        `json:"entry"`
-	Time       hotline.Time  `json:"time"` // of the entry, by the log of Party
+	Time       hotline.Time  `json:"time"` // of the entry, according to the log of Party
 	// absent: that log was not given up to this entry
 	Provable *Interval `json:"provable,omitempty"`
 }
@@ -29,7 +29,7 @@ type Widths struct {
 	Unbounded     uint64 `json:"unbounded"` // no signature bounds one end, or both
 	// the signatures at the two ends contradict each other
 	Contradicting uint64 `json:"contradicting"`
-	// of all others, in milliseconds; of an even number the lower middle one
+	// median width of the remaining intervals in milliseconds; the lower one for an even count
 	Median hotline.Time `json:"median,omitempty"`
 }
 
@@ -43,7 +43,8 @@ type widthCounter struct {
 }
 
 func newWidthCounter(dir string) *widthCounter {
-	return &widthCounter{all: spill.NewSorter(dir, "widths", func(a, b *hotline.Time) int { return cmp.Compare(*a, *b) })}
+	return &widthCounter{all: spill.NewSorter(dir, "widths",
+		func(a, b *hotline.Time) int { return cmp.Compare(*a, *b) })}
 }
 
 func (w *widthCounter) add(i *Interval) error {
@@ -105,8 +106,8 @@ func (r *Report) addAlertIntervals(alerts map[hotline.ID]*Notification) (err err
 	return nil
 }
 
-// IntervalOrNil returns the interval of an entry, or nil if its log was not given up to that entry or
-// has two histories.
+// IntervalOrNil returns the interval of an entry, or nil if its log was not given up to that entry
+// or has two histories.
 func (r *Report) IntervalOrNil(party hotline.Party, generation, entry uint64) (*Interval, error) {
 	i, err := r.Interval(party, generation, entry)
 	if errors.Is(err, errNoInterval) {
@@ -115,7 +116,7 @@ func (r *Report) IntervalOrNil(party hotline.Party, generation, entry uint64) (*
 	return &i, err
 }
 
-// Words returns an interval for people: both ends with their signers, and the width.
+// Words returns an interval for display: both ends with their signers, and the width.
 func (i *Interval) Words() string {
 	if i == nil {
 		return "not known: that part of the log is not given"

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Class is the gravity of an observation. Neither class is a legal determination.
+// Class is the severity of an observation. Neither class is a legal determination.
 type Class string
 
 // The two classes (SPEC §10.2).
@@ -102,7 +102,7 @@ var codeInfo = func() map[Code]CodeInfo {
 	return m
 }()
 
-// Observation is one broken rule or one lapse in the material.
+// Observation is one broken rule or one lapse in the exports.
 type Observation struct {
 	Class   Class         `json:"class"`
 	Code    Code          `json:"code"`
@@ -112,7 +112,7 @@ type Observation struct {
 	Other  hotline.Party `json:"other,omitempty"`
 	Entry  uint64        `json:"entry"`            // index in the log of Party
 	Status string        `json:"status,omitempty"` // of a lapse: status of the duty
-	Text   string        `json:"text"`             // for people
+	Text   string        `json:"text"`             // English description
 	// Of a lapse, in Unix milliseconds: the deadline, and the time at which the duty was done. Done
 	// is 0 if the log does not show it.
 	Due  hotline.Time `json:"due,omitempty"`
@@ -121,7 +121,7 @@ type Observation struct {
 	Proof string `json:"proof,omitempty"`
 }
 
-// maxKinds bounds the observations that are listed only as the first of their kind.
+// maxKinds limits how many kinds of observation are guaranteed a place in the list.
 const maxKinds = 1 << 12
 
 // observationKind is a kind of observation: a code with its parties.
@@ -130,8 +130,8 @@ type observationKind struct {
 	party, other hotline.Party
 }
 
-// observationLimiter chooses the observations to list: a bounded number of each class, and the first of each
-// kind in any case (SPEC §10.2 rule 11).
+// observationLimiter chooses the observations to list: a bounded number of each class, and the
+// first of each kind in any case (SPEC §10.2 rule 11).
 type observationLimiter struct {
 	count map[Class]int
 	named map[observationKind]bool
@@ -153,8 +153,8 @@ func (l *observationLimiter) admit(o *Observation) bool {
 	return true
 }
 
-// SelectObservations returns at most limit observations, in the order of the list. The first of each kind has
-// priority, then class protocol.
+// SelectObservations returns at most limit observations, in the order of the list. The first of
+// each kind has priority, then class protocol.
 func SelectObservations(list []Observation, limit int) []Observation {
 	rank, named := make([]int, len(list)), map[observationKind]bool{}
 	for i := range list {

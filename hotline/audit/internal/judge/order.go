@@ -6,16 +6,16 @@ import (
 	"example.org/hotline/hotline/audit/internal/human"
 )
 
-// An entry with a signature of another log is younger than every entry in the signed tree. Suppose
-// that tree holds a signature by the entry's own party for a place after the end of its export.
-// Then the entry is younger than that signature, but has a place before the signed one: the party
+// An entry that holds a signature over another log is newer than every entry in the signed tree.
+// Suppose that tree contains a signature by the entry's party for an index beyond the end of that
+// party's export. Then the entry is newer than that signature but has a lower index, so the party
 // has two histories (SPEC §10.2 rule 5).
 
-// orderEvidence holds the evidence about pairs of logs.
+// orderEvidence collects what reportOrderForks needs to find such entries.
 type orderEvidence struct {
-	// the entry of holder that knows the longest tree of the log of
+	// for each pair, the holder's proof of the largest tree of the other log
 	known map[logPair]*proof
-	// the first signature in holder for a place behind the end of a log
+	// for each holder, its first proof of an index beyond the end of a log's exports
 	placed map[placedKey]*heldProof
 	// the entry with the latest time in the exports of a log, or nil
 	newest map[logKey]*heldProof
@@ -27,10 +27,11 @@ type placedKey struct {
 }
 
 func newOrderEvidence() orderEvidence {
-	return orderEvidence{known: map[logPair]*proof{}, placed: map[placedKey]*heldProof{}, newest: map[logKey]*heldProof{}}
+	return orderEvidence{known: map[logPair]*proof{}, placed: map[placedKey]*heldProof{},
+		newest: map[logKey]*heldProof{}}
 }
 
-// recordKnownTree keeps the longest true tree of log n that an entry of holder proves or names.
+// recordKnownTree remembers the largest tree of log n that holder proves or names correctly.
 func (o *orderEvidence) recordKnownTree(holder, n int, p *proof) {
 	if k := o.known[logPair{holder, n}]; k == nil || p.Index > k.Index {
 		known := *p
@@ -38,7 +39,7 @@ func (o *orderEvidence) recordKnownTree(holder, n int, p *proof) {
 	}
 }
 
-// recordBeyondEnd keeps the first signature for a place that no export of its log reaches.
+// recordBeyondEnd records the first signature for an index that no export of its log reaches.
 func (o *orderEvidence) recordBeyondEnd(holder int, p *proof) {
 	key := placedKey{holder, p.log()}
 	if x := o.placed[key]; p.Kind != headProof && (x == nil || p.Own < x.Own) {
@@ -46,7 +47,8 @@ func (o *orderEvidence) recordBeyondEnd(holder int, p *proof) {
 	}
 }
 
-// reportOrderForks observes one such entry of each log, unless a fork of the log is observed already.
+// reportOrderForks reports, once per log, an entry that is newer than a signature for a higher
+// index. It skips logs that are already known to have forked.
 func (c *crossCheck) reportOrderForks() {
 	for n, of := range c.logs {
 		log := logOf(&of.export.Head)
@@ -82,23 +84,27 @@ func (c *crossCheck) newestShown(log logKey) *heldProof {
 	return newest
 }
 
-// checkTreeHeldTooEarly observes a party that held a tree of another log well before the time of an earlier
-// entry in that tree. checkUnreached judges the places with a proven time.
+// checkTreeHeldTooEarly reports a clock conflict if a tree of another log was held or cosigned well
+// before the time of an entry inside it. Proofs with a proven time of their own are left to
+// checkUnreached.
 func (c *crossCheck) checkTreeHeldTooEarly(holder int, p *proof) {
 	newest, by := c.newestShown(p.log()), c.logs[holder]
 	if newest == nil || p.Kind == headProof || p.ofEntry() && !p.Unproven {
 		return
 	}
 	party, entry, other := by.export.Head.Party, p.Own, p.Party
-	t, unproven, what := p.OwnTime, p.OwnUnproven, fmt.Sprintf("entry %d of %s, at %s,", p.Own, party, human.Time(p.OwnTime))
+	t, unproven, what := p.OwnTime, p.OwnUnproven,
+		fmt.Sprintf("entry %d of %s, at %s,", p.Own, party, human.Time(p.OwnTime))
 	if p.Kind == anchorProof {
 		party, entry, other = p.Party, newest.Index, p.By
-		t, unproven, what = p.Time+wholeSecond, false, fmt.Sprintf("a cosignature of %s, at %s,", p.By, human.Time(p.Time))
+		t, unproven, what = p.Time+wholeSecond, false,
+			fmt.Sprintf("a cosignature of %s, at %s,", p.By, human.Time(p.Time))
 	}
 	if unproven || !tooEarly(t, newest.Time) {
 		return
 	}
 	by.observeClockConflict(TimeContradiction, party, entry, other,
 		fmt.Sprintf("%s has a tree of %d entries of %s, of which entry %d, at %s, is one by the log that %s shows, %s later: %s",
-			what, p.Index+1, p.Party, newest.Index, human.Time(newest.Time), p.Party, human.Duration(newest.Time-t), oneIsFalse))
+			what, p.Index+1, p.Party, newest.Index, human.Time(newest.Time), p.Party,
+			human.Duration(newest.Time-t), oneIsFalse))
 }

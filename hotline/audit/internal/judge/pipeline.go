@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline/audit/internal/export"
 )
 
-// Bounds of the pipeline: at most inFlight batches a worker are read ahead.
+// Limits of the pipeline. It reads at most inFlight batches ahead for each worker.
 const (
 	batchEntries = 64
 	batchBytes   = 1 << 20
@@ -21,9 +21,10 @@ type batch struct {
 	done  chan struct{} // closed after the last item is examined
 }
 
-// runPipeline reads a source, examines its leaves on several workers, and passes them to take in order, on
-// the caller's goroutine. It returns after all its goroutines have ended.
-func runPipeline(ctx context.Context, src export.LeafReader, x *preverifier, workers int, take func(*item) error) error {
+// runPipeline reads a source, examines its leaves on several workers, and passes them to take in
+// order, on the caller's goroutine. It returns after all its goroutines have ended.
+func runPipeline(ctx context.Context, src export.LeafReader, x *preverifier, workers int,
+	take func(*item) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	work := make(chan *batch)
 	order := make(chan *batch, workers*inFlight)

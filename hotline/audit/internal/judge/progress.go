@@ -10,9 +10,10 @@ import (
 	"example.org/hotline/hotline/audit/internal/export"
 )
 
-// trackStatement follows statements from the tender to the acknowledgement. The sender's log decides, since
-// it holds the receiver's signatures for the later times. The receiver's log counts only if the
-// sender's log was not given. An act of another party counts only with a verified signature.
+// trackStatement follows statements from the tender to the acknowledgement. The sender's log
+// decides, since it holds the receiver's signatures for the later times. The receiver's log counts
+// only if the sender's log was not given. An act of another party counts only with a verified
+// signature.
 func (t *chronology) trackStatement(it *item, verified bool) error {
 	if _, own := it.content.(*hotline.Sent); !own && !verified {
 		return nil
@@ -155,7 +156,7 @@ func (t *chronology) openRows() []*openStatement {
 	})
 }
 
-// finish writes the open statements. The teller takes no entry after it.
+// finish writes out everything that is still open. No entry may be processed afterwards.
 func (t *chronology) finish() error {
 	for _, w := range t.openRows() {
 		if err := t.closeRow(w); err != nil {
@@ -166,8 +167,8 @@ func (t *chronology) finish() error {
 		t.ladder.rungs.Finish(), t.lines.tests.Finish(), t.events.Finish())
 }
 
-// statusCache holds the status of the newest statements and due entries, at most 2 maxOpenRows of
-// them, because later entries refer to them without their status.
+// statusCache remembers the status of recent statements and due entries, because later entries
+// refer to them without repeating it. It holds at most twice maxOpenRows of each.
 type statusCache struct {
 	statements, older map[hotline.ID]hotline.Status
 	dues, earlier     map[uint64]hotline.Status

@@ -8,20 +8,22 @@ import (
 	"example.org/hotline/hotline/audit/internal/export"
 )
 
-// maxCountInputs bounds the statements about questions that one log keeps in memory, with their
+// maxCountInputs limits the statements about questions that one log keeps in memory, with their
 // receipts. Beyond it the report says that some are missing.
 const maxCountInputs = 1 << 16
 
-// countInput is a statement that bears on a count, in one entry, with its place in the sender's log.
+// countInput is one logged sighting of a statement that affects the count of a question, with its
+// position in the sender's log.
 type countInput struct {
 	st    *hotline.Statement // header and id alone
 	index uint64
 	// generation of the sender's log; 0: the sender keeps none
 	generation uint64
-	seen       *hotline.Sighting // by the log of another party; nil: the entry of the sender
+	seen       *hotline.Sighting // where another party logged it; nil for the sender's entry
 }
 
-// collectCountInput keeps the voice in a verified entry.
+// collectCountInput records the statement in a verified entry if it affects the count of a
+// question.
 func (j *logAudit) collectCountInput(it *item) {
 	v := countInput{st: it.facts.st, generation: j.export.Head.Generation, index: it.Index}
 	here := &hotline.Sighting{Party: j.export.Head.Party, Generation: j.export.Head.Generation, Index: it.Index,
@@ -73,9 +75,8 @@ func (j *logAudit) affectsCount(h *hotline.Header) bool {
 // CountFunc is the type of hotline.CountPositions.
 type CountFunc func(*hotline.Statement, *hotline.Question, *hotline.Convention, []hotline.Said) *hotline.Count
 
-// CountWithNonVoters counts as earlier releases did: they took the positions of members without a vote,
-// and called an addressee silent without proof of delivery. It serves only to recognize the
-// dossiers that they wrote.
+// CountWithNonVoters counts as the first releases did: it includes members without a vote, and
+// calls an addressee silent without proof of delivery. It exists only to recognize their dossiers.
 func CountWithNonVoters(question *hotline.Statement, asks *hotline.Question, c *hotline.Convention,
 	said []hotline.Said) *hotline.Count {
 	everybody := &hotline.Convention{}
@@ -90,8 +91,8 @@ func CountWithNonVoters(question *hotline.Statement, asks *hotline.Question, c *
 	return n
 }
 
-// CountWithoutUndecided is the count of releases that called a share not reached although positions that
-// were not shown could reach it. Like CountWithNonVoters, it only recognizes their dossiers.
+// CountWithoutUndecided counts like the releases that said "not reached" even when undisclosed
+// positions could have reached the share. It exists only to recognize their dossiers.
 func CountWithoutUndecided(question *hotline.Statement, asks *hotline.Question, c *hotline.Convention,
 	said []hotline.Said) *hotline.Count {
 	n := hotline.CountPositions(question, asks, c, said)
@@ -99,8 +100,8 @@ func CountWithoutUndecided(question *hotline.Statement, asks *hotline.Question, 
 	return n
 }
 
-// CountQuestions returns the counts of the questions with a shown body, by closing time, and the other
-// questions. Only entries and receipts with valid signatures count (SPEC §6.14).
+// CountQuestions returns the counts of the questions with a shown body, by closing time, and the
+// other questions. Only entries and receipts with valid signatures count (SPEC §6.14).
 func (r *Report) CountQuestions(shown map[hotline.ID]hotline.Body,
 	count CountFunc) (counts []*hotline.Count, unread []*hotline.Statement) {
 	said := map[hotline.ID]*hotline.Said{}

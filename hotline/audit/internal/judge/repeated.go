@@ -10,29 +10,29 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// tenderedAt is a place in a party's log that the party has signed for a statement.
+// tenderedAt is the index in a party's log from which it tendered a statement.
 type tenderedAt struct {
 	logKey
 	Statement     hotline.ID
 	Index, Holder uint64
-	Own           uint64 // entry of the holder
+	Own           uint64 // index of the holder's entry that contains the tender
 }
 
-// compareTenders sorts the tenders of one statement by one log together, even from several
-// holders: a sender may tender one place to one addressee and another place to another.
+// compareTenders groups the tenders of one statement from one log, whoever holds them: a sender may
+// have tendered different indexes to different addressees.
 func compareTenders(a, b *tenderedAt) int {
 	return cmp.Or(bytes.Compare(a.Statement[:], b.Statement[:]), cmp.Compare(a.Party, b.Party),
 		cmp.Compare(a.Generation, b.Generation))
 }
 
-// repetition holds the first two tenders of one statement from different places of a log, and the
+// repetition holds the first two tenders of one statement from different indexes of a log, and the
 // number of such tenders.
 type repetition struct {
 	one, two tenderedAt
 	count    uint64
 }
 
-// recordTender keeps the place of a tender.
+// recordTender records the index of a tender.
 func (c *crossCheck) recordTender(holder int, p *proof) error {
 	if p.Kind != tenderProof {
 		return nil
@@ -40,7 +40,8 @@ func (c *crossCheck) recordTender(holder int, p *proof) error {
 	return c.tenders.Add(&tenderedAt{p.log(), p.Statement, p.Index, uint64(holder), p.Own})
 }
 
-// reportRepeatedTenders observes a party that tendered one statement from two places of its log (SPEC §6.6).
+// reportRepeatedTenders reports a party that tendered one statement from two indexes of its log
+// (SPEC §6.6).
 func (c *crossCheck) reportRepeatedTenders() error {
 	found := map[logKey]*repetition{}
 	for same, err := range c.tenders.Groups() {

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline/audit/internal/spill"
 )
 
-// Options are the settings of an audit. The zero value is good.
+// Options configures an audit. The zero value works.
 type Options struct {
 	// Convention is the id of the convention of all logs, from a source that the auditor trusts.
 	// With a zero id the logs name the convention themselves, and the report says so.
@@ -79,10 +79,12 @@ func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
 func checkSameConvention(open export.Set, pin hotline.ID) error {
 	for i, x := range open {
 		if !pin.IsZero() && x.Convention != pin {
-			return export.Unusable(x.Path, export.FileHead, "is of convention %s, not of %s which was demanded", x.Convention, pin)
+			return export.Unusable(x.Path, export.FileHead, "is of convention %s, not of %s which was demanded",
+				x.Convention, pin)
 		}
 		if x.Convention != open[0].Convention {
-			return export.Unusable(x.Path, export.FileHead, "is of another convention than %s: audit them apart", open[0].Path)
+			return export.Unusable(x.Path, export.FileHead, "is of another convention than %s: audit them apart",
+				open[0].Path)
 		}
 		for _, y := range open[:i] {
 			if filepath.Clean(x.Path) == filepath.Clean(y.Path) {
@@ -163,7 +165,7 @@ func (r *Report) addLog(j *logAudit) error {
 	return nil
 }
 
-// ProgressCounter returns a function that counts one leaf of all exports for Options.Progress.
+// ProgressCounter returns a function to call for each leaf read. It drives Options.Progress.
 func ProgressCounter(all export.Set, opt *Options) func() {
 	total, done := uint64(0), uint64(0)
 	for _, x := range all {

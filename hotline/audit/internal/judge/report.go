@@ -32,16 +32,16 @@ type Report struct {
 	Exchanges []Exchange `json:"exchanges,omitempty"`
 	// oldest first; set by the first use of Verdicts
 	Floods    []Flood  `json:"floods,omitempty"`
-	Provable  Widths   `json:"provable"`   // of the notifications
-	NotJudged []string `json:"not_judged"` // limits of the material
+	Provable  Widths   `json:"provable"`   // how tightly the times of alerts can be proven
+	NotJudged []string `json:"not_judged"` // what the exports cannot show, in English
 
-	limits      []Caveat // of the texts in NotJudged
+	limits      []Caveat // structured form of NotJudged
 	streams     Streams
 	bounds      *timeBounds
 	duties      *spill.Sorter[dutyRow]
 	gaps        *spill.Sorter[Gap]
-	said        map[string][]DisclosedBody // disclosed bodies by case, for the page
-	countInputs []countInput               // about questions
+	said        map[string][]DisclosedBody // disclosed bodies by case, for the HTML report
+	countInputs []countInput               // statements that affect the counts of questions
 
 	conventions []*hotline.SignedConvention // the longest list of versions in one log
 }
@@ -74,7 +74,7 @@ func (r *Report) AllCaveats() []Caveat { return r.limits }
 // DisclosedIn returns the bodies of a case that were added with Disclose.
 func (r *Report) DisclosedIn(caseKey string) []DisclosedBody { return r.said[caseKey] }
 
-// MaxObservations bounds the listed observations of one class for one log. The first of each kind
+// MaxObservations limits the listed observations of one class for one log. The first of each kind
 // is always listed (SPEC §10.2 rule 11).
 const MaxObservations = 1000
 
@@ -105,7 +105,7 @@ type Witness struct {
 	// time of the cosignature by the witness's clock, since 1970: the cosigned entries existed by
 	// then
 	Seconds     uint64 `json:"seconds"`
-	Independent bool   `json:"independent"` // no party to the shown entries
+	Independent bool   `json:"independent"` // the witness is not involved in the shown entries
 	Observer    bool   `json:"observer,omitempty"`
 }
 
@@ -120,25 +120,25 @@ type RungCount struct {
 type Event struct {
 	Time  hotline.Time  `json:"time"` // of the entry, Unix milliseconds
 	Party hotline.Party `json:"party"`
-	// Generation and Entry are the place in the log of Party.
-	Generation uint64        `json:"generation"`
-	Entry      uint64        `json:"entry"`
-	Type       string        `json:"type"`
-	Kind       string        `json:"kind,omitempty"` // of the statement; of a due entry: its duty
-	Peer       hotline.Party `json:"peer,omitempty"`
-	Statement  string        `json:"statement,omitempty"` // id, in hexadecimal
-	Case       string        `json:"case,omitempty"`
+	// Generation and Entry are the index in the log of Party.
+	Generation uint64 `json:"generation"`
+	Entry      uint64 `json:"entry"`
+	Type       string `json:"type"`
+	// kind of the statement, or the duty of a due entry
+	Kind      string        `json:"kind,omitempty"`
+	Peer      hotline.Party `json:"peer,omitempty"`
+	Statement string        `json:"statement,omitempty"` // id, in hexadecimal
+	Case      string        `json:"case,omitempty"`
 	// of the statement or duty; absent without one, or if it is not shown
 	Status string `json:"status,omitempty"`
-	Text   string `json:"text"` // for people
+	Text   string `json:"text"` // English description
 	// line tests, clocks, members: left out of texts by default
 	Routine bool `json:"routine,omitempty"`
 
-	// Passage is the word of a third party that it passed an envelope on; nil: the event tells of
-	// no other.
+	// Passage is set if the event is a third party's confirmation that it relayed an envelope.
 	Passage *Passage `json:"passage,omitempty"`
 
-	Verdict hotline.Verdict `json:"-"` // of an assessment
+	Verdict hotline.Verdict `json:"-"` // set for assessments
 }
 
 // Passage names the statement that a third party passed on.
@@ -202,7 +202,7 @@ const (
 	ExitProtocol = 3 // a rule or a proof is broken
 )
 
-// ExitCode returns the exit code for the gravest observation.
+// ExitCode returns the exit code for the most severe observation.
 func (r *Report) ExitCode() int {
 	code := ExitClean
 	if r.MoreTerms > 0 {
@@ -227,7 +227,7 @@ func (r *Report) sort() {
 		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation))
 	})
 	slices.SortStableFunc(r.Observations, func(a, b Observation) int {
-		// other and text decide too, since two logs may show the same observation
+		// Compare Other and Text too, so that duplicates from two logs become adjacent.
 		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Entry, b.Entry), cmp.Compare(a.Code, b.Code),
 			cmp.Compare(a.Other, b.Other), cmp.Compare(a.Text, b.Text))
 	})

@@ -12,9 +12,8 @@ import (
 	"example.org/hotline/hotline/audit/internal/spill"
 )
 
-// timeBounds holds two times for every leaf of every log: the latest time before which the leaf cannot
-// have existed, and the earliest time by which it did (SPEC §7.10). Only signatures of other
-// parties count.
+// timeBounds holds, for every leaf of every log, a lower and an upper bound on the time at which it
+// was logged (SPEC §7.10). Only signatures of other parties count.
 type timeBounds struct {
 	logs   map[logKey][]*spill.Array[leafBounds] // by log, one for each export, in the order given
 	tables []*spill.Array[leafBounds]            // by number of the export
@@ -32,7 +31,8 @@ type logKey struct {
 func logOf(h *export.Head) logKey { return logKey{h.Party, h.Generation} }
 
 func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
-	w := &timeBounds{logs: map[logKey][]*spill.Array[leafBounds]{}, forked: map[logKey]bool{}, names: []hotline.Party{""},
+	w := &timeBounds{logs: map[logKey][]*spill.Array[leafBounds]{}, forked: map[logKey]bool{},
+		names:  []hotline.Party{""},
 		number: map[hotline.Party]uint32{}}
 	for _, j := range logs {
 		t := newLeafBounds(dir, j.leaves.Size)
@@ -42,7 +42,7 @@ func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
 	return w
 }
 
-// signerNumber returns the number of a party.
+// signerNumber returns the number under which a party is stored, assigning one if needed.
 func (w *timeBounds) signerNumber(p hotline.Party) uint32 {
 	n, ok := w.number[p]
 	if !ok {
@@ -70,7 +70,7 @@ func (w *timeBounds) boundBefore(n int, index uint64, by hotline.Party, t hotlin
 	})
 }
 
-// finish applies each time to every entry that it bounds.
+// finish propagates each bound to all the entries that it applies to.
 func (w *timeBounds) finish() error {
 	for _, t := range w.tables {
 		if err := propagateBounds(t); err != nil {
@@ -86,9 +86,9 @@ func (w *timeBounds) close() {
 	}
 }
 
-// boundHolderEntry records the earliest possible time of the entry that holds a tender, a receipt or an
-// anchor: the time of the signature in it. A receipt also covers the own statement, if the tender
-// under it belongs to this log.
+// boundHolderEntry sets a lower time bound: an entry cannot be older than the tender, receipt or
+// anchor in it. A receipt also sets an upper bound for the statement that it covers, if the tender
+// belongs to this log.
 func (c *crossCheck) boundHolderEntry(holder int, p *proof) error {
 	by := p.Party
 	if p.Kind == anchorProof {
@@ -110,8 +110,8 @@ func (c *crossCheck) boundHolderEntry(holder int, p *proof) error {
 	return c.bounds.boundBefore(holder, p.Stated, p.Party, p.Time)
 }
 
-// boundProvenLog records the time by which log n had reached the place of a true proof. k is the mark of
-// the last covered leaf.
+// boundProvenLog sets an upper time bound: log n had reached p.Index by the time the holder logged
+// p. k is the leaf at that index.
 func (c *crossCheck) boundProvenLog(holder, n int, p *proof, k leafInfo) error {
 	of, self := c.logs[n].export.Head.Party, c.logs[holder].export.Head.Party
 	if p.isHead() && k.shown && !k.unproven && of != self {
@@ -126,7 +126,8 @@ func (c *crossCheck) boundProvenLog(holder, n int, p *proof, k leafInfo) error {
 		by = p.By
 	case anchorProof:
 		by, t, unproven = p.By, p.Time+wholeSecond, false
-		if s := (cosignature{p.By, p.Time}); isEarly(k, s) && c.logs[n].deferEarlyCosignature(earlyCosignature{p.Index, s}) {
+		if s := (cosignature{p.By, p.Time}); isEarly(k, s) &&
+			c.logs[n].deferEarlyCosignature(earlyCosignature{p.Index, s}) {
 			return nil // checkEarlyCosignatures judges it after all proofs
 		}
 		c.logs[n].checkCosignatureTime(p.Index, k, cosignature{p.By, p.Time})
@@ -137,7 +138,7 @@ func (c *crossCheck) boundProvenLog(holder, n int, p *proof, k leafInfo) error {
 	return c.bounds.boundBefore(n, p.Index, by, t)
 }
 
-// boundByCosignatures records the cosignatures beside the exports.
+// boundByCosignatures sets upper time bounds from each export's cosigned checkpoint.
 func (c *crossCheck) boundByCosignatures() error {
 	for n, j := range c.logs {
 		if len(j.cosignatures) == 0 {
@@ -149,7 +150,7 @@ func (c *crossCheck) boundByCosignatures() error {
 		}
 		for _, s := range j.cosignatures {
 			if j.checkWitnessOwnTime(j.latestProven[s.by], j.log.Cosigned-1, k, s) {
-				continue // this cosignature bounds nothing
+				continue // the cosignature is discredited, so it gives no time bound
 			}
 			j.checkCosignatureTime(j.log.Cosigned-1, k, s)
 			if err := c.bounds.boundBefore(n, j.log.Cosigned-1, s.by, s.time+wholeSecond); err != nil {
@@ -160,17 +161,18 @@ func (c *crossCheck) boundByCosignatures() error {
 	return nil
 }
 
-// cosignature is one verified line under a checkpoint.
+// cosignature is a witness's verified signature on a checkpoint.
 type cosignature struct {
 	by   hotline.Party
 	time hotline.Time // beginning of the signed second
 }
 
-// MaxSeconds is the last second with a time in milliseconds. A later cosignature bounds nothing.
+// MaxSeconds is the largest Unix time in seconds that fits a hotline.Time. Later cosignatures are
+// ignored.
 const MaxSeconds = math.MaxInt64/1000 - 1
 
-// wholeSecond is the time from the beginning of a cosignature's second to its end. A sighting
-// counts up to the end (SPEC §7.10 rule 4).
+// wholeSecond is added to a cosignature's time, which has only seconds, to get a safe upper bound
+// (SPEC §7.10 rule 4).
 const wholeSecond hotline.Time = 999
 
 // cosignatures returns the found cosignatures, each once, with the parties of their witnesses.
@@ -186,18 +188,19 @@ func (c *documents) cosignatures(found []tlog.Cosignature) (list []cosignature) 
 	return list
 }
 
-// checkCosignatureTime observes a cosignature that is older than the last entry under it by more than
-// clocks may differ.
+// checkCosignatureTime reports a cosignature that is older than the last entry under it by more
+// than clocks may differ.
 func (j *logAudit) checkCosignatureTime(index uint64, k leafInfo, s cosignature) {
 	end := s.time + wholeSecond
 	if isEarly(k, s) {
 		j.observeClockConflict(TimeContradiction, j.export.Head.Party, index, s.by,
 			fmt.Sprintf("%s cosigned the log of %s at %s, %s before the time of the last entry that it covers, %s: %s",
-				s.by, j.export.Head.Party, human.Time(s.time), human.Duration(k.time-end), human.Time(k.time), oneIsFalse))
+				s.by, j.export.Head.Party, human.Time(s.time), human.Duration(k.time-end),
+				human.Time(k.time), oneIsFalse))
 	}
 }
 
-// collectAnchor keeps the proofs in the anchor of an own or a received statement.
+// collectAnchor records a proof for each cosignature in the anchor of a sent or received statement.
 func (j *logAudit) collectAnchor(it *item) error {
 	f := &it.facts
 	if f.st == nil {
@@ -217,8 +220,8 @@ func (j *logAudit) collectAnchor(it *item) error {
 	}
 	found, err := j.docs.verifyAnchor(sent.Anchor, from, generation, index, d.Log)
 	if err != nil {
-		// the anchor is of another log or of a later checkpoint, which is observed elsewhere, or
-		// its directories are not proven here: it bounds nothing
+		// The anchor is invalid, which is reported elsewhere, or its directories are missing here.
+		// Either way it gives no time bound.
 		return nil
 	}
 	a, err := hotline.ParseAnchor(sent.Anchor)
@@ -251,8 +254,8 @@ func (c *crossCheck) checkAnchor(holder, n int, p *proof, k leafInfo) error {
 	return nil
 }
 
-// leafBounds holds the latest knowledge and the earliest sighting of one leaf, and the numbers of their
-// signers. Zero is unbounded.
+// leafBounds holds the lower and upper time bound of one leaf, and the numbers of their signers.
+// Zero means unbounded.
 type leafBounds struct {
 	after, before     hotline.Time
 	afterBy, beforeBy uint32
@@ -270,7 +273,8 @@ func newLeafBounds(dir string, size uint64) *spill.Array[leafBounds] {
 	})
 }
 
-// propagateBounds applies each earliest time to all later leaves, and each latest time to all earlier ones.
+// propagateBounds applies each lower bound to all later leaves, and each upper bound to all earlier
+// ones.
 func propagateBounds(t *spill.Array[leafBounds]) error {
 	var last leafBounds
 	for index := range t.Size {

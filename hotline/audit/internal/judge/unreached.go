@@ -9,8 +9,7 @@ import (
 	"example.org/hotline/hotline/audit/internal/human"
 )
 
-// heldProof is a signed place that no export reaches, with the number of the log that holds the
-// signature. It can be compared only with other signatures.
+// heldProof is a proof together with the number of the export in which it was found.
 type heldProof struct {
 	Holder uint64
 	proof
@@ -21,8 +20,9 @@ func compareByIndex(a, b *heldProof) int {
 		cmp.Compare(a.Holder, b.Holder), cmp.Compare(a.Own, b.Own))
 }
 
-// recordUnreached keeps a signed place. It ignores a head in a statement: only the statement's sender has
-// signed it, so it proves nothing about the log.
+// recordUnreached stores a proof for an index that no export reaches, to compare it with other
+// signatures later. A head named in a statement is ignored, because the log's key has not signed
+// it.
 func (c *crossCheck) recordUnreached(holder int, p *proof) error {
 	if p.Kind == headProof {
 		return nil
@@ -30,13 +30,14 @@ func (c *crossCheck) recordUnreached(holder int, p *proof) error {
 	return c.unreached.Add(&heldProof{uint64(holder), *p})
 }
 
-// unreachedLog holds the evidence about one log while checkUnreached goes through its places in order.
+// unreachedLog holds the evidence about one log while checkUnreached goes through its indexes in
+// order.
 type unreachedLog struct {
 	last, newest *heldProof // the previous place, and the earlier place with the latest time
 	forks, back  contradiction
 }
 
-// contradiction holds the first contradicting pair of places, and the number of pairs.
+// contradiction holds the first contradicting pair of indexes, and the number of pairs.
 type contradiction struct {
 	a, b  heldProof
 	count uint64
@@ -48,8 +49,8 @@ func (f *contradiction) add(a, b *heldProof) {
 	}
 }
 
-// checkUnreached compares the signed places that no export reaches with each other and with earlier
-// shown entries. Each size has one tree (SPEC §7.5), and time never goes back (SPEC §6.1).
+// checkUnreached compares the signed indexes that no export reaches with each other and with
+// earlier shown entries. Each size has one tree (SPEC §7.5), and time never goes back (SPEC §6.1).
 func (c *crossCheck) checkUnreached() error {
 	var log unreachedLog
 	for p, err := range c.unreached.All() {
@@ -124,7 +125,7 @@ func (c *crossCheck) writeUnreachedForkProof(a, b *heldProof) (name string, err 
 	return c.writeProofOfHeads(a.log(), a.Index+1, one, two, first, second, nil)
 }
 
-// observe adds an observation about a log without a whole export.
+// observe adds an observation that belongs to no single export.
 func (c *crossCheck) observe(o Observation) {
 	if !c.limiter.admit(&o) {
 		c.report.MoreProtocol++
@@ -133,7 +134,7 @@ func (c *crossCheck) observe(o Observation) {
 	c.report.Observations = append(c.report.Observations, o)
 }
 
-// describeSignature returns the place of a signature for people.
+// describeSignature says in which log and entry a signature was found.
 func (c *crossCheck) describeSignature(p *heldProof) string {
 	if p.Kind == shownEntry {
 		return "this one is in the log that it shows"
@@ -143,9 +144,9 @@ func (c *crossCheck) describeSignature(p *heldProof) string {
 	return fmt.Sprintf("%s is in entry %d of %s", what, p.Own, c.logs[p.Holder].export.Head.Party)
 }
 
-// checkKeyInForce observes a peer that logged and tendered a statement under an officer's key that was not
-// in force (SPEC §3.5). Both ledgers judge the key by the peer's directory and the time of the
-// peer's entry, so an honest peer would have refused the statement.
+// checkKeyInForce reports a peer that logged and tendered a statement under an officer's key that
+// was not in force (SPEC §3.5). Both ledgers judge the key by the peer's directory and the time of
+// the peer's entry, so an honest peer would have refused the statement.
 func (j *logAudit) checkKeyInForce(it *item, c *hotline.Received) {
 	if j.stopped || c.Code != hotline.CodeRevoked && c.Code != hotline.CodeExpired {
 		return
@@ -154,7 +155,8 @@ func (j *logAudit) checkKeyInForce(it *item, c *hotline.Received) {
 	h, number := &f.st.Header, f.sender.Sent.Directory
 	j.observe(NewObservation(KeyNotInForce, h.From, f.place.index,
 		fmt.Sprintf("statement %s, logged at %s, bears the signature of %s, and directory %d of %s says that the key is not in force (%s; the tender is in entry %d of %s)",
-			f.st.ID.Short(), human.Time(f.sender.Time), j.invalidSignerName(f), number, h.From, c.Code, it.Index, j.export.Head.Party)))
+			f.st.ID.Short(), human.Time(f.sender.Time), j.invalidSignerName(f), number, h.From, c.Code,
+			it.Index, j.export.Head.Party)))
 }
 
 // invalidSignerName returns the first author with a key that is not in force at the sender's entry.
@@ -170,11 +172,12 @@ func (j *logAudit) invalidSignerName(f *facts) string {
 	return "an officer"
 }
 
-// noteUnopenedCase keeps an own case that a statement names but the log never opens. The replay observes the
-// consequences. A pair export may hide the opening entry, so it is not judged.
+// noteUnopenedCase remembers a case of this party that a statement refers to but the log never
+// opened. Partial exports are skipped, because they may hide the opening entry.
 func (j *logAudit) noteUnopenedCase(it *item) {
 	st := it.facts.st
-	if st == nil || st.Header.Case == nil || st.Header.Case.Party != j.export.Head.Party || j.export.Head.Kind != export.Full ||
+	if st == nil || st.Header.Case == nil || st.Header.Case.Party != j.export.Head.Party ||
+		j.export.Head.Kind != export.Full ||
 		j.stopped {
 		return
 	}
@@ -186,8 +189,8 @@ func (j *logAudit) noteUnopenedCase(it *item) {
 	}
 }
 
-// checkCaseOpened observes a party that receipted a statement in its own case although its log never opens
-// the case.
+// checkCaseOpened reports a party that receipted a statement in its own case although its log never
+// opens the case.
 func (c *crossCheck) checkCaseOpened(of *logAudit, self hotline.Party, p *proof) {
 	if p.Kind == receiptProof && of.unopened.Party != "" && p.Case == of.unopened.Key() {
 		of.observe(NewObservation(OpeningNotInLog, p.Party, p.Index,

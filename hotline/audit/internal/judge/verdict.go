@@ -9,14 +9,14 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// A verdict judges a duty by the log of the party that owes it (SPEC §10.6): the deadline, and the
-// time at which the duty was done. The other side's view is provisional. A verdict applies agreed
-// terms to committed times, and is no legal determination.
+// A verdict judges a duty by the log of the party that owes it (SPEC §10.6); the other side's view
+// is provisional. It applies agreed deadlines to logged times, and is no legal determination.
 
-// Verdict is one duty. Times are Unix milliseconds by the log in Log, and entries are indexes in
-// that log; 0: none, since entry 0 is the genesis.
+// Verdict is one duty with its deadline and outcome. Times are Unix milliseconds according to the
+// log of the party Log. Entries are indexes in that log, and 0 means none, since entry 0 is the
+// genesis.
 type Verdict struct {
-	// party that owes the duty; owner of a clock of the line or of delivery
+	// the party that owes the duty, or that runs the line or delivery timer
 	Party hotline.Party `json:"party"`
 	// owner of the log behind this verdict: Party, unless the verdict is provisional
 	Log        hotline.Party `json:"log"`
@@ -24,28 +24,29 @@ type Verdict struct {
 	Duty       string        `json:"duty"`
 	Role       Role          `json:"role"`
 	Section    string        `json:"section"` // of the specification: the rule concerned
-	// of Party that owes the duty; absent: the party as a whole
+	// the seat of Party that owes the duty; absent for the party as a whole
 	Seat hotline.Seats `json:"seat,omitempty"`
 	Peer hotline.Party `json:"peer,omitempty"`
 	Case string        `json:"case,omitempty"`
 	// id of the opening statement, in hexadecimal
 	Statement string `json:"statement,omitempty"`
-	// absent if the opening statement is not shown
+	// Status, Precedence, Opened and OpenedBy (an entry) are absent if the opening statement is
+	// hidden.
 	Status     string       `json:"status,omitempty"`
-	Precedence string       `json:"precedence,omitempty"` // likewise
-	Opened     hotline.Time `json:"opened,omitempty"`     // likewise
-	OpenedBy   uint64       `json:"opened_by,omitempty"`  // entry; likewise
+	Precedence string       `json:"precedence,omitempty"`
+	Opened     hotline.Time `json:"opened,omitempty"`
+	OpenedBy   uint64       `json:"opened_by,omitempty"`
 	Due        hotline.Time `json:"due"`
 	Outcome    Outcome      `json:"outcome"`
 	// Overdue means that the log calls the duty overdue, in entry Said. A later end of the duty
 	// does not change this.
 	Overdue bool   `json:"overdue,omitempty"`
 	Said    uint64 `json:"said,omitempty"`
-	Code    Code   `json:"code,omitempty"` // of the observation, if it is a lapse of Party
+	Code    Code   `json:"code,omitempty"` // the observation's code, if Party missed the deadline
 	// Ended is the time at which the duty ended, done or not, and Entry the entry that ended it.
 	Ended hotline.Time `json:"ended,omitempty"`
 	Entry uint64       `json:"entry,omitempty"`
-	Late  hotline.Time `json:"late,omitempty"` // of a duty done late: the delay in milliseconds
+	Late  hotline.Time `json:"late,omitempty"` // delay in milliseconds, if the duty was done late
 	// Signed reason for the delay, and its entry.
 	Reason      hotline.Code `json:"reason,omitempty"`
 	ReasonEntry uint64       `json:"reason_entry,omitempty"`
@@ -55,17 +56,17 @@ type Verdict struct {
 	Notification *Notification `json:"notification,omitempty"`
 	// view of the waiting party; absent if its log was not given
 	Awaited *Awaited `json:"awaited,omitempty"`
-	// during which the deadline was missed; only in WriteVerdictsJSON
+	// the flood during which the deadline was missed; set only for WriteVerdictsJSON
 	Flood *Flood `json:"flood,omitempty"`
-	Text  string `json:"text"` // the duty for people
+	Text  string `json:"text"` // English description of the duty
 
-	// Class and Subject are behind Duty and Statement.
+	// Class and Subject are the typed forms of Duty and Statement.
 	Class   hotline.Duty `json:"-"`
 	Subject hotline.ID   `json:"-"`
 }
 
 // Awaited is the provisional view of the party that waits for the duty. The fields have the meaning
-// of a Verdict's, by that party's log.
+// of a Verdict's, according to that party's log.
 type Awaited struct {
 	Party      hotline.Party `json:"party"`
 	Generation uint64        `json:"generation"`
@@ -79,15 +80,15 @@ type Awaited struct {
 	Differs bool `json:"differs,omitempty"`
 }
 
-// Role is the part of a log in a duty (SPEC §6.3).
+// Role says whether a log owes a duty, waits for it, or only runs a timer (SPEC §6.3).
 type Role string
 
 // The roles.
 const (
-	Owed Role = "owed" // by people of this party: duties 1 to 3, 5, 9 to 14
+	Owed Role = "owed" // this party's officers owe it: duties 1 to 3, 5, 9 to 14
 	// awaited from another party, duties 6 and 15 to 20, if that party's log does not show the duty
 	Provisional Role = "provisional"
-	// of delivery, of the line, of the contact data: no lapse towards a peer
+	// a timer for delivery, the line or contact data; its expiry is no lapse towards a peer
 	Clock Role = "clock"
 )
 
@@ -99,16 +100,16 @@ const (
 	InTime   Outcome = "in-time"
 	DoneLate Outcome = "late"
 	NotDone  Outcome = "not-done" // overdue, and not done by the end of the log
-	Running  Outcome = "running"  // the deadline lies behind the end of the log
+	Running  Outcome = "running"  // the deadline is after the end of the log
 	// the opening statement was retracted, or the case was assessed anew
 	Withdrawn Outcome = "withdrawn"
 	// the convention no longer has the duty, or its other party has left
 	Lifted   Outcome = "lifted"
 	Hidden   Outcome = "not-shown"  // this part of a log does not show the outcome
-	Unjudged Outcome = "not-judged" // the decisions of the log were not made again up to its end
+	Unjudged Outcome = "not-judged" // the replay stopped before the end of the log
 )
 
-// Routine reports whether the duty is a clock of the line without a fault.
+// Routine reports whether the duty is a line or contact timer that never expired.
 func (v *Verdict) Routine() bool {
 	return v.Role == Clock && !v.Overdue && v.Class != hotline.DutyDeliver
 }

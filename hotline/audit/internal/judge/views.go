@@ -35,7 +35,7 @@ var awaits = map[hotline.Duty]hotline.Duty{
 	hotline.DutyAwaitConsult:    hotline.DutyConsult,
 }
 
-// maxViews bounds the compared overdue duties of one log, and the listed differences of one log.
+// maxViews limits the compared overdue duties of one log, and the listed differences of one log.
 const maxViews = 10_000
 
 // overdueDuties holds the overdue duties of one log.
@@ -45,7 +45,7 @@ type overdueDuties struct {
 	more   uint64 // beyond maxViews
 }
 
-// awaitedDuty is a duty of another party, by the waiting party's log.
+// awaitedDuty is a duty of another party, according to the waiting party's log.
 type awaitedDuty struct {
 	dutyID
 	due    hotline.Time
@@ -53,7 +53,7 @@ type awaitedDuty struct {
 	inCase string
 }
 
-// add keeps a due entry that calls a duty overdue.
+// add records a due entry that calls a duty overdue.
 func (o *overdueDuties) add(due *hotline.Due, entry uint64, inCase string) {
 	key := dutyID{due.Duty, due.Subject, due.Peer, due.Seat}
 	owed := awaits[due.Duty]
@@ -68,8 +68,8 @@ func (o *overdueDuties) add(due *hotline.Due, entry uint64, inCase string) {
 	}
 }
 
-// compareViews compares each duty awaited in vain with the debtor's log, if that log was given, was judged
-// to its end, and reaches beyond the deadline.
+// compareViews lists the duties that a waiting party calls overdue and the debtor does not. It
+// needs a log of the debtor that was fully replayed and extends past the deadline.
 func (c *crossCheck) compareViews() {
 	for _, j := range c.logs {
 		for _, w := range j.overdues.waited {
@@ -78,7 +78,8 @@ func (c *crossCheck) compareViews() {
 					View{Party: j.export.Head.Party, Entry: w.entry, Of: w.peer, Duty: w.duty.String(),
 						Statement: w.subject.String(), Due: w.due,
 						Text: fmt.Sprintf("%s waited in vain for %s to %s by %s, by its own log; the log of %s does not call it overdue",
-							j.export.Head.Party, w.debtor(), describeDuty(w.duty, w.subject), human.Time(w.due), w.peer)})
+							j.export.Head.Party, w.debtor(), describeDuty(w.duty, w.subject),
+							human.Time(w.due), w.peer)})
 			}
 		}
 		if n := j.overdues.more; n > 0 {
@@ -88,8 +89,8 @@ func (c *crossCheck) compareViews() {
 	}
 }
 
-// debtorJudgedPastDeadline reports whether a log of the party that owes the duty, as shown to the waiting party,
-// was judged beyond the deadline.
+// debtorJudgedPastDeadline reports whether a log of the party that owes the duty, as shown to the
+// waiting party, was judged beyond the deadline.
 func (c *crossCheck) debtorJudgedPastDeadline(w awaitedDuty, by hotline.Party) bool {
 	past := false
 	for _, j := range c.logs {
@@ -117,7 +118,7 @@ func (c *crossCheck) debtorAdmitsOverdue(w awaitedDuty, by hotline.Party) bool {
 // debtor returns the party that owes the duty, with its seat.
 func (w *awaitedDuty) debtor() string { return formatSeat("the %s seat of ", w.seat) + string(w.peer) }
 
-// formatSeat returns words with the name of a seat, or "" for the party as a whole.
+// formatSeat formats a seat's name, or returns "" for the party as a whole.
 func formatSeat(format string, seat hotline.Seats) string {
 	if seat == 0 {
 		return ""
@@ -125,7 +126,7 @@ func formatSeat(format string, seat hotline.Seats) string {
 	return fmt.Sprintf(format, seat)
 }
 
-// describeDuty returns the owed act for people.
+// describeDuty says in English what a duty demands.
 func describeDuty(d hotline.Duty, subject hotline.ID) string {
 	return fmt.Sprintf(map[hotline.Duty]string{
 		hotline.DutyAcknowledge: "acknowledge statement %s",
@@ -138,5 +139,6 @@ func describeDuty(d hotline.Duty, subject hotline.ID) string {
 	}[d], subject.Short())
 }
 
-// OwedDuty returns the class of a duty as its debtor sees it, even if v is the waiting party's view.
+// OwedDuty returns the class of a duty as its debtor sees it, even if v is the waiting party's
+// view.
 func OwedDuty(v *Verdict) hotline.Duty { return cmp.Or(awaits[v.Class], v.Class) }

@@ -43,7 +43,7 @@ func (j *logAudit) checkWitnesses() error {
 	if err != nil {
 		return export.Unusable(x.Path, export.FileCosigned, "%v", err)
 	}
-	// the time counts even with one of the witness's two keys
+	// A cosignature gives a time bound even if only one of the witness's two keys signed.
 	found, _, err := tlog.VerifyCosignatures(x.Cosigned, c, cosigners(directories))
 	if err != nil {
 		return export.Unusable(x.Path, export.FileCosigned, "%v", err)
@@ -59,8 +59,8 @@ func (j *logAudit) checkWitnesses() error {
 	return j.addWitnessCaveats()
 }
 
-// peerDirectories returns the directories of the other parties in the log, the newest of each first: a
-// witness may have new keys since it cosigned.
+// peerDirectories returns the directories of the other parties in the log, the newest of each
+// first: a witness may have new keys since it cosigned.
 func (j *logAudit) peerDirectories() (list []*hotline.SignedDirectory) {
 	for p, directories := range j.docs.directories {
 		if p != j.export.Head.Party {
@@ -102,23 +102,25 @@ func (j *logAudit) parties() []hotline.Member {
 	return nil
 }
 
-// isObserver reports whether a party is an observer by the newest convention in the log. An observer
-// is independent of every pair (SPEC §7.8).
+// isObserver reports whether a party is an observer by the newest convention in the log. An
+// observer is independent of every pair (SPEC §7.8).
 func (j *logAudit) isObserver(p hotline.Party) bool {
 	return slices.ContainsFunc(j.parties(), func(m hotline.Member) bool {
 		return m.Party == p && !m.Type().May(hotline.ActSpeak)
 	})
 }
 
-// addWitnessCaveats notes the limits of the evidence about witnesses.
+// addWitnessCaveats records which part of the log no independent witness has cosigned.
 func (j *logAudit) addWitnessCaveats() error {
 	independent := slices.ContainsFunc(j.log.Witnesses, func(w Witness) bool { return w.Independent })
 	switch {
 	case len(j.parties()) == 2:
-		j.addCaveat(unwitnessed, "that the log of %s was not rewritten as a whole: in a convention of two parties no independent witness exists",
+		j.addCaveat(unwitnessed,
+			"that the log of %s was not rewritten as a whole: in a convention of two parties no independent witness exists",
 			j.export.Head.Party)
 	case !independent:
-		j.addCaveat(unwitnessed, "that the log of %s was not rewritten as a whole: no independent witness has cosigned it",
+		j.addCaveat(unwitnessed,
+			"that the log of %s was not rewritten as a whole: no independent witness has cosigned it",
 			j.export.Head.Party)
 	case j.log.Cosigned < j.log.Size:
 		j.addCaveat(newestUnwitnessed, "%d entries at the end of the log of %s are not cosigned yet",
@@ -127,7 +129,7 @@ func (j *logAudit) addWitnessCaveats() error {
 	return nil
 }
 
-// collectWitnessedHeads keeps the proofs of other logs in a witnessed entry.
+// collectWitnessedHeads records the proofs of other logs in a witnessed entry.
 func (j *logAudit) collectWitnessedHeads(it *item, w *hotline.Witnessed) error {
 	for i := range w.Heads {
 		generation, c, err := w.Heads[i].Head()
@@ -168,7 +170,7 @@ func (c *documents) verifyWitnessed(w *hotline.Witnessed) error {
 	return nil
 }
 
-// describeHeads returns the checkpoints of a witnessed entry for people.
+// describeHeads returns the checkpoints of a witnessed entry for display.
 func describeHeads(w *hotline.Witnessed) string {
 	var list []string
 	for i := range w.Heads {

@@ -103,7 +103,7 @@ func recordLines(r *hotline.Record) string {
 	return strings.Join(lines, "\n")
 }
 
-// BodyText returns the text of a statement's body for people: the statement and its signers, then
+// BodyText returns the text of a statement's body for display: the statement and its signers, then
 // one line for each field.
 func BodyText(p export.OfficerNames, st *hotline.Statement, says hotline.Body) string {
 	h := &st.Header

@@ -18,8 +18,8 @@ import (
 var Tables = []string{"statements", "chronology", "verdicts", "observations"}
 
 // WriteCSV writes one of Tables as CSV (RFC 4180) with a header line. Times are UTC, RFC 3339 with
-// milliseconds; a value that the material does not show is empty. A cell that a spreadsheet could
-// read as a formula begins with an apostrophe.
+// milliseconds; a value that the exports do not show is empty. A cell that a spreadsheet could read
+// as a formula begins with an apostrophe.
 func WriteCSV(r *judge.Report, w io.Writer, what string) error {
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
@@ -72,14 +72,14 @@ func writeRows[T any](out *csv.Writer, head string, all iter.Seq2[T, error], cel
 	return nil
 }
 
-// formulaStarts lists the first characters of formulas in spreadsheets, with their full-width forms.
+// formulaStarts lists the first characters of formulas in spreadsheets, with their full-width
+// forms.
 const formulaStarts = "=+-@＝＋－＠"
 
-// escapeFormula keeps a spreadsheet from reading a cell, or a part of it, as a formula. An apostrophe
-// stands before a cell that begins with a sign, also behind blanks, with a tab or line end, or with
-// an apostrophe, since spreadsheets take one away. Where lists are separated by semicolons, a
-// spreadsheet splits this table at semicolons, tabs and line ends within a text: there the
-// apostrophe stands before the sign.
+// escapeFormula prefixes an apostrophe wherever a spreadsheet could see a formula: before a cell
+// that begins with one of formulaStarts (even after spaces), a tab, a line break or an apostrophe,
+// which spreadsheets strip. In locales that separate lists by semicolons, spreadsheets also split a
+// cell at semicolons, tabs and line breaks, so a formula character after those is escaped too.
 func escapeFormula(s string) string {
 	if !strings.ContainsAny(s, formulaStarts+"'\t\r\n") {
 		return s
@@ -90,7 +90,7 @@ func escapeFormula(s string) string {
 	if strings.IndexAny(s, "'\t\r\n") == 0 || first != "" && strings.IndexAny(first, formulaStarts) == 0 {
 		b.WriteByte('\'')
 	}
-	begins := false // a part behind the first one, without a letter so far
+	begins := false // after a separator, with only blanks since
 	for _, r := range s {
 		switch {
 		case strings.ContainsRune(";\t\r\n", r):

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/audit/internal/judge"
 )
 
-// WriteCross writes the exchanges and gaps for people.
+// WriteCross writes the exchanges and gaps as text.
 func WriteCross(r *judge.Report, w io.Writer, how Text) error {
 	lead, err := newHeadline(r)
 	if err != nil {

@@ -21,8 +21,9 @@ type headline struct {
 	// Missed deadlines by status, since exercises are never added to real events.
 	admitted map[string]uint64 // by the log of the party that owed the duty
 	alleged  map[string]uint64 // only by the log of the party that waited
-	timers   map[string]uint64 // of delivery, line tests and contact data: no party's lapse
-	floods   []judge.Flood     // during which deadlines were missed, the worst first
+	// expired timers of delivery, line tests and contact data, which are nobody's lapse
+	timers map[string]uint64
+	floods []judge.Flood // floods during which deadlines were missed, the worst first
 }
 
 // maxHeadlineFloods limits the floods that a headline names.
@@ -48,7 +49,7 @@ func newHeadline(r *judge.Report) (*headline, error) {
 	return h, nil
 }
 
-// sentences returns the sentences in the language of a book, the gravest first.
+// sentences returns the headline in the codebook's language, the most severe finding first.
 func (h *headline) sentences(b *codebook.Book) []string {
 	var list []string
 	if h.broken {

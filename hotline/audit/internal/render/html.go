@@ -15,16 +15,15 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// Bounds of the HTML page, which shows a report to people without this program (SPEC §10.5): one
-// file without scripts and outside resources. The page gives the number of the parts beyond a
-// bound.
+// Limits of the HTML report, a single file without scripts or external resources (SPEC §10.5). The
+// report says how many items it left out.
 const (
 	MaxPageBroken    = 500 // observations of broken rules and proofs
 	MaxPageGroups    = 200 // rows of one table of the summary
 	maxPageQuestions = 60  // questions that stay open
 	MaxPageCases     = 40  // cases with a late duty come first
 	MaxPageRungs     = 400 // of all ladders
-	maxPageNotes     = 200 // limits in exact words
+	maxPageNotes     = 200 // caveats in their full English text
 	MaxPageText      = 400 // characters of one text
 )
 
@@ -50,15 +49,16 @@ type htmlReport struct {
 	Questions   []openQuestion
 	GroupsMore  uint64 // rows of the summary that are not shown
 	Cases       []*caseTable
-	passed      map[passageKey]*judge.Event // words of third parties that they passed a statement on
-	CasesMore   uint64
-	Duties      []judge.Verdict
-	DutiesMore  uint64
-	Rungs       []judge.Rung
-	RungsMore   uint64
-	Lines       []lineOutage
-	Notes       []string
-	NotesMore   int
+	// events in which a third party confirms that it relayed a statement
+	passed     map[passageKey]*judge.Event
+	CasesMore  uint64
+	Duties     []judge.Verdict
+	DutiesMore uint64
+	Rungs      []judge.Rung
+	RungsMore  uint64
+	Lines      []lineOutage
+	Notes      []string
+	NotesMore  int
 
 	tr translator
 }
@@ -109,8 +109,7 @@ func (w translator) execute(out io.Writer, source string, data any) error {
 	return err
 }
 
-// fillBroken lists the broken rules and proofs. Late duties stand in the summary and in their
-// cases.
+// fillBroken lists the broken rules and proofs. Late duties are in the summary and in their cases.
 func (p *htmlReport) fillBroken() {
 	var all []judge.Observation
 	for i := range p.Observations {
@@ -140,7 +139,7 @@ func (p *htmlReport) fillRungs() error {
 // statusMark is the sign, word and colour class of a status.
 type statusMark struct{ Sign, Word, Class string }
 
-// The tables of the page, by status.
+// The template calls these methods to get a separate table for each status.
 
 func (p *htmlReport) WarningsByStatus() []tally.StatusPart[warningRow] {
 	return tally.SplitByStatus(p.Warnings, func(w *warningRow) string { return w.Status })
@@ -169,7 +168,7 @@ func clip(s string, limit int) string {
 	return fmt.Sprintf("%s… (+%d)", string([]rune(s)[:limit]), n-limit)
 }
 
-// shortID returns the beginning of an id for people; a case keeps its party.
+// shortID returns the beginning of an id for display; a case keeps its party.
 func shortID(s string) string {
 	party, id, ok := strings.Cut(s, "/")
 	if !ok {

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/audit/internal/tally"
 )
 
-// Bounds of the cases on a page.
+// Limits on the cases on a page.
 const (
 	maxKnownCases = 1 << 14
 	MaxCaseRows   = 200
@@ -19,7 +19,7 @@ const (
 )
 
 // caseTable is the story of one case: a row for each act in the order of time, a column for each
-// party. Receipts and acknowledgements stand in the row of their statement.
+// party. Receipts and acknowledgements are in the row of their statement.
 type caseTable struct {
 	Number    int
 	Name      string // PARTY/id
@@ -71,7 +71,8 @@ func (p *htmlReport) fillCases() error {
 	p.Cases = known[:min(len(known), MaxPageCases)]
 	p.CasesMore = uint64(len(known)-len(p.Cases)) + beyond
 	slices.SortFunc(p.Cases, func(a, b *caseTable) int {
-		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.First, b.First), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.First, b.First),
+			cmp.Compare(a.Name, b.Name))
 	})
 	shown := map[string]*caseTable{}
 	for i, c := range p.Cases {
@@ -106,7 +107,7 @@ func (p *htmlReport) fillCases() error {
 	return nil
 }
 
-// knownCases returns the cases, and the number of entries in cases beyond the bound.
+// knownCases returns the cases, and the number of entries in cases beyond the limit.
 func (p *htmlReport) knownCases() (list []*caseTable, beyond uint64, err error) {
 	at := map[string]*caseTable{}
 	p.passed = map[passageKey]*judge.Event{}
@@ -138,11 +139,11 @@ func (p *htmlReport) knownCases() (list []*caseTable, beyond uint64, err error) 
 }
 
 var (
-	// replyKinds are the kinds of statement without a row of their own: the row of another statement,
-	// or of a late duty, tells of them.
+	// replyKinds are the kinds of statement that get no row, because they appear in the row of
+	// another statement or of a late duty.
 	replyKinds = []string{hotline.KindAcknowledgement.String(), hotline.KindReject.String(),
 		hotline.KindEscalation.String(), hotline.KindNonDelivery.String()}
-	// localKinds are the kinds of statement that stay in the own log.
+	// localKinds are the kinds of statement that are never sent to another party.
 	localKinds = []string{hotline.KindDetection.String(), hotline.KindAssessment.String(),
 		hotline.KindRatification.String()}
 )
@@ -231,7 +232,7 @@ func (c *caseTable) addLine(row *caseRow, party hotline.Party, line template.HTM
 	row.said[party] = append(row.said[party], line)
 }
 
-// noteInterval notes how well the signatures of other parties bound the time of a row.
+// noteInterval records how tightly other parties' signatures bound the time of a row.
 func (p *htmlReport) noteInterval(c *caseTable, row *caseRow, party hotline.Party, generation, entry uint64) {
 	if row == nil {
 		return

@@ -14,31 +14,32 @@ import (
 
 // warningRow counts the alerts of one status from one party to another.
 type warningRow struct {
-	Status                  string
-	From, To                hotline.Party
-	Count, Arrived, Had     uint64       // all, received, acknowledged by a person
-	First                   hotline.Time // of the first alert
-	LongestWay, LongestWait hotline.Time // until the receipt, and until the acknowledgement
+	Status              string
+	From, To            hotline.Party
+	Count, Arrived, Had uint64       // alerts sent, received, and acknowledged by a person
+	First               hotline.Time // of the first alert
+	// longest time until the receipt, and until the acknowledgement
+	LongestWay, LongestWait hotline.Time
 }
 
-// lapseRow counts the duties of one kind that a party owed, by its own log.
+// lapseRow counts the duties of one kind that a party owed, according to its own log.
 type lapseRow struct {
 	Status  string
 	Party   hotline.Party
 	Duty    string
 	Total   uint64 // duties with a known end
 	Missed  uint64 // late or not done
-	Undone  uint64 // of Missed
+	Undone  uint64 // those of Missed that were never done
 	Longest hotline.Time
 	Reasons [maxReasons]hotline.Code // given by the party, without repetition
 }
 
-// maxReasons bounds the reasons for lateness in one row.
+// maxReasons limits the reasons for lateness in one row.
 const maxReasons = 3
 
 // openQuestion is a question about lateness that the signatures do not answer.
 type openQuestion struct {
-	Text       string // of the codebook's group audit
+	Text       string // a key in the codebook's group "audit"
 	Status     string
 	Party, Log hotline.Party
 	Duty       string
@@ -58,7 +59,7 @@ type summary struct {
 	warned    tally.Groups[warningRow]
 	late      tally.Groups[lapseRow]
 	questions tally.Groups[openQuestion]
-	more      uint64 // events without a place in a full table
+	more      uint64 // events dropped because a table was full
 }
 
 // warningKinds are the kinds of statement that warn another party.
@@ -89,7 +90,8 @@ func (p *htmlReport) fillSummary() error {
 			c.addLapse(&v, p.tr)
 		}
 		switch {
-		case v.Role == judge.Clock && !v.Overdue: // of delivery and of the line
+		case v.Role == judge.Clock && !v.Overdue:
+			// skip delivery and line timers that never expired
 		case v.Overdue && len(p.Duties) < tally.MaxTableRows:
 			p.Duties = append(p.Duties, v)
 		case !v.Overdue && len(rest) < tally.MaxTableRows:
@@ -178,23 +180,26 @@ func (s *summary) addQuestion(text string, v *judge.Verdict, log hotline.Party) 
 func (s *summary) copyTo(p *htmlReport) {
 	p.Warnings = s.warned.Values()
 	slices.SortFunc(p.Warnings, func(a, b warningRow) int {
-		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.First, b.First), cmp.Compare(a.From, b.From),
+		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.First, b.First),
+			cmp.Compare(a.From, b.From),
 			cmp.Compare(a.To, b.To))
 	})
 	p.Lapses = slices.DeleteFunc(s.late.Values(), func(l lapseRow) bool { return l.Missed == 0 })
 	slices.SortFunc(p.Lapses, func(a, b lapseRow) int {
-		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.Party, b.Party), cmp.Compare(a.Duty, b.Duty))
+		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.Party, b.Party),
+			cmp.Compare(a.Duty, b.Duty))
 	})
 	p.Questions = s.questions.Values()
 	slices.SortFunc(p.Questions, func(a, b openQuestion) int {
-		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.Text, b.Text), cmp.Compare(a.Party, b.Party),
+		return cmp.Or(tally.CompareStatus(a.Status, b.Status), cmp.Compare(a.Text, b.Text),
+			cmp.Compare(a.Party, b.Party),
 			cmp.Compare(a.Log, b.Log), cmp.Compare(a.Duty, b.Duty))
 	})
 	p.GroupsMore = s.more + truncate(&p.Warnings, MaxPageGroups) + truncate(&p.Lapses, MaxPageGroups) +
 		truncate(&p.Questions, maxPageQuestions)
 }
 
-// truncate keeps the first values of a list, and returns the number of the others.
+// truncate records the first values of a list, and returns the number of the others.
 func truncate[T any](list *[]T, most int) uint64 {
 	n := min(len(*list), most)
 	more := uint64(len(*list) - n)
@@ -202,13 +207,13 @@ func truncate[T any](list *[]T, most int) uint64 {
 	return more
 }
 
-// Limit is one sentence about what the material leaves open.
+// caveatRow is one kind of caveat with the parties that it applies to.
 type caveatRow struct {
 	Question judge.CaveatKind
 	Parties  []hotline.Party
 }
 
-// Limits returns the limits of the material, each with the parties that it concerns.
+// Limits returns the report's caveats, grouped by kind.
 func (p *htmlReport) Limits() (list []caveatRow) {
 	for _, l := range p.AllCaveats() {
 		i := slices.IndexFunc(list, func(x caveatRow) bool { return x.Question == l.Question })
@@ -226,12 +231,12 @@ func (p *htmlReport) Limits() (list []caveatRow) {
 	return list
 }
 
-// lineOutage counts the line tests of one direction, by the log of their sender.
+// lineOutage counts the line tests of one direction, according to the log of their sender.
 type lineOutage struct {
 	From, To      hotline.Party
 	Tests, Missed uint64
-	// longest time of unanswered tests: its first test, and the time until the next answered or the
-	// last test
+	// The longest outage: the time of its first unanswered test, and how long it lasted until a
+	// test was answered or the log ended.
 	Since, Length hotline.Time
 
 	since hotline.Time

@@ -38,7 +38,7 @@ func (w translator) functions() template.FuncMap {
 	}
 }
 
-// reachedShare says how many of the warnings came so far, and after which time at most.
+// reachedShare renders how many of total alerts reached a stage, and the longest time that took.
 func (w translator) reachedShare(count, total uint64, longest hotline.Time) template.HTML {
 	if count == 0 {
 		return w.text("say", "no")
@@ -54,8 +54,8 @@ func (w translator) question(q openQuestion) template.HTML {
 	return w.say(q.Text, "party", q.Party, "log", q.Log, "duty", w.plain("duty", q.Duty), "count", q.Count)
 }
 
-// say renders a text of the codebook's group audit, with its slots as Book.Text takes them. A value
-// may be of any type.
+// say renders a text of the codebook's group "audit". slots alternate between names and values, as
+// for Book.Text, but a value may be of any type.
 func (w translator) say(name string, slots ...any) template.HTML {
 	return w.text("audit", name, slots...)
 }
@@ -72,16 +72,17 @@ func (w translator) text(group, name string, slots ...any) template.HTML {
 	return markup(w.book.Text(codebook.Key(group+"."+name), args...))
 }
 
-// word renders a code of a group.
+// word renders the translation of a code in a codebook group.
 func (w translator) word(group string, code any) template.HTML {
 	return markup(w.book.Word(codebook.Group(group), hotline.Printable(shorten(code))))
 }
 
-// bidi replaces the isolates of the codebook, which are for terminals, by elements.
+// bidi replaces the codebook's Unicode direction isolates, which are meant for terminals, with bdi
+// elements.
 var bidi = strings.NewReplacer("\u2068", "<bdi>", "\u2069", "</bdi>")
 
-// markup returns a text of the codebook as HTML. Its values must be printable, so that all isolates
-// are the codebook's own.
+// markup escapes a codebook text as HTML. Values in it must have passed hotline.Printable, so that
+// every direction isolate comes from the codebook.
 func markup(text string) template.HTML {
 	return template.HTML(bidi.Replace(template.HTMLEscapeString(text))) //nolint:gosec // the text is escaped
 }
@@ -124,7 +125,7 @@ func (w translator) join(texts ...rendered) template.HTML {
 	return markup(w.book.List(hotline.Strings(texts)))
 }
 
-// rendered is a text of the codebook as a value for say, which adds its own isolates.
+// rendered is text that is already translated and safe, so say inserts it unchanged.
 type rendered string
 
 var noIsolates = strings.NewReplacer("\u2068", "", "\u2069", "")

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/audit/internal/judge"
 )
 
-// WriteForkProof writes for people the proven facts and their limits.
+// WriteForkProof writes the proven facts and their limits.
 func WriteForkProof(p *judge.ForkProof, w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n  %s signed two heads of its log, generation %d. Both cannot be heads of one append-only log.\n",
@@ -39,12 +39,13 @@ func WriteForkProof(p *judge.ForkProof, w io.Writer) error {
 func describeHead(h *judge.ForkedHead) string {
 	text := fmt.Sprintf("%d entries, root %s: a %s", h.Size, h.Root, h.Form)
 	if h.Statement != "" {
-		text += fmt.Sprintf(" for statement %s, logged as entry %d at %s", h.Statement[:12], h.Size-1, human.Time(h.Time))
+		text += fmt.Sprintf(" for statement %s, logged as entry %d at %s", h.Statement[:12], h.Size-1,
+			human.Time(h.Time))
 	}
 	return text + fmt.Sprintf(", signed with the log key %s of directory %d", h.Key[:16], h.Directory)
 }
 
-// WriteInclusion writes the result for people, and the limits of the proof.
+// WriteInclusion writes the result as text, and the limits of the proof.
 func WriteInclusion(x *judge.Inclusion, w io.Writer) error {
 	text := fmt.Sprintf("logged: entry %d of the log of %s, generation %d, under its checkpoint of %d entries\n",
 		x.Index, x.Party, x.Generation, x.Size)

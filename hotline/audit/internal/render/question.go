@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/audit/internal/human"
 )
 
-// standTexts tells for people why a position does not count.
+// standTexts explains why a position does not count.
 var standTexts = map[hotline.StandState]string{
 	hotline.StandCounted:   "counted",
 	hotline.StandLate:      "not counted: no other party logged it before the question closed",
@@ -22,7 +22,7 @@ var standTexts = map[hotline.StandState]string{
 	hotline.StandNoVote:    "not counted: this member has no vote",
 }
 
-// WriteQuestions prints counts for people, and the questions that cannot be counted.
+// WriteQuestions prints counts as text, and the questions that cannot be counted.
 func WriteQuestions(w io.Writer, counts []*hotline.Count, unread []*hotline.Statement) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintln(b, Disclaimer)

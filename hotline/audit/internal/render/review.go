@@ -24,7 +24,7 @@ func WriteReviewJSON(s *tally.Review, w io.Writer) error {
 	return err
 }
 
-// WriteReview writes the review for people, with one table for each article.
+// WriteReview writes the review as text, with one table for each article.
 func WriteReview(s *tally.Review, w io.Writer, how Text) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "%s\n\nConvention %s. Duties with a deadline from %s until before %s, both at 00:00 UTC.\n"+
@@ -48,13 +48,15 @@ func WriteReview(s *tally.Review, w io.Writer, how Text) error {
 		}
 	}
 	if s.More > 0 {
-		fmt.Fprintf(b, "\n%d more duties are not counted above: a review has at most %d rows\n", s.More, tally.MaxDirections)
+		fmt.Fprintf(b, "\n%d more duties are not counted above: a review has at most %d rows\n",
+			s.More, tally.MaxDirections)
 	}
 	return b.Flush()
 }
 
 func writeCounts(a *tally.ArticleReview, b *bufio.Writer, how Text) {
-	writeTable(b, articleTitle(a), "status\tduty\tparty\tto\tduties\tin time\tlate\tnot done\tother outcomes\tdelay\treasons",
+	writeTable(b, articleTitle(a),
+		"status\tduty\tparty\tto\tduties\tin time\tlate\tnot done\tother outcomes\tdelay\treasons",
 		a.Counts, func(g *tally.ReviewCount) string {
 			return strings.Join([]string{how.statusCell(g.Status), g.Duty, debtorCell(g), cmp.Or(string(g.Peer), "-"),
 				formatCount(g.Owed), inTimeCell(g), formatCount(g.Late),
@@ -76,7 +78,7 @@ func articleTitle(a *tally.ArticleReview) string {
 	return oneLine(a.Name)
 }
 
-// DescribeCoverage returns the shown part of a log for people.
+// DescribeCoverage returns the shown part of a log for display.
 func DescribeCoverage(c *tally.Coverage) string {
 	text := map[tally.Extent]string{tally.ShownWhole: "every entry of the period", tally.ShownPart: "a part",
 		tally.ShownNothing: "nothing: only logs of other parties tell of it"}[c.Shown]
@@ -91,8 +93,8 @@ func DescribeCoverage(c *tally.Coverage) string {
 	return text
 }
 
-// debtorCell returns the party that owes the duties, with the log behind the row if another party keeps
-// this log.
+// debtorCell returns the party that owes the duties, with the log behind the row if another party
+// keeps this log.
 func debtorCell(g *tally.ReviewCount) string {
 	if g.Log == g.Party {
 		return string(g.Party)
@@ -117,7 +119,8 @@ type outcomeCount struct {
 
 // otherOutcomes returns the outcomes for which a table has no column of its own.
 func otherOutcomes(g *tally.ReviewCount) []outcomeCount {
-	return slices.DeleteFunc([]outcomeCount{{judge.Running, g.Running}, {judge.Lifted, g.Cancelled}, {judge.Hidden, g.NotShown}},
+	return slices.DeleteFunc([]outcomeCount{{judge.Running, g.Running}, {judge.Lifted, g.Cancelled},
+		{judge.Hidden, g.NotShown}},
 		func(p outcomeCount) bool { return p.count == 0 })
 }
 
@@ -159,9 +162,9 @@ type reviewLine struct {
 	shown string // yes, or no if the exports do not show the duties of the party
 }
 
-// WriteReviewCSV writes the review as CSV, as Report.WriteCSV does. A party without a duty has one line
-// for each article, with 0 duties if its log shows so, and with empty cells if the exports do not
-// show its duties.
+// WriteReviewCSV writes the review as CSV, as Report.WriteCSV does. A party without a duty has one
+// line for each article, with 0 duties if its log shows so, and with empty cells if the exports do
+// not show its duties.
 func WriteReviewCSV(s *tally.Review, w io.Writer) error {
 	out := csv.NewWriter(w)
 	out.UseCRLF = true

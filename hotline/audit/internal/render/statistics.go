@@ -12,13 +12,13 @@ import (
 	"example.org/hotline/hotline/audit/internal/tally"
 )
 
-// WriteStatisticsJSON writes the figures as one JSON object.
+// WriteStatisticsJSON writes the statistics as one JSON object.
 func WriteStatisticsJSON(s *tally.Statistics, w io.Writer) error {
 	_, err := w.Write(export.IndentedJSON(s))
 	return err
 }
 
-// WriteStatistics writes the figures for people, as tables.
+// WriteStatistics writes the statistics as text, as tables.
 func WriteStatistics(s *tally.Statistics, w io.Writer, how Text) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "%s\n\nFigures of %s to %s (UTC). No text, case, statement or person is named; of fewer than %d that were done\nno delay and no share is told, of fewer than %d no 95th percentile.\n", Disclaimer, s.From, s.To, tally.MinSample, tally.MinTail)
@@ -27,11 +27,13 @@ func WriteStatistics(s *tally.Statistics, w io.Writer, how Text) error {
 			return fmt.Sprintf("%s\t%d\t%s\t%d\t%d\t%d", l.Party, l.Generation,
 				strings.TrimSpace(string(l.Kind)+" "+string(l.With)), l.Entries, l.Shown, l.Witnesses)
 		})
-	writeTable(b, "Observations", "status\tparty\tclass\tcode\tcount", s.Observations, func(o *tally.ObservationCount) string {
-		return fmt.Sprintf("%s\t%s\t%s\t%s\t%d", how.statusCell(o.Status), JoinEither(o.Party, o.Other, " or "),
-			o.Class, o.Code, o.Count)
-	})
-	writeTable(b, "Statements, once for each addressee", "status\tfrom\tkind\tprecedence\tcount\treceived\tnot accepted",
+	writeTable(b, "Observations", "status\tparty\tclass\tcode\tcount", s.Observations,
+		func(o *tally.ObservationCount) string {
+			return fmt.Sprintf("%s\t%s\t%s\t%s\t%d", how.statusCell(o.Status), JoinEither(o.Party, o.Other, " or "),
+				o.Class, o.Code, o.Count)
+		})
+	writeTable(b, "Statements, once for each addressee",
+		"status\tfrom\tkind\tprecedence\tcount\treceived\tnot accepted",
 		s.Statements, func(c *tally.StatementCount) string {
 			return fmt.Sprintf("%s\t%s\t%s\t%s\t%d\t%d\t%d", how.statusCell(c.Status), c.From, c.Kind, c.Precedence,
 				c.Count, c.Received, c.Rejected)

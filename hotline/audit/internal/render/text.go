@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// describeWitnesses returns the witnesses of a log for people.
+// describeWitnesses returns the witnesses of a log for display.
 func describeWitnesses(l *judge.Log) string {
 	if len(l.Witnesses) == 0 {
 		return "no witness"
@@ -40,10 +40,10 @@ func JoinEither(party, other hotline.Party, or string) string {
 	return string(party) + or + string(other)
 }
 
-// Disclaimer stands in every report.
+// Disclaimer is in every report.
 const Disclaimer = "This shows whether agreed procedure was followed. It attributes nothing and is no legal determination."
 
-// Text holds the options of a report for people.
+// Text holds the options of a text report.
 type Text struct {
 	All    bool // with routine: line tests, clocks, members
 	Colour bool // the sign of each status in its colour, for a terminal
@@ -96,7 +96,8 @@ func WriteOverview(r *judge.Report, b *bufio.Writer, how Text) error {
 // WriteEvent writes one line of the chronology. It skips routine events unless how.All is set.
 func WriteEvent(w io.Writer, e *judge.Event, how Text) {
 	if how.All || !e.Routine {
-		fmt.Fprintf(w, "  %s  %-8s %6d  %s%s\n", human.Time(e.Time), e.Party, e.Entry, how.statusPrefix(e.Status), e.Text)
+		fmt.Fprintf(w, "  %s  %-8s %6d  %s%s\n", human.Time(e.Time), e.Party, e.Entry,
+			how.statusPrefix(e.Status), e.Text)
 	}
 }
 
@@ -159,7 +160,8 @@ func writeObservation(o *judge.Observation, w io.Writer, how Text) {
 	}
 }
 
-// WriteProtocolObservations prints the observations of class protocol, or nothing if there are none.
+// WriteProtocolObservations prints the observations of class protocol, or nothing if there are
+// none.
 func WriteProtocolObservations(r *judge.Report, w io.Writer) error {
 	b, title := bufio.NewWriter(w), "\nObservations about these logs\n"
 	for i := range r.Observations {

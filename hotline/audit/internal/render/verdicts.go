@@ -16,7 +16,8 @@ func describeFlood(f *judge.Flood) string {
 	if f.Ended != 0 {
 		end = human.Time(f.Ended)
 	}
-	return fmt.Sprintf("up to %d statements of %s waited at once, from %s to %s", f.Peak, f.From, human.Time(f.Began), end)
+	return fmt.Sprintf("up to %d statements of %s waited at once, from %s to %s", f.Peak, f.From,
+		human.Time(f.Began), end)
 }
 
 func writeFloods(r *judge.Report, w io.Writer, how Text) {
@@ -29,8 +30,8 @@ func writeFloods(r *judge.Report, w io.Writer, how Text) {
 	}
 }
 
-// WriteDossierVerdicts leaves out floods: a dossier is checked byte for byte, also by earlier
-// releases.
+// WriteDossierVerdicts writes the verdicts.txt of a dossier. It leaves out floods, because earlier
+// releases check dossiers too, byte for byte.
 func WriteDossierVerdicts(r *judge.Report, w io.Writer, keep func(*judge.Verdict) bool) error {
 	list := NewVerdictList(w, Text{All: true})
 	for v, err := range Filter(r.Verdicts(), keep) {
@@ -108,7 +109,8 @@ func writeVerdict(b *bufio.Writer, v *judge.Verdict, how Text) {
 			n.Provable.Words())
 	}
 	if a := v.Awaited; a != nil && a.Differs {
-		fmt.Fprintf(b, "      %s sees it differently (provisional): due %s, %s\n", a.Party, human.Time(a.Due), describeAwaited(a))
+		fmt.Fprintf(b, "      %s sees it differently (provisional): due %s, %s\n", a.Party,
+			human.Time(a.Due), describeAwaited(a))
 	}
 }
 
@@ -119,7 +121,7 @@ func withSpace(word string) string {
 	return word + " "
 }
 
-// DescribeOutcome returns the outcome of a duty for people.
+// DescribeOutcome returns the outcome of a duty for display.
 func DescribeOutcome(v *judge.Verdict) string {
 	var text string
 	switch v.Outcome {

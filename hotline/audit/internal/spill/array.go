@@ -9,13 +9,14 @@ import (
 	"sync"
 )
 
-// Bounds of the records of one array in memory. Most readers go through an array nearly in order.
+// An Array caches MaxBlocks blocks of BlockRecords records. That suffices because most access is
+// nearly sequential.
 const (
 	BlockRecords = 1 << 7
 	MaxBlocks    = 16
 )
 
-// Array is a temporary file of records of equal length, each found by its number. It is safe for
+// Array is a list of fixed-size records in a temporary file, with random access. It is safe for
 // concurrent use.
 type Array[T any] struct {
 	dir    string
@@ -23,10 +24,10 @@ type Array[T any] struct {
 	mu     sync.Mutex
 	f      *os.File         // nil: every block is still in memory
 	width  int              // bytes of a record
-	write  func([]byte, *T) // sets the bytes of a record
-	read   func([]byte, *T) // sets a record from its bytes
+	write  func([]byte, *T) // encodes a record
+	read   func([]byte, *T) // decodes a record
 	Size   uint64
-	blocks []*block[T] // the last used one first
+	blocks []*block[T] // cache, most recently used first
 }
 
 // block holds neighbouring records of an array.
@@ -36,7 +37,8 @@ type block[T any] struct {
 	changed bool
 }
 
-// NewArray returns an array of size zero records. All bytes of a zero record are zero.
+// NewArray returns an array of size records, all zero. read must decode zero bytes as the zero
+// record.
 func NewArray[T any](dir, name string, size uint64, width int, write, read func([]byte, *T)) *Array[T] {
 	return &Array[T]{dir: dir, name: name, width: width, write: write, read: read, Size: size}
 }
@@ -76,8 +78,8 @@ func (a *Array[T]) Update(index uint64, set func(*T)) error {
 	return nil
 }
 
-// findBlock returns the block with a record, and puts it first. If there are too many blocks, the one
-// used longest ago is written to the file.
+// findBlock returns the cached block that holds a record, loading it if needed. When the cache is
+// full it evicts the least recently used block.
 func (a *Array[T]) findBlock(index uint64) (*block[T], error) {
 	if index >= a.Size {
 		return nil, fmt.Errorf("record %d of %d is not there", index, a.Size)
@@ -102,7 +104,7 @@ func (a *Array[T]) findBlock(index uint64) (*block[T], error) {
 	return b, nil
 }
 
-// load reads a block. Records behind the end of the file are zero.
+// load reads a block. Records beyond the end of the file are zero.
 func (a *Array[T]) load(b *block[T], first uint64) error {
 	raw := make([]byte, BlockRecords*a.width)
 	if a.f != nil {

@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// Bounds of a sorter: MaxInMemory values are in memory, the rest in sorted temporary files. MaxRuns
+// Limits on a sorter: MaxInMemory values are in memory, the rest in sorted temporary files. MaxRuns
 // files of one level are merged into one file of the next level. So at most MaxRuns files of a
 // level are open, and each value is copied once for each level.
 const (
@@ -50,7 +50,8 @@ func (s *Sorter[T]) Add(v *T) error {
 
 // sortedInMemory yields the values in memory in order.
 func (s *Sorter[T]) sortedInMemory() iter.Seq2[T, error] {
-	order := make([]*T, len(s.inMemory)) // a sort that moves the values takes longer than their audit
+	// sort pointers: moving the values would take longer than auditing them
+	order := make([]*T, len(s.inMemory))
 	for i := range s.inMemory {
 		order[i] = &s.inMemory[i]
 	}
@@ -81,7 +82,7 @@ func (s *Sorter[T]) All() iter.Seq2[T, error] {
 		return func(func(T, error) bool) {}
 	}
 	var sources []iter.Seq2[T, error]
-	for _, level := range slices.Backward(s.runs) { // older values lie in higher levels
+	for _, level := range slices.Backward(s.runs) { // older values are in higher levels
 		sources = append(sources, Readers(level)...)
 	}
 	return Merge(append(sources, s.sortedInMemory()), s.compare)
@@ -110,7 +111,7 @@ func (s *Sorter[T]) Groups() iter.Seq2[[]*T, error] {
 	}
 }
 
-// Readers returns the values of each spool.
+// Readers returns an iterator over each spool.
 func Readers[T any](spools []*Spool[T]) (sources []iter.Seq2[T, error]) {
 	for _, s := range spools {
 		sources = append(sources, s.All())

@@ -112,8 +112,8 @@ func (s *Spool[T]) AddAll(values iter.Seq2[T, error]) error {
 	return s.Finish()
 }
 
-// codec writes a value to a temporary file, or reads one: the parts of a struct in order, numbers
-// as varints, text after its length. All fields must be exported. The general CBOR codec would cost
+// codec encodes a value to a temporary file or decodes one: struct fields in order, numbers as
+// varints, strings with a length prefix. All fields must be exported. Using CBOR instead would cost
 // a replay 15 % more processor time.
 type codec struct {
 	w   *bufio.Writer // nil: the value is read
@@ -121,10 +121,10 @@ type codec struct {
 	err error // after an error nothing more is written or read
 }
 
-// maxRecordText bounds one text of a record, in bytes.
+// maxRecordText limits one text of a record, in bytes.
 const maxRecordText = 1 << 20
 
-// value writes v, or sets it.
+// value encodes v or decodes into it.
 func (r *codec) value(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Struct:

@@ -2,8 +2,8 @@ package tally
 
 import "example.org/hotline/hotline/audit/internal/judge"
 
-// column is the one place of a duty in a table of counts. Figures, reviews and the page all use it,
-// so their numbers agree and each row adds up (SPEC §10.5 rule 7).
+// column is the one column of a table in which a duty is counted. Statistics, reviews and the HTML
+// report share it, so their numbers agree and each row adds up (SPEC §10.5 rule 7).
 type column uint8
 
 const (

@@ -38,7 +38,7 @@ func (d *delays) add(group uint64, time hotline.Time) error {
 // least. values holds the percentiles by nearest rank: the smallest delay that the given percentage
 // of the group does not exceed.
 func (d *delays) percentiles(least uint64, percents []uint64, found func(group uint64, values []hotline.Time)) error {
-	place := uint64(0) // in the group
+	place := uint64(0) // rank within the group
 	var values []hotline.Time
 	for v, err := range d.all.All() {
 		if err != nil {

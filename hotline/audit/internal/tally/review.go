@@ -50,7 +50,7 @@ type Review struct {
 	More uint64 `json:"more,omitempty"`
 }
 
-// Coverage tells which part of a party's log the exports show for the period.
+// Coverage says which part of a party's log the exports show for the period.
 type Coverage struct {
 	Party hotline.Party   `json:"party"`
 	Shown Extent          `json:"shown"`
@@ -78,8 +78,8 @@ type ArticleReview struct {
 	Name   string        `json:"name"`
 	Duties []string      `json:"duties"`
 	Counts []ReviewCount `json:"counts"`
-	// Parties without a count: Idle ones have a log that shows every entry of the period, so
-	// nothing was due. Of Unseen ones the exports do not show it.
+	// Parties without a count. Idle ones have a complete log for the period, so nothing was due;
+	// for Unseen ones the exports do not show whether anything was.
 	Idle   []hotline.Party `json:"idle,omitempty"`
 	Unseen []hotline.Party `json:"unseen,omitempty"`
 }
@@ -100,7 +100,7 @@ type ReviewCount struct {
 	Running   uint64 `json:"running"`   // the log ends before the deadline
 	Cancelled uint64 `json:"cancelled"` // withdrawn or no longer owed before the deadline
 	NotShown  uint64 `json:"not_shown"` // the exports do not show the outcome
-	// of Owed: only the log of the other side calls the duty late
+	// those of Owed that only the other side's log calls late
 	Differs uint64 `json:"differs"`
 
 	// share of InTime in InTime, Late and NotDone
@@ -111,15 +111,15 @@ type ReviewCount struct {
 	LongestDelay hotline.Time `json:"longest_delay,omitempty"`
 	// signed reasons for missed deadlines
 	Reasons map[hotline.Code]uint64 `json:"reasons,omitempty"`
-	// missed deadlines without one; absent if the log does not show it
+	// missed deadlines without a signed reason; absent if the log is incomplete
 	NoReason uint64 `json:"no_reason,omitempty"`
 }
 
-// MaxDirections bounds the counts of a review: enough for three duties between every two of 193
+// MaxDirections limits the counts of a review: enough for three duties between every two of 193
 // parties.
 const MaxDirections = 1 << 17
 
-// reviewKey is a direction of one duty.
+// reviewKey identifies one row of a review.
 type reviewKey struct {
 	duty             hotline.Duty
 	status           string
@@ -175,7 +175,8 @@ func (c *reviewCounter) Add(v *judge.Verdict) error {
 		return nil
 	}
 	key := reviewKey{judge.OwedDuty(v), v.Status, v.Party, v.Peer, v.Log}
-	if v.Class == hotline.DutyLineReply { // a clock of the tester, which waits for the other party
+	if v.Class == hotline.DutyLineReply {
+		// the tester runs this timer, but the other party owes the reply
 		key.party, key.peer = v.Peer, v.Party
 	}
 	g, n := c.keys.Get(key)
@@ -239,7 +240,8 @@ func (c *reviewCounter) article(a Article, parties []Coverage) ArticleReview {
 			strings.Compare(string(a.Party), string(b.Party)), strings.Compare(string(a.Peer), string(b.Peer)),
 			strings.Compare(string(a.Log), string(b.Log)))
 	})
-	replies := slices.Contains(a.Duties, hotline.DutyLineReply) // the logs of the testers show them
+	// replies are recorded in the testers' logs
+	replies := slices.Contains(a.Duties, hotline.DutyLineReply)
 	for _, p := range parties {
 		switch {
 		case counted[p.Party]:
@@ -288,7 +290,9 @@ func partyCoverage(r *judge.Report, p hotline.Party, from, until hotline.Time) C
 			c.With = append(c.With, l.With)
 		}
 	}
-	broken := slices.ContainsFunc(r.AllCaveats(), func(l judge.Caveat) bool { return l.Party == p && l.Question == judge.Undecided })
+	broken := slices.ContainsFunc(r.AllCaveats(), func(l judge.Caveat) bool {
+		return l.Party == p && l.Question == judge.Undecided
+	})
 	if begins && ends && !broken {
 		return Coverage{Party: p, Shown: ShownWhole}
 	}

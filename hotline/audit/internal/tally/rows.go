@@ -64,7 +64,7 @@ func (a ArticleReview) ByStatus() []statusPart[ReviewCount] {
 // Left returns the number of rows that the page leaves out.
 func (a ArticleReview) Left() int { return max(0, len(a.Counts)-MaxTableRows) }
 
-// Percent returns the share done in time for people, or "".
+// Percent returns the share done in time for display, or "".
 func (g *ReviewCount) Percent() string {
 	if g.OnTimePermille == nil {
 		return ""
@@ -80,7 +80,7 @@ func (d *DutyCount) Name() string {
 	return d.Duty
 }
 
-// Tail returns the 95th percentile for people.
+// Tail returns the 95th percentile for display.
 func (f *Figures) Tail() string {
 	if f.Percentile95 == nil {
 		return "-"
@@ -88,7 +88,7 @@ func (f *Figures) Tail() string {
 	return human.Duration(*f.Percentile95)
 }
 
-// Words returns the availability for people.
+// Words returns the availability for display.
 func (l *LineCount) Words() string {
 	if l.Availability == nil {
 		return "-"

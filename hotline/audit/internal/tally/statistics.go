@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/hotline/audit/internal/judge"
 )
 
-// Statistics holds figures about all exports: parties, kinds, counts, delays. It holds no text, and
-// names no case, statement, person, node or place in a log, so parties may publish it (SPEC §10.5).
-// Figures of different statuses are never added up.
+// Statistics holds counts and delays over all exports. It holds no text, and names no case,
+// statement, person, node or log index, so parties may publish it (SPEC §10.5). Counts of different
+// statuses are never added up.
 type Statistics struct {
 	From         string             `json:"from"` // UTC days of the first and the last shown entry
 	To           string             `json:"to"`
@@ -27,18 +27,16 @@ type Statistics struct {
 	More uint64 `json:"more,omitempty"`
 }
 
-// Bounds of published figures.
+// Limits on published statistics.
 const (
 	MaxGroups = 1 << 13 // groups of one table; a group has one party, kind, status and precedence
-	// least number of done duties with a published delay and share: fewer would reveal a single
-	// delay
+	// completed duties needed to publish a median and a share; fewer would reveal single delays
 	MinSample = 5
-	// least number of done duties with a published 95th percentile: fewer would reveal the slowest
-	// one
+	// completed duties needed to publish a 95th percentile; fewer would reveal the slowest one
 	MinTail = 20
 )
 
-// LogCount tells how many entries a log has, and how many of them the export shows.
+// LogCount says how many entries a log has, and how many of them the export shows.
 type LogCount struct {
 	Party      hotline.Party `json:"party"`
 	Generation uint64        `json:"generation"`
@@ -100,7 +98,7 @@ type Figures struct {
 	Percentile95 *hotline.Time `json:"percentile_95,omitempty"`
 }
 
-// LineCount counts the line tests of one direction, by the log of the tests' sender.
+// LineCount counts the line tests of one direction, according to the log of the tests' sender.
 type LineCount struct {
 	From      hotline.Party `json:"from"`
 	To        hotline.Party `json:"to"`
@@ -116,8 +114,8 @@ type LineCount struct {
 	row uint64
 }
 
-// NewStatistics counts the events of the report. Delays are sorted in temporary files, so memory does
-// not grow with the logs.
+// NewStatistics counts the events of the report. Delays are sorted in temporary files, so memory
+// does not grow with the logs.
 func NewStatistics(r *judge.Report) (s *Statistics, err error) {
 	s = &Statistics{Logs: []LogCount{}, Observations: countObservations(r), More: r.MoreProtocol + r.MoreTerms}
 	var first, last hotline.Time
@@ -196,7 +194,7 @@ func countDuties(r *judge.Report, s *Statistics) error {
 			return err
 		}
 		if v.Role == judge.Clock {
-			continue // clocks of delivery, the line and contacts: lines have a table of their own
+			continue // timers are no duties of officers; line tests have their own table
 		}
 		g, n := groups.Get(DutyCount{Party: v.Party, Duty: v.Duty, Role: v.Role, Status: v.Status,
 			Precedence: v.Precedence})
@@ -269,14 +267,16 @@ func countLines(r *judge.Report, s *Statistics) error {
 	return nil
 }
 
-// Groups holds counts by their key: at most MaxGroups, or the number in most if that is set.
+// Groups holds one row per key, at most MaxGroups unless limit is set. A row starts as a copy of
+// its key.
 type Groups[T comparable] struct {
 	at    map[T]uint64
 	list  []*T
 	limit uint64
 }
 
-// Get returns the count with this key, and its number; nil: there are too many groups.
+// Get returns the row for key and its position, adding it if needed. The row is nil if the limit is
+// reached.
 func (g *Groups[T]) Get(key T) (*T, uint64) {
 	if n, ok := g.at[key]; ok {
 		return g.list[n], n

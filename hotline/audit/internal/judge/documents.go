@@ -9,17 +9,17 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// documents holds the documents of a log that root keys prove: convention, directories, log keys. It is
-// separate from the ledger's state, so that signatures can still be judged after a replay has
-// stopped.
+// documents holds the convention versions and directories of one log that were verified against
+// root keys. It is separate from the ledger's state, so that signatures can still be checked after
+// the replay has stopped.
 type documents struct {
 	self        hotline.Party
 	conventions []*hotline.SignedConvention
 	directories map[hotline.Party][]*hotline.SignedDirectory // by number
-	// closings holds the closing heads of generations, at most two of one: the second contradicts
-	// the first.
+	// closings holds the final head declared for each closed generation, and at most one more that
+	// contradicts it.
 	closings     map[logKey][]closingHead
-	moreClosings uint64 // number of closings left out
+	moreClosings uint64 // closing heads dropped because of maxClosings
 }
 
 func newDocuments(self hotline.Party) *documents {
@@ -27,7 +27,8 @@ func newDocuments(self hotline.Party) *documents {
 		closings: map[logKey][]closingHead{}}
 }
 
-// add adds a document that root keys prove. Any other document changes nothing.
+// add verifies a convention or directory against the root keys and stores it. An invalid document
+// changes nothing.
 func (c *documents) add(raw []byte) error {
 	st, err := hotline.Parse(raw)
 	if err != nil {
@@ -85,7 +86,7 @@ func (c *documents) directory(p hotline.Party, n uint64) *hotline.SignedDirector
 	return nil
 }
 
-// keyLookup returns the lookup of keys of p that may sign a statement.
+// keyLookup returns a function that finds p's officer and service keys by ID.
 func (c *documents) keyLookup(p hotline.Party) func(keys.ID) (keys.Public, bool) {
 	return func(id keys.ID) (keys.Public, bool) {
 		for _, d := range c.directories[p] {
@@ -164,10 +165,10 @@ func (c *documents) verifyReceived(x *preverifier, content *hotline.Received) er
 	return c.verifyStatement(st)
 }
 
-// verifyAnchor verifies the anchor in an entry of a party: a checkpoint of that party's own log from
-// before the entry (SPEC §7.13). It returns the cosignatures by keys in the log's directories, and
-// none for an entry without an anchor. The anchor must name the party's own log, since otherwise
-// one party's key could vouch for another party's log.
+// verifyAnchor verifies the anchor in an entry of a party: a checkpoint of that party's own log
+// from before the entry (SPEC §7.13). It returns the cosignatures by keys in the log's directories,
+// and none for an entry without an anchor. The anchor must name the party's own log, since
+// otherwise one party's key could vouch for another party's log.
 func (c *documents) verifyAnchor(raw []byte, party hotline.Party, generation, index uint64,
 	log keys.Public) ([]tlog.Cosignature, error) {
 	if len(raw) == 0 {

@@ -10,10 +10,10 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Bounds of the memory used while a log is read.
+// Limits on the memory used while a log is read.
 const (
-	maxKeyring   = 1 << 16 // public keys; beyond it the ring is emptied
-	maxSentBytes = 8 << 20 // own statements kept for later receipts
+	maxKeyring   = 1 << 16 // cached public keys; the cache is cleared when it grows beyond this
+	maxSentBytes = 8 << 20 // cached sent entries, which later receipts refer to
 )
 
 // item is one leaf on its way through the pipeline.
@@ -25,21 +25,20 @@ type item struct {
 	facts   facts
 }
 
-// facts holds the findings about one entry that do not depend on the ledger's state. Workers verify
-// signatures ahead: a key's id is its hash, so a signature can be verified before the state
-// confirms the key. The state is asked later, in order, and gives the same result as a sequential
-// run.
+// facts holds what workers can find out about an entry without the ledger's state. A key's ID is
+// its hash, so they can verify a signature before the state confirms the key. The state is
+// consulted later, in log order, so the result equals that of a sequential run.
 type facts struct {
-	st       *hotline.Statement // of a sent or received entry
+	st       *hotline.Statement // the statement in a sent, received or brought entry
 	sender   *hotline.SenderEntry
-	proof    *hotline.Receipt   // tender of a received, receipt of a receipted entry
-	place    *signedLeaf        // place of the leaf by the proof
-	sentTime hotline.Time       // of a receipted entry: time of the tender
-	own      *hotline.Statement // of a receipted entry: the statement
+	proof    *hotline.Receipt   // the tender of a received entry, or the receipt of a receipted one
+	place    *signedLeaf        // the leaf in the other log that proof signs
+	sentTime hotline.Time       // receipted entries only: when the statement was sent
+	own      *hotline.Statement // receipted entries only: the statement that was sent
 	log      keys.Public        // log key under which the proof verifies
-	// of a receipted entry: root of the tree in which the tender puts the own entry
+	// receipted entries only: root of our tree according to the tender
 	tendered tlog.Hash
-	verified bool // every signature verifies, under keys found by content and log
+	verified bool // all signatures are valid; the state has yet to confirm the keys
 }
 
 // signedLeaf is one leaf in another party's log, as that party signed it.
@@ -51,7 +50,7 @@ type signedLeaf struct {
 	leaf, root tlog.Hash
 }
 
-// keyring holds the public keys of every directory read so far, proven or not.
+// keyring caches the public keys of every directory read so far, verified or not.
 type keyring struct {
 	mu   sync.RWMutex
 	keys map[keys.ID]keys.Public
@@ -67,7 +66,7 @@ func newKeyring() *keyring {
 	return &keyring{keys: map[keys.ID]keys.Public{}, logs: map[hotline.Party][]numberedKey{}}
 }
 
-// add takes the keys of a directory.
+// add caches the keys of a directory, and ignores any other document.
 func (r *keyring) add(raw []byte) {
 	st, err := hotline.Parse(raw)
 	if err != nil || st.Header.Kind != hotline.KindDirectory {
@@ -110,7 +109,8 @@ func (r *keyring) logKeys(p hotline.Party) []numberedKey {
 	return r.logs[p]
 }
 
-// sentEntry is the entry of an own statement. The first worker that needs the entry decodes it, once.
+// sentEntry is the entry of a statement that the log's owner sent. The first worker that needs it
+// decodes it.
 type sentEntry struct {
 	raw     []byte
 	once    sync.Once
@@ -136,10 +136,10 @@ func (o *sentEntry) decode() *sentEntry {
 	return o
 }
 
-// sentEntryOverhead is the memory of a decoded own entry beside its bytes.
+// sentEntryOverhead estimates the memory of a decoded sentEntry, apart from its raw bytes.
 const sentEntryOverhead = 2 << 10
 
-// sentCache keeps the newest own statements' entries by index.
+// sentCache caches the newest sent entries by index.
 type sentCache struct {
 	mu    sync.Mutex
 	at    map[uint64]*sentEntry
@@ -166,13 +166,15 @@ func (c *sentCache) find(index uint64) *sentEntry {
 	return c.at[index]
 }
 
-// preverifier finds the facts of entries. It is safe for concurrent use.
+// preverifier decodes entries and verifies their signatures ahead of the replay. It is safe for
+// concurrent use.
 type preverifier struct {
 	generation uint64
 	convention hotline.ID
 	keyring    *keyring
 	sent       sentCache
-	reread     func(index uint64) ([]byte, error) // reads an own entry that left the cache
+	// reads a sent entry that was evicted from the cache
+	reread func(index uint64) ([]byte, error)
 }
 
 // isType reports whether an entry may be of type t. An entry is an array, and its first element is
@@ -181,7 +183,8 @@ func isType(raw []byte, t hotline.EntryType) bool {
 	return len(raw) > 1 && raw[1] == byte(t)
 }
 
-// preload runs in order, before a worker gets the leaf.
+// preload caches the keys and sent entries that later leaves need. It must be called in log order,
+// before a worker gets the leaf.
 func (x *preverifier) preload(l export.Leaf) {
 	switch {
 	case isType(l.Raw, hotline.EntrySent):
@@ -195,7 +198,7 @@ func (x *preverifier) preload(l export.Leaf) {
 	}
 }
 
-// sentEntry returns the entry of an own statement.
+// sentEntry returns the decoded sent entry at index, from the cache or the export.
 func (x *preverifier) sentEntry(index uint64) (*sentEntry, error) {
 	o := x.sent.find(index)
 	if o == nil {
@@ -208,8 +211,8 @@ func (x *preverifier) sentEntry(index uint64) (*sentEntry, error) {
 	return o, o.decode().bad
 }
 
-// sentBefore returns own for the ledger, limited to entries before entry: workers may have read
-// later entries already.
+// sentBefore returns the ledger's lookup for sent entries. It refuses indexes from entry on, which
+// workers may already have cached.
 func (x *preverifier) sentBefore(entry uint64) func(index uint64) (*ledger.Own, error) {
 	return func(index uint64) (*ledger.Own, error) {
 		if index >= entry {
@@ -223,8 +226,8 @@ func (x *preverifier) sentBefore(entry uint64) func(index uint64) (*ledger.Own, 
 	}
 }
 
-// examine sets the facts of an item. It reports no failure: the state verifies the item again, in
-// order, and reports it.
+// examine decodes an item and fills in its facts. It reports no failure, because the replay
+// verifies every unverified item again and reports it then.
 func (x *preverifier) examine(it *item) {
 	if it.Raw == nil {
 		return
@@ -253,8 +256,8 @@ func (x *preverifier) examine(it *item) {
 	}
 }
 
-// verifyStatement verifies a statement's signatures. It leaves automatic alerts, which carry a second
-// statement, and entries with an anchor to the state.
+// verifyStatement reports whether a statement's signatures are valid. Automatic alerts embed a
+// second statement, so they are left to the replay.
 func (x *preverifier) verifyStatement(st *hotline.Statement) bool {
 	return st != nil && st.Header.Kind != hotline.KindAutomaticAlert && st.Verify(x.keyring.find) == nil
 }
@@ -283,7 +286,7 @@ func (x *preverifier) examineReceipted(f *facts, index uint64, e *hotline.Entry,
 		return
 	}
 	f.sentTime, f.own = o.entry.Time, o.st
-	// zero is the root of no tree: such a tender covers nothing
+	// on error the root is zero, which matches no tree
 	f.tendered, _ = e.Parts.Tender.Root(tlog.LeafHash(o.raw))
 	r, s := f.proof, hotline.SenderEntryOf(o.entry, o.content.(*hotline.Sent))
 	leaf, err := hotline.ReceiptedLeaf(r, r.Party, o.st, r.Of.Index, x.generation, s, hotline.MustMarshal(s), c.Tender)
@@ -293,9 +296,9 @@ func (x *preverifier) examineReceipted(f *facts, index uint64, e *hotline.Entry,
 	f.verified = x.verifyProof(f, leaf, x.keyring.logKeys(r.Party), 0)
 }
 
-// verifyProof reports whether one of the log keys in list signed the proof for this leaf, and keeps that
-// key in f.log. It tries only keys of the directory with this number; 0 means all directories, the
-// newest first.
+// verifyProof reports whether one of the log keys in list signed the proof for this leaf, and keeps
+// that key in f.log. It tries only keys of the directory with this number; 0 means all directories,
+// the newest first.
 func (x *preverifier) verifyProof(f *facts, leaf tlog.Hash, list []numberedKey, number uint64) bool {
 	root, err := f.proof.Root(leaf)
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 // milliseconds.
 func TestTablesAreCSV(t *testing.T) {
 	t.Parallel()
-	w := mixed(t)
+	w := mixedStory(t)
 	r := audited(t, w.at("XA").export(), w.at("XB").export())
 	want := map[string]int{"statements": len(all(t, r.Statements())), "chronology": len(all(t, r.Chronology())),
 		"verdicts": len(all(t, r.Verdicts())), "observations": len(r.Observations)}

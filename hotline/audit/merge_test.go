@@ -7,8 +7,9 @@ import (
 	"testing"
 )
 
-// once returns the parts of a report as sorted lines: statements, entries, rungs and line tests.
-func once(t testing.TB, r *Report) (list []string) {
+// sortedRows returns the parts of a report as sorted lines: statements, entries, rungs and line
+// tests.
+func sortedRows(t testing.TB, r *Report) (list []string) {
 	for _, s := range all(t, r.Statements()) {
 		list = append(list, fmt.Sprintf("%+v", s))
 	}
@@ -26,15 +27,16 @@ func once(t testing.TB, r *Report) (list []string) {
 }
 
 // Promise: from several exports of one log, each entry is reported once, and each statement to each
-// addressee with all the evidence of the exports. No figure is multiplied, and no receipt seems
+// addressee with all the evidence of the exports. No count is multiplied, and no receipt seems
 // missing that another export shows.
 func TestSeveralExportsOfOneLogTellOnce(t *testing.T) {
 	t.Parallel()
-	sweep(t)
-	for name, w := range map[string]*world{"three parties": three(t), "the line": line(t)} {
+	skipUnlessLong(t)
+	for name, w := range map[string]*world{"three parties": threePartyStory(t), "the line": lineOutageStory(t)} {
 		a, b := w.at("XA"), w.at("XB")
-		want := once(t, audited(t, a.export(), b.export()))
-		if got := once(t, audited(t, a.export(), a.pair("XB"), b.export(), b.pair("XA"), a.exportOf(a.entries))); !slices.Equal(got, want) {
+		want := sortedRows(t, audited(t, a.export(), b.export()))
+		if got := sortedRows(t, audited(t, a.export(), a.pair("XB"), b.export(), b.pair("XA"),
+			a.exportOf(a.entries))); !slices.Equal(got, want) {
 			t.Errorf("%s: %d lines, want %d", name, len(got), len(want))
 		}
 		if name == "the line" {

@@ -53,8 +53,8 @@ func TestPagesAreToldAndReplayed(t *testing.T) {
 	}
 }
 
-// Promise: the end of a page without a recorded intention breaks the rules, like every entry that
-// no decision makes.
+// Promise: logging the end of a page that was never started breaks the rules, like any entry that
+// the ledger would not produce.
 func TestForgedPageIsObserved(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
@@ -63,8 +63,8 @@ func TestForgedPageIsObserved(t *testing.T) {
 	w.at("XA").send(alert, "XB")
 	b := w.at("XB")
 	i := last(t, b.entries, hotline.EntryPage)
-	b.entries[i] = reenter(t, b.entries[i], func(_ *hotline.Entry, c any) { c.(*hotline.Page).Due++ })
+	b.entries[i] = editEntry(t, b.entries[i], func(_ *hotline.Entry, c any) { c.(*hotline.Page).Due++ })
 	if r := audited(t, b.export()); r.ExitCode() != ExitProtocol {
-		t.Errorf("a page for a rung that is none goes unnoticed: %v", found(r))
+		t.Errorf("a page for a rung that is none goes unnoticed: %v", observationCodes(r))
 	}
 }

@@ -11,12 +11,12 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// These tests compare a party's signature for a place of its log with that log, for every kind of
-// place.
+// These tests compare a party's signature for an index of its log with that log, for every kind of
+// index.
 
-// promised lets a party sign a receipt for a statement without logging it. The receipt names a
-// generation and a place so many entries after the end of the party's log.
-func promised(p *peer, st *hotline.Statement, index uint64, sender, tender []byte, generation uint64,
+// signUnloggedReceipt has a party sign a receipt for a statement without logging it. The receipt
+// names the given generation, and an index that many entries beyond the end of the party's log.
+func signUnloggedReceipt(p *peer, st *hotline.Statement, index uint64, sender, tender []byte, generation uint64,
 	places int, marks hotline.Marks) (receipt []byte) {
 	p.w.t.Helper()
 	s, err := hotline.ParseSenderEntry(sender)
@@ -32,7 +32,7 @@ func promised(p *peer, st *hotline.Statement, index uint64, sender, tender []byt
 	for range places {
 		entries = append(entries, []byte("another entry"))
 	}
-	at := placed(st, append(entries, raw))
+	at := resultFor(st, append(entries, raw))
 	claims := hotline.Claims{Party: p.Code, Generation: generation, Statement: st.ID, Index: at.Index, Time: p.w.now, Voters: 3,
 		Of: &hotline.Of{Party: st.Header.From, Generation: 1, Index: index, Sequence: s.Sent.SequenceFor(p.Code), Salt: salt, Marks: marks}}
 	if receipt, err = hotline.SignReceipt(claims, p.state.ConventionID(), at.Root, at.Path, p.Log); err != nil {
@@ -41,9 +41,9 @@ func promised(p *peer, st *hotline.Statement, index uint64, sender, tender []byt
 	return receipt
 }
 
-// fromGeneration returns exports of XA and XB in which the holder has a signature of the other
-// party for a place in a given generation: XA a receipt, XB a tender. With stopped, the replay of
-// the holder's log has ended before that entry.
+// fromGeneration returns exports of XA and XB, one of which holds the other's signature for a given
+// generation: a receipt in XA's log, or a tender in XB's. If stopped is set, the holder's replay
+// stops before that entry.
 func fromGeneration(t *testing.T, holder hotline.Party, generation uint64, stopped bool) (own, other string) {
 	w := newWorld(t, terms(), "XA", "XB")
 	a, b := w.at("XA"), w.at("XB")
@@ -55,7 +55,7 @@ func fromGeneration(t *testing.T, holder hotline.Party, generation uint64, stopp
 		var err error
 		raw, err = hotline.EncodeEntry(hotline.EntryReceipted, w.now, [16]byte{2}, hotline.ReceivedScope("XB", st), hotline.Outside,
 			&hotline.Receipted{Statement: st.ID, Index: at.Index, Tender: tender,
-				Receipt: promised(b, st, at.Index, sender, tender, generation, 0, 0)})
+				Receipt: signUnloggedReceipt(b, st, at.Index, sender, tender, generation, 0, 0)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -69,7 +69,7 @@ func fromGeneration(t *testing.T, holder hotline.Party, generation uint64, stopp
 			t.Fatal(err)
 		}
 		before = b.entries
-		taken(b, st, at.Index, sender, tender)
+		receiveWithTender(b, st, at.Index, sender, tender)
 		b.entries, raw = before, b.entries[len(before)]
 	}
 	p, q := w.at(holder), map[hotline.Party]*peer{"XA": b, "XB": a}[holder]
@@ -81,14 +81,14 @@ func fromGeneration(t *testing.T, holder hotline.Party, generation uint64, stopp
 }
 
 // Promise: a receipt or tender is invalid if no directory of its party opens the named generation.
-// The auditor does not accept it as a place in a log that was not given.
+// The auditor does not accept it as an index in a log that was not given.
 func TestPlaceInNoGenerationIsNone(t *testing.T) {
 	t.Parallel()
 	for holder, code := range map[hotline.Party]string{"XA": "receipt-invalid@XA", "XB": "tender-invalid@XB"} {
 		for _, generation := range []uint64{1, 2} {
 			for _, stopped := range []bool{false, true} {
 				r := audited(t, dirs(fromGeneration(t, holder, generation, stopped))...)
-				if got := found(r); slices.Contains(got, code) != (generation > 1) {
+				if got := observationCodes(r); slices.Contains(got, code) != (generation > 1) {
 					t.Errorf("%s, generation %d, stopped %v: observed %v", code, generation, stopped, got)
 				}
 			}
@@ -108,24 +108,24 @@ func TestTheOtherVerifierJudgesGenerations(t *testing.T) {
 	}
 }
 
-// behind returns a world in which XA holds a receipt of XB for a place far after the end of XB's
-// log, so that no export reaches it.
-func behind(t *testing.T, marks hotline.Marks) (w *world, place uint64) {
+// receiptBeyondEnd returns a world in which XA holds a receipt of XB for an index far after the end
+// of XB's log, so that no export reaches it.
+func receiptBeyondEnd(t *testing.T, marks hotline.Marks) (w *world, place uint64) {
 	w = newWorld(t, terms(), "XA", "XB")
 	a, b := w.at("XA"), w.at("XB")
 	st := a.submit(a.Text(w.now, "XB", "one"))
 	sender, tender := a.tendered(st)
-	receipt := promised(b, st, a.results[st.ID].Index, sender, tender, 1, 1000, marks)
+	receipt := signUnloggedReceipt(b, st, a.results[st.ID].Index, sender, tender, 1, 1000, marks)
 	a.do(&ledger.Command{Type: ledger.Receipt, Receipt: receipt, Tender: tender})
 	return w, uint64(len(b.entries)) + 1000
 }
 
-// Promise: if a party signs for a place after the end of its export and shows an entry well later
-// than that signature, it is named: time never goes back in a log.
+// Promise: a party is named if it signs for an index beyond its export, and the export shows an
+// entry dated well after that signature. Time never goes back in a log.
 func TestLaterEntryBeforeAPlaceBehindTheEndIsObserved(t *testing.T) {
 	t.Parallel()
 	for wait, want := range map[hotline.Time][]string{5 * minute: {}, 60 * minute: {"time-contradiction@XB"}} {
-		w, place := behind(t, 0)
+		w, place := receiptBeyondEnd(t, 0)
 		b := w.at("XB")
 		w.pass(wait)
 		b.submit(b.Detection(w.now))
@@ -136,7 +136,7 @@ func TestLaterEntryBeforeAPlaceBehindTheEndIsObserved(t *testing.T) {
 				expected = []string{}
 			}
 			r := audited(t, w.at("XA").export(), export)
-			if got := found(r); !slices.Equal(got, expected) {
+			if got := observationCodes(r); !slices.Equal(got, expected) {
 				t.Errorf("%v, %s: observed %v, want %v", wait, name, got, expected)
 			}
 			if o := r.Observations; len(o) > 0 && (o[0].Entry != place || !strings.Contains(o[0].Text, "the log that it shows")) {
@@ -146,16 +146,16 @@ func TestLaterEntryBeforeAPlaceBehindTheEndIsObserved(t *testing.T) {
 	}
 }
 
-// Promise: if the signed time of the place is marked unproven, the time of the signature's holder
+// Promise: if the signed time of the index is marked unproven, the time of the signature's holder
 // counts instead, and both parties are named.
 func TestUnprovenPlaceBehindTheEndIsObserved(t *testing.T) {
 	t.Parallel()
 	for wait, want := range map[hotline.Time][]string{5 * minute: {}, 60 * minute: {"time-contradiction@XA|XB"}} {
-		w, _ := behind(t, hotline.MarkTimeUnproven)
+		w, _ := receiptBeyondEnd(t, hotline.MarkTimeUnproven)
 		b := w.at("XB")
 		w.pass(wait)
 		b.submit(b.Detection(w.now))
-		if got := found(audited(t, w.at("XA").export(), b.export())); !slices.Equal(got, want) {
+		if got := observationCodes(audited(t, w.at("XA").export(), b.export())); !slices.Equal(got, want) {
 			t.Errorf("%v: observed %v, want %v", wait, got, want)
 		}
 	}
@@ -179,7 +179,8 @@ func TestCosignedTreeBehindTheEndIsObserved(t *testing.T) {
 		rolled.submit(rolled.Detection(again.now))
 		for i, dir := range []string{c.export(), a.export()} {
 			// by the tender, of XB alone
-			got := slices.DeleteFunc(found(audited(t, dir, rolled.export())), func(s string) bool { return s == "time-contradiction@XB" })
+			got := slices.DeleteFunc(observationCodes(audited(t, dir, rolled.export())),
+				func(s string) bool { return s == "time-contradiction@XB" })
 			if len(want) == 0 && len(got) > 0 || len(want) > 0 && !slices.Equal(got, want[i:i+1]) {
 				t.Errorf("%v, %d: observed %v, want %v", wait, i, got, want)
 			}
@@ -187,12 +188,12 @@ func TestCosignedTreeBehindTheEndIsObserved(t *testing.T) {
 	}
 }
 
-// Promise: a party that signed for a place after the end of its export is also named if it shows an
-// entry with a later signature of the other log. That entry is younger than the party's signature,
-// but has a place before the signed one.
+// Promise: a party that signed for an index beyond its export is also named if the export holds a
+// later signature of the other log. That entry is newer than the party's signature, yet has a lower
+// index.
 func TestAnswerBeforeAPlaceBehindTheEndIsAFork(t *testing.T) {
 	t.Parallel()
-	w, _ := behind(t, 0)
+	w, _ := receiptBeyondEnd(t, 0)
 	a, b := w.at("XA"), w.at("XB")
 	before := b.export()
 	a.send(a.submit(a.Text(w.now, "XB", "two")), "XB")
@@ -211,7 +212,7 @@ func TestAnswerBeforeAPlaceBehindTheEndIsAFork(t *testing.T) {
 // Promise: honest logs do not contradict each other, for every end of their exports.
 func TestCutExportsOfAnHonestWorldContradictNothing(t *testing.T) {
 	t.Parallel()
-	sweep(t)
+	skipUnlessLong(t)
 	w := newWorld(t, terms(), "XA", "XB", "XC")
 	codes := []hotline.Party{"XA", "XB", "XC"}
 	for i := range 4 {

@@ -12,7 +12,7 @@ import (
 // them, and says that no officer released the alert. A body from another log is refused.
 func TestPageShowsAnAutomaticAlert(t *testing.T) {
 	t.Parallel()
-	w := late(t)
+	w := lateStory(t)
 	b := w.at("XB")
 	auto := sentOf(t, w.at("XA"), hotline.KindAutomaticAlert)
 	dirs := []string{b.export()}

@@ -88,15 +88,16 @@ func TestUnseenPlacesOfAnHonestWorldContradictNothing(t *testing.T) {
 		for _, p := range pair {
 			dirs = append(dirs, w.at(p).export())
 		}
-		if got := found(audited(t, dirs...)); slices.ContainsFunc(got, func(s string) bool { return !strings.Contains(s, "overdue") }) {
+		if got := observationCodes(audited(t, dirs...)); slices.ContainsFunc(got,
+			func(s string) bool { return !strings.Contains(s, "overdue") }) {
 			t.Errorf("%v: observed %v", pair, got)
 		}
 	}
 }
 
-// Promise: a checkpoint in an anchor covers a tree and no single entry. Beside the tender for the
-// last entry of the same tree it accuses no party. A checkpoint of another tree proves a fork, and
-// the text names its place.
+// Promise: a checkpoint in an anchor covers a tree and no single entry. Together with the tender
+// for the last entry of the same tree it blames no party. A checkpoint of another tree proves a
+// fork, and the text names its index.
 func TestAnchorBesideATenderOfItsSize(t *testing.T) {
 	t.Parallel()
 	for name, fork := range map[string]bool{"the same tree": false, "another tree": true} {
@@ -125,8 +126,8 @@ func TestAnchorBesideATenderOfItsSize(t *testing.T) {
 	}
 }
 
-// slip lets a party log and tender a statement that its ledger would refuse.
-func (p *peer) slip(st *hotline.Statement, n uint64, to ...hotline.Party) {
+// sendUnchecked lets a party log and tender a statement that its ledger would refuse.
+func (p *peer) sendUnchecked(st *hotline.Statement, n uint64, to ...hotline.Party) {
 	p.w.t.Helper()
 	var sequences []hotline.Sequence
 	for _, q := range to {
@@ -157,7 +158,7 @@ func TestRevokedKeyIsProvenByTheTender(t *testing.T) {
 		p.do(&ledger.Command{Type: ledger.Document, Document: raw})
 	}
 	st := a.Text(w.now, "XB", "one")
-	a.slip(st, 1, "XB")
+	a.sendUnchecked(st, 1, "XB")
 	if receipt, _ := a.deliver(st, "XB"); receipt != nil {
 		t.Fatal("XB accepts what a revoked key signed")
 	}
@@ -169,24 +170,24 @@ func TestRevokedKeyIsProvenByTheTender(t *testing.T) {
 	}
 }
 
-// asks returns an inquiry that opens a case.
-func (p *peer) asks(to ...hotline.Party) *hotline.Statement {
+// newInquiry returns an inquiry that opens a case.
+func (p *peer) newInquiry(to ...hotline.Party) *hotline.Statement {
 	return p.By(p.Header(hotline.KindInquiry, p.w.now, hotlinetest.To(to...)),
 		&hotline.Inquiry{Questions: []string{"Until when?"}}, "O1", "R1")
 }
 
-// Promise: if a party tenders one statement from two places of its log, the receiver's log names
+// Promise: if a party tenders one statement from two indexes of its log, the receiver's log names
 // it, from a full or a partial export. The receiver logged both tenders and rejected one, and is
 // not accused.
 func TestOneStatementInTwoPlacesIsProvenByTheTenders(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB")
 	a, b := w.at("XA"), w.at("XB")
-	st := a.submit(a.asks("XB"))
+	st := a.submit(a.newInquiry("XB"))
 	first := a.results[st.ID].Index
 	a.send(st, "XB")
 	wantFound(t, audited(t, a.export(), b.export()))
-	a.slip(st, 2, "XB")
+	a.sendUnchecked(st, 2, "XB")
 	if receipt, _ := a.deliver(st, "XB"); receipt != nil {
 		t.Fatal("XB accepts the statement twice")
 	}
@@ -205,14 +206,15 @@ func TestOneStatementInTwoPlacesIsProvenByTheTenders(t *testing.T) {
 	wantCodes(t, audited(t, a.export(), b.export()), "statement-repeated@XA", "decision-differs@XA")
 }
 
-// Promise: the same holds if the party tenders each place to another addressee.
+// Promise: a party that tenders one statement from two indexes is also named if each tender goes to
+// a different addressee.
 func TestOneStatementInTwoPlacesIsProvenByTwoAddressees(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
 	a, b, c := w.at("XA"), w.at("XB"), w.at("XC")
-	st := a.submit(a.asks("XB", "XC"))
+	st := a.submit(a.newInquiry("XB", "XC"))
 	a.deliver(st, "XB")
-	a.slip(st, 2, "XB", "XC")
+	a.sendUnchecked(st, 2, "XB", "XC")
 	a.deliver(st, "XC")
 	wantFound(t, audited(t, b.export()))
 	wantFound(t, audited(t, c.export()))
@@ -235,7 +237,7 @@ func TestLeftOutDetectionIsProvenByTheReceipts(t *testing.T) {
 	entries := slices.Delete(slices.Clone(b.entries), int(i), int(i)+1)
 	entries = append(entries, b.entries[len(b.entries)-1]) // the length that the receipts need
 	r := audited(t, b.exportOf(entries), w.at("XA").export())
-	if got := found(r); !slices.Contains(got, "opening-not-in-log@XB") || !slices.Contains(got, "decision-differs@XB") {
+	if got := observationCodes(r); !slices.Contains(got, "opening-not-in-log@XB") || !slices.Contains(got, "decision-differs@XB") {
 		t.Fatalf("observed %v", got)
 	}
 	o := r.Observations[slices.IndexFunc(r.Observations, func(o Observation) bool { return o.Code == OpeningNotInLog })]
