@@ -133,7 +133,7 @@ func (h *commandHandler) verify(c *ledger.Command) error {
 		return err
 	}
 	if c.Type != ledger.Document {
-		return h.store.Judge().Verify(c, h.store.Own) // takes no lock: Apply goes on meanwhile
+		return h.store.Judge().Verify(c, h.store.Own) // takes no lock, so it does not delay Apply
 	}
 	return h.docs.Check(c.Document)
 }

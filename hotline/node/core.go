@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// wireBase builds the components that need no file but the cached suspensions.
+// wireBase builds the components that must exist before the store and the keys are opened.
 func (n *Node) wireBase() {
 	n.docs = &documents.View{Party: hotline.Party(n.cfg.Party), Now: n.now}
 	n.roster = &roster.Tracker{Docs: n.docs, Cache: documents.OpenCache(n.cfg.Data, n.log), Changed: n.applyRoster}

@@ -30,7 +30,7 @@ func (n *Node) SnapshotNow(ctx context.Context) error { return n.group.Snapshot(
 // HandOver passes leadership to another node.
 func (n *Node) HandOver(ctx context.Context) error { return n.group.TransferLeadership(ctx) }
 
-// ProposeUnverified commits a command as a leader would that verifies nothing.
+// ProposeUnverified commits a command without the leader's checks.
 func (n *Node) ProposeUnverified(ctx context.Context, c *ledger.Command) (*ledger.Result, error) {
 	c.Seed, c.Time = group.Random(32), n.now()
 	r, err := n.group.Member.Propose(ctx, hotline.MustMarshal(c))
@@ -49,8 +49,7 @@ func (n *Node) Recheck(ctx context.Context) { n.peers.bodies.recheck(ctx, n.stor
 // Verified returns the number of entries with verified signatures.
 func (n *Node) Verified() uint64 { return n.local.verifier.Progress.Load() }
 
-// Agree holds the root of the files, which f may change, against the files, as is
-// done with that of the state before a head is signed.
+// Agree runs the check that precedes signing a head, on a root that f may corrupt.
 func (n *Node) Agree(f func(*tlog.Hash)) error {
 	size := n.store.Size()
 	root, err := n.store.RootAt(size)
@@ -61,12 +60,12 @@ func (n *Node) Agree(f func(*tlog.Hash)) error {
 	return n.peers.prover.checkRoot(size, root)
 }
 
-// ScrubAt makes a node read its ledger files from its start on, again and again.
+// ScrubAt makes a node scrub its ledger files at this interval, at full speed.
 func (o *Options) ScrubAt(every time.Duration) {
 	o.scrub = &integrity.Pace{Every: every, Rate: 1 << 40}
 }
 
-// Entry reads an own leaf back from the files.
+// Entry reads an entry of the node's log from its files.
 func (n *Node) Entry(i uint64) ([]byte, error) { return n.store.Entry(i) }
 
 // interrupted is a context that calls f once, at the first call of Err.
@@ -83,13 +82,14 @@ func (c *interrupted) Err() error {
 	return c.Context.Err()
 }
 
-// CheckNewest verifies the newest command after the commit, and calls between on the way.
+// CheckNewest runs the background verification of the newest command, and calls between while it is
+// in progress.
 func (n *Node) CheckNewest(between func()) error {
 	return n.local.verifier.VerifyRecent(&interrupted{context.Background(), between}, n.store.Recent(n.store.Size()-1))
 }
 
-// Rebuilt is a log in a directory of its own that has the state of a node, and
-// its files as far as they were filled in.
+// Rebuilt is a copy of a node's state in a separate directory, whose entries still have to be
+// fetched.
 type Rebuilt struct {
 	dir      string
 	snapshot []byte
@@ -97,11 +97,10 @@ type Rebuilt struct {
 	again    int
 }
 
-// Again makes each start restore the snapshot several times more at its end.
+// Again makes Start restore the snapshot this many more times before it closes the log.
 func (r *Rebuilt) Again(snapshots int) { r.again = snapshots }
 
-// Rebuild copies state and entries of this node, which goes on meanwhile. Entries after those of
-// the state are left out.
+// Rebuild copies the state of a running node, and the entries up to that state.
 func (n *Node) Rebuild(dir string) (r *Rebuilt, err error) {
 	r = &Rebuilt{dir: dir}
 	write, err := n.store.Snapshot()
@@ -152,7 +151,7 @@ func (r *Rebuilt) open() (*store.Store, error) {
 	return store.Open(r.dir, slog.New(slog.DiscardHandler), func([]ledger.Effect) {}, func() {})
 }
 
-// Find looks a statement up for an officer and returns the three errors of asked.
+// Find looks up a statement for an officer. See asked for the three errors.
 func (r *Rebuilt) Find(prefix string) (missing, read, indexed error) {
 	return r.asked(func(n *Node) error {
 		_, err := logscan.Find(n.store, prefix)
@@ -160,7 +159,7 @@ func (r *Rebuilt) Find(prefix string) (missing, read, indexed error) {
 	})
 }
 
-// Inbox requests the newest statement and returns the three errors of asked.
+// Inbox requests the newest statement. See asked for the three errors.
 func (r *Rebuilt) Inbox() (missing, read, indexed error) {
 	return r.asked(func(n *Node) error {
 		return (&desks.Reader{Store: n.store, Now: func() hotline.Time {
@@ -190,7 +189,7 @@ func (r *Rebuilt) asked(f func(n *Node) error) (missing, read, indexed error) {
 	return missing, read, indexed
 }
 
-// Mark puts back the mark of fetched history, as a loss of power may.
+// Mark restores the file that marks a history fetch in progress, as a power failure may.
 func (r *Rebuilt) Mark(text string) error {
 	return os.WriteFile(filepath.Join(r.dir, "fetching"), []byte(text), 0o600)
 }
@@ -198,8 +197,8 @@ func (r *Rebuilt) Mark(text string) error {
 // ReceiptFor returns this party's receipt for entry i.
 func (n *Node) ReceiptFor(i uint64) ([]byte, error) { return n.peers.prover.signReceipt(i) }
 
-// TakeReceipt handles a receipt as the answer of a peer to own entry i, and reports whether the
-// delivery to the peer is settled.
+// TakeReceipt handles a peer's receipt for our entry i, and reports whether that completes the
+// delivery.
 func (n *Node) TakeReceipt(peer hotline.Party, id hotline.ID, i uint64, receipt []byte) (bool, error) {
 	p, err := n.peers.prover.signTender(i)
 	if err != nil {
@@ -209,8 +208,8 @@ func (n *Node) TakeReceipt(peer hotline.Party, id hotline.ID, i uint64, receipt 
 		p, receipt) == link.Receipted, nil
 }
 
-// Crowd fills the outbox towards a peer with statements that are none, and returns
-// how they are taken out again, once another has found no place.
+// Crowd fills the outbox to a peer with dummy items. clear waits until a real statement has found
+// the outbox full, and then removes them.
 func (n *Node) Crowd(peer hotline.Party) (clear func()) {
 	for n.peers.deliverer.current.Load() == nil && n.ctx.Err() == nil {
 		// its term may just have begun
@@ -242,7 +241,7 @@ func (n *Node) Crowd(peer hotline.Party) (clear func()) {
 // RaftIndex is the last entry of the member's Raft log.
 func (n *Node) RaftIndex() uint64 { return n.group.Stats().Last }
 
-// OpenGateway returns a function that lets a gateway of this node look at its directory once, and
+// OpenGateway returns a function that makes a gateway of this node scan its directory once, and
 // returns its alarms.
 func (n *Node) OpenGateway(c config.Envelopes) (look func(context.Context) []string, err error) {
 	g, err := n.openGateway(c)
@@ -252,7 +251,7 @@ func (n *Node) OpenGateway(c config.Envelopes) (look func(context.Context) []str
 	return func(ctx context.Context) []string { g.Poll(ctx); return g.Alarms() }, nil
 }
 
-// Relayed takes an answer that another party brings for a statement to a peer.
+// Relayed handles a peer's answer to our statement, brought back by a third party.
 func (n *Node) Relayed(ctx context.Context, to hotline.Party, id hotline.ID, by hotline.Party, envelope []byte) {
 	n.peers.relay.acceptReceipt(ctx, lateStatement{addressedID: addressedID{to, id}}, by, envelope)
 }

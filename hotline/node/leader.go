@@ -35,7 +35,7 @@ type leader struct {
 	tasks []func(context.Context)
 
 	effects  chan []ledger.Effect
-	overflow chan struct{} // effects were dropped
+	overflow chan struct{} // signals that effects were dropped because the queue was full
 }
 
 // effectQueueSize limits the batches of effects queued for the leader. After an overflow the leader
@@ -86,8 +86,8 @@ func (l *leader) runTerm(nodeCtx, ctx context.Context) {
 	senders, queue := l.deliverer.startTerm(nodeCtx), newComposeQueue(ctx, l.log, l.compose)
 	tick := make(chan struct{}, 1)
 	var wg sync.WaitGroup
-	defer func() { // ctx has ended
-		l.group.CaughtUp.Close() // first: Raft may have begun the next term
+	defer func() { // runs once the term has ended
+		l.group.CaughtUp.Close() // close the gates first, because Raft may have begun the next term
 		l.group.LeaderReady.Close()
 		senders.stop()
 		queue.stop()
@@ -138,7 +138,7 @@ func (l *leader) prepareLedger(ctx context.Context) bool {
 	for logged := false; ctx.Err() == nil; sleep.For(ctx, group.RetryPause) {
 		err := l.group.Barrier(ctx)
 		if err == nil {
-			// opens in a group that may not sign, too: its size is still known
+			// even if the node may not sign, it can tell the size of the log
 			l.group.CaughtUp.Open()
 			if err = l.bootstrap(ctx); err == nil {
 				l.log.Info("this node leads its group")
@@ -221,7 +221,7 @@ func (l *leader) deadlineLoop(ctx context.Context, changed <-chan struct{}) {
 			return
 		case <-changed:
 		case <-timer.C:
-			l.tick(ctx)
+			l.commitDeadline(ctx)
 		}
 		wait := sleep.ToSecond()
 		if due, ok := l.store.NextDeadline(); ok {
@@ -231,13 +231,13 @@ func (l *leader) deadlineLoop(ctx context.Context, changed <-chan struct{}) {
 	}
 }
 
-// tick proposes the time if a deadline has passed.
-func (l *leader) tick(ctx context.Context) {
+// commitDeadline proposes the time if a deadline has passed.
+func (l *leader) commitDeadline(ctx context.Context) {
 	due, ok := l.store.NextDeadline()
 	if !ok || due > l.now() {
 		return
 	}
-	if l.maySign() != nil { // the deadline fires later, with its own time
+	if l.maySign() != nil { // the deadline fires once signing is possible, and keeps its due time
 		sleep.Second(ctx)
 		return
 	}
@@ -249,7 +249,7 @@ func (l *leader) tick(ctx context.Context) {
 		l.log.Warn("a deadline could not be committed yet", "due", due, "why", err)
 		sleep.For(ctx, group.RetryPause)
 	case r.Time < due:
-		// No majority of clocks confirms this node's time: the deadline waits.
+		// No quorum of clocks confirms this node's time, so the deadline has to wait.
 		l.group.NoteUnproven(c)
 		sleep.For(ctx, group.RetryPause)
 	}
@@ -293,8 +293,7 @@ func (l *leader) resumeWork(s *senders, x *composeQueue) {
 			}
 		}
 	})
-	// This call comes after View: dispatch locks the state again, and a lock taken twice hangs when
-	// Apply comes in between.
+	// dispatch takes the store's read lock, so calling it inside View could deadlock with Apply.
 	l.dispatch(s, x, append(open, l.undelivered()...))
 	l.queueAsks(x)
 	s.reconfigure()

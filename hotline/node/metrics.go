@@ -5,11 +5,12 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 )
 
-// metrics holds the Prometheus metrics. They show no content, but they show when a party is
-// busy: they are served on loopback only.
+// metrics holds the Prometheus metrics. They reveal no content, but they do show when a party is
+// busy, so they are served on loopback only.
 type metrics struct {
 	registry *prometheus.Registry
 	unproven prometheus.Counter
@@ -56,7 +57,7 @@ func newMetrics(n *Node) *metrics {
 	m.lineTests = counter("line_tests_total",
 		"Attempts of this node to deliver a line test, by peer, node of the peer and outcome.", "peer",
 		"node", "outcome")
-	m.registry.MustRegister(&lineCollector{n.cfg.Party, n.lineSnapshot}, findingCollector{n})
+	m.registry.MustRegister(&lineCollector{n.cfg.Party, n.lineSnapshot}, findingCollector(n.Ready))
 	m.witnessed = counter("witnessed_total", "Checkpoints that peers asked this node to cosign, by peer and outcome.",
 		"peer", "outcome")
 	m.cosignatures = counter("cosignatures_total",
@@ -90,14 +91,15 @@ func (m *metrics) registerGauges(n *Node) {
 		m.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "hotline",
 			Name: name, Help: help}, f))
 	}
-	gauge("ledger_entries", "Entries in the ledger.", func() (v float64) {
-		n.store.View(func(s *ledger.State) { v = float64(s.Size()) })
-		return v
-	})
-	gauge("behind_entries", "Committed entries whose signatures this node has not verified yet.", func() (v float64) {
-		n.store.View(func(s *ledger.State) { v = float64(s.Size() - min(n.local.verifier.Progress.Load(), s.Size())) })
-		return v
-	})
+	stateGauge := func(name, help string, f func(*ledger.State) uint64) {
+		gauge(name, help, func() (v float64) {
+			n.store.View(func(s *ledger.State) { v = float64(f(s)) })
+			return v
+		})
+	}
+	stateGauge("ledger_entries", "Entries in the ledger.", (*ledger.State).Size)
+	stateGauge("behind_entries", "Committed entries whose signatures this node has not verified yet.",
+		func(s *ledger.State) uint64 { return s.Size() - min(n.local.verifier.Progress.Load(), s.Size()) })
 	gauge("scrub_last_pass_seconds",
 		"When the ledger files were last read again as a whole, in seconds since 1970; 0 if never.", func() float64 {
 			return float64(n.local.scrubber.LastPass.Load()) / 1000
@@ -108,18 +110,14 @@ func (m *metrics) registerGauges(n *Node) {
 		})
 	gauge("file_bytes", "Bytes of the sealed files that follow statements, on this node.",
 		func() float64 { return n.peers.files.TotalBytes() })
-	gauge("duties_open", "Duties that are open.", func() (v float64) {
-		n.store.View(func(s *ledger.State) { v = float64(len(s.OpenDuties())) })
-		return v
-	})
-	gauge("duties_overdue", "Duties that are open and overdue.", func() (v float64) {
-		n.store.View(func(s *ledger.State) {
-			for _, d := range s.OpenDuties() {
-				if d.Overdue {
-					v++
-				}
+	stateGauge("duties_open", "Duties that are open.",
+		func(s *ledger.State) uint64 { return uint64(len(s.OpenDuties())) })
+	stateGauge("duties_overdue", "Duties that are open and overdue.", func(s *ledger.State) (v uint64) {
+		for _, d := range s.OpenDuties() {
+			if d.Overdue {
+				v++
 			}
-		})
+		}
 		return v
 	})
 	gauge("next_clock_seconds",
@@ -155,7 +153,7 @@ func (m *metrics) registerGauges(n *Node) {
 }
 
 // findingCollector exports the findings of the readiness check at each request.
-type findingCollector struct{ n *Node }
+type findingCollector func() ready.Report
 
 var findingsMetric = prometheus.NewDesc("hotline_findings", "Findings of hotline ready, by code and severity.",
 	[]string{"code", "severity"}, nil)
@@ -164,7 +162,7 @@ func (findingCollector) Describe(out chan<- *prometheus.Desc) { out <- findingsM
 
 func (c findingCollector) Collect(out chan<- prometheus.Metric) {
 	counts := map[[2]string]float64{}
-	for _, f := range c.n.Ready().Findings {
+	for _, f := range c().Findings {
 		counts[[2]string{string(f.Code), string(f.Severity)}]++
 	}
 	for labels, count := range counts {

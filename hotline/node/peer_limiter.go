@@ -14,7 +14,7 @@ type peerLimiter struct {
 	burst int
 
 	mu     sync.Mutex
-	byPeer map[hotline.Party]*rate.Limiter // for each party with a line
+	byPeer map[hotline.Party]*rate.Limiter
 }
 
 // allow reports whether a peer may send one more (SPEC §9.5).

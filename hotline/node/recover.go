@@ -24,9 +24,9 @@ import (
 	"example.org/hotline/ops/recovery"
 )
 
-// Recover takes a stopped node as far through a recovery from total loss as it can now. The data
-// directory holds the progress, so every call goes on from the one before. The record is nil at
-// the stage Joining.
+// Recover advances the recovery of a stopped node from total loss as far as is possible now.
+// Progress is saved in the data directory, so each call resumes the previous one. The record is nil
+// at stage Joining.
 func Recover(ctx context.Context, cfg *config.Config, o recovery.Order,
 	passphrase []byte) (recovery.Stage, *recovery.Record, error) {
 	record, err := recovery.In(cfg.Data)
@@ -46,7 +46,7 @@ type recoverer struct {
 	docs       *ceremony.Documents
 }
 
-func (r *recoverer) own() *hotline.SignedDirectory {
+func (r *recoverer) ownDirectory() *hotline.SignedDirectory {
 	return r.docs.Directory(hotline.Party(r.cfg.Party))
 }
 
@@ -55,7 +55,7 @@ func (r *recoverer) save() error { return r.record.Write(filepath.Join(r.cfg.Dat
 func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, error) {
 	switch {
 	case o.Join:
-		return recovery.Joining, r.join(o.Documents)
+		return recovery.Joining, r.prepareJoin(o.Documents)
 	case r.record != nil && !r.record.Unfinished():
 		return recovery.Opened, nil
 	case r.record == nil && o.Backup == "" && !o.NoBackup:
@@ -63,7 +63,7 @@ func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, 
 	case o.NoBackup && r.record != nil && r.record.Backup != nil:
 		return "", errors.New("this recovery began with a backup: leave out --no-backup")
 	}
-	if err := r.begin(o); err != nil {
+	if err := r.initData(o); err != nil {
 		return "", err
 	}
 	r.listAbsent(r.record) // new documents may have added or removed a party
@@ -71,35 +71,35 @@ func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, 
 		if o.Asking != nil {
 			o.Asking()
 		}
-		if err := r.gather(ctx, o.Wait); err != nil {
+		if err := r.collectHeads(ctx, o.Wait); err != nil {
 			return "", err
 		}
 	}
-	if g := r.own().Generation; g < r.record.Generation {
+	if g := r.ownDirectory().Generation; g < r.record.Generation {
 		return "", fmt.Errorf("a party holds a head of generation %d, but the documents here end at generation %d: "+
 			"bring the public folder of %s, and name it with --documents", r.record.Generation, g, r.cfg.Party)
 	}
-	if r.record.Superseded(&r.own().Directory) {
-		r.record.Generation = r.own().Generation
+	if r.record.Superseded(&r.ownDirectory().Directory) {
+		r.record.Generation = r.ownDirectory().Generation
 		if err := r.save(); err != nil {
 			return "", err
 		}
 	}
-	stage := r.record.Next(&r.own().Directory)
+	stage := r.record.Next(&r.ownDirectory().Directory)
 	switch stage {
 	case recovery.Resumed:
-		// The mark of a restored node stays: the node asks its peers once more.
+		// The node stays marked as restored, so it will ask its peers once more.
 		return stage, os.Remove(filepath.Join(r.cfg.Data, recovery.File))
 	case recovery.Opened:
 		opened := *r.record
-		opened.Opened = r.own().Generation
+		opened.Opened = r.ownDirectory().Generation
 		return stage, r.replaceData(nil, &opened)
 	}
 	return stage, nil
 }
 
-// takeDocuments adds verified documents to the node's folder.
-func (r *recoverer) takeDocuments(paths ...string) (err error) {
+// importDocuments adds verified documents to the node's folder.
+func (r *recoverer) importDocuments(paths ...string) (err error) {
 	if err := os.MkdirAll(r.cfg.Documents, 0o755); err != nil {
 		return err
 	}
@@ -118,25 +118,25 @@ func (r *recoverer) takeDocuments(paths ...string) (err error) {
 	return nil
 }
 
-// join prepares a node to be added by the one that has recovered.
-func (r *recoverer) join(documents []string) error {
+// prepareJoin prepares a node to be added by the one that has recovered.
+func (r *recoverer) prepareJoin(documents []string) error {
 	if err := mustBeEmpty(r.cfg.Data); err != nil && !recovery.Joins(r.cfg.Data) {
 		return err
 	}
-	if err := r.takeDocuments(documents...); err != nil {
+	if err := r.importDocuments(documents...); err != nil {
 		return err
 	}
 	if err := CheckKeys(r.cfg, r.docs, r.passphrase); err != nil {
 		return err
 	}
-	if len(r.own().Nodes) == 1 {
+	if len(r.ownDirectory().Nodes) == 1 {
 		return errors.New("the group has no other node to join: use --from DIR or --no-backup")
 	}
 	return os.MkdirAll(filepath.Join(r.cfg.Data, "raft"), 0o700)
 }
 
-// begin fills the data directory, unless an earlier run has done so from the same backup.
-func (r *recoverer) begin(o recovery.Order) error {
+// initData fills the data directory, unless an earlier run has done so from the same backup.
+func (r *recoverer) initData(o recovery.Order) error {
 	// A restored node has signed nothing, so its directory may be replaced.
 	if _, err := os.Stat(filepath.Join(r.cfg.Data, recovery.RestoredFile)); r.record == nil && err != nil {
 		if err := mustBeEmpty(r.cfg.Data); err != nil {
@@ -144,11 +144,11 @@ func (r *recoverer) begin(o recovery.Order) error {
 		}
 	}
 	if o.Backup != "" {
-		if err := r.beginFrom(o.Backup, o.Documents); err != nil {
+		if err := r.initFromBackup(o.Backup, o.Documents); err != nil {
 			return err
 		}
 	}
-	if err := r.takeDocuments(o.Documents...); err != nil || r.record != nil {
+	if err := r.importDocuments(o.Documents...); err != nil || r.record != nil {
 		return err
 	}
 	if err := CheckKeys(r.cfg, r.docs, r.passphrase); err != nil {
@@ -158,13 +158,13 @@ func (r *recoverer) begin(o recovery.Order) error {
 }
 
 func (r *recoverer) newRecord() *recovery.Record {
-	own := r.own()
+	own := r.ownDirectory()
 	record := &recovery.Record{Party: own.Party, Generation: own.Generation, Heads: map[hotline.Party]*recovery.Head{}}
 	r.listAbsent(record)
 	return record
 }
 
-// listAbsent names the parties that have not answered, or were unsure.
+// listAbsent sets record.Absent to the parties that have not answered, or were unsure.
 func (r *recoverer) listAbsent(record *recovery.Record) {
 	var absent []hotline.Party
 	for _, m := range r.docs.Convention().Parties {
@@ -176,7 +176,7 @@ func (r *recoverer) listAbsent(record *recovery.Record) {
 	record.Absent = absent
 }
 
-func (r *recoverer) beginFrom(dir string, documents []string) error {
+func (r *recoverer) initFromBackup(dir string, documents []string) error {
 	note, err := backupCheckpoint(dir)
 	if err != nil {
 		return fmt.Errorf("%s is no backup: %w", dir, err)
@@ -184,7 +184,7 @@ func (r *recoverer) beginFrom(dir string, documents []string) error {
 	if r.record != nil && r.record.Backup != nil && slices.Equal(note, r.record.Backup.Checkpoint) {
 		return nil
 	}
-	if err := r.takeDocuments(append(slices.Clone(documents),
+	if err := r.importDocuments(append(slices.Clone(documents),
 		filepath.Join(dir, hotline.BackupDocuments))...); err != nil {
 		return err
 	}
@@ -201,7 +201,7 @@ func (r *recoverer) beginFrom(dir string, documents []string) error {
 	if err != nil {
 		return err
 	}
-	if err := r.keepDocumentsOf(s); err != nil {
+	if err := r.saveDocumentsOf(s); err != nil {
 		return err
 	}
 	record := r.newRecord()
@@ -214,8 +214,8 @@ func (r *recoverer) beginFrom(dir string, documents []string) error {
 	return r.replaceData(b, record)
 }
 
-// keepDocumentsOf stores the documents of a backup's state, since a new log starts from the folder.
-func (r *recoverer) keepDocumentsOf(s *ledger.State) error {
+// saveDocumentsOf stores the documents of a backup's state, since a new log starts from the folder.
+func (r *recoverer) saveDocumentsOf(s *ledger.State) error {
 	var list [][]byte
 	for _, c := range s.Conventions() {
 		list = append(list, c.Raw)
@@ -230,10 +230,11 @@ func (r *recoverer) keepDocumentsOf(s *ledger.State) error {
 			return fmt.Errorf("documents: %w", err)
 		}
 	}
-	return r.takeDocuments()
+	return r.importDocuments()
 }
 
-// openDuties describes the duties about statements, which a new generation does not know.
+// openDuties describes the open duties about statements, because a new generation will not know
+// them.
 func openDuties(s *ledger.State) (list []string) {
 	var v desk.StatusView
 	v.SetDuties(desks.OpenDuties(s))
@@ -249,12 +250,12 @@ func openDuties(s *ledger.State) (list []string) {
 	return list
 }
 
-// replaceData makes the data directory of a group of one from a backup, or with an empty log if b
-// is nil. An earlier directory with entries is kept beside it.
+// replaceData creates the data directory of a one-node group from a backup, or with an empty log if
+// b is nil. An existing directory that holds entries is renamed, not deleted.
 func (r *recoverer) replaceData(b *openedBackup, record *recovery.Record) error {
 	data := filepath.Clean(r.cfg.Data)
 	next := data + ".next"
-	if err := os.RemoveAll(next); err != nil { // of an interrupted run
+	if err := os.RemoveAll(next); err != nil { // left by an interrupted run
 		return err
 	}
 	if b == nil {
@@ -264,7 +265,7 @@ func (r *recoverer) replaceData(b *openedBackup, record *recovery.Record) error 
 		}
 		b = &openedBackup{state: state}
 	}
-	if err := b.writeTo(next, serverOf(r.own(), r.cfg.Node), r.log); err != nil {
+	if err := b.writeTo(next, serverOf(r.ownDirectory(), r.cfg.Node), r.log); err != nil {
 		return err
 	}
 	if err := record.Write(filepath.Join(next, recovery.File)); err != nil {
@@ -284,9 +285,9 @@ func (r *recoverer) replaceData(b *openedBackup, record *recovery.Record) error 
 	return nil
 }
 
-// gather runs the node, which signs nothing, until each party with nodes has said which head it
-// holds. An answer stays true, because nothing is signed before the recovery ends.
-func (r *recoverer) gather(ctx context.Context, wait time.Duration) error {
+// collectHeads runs the node until each party with nodes has said which head of our log it holds.
+// The answers stay valid, because nothing is signed before the recovery ends.
+func (r *recoverer) collectHeads(ctx context.Context, wait time.Duration) error {
 	cfg := *r.cfg
 	cfg.Pages, cfg.Sensors, cfg.Record, cfg.Envelopes = nil, nil, config.Record{}, config.Envelopes{}
 	ctx, stop := context.WithCancelCause(ctx)

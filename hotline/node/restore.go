@@ -67,7 +67,7 @@ func openBackupFor(cfg *config.Config, docs *ceremony.Documents, dir string, pas
 				return err
 			})
 			if errors.Is(err, keys.ErrOpen) {
-				// the key was destroyed or lost: the log is worth more than drafts
+				// The key was destroyed or lost. Restoring the log matters more than the drafts.
 				log.Warn("triage queue and drafts of the backup are left out: no sealing key of this node opens them")
 				return nil, nil
 			}
@@ -114,7 +114,7 @@ type openedBackup struct {
 	state    []byte
 }
 
-// openBackup verifies a backup. open opens the sealed triage queue and drafts.
+// openBackup verifies a backup. open decrypts the sealed triage queue and drafts.
 func openBackup(dir string, own *hotline.SignedDirectory, convention hotline.ID,
 	open func([]byte) ([]byte, error)) (*openedBackup, error) {
 	raw, err := ceremony.ReadFile(filepath.Join(dir, hotline.BackupManifest), hotline.MaxBackupManifest)
@@ -190,8 +190,8 @@ func (b *openedBackup) openEntries(dir string) (err error) {
 	return nil
 }
 
-// writeTo fills a temporary directory and renames it to data: a data directory exists as a whole or
-// not at all.
+// writeTo fills a temporary directory and renames it to data, so that the data directory appears
+// atomically.
 func (b *openedBackup) writeTo(data string, self replica.Server, log *slog.Logger) (err error) {
 	data = filepath.Clean(data)
 	parent := filepath.Dir(data)

@@ -19,7 +19,7 @@ import (
 // serveConn handles an accepted connection of a peer or an officer.
 func (n *Node) serveConn(alpn string, conn *quic.Conn, who endpoint.Caller) {
 	if !n.awaitStarted(conn.Context()) {
-		_ = conn.CloseWithError(0, "") // the same code ends both conversations
+		_ = conn.CloseWithError(0, "") // code 0 is a normal close in both protocols
 		return
 	}
 	switch alpn {

@@ -8,52 +8,47 @@ import (
 	"time"
 )
 
-// mostMemory bounds the memory that Go holds, as long as the live data is less than half of it. A
-// node with hundreds of open lines reaches this bound, and then collects its garbage earlier.
-const mostMemory = 92 << 20
+// memoryLimit is the Go runtime's soft memory limit while the live heap is below half of it. A node
+// with hundreds of open lines reaches it, and then collects garbage more often.
+const memoryLimit = 92 << 20
 
-// A node uses one processor while its work fills less than calmShare of one, and all from
-// crowdedShare on. With several, Go wakes a second processor for each goroutine that becomes ready.
-// A delivery is a row of short steps, and each such wake-up takes longer than its step.
+// A node uses one CPU while its load is below lowLoad, and all of them above highLoad. With
+// several, Go wakes another CPU for each goroutine that becomes runnable. A delivery is a chain of
+// short steps, and each wake-up takes longer than the step.
 const (
-	calmShare    = 0.5
-	crowdedShare = 0.75
+	lowLoad  = 0.5
+	highLoad = 0.75
 )
 
-// Tune sets the bound of the memory and the number of processors for the process of an open node,
-// anew after each garbage collection. It first gives back the memory of the start: each key file
-// takes 64 MiB. The environment variables GOMEMLIMIT and GOMAXPROCS have priority.
+// Tune adjusts the memory limit and GOMAXPROCS of a process with an open node after each garbage
+// collection. It first releases the memory used at startup, when decrypting a key file takes 64
+// MiB. The environment variables GOMEMLIMIT and GOMAXPROCS take precedence.
 func Tune() {
 	debug.FreeOSMemory()
-	// the next collection finds the new pointer without a user
-	runtime.AddCleanup(new(*int), tune, thisMoment())
+	// The pointer is unreachable, so the cleanup runs after the next collection.
+	runtime.AddCleanup(new(*int), tune, sampleCPU())
 }
 
-// TuneMemory is Tune.
-//
-// Deprecated: call Tune.
-func TuneMemory() { Tune() }
-
-// moment is a time in the life of the process, with the processor time used by then.
-type moment struct {
+// cpuSample is the CPU time that the process had used at some point.
+type cpuSample struct {
 	at   time.Time
 	busy float64 // seconds
 }
 
-func thisMoment() moment {
+func sampleCPU() cpuSample {
 	sample := []runtimemetrics.Sample{{Name: "/cpu/classes/total:cpu-seconds"}, {Name: "/cpu/classes/idle:cpu-seconds"}}
 	runtimemetrics.Read(sample)
-	return moment{time.Now(), sample[0].Value.Float64() - sample[1].Value.Float64()}
+	return cpuSample{time.Now(), sample[0].Value.Float64() - sample[1].Value.Float64()}
 }
 
-// tune chooses by the work since the last collection and by the live data, and runs again after the
-// next one.
-func tune(last moment) {
-	now := thisMoment()
+// tune adjusts the runtime to the live heap and to the CPU load since the last collection, and
+// schedules itself for the next one.
+func tune(last cpuSample) {
+	now := sampleCPU()
 	if os.Getenv("GOMEMLIMIT") == "" {
 		live := []runtimemetrics.Sample{{Name: "/gc/heap/live:bytes"}}
 		runtimemetrics.Read(live)
-		debug.SetMemoryLimit(max(mostMemory, 2*int64(live[0].Value.Uint64())))
+		debug.SetMemoryLimit(max(memoryLimit, 2*int64(live[0].Value.Uint64())))
 	}
 	if os.Getenv("GOMAXPROCS") == "" {
 		setProcessors((now.busy - last.busy) / now.at.Sub(last.at).Seconds())
@@ -61,13 +56,13 @@ func tune(last moment) {
 	runtime.AddCleanup(new(*int), tune, now)
 }
 
-// setProcessors sets the number of processors for a load, in parts of one processor. Between the
-// two bounds the number stays.
+// setProcessors sets GOMAXPROCS for a load, given in CPUs. Between the two thresholds it changes
+// nothing.
 func setProcessors(load float64) {
 	switch {
-	case load < calmShare:
+	case load < lowLoad:
 		runtime.GOMAXPROCS(1)
-	case load > crowdedShare:
+	case load > highLoad:
 		runtime.SetDefaultGOMAXPROCS()
 	}
 }

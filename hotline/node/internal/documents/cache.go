@@ -156,7 +156,8 @@ func (c *Cache) write(from *store.Store) error {
 	}
 	for _, raw := range drop {
 		if name, err := ceremony.DocumentName(raw); err == nil {
-			_ = os.Remove(filepath.Join(c.dir, name)) // mostly gone already, and harmless otherwise
+			// usually gone already, and harmless if it stays
+			_ = os.Remove(filepath.Join(c.dir, name))
 		}
 	}
 	if suspended.Directory < c.suspended.Directory {

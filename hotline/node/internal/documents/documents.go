@@ -16,7 +16,7 @@ import (
 
 // View combines the documents folder with the ledger.
 type View struct {
-	Party  hotline.Party // ours
+	Party  hotline.Party // our party
 	Folder *ceremony.Documents
 	Store  *store.Store
 	Now    func() hotline.Time
@@ -129,7 +129,7 @@ func (v *View) Check(raw []byte) (err error) {
 		_, err = hotline.ParseConvention(raw, before)
 	case hotline.KindDirectory:
 		if len(versions) == 0 {
-			return nil // Apply answers with the documents that it needs first
+			return nil // Apply will reply that it needs the convention first
 		}
 		var d *hotline.SignedDirectory
 		if d, err = hotline.ProveDirectory(raw, versions); err == nil {

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// Committed time may pass the last time that a majority of clocks confirmed by at most
-// hotline.MaxClockStep. A command with a later time carries readings of the clocks.
+// Committed time may run at most hotline.MaxClockStep ahead of the last time that a quorum of
+// clocks confirmed. A command with a later time must carry readings of the voters' clocks.
 
 // clocks holds the readings that this node has made as leader.
 type clocks struct {
@@ -23,7 +23,7 @@ type clocks struct {
 	at hotline.Time
 
 	unproven atomic.Bool // the last command that needed readings was not confirmed by a majority
-	outvoted atomic.Bool // a majority answered, so this node's clock is wrong
+	outvoted atomic.Bool // a quorum answered and disagreed, so this node's clock is wrong
 }
 
 // A clock reading that takes longer than clockTimeout proves nothing within the allowed skew.
@@ -61,8 +61,9 @@ func (g *Group) cachedReadings(ctx context.Context, voters []string) []hotline.R
 	return slices.Clone(g.clocks.list)
 }
 
-// readClocks asks each voter for its time, and stops when a majority agrees with this node: a voter
-// that is away must not delay a warning. Late answers and answers with a wrong nonce do not count.
+// readClocks asks each voter for its time, and stops once a quorum agrees with this node, so that a
+// voter that is down does not delay a warning. Late answers and those with a wrong nonce are
+// ignored.
 func (g *Group) readClocks(ctx context.Context, voters []string) []hotline.Reading {
 	ctx, cancel := context.WithTimeout(ctx, clockTimeout)
 	defer cancel()
@@ -72,7 +73,7 @@ func (g *Group) readClocks(ctx context.Context, voters []string) []hotline.Readi
 			answers <- &hotline.Reading{Node: v, Time: g.cfg.Now()}
 			continue
 		}
-		// received below; ends with ctx at the latest
+		// The loop below waits for each of these goroutines.
 		go func() { answers <- g.readClock(ctx, v) }()
 	}
 	var list []hotline.Reading
@@ -86,7 +87,7 @@ func (g *Group) readClocks(ctx context.Context, voters []string) []hotline.Readi
 			agree++
 		}
 		if agree > len(voters)/2 {
-			cancel() // ends the other questions; answers that are already here still count
+			cancel() // cancels the other requests; answers that have arrived still count
 		}
 	}
 	slices.SortFunc(list, func(a, b hotline.Reading) int { return strings.Compare(a.Node, b.Node) })
@@ -98,7 +99,7 @@ func agrees(a, b hotline.Time) bool {
 	return a >= b-skew && a <= b+skew
 }
 
-// readClock asks one voter. The answer counts for the middle of the round trip.
+// readClock asks one voter for its time, and corrects it by half the round trip.
 func (g *Group) readClock(ctx context.Context, voter string) *hotline.Reading {
 	nonce := Random(16)
 	sent := g.cfg.Now()
@@ -110,8 +111,8 @@ func (g *Group) readClock(ctx context.Context, voter string) *hotline.Reading {
 	return &hotline.Reading{Node: voter, Time: t.Time + (back-sent)/2}
 }
 
-// updateClockState notes whether a majority of clocks confirmed the time of a command. A command
-// without entries proves nothing: the caller that proposed a deadline calls NoteUnproven.
+// updateClockState records whether a quorum of clocks confirmed the time of a command. A command
+// that wrote no entries proves nothing either way.
 func (g *Group) updateClockState(c *ledger.Command, r *ledger.Result) {
 	switch {
 	case len(r.Entries) == 0:

@@ -15,13 +15,14 @@ import (
 // proposes, so the node that an officer or a peer reaches forwards the work to it. Each request
 // asks for one thing.
 type Request struct {
-	// without time, seed and readings: the leader adds them
+	// a command to propose; the leader adds time, seed and clock readings
 	Command *ledger.Command `cbor:"1,keyasint,omitempty"`
 	Deliver *link.Delivery  `cbor:"2,keyasint,omitempty"`
 	// with Deliver: the peer at the other end of the line
-	From    hotline.Party `cbor:"3,keyasint,omitempty"`
-	Clock   []byte        `cbor:"4,keyasint,omitempty"` // nonce
-	History *EntryRange   `cbor:"5,keyasint,omitempty"`
+	From hotline.Party `cbor:"3,keyasint,omitempty"`
+	// asks for the node's time; the reply repeats this nonce
+	Clock   []byte      `cbor:"4,keyasint,omitempty"`
+	History *EntryRange `cbor:"5,keyasint,omitempty"`
 
 	// asks for the newest cosigned checkpoint of our log
 	Cosigned bool `cbor:"6,keyasint,omitempty"`
@@ -35,7 +36,8 @@ type Request struct {
 
 	Report bool `cbor:"9,keyasint,omitempty"` // asks for the node's ready.Node
 
-	LockOut bool  `cbor:"16,keyasint,omitempty"` // with a document: skips checkLockOut
+	// accept a directory even if it locks all officers out
+	LockOut bool  `cbor:"16,keyasint,omitempty"`
 	Keys    *Keys `cbor:"12,keyasint,omitempty"` // asks whether the node holds these keys
 
 	Parsed *ledger.Command `cbor:"-"` // Deliver, already parsed; never sent
@@ -119,8 +121,8 @@ func Refused(r *ledger.Result) error {
 	return &hotline.Refusal{Code: r.Code, Text: r.Text}
 }
 
-// FilePiece is a piece of a sealed file for another node of the group, or a question for the bytes
-// from From on.
+// FilePiece carries part of a sealed file to another node of the group. Without Bytes, it requests
+// the part that starts at offset From.
 type FilePiece struct {
 	Name  hotline.ID `cbor:"1,keyasint"`
 	From  uint64     `cbor:"2,keyasint,omitempty"`

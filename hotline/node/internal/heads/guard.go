@@ -37,10 +37,10 @@ type Guard struct {
 	Count   func(event string, from hotline.Party)
 
 	Restored bool             // the node started from a backup
-	Recovery *recovery.Record // as at the start; nil if there is none
+	Recovery *recovery.Record // the recovery record as read at the start, or nil
 
 	data     string
-	markPath string   // of the file that marks a restored node
+	markPath string   // the file that marks a restored node
 	nonce    [16]byte // identifies this process in hellos
 
 	mu       sync.Mutex
@@ -48,7 +48,7 @@ type Guard struct {
 	answered map[hotline.Party]bool
 	waiting  bool      // the node was restored, and some peer has not answered yet
 	since    time.Time // when the node became unable to sign; zero while it can
-	logged   bool      // that it cannot sign
+	logged   bool      // the inability to sign has been logged
 }
 
 // Load reads from the data directory whether the node was restored or is recovering.
@@ -110,7 +110,7 @@ func waitingError(silent, nodeless []hotline.Party) error {
 func (g *Guard) checkHeads() error {
 	var generation, size uint64
 	g.Store.View(func(s *ledger.State) { generation, size = s.Generation(), s.Size() })
-	if size == 0 { // the genesis will open the generation that the root key named
+	if size == 0 { // an empty log will start with the generation of our directory
 		generation = g.Docs.OwnInFolder().Generation
 	}
 	for _, p := range slices.Sorted(maps.Keys(g.newest)) {
@@ -135,8 +135,8 @@ func (g *Guard) checkHeads() error {
 	return nil
 }
 
-// silentPeers lists the parties of the convention that have not said which head they hold. heads.mu
-// is held.
+// silentPeers lists the parties of the convention that have not said which head they hold. The
+// caller holds g.mu.
 func (g *Guard) silentPeers() (list []hotline.Party) {
 	conventions := g.Docs.Conventions()
 	for _, m := range conventions[len(conventions)-1].Parties {
@@ -175,7 +175,7 @@ const logDelay = 5 * time.Second
 func (g *Guard) LogChanges() {
 	err := g.MaySign()
 	if g.Store.Complete() != nil || hotline.CodeOf(err) == hotline.CodeBusy {
-		err = nil // too early for a message
+		err = nil // still catching up, which is not worth logging
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()

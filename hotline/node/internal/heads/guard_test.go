@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: a restored node does not wait in silence for a party that has no nodes: the refusal
-// names the party and the command of a person.
+// Promise: if a restored node waits for a party without nodes, its error names that party and the
+// command that ends the wait.
 func TestRestoredNodeNamesPartiesThatCannotAnswer(t *testing.T) {
 	silent := []hotline.Party{"XB", "XD"}
 	if err := waitingError(silent, silent[1:]); !strings.Contains(err.Error(), "[XD] have no nodes") ||

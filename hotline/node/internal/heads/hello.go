@@ -125,7 +125,7 @@ func (g *Guard) addPeerHead(of hotline.Party, h *link.Hello) (sure bool) {
 	}
 	root, err := verifyHead(raw, leaf, convention, log)
 	if err != nil {
-		return false // the log key has left the remembered directories
+		return false // signed with a log key that the ledger no longer remembers
 	}
 	h.Head = &hotline.PeerHead{Origin: tlog.Origin(string(of), known.Generation), Size: known.Size, Root: root}
 	h.Proof = &link.HeadProof{Leaf: leaf, Receipt: raw}
@@ -162,8 +162,8 @@ func verifyHead(raw []byte, leaf tlog.Hash, convention hotline.ID, log []keys.Pu
 	return root, err
 }
 
-// evidence reads a peer's tender or receipt from an entry of our log, and rebuilds the leaf of the
-// peer's log that it proves.
+// readEvidence reads a peer's tender or receipt from an entry of our log, and rebuilds the leaf of
+// the peer's log that it proves.
 func (g *Guard) readEvidence(entry uint64) (raw []byte, leaf tlog.Hash, err error) {
 	b, err := g.Store.Entry(entry)
 	if err != nil {

@@ -129,7 +129,7 @@ func sealedTo(st *hotline.Statement, key keys.ID) bool {
 	if sealed == nil {
 		return false
 	}
-	readers, _ := seal.Recipients(sealed.Payload) // no key opens a malformed payload
+	readers, _ := seal.Recipients(sealed.Payload) // a malformed payload needs no key
 	return slices.ContainsFunc(readers, func(r seal.Addressee) bool { return r.Key == key })
 }
 

@@ -124,7 +124,7 @@ func (k *Keyring) openSealed(st *hotline.Statement) (blind [32]byte, body []byte
 	if blind, body, err = k.Group.OpenSealed(st); err == nil {
 		return blind, body, nil
 	}
-	readers, _ := seal.Recipients(st.Payload) // err already tells of a malformed payload
+	readers, _ := seal.Recipients(st.Payload) // if the payload is malformed, err already says so
 	for _, r := range readers {
 		if r.Party != string(k.docs.Party) {
 			continue

@@ -72,7 +72,7 @@ func (r *Rotation) Check(ctx context.Context, c *ledger.Command) error {
 // nodesWithoutKeys asks each member whether it holds the keys of next, and returns a sentence for
 // each that does not say yes. A member that next removes or replaces need not answer.
 func (r *Rotation) nodesWithoutKeys(ctx context.Context, old, next *hotline.SignedDirectory) []string {
-	// each node decrypts five files
+	// The timeout is generous, because each node decrypts five key files.
 	ctx, cancel := context.WithTimeout(ctx, hotline.GroupExchange/2)
 	defer cancel()
 	want := KeysOf(next)

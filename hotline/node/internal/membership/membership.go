@@ -114,8 +114,8 @@ func (m *Manager) addOrPromote(ctx context.Context, members []replica.Server, wa
 		i := slices.IndexFunc(members, func(x replica.Server) bool { return x.ID == w.Name })
 		switch {
 		case i < 0:
-			// Raft wants a distinct address for each member, but a new node may have that of the
-			// node it replaces. Dialling goes by the roster, so the name will do.
+			// Raft needs a distinct address for each member, but a new node may reuse that of the
+			// node it replaces. Dialling uses the roster, so the name can serve as the address.
 			err := m.Group.AddNonvoter(ctx, w.Name, w.Name)
 			m.logChange("added without a vote", w.Name, err)
 			return err == nil

@@ -24,8 +24,8 @@ const introduceInterval = 5 * time.Second
 // turnover is the state of TurnoverLoop.
 type turnover struct {
 	*Manager
-	saved    *hotline.SignedDirectory // the newest one that a restart finds without a leader
-	learned  *hotline.SignedDirectory // from another node of the group, or nil
+	saved    *hotline.SignedDirectory // the newest directory that a restart finds without a leader
+	learned  *hotline.SignedDirectory // a newer directory from another node of the group, or nil
 	recalled []hotline.Node           // voters that have left the directory, but are needed
 }
 
@@ -33,7 +33,7 @@ type turnover struct {
 func (m *Manager) TurnoverLoop(ctx context.Context) {
 	t := turnover{Manager: m, saved: m.Docs.OwnInFolder()}
 	for sleep.Second(ctx) {
-		members, _ := m.Group.Members() // Raft answers from memory, without an error
+		members, _ := m.Group.Members() // Raft answers from memory and cannot fail
 		if _, led := m.Group.Leader(); !led {
 			t.fetchDirectory(ctx, members)
 			t.readmitVoters(ctx, members)
@@ -171,7 +171,7 @@ func (m *Manager) introduce(ctx context.Context, peer hotline.Party, d *hotline.
 	defer cancel()
 	a, path, err := m.Line.AskAny(ctx, peer, 0, false, &link.Question{Document: d.Raw})
 	if err != nil {
-		return false // readiness reports the line
+		return false // the readiness check reports a line that is down
 	}
 	if a.Need != nil {
 		for _, raw := range documents.After(m.Store, a.Need.Convention, a.Need.Directory) {

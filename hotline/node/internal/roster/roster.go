@@ -18,7 +18,7 @@ import (
 // lock.
 type Roster struct {
 	callers   map[string]map[keys.ID]endpoint.Caller // by ALPN protocol
-	Nodes     map[string]hotline.Node                // of our group, by name
+	Nodes     map[string]hotline.Node                // our group's nodes, by name
 	Officers  []*hotline.Officer                     // ours, except revoked and suspended ones
 	Suspended map[keys.ID]string                     // names of our officers whose key is suspended
 	Peers     []link.Peer
@@ -39,7 +39,7 @@ func New(self hotline.Party, directories []*hotline.SignedDirectory) *Roster {
 			continue
 		}
 		if !d.KeepsLog() {
-			continue // envelopes alone reach the party
+			continue // a party without nodes is reached only by envelopes
 		}
 		r.Peers = append(r.Peers, link.Peer{Party: d.Party, Nodes: d.Nodes})
 		for _, n := range d.Nodes {

@@ -138,7 +138,7 @@ func (t *Tracker) rebuild() bool {
 	var list []*hotline.SignedDirectory
 	var closed []hotline.Party
 	var suspended []string
-	var number, generation uint64 // of our directory; 0: none
+	var number, generation uint64 // both are 0 while the ledger has no directory of ours
 	t.Docs.Store.View(func(s *ledger.State) {
 		list, generation, closed = documents.NewestInLedger(s), s.Generation(), closedLines(s, t.Docs.Now())
 		if d := s.Directory(s.Self()); d != nil {
@@ -148,7 +148,7 @@ func (t *Tracker) rebuild() bool {
 	if number == 0 {
 		return false
 	}
-	// For parties without a directory in the ledger, the documents folder counts.
+	// Parties without a directory in the ledger get the one from the documents folder.
 	have := map[hotline.Party]bool{}
 	for _, d := range list {
 		have[d.Party] = true

@@ -1,0 +1,6 @@
+package node
+
+// TuneMemory is Tune.
+//
+// Deprecated: call Tune.
+func TuneMemory() { Tune() }
