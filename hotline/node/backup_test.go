@@ -36,7 +36,8 @@ func (w *network) backUp(p *party) string {
 			w.t.Fatal(err)
 		}
 	}
-	dir := filepath.Join(w.t.TempDir(), "backups", "first") // its parent is missing too
+	// the parent directory does not exist yet
+	dir := filepath.Join(w.t.TempDir(), "backups", "first")
 	size := p.size(w.t)
 	b, err := c.Backup(ctx, dir, p.Log.Public(), documents)
 	if err != nil {
@@ -48,7 +49,7 @@ func (w *network) backUp(p *party) string {
 	return dir
 }
 
-// lose stops a party's node and takes its disk away.
+// lose stops a party's node and deletes its data directory.
 func (p *party) lose(t *testing.T) {
 	t.Helper()
 	p.stop(t, 0)
@@ -72,19 +73,19 @@ func (w *network) settled(from, to hotline.Party) {
 	wait(w.t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
 }
 
-// Promise: a node that is restored from a backup signs again when its peers
-// have answered and hold nothing newer, with the log and the state that it had.
+// Promise: a node restored from a backup has its old log and state, and signs again once its peers
+// confirm that they have seen nothing newer.
 func TestRestoredNodeSignsWhenItsPeersHaveAnswered(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	w.ready()
 	a, b := w.parties["XA"], w.parties["XB"]
 	w.settled("XA", "XB")
-	b.stop(t, 0) // so that nothing more is signed towards it
+	b.stop(t, 0) // so that XA signs nothing new for XB
 	var dir string
 	var before *desk.StatusView
 	until(t, "a backup of the whole log", func() bool {
-		// an entry about cosigned heads may come in between
+		// an entry that records cosigned heads may be added meanwhile
 		before = a.status(t)
 		dir = w.backUp(a)
 		return a.status(t).Size == before.Size
@@ -110,8 +111,8 @@ func TestRestoredNodeSignsWhenItsPeersHaveAnswered(t *testing.T) {
 	}
 }
 
-// Promise: a node refuses to sign if its backup is older than the heads that its peers hold, even
-// after a person has confirmed without asking the peers.
+// Promise: a restored node refuses to sign if its peers have seen a longer log than the backup
+// holds, even if a person has told it not to wait for them.
 func TestRestoredNodeBehindItsPeersRefuses(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -143,12 +144,12 @@ func TestRestoredNodeBehindItsPeersRefuses(t *testing.T) {
 	a.untilBehind(t, true)
 }
 
-// Promise: a restored node does not sign if its log ends before a cosigned checkpoint. No tender
-// and no receipt covers entries that a party logs for itself: only their witnesses know them.
+// Promise: a restored node does not sign if its log ends before a cosigned checkpoint. Only
+// witnesses can detect the loss of entries that were never sent to a peer.
 func TestRestoredNodeBehindACosignedCheckpointRefuses(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
-	terms.LineTest, terms.LineAlarm = 0, 0 // nothing else is receipted
+	terms.LineTest, terms.LineAlarm = 0, 0 // no line tests, so no other receipts
 	w := newNetwork(t, terms, 1, "XA", "XB")
 	w.ready()
 	a := w.parties["XA"]
@@ -164,8 +165,8 @@ func TestRestoredNodeBehindACosignedCheckpointRefuses(t *testing.T) {
 	a.untilBehind(t, true)
 }
 
-// Promise: two restored parties do not wait for each other: each names the head of the other's log
-// that it holds.
+// Promise: two restored parties do not deadlock: each tells the other the newest head it has seen
+// of the other's log.
 func TestRestoredNodesOfTwoPartiesDoNotWaitForEachOther(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -244,11 +245,11 @@ func TestTamperedBackupIsRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 		if name == hotline.BackupBuild {
-			continue // a note for people, which no restore reads
+			continue // a note for people; restore ignores it
 		}
 		want := name
 		if strings.HasPrefix(name, "tile/") {
-			want = "tile/" // of a bundle and its hash tile either may be named
+			want = "tile/" // the error may name the entry bundle or its hash tile
 		}
 		changed := slices.Clone(raw)
 		changed[len(changed)/2] ^= 1
@@ -262,10 +263,10 @@ func TestTamperedBackupIsRefused(t *testing.T) {
 				t.Fatal(err)
 			}
 			if content == nil && strings.HasPrefix(name, "documents/directory") {
-				continue // a directory less is a smaller set of documents, and the log holds it
+				continue // a missing directory is harmless: the log holds it too
 			}
 			if content == nil && strings.HasPrefix(name, "documents/") {
-				want = "documents/" // documents that rest on it are named first
+				want = "documents/" // the error names a document that depends on this one
 			}
 			refused(name, want)
 		}
@@ -276,8 +277,8 @@ func TestTamperedBackupIsRefused(t *testing.T) {
 	a.restore(t, dir)
 }
 
-// Promise: of a larger group that lost every disk, one node is restored and
-// leads; the others join it with empty disks and get their votes again.
+// Promise: after a group loses every disk, one restored node leads, and the others join with empty
+// disks and become voters again.
 func TestLostGroupIsRestored(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -285,7 +286,7 @@ func TestLostGroupIsRestored(t *testing.T) {
 	a, b := w.parties["XA"], w.parties["XB"]
 	w.settled("XA", "XB")
 	for i := range b.nodes {
-		b.stop(t, i) // so that nothing more is signed towards it
+		b.stop(t, i) // so that XA signs nothing new for XB
 	}
 	dir := w.backUp(a)
 	for i := range a.nodes {
@@ -321,9 +322,9 @@ func TestLostGroupIsRestored(t *testing.T) {
 	w.settled("XA", "XB")
 }
 
-// Promise: a technician may read neither triage queue nor drafts, and does not get them by a
-// backup. A restored node has both.
-func TestBackupShowsNothingThatWaits(t *testing.T) {
+// Promise: a backup does not reveal the triage queue or drafts to the technician who takes it, yet
+// a restored node has both.
+func TestBackupHidesTriageAndDrafts(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	w.ready()

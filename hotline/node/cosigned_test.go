@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: each node of a group proves a statement by a cosigned checkpoint that covers it, and
-// says before that none exists yet. The status names the witnesses of the same log.
+// Promise: every node of a group can prove a statement once a cosigned checkpoint covers it, and
+// says so while none does. Status lists that checkpoint's witnesses.
 func TestEveryNodeProvesAStatement(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -57,8 +57,8 @@ func TestEveryNodeProvesAStatement(t *testing.T) {
 	}
 }
 
-// Promise: an alarm begins when an entry that calls for a checkpoint has had no cosignature for a
-// long time, and ends with the cosignature.
+// Promise: an alarm is raised when an entry has long lacked a cosignature, and cleared when one
+// arrives.
 func TestLogWithoutWitnessRaisesAlarm(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

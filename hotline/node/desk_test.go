@@ -13,8 +13,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// unknownKind is a well-formed, well-signed statement of a kind outside the
-// closed set.
+// unknownKind returns a well-formed, correctly signed statement of an undefined kind.
 func unknownKind(t *testing.T, p *hotlinetest.Party) []byte {
 	t.Helper()
 	signer := p.Officer("O1")
@@ -28,8 +27,8 @@ func unknownKind(t *testing.T, p *hotlinetest.Party) []byte {
 	return raw
 }
 
-// Promise: a bad submission from an officer's machine is refused with its own code and enters no
-// log, and the next good statement is taken.
+// Promise: each invalid submission from a desk is refused with the right code and is not logged,
+// and the next valid statement is accepted.
 func TestHostileSubmissionIsRefused(t *testing.T) {
 	t.Parallel()
 	w, _ := meet(t, func(a, _ *party) {
@@ -112,9 +111,9 @@ func TestHostileSubmissionIsRefused(t *testing.T) {
 	p.submit(t, 0, p.Text(now(), "XB", "the next good one"))
 }
 
-// Promise: one officer's machine, however many watches it opens, leaves places for the consoles of
-// the others: a desk that cannot watch does not ring.
-func TestOneOfficerLeavesPlacesToWatch(t *testing.T) {
+// Promise: one officer cannot use up all watch slots. Other officers' consoles would not ring
+// without one.
+func TestOneOfficerCannotTakeAllWatchSlots(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	w.ready()
@@ -124,7 +123,7 @@ func TestOneOfficerLeavesPlacesToWatch(t *testing.T) {
 		say := func(err error) {
 			select {
 			case begun <- err:
-			default: // it has begun
+			default: // the watch has started
 			}
 		}
 		ctx, cancel := context.WithCancel(context.Background())

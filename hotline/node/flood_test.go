@@ -16,7 +16,7 @@ import (
 func TestFloodHidesNothing(t *testing.T) {
 	t.Parallel()
 	const flood = 60
-	ring := newBell(t, nil)
+	ring := newWebhook(t, nil)
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
 	a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
 	b.cfgs[0].Pages = []config.Page{ring.channel(t, "ring")}

@@ -16,9 +16,9 @@ import (
 // ErrKnown means that the group has a document already.
 var ErrKnown = errors.New("the document is known already")
 
-// Preview says what a document would change. It returns nil for a version of the convention and
-// for a directory that is older than the one in force, and an error for a document that the group
-// would refuse, or ErrKnown.
+// Preview returns what importing a document would change. The result is nil for a convention, and
+// for a directory older than the one in force. It returns an error if the group would refuse the
+// document, and ErrKnown if the group has it already.
 func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) {
 	_ = n.catchUp(ctx) // without a leader, the local state must do
 	if st, err := hotline.Parse(raw); err == nil {
@@ -32,17 +32,16 @@ func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) 
 	return n.local.checker.Preview(raw), nil
 }
 
-// catchUp gives this node a moment to apply what the group has committed. Without a leader, its own
-// state must do.
+// catchUp waits briefly until this node has applied everything that the group has committed.
 func (n *Node) catchUp(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, desks.ReadTimeout)
 	defer cancel()
 	return group.Outcome(n.group.CatchUp(ctx))
 }
 
-// Import hands a document to the group. The root key's signature is all the authority that it
-// needs, so it works when no officer can. With lockOut, the group takes a directory of ours even
-// if it leaves no officer able to act.
+// Import publishes a convention or directory in the group's log. The root key's signature on it is
+// the only authority needed, so this works even when no officer can sign. With lockOut, our own
+// directory is accepted even if it leaves no officer able to act.
 func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 	a := &group.Request{Command: &ledger.Command{Type: ledger.Document, Document: raw}}
 	if err := n.local.checker.CheckLockOut(raw); err != nil {
@@ -55,15 +54,15 @@ func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 	}
 	t := n.group.AskLeader(ctx, a)
 	if a.LockOut && t.Code == hotline.CodeMalformed {
-		// an older leader has neither check nor override
+		// An older leader refuses the unknown field, and has no check to override.
 		a.LockOut = false
 		t = n.group.AskLeader(ctx, a)
 	}
 	return t.Err()
 }
 
-// folderLocksOut returns a sentence if the group refuses our newest directory in the documents
-// folder because it would lock the party out.
+// folderLocksOut returns an alarm text if our newest directory in the documents folder is refused
+// because it would leave no officer able to act.
 func (n *Node) folderLocksOut() string {
 	d, newer := n.docs.OwnInFolder(), false
 	n.store.View(func(s *ledger.State) {

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/ready"
 )
 
-// next returns the party's directory of this number, with f applied to every officer.
+// next returns a new directory of the party with this number, after applying f to every officer.
 func (p *party) next(number uint64, f func(*hotline.Officer)) []byte {
 	page := p.Page(number)
 	page.Nodes, page.Issued = p.page.Nodes, now()
@@ -36,8 +36,8 @@ func hasFinding(n *node.Node, code ready.Code) bool {
 	return slices.ContainsFunc(n.Ready().Findings, func(f ready.Finding) bool { return f.Code == code })
 }
 
-// Promise: a directory of ours that locks everyone out is refused on every way in, unless that is
-// meant; and the root key alone brings the officers back.
+// Promise: our own directory that locks out every officer is refused however it is imported, unless
+// forced; and the root key alone can restore access.
 func TestDirectoryCannotLockThePartyOut(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

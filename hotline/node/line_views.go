@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/hotline/node/internal/witness"
 )
 
-// lineStatus returns the paths to the peers. None is up while this end takes no statements.
+// lineStatus returns the state of the connections to each peer. While we cannot accept statements,
+// working connections are reported as silent.
 func (n *Node) lineStatus() []link.PeerStatus {
 	lines := n.peers.line.Status()
 	if n.takesStatements() {
@@ -26,7 +27,7 @@ func (n *Node) lineStatus() []link.PeerStatus {
 	return lines
 }
 
-// stallLimit is how long statements may wait without any receipt on a line that counts as up.
+// stallLimit is how long statements may wait for any receipt before a line stops counting as up.
 const stallLimit = 15 * time.Second
 
 // linkOf returns the state of the line to a peer. Answered hellos are not enough: a peer may answer

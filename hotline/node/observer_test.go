@@ -42,7 +42,7 @@ func TestObserverWitnessesAndHearsNothing(t *testing.T) {
 	}
 	w.untilTested(t, "XA", "XB")
 	until(t, "the observer records a head of another log", func() bool {
-		// the first record of an hour holds the first cosigned head
+		// the first Witnessed entry in an hour holds the first cosigned head
 		ofA, _ := c.witnessedIn(t, "XA")
 		ofB, _ := c.witnessedIn(t, "XB")
 		return len(ofA)+len(ofB) > 0
@@ -72,7 +72,7 @@ func TestObserverWitnessesAndHearsNothing(t *testing.T) {
 	}
 }
 
-// cosignsFork asks a witness to cosign another history of a log than the one that it knows.
+// cosignsFork asks a witness to cosign a history that conflicts with the one it knows.
 func (p *party) cosignsFork(t *testing.T, w *network, of hotline.Party, known tlog.Checkpoint) *link.Answer {
 	t.Helper()
 	for end := time.Now().Add(deadline); time.Now().Before(end); <-time.After(20 * time.Millisecond) {

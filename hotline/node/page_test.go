@@ -25,27 +25,27 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// waked is one page as the receiving system saw it.
-type waked struct {
+// receivedPage is a page as the webhook received it.
+type receivedPage struct {
 	ID, Key, Event, Status, Duty, Peer, Statement, Office, Node, Channel string
 	Targets                                                              []string
 	Due                                                                  time.Time
 	Overdue                                                              bool
 }
 
-// bell is the receiving end of a webhook. It keeps its messages, and answers when the function
-// answer returns.
-type bell struct {
+// webhook is a test server for the webhook channel. It records each page, and responds when its
+// answer function returns.
+type webhook struct {
 	url    string
-	got    chan waked
-	answer func(waked) int
+	got    chan receivedPage
+	answer func(receivedPage) int
 }
 
-func newBell(t *testing.T, answer func(waked) int) *bell {
+func newWebhook(t *testing.T, answer func(receivedPage) int) *webhook {
 	t.Helper()
-	b := &bell{got: make(chan waked, 256), answer: answer}
+	b := &webhook{got: make(chan receivedPage, 256), answer: answer}
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var x waked
+		var x receivedPage
 		body, err := io.ReadAll(r.Body)
 		if err == nil {
 			err = json.Unmarshal(body, &x)
@@ -65,7 +65,7 @@ func newBell(t *testing.T, answer func(waked) int) *bell {
 	return b
 }
 
-func (b *bell) channel(t *testing.T, name string) config.Page {
+func (b *webhook) channel(t *testing.T, name string) config.Page {
 	t.Helper()
 	secret := filepath.Join(t.TempDir(), "secret")
 	if err := os.WriteFile(secret, []byte("whsec_"+base64.StdEncoding.EncodeToString(make([]byte, 32))), 0o600); err != nil {
@@ -75,8 +75,8 @@ func (b *bell) channel(t *testing.T, name string) config.Page {
 		Timeout: config.Duration{Duration: 2 * time.Second}}
 }
 
-// next is the next page of an event.
-func (b *bell) next(t *testing.T, event string) waked {
+// next waits for the next page with this event.
+func (b *webhook) next(t *testing.T, event string) receivedPage {
 	t.Helper()
 	limit := time.NewTimer(deadline)
 	defer limit.Stop()
@@ -92,8 +92,8 @@ func (b *bell) next(t *testing.T, event string) waked {
 	}
 }
 
-// paged starts XA with one node and XB with size nodes and the given channels.
-func paged(t *testing.T, size int, channels ...config.Page) *network {
+// startWithChannels starts XA with one node and XB with size nodes and the given channels.
+func startWithChannels(t *testing.T, size int, channels ...config.Page) *network {
 	t.Helper()
 	w := prepare(t, hotlinetest.Terms("crisis"), size, "XA", "XB")
 	for _, c := range w.parties["XB"].cfgs {
@@ -106,7 +106,7 @@ func paged(t *testing.T, size int, channels ...config.Page) *network {
 	return w
 }
 
-// pageEntries reads the page entries of a node's log, and the due entries that they are about.
+// pageEntries returns the Page entries of a node's log, and the Due entries that they refer to.
 func pageEntries(t *testing.T, n *node.Node, size uint64) (pages []*hotline.Page, at []uint64) {
 	t.Helper()
 	for i := range size {
@@ -141,19 +141,19 @@ func untilPages(t *testing.T, p *party, i, n int) []*hotline.Page {
 	return nil
 }
 
-// Promise: an alert wakes people under a stable key, after the intent was committed. A failing
-// first channel costs no page, and the log records the outcome. After the acknowledgement the
-// receiving systems hear that the page is over, and no person is woken again.
+// Promise: an alert pages officers with a stable key, after the intent is committed. If the first
+// channel fails the next is used, and the log records the outcome. After the acknowledgement,
+// channels are told that the page is over and nobody is paged again.
 func TestPageIsIntendedDeliveredAndOver(t *testing.T) {
 	t.Parallel()
-	dead := newBell(t, func(x waked) int {
+	dead := newWebhook(t, func(x receivedPage) int {
 		if x.Event == "page" {
 			return http.StatusInternalServerError
 		}
 		return http.StatusOK
 	})
-	good := newBell(t, nil)
-	w := paged(t, 1, dead.channel(t, "dead"), good.channel(t, "good"))
+	good := newWebhook(t, nil)
+	w := startWithChannels(t, 1, dead.channel(t, "dead"), good.channel(t, "good"))
 	b := w.parties["XB"]
 	alert := w.warn("XA", "XB")
 	first, got := dead.next(t, "page"), good.next(t, "page")
@@ -187,44 +187,44 @@ func TestPageIsIntendedDeliveredAndOver(t *testing.T) {
 	}
 }
 
-// Promise: a system that answered too late may have the page, so it hears that the page is over,
-// even if another channel took the page. Otherwise it would call people for a finished duty.
-func TestSystemThatAnsweredTooLateIsToldToo(t *testing.T) {
+// Promise: a channel that timed out may still have the page, so it is told that the page is over
+// even if another channel accepted it. Otherwise it would keep calling people for a finished duty.
+func TestTimedOutChannelIsResolved(t *testing.T) {
 	t.Parallel()
 	end := make(chan struct{})
-	slow := newBell(t, func(x waked) int {
+	slow := newWebhook(t, func(x receivedPage) int {
 		if x.Event == "page" {
 			<-end
 		}
 		return http.StatusOK
 	})
-	t.Cleanup(func() { close(end) }) // before the server is waited for
-	good := newBell(t, nil)
-	w := paged(t, 1, slow.channel(t, "slow"), good.channel(t, "good"))
+	t.Cleanup(func() { close(end) }) // runs before the server's cleanup, which waits for handlers
+	good := newWebhook(t, nil)
+	w := startWithChannels(t, 1, slow.channel(t, "slow"), good.channel(t, "good"))
 	b := w.parties["XB"]
 	alert := w.warn("XA", "XB")
 	got := good.next(t, "page")
 	b.submit(t, 0, b.Acknowledgement(now(), alert))
-	for _, ring := range []*bell{good, slow} {
+	for _, ring := range []*webhook{good, slow} {
 		if over := ring.next(t, "over"); over.Key != got.Key {
 			t.Errorf("over is %s, the page was %s", over.Key, got.Key)
 		}
 	}
 }
 
-// Promise: a channel that hangs holds up neither the next channel nor the ledger nor another page.
+// Promise: a hanging channel blocks neither the next channel, nor the ledger, nor another page.
 func TestHangingPageChannelHoldsUpNothing(t *testing.T) {
 	t.Parallel()
-	// connections are taken by the kernel, and never answered
+	// the kernel accepts connections, but nothing answers
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = l.Close() })
-	good := newBell(t, nil)
+	good := newWebhook(t, nil)
 	hung := good.channel(t, "hung")
 	hung.URL = "http://" + l.Addr().String()
-	w := paged(t, 1, hung, good.channel(t, "good"))
+	w := startWithChannels(t, 1, hung, good.channel(t, "good"))
 	var alerts []*hotline.Statement
 	for range 3 {
 		alerts = append(alerts, w.warn("XA", "XB"))
@@ -242,16 +242,16 @@ func TestHangingPageChannelHoldsUpNothing(t *testing.T) {
 	}
 }
 
-// Promise: if a leader dies before its page was taken, the next leader sends the page under the
-// same key, and the log holds one intent.
+// Promise: if a leader dies before its page is accepted, the next leader sends it with the same
+// key, and the log holds only one intent.
 func TestNextLeaderTakesUpThePage(t *testing.T) {
 	t.Parallel()
 	var w *network
 	dead := make(chan struct{})
-	ring := newBell(t, nil)
-	var first string // node that tried first; only the handler and, after dead, the test look at it
-	trying := make(chan waked, 16)
-	ring.answer = func(x waked) int {
+	ring := newWebhook(t, nil)
+	var first string // the node that tried first; the test reads it only after dead
+	trying := make(chan receivedPage, 16)
+	ring.answer = func(x receivedPage) int {
 		if x.Event != "page" {
 			return http.StatusOK
 		}
@@ -265,7 +265,7 @@ func TestNextLeaderTakesUpThePage(t *testing.T) {
 		}
 		return http.StatusInternalServerError
 	}
-	w = paged(t, 3, ring.channel(t, "ring"))
+	w = startWithChannels(t, 3, ring.channel(t, "ring"))
 	b := w.parties["XB"]
 	w.warn("XA", "XB")
 	x := <-trying
@@ -292,13 +292,13 @@ func TestNextLeaderTakesUpThePage(t *testing.T) {
 	}
 }
 
-// Promise: every node tests its channels, a follower too, and a channel that fails is an alarm over
-// the others, in the figures and in the status.
+// Promise: every node, leader or not, tests its channels. A failure is reported over the other
+// channels, in the metrics and in the status.
 func TestFailingChannelIsAnAlarm(t *testing.T) {
 	t.Parallel()
-	good := newBell(t, nil)
-	broken := newBell(t, func(waked) int { return http.StatusGone })
-	w := paged(t, 1, good.channel(t, "good"), broken.channel(t, "broken"))
+	good := newWebhook(t, nil)
+	broken := newWebhook(t, func(receivedPage) int { return http.StatusGone })
+	w := startWithChannels(t, 1, good.channel(t, "good"), broken.channel(t, "broken"))
 	b := w.parties["XB"]
 	if x := good.next(t, "channel-test"); x.Status != "TEST" || x.Channel != "good" {
 		t.Errorf("the test is %+v", x)
@@ -335,17 +335,17 @@ func TestFailingChannelIsAnAlarm(t *testing.T) {
 	}
 }
 
-// Promise: if a duty ends before any person was reached, the attempts end and the log records this.
-// A system that may have the page hears that the page is over, and no person is woken any more.
-func TestBrokenOffPageIsRecordedAndTakenBack(t *testing.T) {
+// Promise: if a duty ends before anyone was reached, the attempts stop and the log records that.
+// Channels that may have the page are told that it is over, and nobody is paged afterwards.
+func TestCancelledPageIsLoggedAndResolved(t *testing.T) {
 	t.Parallel()
-	ring := newBell(t, func(x waked) int {
+	ring := newWebhook(t, func(x receivedPage) int {
 		if x.Event == "page" {
 			return http.StatusServiceUnavailable
 		}
 		return http.StatusOK
 	})
-	w := paged(t, 1, ring.channel(t, "ring"))
+	w := startWithChannels(t, 1, ring.channel(t, "ring"))
 	b := w.parties["XB"]
 	alert := w.warn("XA", "XB")
 	first := ring.next(t, "page")
@@ -364,17 +364,18 @@ func TestBrokenOffPageIsRecordedAndTakenBack(t *testing.T) {
 	}
 }
 
-// brokenOff: the end came after the channel's refusal was read, or before.
+// brokenOff reports whether r is a possible result of a cancelled attempt, which races with the
+// channel's refusal.
 func brokenOff(r hotline.PageResult) bool {
 	return r == hotline.PageRefused || r == hotline.PageCancelled
 }
 
-// Promise: each officer is woken over the channels in the signed ladder. No receiving system merges
-// two routes. If this node has none of an officer's channels, it uses its own.
+// Promise: each officer is paged over their channels in the signed ladder, with a separate key per
+// route. If this node has none of an officer's channels, it uses all of its own.
 func TestEachOfficerIsWokenByTheirChannels(t *testing.T) {
 	t.Parallel()
-	east, west := newBell(t, nil), newBell(t, nil)
-	w := paged(t, 1, east.channel(t, "east"), west.channel(t, "west"))
+	east, west := newWebhook(t, nil), newWebhook(t, nil)
+	w := startWithChannels(t, 1, east.channel(t, "east"), west.channel(t, "west"))
 	b := w.parties["XB"]
 	ladder := b.Rungs(1)
 	ladder.Receiving[0].Targets = []string{"XB-L1", "XB-L2", "XB-A1"}
@@ -407,11 +408,11 @@ func TestEachOfficerIsWokenByTheirChannels(t *testing.T) {
 // The log records each repetition, and an exercise is marked as one.
 func TestRepeatedPageRingsAgain(t *testing.T) {
 	t.Parallel()
-	ring := newBell(t, nil)
+	ring := newWebhook(t, nil)
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	a, b := w.parties["XA"], w.parties["XB"]
 	b.cfgs[0].Pages = []config.Page{ring.channel(t, "ring")}
-	var ahead atomic.Int64 // of XB's clock
+	var ahead atomic.Int64 // offset of XB's clock
 	w.startAll(a)
 	b.nodes = append(b.nodes, w.startAt(b.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))
 	w.ready()
@@ -437,15 +438,15 @@ func TestRepeatedPageRingsAgain(t *testing.T) {
 	}
 }
 
-// Promise: a page names the end of the duty's term, not the time of its rung, and each page after
-// the deadline says overdue.
+// Promise: a page shows the duty's deadline, not the time of its rung, and every page after the
+// deadline is marked overdue.
 func TestPageSaysHowLateItIs(t *testing.T) {
 	t.Parallel()
-	ring := newBell(t, nil)
+	ring := newWebhook(t, nil)
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	b := w.parties["XB"]
 	b.cfgs[0].Pages = []config.Page{ring.channel(t, "ring")}
-	var ahead atomic.Int64 // of XB's clock
+	var ahead atomic.Int64 // offset of XB's clock
 	w.startAll(w.parties["XA"])
 	b.nodes = append(b.nodes, w.startAt(b.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))
 	w.ready()
@@ -472,12 +473,12 @@ func TestPageSaysHowLateItIs(t *testing.T) {
 	}
 }
 
-// Promise: if one officer cannot be reached, the rung still pages all officers again: each
-// repetition ends the attempts of the alarm before it.
+// Promise: one unreachable officer does not block repeats to the others, because each repeat ends
+// the retries of the previous delivery.
 func TestDeadRouteHoldsBackNoRepeat(t *testing.T) {
 	t.Parallel()
-	ring := newBell(t, nil)
-	dead := newBell(t, func(x waked) int {
+	ring := newWebhook(t, nil)
+	dead := newWebhook(t, func(x receivedPage) int {
 		if x.Event == "page" {
 			return http.StatusServiceUnavailable
 		}
@@ -486,7 +487,7 @@ func TestDeadRouteHoldsBackNoRepeat(t *testing.T) {
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	a, b := w.parties["XA"], w.parties["XB"]
 	b.cfgs[0].Pages = []config.Page{ring.channel(t, "ring"), dead.channel(t, "dead")}
-	var ahead atomic.Int64 // of XB's clock
+	var ahead atomic.Int64 // offset of XB's clock
 	w.startAll(a)
 	b.nodes = append(b.nodes, w.startAt(b.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))
 	w.ready()
@@ -506,7 +507,7 @@ func TestDeadRouteHoldsBackNoRepeat(t *testing.T) {
 			t.Errorf("%s rings as repetition %d of %s", x.ID, n+1, first.Key)
 		}
 		for x := dead.next(t, "page"); x.ID != fmt.Sprintf("%s.%d", x.Key, n+1); {
-			// retries of the alarm before it
+			// skip retries of the previous delivery
 			x = dead.next(t, "page")
 		}
 	}
@@ -520,12 +521,12 @@ func TestDeadRouteHoldsBackNoRepeat(t *testing.T) {
 	}
 }
 
-// Promise: a leader without channels ends the pages of a former leader at once, as failed: no page
+// Promise: a leader without channels at once closes a former leader's pages as failed, so that none
 // stays open in the log.
 func TestLeaderWithoutChannelsEndsPages(t *testing.T) {
 	t.Parallel()
-	ring := newBell(t, func(waked) int { return http.StatusServiceUnavailable })
-	w := paged(t, 1, ring.channel(t, "ring"))
+	ring := newWebhook(t, func(receivedPage) int { return http.StatusServiceUnavailable })
+	w := startWithChannels(t, 1, ring.channel(t, "ring"))
 	b := w.parties["XB"]
 	w.warn("XA", "XB")
 	ring.next(t, "page")
@@ -539,29 +540,29 @@ func TestLeaderWithoutChannelsEndsPages(t *testing.T) {
 	}
 }
 
-// heeded is a log that runs f before it takes a line with these words.
-type heeded struct {
+// logHook is a log handler that calls f before it writes a line containing these words.
+type logHook struct {
 	slog.Handler
 	words string
 	f     func()
 }
 
-func (h *heeded) Enabled(context.Context, slog.Level) bool { return true }
+func (h *logHook) Enabled(context.Context, slog.Level) bool { return true }
 
-func (h *heeded) WithAttrs([]slog.Attr) slog.Handler { return h }
+func (h *logHook) WithAttrs([]slog.Attr) slog.Handler { return h }
 
-func (h *heeded) Handle(_ context.Context, r slog.Record) error {
+func (h *logHook) Handle(_ context.Context, r slog.Record) error {
 	if r.Message == h.words {
 		h.f()
 	}
 	return nil
 }
 
-// Promise: a system that has taken a page is told that it is over also when the thing is done in
-// the moment between that and the record of it.
-func TestPageThatIsDoneWhileItIsTakenIsOver(t *testing.T) {
+// Promise: a channel that accepted a page is told that it is over, even if the duty ends between
+// the acceptance and its log entry.
+func TestPageIsResolvedIfDutyEndsDuringDelivery(t *testing.T) {
 	t.Parallel()
-	ring := newBell(t, nil)
+	ring := newWebhook(t, nil)
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	a, b := w.parties["XA"], w.parties["XB"]
 	b.cfgs[0].Pages = []config.Page{ring.channel(t, "ring")}
@@ -569,7 +570,7 @@ func TestPageThatIsDoneWhileItIsTakenIsOver(t *testing.T) {
 	alerted := atomic.Bool{}
 	w.startAll(a)
 	w.startStopping(b, func(o *node.Options) {
-		o.Logger = slog.New(&heeded{slog.DiscardHandler, "a page channel took it", func() {
+		o.Logger = slog.New(&logHook{slog.DiscardHandler, "a page channel took it", func() {
 			if alerted.CompareAndSwap(true, false) {
 				close(taken)
 				<-done
@@ -578,7 +579,7 @@ func TestPageThatIsDoneWhileItIsTakenIsOver(t *testing.T) {
 	})
 	w.ready()
 	for tested := filepath.Join(b.cfgs[0].Data, "page-ring.tested"); ; pause(t) {
-		// its line in the log is written
+		// the channel test has been logged
 		if _, err := os.Stat(tested); err == nil || t.Context().Err() != nil {
 			break
 		}

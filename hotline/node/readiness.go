@@ -16,7 +16,8 @@ import (
 	"example.org/hotline/hotline/ready"
 )
 
-// report returns what this node knows about itself.
+// report returns this node's part of the readiness check: version, disk, channels, lines and
+// faults.
 func (n *Node) report() ready.Node {
 	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite,
 		Channels: n.local.channels.Names(), Faults: n.faults()}
@@ -26,7 +27,7 @@ func (n *Node) report() ready.Node {
 			r.Failing = append(r.Failing, a.Channel)
 		}
 	}
-	lines := n.peers.line.Status() // a fault of this end is a finding of its own
+	lines := n.peers.line.Status() // not lineStatus: a local fault is reported separately
 	n.store.View(func(s *ledger.State) {
 		r.Size = s.Size()
 		for _, p := range lines {
@@ -53,7 +54,7 @@ const (
 	maxFaultText = 1000
 )
 
-// faults returns the findings that only this node can see.
+// faults collects the problems that this node's components report. No other node can see them.
 func (n *Node) faults() (list []ready.Finding) {
 	add := func(code ready.Code, texts ...string) {
 		for _, text := range texts {
@@ -66,7 +67,7 @@ func (n *Node) faults() (list []ready.Finding) {
 	switch err := n.heads.MaySign(); {
 	case n.heads.Recovery.Unfinished():
 		add(ready.Recovering, n.heads.Recovery.State())
-	case hotline.CodeOf(err) == hotline.CodeBusy: // passes by itself
+	case hotline.CodeOf(err) == hotline.CodeBusy: // temporary
 		lags = cmp.Or(lags, "this node is still reading its group's log")
 	default:
 		add(ready.CannotSign, textOf(err))
@@ -88,7 +89,7 @@ func (n *Node) faults() (list []ready.Finding) {
 	}
 	add(ready.BadDocument, textOf(n.docs.Folder.Fault()))
 	add(ready.BadDocument, n.roster.Cache.Fault(), n.folderLocksOut())
-	if n.group.Leading.Load() { // a follower would have to wait for the leader to know
+	if n.group.Leading.Load() { // only the leader collects cosignatures
 		add(ready.NotWitnessed, n.local.cosigned.Alarm())
 	}
 	add(ready.GatewayFails, n.peers.gateway.Alarms()...)
@@ -118,7 +119,7 @@ func (n *Node) keysFit() error {
 	return nil
 }
 
-// minFreeDisk is the space below which the next statement may not fit.
+// minFreeDisk is the free space, in bytes, below which the node reports itself unhealthy.
 const minFreeDisk = 1 << 20
 
 // Healthy returns nil if this process can serve: its log is complete, its disk has room, the group
@@ -136,13 +137,14 @@ func (n *Node) Healthy() error {
 	return n.heads.MaySign()
 }
 
-// takesStatements reports whether a peer's statement would get a receipt now. It is all that a peer
-// learns about our readiness.
+// takesStatements reports whether a peer's statement would get a receipt now. Peers learn nothing
+// else about our readiness.
 func (n *Node) takesStatements() bool {
 	return n.isStarted() && n.Healthy() == nil && n.keysFit() == nil
 }
 
-// reportSilentNodes writes the alarm to the daemon's log and to the desks that watch this node.
+// reportSilentNodes logs the unreachable nodes of our group, and alerts the desks that watch this
+// node.
 func (n *Node) reportSilentNodes() {
 	var list []ledger.Effect
 	for _, text := range n.SilentNodes() {
@@ -162,7 +164,8 @@ func (n *Node) SilentNodes() (list []string) {
 	return list
 }
 
-// confirmClock lets the group's other nodes and the peers decide on a jump of this machine's clock.
+// confirmClock accepts a jump of the system clock, which the node has ignored so far, if the clocks
+// of the group's other nodes and of the peers agree with it.
 func (n *Node) confirmClock() {
 	jump, age := n.clock.Held()
 	if jump == 0 {
@@ -179,7 +182,7 @@ func (n *Node) confirmClock() {
 	}
 }
 
-// rotasUntil returns the first end of rotas in the ladders in force, or 0 if they have none.
+// rotasUntil returns when the first duty rota in the current ladders runs out, or 0 if none does.
 func (n *Node) rotasUntil() (t hotline.Time) {
 	n.store.View(func(s *ledger.State) {
 		for _, l := range s.Ladders() {

@@ -23,7 +23,8 @@ func finding(n *node.Node, code ready.Code) *ready.Finding {
 	return nil
 }
 
-// Promise: every node knows a fault of any other, so a follower's is found before it leads.
+// Promise: every node reports the faults of every other, so a follower's fault is found before it
+// leads.
 func TestEachNodeKnowsTheFaultsOfTheOthers(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -40,11 +41,11 @@ func TestEachNodeKnowsTheFaultsOfTheOthers(t *testing.T) {
 	}
 }
 
-// Promise: a finding that lasts pages the technicians, with its code and without its sentence.
+// Promise: a persistent finding pages the technicians with its code, but not its text.
 func TestFindingPagesTheTechnicians(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	bell, a := newBell(t, nil), w.parties["XA"]
+	bell, a := newWebhook(t, nil), w.parties["XA"]
 	a.cfgs[0].Pages = []config.Page{bell.channel(t, "mail")}
 	begun := time.Now()
 	w.startAt(a.cfgs[0], func() time.Time { return begun.Add(20 * time.Since(begun)) })
@@ -54,11 +55,12 @@ func TestFindingPagesTheTechnicians(t *testing.T) {
 	}
 }
 
-// Promise: a rung whose officers were all removed pages those who can act, over every channel.
+// Promise: if all officers of a rung were removed, the remaining officers are paged over every
+// channel.
 func TestRungWithoutValidOfficerFallsBack(t *testing.T) {
 	t.Parallel()
-	first, second := newBell(t, nil), newBell(t, nil)
-	w := paged(t, 1, first.channel(t, "first"), second.channel(t, "second"))
+	first, second := newWebhook(t, nil), newWebhook(t, nil)
+	w := startWithChannels(t, 1, first.channel(t, "first"), second.channel(t, "second"))
 	a, b := w.parties["XA"], w.parties["XB"]
 	rungs := []hotline.Rung{{Office: "desk", Targets: []string{"XB-L1"}},
 		{Permille: hotline.Deadline, Office: "director", Targets: []string{"XB-A1"}}}
@@ -81,8 +83,8 @@ func TestRungWithoutValidOfficerFallsBack(t *testing.T) {
 	}
 }
 
-// Promise: a jump of a single node's clock reaches neither the log nor the officers, and is a
-// finding while it lasts.
+// Promise: a jump of one node's clock affects neither the log nor the officers, and is reported as
+// a finding while it lasts.
 func TestClockJumpStaysOutOfTheLog(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -9,8 +9,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: an officer finds a draft and a statement right after a node has taken it,
-// whichever node answers.
+// Promise: once any node has accepted a draft or statement, an officer can read it from every node.
 func TestOfficerFindsWhatAnyNodeHasTaken(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -24,7 +23,8 @@ func TestOfficerFindsWhatAnyNodeHasTaken(t *testing.T) {
 			t.Fatal(err)
 		}
 		re, err := p.ask(t, other, &desk.Request{Drafts: &desk.DraftsRequest{}})
-		if err != nil || re == nil || re.Draft.ID != draft.ID { // the last reply has the newest
+		if err != nil || re == nil || re.Draft.ID != draft.ID {
+			// the newest draft is in the last reply
 			t.Fatalf("node %d took a draft, and node %d does not have this draft: %v", at+1, other+1, err)
 		}
 		st := p.By(p.Header(hotline.KindText, now(), hotlinetest.To("XB")), &hotline.Note{Text: "words"}, "O1")
@@ -35,7 +35,7 @@ func TestOfficerFindsWhatAnyNodeHasTaken(t *testing.T) {
 	}
 }
 
-// drafted is an alert that one of its two authors has signed.
+// drafted returns an alert that only one of its two authors has signed.
 func (p *party) drafted(t *testing.T) *hotline.Statement {
 	t.Helper()
 	xb := []hotline.Party{"XB"}

@@ -21,15 +21,15 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// reader reads a party's record over HTTP as a stranger would. It knows the log's name and key, and
-// uses another implementation of tiles and notes.
+// reader is an anonymous client of the record service. It knows only the log's name and key, and
+// uses an independent implementation of tiles and signed notes.
 type reader struct {
 	t    *testing.T
 	addr string
 	log  note.Verifier
 }
 
-// publish lets a node serve its record, and is the reader of it.
+// publish enables a node's record service and returns a client for it.
 func (w *network) publish(p *party, i int) *reader {
 	w.t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -59,7 +59,7 @@ func (r *reader) get(path string) (*http.Response, []byte, error) {
 	return re, b, err
 }
 
-// tree is the newest checkpoint, verified.
+// tree fetches and verifies the newest checkpoint.
 func (r *reader) tree() (t sumdb.Tree, b []byte, err error) {
 	re, b, err := r.get("/checkpoint")
 	if err != nil {
@@ -85,7 +85,7 @@ func (r *reader) SaveTiles(_ []sumdb.Tile, _ [][]byte) {}
 
 func (r *reader) ReadTiles(tiles []sumdb.Tile) (list [][]byte, err error) {
 	for _, t := range tiles {
-		// C2SP tlog-tiles leaves the height out
+		// C2SP tlog-tiles paths have no height element
 		path := strings.Replace("/"+t.Path(), "/tile/8/", "/tile/", 1)
 		re, b, err := r.get(path)
 		if err != nil {
@@ -100,7 +100,7 @@ func (r *reader) ReadTiles(tiles []sumdb.Tile) (list [][]byte, err error) {
 	return list, nil
 }
 
-// proves checks from the tiles alone that an entry stands in the log.
+// proves checks, using only the served tiles, that an entry is in the log.
 func (r *reader) proves(t sumdb.Tree, index uint64, entry []byte) error {
 	p, err := sumdb.ProveRecord(t.N, int64(index), sumdb.TileHashReader(t, r))
 	if err != nil {
@@ -123,9 +123,9 @@ func (r *reader) until(size int64) sumdb.Tree {
 	return sumdb.Tree{}
 }
 
-// Promise: each node of a group gives checkpoints and tiles to all askers. Each checkpoint has the
-// signatures of the log and a witness, is covered by the tiles, never goes back, and proves the
-// entries while the log grows.
+// Promise: every node serves checkpoints and tiles to anyone. Each checkpoint is signed by the log
+// and a witness, is never older than the previous one, and proves its entries from the tiles while
+// the log grows.
 func TestRecordProvesEntriesToAnybody(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -171,8 +171,8 @@ func TestRecordProvesEntriesToAnybody(t *testing.T) {
 	wg.Wait()
 }
 
-// Promise: nothing but checkpoint and hash tiles is served, under no spelling; entries least of
-// all, and nothing that is not under the checkpoint yet.
+// Promise: however the URL is spelled, only the checkpoint and the hash tiles that it covers are
+// served, and never entries.
 func TestRecordServesNothingElse(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -260,8 +260,8 @@ func (r *reader) raw(line string) int {
 	return re.StatusCode
 }
 
-// Promise: strangers with too many requests are told to come later, and strangers with too many
-// connections lose the newest. Officers notice no delay, and the end of the node waits for neither.
+// Promise: the record service answers excess requests with "retry later" and closes excess
+// connections. Neither delays officers or the node's shutdown.
 func TestRecordIsBounded(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -283,13 +283,14 @@ func TestRecordIsBounded(t *testing.T) {
 	if !limited {
 		t.Error("a flood is answered as a whole")
 	}
-	for range 2 * hotline.MaxRecordConnections { // each held open, with half a request
+	for range 2 * hotline.MaxRecordConnections {
+		// keep each connection open with an incomplete request
 		c, err := net.Dial("tcp", r.addr)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer c.Close()
-		_, _ = io.WriteString(c, "GET /checkpoint") // fails where it was closed already
+		_, _ = io.WriteString(c, "GET /checkpoint") // fails if the server has closed the connection
 	}
 	c, err := net.Dial("tcp", r.addr)
 	if err != nil {

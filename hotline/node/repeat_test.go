@@ -11,13 +11,13 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: the desk's rung pages again after each tenth of the term until an acknowledgement (SPEC
-// §6.5). The status warns in time that the ladder's rotas end.
+// Promise: the first rung pages again after each tenth of the deadline until someone acknowledges
+// (SPEC §6.5). Status warns before the ladder's rotas run out.
 func TestPageRepeatsUntilAcknowledged(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	a, b := w.parties["XA"], w.parties["XB"]
-	var ahead atomic.Int64 // of XB's clock
+	var ahead atomic.Int64 // offset of XB's clock
 	w.startAll(a)
 	b.nodes = append(b.nodes, w.startAt(b.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))
 	w.ready()

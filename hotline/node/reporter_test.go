@@ -81,7 +81,7 @@ func TestOnlyADetectionAdoptsAHit(t *testing.T) {
 		t.Error("the hit waits no more, and nobody has adopted it")
 	}
 	first := p.Detection(now())
-	for range 2 { // the officer's machine may ask again
+	for range 2 { // resubmitting is idempotent
 		if err := adopt(first); err != nil || len(p.waiting(t, 0)) != 0 {
 			t.Errorf("a detection adopts the hit: %v", err)
 		}

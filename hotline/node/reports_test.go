@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: a dead node of the own group is an alarm on every other node, in the status, in
-// the metrics and at the desks that watch, until the dead node answers again.
+// Promise: while a node of our group is down, every other node reports it in its status and metrics
+// and to watching desks.
 func TestDeadNodeOfTheGroupIsAnAlarm(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -36,7 +36,7 @@ func TestDeadNodeOfTheGroupIsAnAlarm(t *testing.T) {
 	}
 }
 
-// gauge reads one figure of a node.
+// gauge returns the value of one of a node's metrics.
 func (p *party) gauge(t *testing.T, i int, name, label string) float64 {
 	t.Helper()
 	families, err := p.nodes[i].Registry().Gather()

@@ -16,14 +16,14 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// eveLog is a sensor's file.
+// eveLog is a Suricata EVE log file that a test appends to.
 type eveLog struct {
 	t    *testing.T
 	path string
 	n    int
 }
 
-// alert adds an alert that a host caused.
+// alert appends an alert with this source host.
 func (l *eveLog) alert(host string) {
 	l.t.Helper()
 	l.n++
@@ -49,15 +49,15 @@ func (p *party) waiting(t *testing.T, i int) []hotline.Hit {
 	return r.Triage.Hits
 }
 
-// Promise: a sensor's hits wait in triage and wake people, whichever node follows the file.
-// Rotation and restart lose no hit, and a hit that an operator has seen does not ring again.
+// Promise: a sensor's hits reach triage and alert officers, whichever node tails the file. File
+// rotation and restart lose no hit, and a dismissed hit does not ring again.
 func TestSensorFileIsFollowed(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
 	p := w.parties["XA"]
 	log := &eveLog{t: t, path: filepath.Join(t.TempDir(), "eve.json")}
 	log.alert("198.51.100.5")
-	log.alert("203.0.113.99") // foreign: rings nowhere
+	log.alert("203.0.113.99") // outside our territory, so it is ignored
 	for _, c := range p.cfgs {
 		c.Territory.Prefixes = []string{"198.51.100.0/24"}
 	}
@@ -79,13 +79,12 @@ func TestSensorFileIsFollowed(t *testing.T) {
 	if _, err := p.ask(t, 0, &desk.Request{Dismiss: &desk.DismissRequest{Key: first}}); err != nil {
 		t.Fatal(err)
 	}
-	// The desk hears of the hit before the node that handed it in hears that it is committed, and
-	// saves its place.
-	appears(t, filepath.Join(p.cfgs[2].Data, "sensor-border-1.json"))
+	// The desk learns of the hit before the submitting node sees the commit and saves its offset.
+	waitForFile(t, filepath.Join(p.cfgs[2].Data, "sensor-border-1.json"))
 	if err := last.Close(); err != nil {
 		t.Fatal(err)
 	}
-	log.alert("198.51.100.5") // belongs to the hit that was dismissed
+	log.alert("198.51.100.5") // same hit as the dismissed one
 	log.alert("198.51.100.6")
 	if err := os.Rename(log.path, log.path+".1"); err != nil {
 		t.Fatal(err)
@@ -99,8 +98,8 @@ func TestSensorFileIsFollowed(t *testing.T) {
 	}
 }
 
-// Promise: no file of others stops a node. A sensor without a living file, lines that cannot be
-// read, a damaged table and a damaged document are alarms of the desk with their names.
+// Promise: a bad external file never stops a node. A missing sensor file, unparsable lines, a
+// damaged lookup table and a damaged document each raise an alarm that names them.
 func TestBadFilesAreAlarms(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -140,7 +139,7 @@ func TestBadFilesAreAlarms(t *testing.T) {
 	}
 }
 
-// Promise: a node does not start with a sensor that it could never judge.
+// Promise: an unusable sensor configuration is refused before the node starts.
 func TestSensorsAreCheckedBeforeTheStart(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -159,8 +158,8 @@ func TestSensorsAreCheckedBeforeTheStart(t *testing.T) {
 	}
 }
 
-// appears waits until a file is there.
-func appears(t *testing.T, path string) {
+// waitForFile waits until a file exists.
+func waitForFile(t *testing.T, path string) {
 	t.Helper()
 	limit := time.NewTimer(deadline)
 	defer limit.Stop()

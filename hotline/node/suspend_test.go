@@ -15,8 +15,9 @@ func (p *party) suspend(t *testing.T, post string) error {
 	return err
 }
 
-// Promise: a suspended key has no desk and signs nothing, also as the first of two authors; the
-// suspension outlasts a snapshot, a restart, a backup and a renewal, and ends with the key.
+// Promise: a suspended key can neither connect nor sign, even as the first of two authors. The
+// suspension survives a snapshot, a restart, a backup and a renewed directory, and ends when the
+// key is removed.
 func TestSuspendedKeyIsBarred(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -19,13 +19,14 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// stopped is a node that had to stop, and why.
+// stopped names a node that called Fatal, and the reason.
 type stopped struct {
 	node string
 	why  error
 }
 
-// startStopping starts nodes that may have to stop: why comes by the channel.
+// startStopping starts nodes whose fatal errors go to the returned channel instead of ending the
+// process.
 func (w *network) startStopping(p *party, change func(*node.Options)) <-chan stopped {
 	w.t.Helper()
 	why := make(chan stopped, 64)
@@ -76,7 +77,7 @@ func verified(t *testing.T, n *node.Node, size uint64) {
 
 // Promise: each node verifies the commands of other nodes after the commit. Honest commands pass.
 // If a leader commits a bad signature, the other nodes stop and name the entry and the reason.
-func TestNodesCheckBehindTheCommit(t *testing.T) {
+func TestNodesVerifyAfterCommit(t *testing.T) {
 	t.Parallel()
 	for name, forge := range map[string]func(p *party, st *hotline.Statement) *ledger.Command{
 		"own statement": func(p *party, _ *hotline.Statement) *ledger.Command {
@@ -85,7 +86,7 @@ func TestNodesCheckBehindTheCommit(t *testing.T) {
 		"tender": func(p *party, _ *hotline.Statement) *ledger.Command {
 			b := p.Peer("XB")
 			d := hotlinetest.NewJournal(b, now()-60_000)
-			for range 40 { // more than XB itself has used by now
+			for range 40 { // more entries than XB has in its log so far
 				d.Send(b.Text(now(), "XA", "earlier"), now())
 			}
 			x := d.Send(b.Text(now(), "XA", "words"), now())
@@ -131,8 +132,8 @@ func TestNodesCheckBehindTheCommit(t *testing.T) {
 	}
 }
 
-// Promise: an honest statement stops no node if its directory came while older entries were being
-// verified.
+// Promise: a valid statement stops no node, even if its directory was published while older entries
+// were being verified.
 func TestCheckFollowsTheDocuments(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -165,7 +166,8 @@ func TestCheckFollowsTheDocuments(t *testing.T) {
 	}
 	receive()
 	if err := a.nodes[0].CheckNewest(func() {
-		for range hotline.DirectoryMemory + 1 { // the first of them is forgotten
+		for range hotline.DirectoryMemory + 1 {
+			// enough to evict the first directory from the state
 			renew()
 		}
 	}); err != nil {
@@ -175,7 +177,7 @@ func TestCheckFollowsTheDocuments(t *testing.T) {
 
 // Promise: a restarted node verifies only the entries that were not verified before. Without the
 // saved number it verifies all.
-func TestCheckGoesOnWhereItStopped(t *testing.T) {
+func TestVerifierResumesAfterRestart(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	w.ready()
@@ -203,9 +205,8 @@ func TestCheckGoesOnWhereItStopped(t *testing.T) {
 	verified(t, a.nodes[0], size)
 }
 
-// Promise: the files of the ledger are read again in the background; a pass
-// over whole files ends, and a flipped bit in an old one stops the node with
-// the name of the file.
+// Promise: the scrubber completes a pass over intact files, and a flipped bit in an old file stops
+// the node with that file's name.
 func TestScrubFindsFlippedBit(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -213,7 +214,7 @@ func TestScrubFindsFlippedBit(t *testing.T) {
 	why := w.startStopping(a, func(o *node.Options) { o.ScrubAt(10 * time.Millisecond) })
 	w.startAll(w.parties["XB"])
 	w.ready()
-	for w.size(t) <= 300 { // a full bundle, and the growing one
+	for w.size(t) <= 300 { // one full entry bundle and a partial one
 		a.submit(t, 0, a.Text(now(), "XB", "words"))
 	}
 	pass := filepath.Join(a.cfgs[0].Data, "scrubbed")

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// exported returns the parts of an export beside its entries.
+// exported returns the checkpoints that come with a node's export.
 func (p *party) exported(t *testing.T, i int) (checkpoint, cosigned []byte, size uint64) {
 	t.Helper()
 	re, err := p.ask(t, i, &desk.Request{Export: &desk.ExportRequest{}})
@@ -26,7 +26,7 @@ func (p *party) exported(t *testing.T, i int) (checkpoint, cosigned []byte, size
 	return re.Export.Checkpoint, re.Export.Cosigned, re.Export.Size
 }
 
-// cosigners are the witness keys of parties.
+// cosigners returns the witness keys of these parties.
 func (w *network) cosigners(codes ...hotline.Party) (list []tlog.Cosigner) {
 	for _, c := range codes {
 		for _, k := range []*keys.Private{w.parties[c].Witness, w.parties[c].WitnessPQ} {
@@ -59,7 +59,7 @@ func (w *network) untilCosigned(code hotline.Party, i int, size uint64, n int, w
 	return tlog.Checkpoint{}
 }
 
-// witnessedIn returns the heads of a party that the record of another names.
+// witnessedIn returns the heads of party of's log that p's log records as cosigned.
 func (p *party) witnessedIn(t *testing.T, of hotline.Party) (sizes []uint64, at []hotline.Time) {
 	t.Helper()
 	_, _, size := p.exported(t, 0)
@@ -85,9 +85,9 @@ func (p *party) witnessedIn(t *testing.T, of hotline.Party) (sizes []uint64, at 
 	return sizes, at
 }
 
-// Promise: of three parties, each has its checkpoints cosigned by both others with both keys after
-// new entries. The witness's log records the heads once an interval, and an idle network falls
-// silent.
+// Promise: after new entries, each of three parties gets its checkpoint cosigned by both others,
+// with both keys. A witness logs the cosigned heads once per interval, and an idle network stops
+// sending.
 func TestThreePartiesWitnessEachOther(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
@@ -122,9 +122,9 @@ func TestThreePartiesWitnessEachOther(t *testing.T) {
 	}
 }
 
-// Promise: a log with a group that is busy with other logs still asks its own witnesses again, so a
-// witness that comes back cosigns.
-func TestBusyWitnessAsksItsOwnAgain(t *testing.T) {
+// Promise: a party that is busy cosigning other logs still retries its own witnesses, so a witness
+// that comes back cosigns.
+func TestBusyWitnessRetriesItsOwnWitnesses(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
 	terms.LineTest = 1000
@@ -132,14 +132,14 @@ func TestBusyWitnessAsksItsOwnAgain(t *testing.T) {
 	a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
 	w.startAll(a)
 	w.startAll(c)
-	w.untilCosigned("XC", 0, 4, 2, "XA", "XB") // by XA alone: XB is away
+	w.untilCosigned("XC", 0, 4, 2, "XA", "XB") // only XA cosigns: XB is down
 	// from now on XA and XB test their line, and XC has both logs to cosign
 	w.startAll(b)
 	w.untilTested(t, "XA", "XB")
 	w.untilCosigned("XC", 0, 6, 4, "XA", "XB")
 }
 
-// Promise: a witness that is away delays nothing, and the others cosign.
+// Promise: an unreachable witness delays nothing, and the others cosign.
 func TestAbsentWitnessDelaysNothing(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
@@ -151,9 +151,9 @@ func TestAbsentWitnessDelaysNothing(t *testing.T) {
 	w.untilCosigned("XA", 0, e.Index+1, 2, "XB", "XC")
 }
 
-// Promise: a restarted witness cosigns no other history than before. It names the size that it has
-// cosigned, keeps the contradicting checkpoint, raises an alarm, and goes on to cosign the known
-// history.
+// Promise: after a restart, a witness still refuses a history that conflicts with what it cosigned.
+// It reports the size it cosigned, saves the conflicting checkpoint, raises an alarm, and keeps
+// cosigning the known history.
 func TestWitnessRefusesAnotherHistory(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
@@ -201,8 +201,8 @@ func TestWitnessRefusesAnotherHistory(t *testing.T) {
 	b.untilAlarmed(t, ".proof to the other parties and to auditors")
 }
 
-// askWitness asks a witness to cosign a checkpoint, truly signed by the log key of
-// its party, until its group has a leader to answer.
+// askWitness asks a witness to cosign a checkpoint that the party's real log key has signed. It
+// retries until the witness's group has a leader.
 func (w *network) askWitness(witness, of hotline.Party, old uint64, path []tlog.Hash, c tlog.Checkpoint) *link.Answer {
 	w.t.Helper()
 	note, err := tlog.SignCheckpoint(c, w.parties[of].Log)
@@ -221,7 +221,7 @@ func (w *network) askWitness(witness, of hotline.Party, old uint64, path []tlog.
 	return nil
 }
 
-// forkProof reads the one proof on a node with only the convention's id.
+// forkProof reads the only fork proof on a node, and verifies it knowing just the convention's id.
 func (p *party) forkProof(t *testing.T) *hotline.Fork {
 	t.Helper()
 	list, err := filepath.Glob(filepath.Join(p.cfgs[0].Data, "forks", "*.proof"))
@@ -243,9 +243,9 @@ func (p *party) forkProof(t *testing.T) *hotline.Fork {
 	return f
 }
 
-// Promise: if a log was rewritten and has grown, the consistency path in its own question proves
-// this, and the witness keeps the proof for others. If the cosigned size is a power of two, the
-// path proves nothing, and no proof is kept.
+// Promise: if a log was rewritten and has grown, the consistency proof in its request shows that,
+// and the witness saves a fork proof. If the cosigned size is a power of two, it shows nothing and
+// no fork proof is saved.
 func TestWitnessKeepsTheProofThatThePathGives(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
@@ -268,14 +268,14 @@ func TestWitnessKeepsTheProofThatThePathGives(t *testing.T) {
 			path = append(path, part.Root())
 		}
 		if old&(old-1) == 0 {
-			path = path[1:] // as RFC 9162 has it
+			path = path[1:] // RFC 9162 omits the first hash
 		}
 		return w.askWitness("XB", "XA", old, path, tlog.Checkpoint{Origin: "hotline/XA/1", Size: tree.Size, Root: tree.Root()})
 	}
 	for size := known.Size; ; {
 		a := rewritten(size)
 		if a.Code == hotline.CodeConflict {
-			size = a.Head.Size // XA's own log went on meanwhile
+			size = a.Head.Size // XA's log has grown meanwhile
 			continue
 		}
 		if a.Code != hotline.CodeInconsistent {
@@ -297,8 +297,8 @@ func TestWitnessKeepsTheProofThatThePathGives(t *testing.T) {
 	}
 }
 
-// Promise: a statement of the group names the newest head of its addressee's log that was cosigned
-// here, so the logs are woven together also where no officer speaks.
+// Promise: a statement that the group issues automatically cites the newest head of the addressee's
+// log that we cosigned, so the two logs are ordered even when no officer writes.
 func TestGroupStatementNamesCosignedHead(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
