@@ -13,7 +13,7 @@ import (
 // lineStatus returns the state of the connections to each peer. While we cannot accept statements,
 // working connections are reported as silent.
 func (n *Node) lineStatus() []link.PeerStatus {
-	lines := n.peers.line.Status()
+	lines := n.line.Status()
 	if n.takesStatements() {
 		return lines
 	}
@@ -30,12 +30,12 @@ func (n *Node) lineStatus() []link.PeerStatus {
 // stallLimit is how long statements may wait for any receipt before a line stops counting as up.
 const stallLimit = 15 * time.Second
 
-// linkOf returns the state of the line to a peer. Answered hellos are not enough: a peer may answer
+// linkState returns the state of the line to a peer. Answered hellos are not enough: a peer may answer
 // them and still refuse every statement.
-func (n *Node) linkOf(s *ledger.State, p link.PeerStatus) desk.LinkState {
+func (b *lineBook) linkState(s *ledger.State, p link.PeerStatus) desk.LinkState {
 	state := bestPath(p)
 	if waiting := s.Outbox(p.Party); state == desk.LinkUp && len(waiting) > 0 &&
-		n.now()-max(waiting[0].Time, n.peers.lines.lastReceipt(p.Party)) > group.Millis(stallLimit) {
+		b.now()-max(waiting[0].Time, b.lastReceipt(p.Party)) > group.Millis(stallLimit) {
 		return desk.LinkSilent
 	}
 	return state
@@ -54,9 +54,9 @@ func bestPath(p link.PeerStatus) desk.LinkState {
 	return best
 }
 
-func (n *Node) peerView(s *ledger.State, p link.PeerStatus) desk.PeerView {
-	v := desk.PeerView{Party: p.Party, Link: n.linkOf(s, p), Outbox: uint64(len(s.Outbox(p.Party))),
-		Nodes: n.peers.lines.nodeViews(p)}
+func (b *lineBook) peerView(s *ledger.State, p link.PeerStatus) desk.PeerView {
+	v := desk.PeerView{Party: p.Party, Link: b.linkState(s, p), Outbox: uint64(len(s.Outbox(p.Party))),
+		Nodes: b.nodeViews(p)}
 	if pair := s.Pair(p.Party); pair != nil {
 		v.Tested, v.Missed = pair.Tested, pair.Missed
 	}
@@ -64,7 +64,7 @@ func (n *Node) peerView(s *ledger.State, p link.PeerStatus) desk.PeerView {
 		v.Directory = d.Number
 	}
 	v.Head = witness.PeerHead(s, p.Party)
-	if c := s.Convention(n.now()); c != nil {
+	if c := s.Convention(b.now()); c != nil {
 		v.Observer = c.Observes(p.Party)
 	}
 	fillLineTests(s, &v)

@@ -98,23 +98,22 @@ type Log struct {
 	Format string `toml:"format"`
 }
 
-// Page is one channel that wakes people. The tag kinds lists the kinds of channel that have the
-// key.
+// Page configures one channel that wakes people. Package kinds says which keys each kind has.
 type Page struct {
-	Name     string   `toml:"name" kinds:"*"`
-	Kind     string   `toml:"kind" kinds:"*"`
-	Timeout  Duration `toml:"timeout" kinds:"*"`
-	Server   string   `toml:"server" kinds:"smtp syslog"`
-	TLS      string   `toml:"tls" kinds:"smtp syslog"`
-	Facility int      `toml:"facility" kinds:"syslog"`
-	CA       string   `toml:"ca" kinds:"smtp syslog webhook alertmanager"`
-	From     string   `toml:"from" kinds:"smtp"`
-	To       []string `toml:"to" kinds:"smtp"`
-	User     string   `toml:"user" kinds:"smtp alertmanager"`
-	Password string   `toml:"password" kinds:"smtp alertmanager"`
-	URL      string   `toml:"url" kinds:"webhook alertmanager"`
-	Secret   string   `toml:"secret" kinds:"webhook"`
-	Argv     []string `toml:"argv" kinds:"command"`
+	Name     string   `toml:"name"`
+	Kind     string   `toml:"kind"`
+	Timeout  Duration `toml:"timeout"`
+	Server   string   `toml:"server"`
+	TLS      string   `toml:"tls"`
+	Facility int      `toml:"facility"`
+	CA       string   `toml:"ca"`
+	From     string   `toml:"from"`
+	To       []string `toml:"to"`
+	User     string   `toml:"user"`
+	Password string   `toml:"password"`
+	URL      string   `toml:"url"`
+	Secret   string   `toml:"secret"`
+	Argv     []string `toml:"argv"`
 }
 
 // Duration is a time.Duration with the text form of Go: "500ms", "2s", "1m30s".

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"net/mail"
@@ -18,6 +19,7 @@ import (
 	"golang.org/x/net/idna"
 
 	"example.org/hotline/ops/ladder"
+	"example.org/hotline/ops/page/kinds"
 	"example.org/hotline/ops/strict"
 )
 
@@ -80,24 +82,20 @@ func (p *Page) check() string {
 	if (p.User == "") != (p.Password == "") {
 		return "user and password: go together: write both or neither"
 	}
-	switch p.Kind {
-	case "smtp":
-		return p.checkMail()
-	case "syslog":
-		if p.Facility < 0 || p.Facility > MaxFacility {
-			return fmt.Sprintf("facility: %d is no facility of syslog: write 1 to %d, %d is log alert",
-				p.Facility, MaxFacility, DefaultFacility)
-		}
-		return p.checkServer("tls", "none")
-	case "webhook":
-		if p.Secret == "" {
-			return "secret: missing: a webhook is signed, name file:PATH or credential:NAME"
-		}
-		return p.checkURL()
-	case "alertmanager":
-		if strings.ContainsRune(p.URL, '?') {
-			return "url: of alertmanager ends with its path: /api/v2/alerts is put behind it"
-		}
+	keys, tls := kinds.Settings(p.Kind)
+	switch {
+	case p.Facility < 0 || p.Facility > MaxFacility:
+		return fmt.Sprintf("facility: %d is no facility of syslog: write 1 to %d, %d is log alert",
+			p.Facility, MaxFacility, DefaultFacility)
+	case p.Secret == "" && slices.Contains(keys, "secret"):
+		return "secret: missing: a webhook is signed, name file:PATH or credential:NAME"
+	case p.Kind == "alertmanager" && strings.ContainsRune(p.URL, '?'):
+		return "url: of alertmanager ends with its path: /api/v2/alerts is put behind it"
+	case slices.Contains(keys, "to"):
+		return cmp.Or(p.checkMail(), p.checkServer(tls...))
+	case slices.Contains(keys, "server"):
+		return p.checkServer(tls...)
+	case slices.Contains(keys, "url"):
 		return p.checkURL()
 	}
 	return p.checkArgv()
@@ -105,11 +103,11 @@ func (p *Page) check() string {
 
 // stray returns a key that is set although the channel's kind does not have it.
 func (p *Page) stray() string {
-	v := reflect.ValueOf(*p)
-	for i := range v.NumField() {
-		kinds := v.Type().Field(i).Tag.Get("kinds")
-		if kinds != "*" && !slices.Contains(strings.Fields(kinds), p.Kind) && !v.Field(i).IsZero() {
-			return v.Type().Field(i).Tag.Get("toml")
+	keys, _ := kinds.Settings(p.Kind)
+	keys = append(keys, "name", "kind", "timeout")
+	for field, value := range reflect.ValueOf(*p).Fields() {
+		if key := field.Tag.Get("toml"); !value.IsZero() && !slices.Contains(keys, key) {
+			return key
 		}
 	}
 	return ""
@@ -132,7 +130,7 @@ func (p *Page) checkMail() string {
 			return "from, to: " + err.Error()
 		}
 	}
-	return p.checkServer("starttls", "tls", "none")
+	return ""
 }
 
 // MailAddress returns a mail address in the form that every mail server accepts: the domain in

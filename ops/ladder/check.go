@@ -10,12 +10,13 @@ import (
 	_ "time/tzdata" // rules of time zones for machines that have none
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/page/kinds"
 	"example.org/hotline/ops/strict"
 )
 
 // ChannelTypes lists the types of page channels: a ladder names one for each channel, a
 // configuration calls them kinds.
-var ChannelTypes = []string{"smtp", "webhook", "alertmanager", "syslog", "command"}
+var ChannelTypes = kinds.Names()
 
 var (
 	plainName = regexp.MustCompile(`^[a-z][a-z0-9-]{1,31}$`)

@@ -5,34 +5,34 @@ package kinds
 import "slices"
 
 type kind struct {
-name string
-keys []string // of a [[page]] table, other than name, kind and timeout
-tls []string // allowed values of the key tls, the recommended one first
+	name string
+	keys []string // of a [[page]] table, other than name, kind and timeout
+	tls  []string // allowed values of the key tls, the recommended one first
 }
 
 var table = []kind{
-{"smtp", []string{"server", "tls", "ca", "from", "to", "user", "password"}, []string{"starttls", "tls", "none"}},
-{"webhook", []string{"url", "ca", "secret"}, nil},
-{"alertmanager", []string{"url", "ca", "user", "password"}, nil},
-{"syslog", []string{"server", "tls", "ca", "facility"}, []string{"tls", "none"}},
-{"command", []string{"argv"}, nil},
+	{"smtp", []string{"server", "tls", "ca", "from", "to", "user", "password"}, []string{"starttls", "tls", "none"}},
+	{"webhook", []string{"url", "ca", "secret"}, nil},
+	{"alertmanager", []string{"url", "ca", "user", "password"}, nil},
+	{"syslog", []string{"server", "tls", "ca", "facility"}, []string{"tls", "none"}},
+	{"command", []string{"argv"}, nil},
 }
 
 // Names returns the names of all kinds.
 func Names() (names []string) {
-for _, k := range table {
-names = append(names, k.name)
-}
-return names
+	for _, k := range table {
+		names = append(names, k.name)
+	}
+	return names
 }
 
 // Settings returns the configuration keys that are specific to a kind, and the values that its key
 // tls allows. Both are nil for an unknown kind.
 func Settings(name string) (keys, tls []string) {
-for _, k := range table {
-if k.name == name {
-return slices.Clone(k.keys), slices.Clone(k.tls)
-}
-}
-return nil, nil
+	for _, k := range table {
+		if k.name == name {
+			return slices.Clone(k.keys), slices.Clone(k.tls)
+		}
+	}
+	return nil, nil
 }
