@@ -32,7 +32,7 @@ const stallLimit = 15 * time.Second
 
 // linkState returns the state of the line to a peer. Answered hellos are not enough: a peer may answer
 // them and still refuse every statement.
-func (b *lineBook) linkState(s *ledger.State, p link.PeerStatus) desk.LinkState {
+func (b *lineStats) linkState(s *ledger.State, p link.PeerStatus) desk.LinkState {
 	state := bestPath(p)
 	if waiting := s.Outbox(p.Party); state == desk.LinkUp && len(waiting) > 0 &&
 		b.now()-max(waiting[0].Time, b.lastReceipt(p.Party)) > group.Millis(stallLimit) {
@@ -54,7 +54,7 @@ func bestPath(p link.PeerStatus) desk.LinkState {
 	return best
 }
 
-func (b *lineBook) peerView(s *ledger.State, p link.PeerStatus) desk.PeerView {
+func (b *lineStats) peerView(s *ledger.State, p link.PeerStatus) desk.PeerView {
 	v := desk.PeerView{Party: p.Party, Link: b.linkState(s, p), Outbox: uint64(len(s.Outbox(p.Party))),
 		Nodes: b.nodeViews(p)}
 	if pair := s.Pair(p.Party); pair != nil {
