@@ -48,7 +48,7 @@ func (n *Node) wireSigning() error {
 // wireLeader builds the components that change the group or act for it. All others must exist.
 func (n *Node) wireLeader() {
 	n.rotation = &keyring.Rotation{Self: n.cfg.Node, Keys: n.keys, Docs: n.docs, Store: n.store, Group: n.group,
-		Log: n.log, Now: n.now, Lines: n.peers.line.Status, LinkState: n.linkOf}
+		Log: n.log, Now: n.now, Lines: n.peers.line.Status, LinkState: n.peers.lines.linkState}
 	n.members = &membership.Manager{Self: n.cfg.Node, Docs: n.docs, Store: n.store, Group: n.group, Roster: n.roster,
 		Line: n.peers.line, Log: n.log}
 	n.commands = commandHandler{store: n.store, group: n.group, docs: n.docs, roster: n.roster, rotation: n.rotation,

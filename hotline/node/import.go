@@ -45,7 +45,7 @@ func (n *Node) catchUp(ctx context.Context) error {
 func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 	a := &group.Request{Command: &ledger.Command{Type: ledger.Document, Document: raw}}
 	if err := n.local.checker.CheckLockOut(raw); err != nil {
-		// here too: the leader may be of an older version
+		// Check here too, because an older leader would not.
 		if !lockOut {
 			return err
 		}

@@ -13,7 +13,7 @@ import (
 // lineStatus returns the state of the connections to each peer. While we cannot accept statements,
 // working connections are reported as silent.
 func (n *Node) lineStatus() []link.PeerStatus {
-	lines := n.line.Status()
+	lines := n.peers.line.Status()
 	if n.takesStatements() {
 		return lines
 	}

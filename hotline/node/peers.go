@@ -101,7 +101,7 @@ func (n *Node) lineSnapshot() (peers []desk.PeerView, confirmed hotline.Time) {
 	lines := n.lineStatus()
 	n.store.View(func(s *ledger.State) {
 		for _, p := range lines {
-			peers = append(peers, n.lines.peerView(s, p))
+			peers = append(peers, n.peers.lines.peerView(s, p))
 		}
 		if d := s.Directory(s.Self()); d != nil {
 			confirmed = d.Confirmed

@@ -31,7 +31,7 @@ func (n *Node) report() ready.Node {
 	n.store.View(func(s *ledger.State) {
 		r.Size = s.Size()
 		for _, p := range lines {
-			if state := n.lines.linkState(s, p); state != desk.LinkUp {
+			if state := n.peers.lines.linkState(s, p); state != desk.LinkUp {
 				r.Lines = append(r.Lines, ready.Line{Party: p.Party, State: string(state)})
 			}
 		}

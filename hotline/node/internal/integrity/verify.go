@@ -41,7 +41,8 @@ func (v *Verifier) Run(ctx context.Context) {
 		if err := v.verifyNext(ctx); err != nil {
 			// Stop the process: the log holds a bad signature. Either the leader did not verify it,
 			// or one of the two nodes computes wrongly. A person has to find out which.
-			v.Fatal(fmt.Errorf("check behind the commit: %w; compare this log with the group's other nodes before anything is signed", err))
+			v.Fatal(fmt.Errorf("check behind the commit: %w; "+
+				"compare this log with the group's other nodes before anything is signed", err))
 			return
 		}
 		if time.Since(saved) >= saveInterval {

@@ -28,7 +28,8 @@ func Find(s *store.Store, prefix string) (uint64, error) {
 	switch {
 	case len(found) == 0 && !all:
 		return 0, hotline.Refuse(hotline.CodeBusy,
-			"no statement's id begins with %s in the part of the log that this node has read: ask again, or another node", prefix)
+			"no statement's id begins with %s in the part of the log that this node has read: "+
+				"ask again, or another node", prefix)
 	case len(found) == 0:
 		return 0, hotline.Refuse(hotline.CodeNotFound, "no statement's id begins with %s", prefix)
 	case len(found) > 1:

@@ -68,7 +68,8 @@ func (pg *Pager) Changed() {
 // Run delivers the ledger's open pages until ctx ends. Call it while this node leads. A node
 // without channels starts no new page, but still closes those that a former leader started.
 func (pg *Pager) Run(ctx context.Context) {
-	d := &deliveries{Pager: pg, ended: make(chan jobResult, maxJobs), jobs: map[uint64]*job{}, held: map[uint64]*heldPage{}}
+	d := &deliveries{Pager: pg, ended: make(chan jobResult, maxJobs),
+		jobs: map[uint64]*job{}, held: map[uint64]*heldPage{}}
 	defer d.wg.Wait() // the jobs stop because ctx has ended
 	for ctx.Err() == nil {
 		// reconcile locks the ledger's state, so pause longer the more pages are open.

@@ -90,7 +90,9 @@ func selectAnchorLines(list []timedLine, here uint64) []timedLine {
 	if other := list[len(list)/2].seconds; absDiff(other, here) < absDiff(median, here) {
 		median = other
 	}
-	list = slices.DeleteFunc(list, func(s timedLine) bool { return s.seconds+pause < median || s.seconds > median+pause })
+	list = slices.DeleteFunc(list, func(s timedLine) bool {
+		return s.seconds+pause < median || s.seconds > median+pause
+	})
 	list = list[max(0, len(list)-hotline.MaxAnchorLines):]
 	slices.SortFunc(list, func(a, b timedLine) int { return cmp.Compare(a.party, b.party) })
 	return list

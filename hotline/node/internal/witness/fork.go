@@ -101,7 +101,8 @@ func forkProof(conventions []*hotline.SignedConvention, directories []*hotline.S
 	case known.Size&(known.Size-1) == 0:
 		// If the older size is a power of two, a consistency proof omits the older root (RFC 9162
 		// §2.1.4.1). That root is exactly what would show the contradiction.
-		return nil, fmt.Errorf("the cosigned size %d is a power of two: for such a size the given path does not show the contradicting root",
+		return nil, fmt.Errorf("the cosigned size %d is a power of two: "+
+			"for such a size the given path does not show the contradicting root",
 			known.Size)
 	}
 	return hotline.MakeForkProof(conventions, directories, hotline.SignedHead{Note: known.Note},
