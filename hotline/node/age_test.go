@@ -19,7 +19,7 @@ func TestBackupAfterAnEarlierOneRestoresAlone(t *testing.T) {
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	w.ready()
 	a := w.parties["XA"]
-	for a.size(t) <= 256 { // one full bundle
+	for a.size(t) <= 256 { // more than one full bundle of entries
 		w.warn("XA", "XB")
 	}
 	earlier, dir := w.backUp(a), filepath.Join(t.TempDir(), "later")
@@ -62,7 +62,7 @@ func TestBackupAfterAnEarlierOneRestoresAlone(t *testing.T) {
 	}
 }
 
-// inCases returns the entries with statements of cases, read in pages of limit.
+// inCases returns the indexes of the statements that belong to cases, read in pages of size limit.
 func inCases(t *testing.T, c *desk.Client, limit uint64) (list []uint64) {
 	t.Helper()
 	for ask := (&desk.InboxRequest{Limit: limit, InCases: true}); ; {

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline/node"
 )
 
-// Promise: while the first node of a party is dead and its connection still counts as open, the
-// party's other nodes take statements and cosign checkpoints.
+// Promise: while a party's first node is dead but its connection has not timed out, the party's
+// other nodes accept statements and cosign checkpoints.
 func TestDeadNodeHidesNoOtherOfItsParty(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")

@@ -18,8 +18,8 @@ func (p *party) publish(t *testing.T, raw []byte) {
 	}
 }
 
-// Promise: a peer that sends documents without end is refused before any signature is verified. Its
-// own statements and those of other peers are still taken.
+// Promise: a peer that floods us with documents is refused before any signature is verified. Its
+// statements and those of other peers are still accepted.
 func TestDocumentsComeAtAPace(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
@@ -87,7 +87,7 @@ func TestDocumentsChangeWhileStatementsAreInFlight(t *testing.T) {
 	w.ready()
 	alert := w.warn("XA", "XB") // in flight: no officer has answered at XB yet
 
-	// The author's key is revoked, the page renewed twice, the terms amended.
+	// Revoke the author's key, renew the directory twice, and amend the terms.
 	revoked := now() + 1
 	for number := uint64(2); number <= 3; number++ {
 		page := a.Page(number)
@@ -105,7 +105,8 @@ func TestDocumentsChangeWhileStatementsAreInFlight(t *testing.T) {
 	amended := hotlinetest.SignConvention(a.Convention, &next, a.Party, b.Party)
 	a.publish(t, amended)
 
-	// Drafted under the old numbers, in the overlap, logged under the new ones.
+	// This statement is drafted under the old documents during the overlap, and logged under the
+	// new ones.
 	overlap := a.Text(now(), "XB", "drafted before the change", func(h *hotline.Header) { h.Authors = nil })
 	overlap = a.By(overlap.Header, &hotline.Note{Text: "drafted before the change"}, "O2")
 	a.submit(t, 0, overlap)

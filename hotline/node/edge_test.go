@@ -249,8 +249,8 @@ func TestSlowWatcherIsToldWhatItLost(t *testing.T) {
 	<-done
 }
 
-// Promise: a command that no node could read back is never committed. One oversized command would
-// otherwise stop all nodes of the group for ever.
+// Promise: a command that no node could decode is never committed. One oversized command would
+// otherwise stop all nodes of the group forever.
 func TestOversizedCommandIsRefusedBeforeItIsCommitted(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -269,8 +269,8 @@ func TestOversizedCommandIsRefusedBeforeItIsCommitted(t *testing.T) {
 	p.submit(t, 0, p.Text(now(), "XB", "the group still works"))
 }
 
-// Promise: a receipt asked for again has the same bytes, from whichever node of
-// the group, though only one of them leads.
+// Promise: every node of the group, leader or not, answers a repeated delivery with the same
+// receipt bytes.
 func TestReceiptIsTheSameFromEveryNode(t *testing.T) {
 	t.Parallel()
 	w, s := meetGroup(t, 3, nil)

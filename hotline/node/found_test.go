@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline/node"
 )
 
-// Promise: a node of a group that lost its disk does not come back under its
-// old name: it would vote a second time where it has voted.
+// Promise: a node that lost its disk cannot rejoin under its old name, because it could vote twice
+// in one term.
 func TestWipedNodeDoesNotFoundItsGroupAgain(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -43,9 +43,8 @@ func TestWipedNodeDoesNotFoundItsGroupAgain(t *testing.T) {
 	}
 }
 
-// Promise: a first start that ended before the group was founded, by a loss of power or a full
-// disk, is made good by the next one: a party must not be left with a node that no command ever
-// makes a leader.
+// Promise: if a power failure or a full disk ends the first start before the group is founded, the
+// next start founds it. Otherwise the node could never become leader.
 func TestFirstStartThatEndedEarlyFoundsAfterAll(t *testing.T) {
 	t.Parallel()
 	for _, size := range []int{1, 3} {
@@ -55,7 +54,7 @@ func TestFirstStartThatEndedEarlyFoundsAfterAll(t *testing.T) {
 			log := filepath.Join(c.Data, "raft", "log")
 			n, err := node.Open(c, node.Options{Passphrase: testPassphrase, Logger: slog.New(slog.DiscardHandler),
 				Listen: func(at *net.UDPAddr) (net.PacketConn, error) {
-					// the last that comes before the group's log
+					// the last file that a start creates before the Raft log
 					if err := errors.Join(os.MkdirAll(filepath.Dir(log), 0o700), os.WriteFile(log, nil, 0o600)); err != nil {
 						t.Error(err)
 					}

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// soon makes one duration of terms pass at once, for every precedence.
+// soon returns the same duration for every precedence.
 func soon(ms int64) hotline.Durations { return hotline.Durations{ms, ms, ms, ms} }
 
 func received(kind hotline.Kind) func(desk.Event) bool {
@@ -33,8 +33,8 @@ func (p *party) statement(t *testing.T, id hotline.ID) (*hotline.Statement, *des
 	return st, re.Show
 }
 
-// Promise: a statement with a body that this party cannot open is receipted, and a signed statement
-// tells the sender that the body cannot be read.
+// Promise: a statement whose body we cannot decrypt still gets a receipt, and a signed statement
+// tells the sender that it is unreadable.
 func TestUnreadableBodyIsToldToTheSender(t *testing.T) {
 	t.Parallel()
 	w, s := meet(t, nil)
@@ -146,7 +146,7 @@ func TestNonDeliveryIsRecordedAndDeliveryGoesOn(t *testing.T) {
 	wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == alert.ID })
 }
 
-// Promise: a quiet line proves that it is alive, in both directions.
+// Promise: an idle line is tested in both directions.
 func TestLineIsTestedInBothDirections(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")

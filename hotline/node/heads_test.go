@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// behind waits until a party's node answers a submission with the code behind,
-// or, with no, until it takes it.
+// untilBehind waits until the party's node refuses a submission with CodeBehind or, if want is
+// false, until it accepts one.
 func (p *party) untilBehind(t *testing.T, want bool) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), deadline)
@@ -33,7 +33,7 @@ func (p *party) untilBehind(t *testing.T, want bool) {
 		}
 		select {
 		case <-time.After(20 * time.Millisecond):
-			// the peers' hellos, or a leader, are still to come
+			// still waiting for the peers' hellos or for a leader
 		case <-ctx.Done():
 		}
 	}
@@ -63,8 +63,8 @@ func (p *party) alarmed(t *testing.T, word string) bool {
 	return strings.Contains(strings.Join(re.Status.Alarms, "\n"), word)
 }
 
-// Promise: a node that was set back to an older disk learns it from its peer,
-// signs nothing, writes nothing and says so; with the newer disk it goes on.
+// Promise: a node whose disk was rolled back learns this from its peer, signs and writes nothing,
+// and raises an alarm. With the newer disk it works again.
 func TestNodeBehindItsPeersHeadRefusesToSign(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -93,7 +93,7 @@ func TestNodeBehindItsPeersHeadRefusesToSign(t *testing.T) {
 	w.startAll(a)
 	w.ready()
 	seen := a.watch(t, 0)
-	for range 2 { // the second head is known to XB when the first receipt was for it
+	for range 2 { // the second round makes sure that XB holds a newer head
 		st := w.warn("XA", "XB")
 		wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
 	}
@@ -176,7 +176,7 @@ func meetWith(t *testing.T, greet func(*link.Hello)) (*network, *stranger) {
 	s.mu.Lock()
 	s.greet = greet
 	s.mu.Unlock()
-	s.line.SetPeers(nil) // dialled anew, so that the next hello comes at once
+	s.line.SetPeers(nil) // reconnect, so that the next hello is sent at once
 	s.line.SetPeers([]link.Peer{{Party: "XA", Nodes: w.parties["XA"].page.Nodes}})
 	return w, s
 }
@@ -203,13 +203,13 @@ func TestNodeWithoutItsGroupVouchesForNothing(t *testing.T) {
 	until(true)
 	a.stop(t, 1)
 	a.stop(t, 2)
-	until(false) // one that led steps down after its lease
+	until(false) // a former leader steps down when its lease expires
 	a.nodes[1] = w.start(a.cfgs[1])
 	until(true)
 }
 
-// Promise: a node that holds a head of a peer's log and cannot prove it does not say that it holds
-// none: the peer, if it was set back, would go on from there.
+// Promise: a node that holds a head of a peer's log but cannot prove it says that it is unsure. If
+// it claimed to hold none, a rolled-back peer would fork its log.
 func TestNodeThatCannotProveAHeadVouchesForNothing(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -245,7 +245,7 @@ func TestNodeThatCannotProveAHeadVouchesForNothing(t *testing.T) {
 	put(whole)
 }
 
-// pause waits between two looks.
+// pause waits between two polls.
 func pause(t *testing.T) {
 	select {
 	case <-time.After(20 * time.Millisecond):
@@ -253,15 +253,15 @@ func pause(t *testing.T) {
 	}
 }
 
-// Promise: a peer that restarts and has to replay much of its log does not vouch
-// for the head that it has come to so far: the node that was restored from a
-// backup would go on from there, and write a second history.
+// Promise: a peer that is replaying its log after a restart does not vouch for the head it has
+// reached so far. A node restored from a backup would otherwise continue from that head and fork
+// its log.
 func TestReplayingPeerDoesNotEndTheWaiting(t *testing.T) {
 	t.Parallel()
 	long.Test(t, "thousands of statements are replayed")
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	a, b := w.parties["XA"], w.parties["XB"]
-	b.cfgs[0].Group.SnapshotEvery = 1_000_000 // all of it is replayed
+	b.cfgs[0].Group.SnapshotEvery = 1_000_000 // no snapshot, so the whole log is replayed
 	w.startAll(a)
 	w.startAll(b)
 	w.ready()
@@ -303,8 +303,8 @@ func TestReplayingPeerDoesNotEndTheWaiting(t *testing.T) {
 // replayed is the number of replayed statements, and replayers the number of concurrent senders.
 const replayed, replayers = 3000, 40
 
-// Promise: a peer hears nothing of why nothing is written here at present: which
-// head a third party holds is no business of its own.
+// Promise: a peer is not told why we write nothing at present, because that would reveal which head
+// a third party holds.
 func TestPeersDoNotHearOfASetBackLog(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

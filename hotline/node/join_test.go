@@ -21,7 +21,7 @@ func TestNewNodeFetchesHistoryAndGetsItsVote(t *testing.T) {
 	electWithin(p.cfgs[0], 2)
 	w.startAll(p)
 	w.ready()
-	for range 80 { // more than stays in the log behind the snapshot
+	for range 80 { // more entries than Raft keeps after a snapshot
 		p.submit(t, 0, p.Text(now(), "XB", "words"))
 	}
 	if err := p.nodes[0].SnapshotNow(t.Context()); err != nil {
@@ -98,14 +98,14 @@ func rebuilt(t *testing.T) (*node.Rebuilt, *hotline.Statement) {
 	return r, alert
 }
 
-// Promise: wrong history does not stay in the files. Entries that a process fetched and could not
-// check before its end are fetched again. Checked entries stay, even if a power cut brings back the
-// file that marks a fetch.
+// Promise: wrong history does not stay in the files. Entries that a process fetched but had not
+// verified when it ended are fetched again. Verified entries stay, even if a power cut brings back
+// the file that marks a fetch.
 func TestUncheckedHistoryIsFetchedAgain(t *testing.T) {
 	t.Parallel()
 	r, _ := rebuilt(t)
 	all := func(missing [][]byte) [][]byte { return missing }
-	r.Again(1) // another snapshot that comes in the middle checks nothing
+	r.Again(1) // a snapshot restored in the middle does not verify them
 	if _, whole, err := r.Start(func([][]byte) [][]byte { return [][]byte{[]byte("wrong")} }); whole || err != nil {
 		t.Fatalf("one entry of many: whole %t, %v", whole, err)
 	}
@@ -123,9 +123,8 @@ func TestUncheckedHistoryIsFetchedAgain(t *testing.T) {
 	}
 }
 
-// Promise: an officer is not told that a statement is not there by a node that has not read all of
-// its log: after a crash the index is made again, and the alert that has just come in is the last
-// to be found.
+// Promise: a node that has not read its whole log never tells an officer that a statement does not
+// exist. After a crash the index is rebuilt, and the newest alert is indexed last.
 func TestNodeThatHasNotReadItsLogDeniesNoStatement(t *testing.T) {
 	t.Parallel()
 	r, alert := rebuilt(t)
@@ -138,8 +137,8 @@ func TestNodeThatHasNotReadItsLogDeniesNoStatement(t *testing.T) {
 	}
 }
 
-// Promise: a node that still fetches history shows no inbox: an officer would take its newest
-// statement for the group's, and the alert that has just come in is not there.
+// Promise: a node that is still fetching history shows no inbox, because the newest alert could be
+// missing from it.
 func TestNodeThatFetchesHistoryShowsNoInbox(t *testing.T) {
 	t.Parallel()
 	r, _ := rebuilt(t)

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// without is the next version of the convention, which one party has left.
+// without returns the next version of the convention, with one party removed.
 func (w *network) without(left hotline.Party, valid hotline.Time) []byte {
 	w.t.Helper()
 	before := w.parties[left].Convention
@@ -26,7 +26,7 @@ func (w *network) without(left hotline.Party, valid hotline.Time) []byte {
 	return hotlinetest.SignConvention(before, &next, signers...)
 }
 
-// peers are the parties to which a party has lines.
+// peers returns the parties to which this party has lines.
 func (p *party) peers(t *testing.T) (list []hotline.Party) {
 	t.Helper()
 	for _, v := range p.status(t).Peers {
@@ -35,7 +35,7 @@ func (p *party) peers(t *testing.T) (list []hotline.Party) {
 	return list
 }
 
-// until waits until something holds.
+// until polls until holds returns true.
 func until(t *testing.T, what string, holds func() bool) {
 	t.Helper()
 	for end := time.Now().Add(deadline); !holds(); <-time.After(20 * time.Millisecond) {
@@ -73,7 +73,7 @@ func TestWhoLeftWakesNobody(t *testing.T) {
 		&desk.Request{Submit: &desk.SubmitRequest{Statement: text.Raw}}); hotline.CodeOf(err) != hotline.CodeConvention {
 		t.Errorf("a text at the desk of who has left: %v, want %s", err, hotline.CodeConvention)
 	}
-	journal := hotlinetest.NewJournal(c.Party, now()) // a group that keeps no rule
+	journal := hotlinetest.NewJournal(c.Party, now()) // a group that ignores the rules
 	d := journal.Send(text, now())
 	if got := a.nodes[0].Deliver(t.Context(), "XC", "XC-1",
 		&link.Delivery{Statement: text.Raw, Sender: d.Sender, Tender: d.Tender}); got.Code != hotline.CodeConvention {
@@ -93,7 +93,7 @@ func TestWhoLeftWakesNobody(t *testing.T) {
 }
 
 // Promise: an entry can be proven as soon as the remaining witnesses have cosigned, whether another
-// one has left or is only away.
+// witness has left or is just down.
 func TestProofsGoOnWithoutAWitness(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC", "XD")

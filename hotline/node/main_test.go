@@ -7,10 +7,10 @@ import (
 	"go.uber.org/goleak"
 )
 
-// Promise: a node that was closed leaves no goroutine behind.
+// Promise: a closed node leaves no goroutine behind.
 //
-// A test here mostly waits, for elections and for tries that come again: more run at once than
-// there are cores. -parallel says otherwise.
+// These tests mostly wait for elections and retries, so more of them run in parallel than there are
+// cores, unless -parallel is set.
 func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "4"); err != nil {
 		panic(err)

@@ -18,7 +18,8 @@ func TestGroupThatMovedFindsALeader(t *testing.T) {
 	w.startAll(p)
 	w.ready()
 	for i := range p.nodes {
-		if err := p.nodes[i].SnapshotNow(t.Context()); err != nil { // it holds the older directory
+		if err := p.nodes[i].SnapshotNow(t.Context()); err != nil {
+			// the snapshot holds the older directory
 			t.Fatal(err)
 		}
 	}
@@ -37,7 +38,7 @@ func TestGroupThatMovedFindsALeader(t *testing.T) {
 	p.untilStatus(t, 0, func(s *desk.StatusView) bool { return s.Leader != "" && s.Directory == 2 })
 }
 
-// untilStatus waits until a node's status fits.
+// untilStatus waits until a node's status satisfies fits.
 func (p *party) untilStatus(t *testing.T, i int, fits func(*desk.StatusView) bool) {
 	t.Helper()
 	for end := time.Now().Add(deadline); ; time.Sleep(50 * time.Millisecond) {

@@ -40,9 +40,8 @@ var testPassphrase = []byte("only for tests")
 // deadline ends a test that hangs. Each step takes far less, even on a busy machine.
 const deadline = 3 * time.Minute
 
-// electWithin sets the time without a leader after which a node calls an election. A group of one
-// elects itself at once. A larger group keeps its leader for a second in which a busy machine gives
-// the leader no processor.
+// electWithin sets the election timeout. A group of one elects itself at once. A larger group keeps
+// its leader even if a busy machine starves that leader for a second.
 func electWithin(c *config.Config, nodes int) {
 	c.Group.Heartbeat.Duration = config.MinHeartbeat
 	if nodes > 1 {
@@ -68,7 +67,7 @@ func (w *network) startAll(p *party) {
 	}
 }
 
-// prepare makes keys, documents and configurations, and starts nothing.
+// prepare creates keys, documents and configurations, but starts no node.
 func prepare(t *testing.T, terms hotline.Terms, size int, codes ...hotline.Party) *network {
 	t.Helper()
 	return prepareObserved(t, terms, size, nil, codes...)
@@ -148,9 +147,9 @@ func (w *network) write(name string, raw []byte) {
 
 var portsTaken atomic.Uint32
 
-// freeAddr returns a free UDP port on loopback. The port lies below those that the system gives to
-// other sockets, since a restarted node must find it free again. It comes from a block of this
-// process, since it is used only later.
+// freeAddr returns a free UDP address on loopback. The port is below the ephemeral range, so a
+// restarted node finds it free again. It comes from a block reserved for this process, because it
+// is bound only later.
 func freeAddr(t *testing.T) string {
 	t.Helper()
 	for range 300 {
@@ -187,7 +186,7 @@ func (w *network) configure(p *party, nd hotline.Node) *config.Config {
 	c.Party, c.Node, c.Data, c.Listen = string(p.Code), nd.Name, filepath.Join(dir, "data"), nd.Addr
 	c.Documents, c.Keys.Dir = w.docs, dir
 	electWithin(c, len(p.page.Nodes))
-	c.Group.DiskWait.Duration = config.MaxDiskWait // a busy disk fails no test
+	c.Group.DiskWait.Duration = config.MaxDiskWait // so that a busy disk fails no test
 	if len(p.page.Nodes) > 1 {
 		if err := node.Found(c); err != nil {
 			w.t.Fatal(err)
@@ -224,7 +223,7 @@ func (w *network) startWith(c *config.Config, opt node.Options) *node.Node {
 	return n
 }
 
-// ask puts a request to a node as an officer with every role.
+// ask sends a request to a node as an officer with every role.
 func (p *party) ask(t *testing.T, i int, r *desk.Request) (*desk.Reply, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
@@ -237,7 +236,7 @@ func (p *party) ask(t *testing.T, i int, r *desk.Request) (*desk.Reply, error) {
 	return last, err
 }
 
-// submit hands a statement in, again and again while the group has no leader.
+// submit submits a statement, and retries while the group has no leader.
 func (p *party) submit(t *testing.T, i int, st *hotline.Statement) *desk.SubmitView {
 	t.Helper()
 	var err error
@@ -266,7 +265,7 @@ func (p *party) watch(t *testing.T, i int) <-chan desk.Event {
 			func(re *desk.Reply) error {
 				select {
 				case ch <- *re.Event:
-				case <-ctx.Done(): // the test takes no more events
+				case <-ctx.Done(): // the test has stopped reading events
 				}
 				return nil
 			})
@@ -275,7 +274,7 @@ func (p *party) watch(t *testing.T, i int) <-chan desk.Event {
 	return ch
 }
 
-// wait takes events until one fits.
+// wait returns the first event that satisfies fits.
 func wait(t *testing.T, ch <-chan desk.Event, fits func(desk.Event) bool) desk.Event {
 	t.Helper()
 	limit := time.NewTimer(deadline)

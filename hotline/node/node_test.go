@@ -11,7 +11,7 @@ import (
 
 func now() hotline.Time { return hotline.Time(time.Now().UnixMilli()) }
 
-// warn carries one case from detection to the alert in the ledger of from.
+// warn takes one case from its detection to the alert, in the ledger of party from.
 func (w *network) warn(from, to hotline.Party) (alert *hotline.Statement) {
 	p := w.parties[from]
 	detection := p.Detection(now())
@@ -68,7 +68,7 @@ func TestOfficerFindsWhatWasSubmitted(t *testing.T) {
 	}
 }
 
-// Promise: a statement without a place in the outbox is offered as soon as a place is free.
+// Promise: a statement that finds the outbox full is delivered as soon as a slot is free.
 func TestStatementWaitsForAPlaceInTheOutbox(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -76,7 +76,7 @@ func TestStatementWaitsForAPlaceInTheOutbox(t *testing.T) {
 	a := w.parties["XA"]
 	seen := a.watch(t, 0)
 	clear := a.nodes[0].Crowd("XB")
-	// routine: places reserved for FLASH are not for this statement
+	// routine, so it cannot use the slots reserved for FLASH
 	st := a.Text(now(), "XB", "words")
 	a.submit(t, 0, st)
 	clear()

@@ -37,8 +37,8 @@ func (p *party) holds(t *testing.T, id hotline.ID) bool {
 }
 
 // Promise: a party that lost entries opens a new generation while its peer is connected, with or
-// without a backup. Warnings that it had not acknowledged come again, the sender hears of those
-// that cannot, and a lost ladder is a finding.
+// without a backup. Unacknowledged warnings are delivered again, the sender is told of those that
+// cannot be, and a lost ladder is a finding.
 func TestNewGenerationGetsUnacknowledgedWarningsAgain(t *testing.T) {
 	t.Parallel()
 	for name, backup := range map[string]bool{"backup": true, "none": false} {
@@ -113,7 +113,7 @@ func TestRecoveryWaitsAndKeepsTheGeneration(t *testing.T) {
 	}
 }
 
-// Promise: an interrupted recovery calls no party absent, and goes on at the next run.
+// Promise: an interrupted recovery marks no party as absent, and resumes on the next run.
 func TestInterruptedRecoveryGivesNoResult(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -63,7 +63,7 @@ func TestAnotherLeaderGoesOn(t *testing.T) {
 	}
 }
 
-// air is the network of some nodes, in which single ones can be cut off.
+// air is a simulated network in which single nodes can be cut off.
 type air struct {
 	mu      sync.Mutex
 	sockets map[string]*airSocket // by address
@@ -128,8 +128,8 @@ func TestRequestOutlivesItsLeader(t *testing.T) {
 	}
 }
 
-// Promise: after a restart the log stands as it was, and a receipt asked for
-// again has the same bytes.
+// Promise: after a restart the log is unchanged, and a repeated delivery gets the same receipt
+// bytes.
 func TestRestartKeepsLogAndReceipts(t *testing.T) {
 	t.Parallel()
 	w, s := meet(t, nil)
@@ -182,8 +182,8 @@ func TestRestartTellsNothingAgain(t *testing.T) {
 	}
 }
 
-// Promise: a node with files that lack the root of its state signs no head of its log and stops: it
-// could not prove its signatures.
+// Promise: a node whose files disagree with the root of its state signs no head and stops, because
+// it could not prove what it signs.
 func TestNodeWhoseFilesDisagreeSignsNothing(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

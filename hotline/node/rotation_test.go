@@ -16,7 +16,7 @@ import (
 )
 
 // nextKeys returns directory 2 with new group keys, and a function that gives them to a node. The
-// fixture itself goes on sealing to the old key, as a sender does who has not heard of the change.
+// fixture keeps sealing to the old key, like a sender that has not heard of the change.
 func (p *party) nextKeys(t *testing.T) (d *hotline.Directory, give func(node int)) {
 	t.Helper()
 	sealing, err := keys.GenerateSealing()

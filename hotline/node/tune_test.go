@@ -7,8 +7,7 @@ import (
 	"example.org/hotline/hotline/node"
 )
 
-// Promise: a calm node uses one processor, and a flood gets all of them until the node is calm
-// again.
+// Promise: a lightly loaded node uses one CPU, and all of them during a flood.
 func TestFloodGetsAllProcessors(t *testing.T) {
 	runtime.SetDefaultGOMAXPROCS() // the environment may ask for another number
 	defer runtime.SetDefaultGOMAXPROCS()

@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// replace hands in directory 2, with XA-4 at addr in the place of node old, and starts XA-4. Only
-// XA-4 has that directory in its documents folder.
+// replace imports directory 2, in which XA-4 at addr replaces node old, and starts XA-4. Only XA-4
+// has that directory in its documents folder.
 func (w *network) replace(p *party, old int, addr string) {
 	w.t.Helper()
 	p.Nodes["XA-4"] = p.Key(keys.Ed25519, "node XA-4")
@@ -40,7 +40,7 @@ func (w *network) replace(p *party, old int, addr string) {
 	p.cfgs, p.nodes = append(p.cfgs, c), append(p.nodes, w.start(c))
 }
 
-// lead passes leadership on until node i has it.
+// lead transfers leadership until node i has it.
 func (p *party) lead(t *testing.T, i int, others ...int) {
 	t.Helper()
 	until(t, "the lead of "+p.cfgs[i].Node, func() bool {
