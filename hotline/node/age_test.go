@@ -25,11 +25,11 @@ func TestBackupAfterAnEarlierOneRestoresAlone(t *testing.T) {
 	earlier, dir := w.backUp(a), filepath.Join(t.TempDir(), "later")
 	w.warn("XA", "XB")
 	w.parties["XB"].stop(t, 0)
-	c, err := a.sit(t, "T1")
+	c, err := a.connectDesk(t, "T1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	size, before := a.size(t), inCases(t, c, hotline.MaxDeskInbox)
+	size, before := a.size(t), caseEntries(t, c, hotline.MaxDeskInbox)
 	documents := map[string][]byte{}
 	names, _ := filepath.Glob(filepath.Join(w.docs, "*"))
 	for _, name := range names {
@@ -54,16 +54,17 @@ func TestBackupAfterAnEarlierOneRestoresAlone(t *testing.T) {
 	a.restore(t, dir)
 	w.startAll(a)
 	until(t, "the restored log", func() bool { return a.size(t) >= size })
-	if c, err = a.sit(t, "T1"); err != nil {
+	if c, err = a.connectDesk(t, "T1"); err != nil {
 		t.Fatal(err)
 	}
-	if after := inCases(t, c, 7); len(before) < 20 || !slices.Equal(after, before) {
+	if after := caseEntries(t, c, 7); len(before) < 20 || !slices.Equal(after, before) {
 		t.Errorf("the restored node lists the entries %v, the lost one %v", after, before)
 	}
 }
 
-// inCases returns the indexes of the statements that belong to cases, read in pages of size limit.
-func inCases(t *testing.T, c *desk.Client, limit uint64) (list []uint64) {
+// caseEntries returns the indexes of the statements that belong to cases, read in pages of size
+// limit.
+func caseEntries(t *testing.T, c *desk.Client, limit uint64) (list []uint64) {
 	t.Helper()
 	for ask := (&desk.InboxRequest{Limit: limit, InCases: true}); ; {
 		r, err := c.Do(t.Context(), &desk.Request{Inbox: ask})

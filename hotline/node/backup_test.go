@@ -20,7 +20,7 @@ import (
 // backUp makes a backup of a party's running node, as a technician.
 func (w *network) backUp(p *party) string {
 	w.t.Helper()
-	c, err := p.sit(w.t, "T1")
+	c, err := p.connectDesk(w.t, "T1")
 	if err != nil {
 		w.t.Fatal(err)
 	}

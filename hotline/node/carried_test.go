@@ -12,7 +12,7 @@ import (
 func TestReceiverReadsAnAutomaticAlert(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
-	terms.Alert = soon(2000)
+	terms.Alert = allDurations(2000)
 	w := newNetwork(t, terms, 1, "XA", "XB")
 	w.ready()
 	a, b := w.parties["XA"], w.parties["XB"]

@@ -13,7 +13,7 @@ import (
 func TestDeadNodeHidesNoOtherOfItsParty(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
-	a, b, net := w.parties["XA"], w.parties["XB"], &air{sockets: map[string]*airSocket{}}
+	a, b, net := w.parties["XA"], w.parties["XB"], &partition{sockets: map[string]*partitionSocket{}}
 	w.startAll(a)
 	w.startStopping(b, func(o *node.Options) { o.Listen = net.listen })
 	w.ready()

@@ -31,7 +31,7 @@ func unknownKind(t *testing.T, p *hotlinetest.Party) []byte {
 // and the next valid statement is accepted.
 func TestHostileSubmissionIsRefused(t *testing.T) {
 	t.Parallel()
-	w, _ := meet(t, func(a, _ *party) {
+	w, _ := startScriptedPeer(t, func(a, _ *party) {
 		for i := range a.page.Officers {
 			switch o := &a.page.Officers[i]; o.Name {
 			case "XA-O2":

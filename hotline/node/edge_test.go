@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// sit connects an officer's desk to the party's nodes.
-func (p *party) sit(t *testing.T, post string) (*desk.Client, error) {
+// connectDesk connects an officer's desk to the party's nodes.
+func (p *party) connectDesk(t *testing.T, post string) (*desk.Client, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), deadline)
 	defer cancel()
@@ -28,11 +28,11 @@ func (p *party) sit(t *testing.T, post string) (*desk.Client, error) {
 	return c, err
 }
 
-// served returns nil if the officer's desk gets an answer, and otherwise the reason. Connecting is
+// tryDesk returns nil if the officer's desk gets an answer, and otherwise the reason. Connecting is
 // not enough: in TLS 1.3 the client may finish its handshake before the server has checked its key.
-func (p *party) served(t *testing.T, post string) error {
+func (p *party) tryDesk(t *testing.T, post string) error {
 	t.Helper()
-	c, err := p.sit(t, post)
+	c, err := p.connectDesk(t, post)
 	if err != nil {
 		return err
 	}
@@ -45,11 +45,11 @@ func (p *party) served(t *testing.T, post string) error {
 // revoke publishes the party's next directory with an officer revoked.
 func (p *party) revoke(t *testing.T, number uint64, post string) {
 	t.Helper()
-	p.change(t, number, post, func(o *hotline.Officer) { o.Revoked = now() })
+	p.changeOfficer(t, number, post, func(o *hotline.Officer) { o.Revoked = now() })
 }
 
-// change publishes the party's next directory with an officer modified by f.
-func (p *party) change(t *testing.T, number uint64, post string, f func(*hotline.Officer)) {
+// changeOfficer publishes the party's next directory with an officer modified by f.
+func (p *party) changeOfficer(t *testing.T, number uint64, post string, f func(*hotline.Officer)) {
 	t.Helper()
 	page := p.Page(number)
 	page.Nodes, page.Issued = p.page.Nodes, now()
@@ -61,8 +61,8 @@ func (p *party) change(t *testing.T, number uint64, post string, f func(*hotline
 	p.publish(t, p.SignDirectory(page))
 }
 
-// watching starts a watch at a desk and returns a channel for its final error.
-func watching(t *testing.T, c *desk.Client) <-chan error {
+// startWatch starts a watch at a desk and returns a channel for its final error.
+func startWatch(t *testing.T, c *desk.Client) <-chan error {
 	t.Helper()
 	begun, ended := make(chan struct{}), make(chan error, 1)
 	go func() {
@@ -84,15 +84,15 @@ func TestRevokedOfficersDeskEnds(t *testing.T) {
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	w.ready()
 	p := w.parties["XA"]
-	revoked, err := p.sit(t, "O1")
+	revoked, err := p.connectDesk(t, "O1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	other, err := p.sit(t, "O2")
+	other, err := p.connectDesk(t, "O2")
 	if err != nil {
 		t.Fatal(err)
 	}
-	ended := watching(t, revoked)
+	ended := startWatch(t, revoked)
 	p.revoke(t, 2, "O1")
 	select {
 	case err := <-ended:
@@ -102,7 +102,7 @@ func TestRevokedOfficersDeskEnds(t *testing.T) {
 	case <-time.After(deadline):
 		t.Fatal("the revoked officer's desk is still open")
 	}
-	if err := p.served(t, "O1"); err == nil {
+	if err := p.tryDesk(t, "O1"); err == nil {
 		t.Error("the revoked officer's desk opens again")
 	}
 	if _, err := other.Do(t.Context(), &desk.Request{Status: &desk.StatusRequest{}}); err != nil {
@@ -118,29 +118,29 @@ func TestOpenDeskFollowsRolesAndTime(t *testing.T) {
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	w.ready()
 	p := w.parties["XA"]
-	changed, err := p.sit(t, "O1")
+	changed, err := p.connectDesk(t, "O1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	other, err := p.sit(t, "O2")
+	other, err := p.connectDesk(t, "O2")
 	if err != nil {
 		t.Fatal(err)
 	}
-	stays := watching(t, other)
+	stays := startWatch(t, other)
 	triage := func() error {
 		return changed.Stream(t.Context(), &desk.Request{Triage: &desk.TriageRequest{}}, func(*desk.Reply) error { return nil })
 	}
 	if err := triage(); err != nil {
 		t.Fatal(err)
 	}
-	p.change(t, 2, "O2", func(o *hotline.Officer) {
+	p.changeOfficer(t, 2, "O2", func(o *hotline.Officer) {
 		o.Until, o.Roles = o.Until+1000, []hotline.Role{hotline.Operator, hotline.Liaison}
 	})
 	p.Number = 2
 	next := func(what string, f func(*hotline.Officer)) {
 		t.Helper()
-		ended := watching(t, changed)
-		p.change(t, p.Number+1, "O1", f)
+		ended := startWatch(t, changed)
+		p.changeOfficer(t, p.Number+1, "O1", f)
 		p.Number++
 		select {
 		case <-ended:
@@ -186,10 +186,10 @@ func TestRestartFromSnapshotKeepsRevokedOfficersOut(t *testing.T) {
 	p.stop(t, 0)
 	p.nodes = nil
 	w.startAll(p)
-	if err := p.served(t, "O2"); err != nil {
+	if err := p.tryDesk(t, "O2"); err != nil {
 		t.Fatal(err)
 	}
-	if err := p.served(t, "O1"); err == nil {
+	if err := p.tryDesk(t, "O1"); err == nil {
 		t.Error("after the restart the revoked officer's desk opens")
 	}
 }
@@ -273,14 +273,14 @@ func TestOversizedCommandIsRefusedBeforeItIsCommitted(t *testing.T) {
 // receipt bytes.
 func TestReceiptIsTheSameFromEveryNode(t *testing.T) {
 	t.Parallel()
-	w, s := meetGroup(t, 3, nil)
+	w, s := startScriptedPeerOfGroup(t, 3, nil)
 	d := delivery(s.enter(s.Text(now(), "XA", "words"), now()))
-	first := s.sayBy(t, 0, d)
+	first := s.deliverByPath(t, 0, d)
 	if first.Code != "" || len(first.Receipt) == 0 {
 		t.Fatalf("answered %q (%s)", first.Code, first.Text)
 	}
 	for path := range w.parties["XA"].nodes {
-		if a := s.sayBy(t, path, d); a.Code != "" || !bytes.Equal(a.Receipt, first.Receipt) {
+		if a := s.deliverByPath(t, path, d); a.Code != "" || !bytes.Equal(a.Receipt, first.Receipt) {
 			t.Errorf("node %d answers %q (%s); receipts equal: %v", path+1, a.Code, a.Text, bytes.Equal(a.Receipt, first.Receipt))
 		}
 	}
@@ -290,10 +290,10 @@ func TestReceiptIsTheSameFromEveryNode(t *testing.T) {
 // fill the Raft log.
 func TestRepetitionAndGarbageAreNotCommitted(t *testing.T) {
 	t.Parallel()
-	w, s := meet(t, nil)
+	w, s := startScriptedPeer(t, nil)
 	p := w.parties["XA"]
 	d := delivery(s.enter(s.Text(now(), "XA", "words"), now()))
-	first := s.say(t, d)
+	first := s.deliverRaw(t, d)
 	forged := hotlinetest.NewParty("XB", "another network")
 	hotlinetest.Convention(hotlinetest.Terms("crisis"), forged, hotlinetest.NewParty("XA", "another network"))
 	ask := func(document []byte) *link.Answer {
@@ -306,7 +306,7 @@ func TestRepetitionAndGarbageAreNotCommitted(t *testing.T) {
 		return a
 	}
 	before := p.nodes[0].RaftIndex()
-	if again := s.say(t, d); !bytes.Equal(again.Receipt, first.Receipt) {
+	if again := s.deliverRaw(t, d); !bytes.Equal(again.Receipt, first.Receipt) {
 		t.Error("the same statement again has another receipt")
 	}
 	// The root key signs a different directory with a number that is already used.

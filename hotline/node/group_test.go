@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// soon returns the same duration for every precedence.
-func soon(ms int64) hotline.Durations { return hotline.Durations{ms, ms, ms, ms} }
+// allDurations returns the same duration for every precedence.
+func allDurations(ms int64) hotline.Durations { return hotline.Durations{ms, ms, ms, ms} }
 
 func received(kind hotline.Kind) func(desk.Event) bool {
 	return func(e desk.Event) bool { return e.Type == desk.EventReceived && e.Kind == kind }
@@ -37,7 +37,7 @@ func (p *party) statement(t *testing.T, id hotline.ID) (*hotline.Statement, *des
 // tells the sender that it is unreadable.
 func TestUnreadableBodyIsToldToTheSender(t *testing.T) {
 	t.Parallel()
-	w, s := meet(t, nil)
+	w, s := startScriptedPeer(t, nil)
 	h := s.Header(hotline.KindText, now(), hotlinetest.To("XA"))
 	body := hotline.MustMarshal(&hotline.Note{Text: "words"})
 	payload, commitment, err := seal.SealBody(body, hotline.BodyContext(h.Convention, h.From, h.Status), []seal.Recipient{
@@ -67,7 +67,7 @@ func TestUnreadableBodyIsToldToTheSender(t *testing.T) {
 	if err := told.Verify(w.parties["XA"].Keys); err != nil {
 		t.Errorf("unreadable does not verify: %v", err)
 	}
-	s.good(t)
+	s.deliverValid(t)
 }
 
 // Promise: an alert without an acknowledgement in time is escalated on both sides: the sender gets
@@ -75,7 +75,7 @@ func TestUnreadableBodyIsToldToTheSender(t *testing.T) {
 func TestUnansweredAlertIsEscalatedOnBothSides(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
-	terms.Acknowledge = soon(2000)
+	terms.Acknowledge = allDurations(2000)
 	w := newNetwork(t, terms, 1, "XA", "XB")
 	w.ready()
 	a, b := w.parties["XA"], w.parties["XB"]
@@ -102,7 +102,7 @@ func TestUnansweredAlertIsEscalatedOnBothSides(t *testing.T) {
 func TestAutomaticAlertGoesOutAndIsAcknowledged(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
-	terms.Alert = soon(2000)
+	terms.Alert = allDurations(2000)
 	w := newNetwork(t, terms, 1, "XA", "XB")
 	w.ready()
 	a, b := w.parties["XA"], w.parties["XB"]
@@ -128,7 +128,7 @@ func TestAutomaticAlertGoesOutAndIsAcknowledged(t *testing.T) {
 func TestNonDeliveryIsRecordedAndDeliveryGoesOn(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
-	terms.NonDelivery, terms.NextPath = soon(2000), soon(1000)
+	terms.NonDelivery, terms.NextPath = allDurations(2000), allDurations(1000)
 	w := prepare(t, terms, 1, "XA", "XB")
 	a, b := w.parties["XA"], w.parties["XB"]
 	w.startAll(a)

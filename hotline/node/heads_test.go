@@ -151,7 +151,7 @@ func TestUnprovenHeadStopsNobody(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			greeted := make(chan struct{}, 64)
-			w, s := meetWith(t, func(h *link.Hello) {
+			w, s := startScriptedPeerWith(t, func(h *link.Hello) {
 				greet(h)
 				select {
 				case greeted <- struct{}{}:
@@ -159,7 +159,7 @@ func TestUnprovenHeadStopsNobody(t *testing.T) {
 				}
 			})
 			<-greeted
-			s.good(t)
+			s.deliverValid(t)
 			a := w.parties["XA"]
 			a.submit(t, 0, a.Text(now(), "XB", "words"))
 			if a.alarmed(t, "nothing is signed here") {
@@ -169,10 +169,10 @@ func TestUnprovenHeadStopsNobody(t *testing.T) {
 	}
 }
 
-// meetWith is meet with a stranger that sends false hellos.
-func meetWith(t *testing.T, greet func(*link.Hello)) (*network, *stranger) {
+// startScriptedPeerWith is startScriptedPeer with a scripted peer that sends false hellos.
+func startScriptedPeerWith(t *testing.T, greet func(*link.Hello)) (*network, *scriptedPeer) {
 	t.Helper()
-	w, s := meet(t, nil)
+	w, s := startScriptedPeer(t, nil)
 	s.mu.Lock()
 	s.greet = greet
 	s.mu.Unlock()

@@ -20,8 +20,9 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// stranger is a scripted peer that has a real party's keys and a log. The test writes its messages.
-type stranger struct {
+// scriptedPeer has a real party's keys and a log. The test writes its
+// messages.
+type scriptedPeer struct {
 	*hotlinetest.Party
 	mu      sync.Mutex // guards the journal
 	journal *hotlinetest.Journal
@@ -33,7 +34,7 @@ type stranger struct {
 	mute    bool                    // withhold receipts
 }
 
-func (s *stranger) Deliver(_ context.Context, _ hotline.Party, _ string, d *link.Delivery) *link.Answer {
+func (s *scriptedPeer) Deliver(_ context.Context, _ hotline.Party, _ string, d *link.Delivery) *link.Answer {
 	st, err := hotline.Parse(d.Statement)
 	if err != nil {
 		return &link.Answer{Code: hotline.CodeMalformed}
@@ -50,11 +51,11 @@ func (s *stranger) Deliver(_ context.Context, _ hotline.Party, _ string, d *link
 	receipt := s.journal.Receive(&hotlinetest.Delivery{Statement: st, Sender: d.Sender, Tender: d.Tender}, now())
 	return &link.Answer{Receipt: receipt}
 }
-func (s *stranger) Document(context.Context, hotline.Party, []byte) *link.Answer {
+func (s *scriptedPeer) Document(context.Context, hotline.Party, []byte) *link.Answer {
 	return &link.Answer{}
 }
-func (s *stranger) Hello(hotline.Party, string, *link.Hello) *link.Answer { return &link.Answer{} }
-func (s *stranger) Greeting(context.Context, hotline.Party) *link.Hello {
+func (s *scriptedPeer) Hello(hotline.Party, string, *link.Hello) *link.Answer { return &link.Answer{} }
+func (s *scriptedPeer) Greeting(context.Context, hotline.Party) *link.Hello {
 	h := &link.Hello{Convention: s.Convention.ID, ConventionVersion: 1, Directory: 1}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -63,9 +64,9 @@ func (s *stranger) Greeting(context.Context, hotline.Party) *link.Hello {
 	}
 	return h
 }
-func (s *stranger) Count(string, hotline.Party) {}
+func (s *scriptedPeer) Count(string, hotline.Party) {}
 
-func (s *stranger) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error) {
+func (s *scriptedPeer) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error) {
 	addr, err := net.ResolveUDPAddr("udp", n.Addr)
 	if err != nil {
 		return nil, err
@@ -74,13 +75,13 @@ func (s *stranger) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error)
 	return s.socket.Dial(ctx, addr, keys.ClientTLS(s.cert, link.ALPN, pin), link.QUICConfig())
 }
 
-// meet starts the node of XA and a stranger with the keys of XB.
-func meet(t *testing.T, change func(a, b *party)) (*network, *stranger) {
+// startScriptedPeer starts the node of XA and a scripted peer with the keys of XB.
+func startScriptedPeer(t *testing.T, change func(a, b *party)) (*network, *scriptedPeer) {
 	t.Helper()
-	return meetGroup(t, 1, change)
+	return startScriptedPeerOfGroup(t, 1, change)
 }
 
-func meetGroup(t *testing.T, size int, change func(a, b *party)) (*network, *stranger) {
+func startScriptedPeerOfGroup(t *testing.T, size int, change func(a, b *party)) (*network, *scriptedPeer) {
 	t.Helper()
 	w := prepare(t, hotlinetest.Terms("crisis"), size, "XA", "XB", "XC")
 	a, b := w.parties["XA"], w.parties["XB"]
@@ -90,7 +91,7 @@ func meetGroup(t *testing.T, size int, change func(a, b *party)) (*network, *str
 		w.write("directory-XB-1.cbor", b.SignDirectory(b.page))
 	}
 	w.startAll(a)
-	s := &stranger{Party: b.Party, journal: hotlinetest.NewJournal(b.Party, now()-60_000), came: make(chan *hotline.Statement, 64)}
+	s := &scriptedPeer{Party: b.Party, journal: hotlinetest.NewJournal(b.Party, now()-60_000), came: make(chan *hotline.Statement, 64)}
 	var err error
 	if s.cert, err = b.Nodes["XB-1"].Certificate(); err != nil {
 		t.Fatal(err)
@@ -107,13 +108,13 @@ func meetGroup(t *testing.T, size int, change func(a, b *party)) (*network, *str
 	return w, s
 }
 
-// say sends a delivery and returns the answer.
-func (s *stranger) say(t *testing.T, d *link.Delivery) *link.Answer {
+// deliverRaw sends a delivery and returns the answer.
+func (s *scriptedPeer) deliverRaw(t *testing.T, d *link.Delivery) *link.Answer {
 	t.Helper()
-	return s.sayBy(t, 0, d)
+	return s.deliverByPath(t, 0, d)
 }
 
-func (s *stranger) sayBy(t *testing.T, path int, d *link.Delivery) *link.Answer {
+func (s *scriptedPeer) deliverByPath(t *testing.T, path int, d *link.Delivery) *link.Answer {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
 	defer cancel()
@@ -131,25 +132,26 @@ func (s *stranger) sayBy(t *testing.T, path int, d *link.Delivery) *link.Answer 
 	return nil
 }
 
-// enter logs a statement in the stranger's journal, for delivery.
-func (s *stranger) enter(st *hotline.Statement, at hotline.Time) *hotlinetest.Delivery {
+// enter logs a statement in the scripted peer's journal, for delivery.
+func (s *scriptedPeer) enter(st *hotline.Statement, at hotline.Time) *hotlinetest.Delivery {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.journal.Send(st, at)
 }
 
-// send logs a statement in the stranger's journal and delivers it.
-func (s *stranger) send(t *testing.T, st *hotline.Statement) *link.Answer {
+// send logs a statement in the scripted peer's journal and delivers it.
+func (s *scriptedPeer) send(t *testing.T, st *hotline.Statement) *link.Answer {
 	t.Helper()
-	return s.say(t, delivery(s.enter(st, now())))
+	return s.deliverRaw(t, delivery(s.enter(st, now())))
 }
 
 func delivery(d *hotlinetest.Delivery) *link.Delivery {
 	return &link.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}
 }
 
-// good delivers a valid statement and requires a receipt: earlier refusals must not delay it.
-func (s *stranger) good(t *testing.T) {
+// deliverValid delivers a valid statement and requires a receipt: earlier refusals must not delay
+// it.
+func (s *scriptedPeer) deliverValid(t *testing.T) {
 	t.Helper()
 	if a := s.send(t, s.Text(now(), "XA", "line check")); a.Code != "" || len(a.Receipt) == 0 {
 		t.Fatalf("the next good statement is answered %q (%s)", a.Code, a.Text)
@@ -160,7 +162,7 @@ func (s *stranger) good(t *testing.T) {
 // code, is not logged, and does not delay the next one.
 func TestHostileDeliveryIsRefused(t *testing.T) {
 	t.Parallel()
-	w, s := meet(t, nil)
+	w, s := startScriptedPeer(t, nil)
 	text := func(o ...hotlinetest.Option) *hotline.Statement { return s.Text(now(), "XA", "words", o...) }
 	tampered := func(change func(d *link.Delivery)) *link.Delivery {
 		d := delivery(s.enter(text(), now()))
@@ -191,14 +193,14 @@ func TestHostileDeliveryIsRefused(t *testing.T) {
 	before := w.size(t)
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			a := s.say(t, c.d)
+			a := s.deliverRaw(t, c.d)
 			if a.Code != c.code || len(a.Receipt) != 0 {
 				t.Errorf("answered %q (%s), want %q", a.Code, a.Text, c.code)
 			}
 			if after := w.size(t); after != before {
 				t.Errorf("the log grew from %d to %d entries", before, after)
 			}
-			s.good(t)
+			s.deliverValid(t)
 			before = w.size(t)
 		})
 	}
@@ -208,7 +210,7 @@ func TestHostileDeliveryIsRefused(t *testing.T) {
 // stopped waiting for an answer: a rejected statement is not shown as acknowledged.
 func TestEndOfAStatementIsToldAsItWas(t *testing.T) {
 	t.Parallel()
-	w, s := meet(t, nil)
+	w, s := startScriptedPeer(t, nil)
 	p := w.parties["XA"]
 	stage := func(st *hotline.Statement, want desk.Stage) {
 		t.Helper()
@@ -261,7 +263,7 @@ func (p *party) size(t *testing.T) uint64 {
 // signed rejection. It consumes its sequence number and does not delay the next statement.
 func TestUnacceptableStatementIsRejectedBySignature(t *testing.T) {
 	t.Parallel()
-	w, s := meet(t, func(_, b *party) {
+	w, s := startScriptedPeer(t, func(_, b *party) {
 		for i := range b.page.Officers {
 			switch o := &b.page.Officers[i]; o.Name {
 			case "XB-O2":
@@ -310,7 +312,7 @@ func TestUnacceptableStatementIsRejectedBySignature(t *testing.T) {
 			if w.size(t) <= before {
 				t.Error("the rejection is not in the log")
 			}
-			s.good(t)
+			s.deliverValid(t)
 		})
 	}
 }
@@ -320,14 +322,14 @@ func TestUnacceptableStatementIsRejectedBySignature(t *testing.T) {
 // Later statements are not delayed.
 func TestOneStatementInTwoPlacesIsTakenOnce(t *testing.T) {
 	t.Parallel()
-	_, s := meet(t, nil)
+	_, s := startScriptedPeer(t, nil)
 	st := s.Text(now(), "XA", "words")
 	one, two := s.enter(st, now()), s.enter(st, now())
-	first := s.say(t, delivery(one))
+	first := s.deliverRaw(t, delivery(one))
 	if first.Code != "" || len(first.Receipt) == 0 {
 		t.Fatalf("the first place is answered %q (%s)", first.Code, first.Text)
 	}
-	if a := s.say(t, delivery(two)); a.Code != hotline.CodeDuplicate || len(a.Receipt) != 0 {
+	if a := s.deliverRaw(t, delivery(two)); a.Code != hotline.CodeDuplicate || len(a.Receipt) != 0 {
 		t.Errorf("the second place is answered %q (%s), with a receipt of %d bytes", a.Code, a.Text, len(a.Receipt))
 	}
 	reject := s.next(t, hotline.KindReject)
@@ -338,17 +340,17 @@ func TestOneStatementInTwoPlacesIsTakenOnce(t *testing.T) {
 	if n := body.(*hotline.Reject).Sequence; *reject.Header.Re != st.ID || reject.Header.Reason != hotline.CodeDuplicate || n != 2 {
 		t.Errorf("a reject of %s for %q under sequence %d", reject.Header.Re.Short(), reject.Header.Reason, n)
 	}
-	s.good(t)
-	if a := s.say(t, delivery(one)); !bytes.Equal(a.Receipt, first.Receipt) {
+	s.deliverValid(t)
+	if a := s.deliverRaw(t, delivery(one)); !bytes.Equal(a.Receipt, first.Receipt) {
 		t.Errorf("the first place again is answered %q (%s), not with its receipt", a.Code, a.Text)
 	}
-	if a := s.say(t, delivery(two)); a.Code != hotline.CodeDuplicate || len(a.Receipt) != 0 {
+	if a := s.deliverRaw(t, delivery(two)); a.Code != hotline.CodeDuplicate || len(a.Receipt) != 0 {
 		t.Errorf("the second place again is answered %q (%s), with a receipt of %d bytes", a.Code, a.Text, len(a.Receipt))
 	}
 }
 
 // next waits for a statement of a kind from the node under test.
-func (s *stranger) next(t *testing.T, kind hotline.Kind) *hotline.Statement {
+func (s *scriptedPeer) next(t *testing.T, kind hotline.Kind) *hotline.Statement {
 	t.Helper()
 	limit := time.NewTimer(deadline)
 	defer limit.Stop()
@@ -368,15 +370,15 @@ func (s *stranger) next(t *testing.T, kind hotline.Kind) *hotline.Statement {
 // twice returns identical receipts.
 func TestMutilatedCopyDoesNotBlockTheGoodOne(t *testing.T) {
 	t.Parallel()
-	_, s := meet(t, nil)
+	_, s := startScriptedPeer(t, nil)
 	d := delivery(s.enter(s.Text(now(), "XA", "words"), now()))
 	bad := *d
 	bad.Statement = flip(d.Statement)
-	if a := s.say(t, &bad); a.Code != hotline.CodeBadSignature {
+	if a := s.deliverRaw(t, &bad); a.Code != hotline.CodeBadSignature {
 		t.Fatalf("the mutilated copy is answered %q", a.Code)
 	}
-	first := s.say(t, d)
-	again := s.say(t, d)
+	first := s.deliverRaw(t, d)
+	again := s.deliverRaw(t, d)
 	if first.Code != "" || len(first.Receipt) == 0 || !bytes.Equal(first.Receipt, again.Receipt) {
 		t.Errorf("answers %q and %q; receipts equal: %v", first.Code, again.Code, bytes.Equal(first.Receipt, again.Receipt))
 	}
@@ -386,7 +388,7 @@ func TestMutilatedCopyDoesNotBlockTheGoodOne(t *testing.T) {
 // suffice where two are required.
 func TestStatusAndSignaturesCannotBeChanged(t *testing.T) {
 	t.Parallel()
-	_, s := meet(t, nil)
+	_, s := startScriptedPeer(t, nil)
 	exercise := s.Text(now(), "XA", "words", hotlinetest.Status(hotline.Exercise))
 	m, err := seal.Parse(exercise.Raw, hotline.MaxStatement)
 	if err != nil {
@@ -411,7 +413,7 @@ func TestStatusAndSignaturesCannotBeChanged(t *testing.T) {
 	if a := s.send(t, st); a.Code != hotline.CodeBadSignature {
 		t.Errorf("an exercise as actual is answered %q", a.Code)
 	}
-	s.good(t)
+	s.deliverValid(t)
 	if a := s.send(t, s.Alert(now(), s.Detection(now()), []hotline.Party{"XA"})); a.Code != "" {
 		t.Errorf("an alert of two officers is answered %q (%s)", a.Code, a.Text)
 	}
@@ -427,5 +429,5 @@ func TestStatusAndSignaturesCannotBeChanged(t *testing.T) {
 	if a := s.send(t, half); a.Code != hotline.CodeMissingAuthor {
 		t.Errorf("an alert without its second signature is answered %q (%s)", a.Code, a.Text)
 	}
-	s.good(t)
+	s.deliverValid(t)
 }

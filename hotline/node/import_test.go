@@ -63,19 +63,19 @@ func TestDirectoryCannotLockThePartyOut(t *testing.T) {
 	}
 	w.restartAlone(t, a)
 	until(t, "the finding about the documents folder", func() bool { return hasFinding(a.nodes[0], ready.BadDocument) })
-	if err := a.served(t, "L1"); err != nil {
+	if err := a.tryDesk(t, "L1"); err != nil {
 		t.Fatalf("after the refusals: %v", err)
 	}
 	if err := a.nodes[0].Import(t.Context(), tomorrow, true); err != nil {
 		t.Fatal(err)
 	}
-	if err := a.served(t, "L1"); hotline.CodeOf(err) != hotline.CodeDenied {
+	if err := a.tryDesk(t, "L1"); hotline.CodeOf(err) != hotline.CodeDenied {
 		t.Errorf("after the override: %v", err)
 	}
 	if err := a.nodes[0].Import(t.Context(), a.next(3, func(*hotline.Officer) {}), false); err != nil {
 		t.Fatal(err)
 	}
-	if err := a.served(t, "L1"); err != nil {
+	if err := a.tryDesk(t, "L1"); err != nil {
 		t.Errorf("after the renewal: %v", err)
 	}
 }

@@ -26,8 +26,8 @@ func (p *party) recover(t *testing.T, o recovery.Order, want recovery.Stage) *re
 	return r
 }
 
-// holds reports whether the party's first node has an open duty about a statement.
-func (p *party) holds(t *testing.T, id hotline.ID) bool {
+// hasDuty reports whether the party's first node has an open duty about a statement.
+func (p *party) hasDuty(t *testing.T, id hotline.ID) bool {
 	for _, d := range p.status(t).Duties {
 		if d.Subject == id && d.Class == hotline.DutyAcknowledge {
 			return true
@@ -54,7 +54,7 @@ func TestNewGenerationGetsUnacknowledgedWarningsAgain(t *testing.T) {
 			}
 			seen := b.watch(t, 0)
 			ours := w.warn("XA", "XB")
-			until(t, "our alert at XB", func() bool { return b.holds(t, ours.ID) })
+			until(t, "our alert at XB", func() bool { return b.hasDuty(t, ours.ID) })
 			inOurCase := b.Text(now(), "XA", "words", func(h *hotline.Header) { h.Case = ours.InCase() })
 			b.submit(t, 0, inOurCase)
 			wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == inOurCase.ID })
@@ -76,7 +76,7 @@ func TestNewGenerationGetsUnacknowledgedWarningsAgain(t *testing.T) {
 			a.recover(t, order, recovery.Opened)
 			w.startAll(a)
 
-			until(t, "both warnings", func() bool { return a.holds(t, receipted.ID) && a.holds(t, waiting.ID) })
+			until(t, "both warnings", func() bool { return a.hasDuty(t, receipted.ID) && a.hasDuty(t, waiting.ID) })
 			b.untilAlarmed(t, "does not take again: "+inOurCase.ID.Short())
 			a.untilAlarmed(t, "ladder was lost")
 			a.submit(t, 0, a.Ladder(now(), 1))
@@ -119,7 +119,7 @@ func TestInterruptedRecoveryGivesNoResult(t *testing.T) {
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	w.ready()
 	a, alert := w.parties["XA"], w.warn("XA", "XB")
-	until(t, "our alert at XB", func() bool { return w.parties["XB"].holds(t, alert.ID) })
+	until(t, "our alert at XB", func() bool { return w.parties["XB"].hasDuty(t, alert.ID) })
 	a.lose(t)
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()

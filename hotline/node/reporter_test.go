@@ -20,7 +20,7 @@ func reported(key, reporter string) hotline.Hit {
 // and gets a receipt with a signature that covers the hit.
 func TestReporterGetsAReceiptAndIsNamed(t *testing.T) {
 	t.Parallel()
-	w, _ := meet(t, nil)
+	w, _ := startScriptedPeer(t, nil)
 	p := w.parties["XA"]
 	put := func(who string, roles []hotline.Role, hits ...hotline.Hit) *desk.HitsView {
 		t.Helper()

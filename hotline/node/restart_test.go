@@ -63,36 +63,36 @@ func TestAnotherLeaderGoesOn(t *testing.T) {
 	}
 }
 
-// air is a simulated network in which single nodes can be cut off.
-type air struct {
+// partition is a simulated network in which single nodes can be cut off.
+type partition struct {
 	mu      sync.Mutex
-	sockets map[string]*airSocket // by address
+	sockets map[string]*partitionSocket // by address
 }
 
-type airSocket struct {
+type partitionSocket struct {
 	net.PacketConn
 	cut atomic.Bool
 }
 
-func (a *air) listen(at *net.UDPAddr) (net.PacketConn, error) {
+func (a *partition) listen(at *net.UDPAddr) (net.PacketConn, error) {
 	c, err := net.ListenUDP("udp", at)
 	if err != nil {
 		return nil, err
 	}
-	s := &airSocket{PacketConn: c}
+	s := &partitionSocket{PacketConn: c}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.sockets[at.String()] = s
 	return s, nil
 }
 
-func (a *air) cut(addr string, cut bool) {
+func (a *partition) cut(addr string, cut bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.sockets[addr].cut.Store(cut)
 }
 
-func (s *airSocket) ReadFrom(b []byte) (int, net.Addr, error) {
+func (s *partitionSocket) ReadFrom(b []byte) (int, net.Addr, error) {
 	for {
 		n, from, err := s.PacketConn.ReadFrom(b)
 		if err != nil || !s.cut.Load() {
@@ -101,7 +101,7 @@ func (s *airSocket) ReadFrom(b []byte) (int, net.Addr, error) {
 	}
 }
 
-func (s *airSocket) WriteTo(b []byte, to net.Addr) (int, error) {
+func (s *partitionSocket) WriteTo(b []byte, to net.Addr) (int, error) {
 	if s.cut.Load() {
 		return len(b), nil
 	}
@@ -113,7 +113,7 @@ func (s *airSocket) WriteTo(b []byte, to net.Addr) (int, error) {
 func TestRequestOutlivesItsLeader(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
-	p, net := w.parties["XA"], &air{sockets: map[string]*airSocket{}}
+	p, net := w.parties["XA"], &partition{sockets: map[string]*partitionSocket{}}
 	w.startStopping(p, func(o *node.Options) { o.Listen = net.listen })
 	p.submit(t, 0, p.Detection(now())) // the group has a leader
 	lead := p.leader(t)
@@ -132,10 +132,10 @@ func TestRequestOutlivesItsLeader(t *testing.T) {
 // bytes.
 func TestRestartKeepsLogAndReceipts(t *testing.T) {
 	t.Parallel()
-	w, s := meet(t, nil)
+	w, s := startScriptedPeer(t, nil)
 	p := w.parties["XA"]
 	d := delivery(s.enter(s.Text(now(), "XA", "words"), now()))
-	before := s.say(t, d)
+	before := s.deliverRaw(t, d)
 	if before.Code != "" {
 		t.Fatalf("answered %q", before.Code)
 	}
@@ -147,7 +147,7 @@ func TestRestartKeepsLogAndReceipts(t *testing.T) {
 	p.nodes = nil
 	w.startAll(p)
 	w.ready()
-	after := s.say(t, d)
+	after := s.deliverRaw(t, d)
 	if !bytes.Equal(before.Receipt, after.Receipt) {
 		t.Errorf("after a restart the receipt differs (%q %s)", after.Code, after.Text)
 	}
@@ -158,7 +158,7 @@ func TestRestartKeepsLogAndReceipts(t *testing.T) {
 	if again.Status.Size < re.Status.Size {
 		t.Errorf("the log has %d entries, before the restart %d", again.Status.Size, re.Status.Size)
 	}
-	s.good(t)
+	s.deliverValid(t)
 }
 
 // Promise: after a restart of its node, a desk does not ring for old events.

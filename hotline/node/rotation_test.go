@@ -108,7 +108,7 @@ func TestRotationLeavesNothingStuckOrUnreadable(t *testing.T) {
 func TestAutomaticAlertAfterRotation(t *testing.T) {
 	t.Parallel()
 	terms := hotlinetest.Terms("crisis")
-	terms.Alert = soon(2000)
+	terms.Alert = allDurations(2000)
 	w := newNetwork(t, terms, 1, "XA", "XB")
 	w.ready()
 	a, b := w.parties["XA"], w.parties["XB"]

@@ -28,11 +28,11 @@ func TestSuspendedKeyIsBarred(t *testing.T) {
 	assessment := a.Assessment(now(), detection, []hotline.Party{"XB"})
 	a.submit(t, 0, assessment)
 	alert := a.Alert(now(), assessment, []hotline.Party{"XB"})
-	open, err := a.sit(t, "O1")
+	open, err := a.connectDesk(t, "O1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	ended, duties := watching(t, open), len(a.status(t).Duties)
+	ended, duties := startWatch(t, open), len(a.status(t).Duties)
 	for range 2 {
 		if err := a.suspend(t, "O1"); err != nil {
 			t.Fatal(err)
@@ -54,7 +54,7 @@ func TestSuspendedKeyIsBarred(t *testing.T) {
 	}
 	barred := func(when string) {
 		t.Helper()
-		if err := a.served(t, "O1"); hotline.CodeOf(err) != hotline.CodeDenied {
+		if err := a.tryDesk(t, "O1"); hotline.CodeOf(err) != hotline.CodeDenied {
 			t.Errorf("%s, the desk: %v", when, err)
 		}
 		until(t, "a refusal "+when, func() bool {
@@ -68,7 +68,7 @@ func TestSuspendedKeyIsBarred(t *testing.T) {
 	barred("at once")
 	w.restartAlone(t, a)
 	barred("after a restart")
-	a.change(t, 2, "O1", func(o *hotline.Officer) { o.Until += 1000 })
+	a.changeOfficer(t, 2, "O1", func(o *hotline.Officer) { o.Until += 1000 })
 	barred("after a renewal")
 	backup := w.backUp(a)
 	a.lose(t)
