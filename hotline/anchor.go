@@ -19,7 +19,7 @@ type Anchor struct {
 	Generation uint64
 	Checkpoint tlog.Checkpoint
 	Witnesses  []Party // the claimed cosigners, sorted
-	Time       Time    // of the latest cosignature, in whole seconds
+	Time       Time    // time of the latest cosignature, in whole seconds
 
 	Raw []byte
 }

@@ -90,7 +90,8 @@ type Durations [4]int64
 // At returns the duration for p.
 func (d Durations) At(p Precedence) int64 { return d[p-1] }
 
-// Terms hold the agreed deadlines, in milliseconds (SPEC §6.4).
+// Terms hold the agreed deadlines, in milliseconds (SPEC §6.4). In the field comments, "a → b" is
+// the time allowed from event a to event b.
 type Terms struct {
 	Profile string `cbor:"1,keyasint" json:"profile"`
 	Assess  int64  `cbor:"2,keyasint" json:"assess"` // detection → assessment
@@ -122,7 +123,7 @@ type Terms struct {
 	Final    int64     `cbor:"16,keyasint,omitempty" json:"final"` // alert → final report
 	// inquiry, or interim reply → reply
 	Reply Durations `cbor:"17,keyasint,omitzero" json:"reply"`
-	// assistance request, or pending → response
+	// assistance request, or PENDING response → response
 	Assist Durations `cbor:"18,keyasint,omitzero" json:"assist"`
 	// consult, or interim reply → reply
 	Consult int64 `cbor:"19,keyasint,omitempty" json:"consult"`

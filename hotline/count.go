@@ -14,7 +14,7 @@ type Count struct {
 	From     Party   `json:"from"` // the asking party
 	Asked    []Party `json:"asked"`
 	Closes   Time    `json:"closes"`
-	// with a vote in the convention version that the question names
+	// number of voting parties in the convention version that the question names
 	Parties int           `json:"parties"`
 	Needed  int           `json:"needed"`  // parties that the proposal needs
 	For     int           `json:"for"`     // parties with a counted position for the proposal
@@ -42,7 +42,7 @@ type OptionCount struct {
 type Stand struct {
 	Party      Party      `json:"party"`
 	Statement  string     `json:"statement"`
-	Generation uint64     `json:"generation"` // of the log of Party
+	Generation uint64     `json:"generation"` // generation of Party's log
 	Index      uint64     `json:"entry"`
 	State      StandState `json:"state"`
 	Position   *Position  `json:"position,omitempty"` // nil if the body is not disclosed
@@ -81,10 +81,10 @@ type Sighting struct {
 // Said is a statement that may affect a count, with the logs that recorded it.
 type Said struct {
 	Statement  *Statement
-	Body       Body   // nil: not shown
-	Generation uint64 // of the sender's log; 0: the sender keeps none
+	Body       Body   // nil if the body is not disclosed
+	Generation uint64 // generation of the sender's log; 0 if it keeps none
 	Index      uint64
-	Seen       []Sighting // by other parties
+	Seen       []Sighting // where other parties logged it
 }
 
 // CountPositions counts the positions on a question. c is the convention version that the question

@@ -22,7 +22,7 @@ type Directory struct {
 	Party  Party  `cbor:"1,keyasint" json:"party"`
 	Number uint64 `cbor:"2,keyasint" json:"number"`
 	Issued Time   `cbor:"3,keyasint" json:"issued"`
-	// of the log; 0: the party keeps none (KeepsLog)
+	// generation of the log; 0 if the party keeps none (see KeepsLog)
 	Generation uint64      `cbor:"4,keyasint" json:"generation"`
 	Nodes      []Node      `cbor:"5,keyasint" json:"nodes"` // sorted by name
 	Log        keys.Public `cbor:"6,keyasint,omitzero" json:"log,omitzero"`
@@ -70,7 +70,7 @@ func (c *ClosedLog) validate(generation uint64) error {
 
 // Node is one daemon of the party.
 type Node struct {
-	Name string      `cbor:"1,keyasint" json:"name"` // XA-1
+	Name string      `cbor:"1,keyasint" json:"name"` // for example XA-1
 	Addr string      `cbor:"2,keyasint" json:"addr"` // IP:port, UDP; no name service is needed
 	Key  keys.Public `cbor:"3,keyasint" json:"key"`  // Ed25519, TLS
 }
@@ -78,14 +78,14 @@ type Node struct {
 // Officer is a person with a key. Name is a role name. The person's real name appears only in
 // Person, salted and hashed.
 type Officer struct {
-	Name    string      `cbor:"1,keyasint" json:"name"` // XA-L3
+	Name    string      `cbor:"1,keyasint" json:"name"` // for example XA-L3
 	Key     keys.Public `cbor:"2,keyasint" json:"key"`
 	Roles   []Role      `cbor:"3,keyasint" json:"roles"` // in the order of Roles
 	From    Time        `cbor:"4,keyasint" json:"from"`
 	Until   Time        `cbor:"5,keyasint" json:"until"`
 	Revoked Time        `cbor:"6,keyasint,omitempty" json:"revoked,omitempty"`
 	Person  ID          `cbor:"7,keyasint,omitzero" json:"person,omitzero"`
-	Seat    Seats       `cbor:"8,keyasint,omitempty" json:"seat,omitempty"` // 0: both
+	Seat    Seats       `cbor:"8,keyasint,omitempty" json:"seat,omitempty"` // 0: both seats
 }
 
 // Has reports whether the officer has one of the roles.

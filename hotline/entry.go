@@ -68,9 +68,9 @@ type Entry struct {
 // Parts hold the parsed proofs in the content of an entry. DecodeEntry parses them to check their
 // form.
 type Parts struct {
-	Sender  *SenderEntry // of a received entry
-	Tender  *Receipt     // of a received or receipted entry
-	Receipt *Receipt     // of a receipted entry
+	Sender  *SenderEntry // set for a received entry
+	Tender  *Receipt     // set for a received or receipted entry
+	Receipt *Receipt     // set for a receipted entry
 }
 
 // Marks flag irregularities of a statement that was accepted anyway.
@@ -115,7 +115,7 @@ type Sent struct {
 // rejected; the sequence number is used up all the same.
 type Received struct {
 	Statement []byte `cbor:"1,keyasint"`
-	Sender    []byte `cbor:"2,keyasint"` // SenderEntry
+	Sender    []byte `cbor:"2,keyasint"` // encoded SenderEntry
 	Tender    []byte `cbor:"3,keyasint"`
 	Code      Code   `cbor:"4,keyasint,omitempty"`
 	Marks     Marks  `cbor:"5,keyasint,omitempty"`
@@ -207,11 +207,11 @@ type Due struct {
 	Subject ID     `cbor:"2,keyasint"`
 	Peer    Party  `cbor:"3,keyasint,omitempty"` // the other party, if the duty concerns one
 	Due     Time   `cbor:"4,keyasint"`           // the deadline, not the time of the entry
-	Clock   uint64 `cbor:"5,keyasint"`           // number of the clock within its case or pair
+	Clock   uint64 `cbor:"5,keyasint"`           // number of the timer within its case or pair
 	// elapsed part of the duty's term, in thousandths
 	Permille uint64   `cbor:"6,keyasint"`
 	Overdue  bool     `cbor:"7,keyasint,omitempty"` // this clock is the duty's deadline
-	Office   string   `cbor:"8,keyasint,omitempty"` // of the rung, fixed when the duty opened
+	Office   string   `cbor:"8,keyasint,omitempty"` // the rung's office, fixed when the duty opened
 	Targets  []string `cbor:"9,keyasint,omitempty"`
 	// the seat that owes the duty, or that is awaited; 0: the party as a whole
 	Seat Seats `cbor:"10,keyasint,omitempty"`

@@ -12,7 +12,7 @@ const (
 type Brought struct {
 	Statement  []byte `cbor:"1,keyasint"`
 	By         string `cbor:"2,keyasint"` // our officer or node that imported the envelope
-	Directory  uint64 `cbor:"3,keyasint"` // of the sender
+	Directory  uint64 `cbor:"3,keyasint"` // number of the sender's directory
 	Convention uint64 `cbor:"4,keyasint"`
 	Marks      Marks  `cbor:"5,keyasint,omitempty"`
 }

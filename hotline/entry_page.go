@@ -38,7 +38,7 @@ func PageKeyOf(convention ID, party Party, generation, index uint64) (k PageKey)
 // Page is the content of EntryPage: an intent has Routes, an outcome has End.
 type Page struct {
 	Due      uint64        `cbor:"1,keyasint"` // index of the due entry
-	Key      []byte        `cbor:"2,keyasint"` // PageKey
+	Key      []byte        `cbor:"2,keyasint"` // the bytes of a PageKey
 	Repeat   uint64        `cbor:"3,keyasint"` // 0: the first alarm
 	Routes   []PageRoute   `cbor:"4,keyasint,omitempty"`
 	End      PageEnd       `cbor:"5,keyasint,omitempty"`
@@ -59,7 +59,7 @@ type PageAttempt struct {
 	Route   uint64   // index in the intent's Routes
 	Channel string
 	Tries   uint64
-	First   Time // by the clock of Node
+	First   Time // time of the first attempt, by the clock of Node
 	Last    Time
 	Result  PageResult // of the last attempt
 }

@@ -13,7 +13,7 @@ const EntryWitnessed EntryType = 11
 
 // Witnessed is the content of EntryWitnessed.
 type Witnessed struct {
-	Heads []WitnessedHead `cbor:"1,keyasint"` // by party, each once
+	Heads []WitnessedHead `cbor:"1,keyasint"` // sorted by party, without duplicates
 }
 
 // WitnessedHead is one checkpoint of another party's log, signed by that log and without

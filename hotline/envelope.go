@@ -39,9 +39,9 @@ func (d *Delivery) Check() error {
 // It is not signed, because everything in it is.
 type Envelope struct {
 	_      struct{} `cbor:",toarray"`
-	Format string   // envelopeFormat
+	Format string   // always envelopeFormat
 	Head   EnvelopeHead
-	Sealed []byte // EnvelopeContent
+	Sealed []byte // encrypted EnvelopeContent
 }
 
 // EnvelopeHead is the unencrypted part of an envelope.

@@ -49,7 +49,7 @@ type Fork struct {
 type ProvenHead struct {
 	Size      uint64
 	Root      tlog.Hash
-	Claims    *Claims     // of a tender or receipt; nil: a checkpoint
+	Claims    *Claims     // set for a tender or receipt; nil for a checkpoint
 	Key       keys.Public // log key that signed it
 	Directory uint64      // number of the directory that lists the key
 }

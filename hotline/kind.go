@@ -67,7 +67,7 @@ type Rules struct {
 	// must be ACTUAL outside a case: changes of officers, terms and ladder cannot be exercised
 	ActualOnly bool
 	TestOnly   bool // no officer signs it, so it must not alarm people as an ACTUAL statement does
-	MaxSize    int  // of the whole statement; 0: MaxStatement
+	MaxSize    int  // size limit of the whole statement; 0: MaxStatement
 
 	Case     Presence // never set in an opening statement
 	Re       Presence

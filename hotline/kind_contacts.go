@@ -20,12 +20,13 @@ type Contacts struct {
 type ContactPoint struct {
 	Office string `cbor:"1,keyasint" json:"office"` // never a person's name
 	Number string `cbor:"2,keyasint" json:"number"`
-	Hours  string `cbor:"3,keyasint,omitempty" json:"hours,omitempty"` // "": always
+	// empty: reachable at all hours
+	Hours string `cbor:"3,keyasint,omitempty" json:"hours,omitempty"`
 	// BCP 47 tags, the best spoken first
 	Languages []string `cbor:"4,keyasint,omitempty" json:"spoken,omitempty"`
 	// last successful test call; 0: never
 	Tried Time  `cbor:"5,keyasint,omitempty" json:"last_reached,omitempty"`
-	Seat  Seats `cbor:"6,keyasint,omitempty" json:"seat,omitempty"` // 0: both
+	Seat  Seats `cbor:"6,keyasint,omitempty" json:"seat,omitempty"` // 0: both seats
 }
 
 // Validate checks the number of points and each point.

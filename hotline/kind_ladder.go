@@ -23,12 +23,13 @@ var KindLadder = register(Rules{
 // deals with daylight saving time, never the programs that apply it.
 type Ladder struct {
 	Number uint64 `cbor:"1,keyasint" json:"number"`
-	Owing  []Rung `cbor:"2,keyasint" json:"owing"` // assess, alert, ratify
-	// acknowledge, and wait for the other side's acknowledgement
+	// rungs for the duties to assess, alert and ratify
+	Owing []Rung `cbor:"2,keyasint" json:"owing"`
+	// rungs for the duty to acknowledge, ours or the peer's
 	Receiving []Rung `cbor:"3,keyasint" json:"receiving"`
-	// of the rotas, a whole minute; 0 without rotas
+	// start of the rotas, a whole minute; 0 without rotas
 	From Time `cbor:"4,keyasint,omitempty" json:"from"`
-	// of the rotas, a whole minute; 0 without rotas
+	// end of the rotas, a whole minute; 0 without rotas
 	Until Time   `cbor:"5,keyasint,omitempty" json:"until"`
 	Rotas []Rota `cbor:"6,keyasint,omitempty" json:"rotas"` // sorted by name
 	// sorted by officer; none: each daemon uses its own order
@@ -38,7 +39,7 @@ type Ladder struct {
 // Rung is one step of a ladder.
 type Rung struct {
 	_        struct{} `cbor:",toarray"`
-	Permille uint64   `json:"permille"` // of the term; 1000 is the deadline itself
+	Permille uint64   `json:"permille"` // thousandths of the duty's term; 1000 is the deadline
 	Office   string   `json:"office"`   // desk, deputy, second-site, director, voice, authority
 	// people to wake: role names of officers, and names of rotas
 	Targets []string `json:"targets"`

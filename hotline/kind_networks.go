@@ -18,7 +18,7 @@ var KindNetworks = register(Rules{
 // replaces the lists before.
 type Networks struct {
 	List     ID          `cbor:"1,keyasint" json:"list"`  // SHA-256 of the texts of all parts
-	Part     uint64      `cbor:"2,keyasint" json:"part"`  // from 1
+	Part     uint64      `cbor:"2,keyasint" json:"part"`  // counted from 1
 	Parts    uint64      `cbor:"3,keyasint" json:"parts"` // at most MaxNetworkParts
 	Networks NetworkText `cbor:"4,keyasint" json:"networks"`
 }

@@ -99,7 +99,7 @@ type Recorded struct {
 	Subject ID       `json:"subject"` // the statement that opened the duty
 	Due     Time     `json:"due"`
 	Done    Time     `json:"done"`   // 0: not done when the question was asked
-	Reason  Code     `json:"reason"` // for lateness; "": none is known
+	Reason  Code     `json:"reason"` // why the duty was late; empty if unknown
 }
 
 // LateBy returns how late the duty was done, in milliseconds. It returns 0 for a duty done in time,

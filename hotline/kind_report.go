@@ -22,7 +22,7 @@ type Supplement struct {
 	Facts    Facts  `cbor:"1,keyasint" json:"facts"`
 	Language string `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
 	Text     string `cbor:"3,keyasint,omitempty" json:"text,omitempty"`
-	// of the event, not of its detection
+	// when the event began, not when it was detected
 	Began  Time   `cbor:"4,keyasint,omitempty" json:"began,omitempty"`
 	Impact string `cbor:"5,keyasint,omitempty" json:"impact,omitempty"`
 	// assumed cause and foreseeable development
@@ -86,7 +86,8 @@ type Final struct {
 	Text     string `cbor:"3,keyasint" json:"text"`
 	Ended    Time   `cbor:"4,keyasint,omitempty" json:"ended,omitempty"`
 	Cause    string `cbor:"5,keyasint,omitempty" json:"cause,omitempty"`
-	Measures string `cbor:"6,keyasint,omitempty" json:"measures,omitempty"` // against a recurrence
+	// measures against a recurrence
+	Measures string `cbor:"6,keyasint,omitempty" json:"measures,omitempty"`
 }
 
 // Validate checks the facts, the time and the texts, and refuses an empty text.
@@ -177,7 +178,7 @@ var Activities = []string{"scan", "takedown", "exercise", "maintenance", "other"
 
 // AdvanceNotice holds the activity, its time window and the networks that it comes from.
 type AdvanceNotice struct {
-	Activity uint8    `cbor:"1,keyasint" json:"activity"` // of Activities
+	Activity uint8    `cbor:"1,keyasint" json:"activity"` // number in Activities, from 1
 	From     Time     `cbor:"2,keyasint" json:"from"`
 	Until    Time     `cbor:"3,keyasint" json:"until"`                        // after From
 	Networks []string `cbor:"4,keyasint,omitempty" json:"networks,omitempty"` // CIDR

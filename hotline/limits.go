@@ -31,13 +31,13 @@ const (
 	MaxRungs      = 16
 	MaxTargets    = 16
 	MaxRotas      = 16
-	MaxWatches    = MaxArrayItems // of one rota
-	MaxChannels   = 8             // of one officer in a ladder
+	MaxWatches    = MaxArrayItems // per rota
+	MaxChannels   = 8             // per officer in a ladder
 	MaxZoneName   = 64
 	MaxIndicators = 64
 	MaxNetworks   = 64
 	MaxRoleName   = 32
-	MaxOptions    = 8 // of a question
+	MaxOptions    = 8 // per question
 	// duties in the record of a question: the question fits MaxStatement with 24 addressees
 	MaxRecorded      = 128
 	MaxContactPoints = 4  // per party: as many as fit on an outage card
@@ -50,7 +50,7 @@ const (
 	MaxName          = 200             // an option of a question, and the name of a file
 	MaxFile          = 1 << 30         // a file that evidence names
 	MaxSealedFile    = MaxFile + 1<<20 // the same file when sealed
-	MaxPiece         = 48 << 10        // of a sealed file, in one answer of a link (SPEC §9.9)
+	MaxPiece         = 48 << 10        // piece of a sealed file in one answer on a link (SPEC §9.9)
 	MaxPost          = 200             // address for envelopes to a party without a log
 	MaxForkProof     = 4 << 20         // a fork proof (SPEC §7.11)
 	MaxForkDocuments = 256             // convention versions and directories of a fork proof
@@ -70,13 +70,14 @@ const (
 	MaxClockStep = 30 * time.Second
 	MaxClockSkew = 2 * time.Second // between the readings of a quorum
 	// a larger gap between issued time and entry time marks the statement
-	SkewMark        = 5 * time.Minute
-	SubmitWindow    = 24 * time.Hour       // a ledger refuses local statements older than this
-	MaxRotaSpan     = 366 * 24 * time.Hour // time covered by the rotas of a ladder
-	MinRepeatPause  = 10 * time.Second     // between repeated pages of a rung
-	WitnessInterval = time.Hour            // between entries that list cosigned checkpoints
-	AnchorPause     = 5 * time.Second      // between the times of two anchors in one log
-	// between cosignatures of new checkpoints while statements come
+	SkewMark       = 5 * time.Minute
+	SubmitWindow   = 24 * time.Hour       // a ledger refuses local statements older than this
+	MaxRotaSpan    = 366 * 24 * time.Hour // time covered by the rotas of a ladder
+	MinRepeatPause = 10 * time.Second     // shortest interval between repeated pages of a rung
+	// interval between entries that list cosigned checkpoints
+	WitnessInterval = time.Hour
+	AnchorPause     = 5 * time.Second // shortest interval between two anchors in one log
+	// interval between cosignatures while statements are being made
 	AnchorRefresh = 10 * time.Second
 	// newest directories of one party in the state, for statements in flight
 	DirectoryMemory = 64
@@ -160,7 +161,7 @@ const (
 	// how long file transfers pause for a FLASH or IMMEDIATE statement without a receipt
 	FileYield  = time.Minute
 	FileOrphan = 24 * time.Hour // until a file without a statement or a draft is removed
-	// of a sealed file, in one message of the desk or of the group
+	// piece of a sealed file in one desk or group message
 	DeskPiece   = 128 << 10
 	MaxFileTags = 4096 // files of the newest statements in a node's list
 )

@@ -29,7 +29,7 @@ type Of struct {
 	Generation uint64   `cbor:"2,keyasint"`
 	Index      uint64   `cbor:"3,keyasint"`
 	Sequence   uint64   `cbor:"4,keyasint"`
-	Salt       [16]byte `cbor:"5,keyasint"` // of the receiver's leaf
+	Salt       [16]byte `cbor:"5,keyasint"` // salt of the receiver's leaf
 	Marks      Marks    `cbor:"6,keyasint,omitempty"`
 }
 

@@ -198,7 +198,7 @@ type Header struct {
 	// number of the sender's directory that the author used
 	Directory  uint64  `cbor:"10,keyasint"`
 	Case       *CaseID `cbor:"11,keyasint,omitempty"` // absent in an opening statement
-	Re         *ID     `cbor:"12,keyasint,omitempty"` // in reply to
+	Re         *ID     `cbor:"12,keyasint,omitempty"` // the statement that this one refers to
 	Supersedes *ID     `cbor:"13,keyasint,omitempty"`
 	// 1 + index of the local entry that caused a group's statement
 	Cause      uint64    `cbor:"14,keyasint,omitempty"`

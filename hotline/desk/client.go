@@ -47,7 +47,7 @@ const (
 type Node struct {
 	Name string
 	Addr string      // IP:port
-	Key  keys.Public // of its TLS certificate
+	Key  keys.Public // key of its TLS certificate
 }
 
 // Client sends requests to any node of a group. It keeps one connection. When the connection ends,
@@ -60,7 +60,7 @@ type Client struct {
 	dialing sync.Mutex // one dial at a time; held during the dial
 	mu      sync.Mutex
 	nodes   []Node
-	socket  *socket // of conn, or for the next dial
+	socket  *socket // used by conn, or for the next dial
 	conn    *quic.Conn
 	at      Node // the node that answered last; initially the first
 	closed  bool

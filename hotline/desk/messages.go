@@ -14,28 +14,28 @@ type Request struct {
 	Status    *StatusRequest    `cbor:"2,keyasint,omitempty"`
 	Documents *DocumentsRequest `cbor:"3,keyasint,omitempty"` // stream of Reply.Documents
 	Publish   *PublishRequest   `cbor:"4,keyasint,omitempty"`
-	Submit    *SubmitRequest    `cbor:"5,keyasint,omitempty"` // Reply.Submit
+	Submit    *SubmitRequest    `cbor:"5,keyasint,omitempty"` // answered by Reply.Submit
 	Draft     *DraftRequest     `cbor:"6,keyasint,omitempty"`
 	Drafts    *DraftsRequest    `cbor:"7,keyasint,omitempty"` // stream of Reply.Draft
-	Hits      *HitsRequest      `cbor:"8,keyasint,omitempty"` // Reply.Hits
+	Hits      *HitsRequest      `cbor:"8,keyasint,omitempty"` // answered by Reply.Hits
 	Triage    *TriageRequest    `cbor:"9,keyasint,omitempty"` // stream of Reply.Triage
 	Dismiss   *DismissRequest   `cbor:"10,keyasint,omitempty"`
-	Inbox     *InboxRequest     `cbor:"11,keyasint,omitempty"` // Reply.Inbox
-	Show      *ShowRequest      `cbor:"12,keyasint,omitempty"` // Reply.Show
+	Inbox     *InboxRequest     `cbor:"11,keyasint,omitempty"` // answered by Reply.Inbox
+	Show      *ShowRequest      `cbor:"12,keyasint,omitempty"` // answered by Reply.Show
 	// stream of Reply.Event, until the client leaves
 	Watch    *WatchRequest    `cbor:"13,keyasint,omitempty"`
 	Export   *ExportRequest   `cbor:"14,keyasint,omitempty"` // stream of Reply.Export
-	Ladder   *LadderRequest   `cbor:"15,keyasint,omitempty"` // Reply.Ladder
+	Ladder   *LadderRequest   `cbor:"15,keyasint,omitempty"` // answered by Reply.Ladder
 	Backup   *BackupRequest   `cbor:"16,keyasint,omitempty"` // stream of Reply.Backup
-	Proof    *ProofRequest    `cbor:"17,keyasint,omitempty"` // Reply.Proof
-	Build    *BuildRequest    `cbor:"18,keyasint,omitempty"` // Reply.Build
+	Proof    *ProofRequest    `cbor:"17,keyasint,omitempty"` // answered by Reply.Proof
+	Build    *BuildRequest    `cbor:"18,keyasint,omitempty"` // answered by Reply.Build
 	Outgoing *OutgoingRequest `cbor:"19,keyasint,omitempty"` // stream of Reply.Outgoing
-	Incoming *IncomingRequest `cbor:"20,keyasint,omitempty"` // Reply.Incoming
+	Incoming *IncomingRequest `cbor:"20,keyasint,omitempty"` // answered by Reply.Incoming
 	Withdraw *WithdrawRequest `cbor:"21,keyasint,omitempty"`
-	Keep     *KeepRequest     `cbor:"22,keyasint,omitempty"` // Reply.Keep
-	Piece    *PieceRequest    `cbor:"23,keyasint,omitempty"` // Reply.Piece
+	Keep     *KeepRequest     `cbor:"22,keyasint,omitempty"` // answered by Reply.Keep
+	Piece    *PieceRequest    `cbor:"23,keyasint,omitempty"` // answered by Reply.Piece
 	Files    *FilesRequest    `cbor:"24,keyasint,omitempty"` // stream of Reply.File
-	Ready    *ReadyRequest    `cbor:"25,keyasint,omitempty"` // Reply.Ready
+	Ready    *ReadyRequest    `cbor:"25,keyasint,omitempty"` // answered by Reply.Ready
 	Suspend  *SuspendRequest  `cbor:"32,keyasint,omitempty"`
 	Duties   *DutiesRequest   `cbor:"26,keyasint,omitempty"` // stream of Reply.Duties
 }
@@ -201,7 +201,7 @@ type FilesRequest struct{}
 type Reply struct {
 	Version   uint64         `cbor:"1,keyasint"` // set by Serve
 	Code      hotline.Code   `cbor:"2,keyasint,omitempty"`
-	Text      string         `cbor:"3,keyasint,omitempty"` // for people
+	Text      string         `cbor:"3,keyasint,omitempty"` // human-readable explanation
 	Status    *StatusView    `cbor:"4,keyasint,omitempty"`
 	Documents *DocumentsView `cbor:"5,keyasint,omitempty"`
 	Submit    *SubmitView    `cbor:"6,keyasint,omitempty"`
@@ -279,7 +279,7 @@ type EnvelopeItem struct {
 	Precedence hotline.Precedence `cbor:"4,keyasint,omitempty" json:"precedence,omitempty"`
 	// already in the log
 	Known bool `cbor:"5,keyasint,omitempty" json:"known,omitempty"`
-	// of a rejected statement, or of a refused receipt
+	// set for a rejected statement or a refused receipt
 	Code hotline.Code `cbor:"6,keyasint,omitempty" json:"code,omitempty"`
 	Text string       `cbor:"7,keyasint,omitempty" json:"text,omitempty"`
 }
@@ -293,7 +293,7 @@ type DocumentsView struct {
 type SubmitView struct {
 	ID        hotline.ID         `cbor:"1,keyasint" json:"id"`
 	Index     uint64             `cbor:"2,keyasint" json:"index"`
-	Time      hotline.Time       `cbor:"3,keyasint" json:"time"` // committed
+	Time      hotline.Time       `cbor:"3,keyasint" json:"time"` // committed time
 	Sequences []hotline.Sequence `cbor:"4,keyasint,omitempty" json:"sequences,omitempty"`
 	// the ledger held the statement before this request
 	Existing bool `cbor:"5,keyasint,omitempty" json:"existing,omitempty"`
@@ -360,7 +360,7 @@ type InboxView struct {
 // InboxItem is one statement in the ledger, without its body.
 type InboxItem struct {
 	Index      uint64             `cbor:"1,keyasint" json:"index"`
-	Time       hotline.Time       `cbor:"2,keyasint" json:"time"` // committed
+	Time       hotline.Time       `cbor:"2,keyasint" json:"time"` // committed time
 	ID         hotline.ID         `cbor:"3,keyasint" json:"id"`
 	Kind       hotline.Kind       `cbor:"4,keyasint" json:"kind"`
 	From       hotline.Party      `cbor:"5,keyasint" json:"from"`
@@ -370,7 +370,7 @@ type InboxItem struct {
 	Precedence hotline.Precedence `cbor:"9,keyasint" json:"precedence"`
 	Status     hotline.Status     `cbor:"10,keyasint" json:"status"`
 	Direction  Direction          `cbor:"11,keyasint" json:"direction"`
-	// of a rejection here
+	// set if we rejected the statement
 	Code hotline.Code `cbor:"12,keyasint,omitempty" json:"code,omitempty"`
 	// for a received statement that a person must acknowledge
 	Ack        *AckView        `cbor:"13,keyasint,omitempty" json:"ack,omitempty"`
@@ -471,7 +471,7 @@ type CaseView struct {
 	Detected hotline.Time `cbor:"3,keyasint,omitempty" json:"detected,omitempty"`
 	// committed; for a local detection, the time of its adoption
 	Opened   hotline.Time `cbor:"4,keyasint" json:"opened"`
-	Assessed hotline.Time `cbor:"5,keyasint,omitempty" json:"assessed,omitempty"` // committed
+	Assessed hotline.Time `cbor:"5,keyasint,omitempty" json:"assessed,omitempty"` // committed time
 	Lives    []LifeView   `cbor:"6,keyasint,omitempty" json:"lives,omitempty"`
 	// local seat that has the case; absent: the party as a whole
 	Seat hotline.Seats `cbor:"7,keyasint,omitempty" json:"seat,omitempty"`
@@ -497,7 +497,7 @@ type LateView struct {
 	Done  hotline.Time `cbor:"6,keyasint,omitempty" json:"done,omitempty"` // 0: not yet
 	// absent: not explained
 	Reason hotline.Code `cbor:"7,keyasint,omitempty" json:"reason,omitempty"`
-	// that owed the duty; absent: the party as a whole
+	// the seat that owed the duty; absent: the whole party
 	Seat hotline.Seats `cbor:"8,keyasint,omitempty" json:"seat,omitempty"`
 }
 
@@ -516,18 +516,18 @@ type StatusView struct {
 	Role string `cbor:"3,keyasint" json:"role"`
 	// absent while the group has no leader
 	Leader string `cbor:"4,keyasint,omitempty" json:"leader,omitempty"`
-	// of the log
+	// generation of the log
 	Generation uint64 `cbor:"5,keyasint" json:"generation"`
-	// entries
+	// number of entries
 	Size uint64 `cbor:"6,keyasint" json:"size"`
-	// of the tree of Size
+	// root of the tree at Size
 	Root hotline.ID `cbor:"7,keyasint" json:"root"`
 	// committed time of the newest entry
 	Time hotline.Time `cbor:"8,keyasint" json:"time"`
-	// of this node
+	// this node's clock
 	Clock      hotline.Time `cbor:"9,keyasint" json:"clock"`
-	Convention hotline.ID   `cbor:"10,keyasint" json:"convention"` // id
-	// in force
+	Convention hotline.ID   `cbor:"10,keyasint" json:"convention"` // the convention's id
+	// version in force
 	ConventionVersion uint64 `cbor:"11,keyasint" json:"convention_version"`
 	// number of the party's own directory in force
 	Directory uint64 `cbor:"12,keyasint" json:"directory"`
@@ -570,8 +570,9 @@ type StatusView struct {
 
 // CosignedView is the newest cosigned checkpoint of the party's log that the node knows.
 type CosignedView struct {
-	Size uint64        `cbor:"1,keyasint" json:"size"`                   // entries under it
-	By   []WitnessView `cbor:"2,keyasint,omitempty" json:"by,omitempty"` // by party
+	// number of entries that it covers
+	Size uint64        `cbor:"1,keyasint" json:"size"`
+	By   []WitnessView `cbor:"2,keyasint,omitempty" json:"by,omitempty"` // sorted by party
 }
 
 // WitnessView is a party that has cosigned a checkpoint with both its keys.
@@ -609,7 +610,7 @@ type PeerView struct {
 	Head *hotline.PeerHead `cbor:"7,keyasint,omitempty" json:"head,omitempty"`
 	// newest local line test
 	Asked hotline.Time `cbor:"8,keyasint,omitempty" json:"asked,omitempty"`
-	// of Tested, from test to reply through both ledgers, ms
+	// round trip of the test at Tested, through both ledgers, ms
 	RoundTrip uint64 `cbor:"9,keyasint,omitempty" json:"round_trip_ms,omitempty"`
 	// newest line test of the peer
 	Heard hotline.Time `cbor:"10,keyasint,omitempty" json:"heard,omitempty"`
@@ -678,7 +679,7 @@ const (
 type Event struct {
 	Type       EventType          `cbor:"1,keyasint" json:"type"`
 	Index      uint64             `cbor:"2,keyasint,omitempty" json:"index,omitempty"`
-	Time       hotline.Time       `cbor:"3,keyasint" json:"time"` // committed
+	Time       hotline.Time       `cbor:"3,keyasint" json:"time"` // committed time
 	ID         hotline.ID         `cbor:"4,keyasint,omitzero" json:"id,omitzero"`
 	Kind       hotline.Kind       `cbor:"5,keyasint,omitempty" json:"kind,omitempty"`
 	From       hotline.Party      `cbor:"6,keyasint,omitempty" json:"from,omitempty"`
@@ -695,7 +696,7 @@ type Event struct {
 	Targets    []string           `cbor:"17,keyasint,omitempty" json:"targets,omitempty"`
 	// key of a hit, "draft", name of a document
 	Text string `cbor:"18,keyasint,omitempty" json:"text,omitempty"`
-	// of the duty; absent: the party as a whole
+	// the seat that owes the duty; absent: the whole party
 	Seat hotline.Seats `cbor:"19,keyasint,omitempty" json:"seat,omitempty"`
 }
 

@@ -30,7 +30,7 @@ type DutyView struct {
 	Overdue    bool               `cbor:"9,keyasint,omitempty" json:"overdue,omitempty"`
 	// absent after the last rung
 	Next *RungView `cbor:"10,keyasint,omitempty" json:"next,omitempty"`
-	// owes the duty or is awaited; absent: the party as a whole
+	// the seat that owes the duty, ours or the peer's; absent: the whole party
 	Seat hotline.Seats `cbor:"11,keyasint,omitempty" json:"seat,omitempty"`
 }
 

@@ -63,7 +63,7 @@ type Delivery struct {
 	Statement *hotline.Statement
 	Sender    []byte // encoded SenderEntry
 	Tender    []byte
-	Index     uint64 // of the sender's entry
+	Index     uint64 // index of the sender's entry
 }
 
 // Send logs a local statement with the next sequence number for each addressee, and returns its

@@ -52,7 +52,7 @@ type Command struct {
 	Rules     uint64           `cbor:"11,keyasint,omitempty"`
 	Document  []byte           `cbor:"12,keyasint,omitempty"`
 	Hit       *hotline.Hit     `cbor:"13,keyasint,omitempty"`
-	// of a hit to dismiss, or adopted by the submitted detection; the id of a draft to dismiss
+	// key of the hit to dismiss or adopt, or id of the draft to dismiss
 	Key  string        `cbor:"14,keyasint,omitempty"`
 	Page *hotline.Page `cbor:"15,keyasint,omitempty"`
 
@@ -61,7 +61,7 @@ type Command struct {
 	Extension []byte             `cbor:"17,keyasint,omitempty"`
 	Witnessed *hotline.Witnessed `cbor:"18,keyasint,omitempty"`
 
-	Anchor []byte `cbor:"19,keyasint,omitempty"` // of a local statement: hotline.Anchor
+	Anchor []byte `cbor:"19,keyasint,omitempty"` // encoded hotline.Anchor for a local statement
 
 	// who imported the envelope of a brought statement, or who withdraws a draft
 	By     string          `cbor:"20,keyasint,omitempty"`
@@ -196,7 +196,7 @@ type Effect struct {
 	Deadline hotline.Time `cbor:"-"`
 	Case     *hotline.CaseID
 	Duty     hotline.Duty
-	// that owes the duty or is awaited; 0: the party as a whole
+	// the seat that owes the duty, ours or the peer's; 0: the whole party
 	Seat    hotline.Seats `cbor:",omitempty"`
 	Overdue bool          // the deadline has passed
 	Office  string

@@ -17,7 +17,7 @@ type Late struct {
 	Entry   uint64        // the due entry of the missed deadline
 	Done    hotline.Time  // 0: not done yet
 	Reason  hotline.Code  // "": not explained
-	Seat    hotline.Seats `cbor:",omitempty"` // that owed the duty; 0: the party as a whole
+	Seat    hotline.Seats `cbor:",omitempty"` // the seat that owed the duty; 0: the whole party
 }
 
 // noteLate records an overdue duty.

@@ -50,7 +50,7 @@ type State struct {
 	voters         []string
 
 	// Time (SPEC §6.1).
-	time   hotline.Time // of the newest entry
+	time   hotline.Time // time of the newest entry
 	backed hotline.Time // last time that a quorum of the nodes' clocks confirmed
 	// time of the newest change that made no entry; later entries cannot be earlier
 	passed hotline.Time
@@ -80,8 +80,8 @@ type State struct {
 
 	// Witnesses.
 	witnessed   map[hotline.Party]Cosigned // by the newest witnessed entry with the party
-	witnessedAt hotline.Time               // of the newest witnessed entry; 0: none
-	anchored    hotline.Time               // of the newest anchor in the log; 0: none
+	witnessedAt hotline.Time               // time of the newest witnessed entry; 0: none
+	anchored    hotline.Time               // time of the newest anchor in the log; 0: none
 
 	working Working
 
@@ -125,7 +125,7 @@ type Pair struct {
 	NextOut   uint64 // sequence number of the next statement to the peer
 	In        Window // sequence numbers of the peer seen here
 	NextClock uint64
-	Sent      map[hotline.ID]*Sent // without receipt, or with a receipt and without acknowledgement
+	Sent      map[hotline.ID]*Sent // statements that still lack a receipt or an acknowledgement
 	// the peer's accepted statements without a case, to resolve references and detect duplicates
 	Seen      recents
 	Done      recents // fully answered local statements without a case, to resolve late references
@@ -161,11 +161,11 @@ type Sent struct {
 	Case         *hotline.CaseID
 	Index        uint64
 	Sequence     uint64
-	Time         hotline.Time // tendered
-	Receipted    bool         // or handed over to a party without a log
+	Time         hotline.Time // when it was tendered
+	Receipted    bool         // also set once dispatched to a party without a log
 	Acknowledged bool         // an acknowledgement may arrive before the receipt
 	Undelivered  bool
-	Seats        hotline.Seats `cbor:",omitempty"` // addressed; 0: the party as a whole
+	Seats        hotline.Seats `cbor:",omitempty"` // the addressed seats; 0: the whole party
 	AckedBy      hotline.Seats `cbor:",omitempty"` // addressed seats with an acknowledgement
 }
 
@@ -240,7 +240,7 @@ type Known struct {
 	Re          hotline.ID // the statement referred to; zero: none
 	Precedence  hotline.Precedence
 	Disposition hotline.Disposition
-	Alone       keys.ID         // the only author of an ACTUAL alert; zero: there were two
+	Alone       keys.ID         // the only author of an ACTUAL alert; zero if there were two
 	Past        []hotline.Party // addressees for which the statement has expired
 	Seats       hotline.Seats   `cbor:",omitempty"`
 }

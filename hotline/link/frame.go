@@ -87,7 +87,7 @@ type Answer struct {
 	Need *Need `cbor:"4,keyasint,omitempty"`
 	// clock of the answering node; informative
 	Time hotline.Time `cbor:"5,keyasint,omitempty"`
-	// of a hello: newest head of the asker's log that the answerer holds
+	// answering a hello: the newest head of the asker's log that the answerer holds
 	Head *hotline.PeerHead `cbor:"6,keyasint,omitempty"`
 	// Cosignature answers a checkpoint: signature lines of a C2SP signed note, at most
 	// MaxCheckpoint.

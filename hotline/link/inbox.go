@@ -17,7 +17,7 @@ type Inbox struct {
 	last    hotline.Time
 	begun   bool
 	unread  int    // streams that have arrived and are not charged yet
-	working [2]int // ordinary, FLASH
+	working [2]int // deliveries in progress: ordinary, FLASH
 }
 
 const token = 1000

@@ -35,7 +35,7 @@ type Attempt struct {
 // Outcome is the result of an attempt.
 type Outcome uint8
 
-// The outcomes, each with a hint of the Outbox (SPEC §9.6).
+// The outcomes, each with what the Outbox does next (SPEC §9.6).
 const (
 	// Failed: no readable answer. The next path is tried with a backoff that starts at RetryFirst,
 	// but no later than Terms.NextPath after this attempt began.

@@ -86,7 +86,7 @@ type path struct {
 	accepted *circuit
 	up       bool
 	since    time.Time
-	lastErr  error // of dialling, or of the dialled connection
+	lastErr  error // error of the last dial, or of the dialled connection
 }
 
 func newPath(p *peer, n hotline.Node) *path {

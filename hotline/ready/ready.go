@@ -50,18 +50,19 @@ func (f Finding) String() string {
 
 // Report is the answer of the ready commands.
 type Report struct {
-	Party    hotline.Party `cbor:"1,keyasint" json:"party"`
-	Node     string        `cbor:"2,keyasint,omitempty" json:"node,omitempty"` // that answered
-	Ready    bool          `cbor:"3,keyasint" json:"ready"`
-	Findings []Finding     `cbor:"4,keyasint" json:"findings"` // worst first
-	Programs []Program     `cbor:"5,keyasint,omitempty" json:"programs,omitempty"`
+	Party hotline.Party `cbor:"1,keyasint" json:"party"`
+	// the node that answered
+	Node     string    `cbor:"2,keyasint,omitempty" json:"node,omitempty"`
+	Ready    bool      `cbor:"3,keyasint" json:"ready"`
+	Findings []Finding `cbor:"4,keyasint" json:"findings"` // worst first
+	Programs []Program `cbor:"5,keyasint,omitempty" json:"programs,omitempty"`
 }
 
 // Program is the version that a node runs.
 type Program struct {
 	Node  string        `cbor:"1,keyasint" json:"node"`
 	Build hotline.Build `cbor:"2,keyasint" json:"build"`
-	Suite uint64        `cbor:"3,keyasint" json:"suite"` // the newest that it speaks
+	Suite uint64        `cbor:"3,keyasint" json:"suite"` // the newest suite that it supports
 }
 
 func (p Program) String() string {
@@ -83,7 +84,7 @@ type Facts struct {
 	Leader  string
 	Voters  []string
 	LogTime hotline.Time
-	Nodes   []Node // of our group, with Self
+	Nodes   []Node // the nodes of our group, including Self
 
 	Unjoined bool // Self knows no members of its group yet
 	Removed  bool // the newest directory that Self knows does not list it
@@ -109,7 +110,7 @@ type Node struct {
 	DiskSize uint64        `json:"disk_size,omitempty"` // bytes; 0 if unknown
 	Channels []string      `json:"channels,omitempty"`
 	Failing  []string      `json:"failing,omitempty"` // channels whose last attempt failed
-	Lines    []Line        `json:"lines,omitempty"`   // those that are not up
+	Lines    []Line        `json:"lines,omitempty"`   // only the lines that are not up
 	// Faults are what only the node itself can see. It sets Code and Text.
 	Faults []Finding `json:"faults,omitempty"`
 

@@ -31,11 +31,11 @@ type serialTransport struct {
 	raft     func() *raft.Raft             // nil before Raft has started
 	durable  func(index uint64) error      // waits until this member's disk holds an entry
 	holds    func(index, term uint64) bool // Member.holds
-	log      raft.LogStore                 // of this member, with the newest entries in memory
+	log      raft.LogStore                 // this member's log, with the newest entries cached
 	trip     func(error)                   // stops this member
 	beat     time.Duration                 // time between two heartbeats
-	id       string                        // of this member
-	dir      string                        // of this member
+	id       string                        // this member's id
+	dir      string                        // this member's directory
 	silence  time.Duration                 // silence after which a leader must have stepped down
 	heard    timestamp                     // last heartbeat
 	stood    timestamp                     // last candidacy of this member

@@ -230,8 +230,8 @@ func (s *sealedLog) StoreLogs(logs []*raft.Log) error {
 	return nil
 }
 
-// awaitDurable waits until this member's disk holds the entry with the given index. It returns an error
-// if the write failed.
+// awaitDurable waits until this member's disk holds the entry with the given index. It returns an
+// error if the write failed.
 func (s *sealedLog) awaitDurable(index uint64) error {
 	missing := func() bool { first := s.pending.Load(); return first > 0 && first <= index }
 	if !missing() {
@@ -267,7 +267,8 @@ func (s *sealedLog) DeleteRange(low, high uint64) error {
 			if err := s.tail.lower(rest); err != nil {
 				return err
 			}
-			s.cut.Store(low > first) // if the whole log goes, a snapshot replaces it
+			// deleting the whole log is no truncation: a snapshot replaces it
+			s.cut.Store(low > first)
 		}
 		return s.disk.DeleteRange(low, high)
 	})

@@ -38,7 +38,8 @@ func slogLevel(level hclog.Level) slog.Level {
 	}
 }
 
-// stringifyArgs returns log arguments with hclog's own types as text, since slog does not know them.
+// stringifyArgs returns log arguments with hclog's own types as text, since slog does not know
+// them.
 func stringifyArgs(args []any) []any {
 	out := make([]any, len(args))
 	for i, a := range args {

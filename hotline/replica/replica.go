@@ -119,7 +119,7 @@ type Server struct {
 type Timing struct {
 	// silence of the leader after which a follower stands for election; default 500 ms
 	Heartbeat time.Duration
-	Election  time.Duration // of one election round, at least Heartbeat; default 500 ms
+	Election  time.Duration // length of one election round, at least Heartbeat; default 500 ms
 	// time without a quorum after which a leader steps down, at most Heartbeat; default three
 	// quarters of Heartbeat
 	Lease time.Duration
@@ -131,9 +131,9 @@ type Timing struct {
 
 // Config describes one member.
 type Config struct {
-	ID      string // of this member
-	Address string // for the Dial of other members
-	Dir     string // of this member alone; created if missing
+	ID      string // this member's name
+	Address string // address at which other members dial this one
+	Dir     string // directory for this member alone; created if missing
 	Network Network
 	Machine Machine
 	// Serve answers a request from any member, this member included. Several goroutines call Serve.

@@ -21,7 +21,7 @@ var zeros [aheadBytes]byte
 // segmentFile is the segment that new entries are appended to.
 type segmentFile struct {
 	*os.File
-	size    int64 // reserved for the file
+	size    int64 // bytes reserved for the file
 	written int64 // end of the blocks that have been written
 }
 

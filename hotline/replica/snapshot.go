@@ -180,7 +180,7 @@ func noEOF(err error) error {
 // snapshot can no longer be opened: as leader, this member would keep a new member waiting forever.
 type snapshotStore struct {
 	files *raft.FileSnapshotStore
-	dir   string // of the finished snapshots
+	dir   string // directory of the finished snapshots
 	brk   *breaker
 }
 

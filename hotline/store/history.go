@@ -124,8 +124,8 @@ func (s *Store) indexBatch() (more bool, err error) {
 	return true, s.index.add(first, uint64(len(list)), rowsIn(first, list))
 }
 
-// committedSize returns the size of the files, and whether they are complete. An id that is not among
-// that many entries of complete files is not in the log (SPEC §12 rule 12).
+// committedSize returns the size of the files, and whether they are complete. An id that is not
+// among that many entries of complete files is not in the log (SPEC §12 rule 12).
 func (s *Store) committedSize() (size uint64, complete bool) {
 	s.mu.RLock() // Apply indexes its entries under the lock
 	defer s.mu.RUnlock()

@@ -121,7 +121,7 @@ type cursor struct {
 	*segment
 	in   *bufio.Reader
 	buf  [rowSize]byte
-	read int // rows
+	read int // number of rows read
 	head row // the last row read
 }
 
