@@ -66,13 +66,14 @@ func (s Share) Of(n int) int {
 	return int((uint64(n)*s.Num + s.Den - 1) / s.Den)
 }
 
-// The suites of a convention. Both have the same algorithms: Ed25519 and ES256 signatures, HPKE
+// The suites of a convention. All have the same algorithms: Ed25519 and ES256 signatures, HPKE
 // with X25519+ML-KEM-768, SHA-256 trees (RFC 9864, RFC 9180).
 const (
 	Suite1 = 1
 	Suite2 = 2 // adds the kinds and the forms of documents that name this suite
+	Suite3 = 3 // adds observations, requests with outcomes, and all else that names this suite
 
-	MaxSuite = Suite2 // the newest that this program speaks
+	MaxSuite = Suite3 // the newest that this program speaks
 )
 
 // The reservations that a party may make (SPEC §5.2).
@@ -263,10 +264,13 @@ func (c *Convention) Validate() error {
 		return Refuse(CodeDocument, "%d members with a vote, at least 2 are needed", len(c.Voters()))
 	case c.Amend.Num == 0 || c.Amend.Den == 0 || c.Amend.Num > c.Amend.Den || c.Amend.Den > MaxParties:
 		return Refuse(CodeDocument, "amendment share %d/%d is not above 0 and at most 1", c.Amend.Num, c.Amend.Den)
-	case c.Depositary != "" && (c.Suite < Suite2 || c.Member(c.Depositary) == nil):
-		return Refuse(CodeDocument, "the depositary %q is no member, or the suite is below %d", c.Depositary, Suite2)
+	case c.Depositary != "" && c.Member(c.Depositary) == nil:
+		return Refuse(CodeDocument, "the depositary %q is no member", c.Depositary)
 	case c.Witnesses > 16 || len(c.Questions) > maxQuestions || len(c.Always) > maxAlways:
 		return Refuse(CodeDocument, "too many witnesses, questions or always-notifiable items")
+	}
+	if err := checkAdditions(c, CodeDocument, conventionAdditions, c); err != nil {
+		return err
 	}
 	if err := c.checkTexts(); err != nil {
 		return err
@@ -275,8 +279,8 @@ func (c *Convention) Validate() error {
 		if err := m.validate(); err != nil {
 			return err
 		}
-		if t := m.Type(); t != FullParty && t != ObserverMember && c.Suite < Suite2 {
-			return Refuse(CodeDocument, "%s is a %s, which needs suite %d", m.Party, t, Suite2)
+		if t := m.Type(); c.Suite < memberSuites[t] {
+			return Refuse(CodeDocument, "%s is a %s, which needs suite %d", m.Party, t, memberSuites[t])
 		}
 		if m.Acceded && c.Version == 1 {
 			return Refuse(CodeDocument, "%s cannot accede to version 1: let %s sign it", m.Party, m.Party)

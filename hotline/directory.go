@@ -439,15 +439,10 @@ func (st *Statement) directory(c *SignedConvention) (*SignedDirectory, error) {
 		return nil, Refuse(CodeDocument, "the header has number %d, the directory number %d",
 			st.Header.Directory, d.Number)
 	}
+	if err := c.checkDirectorySuite(d); err != nil {
+		return nil, err
+	}
 	switch {
-	case !d.KeepsLog() && c.Suite < Suite2:
-		return nil, Refuse(CodeDocument,
-			"%s keeps no log, which needs suite 2, and version %d of the convention has suite %d",
-			d.Party, c.Version, c.Suite)
-	case c.Suite < Suite2 && slices.ContainsFunc(d.Officers, func(o Officer) bool { return o.Seat != 0 }):
-		return nil, Refuse(CodeDocument,
-			"an officer of %s has a seat, which needs suite 2, and version %d of the convention has suite %d",
-			d.Party, c.Version, c.Suite)
 	case !d.KeepsLog() && !m.Type().May(ActSpeak):
 		return nil, Refuse(CodeDocument, "%s only observes, and an observer keeps a log", d.Party)
 	case !m.Type().May(ActSpeak):

@@ -304,7 +304,7 @@ var conventionMutations = []mutation{
 	{conventionGood, "previous of zeros", to(3), make([]byte, 32), CodeDocument},
 	{conventionGood, "valid from 0", to(4), 0, CodeDocument},
 	{conventionGood, "overlap of 91 days", to(5), 91 * 86400_000, CodeDocument},
-	{conventionGood, "suite 3", to(6), 3, CodeDocument},
+	{conventionGood, "suite 99", to(6), 99, CodeDocument},
 	{conventionGood, "one party", to(7), []any{}, CodeDocument},
 	{conventionGood, "a party twice", to(7, 1, 1), "XA", CodeDocument},
 	{conventionGood, "root key of ML-DSA-44", to(7, 0, 2), []any{-48, make([]byte, 1312)}, CodeDocument},

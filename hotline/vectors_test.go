@@ -387,7 +387,7 @@ func conventionVectors(x *exchange) []vector {
 		bad("signed by a stranger too", unchecked(x.conv.ID, same, x.a, x.b, hotlinetest.NewParty("XD", "1")), CodeExtraAuthor),
 		bad("wrong previous", unchecked(x.conv.ID, draft(func(c *Convention) { c.Previous = someID("x") }), x.a, x.b), CodeDocument),
 		bad("version left out", unchecked(x.conv.ID, draft(func(c *Convention) { c.Version = 3 }), x.a, x.b), CodeNeed),
-		bad("unknown suite", unchecked(x.conv.ID, draft(func(c *Convention) { c.Suite = 3 }), x.a, x.b), CodeDocument),
+		bad("unknown suite", unchecked(x.conv.ID, draft(func(c *Convention) { c.Suite = 99 }), x.a, x.b), CodeDocument),
 		bad("an accession without a depositary", unchecked(x.conv.ID, draft(func(c *Convention) {
 			c.Suite = Suite2
 			c.Parties = append(c.Parties, Member{Party: "XD", Root: newcomer.Root.Public(), Acceded: true})

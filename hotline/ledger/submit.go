@@ -100,15 +100,8 @@ func (s *State) checkTerms(h *hotline.Header) error {
 		return nil // that version was not in force where the statement was logged
 	}
 	c := s.conventions[h.ConventionVersion-1]
-	if suite := h.Kind.Rules().Suite; suite > c.Suite {
-		return hotline.Refuse(hotline.CodeUnknownKind,
-			"%s belongs to suite %d, and version %d of the convention has suite %d: amend the convention first",
-			h.Kind, suite, c.Version, c.Suite)
-	}
-	if h.Seats != 0 && c.Suite < hotline.Suite2 {
-		return hotline.Refuse(hotline.CodeHeader,
-			"seats belong to suite 2, and version %d of the convention has suite %d: amend the convention first, or name no seat",
-			c.Version, c.Suite)
+	if err := c.CheckSuite(h); err != nil {
+		return err
 	}
 	for _, p := range slices.Concat([]hotline.Party{h.From}, h.To, h.Notify) {
 		switch code := c.Excludes(p, h); code {
