@@ -567,5 +567,12 @@ func (s *Statement) Disclose(blind [32]byte, body []byte) (Body, error) {
 	if seal.Commitment(blind, body) != s.Header.Commitment {
 		return nil, Refuse(CodeBadSignature, "this is not the body that the sender committed to")
 	}
-	return DecodeBody(s.Header.Kind, body)
+	b, err := DecodeBody(s.Header.Kind, body)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkSealedBody(&s.Header, b); err != nil {
+		return nil, err
+	}
+	return b, nil
 }

@@ -65,6 +65,9 @@ func (w *world) header(k Kind, full bool) Header {
 	if in(r.Seats) {
 		h.Seats = BothSeats
 	}
+	if in(r.Duty) {
+		h.Duty = DutyReply
+	}
 	if in(r.Detected) {
 		h.Detected = at - 20
 	}
@@ -76,7 +79,7 @@ func (w *world) header(k Kind, full bool) Header {
 	}
 	if r.Delivered {
 		h.To = []Party{"XB"}
-		if h.Case != nil && full {
+		if h.Case != nil && full && k != KindExplanation {
 			h.To = []Party{"XB", "XC"}
 		}
 	}
@@ -95,7 +98,7 @@ func reasonOf(k Kind) Code {
 	switch k {
 	case KindRetract:
 		return RetractReasons[0]
-	case KindLateReason:
+	case KindLateReason, KindExplanation:
 		return LateReasons[0]
 	}
 	return CodeNoReceipt
@@ -265,7 +268,8 @@ func stagedBody(k Kind, facts Facts) Body {
 		return &Progress{State: 1, Text: "no change"}
 	case KindFinal:
 		return &Final{Facts: facts, Text: "ended"}
-	case KindRetract, KindReply, KindAssistanceResponse, KindAssistanceDelivered, KindLateReason, KindDispute, KindSuspension:
+	case KindRetract, KindReply, KindAssistanceResponse, KindAssistanceDelivered, KindLateReason, KindDispute, KindSuspension,
+		KindExplanation:
 		return &Words{Text: "words"}
 	case KindInformation:
 		return &Information{Text: "seen"}
@@ -304,7 +308,8 @@ func fullStagedBody(k Kind) Body {
 		return &Progress{State: 3, Language: "en", Text: "Contained", Measures: "Servers taken down"}
 	case KindFinal:
 		return &Final{Facts: facts, Language: "en", Text: "Over", Ended: at, Cause: "A stolen key", Measures: "Keys were changed"}
-	case KindRetract, KindReply, KindAssistanceResponse, KindAssistanceDelivered, KindLateReason, KindDispute, KindSuspension:
+	case KindRetract, KindReply, KindAssistanceResponse, KindAssistanceDelivered, KindLateReason, KindDispute, KindSuspension,
+		KindExplanation:
 		return &Words{Language: "en", Text: "words"}
 	case KindInformation:
 		return &Information{Facts: &facts, Language: "en", Text: "Seen"}

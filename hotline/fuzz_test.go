@@ -28,6 +28,9 @@ func FuzzParseStatement(f *testing.F) {
 			signed[st.ID] = true
 			f.Add(st.Raw)
 		}
+		st := w.suite3Statement(f, r.Kind)
+		signed[st.ID] = true
+		f.Add(st.Raw)
 	}
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		st, err := Parse(raw)
@@ -194,6 +197,7 @@ func FuzzDecodeBody(f *testing.F) {
 		for _, full := range []bool{false, true} {
 			f.Add(uint64(r.Kind), MustMarshal(body(w, r.Kind, full)))
 		}
+		f.Add(uint64(r.Kind), MustMarshal(suite3Body(w, r.Kind)))
 	}
 	f.Add(uint64(99), []byte{0xa0})
 	f.Fuzz(func(t *testing.T, kind uint64, raw []byte) {

@@ -31,6 +31,11 @@ func TestHeaderRulesOfEveryKind(t *testing.T) {
 		"answers": func(h *Header) { h.Answers = []bool{true} },
 		"always":  func(h *Header) { h.Always = 1 },
 		"seats":   func(h *Header) { h.Seats = Technical },
+
+		"requests": func(h *Header) { h.Requests = []Request{RequestStop} },
+		"outcomes": func(h *Header) { h.Outcomes = []Outcome{{Request: RequestStop, Result: ResultDone}} },
+		"confirms": func(h *Header) { h.Confirms = TrafficEnded },
+		"duty":     func(h *Header) { h.Duty = DutyAcknowledge },
 	}
 	clear := map[string]func(*Header){
 		"case": func(h *Header) { h.Case = nil }, "re": func(h *Header) { h.Re = nil },
@@ -40,6 +45,9 @@ func TestHeaderRulesOfEveryKind(t *testing.T) {
 		"disposition": func(h *Header) { h.Disposition = 0 }, "answers": func(h *Header) { h.Answers = nil },
 		"always": func(h *Header) { h.Always = 0 },
 		"seats":  func(h *Header) { h.Seats = 0 },
+
+		"requests": func(h *Header) { h.Requests = nil }, "outcomes": func(h *Header) { h.Outcomes = nil },
+		"confirms": func(h *Header) { h.Confirms = 0 }, "duty": func(h *Header) { h.Duty = 0 },
 	}
 	for _, r := range Kinds() {
 		st := w.statement(t, r.Kind, false)
@@ -58,6 +66,9 @@ func TestHeaderRulesOfEveryKind(t *testing.T) {
 			if r.Kind == KindHandover && p.rule == May { // the case and the seat stand together
 				wantCode(t, r.Name+" "+p.name+" alone", with, CodeHeader)
 				with = try(func(h *Header) { set["case"](h); set["seats"](h) })
+			}
+			if p.name == "confirms" && p.rule == May { // a confirmation names its inquiry
+				with = try(func(h *Header) { set["case"](h); set["re"](h); set["confirms"](h) })
 			}
 			if r.Kind == KindAutomaticAlert && (p.name == "case" || p.name == "re") {
 				with = nil // compared with the embedded assessment in its own test
@@ -143,7 +154,7 @@ func TestHeaderRanges(t *testing.T) {
 		code   Code
 	}{
 		"kind 0":                  {func(h *Header) { h.Kind = 0 }, CodeUnknownKind},
-		"kind 43":                 {func(h *Header) { h.Kind = 43 }, CodeUnknownKind},
+		"kind after the last":     {func(h *Header) { h.Kind = Kind(len(Kinds()) + 1) }, CodeUnknownKind},
 		"status 0":                {func(h *Header) { h.Status = 0 }, CodeHeader},
 		"status 4":                {func(h *Header) { h.Status = 4 }, CodeHeader},
 		"precedence 0":            {func(h *Header) { h.Precedence = 0 }, CodeHeader},

@@ -78,13 +78,21 @@ type Rules struct {
 	Assessed Presence
 	Answers  Presence // and the always-notifiable item
 	Seats    Presence // register permits them to officers' kinds that open the duty to acknowledge
+	Requests Presence
+	Outcomes Presence
+	Confirms Presence
+	Duty     Presence
 	// Dispositions lists the allowed values of a field that must then be set; nil: the field must
 	// not be set.
 	Dispositions []Disposition
 
 	Check     func(*Header) error       // further rules for the header; nil: none
 	Body      func() Body               // returns an empty body
-	CheckBody func(*Header, Body) error // compares an open body with the header; nil: no rule
+	CheckBody func(*Header, Body) error // compares the body with the header; nil: no rule
+
+	// extended returns an empty body with the fields that a later suite adds, where Body must keep
+	// its type; nil: none.
+	extended func() Body
 }
 
 // Body is the content of a statement of one kind.
@@ -158,6 +166,10 @@ func (r *Rules) checkHeader(h *Header) error {
 		{"answers", r.Answers, len(h.Answers) > 0},
 		{"always", r.Answers, h.Always != 0},
 		{"seats", r.Seats, h.Seats != 0},
+		{"requests", r.Requests, len(h.Requests) > 0},
+		{"outcomes", r.Outcomes, len(h.Outcomes) > 0},
+		{"confirms", r.Confirms, h.Confirms != 0},
+		{"duty", r.Duty, h.Duty != 0},
 		{"to", presence(r.Delivered), len(h.To) > 0},
 		{"commitment", presence(r.Sealed), h.Commitment != [32]byte{}},
 		{"convention", presence(r.Kind != KindConvention || h.ConventionVersion > 1), h.Convention != ID{}},
@@ -246,7 +258,12 @@ func (r *Rules) checkSize(n int) error {
 
 func (r *Rules) decode(b []byte) (Body, error) {
 	body := r.Body()
-	if err := Unmarshal(b, body, MaxStatement); err != nil {
+	err := Unmarshal(b, body, MaxStatement)
+	if err != nil && r.extended != nil {
+		body = r.extended()
+		err = Unmarshal(b, body, MaxStatement)
+	}
+	if err != nil {
 		return nil, wrap(err, "%s body", r.Name)
 	}
 	if err := body.Validate(); err != nil {

@@ -21,11 +21,16 @@ var KindDetection = register(Rules{
 type Detection struct {
 	Text string `cbor:"1,keyasint,omitempty" json:"text,omitempty"`
 	Hit  *Hit   `cbor:"2,keyasint,omitempty" json:"hit,omitempty"`
+
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
 }
 
 // Validate checks the text and the hit, and refuses a detection without either.
 func (d *Detection) Validate() error {
-	if d.Text == "" && d.Hit == nil {
+	if err := d.Traffic.Validate(); err != nil {
+		return err
+	}
+	if d.Text == "" && d.Hit == nil && d.Traffic == nil {
 		return Refuse(CodeMalformed, "the detection is empty: give a text or a hit")
 	}
 	if err := checkText("text", d.Text, MaxText); err != nil {
@@ -69,10 +74,15 @@ func checkVerdict(h *Header) error {
 type Assessment struct {
 	Facts Facts  `cbor:"1,keyasint" json:"facts"`
 	Note  string `cbor:"2,keyasint,omitempty" json:"note,omitempty"`
+
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
 }
 
 // Validate checks the note and the facts.
 func (a *Assessment) Validate() error {
+	if err := a.Traffic.Validate(); err != nil {
+		return err
+	}
 	if err := checkText("note", a.Note, MaxText); err != nil {
 		return err
 	}
@@ -96,10 +106,15 @@ type Alert struct {
 	Facts    Facts  `cbor:"1,keyasint" json:"facts"`
 	Language string `cbor:"2,keyasint,omitempty" json:"language,omitempty"` // BCP 47 tag of Text
 	Text     string `cbor:"3,keyasint,omitempty" json:"text,omitempty"`
+
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
 }
 
 // Validate checks the facts and the text, with the word limit of ACP 121.
 func (a *Alert) Validate() error {
+	if err := a.Traffic.Validate(); err != nil {
+		return err
+	}
 	if err := checkText("text", a.Text, MaxText); err != nil {
 		return err
 	}
@@ -192,6 +207,16 @@ type Facts struct {
 	Networks []string `cbor:"8,keyasint,omitempty" json:"networks,omitempty"`
 	Measures string   `cbor:"9,keyasint,omitempty" json:"measures,omitempty"`
 	Help     string   `cbor:"10,keyasint,omitempty" json:"help,omitempty"`
+
+	// The fields below belong to suite 3. FactCodes has the words of the codes; lists of codes are
+	// sorted.
+	Title    string      `cbor:"11,keyasint,omitempty" json:"title,omitempty"`
+	Incident uint8       `cbor:"12,keyasint,omitempty" json:"incident,omitempty"`
+	Severity uint8       `cbor:"13,keyasint,omitempty" json:"severity,omitempty"`
+	Ticket   string      `cbor:"14,keyasint,omitempty" json:"ticket,omitempty"` // the sender's own
+	Typed    []Indicator `cbor:"15,keyasint,omitempty" json:"typed_indicators,omitempty"`
+	Advice   []uint16    `cbor:"16,keyasint,omitempty" json:"advice,omitempty"`
+	Taken    []uint16    `cbor:"17,keyasint,omitempty" json:"taken,omitempty"` // coded measures
 }
 
 // The highest code of each field; FactCodes has the words.
@@ -219,10 +244,17 @@ var FactCodes = map[string][]string{
 	"matter":     {"joint-assessment", "repeated-lapses", "authorisation", "other"},
 	"confidence": {"low", "moderate", "high"},
 	"obtained":   {"sensors", "examination", "affected", "third-party", "public", "other"},
+	// Of suite 3.
+	"incident": incidentTypes, "severity": severities, "indicator": indicatorTypes,
+	"advice": adviceCodes, "taken": takenCodes,
+	"request": requestCodes, "result": resultCodes, "ground": groundCodes, "confirmation": confirmationCodes,
 }
 
 // Validate refuses unknown codes, unsorted sectors, and lists and texts over their bounds.
 func (f *Facts) Validate() error {
+	if err := f.description().validate(); err != nil {
+		return err
+	}
 	for _, c := range []struct {
 		name     string
 		val, max uint8

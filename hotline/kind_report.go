@@ -27,10 +27,15 @@ type Supplement struct {
 	Impact string `cbor:"5,keyasint,omitempty" json:"impact,omitempty"`
 	// assumed cause and foreseeable development
 	Outlook string `cbor:"6,keyasint,omitempty" json:"outlook,omitempty"`
+
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
 }
 
 // Validate checks the facts, the time and the texts.
 func (s *Supplement) Validate() error {
+	if err := s.Traffic.Validate(); err != nil {
+		return err
+	}
 	if s.Began < 0 {
 		return Refuse(CodeMalformed, "began must be positive")
 	}
@@ -57,10 +62,15 @@ type Progress struct {
 	Language string `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
 	Text     string `cbor:"3,keyasint" json:"text"`
 	Measures string `cbor:"4,keyasint,omitempty" json:"measures,omitempty"`
+
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
 }
 
 // Validate checks the state and the texts, and refuses an empty text.
 func (p *Progress) Validate() error {
+	if err := p.Traffic.Validate(); err != nil {
+		return err
+	}
 	if p.State < 1 || p.State > maxState {
 		return Refuse(CodeMalformed, "state code %d, known are 1 to %d", p.State, maxState)
 	}
@@ -87,10 +97,15 @@ type Final struct {
 	Ended    Time   `cbor:"4,keyasint,omitempty" json:"ended,omitempty"`
 	Cause    string `cbor:"5,keyasint,omitempty" json:"cause,omitempty"`
 	Measures string `cbor:"6,keyasint,omitempty" json:"measures,omitempty"` // against a recurrence
+
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
 }
 
 // Validate checks the facts, the time and the texts, and refuses an empty text.
 func (f *Final) Validate() error {
+	if err := f.Traffic.Validate(); err != nil {
+		return err
+	}
 	if f.Ended < 0 {
 		return Refuse(CodeMalformed, "ended must be positive")
 	}
@@ -141,8 +156,9 @@ var KindInformation = register(Rules{
 	Kind: 22, Name: "information", Class: ByOfficers, Act: ActInform,
 	Authors: [][]Role{{Operator}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
-	Case: May, Re: May, Detected: May,
-	Body: func() Body { return new(Information) },
+	Case: May, Re: May, Detected: May, Confirms: May,
+	Check: checkConfirmation,
+	Body:  func() Body { return new(Information) },
 })
 
 // Information holds a text, and coded facts if there are any.
@@ -150,10 +166,15 @@ type Information struct {
 	Facts    *Facts `cbor:"1,keyasint,omitempty" json:"facts,omitempty"`
 	Language string `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
 	Text     string `cbor:"3,keyasint" json:"text"`
+
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
 }
 
 // Validate checks the text and the facts, and refuses an empty text.
 func (i *Information) Validate() error {
+	if err := i.Traffic.Validate(); err != nil {
+		return err
+	}
 	if i.Text == "" {
 		return Refuse(CodeMalformed, "the information has no text")
 	}
@@ -217,10 +238,15 @@ type ThirdPartyReport struct {
 	Concerned []Party `cbor:"2,keyasint" json:"concerned"`
 	Language  string  `cbor:"3,keyasint,omitempty" json:"language,omitempty"`
 	Text      string  `cbor:"4,keyasint,omitempty" json:"text,omitempty"`
+
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
 }
 
 // Validate checks the facts, the states and the text, and refuses a report that concerns no state.
 func (r *ThirdPartyReport) Validate() error {
+	if err := r.Traffic.Validate(); err != nil {
+		return err
+	}
 	if len(r.Concerned) == 0 {
 		return Refuse(CodeMalformed, "the third-party report names no state that it concerns: add one")
 	}

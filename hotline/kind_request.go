@@ -8,7 +8,7 @@ var KindInquiry = register(Rules{
 	Kind: 24, Name: "inquiry", Class: ByOfficers, Act: ActAsk,
 	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: notActual,
 	Opens: true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
-	Case: May, Re: May,
+	Case: May, Re: May, Requests: May,
 	Body: func() Body { return new(Inquiry) },
 })
 
@@ -17,8 +17,9 @@ var KindReply = register(Rules{
 	Kind: 25, Name: "reply", Class: ByOfficers, Act: ActAsk,
 	Authors: [][]Role{{Operator, Releaser, Authority}, {Releaser, Authority}}, OneOfficer: notActual,
 	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
-	Case: Must, Re: Must, Dispositions: []Disposition{Interim, Conclusive},
-	Body: func() Body { return new(Words) },
+	Case: Must, Re: Must, Dispositions: []Disposition{Interim, Conclusive}, Outcomes: May,
+	Body: func() Body { return new(Words) }, CheckBody: checkParticulars,
+	extended: func() Body { return new(Reply) },
 })
 
 // maxQuestions bounds the questions of an inquiry, and those of a convention.
@@ -30,10 +31,28 @@ type Inquiry struct {
 	Language   string   `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
 	Indicators []string `cbor:"3,keyasint,omitempty" json:"indicators,omitempty"`
 	Networks   []string `cbor:"4,keyasint,omitempty" json:"networks,omitempty"` // CIDR
+
+	// PassOn allows the asked party to pass the addresses of the targets on to a further party. It
+	// and the fields below belong to suite 3; the last five are as in Facts.
+	PassOn bool `cbor:"5,keyasint,omitempty" json:"pass_on,omitempty"`
+
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
+
+	Title    string      `cbor:"11,keyasint,omitempty" json:"title,omitempty"`
+	Incident uint8       `cbor:"12,keyasint,omitempty" json:"incident,omitempty"`
+	Severity uint8       `cbor:"13,keyasint,omitempty" json:"severity,omitempty"`
+	Ticket   string      `cbor:"14,keyasint,omitempty" json:"ticket,omitempty"` // the sender's own
+	Typed    []Indicator `cbor:"15,keyasint,omitempty" json:"typed_indicators,omitempty"`
 }
 
 // Validate checks all fields, and refuses an inquiry without a question.
 func (i *Inquiry) Validate() error {
+	if err := i.description().validate(); err != nil {
+		return err
+	}
+	if err := i.Traffic.Validate(); err != nil {
+		return err
+	}
 	if len(i.Questions) < 1 || len(i.Questions) > maxQuestions {
 		return Refuse(CodeMalformed, "%d questions, 1 to %d are allowed", len(i.Questions), maxQuestions)
 	}

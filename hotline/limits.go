@@ -25,19 +25,21 @@ const (
 	MaxOfficers   = 128        // per directory
 	MaxNodes      = 5
 	// the signatures of a convention fit seal.MaxSignatures and, with 4 KiB of texts, MaxDocument
-	MaxParties    = 193
-	MaxText       = 16 << 10 // free text in a body
-	MaxAlertWords = 200      // ACP 121: FLASH and IMMEDIATE at most 200 words
-	MaxRungs      = 16
-	MaxTargets    = 16
-	MaxRotas      = 16
-	MaxWatches    = MaxArrayItems // of one rota
-	MaxChannels   = 8             // of one officer in a ladder
-	MaxZoneName   = 64
-	MaxIndicators = 64
-	MaxNetworks   = 64
-	MaxRoleName   = 32
-	MaxOptions    = 8 // of a question
+	MaxParties     = 193
+	MaxText        = 16 << 10 // free text in a body
+	MaxAlertWords  = 200      // ACP 121: FLASH and IMMEDIATE at most 200 words
+	MaxRungs       = 16
+	MaxTargets     = 16
+	MaxRotas       = 16
+	MaxWatches     = MaxArrayItems // of one rota
+	MaxChannels    = 8             // of one officer in a ladder
+	MaxZoneName    = 64
+	MaxIndicators  = 64
+	MaxNetworks    = 64
+	MaxTrafficRows = 64 // observations in one body
+	MaxTicket      = 64 // the sender's own number of a case
+	MaxRoleName    = 32
+	MaxOptions     = 8 // of a question
 	// duties in the record of a question: the question fits MaxStatement with 24 addressees
 	MaxRecorded      = 128
 	MaxContactPoints = 4  // of a party: the places on an outage card

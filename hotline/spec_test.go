@@ -52,6 +52,9 @@ func TestEveryKindMatchesSpec(t *testing.T) {
 			name := fmt.Sprintf("%s, full=%v", r.Name, full)
 			st := w.statement(t, r.Kind, full)
 			encoded := MustMarshal(body(w, r.Kind, full))
+			if full {
+				st, encoded = w.suite3Statement(t, r.Kind), MustMarshal(suite3Body(w, r.Kind))
+			}
 			for _, c := range []struct {
 				rule string
 				b    []byte
@@ -69,7 +72,7 @@ func TestEveryKindMatchesSpec(t *testing.T) {
 				t.Errorf("%s: %v", name, err)
 			}
 			if full {
-				sample := body(w, r.Kind, true)
+				sample := suite3Body(w, r.Kind)
 				if d, ok := sample.(*Directory); ok {
 					// only a party without a log has an address for envelopes
 					d.Post = "x"
@@ -318,7 +321,8 @@ type presence struct {
 func presences(r *Rules) []presence {
 	return []presence{{"case", r.Case}, {"re", r.Re}, {"notify", r.Notify}, {"verdict", r.Verdict}, {"cause", r.Cause},
 		{"reason", r.Reason}, {"detected", r.Detected}, {"assessed", r.Assessed}, {"disposition", dispositions(r)},
-		{"answers", r.Answers}, {"always", r.Answers}, {"seats", r.Seats}}
+		{"answers", r.Answers}, {"always", r.Answers}, {"seats", r.Seats},
+		{"requests", r.Requests}, {"outcomes", r.Outcomes}, {"confirms", r.Confirms}, {"duty", r.Duty}}
 }
 
 func dispositions(r *Rules) Presence {

@@ -85,8 +85,8 @@ func (s Status) String() string { return nameOf(s, "status(%d)", "ACTUAL", "EXER
 
 // nameOf returns the name of a number by a list that begins with the name of 1, and the text
 // unknown for a number without a name.
-func nameOf[N ~uint | ~uint8](n N, unknown string, names ...string) string {
-	if n > 0 && uint(n) <= uint(len(names)) {
+func nameOf[N ~uint | ~uint8 | ~uint64](n N, unknown string, names ...string) string {
+	if n > 0 && uint64(n) <= uint64(len(names)) {
 		return names[n-1]
 	}
 	return fmt.Sprintf(unknown, n)
@@ -220,6 +220,14 @@ type Header struct {
 	Always uint64 `cbor:"25,keyasint,omitempty"`
 	// addressed, or for which the last author acts (SPEC §6.15)
 	Seats Seats `cbor:"26,keyasint,omitempty" json:"seats,omitempty"`
+
+	// Requests are those of an inquiry, and Outcomes those of a reply; both are sorted by request.
+	Requests []Request `cbor:"27,keyasint,omitempty" json:"requests,omitempty"`
+	Outcomes []Outcome `cbor:"28,keyasint,omitempty" json:"outcomes,omitempty"`
+	// Confirms makes an information the asker's confirmation about the inquiry in Re.
+	Confirms Confirmation `cbor:"29,keyasint,omitempty" json:"confirms,omitempty"`
+	// Duty is the overdue duty that an explanation is about.
+	Duty Duty `cbor:"34,keyasint,omitempty" json:"duty,omitempty"`
 }
 
 type protected struct {
@@ -403,6 +411,9 @@ func (h *Header) check() error {
 		return Refuse(CodeHeader, "case names no party or no statement")
 	case h.Re != nil && h.Re.IsZero(), h.Supersedes != nil && h.Supersedes.IsZero():
 		return Refuse(CodeHeader, "reference to the zero id")
+	}
+	if err := h.checkActions(); err != nil {
+		return err
 	}
 	for i, a := range h.Authors {
 		if slices.Contains(h.Authors[:i], a) {

@@ -14,6 +14,25 @@ type addition[T any] struct {
 
 var headerAdditions = []addition[Header]{
 	{Suite2, "seats", func(h *Header) bool { return h.Seats != 0 }},
+	{Suite3, "requests", func(h *Header) bool { return len(h.Requests) > 0 }},
+	{Suite3, "outcomes", func(h *Header) bool { return len(h.Outcomes) > 0 }},
+	{Suite3, "confirmation", func(h *Header) bool { return h.Confirms != 0 }},
+}
+
+// The particulars of a reply need no row: they come only with outcomes.
+var bodyAdditions = []addition[Body]{
+	{Suite3, "field for observations", func(b *Body) bool { return typedTraffic(*b) != nil }},
+	{Suite3, "title", func(b *Body) bool { return descriptionOf(*b).title != "" }},
+	{Suite3, "incident type", func(b *Body) bool { return descriptionOf(*b).incident != 0 }},
+	{Suite3, "severity", func(b *Body) bool { return descriptionOf(*b).severity != 0 }},
+	{Suite3, "ticket number", func(b *Body) bool { return descriptionOf(*b).ticket != "" }},
+	{Suite3, "typed indicators", func(b *Body) bool { return len(descriptionOf(*b).typed) > 0 }},
+	{Suite3, "coded advice", func(b *Body) bool { return len(descriptionOf(*b).advice) > 0 }},
+	{Suite3, "coded measures", func(b *Body) bool { return len(descriptionOf(*b).taken) > 0 }},
+	{Suite3, "permission to pass addresses on", func(b *Body) bool {
+		i, ok := (*b).(*Inquiry)
+		return ok && i.PassOn
+	}},
 }
 
 var conventionAdditions = []addition[Convention]{
@@ -41,6 +60,26 @@ func (c *Convention) CheckSuite(h *Header) error {
 			h.Kind, suite, c.Version, c.Suite)
 	}
 	return checkAdditions(c, CodeHeader, headerAdditions, h)
+}
+
+// CheckBody refuses a valid body with a field that this version of the convention lacks, or one that
+// does not agree with its header. No ledger reads a sealed body, so the author must call CheckBody
+// before sealing, and the reader after opening (SPEC §3.6 rule 7).
+func (c *Convention) CheckBody(h *Header, b Body) error {
+	if err := checkAdditions(c, CodeMalformed, bodyAdditions, &b); err != nil || !h.Kind.Rules().Sealed {
+		return err
+	}
+	return checkSealedBody(h, b)
+}
+
+// checkSealedBody compares an opened body with its header.
+func checkSealedBody(h *Header, b Body) error {
+	if check := h.Kind.Rules().CheckBody; check != nil {
+		if err := check(h, b); err != nil {
+			return err
+		}
+	}
+	return checkVictim(typedTraffic(b), len(h.To)+len(h.Notify))
 }
 
 func (c *Convention) checkDirectorySuite(d *Directory) error {

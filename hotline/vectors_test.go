@@ -258,6 +258,8 @@ func makeVectors(t *testing.T) map[string]*vectorFile {
 	files["fork-proofs"] = forkVectors(t)
 	files["envelopes"] = envelopeVectors(x)
 	files["directories-without-log"] = withoutLogVectors()
+	// Last, so that the random bytes of the older files stay the same.
+	maps.Copy(files, suite3Vectors(t, x.world, files["statements"]))
 	return files
 }
 
@@ -267,7 +269,7 @@ func bad(name string, b []byte, code Code) vector { v := good(name, b); v.Code =
 func statementVectors(t *testing.T, x *exchange) (list []vector) {
 	w := x.world
 	for _, r := range Kinds() {
-		if r.Class == ByRoots {
+		if r.Class == ByRoots || r.Suite >= Suite3 {
 			continue
 		}
 		for _, full := range []bool{false, true} {
@@ -329,6 +331,9 @@ func statementVectors(t *testing.T, x *exchange) (list []vector) {
 
 func bodyVectors(x *exchange) (list []vector) {
 	for _, r := range Kinds() {
+		if r.Suite >= Suite3 {
+			continue
+		}
 		for _, full := range []bool{false, true} {
 			v := good(r.Name, MustMarshal(body(x.world, r.Kind, full)))
 			v.Kind = uint64(r.Kind)

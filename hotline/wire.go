@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/crypto/seal"
 )
 
-//go:generate go run ./cborgen Entry Scope CaseID SenderEntry Sequence Sent Received Receipted Due Claims Of protected Header PeerHead Delivery
+//go:generate go run ./cborgen Entry Scope CaseID SenderEntry Sequence Sent Received Receipted Due Claims Of protected Header PeerHead Outcome Delivery
 
 // A node or an auditor spends most of its time on a log with decoding and encoding a few types.
 // These types have a Written method, which is faster than the general codec of codec.go (83 instead

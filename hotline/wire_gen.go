@@ -158,6 +158,10 @@ func (v *Header) Written(w *Wire) {
 	mayList(&f, 24, &v.Answers, boolean)
 	MayNumber(&f, 25, &v.Always)
 	MayNumber(&f, 26, &v.Seats)
+	mayList(&f, 27, &v.Requests, number)
+	mayList(&f, 28, &v.Outcomes, (*Outcome).Written)
+	MayNumber(&f, 29, &v.Confirms)
+	MayNumber(&f, 34, &v.Duty)
 	f.End()
 }
 
@@ -167,6 +171,13 @@ func (v *PeerHead) Written(w *Wire) {
 	text(&v.Origin, w)
 	number(&v.Size, w)
 	hash(&v.Root, w)
+}
+
+// Written is the method of Coded.
+func (v *Outcome) Written(w *Wire) {
+	w.exactly(majorArray, 2)
+	number(&v.Request, w)
+	number(&v.Result, w)
 }
 
 // Written is the method of Coded.

@@ -166,7 +166,9 @@ func fill(t *testing.T, v reflect.Value) {
 		switch f.Kind() {
 		case reflect.String:
 			f.SetString("XB")
-		case reflect.Uint8, reflect.Uint64:
+		case reflect.Bool:
+			f.SetBool(true)
+		case reflect.Uint8, reflect.Uint16, reflect.Uint64:
 			f.SetUint(1)
 		case reflect.Int64:
 			f.SetInt(int64(hotlinetest.Epoch))
@@ -200,6 +202,10 @@ func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 			bodyLabels(reflect.TypeOf(r.Body()).Elem(), literals)
 		}
 	}
+	bodyLabels(reflect.TypeFor[hotline.Reply](), literals)
+	bodyLabels(reflect.TypeFor[hotline.TrafficRow](), literals)
+	bodyLabels(reflect.TypeFor[hotline.Traffic](), literals)
+	bodyLabels(reflect.TypeFor[hotline.Header](), literals)
 	files, err := filepath.Glob("*.go")
 	if err != nil {
 		t.Fatal(err)
@@ -266,7 +272,7 @@ func checkSaying(t *testing.T, b *codebook.Book, call *ast.CallExpr) int {
 func bodyLabels(typ reflect.Type, into map[string]bool) {
 	for i := range typ.NumField() {
 		name, _, _ := strings.Cut(typ.Field(i).Tag.Get("json"), ",")
-		into[name] = true
+		into[strings.ReplaceAll(name, "_", "-")] = true
 		if name == "facts" {
 			f := typ.Field(i).Type
 			if f.Kind() == reflect.Pointer {

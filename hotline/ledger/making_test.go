@@ -182,6 +182,24 @@ func (w *world) options(a args) []hotlinetest.Option {
 			})
 		case "seats":
 			add(func(h *hotline.Header) { h.Seats = hotline.SeatsByName(v) })
+		case "requests": // requests=stop,trace
+			add(func(h *hotline.Header) {
+				for _, word := range list(v) {
+					h.Requests = append(h.Requests, hotline.Request(w.code("request", word)))
+				}
+			})
+		case "outcomes": // outcomes=stop:done,trace:leads-on
+			add(func(h *hotline.Header) {
+				for _, pair := range list(v) {
+					request, result, _ := strings.Cut(pair, ":")
+					h.Outcomes = append(h.Outcomes, hotline.Outcome{Request: hotline.Request(w.code("request", request)),
+						Result: hotline.Result(w.code("result", result))})
+				}
+			})
+		case "confirms":
+			add(func(h *hotline.Header) { h.Confirms = hotline.Confirmation(w.code("confirmation", v)) })
+		case "duty":
+			add(func(h *hotline.Header) { h.Duty = hotline.Duty(a.number("duty")) })
 		case "always":
 			add(func(h *hotline.Header) { h.Always = a.number("always") })
 		case "convention":
@@ -189,6 +207,15 @@ func (w *world) options(a args) []hotlinetest.Option {
 		}
 	}
 	return out
+}
+
+// code returns the number of a word in hotline.FactCodes.
+func (w *world) code(field, word string) int {
+	i := slices.Index(hotline.FactCodes[field], word)
+	if i < 0 {
+		w.t.Fatalf("%q is no %s", word, field)
+	}
+	return i + 1
 }
 
 // about returns the header fields of a reference to another statement, in its case.
@@ -364,6 +391,11 @@ func init() {
 		},
 		"late-reason": func(w *world, m *member, a args) plan {
 			return plan{hotline.KindLateReason, []hotlinetest.Option{about(w.st(a.word(0))), hotlinetest.Reason("staff")},
+				words, []string{"O1"}}
+		},
+		"explanation": func(w *world, m *member, a args) plan {
+			st := w.st(a.word(0))
+			return plan{hotline.KindExplanation, []hotlinetest.Option{about(st), toSender(st), hotlinetest.Reason("staff")},
 				words, []string{"O1"}}
 		},
 		"dispute": func(w *world, m *member, a args) plan {

@@ -74,6 +74,10 @@ func (r *run) ownByKind(k *Case, st *hotline.Statement) (func(index uint64), err
 		return r.handover(st), nil
 	case hotline.KindLateReason:
 		return r.lateReason(st)
+	case hotline.KindExplanation:
+		return r.explanation(st)
+	case hotline.KindInformation:
+		return nil, checkConfirmation(h, k)
 	case hotline.KindDispute:
 		return r.dispute(st, k)
 	case hotline.KindSuspension:

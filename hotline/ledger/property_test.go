@@ -69,7 +69,7 @@ type game struct {
 
 func newGame(rt *rapid.T) *game {
 	g := &game{T: rt, over: map[hotline.Party]*watch{}}
-	lineTests, suite := rapid.Bool().Draw(rt, "line tests"), rapid.SampledFrom([]uint64{hotline.Suite1, hotline.Suite2}).Draw(rt, "suite")
+	lineTests, suite := rapid.Bool().Draw(rt, "line tests"), rapid.SampledFrom([]uint64{hotline.Suite1, hotline.Suite2, hotline.Suite3}).Draw(rt, "suite")
 	g.w = newWorld(rt, setup{parties: []hotline.Party{"XA", "XB", "XC"}, voters: rapid.SampledFrom([]int{1, 3}).Draw(rt, "voters"),
 		at: hotlinetest.Epoch + 9*3600*1000, change: func(c *hotline.Convention) {
 			c.Suite = suite
@@ -310,6 +310,18 @@ func (g *game) anything(m *member) {
 	if rules.Dispositions != nil {
 		h.Disposition = rules.Dispositions[g.pick(len(rules.Dispositions), "disposition")]
 	}
+	if rules.Duty == hotline.Must {
+		h.Duty = hotline.DutyAcknowledge
+	}
+	if rules.Requests == hotline.May && g.chance(30, "requests") {
+		h.Requests = []hotline.Request{hotline.RequestStop}
+	}
+	if rules.Outcomes == hotline.May && g.chance(30, "outcomes") {
+		h.Outcomes = []hotline.Outcome{{Request: hotline.RequestStop, Result: hotline.ResultDone}}
+	}
+	if rules.Confirms == hotline.May && g.chance(30, "confirms") {
+		h.Confirms, h.Re = hotline.TrafficEnded, &id
+	}
 	h.Detected, h.Assessed = 0, 0
 	if rules.Detected == hotline.Must {
 		h.Detected = g.w.now
@@ -370,7 +382,7 @@ func reasonOf(k hotline.Kind) hotline.Code {
 	switch k {
 	case hotline.KindRetract:
 		return hotline.RetractReasons[0]
-	case hotline.KindLateReason:
+	case hotline.KindLateReason, hotline.KindExplanation:
 		return hotline.LateReasons[0]
 	}
 	return hotline.CodeNoReceipt

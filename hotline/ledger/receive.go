@@ -374,6 +374,8 @@ func (r *run) peerStatement(st *hotline.Statement, k *Case, d *hotline.SignedDir
 		return r.peerRequest(st), nil
 	case hotline.KindReply, hotline.KindAssistanceResponse:
 		return r.peerAnswer(st, k)
+	case hotline.KindInformation:
+		return nil, checkConfirmation(h, k)
 	case hotline.KindDispute:
 		return nil, r.peerDispute(st, k)
 	case hotline.KindSuspension:

@@ -99,6 +99,9 @@ func (r *run) answer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	case k.hasLastAnswer(s.self, asker, x):
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "statement %s already has its last answer", h.Re.Short())
 	}
+	if err := checkOutcomes(h, x); err != nil {
+		return nil, err
+	}
 	kind, p := x.Kind, x.Precedence
 	return func(uint64) {
 		if d := k.answerDuty(answerRules[kind].owe, asker, *h.Re); d != nil {
@@ -119,6 +122,9 @@ func (r *run) peerAnswer(st *hotline.Statement, k *Case) (func(uint64), error) {
 	}
 	x, err := k.request(st, s.self, h.From)
 	if err != nil {
+		return nil, err
+	}
+	if err := checkOutcomes(h, x); err != nil {
 		return nil, err
 	}
 	kind, p, done := x.Kind, x.Precedence, k.hasLastAnswer(h.From, s.self, x) || k.retracted(s.self, x.ID)

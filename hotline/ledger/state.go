@@ -239,9 +239,10 @@ type Known struct {
 	Re          hotline.ID // the statement referred to; zero: none
 	Precedence  hotline.Precedence
 	Disposition hotline.Disposition
-	Alone       keys.ID         // the only author of an ACTUAL alert; zero: there were two
-	Past        []hotline.Party // addressees for which the statement has expired
-	Seats       hotline.Seats   `cbor:",omitempty"`
+	Alone       keys.ID           // the only author of an ACTUAL alert; zero: there were two
+	Past        []hotline.Party   // addressees for which the statement has expired
+	Seats       hotline.Seats     `cbor:",omitempty"`
+	Requests    []hotline.Request `cbor:",omitempty"` // of an inquiry
 }
 
 // isTo reports whether the statement went to p and has not expired for p.

@@ -120,7 +120,7 @@ func (s *story) line(words []string) {
 }
 
 // setupOf reads: world parties=XA,XB rogue=XC without-log=XD voters=3 at=09:00, observers=XC, and
-// switches of the terms: line-test, line-alarm, watch-test, contacts, suite-2, two-officers,
+// switches of the terms: line-test, line-alarm, watch-test, contacts, suite-2, suite-3, two-officers,
 // no-automatic, reports, instrument, progress=60,120,180,0 (minutes), reserve=XA:line-test.
 func setupOf(t tester, a args) setup {
 	at, ok := when("09:00", 0)
@@ -139,6 +139,9 @@ func setupOf(t tester, a args) setup {
 		changeTerms(c, a)
 		if len(x.without) > 0 || a.has("suite-2") {
 			c.Suite = hotline.Suite2
+		}
+		if a.has("suite-3") {
+			c.Suite = hotline.Suite3
 		}
 	}
 	return x

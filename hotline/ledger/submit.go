@@ -329,7 +329,7 @@ func (r *run) addOwnStatement(st *hotline.Statement, index uint64) {
 func (c *Case) addStatement(st *hotline.Statement, index uint64, t hotline.Time) {
 	h := &st.Header
 	x := Known{ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Index: index, Time: t, Precedence: h.Precedence,
-		Disposition: h.Disposition, Seats: h.Seats}
+		Disposition: h.Disposition, Seats: h.Seats, Requests: h.Requests}
 	if h.Re != nil {
 		x.Re = *h.Re
 	}

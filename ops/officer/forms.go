@@ -177,7 +177,7 @@ func seatHelp(k hotline.Kind) string {
 func bodyFields(body reflect.Type, list []Field) []Field {
 	for i := range body.NumField() {
 		f := body.Field(i)
-		if f.Type == reflect.TypeFor[*hotline.Hit]() {
+		if f.Type == reflect.TypeFor[*hotline.Hit]() || slices.Contains(unasked, f.Name) {
 			continue
 		}
 		if inner, ok := factsType(f.Type); ok {
@@ -196,6 +196,9 @@ func bodyFields(body reflect.Type, list []Field) []Field {
 	}
 	return list
 }
+
+// unasked lists the fields of suite 3, which no form offers: an older suite must never get them.
+var unasked = []string{"Traffic", "PassOn", "Title", "Incident", "Severity", "Ticket", "Typed", "Advice", "Taken"}
 
 // phrases lists the answers that may hold commas.
 var phrases = []string{"indicator", "question", "option"}

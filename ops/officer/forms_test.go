@@ -56,7 +56,8 @@ func TestFormsFillTheWholeBody(t *testing.T) {
 		}
 		v := reflect.ValueOf(body).Elem()
 		for i := range v.NumField() {
-			if field := v.Type().Field(i); v.Field(i).IsZero() && field.Name != "Hit" {
+			if field := v.Type().Field(i); v.Field(i).IsZero() && field.Name != "Hit" &&
+				!slices.Contains(unasked, field.Name) {
 				t.Errorf("%s: no answer sets %s", f.Kind, field.Name)
 			}
 		}
@@ -67,7 +68,7 @@ func TestFormsFillTheWholeBody(t *testing.T) {
 func TestEveryKindOfOfficersHasAForm(t *testing.T) {
 	for _, r := range hotline.Kinds() {
 		other := slices.Contains([]hotline.Kind{hotline.KindAcknowledgement, hotline.KindLadder,
-			hotline.KindContacts, hotline.KindPicture, hotline.KindNetworks}, r.Kind)
+			hotline.KindContacts, hotline.KindPicture, hotline.KindNetworks, hotline.KindExplanation}, r.Kind)
 		if r.Class == hotline.ByOfficers && (FormOf(r.Kind) == nil) != other {
 			t.Errorf("%s: form %v", r.Name, FormOf(r.Kind))
 		}

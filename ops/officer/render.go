@@ -181,6 +181,14 @@ func (p *Sheet) bodyField(name, language string, value any) {
 		p.Field(name, p.coded(name, int(v)))
 	case []uint16:
 		p.Field(name, p.codedList(name, v))
+	case *hotline.Traffic:
+		p.given(name, v.String())
+	case []hotline.Indicator:
+		var lines []string
+		for _, i := range v {
+			lines = append(lines, p.Fact("indicator", int(i.Type))+": "+p.Isolate(OneLine(i.Value)))
+		}
+		p.Field(name, strings.Join(lines, "\n"))
 	case hotline.Share:
 		p.given(name, fmt.Sprintf("%d/%d", v.Num, v.Den))
 	case *hotline.Record:

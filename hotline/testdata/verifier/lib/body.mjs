@@ -6,6 +6,9 @@ import { complete, parse, sorted, zero } from './statement.mjs'
 // What is out of bounds has its own code in documents and ladders.
 const codes = { ladder: ['ladder', 'ladder'], directory: ['document', 'document'], convention: ['document', 'too-large'] }
 
+// The kinds whose field 10 holds observations (§6.16).
+const observing = ['detection', 'assessment', 'alert', 'supplement', 'progress', 'final', 'information', 'inquiry', 'third-party-report']
+
 // checkBody decodes a body of a kind; st is the statement that holds it openly.
 export function checkBody (spec, kind, bytes, st) {
   const [code, long] = codes[kind] ?? ['malformed', 'too-large']
@@ -14,6 +17,7 @@ export function checkBody (spec, kind, bytes, st) {
   checkLists(kind, body)
   spec.check(`${kind}-body`, body, code, long)
   if (kind !== 'directory') checkTexts(body, kind === 'ladder' ? 'ladder' : 'malformed')
+  if (observing.includes(kind) && body.has(10)) traffic(body.get(10))
   rules[kind]?.(body, spec, st)
   return body
 }
@@ -29,9 +33,10 @@ export function checkTexts (v, code) {
 // checkLists: sectors, indicators and networks have a code of their own where there are too many.
 function checkLists (kind, body) {
   if (!(body instanceof Map)) return
-  const lists = { inquiry: [[body, 3, 64], [body, 4, 64]], 'advance-notice': [[body, 4, 64]] }[kind] ?? []
+  const lists = { inquiry: [[body, 3, 64], [body, 4, 64], [body, 15, 64]], 'advance-notice': [[body, 4, 64]] }[kind] ?? []
   const f = body.get(1)
-  if (f instanceof Map && kind !== 'directory' && kind !== 'convention') lists.push([f, 4, 13], [f, 7, 64], [f, 8, 64])
+  if (f instanceof Map && kind !== 'directory' && kind !== 'convention') lists.push([f, 4, 13], [f, 7, 64], [f, 8, 64], [f, 15, 64])
+  if (observing.includes(kind) && body.get(10) instanceof Map) lists.push([body.get(10), 1, 64])
   for (const [map, key, most] of lists) {
     const list = map.get(key)
     if (Array.isArray(list) && list.length > most) refuse('too-large', `${list.length} elements, at most ${most}`)
@@ -59,6 +64,37 @@ function facts (f) {
   if (!f) return
   demand(sorted(f.get(4) ?? []), 'sectors are not sorted')
   networks(f.get(8))
+  demand(sorted(f.get(16) ?? []) && sorted(f.get(17) ?? []), 'advice or measures are not sorted')
+  description(f)
+}
+
+const matches = pattern => s => pattern.test(s)
+
+// The forms of indicators by type (§4.3); other types are free.
+const indicatorForms = {
+  1: s => address(s),
+  2: s => prefix(s),
+  3: matches(/^[a-z0-9_-]+(\.[a-z0-9_-]+)*$/),
+  6: matches(/^[0-9a-f]{32}$/),
+  7: matches(/^[0-9a-f]{40}$/),
+  8: matches(/^[0-9a-f]{64}$/),
+  10: matches(/^CVE-\d{4}-\d{4,}$/)
+}
+
+// description checks fields 11 to 15 of facts and of an inquiry.
+function description (f) {
+  const typed = f.get(15) ?? []
+  for (const s of [f.get(11), f.get(14), ...typed.map(i => i[1])]) demand(!/[\t\n]/.test(s ?? ''), 'more than one line')
+  for (const [type, value] of typed) demand(indicatorForms[type]?.(value) ?? true, `${value} is no indicator of type ${type}`)
+}
+
+function traffic (t) {
+  demand(t.get(1).length > 0 || t.has(2), 'no observations')
+  for (const row of t.get(1)) {
+    const ends = [row.get(4), row.get(6)].filter(Boolean)
+    demand(ends.length > 0 && ends.every(a => address(a)), 'addresses of a row')
+    demand(!row.has(2) || row.get(2) > row.get(1), 'last is not after first')
+  }
 }
 
 function networks (list) { for (const n of list ?? []) demand(prefix(n), `${n} is not a network without host bits`) }
@@ -90,6 +126,7 @@ const rules = {
   },
   inquiry (b) {
     networks(b.get(4))
+    description(b)
     language(2)(b)
   },
   'third-party-report': withFacts(language(3), b => demand(sorted(b.get(2)), 'parties are not sorted')),
@@ -124,7 +161,7 @@ const rules = {
   directory,
   convention
 }
-for (const k of ['retract', 'reply', 'assistance-response', 'assistance-delivered', 'late-reason', 'dispute', 'suspension']) rules[k] = language(1)
+for (const k of ['retract', 'reply', 'assistance-response', 'assistance-delivered', 'late-reason', 'explanation', 'dispute', 'suspension']) rules[k] = language(1)
 
 function question (b) {
   const [parties, record] = [b.get(7) ?? [], b.get(8)]
@@ -312,5 +349,17 @@ function convention (c) {
 // disclosed holds an opened body to the commitment in the header (§3.6).
 export function disclosed (spec, st, blind, bytes) {
   if (hex(sha256(blind, bytes)) !== hex(st.commitment)) refuse('bad-signature', 'not the body that was committed to')
-  return checkBody(spec, st.kind.name, bytes)
+  const body = checkBody(spec, st.kind.name, bytes)
+  if (st.kind.name === 'reply') particulars(st, body)
+  const rows = observing.includes(st.kind.name) ? body.get(10)?.get(1) ?? [] : []
+  const readers = [...st.to ?? [], ...st.notify ?? []]
+  demand(readers.length < 2 || !rows.some(row => row.has(6)), 'targets for several readers', 'wrong-addressee')
+  return body
+}
+
+// particulars holds the body of a reply to the outcomes in its header (§6.17 rule 3).
+function particulars (st, b) {
+  const has = (result, request) => (st.outcomes ?? []).some(o => o[1] === result && (!request || o[0] === request))
+  const agree = b.has(3) === has(1, 2) && b.has(4) === has(4) && b.has(5) === has(5)
+  demand(agree && b.get(4) !== st.from, 'particulars and outcomes differ', 'reference')
 }

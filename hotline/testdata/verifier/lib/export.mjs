@@ -156,6 +156,7 @@ class Walk {
     const suite = this.conventions[st.version - 1]?.body.get(6)
     if (st.kind.suite > suite) refuse('unknown-kind', `${st.kind.name} in suite ${suite}`)
     if (st.seats && suite < 2) refuse('header', 'a seat needs suite 2')
+    if ((st.requests || st.outcomes || st.confirms) && suite < 3) refuse('header', 'requests, outcomes and confirmations need suite 3')
     if (!complete(st)) refuse('missing-author', `${st.signatures.length} of ${st.authors.length} have signed`)
     verify(st, this.author(st, directory, time))
     this.checked.signatures += st.signatures.length

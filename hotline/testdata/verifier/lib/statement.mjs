@@ -11,7 +11,8 @@ const HEADER = -70001
 const fields = {
   kind: 1, status: 2, precedence: 3, tlp: 4, from: 5, to: 6, authors: 7, convention: 8, version: 9, directory: 10,
   case: 11, re: 12, supersedes: 13, cause: 14, issued: 15, detected: 16, assessed: 17, peer: 18, commitment: 19,
-  verdict: 20, notify: 21, reason: 22, disposition: 23, answers: 24, always: 25, seats: 26
+  verdict: 20, notify: 21, reason: 22, disposition: 23, answers: 24, always: 25, seats: 26,
+  requests: 27, outcomes: 28, confirms: 29, duty: 34
 }
 
 const ACTUAL = 1
@@ -27,6 +28,7 @@ const reasons = {
   retract: ['unfounded', 'mistaken', 'not-concerned', 'twice', 'other'],
   'late-reason': ['facts-unclear', 'staff', 'technical', 'legal', 'overload', 'oversight', 'other']
 }
+reasons.explanation = reasons['late-reason']
 
 export const zero = id => id.every(x => x === 0)
 export const sorted = list => list.every((x, i) => i === 0 || list[i - 1] < x)
@@ -83,6 +85,7 @@ function checkHeader (spec, st) {
     if (st.authors.length > 193) refuse('extra-author', 'too many authors')
   }
   spec.check('header', st.header, 'header')
+  if (!sorted(st.requests ?? []) || !sorted((st.outcomes ?? []).map(o => o[0]))) refuse('header', 'requests are not sorted')
   const authors = st.authors.map(hex)
   if (new Set(authors).size !== authors.length) refuse('same-officer', 'an author twice')
   for (const list of [st.to ?? [], st.notify ?? []]) if (!sorted(list)) refuse('header', 'a list of parties is not sorted')
@@ -101,7 +104,7 @@ function checkPresence (st) {
   const convention = k.name === 'convention'
   const must = new Set([...k.must, ...(k.delivered ? ['to'] : []), ...(k.sealed ? ['commitment'] : [])])
   const may = new Set(['supersedes'].filter(() => k.word === 'officers').concat(k.may))
-  for (const name of ['case', 're', 'supersedes', 'cause', 'detected', 'assessed', 'commitment', 'verdict', 'notify', 'reason', 'disposition', 'answers', 'always', 'seats', 'to']) {
+  for (const name of ['case', 're', 'supersedes', 'cause', 'detected', 'assessed', 'commitment', 'verdict', 'notify', 'reason', 'disposition', 'answers', 'always', 'seats', 'requests', 'outcomes', 'confirms', 'duty', 'to']) {
     if (st[name] === undefined && must.has(name)) refuse('header', `${k.name} needs ${name}`)
     if (st[name] !== undefined && !must.has(name) && !may.has(name)) refuse('header', `${k.name} bears no ${name}`)
   }
@@ -113,6 +116,8 @@ function checkPresence (st) {
 
 function checkKind (st) {
   if (st.kind.name === 'handover' && !st.case !== !st.seats) refuse('header', 'a case and a seat stand together')
+  if (st.confirms && !(st.case && st.re && st.to.length === 1)) refuse('header', 'a confirmation names one inquiry and one party')
+  if (st.kind.name === 'explanation' && st.to.length !== 1) refuse('header', 'an explanation goes to one party')
   const known = reasons[st.kind.name]
   if (known && !known.includes(st.reason)) refuse('header', `reason ${st.reason}`)
   if (st.kind.name === 'assessment' && (st.verdict === 1) !== (st.notify !== undefined)) refuse('header', 'NOTIFIABLE names whom to notify, BELOW-THRESHOLD nobody')

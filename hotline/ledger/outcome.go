@@ -1,0 +1,71 @@
+package ledger
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+// checkOutcomes compares the outcomes of an answer with the requests of its inquiry: the last answer
+// has one for each, and an interim answer may leave some open (SPEC §6.17).
+func checkOutcomes(h *hotline.Header, request *Known) error {
+	answered := h.Answered()
+	for _, r := range answered {
+		if !slices.Contains(request.Requests, r) {
+			return hotline.Refuse(hotline.CodeAnswers, "statement %s does not request %s: leave that outcome out",
+				h.Re.Short(), r)
+		}
+	}
+	for _, r := range request.Requests {
+		if h.Disposition.Concludes() && !slices.Contains(answered, r) {
+			return hotline.Refuse(hotline.CodeAnswers,
+				"the final reply has no outcome for the request %s: add one, or send an interim reply", r)
+		}
+	}
+	return nil
+}
+
+// checkConfirmation allows a confirmation only from the party that asked, after a reply. So it
+// cannot overtake the inquiry, and both ledgers decide alike. k is nil for an unknown case.
+func checkConfirmation(h *hotline.Header, k *Case) error {
+	if h.Confirms == 0 {
+		return nil
+	}
+	asked := h.To[0]
+	var x *Known
+	if k != nil {
+		x = k.statement(*h.Re)
+	}
+	if x == nil || x.Kind != hotline.KindInquiry || x.From != h.From || !x.isTo(asked) {
+		return hotline.Refuse(hotline.CodeReference,
+			"statement %s is no inquiry of %s to %s: only the party that asked confirms", h.Re.Short(), h.From, asked)
+	}
+	if !slices.ContainsFunc(k.Known, func(y Known) bool {
+		return y.Kind == hotline.KindReply && y.From == asked && y.Re == x.ID
+	}) {
+		return hotline.Refuse(hotline.CodeNotOwed, "%s has not replied to inquiry %s: wait for its reply",
+			asked, h.Re.Short())
+	}
+	return nil
+}
+
+// explanation takes a late reason that goes to the party concerned. It may repeat an earlier
+// reason, but not contradict it (SPEC §4.43).
+func (r *run) explanation(st *hotline.Statement) (func(uint64), error) {
+	h := &st.Header
+	l := r.s.lateDuty(h, r.t)
+	switch {
+	case l == nil || l.Class != h.Duty || l.Peer != h.To[0]:
+		return nil, hotline.Refuse(hotline.CodeNotOwed, "entry %d shows no overdue duty %s towards %s about %s",
+			h.Cause-1, h.Duty, h.To[0], h.Re.Short())
+	case l.Reason != "" && l.Reason != h.Reason:
+		return nil, hotline.Refuse(hotline.CodeDuplicate, "entry %d already has the reason %s: send that one",
+			h.Cause-1, l.Reason)
+	}
+	return func(uint64) {
+		// Look again: this statement may have dropped the expired duties towards its addressee.
+		if l := r.s.lateDuty(h, r.t); l != nil {
+			l.Reason = h.Reason
+		}
+	}, nil
+}

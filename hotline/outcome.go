@@ -1,0 +1,145 @@
+package hotline
+
+import "slices"
+
+// This file holds what an inquiry asks a party to do, and what came of it (SPEC §6.17). The codes
+// are in the header, so that an auditor counts them without reading content. All are claims.
+
+// Request is an action that an inquiry asks for.
+type Request uint64
+
+// The requests.
+const (
+	RequestStop        Request = 1
+	RequestPreserve    Request = 2 // the logs
+	RequestTrace       Request = 3
+	RequestInformOwner Request = 4
+)
+
+// Result is what the asked party says that it did about a request.
+type Result uint8
+
+// The results. Reply holds the particulars of three of them.
+const (
+	ResultDone     Result = 1
+	ResultNotFound Result = 2
+	ResultNotOurs  Result = 3
+	ResultLeadsOn  Result = 4 // to another state
+	ResultRefused  Result = 5
+)
+
+// Confirmation is what the asking party sees after a reply.
+type Confirmation uint8
+
+// The confirmations.
+const (
+	TrafficEnded     Confirmation = 1
+	TrafficContinues Confirmation = 2
+)
+
+// The words of the codes, by number from 1. FactCodes exports them.
+var (
+	requestCodes      = []string{"stop", "preserve-logs", "trace", "inform-owner"}
+	resultCodes       = []string{"done", "not-found", "not-our-network", "leads-on", "refused"}
+	confirmationCodes = []string{"ended", "continues"}
+	groundCodes       = []string{"needs-legal-request", "law-forbids", "too-little-information", "no-capacity", "other"}
+)
+
+func (r Request) String() string      { return nameOf(r, "request(%d)", requestCodes...) }
+func (r Result) String() string       { return nameOf(r, "result(%d)", resultCodes...) }
+func (c Confirmation) String() string { return nameOf(c, "confirmation(%d)", confirmationCodes...) }
+
+// Outcome is the result of one request.
+type Outcome struct {
+	_       struct{} `cbor:",toarray"`
+	Request Request  `json:"request"`
+	Result  Result   `json:"result"`
+}
+
+// Answered returns the requests for which the header has an outcome, in order.
+func (h *Header) Answered() (list []Request) {
+	for _, o := range h.Outcomes {
+		list = append(list, o.Request)
+	}
+	return list
+}
+
+func (h *Header) hasResult(r Result) bool {
+	return slices.ContainsFunc(h.Outcomes, func(o Outcome) bool { return o.Result == r })
+}
+
+// checkActions checks the range and order of requests, outcomes, the confirmation and the duty.
+func (h *Header) checkActions() error {
+	switch {
+	case !risingCodes(h.Requests, len(requestCodes)), !risingCodes(h.Answered(), len(requestCodes)):
+		return Refuse(CodeHeader, "requests must be sorted codes of 1 to %d, none twice", len(requestCodes))
+	case slices.ContainsFunc(h.Outcomes, func(o Outcome) bool { return o.Result < 1 || o.Result > ResultRefused }):
+		return Refuse(CodeHeader, "results must be codes of 1 to %d", ResultRefused)
+	case h.Confirms > TrafficContinues:
+		return Refuse(CodeHeader, "confirmation %d", h.Confirms)
+	case h.Duty != 0 && !h.Duty.Recorded():
+		return Refuse(CodeHeader, "duty %d is not owed to another party", h.Duty)
+	}
+	return nil
+}
+
+// checkConfirmation demands that a confirmation names one inquiry and one asked party.
+func checkConfirmation(h *Header) error {
+	if h.Confirms != 0 && (h.Case == nil || h.Re == nil || len(h.To) != 1) {
+		return Refuse(CodeHeader, "a confirmation needs the case, the inquiry and one addressee")
+	}
+	return nil
+}
+
+// Reply is the body of a reply whose outcomes need particulars. A reply without particulars has the
+// same encoding as Words and decodes as *Words, as it always has; AsReply reads both.
+type Reply struct {
+	Language string `cbor:"1,keyasint,omitempty" json:"language,omitempty"`
+	Text     string `cbor:"2,keyasint" json:"text"`
+	// Preserved is the time until which logs are kept. It is set if RequestPreserve is done.
+	Preserved Time `cbor:"3,keyasint,omitempty" json:"preserved,omitempty"`
+	// LeadsTo is set with ResultLeadsOn. The state need not be a party.
+	LeadsTo Party `cbor:"4,keyasint,omitempty" json:"leads_to,omitempty"`
+	// Ground is set with ResultRefused, to a code of FactCodes["ground"].
+	Ground uint8 `cbor:"5,keyasint,omitempty" json:"ground,omitempty"`
+}
+
+// AsReply returns the body of a reply, with or without particulars.
+func AsReply(b Body) Reply {
+	switch b := b.(type) {
+	case *Reply:
+		return *b
+	case *Words:
+		return Reply{Language: b.Language, Text: b.Text}
+	}
+	return Reply{}
+}
+
+// Validate checks the text and the range of the particulars.
+func (r *Reply) Validate() error {
+	switch {
+	case r.Preserved < 0 || r.Preserved > LastTime:
+		return Refuse(CodeMalformed, "the time until which logs are preserved must be between 1970 and 9999")
+	case r.LeadsTo != "" && !r.LeadsTo.Valid():
+		return Refuse(CodeMalformed, "%q is no party code", clip(string(r.LeadsTo)))
+	case int(r.Ground) > len(groundCodes):
+		return Refuse(CodeMalformed, "ground code %d, known are 1 to %d", r.Ground, len(groundCodes))
+	}
+	return (&Words{Language: r.Language, Text: r.Text}).Validate()
+}
+
+// checkParticulars demands exactly the particulars that the outcomes need.
+func checkParticulars(h *Header, b Body) error {
+	r := AsReply(b)
+	switch {
+	case (r.Preserved != 0) != slices.Contains(h.Outcomes, Outcome{Request: RequestPreserve, Result: ResultDone}):
+		return Refuse(CodeReference, "give a time until which logs are preserved if they are, and only then")
+	case (r.LeadsTo != "") != h.hasResult(ResultLeadsOn):
+		return Refuse(CodeReference, "name a further state if an outcome leads on, and only then")
+	case r.LeadsTo == h.From:
+		return Refuse(CodeReference, "an outcome cannot lead on to %s itself: name another state", h.From)
+	case (r.Ground != 0) != h.hasResult(ResultRefused):
+		return Refuse(CodeReference, "give a ground if a request is refused, and only then")
+	}
+	return nil
+}

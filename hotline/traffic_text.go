@@ -1,0 +1,160 @@
+package hotline
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// The text form of observations (SPEC §6.16). It carries them in fields that suite 1 already has.
+const (
+	rowPrefix     = "observed "
+	omittedPrefix = "observations left out: "
+	rowSeparator  = "; " // between the rows of one note
+	rowTime       = "2006-01-02T15:04:05.000Z"
+	noAddress     = "*"
+)
+
+// String returns the one text form of the row, which is at most MaxHitText bytes long:
+//
+//	observed 2026-01-31T03:31:07.000Z TCP 198.51.100.77:51877 -> 203.0.113.60:443 x12
+func (r TrafficRow) String() string {
+	stamp := func(t Time) string { return time.UnixMilli(int64(t)).UTC().Format(rowTime) }
+	text := rowPrefix + stamp(r.First)
+	if r.Last != 0 {
+		text += "/" + stamp(r.Last)
+	}
+	if r.Protocol != "" {
+		text += " " + r.Protocol
+	}
+	text += " " + formatEnd(r.Source, r.SourcePort) + " -> " + formatEnd(r.Target, r.TargetPort)
+	if r.Count != 0 {
+		text += " x" + strconv.FormatUint(r.Count, 10)
+	}
+	return text
+}
+
+func formatEnd(address string, port uint16) string {
+	if port == 0 {
+		return cmp.Or(address, noAddress)
+	}
+	if strings.Contains(address, ":") {
+		address = "[" + address + "]"
+	}
+	return cmp.Or(address, noAddress) + ":" + strconv.Itoa(int(port))
+}
+
+// ParseTrafficRow reads the form of TrafficRow.String, and no other.
+func ParseTrafficRow(text string) (TrafficRow, error) {
+	// The parts are read leniently. Whatever they misread does not print as text again.
+	var r TrafficRow
+	left, right, _ := strings.Cut(strings.TrimPrefix(text, rowPrefix), " -> ")
+	times, source, _ := strings.Cut(left, " ")
+	if protocol, rest, ok := strings.Cut(source, " "); ok {
+		r.Protocol, source = protocol, rest
+	}
+	first, last, _ := strings.Cut(times, "/")
+	target, count, _ := strings.Cut(right, " x")
+	r.First, r.Last = parseRowTime(first), parseRowTime(last)
+	r.Source, r.SourcePort = parseEnd(source)
+	r.Target, r.TargetPort = parseEnd(target)
+	r.Count, _ = strconv.ParseUint(count, 10, 64)
+	if r.String() != text {
+		return TrafficRow{}, Refuse(CodeMalformed,
+			"%q is not of the form: observed TIME[/TIME] [PROTOCOL] SOURCE[:PORT] -> TARGET[:PORT] [xCOUNT]", clip(text))
+	}
+	if err := r.Validate(); err != nil {
+		return TrafficRow{}, err
+	}
+	return r, nil
+}
+
+func parseRowTime(text string) Time {
+	t, err := time.Parse(rowTime, text)
+	if err != nil {
+		return 0
+	}
+	return Time(t.UnixMilli())
+}
+
+func parseEnd(text string) (address string, port uint16) {
+	if end, err := netip.ParseAddrPort(text); err == nil {
+		return end.Addr().String(), end.Port()
+	}
+	if rest, ok := strings.CutPrefix(text, noAddress); ok {
+		n, _ := strconv.ParseUint(strings.TrimPrefix(rest, ":"), 10, 16)
+		return "", uint16(n)
+	}
+	return text, 0
+}
+
+// String returns one line for each row, and one for the number of rows left out.
+func (t Traffic) String() string { return strings.Join(t.lines(), "\n") }
+
+func (t Traffic) lines() (lines []string) {
+	for _, r := range t.Rows {
+		lines = append(lines, r.String())
+	}
+	if t.Omitted > 0 {
+		lines = append(lines, omittedPrefix+strconv.FormatUint(t.Omitted, 10))
+	}
+	return lines
+}
+
+// notes joins the lines into as few notes of a hit as their order allows.
+func (t Traffic) notes() (notes []string) {
+	for _, line := range t.lines() {
+		if last := len(notes) - 1; last >= 0 && len(notes[last])+len(rowSeparator)+len(line) <= MaxHitText {
+			notes[last] += rowSeparator + line
+		} else {
+			notes = append(notes, line)
+		}
+	}
+	return notes
+}
+
+// fit formats as many rows as fit into room texts. It fails if not even their number fits.
+func (t Traffic) fit(room int, format func(Traffic) []string) ([]string, bool) {
+	for n := len(t.Rows); n >= 0; n-- {
+		if texts := format(t.first(n)); len(texts) <= room {
+			return texts, true
+		}
+	}
+	return nil, false
+}
+
+// SplitTraffic separates the observations in notes, indicators or lines from the other texts. A text
+// counts only if all of it has the one text form, so nothing that a person wrote is lost.
+func SplitTraffic(texts []string) (t Traffic, rest []string) {
+	for _, text := range texts {
+		if part, ok := parseTraffic(text); ok {
+			t.Rows = slices.Concat(t.Rows, part.Rows)
+			t.omit(part.Omitted)
+		} else {
+			rest = append(rest, text)
+		}
+	}
+	return t, rest
+}
+
+func parseTraffic(text string) (t Traffic, ok bool) {
+	for part := range strings.SplitSeq(text, rowSeparator) {
+		if digits, found := strings.CutPrefix(part, omittedPrefix); found {
+			n, _ := strconv.ParseUint(digits, 10, 64)
+			if n == 0 || n > maxCount || strconv.FormatUint(n, 10) != digits {
+				return t, false
+			}
+			t.omit(n)
+			continue
+		}
+		row, err := ParseTrafficRow(part)
+		if err != nil {
+			return t, false
+		}
+		t.Rows = append(t.Rows, row)
+	}
+	return t, true
+}
