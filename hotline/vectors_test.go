@@ -259,6 +259,8 @@ func makeVectors(t *testing.T) map[string]*vectorFile {
 	files["fork-proofs"] = forkVectors(t)
 	files["envelopes"] = envelopeVectors(x)
 	files["directories-without-log"] = withoutLogVectors()
+	// Last, so that the random bytes of the older files stay the same.
+	maps.Copy(files, suite3Vectors(t, x.world, files["statements"]))
 	return files
 }
 
@@ -268,7 +270,7 @@ func bad(name string, b []byte, code Code) vector { v := good(name, b); v.Code =
 func statementVectors(t *testing.T, x *exchange) (list []vector) {
 	w := x.world
 	for _, r := range Kinds() {
-		if r.Class == ByRoots {
+		if r.Class == ByRoots || r.Suite >= Suite3 {
 			continue
 		}
 		for _, full := range []bool{false, true} {
@@ -330,6 +332,9 @@ func statementVectors(t *testing.T, x *exchange) (list []vector) {
 
 func bodyVectors(x *exchange) (list []vector) {
 	for _, r := range Kinds() {
+		if r.Suite >= Suite3 {
+			continue
+		}
 		for _, full := range []bool{false, true} {
 			v := good(r.Name, MustMarshal(body(x.world, r.Kind, full)))
 			v.Kind = uint64(r.Kind)
@@ -388,7 +393,7 @@ func conventionVectors(x *exchange) []vector {
 		bad("signed by a stranger too", unchecked(x.conv.ID, same, x.a, x.b, hotlinetest.NewParty("XD", "1")), CodeExtraAuthor),
 		bad("wrong previous", unchecked(x.conv.ID, draft(func(c *Convention) { c.Previous = someID("x") }), x.a, x.b), CodeDocument),
 		bad("version left out", unchecked(x.conv.ID, draft(func(c *Convention) { c.Version = 3 }), x.a, x.b), CodeNeed),
-		bad("unknown suite", unchecked(x.conv.ID, draft(func(c *Convention) { c.Suite = 3 }), x.a, x.b), CodeDocument),
+		bad("unknown suite", unchecked(x.conv.ID, draft(func(c *Convention) { c.Suite = 99 }), x.a, x.b), CodeDocument),
 		bad("an accession without a depositary", unchecked(x.conv.ID, draft(func(c *Convention) {
 			c.Suite = Suite2
 			c.Parties = append(c.Parties, Member{Party: "XD", Root: newcomer.Root.Public(), Acceded: true})

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/crypto/seal"
 )
 
-//go:generate go run ./cborgen Entry Scope CaseID SenderEntry Sequence Sent Received Receipted Due Claims Of protected Header PeerHead Delivery
+//go:generate go run ./cborgen Entry Scope CaseID SenderEntry Sequence Sent Received Receipted Due Claims Of protected Header PeerHead Outcome Delivery
 
 // Nodes and auditors spend most of their time decoding and encoding a few types. These types have a
 // Written method, which is faster than the reflection-based codec in codec.go (83 instead of 96

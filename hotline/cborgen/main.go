@@ -123,7 +123,7 @@ func (g *generator) method(name string) (string, error) {
 		count, lines = count+1, lines+line+"\n"
 	}
 	if array {
-		lines = fmt.Sprintf("w.exactly(majorArray, %d)\n%s", count, lines)
+		lines = fmt.Sprintf("w.exactHead(majorArray, %d)\n%s", count, lines)
 	} else {
 		lines = "f := w.Fields()\n" + lines + "f.End()\n"
 	}

@@ -75,6 +75,10 @@ func (r *run) localByKind(k *Case, st *hotline.Statement) (func(index uint64), e
 		return r.localHandover(st), nil
 	case hotline.KindLateReason:
 		return r.localLateReason(st)
+	case hotline.KindExplanation:
+		return r.explanation(st)
+	case hotline.KindInformation:
+		return nil, checkConfirmation(h, k)
 	case hotline.KindDispute:
 		return r.localDispute(st, k)
 	case hotline.KindSuspension:

@@ -80,6 +80,14 @@ func (p *Fields) bodyField(name, language string, value any) {
 		p.add(name, p.coded(name, int(v)))
 	case []uint16:
 		p.add(name, p.codedList(name, v))
+	case *hotline.Traffic:
+		p.given(name, v.String())
+	case []hotline.Indicator:
+		var lines []string
+		for _, i := range v {
+			lines = append(lines, p.Fact("indicator", int(i.Type))+": "+p.Isolate(OneLine(i.Value)))
+		}
+		p.add(name, strings.Join(lines, "\n"))
 	case hotline.Share:
 		p.given(name, fmt.Sprintf("%d/%d", v.Num, v.Den))
 	case *hotline.Record:

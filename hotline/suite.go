@@ -1,0 +1,108 @@
+package hotline
+
+import "slices"
+
+// This file lists what each suite adds to the forms of the suite before (SPEC §5.1 rule 7). Kinds
+// name their suite in Rules.
+
+// An addition is a part of a T that a convention has only from some suite on.
+type addition[T any] struct {
+	suite uint64
+	name  string // follows "has no" in a refusal
+	in    func(*T) bool
+}
+
+var headerAdditions = []addition[Header]{
+	{Suite2, "seats", func(h *Header) bool { return h.Seats != 0 }},
+	{Suite3, "requests", func(h *Header) bool { return len(h.Requests) > 0 }},
+	{Suite3, "outcomes", func(h *Header) bool { return len(h.Outcomes) > 0 }},
+	{Suite3, "confirmation", func(h *Header) bool { return h.Confirms != 0 }},
+}
+
+// The particulars of a reply need no row: they come only with outcomes.
+var bodyAdditions = []addition[Body]{
+	{Suite3, "field for observations", func(b *Body) bool { return typedTraffic(*b) != nil }},
+	{Suite3, "title", func(b *Body) bool { return descriptionOf(*b).title != "" }},
+	{Suite3, "incident type", func(b *Body) bool { return descriptionOf(*b).incident != 0 }},
+	{Suite3, "severity", func(b *Body) bool { return descriptionOf(*b).severity != 0 }},
+	{Suite3, "ticket number", func(b *Body) bool { return descriptionOf(*b).ticket != "" }},
+	{Suite3, "typed indicators", func(b *Body) bool { return len(descriptionOf(*b).typed) > 0 }},
+	{Suite3, "coded advice", func(b *Body) bool { return len(descriptionOf(*b).advice) > 0 }},
+	{Suite3, "coded measures", func(b *Body) bool { return len(descriptionOf(*b).taken) > 0 }},
+	{Suite3, "permission to pass addresses on", func(b *Body) bool {
+		i, ok := (*b).(*Inquiry)
+		return ok && i.PassOn
+	}},
+}
+
+var conventionAdditions = []addition[Convention]{
+	{Suite2, "depositary", func(c *Convention) bool { return c.Depositary != "" }},
+}
+
+var directoryAdditions = []addition[Directory]{
+	{Suite2, "party without a log", func(d *Directory) bool { return !d.KeepsLog() }},
+	{Suite2, "seats", func(d *Directory) bool {
+		return slices.ContainsFunc(d.Officers, func(o Officer) bool { return o.Seat != 0 })
+	}},
+}
+
+// memberSuites and roleSuites hold the first suite of each member type and role that suite 1 lacks.
+var (
+	memberSuites = map[MemberType]uint64{AccededParty: Suite2, SecretariatBody: Suite2, TechnicalBody: Suite2}
+	roleSuites   = map[Role]uint64{}
+)
+
+// CheckSuite refuses a header with a kind or a field that this version of the convention lacks.
+func (c *Convention) CheckSuite(h *Header) error {
+	if suite := h.Kind.Rules().Suite; suite > c.Suite {
+		return Refuse(CodeUnknownKind,
+			"%s belongs to suite %d, and version %d of the convention has suite %d: amend the convention first",
+			h.Kind, suite, c.Version, c.Suite)
+	}
+	return checkAdditions(c, CodeHeader, headerAdditions, h)
+}
+
+// CheckBody refuses a valid body with a field that this version of the convention lacks, or one that
+// does not agree with its header. No ledger reads a sealed body, so the author must call CheckBody
+// before sealing, and the reader after opening (SPEC §3.6 rule 7).
+func (c *Convention) CheckBody(h *Header, b Body) error {
+	if err := checkAdditions(c, CodeMalformed, bodyAdditions, &b); err != nil || !h.Kind.Rules().Sealed {
+		return err
+	}
+	return checkSealedBody(h, b)
+}
+
+// checkSealedBody compares an opened body with its header.
+func checkSealedBody(h *Header, b Body) error {
+	if check := h.Kind.Rules().CheckBody; check != nil {
+		if err := check(h, b); err != nil {
+			return err
+		}
+	}
+	return checkVictim(typedTraffic(b), len(h.To)+len(h.Notify))
+}
+
+func (c *Convention) checkDirectorySuite(d *Directory) error {
+	for _, o := range d.Officers {
+		for _, role := range o.Roles {
+			if roleSuites[role] > c.Suite {
+				return c.lacks(CodeDocument, "role "+string(role), roleSuites[role])
+			}
+		}
+	}
+	return wrap(checkAdditions(c, CodeDocument, directoryAdditions, d), "directory of %s", d.Party)
+}
+
+func checkAdditions[T any](c *Convention, code Code, additions []addition[T], v *T) error {
+	for _, a := range additions {
+		if a.suite > c.Suite && a.in(v) {
+			return c.lacks(code, a.name, a.suite)
+		}
+	}
+	return nil
+}
+
+func (c *Convention) lacks(code Code, name string, suite uint64) error {
+	return Refuse(code, "version %d of the convention has suite %d, which has no %s: that needs suite %d, "+
+		"so amend the convention first", c.Version, c.Suite, name, suite)
+}
