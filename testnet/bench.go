@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// BenchSections are the parts of a bench by name, in the order in which they run. The floor is
-// always measured.
+// BenchSections names the parts of the benchmark in the order in which they run. The floor (the
+// machine's baseline costs) is always measured.
 var BenchSections = []string{"idle", "load", "failover", "audit", "single", "restart", "age"}
 
 // BenchOptions choose the measurements. A zero number means the default.
@@ -23,18 +23,17 @@ type BenchOptions struct {
 	// Dir holds the networks; it must be empty or not exist. Measurements of the disk concern the
 	// disk under Dir.
 	Dir string
-	// Repeats is the number of values of each figure, default 3. The report holds their median,
-	// least and greatest value.
+	// Repeats is how often each measurement is repeated, default 3. The report has the median,
+	// minimum and maximum.
 	Repeats int
 	// Only names the sections to run, of BenchSections; empty: all but age.
 	Only []string
-	// Entries holds the lengths of log for the section age; empty: 600,000 and 6,000,000.
+	// Entries lists the log lengths for the section "age"; empty: 600,000 and 6,000,000.
 	Entries []uint64
 	// Programs is the directory with hotline and hotlined for the section age; empty: they are
 	// built.
 	Programs string
-	// Quick replaces every count by a small one, so that the whole bench takes some seconds. Its
-	// figures mean nothing.
+	// Quick shrinks every count so that the benchmark takes seconds. The results are meaningless.
 	Quick bool
 	// Program runs a node, as in Options; with EchoRole or BareRole as its last argument it runs
 	// RunEcho or RunBare.
@@ -56,15 +55,14 @@ type BenchReport struct {
 	Quick   bool    `json:"quick"`
 	// size of one statement with signature and sealing; 0: none was sent
 	Statement int `json:"statement_bytes"`
-	// Figures are in the order of measurement, the floor first. A figure with a floor names the
-	// floor's parts.
+	// Figures are the results in order of measurement, starting with the machine's baseline costs.
 	Figures []BenchFigure `json:"figures"`
-	// Notes name the limits of the figures.
+	// Notes are caveats about the results.
 	Notes []string `json:"notes"`
 }
 
-// BenchFigure is one measured value with its spread. Median, Min and Max are over the repeats; for
-// failover they are over single measurements, since one repeat gives no value by itself.
+// BenchFigure is one benchmark result. Median, Min and Max are taken over the repeats, except for
+// failover, where they are over single measurements.
 type BenchFigure struct {
 	Name    string  `json:"name"`
 	Unit    string  `json:"unit"` // us, ms, MiB, bytes, entries, 1/s, or % of one core
@@ -72,17 +70,17 @@ type BenchFigure struct {
 	Min     float64 `json:"min"`
 	Max     float64 `json:"max"`
 	Samples int     `json:"samples"` // single measurements behind one value of the figure
-	// Floor is the least possible value on the same machine in the same run, in the same unit; On
-	// names its parts. Ratio is median over floor, or floor over median if more is better. All are
-	// absent without a floor.
+	// Floor is the best value possible on this machine, measured in the same run and unit; On says
+	// what it consists of. Ratio is median over floor, or the inverse if higher is better. All are
+	// absent if there is no floor.
 	Floor float64 `json:"floor,omitempty"`
 	On    string  `json:"on,omitempty"`
 	Ratio float64 `json:"ratio,omitempty"`
-	// Promise is the project's own bound, or nil.
+	// Promise is the project's performance target, or nil.
 	Promise *BenchPromise `json:"promise,omitempty"`
 }
 
-// BenchPromise is a bound for a figure. Kept is true if the figure keeps it.
+// BenchPromise is a performance target for a result. Kept reports whether it was met.
 type BenchPromise struct {
 	Of   string  `json:"of"` // ratio, or median
 	Most float64 `json:"at_most,omitempty"`
@@ -93,16 +91,16 @@ type BenchPromise struct {
 
 // benchCounts holds the sizes of one run.
 type benchCounts struct {
-	syncs, signatures, trips int           // of the floor
-	idle                     time.Duration // time of watching idle nodes
-	// statements with 1 outstanding, and with benchOutstanding
+	syncs, signatures, trips int           // samples for the baseline measurements
+	idle                     time.Duration // how long idle nodes are observed
+	// statements to send with 1 in flight, and with benchOutstanding in flight
 	alone, crowd int
 	small, large uint64 // entries of a restarted log
 	failovers    int
 	aged         []uint64 // entries of old logs
 }
 
-// benchOutstanding is the number of outstanding statements in the second part of the load.
+// benchOutstanding is the number of statements in flight in the throughput test.
 const benchOutstanding = 256
 
 // Statements without an acknowledgement stay in the sender's outbox, so the counts stay below
@@ -121,12 +119,13 @@ type bench struct {
 	opt    BenchOptions
 	count  benchCounts
 	report *BenchReport
-	floor  map[string]float64 // medians of the floor, by name
-	bare   float64            // median of the bare run with one outstanding, us; 0: not measured
+	floor  map[string]float64 // medians of the baseline measurements, by name
+	// median latency in µs of Raft and QUIC alone, with one in flight; 0: not measured
+	bare float64
 }
 
-// Bench measures the floor of this machine, then networks of real processes. An error means that a
-// figure could not be taken; a broken promise is no error.
+// Bench measures this machine's baseline costs, then networks of real processes. An error means
+// that a measurement failed; a missed target is not an error.
 func Bench(ctx context.Context, opt BenchOptions) (*BenchReport, error) {
 	if opt.Repeats <= 0 {
 		opt.Repeats = 3
@@ -167,17 +166,17 @@ func Bench(ctx context.Context, opt BenchOptions) (*BenchReport, error) {
 	return b.report, nil
 }
 
-// benchNotes hold the limits of every run.
+// benchNotes are the caveats that apply to every run.
 var benchNotes = []string{
 	"all nodes and the officers' machines share the cores, the disk and the loopback of one machine",
 	"load: texts of changing precedence from officers of XA to XB, signed and sealed beforehand, handed to XA's leader; XB's liaison officers acknowledge them between the measurements",
 	"load: limits.peer_rate and peer_burst stand at their highest, since the shipped limit of 200 frames a second would be what is measured",
-	"a statement is accepted when the officer hears of its place in XA's log, and settled when the officer hears that XB's receipt is verified and committed there",
+	"a statement is accepted when the officer hears of its index in XA's log, and settled when the officer hears that XB's receipt is verified and committed there",
 	"wire: everything that crossed the loopback of this machine, requests of officers and traffic inside the groups included",
-	"disk: wchar is what the nodes wrote to files, write_bytes the pages that this dirtied; the latter is 0 where files lie in memory",
+	"disk: wchar is what the nodes wrote to files, write_bytes the pages that this dirtied; the latter is 0 where files are in memory",
 	"submit to settled: the promise counts round trips as one busy process makes them with itself; the figure below it counts those of two processes that sleep in between, as nodes and officers' machines do",
 	"Raft and QUIC alone: the same way between six processes with this project's replica, in messages as large, without signatures, decisions, and files but Raft's; the floor beside it is that of the promise, signatures included",
-	"restart: a group of one whose log was made in this process: ladders of its authority, 3 minutes apart, with the clock entries that this needs; the last commands stand in the Raft log, as many as a node keeps; a group of one leads only after an election time-out, of 400 to 800 ms by chance",
+	"restart: a group of one whose log was made in this process: ladders of its authority, 3 minutes apart, with the clock entries that this needs; the last commands are in the Raft log, as many as a node keeps; a group of one leads only after an election time-out, of 400 to 800 ms by chance",
 	"failover: groups with the shipped heartbeat and election of 400 ms; requests go to a node that lives on",
 }
 
@@ -187,7 +186,7 @@ func (b *bench) wants(names ...string) bool {
 		slices.ContainsFunc(names, func(n string) bool { return slices.Contains(b.opt.Only, n) })
 }
 
-func (b *bench) tell(format string, args ...any) { b.opt.Tell(fmt.Sprintf(format, args...)) }
+func (b *bench) logf(format string, args ...any) { b.opt.Tell(fmt.Sprintf(format, args...)) }
 
 // add adds a figure to the report and returns it.
 func (b *bench) add(name, unit string, samples int, values []float64) *BenchFigure {
@@ -197,14 +196,14 @@ func (b *bench) add(name, unit string, samples int, values []float64) *BenchFigu
 	return &b.report.Figures[len(b.report.Figures)-1]
 }
 
-// against sets the floor of a figure.
-func (f *BenchFigure) against(on string, floor float64) *BenchFigure {
+// withFloor sets the baseline with which a result is compared.
+func (f *BenchFigure) withFloor(on string, floor float64) *BenchFigure {
 	f.On, f.Floor, f.Ratio = on, floor, f.Median/floor
 	return f
 }
 
-// below sets the machine's maximum for a figure that should be high.
-func (f *BenchFigure) below(on string, ceiling float64) *BenchFigure {
+// withCeiling sets the machine's maximum as the baseline of a result for which higher is better.
+func (f *BenchFigure) withCeiling(on string, ceiling float64) *BenchFigure {
 	f.On, f.Floor, f.Ratio = on, ceiling, ceiling/f.Median
 	return f
 }
@@ -221,7 +220,7 @@ func (f *BenchFigure) atLeast(least float64) {
 	f.Promise = &BenchPromise{Of: "median", Least: least, Kept: f.Median >= least}
 }
 
-// quantile returns the value below which a share q of the values lies, by the nearest rank.
+// quantile returns the q-quantile of values by the nearest-rank method.
 func quantile(values []float64, q float64) float64 {
 	s := slices.Sorted(slices.Values(values))
 	return s[max(0, min(len(s)-1, int(math.Ceil(q*float64(len(s))))-1))]
@@ -230,28 +229,28 @@ func quantile(values []float64, q float64) float64 {
 func micros(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e3 }
 func millis(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e6 }
 
-// network starts a network of two parties with the settings of the shipped configuration, except
-// for the rate of peers.
-func (b *bench) network(ctx context.Context, name string, nodes int) (*Network, error) {
+// startNetwork starts a network of two parties with the settings of the shipped configuration,
+// except for the rate of peers.
+func (b *bench) startNetwork(ctx context.Context, name string, nodes int) (*Network, error) {
 	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, name), Parties: 2, Nodes: nodes, Terms: quietTerms(),
 		Program: b.opt.Program})
 	if err != nil {
 		return nil, err
 	}
 	for _, n := range w.nodes() {
-		if err := n.ship(); err != nil {
+		if err := n.useShippedSettings(); err != nil {
 			return nil, errors.Join(err, w.Close())
 		}
 	}
-	if err := w.begin(ctx); err != nil {
+	if err := w.startAndAwaitReady(ctx); err != nil {
 		return nil, w.end(err)
 	}
 	return w, nil
 }
 
-// ship gives a node the group settings of the shipped configuration, and the highest rate for
-// peers.
-func (n *Node) ship() error {
+// useShippedSettings gives a node the group settings of the shipped configuration, and the highest
+// rate for peers.
+func (n *Node) useShippedSettings() error {
 	c, err := config.Load(n.config)
 	if err != nil {
 		return err
@@ -266,8 +265,8 @@ func (b *bench) measureGroups(ctx context.Context) (err error) {
 	if !b.wants("idle", "load", "failover", "audit") {
 		return nil
 	}
-	b.tell("two parties of three nodes")
-	w, err := b.network(ctx, "groups", 3)
+	b.logf("two parties of three nodes")
+	w, err := b.startNetwork(ctx, "groups", 3)
 	if err != nil {
 		return err
 	}
@@ -305,8 +304,8 @@ func (b *bench) measureSingles(ctx context.Context) error {
 	if !b.wants("single") {
 		return nil
 	}
-	b.tell("two parties of one node")
-	w, err := b.network(ctx, "singles", 1)
+	b.logf("two parties of one node")
+	w, err := b.startNetwork(ctx, "singles", 1)
 	if err != nil {
 		return err
 	}
@@ -319,7 +318,7 @@ func (b *bench) measureSingles(ctx context.Context) error {
 
 // measureIdle adds the memory and processor time of nodes without work to the report.
 func (b *bench) measureIdle(ctx context.Context, w *Network) error {
-	b.tell("idle nodes")
+	b.logf("idle nodes")
 	var memory, processor []float64
 	for range b.opt.Repeats {
 		before, err := w.usage()
@@ -340,7 +339,7 @@ func (b *bench) measureIdle(ctx context.Context, w *Network) error {
 		}
 		memory, processor = append(memory, most), append(processor, spent)
 	}
-	b.add("memory of an idle node", "MiB", 1, memory).against("this program before it does anything",
+	b.add("memory of an idle node", "MiB", 1, memory).withFloor("this program before it does anything",
 		b.floor["memory"]).atMost(32)
 	b.add("processor time of an idle node", "% of a core", 1, processor).atMost(1)
 	return nil
@@ -348,7 +347,7 @@ func (b *bench) measureIdle(ctx context.Context, w *Network) error {
 
 func mebibytes(n int64) float64 { return float64(n) / (1 << 20) }
 
-// usage returns the kernel's counts for every running node, by name.
+// usage returns the resource usage of every running node, by name.
 func (w *Network) usage() (map[string]usage, error) {
 	all := map[string]usage{}
 	for _, n := range w.nodes() {

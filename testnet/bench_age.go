@@ -15,11 +15,11 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// ageNote holds the limits of the section age.
+// ageNote is the caveat for the section "age".
 const ageNote = "age: one hotlined of a convention of 20, its peers stopped; the log's line tests are copies without " +
-	"valid signatures, spread over four years; the state has no open duty; the files lie in the page cache"
+	"valid signatures, spread over four years; the state has no open duty; the files are in the page cache"
 
-// An old log holds at least a page of the inbox, and at most about 50 GB.
+// The range of log lengths: from one page of the inbox to about 50 GB.
 const minAged, maxAged = 6000, 60_000_000
 
 // measureAge measures the real programs on logs of many years. It runs only when it is named: it
@@ -32,7 +32,7 @@ func (b *bench) measureAge(ctx context.Context) error {
 	programs := b.opt.Programs
 	if programs == "" {
 		programs = filepath.Join(b.opt.Dir, "bin")
-		b.tell("building the programs")
+		b.logf("building the programs")
 		const cmd = "example.org/hotline/cmd/"
 		build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", programs+"/",
 			cmd+"hotline", cmd+"hotlined")
@@ -56,19 +56,19 @@ func (b *bench) measureAge(ctx context.Context) error {
 // ageRun measures one length of log.
 type ageRun struct {
 	*bench
-	*aged
+	*agedLog
 	programs string
 	size     uint64
 	node     *Node
-	peaks    []float64 // memory of each run of the node
+	peaks    []float64 // peak memory of each run of the node
 }
 
-func (r *ageRun) figure(what, unit string, values ...float64) *BenchFigure {
+func (r *ageRun) addFigure(what, unit string, values ...float64) *BenchFigure {
 	return r.add(fmt.Sprintf("age, %d entries: %s", r.size, what), unit, 1, values)
 }
 
 func (r *ageRun) run(ctx context.Context) (err error) {
-	r.tell("a log of %d entries", r.size)
+	r.logf("a log of %d entries", r.size)
 	w, err := New(Options{Dir: filepath.Join(r.opt.Dir, fmt.Sprintf("age-%d", r.size)), Parties: agedParties, Nodes: 1,
 		Terms: quietTerms(), Age: agedSpan + time.Hour,
 		Program: []string{filepath.Join(r.programs, "hotlined"), "run", "--config"}})
@@ -77,30 +77,31 @@ func (r *ageRun) run(ctx context.Context) (err error) {
 	}
 	defer func() { err = w.end(err) }()
 	r.node = w.Parties[0].Nodes[0]
-	if err := r.node.ship(); err != nil {
+	if err := r.node.useShippedSettings(); err != nil {
 		return err
 	}
-	if r.aged, err = w.age(ctx, r.size); err != nil {
+	if r.agedLog, err = w.writeAgedLog(ctx, r.size); err != nil {
 		return err
 	}
-	r.figure("index built from nothing", "ms", millis(r.indexing))
-	// Kills come first: a stop would write the end of the index.
+	r.addFigure("index built from nothing", "ms", millis(r.indexing))
+	// Kill first: a clean stop would flush the end of the index.
 	if err := errors.Join(r.start(ctx), r.end(r.node.Kill)); err != nil {
 		return err
 	}
-	if err := r.restarts(ctx, "restart after kill -9", r.node.Kill); err != nil {
+	if err := r.measureRestarts(ctx, "restart after kill -9", r.node.Kill); err != nil {
 		return err
 	}
 	if err := r.start(ctx); err != nil {
 		return err
 	}
-	if err := errors.Join(r.commands(ctx), r.copies(ctx, w.Dir), r.end(r.node.Stop)); err != nil {
+	if err := errors.Join(r.measureCommands(ctx), r.measureBackupAndExport(ctx, w.Dir),
+		r.end(r.node.Stop)); err != nil {
 		return err
 	}
-	if err := r.restarts(ctx, "restart after a stop", r.node.Stop); err != nil {
+	if err := r.measureRestarts(ctx, "restart after a stop", r.node.Stop); err != nil {
 		return err
 	}
-	r.figure("memory of the node, peak of all runs", "MiB", slices.Max(r.peaks)).atMost(150)
+	r.addFigure("memory of the node, peak of all runs", "MiB", slices.Max(r.peaks)).atMost(150)
 	return nil
 }
 
@@ -114,12 +115,12 @@ func (r *ageRun) start(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := n.answers(ctx, r.size, r.oldest, true); err != nil {
+	if err := n.awaitServing(ctx, r.size, r.oldest, true); err != nil {
 		return err
 	}
-	o := n.party.Officer("A1").at(n)
+	o := n.party.Officer("A1").connectedTo(n)
 	defer o.close()
-	return untilAsked(ctx, answerPause, "the index is complete", func() error {
+	return pollEvery(ctx, answerPause, "the index is complete", func() error {
 		_, _, err := o.Show(ctx, hotline.ID{1})
 		if hotline.CodeOf(err) == hotline.CodeNotFound {
 			return nil
@@ -134,10 +135,10 @@ func (r *ageRun) end(how func() error) error {
 	return errors.Join(err, how())
 }
 
-func (r *ageRun) restarts(ctx context.Context, what string, end func() error) error {
+func (r *ageRun) measureRestarts(ctx context.Context, what string, end func() error) error {
 	var took, processor, read []float64
 	for range r.opt.Repeats {
-		r.tell("%s", what)
+		r.logf("%s", what)
 		began := time.Now()
 		if err := r.start(ctx); err != nil {
 			return err
@@ -149,15 +150,15 @@ func (r *ageRun) restarts(ctx context.Context, what string, end func() error) er
 		}
 		processor, read = append(processor, millis(u.processor)), append(read, mebibytes(u.read))
 	}
-	r.figure(what+", until it serves", "ms", took...).atMost(5000)
-	r.figure(what+", processor time", "ms", processor...)
-	r.figure(what+", read", "MiB", read...)
+	r.addFigure(what+", until it serves", "ms", took...).atMost(5000)
+	r.addFigure(what+", processor time", "ms", processor...)
+	r.addFigure(what+", read", "MiB", read...)
 	return nil
 }
 
-// hotline runs the officers' program. It returns the output, the time, and the processor time of
+// runHotline runs the officers' program. It returns the output, the time, and the processor time of
 // program and node together.
-func (r *ageRun) hotline(ctx context.Context, post string,
+func (r *ageRun) runHotline(ctx context.Context, post string,
 	args ...string) (out []byte, took, processor float64, err error) {
 	cmd := exec.CommandContext(ctx, filepath.Join(r.programs, "hotline"), args...)
 	var trouble bytes.Buffer
@@ -176,7 +177,7 @@ func (r *ageRun) hotline(ctx context.Context, post string,
 	return out, took, millis(spent), err
 }
 
-func (r *ageRun) commands(ctx context.Context) error {
+func (r *ageRun) measureCommands(ctx context.Context) error {
 	old := r.oldest.String()[:8]
 	for _, c := range []struct {
 		what, shows string
@@ -188,10 +189,10 @@ func (r *ageRun) commands(ctx context.Context) error {
 		{"inbox of a kind that only the oldest statement has", old, []string{"inbox", "--kind", "ladder"}},
 		{"show of the oldest statement", old, []string{"show", r.oldest.String()[:16]}},
 	} {
-		r.tell("hotline %s", c.what)
+		r.logf("hotline %s", c.what)
 		var times, processor []float64
 		for range 1 + r.opt.Repeats { // the first run of a home verifies all documents
-			out, took, spent, err := r.hotline(ctx, "L1", c.args...)
+			out, took, spent, err := r.runHotline(ctx, "L1", c.args...)
 			if err != nil {
 				return err
 			}
@@ -200,17 +201,17 @@ func (r *ageRun) commands(ctx context.Context) error {
 			}
 			times, processor = append(times, took), append(processor, spent)
 		}
-		r.figure(c.what, "ms", times[1:]...).atMost(200)
-		r.figure(c.what+", processor time", "ms", processor[1:]...)
+		r.addFigure(c.what, "ms", times[1:]...).atMost(200)
+		r.addFigure(c.what+", processor time", "ms", processor[1:]...)
 	}
 	return nil
 }
 
-// copies takes a backup and an export after a day, once each.
-func (r *ageRun) copies(ctx context.Context, dir string) error {
+// measureBackupAndExport measures one backup, and one incremental export of a day's entries.
+func (r *ageRun) measureBackupAndExport(ctx context.Context, dir string) error {
 	for _, verb := range []string{"backup", "export"} {
-		r.tell("hotline %s after a day", verb)
-		out, took, spent, err := r.hotline(ctx, "T1", verb, filepath.Join(dir, verb), "--previous",
+		r.logf("hotline %s after a day", verb)
+		out, took, spent, err := r.runHotline(ctx, "T1", verb, filepath.Join(dir, verb), "--previous",
 			r.yesterday, "--json")
 		if err != nil {
 			return err
@@ -219,9 +220,9 @@ func (r *ageRun) copies(ctx context.Context, dir string) error {
 		if err := json.Unmarshal(out, &told); err != nil {
 			return err
 		}
-		r.figure(verb+" after a day, fetched", "entries", float64(told.Size-told.Reused)).atMost(2 * agedDay)
-		r.figure(verb+" after a day, verified whole", "ms", took)
-		r.figure(verb+" after a day, processor time", "ms", spent)
+		r.addFigure(verb+" after a day, fetched", "entries", float64(told.Size-told.Reused)).atMost(2 * agedDay)
+		r.addFigure(verb+" after a day, verified whole", "ms", took)
+		r.addFigure(verb+" after a day, processor time", "ms", spent)
 	}
 	return nil
 }

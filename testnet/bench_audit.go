@@ -14,7 +14,7 @@ import (
 
 // measureAudit replays the receiver's log after the load.
 func (b *bench) measureAudit(ctx context.Context, w *Network) error {
-	b.tell("audit of the receiver's log")
+	b.logf("audit of the receiver's log")
 	dir := filepath.Join(b.opt.Dir, "export")
 	entries, err := w.Parties[1].Export(ctx, dir)
 	if err != nil {
@@ -53,12 +53,12 @@ func (b *bench) measureAudit(ctx context.Context, w *Network) error {
 		rates, lines = append(rates, float64(signatures)/took.Seconds()), append(lines, float64(size)/took.Seconds())
 		memory = append(memory, mebibytes(own.peak))
 	}
-	f := b.add("audit: signatures verified", "1/s", signatures, rates).below("plain verification on all cores",
+	f := b.add("audit: signatures verified", "1/s", signatures, rates).withCeiling("plain verification on all cores",
 		b.floor["Ed25519 verify on all cores"])
 	f.ratioAtMost(1 / 0.85)
 	b.add("audit: entries replayed", "1/s", size, lines)
 	b.add("audit: memory, with that of the bench itself", "MiB", 1,
-		memory).against("this program before it does anything", b.floor["memory"]).atMost(150)
+		memory).withFloor("this program before it does anything", b.floor["memory"]).atMost(150)
 	return nil
 }
 

@@ -22,15 +22,15 @@ import (
 	"example.org/hotline/hotline/replica"
 )
 
-// The bare run measures the time of a statement without the ledger: an officer's request, three
-// commits in groups of three processes, the exchange between the groups, and the officer's answer,
-// with messages of realistic size. No process signs, verifies or decides, and only Raft writes
-// files. The difference to a real network is the cost of the ledger.
+// The "bare" benchmark measures a statement's latency without the ledger: an officer's request,
+// three commits in groups of three processes, the exchange between the groups, and the answer, with
+// messages of realistic size. Nothing signs, verifies or decides, and only Raft writes files. The
+// difference from a real network is the cost of the ledger.
 
 // BareRole is the argument with which the program of BenchOptions runs RunBare instead of a node.
 const BareRole = "bare"
 
-// bareName is the beginning of the figures' names.
+// bareName is the prefix of this benchmark's result names.
 const bareName = "3+3 processes, Raft and QUIC alone, "
 
 // Sizes of messages of the bare run, in bytes: a sealed and signed text, and each proof beside it
@@ -51,9 +51,10 @@ const (
 // bareTiming makes a change of leader unlikely, because a change would fail the run.
 var bareTiming = replica.Timing{Heartbeat: 2 * time.Second, Election: 2 * time.Second, Lease: 2 * time.Second}
 
-// bareOrders is the first message on a process's standard input. The process reports when it leads.
-// The leader of the senders then reads the address of the receivers' leader.
-type bareOrders struct {
+// bareConfig is the configuration that a process reads first from standard input. The process
+// reports when it becomes leader; the senders' leader then reads the address of the receivers'
+// leader.
+type bareConfig struct {
 	ID      string
 	Dir     string
 	Members []replica.Server
@@ -69,8 +70,8 @@ type bareNode struct {
 	far atomic.Pointer[quic.Conn]
 }
 
-// anyCaller accepts every key, since the bare run has no directories.
-func anyCaller(tls.ConnectionState, keys.Public) error { return nil }
+// acceptAnyKey accepts every key, since the bare run has no directories.
+func acceptAnyKey(tls.ConnectionState, keys.Public) error { return nil }
 
 // RunBare runs one process of a group until its standard input ends.
 func RunBare(addr string) (err error) {
@@ -88,7 +89,7 @@ func RunBare(addr string) (err error) {
 	if n.cert, err = floorCertificate(); err != nil {
 		return err
 	}
-	ln, err := n.transport.Listen(keys.ServerTLS(n.cert, []string{replica.ALPN, floorALPN}, anyCaller),
+	ln, err := n.transport.Listen(keys.ServerTLS(n.cert, []string{replica.ALPN, floorALPN}, acceptAnyKey),
 		replica.QUICConfig())
 	if err != nil {
 		return err
@@ -107,7 +108,7 @@ func RunBare(addr string) (err error) {
 func (n *bareNode) run(ctx context.Context, addr string, wg *sync.WaitGroup) (err error) {
 	fmt.Println(addr)
 	stdin := json.NewDecoder(os.Stdin)
-	var orders bareOrders
+	var orders bareConfig
 	if err := stdin.Decode(&orders); err != nil {
 		return fmt.Errorf("orders: %w", err)
 	}
@@ -123,7 +124,7 @@ func (n *bareNode) run(ctx context.Context, addr string, wg *sync.WaitGroup) (er
 	}
 	defer func() { err = errors.Join(err, member.Close()) }()
 	n.member.Store(member)
-	wg.Go(func() { sayLeads(ctx, member) })
+	wg.Go(func() { announceLeadership(ctx, member) })
 	var far string
 	for {
 		switch err := stdin.Decode(&far); {
@@ -141,8 +142,9 @@ func (n *bareNode) run(ctx context.Context, addr string, wg *sync.WaitGroup) (er
 	}
 }
 
-// sayLeads reports once that this process leads. The bench sends requests only after that.
-func sayLeads(ctx context.Context, member *replica.Member) {
+// announceLeadership reports once that this process leads. The bench sends requests only after
+// that.
+func announceLeadership(ctx context.Context, member *replica.Member) {
 	changes, stop := member.Leadership()
 	defer stop()
 	for {
@@ -259,7 +261,7 @@ func (n *bareNode) deliver(ctx context.Context, s *quic.Stream, msg []byte) erro
 	return s.Close()
 }
 
-// bareMachine has no state.
+// bareMachine is a Raft state machine without state.
 type bareMachine struct{}
 
 func (bareMachine) Apply(commands []replica.Command) []any { return make([]any, len(commands)) }
@@ -281,18 +283,18 @@ func (b *bench) newBareGroups(ctx context.Context) (g *bareGroups, err error) {
 			err = errors.Join(err, g.close())
 		}
 	}()
-	senders, err := g.group(ctx, b, "a")
+	senders, err := g.startGroup(ctx, b, "a")
 	if err != nil {
 		return g, err
 	}
-	receivers, err := g.group(ctx, b, "b")
+	receivers, err := g.startGroup(ctx, b, "b")
 	if err != nil {
 		return g, err
 	}
 	if err := json.NewEncoder(senders.in).Encode(receivers.addr); err != nil {
 		return g, err
 	}
-	if _, err := senders.line(); err != nil {
+	if _, err := senders.readLine(); err != nil {
 		return g, fmt.Errorf("the groups do not meet: %w", err)
 	}
 	cert, err := floorCertificate()
@@ -304,12 +306,12 @@ func (b *bench) newBareGroups(ctx context.Context) (g *bareGroups, err error) {
 	return g, err
 }
 
-// group starts three processes and returns the leader.
-func (g *bareGroups) group(ctx context.Context, b *bench, name string) (*helper, error) {
+// startGroup starts three processes and returns the leader.
+func (g *bareGroups) startGroup(ctx context.Context, b *bench, name string) (*helper, error) {
 	var list []*helper
 	var members []replica.Server
 	for i := range 3 {
-		h, err := b.help(ctx, BareRole)
+		h, err := b.startHelper(ctx, BareRole)
 		if err != nil {
 			return nil, err
 		}
@@ -322,12 +324,12 @@ func (g *bareGroups) group(ctx context.Context, b *bench, name string) (*helper,
 	}
 	leads := make(chan said, len(list))
 	for i, h := range list {
-		if err := json.NewEncoder(h.in).Encode(bareOrders{members[i].ID,
+		if err := json.NewEncoder(h.in).Encode(bareConfig{members[i].ID,
 			filepath.Join(b.opt.Dir, "bare", members[i].ID), members}); err != nil {
 			return nil, err
 		}
 		go func() { // ends with the process
-			_, err := h.line()
+			_, err := h.readLine()
 			leads <- said{h, err}
 		}()
 	}
@@ -348,14 +350,14 @@ func (g *bareGroups) close() error {
 	}
 	var err error
 	for _, h := range g.all {
-		err = errors.Join(err, h.end())
+		err = errors.Join(err, h.stop())
 	}
 	return err
 }
 
-// pass sends one statement to the senders' leader, and returns the times until its commit and until
-// the commit of its receipt.
-func (g *bareGroups) pass(ctx context.Context) (p passage, err error) {
+// sendOne sends one statement to the senders' leader, and returns the times until its commit and
+// until the commit of its receipt.
+func (g *bareGroups) sendOne(ctx context.Context) (p latencies, err error) {
 	msg := make([]byte, 1+bareStatement)
 	msg[0] = bareSubmit
 	began := time.Now()
@@ -373,7 +375,7 @@ func (g *bareGroups) pass(ctx context.Context) (p passage, err error) {
 	return p, err
 }
 
-func (g *bareGroups) processor() (sum time.Duration, err error) {
+func (g *bareGroups) cpuTime() (sum time.Duration, err error) {
 	for _, h := range g.all {
 		u, err := usageOf(h.cmd.Process.Pid)
 		if err != nil {
@@ -384,12 +386,12 @@ func (g *bareGroups) processor() (sum time.Duration, err error) {
 	return sum, nil
 }
 
-// measureBare starts both groups of the bare run and returns their figures.
+// measureBare starts both groups of the bare benchmark and adds their results to the report.
 func (b *bench) measureBare(ctx context.Context) (err error) {
 	if !b.wants("load") {
 		return nil
 	}
-	b.tell("two groups of three processes, Raft and QUIC alone")
+	b.logf("two groups of three processes, Raft and QUIC alone")
 	g, err := b.newBareGroups(ctx)
 	if err != nil {
 		return err
@@ -398,21 +400,21 @@ func (b *bench) measureBare(ctx context.Context) (err error) {
 	for _, part := range b.loads() {
 		s := &loadSeries{}
 		for i := range 1 + b.opt.Repeats {
-			before, err := g.processor()
+			before, err := g.cpuTime()
 			if err != nil {
 				return err
 			}
-			passed, took, err := passAll(ctx, part.count, part.outstanding,
-				func(ctx context.Context, _ int) (passage, error) { return g.pass(ctx) })
+			passed, took, err := runConcurrently(ctx, part.count, part.outstanding,
+				func(ctx context.Context, _ int) (latencies, error) { return g.sendOne(ctx) })
 			if err != nil {
 				return fmt.Errorf("load, Raft and QUIC alone: %w", err)
 			}
-			after, err := g.processor()
+			after, err := g.cpuTime()
 			if err != nil {
 				return err
 			}
 			if i > 0 { // the first load only fills the caches
-				s.take(passed, took, part.count, spent{all: micros(after-before) / float64(part.count)})
+				s.add(passed, took, part.count, resourceUse{all: micros(after-before) / float64(part.count)})
 			}
 		}
 		b.addBare(part, s)
@@ -425,7 +427,7 @@ func (b *bench) addBare(part benchPart, s *loadSeries) {
 	f := b.add(name+"submit to settled, p50", "us", part.count, s.settled)
 	if part.outstanding == 1 {
 		b.bare = f.Median
-		f.against(b.serially(floorOfGroups, "QUIC round trip"))
+		f.withFloor(b.criticalPathTime(floorOfGroups, "QUIC round trip"))
 	}
 	b.add(name+"throughput", "1/s", part.count, s.rate)
 	b.add(name+"processor time of all nodes a statement", "us", part.count, s.all)

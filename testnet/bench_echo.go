@@ -20,14 +20,14 @@ import (
 	"example.org/hotline/hotline/replica"
 )
 
-// floorALPN names the protocol between the two ends of this file.
+// floorALPN is the ALPN protocol name of the echo benchmark.
 const floorALPN = "hotline-floor/1"
 
 // EchoRole is the argument with which the program of BenchOptions runs RunEcho instead of a node.
 const EchoRole = "echo"
 
-// restingTrip names a round trip between two processes that sleep for restingPause before each
-// message.
+// restingTrip is the result name for a round trip between two processes that sleep for restingPause
+// before each message.
 const (
 	restingTrip  = "QUIC round trip of two processes at rest"
 	restingPause = time.Millisecond
@@ -102,18 +102,18 @@ func (b *bench) quicTrips(ctx context.Context, n int) ([]float64, error) {
 	return roundTrips(ctx, ln.Addr().String(), n, 0)
 }
 
-// restingTrips is quicTrips to another process, with a pause before each message.
-func (b *bench) restingTrips(ctx context.Context, n int) (list []float64, err error) {
-	h, err := b.help(ctx, EchoRole)
+// idleRoundTrips is quicTrips to another process, with a pause before each message.
+func (b *bench) idleRoundTrips(ctx context.Context, n int) (list []float64, err error) {
+	h, err := b.startHelper(ctx, EchoRole)
 	if err != nil {
 		return nil, err
 	}
 	list, err = roundTrips(ctx, h.addr, n, restingPause)
-	return list, errors.Join(err, h.end())
+	return list, errors.Join(err, h.stop())
 }
 
-// helper is a process of this program for one role. It listens on a loopback port, writes its
-// address to standard output, and ends with its standard input.
+// helper is a child process of this program that plays one benchmark role. It listens on a loopback
+// port, prints its address, and exits when its standard input closes.
 type helper struct {
 	addr string
 	in   io.WriteCloser
@@ -121,8 +121,8 @@ type helper struct {
 	cmd  *exec.Cmd
 }
 
-// help starts a helper. The caller must end it; the end of ctx ends it too.
-func (b *bench) help(ctx context.Context, role string) (*helper, error) {
+// startHelper starts a helper process. The caller must stop it, or cancel ctx.
+func (b *bench) startHelper(ctx context.Context, role string) (*helper, error) {
 	last := len(b.opt.Program) - 1
 	h := &helper{cmd: exec.CommandContext(ctx, b.opt.Program[0],
 		append(slices.Clone(b.opt.Program[1:last]), role, loopback.String())...)}
@@ -139,14 +139,14 @@ func (b *bench) help(ctx context.Context, role string) (*helper, error) {
 	if err := h.cmd.Start(); err != nil {
 		return nil, err
 	}
-	if h.addr, err = h.line(); err != nil {
-		return nil, errors.Join(fmt.Errorf("%s does not say where it listens: %w", role, err), h.end())
+	if h.addr, err = h.readLine(); err != nil {
+		return nil, errors.Join(fmt.Errorf("%s does not say where it listens: %w", role, err), h.stop())
 	}
 	return h, nil
 }
 
-// line returns the next line of the helper's output.
-func (h *helper) line() (string, error) {
+// readLine returns the next line of the helper's output.
+func (h *helper) readLine() (string, error) {
 	text, err := h.out.ReadString('\n')
 	return strings.TrimSpace(text), err
 }
@@ -154,8 +154,8 @@ func (h *helper) line() (string, error) {
 // quit closes the helper's standard input, which ends it.
 func (h *helper) quit() { _ = h.in.Close() } // fails only if the input was closed before
 
-// end asks the helper process to quit, and waits until it has.
-func (h *helper) end() error {
+// stop asks the helper process to quit, and waits until it has.
+func (h *helper) stop() error {
 	h.quit()
 	return h.cmd.Wait()
 }
@@ -173,7 +173,7 @@ func roundTrips(ctx context.Context, addr string, n int, rest time.Duration) ([]
 	}
 	defer func() { _ = conn.CloseWithError(0, "") }() // ends echo too
 	msg := make([]byte, floorBytes)
-	return timedAtRest(ctx, n, rest, func() error {
+	return timedWithPause(ctx, n, rest, func() error {
 		s, err := send(ctx, conn, msg)
 		if err != nil {
 			return err

@@ -11,10 +11,10 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// After the leader's death the bench submits the same statement again every failoverHedge, and
-// gives each request up after failoverPatience. The first answer shows the time of the next commit.
-// A request sent to the dead leader waits much longer; the first failoverAsked rounds measure this
-// wait. The ledger knows a statement by its id, so repeated requests do no harm.
+// After killing the leader, the benchmark resubmits the same statement every failoverHedge, each
+// time with the timeout failoverPatience. The first answer marks the next commit. A request sent to
+// the dead leader takes much longer; the first failoverAsked rounds measure that too. Submitting is
+// idempotent, because the ledger knows a statement by its id.
 const (
 	failoverHedge    = 50 * time.Millisecond
 	failoverPatience = time.Second
@@ -29,7 +29,7 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 		return err
 	}
 	for i := range b.count.failovers {
-		b.tell("failover %d of %d", i+1, b.count.failovers)
+		b.logf("failover %d of %d", i+1, b.count.failovers)
 		first, own, next, err := w.failOver(ctx, leader, i < failoverAsked)
 		if err != nil {
 			return err
@@ -42,10 +42,10 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 	}
 	const on = "the election time-out"
 	timeout := millis(config.Default().Group.Election.Duration)
-	b.add("failover: kill -9 of the leader to the next commit", "ms", 1, group).against(on, timeout)
-	b.add("failover: the same, p99", "ms", len(group), []float64{quantile(group, 0.99)}).against(on,
+	b.add("failover: kill -9 of the leader to the next commit", "ms", 1, group).withFloor(on, timeout)
+	b.add("failover: the same, p99", "ms", len(group), []float64{quantile(group, 0.99)}).withFloor(on,
 		timeout).atMost(2000)
-	b.add("failover: a request made at that moment, until its answer", "ms", 1, caller).against(on, timeout)
+	b.add("failover: a request made at that moment, until its answer", "ms", 1, caller).withFloor(on, timeout)
 	return nil
 }
 
@@ -63,21 +63,21 @@ func (w *Network) failOver(ctx context.Context, leader *Node,
 	if err := leader.Kill(); err != nil {
 		return 0, 0, nil, err
 	}
-	h := &hedge{desk: desk, st: st, began: time.Now(), done: make(chan time.Duration, 1)}
+	h := &hedgedSubmit{desk: desk, st: st, began: time.Now(), done: make(chan time.Duration, 1)}
 	if first, own, err = h.run(ctx, both); err != nil {
 		return 0, 0, nil, err
 	}
 	if err := leader.Start(ctx); err != nil {
 		return 0, 0, nil, err
 	}
-	next, err = leader.caughtUp(ctx, desk)
+	next, err = leader.awaitCaughtUp(ctx, desk)
 	return first, own, next, err
 }
 
-// survivorDesk signs a statement and opens a desk of its author at the surviving nodes.
+// survivorDesk signs a statement and connects its author to the nodes that will survive.
 func (w *Network) survivorDesk(ctx context.Context, dies *Node) (*hotline.Statement, *Officer, error) {
 	o := w.Parties[0].Officer("O1")
-	o = o.at(o.Party.others(dies)...)
+	o = o.connectedTo(o.Party.others(dies)...)
 	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine,
 		To: []hotline.Party{w.Parties[1].Code}, Body: &hotline.Note{Text: "The leader ends."}})
 	if err == nil {
@@ -86,8 +86,9 @@ func (w *Network) survivorDesk(ctx context.Context, dies *Node) (*hotline.Statem
 	return st, o, err
 }
 
-// hedge submits one statement repeatedly until a request is answered.
-type hedge struct {
+// hedgedSubmit sends hedged requests: it submits one statement repeatedly until one request is
+// answered.
+type hedgedSubmit struct {
 	desk  *Officer
 	st    *hotline.Statement
 	began time.Time
@@ -96,7 +97,7 @@ type hedge struct {
 }
 
 // ask makes one request and returns the time to its answer; 0: no answer.
-func (h *hedge) ask(ctx context.Context) time.Duration {
+func (h *hedgedSubmit) ask(ctx context.Context) time.Duration {
 	if _, err := h.desk.Submit(ctx, h.st, ""); err != nil {
 		return 0
 	}
@@ -108,7 +109,7 @@ func (h *hedge) ask(ctx context.Context) time.Duration {
 	return took
 }
 
-func (h *hedge) run(ctx context.Context, both bool) (first, own time.Duration, err error) {
+func (h *hedgedSubmit) run(ctx context.Context, both bool) (first, own time.Duration, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, waitLimit,
 		errors.New("the group commits nothing after its leader's death"))
 	defer cancel()
@@ -138,10 +139,10 @@ func (h *hedge) run(ctx context.Context, both bool) (first, own time.Duration, e
 	return first, own, err
 }
 
-// caughtUp waits until the node knows another node as leader and has all entries of the node that
-// survivor asks. It returns the leader.
-func (n *Node) caughtUp(ctx context.Context, survivor *Officer) (leader *Node, err error) {
-	err = until(ctx, "node "+n.Name+" has caught up", func() error {
+// awaitCaughtUp waits until the node follows another leader and has every entry of the node that
+// survivor is connected to. It returns the leader.
+func (n *Node) awaitCaughtUp(ctx context.Context, survivor *Officer) (leader *Node, err error) {
+	err = pollUntil(ctx, "node "+n.Name+" has caught up", func() error {
 		theirs, err := survivor.Status(ctx)
 		if err != nil {
 			return err

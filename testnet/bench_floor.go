@@ -17,29 +17,29 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// floorBytes is the size of a written, signed or sent message of the floor: a small statement.
+// floorBytes is the message size in the baseline measurements: that of a small statement.
 const floorBytes = 600
 
-// measureFloor measures the costs that no design on this machine can avoid. Every value of a repeat
-// is the median of its single measurements.
+// measureFloor measures the baseline: costs that no design can avoid on this machine. Each repeat
+// yields the median of its samples.
 func (b *bench) measureFloor(ctx context.Context) error {
-	b.tell("the floor of this machine")
+	b.logf("the floor of this machine")
 	own, err := usageOf(os.Getpid())
 	if err != nil {
 		return err
 	}
-	b.floored("memory", "MiB", 1, []float64{mebibytes(own.resident)})
+	b.addFloor("memory", "MiB", 1, []float64{mebibytes(own.resident)})
 	for _, part := range []struct {
 		name  string
 		count int
 		take  func(ctx context.Context, n int) ([]float64, error)
 	}{
-		{"append and fdatasync", b.count.syncs, b.syncs},
-		{"Ed25519 sign", b.count.signatures, b.signs},
-		{"Ed25519 verify", b.count.signatures, b.verifies},
+		{"append and fdatasync", b.count.syncs, b.timeSyncs},
+		{"Ed25519 sign", b.count.signatures, b.timeSigning},
+		{"Ed25519 verify", b.count.signatures, b.timeVerifying},
 		{"UDP round trip", b.count.trips, b.udpTrips},
 		{"QUIC round trip", b.count.trips, b.quicTrips},
-		{restingTrip, b.count.syncs, b.restingTrips},
+		{restingTrip, b.count.syncs, b.idleRoundTrips},
 	} {
 		var medians []float64
 		for range b.opt.Repeats {
@@ -49,7 +49,7 @@ func (b *bench) measureFloor(ctx context.Context) error {
 			}
 			medians = append(medians, quantile(each, 0.5))
 		}
-		b.floored(part.name, "us", part.count, medians)
+		b.addFloor(part.name, "us", part.count, medians)
 	}
 	var rates, starts []float64
 	for range b.opt.Repeats {
@@ -63,22 +63,22 @@ func (b *bench) measureFloor(ctx context.Context) error {
 		}
 		rates, starts = append(rates, rate), append(starts, start)
 	}
-	b.floored("Ed25519 verify on all cores", "1/s", b.count.signatures, rates)
-	b.floored("start of a process", "ms", 1, starts)
+	b.addFloor("Ed25519 verify on all cores", "1/s", b.count.signatures, rates)
+	b.addFloor("start of a process", "ms", 1, starts)
 	return nil
 }
 
-func (b *bench) floored(name, unit string, samples int, values []float64) {
+func (b *bench) addFloor(name, unit string, samples int, values []float64) {
 	b.floor[name] = b.add("floor: "+name, unit, samples, values).Median
 }
 
 // timed measures n runs of f, in microseconds.
 func timed(ctx context.Context, n int, f func() error) ([]float64, error) {
-	return timedAtRest(ctx, n, 0, f)
+	return timedWithPause(ctx, n, 0, f)
 }
 
-// timedAtRest is timed with a pause before each run.
-func timedAtRest(ctx context.Context, n int, rest time.Duration, f func() error) ([]float64, error) {
+// timedWithPause is timed with a pause before each run.
+func timedWithPause(ctx context.Context, n int, rest time.Duration, f func() error) ([]float64, error) {
 	list := make([]float64, 0, n)
 	for range n {
 		if rest > 0 {
@@ -96,7 +96,7 @@ func timedAtRest(ctx context.Context, n int, rest time.Duration, f func() error)
 	return list, nil
 }
 
-func (b *bench) syncs(ctx context.Context, n int) (list []float64, err error) {
+func (b *bench) timeSyncs(ctx context.Context, n int) (list []float64, err error) {
 	f, err := os.CreateTemp(b.opt.Dir, "floor-")
 	if err != nil {
 		return nil, err
@@ -111,7 +111,7 @@ func (b *bench) syncs(ctx context.Context, n int) (list []float64, err error) {
 	})
 }
 
-func (b *bench) signs(ctx context.Context, n int) ([]float64, error) {
+func (b *bench) timeSigning(ctx context.Context, n int) ([]float64, error) {
 	key, err := keys.Generate(keys.Ed25519)
 	if err != nil {
 		return nil, err
@@ -122,9 +122,9 @@ func (b *bench) signs(ctx context.Context, n int) ([]float64, error) {
 	})
 }
 
-// aSignature returns a signature with its message and key. The standard library makes and verifies
-// it: the project's faster verification must not lower the floor.
-func aSignature() (key ed25519.PublicKey, msg, sig []byte, err error) {
+// sampleSignature returns a signature with its message and key. It uses the standard library, so
+// that our faster verification does not lower the baseline.
+func sampleSignature() (key ed25519.PublicKey, msg, sig []byte, err error) {
 	key, private, err := ed25519.GenerateKey(nil)
 	if err != nil {
 		return nil, nil, nil, err
@@ -135,8 +135,8 @@ func aSignature() (key ed25519.PublicKey, msg, sig []byte, err error) {
 
 var errFloor = errors.New("the library refuses its own signature")
 
-func (b *bench) verifies(ctx context.Context, n int) ([]float64, error) {
-	key, msg, sig, err := aSignature()
+func (b *bench) timeVerifying(ctx context.Context, n int) ([]float64, error) {
+	key, msg, sig, err := sampleSignature()
 	if err != nil {
 		return nil, err
 	}
@@ -150,13 +150,13 @@ func (b *bench) verifies(ctx context.Context, n int) ([]float64, error) {
 
 // verifyRate returns the number of signatures that all cores together verify in a second.
 func verifyRate(n int) (float64, error) {
-	key, msg, sig, err := aSignature()
+	key, msg, sig, err := sampleSignature()
 	if err != nil {
 		return 0, err
 	}
 	workers := runtime.GOMAXPROCS(0)
 	began := time.Now()
-	err = atOnce(context.Background(), workers, workers, func(context.Context, int) error {
+	err = forEachConcurrently(context.Background(), workers, workers, func(context.Context, int) error {
 		for range n {
 			if !ed25519.Verify(key, msg, sig) {
 				return errFloor
@@ -217,35 +217,34 @@ func (b *bench) udpTrips(ctx context.Context, n int) ([]float64, error) {
 	})
 }
 
-// serial counts the consecutive steps on the way of one statement, from the officer's request to
-// the committed receipt.
-type serial struct{ syncs, signs, verifies, trips int }
+// criticalPath counts the sequential steps on a statement's critical path, from the officer's
+// request to the committed receipt.
+type criticalPath struct{ syncs, signs, verifies, trips int }
 
-// The steps of one statement. Signatures made: tender and receipt. Verified: the statement by
-// either side, the tender by the receiver, the receipt by the sender. Round trips: the officer's,
-// the one between the parties, and in groups one for each of the three commits.
+// The critical path of one statement. Signed: tender and receipt. Verified: the statement by both
+// sides, the tender by the receiver, the receipt by the sender. Round trips: the officer's, the one
+// between the parties, and in groups one for each of the three commits.
 //
-// floorOfGroups counts four syncs, as the promise does: the statement, its reception, and leader
-// and follower of the receipt. In fact six syncs follow each other, since Raft's leader writes
+// floorOfGroups counts four syncs, as the target does: the statement, its reception, and the
+// receipt on leader and follower. In fact there are six in sequence, since Raft's leader writes
 // before it sends; the ratio shows this cost.
 //
-// These round trips are between two goroutines of one busy process. Nodes are processes that sleep
-// until a message comes: restingTrip measures their round trip, and addLoad reports the way with
-// resting trips beside the promise.
+// These round trips are between goroutines of one busy process, whereas nodes sleep until a message
+// arrives. restingTrip measures that case, and addLoad reports it next to the target.
 var (
-	floorOfGroups  = serial{syncs: 4, signs: 2, verifies: 4, trips: 5}
-	floorOfSingles = serial{syncs: 3, signs: 2, verifies: 4, trips: 2}
+	floorOfGroups  = criticalPath{syncs: 4, signs: 2, verifies: 4, trips: 5}
+	floorOfSingles = criticalPath{syncs: 3, signs: 2, verifies: 4, trips: 2}
 )
 
-// signatures returns the processor time of a statement's signatures, in microseconds.
-func (b *bench) signatures(s serial) float64 {
+// signatureTime returns the processor time of a statement's signatures, in microseconds.
+func (b *bench) signatureTime(s criticalPath) float64 {
 	return float64(s.signs)*b.floor["Ed25519 sign"] + float64(s.verifies)*b.floor["Ed25519 verify"]
 }
 
-// serially returns the time of a statement's steps with this kind of round trip, and the steps in
-// words.
-func (b *bench) serially(s serial, trip string) (on string, us float64) {
+// criticalPathTime returns a description of the critical path, and its duration with this kind of
+// round trip.
+func (b *bench) criticalPathTime(s criticalPath, trip string) (on string, us float64) {
 	return fmt.Sprintf("%d syncs, %d signatures made, %d verified, %d times %s", s.syncs, s.signs,
 			s.verifies, s.trips, trip),
-		float64(s.syncs)*b.floor["append and fdatasync"] + b.signatures(s) + float64(s.trips)*b.floor[trip]
+		float64(s.syncs)*b.floor["append and fdatasync"] + b.signatureTime(s) + float64(s.trips)*b.floor[trip]
 }

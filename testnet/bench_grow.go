@@ -22,12 +22,11 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// growth writes a long log into the data directory of a stopped node. It uses the store and the
-// Raft member of a node in this process, since 50,000 requests by officers would take too long. The
-// log is that of a quiet party with one node: its authority sets a ladder every growthStep, and
-// each ladder needs a clock entry before it. No duty stays open, so a short and a long log end in
-// the same state.
-type growth struct {
+// logGrower writes a long log into a stopped node's data directory. It drives the store and Raft
+// member directly, since 50,000 officer requests would take too long. The log is that of a quiet
+// party with one node, whose authority sets a ladder every growthStep, each preceded by a clock
+// entry. No duty stays open, so short and long logs end in the same state.
+type logGrower struct {
 	node   *Node
 	author *Officer
 	store  *store.Store
@@ -42,23 +41,23 @@ type growth struct {
 const growthStep = 3 * time.Minute
 
 // apply applies a command without Raft.
-func (g *growth) apply(c *ledger.Command) error {
+func (g *logGrower) apply(c *ledger.Command) error {
 	b, err := hotline.Marshal(c)
 	if err != nil {
 		return err
 	}
-	return outcome(g.store.Apply([]replica.Command{{Data: b}})[0])
+	return rejectionOf(g.store.Apply([]replica.Command{{Data: b}})[0])
 }
 
-// outcome returns the refusal in the result of a command, or nil.
-func outcome(result any) error {
+// rejectionOf returns the refusal in the result of a command, or nil.
+func rejectionOf(result any) error {
 	if r := result.(*ledger.Result); r.Code != "" {
 		return &hotline.Refusal{Code: r.Code, Text: r.Text}
 	}
 	return nil
 }
 
-func (g *growth) size() (n uint64) {
+func (g *logGrower) size() (n uint64) {
 	g.store.View(func(s *ledger.State) { n = s.Size() })
 	return n
 }
@@ -75,27 +74,27 @@ func (noPeers) Accept(ctx context.Context) (*quic.Conn, string, error) {
 	return nil, "", net.ErrClosed
 }
 
-// grow writes a log of size entries, and returns the times of the snapshots in milliseconds.
-func (n *Node) grow(ctx context.Context, documents *ceremony.Documents, size uint64,
-	snapshots int) (g *growth, took []float64, err error) {
+// growLog writes a log of size entries, and returns the times of the snapshots in milliseconds.
+func (n *Node) growLog(ctx context.Context, documents *ceremony.Documents, size uint64,
+	snapshots int) (g *logGrower, took []float64, err error) {
 	data := filepath.Join(n.dir, "data")
 	if err := os.MkdirAll(data, 0o700); err != nil {
 		return nil, nil, err
 	}
-	g = &growth{node: n, author: n.party.Officer("A1")}
+	g = &logGrower{node: n, author: n.party.Officer("A1")}
 	if g.store, err = store.Open(data, slog.New(slog.DiscardHandler), func([]ledger.Effect) {}, func() {}); err != nil {
 		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, g.store.Close()) }()
 	g.at = now() - hotline.Time(size/2+1)*hotline.Time(growthStep.Milliseconds())
-	if err := g.found(documents); err != nil {
+	if err := g.bootstrap(documents); err != nil {
 		return nil, nil, err
 	}
 	// The newest entries go through Raft, so that the Raft log behind the snapshot is as long as a
 	// node's.
 	kept := config.Default().Group.SnapshotEvery
 	for g.size()+2*kept < size {
-		c, err := g.next()
+		c, err := g.nextLadder()
 		if err == nil {
 			err = g.apply(c)
 		}
@@ -103,7 +102,7 @@ func (n *Node) grow(ctx context.Context, documents *ceremony.Documents, size uin
 			return nil, nil, err
 		}
 	}
-	if err := g.join(ctx, filepath.Join(data, "raft"), kept); err != nil {
+	if err := g.openMember(ctx, filepath.Join(data, "raft"), kept); err != nil {
 		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, g.member.Close()) }()
@@ -129,8 +128,8 @@ func (n *Node) grow(ctx context.Context, documents *ceremony.Documents, size uin
 	return g, took, nil
 }
 
-// found applies the first commands of a group's log.
-func (g *growth) found(documents *ceremony.Documents) error {
+// bootstrap applies the first commands of a group's log.
+func (g *logGrower) bootstrap(documents *ceremony.Documents) error {
 	first := documents.Convention()
 	list := []*ledger.Command{
 		{Type: ledger.Genesis, Genesis: &hotline.Genesis{Party: g.node.party.Code, Generation: 1,
@@ -150,7 +149,7 @@ func (g *growth) found(documents *ceremony.Documents) error {
 }
 
 // stamp sets the fields of a command that a leader would set.
-func (g *growth) stamp(c *ledger.Command) {
+func (g *logGrower) stamp(c *ledger.Command) {
 	g.at += hotline.Time(growthStep.Milliseconds())
 	if t := now(); g.at > t {
 		g.at = t
@@ -164,8 +163,8 @@ func (g *growth) stamp(c *ledger.Command) {
 	})
 }
 
-// next returns the command with the next ladder.
-func (g *growth) next() (*ledger.Command, error) {
+// nextLadder returns the command with the next ladder.
+func (g *logGrower) nextLadder() (*ledger.Command, error) {
 	c := new(ledger.Command)
 	g.stamp(c)
 	g.made++
@@ -191,8 +190,8 @@ func (g *growth) next() (*ledger.Command, error) {
 	return c, nil
 }
 
-// join opens the Raft member that the node will continue.
-func (g *growth) join(ctx context.Context, dir string, kept uint64) (err error) {
+// openMember opens the Raft member that the node will continue.
+func (g *logGrower) openMember(ctx context.Context, dir string, kept uint64) (err error) {
 	self := replica.Server{ID: g.node.Name, Address: g.node.Addr, Voter: true}
 	g.member, err = replica.Open(replica.Config{ID: self.ID, Address: self.Address, Dir: dir,
 		Network: noPeers{}, Machine: g.store,
@@ -204,8 +203,8 @@ func (g *growth) join(ctx context.Context, dir string, kept uint64) (err error) 
 	return err
 }
 
-func (g *growth) propose(ctx context.Context) error {
-	c, err := g.next()
+func (g *logGrower) propose(ctx context.Context) error {
+	c, err := g.nextLadder()
 	if err != nil {
 		return err
 	}
@@ -217,5 +216,5 @@ func (g *growth) propose(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return outcome(result)
+	return rejectionOf(result)
 }

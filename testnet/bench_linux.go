@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// usage holds the counts of one process since its start, by proc(5).
+// usage is the resource usage of one process since it started, from proc(5).
 type usage struct {
 	processor time.Duration // of all its threads, in user and kernel mode
 	resident  int64         // bytes of memory, now

@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// benchPosts lists the officers that send texts, each over its own connection: one connection
-// carries only hotline.DeskStreams requests at a time.
+// benchPosts lists the officers that send texts. Each has its own connection, because one carries
+// only hotline.DeskStreams concurrent requests.
 var benchPosts = []string{"O1", "R1", "L1", "L2", "A1", "T1"}
 
 // benchLoad sends statements from one party to another and follows them until they are settled.
@@ -24,7 +24,7 @@ type benchLoad struct {
 	far      *Node      // leader of to
 	desks    []*Officer // at leader
 	answers  []*Officer // liaison officers of to, at far
-	ears     *Officer   // at leader
+	ears     *Officer   // watches for events at leader
 	deaf     context.CancelFunc
 	wg       sync.WaitGroup
 
@@ -46,17 +46,17 @@ func (w *Network) newLoad(ctx context.Context) (l *benchLoad, err error) {
 		return l, err
 	}
 	for _, post := range benchPosts {
-		l.desks = append(l.desks, l.from.Officer(post).at(l.leader))
+		l.desks = append(l.desks, l.from.Officer(post).connectedTo(l.leader))
 	}
 	for _, post := range []string{"L1", "L2"} {
-		l.answers = append(l.answers, l.to.Officer(post).at(l.far))
+		l.answers = append(l.answers, l.to.Officer(post).connectedTo(l.far))
 	}
 	return l, l.listen(ctx)
 }
 
 // listen starts to record the settled statements.
 func (l *benchLoad) listen(ctx context.Context) (err error) {
-	l.ears = l.from.Officer("U1").at(l.leader)
+	l.ears = l.from.Officer("U1").connectedTo(l.leader)
 	ctx, l.deaf = context.WithCancel(ctx)
 	begun, ended := make(chan struct{}), make(chan error, 1)
 	l.wg.Go(func() {
@@ -67,7 +67,7 @@ func (l *benchLoad) listen(ctx context.Context) (err error) {
 			case r.Event.Type == desk.EventBegin:
 				close(begun)
 			case r.Event.Type == desk.EventSettled:
-				l.settled(r.Event.ID)
+				l.markSettled(r.Event.ID)
 			}
 			return nil
 		})
@@ -80,7 +80,7 @@ func (l *benchLoad) listen(ctx context.Context) (err error) {
 	}
 }
 
-func (l *benchLoad) settled(id hotline.ID) {
+func (l *benchLoad) markSettled(id hotline.ID) {
 	at := time.Now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -109,8 +109,8 @@ func (l *benchLoad) close() {
 	}
 }
 
-// texts returns n signed texts, by the officers of the desks in turn.
-func (l *benchLoad) texts(n int) (list []*hotline.Statement, err error) {
+// signTexts returns n signed texts, by the officers of the desks in turn.
+func (l *benchLoad) signTexts(n int) (list []*hotline.Statement, err error) {
 	for i := range n {
 		o := l.desks[i%len(l.desks)]
 		st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Flash + hotline.Precedence(i%4),
@@ -125,17 +125,17 @@ func (l *benchLoad) texts(n int) (list []*hotline.Statement, err error) {
 	return list, nil
 }
 
-// passage holds the times of one statement, in microseconds.
-type passage struct{ accepted, settled float64 }
+// latencies holds the times of one statement, in microseconds.
+type latencies struct{ accepted, settled float64 }
 
-// missedWait is the time after which the officer asks for the state of a statement: a watch may
-// lose events under load.
+// missedWait is the timeout after which the officer polls for a statement's state, since a watch
+// may lose events under load.
 const missedWait = 3 * time.Second
 
-// errMissed means that a statement is settled at an unknown time.
+// errMissed means that a statement was settled, but the event with its time was lost.
 var errMissed = errors.New("the moment of settlement was not heard")
 
-func (l *benchLoad) pass(ctx context.Context, o *Officer, st *hotline.Statement) (p passage, err error) {
+func (l *benchLoad) sendOne(ctx context.Context, o *Officer, st *hotline.Statement) (p latencies, err error) {
 	heard := l.await(st.ID)
 	began := time.Now()
 	if _, err := o.Submit(ctx, st, ""); err != nil {
@@ -160,22 +160,22 @@ func (l *benchLoad) pass(ctx context.Context, o *Officer, st *hotline.Statement)
 	return p, fmt.Errorf("statement %s has no receipt after %v", st.ID.Short(), waitLimit)
 }
 
-// run sends the statements of list, with the given number outstanding. It returns the times of each
-// statement with a known settlement, and the total time.
+// run sends the statements with the given number in flight. It returns the latencies of those whose
+// settlement was observed, and the total time.
 func (l *benchLoad) run(ctx context.Context, list []*hotline.Statement,
-	outstanding int) (passed []passage, took time.Duration, err error) {
-	return passAll(ctx, len(list), outstanding, func(ctx context.Context, i int) (passage, error) {
-		return l.pass(ctx, l.desks[i%len(l.desks)], list[i])
+	outstanding int) (passed []latencies, took time.Duration, err error) {
+	return runConcurrently(ctx, len(list), outstanding, func(ctx context.Context, i int) (latencies, error) {
+		return l.sendOne(ctx, l.desks[i%len(l.desks)], list[i])
 	})
 }
 
-// passAll calls pass count times, with the given number of calls at a time, and returns the results
-// and the total time. A call that returns errMissed has no result; one in ten may do so.
-func passAll(ctx context.Context, count, outstanding int,
-	pass func(ctx context.Context, i int) (passage, error)) (passed []passage, took time.Duration, err error) {
+// runConcurrently calls pass count times with the given concurrency, and returns the results and
+// the total time. Up to one call in ten may return errMissed and yield no result.
+func runConcurrently(ctx context.Context, count, outstanding int,
+	pass func(ctx context.Context, i int) (latencies, error)) (passed []latencies, took time.Duration, err error) {
 	var mu sync.Mutex
 	began := time.Now()
-	err = atOnce(ctx, count, outstanding, func(ctx context.Context, i int) error {
+	err = forEachConcurrently(ctx, count, outstanding, func(ctx context.Context, i int) error {
 		p, err := pass(ctx, i)
 		if errors.Is(err, errMissed) {
 			return nil
@@ -198,22 +198,23 @@ const acknowledgers = 32
 // acknowledge lets the other side's officers acknowledge the texts, and waits until neither side
 // has an open duty.
 func (l *benchLoad) acknowledge(ctx context.Context, list []*hotline.Statement) error {
-	err := atOnce(ctx, len(list), acknowledgers, func(ctx context.Context, i int) error {
+	err := forEachConcurrently(ctx, len(list), acknowledgers, func(ctx context.Context, i int) error {
 		_, _, err := l.answers[i%len(l.answers)].Acknowledge(ctx, list[i])
 		return err
 	})
 	if err != nil {
 		return fmt.Errorf("acknowledge: %w", err)
 	}
-	return l.quiet(ctx)
+	return l.awaitIdle(ctx)
 }
 
-// quiet waits until neither side has an undelivered statement or an open duty.
-func (l *benchLoad) quiet(ctx context.Context) error {
+// awaitIdle waits until neither side has an undelivered statement or an open duty.
+func (l *benchLoad) awaitIdle(ctx context.Context) error {
 	for _, p := range []*Party{l.to, l.from} {
-		err := until(ctx, "the lines of "+string(p.Code)+" come to rest", func() error {
+		err := pollUntil(ctx, "the lines of "+string(p.Code)+" come to rest", func() error {
 			s, err := p.Officer("U1").Status(ctx)
-			if err == nil && (slices.ContainsFunc(s.Duties, passing) || len(s.Peers) == 0 || s.Peers[0].Outbox > 0) {
+			if err == nil && (slices.ContainsFunc(s.Duties, isStatementDuty) || len(s.Peers) == 0 ||
+				s.Peers[0].Outbox > 0) {
 				err = errors.New("duties or deliveries are open")
 			}
 			return err
@@ -225,9 +226,9 @@ func (l *benchLoad) quiet(ctx context.Context) error {
 	return nil
 }
 
-// passing reports whether the duty ends with its statement. Duties about the line and the contact
-// data last as long as the two parties are connected.
-func passing(d desk.DutyView) bool {
+// isStatementDuty reports whether the duty ends with its statement. Duties about the line and the
+// contact data last as long as the two parties are connected.
+func isStatementDuty(d desk.DutyView) bool {
 	switch d.Class {
 	case hotline.DutyLineTest, hotline.DutyLineAnswered, hotline.DutyLineHeard, hotline.DutyWatchTest,
 		hotline.DutyContacts:
@@ -256,16 +257,16 @@ func (l *benchLoad) roles() map[string]string {
 
 var benchRoles = []string{"sender's leader", "sender's followers", "receiver's leader", "receiver's followers"}
 
-// spent is the cost of one statement.
-type spent struct {
+// resourceUse is the resource usage per statement.
+type resourceUse struct {
 	processor            map[string]float64 // us, by role
 	all                  float64            // us, of all nodes
 	wire, wrote, dirtied float64            // bytes
 	peak                 float64            // MiB, of the largest node so far
 }
 
-// cost runs f and returns the network's use of the machine, divided by n statements.
-func (w *Network) cost(roles map[string]string, n int, f func() error) (s spent, err error) {
+// measureUsage runs f and returns the network's use of the machine, divided by n statements.
+func (w *Network) measureUsage(roles map[string]string, n int, f func() error) (s resourceUse, err error) {
 	before, err := w.usage()
 	if err != nil {
 		return s, err
@@ -304,7 +305,7 @@ type loadSeries struct {
 	processor                                                      map[string][]float64
 }
 
-func (s *loadSeries) take(passed []passage, took time.Duration, count int, c spent) {
+func (s *loadSeries) add(passed []latencies, took time.Duration, count int, c resourceUse) {
 	var accepted, settled []float64
 	for _, p := range passed {
 		accepted, settled = append(accepted, p.accepted), append(settled, p.settled)
@@ -320,7 +321,7 @@ func (s *loadSeries) take(passed []passage, took time.Duration, count int, c spe
 	}
 }
 
-// benchPart is one load: the number of statements, and the number outstanding.
+// benchPart is one load test: the number of statements, and how many are in flight.
 type benchPart struct{ outstanding, count int }
 
 func (b *bench) loads() []benchPart {
@@ -328,26 +329,26 @@ func (b *bench) loads() []benchPart {
 }
 
 // measureLoad sends statements with one and with benchOutstanding outstanding.
-func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor serial) error {
+func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor criticalPath) error {
 	l, err := w.newLoad(ctx)
 	if err != nil {
 		return err
 	}
 	defer l.close()
 	for _, part := range b.loads() {
-		b.tell("%s: %d statements with %d outstanding", name, part.count, part.outstanding)
+		b.logf("%s: %d statements with %d outstanding", name, part.count, part.outstanding)
 		s := &loadSeries{processor: map[string][]float64{}}
 		for i := range 1 + b.opt.Repeats {
-			list, err := l.texts(part.count)
+			list, err := l.signTexts(part.count)
 			if err != nil {
 				return err
 			}
 			if i == 0 { // the first load only fills the caches
 				list = list[:max(1, len(list)/8)]
 			}
-			var passed []passage
+			var passed []latencies
 			var took time.Duration
-			c, err := w.cost(l.roles(), len(list), func() (err error) {
+			c, err := w.measureUsage(l.roles(), len(list), func() (err error) {
 				passed, took, err = l.run(ctx, list, part.outstanding)
 				return err
 			})
@@ -359,7 +360,7 @@ func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor 
 			}
 			b.report.Statement = len(list[0].Raw)
 			if i > 0 {
-				s.take(passed, took, part.count, c)
+				s.add(passed, took, part.count, c)
 			}
 		}
 		if b.wants("load") || name != "3+3" {
@@ -370,13 +371,13 @@ func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor 
 	return nil
 }
 
-// addLoad turns a series into figures.
-func (b *bench) addLoad(prefix string, outstanding, count, nodes int, floor serial, s *loadSeries) {
-	on, way := b.serially(floor, "QUIC round trip")
+// addLoad adds the results of a load test to the report.
+func (b *bench) addLoad(prefix string, outstanding, count, nodes int, floor criticalPath, s *loadSeries) {
+	on, way := b.criticalPathTime(floor, "QUIC round trip")
 	settled := func(name string, values []float64) *BenchFigure {
 		f := b.add(prefix+name, "us", count, values)
 		if outstanding == 1 {
-			f.against(on, way)
+			f.withFloor(on, way)
 		}
 		return f
 	}
@@ -388,31 +389,32 @@ func (b *bench) addLoad(prefix string, outstanding, count, nodes int, floor seri
 	settled("submit to settled, p99", s.late)
 	if outstanding == 1 {
 		b.add(prefix+"the same p50 beside processes at rest", "us", count,
-			s.settled).against(b.serially(floor, restingTrip))
+			s.settled).withFloor(b.criticalPathTime(floor, restingTrip))
 		if b.bare > 0 && nodes == 6 {
 			b.add(prefix+"the same p50 beside Raft and QUIC alone", "us", count,
-				s.settled).against(strings.TrimSuffix(bareName, ", "), b.bare)
+				s.settled).withFloor(strings.TrimSuffix(bareName, ", "), b.bare)
 		}
 	}
-	crypto := b.signatures(floor)
+	crypto := b.signatureTime(floor)
 	f = b.add(prefix+"throughput", "1/s", count,
-		s.rate).below(fmt.Sprintf("the signatures alone on %d cores", b.report.Cores),
+		s.rate).withCeiling(fmt.Sprintf("the signatures alone on %d cores", b.report.Cores),
 		float64(b.report.Cores)*1e6/crypto)
 	if outstanding == benchOutstanding && nodes == 6 {
 		f.atLeast(1500)
 	}
-	b.add(prefix+"processor time of all nodes a statement", "us", count, s.all).against("the signatures alone", crypto)
+	b.add(prefix+"processor time of all nodes a statement", "us", count,
+		s.all).withFloor("the signatures alone", crypto)
 	for _, role := range benchRoles {
 		if values := s.processor[role]; len(values) > 0 {
 			b.add(prefix+"processor time of "+role+" a statement", "us", count, values)
 		}
 	}
-	b.add(prefix+"wire a statement", "bytes", count, s.wire).against("the statement", float64(b.report.Statement))
+	b.add(prefix+"wire a statement", "bytes", count, s.wire).withFloor("the statement", float64(b.report.Statement))
 	copies := fmt.Sprintf("the statement on %d nodes", nodes)
-	b.add(prefix+"written a statement", "bytes", count, s.wrote).against(copies, float64(b.report.Statement*nodes))
-	b.add(prefix+"dirtied a statement", "bytes", count, s.dirtied).against(copies, float64(b.report.Statement*nodes))
+	b.add(prefix+"written a statement", "bytes", count, s.wrote).withFloor(copies, float64(b.report.Statement*nodes))
+	b.add(prefix+"dirtied a statement", "bytes", count, s.dirtied).withFloor(copies, float64(b.report.Statement*nodes))
 	if outstanding > 1 {
-		b.add(prefix+"memory of a busy node, peak", "MiB", 1, s.peak).against("this program before it does anything",
+		b.add(prefix+"memory of a busy node, peak", "MiB", 1, s.peak).withFloor("this program before it does anything",
 			b.floor["memory"])
 	}
 }

@@ -10,17 +10,17 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// restarts holds the values for one length of log. edge is the time to read the hashes at the edge
-// of the tree, up to 255 tiles at each level, so it does not grow in proportion to the log. A start
-// does other work at the same time, so edge is reported separately and not subtracted.
-type restarts struct{ snapshot, edge, up, ready, memory []float64 }
+// restartTimes holds the restart timings for one log length. edge is the time to read the hashes at
+// the tree's right edge, up to 255 tiles per level, so it does not grow linearly with the log. It
+// overlaps with other startup work, so it is reported separately and not subtracted.
+type restartTimes struct{ snapshot, edge, up, ready, memory []float64 }
 
 // measureRestart starts a node on a short log and on a long one.
 func (b *bench) measureRestart(ctx context.Context) error {
 	if !b.wants("restart") {
 		return nil
 	}
-	var of [2]*restarts
+	var of [2]*restartTimes
 	for i, size := range []uint64{b.count.small, b.count.large} {
 		r, err := b.restart(ctx, size)
 		if err != nil {
@@ -50,9 +50,9 @@ func (b *bench) measureRestart(ctx context.Context) error {
 		{"memory after the restart", "MiB", short.memory, long.memory, "this program before it does anything",
 			b.floor["memory"], false},
 	} {
-		f := b.add(name(b.count.small, part.what), part.unit, 1, part.short).against(part.on, part.floor)
+		f := b.add(name(b.count.small, part.what), part.unit, 1, part.short).withFloor(part.on, part.floor)
 		base := f.Median
-		f = b.add(name(b.count.large, part.what), part.unit, 1, part.long).against(beside, base)
+		f = b.add(name(b.count.large, part.what), part.unit, 1, part.long).withFloor(beside, base)
 		if part.promised {
 			f.ratioAtMost(1.5)
 		}
@@ -62,31 +62,31 @@ func (b *bench) measureRestart(ctx context.Context) error {
 
 // restart writes a log of size entries and starts a node on it, first without measuring and then
 // once for each repeat.
-func (b *bench) restart(ctx context.Context, size uint64) (r *restarts, err error) {
-	b.tell("a log of %d entries", size)
+func (b *bench) restart(ctx context.Context, size uint64) (r *restartTimes, err error) {
+	b.logf("a log of %d entries", size)
 	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, fmt.Sprintf("log-%d", size)), Parties: 2,
 		Nodes: 1, Terms: quietTerms(), Program: b.opt.Program})
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = w.end(err) }()
-	if err := w.redate(time.Duration(size/2+8) * growthStep); err != nil {
+	if err := w.backdate(time.Duration(size/2+8) * growthStep); err != nil {
 		return nil, err
 	}
 	n := w.Parties[0].Nodes[0]
-	g, snapshots, err := n.grow(ctx, w.Documents, size, b.opt.Repeats)
+	g, snapshots, err := n.growLog(ctx, w.Documents, size, b.opt.Repeats)
 	if err != nil {
 		return nil, err
 	}
-	r = &restarts{snapshot: snapshots}
+	r = &restartTimes{snapshot: snapshots}
 	for i := range 1 + b.opt.Repeats {
-		b.tell("restart on %d entries", size)
+		b.logf("restart on %d entries", size)
 		began := time.Now()
 		if err := n.Start(ctx); err != nil {
 			return nil, err
 		}
 		up := time.Since(began)
-		if err := n.answers(ctx, size, g.last, i == 0); err != nil {
+		if err := n.awaitServing(ctx, size, g.last, i == 0); err != nil {
 			return nil, err
 		}
 		ready := time.Since(began)
@@ -129,9 +129,9 @@ func quietTerms() hotline.Terms {
 	return terms
 }
 
-// redate replaces the documents of a network that has not started by documents that began before
-// ago, and writes the new configuration.
-func (w *Network) redate(before time.Duration) error {
+// backdate backdates the documents of a network that has not started by the given duration, and
+// rewrites the configuration.
+func (w *Network) backdate(before time.Duration) error {
 	if err := w.signDocuments(w.Documents.Convention().Convention,
 		now()-hotline.Time(before.Milliseconds())); err != nil {
 		return err
@@ -142,7 +142,7 @@ func (w *Network) redate(before time.Duration) error {
 		}
 	}
 	for _, n := range w.nodes() {
-		if err := n.ship(); err != nil {
+		if err := n.useShippedSettings(); err != nil {
 			return err
 		}
 	}
@@ -152,12 +152,12 @@ func (w *Network) redate(before time.Duration) error {
 // answerPause is the pause between two requests to a node that has just started.
 const answerPause = 5 * time.Millisecond
 
-// answers waits until the node leads with a log of at least size entries. With indexed it also
+// awaitServing waits until the node leads with a log of at least size entries. With indexed it also
 // waits until the node finds the newest statement, because the first start builds the index.
-func (n *Node) answers(ctx context.Context, size uint64, newest hotline.ID, indexed bool) error {
-	o := n.party.Officer("A1").at(n)
+func (n *Node) awaitServing(ctx context.Context, size uint64, newest hotline.ID, indexed bool) error {
+	o := n.party.Officer("A1").connectedTo(n)
 	defer o.close()
-	return untilAsked(ctx, answerPause, "node "+n.Name+" is ready", func() error {
+	return pollEvery(ctx, answerPause, "node "+n.Name+" is ready", func() error {
 		s, err := o.Status(ctx)
 		switch {
 		case err != nil:

@@ -7,8 +7,7 @@ import (
 	"text/tabwriter"
 )
 
-// WriteTable writes the report for people: one line for each figure, and then the floors of the
-// ratios.
+// WriteTable writes the report as text: one line per result, then the baselines behind the ratios.
 func (r *BenchReport) WriteTable(out io.Writer) error {
 	fmt.Fprintf(out, "%s, %s, %d cores, load %.1f when it began, %d repeats, %.0f s", r.System, r.Go,
 		r.Cores, r.Load, r.Repeats, r.Seconds)
@@ -22,7 +21,7 @@ func (r *BenchReport) WriteTable(out io.Writer) error {
 		f := &r.Figures[i]
 		floor, ratio, promise := "", "", ""
 		if f.On != "" {
-			floor, ratio = number(f.Floor), fmt.Sprintf("%.2f", f.Ratio)
+			floor, ratio = formatNumber(f.Floor), fmt.Sprintf("%.2f", f.Ratio)
 		}
 		if p := f.Promise; p != nil {
 			bound := fmt.Sprintf("%s <= %.4g", p.Of, p.Most)
@@ -34,8 +33,8 @@ func (r *BenchReport) WriteTable(out io.Writer) error {
 				promise = bound + ": NOT kept"
 			}
 		}
-		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", f.Name, number(f.Median), number(f.Min),
-			number(f.Max), f.Unit, floor, ratio, promise, f.On)
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", f.Name, formatNumber(f.Median), formatNumber(f.Min),
+			formatNumber(f.Max), f.Unit, floor, ratio, promise, f.On)
 	}
 	if err := t.Flush(); err != nil {
 		return err
@@ -52,8 +51,8 @@ func (r *BenchReport) WriteTable(out io.Writer) error {
 	return nil
 }
 
-// number returns a value with about three digits.
-func number(v float64) string {
+// formatNumber formats a value with about three significant digits.
+func formatNumber(v float64) string {
 	if v == 0 || math.Abs(v) >= 100 {
 		return fmt.Sprintf("%.0f", v)
 	}

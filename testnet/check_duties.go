@@ -7,9 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// dutyClock identifies one moment at which a duty wakes officers: a rung of its ladder, or its
-// deadline.
-type dutyClock struct {
+// dutyTimer identifies one timer of a duty: a rung of its ladder, or its deadline.
+type dutyTimer struct {
 	duty     hotline.Duty
 	subject  hotline.ID
 	peer     hotline.Party
@@ -17,14 +16,14 @@ type dutyClock struct {
 	permille uint64
 }
 
-func (k dutyClock) String() string {
+func (k dutyTimer) String() string {
 	return fmt.Sprintf("the clock at %d permille of the duty to %s %s (%s), due at %d", k.permille,
 		k.duty, k.subject.Short(), k.peer, k.due)
 }
 
-// CheckDuties returns an error for each clock of a duty that did not fire, fired with another due
-// time, fired twice, or fired for a duty that was never opened or already done. Reports and answers
-// of a case with a retraction are not judged.
+// CheckDuties returns an error for each duty timer that did not fire, fired with the wrong due
+// time, fired twice, or fired for a duty that was not open. Reports and answers in a retracted case
+// are not checked.
 func (l Logs) CheckDuties() error {
 	var errs []error
 	for party, log := range l {
@@ -33,18 +32,18 @@ func (l Logs) CheckDuties() error {
 			errs = append(errs, err)
 			continue
 		}
-		fired := map[dutyClock][]uint64{}
+		fired := map[dutyTimer][]uint64{}
 		for _, e := range log {
-			if c, ok := e.Content.(*hotline.Due); ok && d.judges(c.Duty, e.Entry.Scope.Case) {
-				k := dutyClock{c.Duty, c.Subject, c.Peer, c.Due, c.Permille}
+			if c, ok := e.Content.(*hotline.Due); ok && d.models(c.Duty, e.Entry.Scope.Case) {
+				k := dutyTimer{c.Duty, c.Subject, c.Peer, c.Due, c.Permille}
 				fired[k] = append(fired[k], e.Index)
 			}
 		}
 		for _, o := range d.All {
-			if !d.judges(o.Class, o.Case) {
+			if !d.models(o.Class, o.Case) {
 				continue
 			}
-			for _, k := range o.clocks(d.End) {
+			for _, k := range o.expectedTimers(d.End) {
 				if n := len(fired[k]); n != 1 {
 					errs = append(errs, fmt.Errorf("log of %s: %v, fired %d times", party, k, n))
 				}
@@ -58,29 +57,29 @@ func (l Logs) CheckDuties() error {
 	return errors.Join(errs...)
 }
 
-// clocks returns the clocks that must have fired before the duty was done or the log ended.
-func (o *Owed) clocks(end hotline.Time) (list []dutyClock) {
+// expectedTimers returns the timers that must have fired before the duty was done or the log ended.
+func (o *Owed) expectedTimers(end hotline.Time) (list []dutyTimer) {
 	if o.Closed > 0 {
 		end = o.Closed
 	}
 	term := o.Deadline - o.Opened
 	for _, permille := range o.rungs {
 		due := o.Opened + term*hotline.Time(permille)/hotline.Deadline
-		if term <= 0 { // opened after its deadline: a reminder would lie in the past
+		if term <= 0 { // opened after its deadline: a reminder would be in the past
 			if due = o.Deadline; permille < hotline.Deadline {
 				continue
 			}
 		}
 		if due <= end {
-			list = append(list, dutyClock{o.Class, o.Subject, o.Peer, due, permille})
+			list = append(list, dutyTimer{o.Class, o.Subject, o.Peer, due, permille})
 		}
 	}
 	return list
 }
 
-// judges reports whether Duties derives duties of this class and case. It leaves out duties without
-// an opening statement, such as tests of the line.
-func (d *DutyBook) judges(class hotline.Duty, in *hotline.CaseID) bool {
+// models reports whether Duties models duties of this class and case. It omits duties that no
+// statement opens, such as line tests.
+func (d *DutyBook) models(class hotline.Duty, in *hotline.CaseID) bool {
 	staged := class >= hotline.DutySupplement && class <= hotline.DutyAwaitConsult
 	return class >= hotline.DutyAssess && class <= hotline.DutyAwait || staged && (in == nil || !d.retracted[*in])
 }

@@ -26,8 +26,8 @@ func (l Logs) each(check func(party hotline.Party, e *Logged) error) error {
 	return errors.Join(errs...)
 }
 
-// numbered identifies one delivery: sender, addressee and sequence.
-type numbered struct {
+// deliveryKey identifies one delivery: sender, addressee and sequence.
+type deliveryKey struct {
 	from, to hotline.Party
 	n        uint64
 }
@@ -36,19 +36,19 @@ type numbered struct {
 // a sequence number that arrived twice or with another statement than in the sender's log, a number
 // that the sender used twice, and a receipted statement that the addressee lacks.
 func (l Logs) CheckOnce() error {
-	sent, got := map[numbered]hotline.ID{}, map[numbered]hotline.ID{}
+	sent, got := map[deliveryKey]hotline.ID{}, map[deliveryKey]hotline.ID{}
 	counted := l.each(func(party hotline.Party, e *Logged) error {
 		switch c := e.Content.(type) {
 		case *hotline.Sent:
 			for _, q := range c.Sequences {
-				k := numbered{party, q.To, q.N}
+				k := deliveryKey{party, q.To, q.N}
 				if id, twice := sent[k]; twice {
 					return fmt.Errorf("number %d towards %s is used up by %s", q.N, q.To, id.Short())
 				}
 				sent[k] = e.Statement.ID
 			}
 		case *hotline.Received:
-			k := numbered{e.Statement.Header.From, party, e.Entry.Parts.Sender.Sent.SequenceFor(party)}
+			k := deliveryKey{e.Statement.Header.From, party, e.Entry.Parts.Sender.Sent.SequenceFor(party)}
 			if id, twice := got[k]; twice {
 				return fmt.Errorf("number %d of %s came before, with %s", k.n, k.from, id.Short())
 			}
@@ -57,15 +57,15 @@ func (l Logs) CheckOnce() error {
 		return nil
 	})
 	return errors.Join(counted, l.each(func(party hotline.Party, e *Logged) error {
-		var k numbered
+		var k deliveryKey
 		var id hotline.ID
 		switch c := e.Content.(type) {
 		case *hotline.Received:
-			k, id = numbered{e.Statement.Header.From, party, e.Entry.Parts.Sender.Sent.SequenceFor(party)},
+			k, id = deliveryKey{e.Statement.Header.From, party, e.Entry.Parts.Sender.Sent.SequenceFor(party)},
 				e.Statement.ID
 		case *hotline.Receipted:
 			if r := e.Entry.Parts.Receipt; r.Of != nil {
-				k, id = numbered{party, r.Party, r.Of.Sequence}, c.Statement
+				k, id = deliveryKey{party, r.Party, r.Of.Sequence}, c.Statement
 			}
 		}
 		if l[k.from] != nil && l[k.to] != nil && (sent[k] != id || got[k] != id) {
@@ -81,7 +81,7 @@ func (l Logs) CheckOnce() error {
 func (l Logs) CheckReceipts() error {
 	type answer struct {
 		party, by hotline.Party
-		of        uint64 // own entry
+		of        uint64 // index in our log
 	}
 	seen := map[answer]uint64{}
 	return l.each(func(party hotline.Party, e *Logged) error {
@@ -96,14 +96,14 @@ func (l Logs) CheckReceipts() error {
 		}
 		seen[k] = e.Index
 		if there, exported := l[receipt.Party]; exported {
-			return fits(r, receipt, there)
+			return checkReceipt(r, receipt, there)
 		}
 		return nil
 	})
 }
 
-// fits returns an error unless a receipt fits the log of its signer.
-func fits(r *hotline.Receipted, receipt *hotline.Receipt, log []Logged) error {
+// checkReceipt returns an error unless a receipt fits the log of its signer.
+func checkReceipt(r *hotline.Receipted, receipt *hotline.Receipt, log []Logged) error {
 	if receipt.Index >= uint64(len(log)) {
 		return fmt.Errorf("the receipt of %s names entry %d, and the log has %d: what was receipted is lost",
 			receipt.Party, receipt.Index, len(log))
@@ -138,9 +138,8 @@ func (l Logs) CheckTime() error {
 	})
 }
 
-// CheckTimers returns an error for each clock that fired twice, or before its due time by the
-// committed time of its own log. The auditor finds missing clocks, since it makes every decision
-// again.
+// CheckTimers returns an error for each timer that fired twice, or before its due time by its log's
+// clock. Missing timers are found by the auditor, which replays every decision.
 func (l Logs) CheckTimers() error {
 	type clock struct {
 		party   hotline.Party

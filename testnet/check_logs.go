@@ -48,10 +48,10 @@ func ReadLog(entries [][]byte) ([]Logged, error) {
 	return list, nil
 }
 
-// logs exports the log of every node into dir, checks that the nodes of a party agree, audits all
-// logs, and returns the longest log of each party. All exports must be of one moment: otherwise a
-// statement sent after the peer's export would seem lost.
-func (w *Network) logs(ctx context.Context, dir string) (Logs, error) {
+// exportAndAudit exports the log of every node into dir, checks that the nodes of a party agree,
+// audits all logs, and returns the longest log of each party. All exports must be of one moment:
+// otherwise a statement sent after the peer's export would seem lost.
+func (w *Network) exportAndAudit(ctx context.Context, dir string) (Logs, error) {
 	defer os.RemoveAll(dir)
 	ctx, cancel := context.WithTimeoutCause(ctx, waitLimit, errors.New("the logs grow without an end"))
 	defer cancel()
@@ -60,7 +60,7 @@ func (w *Network) logs(ctx context.Context, dir string) (Logs, error) {
 		if err != nil {
 			return nil, err
 		}
-		grown, err := w.grown(ctx, all)
+		grown, err := w.anyLogGrew(ctx, all)
 		if err != nil {
 			return nil, err
 		}
@@ -80,7 +80,7 @@ func (w *Network) exportAll(ctx context.Context, dir string) (all Logs, dirs []s
 		for _, n := range p.Nodes {
 			at := filepath.Join(dir, n.Name)
 			var entries [][]byte
-			err := until(ctx, "the log of "+n.Name+" is exported", func() (err error) {
+			err := pollUntil(ctx, "the log of "+n.Name+" is exported", func() (err error) {
 				// on a busy machine a node may not answer in time
 				entries, err = n.export(ctx, at)
 				return err
@@ -107,10 +107,10 @@ func (w *Network) exportAll(ctx context.Context, dir string) (all Logs, dirs []s
 	return all, dirs, nil
 }
 
-// grown reports whether the log of any party has grown since its export.
-func (w *Network) grown(ctx context.Context, all Logs) (grown bool, err error) {
+// anyLogGrew reports whether the log of any party has grown since its export.
+func (w *Network) anyLogGrew(ctx context.Context, all Logs) (grown bool, err error) {
 	for _, p := range w.Parties {
-		err = until(ctx, string(p.Code)+" says how long its log is", func() error {
+		err = pollUntil(ctx, string(p.Code)+" says how long its log is", func() error {
 			s, err := p.Officer("U1").Status(ctx)
 			if err == nil {
 				grown = grown || s.Size > uint64(len(all[p.Code]))
@@ -126,7 +126,7 @@ func (w *Network) grown(ctx context.Context, all Logs) (grown bool, err error) {
 
 // export writes a full export of the log from this node alone.
 func (n *Node) export(ctx context.Context, dir string) ([][]byte, error) {
-	auditor := n.party.Officer("U1").at(n)
+	auditor := n.party.Officer("U1").connectedTo(n)
 	defer auditor.close()
 	return n.party.exportBy(ctx, auditor, dir)
 }
@@ -149,7 +149,7 @@ func (w *Network) audit(ctx context.Context, dirs []string) error {
 	return errors.Join(broken...)
 }
 
-// CheckAgreement returns an error unless one of two logs of a party is the beginning of the other.
+// CheckAgreement returns an error unless one of a party's two logs is a prefix of the other.
 func CheckAgreement(a, b []Logged) error {
 	for i := range min(len(a), len(b)) {
 		if !bytes.Equal(a[i].Raw, b[i].Raw) {

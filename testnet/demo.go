@@ -9,9 +9,9 @@ import (
 // DemoProfile is the name of the story's terms.
 const DemoProfile = "demo"
 
-// DemoTerms returns terms of seconds instead of hours, so that a person can watch every clock. No
-// duration is below 2 s. Two terms lapse in the story and are short: the acknowledgement of a FLASH
-// alert, and the release of an IMMEDIATE alert. Every other term is many times longer than a slow
+// DemoTerms returns time limits of seconds instead of hours, so that a person can watch every
+// timer. None is below 2 s. Two are short because the demonstration lets them expire: acknowledging
+// a FLASH alert, and releasing an IMMEDIATE one. All others are many times longer than a slow
 // machine needs.
 func DemoTerms() hotline.Terms {
 	ms := func(d time.Duration) int64 { return d.Milliseconds() }

@@ -3,9 +3,9 @@ package testnet
 // departureVariable chooses the departure of one process. Only the edited sources read it.
 const departureVariable = "HOTLINE_DEPARTURE"
 
-// departureEdits turn the daemon into one that departs from the protocol in the way that
-// departureVariable names. Without the variable the daemon works as its sources say. Each edited
-// place only asks; the added files hold the other behaviour.
+// departureEdits are source patches that make the daemon violate the protocol in the way that
+// departureVariable selects. Without the variable it behaves normally. Each patch only adds a hook;
+// the misbehaviour is in the added files.
 var departureEdits = []edit{
 	{"hotline/ledger/departure.go", "", departingLedger},
 	{"hotline/node/departure.go", "", departingNode},

@@ -14,17 +14,18 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-// Departure is one way in which a party breaks the protocol, with its officers and its node, and
-// the auditor's expected observations. XB departs, or XD, which keeps no log; XA and XC are honest.
+// Departure is one way in which a party's officers and node violate the protocol, with the
+// observations that the auditor should make. The violator is XB, or XD, which keeps no log; XA and
+// XC are honest.
 type Departure struct {
 	Name string
 	By   hotline.Party // "": XB
 	Did  string        // the departure in words
 	// Proof names the signatures that prove the departure.
 	Proof string
-	// Others lists codes in the exports of XA and XC alone, without XB's export; it may be empty.
+	// Others lists the audit codes expected from the exports of XA and XC alone; it may be empty.
 	Others []audit.Code
-	// Shown lists codes in the exports of all three parties.
+	// Shown lists the audit codes expected from the exports of all three parties.
 	Shown []audit.Code
 }
 
@@ -37,7 +38,7 @@ var Departures = []Departure{
 		Proof:  "XB's log key, twice over one size: under the tender in XA's log and under that in XC's",
 		Others: []audit.Code{audit.Fork}, Shown: []audit.Code{audit.Fork}},
 	{Name: "backdate", Did: "logs an alert with a time an hour before it was sent",
-		Proof:  "XB's log key: the alert's tender bears an earlier time than receipts and tenders for places before it",
+		Proof:  "XB's log key: the alert's tender has an earlier time than receipts and tenders for earlier entries",
 		Others: []audit.Code{audit.TimeContradiction}, Shown: []audit.Code{audit.DecisionDiffers}},
 	{Name: "unlogged", Did: "receipts a statement of XA and leaves it out of its log",
 		Proof: "XB's log key, under the receipt in XA's log",
@@ -55,14 +56,14 @@ var Departures = []Departure{
 		Proof:  "XB's log key, under the tender in XA's log, and XB's root key, under the directory that the tendered entry names",
 		Others: []audit.Code{audit.KeyNotInForce}, Shown: []audit.Code{audit.KeyNotInForce, audit.DecisionDiffers}},
 	{Name: "carrier", Did: "claims to XA that its log holds the record of an envelope that it passed on to XC",
-		Proof:  "XB's log key: the tender of the claim in XA's log, and the receipt in XC's log for what stands in that place",
+		Proof:  "XB's log key: the tender of the claim in XA's log, and the receipt in XC's log for the entry at that index",
 		Others: []audit.Code{audit.Fork}, Shown: []audit.Code{audit.TenderNotInLog, audit.Fork}},
 	{Name: "denied", By: "XD", Did: "keeps no log, and shows an archive without the acknowledgement that XD-L1 signed",
 		Proof:  "the signature of XD-L1 in XA's log, and XD's root key, under the directory with the key of XD-L1",
 		Others: []audit.Code{audit.NotInArchive}, Shown: []audit.Code{audit.NotInArchive}},
 }
 
-// Control is the same day with the same program and without a departure.
+// Control is the same scenario with the same program, but no violation.
 var Control = Departure{Name: "control", Did: "keeps to the protocol, as XA and XC do",
 	Proof: "nothing: no rule and no proof is broken"}
 
@@ -88,7 +89,7 @@ const departing hotline.Party = "XB"
 // Party returns the party that breaks the protocol.
 func (d *Departure) Party() hotline.Party { return cmp.Or(d.By, departing) }
 
-// ackTerm is the term to acknowledge a FLASH statement on this day.
+// ackTerm is the time limit for acknowledging a FLASH statement in this scenario.
 const ackTerm = 2 * time.Second
 
 // departureTerms returns terms in which only the acknowledgement of a FLASH statement can become
@@ -97,12 +98,13 @@ func departureTerms() hotline.Terms {
 	t := faultTerms()
 	t.Profile, t.LineTest = "departures", (10 * time.Minute).Milliseconds()
 	t.Acknowledge[0] = ackTerm.Milliseconds()
-	t.NextPath = hotline.Durations{1000, 1000, 1000, 1000} // until a statement takes another way
+	// until a statement is retried over another path
+	t.NextPath = hotline.Durations{1000, 1000, 1000, 1000}
 	return t
 }
 
-// Try plays the day with the departure and audits the exports. It returns an error if the
-// observations differ from the expected ones or accuse an honest party.
+// Try plays the scenario with the departure and audits the exports. It fails if the observations
+// differ from the expected ones or accuse an honest party.
 func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
 	w, err := New(Options{Dir: r.Dir, Parties: 3, Nodes: 1, Terms: departureTerms(), Suite: hotline.Suite2,
 		Offline: true, Relay: true, Age: 2 * time.Hour})
@@ -121,16 +123,16 @@ func (d *Departure) Try(ctx context.Context, r DepartureRun) (err error) {
 			n.env = []string{departureVariable + "=" + d.Name}
 		}
 	}
-	if err := w.begin(ctx); err != nil {
+	if err := w.startAndAwaitReady(ctx); err != nil {
 		return err
 	}
-	if err := w.whileUp(ctx, func(ctx context.Context) error { return w.live(ctx, d.Name) }); err != nil {
+	if err := w.whileUp(ctx, func(ctx context.Context) error { return w.playDeparture(ctx, d.Name) }); err != nil {
 		return err
 	}
-	return d.judge(ctx, w, r.Tell)
+	return d.auditExports(ctx, w, r.Tell)
 }
 
-// archive returns the archive that XD shows.
+// archive returns the archive that XD hands to the auditor.
 func (d *Departure) archive(w *Network) (string, error) {
 	whole, shown, number := w.Offline.archive(), filepath.Join(w.Dir, "exports", "XD"), 0
 	files, err := filepath.Glob(filepath.Join(whole, "[0-9]*"))
@@ -158,8 +160,8 @@ func (d *Departure) archive(w *Network) (string, error) {
 	return shown, nil
 }
 
-// judge audits the exports of XA and XC, then the exports of all three parties.
-func (d *Departure) judge(ctx context.Context, w *Network, tell func(string, ...any)) error {
+// auditExports audits the exports of XA and XC, then the exports of all three parties.
+func (d *Departure) auditExports(ctx context.Context, w *Network, tell func(string, ...any)) error {
 	var others, shown []string
 	for _, p := range w.Parties {
 		dir := filepath.Join(w.Dir, "exports", string(p.Code))
@@ -179,12 +181,12 @@ func (d *Departure) judge(ctx context.Context, w *Network, tell func(string, ...
 		shown = append(shown, dir)
 	}
 	return errors.Join(
-		d.hold(ctx, w, tell, "the exports of XA and XC alone", others, d.Others),
-		d.hold(ctx, w, tell, "with what XB shows", shown, d.Shown))
+		d.expectCodes(ctx, w, tell, "the exports of XA and XC alone", others, d.Others),
+		d.expectCodes(ctx, w, tell, "with what XB shows", shown, d.Shown))
 }
 
-// hold audits exports and returns an error unless the observed codes are the expected ones.
-func (d *Departure) hold(ctx context.Context, w *Network, tell func(string, ...any), what string,
+// expectCodes audits exports and returns an error unless the observed codes are the expected ones.
+func (d *Departure) expectCodes(ctx context.Context, w *Network, tell func(string, ...any), what string,
 	dirs []string, want []audit.Code) error {
 	archive, err := d.archive(w)
 	if err != nil {

@@ -21,7 +21,7 @@ type Owed struct {
 	rungs []uint64 // permille of the term
 }
 
-// DutyBook holds the duties of one log.
+// DutyBook is an independent model of the duties in one log, against which the ledger is checked.
 type DutyBook struct {
 	All []*Owed      // in the order in which they were opened
 	End hotline.Time // of the log
@@ -31,61 +31,61 @@ type DutyBook struct {
 	conventions      []*hotline.SignedConvention
 	owing, receiving []uint64 // permille of the rungs of the ladder in force
 	known            map[hotline.ID]*hotline.Header
-	acknowledged     map[copyOf]bool // own statements, by addressee
-	cases            map[hotline.CaseID]*affair
+	acknowledged     map[addresseeCopy]bool // own statements, by addressee
+	cases            map[hotline.CaseID]*caseHistory
 	retracted        map[hotline.CaseID]bool // cases with a retraction
 }
 
-// affair holds the statements of a case that affect duties.
-type affair struct {
+// caseHistory holds the statements of a case that affect duties.
+type caseHistory struct {
 	opened  hotline.Time
-	naming  []*naming         // NOTIFIABLE assessments
+	naming  []*pendingAlerts  // NOTIFIABLE assessments
 	told    []*hotline.Header // alerts and reports
 	answers []*hotline.Header
 }
 
-// naming holds the parties that an assessment names and that have no alert.
-type naming struct {
+// pendingAlerts holds the parties that an assessment names and that have not been alerted yet.
+type pendingAlerts struct {
 	assessment hotline.ID
 	untold     []hotline.Party
 }
 
 // Duties returns the duties of one log.
 func Duties(party hotline.Party, log []Logged) (*DutyBook, error) {
-	b := &DutyBook{self: party, known: map[hotline.ID]*hotline.Header{}, acknowledged: map[copyOf]bool{},
-		cases:     map[hotline.CaseID]*affair{},
+	b := &DutyBook{self: party, known: map[hotline.ID]*hotline.Header{}, acknowledged: map[addresseeCopy]bool{},
+		cases:     map[hotline.CaseID]*caseHistory{},
 		retracted: map[hotline.CaseID]bool{},
 		// the program's default ladder
 		owing: []uint64{500, 750, 1000, 1500}, receiving: []uint64{0, 300, 500, 1000, 2000, 3000}}
 	for i := range log {
 		b.End = log[i].Entry.Time
-		if err := b.enter(&log[i]); err != nil {
+		if err := b.applyEntry(&log[i]); err != nil {
 			return nil, fmt.Errorf("entry %d of %s: %w", i, party, err)
 		}
 	}
 	return b, nil
 }
 
-func (b *DutyBook) enter(e *Logged) error {
+func (b *DutyBook) applyEntry(e *Logged) error {
 	switch c := e.Content.(type) {
 	case *hotline.Document:
-		return b.document(c.Raw)
+		return b.applyDocument(c.Raw)
 	case *hotline.Sent:
-		b.note(e.Statement)
-		return b.own(e.Statement)
+		b.remember(e.Statement)
+		return b.applyLocal(e.Statement)
 	case *hotline.Received:
 		if c.Code == "" {
-			b.note(e.Statement)
-			b.peer(e.Statement)
+			b.remember(e.Statement)
+			b.applyReceived(e.Statement)
 		}
 	case *hotline.Receipted:
 		rc := e.Entry.Parts.Receipt
-		b.receipt(b.known[rc.Statement], rc.Statement, rc.Party)
+		b.applyReceipt(b.known[rc.Statement], rc.Statement, rc.Party)
 	}
 	return nil
 }
 
-func (b *DutyBook) document(raw []byte) error {
+func (b *DutyBook) applyDocument(raw []byte) error {
 	st, err := hotline.Parse(raw)
 	if err != nil || st.Header.Kind != hotline.KindConvention {
 		return err
@@ -112,10 +112,10 @@ func (b *DutyBook) terms() *hotline.Terms {
 	return &in.Terms
 }
 
-func (b *DutyBook) note(st *hotline.Statement) {
+func (b *DutyBook) remember(st *hotline.Statement) {
 	b.known[st.ID] = &st.Header
 	if in := st.InCase(); in != nil && b.cases[*in] == nil {
-		b.cases[*in] = &affair{opened: b.End}
+		b.cases[*in] = &caseHistory{opened: b.End}
 	}
 }
 
@@ -130,7 +130,7 @@ func (b *DutyBook) startUntil(class hotline.Duty, subject hotline.ID, peer hotli
 	b.All, b.open = append(b.All, o), append(b.open, o)
 }
 
-// finish closes the open duties that fits accepts.
+// finish closes the open duties that match fits.
 func (b *DutyBook) finish(fits func(*Owed) bool) {
 	b.open = slices.DeleteFunc(b.open, func(o *Owed) bool {
 		if fits(o) {
@@ -145,8 +145,9 @@ func (b *DutyBook) finishOne(class hotline.Duty, subject hotline.ID, peer hotlin
 	b.finish(func(o *Owed) bool { return o.Class == class && o.Subject == subject && o.Peer == peer })
 }
 
-// late returns the rungs from the deadline on, since a waiting party gets no reminder before.
-func late(rungs []uint64) []uint64 {
+// overdueRungs returns the rungs from the deadline on, since a waiting party gets no reminder
+// before.
+func overdueRungs(rungs []uint64) []uint64 {
 	return slices.DeleteFunc(slices.Clone(rungs), func(permille uint64) bool { return permille < hotline.Deadline })
 }
 
@@ -156,8 +157,8 @@ func isReport(k hotline.Kind) bool {
 	return k == hotline.KindSupplement || k == hotline.KindProgress || k == hotline.KindFinal
 }
 
-// own follows a statement of this party.
-func (b *DutyBook) own(st *hotline.Statement) error {
+// applyLocal updates the duties for a statement of this party.
+func (b *DutyBook) applyLocal(st *hotline.Statement) error {
 	h, in, terms := &st.Header, st.InCase(), b.terms()
 	for _, p := range h.To {
 		if h.Kind.Rules().Undeliver {
@@ -168,29 +169,29 @@ func (b *DutyBook) own(st *hotline.Statement) error {
 	case h.Kind == hotline.KindDetection:
 		b.start(hotline.DutyAssess, st.ID, "", in, terms.Assess, b.owing)
 	case h.Kind == hotline.KindAssessment:
-		b.assessed(st, in)
+		b.applyAssessment(st, in)
 	case isAlert(h.Kind):
-		b.alerted(st, in)
+		b.applyAlert(st, in)
 	case h.Kind == hotline.KindRatification:
 		b.finishOne(hotline.DutyRatify, *h.Re, "")
 	case h.Kind == hotline.KindAcknowledgement:
 		b.finishOne(hotline.DutyAcknowledge, *h.Re, h.To[0])
 	case isReport(h.Kind):
 		for _, p := range h.To {
-			b.reported(st, in, b.self, p)
+			b.applyReport(st, in, b.self, p)
 		}
 		b.cases[*in].told = append(b.cases[*in].told, h)
 	case h.Kind == hotline.KindReply || h.Kind == hotline.KindAssistanceResponse:
-		b.answered(st, in, h.To[0], b.known[*h.Re], 0, b.owing)
+		b.applyAnswer(st, in, h.To[0], b.known[*h.Re], 0, b.owing)
 	case h.Kind == hotline.KindRetract:
 		b.retracted[*in] = true
 	case h.Kind == hotline.KindLadder:
-		return b.ladder(st)
+		return b.applyLadder(st)
 	}
 	return nil
 }
 
-func (b *DutyBook) ladder(st *hotline.Statement) error {
+func (b *DutyBook) applyLadder(st *hotline.Statement) error {
 	body, err := st.OpenBody()
 	if err != nil {
 		return err
@@ -205,17 +206,17 @@ func (b *DutyBook) ladder(st *hotline.Statement) error {
 	return nil
 }
 
-func (b *DutyBook) assessed(st *hotline.Statement, in *hotline.CaseID) {
+func (b *DutyBook) applyAssessment(st *hotline.Statement, in *hotline.CaseID) {
 	h, k, terms := &st.Header, b.cases[*in], b.terms()
 	b.finishOne(hotline.DutyAssess, in.ID, "")
 	if h.Verdict == hotline.Notifiable {
-		k.naming = append(k.naming, &naming{st.ID, slices.Clone(h.Notify)})
+		k.naming = append(k.naming, &pendingAlerts{st.ID, slices.Clone(h.Notify)})
 		deadline := min(b.End+hotline.Time(terms.Alert.At(h.Precedence)), k.opened+hotline.Time(terms.AlertCap))
 		b.startUntil(hotline.DutyAlert, st.ID, "", in, deadline, b.owing)
 	}
 }
 
-func (b *DutyBook) alerted(st *hotline.Statement, in *hotline.CaseID) {
+func (b *DutyBook) applyAlert(st *hotline.Statement, in *hotline.CaseID) {
 	h, k := &st.Header, b.cases[*in]
 	for _, n := range k.naming {
 		n.untold = slices.DeleteFunc(n.untold, func(p hotline.Party) bool { return slices.Contains(h.To, p) })
@@ -232,33 +233,34 @@ func (b *DutyBook) alerted(st *hotline.Statement, in *hotline.CaseID) {
 	}
 }
 
-// staged returns the class, the rungs and the other party of a duty, for this party's side. The
-// class number of a waiting party's duty is six higher than that of the owed duty.
-func (b *DutyBook) staged(owed hotline.Duty, teller, told hotline.Party) (hotline.Duty, []uint64, hotline.Party) {
+// dutyForOurSide returns a duty's class, rungs and other party as seen from this party's side. The
+// waiting party's duty class is six higher than the owing party's.
+func (b *DutyBook) dutyForOurSide(owed hotline.Duty,
+	teller, told hotline.Party) (hotline.Duty, []uint64, hotline.Party) {
 	if teller == b.self {
 		return owed, b.owing, told
 	}
-	return owed + (hotline.DutyAwaitSupplement - hotline.DutySupplement), late(b.receiving), teller
+	return owed + (hotline.DutyAwaitSupplement - hotline.DutySupplement), overdueRungs(b.receiving), teller
 }
 
-// said returns the headers of one party's statements of a kind to another in a case.
-func (k *affair) said(teller, told hotline.Party, is func(hotline.Kind) bool) []*hotline.Header {
+// headersBetween returns the headers of one party's statements of a kind to another in a case.
+func (k *caseHistory) headersBetween(teller, told hotline.Party, is func(hotline.Kind) bool) []*hotline.Header {
 	return slices.DeleteFunc(slices.Clone(k.told), func(h *hotline.Header) bool {
 		return h.From != teller || !slices.Contains(h.To, told) || !is(h.Kind)
 	})
 }
 
-func only(kind hotline.Kind) func(hotline.Kind) bool {
+func isKind(kind hotline.Kind) func(hotline.Kind) bool {
 	return func(k hotline.Kind) bool { return k == kind }
 }
 
-// reportsDue starts the clocks after an alert. Running clocks stay as they are.
+// reportsDue starts the timers for the reports that follow an alert. Running timers are not reset.
 func (b *DutyBook) reportsDue(st *hotline.Statement, in *hotline.CaseID, teller, told hotline.Party) {
 	k, terms := b.cases[*in], b.terms()
-	if st.Header.Status == hotline.Test || len(k.said(teller, told, only(hotline.KindFinal))) > 0 {
+	if st.Header.Status == hotline.Test || len(k.headersBetween(teller, told, isKind(hotline.KindFinal))) > 0 {
 		return
 	}
-	if len(k.said(teller, told, only(hotline.KindSupplement))) == 0 {
+	if len(k.headersBetween(teller, told, isKind(hotline.KindSupplement))) == 0 {
 		b.reportDue(hotline.DutySupplement, st, in, teller, told, terms.Supplement)
 	}
 	b.reportDue(hotline.DutyProgress, st, in, teller, told, terms.Progress.At(st.Header.Precedence))
@@ -267,7 +269,7 @@ func (b *DutyBook) reportsDue(st *hotline.Statement, in *hotline.CaseID, teller,
 
 func (b *DutyBook) reportDue(owed hotline.Duty, st *hotline.Statement, in *hotline.CaseID,
 	teller, told hotline.Party, term int64) {
-	class, rungs, peer := b.staged(owed, teller, told)
+	class, rungs, peer := b.dutyForOurSide(owed, teller, told)
 	runs := func(o *Owed) bool { return o.Class == class && o.Peer == peer && o.Case != nil && *o.Case == *in }
 	if term > 0 && !slices.ContainsFunc(b.open, runs) {
 		b.start(class, st.ID, peer, in, term, rungs)
@@ -275,12 +277,12 @@ func (b *DutyBook) reportDue(owed hotline.Duty, st *hotline.Statement, in *hotli
 }
 
 func (b *DutyBook) reportDone(owed hotline.Duty, in *hotline.CaseID, teller, told hotline.Party) {
-	class, _, peer := b.staged(owed, teller, told)
+	class, _, peer := b.dutyForOurSide(owed, teller, told)
 	b.finish(func(o *Owed) bool { return o.Class == class && o.Peer == peer && o.Case != nil && *o.Case == *in })
 }
 
-// reported follows a supplement, a progress report or a final report.
-func (b *DutyBook) reported(st *hotline.Statement, in *hotline.CaseID, teller, told hotline.Party) {
+// applyReport updates the duties for a supplement, a progress report or a final report.
+func (b *DutyBook) applyReport(st *hotline.Statement, in *hotline.CaseID, teller, told hotline.Party) {
 	k := b.cases[*in]
 	switch st.Header.Kind {
 	case hotline.KindFinal:
@@ -291,8 +293,9 @@ func (b *DutyBook) reported(st *hotline.Statement, in *hotline.CaseID, teller, t
 	case hotline.KindSupplement:
 		b.reportDone(hotline.DutySupplement, in, teller, told)
 	}
-	alerts := k.said(teller, told, isAlert)
-	if len(alerts) == 0 || st.Header.Status == hotline.Test || len(k.said(teller, told, only(hotline.KindFinal))) > 0 {
+	alerts := k.headersBetween(teller, told, isAlert)
+	if len(alerts) == 0 || st.Header.Status == hotline.Test ||
+		len(k.headersBetween(teller, told, isKind(hotline.KindFinal))) > 0 {
 		return
 	}
 	urgent := slices.MinFunc(alerts, func(a, b *hotline.Header) int { return int(a.Precedence) - int(b.Precedence) })
@@ -300,8 +303,8 @@ func (b *DutyBook) reported(st *hotline.Statement, in *hotline.CaseID, teller, t
 	b.reportDue(hotline.DutyProgress, st, in, teller, told, b.terms().Progress.At(urgent.Precedence))
 }
 
-// request returns the duty that a request opens for the asked party, and its term; 0: none.
-func (b *DutyBook) request(h *hotline.Header) (hotline.Duty, int64) {
+// dutyOfRequest returns the duty that a request opens for the asked party, and its term; 0: none.
+func (b *DutyBook) dutyOfRequest(h *hotline.Header) (hotline.Duty, int64) {
 	terms := b.terms()
 	switch {
 	case h == nil || h.Status == hotline.Test:
@@ -315,12 +318,12 @@ func (b *DutyBook) request(h *hotline.Header) (hotline.Duty, int64) {
 	return 0, 0
 }
 
-// answered follows an answer to a request. away is the difference between the class numbers of the
-// waiting party's duty and the asked party's.
-func (b *DutyBook) answered(st *hotline.Statement, in *hotline.CaseID, peer hotline.Party,
+// applyAnswer updates the duties for an answer to a request. The offset is what separates the
+// waiting party's duty class from the asked party's.
+func (b *DutyBook) applyAnswer(st *hotline.Statement, in *hotline.CaseID, peer hotline.Party,
 	request *hotline.Header, away hotline.Duty, rungs []uint64) {
 	h, k := &st.Header, b.cases[*in]
-	owed, term := b.request(request)
+	owed, term := b.dutyOfRequest(request)
 	concluded := slices.ContainsFunc(k.answers, func(x *hotline.Header) bool {
 		return x.From == h.From && *x.Re == *h.Re && slices.Equal(x.To, h.To) && x.Disposition.Concludes()
 	})
@@ -341,8 +344,8 @@ func (b *DutyBook) answered(st *hotline.Statement, in *hotline.CaseID, peer hotl
 // away is the difference between the class numbers of a waiting party's duty and the owed duty.
 const away = hotline.DutyAwaitSupplement - hotline.DutySupplement
 
-// peer follows an accepted statement of another party.
-func (b *DutyBook) peer(st *hotline.Statement) {
+// applyReceived updates the duties for an accepted statement of another party.
+func (b *DutyBook) applyReceived(st *hotline.Statement) {
 	h, in := &st.Header, st.InCase()
 	if h.Kind.Rules().OpensAck {
 		b.start(hotline.DutyAcknowledge, st.ID, h.From, in, b.terms().Acknowledge.At(h.Precedence), b.receiving)
@@ -352,26 +355,26 @@ func (b *DutyBook) peer(st *hotline.Statement) {
 		b.reportsDue(st, in, h.From, b.self)
 		b.cases[*in].told = append(b.cases[*in].told, h)
 	case isReport(h.Kind):
-		b.reported(st, in, h.From, b.self)
+		b.applyReport(st, in, h.From, b.self)
 		b.cases[*in].told = append(b.cases[*in].told, h)
 	case h.Kind == hotline.KindReply || h.Kind == hotline.KindAssistanceResponse:
-		b.answered(st, in, h.From, b.known[*h.Re], away, late(b.receiving))
+		b.applyAnswer(st, in, h.From, b.known[*h.Re], away, overdueRungs(b.receiving))
 	case h.Kind == hotline.KindAcknowledgement:
-		b.acknowledged[copyOf{*h.Re, h.From}] = true
+		b.acknowledged[addresseeCopy{*h.Re, h.From}] = true
 		b.finishOne(hotline.DutyAwait, *h.Re, h.From)
 	case h.Kind == hotline.KindReject:
 		b.finishOne(hotline.DutyDeliver, *h.Re, h.From)
 	case h.Kind == hotline.KindRetract:
 		b.retracted[*in] = true
 	default:
-		if owed, term := b.request(h); owed > 0 && term > 0 {
+		if owed, term := b.dutyOfRequest(h); owed > 0 && term > 0 {
 			b.start(owed, st.ID, h.From, in, term, b.owing)
 		}
 	}
 }
 
-// receipt follows a peer's receipt of an own statement.
-func (b *DutyBook) receipt(h *hotline.Header, id hotline.ID, from hotline.Party) {
+// applyReceipt updates the duties for a peer's receipt of one of our statements.
+func (b *DutyBook) applyReceipt(h *hotline.Header, id hotline.ID, from hotline.Party) {
 	b.finishOne(hotline.DutyDeliver, id, from)
 	if h == nil {
 		return
@@ -380,12 +383,12 @@ func (b *DutyBook) receipt(h *hotline.Header, id hotline.ID, from hotline.Party)
 	if in == nil && h.Kind.Rules().Opens {
 		in = &hotline.CaseID{Party: b.self, ID: id}
 	}
-	if h.Kind.Rules().OpensAck && !b.acknowledged[copyOf{id, from}] {
-		b.start(hotline.DutyAwait, id, from, in, b.terms().Acknowledge.At(h.Precedence), late(b.receiving))
+	if h.Kind.Rules().OpensAck && !b.acknowledged[addresseeCopy{id, from}] {
+		b.start(hotline.DutyAwait, id, from, in, b.terms().Acknowledge.At(h.Precedence), overdueRungs(b.receiving))
 	}
 	answered := in != nil &&
 		slices.ContainsFunc(b.cases[*in].answers, func(x *hotline.Header) bool { return x.From == from && *x.Re == id })
-	if owed, term := b.request(h); owed > 0 && term > 0 && !answered {
-		b.start(owed+away, id, from, in, term, late(b.receiving))
+	if owed, term := b.dutyOfRequest(h); owed > 0 && term > 0 && !answered {
+		b.start(owed+away, id, from, in, term, overdueRungs(b.receiving))
 	}
 }

@@ -10,10 +10,10 @@ var FreePorts = freePorts
 
 // Wearing is no promise but a test of faults: one node ends unasked in each round, and the run
 // waits for it.
-var Wearing = Fault{Name: "wearing", run: rounds(func(ctx context.Context, x *field, _ int) error {
+var Wearing = Fault{Name: "wearing", run: rounds(func(ctx context.Context, x *trial, _ int) error {
 	n := x.xb.Nodes[0]
 	if err := n.signal(syscall.SIGKILL); err != nil {
 		return err
 	}
-	return x.well(ctx)
+	return x.awaitHealthy(ctx)
 })}

@@ -11,7 +11,7 @@ import (
 	"unsafe"
 )
 
-// needsDisk returns the reason why this machine cannot give a node a disk of its own, or nil.
+// needsDisk returns an error if this machine cannot mount a loop device for a node.
 func needsDisk() error {
 	if os.Geteuid() != 0 {
 		return errors.New("only root may mount a file as a disk")
@@ -27,7 +27,7 @@ func needsDisk() error {
 	return nil
 }
 
-// disk is a file with a mounted ext4 file system.
+// disk is an ext4 file system on a loop device, for injecting disk faults.
 type disk struct {
 	file, at string
 	mounted  bool
@@ -55,7 +55,7 @@ func makeDisk(ctx context.Context, at string) (*disk, error) {
 }
 
 // newDisk creates and mounts a disk for the data of nodes that have never run.
-func (x *field) newDisk(ctx context.Context, name string, nodes ...*Node) (*disk, error) {
+func (x *trial) newDisk(ctx context.Context, name string, nodes ...*Node) (*disk, error) {
 	d, err := makeDisk(ctx, filepath.Join(x.w.Dir, name))
 	if err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func (x *field) newDisk(ctx context.Context, name string, nodes ...*Node) (*disk
 		if err := os.Mkdir(at, 0o700); err != nil {
 			return nil, err
 		}
-		// The node may already have a directory with its founding mark.
+		// The node may already have a data directory with the marker file that founds a group.
 		if err := os.CopyFS(at, os.DirFS(n.data())); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return nil, err
 		}
@@ -124,16 +124,15 @@ func (d *disk) ioctl(request, argument uint32) error {
 	return nil
 }
 
-// cutPower ends the file system without another write, not even to its journal: bytes that were not
-// synced are lost.
+// cutPower shuts the file system down without flushing even its journal, so unsynced data is lost.
 func (d *disk) cutPower() error { return d.ioctl(ext4Shutdown, shutdownNoFlush) }
 
 // stall blocks every write until resume.
 func (d *disk) stall() error  { return d.ioctl(freezeFilesystem, 0) }
 func (d *disk) resume() error { return d.ioctl(thawFilesystem, 0) }
 
-// fill makes the file name take the disk's space, down to the given percentage. With 0 it also
-// takes the blocks that are reserved for root, as whom the nodes run here.
+// fill grows the named file until only the given percentage of the disk is free. With 0 it also
+// uses up the blocks reserved for root, which the nodes run as here.
 func (d *disk) fill(name string, percent uint64) error {
 	var stat syscall.Statfs_t
 	if err := syscall.Statfs(d.at, &stat); err != nil {

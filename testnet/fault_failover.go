@@ -4,8 +4,8 @@ import "context"
 
 // tryFailover kills XA's leader and submits a statement at another node at the same moment. The
 // group has the default timing of a configuration, and there is no relay between the nodes.
-func tryFailover(ctx context.Context, x *field) error {
-	err := rounds(func(ctx context.Context, x *field, _ int) error {
+func tryFailover(ctx context.Context, x *trial) error {
+	err := rounds(func(ctx context.Context, x *trial, _ int) error {
 		leader, err := x.xa.Leader(ctx, nil)
 		if err != nil {
 			return err
@@ -13,13 +13,13 @@ func tryFailover(ctx context.Context, x *field) error {
 		if err := leader.Kill(); err != nil {
 			return err
 		}
-		if err := x.commitBeside(ctx, leader); err != nil {
+		if err := x.commitViaOtherNode(ctx, leader); err != nil {
 			return err
 		}
 		return x.restart(ctx, leader)
 	})(ctx, x)
 	if err == nil {
-		x.Tell("from the leader's death to the next commit: %s", spread(x.commits))
+		x.Tell("from the leader's death to the next commit: %s", formatPercentiles(x.commits))
 	}
 	return err
 }

@@ -26,29 +26,29 @@ const (
 	flipAsked    = 4  // receipts requested again after each flip
 )
 
-// oftenSnapshots sets a configuration to take a snapshot after few commands.
-func oftenSnapshots(c *config.Config) { c.Group.SnapshotEvery = flipSnapshot }
+// snapshotOften sets a configuration to take a snapshot after few commands.
+func snapshotOften(c *config.Config) { c.Group.SnapshotEvery = flipSnapshot }
 
-// flips counts the outcomes of all flips by kind of file.
-type flips struct {
-	*field
+// flipTrial counts the outcomes of all flips by kind of file.
+type flipTrial struct {
+	*trial
 	knocked []Logged // receipted statements from XA to XB
 	logs    Logs
 	came    map[string]map[string]int
 }
 
-// tryFlip flips one bit in a file of a stopped node of XB, another bit in each round, and starts
-// the node. The other nodes continue and their log grows. Before the next round the node gets its
-// old files back.
-func tryFlip(ctx context.Context, x *field) error {
-	if err := x.w.begin(ctx); err != nil {
+// tryFlip flips one bit in a file of a stopped node of XB, a different bit each round, and starts
+// the node. The other nodes keep running and their log grows. The node's files are restored before
+// the next round.
+func tryFlip(ctx context.Context, x *trial) error {
+	if err := x.w.startAndAwaitReady(ctx); err != nil {
 		return err
 	}
-	if err := x.fill(ctx); err != nil {
+	if err := x.fillLog(ctx); err != nil {
 		return err
 	}
-	f := &flips{field: x, came: map[string]map[string]int{}}
-	if err := f.remember(ctx); err != nil {
+	f := &flipTrial{trial: x, came: map[string]map[string]int{}}
+	if err := f.saveLogs(ctx); err != nil {
 		return err
 	}
 	for i := range x.Rounds {
@@ -63,30 +63,31 @@ func tryFlip(ctx context.Context, x *field) error {
 	if err := x.xa.Nodes[2].Start(ctx); err != nil {
 		return err
 	}
-	return x.reckon(ctx)
+	return x.checkInvariants(ctx)
 }
 
-// fill lets XA send many texts to XB.
-func (x *field) fill(ctx context.Context) error {
-	if err := atOnce(ctx, flipTexts, 16, func(ctx context.Context, _ int) error { return x.text(ctx) }); err != nil {
+// fillLog lets XA send many texts to XB.
+func (x *trial) fillLog(ctx context.Context) error {
+	if err := forEachConcurrently(ctx, flipTexts, 16,
+		func(ctx context.Context, _ int) error { return x.sendText(ctx) }); err != nil {
 		return err
 	}
-	return x.well(ctx)
+	return x.awaitHealthy(ctx)
 }
 
-func (x *field) text(ctx context.Context) error {
+func (x *trial) sendText(ctx context.Context) error {
 	o := x.xa.Officer("O1")
 	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine, To: []hotline.Party{x.xb.Code},
 		Body: &hotline.Note{Text: "Are you there?"}})
 	if err == nil {
-		err = o.insist(ctx, st)
+		err = o.submitWithRetry(ctx, st)
 	}
 	return err
 }
 
-// remember keeps both logs and stops XA's last node. From then on the test plays XA on the line.
-func (f *flips) remember(ctx context.Context) (err error) {
-	if f.logs, err = f.w.logs(ctx, filepath.Join(f.Dir, "exports")); err != nil {
+// saveLogs saves both logs and stops XA's last node. From then on the test impersonates XA.
+func (f *flipTrial) saveLogs(ctx context.Context) (err error) {
+	if f.logs, err = f.w.exportAndAudit(ctx, filepath.Join(f.Dir, "exports")); err != nil {
 		return err
 	}
 	for _, e := range f.logs[f.xa.Code] {
@@ -107,8 +108,8 @@ type flip struct {
 
 func (p flip) String() string { return fmt.Sprintf("%s, byte %d, bit %d", p.file, p.at, p.bit) }
 
-// round damages a node, judges its behaviour, and heals the node.
-func (f *flips) round(ctx context.Context, n *Node) error {
+// round corrupts a node, checks its behaviour, and restores it.
+func (f *flipTrial) round(ctx context.Context, n *Node) error {
 	if err := n.Stop(); err != nil {
 		return err
 	}
@@ -116,15 +117,15 @@ func (f *flips) round(ctx context.Context, n *Node) error {
 	if err := os.CopyFS(sound, os.DirFS(n.data())); err != nil {
 		return err
 	}
-	p, err := f.damage(n.data())
+	p, err := f.flipBit(n.data())
 	if err != nil {
 		return err
 	}
-	logged, err := n.logged()
+	logged, err := n.logSize()
 	if err != nil {
 		return err
 	}
-	came, err := f.see(ctx, n, logged)
+	came, err := f.observeDamaged(ctx, n, logged)
 	if err != nil {
 		return fmt.Errorf("%s: %s: %w", n.Name, p, err)
 	}
@@ -146,12 +147,12 @@ func (f *flips) round(ctx context.Context, n *Node) error {
 	if err := n.Start(ctx); err != nil {
 		return fmt.Errorf("%s does not start with sound files: %w", n.Name, err)
 	}
-	return until(ctx, n.Name+" has caught up", func() error { return f.level(ctx, f.xb.Nodes...) })
+	return pollUntil(ctx, n.Name+" has caught up", func() error { return f.checkLogsEqual(ctx, f.xb.Nodes...) })
 }
 
-// damage flips one bit of a byte that is not zero, since unwritten bytes are never read. Each kind
+// flipBit flips one bit of a byte that is not zero, since unwritten bytes are never read. Each kind
 // of file is equally likely.
-func (f *flips) damage(dir string) (p flip, err error) {
+func (f *flipTrial) flipBit(dir string) (p flip, err error) {
 	kinds := map[string][]string{}
 	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err == nil && d.Type().IsRegular() {
@@ -196,32 +197,33 @@ func kindOf(path string) string {
 	return strings.Join(parts[:min(2, len(parts))], "/")
 }
 
-// see starts a damaged node and returns its behaviour: it ends with a reason, or it runs and serves
-// only true data. If it runs, only its log output tells a repaired flip from one in unread bytes.
-func (f *flips) see(ctx context.Context, n *Node, logged int64) (string, error) {
+// observeDamaged starts a corrupted node and classifies its behaviour: it either exits with a
+// reason, or runs and serves only correct data. In the second case only its log output tells a
+// repaired flip from one in bytes that were never read.
+func (f *flipTrial) observeDamaged(ctx context.Context, n *Node, logged int64) (string, error) {
 	if err := n.Start(ctx); err != nil {
-		said, err := n.since(logged)
+		said, err := n.logSince(logged)
 		if err == nil && (strings.TrimSpace(said) == "" || strings.Contains(said, "goroutine ")) {
 			err = fmt.Errorf("it ends by a panic, or does not say why:\n%s", said)
 		}
 		return "ends and says why", err
 	}
-	ends := n.mayEnd()
-	if err := f.text(ctx); err != nil { // lets the log grow while the damaged node runs
+	ends := n.expectExit()
+	if err := f.sendText(ctx); err != nil { // lets the log grow while the damaged node runs
 		return "", err
 	}
-	err := until(ctx, n.Name+" has caught up or ended", func() error {
+	err := pollUntil(ctx, n.Name+" has caught up or ended", func() error {
 		select {
 		case <-ends:
 			return nil
 		default:
-			return f.level(ctx, n, f.xb.beside(n))
+			return f.checkLogsEqual(ctx, n, f.xb.otherNode(n))
 		}
 	})
 	if err == nil {
-		err = f.serves(ctx, n)
+		err = f.checkServedData(ctx, n)
 	}
-	said, readErr := n.since(logged)
+	said, readErr := n.logSince(logged)
 	select {
 	case <-ends:
 		if !strings.Contains(said, "must stop") || strings.Contains(said, "goroutine ") {
@@ -236,15 +238,15 @@ func (f *flips) see(ctx context.Context, n *Node, logged int64) (string, error) 
 	for _, line := range strings.Split(said, "\n") {
 		if strings.Contains(line, "damage") || strings.Contains(line, "corrupt") ||
 			strings.Contains(line, "made again") || strings.Contains(line, "cut back") {
-			return "runs on and says what it mended", nil
+			return "runs on and says what it repaired", nil
 		}
 	}
 	return "runs on, and all that it serves is right", nil
 }
 
-// level returns an error unless the nodes have a leader and the same log.
-func (f *flips) level(ctx context.Context, nodes ...*Node) error {
-	return level(ctx, nodes, func(s *desk.StatusView) error {
+// checkLogsEqual returns an error unless the nodes have a leader and the same log.
+func (f *flipTrial) checkLogsEqual(ctx context.Context, nodes ...*Node) error {
+	return checkLogsEqual(ctx, nodes, func(s *desk.StatusView) error {
 		if s.Leader == "" {
 			return errors.New("it has no leader")
 		}
@@ -253,18 +255,18 @@ func (f *flips) level(ctx context.Context, nodes ...*Node) error {
 }
 
 // othersAgree waits until the two undamaged nodes have the same log.
-func (f *flips) othersAgree(ctx context.Context, but *Node) error {
-	return until(ctx, "the others have one log", func() error { return f.level(ctx, f.xb.others(but)...) })
+func (f *flipTrial) othersAgree(ctx context.Context, but *Node) error {
+	return pollUntil(ctx, "the others have one log", func() error { return f.checkLogsEqual(ctx, f.xb.others(but)...) })
 }
 
-// serves requests the whole log and some receipts from a damaged node and compares them with the
-// true ones. A refusal is allowed, since it serves no false data.
-func (f *flips) serves(ctx context.Context, n *Node) error {
+// checkServedData fetches the whole log and some receipts from a corrupted node and compares them
+// with the correct ones. A refusal is acceptable; wrong data is not.
+func (f *flipTrial) checkServedData(ctx context.Context, n *Node) error {
 	dir := filepath.Join(f.w.Dir, "damaged")
 	defer os.RemoveAll(dir)
 	var entries [][]byte
 	var err error
-	again := until(ctx, n.Name+" exports its log", func() error {
+	again := pollUntil(ctx, n.Name+" exports its log", func() error {
 		// a follower may learn of a commit later than its peers, and then rightly answers busy
 		if entries, err = n.export(ctx, dir); hotline.CodeOf(err) == hotline.CodeBusy {
 			return err
@@ -284,12 +286,12 @@ func (f *flips) serves(ctx context.Context, n *Node) error {
 	if err != nil {
 		return err
 	}
-	return f.receipts(ctx, n)
+	return f.checkReceipts(ctx, n)
 }
 
-// receipts requests some receipts again from one node.
-func (f *flips) receipts(ctx context.Context, n *Node) error {
-	k, err := newKnocker(f.w, f.xa.Nodes[2])
+// checkReceipts requests some receipts again from one node.
+func (f *flipTrial) checkReceipts(ctx context.Context, n *Node) error {
+	k, err := newFakePeer(f.w, f.xa.Nodes[2])
 	if err != nil {
 		return err
 	}
@@ -301,7 +303,7 @@ func (f *flips) receipts(ctx context.Context, n *Node) error {
 	line.SetPeers([]link.Peer{{Party: f.xb.Code, Nodes: directory.Nodes[at : at+1]}})
 	for range flipAsked {
 		e := f.knocked[f.chance.IntN(len(f.knocked))]
-		if err := f.knock(ctx, line, 0, n, f.logs[f.xa.Code], e.Content.(*hotline.Receipted)); err != nil {
+		if err := f.redeliver(ctx, line, 0, n, f.logs[f.xa.Code], e.Content.(*hotline.Receipted)); err != nil {
 			return err
 		}
 	}

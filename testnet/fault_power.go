@@ -11,11 +11,11 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// tryPower repeatedly cuts the power of all three nodes of a party at once, for each party in turn.
-// Their common disk loses every unsynced byte, and all nodes die. The moments are, in turn: after
-// an alert's receipt is committed, after its reception is committed, after its acceptance, and some
-// milliseconds after its submission.
-func tryPower(ctx context.Context, x *field) error {
+// tryPower repeatedly cuts the power of all three nodes of a party at once, alternating between the
+// parties. Their shared disk loses all unsynced data, and the nodes are killed. The cut comes, in
+// turn: after an alert's receipt is committed, after its reception is committed, after its
+// acceptance, and a few milliseconds after its submission.
+func tryPower(ctx context.Context, x *trial) error {
 	disks := map[*Party]*disk{}
 	for _, p := range x.w.Parties {
 		d, err := x.newDisk(ctx, "disk-"+string(p.Code), p.Nodes...)
@@ -24,15 +24,15 @@ func tryPower(ctx context.Context, x *field) error {
 		}
 		disks[p] = d
 	}
-	return rounds(func(ctx context.Context, x *field, round int) error {
+	return rounds(func(ctx context.Context, x *trial, round int) error {
 		p := x.w.Parties[(x.Rounds-1-round)%2] // the last round is XA's, which holds the receipts
-		return x.blackout(ctx, p, disks[p], round/2%4)
+		return x.cutPowerDuringAlert(ctx, p, disks[p], round/2%4)
 	})(ctx, x)
 }
 
-// blackout submits an alert and cuts a party's power at a given moment of its way.
-func (x *field) blackout(ctx context.Context, p *Party, d *disk, moment int) error {
-	st, err := x.alert(ctx, hotline.Flash)
+// cutPowerDuringAlert submits an alert and cuts a party's power at the given stage of its delivery.
+func (x *trial) cutPowerDuringAlert(ctx context.Context, p *Party, d *disk, moment int) error {
+	st, err := x.prepareAlert(ctx, hotline.Flash)
 	if err != nil {
 		return err
 	}
@@ -44,7 +44,7 @@ func (x *field) blackout(ctx context.Context, p *Party, d *disk, moment int) err
 	} else if moment == 2 {
 		on = desk.EventAccepted
 	}
-	w, end, err := x.hear(ctx, ear)
+	w, end, err := x.startWatch(ctx, ear)
 	if err != nil {
 		return err
 	}
@@ -52,21 +52,21 @@ func (x *field) blackout(ctx context.Context, p *Party, d *disk, moment int) err
 	err = x.whileSubmitted(ctx, st, func() error {
 		if moment == 3 {
 			sleep.For(ctx, time.Duration(x.chance.Int64N(int64(20*time.Millisecond))))
-		} else if _, err := w.Wait(ctx, fmt.Sprintf("%s says %s", ear.Name, on), heard(on, st.ID)); err != nil {
+		} else if _, err := w.Wait(ctx, fmt.Sprintf("%s says %s", ear.Name, on), matchEvent(on, st.ID)); err != nil {
 			return err
 		}
-		return x.powerless(ctx, p, d)
+		return x.powerCycle(ctx, p, d)
 	})
 	if err != nil {
 		return err
 	}
-	return x.well(ctx)
+	return x.awaitHealthy(ctx)
 }
 
-// powerless cuts the power of a party and restores it.
-func (x *field) powerless(ctx context.Context, p *Party, d *disk) error {
+// powerCycle cuts the power of a party and restores it.
+func (x *trial) powerCycle(ctx context.Context, p *Party, d *disk) error {
 	for _, n := range p.Nodes {
-		n.mayEnd() // a node may notice the dead disk and end before the kill
+		n.expectExit() // a node may notice the dead disk and end before the kill
 	}
 	if err := d.cutPower(); err != nil {
 		return err

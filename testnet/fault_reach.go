@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// Bounds of tryReach.
+// Limits of tryReach.
 const (
-	// bound for 99 of 100 FLASH alerts, from submission to the committed receipt
+	// target for 99% of FLASH alerts, from submission to the committed receipt
 	reachWithin = 2 * time.Second
 	// XB's leader dies at most this long before the submission, or
 	reachBefore = 3 * time.Second
@@ -24,22 +24,23 @@ const (
 // tryReach kills XB's leader around the moment at which XA submits a FLASH alert, and measures the
 // time until XA's log holds the receipt. In even rounds the leader dies before the submission, in
 // odd rounds during the delivery.
-func tryReach(ctx context.Context, x *field) error {
+func tryReach(ctx context.Context, x *trial) error {
 	var before, during []time.Duration
-	err := rounds(func(ctx context.Context, x *field, round int) error {
+	err := rounds(func(ctx context.Context, x *trial, round int) error {
 		list, kill := &before, -time.Duration(x.chance.Int64N(int64(reachBefore)))
 		if round%2 == 1 {
 			list, kill = &during, time.Duration(x.chance.Int64N(int64(reachDuring)))
 		}
-		took, err := x.reach(ctx, kill)
+		took, err := x.timeAlertWithKill(ctx, kill)
 		*list = append(*list, took)
 		return err
 	})(ctx, x)
 	if err != nil {
 		return err
 	}
-	x.Tell("from submission to committed receipt, XB's leader killed up to %v before: %s", reachBefore, spread(before))
-	x.Tell("the same, killed during the delivery: %s", spread(during))
+	x.Tell("from submission to committed receipt, XB's leader killed up to %v before: %s", reachBefore,
+		formatPercentiles(before))
+	x.Tell("the same, killed during the delivery: %s", formatPercentiles(during))
 	all := slices.Concat(before, during)
 	if p99 := percentile(all, 990); p99 > reachWithin && len(all) >= reachJudged {
 		return fmt.Errorf("the 99th percentile of %d alerts took %v, more than %v", len(all), p99, reachWithin)
@@ -47,18 +48,19 @@ func tryReach(ctx context.Context, x *field) error {
 	return nil
 }
 
-// reach submits a FLASH alert, and kills XB's leader the given time after the submission (before
-// it, if negative). It returns the time from the submission to the committed receipt.
-func (x *field) reach(ctx context.Context, kill time.Duration) (took time.Duration, err error) {
+// timeAlertWithKill submits a FLASH alert, and kills XB's leader the given time after the
+// submission (before it, if negative). It returns the time from the submission to the committed
+// receipt.
+func (x *trial) timeAlertWithKill(ctx context.Context, kill time.Duration) (took time.Duration, err error) {
 	leader, err := x.xb.Leader(ctx, nil)
 	if err != nil {
 		return 0, err
 	}
-	st, err := x.alert(ctx, hotline.Flash)
+	st, err := x.prepareAlert(ctx, hotline.Flash)
 	if err != nil {
 		return 0, err
 	}
-	w, end, err := x.hear(ctx, x.xa.Nodes[0])
+	w, end, err := x.startWatch(ctx, x.xa.Nodes[0])
 	if err != nil {
 		return 0, err
 	}
@@ -71,9 +73,9 @@ func (x *field) reach(ctx context.Context, kill time.Duration) (took time.Durati
 	}()
 	sleep.For(ctx, time.Until(submission))
 	begin := time.Now()
-	err = x.xa.Officer("O1").insist(ctx, st)
+	err = x.xa.Officer("O1").submitWithRetry(ctx, st)
 	if err == nil {
-		_, err = w.Wait(ctx, "XA has XB's receipt", heard(desk.EventSettled, st.ID))
+		_, err = w.Wait(ctx, "XA has XB's receipt", matchEvent(desk.EventSettled, st.ID))
 	}
 	took = time.Since(begin)
 	if died := <-killed; err == nil {

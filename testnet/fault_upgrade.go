@@ -19,7 +19,7 @@ const releasedCommit = "fc86785"
 // needsReleased returns an error unless the sources of the released version are here.
 func needsReleased() error {
 	ctx := context.Background()
-	root, err := sources(ctx)
+	root, err := moduleDir(ctx)
 	if err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func needsReleased() error {
 // buildReleased builds the testnet of the released version, which runs nodes of that version, and
 // returns its path.
 func buildReleased(ctx context.Context, dir string) (string, error) {
-	root, err := sources(ctx)
+	root, err := moduleDir(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -55,9 +55,9 @@ func buildReleased(ctx context.Context, dir string) (string, error) {
 	return program, nil
 }
 
-// tryUpgrade has XA begin with the released version. Under traffic each node gets this version, the
-// leader last, and then the released one again.
-func tryUpgrade(ctx context.Context, x *field) error {
+// tryUpgrade tests a rolling upgrade and rollback. XA starts on the released version; under traffic
+// each node is moved to this version, the leader last, and then back.
+func tryUpgrade(ctx context.Context, x *trial) error {
 	released, err := buildReleased(ctx, filepath.Join(x.Dir, "released"))
 	if err != nil {
 		return err
@@ -69,7 +69,7 @@ func tryUpgrade(ctx context.Context, x *field) error {
 		}
 	}
 	return x.w.whileUp(ctx, func(ctx context.Context) error {
-		if err := x.w.begin(ctx); err != nil {
+		if err := x.w.startAndAwaitReady(ctx); err != nil {
 			return err
 		}
 		for i := range x.Rounds {
@@ -78,12 +78,14 @@ func tryUpgrade(ctx context.Context, x *field) error {
 				program []string
 			}{{"this version", nil}, {"the released version", []string{released, "node"}}} {
 				x.Tell("round %d: XA changes to %s", i+1, version.name)
-				if err := x.underTraffic(ctx, func() error { return x.change(ctx, version.program) }); err != nil {
+				if err := x.underTraffic(ctx, func() error {
+					return x.rollingRestart(ctx, version.program)
+				}); err != nil {
 					return fmt.Errorf("round %d, change to %s: %w", i+1, version.name, err)
 				}
 			}
 		}
-		return x.reckon(ctx)
+		return x.checkInvariants(ctx)
 	})
 }
 
@@ -96,9 +98,9 @@ func (n *Node) writeReleasedConfig() error {
 			"group": map[string]any{"heartbeat": c.Group.Heartbeat.String(), "election": c.Group.Election.String()}})
 }
 
-// change restarts each node of XA with a program, the leader last, and waits after each until all
-// is well.
-func (x *field) change(ctx context.Context, program []string) error {
+// rollingRestart restarts each node of XA with the given program, the leader last, and waits for
+// the network to be healthy after each.
+func (x *trial) rollingRestart(ctx context.Context, program []string) error {
 	leader, err := x.xa.Leader(ctx, nil)
 	if err != nil {
 		return err
@@ -111,16 +113,17 @@ func (x *field) change(ctx context.Context, program []string) error {
 		if err := n.Start(ctx); err != nil {
 			return err
 		}
-		if err := until(ctx, n.Name+" has caught up", func() error { return x.caughtUp(ctx, n) }); err != nil {
+		if err := pollUntil(ctx, n.Name+" has caught up", func() error { return x.checkCaughtUp(ctx, n) }); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// caughtUp returns an error unless the node has every entry that its group had before the question.
-func (x *field) caughtUp(ctx context.Context, n *Node) error {
-	group, err := x.xa.beside(n).status(ctx)
+// checkCaughtUp returns an error unless the node has every entry that its group had at the time of
+// the call.
+func (x *trial) checkCaughtUp(ctx context.Context, n *Node) error {
+	group, err := x.xa.otherNode(n).status(ctx)
 	if err != nil {
 		return err
 	}
@@ -132,7 +135,7 @@ func (x *field) caughtUp(ctx context.Context, n *Node) error {
 }
 
 // underTraffic submits one alert after the other while act runs, and returns when both have ended.
-func (x *field) underTraffic(ctx context.Context, act func() error) error {
+func (x *trial) underTraffic(ctx context.Context, act func() error) error {
 	stop, sent := make(chan struct{}), make(chan error, 1)
 	go func() { // ends soon after stop; awaited below
 		for {
@@ -142,9 +145,9 @@ func (x *field) underTraffic(ctx context.Context, act func() error) error {
 				return
 			default:
 			}
-			st, err := x.alert(ctx, hotline.Priority)
+			st, err := x.prepareAlert(ctx, hotline.Priority)
 			if err == nil {
-				err = x.xa.Officer("O1").insist(ctx, st)
+				err = x.xa.Officer("O1").submitWithRetry(ctx, st)
 			}
 			if err != nil {
 				sent <- err

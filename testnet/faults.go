@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// Fault is one promise with the faults that test it.
+// Fault is one fault-injection test: a guarantee, and the faults under which it must hold.
 type Fault struct {
 	Name    string
 	Promise string
@@ -25,10 +25,10 @@ type Fault struct {
 
 	direct bool                 // without relays between the nodes
 	tune   func(*config.Config) // nil: the configuration of every testnet
-	run    func(context.Context, *field) error
+	run    func(context.Context, *trial) error
 }
 
-// Faults lists all promises with their faults.
+// Faults lists all fault-injection tests.
 var Faults = []Fault{
 	{Name: "sender", Promise: "an alert that XA committed reaches XB once, whoever of XA is killed before it is delivered",
 		Rounds: 50, run: rounds(killSender)},
@@ -38,20 +38,20 @@ var Faults = []Fault{
 	{Name: "power", Promise: "what a party has receipted, or holds a receipt for, survives that all its nodes lose power at once",
 		Rounds: 50, Needs: needsDisk, run: tryPower},
 	{Name: "stall", Promise: "a leader whose disk stalls stops itself, and another commits within 5 s",
-		Rounds: 20, Needs: needsDisk, tune: asConfigured, run: tryStall},
+		Rounds: 20, Needs: needsDisk, tune: useDefaultTiming, run: tryStall},
 	{Name: "flip", Promise: "a bit that flips in a file of one node reaches no other node, is never signed, and is told of",
-		Rounds: 500, direct: true, tune: oftenSnapshots, run: tryFlip},
-	{Name: "reach", Promise: "a FLASH alert has XB's receipt within 2 s, although XB's leader dies up to 3 s before it is submitted, or while it is delivered", Rounds: 50, direct: true, tune: asConfigured, run: tryReach},
+		Rounds: 500, direct: true, tune: snapshotOften, run: tryFlip},
+	{Name: "reach", Promise: "a FLASH alert has XB's receipt within 2 s, although XB's leader dies up to 3 s before it is submitted, or while it is delivered", Rounds: 50, direct: true, tune: useDefaultTiming, run: tryReach},
 	{Name: "failover", Promise: "a group whose leader dies commits again; how soon is measured",
-		Rounds: 30, direct: true, tune: asConfigured, run: tryFailover},
+		Rounds: 30, direct: true, tune: useDefaultTiming, run: tryFailover},
 	{Name: "upgrade", Promise: "a group changes from the released version to this one and back, node by node under traffic, and loses no alert",
 		Rounds: 1, Needs: needsReleased, direct: true, run: tryUpgrade},
 }
 
 // FaultRun holds the settings of one trial.
 type FaultRun struct {
-	// Dir holds all files of the network; it must be empty or not exist. After a broken promise the
-	// log of each node ends with the stacks of its goroutines.
+	// Dir holds all files of the network; it must be empty or not exist. After a failure each
+	// node's log ends with its goroutine stacks.
 	Dir    string
 	Rounds int
 	Seed   uint64               // seed of the random choices
@@ -60,9 +60,8 @@ type FaultRun struct {
 	Program []string
 }
 
-// Try starts two parties of three nodes, tests one promise, and then checks the logs of all nodes
-// for the rules that hold after every fault. A process that ends unasked is an error, unless the
-// trial expects it.
+// Try starts two parties of three nodes, runs the test, and then checks the logs of all nodes for
+// the invariants that must survive any fault. An unexpected exit of a process is an error.
 func (f *Fault) Try(ctx context.Context, r FaultRun) (err error) {
 	if f.Needs != nil {
 		if err := f.Needs(); err != nil {
@@ -74,21 +73,21 @@ func (f *Fault) Try(ctx context.Context, r FaultRun) (err error) {
 	if err != nil {
 		return err
 	}
-	x := &field{FaultRun: r, w: w, xa: w.Parties[0], xb: w.Parties[1],
+	x := &trial{FaultRun: r, w: w, xa: w.Parties[0], xb: w.Parties[1],
 		chance: rand.New(rand.NewPCG(r.Seed, uint64(r.Rounds)))}
 	defer func() {
 		if err != nil {
 			// the cause comes last, because long outputs are cut at the beginning
 			err = fmt.Errorf("%s\n%s, seed %d: %w", w.Tails(), f.Name, r.Seed, err)
-			err = errors.Join(err, w.quit())
+			err = errors.Join(err, w.dumpStacksAndExit())
 		}
-		err = errors.Join(err, w.Close(), x.leave())
+		err = errors.Join(err, w.Close(), x.cleanUp())
 	}()
 	return f.run(ctx, x)
 }
 
-// asConfigured sets the default timing of a configuration, instead of the testnet's.
-func asConfigured(c *config.Config) {
+// useDefaultTiming sets the default timing of a configuration, instead of the testnet's.
+func useDefaultTiming(c *config.Config) {
 	d := config.Default()
 	c.Group.Heartbeat, c.Group.Election, c.Group.DiskWait = d.Group.Heartbeat, d.Group.Election, d.Group.DiskWait
 }
@@ -96,8 +95,8 @@ func asConfigured(c *config.Config) {
 // flashTerm is the term to acknowledge a FLASH alert.
 const flashTerm = 4 * time.Second
 
-// faultTerms returns terms in which only a FLASH alert becomes overdue within seconds. The
-// next-path waits are those of the crisis profile.
+// faultTerms returns time limits under which only a FLASH alert becomes overdue within seconds. The
+// timeouts for trying the next path are those of the crisis profile.
 func faultTerms() hotline.Terms {
 	t := DemoTerms()
 	crisis, _ := hotline.Profile("crisis")
@@ -110,21 +109,21 @@ func faultTerms() hotline.Terms {
 	return t
 }
 
-// field is one trial in progress.
-type field struct {
+// trial is the state of one running fault-injection test.
+type trial struct {
 	FaultRun
 	w       *Network
 	xa, xb  *Party
 	chance  *rand.Rand
 	alerts  []hotline.ID    // tendered by XA to XB
-	took    []time.Duration // times from the end of a fault until all nodes were well
+	took    []time.Duration // times from the end of a fault until all nodes were healthy
 	commits []time.Duration // times from a fault until the group committed again
 	undo    []func() error  // functions that undo changes to the machine
 	order   []int           // combinations of the matrix, in random order
 }
 
-// leave undoes all changes to the machine, the newest first.
-func (x *field) leave() error {
+// cleanUp undoes all changes to the machine, the newest first.
+func (x *trial) cleanUp() error {
 	var errs []error
 	for _, f := range slices.Backward(x.undo) {
 		errs = append(errs, f())
@@ -134,10 +133,10 @@ func (x *field) leave() error {
 
 // rounds returns a trial that repeats one round on a running network and checks the logs at the
 // end.
-func rounds(round func(context.Context, *field, int) error) func(context.Context, *field) error {
-	return func(ctx context.Context, x *field) error {
+func rounds(round func(context.Context, *trial, int) error) func(context.Context, *trial) error {
+	return func(ctx context.Context, x *trial) error {
 		return x.w.whileUp(ctx, func(ctx context.Context) error {
-			if err := x.w.begin(ctx); err != nil {
+			if err := x.w.startAndAwaitReady(ctx); err != nil {
 				return err
 			}
 			for i := range x.Rounds {
@@ -145,24 +144,24 @@ func rounds(round func(context.Context, *field, int) error) func(context.Context
 					return fmt.Errorf("round %d: %w", i+1, err)
 				}
 			}
-			return x.reckon(ctx)
+			return x.checkInvariants(ctx)
 		})
 	}
 }
 
-// wellWithin is the promised time from the end of a fault until the group has a leader and every
-// outstanding statement has its receipt. A machine with other work may need longer: the result
-// shows it, and only waitLimit fails the trial.
-const wellWithin = 10 * time.Second
+// healthyWithin is the target time from the end of a fault until the group has a leader and every
+// outstanding statement has its receipt. A busy machine may need longer: that is reported, but only
+// waitLimit fails the test.
+const healthyWithin = 10 * time.Second
 
-// well waits until every node of both parties knows a leader, all voters and its lines, has the
-// same log as the others, and no statement waits for a receipt. This is more than the promise: a
-// returning node must catch up first.
-func (x *field) well(ctx context.Context) error {
+// awaitHealthy waits until every node of both parties knows a leader, all voters and its lines, all
+// logs of a party agree, and no statement awaits a receipt. This is stricter than the guarantee,
+// since a returning node must also catch up.
+func (x *trial) awaitHealthy(ctx context.Context) error {
 	begin := time.Now()
 	for _, p := range x.w.Parties {
-		if err := until(ctx, fmt.Sprintf("all nodes of %s have one log and nothing waits", p.Code),
-			func() error { return x.w.even(ctx, p) }); err != nil {
+		if err := pollUntil(ctx, fmt.Sprintf("all nodes of %s have one log and nothing waits", p.Code),
+			func() error { return x.w.checkSettled(ctx, p) }); err != nil {
 			return err
 		}
 	}
@@ -170,19 +169,19 @@ func (x *field) well(ctx context.Context) error {
 	return nil
 }
 
-// restart starts a node again after its fault, and waits until all is well.
-func (x *field) restart(ctx context.Context, n *Node) error {
+// restart starts a node again after a fault, and waits until the network is healthy.
+func (x *trial) restart(ctx context.Context, n *Node) error {
 	if err := n.Start(ctx); err != nil {
 		return err
 	}
-	return x.well(ctx)
+	return x.awaitHealthy(ctx)
 }
 
-// even returns an error unless all nodes of a party have the same log and no statement waits for a
-// receipt.
-func (w *Network) even(ctx context.Context, p *Party) error {
-	return level(ctx, p.Nodes, func(s *desk.StatusView) error {
-		if err := w.missing(p, s); err != nil {
+// checkSettled returns an error unless all nodes of a party have the same log and no statement
+// waits for a receipt.
+func (w *Network) checkSettled(ctx context.Context, p *Party) error {
+	return checkLogsEqual(ctx, p.Nodes, func(s *desk.StatusView) error {
+		if err := w.whyNotReady(p, s); err != nil {
 			return err
 		}
 		for _, peer := range s.Peers {
@@ -194,8 +193,9 @@ func (w *Network) even(ctx context.Context, p *Party) error {
 	})
 }
 
-// level returns an error unless the nodes have the same log, and fits accepts the state of each.
-func level(ctx context.Context, nodes []*Node, fits func(*desk.StatusView) error) error {
+// checkLogsEqual returns an error unless the nodes have the same log, and fits accepts the state of
+// each.
+func checkLogsEqual(ctx context.Context, nodes []*Node, fits func(*desk.StatusView) error) error {
 	var first *desk.StatusView
 	for _, n := range nodes {
 		s, err := n.status(ctx)
@@ -215,27 +215,27 @@ func level(ctx context.Context, nodes []*Node, fits func(*desk.StatusView) error
 	return nil
 }
 
-// askLimit bounds one request to one node, since a node that has just started may not answer the
-// first.
-const askLimit = 3 * time.Second
+// requestTimeout is the timeout of one request to one node. A node that has just started may not
+// answer the first.
+const requestTimeout = 3 * time.Second
 
 // status returns the state of one node.
 func (n *Node) status(ctx context.Context) (*desk.StatusView, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, askLimit, fmt.Errorf("%s does not answer", n.Name))
+	ctx, cancel := context.WithTimeoutCause(ctx, requestTimeout, fmt.Errorf("%s does not answer", n.Name))
 	defer cancel()
-	auditor := n.party.Officer("U1").at(n)
+	auditor := n.party.Officer("U1").connectedTo(n)
 	defer auditor.close()
 	return auditor.Status(ctx)
 }
 
-// until repeats ask until it returns no error, at most for waitLimit. It asks, because some
-// changes, such as an opened line, cause no event.
-func until(ctx context.Context, what string, ask func() error) error {
-	return untilAsked(ctx, 50*time.Millisecond, what, ask)
+// pollUntil polls ask until it returns nil, for at most waitLimit. Polling is needed because some
+// changes, such as a line coming up, produce no event.
+func pollUntil(ctx context.Context, what string, ask func() error) error {
+	return pollEvery(ctx, 50*time.Millisecond, what, ask)
 }
 
-// untilAsked is until with a pause between two questions.
-func untilAsked(ctx context.Context, pause time.Duration, what string, ask func() error) error {
+// pollEvery is like pollUntil with a given interval.
+func pollEvery(ctx context.Context, pause time.Duration, what string, ask func() error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, waitLimit, errors.New("the time is over"))
 	defer cancel()
 	for {
@@ -249,10 +249,10 @@ func untilAsked(ctx context.Context, pause time.Duration, what string, ask func(
 	}
 }
 
-// insist submits a statement again and again until its outcome is known. Repeating the same bytes
-// does no harm.
-func (o *Officer) insist(ctx context.Context, st *hotline.Statement) (refused error) {
-	err := until(ctx, "the outcome of statement "+st.ID.Short()+" is known", func() error {
+// submitWithRetry retries submitting a statement until it is accepted or refused. Submitting is
+// idempotent.
+func (o *Officer) submitWithRetry(ctx context.Context, st *hotline.Statement) (refused error) {
+	err := pollUntil(ctx, "the outcome of statement "+st.ID.Short()+" is known", func() error {
 		_, err := o.Submit(ctx, st, "")
 		switch hotline.CodeOf(err) {
 		case "", hotline.CodeBusy, hotline.CodeNotLeader, hotline.CodeUnknown, hotline.CodeInternal:
@@ -266,23 +266,23 @@ func (o *Officer) insist(ctx context.Context, st *hotline.Statement) (refused er
 
 // whileSubmitted submits a statement of XA in the background, calls f meanwhile, and waits for
 // both.
-func (x *field) whileSubmitted(ctx context.Context, st *hotline.Statement, f func() error) error {
+func (x *trial) whileSubmitted(ctx context.Context, st *hotline.Statement, f func() error) error {
 	submitted := make(chan error, 1)
-	go func() { submitted <- x.xa.Officer("O1").insist(ctx, st) }()
+	go func() { submitted <- x.xa.Officer("O1").submitWithRetry(ctx, st) }()
 	err := f()
 	return errors.Join(<-submitted, err)
 }
 
-// alert submits a detection and an assessment, and returns an alert from XA to XB that two officers
-// have signed and that is not submitted.
-func (x *field) alert(ctx context.Context, p hotline.Precedence) (*hotline.Statement, error) {
+// prepareAlert submits a detection and an assessment, and returns an alert from XA to XB that two
+// officers have signed and that is not submitted.
+func (x *trial) prepareAlert(ctx context.Context, p hotline.Precedence) (*hotline.Statement, error) {
 	o, at := x.xa.Officer("O1"), now()
 	detection, err := o.Sign(Letter{Kind: hotline.KindDetection, Precedence: p, Detected: at,
 		Body: &hotline.Detection{Text: "Told by telephone."}})
 	if err != nil {
 		return nil, err
 	}
-	if err := o.insist(ctx, detection); err != nil {
+	if err := o.submitWithRetry(ctx, detection); err != nil {
 		return nil, err
 	}
 	id := hotline.CaseID{Party: x.xa.Code, ID: detection.ID}
@@ -290,10 +290,10 @@ func (x *field) alert(ctx context.Context, p hotline.Precedence) (*hotline.State
 	if err != nil {
 		return nil, err
 	}
-	if err := o.insist(ctx, assessment); err != nil {
+	if err := o.submitWithRetry(ctx, assessment); err != nil {
 		return nil, err
 	}
-	st, err := x.write(&id, assessment, at)
+	st, err := x.draftAlert(&id, assessment, at)
 	if err != nil {
 		return nil, err
 	}
@@ -302,15 +302,15 @@ func (x *field) alert(ctx context.Context, p hotline.Precedence) (*hotline.State
 
 var faultFacts = hotline.Facts{Nature: 3, Category: 5, Relation: 1, Actor: 1, State: 1}
 
-func (x *field) assess(id *hotline.CaseID, p hotline.Precedence) (*hotline.Statement, error) {
+func (x *trial) assess(id *hotline.CaseID, p hotline.Precedence) (*hotline.Statement, error) {
 	return x.xa.Officer("O1").Sign(Letter{Kind: hotline.KindAssessment, Precedence: p, Case: id,
 		Re: &id.ID, Assessed: now(),
 		Verdict: hotline.Notifiable, Notify: []hotline.Party{x.xb.Code}, Answers: []bool{true, true, false, true},
 		Body: &hotline.Assessment{Facts: faultFacts}})
 }
 
-// write returns an alert with the first officer's signature.
-func (x *field) write(id *hotline.CaseID, assessment *hotline.Statement,
+// draftAlert returns an alert with the first officer's signature.
+func (x *trial) draftAlert(id *hotline.CaseID, assessment *hotline.Statement,
 	detected hotline.Time) (*hotline.Statement, error) {
 	st, err := x.xa.Officer("O1").Sign(Letter{Kind: hotline.KindAlert, Precedence: assessment.Header.Precedence,
 		To:   []hotline.Party{x.xb.Code},
@@ -324,7 +324,7 @@ func (x *field) write(id *hotline.CaseID, assessment *hotline.Statement,
 }
 
 // countersign returns the statement with the second officer's signature.
-func (x *field) countersign(st *hotline.Statement) (*hotline.Statement, error) {
+func (x *trial) countersign(st *hotline.Statement) (*hotline.Statement, error) {
 	raw, err := hotline.Countersign(st.Raw, x.xa.Officer("R1").key)
 	if err != nil {
 		return nil, err
@@ -337,12 +337,12 @@ func (p *Party) others(n *Node) []*Node {
 	return slices.DeleteFunc(slices.Clone(p.Nodes), func(other *Node) bool { return other == n })
 }
 
-// beside returns a node of the party other than n. The party must have one.
-func (p *Party) beside(n *Node) *Node { return p.others(n)[0] }
+// otherNode returns a node of the party other than n. The party must have one.
+func (p *Party) otherNode(n *Node) *Node { return p.others(n)[0] }
 
-// hear starts a watch at a node that no fault will hit.
-func (x *field) hear(ctx context.Context, n *Node) (w *Watch, end func(), err error) {
-	o := n.party.Officer("U1").at(n)
+// startWatch starts a watch at a node that no fault will hit.
+func (x *trial) startWatch(ctx context.Context, n *Node) (w *Watch, end func(), err error) {
+	o := n.party.Officer("U1").connectedTo(n)
 	if w, err = o.Watch(ctx); err != nil {
 		o.close()
 		return nil, nil, err
@@ -350,14 +350,14 @@ func (x *field) hear(ctx context.Context, n *Node) (w *Watch, end func(), err er
 	return w, func() { w.Close(); o.close() }, nil
 }
 
-func heard(t desk.EventType, id hotline.ID) func(*desk.Event) bool {
+func matchEvent(t desk.EventType, id hotline.ID) func(*desk.Event) bool {
 	return func(e *desk.Event) bool { return e.Type == t && e.ID == id }
 }
 
-// reckon waits until every due clock has fired, and checks the logs of all nodes.
-func (x *field) reckon(ctx context.Context) error {
+// checkInvariants waits until every due timer has fired, and checks the logs of all nodes.
+func (x *trial) checkInvariants(ctx context.Context) error {
 	for _, p := range x.w.Parties {
-		err := until(ctx, fmt.Sprintf("every clock of %s that is due has fired", p.Code), func() error {
+		err := pollUntil(ctx, fmt.Sprintf("every clock of %s that is due has fired", p.Code), func() error {
 			s, err := p.Officer("U1").Status(ctx)
 			if err != nil {
 				return err
@@ -373,27 +373,27 @@ func (x *field) reckon(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := x.well(ctx); err != nil {
+	if err := x.awaitHealthy(ctx); err != nil {
 		return err
 	}
-	logs, err := x.w.logs(ctx, filepath.Join(x.Dir, "exports"))
+	logs, err := x.w.exportAndAudit(ctx, filepath.Join(x.Dir, "exports"))
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(logs.Check(), x.counted(logs)); err != nil {
+	if err := errors.Join(logs.Check(), x.checkAlertCounts(logs)); err != nil {
 		return err
 	}
-	again, err := x.askAgain(ctx, logs)
+	again, err := x.redeliverAll(ctx, logs)
 	if err != nil {
 		return err
 	}
-	x.tell(logs, again)
+	x.report(logs, again)
 	return nil
 }
 
-// counted returns an error unless each tendered alert is in XB's log once, with one receipt in XA's
-// log, and each alert without a timely answer has one overdue entry.
-func (x *field) counted(l Logs) error {
+// checkAlertCounts returns an error unless each tendered alert is in XB's log once, with one
+// receipt in XA's log, and each alert without a timely answer has one overdue entry.
+func (x *trial) checkAlertCounts(l Logs) error {
 	received, receipted, overdue := map[hotline.ID]int{}, map[hotline.ID]int{}, map[hotline.ID]int{}
 	answered, flash := map[hotline.ID]bool{}, map[hotline.ID]bool{}
 	for _, e := range l[x.xb.Code] {
@@ -430,8 +430,8 @@ func (x *field) counted(l Logs) error {
 	return errors.Join(errs...)
 }
 
-// tell reports the result of the trial.
-func (x *field) tell(l Logs, again int) {
+// report reports the result of the trial.
+func (x *trial) report(l Logs, again int) {
 	due := 0
 	for _, log := range l {
 		for _, e := range log {
@@ -442,11 +442,11 @@ func (x *field) tell(l Logs, again int) {
 	}
 	x.Tell("%d rounds: %d alerts, each stored and receipted once; %d receipts asked for again, the same to the byte; %d clocks fired once and not early; logs of %d and %d entries agree on all nodes and with the auditor",
 		x.Rounds, len(x.alerts), again, due, len(l[x.xa.Code]), len(l[x.xb.Code]))
-	x.Tell("well again after a fault: %s; %s", spread(x.took), slower(x.took, wellWithin))
+	x.Tell("well again after a fault: %s; %s", formatPercentiles(x.took), describeSlower(x.took, healthyWithin))
 }
 
-// slower tells how many times are longer than a limit.
-func slower(list []time.Duration, than time.Duration) string {
+// describeSlower describes how many of the durations exceed a limit.
+func describeSlower(list []time.Duration, than time.Duration) string {
 	n := 0
 	for _, d := range list {
 		if d > than {
@@ -456,8 +456,8 @@ func slower(list []time.Duration, than time.Duration) string {
 	return fmt.Sprintf("%d of %d took more than %v", n, len(list), than)
 }
 
-// spread returns median, 99th percentile and maximum as text.
-func spread(list []time.Duration) string {
+// formatPercentiles returns median, 99th percentile and maximum as text.
+func formatPercentiles(list []time.Duration) string {
 	if len(list) == 0 {
 		return "nothing was timed"
 	}
@@ -465,8 +465,7 @@ func spread(list []time.Duration) string {
 		percentile(list, 990), percentile(list, 1000))
 }
 
-// percentile returns the value below which the given thousandths of a list lie, rounded to
-// milliseconds. The list must not be empty.
+// percentile returns the permille-th quantile of a non-empty list, rounded to milliseconds.
 func percentile(list []time.Duration, permille int) time.Duration {
 	s := slices.Sorted(slices.Values(list))
 	return s[min(len(s)-1, len(s)*permille/1000)].Round(time.Millisecond)

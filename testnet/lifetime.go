@@ -13,33 +13,35 @@ import (
 	"time"
 )
 
-// Lifetime plays the jobs of ops/RUNBOOK.md one after another on one network of real daemons. XA
+// Lifetime runs the procedures of ops/RUNBOOK.md one after another on a network of real daemons. XA
 // has three nodes; XB and XC have one each.
 //
-// A step that the machine cannot play is named and left out. With HOTLINE_FAULTS_REQUIRED (a loop
-// device) or HOTLINE_VERIFIER_REQUIRED (the second verifier) in the environment, it is an error.
+// A step that this machine cannot run is reported and skipped. It is an error instead if
+// HOTLINE_FAULTS_REQUIRED (for loop devices) or HOTLINE_VERIFIER_REQUIRED (for the second verifier)
+// is set.
 type Lifetime struct {
 	Dir  string   // for everything of the run; must be empty or not exist
 	Only []string // names of the jobs to play; nil: all
 }
 
-// lifetimeJob begins and ends with a network that is ready, and needs no other job before it.
+// lifetimeJob is one runbook procedure. It starts and ends with a ready network, and depends on no
+// other job.
 type lifetimeJob struct {
 	name, what string
-	play       func(*life)
+	play       func(*lifetimeRun)
 }
 
 var lifetimeJobs = []lifetimeJob{
-	{"renew", "all officers' keys near their end, end, and are renewed", (*life).renewKeys},
-	{"ceremony", "the ceremony machine's clock is a day fast", (*life).fastCeremony},
-	{"officer", "an officer on the ladder is added, suspended and removed", (*life).officerComesAndGoes},
-	{"replace", "the leader's machine is lost, and replaced at the same address", (*life).replaceMachine},
-	{"move", "a machine is replaced at a new address, and the new node leads", (*life).moveMachine},
-	{"rotate", "the group's keys are rotated, and a retired key is destroyed", (*life).rotateKeys},
-	{"recover", "all disks are lost, and the backup is old", (*life).recoverFromLoss},
-	{"clock", "a single node's clock jumps 30 days ahead", (*life).clockJumps},
-	{"disk", "a node's disk fills", (*life).diskFills},
-	{"flood", "1,400 FLASH alerts hide no true FLASH of a third party", (*life).flood},
+	{"renew", "all officers' keys near their end, end, and are renewed", (*lifetimeRun).renewKeys},
+	{"ceremony", "the ceremony machine's clock is a day fast", (*lifetimeRun).ceremonyWithFastClock},
+	{"officer", "an officer on the ladder is added, suspended and removed", (*lifetimeRun).officerComesAndGoes},
+	{"replace", "the leader's machine is lost, and replaced at the same address", (*lifetimeRun).replaceMachine},
+	{"move", "a machine is replaced at a new address, and the new node leads", (*lifetimeRun).moveMachine},
+	{"rotate", "the group's keys are rotated, and a retired key is destroyed", (*lifetimeRun).rotateKeys},
+	{"recover", "all disks are lost, and the backup is old", (*lifetimeRun).recoverFromLoss},
+	{"clock", "a single node's clock jumps 30 days ahead", (*lifetimeRun).clockJumps},
+	{"disk", "a node's disk fills", (*lifetimeRun).diskFills},
+	{"flood", "1,400 FLASH alerts hide no true FLASH of a third party", (*lifetimeRun).flood},
 }
 
 // Jobs returns a line for each job, with its name.
@@ -76,13 +78,13 @@ func (t *Lifetime) Play(ctx context.Context, out io.Writer) error {
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, lifetimeLimit, fmt.Errorf("not over after %v", lifetimeLimit))
 	defer cancel()
-	l := &life{dir: dir, out: out, begun: time.Now(), directory: 1}
+	l := &lifetimeRun{dir: dir, out: out, begun: time.Now(), directory: 1}
 	l.ctx, l.fail = context.WithCancelCause(ctx)
 	defer l.fail(nil)
 	if err := l.open(); err != nil {
 		return errors.Join(err, l.close())
 	}
-	l.job("install", "three parties sign a convention, and start their nodes", (*life).install)
+	l.job("install", "three parties sign a convention, and start their nodes", (*lifetimeRun).install)
 	for _, j := range lifetimeJobs {
 		if len(t.Only) == 0 || slices.Contains(t.Only, j.name) {
 			l.job(j.name, j.what, j.play)
@@ -97,9 +99,9 @@ func (t *Lifetime) Play(ctx context.Context, out io.Writer) error {
 	return nil
 }
 
-// life is one run of a Lifetime. Its first failure cancels ctx, and every later step does nothing.
-// So a job reads like its section of the runbook.
-type life struct {
+// lifetimeRun is one run of a Lifetime. Its first failure cancels ctx and turns all later steps
+// into no-ops, so that a job can be written without error checks, like its section of the runbook.
+type lifetimeRun struct {
 	ctx   context.Context
 	fail  context.CancelCauseFunc
 	dir   string // the working directory of every command
@@ -115,10 +117,10 @@ type life struct {
 	replaced  int      // how many of them were replaced
 	directory int      // the number of XA's newest directory
 	oldLogs   []string // exports of closed generations
-	unplayed  string   // the end of the last line
+	unplayed  string   // the skipped steps, for the final line of output
 }
 
-func (l *life) open() (err error) {
+func (l *lifetimeRun) open() (err error) {
 	for _, name := range []string{"bin", "machines", "desks", "stick", "exports"} {
 		if err := os.Mkdir(l.path(name), 0o700); err != nil {
 			return err
@@ -138,7 +140,7 @@ func (l *life) open() (err error) {
 	return err
 }
 
-func (l *life) close() error {
+func (l *lifetimeRun) close() error {
 	var errs []error
 	if l.daemons != nil {
 		errs = append(errs, l.daemons.close())
@@ -155,36 +157,40 @@ func (l *life) close() error {
 	return errors.Join(errs...)
 }
 
-func (l *life) job(name, what string, play func(*life)) {
+func (l *lifetimeRun) job(name, what string, play func(*lifetimeRun)) {
 	if l.failed() {
 		return
 	}
 	l.heading(name, what)
 	play(l)
-	l.allReady()
+	l.awaitAllReady()
 	l.flashBothWays()
 }
 
-func (l *life) path(names ...string) string { return filepath.Join(l.dir, filepath.Join(names...)) }
+func (l *lifetimeRun) path(names ...string) string {
+	return filepath.Join(l.dir, filepath.Join(names...))
+}
 
-func (l *life) failed() bool { return l.ctx.Err() != nil }
+func (l *lifetimeRun) failed() bool { return l.ctx.Err() != nil }
 
-func (l *life) check(err error) {
+func (l *lifetimeRun) check(err error) {
 	if err != nil {
 		l.fail(err)
 	}
 }
 
-func (l *life) write(name, text string) { l.check(os.WriteFile(l.path(name), []byte(text), 0o600)) }
+func (l *lifetimeRun) write(name, text string) {
+	l.check(os.WriteFile(l.path(name), []byte(text), 0o600))
+}
 
-func (l *life) heading(name, what string) {
+func (l *lifetimeRun) heading(name, what string) {
 	if !l.failed() {
 		fmt.Fprintf(io.MultiWriter(l.out, l.transcript), "%s: %s\n", name, what)
 	}
 }
 
-// tell prints a step that has succeeded.
-func (l *life) tell(format string, args ...any) {
+// printStep prints a step that has succeeded.
+func (l *lifetimeRun) printStep(format string, args ...any) {
 	if !l.failed() {
 		fmt.Fprintf(io.MultiWriter(l.out, l.transcript), "%5.0f s  %s\n", time.Since(l.begun).Seconds(),
 			fmt.Sprintf(format, args...))
@@ -192,28 +198,28 @@ func (l *life) tell(format string, args ...any) {
 }
 
 // await asks until ask returns nil, for at most waitLimit.
-func (l *life) await(what string, ask func() error) {
+func (l *lifetimeRun) await(what string, ask func() error) {
 	if !l.failed() {
-		l.check(untilAsked(l.ctx, 200*time.Millisecond, what, ask))
+		l.check(pollEvery(l.ctx, 200*time.Millisecond, what, ask))
 	}
 }
 
-// lacks reports whether missing keeps the machine from playing a step, and says so. If the
-// environment variable required is set, the run fails instead.
-func (l *life) lacks(step, required string, missing error) bool {
+// skipIfMissing reports whether a step must be skipped because of the error missing, and says so.
+// If the environment variable named by required is set, the run fails instead.
+func (l *lifetimeRun) skipIfMissing(step, required string, missing error) bool {
 	if missing == nil {
 		return false
 	}
 	if os.Getenv(required) != "" {
 		l.fail(fmt.Errorf("%s demands %s: %w", required, step, missing))
 	}
-	l.tell("not played: %s: %v", step, missing)
+	l.printStep("not played: %s: %v", step, missing)
 	l.unplayed += "; not played: " + step
 	return true
 }
 
-// install follows "Install a group" and "Wake people".
-func (l *life) install() {
+// install runs the runbook's "Install a group" and "Wake people".
+func (l *lifetimeRun) install() {
 	addrs, err := freePorts(5)
 	if l.check(err); l.failed() {
 		return
@@ -229,14 +235,14 @@ func (l *life) install() {
 	} {
 		l.must(l.command(safe, "hotline setup --no-start "+args))
 	}
-	l.tell("hotline setup has made XA, XB and XC")
+	l.printStep("hotline setup has made XA, XB and XC")
 	l.xa = []string{"XA-1", "XA-2", "XA-3"}
 	for _, party := range []string{"XA", "XB", "XC"} {
 		l.giveHome(party + "-O1")
 		l.giveHome(party + "-R1")
 	}
 	for _, node := range l.nodes() {
-		l.carry(node)
+		l.moveToMachine(node)
 		settings, err := os.ReadFile(l.path(configOf(node)))
 		l.check(err)
 		l.write(filepath.Join(folderOf(node), "page-secret"), l.pager.secret+"\n")
@@ -247,7 +253,7 @@ func (l *life) install() {
 	l.setLadder("XA-O1")
 }
 
-// addedSettings gives a node its page channel, and patience for a machine with other work.
+// addedSettings gives a node its paging channel, and longer timeouts for a busy machine.
 const addedSettings = `
 [group]
 heartbeat = "1s"
@@ -261,17 +267,17 @@ url = "%s"
 secret = "file:page-secret"
 `
 
-// audit has both verifiers check every log. They must have nothing to observe.
-func (l *life) audit() {
+// audit runs both verifiers on every log and expects no observations.
+func (l *lifetimeRun) audit() {
 	logs := l.oldLogs
 	for _, party := range []string{"XA", "XB", "XC"} {
 		logs = append(logs, filepath.Join("exports", party))
 		l.must(l.command(party+"-R1", "hotline export "+logs[len(logs)-1]))
 	}
 	l.must(l.command("auditor", "hotline-audit replay "+strings.Join(logs, " ")))
-	l.tell("hotline-audit has nothing to observe in %d logs", len(logs))
+	l.printStep("hotline-audit has nothing to observe in %d logs", len(logs))
 
-	root, err := sources(l.ctx)
+	root, err := moduleDir(l.ctx)
 	l.check(err)
 	verifier := filepath.Join(root, "hotline", "testdata", "verifier")
 	node, err := exec.LookPath("node")
@@ -281,14 +287,14 @@ func (l *life) audit() {
 	if err != nil {
 		err = fmt.Errorf("%w: install node, and run npm ci in %s", err, verifier)
 	}
-	if l.lacks("the second verifier", "HOTLINE_VERIFIER_REQUIRED", err) {
+	if l.skipIfMissing("the second verifier", "HOTLINE_VERIFIER_REQUIRED", err) {
 		return
 	}
-	l.check(atOnce(l.ctx, len(logs), len(logs), func(_ context.Context, i int) error {
-		c := &lifeCommand{life: l, where: "auditor", program: node,
+	l.check(forEachConcurrently(l.ctx, len(logs), len(logs), func(_ context.Context, i int) error {
+		c := &programCall{life: l, where: "auditor", program: node,
 			args: []string{filepath.Join(verifier, "verify.mjs"), "export", logs[i]}}
 		_, err := c.run()
 		return err
 	}))
-	l.tell("the second verifier has nothing to observe in %d logs", len(logs))
+	l.printStep("the second verifier has nothing to observe in %d logs", len(logs))
 }

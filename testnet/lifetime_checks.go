@@ -54,8 +54,8 @@ func (p *pageInbox) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	p.pages = append(p.pages, got)
 }
 
-// forget drops the pages that have come so far.
-func (p *pageInbox) forget() {
+// reset drops the pages that have come so far.
+func (p *pageInbox) reset() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.pages = nil
@@ -70,8 +70,8 @@ func (p *pageInbox) find(event page.Event, officer string, match func(receivedPa
 	})
 }
 
-// paged waits for a page to an officer, and returns the node that sent it. statement may be "".
-func (l *life) paged(event page.Event, officer, statement string) (node string) {
+// awaitPage waits for a page to an officer, and returns the node that sent it. statement may be "".
+func (l *lifetimeRun) awaitPage(event page.Event, officer, statement string) (node string) {
 	l.await(officer+" is paged", func() error {
 		list := l.pager.find(event, officer, func(x receivedPage) bool { return x.Statement == statement })
 		if len(list) == 0 {
@@ -87,49 +87,51 @@ func (l *life) paged(event page.Event, officer, statement string) (node string) 
 type warning struct{ id, from, to, text string }
 
 // warn has the operator of a party send a FLASH.
-func (l *life) warn(from, to string) warning {
+func (l *lifetimeRun) warn(from, to string) warning {
 	w := warning{from: from, to: to, text: "Warning-" + rand.Text()[:8]}
-	sent, err := answer[struct{ ID string }](l.command(from+"-O1", "hotline send text --precedence FLASH --language en",
+	sent, err := jsonOutput[struct{ ID string }](l.command(from+"-O1",
+		"hotline send text --precedence FLASH --language en",
 		"--to", to, "--text", w.text))
 	l.check(err)
 	w.id = sent.ID
 	return w
 }
 
-// shows waits until a desk shows a statement with the given words.
-func (l *life) shows(officer, id string, words ...string) {
+// awaitShown waits until a desk shows a statement with the given words.
+func (l *lifetimeRun) awaitShown(officer, id string, words ...string) {
 	l.await(officer+" sees a statement", func() error {
 		return l.command(officer, "hotline show", id).expect(true, words...)
 	})
 }
 
-// answered checks that an officer is paged about a warning, and has the officer read and
-// acknowledge it, until the sender has the acknowledgement. It returns the node that paged.
-func (l *life) answered(w warning, officer string) (node string) {
-	node = l.paged(page.Due, officer, w.id)
-	l.shows(officer, w.id, w.text)
+// answerWarning checks that an officer is paged about a warning, has the officer read and
+// acknowledge it, and waits until the sender has the acknowledgement. It returns the node that
+// paged.
+func (l *lifetimeRun) answerWarning(w warning, officer string) (node string) {
+	node = l.awaitPage(page.Due, officer, w.id)
+	l.awaitShown(officer, w.id, w.text)
 	l.must(l.command(officer, "hotline ack", w.id))
-	l.shows(w.from+"-O1", w.id, "ACKNOWLEDGED")
+	l.awaitShown(w.from+"-O1", w.id, "ACKNOWLEDGED")
 	return node
 }
 
 // flash plays a FLASH from XB to an officer of XA, and returns it.
-func (l *life) flash(officer string) warning {
+func (l *lifetimeRun) flash(officer string) warning {
 	w := l.warn("XB", "XA")
-	node := l.answered(w, officer)
-	l.tell("FLASH from XB: %s pages %s, who reads and acknowledges it", node, officer)
+	node := l.answerWarning(w, officer)
+	l.printStep("FLASH from XB: %s pages %s, who reads and acknowledges it", node, officer)
 	return w
 }
 
-func (l *life) flashBothWays() {
-	l.answered(l.warn("XA", "XB"), "XB-O1")
-	node := l.answered(l.warn("XB", "XA"), "XA-O1")
-	l.tell("a FLASH each way is paged, read and acknowledged; %s pages for XA", node)
+func (l *lifetimeRun) flashBothWays() {
+	l.answerWarning(l.warn("XA", "XB"), "XB-O1")
+	node := l.answerWarning(l.warn("XB", "XA"), "XA-O1")
+	l.printStep("a FLASH each way is paged, read and acknowledged; %s pages for XA", node)
 }
 
 // readiness returns what hotlined ready says on a node's machine.
-func (l *life) readiness(node string) (ready.Report, error) {
-	r, err := answer[ready.Report](l.runbook(node, "sudo hotlined ready"))
+func (l *lifetimeRun) readiness(node string) (ready.Report, error) {
+	r, err := jsonOutput[ready.Report](l.runbook(node, "sudo hotlined ready"))
 	switch {
 	case r.Party == "":
 		return r, err
@@ -139,8 +141,8 @@ func (l *life) readiness(node string) (ready.Report, error) {
 	return r, nil
 }
 
-// finds waits until a node has a finding whose text has all the words.
-func (l *life) finds(node string, code ready.Code, words ...string) {
+// awaitFinding waits until a node has a finding whose text has all the words.
+func (l *lifetimeRun) awaitFinding(node string, code ready.Code, words ...string) {
 	var found ready.Finding
 	l.await(fmt.Sprintf("%s finds %s %q", node, code, words), func() error {
 		r, err := l.readiness(node)
@@ -152,11 +154,11 @@ func (l *life) finds(node string, code ready.Code, words ...string) {
 		}
 		return errors.Join(err, fmt.Errorf("it finds %v", r.Findings))
 	})
-	l.tell("%s is not ready: %s (%s)", node, code, found.Severity)
+	l.printStep("%s is not ready: %s (%s)", node, code, found.Severity)
 }
 
-// allReady waits until no node of any party has a finding, and asks at a desk too.
-func (l *life) allReady() {
+// awaitAllReady waits until no node of any party has a finding, and asks at a desk too.
+func (l *lifetimeRun) awaitAllReady() {
 	for _, node := range l.nodes() {
 		l.await(node+" is ready", func() error {
 			r, err := l.readiness(node)
@@ -169,13 +171,13 @@ func (l *life) allReady() {
 	l.await("XA's desk sees no finding", func() error {
 		return l.runbook("XA-O1", "hotline ready").expect(true, "XA is ready")
 	})
-	l.tell("all nodes are ready")
+	l.printStep("all nodes are ready")
 }
 
 // awaitGroup waits until XA has a leader and exactly its nodes vote. It returns the leader.
-func (l *life) awaitGroup() (leader string) {
+func (l *lifetimeRun) awaitGroup() (leader string) {
 	l.await("XA has a leader, and its nodes vote", func() error {
-		status, err := answer[struct {
+		status, err := jsonOutput[struct {
 			Leader string
 			Voters []string
 		}](l.command("XA-O1", "hotline status"))

@@ -15,8 +15,8 @@ import (
 	"time"
 )
 
-// A command runs on a node's machine (XA-1), at an officer's desk (XA-O1), or where the root key
-// is.
+// safe is the location of commands that need the root key. Other commands run on a node's machine
+// (XA-1) or at an officer's desk (XA-O1).
 const safe = "safe"
 
 var (
@@ -34,22 +34,22 @@ func configOf(node string) string { return filepath.Join(folderOf(node), "hotlin
 func dataOf(node string) string   { return filepath.Join(folderOf(node), "data") }
 func homeOf(name string) string   { return filepath.Join("desks", name) }
 
-// lifeCommand is one call of a program.
-type lifeCommand struct {
-	life    *life
+// programCall is one call of a program.
+type programCall struct {
+	life    *lifetimeRun
 	where   string
 	line    string // as the run prints it
 	program string
 	args    []string
 	input   string
-	ahead   time.Duration // of the clock
+	ahead   time.Duration // how far the command's clock is set ahead
 }
 
-// command returns the command of a line, with the flags that stand for the place and for the
-// answers of people.
-func (l *life) command(where, line string, more ...string) *lifeCommand {
+// command builds the command for a line, adding the flags that select its location and answer its
+// prompts.
+func (l *lifetimeRun) command(where, line string, more ...string) *programCall {
 	words := strings.Fields(line)
-	c := &lifeCommand{life: l, where: where, line: line, program: l.path("bin", words[0]),
+	c := &programCall{life: l, where: where, line: line, program: l.path("bin", words[0]),
 		args: append(words[1:], more...)}
 	switch {
 	case where == safe:
@@ -62,9 +62,9 @@ func (l *life) command(where, line string, more ...string) *lifeCommand {
 	return c
 }
 
-// runbook returns the command of a line that ops/RUNBOOK.md prints; a test holds the two together.
-// Each pair in examples is a word of the line, and what stands in its place in this run.
-func (l *life) runbook(where, line string, examples ...string) *lifeCommand {
+// runbook builds the command for a line of ops/RUNBOOK.md; a test keeps the two in sync. examples
+// holds pairs: a word of the line, and its replacement in this run.
+func (l *lifetimeRun) runbook(where, line string, examples ...string) *programCall {
 	words := strings.Fields(strings.TrimPrefix(line, "sudo "))
 	for i := 0; i < len(examples); i += 2 {
 		at := slices.Index(words, examples[i])
@@ -78,7 +78,7 @@ func (l *life) runbook(where, line string, examples ...string) *lifeCommand {
 }
 
 // with adds arguments.
-func (c *lifeCommand) with(args ...string) *lifeCommand {
+func (c *programCall) with(args ...string) *programCall {
 	c.args = append(c.args, args...)
 	return c
 }
@@ -89,7 +89,7 @@ type output struct{ stdout, stderr string }
 func (o output) String() string { return o.stderr + o.stdout }
 
 // run returns an error unless the command exits with 0.
-func (c *lifeCommand) run() (output, error) {
+func (c *programCall) run() (output, error) {
 	l := c.life
 	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(l.ctx, c.program, c.args...)
@@ -110,7 +110,7 @@ func (c *lifeCommand) run() (output, error) {
 
 // expect runs the command, and returns an error unless it succeeds or fails as ok says, and its
 // output has all the words.
-func (c *lifeCommand) expect(ok bool, words ...string) error {
+func (c *programCall) expect(ok bool, words ...string) error {
 	out, err := c.run()
 	switch {
 	case err != nil && (ok || !errors.As(err, new(*exec.ExitError))):
@@ -127,29 +127,29 @@ func (c *lifeCommand) expect(ok bool, words ...string) error {
 	return nil
 }
 
-// succeeds is a step that exits with 0 and says the words.
-func (c *lifeCommand) succeeds(words ...string) {
+// succeeds runs a step that must exit with 0 and print the words.
+func (c *programCall) succeeds(words ...string) {
 	c.life.check(c.expect(true, words...))
-	c.life.tell("%s$ %s", c.where, c.line)
+	c.life.printStep("%s$ %s", c.where, c.line)
 }
 
-// succeedsSoon is a step that the runbook says to repeat.
-func (c *lifeCommand) succeedsSoon(words ...string) {
+// succeedsSoon retries a step until it succeeds, as the runbook says to.
+func (c *programCall) succeedsSoon(words ...string) {
 	c.life.await("a command succeeds", func() error { return c.expect(true, words...) })
-	c.life.tell("%s$ %s", c.where, c.line)
+	c.life.printStep("%s$ %s", c.where, c.line)
 }
 
 // fails is a step that must fail, and say why.
-func (c *lifeCommand) fails(why string) {
+func (c *programCall) fails(why string) {
 	c.life.check(c.expect(false, why))
-	c.life.tell("%s$ %s: stops with %q", c.where, c.line, why)
+	c.life.printStep("%s$ %s: stops with %q", c.where, c.line, why)
 }
 
-// must runs a command that is no step of its own.
-func (l *life) must(c *lifeCommand, words ...string) { l.check(c.expect(true, words...)) }
+// must runs a supporting command, which is not printed as a step.
+func (l *lifetimeRun) must(c *programCall, words ...string) { l.check(c.expect(true, words...)) }
 
-// answer returns the JSON that a command prints, whatever its exit code.
-func answer[T any](c *lifeCommand) (v T, err error) {
+// jsonOutput returns the JSON that a command prints, whatever its exit code.
+func jsonOutput[T any](c *programCall) (v T, err error) {
 	out, err := c.with("--json").run()
 	if bad := json.Unmarshal([]byte(out.stdout), &v); bad != nil {
 		return v, errors.Join(err, bad)
@@ -158,56 +158,57 @@ func answer[T any](c *lifeCommand) (v T, err error) {
 }
 
 // nodes returns the nodes of all parties.
-func (l *life) nodes() []string { return append(slices.Clone(l.xa), "XB-1", "XC-1") }
+func (l *lifetimeRun) nodes() []string { return append(slices.Clone(l.xa), "XB-1", "XC-1") }
 
 // others returns the nodes of XA but one, oldest first.
-func (l *life) others(but string) []string {
+func (l *lifetimeRun) others(but string) []string {
 	return slices.DeleteFunc(slices.Clone(l.xa), func(n string) bool { return n == but })
 }
 
-// carry moves a node's folder from its party's folder to its machine.
-func (l *life) carry(node string) {
+// moveToMachine moves a node's folder from its party's folder to its machine.
+func (l *lifetimeRun) moveToMachine(node string) {
 	l.check(os.Rename(l.path(partyOfName(node), node), l.path(folderOf(node))))
 }
 
 // giveHome moves an officer's folder from the party's folder to the desk, and keeps no copy.
-func (l *life) giveHome(name string) {
+func (l *lifetimeRun) giveHome(name string) {
 	l.check(os.RemoveAll(l.path(homeOf(name))))
 	l.check(os.Rename(l.path(partyOfName(name), name), l.path(homeOf(name))))
 }
 
-func (l *life) start(node string) {
+func (l *lifetimeRun) start(node string) {
 	l.runbook(node, "hotline node start XA-1", "XA-1", folderOf(node)).succeeds("node " + node + " runs")
 }
 
-// stop is systemctl stop.
-func (l *life) stop(node string) {
+// stop stops a node as systemctl stop would.
+func (l *lifetimeRun) stop(node string) {
 	l.check(l.daemons.end(node, syscall.SIGTERM))
-	l.tell("%s is stopped", node)
+	l.printStep("%s is stopped", node)
 }
 
-func (l *life) kill(node string) {
+func (l *lifetimeRun) kill(node string) {
 	l.check(l.daemons.end(node, os.Kill))
-	l.tell("%s is killed", node)
+	l.printStep("%s is killed", node)
 }
 
-func (l *life) daemonEnded(node string) {
+func (l *lifetimeRun) daemonEnded(node string) {
 	log := &Node{Log: l.path(folderOf(node), "hotlined.log")}
 	l.fail(fmt.Errorf("node %s has ended by itself; its log ends:\n%s", node, log.Tail()))
 }
 
-// signed notes that a job has signed XA's next directory, and returns the file.
-func (l *life) signed() string {
+// noteSignedDirectory notes that a job has signed XA's next directory, and returns the file.
+func (l *lifetimeRun) noteSignedDirectory() string {
 	l.directory++
 	return l.newestDirectory()
 }
 
-func (l *life) newestDirectory() string {
+func (l *lifetimeRun) newestDirectory() string {
 	return filepath.Join("XA", "public", fmt.Sprintf("directory-XA-%d.cbor", l.directory))
 }
 
-// handIn follows "Change the directory" with XA's next directory. It needs no officer.
-func (l *life) handIn(words ...string) {
-	l.runbook(l.xa[0], "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor", l.signed()).
+// importDirectory runs the runbook's "Change the directory" with XA's next directory. It needs no
+// officer.
+func (l *lifetimeRun) importDirectory(words ...string) {
+	l.runbook(l.xa[0], "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor", l.noteSignedDirectory()).
 		succeeds(append(words, "published")...)
 }

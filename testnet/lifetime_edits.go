@@ -19,7 +19,8 @@ const (
 	lifelineVariable = "HOTLINE_LIFELINE"    // the address of the lifelines
 )
 
-// lifetimeEdits let a Lifetime move clocks, and keep the daemons that it starts in its hands.
+// lifetimeEdits are source patches that let a Lifetime shift clocks and keep control of the daemons
+// that it starts.
 var lifetimeEdits = []edit{
 	{"cmd/hotline/lifetime.go", "", aheadSource},
 	{"cmd/hotline/main.go", "now: time.Now,", "now: ahead(time.Now),"},
@@ -75,11 +76,11 @@ func init() {
 }
 `
 
-// lifelines holds a connection from each daemon. The command that starts a node detaches it, so
-// this is how a run learns of a daemon's end, and how a daemon ends with a run that was killed.
+// lifelines holds a control connection from each daemon. Daemons are started detached, so this is
+// how a run notices that one has exited, and how a daemon exits when the run is killed.
 type lifelines struct {
 	listener net.Listener
-	unasked  func(node string) // is told of a daemon that has ended by itself
+	unasked  func(node string) // called when a daemon exits unexpectedly
 	wg       sync.WaitGroup
 
 	mu      sync.Mutex
@@ -106,14 +107,14 @@ func newLifelines(unasked func(node string)) (*lifelines, error) {
 			if err != nil {
 				return
 			}
-			s.wg.Go(func() { s.hold(c) })
+			s.wg.Go(func() { s.serve(c) })
 		}
 	})
 	return s, nil
 }
 
-// hold returns when the daemon at the other end of c has ended.
-func (s *lifelines) hold(c net.Conn) {
+// serve returns when the daemon at the other end of c has ended.
+func (s *lifelines) serve(c net.Conn) {
 	defer c.Close()
 	var node string
 	d, r := &lifeline{conn: c, ended: make(chan struct{})}, bufio.NewReader(c)
@@ -173,8 +174,8 @@ func (s *lifelines) end(node string, signal os.Signal) error {
 	}
 }
 
-// jump sets how far a node's wall clock is ahead. Its monotonic time stays right.
-func (s *lifelines) jump(node string, ahead time.Duration) error {
+// shiftClock sets how far a node's wall clock is ahead. Its monotonic time stays right.
+func (s *lifelines) shiftClock(node string, ahead time.Duration) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	d := s.running[node]

@@ -15,15 +15,15 @@ import (
 
 const (
 	floodAlerts = 1400
-	// floodPages bounds the pages about a flood in each minute that has begun. Some leave one by
-	// one, before the statements are many.
+	// floodPages is the maximum of pages about a flood per started minute. A few are sent singly,
+	// before there are enough statements to merge.
 	floodPages = 10
 	rareText   = "Our water works are under attack."
 )
 
 // flood follows "A party floods us". XC floods XA, and XB sends a true FLASH meanwhile.
-func (l *life) flood() {
-	operator, releaser := l.scripted("XC-O1"), l.scripted("XC-R1")
+func (l *lifetimeRun) flood() {
+	operator, releaser := l.scriptedOfficer("XC-O1"), l.scriptedOfficer("XC-R1")
 	defer operator.close()
 	defer releaser.close()
 	if l.failed() {
@@ -31,24 +31,24 @@ func (l *life) flood() {
 	}
 	begun := time.Now()
 	var genuine warning
-	l.check(atOnce(l.ctx, floodAlerts, 16, func(ctx context.Context, i int) error {
+	l.check(forEachConcurrently(l.ctx, floodAlerts, 16, func(ctx context.Context, i int) error {
 		text := "The scanner saw a hostile flow."
 		switch i {
 		case floodAlerts / 3:
 			text = rareText
 		case floodAlerts / 2:
 			genuine = l.warn("XB", "XA")
-			l.paged(page.Due, "XA-O1", genuine.id)
+			l.awaitPage(page.Due, "XA-O1", genuine.id)
 		}
 		return alertXA(ctx, operator, releaser, text)
 	}))
-	l.tell("XC has sent %d FLASH alerts; XB's FLASH among them has paged XA-O1", floodAlerts)
-	l.finds(l.xa[0], ready.Flood, fmt.Sprint(floodAlerts, " statements of XC"))
+	l.printStep("XC has sent %d FLASH alerts; XB's FLASH among them has paged XA-O1", floodAlerts)
+	l.awaitFinding(l.xa[0], ready.Flood, fmt.Sprint(floodAlerts, " statements of XC"))
 	short := genuine.id[:min(len(genuine.id), 12)]
 	l.runbook("XA-O1", "hotline status").succeeds("XC", short)
 	l.command("XA-O1", "hotline inbox").succeeds(short)
-	l.answered(genuine, "XA-O1")
-	l.tell("XB's FLASH is on XA's screens, and is read and acknowledged")
+	l.answerWarning(genuine, "XA-O1")
+	l.printStep("XB's FLASH is on XA's screens, and is read and acknowledged")
 
 	const number = "+00 0 0100"
 	l.write(filepath.Join(homeOf("XA-O1"), "contacts.toml"),
@@ -61,11 +61,12 @@ func (l *life) flood() {
 	if most := floodPages * (1 + int(time.Since(begun).Minutes())); pages == 0 || pages > most {
 		l.fail(fmt.Errorf("the flood has paged XA-O1 %d times, want 1 to %d", pages, most))
 	}
-	l.tell("the flood has paged XA-O1 %d times", pages)
+	l.printStep("the flood has paged XA-O1 %d times", pages)
 }
 
-// scripted returns an officer whose key a script uses, with one connection for all statements.
-func (l *life) scripted(name string) *Officer {
+// scriptedOfficer returns an officer whose key a script uses, with one connection for all
+// statements.
+func (l *lifetimeRun) scriptedOfficer(name string) *Officer {
 	o := &Officer{Name: name, Party: &Party{Code: hotline.Party(partyOfName(name))}}
 	s, err := officer.Open(l.ctx, officer.Options{Home: l.path(homeOf(name)), Now: time.Now})
 	if err != nil {
@@ -92,7 +93,7 @@ func alertXA(ctx context.Context, o, releaser *Officer, text string) error {
 	if err != nil {
 		return err
 	}
-	_, err = o.sayTwo(ctx, Letter{Kind: hotline.KindAlert, Precedence: hotline.Flash, To: to,
+	_, err = o.sayJointly(ctx, Letter{Kind: hotline.KindAlert, Precedence: hotline.Flash, To: to,
 		Case: d.InCase(), Re: &a.ID, With: releaser,
 		Detected: detected, Assessed: a.Header.Assessed,
 		Body: &hotline.Alert{Facts: faultFacts, Language: "en", Text: text}})

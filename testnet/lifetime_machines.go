@@ -11,17 +11,17 @@ import (
 	"example.org/hotline/hotline/ready"
 )
 
-func (l *life) replaceMachine() {
+func (l *lifetimeRun) replaceMachine() {
 	lost := l.awaitGroup()
 	l.kill(lost)
 	l.check(os.RemoveAll(l.path(folderOf(lost))))
-	l.finds(l.others(lost)[0], ready.NodeSilent, lost)
+	l.awaitFinding(l.others(lost)[0], ready.NodeSilent, lost)
 	l.replace(lost)
 }
 
-// moveMachine ends with an election that only the new node can win, and only with the vote of a
-// node that has restarted with the documents of its first day.
-func (l *life) moveMachine() {
+// moveMachine tests moving a node to a new machine. It ends with an election that only the new node
+// can win, and only with the vote of a node that restarted with its original documents.
+func (l *lifetimeRun) moveMachine() {
 	addrs, err := freePorts(1)
 	if l.check(err); l.failed() {
 		return
@@ -35,15 +35,15 @@ func (l *life) moveMachine() {
 	l.flash("XA-O1") // now oldest lacks entries
 	l.kill(other)
 	l.start(oldest)
-	if by := l.answered(l.warn("XB", "XA"), "XA-O1"); by != newest {
+	if by := l.answerWarning(l.warn("XB", "XA"), "XA-O1"); by != newest {
 		l.fail(fmt.Errorf("%s has paged, but only %s can lead", by, newest))
 	}
-	l.tell("%s leads with the vote of %s, and pages", newest, oldest)
+	l.printStep("%s leads with the vote of %s, and pages", newest, oldest)
 	l.start(other)
 }
 
 // replace follows "Replace a machine" until the new node votes.
-func (l *life) replace(old string, flags ...string) {
+func (l *lifetimeRun) replace(old string, flags ...string) {
 	l.replaced++
 	stays, fresh := l.others(old)[0], fmt.Sprintf("XA-%d", 3+l.replaced)
 	stick := filepath.Join("stick", stays)
@@ -51,9 +51,10 @@ func (l *life) replace(old string, flags ...string) {
 	l.runbook(safe, "hotline node replace XA-1 --settings /media/stick/XA-2", "XA-1", old, "/media/stick/XA-2", stick).
 		with("--dir", "XA").with(flags...).succeeds("pager", "is signed")
 	l.runbook(stays, "hotlined import directory-XA-2.cbor --config /etc/hotline/XA-2/hotlined.toml",
-		"directory-XA-2.cbor", l.signed(), "/etc/hotline/XA-2/hotlined.toml", configOf(stays)).succeeds("published")
-	l.finds(stays, ready.NodeNotVoting, fresh)
-	l.carry(fresh)
+		"directory-XA-2.cbor", l.noteSignedDirectory(), "/etc/hotline/XA-2/hotlined.toml",
+		configOf(stays)).succeeds("published")
+	l.awaitFinding(stays, ready.NodeNotVoting, fresh)
+	l.moveToMachine(fresh)
 	l.runbook(fresh, "hotline node start XA-4", "XA-4", folderOf(fresh)).succeeds("people are woken by pager",
 		"node "+fresh+" runs")
 	l.xa = append(l.others(old), fresh)
@@ -65,7 +66,7 @@ func (l *life) replace(old string, flags ...string) {
 }
 
 // copySettings copies what a packaged node has in /etc/hotline: its folder without the data.
-func (l *life) copySettings(node, to string) {
+func (l *lifetimeRun) copySettings(node, to string) {
 	for _, dir := range []string{"documents", "keys"} {
 		l.check(os.CopyFS(l.path(to, dir), os.DirFS(l.path(folderOf(node), dir))))
 	}
@@ -77,28 +78,28 @@ func (l *life) copySettings(node, to string) {
 }
 
 // recoverFromLoss follows "Recover from total loss" while XB and XC run and keep dialling.
-func (l *life) recoverFromLoss() {
+func (l *lifetimeRun) recoverFromLoss() {
 	l.runbook("XA-O1", "hotline backup DIR", "DIR", "old-backup").succeeds()
 	l.flashBothWays()
 	receipted := l.warn("XB", "XA")
-	l.shows("XB-O1", receipted.id, "RECEIVED")
+	l.awaitShown("XB-O1", receipted.id, "RECEIVED")
 	for _, node := range l.xa {
 		l.kill(node)
 		l.check(os.RemoveAll(l.path(dataOf(node))))
 	}
-	l.pager.forget() // the new generation must page again
+	l.pager.reset() // the new generation must page again
 	waiting := l.warn("XB", "XA")
-	l.tell("XA's disks are wiped; one FLASH of XB has a receipt but no acknowledgement, another waits")
+	l.printStep("XA's disks are wiped; one FLASH of XB has a receipt but no acknowledgement, another waits")
 
 	first, public := l.xa[0], filepath.Join("XA", "public")
-	l.finds(first, ready.NotRunning)
+	l.awaitFinding(first, ready.NotRunning)
 	l.runbook(first, "hotlined recover --config XA-1/hotlined.toml --documents public --from BACKUP",
 		"XA-1/hotlined.toml", configOf(first), "public", public, "BACKUP",
 		"old-backup").fails("of generation 1 are lost")
-	l.finds("XB-1", ready.LineDown, "XA")
+	l.awaitFinding("XB-1", ready.LineDown, "XA")
 	l.runbook(safe, "hotline recover sign recovery-XA.json --dir XA").succeeds()
-	l.signed()
-	l.finds(first, ready.Recovering)
+	l.noteSignedDirectory()
+	l.awaitFinding(first, ready.Recovering)
 	l.runbook(first, "hotlined recover --config XA-1/hotlined.toml --documents public",
 		"XA-1/hotlined.toml", configOf(first), "public", public).succeeds("Generation 2 begins")
 	l.start(first)
@@ -108,11 +109,11 @@ func (l *life) recoverFromLoss() {
 		l.runbook(node, "hotline node start XA-2", "XA-2", folderOf(node)).succeeds()
 	}
 	l.awaitGroup()
-	l.answered(receipted, "XA-O1")
-	l.answered(waiting, "XA-O1")
-	l.tell("both FLASH are delivered to the new generation, paged, read and acknowledged")
+	l.answerWarning(receipted, "XA-O1")
+	l.answerWarning(waiting, "XA-O1")
+	l.printStep("both FLASH are delivered to the new generation, paged, read and acknowledged")
 
-	l.finds(first, ready.LadderLost)
+	l.awaitFinding(first, ready.LadderLost)
 	l.runbook("XA-R1", "hotline recover finish recovery-XA.json").with("--yes").succeeds("night-desk", "Told: XB XC")
 	l.runbook("XA-O1", "hotline backup DIR", "DIR", "new-backup").succeeds()
 	old := filepath.Join("exports", "XA-generation-1")
@@ -121,18 +122,18 @@ func (l *life) recoverFromLoss() {
 	l.oldLogs = append(l.oldLogs, old)
 }
 
-// clockJumps hits XB, whose only node has no group that could outvote its clock.
-func (l *life) clockJumps() {
-	l.check(l.daemons.jump("XB-1", 30*24*time.Hour))
-	l.finds("XB-1", ready.ClockJumped, "720h")
+// clockJumps makes the clock of XB's only node jump. It has no other nodes to outvote it.
+func (l *lifetimeRun) clockJumps() {
+	l.check(l.daemons.shiftClock("XB-1", 30*24*time.Hour))
+	l.awaitFinding("XB-1", ready.ClockJumped, "720h")
 	l.flashBothWays()
-	l.finds("XB-1", ready.ClockJumped, "720h")
-	l.check(l.daemons.jump("XB-1", 0))
-	l.tell("the clock of XB-1 is right again")
+	l.awaitFinding("XB-1", ready.ClockJumped, "720h")
+	l.check(l.daemons.shiftClock("XB-1", 0))
+	l.printStep("the clock of XB-1 is right again")
 }
 
-func (l *life) diskFills() {
-	if l.lacks("a full disk", "HOTLINE_FAULTS_REQUIRED", needsDisk()) {
+func (l *lifetimeRun) diskFills() {
+	if l.skipIfMissing("a full disk", "HOTLINE_FAULTS_REQUIRED", needsDisk()) {
 		return
 	}
 	node := l.awaitGroup()
@@ -151,19 +152,19 @@ func (l *life) diskFills() {
 
 	asked := l.others(node)[0]
 	l.check(l.disk.fill(l.path("disk", "most"), 5))
-	l.tell("5 %% of the disk of %s are free", node)
-	l.finds(asked, ready.DiskFull, node)
+	l.printStep("5 %% of the disk of %s are free", node)
+	l.awaitFinding(asked, ready.DiskFull, node)
 
 	l.daemons.expectEnd(node) // a node that cannot write stops
 	l.check(l.disk.fill(l.path("disk", "rest"), 0))
-	l.tell("the disk of %s is full", node)
+	l.printStep("the disk of %s is full", node)
 	l.flashBothWays()
 	l.await(asked+" knows that "+node+" cannot work", func() error {
 		r, err := l.readiness(asked)
 		for _, f := range r.Findings {
 			if slices.Contains(f.About, node) &&
 				(f.Code == ready.NodeSilent || f.Code == ready.DiskFull && f.Severity == ready.Broken) {
-				l.tell("%s is not ready: %s (%s)", asked, f.Code, f.Severity)
+				l.printStep("%s is not ready: %s (%s)", asked, f.Code, f.Severity)
 				return nil
 			}
 		}

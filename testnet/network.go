@@ -1,11 +1,11 @@
-// Package testnet runs networks of parties for demonstrations and tests. Every node is a process of
-// its own on loopback, with keys, documents and configuration as in real use. Every officer acts
-// through the desk protocol with their own key, and no code here reaches into a node.
+// Package testnet runs networks of parties for demonstrations and tests. Each node is a separate
+// process on loopback, with keys, documents and configuration as in production. Officers act only
+// through the desk protocol, with their own keys; nothing here reaches into a node.
 //
-// Start with New, which makes a Network, and Network.Start, which runs its nodes. Network.Run plays
-// the story of a warning (story.go). Bench measures networks, Faults test the promises under
-// faults, and Departures show parties that break the protocol. The checkers of Logs (check_*.go)
-// judge the exported logs.
+// [New] creates a [Network] and [Network.Start] runs its nodes. [Network.Run] plays the
+// demonstration (story.go). [Bench] measures performance, [Faults] inject faults, [Departures]
+// simulate parties that violate the protocol, and [Lifetime] runs the runbook. The methods of
+// [Logs] check invariants of the exported logs.
 package testnet
 
 import (
@@ -35,7 +35,7 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// MaxParties bounds a network: codes are XA to XZ, and every node is a process.
+// MaxParties limits a network: codes are XA to XZ, and every node is a process.
 const MaxParties = 26
 
 // Passphrase opens every key file of a network. It guards nothing: the keys are made for one
@@ -64,8 +64,8 @@ type Options struct {
 	// Offline adds a party without nodes: its officers work on machines without a network
 	// (Network.Offline).
 	Offline bool
-	// Relay puts a relay of this process before every node, so that a test can cut lines between
-	// nodes: see Network.Cut.
+	// Relay puts a UDP proxy in front of every node, so that a test can partition the network: see
+	// Network.Cut.
 	Relay bool
 	// Tune changes the configuration of each node before it is written; nil: no change.
 	Tune func(*config.Config)
@@ -86,7 +86,7 @@ type Network struct {
 	tune           func(*config.Config)
 	relays         *relays // nil: none
 	spawner        *spawner
-	failed         chan error // the first process that ended unasked
+	failed         chan error // the first process that exited unexpectedly
 	closing        sync.Once
 }
 
@@ -182,7 +182,7 @@ func (w *Network) makeParties(opt Options) error {
 			return fmt.Errorf("make party %s: %w", w.Offline.Code, err)
 		}
 	}
-	if err := w.placeSensor(); err != nil {
+	if err := w.writeSensorFiles(); err != nil {
 		return err
 	}
 	return w.sign(opt.Terms, opt.Suite, now()-hotline.Time(cmp.Or(opt.Age, backdated).Milliseconds()))
@@ -279,8 +279,8 @@ func (w *Network) makeParty(p *Party, addrs []string) error {
 	return nil
 }
 
-// backdated is the default age of documents and officers' keys, so that a clock slightly in the
-// past does no harm.
+// backdated is the default age of documents and officers' keys, which tolerates a clock that is
+// slightly behind.
 const backdated = time.Minute
 
 // members returns every party of the convention.
@@ -304,7 +304,7 @@ func (w *Network) sign(terms hotline.Terms, suite uint64, at hotline.Time) error
 		return err
 	}
 	for _, p := range w.members() {
-		if err := w.settle(p); err != nil {
+		if err := w.writeSettings(p); err != nil {
 			return err
 		}
 	}
@@ -376,8 +376,8 @@ func (w *Network) signDirectory(p *Party, draft *ceremony.Page, at hotline.Time)
 	return signed.Raw, w.Documents.Add(signed.Raw)
 }
 
-// settle writes the configuration of a party's nodes and the settings of its officers.
-func (w *Network) settle(p *Party) error {
+// writeSettings writes the configuration of a party's nodes and the settings of its officers.
+func (w *Network) writeSettings(p *Party) error {
 	for _, n := range p.Nodes {
 		c := w.configOf(p, n)
 		if len(p.Nodes) > 1 {
@@ -425,12 +425,12 @@ func (w *Network) settle(p *Party) error {
 	return nil
 }
 
-// patience is the group's heartbeat and election time, and diskPatience the longest write to disk.
-// Both are longer than the default, because all nodes share the cores and the disk of one machine,
-// and a slow leader should keep its place.
+// electionTimeout is the group's heartbeat and election timeout, and diskTimeout the timeout of a
+// disk write. Both exceed the defaults, because all nodes share one machine's cores and disk, and a
+// slow leader should not be deposed.
 const (
-	patience     = time.Second
-	diskPatience = time.Minute
+	electionTimeout = time.Second
+	diskTimeout     = time.Minute
 )
 
 func (w *Network) configOf(p *Party, n *Node) *config.Config {
@@ -438,8 +438,9 @@ func (w *Network) configOf(p *Party, n *Node) *config.Config {
 	c.Party, c.Node, c.Data, c.Listen = string(p.Code), n.Name, n.data(), n.listen
 	c.Documents = filepath.Join(w.Dir, "documents")
 	c.Keys = config.Keys{Dir: n.keyDir(), Passphrase: "file:" + w.passphraseFile}
-	c.Group.Heartbeat, c.Group.Election = config.Duration{Duration: patience}, config.Duration{Duration: patience}
-	c.Group.DiskWait = config.Duration{Duration: diskPatience}
+	c.Group.Heartbeat, c.Group.Election = config.Duration{Duration: electionTimeout},
+		config.Duration{Duration: electionTimeout}
+	c.Group.DiskWait = config.Duration{Duration: diskTimeout}
 	if w.sensor && n == w.Parties[1].Nodes[0] {
 		c.Territory = config.Territory{Prefixes: p.territory, Parties: filepath.Join(w.Dir, "networks")}
 		c.Sensors = []config.Sensor{{Name: "border", Kind: sensor.SourceSuricata, File: w.Feed()}}
@@ -453,8 +454,9 @@ func (w *Network) configOf(p *Party, n *Node) *config.Config {
 // Feed is the file that the second party's sensor writes, in Suricata's EVE format.
 func (w *Network) Feed() string { return filepath.Join(w.Dir, "sensor", "eve.json") }
 
-// placeSensor writes the networks of every party, and the empty file of the second party's sensor.
-func (w *Network) placeSensor() error {
+// writeSensorFiles writes the networks of every party, and the empty file of the second party's
+// sensor.
+func (w *Network) writeSensorFiles() error {
 	if !w.sensor {
 		return nil
 	}
@@ -510,9 +512,9 @@ func (w *Network) nodes() (list []*Node) {
 	return list
 }
 
-// atOnce calls f with each number below n, with at most places calls at a time. After the first
-// error ctx ends.
-func atOnce(ctx context.Context, n, places int, f func(ctx context.Context, i int) error) error {
+// forEachConcurrently calls f for 0..n-1, with at most places calls running concurrently. The first
+// error cancels ctx.
+func forEachConcurrently(ctx context.Context, n, places int, f func(ctx context.Context, i int) error) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(places)
 	for i := range n {
@@ -524,10 +526,11 @@ func atOnce(ctx context.Context, n, places int, f func(ctx context.Context, i in
 // Start runs every node and waits until each accepts connections.
 func (w *Network) Start(ctx context.Context) error {
 	list := w.nodes()
-	return atOnce(ctx, len(list), len(list), func(ctx context.Context, i int) error { return list[i].Start(ctx) })
+	return forEachConcurrently(ctx, len(list), len(list),
+		func(ctx context.Context, i int) error { return list[i].Start(ctx) })
 }
 
-// Failed returns a channel with the error of the first process that ended unasked.
+// Failed returns a channel that receives the error of the first process to exit unexpectedly.
 func (w *Network) Failed() <-chan error { return w.failed }
 
 func (w *Network) fail(err error) {
@@ -537,9 +540,8 @@ func (w *Network) fail(err error) {
 	}
 }
 
-// whileUp runs f until f ends, or until a process of the network ends unasked. In that case ctx
-// ends, and the error begins with the process's reason. Otherwise f would wait for the dead node
-// and only report that the node does not answer.
+// whileUp runs f, and cancels it if a node exits unexpectedly; the error then starts with the
+// node's reason. Otherwise f would wait for the dead node and report only a timeout.
 func (w *Network) whileUp(ctx context.Context, f func(ctx context.Context) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -569,7 +571,7 @@ func (w *Network) Close() error {
 			}
 		}
 		list := w.nodes()
-		stopped := atOnce(context.Background(), len(list), len(list),
+		stopped := forEachConcurrently(context.Background(), len(list), len(list),
 			func(_ context.Context, i int) error { return list[i].Stop() })
 		w.spawner.close()
 		err = errors.Join(stopped, w.relays.close())

@@ -49,8 +49,9 @@ func (o *Officer) desk(ctx context.Context) (*desk.Client, error) {
 	return c, nil
 }
 
-// at returns the same officer with a connection to these nodes alone. The caller must close it.
-func (o *Officer) at(nodes ...*Node) *Officer {
+// connectedTo returns the same officer with a connection to these nodes alone. The caller must
+// close it.
+func (o *Officer) connectedTo(nodes ...*Node) *Officer {
 	only := &Officer{Name: o.Name, Role: o.Role, Party: o.Party, Home: o.Home, key: o.key, documents: o.documents}
 	for _, d := range o.nodes {
 		if slices.ContainsFunc(nodes, func(n *Node) bool { return n.Name == d.Name }) {
@@ -135,8 +136,8 @@ func (o *Officer) Show(ctx context.Context, id hotline.ID) (*desk.ShowView, *hot
 	return r.Show, st, nil
 }
 
-// Letter is the content of an officer's statement. The rest of the header follows from author and
-// time.
+// Letter is the content of a statement that an officer is about to sign. The rest of the header is
+// derived from the author and the time.
 type Letter struct {
 	Kind       hotline.Kind
 	Precedence hotline.Precedence
@@ -212,7 +213,7 @@ func (o *Officer) Submit(ctx context.Context, st *hotline.Statement, adopts stri
 		return nil, fmt.Errorf("submit %s: %w", st.Header.Kind, err)
 	}
 	if r.Submit == nil {
-		return nil, fmt.Errorf("%s: %w: no place of the %s", o.Name, desk.ErrAnswer, st.Header.Kind)
+		return nil, fmt.Errorf("%s: %w: no log index for the %s", o.Name, desk.ErrAnswer, st.Header.Kind)
 	}
 	return r.Submit, nil
 }
@@ -227,8 +228,8 @@ func (o *Officer) Say(ctx context.Context, l Letter) (*hotline.Statement, *desk.
 	return st, v, err
 }
 
-// sayTwo signs a letter with both officers at once and submits it.
-func (o *Officer) sayTwo(ctx context.Context, l Letter) (*hotline.Statement, error) {
+// sayJointly signs a letter with both officers at once and submits it.
+func (o *Officer) sayJointly(ctx context.Context, l Letter) (*hotline.Statement, error) {
 	st, err := o.Sign(l)
 	if err != nil {
 		return nil, err
@@ -311,7 +312,7 @@ func (o *Officer) Watch(ctx context.Context) (*Watch, error) {
 	go func() {
 		defer close(w.done)
 		for ctx.Err() == nil {
-			_ = o.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, w.hear)
+			_ = o.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, w.record)
 			sleep.For(ctx, watchPause)
 		}
 	}()
@@ -324,7 +325,7 @@ func (o *Officer) Watch(ctx context.Context) (*Watch, error) {
 	return w, nil
 }
 
-func (w *Watch) hear(r *desk.Reply) error {
+func (w *Watch) record(r *desk.Reply) error {
 	if r.Event == nil {
 		return errors.New("a watch yields events alone")
 	}
@@ -336,9 +337,9 @@ func (w *Watch) hear(r *desk.Reply) error {
 	return nil
 }
 
-// after returns the first matching event from index i on, or the next index and a channel that
-// closes at the next event.
-func (w *Watch) after(i int, fits func(*desk.Event) bool) (*desk.Event, int, <-chan struct{}) {
+// firstMatchFrom returns the first matching event from index i on, or the next index and a channel
+// that closes at the next event.
+func (w *Watch) firstMatchFrom(i int, fits func(*desk.Event) bool) (*desk.Event, int, <-chan struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for ; i < len(w.events); i++ {
@@ -350,7 +351,8 @@ func (w *Watch) after(i int, fits func(*desk.Event) bool) (*desk.Event, int, <-c
 	return nil, i, w.grown
 }
 
-// waitLimit bounds every wait for an event. It is several times the longest clock in the story.
+// waitLimit is the timeout of every wait for an event. It is several times the longest timer in the
+// demonstration.
 const waitLimit = 60 * time.Second
 
 // Wait returns the first matching event since the watch began. If none comes within waitLimit, the
@@ -359,7 +361,7 @@ func (w *Watch) Wait(ctx context.Context, what string, fits func(*desk.Event) bo
 	limit := time.NewTimer(waitLimit)
 	defer limit.Stop()
 	for i := 0; ; {
-		e, next, grown := w.after(i, fits)
+		e, next, grown := w.firstMatchFrom(i, fits)
 		if e != nil {
 			return e, nil
 		}
@@ -380,8 +382,8 @@ func (w *Watch) Close() {
 	<-w.done
 }
 
-// begin starts every node and waits until the network is ready.
-func (w *Network) begin(ctx context.Context) error {
+// startAndAwaitReady starts every node and waits until the network is ready.
+func (w *Network) startAndAwaitReady(ctx context.Context) error {
 	if err := w.Start(ctx); err != nil {
 		return err
 	}
@@ -392,12 +394,12 @@ func (w *Network) begin(ctx context.Context) error {
 // all others.
 func (w *Network) Ready(ctx context.Context) error {
 	for _, p := range w.Parties {
-		err := until(ctx, string(p.Code)+" is ready", func() error {
+		err := pollUntil(ctx, string(p.Code)+" is ready", func() error {
 			s, err := p.Officer("U1").Status(ctx)
 			if err != nil {
 				return err
 			}
-			return w.missing(p, s)
+			return w.whyNotReady(p, s)
 		})
 		if err != nil {
 			return err
@@ -406,11 +408,11 @@ func (w *Network) Ready(ctx context.Context) error {
 	return nil
 }
 
-// Leader waits until another node than but reports a leader other than but (nil: any), and returns
-// the leader.
+// Leader waits until a node other than but reports a leader other than but, and returns that
+// leader. but may be nil.
 func (p *Party) Leader(ctx context.Context, but *Node) (*Node, error) {
 	var leader *Node
-	err := until(ctx, string(p.Code)+" has a new leader", func() error {
+	err := pollUntil(ctx, string(p.Code)+" has a new leader", func() error {
 		s, err := p.Officer("U1").Status(ctx)
 		if err != nil {
 			return err
@@ -433,8 +435,8 @@ func (p *Party) node(name string) *Node {
 	return nil
 }
 
-// missing returns the reason why a party is not ready, or nil.
-func (w *Network) missing(p *Party, s *desk.StatusView) error {
+// whyNotReady returns the reason why a party is not ready, or nil.
+func (w *Network) whyNotReady(p *Party, s *desk.StatusView) error {
 	switch {
 	case s.Leader == "":
 		return errors.New("it has no leader")

@@ -32,7 +32,7 @@ type Partner struct {
 	Tell func(format string, args ...any)
 }
 
-// partnerPause is the time between two looks at the new party's folder and at the inbox.
+// partnerPause is the interval for polling the new party's folder and the inbox.
 const partnerPause = time.Second
 
 // Run plays the partner until ctx ends.
@@ -49,13 +49,14 @@ func (p *Partner) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	party := setup.Ceremony{Dir: filepath.Join(p.Dir, code), People: willing{}, Now: time.Now, Cost: keys.TestnetCost(),
+	party := setup.Ceremony{Dir: filepath.Join(p.Dir, code), People: agreeablePeople{}, Now: time.Now,
+		Cost: keys.TestnetCost(),
 		Given: setup.Answers{Party: code, Nodes: ports, From: []string{p.Public}, Source: "file:" + pass,
 			NoStart: true}}
 	if err := p.prepare(ctx, party); err != nil {
 		return err
 	}
-	return p.live(ctx, party.Dir, code)
+	return p.runNode(ctx, party.Dir, code)
 }
 
 // code returns the code of the partner: XZ, or XY for a new party with the code XZ.
@@ -106,8 +107,8 @@ func (p *Partner) fingerprint(party *setup.Ceremony) string {
 	return k.Fingerprint()
 }
 
-// live runs the node and the officer of the partner.
-func (p *Partner) live(ctx context.Context, dir, code string) (err error) {
+// runNode runs the node and the officer of the partner.
+func (p *Partner) runNode(ctx context.Context, dir, code string) (err error) {
 	if ctx.Err() != nil {
 		return nil
 	}
@@ -139,8 +140,8 @@ func (p *Partner) live(ctx context.Context, dir, code string) (err error) {
 	}
 	defer s.Close()
 	for sleep.For(ctx, partnerPause) {
-		if err := p.answer(ctx, s); err != nil && ctx.Err() == nil {
-			p.Tell("%s: %v", code, err) // the next look tries again
+		if err := p.acknowledgeAll(ctx, s); err != nil && ctx.Err() == nil {
+			p.Tell("%s: %v", code, err) // the next poll retries
 		}
 	}
 	if cause := context.Cause(ctx); !errors.Is(cause, context.Canceled) {
@@ -149,8 +150,8 @@ func (p *Partner) live(ctx context.Context, dir, code string) (err error) {
 	return nil
 }
 
-// answer acknowledges every statement that waits.
-func (p *Partner) answer(ctx context.Context, s *officer.Session) error {
+// acknowledgeAll acknowledges every statement that waits.
+func (p *Partner) acknowledgeAll(ctx context.Context, s *officer.Session) error {
 	open, err := s.Reader().Waiting(ctx)
 	if err != nil {
 		return err
@@ -173,10 +174,11 @@ func (p *Partner) answer(ctx context.Context, s *officer.Session) error {
 	return nil
 }
 
-// willing takes every usual answer and agrees to everything. Its parties are for practice.
-type willing struct{}
+// agreeablePeople accepts every default answer and agrees to everything. It is only for practice
+// parties.
+type agreeablePeople struct{}
 
-func (willing) Answer(q setup.Question) (string, error) { return q.Usual, nil }
-func (willing) Agree(string) (bool, error)              { return true, nil }
-func (willing) Secret(string, bool) ([]byte, error)     { return []byte(Passphrase), nil }
-func (willing) Tell(string, ...any)                     {}
+func (agreeablePeople) Answer(q setup.Question) (string, error) { return q.Usual, nil }
+func (agreeablePeople) Agree(string) (bool, error)              { return true, nil }
+func (agreeablePeople) Secret(string, bool) ([]byte, error)     { return []byte(Passphrase), nil }
+func (agreeablePeople) Tell(string, ...any)                     {}

@@ -29,7 +29,7 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// mostMemory bounds the resident memory of a node with an open line to every other party, in KiB.
+// mostMemory limits the resident memory of a node with an open line to every other party, in KiB.
 const mostMemory = 128 << 10
 
 // manyOffers is the number of documents that the node offers to others before the test reads its

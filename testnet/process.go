@@ -32,7 +32,7 @@ type Node struct {
 	party   *Party
 	network *Network
 	dir     string
-	listen  string // IP:port of the process; Addr unless a relay stands before it
+	listen  string // IP:port of the process; differs from Addr if it is behind a relay
 	config  string
 	program []string // replaces the network's program; nil: no replacement
 	env     []string // added to this process's environment
@@ -54,7 +54,7 @@ func (n *Node) data() string { return filepath.Join(n.dir, "data") }
 // process is one run of a node.
 type process struct {
 	cmd   *exec.Cmd
-	stdin io.Closer     // its end tells the process to end
+	stdin io.Closer     // closing it tells the process to exit
 	up    chan struct{} // closed when the node accepts connections
 	done  chan struct{} // closed when the process has ended; then err may be read
 	err   error
@@ -63,7 +63,7 @@ type process struct {
 	asked bool // the test has asked it to end
 }
 
-// Bounds of waits for a process, and of the shown end of its log.
+// Timeouts for a process, and how much of its log is shown.
 const (
 	startLimit = 60 * time.Second
 	stopLimit  = 15 * time.Second
@@ -92,7 +92,7 @@ func (n *Node) Start(ctx context.Context) error {
 	case <-p.up:
 		return nil
 	case <-p.done:
-		return n.ended(p)
+		return n.exitError(p)
 	case <-limit.C:
 		return fmt.Errorf("node %s is not up after %v; its log ends:\n%s", n.Name, startLimit, n.Tail())
 	case <-ctx.Done():
@@ -113,7 +113,7 @@ func (n *Node) spawn() (*process, error) {
 	cmd := exec.Command(program[0], append(slices.Clone(program[1:]), n.config)...)
 	cmd.Env = append(os.Environ(), n.env...)
 	cmd.Stderr = log
-	tie(cmd)
+	setProcessGroup(cmd)
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return nil, err
@@ -126,12 +126,12 @@ func (n *Node) spawn() (*process, error) {
 		return nil, err
 	}
 	p := &process{cmd: cmd, stdin: stdin, up: make(chan struct{}), done: make(chan struct{})}
-	go n.attend(p, stdout) // ends with the process, for which Stop and Close wait
+	go n.monitor(p, stdout) // ends with the process, for which Stop and Close wait
 	return p, nil
 }
 
-// attend reads the output of the process and waits for its end.
-func (n *Node) attend(p *process, stdout io.Reader) {
+// monitor reads the process's output and waits for it to exit.
+func (n *Node) monitor(p *process, stdout io.Reader) {
 	lines := bufio.NewScanner(stdout)
 	for said := false; lines.Scan(); {
 		if lines.Text() == upLine && !said {
@@ -145,12 +145,12 @@ func (n *Node) attend(p *process, stdout io.Reader) {
 	p.mu.Unlock()
 	close(p.done)
 	if !asked {
-		n.network.fail(n.ended(p))
+		n.network.fail(n.exitError(p))
 	}
 }
 
-// ended returns an error with the exit of the process and the end of its log.
-func (n *Node) ended(p *process) error {
+// exitError returns an error with the exit of the process and the end of its log.
+func (n *Node) exitError(p *process) error {
 	why := "without an error"
 	if p.err != nil {
 		why = p.err.Error()
@@ -158,11 +158,11 @@ func (n *Node) ended(p *process) error {
 	return fmt.Errorf("node %s ended (%s); its log %s ends:\n%s", n.Name, why, n.Log, n.Tail())
 }
 
-// quit ends every node; their logs then end with the stacks of their goroutines.
-func (w *Network) quit() error {
+// dumpStacksAndExit ends every node; their logs then end with the stacks of their goroutines.
+func (w *Network) dumpStacksAndExit() error {
 	var errs []error
 	for _, n := range w.nodes() {
-		errs = append(errs, n.quit())
+		errs = append(errs, n.dumpStacksAndExit())
 	}
 	return errors.Join(errs...)
 }
@@ -220,8 +220,8 @@ func (n *Node) Kill() error {
 	return n.end(func(p *process) error { return p.cmd.Process.Kill() })
 }
 
-// quit ends the process and has it write the stack of each goroutine to its log.
-func (n *Node) quit() error {
+// dumpStacksAndExit ends the process and has it write the stack of each goroutine to its log.
+func (n *Node) dumpStacksAndExit() error {
 	return n.end(func(p *process) error {
 		_ = p.cmd.Process.Signal(syscall.SIGCONT) // it may be frozen
 		return p.cmd.Process.Signal(syscall.SIGQUIT)
@@ -338,7 +338,7 @@ func RunNode(path string) error {
 		_, _ = io.Copy(io.Discard, os.Stdin)
 		cancel()
 	}()
-	endProfile, err := profile(cfg.Node)
+	endProfile, err := startProfile(cfg.Node)
 	if err != nil {
 		return errors.Join(err, n.Close())
 	}

@@ -5,9 +5,9 @@ import (
 	"syscall"
 )
 
-// tie puts the process into a group of its own, so that Ctrl-C at the terminal reaches only the
-// testnet, which then ends its nodes in order. If the testnet dies, the kernel kills the process,
-// even a frozen one.
-func tie(cmd *exec.Cmd) {
+// setProcessGroup gives the process its own process group, so that Ctrl-C reaches only the testnet,
+// which then stops its nodes in order. If the testnet dies, the kernel kills the process, even a
+// frozen one.
+func setProcessGroup(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }

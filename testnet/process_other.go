@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// tie puts the process into a group of its own, so that Ctrl-C at the terminal reaches only the
-// testnet. If the testnet dies, the end of standard input ends the process.
-func tie(cmd *exec.Cmd) {
+// setProcessGroup gives the process its own process group, so that Ctrl-C reaches only the testnet.
+// If the testnet dies, the process exits because its standard input closes.
+func setProcessGroup(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 }

@@ -7,12 +7,12 @@ import (
 	"runtime/pprof"
 )
 
-// ProfileEnv is an environment variable with the name of a directory. Each node of a test network
-// writes a profile of its processor time there.
+// ProfileEnv is the environment variable that names a directory to which each test node writes a
+// CPU profile.
 const ProfileEnv = "HOTLINE_PROFILE"
 
-// profile begins the profile of a node, if ProfileEnv is set. end writes its last part.
-func profile(node string) (end func() error, err error) {
+// startProfile starts a node's CPU profile if ProfileEnv is set. end stops and flushes it.
+func startProfile(node string) (end func() error, err error) {
 	dir := os.Getenv(ProfileEnv)
 	if dir == "" {
 		return func() error { return nil }, nil

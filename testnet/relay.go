@@ -8,9 +8,9 @@ import (
 	"sync"
 )
 
-// relays pass datagrams between the nodes of a network. The directory names the relay's address
-// instead of the node's. A node sends from the port on which it listens, so a relay knows the
-// sending node and can drop its datagrams to another node, in one direction alone.
+// relays are UDP proxies in front of a network's nodes; the directory lists the proxy's address
+// instead of the node's. A node sends from the port on which it listens, so a proxy knows the
+// sender and can drop traffic between two nodes in one direction.
 type relays struct {
 	mu    sync.RWMutex
 	nodes map[netip.AddrPort]*Node // by the address that a node sends from
@@ -31,7 +31,7 @@ type relay struct {
 	flows  map[netip.AddrPort]*net.UDPConn // sockets towards the node, by the sender's address
 }
 
-// Bounds of one relay.
+// Limits of one relay.
 const (
 	maxFlows    = 4096      // senders to one node; datagrams of further ones are dropped
 	maxDatagram = 64 << 10  // bytes
@@ -42,7 +42,7 @@ func newRelays() *relays {
 	return &relays{nodes: map[netip.AddrPort]*Node{}, cut: map[[2]*Node]bool{}}
 }
 
-// add puts a relay before a node and returns the address on which it listens.
+// add puts a relay in front of a node and returns the address on which it listens.
 func (r *relays) add(n *Node) (string, error) {
 	inside, err := netip.ParseAddrPort(n.listen)
 	if err != nil {
@@ -60,7 +60,7 @@ func (r *relays) add(n *Node) (string, error) {
 	r.nodes[inside] = n
 	r.all = append(r.all, x)
 	r.mu.Unlock()
-	x.wg.Go(x.inward)
+	x.wg.Go(x.forwardToNode)
 	return public.LocalAddr().String(), nil
 }
 
@@ -93,14 +93,14 @@ func (r *relays) passes(from, to *Node) bool {
 	return from == nil || !r.cut[[2]*Node{from, to}]
 }
 
-func (r *relays) who(a netip.AddrPort) *Node {
+func (r *relays) nodeAt(a netip.AddrPort) *Node {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return r.nodes[a]
 }
 
-// inward passes datagrams to the node until the relay is closed.
-func (x *relay) inward() {
+// forwardToNode passes datagrams to the node until the relay is closed.
+func (x *relay) forwardToNode() {
 	b := make([]byte, maxDatagram)
 	for {
 		n, from, err := x.public.ReadFromUDPAddrPort(b)
@@ -112,7 +112,7 @@ func (x *relay) inward() {
 		}
 		from = netip.AddrPortFrom(from.Addr().Unmap(), from.Port())
 		flow := x.flow(from)
-		if flow != nil && x.of.passes(x.of.who(from), x.node) {
+		if flow != nil && x.of.passes(x.of.nodeAt(from), x.node) {
 			_, _ = flow.Write(b[:n]) // lost if the node does not run
 		}
 	}
@@ -130,12 +130,12 @@ func (x *relay) flow(from netip.AddrPort) *net.UDPConn {
 		return nil
 	}
 	x.flows[from] = f
-	x.wg.Go(func() { x.outward(f, from) })
+	x.wg.Go(func() { x.forwardFromNode(f, from) })
 	return f
 }
 
-// outward passes the node's answers back to one address until the relay is closed.
-func (x *relay) outward(f *net.UDPConn, to netip.AddrPort) {
+// forwardFromNode passes the node's answers back to one address until the relay is closed.
+func (x *relay) forwardFromNode(f *net.UDPConn, to netip.AddrPort) {
 	b := make([]byte, maxDatagram)
 	for {
 		n, err := f.Read(b)
@@ -145,7 +145,7 @@ func (x *relay) outward(f *net.UDPConn, to netip.AddrPort) {
 		if err != nil {
 			continue // the node does not run
 		}
-		if x.of.passes(x.node, x.of.who(to)) {
+		if x.of.passes(x.node, x.of.nodeAt(to)) {
 			_, _ = x.public.WriteToUDPAddrPort(b[:n], to)
 		}
 	}
@@ -159,7 +159,7 @@ func (w *Network) Cut(from, to *Node) {
 	w.relays.cut[[2]*Node{from, to}] = true
 }
 
-// Mend ends every cut.
+// Mend restores every connection dropped by Cut.
 func (w *Network) Mend() {
 	w.relays.mu.Lock()
 	defer w.relays.mu.Unlock()

@@ -14,8 +14,9 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// Report is the result of the story. All fields except Nodes, Hits and Steps come from the exported
-// logs. Times are Unix milliseconds; 0 or absent: not in the logs. Ids are 64 hexadecimal digits.
+// Report is the result of the demonstration. All fields except Nodes, Hits and Steps come from the
+// exported logs. Times are Unix milliseconds, and 0 or absent if not in the logs. Ids are 64
+// hexadecimal digits.
 type Report struct {
 	// Dir holds keys, documents, logs and exports of the network. A run with --once and without
 	// --keep removes it.
@@ -33,7 +34,8 @@ type Report struct {
 	// Statements has one line for each statement and addressee, and one for each that stays in its
 	// own ledger, in order of tendering.
 	Statements []StatementLine `json:"statements"`
-	// Rungs lists the climbed rungs with people to wake, in the order of their due times.
+	// Rungs lists the escalation steps that were reached, with whom they paged, in order of due
+	// time.
 	Rungs []RungLine `json:"rungs"`
 	// Observations holds the auditor's observations about all logs together.
 	Observations []ObservationLine `json:"observations"`
@@ -75,8 +77,8 @@ type Step struct {
 	At     int64         `json:"at"` // milliseconds since the beginning
 	Party  hotline.Party `json:"party,omitempty"`
 	Did    string        `json:"did"`
-	Fact   string        `json:"fact"`   // the durable fact that exists now
-	Proves string        `json:"proves"` // the proven fact
+	Fact   string        `json:"fact"`   // what is now durably recorded
+	Proves string        `json:"proves"` // what that record proves
 }
 
 // StatementLine is the progress of one statement towards one addressee.
@@ -95,7 +97,7 @@ type StatementLine struct {
 	Case         string       `json:"case,omitempty"`
 }
 
-// RungLine is one climbed rung of a duty's ladder.
+// RungLine is one escalation step that a duty reached.
 type RungLine struct {
 	Party     hotline.Party `json:"party"` // owner of the ladder
 	Duty      string        `json:"duty"`
@@ -156,8 +158,8 @@ func (p *Party) exportBy(ctx context.Context, auditor *Officer, dir string) ([][
 	return entries, audit.WriteFull(dir, store, checkpoint, cosigned)
 }
 
-// examine exports and audits all logs, and fills the report.
-func (w *Network) examine(ctx context.Context, r *Report) error {
+// exportAndReport exports and audits all logs, and fills the report.
+func (w *Network) exportAndReport(ctx context.Context, r *Report) error {
 	logs := Logs{}
 	var dirs []string
 	for _, p := range w.Parties {
@@ -198,8 +200,8 @@ func (w *Network) examine(ctx context.Context, r *Report) error {
 	return r.read(logs)
 }
 
-// copyOf identifies a statement at one addressee.
-type copyOf struct {
+// addresseeCopy identifies a statement at one addressee.
+type addresseeCopy struct {
 	id hotline.ID
 	at hotline.Party
 }
@@ -207,17 +209,17 @@ type copyOf struct {
 // read fills statements and rungs from the entries of all logs.
 func (r *Report) read(logs Logs) error {
 	r.Statements, r.Rungs = []StatementLine{}, []RungLine{}
-	received, acknowledged := map[copyOf]hotline.Time{}, map[copyOf]hotline.Time{}
+	received, acknowledged := map[addresseeCopy]hotline.Time{}, map[addresseeCopy]hotline.Time{}
 	_ = logs.each(func(party hotline.Party, e *Logged) error { // no entry gives an error
 		switch c := e.Content.(type) {
 		case *hotline.Sent:
 			if h := &e.Statement.Header; h.Kind == hotline.KindAcknowledgement {
-				acknowledged[copyOf{*h.Re, party}] = e.Entry.Time
+				acknowledged[addresseeCopy{*h.Re, party}] = e.Entry.Time
 			}
 			r.Statements = append(r.Statements, linesOf(party, e)...)
 		case *hotline.Received:
 			if c.Code == "" {
-				received[copyOf{e.Statement.ID, party}] = e.Entry.Time
+				received[addresseeCopy{e.Statement.ID, party}] = e.Entry.Time
 			}
 		case *hotline.Due:
 			if len(c.Targets) > 0 {
@@ -235,7 +237,7 @@ func (r *Report) read(logs Logs) error {
 		if err != nil {
 			return err
 		}
-		s.Received, s.Acknowledged = received[copyOf{id, s.To}], acknowledged[copyOf{id, s.To}]
+		s.Received, s.Acknowledged = received[addresseeCopy{id, s.To}], acknowledged[addresseeCopy{id, s.To}]
 	}
 	slices.SortFunc(r.Statements, func(a, b StatementLine) int {
 		return cmp.Or(cmp.Compare(a.Tendered, b.Tendered), cmp.Compare(a.From, b.From), cmp.Compare(a.Entry, b.Entry))
@@ -246,7 +248,7 @@ func (r *Report) read(logs Logs) error {
 	return nil
 }
 
-// linesOf returns one line for each addressee of an own statement, and one for a statement without
+// linesOf returns one line for each addressee of a local statement, and one for a statement without
 // addressees.
 func linesOf(party hotline.Party, e *Logged) (list []StatementLine) {
 	st, h := e.Statement, &e.Statement.Header

@@ -20,12 +20,12 @@ import (
 //go:embed testdata/sample-eve.ndjson
 var sampleFeed []byte
 
-// Story holds the settings of the story.
+// Story holds the settings of the demonstration that Network.Run plays.
 type Story struct {
 	// Detections is the path of a Suricata EVE file for the first party's sensor; empty: the
 	// bundled sample.
 	Detections string
-	// Begin is the zero of the steps' times.
+	// Begin is the time from which the steps' times are measured.
 	Begin time.Time
 	// Tell is called after each step.
 	Tell func(Step)
@@ -49,13 +49,13 @@ type story struct {
 // if a process ends.
 func (w *Network) Run(ctx context.Context, how Story) (report *Report, err error) {
 	err = w.whileUp(ctx, func(ctx context.Context) (err error) {
-		report, err = w.tell(ctx, how)
+		report, err = w.playStory(ctx, how)
 		return err
 	})
 	return report, err
 }
 
-func (w *Network) tell(ctx context.Context, how Story) (*Report, error) {
+func (w *Network) playStory(ctx context.Context, how Story) (*Report, error) {
 	c := w.Documents.Convention()
 	s := &story{Story: how, w: w, xa: w.Parties[0], xb: w.Parties[1],
 		report: &Report{Dir: w.Dir, Convention: c.ID.String(), Terms: c.Terms.Profile}}
@@ -71,8 +71,9 @@ func (w *Network) tell(ctx context.Context, how Story) (*Report, error) {
 		defer heard.Close()
 		*place.watch = heard
 	}
-	for _, chapter := range []func(context.Context) error{s.opening, s.answered, s.victim, s.unanswered,
-		s.unreleased, s.lineTest, s.late, s.audited} {
+	for _, chapter := range []func(context.Context) error{s.reportOpening, s.playAnswered,
+		s.playVictimInquiry, s.playUnanswered,
+		s.playUnreleased, s.lineTest, s.acknowledgeLate, s.auditLogs} {
 		if err := chapter(ctx); err != nil {
 			return nil, err
 		}
@@ -81,8 +82,8 @@ func (w *Network) tell(ctx context.Context, how Story) (*Report, error) {
 	return s.report, nil
 }
 
-// step adds an act and the fact that followed from it to the report.
-func (s *story) step(p *Party, did, fact, proves string) {
+// addStep adds to the report an action, its recorded result, and what that proves.
+func (s *story) addStep(p *Party, did, fact, proves string) {
 	line := Step{At: time.Since(s.Begin).Milliseconds(), Did: did, Fact: fact, Proves: proves}
 	if p != nil {
 		line.Party = p.Code
@@ -93,8 +94,8 @@ func (s *story) step(p *Party, did, fact, proves string) {
 	}
 }
 
-// opening reports the state before the first act.
-func (s *story) opening(ctx context.Context) error {
+// reportOpening reports the state before the first act.
+func (s *story) reportOpening(ctx context.Context) error {
 	c := s.w.Documents.Convention()
 	var codes []string
 	for _, p := range s.w.Parties {
@@ -112,17 +113,17 @@ func (s *story) opening(ctx context.Context) error {
 			v.Party, v.Convention.Short(), v.ConventionVersion, v.Directory))
 		voters += len(v.Voters)
 	}
-	s.step(nil, fmt.Sprintf("%s sign one convention with their root keys, terms %q", strings.Join(codes, ", "),
+	s.addStep(nil, fmt.Sprintf("%s sign one convention with their root keys, terms %q", strings.Join(codes, ", "),
 		c.Terms.Profile), strings.Join(inForce, "; "),
 		"what binds the parties is one text with one id, which every statement names")
-	s.step(nil, fmt.Sprintf("%d parties run with %d voting nodes, each a process", len(s.w.Parties), voters),
+	s.addStep(nil, fmt.Sprintf("%d parties run with %d voting nodes, each a process", len(s.w.Parties), voters),
 		strings.Join(leaders, "; "),
 		"every party decides by itself: no group spans two parties, and no line needs a third")
 	return nil
 }
 
-// matter is one case in progress.
-type matter struct {
+// storyCase is one case in progress.
+type storyCase struct {
 	id         hotline.CaseID
 	precedence hotline.Precedence
 	detected   hotline.Time
@@ -132,8 +133,8 @@ type matter struct {
 
 // detect adopts a hit, or submits a detection with an operator's text.
 func (s *story) detect(ctx context.Context, precedence hotline.Precedence, hit *hotline.Hit,
-	text string) (*matter, *desk.SubmitView, error) {
-	m := &matter{precedence: precedence, detected: now(),
+	text string) (*storyCase, *desk.SubmitView, error) {
+	m := &storyCase{precedence: precedence, detected: now(),
 		facts: hotline.Facts{Nature: 3, Category: 5, Relation: 1, Actor: 1, State: 1}}
 	adopts := ""
 	if hit != nil {
@@ -165,7 +166,7 @@ func networksOf(hit *hotline.Hit) []string {
 }
 
 // assess submits an assessment that requires an alert to XB, with a note.
-func (s *story) assess(ctx context.Context, m *matter, note string) (*desk.SubmitView, error) {
+func (s *story) assess(ctx context.Context, m *storyCase, note string) (*desk.SubmitView, error) {
 	st, v, err := s.xa.Officer("O1").Say(ctx,
 		Letter{Kind: hotline.KindAssessment, Precedence: m.precedence, Case: &m.id, Re: &m.id.ID,
 			Assessed: now(), Verdict: hotline.Notifiable, Notify: []hotline.Party{s.xb.Code},
@@ -175,7 +176,7 @@ func (s *story) assess(ctx context.Context, m *matter, note string) (*desk.Submi
 }
 
 // alert lets one officer write the alert and another release it.
-func (s *story) alert(ctx context.Context, m *matter, text string) (*hotline.Statement, *desk.SubmitView, error) {
+func (s *story) alert(ctx context.Context, m *storyCase, text string) (*hotline.Statement, *desk.SubmitView, error) {
 	id, err := s.xa.Officer("O1").Draft(ctx,
 		Letter{Kind: hotline.KindAlert, Precedence: m.precedence, To: []hotline.Party{s.xb.Code},
 			Case: &m.id, Re: &m.assessment.ID, Detected: m.detected, Assessed: m.assessment.Header.Assessed,
@@ -193,8 +194,8 @@ func (s *story) alert(ctx context.Context, m *matter, text string) (*hotline.Sta
 	return s.xa.Officer("R1").Release(ctx, id)
 }
 
-// after returns the time between two entries for people.
-func after(from, at hotline.Time) string {
+// formatInterval formats the time between two entries.
+func formatInterval(from, at hotline.Time) string {
 	return (time.Duration(at-from) * time.Millisecond).String()
 }
 
@@ -206,13 +207,13 @@ func (s *story) feed() (io.ReadCloser, error) {
 	return os.Open(s.Detections)
 }
 
-// maxTriage bounds the hits that the story puts into triage, since a person reads them. Hits that
+// maxTriage limits the hits that the story puts into triage, since a person reads them. Hits that
 // left the territory come first.
 const maxTriage = 256
 
-// sense reads the feed and puts its hits into triage. It returns the hits that left the territory,
-// the strongest evidence first.
-func (s *story) sense(ctx context.Context) ([]hotline.Hit, error) {
+// triageFeed reads the sensor's feed and submits its hits for triage. It returns the outbound ones,
+// strongest evidence first.
+func (s *story) triageFeed(ctx context.Context) ([]hotline.Hit, error) {
 	in, err := s.feed()
 	if err != nil {
 		return nil, fmt.Errorf("sensor feed: %w", err)
@@ -228,7 +229,7 @@ func (s *story) sense(ctx context.Context) ([]hotline.Hit, error) {
 	}
 	outbound := slices.DeleteFunc(slices.Clone(found.Hits),
 		func(h hotline.Hit) bool { return h.Direction != hotline.HitOutbound })
-	slices.SortStableFunc(outbound, func(a, b hotline.Hit) int { return strength(&b) - strength(&a) })
+	slices.SortStableFunc(outbound, func(a, b hotline.Hit) int { return evidenceStrength(&b) - evidenceStrength(&a) })
 	if len(outbound) == 0 {
 		return nil, fmt.Errorf("nothing in the feed leaves the territory %s: name another with --territory",
 			strings.Join(s.xa.territory, ", "))
@@ -246,19 +247,19 @@ func (s *story) sense(ctx context.Context) ([]hotline.Hit, error) {
 	if err != nil {
 		return nil, err
 	}
-	adopted, err := s.xa.Officer("O1").detections(ctx)
+	adopted, err := s.xa.Officer("O1").countDetections(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s.step(s.xa, fmt.Sprintf("XA's sensor feed is read: %d lines, %d alerts, %d broken; %d hits, %d of them leave the territory",
+	s.addStep(s.xa, fmt.Sprintf("XA's sensor feed is read: %d lines, %d alerts, %d broken; %d hits, %d of them leave the territory",
 		found.Lines, found.Events, found.Broken, len(found.Hits), len(outbound)),
-		fmt.Sprintf("%d hits wait in triage; %d detections stand in the log", v.Triage, adopted),
+		fmt.Sprintf("%d hits wait in triage; %d detections are in the log", v.Triage, adopted),
 		"a sensor alone obliges nobody: a hit counts only when a person adopts it")
 	return outbound, nil
 }
 
-// strength returns a number that grows with the value of a hit as evidence.
-func strength(h *hotline.Hit) (n int) {
+// evidenceStrength returns a number that grows with the value of a hit as evidence.
+func evidenceStrength(h *hotline.Hit) (n int) {
 	if h.Evidence == hotline.HitObserved {
 		n += 4
 	}
@@ -271,8 +272,8 @@ func strength(h *hotline.Hit) (n int) {
 	return n
 }
 
-// conclude returns the conclusion from a hit that left the territory, and its limits.
-func conclude(h *hotline.Hit) string {
+// explainHit explains in words what an outbound hit shows, and what it does not.
+func explainHit(h *hotline.Hit) string {
 	events := fmt.Sprintf("%d events", h.Count)
 	if h.Count == 1 {
 		events = "one event"
@@ -289,24 +290,24 @@ func conclude(h *hotline.Hit) string {
 	case !h.DestinationKnown:
 		return text + "whose network it reached cannot be known from the feed: the sensor's location must be declared"
 	}
-	return text + "whose network it reached can be looked up, and stands in no line of the feed"
+	return text + "whose network it reached can be looked up, and is in no line of the feed"
 }
 
-// answered plays a warning with a timely answer.
-func (s *story) answered(ctx context.Context) error {
-	hits, err := s.sense(ctx)
+// playAnswered plays a warning with a timely answer.
+func (s *story) playAnswered(ctx context.Context) error {
+	hits, err := s.triageFeed(ctx)
 	if err != nil {
 		return err
 	}
 	for i := range hits {
-		s.report.Hits = append(s.report.Hits, HitLine{hits[i], conclude(&hits[i])})
+		s.report.Hits = append(s.report.Hits, HitLine{hits[i], explainHit(&hits[i])})
 	}
 	m, v, err := s.detect(ctx, hotline.Priority, &hits[0], "")
 	if err != nil {
 		return err
 	}
-	s.step(s.xa, fmt.Sprintf("XA-O1 adopts the strongest hit (%s)", conclude(&hits[0])),
-		fmt.Sprintf("entry %d of XA: detection %s, logged at %s", v.Index, v.ID.Short(), clock(v.Time)),
+	s.addStep(s.xa, fmt.Sprintf("XA-O1 adopts the strongest hit (%s)", explainHit(&hits[0])),
+		fmt.Sprintf("entry %d of XA: detection %s, logged at %s", v.Index, v.ID.Short(), formatTime(v.Time)),
 		"from now on XA owes an assessment, and its own ladder runs")
 	if v, err = s.assess(ctx, m, ""); err != nil {
 		return err
@@ -315,7 +316,7 @@ func (s *story) answered(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xa, "XA-O1 answers the questions",
+	s.addStep(s.xa, "XA-O1 answers the questions",
 		fmt.Sprintf("entry %d of XA: assessment %s, signed by %s: %s, notify %s", v.Index, v.ID.Short(),
 			s.xa.Officer("O1").Signers(judged), judged.Header.Verdict,
 			strings.Join(hotline.Strings(judged.Header.Notify), ", ")),
@@ -325,18 +326,18 @@ func (s *story) answered(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xa, "XA-O1 writes the alert, XA-R1 releases it",
+	s.addStep(s.xa, "XA-O1 writes the alert, XA-R1 releases it",
 		fmt.Sprintf("entry %d of XA: alert %s, signed by %s, number %d towards %s",
 			v.Index, alert.ID.Short(), s.xa.Officer("O1").Signers(alert), v.Sequences[0].N, v.Sequences[0].To),
 		"XA was in time, whatever XB does: that is judged on tendered")
-	if err := s.arrive(ctx, alert, v.Time, text); err != nil {
+	if err := s.awaitDelivery(ctx, alert, v.Time, text); err != nil {
 		return err
 	}
-	return s.acknowledged(ctx, alert)
+	return s.acknowledge(ctx, alert)
 }
 
-// arrive follows a statement into XB's log and its receipt back into XA's.
-func (s *story) arrive(ctx context.Context, st *hotline.Statement, tendered hotline.Time, text string) error {
+// awaitDelivery follows a statement into XB's log and its receipt back into XA's.
+func (s *story) awaitDelivery(ctx context.Context, st *hotline.Statement, tendered hotline.Time, text string) error {
 	e, err := s.heardB.Wait(ctx, "XB receives the alert", func(e *desk.Event) bool {
 		return e.Type == desk.EventReceived && e.ID == st.ID
 	})
@@ -346,17 +347,17 @@ func (s *story) arrive(ctx context.Context, st *hotline.Statement, tendered hotl
 	if text != "" && bytes.Contains(st.Raw, []byte(text)) {
 		return fmt.Errorf("the text of alert %s can be read in its signed bytes: it is not sealed", st.ID.Short())
 	}
-	s.step(s.xb, fmt.Sprintf("XB receives %d bytes of signed CBOR with the body sealed, %s after tendering",
-		len(st.Raw), after(tendered, e.Time)),
+	s.addStep(s.xb, fmt.Sprintf("XB receives %d bytes of signed CBOR with the body sealed, %s after tendering",
+		len(st.Raw), formatInterval(tendered, e.Time)),
 		fmt.Sprintf("entry %d of XB: %s %s", e.Index, e.Type, e.ID.Short()),
-		"XB verified XA's signatures and XA's tender: exactly these bytes stand in XA's log, with this number")
+		"XB verified XA's signatures and XA's tender: exactly these bytes are in XA's log, with this number")
 	_, err = s.heardA.Wait(ctx, "XA has the receipt", func(e *desk.Event) bool {
 		return e.Type == desk.EventSettled && e.ID == st.ID && e.Peer == s.xb.Code
 	})
 	if err != nil {
 		return err
 	}
-	view, stage, err := s.xa.Officer("U1").stage(ctx, st.ID)
+	view, stage, err := s.xa.Officer("U1").deliveryStatus(ctx, st.ID)
 	if err != nil {
 		return err
 	}
@@ -364,14 +365,14 @@ func (s *story) arrive(ctx context.Context, st *hotline.Statement, tendered hotl
 		return fmt.Errorf("XA holds %d receipts of %s, not one", len(view.Receipts), st.ID.Short())
 	}
 	r := view.Receipts[0]
-	s.step(s.xa, fmt.Sprintf("XB's receipt is verified and logged by XA: entry %d of XB, on a majority of %d",
+	s.addStep(s.xa, fmt.Sprintf("XB's receipt is verified and logged by XA: entry %d of XB, on a majority of %d",
 		r.Index, r.Voters), "XA shows: "+stage,
 		"XA can prove with XB's own signature that XB has it, and where")
 	return nil
 }
 
-// acknowledged waits until XB's desk rings, and lets an officer acknowledge.
-func (s *story) acknowledged(ctx context.Context, st *hotline.Statement) error {
+// acknowledge waits until XB's desk rings, and lets an officer acknowledge.
+func (s *story) acknowledge(ctx context.Context, st *hotline.Statement) error {
 	page, err := s.desk.Wait(ctx, "XB's desk rings", func(e *desk.Event) bool {
 		return e.Type == desk.EventPage && e.ID == st.ID && e.Office == "desk"
 	})
@@ -390,9 +391,9 @@ func (s *story) acknowledged(ctx context.Context, st *hotline.Statement) error {
 	if view.Item.Ack == nil {
 		return fmt.Errorf("XB shows no duty to acknowledge %s", st.ID.Short())
 	}
-	s.step(s.xb, fmt.Sprintf("XB's desk rings: %s are woken, XB-L1 reads: %s",
+	s.addStep(s.xb, fmt.Sprintf("XB's desk rings: %s are woken, XB-L1 reads: %s",
 		strings.Join(page.Targets, " and "), read),
-		"XB shows: acknowledge by "+clock(view.Item.Ack.Deadline),
+		"XB shows: acknowledge by "+formatTime(view.Item.Ack.Deadline),
 		"XB's group opens the body for its officers, who check it against what XA signed")
 	ack, v, err := l.Acknowledge(ctx, got)
 	if err != nil {
@@ -404,11 +405,11 @@ func (s *story) acknowledged(ctx context.Context, st *hotline.Statement) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xb, "XB-L1 acknowledges", fmt.Sprintf("entry %d of XB, signed by %s, and entry %d of XA %s later",
-		v.Index, l.Signers(ack), e.Index, after(v.Time, e.Time)),
+	s.addStep(s.xb, "XB-L1 acknowledges", fmt.Sprintf("entry %d of XB, signed by %s, and entry %d of XA %s later",
+		v.Index, l.Signers(ack), e.Index, formatInterval(v.Time, e.Time)),
 		"a person has it, with their own key; that is no agreement and no admission")
 	return nil
 }
 
-// clock returns the time of day for people, in UTC.
-func clock(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format("15:04:05.000") }
+// formatTime formats the time of day in UTC.
+func formatTime(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format("15:04:05.000") }

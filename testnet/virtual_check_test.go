@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// promptly bounds the delay of a clock after its time, and soon the delay after a new leader
+	// promptly limits the delay of a clock after its time, and soon the delay after a new leader
 	// began to act.
 	promptly hotline.Time = 2000
 	soon     hotline.Time = 1000

@@ -8,7 +8,7 @@ import (
 
 // The virtual network has faults at random times from the seed. A line between two parties is cut
 // for hours. A node stops in good order, as for an update, or is lost without notice: the leader, a
-// follower, or a majority.
+// follower, or a quorum.
 
 const (
 	cutEvery   = 30 * time.Hour // in the whole network
@@ -55,7 +55,7 @@ func (w *world) cutLine(until hotline.Time) {
 	})
 }
 
-// fail stops one node of a party, or a majority.
+// fail stops one node of a party, or a quorum.
 func (p *party) fail(until hotline.Time) {
 	w := p.w
 	leader := p.leader()

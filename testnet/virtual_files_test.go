@@ -20,7 +20,7 @@ import (
 
 // Promise: a file of 20 MiB follows its statement whole over a line that is cut five times on the
 // way, though the node that took the file from the officer is lost before the first cut. Each
-// transfer goes on at the byte where the last one ended. Urgent statements go first, but one that
+// transfer continues at the byte where the last one ended. Urgent statements go first, but one that
 // never gets a receipt holds no file back for ever. A party that the statement does not name gets
 // nothing. An author that has lost the file gets it back from the addressee.
 func TestFileArrivesOverACutLine(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"github.com/quic-go/quic-go/testutils/simnet"
 )
 
-// latency is the travel time of a packet. packetQueue bounds the undelivered packets to one
+// latency is the travel time of a packet. packetQueue limits the undelivered packets to one
 // address; further ones are lost.
 const (
 	latency     = 15 * time.Millisecond
@@ -96,7 +96,7 @@ func partyOf(a net.Addr) byte { return a.(*net.UDPAddr).IP.To4()[2] }
 
 func between(a, b byte) [2]byte { return [2]byte{min(a, b), max(a, b)} }
 
-// sever cuts the line between two parties, or mends it.
+// sever cuts the line between two parties, or repairs it.
 func (n *packets) sever(a, b byte, cut bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -26,16 +26,16 @@ type bench struct {
 func newBench() *cobra.Command {
 	var b bench
 	cmd := &cobra.Command{
-		Use: "bench", Short: "measure what networks on this machine do, beside what the machine allows",
+		Use: "bench", Short: "measure what networks on this machine do, compared with what the machine allows",
 		Args: cobra.NoArgs,
 		Long: "bench measures the floor of this machine (append and fdatasync, Ed25519, UDP and QUIC round trips) and then networks of real processes\n" +
-			"against it. It says whether the figures keep what the project promises; a broken promise is no failure of the command.\n\n" +
+			"against it. It says whether the results meet the project's targets; a missed target does not fail the command.\n\n" +
 			"Sections: " + strings.Join(testnet.BenchSections, ", ") + ". The machine should have nothing else to do.",
 		RunE: func(c *cobra.Command, _ []string) error { return b.run(c.Context(), c.OutOrStdout(), c.ErrOrStderr()) },
 	}
 	f := cmd.Flags()
 	f.BoolVar(&b.json, "json", false, "print one JSON object instead of a table")
-	f.BoolVar(&b.quick, "quick", false, "tiny counts: to see that it works; the figures mean nothing")
+	f.BoolVar(&b.quick, "quick", false, "tiny counts: to see that it works; the results mean nothing")
 	f.BoolVar(&b.keep, "keep", false, "leave the networks' directory as it is")
 	f.IntVar(&b.repeats, "repeats", 3, "how often each figure is taken, 1 to 100")
 	f.StringSliceVar(&b.only, "only", nil, "sections to run (default all but age); the floor is always measured")
@@ -68,7 +68,7 @@ func (b *bench) run(ctx context.Context, out, errOut io.Writer) error {
 	if err == nil {
 		err = b.print(out, r)
 	}
-	if b.keep || err != nil && ctx.Err() == nil { // a node may have ended by itself
+	if b.keep || err != nil && ctx.Err() == nil { // a node may have crashed: keep its files
 		fmt.Fprintf(errOut, "the networks are left in %s\n", dir)
 	} else if err == nil || b.dir == "" {
 		err = errors.Join(err, os.RemoveAll(dir))

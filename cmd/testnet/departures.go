@@ -29,7 +29,7 @@ func newDepartures() *cobra.Command {
 		Args:  cobra.ArbitraryArgs,
 		Long: "departures builds a daemon that departs from the protocol in one of the ways below (it needs the go command and runs in a checkout),\n" +
 			"has XB run it through one day with XA, XC, and XD, which keeps no log, and audits what XA and XC hold, and then also what XB shows. The same day of the same\n" +
-			"daemon without a departure is the control. Exit code 0 only if each is shown, the control is clean, and nobody else is accused.\n\n" + ways(),
+			"daemon without a departure is the control. Exit code 0 only if each is shown, the control is clean, and nobody else is accused.\n\n" + listDepartures(),
 		RunE: func(c *cobra.Command, names []string) error { return d.run(c.Context(), c.OutOrStdout(), names) },
 	}
 	cmd.Flags().StringVar(&d.dir, "dir", "",
@@ -37,7 +37,7 @@ func newDepartures() *cobra.Command {
 	return cmd
 }
 
-func ways() string {
+func listDepartures() string {
 	var b strings.Builder
 	for _, d := range testnet.Departures {
 		fmt.Fprintf(&b, "  %-10s %s %s\n", d.Name, d.Party(), d.Did)
@@ -69,7 +69,7 @@ func (d *departures) run(ctx context.Context, out io.Writer, names []string) (er
 	var errs []error
 	for _, x := range append([]testnet.Departure{testnet.Control}, testnet.Departures...) {
 		if x.Name == testnet.Control.Name || len(names) == 0 || slices.Contains(names, x.Name) {
-			errs = append(errs, show(ctx, out, &x, program, dir))
+			errs = append(errs, runDeparture(ctx, out, &x, program, dir))
 		}
 	}
 	if err := errors.Join(errs...); err != nil {
@@ -78,8 +78,8 @@ func (d *departures) run(ctx context.Context, out io.Writer, names []string) (er
 	return nil
 }
 
-// show runs one departure and prints the result.
-func show(ctx context.Context, out io.Writer, x *testnet.Departure, program, dir string) error {
+// runDeparture runs one departure and prints the result.
+func runDeparture(ctx context.Context, out io.Writer, x *testnet.Departure, program, dir string) error {
 	fmt.Fprintf(out, "%s: %s %s\n", x.Name, x.Party(), x.Did)
 	begin := time.Now()
 	err := x.Try(ctx, testnet.DepartureRun{Dir: filepath.Join(dir, x.Name), Program: program,

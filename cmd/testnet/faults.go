@@ -29,9 +29,9 @@ func newFaults() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "faults", Short: "kill, freeze, cut off and damage nodes, and see whether what is promised holds",
 		Args: cobra.NoArgs,
-		Long: "faults tries each promise on a network of its own and holds the logs of all nodes to what must be true of them. Power cuts and\n" +
-			"stalled disks need root and loop devices; where the machine lacks something, the promise is passed over and named.\n\n" +
-			promises(),
+		Long: "faults tries each promise on a network of its own and checks the invariants of all nodes' logs. Power cuts and\n" +
+			"stalled disks need root and loop devices; where the machine lacks something, the promise is skipped and named.\n\n" +
+			listFaults(),
 		RunE: func(c *cobra.Command, _ []string) error { return f.run(c.Context(), c.OutOrStdout()) },
 	}
 	flags := cmd.Flags()
@@ -43,7 +43,7 @@ func newFaults() *cobra.Command {
 	return cmd
 }
 
-func promises() string {
+func listFaults() string {
 	var b strings.Builder
 	for _, f := range testnet.Faults {
 		fmt.Fprintf(&b, "  %-9s %s (%d)\n", f.Name, f.Promise, f.Rounds)

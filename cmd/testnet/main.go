@@ -1,9 +1,9 @@
-// Command testnet runs a network of parties on this machine and plays the story of a warning in it
-// (up). It also measures networks (bench), breaks them (faults) and lets one party depart from the
-// protocol (departures). The work is in package testnet.
+// Command testnet runs a network of parties on this machine. "up" demonstrates a warning from
+// detection to audit, "bench" measures performance, "faults" injects faults, and "departures" lets
+// one party violate the protocol. The implementation is in package testnet.
 //
-// Every node is a process of its own: this program runs itself again as a node. So no other program
-// must be built, and every node has the version of the testnet.
+// Each node is a separate process, started by re-executing this program. Nothing else needs to be
+// built, and all nodes have the same version.
 package main
 
 import (
@@ -29,7 +29,7 @@ import (
 
 // Exit codes.
 const (
-	exitFailed = 1 // the network did not behave as the story demands
+	exitFailed = 1 // the network did not behave as the demonstration expects
 	exitUsage  = 2
 )
 
@@ -119,12 +119,12 @@ func (u *up) run(ctx context.Context, out, errOut io.Writer) error {
 			return fmt.Errorf("--detections: %w", err)
 		}
 	}
-	w, err := u.make()
+	w, err := u.newNetwork()
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(people, "everything of this network lies in %s\n", w.Dir)
-	err = u.live(ctx, w, begin, out, people)
+	fmt.Fprintf(people, "all files of this network are in %s\n", w.Dir)
+	err = u.runNetwork(ctx, w, begin, out, people)
 	interrupted := err != nil && ctx.Err() != nil
 	switch {
 	case interrupted:
@@ -147,8 +147,8 @@ func (u *up) run(ctx context.Context, out, errOut io.Writer) error {
 	return nil
 }
 
-// make returns a new network, in a temporary directory if the flags name none.
-func (u *up) make() (*testnet.Network, error) {
+// newNetwork returns a new network, in a temporary directory if the flags name none.
+func (u *up) newNetwork() (*testnet.Network, error) {
 	dir := u.dir
 	if dir == "" {
 		var err error
@@ -165,8 +165,8 @@ func (u *up) make() (*testnet.Network, error) {
 	return w, err
 }
 
-// live runs the network and the story, and then keeps the network up for people until Ctrl-C.
-func (u *up) live(ctx context.Context, w *testnet.Network, begin time.Time, out, people io.Writer) error {
+// runNetwork starts the network, plays the demonstration, and keeps the network up until Ctrl-C.
+func (u *up) runNetwork(ctx context.Context, w *testnet.Network, begin time.Time, out, people io.Writer) error {
 	if err := w.Start(ctx); err != nil {
 		return err
 	}
@@ -174,14 +174,14 @@ func (u *up) live(ctx context.Context, w *testnet.Network, begin time.Time, out,
 		return err
 	}
 	report, err := w.Run(ctx,
-		testnet.Story{Detections: u.detections, Begin: begin, Tell: func(s testnet.Step) { tell(people, s) }})
+		testnet.Story{Detections: u.detections, Begin: begin, Tell: func(s testnet.Step) { printStep(people, s) }})
 	if err != nil {
 		return err
 	}
-	if err := u.finish(out, people, report); err != nil || u.once {
+	if err := u.printResult(out, people, report); err != nil || u.once {
 		return err
 	}
-	commands(people, w, report)
+	printCommands(people, w, report)
 	select {
 	case <-ctx.Done():
 		return nil
@@ -190,8 +190,8 @@ func (u *up) live(ctx context.Context, w *testnet.Network, begin time.Time, out,
 	}
 }
 
-// finish prints the hits, the time and the result of the story.
-func (u *up) finish(out, people io.Writer, r *testnet.Report) error {
+// printResult prints the hits, the time and the result of the story.
+func (u *up) printResult(out, people io.Writer, r *testnet.Report) error {
 	if u.json {
 		e := json.NewEncoder(out)
 		e.SetIndent("", "  ")
@@ -207,8 +207,8 @@ func (u *up) finish(out, people io.Writer, r *testnet.Report) error {
 	return nil
 }
 
-// tell prints one step of the story.
-func tell(out io.Writer, s testnet.Step) {
+// printStep prints one step of the story.
+func printStep(out io.Writer, s testnet.Step) {
 	party := string(s.Party)
 	if party == "" {
 		party = "all"
@@ -217,9 +217,9 @@ func tell(out io.Writer, s testnet.Step) {
 		float64(s.At)/1000, party, s.Did, s.Fact, s.Proves)
 }
 
-// commands prints commands to try while the network is up. Their case is PRIORITY, which leaves a
-// person two minutes for each step.
-func commands(out io.Writer, w *testnet.Network, r *testnet.Report) {
+// printCommands prints commands to try while the network is up. They use a PRIORITY case, which
+// allows two minutes per step.
+func printCommands(out io.Writer, w *testnet.Network, r *testnet.Report) {
 	a, b := w.Parties[0], w.Parties[1]
 	hit := "--text 'what was seen'"
 	if len(r.Hits) > 1 { // the story has adopted the first hit
@@ -252,13 +252,12 @@ func commands(out io.Writer, w *testnet.Network, r *testnet.Report) {
 		filepath.Join(w.Dir, "exports", "later"))
 	fmt.Fprintf(&text, "  hotline-audit replay %s\n\n", filepath.Join(w.Dir, "exports", "X?"))
 	fmt.Fprintf(&text, "Do nothing for two minutes after assess, and %s's group sends the alert itself.\n", a.Code)
-	fmt.Fprint(out, strings.ReplaceAll(text.String(), "\n  hotline", "\n  "+beforeProgram()+"hotline"))
+	fmt.Fprint(out, strings.ReplaceAll(text.String(), "\n  hotline", "\n  "+commandPrefix()+"hotline"))
 }
 
-// beforeProgram returns the text that a shell needs before the name of a program beside this one:
-// none if the shell finds the program itself, else its directory. Within the source directory, Go
-// builds and runs the program.
-func beforeProgram() string {
+// commandPrefix returns the prefix that a shell command needs to run one of our other programs:
+// nothing if it is in PATH, else this program's directory, or "go run" inside the source tree.
+func commandPrefix() string {
 	if self, err := os.Executable(); err == nil {
 		dir := filepath.Dir(self)
 		if beside, err := exec.LookPath(filepath.Join(dir, "hotline")); err == nil {

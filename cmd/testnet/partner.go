@@ -19,11 +19,11 @@ func newPartner() *cobra.Command {
 		Long: "partner plays a party with one node on this machine. PUBLIC is the public folder of your own party, which hotline setup has made. The\n" +
 			"partner begins a convention with you, follows each of your steps, and acknowledges every statement that it receives. It ends with\n" +
 			"Ctrl-C, and its files are removed. Your party keeps the convention with the partner: begin a new folder for the real one.",
-		RunE: func(c *cobra.Command, args []string) error { return partner(c.Context(), c.OutOrStdout(), args[0]) },
+		RunE: func(c *cobra.Command, args []string) error { return runPartner(c.Context(), c.OutOrStdout(), args[0]) },
 	}
 }
 
-func partner(ctx context.Context, out io.Writer, public string) (err error) {
+func runPartner(ctx context.Context, out io.Writer, public string) (err error) {
 	dir, err := os.MkdirTemp("", "hotline-partner-")
 	if err != nil {
 		return &failure{exitFailed, err}

@@ -18,7 +18,7 @@ type affine struct{ plus, minus, twist field.Element }
 // extended is a point in the extended coordinates of RFC 8032 section 5.1.4.
 type extended struct{ x, y, z, t field.Element }
 
-// twiceD is 2d, of the constant of the curve (RFC 8032 section 5.1).
+// twiceD is 2d, where d is the curve constant (RFC 8032 section 5.1).
 var twiceD = func() *field.Element {
 	one := new(field.Element).One()
 	d := new(field.Element).Invert(new(field.Element).Mult32(one, 121666))
@@ -81,7 +81,7 @@ func neutral() *extended {
 	return p
 }
 
-// builder makes a table row by row.
+// builder computes a table of multiples one row at a time.
 type builder struct {
 	table *table
 	rows  int
@@ -112,7 +112,7 @@ func (b *builder) addRow() bool {
 		row[j] = *p
 	}
 	to := &b.table[b.rows]
-	flatten(to, &row)
+	batchToAffine(to, &row)
 	p.add(&to[127], false) // 128 + 128 times the base
 	b.next = p
 	b.rows++
@@ -126,9 +126,9 @@ func (b *builder) complete() *table {
 	return b.table
 }
 
-// flatten converts a row to affine points with one inversion instead of 128: it inverts the product
-// of all z, and divides the later z off one by one.
-func flatten(to *[128]affine, row *[128]extended) {
+// batchToAffine converts a row to affine points with one inversion instead of 128: it inverts the
+// product of all z, and divides the later z off one by one.
+func batchToAffine(to *[128]affine, row *[128]extended) {
 	var before [128]field.Element // product of the z of all earlier points
 	var all field.Element
 	all.One()
@@ -165,7 +165,7 @@ func (t *table) addTo(p *extended, k []byte) {
 	}
 }
 
-// verify decides a signature of 64 bytes. All input is public, so the time may depend on it.
+// verify checks a 64-byte signature. All inputs are public, so it need not run in constant time.
 func (t *table) verify(key string, msg, sig []byte) bool {
 	s, err := new(edwards25519.Scalar).SetCanonicalBytes(sig[32:])
 	if err != nil {

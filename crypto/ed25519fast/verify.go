@@ -1,46 +1,47 @@
-// Package ed25519fast has one function, Verify. It gives the verdict of crypto/ed25519.Verify, four
-// times as fast for a key that signs often. Such a key gets a table of its multiples. Proof that
-// the verdicts are equal:
+// Package ed25519fast verifies Ed25519 signatures with the same result as crypto/ed25519.Verify,
+// but four times as fast for keys that are seen often, by precomputing a table of their multiples.
 //
-//  1. The library decides each signature that no table accepts. So only an acceptance by a table
-//     could differ.
+// The results are equal because:
+//
+//  1. The standard library checks every signature that no table accepts, so only an acceptance by a
+//     table could differ.
 //  2. A table accepts (R, s) if s is reduced and the encoding of [s]B - [k]A is R to the byte. The
 //     library does the same (RFC 8032 section 5.1.7 without the cofactor). Both decode points and
 //     scalars with the same code, which filippo.io/edwards25519 republishes.
 //  3. The table computes [s]B - [k]A exactly: the digits in addTo add up to the scalar, and the
-//     formula in add holds for every pair of points, also those of small order (RFC 8032 section
-//     5.1.4).
+//     formula in add holds for every pair of points, including those of small order (RFC 8032
+//     section 5.1.4).
 package ed25519fast
 
-// A batch equation would be faster still. It accepts signatures that the library refuses, so two
-// parties could disagree on a proof.
+// Batch verification would be faster still, but it accepts signatures that the standard library
+// rejects, so two parties could disagree on a proof.
 
 import (
 	"crypto/ed25519"
 	"sync"
 )
 
-// Bounds of the cache. A table takes 491,520 bytes.
+// Limits of the cache. A table takes 491,520 bytes.
 const (
-	maxTables   = 32   // a further table replaces another
-	maxBuilders = 8    // unfinished tables; further keys wait for a place
-	maxCounted  = 1024 // keys with a count of uses; at the bound all counts begin anew
-	// good signatures before a table is begun; building it takes as long as 26 verifications
+	maxTables   = 32   // beyond this, a new table evicts another
+	maxBuilders = 8    // tables under construction; further keys wait for a slot
+	maxCounted  = 1024 // keys whose uses are counted; at the limit all counts are reset
+	// valid signatures before a table is started; building one costs 26 verifications
 	enoughUses = 32
-	idleUses   = 512 // uses by waiting keys after which an idle unfinished table loses its place
+	idleUses   = 512 // uses by waiting keys after which an idle unfinished table loses its slot
 )
 
-// cache holds the tables of this process. No verdict depends on its content.
+// cache holds this process's precomputed tables. It affects speed only, never a result.
 var cache = struct {
 	sync.RWMutex
 	tables   map[string]*table
-	counts   map[string]*count // of keys without a finished table
-	building map[string]*count // the counts with an unfinished table
-	waited   int               // uses so far by keys that wanted a place for a table
-}{tables: map[string]*table{}, counts: map[string]*count{}, building: map[string]*count{}}
+	counts   map[string]*keyUsage // of keys without a finished table
+	building map[string]*keyUsage // the counts with an unfinished table
+	waited   int                  // total uses by keys that were waiting for a builder slot
+}{tables: map[string]*table{}, counts: map[string]*keyUsage{}, building: map[string]*keyUsage{}}
 
-// count holds the uses of one key.
-type count struct {
+// keyUsage tracks how often one key is used, and its table while that is being built.
+type keyUsage struct {
 	uses    int
 	builder *builder // nil before enoughUses
 	last    int      // cache.waited at the last use of builder
@@ -57,10 +58,11 @@ func Verify(key string, msg, sig []byte) bool {
 	if t != nil && t.verify(key, msg, sig) {
 		return true
 	}
-	// The library also decides after a refusal: a flipped bit in a table must not make every later
-	// signature look forged.
+	// The standard library rechecks a table's rejection: a flipped bit in a table must not make
+	// every later signature look forged.
 	ok := ed25519.Verify(ed25519.PublicKey(key), msg, sig)
-	if ok && t == nil { // a bad signature does not count: strangers must not cause tables
+	if ok && t == nil {
+		// count only valid signatures, so that strangers cannot trigger table building
 		countUse(key)
 	}
 	return ok
@@ -80,7 +82,7 @@ func countUse(key string) {
 			clear(cache.counts)
 			clear(cache.building)
 		}
-		c = new(count)
+		c = new(keyUsage)
 		cache.counts[key] = c
 	}
 	if c.uses++; c.uses < enoughUses {
@@ -112,8 +114,8 @@ func countUse(key string) {
 	cache.tables[key] = c.builder.table
 }
 
-// dropIdle removes one unfinished table that was idle for long, and reports whether there was one.
-// Otherwise keys that are no longer used would keep all places.
+// dropIdle removes one long-idle unfinished table and reports whether there was one. Otherwise keys
+// that are no longer used would hold all slots.
 func dropIdle() bool {
 	for key, c := range cache.building {
 		if cache.waited-c.last > idleUses {

@@ -167,7 +167,7 @@ func TestTableMultipliesEveryScalar(t *testing.T) {
 }
 
 // Promise: a key gets a table after enough good signatures, and bad signatures do not count. The
-// cache stays in its bounds. A damaged table refuses no good signature.
+// cache stays in its limits. A damaged table refuses no good signature.
 func TestCacheIsBounded(t *testing.T) {
 	var key string
 	for range maxTables + 3 {

@@ -28,7 +28,7 @@ const (
 const (
 	// MaxPurpose is the longest purpose, in bytes.
 	MaxPurpose = 32
-	// MaxFile bounds a key file, in bytes. The largest real one is below 3 KiB.
+	// MaxFile limits a key file, in bytes. The largest real one is below 3 KiB.
 	MaxFile = 8 << 10
 
 	pemType    = "HOTLINE PRIVATE KEY"
@@ -48,7 +48,8 @@ var (
 	ErrCost = errors.New("key file cost is out of bounds")
 )
 
-// Cost is the work of one attempt at a passphrase (Argon2id, RFC 9106). The file names its cost.
+// Cost holds the Argon2id parameters (RFC 9106) that make guessing a passphrase expensive. Each key
+// file records its own.
 type Cost struct {
 	MemoryKiB uint32
 	Passes    uint32
@@ -65,8 +66,8 @@ type costArray struct {
 
 func (a costArray) cost() Cost { return Cost{MemoryKiB: a.MemoryKiB, Passes: a.Passes, Lanes: a.Lanes} }
 
-// Bounds of a Cost, also when reading: the header is read before it can be
-// authenticated, so a hostile file could otherwise demand any amount of memory.
+// Limits of a Cost, also when reading: the header is read before it can be authenticated, so a
+// hostile file could otherwise demand any amount of memory.
 const (
 	MaxCostMemoryKiB = 256 << 10
 	MaxCostPasses    = 16
@@ -81,7 +82,8 @@ func DefaultCost() Cost { return Cost{MemoryKiB: 64 << 10, Passes: 3, Lanes: 4} 
 // protects such a file, so use it only for tests and for networks with worthless keys.
 func TestnetCost() Cost { return Cost{MemoryKiB: 64, Passes: 1, Lanes: 1} }
 
-// check also demands Argon2's lower bound of 8 KiB a lane, so that one cost means one computation.
+// check enforces the limits, and Argon2's minimum of 8 KiB per lane so that different costs never
+// mean the same computation.
 func (c Cost) check() error {
 	if c.Lanes < 1 || c.Lanes > MaxCostLanes || c.Passes < 1 || c.Passes > MaxCostPasses ||
 		c.MemoryKiB < 8*uint32(c.Lanes) || c.MemoryKiB > MaxCostMemoryKiB {
@@ -140,7 +142,7 @@ func encryptSeed(seed [SeedSize]byte, public []byte, purpose string, passphrase 
 	if err := checkPurpose(purpose); err != nil {
 		return nil, err
 	}
-	passphrase = plainPassphrase(passphrase)
+	passphrase = normalizePassphrase(passphrase)
 	if err := checkPassphrase(passphrase); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrPassphraseSource, err)
 	}
@@ -197,7 +199,7 @@ func (h header) open(c container, passphrase []byte) (Key, error) {
 		return Key{}, ErrDecrypt
 	}
 	var plain []byte
-	for _, words := range spellings(passphrase) {
+	for _, words := range passphraseVariants(passphrase) {
 		aead, err := fileCipher(words, h)
 		if err != nil {
 			return Key{}, err
@@ -291,8 +293,8 @@ func checkPurpose(purpose string) error {
 	return nil
 }
 
-// cborEncode and cborDecode are the strict modes for the fixed arrays of a key
-// file. They hold for decoding only together with decodeExact.
+// cborEncode and cborDecode are the strict CBOR modes for key files. Decoding is only fully strict
+// through decodeExact.
 var cborEncode, cborDecode = fileModes()
 
 func fileModes() (cbor.EncMode, cbor.DecMode) {

@@ -126,7 +126,7 @@ func reencode(t *testing.T, file []byte, change func(*header)) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: pemType, Bytes: body})
 }
 
-// Promise: a hostile file cannot demand more memory or time than the bounds.
+// Promise: a hostile file cannot demand more memory or time than the limits.
 func TestFileCostIsBounded(t *testing.T) {
 	k := mustKey(t, Ed25519, 1)
 	file := mustFile(t, k.Encrypt, PurposeRoot)

@@ -9,7 +9,7 @@ import (
 	"os"
 )
 
-// makePrivate does nothing: the mode of a file keeps other users out.
+// makePrivate does nothing on Unix, where the file mode restricts access.
 func makePrivate(string) error { return nil }
 
 // checkPrivate returns an error if other users may read a file.
@@ -20,7 +20,7 @@ func checkPrivate(path string, info fs.FileInfo) error {
 	return nil
 }
 
-// SyncPath writes a file or a directory from memory to the disk.
+// SyncPath flushes a file or a directory to disk.
 func SyncPath(path string) error {
 	f, err := os.Open(path)
 	if err != nil {

@@ -10,13 +10,13 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// Windows ignores the mode of a file: an access list names the readers.
+// Windows ignores file modes and uses access control lists instead.
 
-// ownerOnly is the access list of a private file: its owner, the system, and the administrators,
-// since no list keeps administrators out.
+// ownerOnly is the ACL of a private file: its owner, the system, and the administrators, whom no
+// ACL can keep out.
 const ownerOnly = "D:P(A;;FA;;;OW)(A;;FA;;;SY)(A;;FA;;;BA)"
 
-// makePrivate keeps other users out of a file.
+// makePrivate restricts a file to its owner.
 func makePrivate(path string) error {
 	sd, err := windows.SecurityDescriptorFromString(ownerOnly)
 	if err != nil {
@@ -43,7 +43,7 @@ func checkPrivate(path string, _ fs.FileInfo) error {
 	}
 	list, _, err := sd.DACL()
 	if errors.Is(err, windows.ERROR_OBJECT_NOT_FOUND) || err == nil && list == nil {
-		return openTo(path, "everyone")
+		return accessibleError(path, "everyone")
 	}
 	if err != nil {
 		return err
@@ -54,30 +54,30 @@ func checkPrivate(path string, _ fs.FileInfo) error {
 			return err
 		}
 		who := (*windows.SID)(unsafe.Pointer(&entry.SidStart))
-		if entry.Header.AceType == windows.ACCESS_ALLOWED_ACE_TYPE && !who.Equals(owner) && !trusted(who) {
+		if entry.Header.AceType == windows.ACCESS_ALLOWED_ACE_TYPE && !who.Equals(owner) && !isTrustedSID(who) {
 			name := who.String()
 			if account, _, _, err := who.LookupAccount(""); err == nil {
 				name = account
 			}
-			return openTo(path, name)
+			return accessibleError(path, name)
 		}
 	}
 	return nil
 }
 
-// trusted reports whether an entry of an access list is for the owner, the system or the
+// isTrustedSID reports whether an entry of an access list is for the owner, the system or the
 // administrators.
-func trusted(who *windows.SID) bool {
+func isTrustedSID(who *windows.SID) bool {
 	return who.IsWellKnown(windows.WinCreatorOwnerRightsSid) || who.IsWellKnown(windows.WinLocalSystemSid) ||
 		who.IsWellKnown(windows.WinBuiltinAdministratorsSid)
 }
 
-func openTo(path, who string) error {
+func accessibleError(path, who string) error {
 	return fmt.Errorf("%s is open to %s: run icacls %q /inheritance:r /grant:r \"%%USERNAME%%:F\"", path, who, path)
 }
 
-// SyncPath writes a file from memory to the disk. A directory needs no sync: the journal of the
-// file system keeps its entries.
+// SyncPath flushes a file to disk. A directory needs no sync, because the file system journals its
+// entries.
 func SyncPath(path string) error {
 	info, err := os.Stat(path)
 	if err != nil || info.IsDir() {

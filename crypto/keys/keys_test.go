@@ -130,7 +130,7 @@ func TestES256Vector(t *testing.T) {
 	if want := append(bytes.Clone(r), low...); !bytes.Equal(sig, want) {
 		t.Errorf("signature %x, want %x", sig, want)
 	}
-	raw, err := compressed(&key.PublicKey)
+	raw, err := compressPoint(&key.PublicKey)
 	if err != nil {
 		t.Fatal(err)
 	}

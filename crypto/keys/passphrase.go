@@ -41,7 +41,7 @@ func Passphrase(source string, prompt func(label string) ([]byte, error)) ([]byt
 	case kind == "credential" && name != "":
 		pass, err = readCredential(name)
 	default:
-		// The source may be the passphrase itself, and is not repeated.
+		// The source may be the passphrase itself, so the error does not quote it.
 		return nil, fmt.Errorf("%w: this is no source of a passphrase: write prompt, file:PATH or credential:NAME",
 			ErrPassphraseSource)
 	}
@@ -73,8 +73,8 @@ func readCredential(name string) ([]byte, error) {
 	if name != filepath.Base(name) || name == "." || name == ".." {
 		return nil, fmt.Errorf("credential name %q contains a path", name)
 	}
-	// systemd guards the directory itself and grants the service its access
-	// by an access control list, which shows as rights of the group.
+	// Skip the mode check: systemd protects the directory, and grants access through an ACL that
+	// shows up as group permissions.
 	return readPassphrase(filepath.Join(dir, name), false)
 }
 
@@ -96,7 +96,7 @@ func readPassphrase(path string, private bool) ([]byte, error) {
 			return nil, err
 		}
 	}
-	data, err := io.ReadAll(io.LimitReader(f, MaxPassphrase+2)) // one newline more
+	data, err := io.ReadAll(io.LimitReader(f, MaxPassphrase+2)) // room for a trailing newline
 	if err != nil {
 		return nil, err
 	}

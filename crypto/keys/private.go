@@ -28,9 +28,8 @@ type Signer interface {
 	Sign(msg []byte) ([]byte, error)
 }
 
-// Private is a private signing key in memory. Equal messages get equal signatures with every
-// algorithm. A Private is immutable and safe for concurrent use; nil and the zero value are no
-// keys.
+// Private is a private signing key in memory. Signing is deterministic with every algorithm. A
+// Private is immutable and safe for concurrent use; nil and the zero value are not valid keys.
 type Private struct {
 	seed   [SeedSize]byte
 	public Public
@@ -60,7 +59,7 @@ func FromSeed(alg Algorithm, seed [SeedSize]byte) (*Private, error) {
 		if err != nil {
 			return nil, err
 		}
-		if raw, err = compressed(&key.PublicKey); err != nil {
+		if raw, err = compressPoint(&key.PublicKey); err != nil {
 			return nil, err
 		}
 		k.signer = key
@@ -93,8 +92,8 @@ func es256FromSeed(seed [SeedSize]byte) (*ecdsa.PrivateKey, error) {
 	return key, nil
 }
 
-// compressed returns the point of SEC 1 section 2.3.3, 33 bytes.
-func compressed(pub *ecdsa.PublicKey) ([]byte, error) {
+// compressPoint returns the point of SEC 1 section 2.3.3, 33 bytes.
+func compressPoint(pub *ecdsa.PublicKey) ([]byte, error) {
 	point, err := pub.Bytes() // 4, x, y
 	if err != nil || len(point) != 65 {
 		return nil, fmt.Errorf("%w: not a point of P-256", ErrKey)
@@ -102,8 +101,8 @@ func compressed(pub *ecdsa.PublicKey) ([]byte, error) {
 	return append([]byte{2 | point[64]&1}, point[1:33]...), nil
 }
 
-// decompress returns the key of a compressed point.
-func decompress(raw []byte) (*ecdsa.PublicKey, error) {
+// decompressPoint returns the key of a compressed point.
+func decompressPoint(raw []byte) (*ecdsa.PublicKey, error) {
 	curve := elliptic.P256()
 	x, y := elliptic.UnmarshalCompressed(curve, raw)
 	if x == nil {
@@ -165,7 +164,7 @@ func publicFromCertificate(cert *x509.Certificate) (Public, error) {
 		if pub.Curve != elliptic.P256() {
 			return Public{}, fmt.Errorf("%w: certificate with a curve other than P-256", ErrKey)
 		}
-		raw, err := compressed(pub)
+		raw, err := compressPoint(pub)
 		if err != nil {
 			return Public{}, err
 		}

@@ -36,7 +36,7 @@ const (
 	mldsa44KeySize = mldsa.MLDSA44PublicKeySize
 )
 
-// MaxPublicBytes bounds Public.Bytes: an ML-DSA-44 key with its prefix.
+// MaxPublicBytes limits Public.Bytes: an ML-DSA-44 key with its prefix.
 const MaxPublicBytes = 6 + mldsa44KeySize
 
 var (
@@ -110,7 +110,7 @@ type ID [sha256.Size]byte
 func (id ID) String() string { return hex.EncodeToString(id[:]) }
 
 // Public is a public signing key. Two values are == if and only if algorithm and key are equal. The
-// zero value is no key: it verifies nothing and has no encoding.
+// zero value is not a key: it verifies nothing and has no encoding.
 type Public struct {
 	alg Algorithm
 	raw string
@@ -135,7 +135,7 @@ func NewPublic(alg Algorithm, raw []byte) (Public, error) {
 	case Ed25519:
 		err = checkEdwards(raw)
 	case ES256:
-		_, err = decompress(raw)
+		_, err = decompressPoint(raw)
 	case MLDSA44:
 		_, err = mldsa.NewPublicKey(mldsa.MLDSA44(), raw)
 	}
@@ -179,7 +179,7 @@ func (p Public) Raw() []byte { return []byte(p.raw) }
 // ID returns the SHA-256 of Bytes.
 func (p Public) ID() ID { return sha256.Sum256(p.Bytes()) }
 
-// IsZero reports whether p is the zero value, which is no key.
+// IsZero reports whether p is the zero value, which is not a valid key.
 func (p Public) IsZero() bool { return p == Public{} }
 
 // String returns the algorithm and the ID, for logs.
@@ -237,7 +237,7 @@ func (p Public) Verify(msg, sig []byte) error {
 }
 
 func verifyES256(raw string, msg, sig []byte) bool {
-	pub, err := decompress([]byte(raw))
+	pub, err := decompressPoint([]byte(raw))
 	r, s := new(big.Int).SetBytes(sig[:32]), new(big.Int).SetBytes(sig[32:])
 	if err != nil || s.Cmp(halfOrder()) > 0 {
 		return false

@@ -30,8 +30,8 @@ const (
 // ErrOpen means that sealed bytes belong to another key or another info, or were altered.
 var ErrOpen = errors.New("sealed content does not open: it is for another key or context, or was altered")
 
-// SealingPublic is the public key that seals content to its owner. It is comparable; the zero value
-// is no key.
+// SealingPublic is a public key for encrypting content to its owner. It is comparable; the zero
+// value is not a valid key.
 type SealingPublic struct{ raw string }
 
 // NewSealingPublic checks the 1216 raw bytes of a public key (the
@@ -79,7 +79,7 @@ func (p SealingPublic) Raw() []byte { return []byte(p.raw) }
 // ID returns the SHA-256 of Bytes.
 func (p SealingPublic) ID() ID { return sha256.Sum256(p.Bytes()) }
 
-// IsZero reports whether p is the zero value, which is no key.
+// IsZero reports whether p is the zero value, which is not a valid key.
 func (p SealingPublic) IsZero() bool { return p.raw == "" }
 
 // String returns the mechanism and the ID, for logs.
@@ -127,8 +127,8 @@ func (p SealingPublic) Seal(info, plaintext []byte) ([]byte, error) {
 	return sealed, nil
 }
 
-// SealingPrivate opens content sealed to its public key. It is immutable and safe for concurrent
-// use; nil and the zero value are no keys.
+// SealingPrivate decrypts content sealed to its public key. It is immutable and safe for concurrent
+// use; nil and the zero value are not valid keys.
 type SealingPrivate struct {
 	seed   [SeedSize]byte
 	public SealingPublic

@@ -12,24 +12,24 @@ import (
 // Write is Create with mode 0600.
 func Write(path string, data []byte) error { return Create(path, data, 0o600) }
 
-// Create makes a file, and returns when the file and its directory entry are on disk. The file is
-// complete as soon as it exists, even if the process ends early. Create never replaces a file: the
-// error for an existing one satisfies errors.Is(err, fs.ErrExist).
+// Create atomically creates a file, and returns once it and its directory entry are on disk. It
+// never replaces a file: that error satisfies errors.Is(err, fs.ErrExist).
 func Create(path string, data []byte, mode fs.FileMode) error {
 	if _, err := os.Lstat(path); err == nil {
 		return &fs.PathError{Op: "create", Path: path, Err: fs.ErrExist}
 	}
-	return write("create", path, data, mode, func(whole string) error { return name(whole, path, data, mode) })
+	return writeAtomically("create", path, data, mode, func(whole string) error {
+		return linkIntoPlace(whole, path, data, mode)
+	})
 }
 
-// Replace is Create for a file that may exist. Readers, and a crash, find either the old or the new
-// file whole.
+// Replace is like Create, but atomically replaces an existing file.
 func Replace(path string, data []byte, mode fs.FileMode) error {
-	return write("replace", path, data, mode, func(whole string) error { return os.Rename(whole, path) })
+	return writeAtomically("replace", path, data, mode, func(whole string) error { return os.Rename(whole, path) })
 }
 
-// write makes a whole file beside path, and calls named to give it its name.
-func write(verb, path string, data []byte, mode fs.FileMode, named func(whole string) error) error {
+// writeAtomically writes a temporary file next to path, and calls named to move it into place.
+func writeAtomically(verb, path string, data []byte, mode fs.FileMode, named func(whole string) error) error {
 	f, err := os.CreateTemp(filepath.Dir(path), ".new-")
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", verb, path, err)
@@ -54,9 +54,9 @@ func write(verb, path string, data []byte, mode fs.FileMode, named func(whole st
 	return nil
 }
 
-// name gives a complete file its name, and fails if the name is taken. A medium without hard links,
-// such as a USB stick, gets a second copy instead.
-func name(whole, path string, data []byte, mode fs.FileMode) error {
+// linkIntoPlace hard-links a finished temporary file to path, and fails if path exists. On a medium
+// without hard links, such as a USB stick, it writes a second copy instead.
+func linkIntoPlace(whole, path string, data []byte, mode fs.FileMode) error {
 	err := os.Link(whole, path)
 	if err == nil || errors.Is(err, fs.ErrExist) {
 		return err

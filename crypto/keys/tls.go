@@ -23,7 +23,7 @@ var ErrPeer = errors.New("peer is refused")
 // dates are the same for every key, so the certificate says nothing about its owner. Peers pin the
 // key and ignore all other fields. An ML-DSA-44 key has no certificate (ErrAlgorithm).
 func Certificate(s Signer) (tls.Certificate, error) {
-	public, err := s.Public().standard()
+	public, err := s.Public().stdPublicKey()
 	if err != nil {
 		return tls.Certificate{}, err
 	}
@@ -47,22 +47,21 @@ func Certificate(s Signer) (tls.Certificate, error) {
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key, Leaf: leaf}, nil
 }
 
-// Certificate returns Certificate(k).
+// Certificate returns a self-signed certificate for k; see the function [Certificate].
 func (k *Private) Certificate() (tls.Certificate, error) { return Certificate(k) }
 
-// standard returns the key in the type of crypto/x509.
-func (p Public) standard() (crypto.PublicKey, error) {
+// stdPublicKey returns the key in the type of crypto/x509.
+func (p Public) stdPublicKey() (crypto.PublicKey, error) {
 	switch p.alg {
 	case Ed25519:
 		return ed25519.PublicKey(p.raw), nil
 	case ES256:
-		return decompress([]byte(p.raw))
+		return decompressPoint([]byte(p.raw))
 	}
 	return nil, fmt.Errorf("%w: no TLS certificate for %s, use Ed25519 or ES256", ErrAlgorithm, p.alg)
 }
 
-// tlsSigner is a Signer in the form of crypto/tls, which hands whole messages to a
-// crypto.MessageSigner.
+// tlsSigner adapts a Signer to crypto/tls, which passes whole messages to a crypto.MessageSigner.
 type tlsSigner struct {
 	signer Signer
 	public crypto.PublicKey

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// MaxRecipients bounds the addressees of one body.
+	// MaxRecipients limits the addressees of one body.
 	MaxRecipients = 64
 	// MaxParty is the longest party code, in bytes.
 	MaxParty = 32
@@ -32,10 +32,10 @@ const (
 	stepPadded = 4 << 10
 	maxPadded  = 48 << 10
 
-	// maxSealed bounds a payload before it is read.
+	// maxSealed limits a payload before it is read.
 	maxSealed = maxPadded + gcmTag + MaxRecipients*(MaxParty+sealedKeySize+64) + 64
 
-	// Domains of the context of a sealed key and of a ciphertext.
+	// Domain separation strings for sealed keys and ciphertexts.
 	domainKey  = "hotline sealed key/1"
 	domainBody = "hotline sealed body/1"
 )
@@ -213,7 +213,7 @@ func parseBody(payload []byte) (sealedBody, error) {
 		return body, err
 	}
 	body.list = r.b
-	n, err := r.count(1, MaxRecipients, "1 to 64 addressees")
+	n, err := r.arrayLen(1, MaxRecipients, "1 to 64 addressees")
 	if err != nil {
 		return body, err
 	}
@@ -223,7 +223,7 @@ func parseBody(payload []byte) (sealedBody, error) {
 			return body, err
 		}
 	}
-	return body, r.end()
+	return body, r.expectEnd()
 }
 
 func (r *reader) addressee(e *addresseeEntry) error {

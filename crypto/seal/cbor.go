@@ -13,14 +13,14 @@ import (
 // no tags (except the COSE tag that opens a message), no floating point numbers, no undefined and
 // no other simple values. It allocates nothing, because every statement passes through it.
 
-// Bounds of an opaque map.
+// Limits of a CBOR map whose contents this package does not interpret.
 const (
 	MaxNesting  = 8    // levels, the outermost map is the first
 	MaxElements = 1024 // elements of one array
 	MaxPairs    = 64   // pairs of one map
 )
 
-// ErrMalformed means that the input is not the one encoding of the expected value.
+// ErrMalformed means that the input is not the canonical encoding of the expected value.
 var ErrMalformed = errors.New("malformed or not in deterministic encoding")
 
 // CBOR major types (RFC 8949 section 3.1).
@@ -42,8 +42,8 @@ const (
 
 func malformed(what string) error { return fmt.Errorf("%w: %s", ErrMalformed, what) }
 
-// reader takes items from the front of b. Each method refuses an item that is not in its shortest
-// form.
+// reader decodes CBOR items from the front of b. Each method refuses an item that is not in its
+// shortest form.
 type reader struct{ b []byte }
 
 // head reads the head of an item: its major type and argument.
@@ -125,8 +125,8 @@ func (r *reader) integer(what string) (int64, error) {
 	return int64(n), nil
 }
 
-// count reads the head of an array of at least low and at most high elements.
-func (r *reader) count(low, high uint64, what string) (int, error) {
+// arrayLen reads the head of an array of at least low and at most high elements.
+func (r *reader) arrayLen(low, high uint64, what string) (int, error) {
 	m, n, err := r.head()
 	if err != nil {
 		return 0, err
@@ -137,14 +137,14 @@ func (r *reader) count(low, high uint64, what string) (int, error) {
 	return int(n), nil
 }
 
-func (r *reader) end() error {
+func (r *reader) expectEnd() error {
 	if len(r.b) != 0 {
 		return malformed("bytes follow the end")
 	}
 	return nil
 }
 
-// checkMap accepts one deterministic map within the bounds above that is not empty. COSE allows two
+// checkMap accepts one deterministic map within the limits above that is not empty. COSE allows two
 // encodings for an empty header map (RFC 9052 section 3), so none is accepted.
 func checkMap(b []byte, what string) error {
 	r := reader{b}
@@ -154,7 +154,7 @@ func checkMap(b []byte, what string) error {
 	if err := r.skip(MaxNesting); err != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
-	return r.end()
+	return r.expectEnd()
 }
 
 // skip reads one item and checks its form; depth is the number of levels left.

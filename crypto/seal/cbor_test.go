@@ -113,7 +113,7 @@ func TestCheckMapRefuses(t *testing.T) {
 	}
 }
 
-// Promise: the largest map within the bounds passes, and one more element fails.
+// Promise: the largest map within the limits passes, and one more element fails.
 func TestCheckMapBounds(t *testing.T) {
 	nested := func(levels int) any {
 		var v any = int64(0)

@@ -7,7 +7,7 @@ import (
 	"filippo.io/age"
 )
 
-// Files are sealed in the format age-encryption.org/v1, so that any program for this format opens
+// Files are encrypted in the age format (age-encryption.org/v1), so any age implementation can open
 // them with the key.
 
 // NewFileKey returns a key for one file.

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// MaxSignatures bounds the signatures of one message.
+	// MaxSignatures limits the signatures of one message.
 	MaxSignatures = 256
 
 	tagSign = 98 // COSE_Sign, RFC 9052 section 4.1
@@ -167,7 +167,7 @@ func Parse(raw []byte, maxBytes int) (*Message, error) {
 	if m.Payload, err = r.str(majorBytes, "a payload of bytes"); err != nil {
 		return nil, err
 	}
-	n, err := r.count(1, MaxSignatures, "1 to 256 signatures")
+	n, err := r.arrayLen(1, MaxSignatures, "1 to 256 signatures")
 	if err != nil {
 		return nil, err
 	}
@@ -177,7 +177,7 @@ func Parse(raw []byte, maxBytes int) (*Message, error) {
 			return nil, err
 		}
 	}
-	if err := r.end(); err != nil {
+	if err := r.expectEnd(); err != nil {
 		return nil, err
 	}
 	return m, nil
@@ -323,8 +323,8 @@ func newSigStructure(context string, protected, aad, payload []byte) sigStructur
 	return sigStructure{sigBuffers.Get().(*[]byte), context, protected, aad, payload}
 }
 
-// release returns the buffer. Call it only after a verification: a foreign signer could keep the
-// bytes.
+// release returns the buffer to the pool. Call it only after verifying, never after signing: an
+// external Signer could retain the bytes.
 func (t *sigStructure) release() { sigBuffers.Put(t.buf) }
 
 // bytes returns [context, protected, sign_protected, aad, payload]. An empty signProtected leaves

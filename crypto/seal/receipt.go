@@ -165,7 +165,7 @@ func ParseReceipt(raw []byte, maxBytes int) (*Receipt, error) {
 	if receipt.Signature, err = r.signatureBytes(receipt.Algorithm); err != nil {
 		return nil, err
 	}
-	if err := r.end(); err != nil {
+	if err := r.expectEnd(); err != nil {
 		return nil, err
 	}
 	return receipt, nil
@@ -222,7 +222,7 @@ func parseProof(b []byte) (InclusionProof, error) {
 		}
 		*field = n
 	}
-	n, err := r.count(0, MaxPath, want)
+	n, err := r.arrayLen(0, MaxPath, want)
 	if err != nil {
 		return p, err
 	}
@@ -237,7 +237,7 @@ func parseProof(b []byte) (InclusionProof, error) {
 		}
 		p.Path[i] = [32]byte(hash)
 	}
-	if err := r.end(); err != nil {
+	if err := r.expectEnd(); err != nil {
 		return p, err
 	}
 	return p, p.check()

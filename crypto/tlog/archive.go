@@ -38,14 +38,14 @@ func OpenArchive(fsys fs.FS, size uint64) (*Archive, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open archive: %w", err)
 	}
-	if want := archiveFiles(size); found != want {
+	if want := archiveFileCount(size); found != want {
 		return nil, fmt.Errorf("open archive: %w", a.firstMissing(want-found))
 	}
 	return a, nil
 }
 
-// archiveFiles returns the number of files of a complete directory.
-func archiveFiles(size uint64) uint64 {
+// archiveFileCount returns the number of files of a complete directory.
+func archiveFileCount(size uint64) uint64 {
 	n := uint64(0)
 	for level := entriesLevel; level < maxLevels; level++ {
 		n += tilesAt(size, max(level, 0))

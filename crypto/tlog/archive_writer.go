@@ -13,9 +13,9 @@ import (
 )
 
 // ArchiveWriter writes a log as the C2SP tlog-tiles directory that Archive reads. It computes every
-// hash from the entries, also for those that it takes from an earlier archive. So the caller
-// verifies the whole result by comparing Root with a signed checkpoint. Memory holds one bundle.
-// After an error the directory is of no use. An ArchiveWriter is not safe for concurrent use.
+// hash from the entries, even those reused from an earlier archive, so comparing Root with a signed
+// checkpoint verifies the whole result. It keeps one bundle in memory. After an error the directory
+// is unusable. It is not safe for concurrent use.
 type ArchiveWriter struct {
 	dir      string
 	edge     edge
@@ -42,7 +42,7 @@ func (w *ArchiveWriter) Root() Hash { return w.edge.root() }
 // the file system can, and copied otherwise. Reuse must come before Append.
 //
 // Reuse stops at the first damaged or missing file and returns it as damage. The writer is still
-// usable then: Size tells where to go on.
+// usable then: Size tells where to continue.
 func (w *ArchiveWriter) Reuse(ctx context.Context, earlier, origin string) (damage, err error) {
 	note, err := readRegular(filepath.Join(earlier, "checkpoint"), MaxCheckpoint)
 	if err == nil {
@@ -66,7 +66,7 @@ func (w *ArchiveWriter) Reuse(ctx context.Context, earlier, origin string) (dama
 		if damage != nil {
 			return fmt.Errorf("%s: %w", earlier, damage), nil
 		}
-		if err := w.share(tilePath(entriesLevel, n, tileWidth), bundle); err != nil {
+		if err := w.linkOrWrite(tilePath(entriesLevel, n, tileWidth), bundle); err != nil {
 			return nil, err
 		}
 		for _, leaf := range leaves {
@@ -122,25 +122,27 @@ func readRegular(path string, limit int) ([]byte, error) {
 	return b, err
 }
 
-// reuseTile shares a tile of level 0, which readBundle has checked, and writes those above anew.
+// reuseTile hard-links a level 0 tile, which readBundle has checked, and rewrites tiles of higher
+// levels.
 func (w *ArchiveWriter) reuseTile(level int, n uint64, hashes []Hash) error {
 	if level > 0 {
 		return w.writeTile(level, n, hashes)
 	}
-	return w.share(tilePath(level, n, tileWidth), appendHashes(nil, hashes))
+	return w.linkOrWrite(tilePath(level, n, tileWidth), appendHashes(nil, hashes))
 }
 
-// share links a file of the earlier archive with this content, or else writes the content.
-func (w *ArchiveWriter) share(name string, data []byte) error {
-	path, err := w.prepare(name)
+// linkOrWrite hard-links the earlier archive's file, which has this content, or else writes the
+// content.
+func (w *ArchiveWriter) linkOrWrite(name string, data []byte) error {
+	path, err := w.makeParentDirs(name)
 	if err != nil || os.Link(filepath.Join(w.earlier, name), path) == nil {
 		return err
 	}
 	return w.write(name, data)
 }
 
-// prepare makes the directories of a file and returns its path.
-func (w *ArchiveWriter) prepare(name string) (string, error) {
+// makeParentDirs makes the directories of a file and returns its path.
+func (w *ArchiveWriter) makeParentDirs(name string) (string, error) {
 	path := filepath.Join(w.dir, name)
 	if w.unsynced[filepath.Dir(path)] {
 		return path, nil
@@ -153,7 +155,7 @@ func (w *ArchiveWriter) prepare(name string) (string, error) {
 
 // write creates a file. It never opens an existing one, which the earlier archive might share.
 func (w *ArchiveWriter) write(name string, data []byte) error {
-	path, err := w.prepare(name)
+	path, err := w.makeParentDirs(name)
 	if err != nil {
 		return err
 	}

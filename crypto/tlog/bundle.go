@@ -26,11 +26,11 @@ func (b *bundleReader) next() (entry []byte, leaf Hash, err error) {
 		return nil, leaf, err
 	}
 	entry = make([]byte, n)
-	if err := b.full(entry); err != nil {
+	if err := b.readFull(entry); err != nil {
 		return nil, leaf, err
 	}
 	if b.records {
-		err = b.full(leaf[:])
+		err = b.readFull(leaf[:])
 	}
 	return entry, leaf, err
 }
@@ -69,7 +69,7 @@ func (b *bundleReader) length() (int, error) {
 	return int(binary.BigEndian.Uint16(head[:])), nil
 }
 
-func (b *bundleReader) full(p []byte) error {
+func (b *bundleReader) readFull(p []byte) error {
 	_, err := io.ReadFull(b.r, p)
 	if err == io.EOF && len(p) > 0 {
 		return io.ErrUnexpectedEOF

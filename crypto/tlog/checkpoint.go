@@ -18,7 +18,7 @@ import (
 // demands room for at least 16 signatures, each up to nearly 5 kB.
 const MaxCheckpoint = 128 << 10
 
-// maxOrigin bounds the origin line in bytes.
+// maxOrigin limits the origin line in bytes.
 const maxOrigin = 255
 
 // noteEd25519 is the signature type identifier byte of Ed25519 in C2SP signed-note.

@@ -84,7 +84,7 @@ func (w Cosigner) hash() (uint32, error) {
 		return 0, fmt.Errorf("%w: a witness key is Ed25519 or ML-DSA-44, not %v", keys.ErrAlgorithm, w.Key.Algorithm())
 	}
 	if err := (Checkpoint{Origin: w.Name, Size: 1}).Validate(); err != nil {
-		// a key name keeps the same bounds
+		// a key name has the same limits as an origin
 		return 0, fmt.Errorf("%w: name %q", ErrCosignature, w.Name)
 	}
 	sum := sha256.Sum256(append([]byte(w.Name+"\n"), append([]byte{form}, w.Key.Raw()...)...))
@@ -229,7 +229,7 @@ func ParseExtension(b []byte) (*Extension, error) {
 	if x.Old, err = strconv.ParseUint(size, 10, 64); err != nil {
 		return nil, fmt.Errorf("%w: the old size is not a decimal number", ErrCheckpoint)
 	}
-	if x.Proof, err = hashesIn(lines[1:]); err != nil {
+	if x.Proof, err = parseHashLines(lines[1:]); err != nil {
 		return nil, fmt.Errorf("%w: proof: %w", ErrCheckpoint, err)
 	}
 	if !bytes.Equal(x.Encode(), b) {

@@ -17,17 +17,17 @@ const (
 )
 
 // ErrCorrupt means that a file of a log has the wrong content. The text names the file, and the
-// entry if there is one. The process must not go on with this log: restore the directory, or fetch
-// the history from another node.
+// entry if there is one. The process must not continue with this log: restore the directory, or
+// fetch the history from another node.
 var ErrCorrupt = errors.New("log file is corrupt")
 
 func corrupt(path, format string, args ...any) error {
 	return fmt.Errorf("%w: %s: %s", ErrCorrupt, path, fmt.Sprintf(format, args...))
 }
 
-// edge is the right border of a tree's tiles: the hashes of the partial tile of each level. It
-// determines size and root. A hash in a tile never changes, and a fresh slice replaces a full tile,
-// so readers can use a copy of an edge while the original grows.
+// edge is the right edge of a tiled tree: the partial tile of each level. It determines the size
+// and root. Hashes never change and a full tile is replaced by a fresh slice, so readers can use a
+// copy while the original grows.
 type edge struct {
 	size  uint64
 	tiles [maxLevels][]Hash

@@ -48,10 +48,10 @@ func (s *Store) Export(w func(path string, data []byte) error, size uint64) erro
 	return nil
 }
 
-// Scrub reads again all files with the entries from..to-1, in whole bundles, and returns the number
-// of bytes of entries. It computes leaf hashes from the entries and tile hashes up to the root in
-// memory, and checks the mark. ErrCorrupt names the place. Scrub can run beside Append and Sync,
-// but not beside Truncate. Call it for parts of the log to spread the load.
+// Scrub rereads the files that hold the entries from..to-1, in whole bundles, and returns the
+// number of entry bytes read. It recomputes the hashes up to the root in memory, and checks the
+// mark file. ErrCorrupt names the damaged file. Scrub may run concurrently with Append and Sync,
+// but not with Truncate. Call it on parts of the log to spread the load.
 func (s *Store) Scrub(from, to uint64) (read int64, err error) {
 	mark, err := s.readMark()
 	if err != nil {

@@ -17,7 +17,7 @@ const (
 	// checkpoint with its cosignatures, all extra data, and a path.
 	MaxProof = MaxCheckpoint + maxExtra/3*4 + 4<<10
 
-	// maxExtra bounds the extra data of a tlog-proof, in bytes: an entry would fit.
+	// maxExtra limits the extra data of a tlog-proof, in bytes: an entry would fit.
 	maxExtra = 48 << 10
 
 	// proofHeader is the first line of a tlog-proof.
@@ -75,7 +75,7 @@ func ParseProof(b []byte) (*Proof, error) {
 	if p.Index, err = strconv.ParseUint(index, 10, 64); err != nil || !is || p.Index >= MaxSize {
 		return nil, fmt.Errorf("%w: the index is not a decimal number below %d", ErrProof, uint64(MaxSize))
 	}
-	if p.Path, err = hashesIn(lines[1:]); err != nil {
+	if p.Path, err = parseHashLines(lines[1:]); err != nil {
 		return nil, fmt.Errorf("%w: path: %w", ErrProof, err)
 	}
 	if !bytes.Equal(p.Encode(), b) {
@@ -84,8 +84,8 @@ func ParseProof(b []byte) (*Proof, error) {
 	return p, nil
 }
 
-// hashesIn decodes one hash a line.
-func hashesIn(lines []string) (list []Hash, err error) {
+// parseHashLines decodes one hash a line.
+func parseHashLines(lines []string) (list []Hash, err error) {
 	for _, line := range lines {
 		h, err := base64.StdEncoding.DecodeString(line)
 		if err != nil || len(h) != sha256.Size {

@@ -17,7 +17,7 @@ import (
 // memory. ErrCorrupt names file and index. An index outside the log fails only this request.
 func (s *Store) Entry(index uint64) ([]byte, error) {
 	v := s.view.Load()
-	if leaves, offsets := v.places(index / tileWidth); index < v.edge.size && leaves != nil {
+	if leaves, offsets := v.cachedBundle(index / tileWidth); index < v.edge.size && leaves != nil {
 		return s.readOne(v, index, leaves[index%tileWidth], offsets[index%tileWidth:])
 	}
 	var found []byte
@@ -30,9 +30,9 @@ func (s *Store) Entry(index uint64) ([]byte, error) {
 	return found, nil
 }
 
-// places returns the leaf hashes and record offsets of a bundle if memory has them: for the growing
-// bundle and the last maxBundles.
-func (v *view) places(n uint64) (leaves []Hash, offsets []int64) {
+// cachedBundle returns a bundle's leaf hashes and record offsets if they are in memory, which they
+// are for the growing bundle and the last maxBundles.
+func (v *view) cachedBundle(n uint64) (leaves []Hash, offsets []int64) {
 	if n == tilesAt(v.edge.size, 0) {
 		return v.edge.tiles[0], v.offsets
 	}
@@ -44,8 +44,8 @@ func (v *view) places(n uint64) (leaves []Hash, offsets []int64) {
 	return nil, nil
 }
 
-// readOne reads the entry with the record offsets[0] to offsets[1] of its edge file. The entry may
-// have moved to a bundle since, where the hashes after the records are missing.
+// readOne reads the entry whose record spans offsets[0] to offsets[1] of its edge file. The entry
+// may since have moved to a bundle, whose records have no trailing hashes.
 func (s *Store) readOne(v *view, index uint64, want Hash, offsets []int64) ([]byte, error) {
 	start, end := offsets[0], offsets[1]
 	if index/tileWidth == tilesAt(v.edge.size, 0) {
@@ -192,8 +192,8 @@ func (s *Store) openBundle(v *view, n uint64) (f *os.File, name string, records 
 	return f, name, false, err
 }
 
-// readError adds the place to an error of a bundleReader. An early end means corruption; any other
-// error comes from the disk.
+// readError adds the file and index to an error of a bundleReader. A premature end means
+// corruption; any other error comes from the disk.
 func readError(name string, index uint64, err error) error {
 	if err == io.EOF || err == io.ErrUnexpectedEOF {
 		return corrupt(name, "ends before or within entry %d", index)

@@ -47,11 +47,12 @@ func open(dir string, hook func(op, path string) error) (_ *Store, err error) {
 	if err := s.rollForward(mark); err != nil {
 		return nil, err
 	}
-	return s, s.settle()
+	return s, s.finishRecovery()
 }
 
-// settle removes files beyond the end of the log, publishes the log, and makes it durable.
-func (s *Store) settle() error {
+// finishRecovery completes recovery: it removes files beyond the end of the log, publishes the
+// view, and syncs.
+func (s *Store) finishRecovery() error {
 	if err := s.removeBeyond(s.next.edge.size); err != nil {
 		return err
 	}
@@ -77,7 +78,7 @@ func (s *Store) settle() error {
 	return s.removeEdges(func(n uint64) bool { return n < tilesAt(s.mark, 0) })
 }
 
-// readMark reads the mark. It writes the first mark of an empty log.
+// readMark reads the mark file, which records the durable size. For a new log it creates one.
 func (s *Store) readMark() (*edge, error) {
 	f, err := os.Open(s.path(markPath))
 	if errors.Is(err, os.ErrNotExist) {
@@ -144,25 +145,25 @@ func (s *Store) rollForward(mark *edge) error {
 	s.next.edge.tiles[0] = nil
 	for {
 		n := tilesAt(s.next.edge.size, 0)
-		leaves, whole := s.wholeBundle(n, promised)
+		leaves, whole := s.readFullBundle(n, promised)
 		if whole != nil && !errors.Is(whole, ErrCorrupt) {
 			return whole // an error of the disk, not of the log
 		}
 		if whole != nil {
-			done, err := s.takeEdge(n, promised, whole)
+			done, err := s.replayEdge(n, promised, whole)
 			if done || err != nil {
 				return err
 			}
-		} else if err := s.takeLeaves(leaves, true); err != nil {
+		} else if err := s.replayLeaves(leaves, true); err != nil {
 			return err
 		}
 		promised = nil
 	}
 }
 
-// wholeBundle reads bundle n and its hash tile. The error explains a damaged bundle, or one that
-// does not begin with the promised leaves.
-func (s *Store) wholeBundle(n uint64, promised []Hash) ([]Hash, error) {
+// readFullBundle reads bundle n and its hash tile. It fails if the bundle is damaged, or does not
+// start with the leaves that the mark file guarantees.
+func (s *Store) readFullBundle(n uint64, promised []Hash) ([]Hash, error) {
 	tile, err := s.readTile(0, n)
 	if err != nil {
 		return nil, err
@@ -192,9 +193,9 @@ func (s *Store) wholeBundle(n uint64, promised []Hash) ([]Hash, error) {
 	return tile, nil
 }
 
-// takeLeaves adds leaves and writes the tiles that become full. With bundled, the bundle and its
+// replayLeaves adds leaves and writes the tiles that become full. With bundled, the bundle and its
 // tile of level 0 exist already.
-func (s *Store) takeLeaves(leaves []Hash, bundled bool) error {
+func (s *Store) replayLeaves(leaves []Hash, bundled bool) error {
 	for _, leaf := range leaves {
 		err := s.next.edge.add(leaf, func(level int, n uint64, hashes []Hash) error {
 			if level == 0 && bundled {
@@ -209,9 +210,9 @@ func (s *Store) takeLeaves(leaves []Hash, bundled bool) error {
 	return nil
 }
 
-// takeEdge adds the entries of edge file n. It returns true if the file is the growing one, and
-// false if it was full and became a bundle. unbundled is the error of wholeBundle for n.
-func (s *Store) takeEdge(n uint64, promised []Hash, unbundled error) (bool, error) {
+// replayEdge replays the entries of edge file n. It returns true if that is the growing bundle, and
+// false if it was full and became a bundle. unbundled is the error of readFullBundle for n.
+func (s *Store) replayEdge(n uint64, promised []Hash, unbundled error) (bool, error) {
 	f, err := os.OpenFile(s.path(edgePath(n)), os.O_RDWR, 0)
 	if errors.Is(err, os.ErrNotExist) {
 		if len(promised) > 0 {
@@ -234,24 +235,24 @@ func (s *Store) takeEdge(n uint64, promised []Hash, unbundled error) (bool, erro
 		}
 	}
 	s.next.offsets = offsets
-	if err := s.cutEdge(n, offsets[len(offsets)-1]); err != nil {
+	if err := s.truncateEdge(n, offsets[len(offsets)-1]); err != nil {
 		return true, err
 	}
-	if err := s.takeLeaves(leaves, false); err != nil || len(leaves) < tileWidth {
+	if err := s.replayLeaves(leaves, false); err != nil || len(leaves) < tileWidth {
 		return true, err
 	}
 	s.file = nil
 	return false, f.Close()
 }
 
-// cutEdge shortens the growing edge file to size bytes, and syncs it. Without the sync an old
+// truncateEdge shortens the growing edge file to size bytes, and syncs it. Without the sync an old
 // record could return after a new one when the power fails.
-func (s *Store) cutEdge(n uint64, size int64) error {
+func (s *Store) truncateEdge(n uint64, size int64) error {
 	info, err := s.file.Stat()
 	if err != nil || info.Size() == size {
 		return err
 	}
-	if err := s.step("truncate", edgePath(n)); err != nil {
+	if err := s.callHook("truncate", edgePath(n)); err != nil {
 		return err
 	}
 	if err := s.file.Truncate(size); err != nil {
@@ -279,9 +280,9 @@ func scanEdge(r io.Reader) (leaves []Hash, offsets []int64, err error) {
 	return leaves, offsets, nil
 }
 
-// removeBeyond removes every tile, bundle and edge file beyond a log of this size, durably.
-// Otherwise a file of another history could become part of the log when it grows again. An edge
-// file with promised entries stays until their bundle is durable.
+// removeBeyond durably removes every tile, bundle and edge file beyond a log of this size.
+// Otherwise a stale file could become part of the log when it grows again. An edge file with synced
+// entries stays until their bundle is durable.
 func (s *Store) removeBeyond(size uint64) error {
 	err := fs.WalkDir(os.DirFS(s.dir), tileDir, func(p string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {

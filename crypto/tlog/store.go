@@ -13,16 +13,16 @@ import (
 	"sync/atomic"
 )
 
-// maxWrite bounds the memory of one write to the edge, in bytes. A longer Append makes several
+// maxWrite limits the memory of one write to the edge, in bytes. A longer Append makes several
 // writes.
 const maxWrite = 1 << 20
 
-// maxHeld bounds the entries of the growing bundle in memory, in bytes. A larger bundle is built
+// maxHeld limits the entries of the growing bundle in memory, in bytes. A larger bundle is built
 // from the edge file.
 const maxHeld = 2 << 20
 
-// maxBundles is the number of complete bundles with offsets in memory: a tender, a receipt or a
-// check behind the commit needs its entry again soon.
+// maxBundles is the number of recent complete bundles whose offsets are cached. Tenders, receipts
+// and post-commit checks reread an entry soon after it is written.
 const maxBundles = 64
 
 // ErrClosed is the error of Append, Sync and Truncate after Close. Reads may succeed or fail then.
@@ -32,13 +32,15 @@ var ErrClosed = errors.New("log store is closed")
 // tile/<L>/<N> and tile/entries/<N>, and never change. The growing bundle is one append-only file,
 // edge/<N> (see appendRecord), so an append is one write. edge/mark holds the durable size.
 //
-// A Store belongs to one process: Open locks edge/. One goroutine may append, beside any readers
-// and one Sync. Readers see a consistent tree while it grows. A reader beside Truncate may fail,
-// but never gets wrong data. Memory is bounded: the partial tiles, 8 KiB for each of at most seven
-// levels; the offsets of the edge and of maxBundles bundles, 10 KiB each; and maxHeld of entries.
+// A Store belongs to one process: Open locks edge/. One goroutine may append, concurrently with any
+// number of readers and one Sync. Readers see a consistent tree while it grows. A read during
+// Truncate may fail, but never returns wrong data. Memory is limited to the partial tiles (8 KiB
+// for each of at most seven levels), the offsets of the edge and of maxBundles bundles (10 KiB
+// each), and maxHeld bytes of entries.
 //
 // After a failed write or sync the state of the files is unknown. Append, Sync and Truncate then
-// return this first error for ever: stop the process. Open cuts the log back to its undamaged part.
+// keep returning that error, and the process must stop. Open truncates the log to its undamaged
+// part.
 type Store struct {
 	dir  string
 	lock *os.File
@@ -48,15 +50,16 @@ type Store struct {
 	smu  sync.Mutex // held by Sync, Truncate, Close; taken before wmu
 	mark uint64     // size that edge/mark promises; guarded by smu
 
-	wmu      sync.Mutex // guards the fields below
-	next     view       // the state that is published as view after each change
-	file     *os.File   // edge file of the growing bundle
-	promised uint64     // entries below it must survive; equal to mark, or larger while a Sync runs
-	held     []byte     // the growing bundle so far; nil if only the edge file has all of it
-	sum      uint32     // checksum of held
-	buf      []byte     // records of one write, at most maxWrite and one entry
-	leaves   []Hash     // and their leaf hashes
-	failed   error      // first error that left the files in an unknown state, or ErrClosed
+	wmu  sync.Mutex // guards the fields below
+	next view       // the state that is published as view after each change
+	file *os.File   // edge file of the growing bundle
+	// entries below this index must survive a crash; equal to mark, or larger while a Sync runs
+	promised uint64
+	held     []byte // the growing bundle so far; nil if only the edge file has all of it
+	sum      uint32 // checksum of held
+	buf      []byte // records of one write, at most maxWrite and one entry
+	leaves   []Hash // and their leaf hashes
+	failed   error  // first error that left the files in an unknown state, or ErrClosed
 }
 
 // view is one consistent state of the log. Its slices only grow beyond its own length, so readers
@@ -65,7 +68,7 @@ type view struct {
 	edge     edge
 	frontier Frontier
 	offsets  []int64  // start of each record of the edge file, and the end of the last
-	bundles  []bundle // those that were completed last, since the log was opened or cut
+	bundles  []bundle // the most recently completed ones, since the log was opened or truncated
 	file     *os.File // edge file of the growing bundle; closed when the bundle is complete
 }
 
@@ -131,14 +134,14 @@ func (s *Store) appendChunk(entries [][]byte) (int, error) {
 	}
 	s.buf, s.leaves = buf, leaves
 	n := tilesAt(s.next.edge.size, 0)
-	if err := s.step("write", edgePath(n)); err != nil {
+	if err := s.callHook("write", edgePath(n)); err != nil {
 		return 0, err
 	}
 	if _, err := s.file.WriteAt(buf, start); err != nil {
 		return 0, err
 	}
 	s.next.offsets = offsets
-	s.hold(entries[:len(leaves)])
+	s.cacheEntries(entries[:len(leaves)])
 	for _, leaf := range leaves {
 		s.next.frontier.Append(leaf)
 		if err := s.next.edge.add(leaf, s.writeTile); err != nil {
@@ -152,7 +155,7 @@ func (s *Store) appendChunk(entries [][]byte) (int, error) {
 	}
 	s.publish()
 	if len(leaves) == room && n*tileWidth >= s.promised {
-		// No entry of the old edge file was promised, so the file need not wait until its bundle is
+		// No entry of the old edge file was ever synced, so it can be removed before its bundle is
 		// durable. Readers find the bundle through the new view.
 		if err := s.remove(edgePath(n)); err != nil {
 			return 0, err
@@ -164,8 +167,9 @@ func (s *Store) appendChunk(entries [][]byte) (int, error) {
 // castagnoli is the polynomial of held's checksum: processors have an instruction for it.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// hold keeps entries in memory for their bundle, so that the edge file need not be read again.
-func (s *Store) hold(entries [][]byte) {
+// cacheEntries keeps entries in memory for their bundle, so that the edge file need not be read
+// again.
+func (s *Store) cacheEntries(entries [][]byte) {
 	for _, e := range entries {
 		if s.held == nil {
 			return
@@ -189,7 +193,7 @@ func (s *Store) publish() {
 
 // startEdge creates the empty edge file of bundle n. This bundle grows from now on.
 func (s *Store) startEdge(n uint64) error {
-	if err := s.step("create", edgePath(n)); err != nil {
+	if err := s.callHook("create", edgePath(n)); err != nil {
 		return err
 	}
 	f, err := os.OpenFile(s.path(edgePath(n)), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o640)
@@ -224,7 +228,7 @@ func (s *Store) writeTile(level int, n uint64, hashes []Hash) error {
 }
 
 // writeBundle writes the full bundle n, from memory or else from the edge file, and then removes
-// the edge file. On a quiet line memory holds entries for days, so writeBundle checks their sum
+// the edge file. On a quiet log entries stay in memory for days, so it verifies their checksum
 // first.
 func (s *Store) writeBundle(n uint64) error {
 	if s.held != nil && crc32.Checksum(s.held, castagnoli) == s.sum {
@@ -256,7 +260,7 @@ func (s *Store) writeBundle(n uint64) error {
 // replace writes a file under a temporary name and renames it, so the file is whole or missing.
 // With durable it also syncs the file and its directory.
 func (s *Store) replace(path, tmp string, durable bool, write func(io.Writer) error) error {
-	if err := s.step("write", path); err != nil {
+	if err := s.callHook("write", path); err != nil {
 		return err
 	}
 	f, err := os.OpenFile(s.path(tmp), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o640)
@@ -277,7 +281,7 @@ func (s *Store) replace(path, tmp string, durable bool, write func(io.Writer) er
 	if err := os.MkdirAll(filepath.Dir(s.path(path)), 0o750); err != nil {
 		return err
 	}
-	if err := s.step("rename", path); err != nil {
+	if err := s.callHook("rename", path); err != nil {
 		return err
 	}
 	if err := os.Rename(s.path(tmp), s.path(path)); err != nil {
@@ -291,7 +295,7 @@ func (s *Store) replace(path, tmp string, durable bool, write func(io.Writer) er
 
 // remove deletes a file, if it exists.
 func (s *Store) remove(path string) error {
-	if err := s.step("remove", path); err != nil {
+	if err := s.callHook("remove", path); err != nil {
 		return err
 	}
 	if err := os.Remove(s.path(path)); err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -300,7 +304,7 @@ func (s *Store) remove(path string) error {
 	return nil
 }
 
-func (s *Store) step(op, path string) error {
+func (s *Store) callHook(op, path string) error {
 	if s.hook == nil {
 		return nil
 	}

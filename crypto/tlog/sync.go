@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// Sync makes all entries of earlier calls of Append durable: files, directories and the mark. It
-// can run beside Append. After an error the process must stop (see Store).
+// Sync makes all entries of earlier Append calls durable: files, directories and the mark. It may
+// run concurrently with Append. After an error the process must stop (see Store).
 func (s *Store) Sync() error {
 	s.smu.Lock()
 	defer s.smu.Unlock()
@@ -91,7 +91,7 @@ func (s *Store) syncDirs(dir string) error {
 }
 
 func (s *Store) syncPath(p string) error {
-	if err := s.step("sync", p); err != nil {
+	if err := s.callHook("sync", p); err != nil {
 		return err
 	}
 	return keys.SyncPath(s.path(p))
@@ -166,7 +166,7 @@ func (s *Store) truncate(v *view, e edge) error {
 	offsets := append(make([]int64, 0, tileWidth+1), 0)
 	if n == tilesAt(v.edge.size, 0) {
 		offsets = append(offsets, v.offsets[1:w+1]...)
-		if err := s.cutEdge(n, offsets[w]); err != nil {
+		if err := s.truncateEdge(n, offsets[w]); err != nil {
 			return err
 		}
 		if err := s.syncPath(edgePath(n)); err != nil {

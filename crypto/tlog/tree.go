@@ -1,14 +1,15 @@
-// Package tlog is the append-only Merkle log of a party: the tree of RFC 6962 over opaque entries.
+// Package tlog implements a party's append-only Merkle log: the tree of RFC 6962 over opaque
+// entries.
 //
-//   - Frontier and the Verify functions are pure. The ledger and the checks of other parties need
-//     nothing else.
-//   - Store keeps a log on disk in the layout of C2SP tlog-tiles (https://c2sp.org/tlog-tiles).
-//     Start with Open.
-//   - Archive reads an exported log that an adversary may have altered.
-//   - Checkpoint is the signed head of a log (C2SP tlog-checkpoint), and Proof proves an entry
+//   - [Frontier] and the Verify functions are pure. They are all that the ledger, and checks of
+//     other parties' logs, need.
+//   - [Store] keeps a log on disk in the layout of C2SP tlog-tiles (https://c2sp.org/tlog-tiles).
+//     See [Open].
+//   - [Archive] reads an exported log that an adversary may have altered.
+//   - [Checkpoint] is a signed tree head (C2SP tlog-checkpoint), and [Proof] proves an entry
 //     offline (C2SP tlog-proof).
 //
-// The package uses no clock, network or random number.
+// The package uses no clock, network or randomness.
 package tlog
 
 import (
@@ -25,9 +26,9 @@ import (
 type Hash = [sha256.Size]byte
 
 const (
-	// MaxSize bounds every tree: sizes are smaller than MaxSize. At a thousand
-	// entries a second it is reached after 35 thousand years; the bound keeps all
-	// arithmetic on indexes far from overflow.
+	// MaxSize limits every tree: sizes are smaller than MaxSize. At a thousand entries a second it
+	// is reached after 35 thousand years; the limit keeps all arithmetic on indexes far from
+	// overflow.
 	MaxSize = 1 << 50
 
 	// MaxEntry is the longest entry in bytes. C2SP tlog-tiles gives the length

@@ -37,7 +37,7 @@ const (
 	smallMessage = 255
 )
 
-// pair is a key in one session.
+// pair holds the handles of a key pair, valid for one session.
 type pair struct {
 	key             keys.Public
 	public, private pkcs11.ObjectHandle
@@ -54,13 +54,13 @@ func (s *session) find(class, attribute uint, value []byte) ([]pkcs11.ObjectHand
 	return found, s.address.explain(errors.Join(err, s.FindObjectsFinal(s.handle)))
 }
 
-// labelled returns the objects of a class with the label of the address.
-func (s *session) labelled(class uint) ([]pkcs11.ObjectHandle, error) {
+// findByLabel returns the objects of a class that have the label given in the address.
+func (s *session) findByLabel(class uint) ([]pkcs11.ObjectHandle, error) {
 	return s.find(class, pkcs11.CKA_LABEL, []byte(s.address.Object))
 }
 
-// only returns the single object that a search has found.
-func (s *session) only(found []pkcs11.ObjectHandle, err error) (pkcs11.ObjectHandle, error) {
+// exactlyOne returns the single object that a search has found.
+func (s *session) exactlyOne(found []pkcs11.ObjectHandle, err error) (pkcs11.ObjectHandle, error) {
 	a := s.address
 	switch {
 	case err != nil:
@@ -79,7 +79,7 @@ func (s *session) only(found []pkcs11.ObjectHandle, err error) (pkcs11.ObjectHan
 func (s *session) attribute(object pkcs11.ObjectHandle, attribute uint) ([]byte, error) {
 	values, err := s.GetAttributeValue(s.handle, object,
 		[]*pkcs11.Attribute{pkcs11.NewAttribute(attribute, nil)})
-	if is(err, pkcs11.CKR_ATTRIBUTE_TYPE_INVALID) {
+	if hasCode(err, pkcs11.CKR_ATTRIBUTE_TYPE_INVALID) {
 		return nil, nil
 	}
 	if err != nil {
@@ -88,8 +88,8 @@ func (s *session) attribute(object pkcs11.ObjectHandle, attribute uint) ([]byte,
 	return values[0].Value, nil
 }
 
-// otherHalf returns the object of a class that shares its CKA_ID with half. PIV cards give the
-// halves different labels, so the label decides only where the ID does not.
+// otherHalf returns the object of a class that shares its CKA_ID with half. PIV cards label the
+// public and private key differently, so the label is only a fallback.
 func (s *session) otherHalf(half pkcs11.ObjectHandle, class uint) (pkcs11.ObjectHandle, error) {
 	id, err := s.attribute(half, pkcs11.CKA_ID)
 	if err != nil {
@@ -97,18 +97,18 @@ func (s *session) otherHalf(half pkcs11.ObjectHandle, class uint) (pkcs11.Object
 	}
 	if len(id) > 0 {
 		if found, err := s.find(class, pkcs11.CKA_ID, id); err != nil || len(found) == 1 {
-			return s.only(found, err)
+			return s.exactlyOne(found, err)
 		}
 	}
-	return s.only(s.labelled(class))
+	return s.exactlyOne(s.findByLabel(class))
 }
 
-// findPublic returns the public half of the key that the address names by either half.
+// findPublic returns the public key of the pair that the address names, by either key's label.
 func (s *session) findPublic() (p pair, err error) {
-	found, err := s.labelled(pkcs11.CKO_PUBLIC_KEY)
+	found, err := s.findByLabel(pkcs11.CKO_PUBLIC_KEY)
 	if err != nil || len(found) > 0 {
-		p.public, err = s.only(found, err)
-	} else if p.private, err = s.only(s.labelled(pkcs11.CKO_PRIVATE_KEY)); err == nil {
+		p.public, err = s.exactlyOne(found, err)
+	} else if p.private, err = s.exactlyOne(s.findByLabel(pkcs11.CKO_PRIVATE_KEY)); err == nil {
 		p.public, err = s.otherHalf(p.private, pkcs11.CKO_PUBLIC_KEY)
 	}
 	if err == nil {
@@ -117,7 +117,7 @@ func (s *session) findPublic() (p pair, err error) {
 	return p, err
 }
 
-// findPair returns both halves. It needs a login.
+// findPair returns the public and the private key. It needs a login.
 func (s *session) findPair() (pair, error) {
 	p, err := s.findPublic()
 	if err == nil {
@@ -157,14 +157,14 @@ func (s *session) readPublic(object pkcs11.ObjectHandle) (keys.Public, error) {
 func (s *session) generate(alg keys.Algorithm) (p pair, err error) {
 	a := s.address
 	for _, class := range []uint{pkcs11.CKO_PUBLIC_KEY, pkcs11.CKO_PRIVATE_KEY} {
-		if found, err := s.labelled(class); err != nil {
+		if found, err := s.findByLabel(class); err != nil {
 			return p, err
 		} else if len(found) > 0 {
 			return p, fmt.Errorf("%w: %q in %q: choose another label", ErrExists, a.Object, a.Token)
 		}
 	}
 	mechanism, curve, kind := uint(pkcs11.CKM_EC_KEY_PAIR_GEN), curveP256, uint(pkcs11.CKK_EC)
-	if alg == keys.Ed25519 || alg == 0 && !s.has(mechanism) && s.has(makeEdwards) {
+	if alg == keys.Ed25519 || alg == 0 && !s.supports(mechanism) && s.has(makeEdwards) {
 		mechanism, curve, kind = makeEdwards, curveEd25519, keyEdwards
 	}
 	attr := pkcs11.NewAttribute
@@ -178,8 +178,8 @@ func (s *session) generate(alg keys.Algorithm) (p pair, err error) {
 	return p, a.explain(err)
 }
 
-func (s *session) has(mechanism uint) bool {
-	list, _ := s.GetMechanismList(s.slot) // without a list, GenerateKeyPair has the last word
+func (s *session) supports(mechanism uint) bool {
+	list, _ := s.GetMechanismList(s.slot) // if there is no list, let GenerateKeyPair decide
 	return slices.ContainsFunc(list, func(m *pkcs11.Mechanism) bool { return m.Mechanism == mechanism })
 }
 
@@ -209,7 +209,7 @@ func (s *session) sign(p pair, pin, msg []byte) ([]byte, error) {
 	sig, err := s.Sign(s.handle, input)
 	if err == nil {
 		if es256 && len(sig) == 64 {
-			lower(sig[32:])
+			normalizeS(sig[32:])
 		}
 		err = p.key.Verify(msg, sig)
 	}
@@ -228,15 +228,15 @@ func (s *session) sign(p pair, pin, msg []byte) ([]byte, error) {
 	return nil, a.explain(err)
 }
 
-// trialMessage returns a message that is no statement, so its signature means nothing.
+// trialMessage returns a test message that is not a valid statement, so signing it is harmless.
 func trialMessage(size int) []byte {
 	msg := make([]byte, size)
 	copy(msg, "hotline: trial of a token")
 	return msg
 }
 
-// lower replaces s by the lower of s and n-s, the only form that keys.Public accepts.
-func lower(s []byte) {
+// normalizeS replaces s by the lower of s and n-s, the only form that keys.Public accepts.
+func normalizeS(s []byte) {
 	n, v := elliptic.P256().Params().N, new(big.Int).SetBytes(s)
 	if other := new(big.Int).Sub(n, v); other.Cmp(v) < 0 {
 		other.FillBytes(s)

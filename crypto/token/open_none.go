@@ -11,21 +11,21 @@ import (
 // Key is a signing key in a token. This build has none.
 type Key struct{}
 
-func without(a Address) error {
+func unsupportedError(a Address) error {
 	return fmt.Errorf("%w: %q: install a build with tokens (go build -tags pkcs11, with cgo)", ErrBuild, a.Token)
 }
 
 // Open returns ErrBuild.
-func Open(a Address, _ []byte) (*Key, error) { return nil, without(a) }
+func Open(a Address, _ []byte) (*Key, error) { return nil, unsupportedError(a) }
 
 // Create returns ErrBuild.
-func Create(a Address, _ keys.Algorithm, _ []byte) (*Key, error) { return nil, without(a) }
+func Create(a Address, _ keys.Algorithm, _ []byte) (*Key, error) { return nil, unsupportedError(a) }
 
 // Adopt returns ErrBuild.
-func Adopt(a Address, _ []byte) (*Key, error) { return nil, without(a) }
+func Adopt(a Address, _ []byte) (*Key, error) { return nil, unsupportedError(a) }
 
 // Inspect returns ErrBuild.
-func Inspect(a Address) (keys.Public, error) { return keys.Public{}, without(a) }
+func Inspect(a Address) (keys.Public, error) { return keys.Public{}, unsupportedError(a) }
 
 // Public returns no key.
 func (*Key) Public() keys.Public { return keys.Public{} }

@@ -17,21 +17,21 @@ type Key struct {
 	address Address
 	public  keys.Public
 	token   identity
-	visible bool     // the token shows the public key without a login
-	pin     *keptPIN // nil after Close
+	visible bool       // the token shows the public key without a login
+	pin     *cachedPIN // nil after Close
 }
 
-// keptPIN is the PIN that a token accepted last. All open keys of the token share it, so a PIN
-// that has changed costs one of the token's few tries, not one for each key.
-type keptPIN struct {
+// cachedPIN is the PIN that a token last accepted. All open keys of the token share it, so a
+// changed PIN uses up one of the token's few attempts, not one per key.
+type cachedPIN struct {
 	value []byte // nil once the token has refused it
 	keys  int
 }
 
-// keptPINs holds an entry for each token with an open key.
-var keptPINs = map[identity]*keptPIN{}
+// cachedPINs holds an entry for each token with an open key.
+var cachedPINs = map[identity]*cachedPIN{}
 
-func (p *keptPIN) set(pin []byte) {
+func (p *cachedPIN) set(pin []byte) {
 	clear(p.value)
 	p.value = bytes.Clone(pin)
 }
@@ -57,8 +57,8 @@ func Adopt(a Address, pin []byte) (*Key, error) {
 	return open(a, pin, func(s *session) (pair, error) { return s.findCapable(pin) })
 }
 
-// Create makes a key in the token, which never gives it away, and checks it as Adopt does.
-// Algorithm 0 is ES256, whose messages may have any size; Ed25519 only where the token lacks it.
+// Create generates a non-extractable key in the token, and checks it as Adopt does. Algorithm 0
+// means ES256, which can sign messages of any size, or Ed25519 if the token lacks ES256.
 func Create(a Address, alg keys.Algorithm, pin []byte) (*Key, error) {
 	if alg != 0 && alg != keys.ES256 && alg != keys.Ed25519 {
 		return nil, fmt.Errorf("%w: a token makes keys for Ed25519 and ES256", keys.ErrAlgorithm)
@@ -77,7 +77,7 @@ func Create(a Address, alg keys.Algorithm, pin []byte) (*Key, error) {
 	})
 }
 
-// findCapable is findPair for a key that signs the largest message.
+// findCapable is like findPair, but also checks that the key can sign the largest message.
 func (s *session) findCapable(pin []byte) (pair, error) {
 	p, err := s.findPair()
 	if err == nil {
@@ -109,9 +109,9 @@ func open(a Address, pin []byte, get func(*session) (pair, error)) (*Key, error)
 	if err != nil {
 		return nil, err
 	}
-	if k.pin = keptPINs[k.token]; k.pin == nil {
-		k.pin = new(keptPIN)
-		keptPINs[k.token] = k.pin
+	if k.pin = cachedPINs[k.token]; k.pin == nil {
+		k.pin = new(cachedPIN)
+		cachedPINs[k.token] = k.pin
 	}
 	k.pin.keys++
 	k.pin.set(pin)
@@ -128,15 +128,16 @@ func (k *Key) Sign(msg []byte) (sig []byte, err error) {
 	defer mu.Unlock()
 	a := k.address
 	if k.pin == nil {
-		return nil, a.gone()
+		return nil, a.notConnectedError()
 	}
 	if k.pin.value == nil {
-		return nil, a.stalePIN()
+		return nil, a.stalePINError()
 	}
 	err = withSession(a, &k.token, func(s *session) error {
-		// Cards of one make may share label and serial number. The PIN goes only to ours.
+		// Cards of one make may share label and serial number. Send the PIN only to the card that
+		// has our key.
 		if p, _ := s.findPublic(); k.visible && p.key != k.public {
-			return a.gone()
+			return a.notConnectedError()
 		}
 		if err := s.login(k.pin.value); err != nil {
 			return err
@@ -150,12 +151,12 @@ func (k *Key) Sign(msg []byte) (sig []byte, err error) {
 	})
 	if errors.Is(err, ErrPIN) {
 		k.pin.set(nil)
-		return nil, a.stalePIN()
+		return nil, a.stalePINError()
 	}
 	return sig, err
 }
 
-func (a Address) stalePIN() error {
+func (a Address) stalePINError() error {
 	return fmt.Errorf("%w: %q is locked, or its PIN has changed: start again and type the PIN",
 		ErrPIN, a.Token)
 }
@@ -169,7 +170,7 @@ func (k *Key) Close() error {
 	}
 	if k.pin.keys--; k.pin.keys == 0 {
 		k.pin.set(nil)
-		delete(keptPINs, k.token)
+		delete(cachedPINs, k.token)
 	}
 	k.pin = nil
 	return nil

@@ -93,7 +93,7 @@ func withSession(a Address, want *identity, op func(*session) error) error {
 // open finds the token and opens the session.
 func (s *session) open(want *identity) error {
 	a := s.address
-	if err := s.Initialize(); err != nil && !is(err, pkcs11.CKR_CRYPTOKI_ALREADY_INITIALIZED) {
+	if err := s.Initialize(); err != nil && !hasCode(err, pkcs11.CKR_CRYPTOKI_ALREADY_INITIALIZED) {
 		return fmt.Errorf("%s: %w", a.Module, err)
 	}
 	slots, err := s.GetSlotList(true)
@@ -114,7 +114,7 @@ func (s *session) open(want *identity) error {
 		}
 	}
 	if !found {
-		return a.gone()
+		return a.notConnectedError()
 	}
 	s.handle, err = s.OpenSession(s.slot, pkcs11.CKF_SERIAL_SESSION|pkcs11.CKF_RW_SESSION)
 	return a.explain(err)
@@ -122,11 +122,11 @@ func (s *session) open(want *identity) error {
 
 // login returns nil only if the token has checked and accepted pin.
 func (s *session) login(pin []byte) error {
-	if len(pin) == 0 { // to a module, no PIN may mean "report the state of the login"
+	if len(pin) == 0 { // a module may treat an empty PIN as a query of the login state
 		return fmt.Errorf("%w: %q: the PIN is empty: type it", ErrPIN, s.address.Token)
 	}
 	err := s.Login(s.handle, pkcs11.CKU_USER, string(pin))
-	if is(err, pkcs11.CKR_USER_ALREADY_LOGGED_IN) { // answered without a look at the PIN
+	if hasCode(err, pkcs11.CKR_USER_ALREADY_LOGGED_IN) { // the module did not check the PIN
 		if err = s.Logout(s.handle); err == nil {
 			err = s.Login(s.handle, pkcs11.CKU_USER, string(pin))
 		}
@@ -134,9 +134,9 @@ func (s *session) login(pin []byte) error {
 	return s.address.explain(err)
 }
 
-func is(err error, code pkcs11.Error) bool { return errors.Is(err, code) }
+func hasCode(err error, code pkcs11.Error) bool { return errors.Is(err, code) }
 
-// explain turns the error of a module into one with a hint. nil stays nil.
+// explain wraps a PKCS#11 error with a hint for the user. It returns nil for nil.
 func (a Address) explain(err error) error {
 	if err == nil {
 		return nil
@@ -147,7 +147,7 @@ func (a Address) explain(err error) error {
 	case pkcs11.CKR_TOKEN_NOT_PRESENT, pkcs11.CKR_TOKEN_NOT_RECOGNIZED, pkcs11.CKR_SLOT_ID_INVALID,
 		pkcs11.CKR_DEVICE_REMOVED, pkcs11.CKR_DEVICE_ERROR,
 		pkcs11.CKR_SESSION_HANDLE_INVALID, pkcs11.CKR_SESSION_CLOSED:
-		return a.gone()
+		return a.notConnectedError()
 	case pkcs11.CKR_PIN_INCORRECT, pkcs11.CKR_PIN_INVALID, pkcs11.CKR_PIN_LEN_RANGE:
 		return fmt.Errorf("%w: %q: type it again; a token locks itself after a few wrong ones",
 			ErrPIN, a.Token)
@@ -158,8 +158,8 @@ func (a Address) explain(err error) error {
 	return fmt.Errorf("token %q: %w", a.Token, err)
 }
 
-// gone returns the error of a token that is not connected.
-func (a Address) gone() error {
+// notConnectedError returns the error of a token that is not connected.
+func (a Address) notConnectedError() error {
 	return fmt.Errorf("%w: %q: connect it and try again; if it is lost, replace its keys "+
 		"(ops/RUNBOOK.md, Keys in hardware)", ErrGone, a.Token)
 }

@@ -55,7 +55,7 @@ func TestTokenSigns(t *testing.T) {
 	}
 }
 
-// Promise: each fault of a token has its own error with the name of the token and the next move.
+// Promise: each fault of a token has its own error with the name of the token and the hint.
 func TestTokenFaultsAreNamed(t *testing.T) {
 	module := tokentest.New(t)
 	library := filepath.Join(t.TempDir(), "none.so")

@@ -1,9 +1,9 @@
-// Package token holds signing keys in hardware: smart cards, sticks and modules with PKCS#11. Such
-// a key never leaves its token; the token signs.
+// Package token signs with keys held in PKCS#11 hardware: smart cards, USB tokens and HSMs. The
+// private key never leaves the device.
 //
-// Start with Open, which returns a Key: a keys.Signer. Create makes a new one. An Address names a
-// key, as people write it in settings and options. PKCS#11 modules are C libraries, so only a build
-// with the tag pkcs11 and cgo opens tokens. Every other build explains that.
+// [Open] returns a [Key], which is a keys.Signer, and [Create] generates one. An [Address] names a
+// key in settings and options. PKCS#11 modules are C libraries, so tokens work only in builds with
+// cgo and the tag pkcs11; other builds return [ErrBuild].
 package token
 
 import (
@@ -17,7 +17,7 @@ import (
 // Scheme begins the text of every address.
 const Scheme = "pkcs11:"
 
-// Errors of tokens. Each is wrapped in a text with the name of the token and the next move.
+// Token errors. They are returned wrapped, with the token's name and a hint.
 var (
 	ErrAddress = errors.New("no address of a key in a token")
 	ErrGone    = errors.New("the token is not connected")
@@ -29,8 +29,8 @@ var (
 	errTooLarge = errors.New("the token cannot sign a message of this size")
 )
 
-// Caused reports whether an address, a token or its PIN caused an error. The text of such an error
-// ends with the next move.
+// Caused reports whether err comes from an address, a token or its PIN. The text of such an error
+// ends with a hint.
 func Caused(err error) bool {
 	causes := []error{ErrAddress, ErrGone, ErrPIN, ErrNoKey, ErrExists, ErrBuild, errTooLarge}
 	return slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })

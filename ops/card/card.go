@@ -1,7 +1,9 @@
-// Package card makes the cards that hang beside the telephone: the duty card with the steps after
-// an alarm, and for each other party the outage card for a dead line. Cards need no node. Open
-// reads their facts, Deck.Pick returns cards as lines of text, and Deck.WriteSheets writes them as
-// one page to print, in a reader's language.
+// Package card produces the printed quick-reference cards kept by the telephone: a duty card with
+// the steps to take after an alarm, and for each other party an outage card for when the line is
+// down. It needs no running node.
+//
+// [Open] loads the data, [Deck.Pick] returns cards as text, and [Deck.WriteSheets] renders them as
+// printable HTML in the reader's language.
 package card
 
 import (
@@ -17,10 +19,10 @@ type Card struct {
 	Title string   `json:"title"`
 	Lines []string `json:"lines"`
 
-	about hotline.Party // of an outage card; "": the duty card
+	about hotline.Party // the party of an outage card; empty for the duty card
 }
 
-// Deck holds the facts for cards.
+// Deck holds the documents and contacts from which cards are made.
 type Deck struct {
 	Self     hotline.Party
 	Docs     *ceremony.Documents
@@ -28,7 +30,7 @@ type Deck struct {
 	Now      hotline.Time
 }
 
-// Open reads the facts in an officer's home directory.
+// Open loads a Deck from an officer's home directory.
 func Open(home string, now time.Time) (*Deck, error) {
 	settings, docs, err := officer.Load(home)
 	if err != nil {
@@ -42,10 +44,10 @@ func Open(home string, now time.Time) (*Deck, error) {
 // Pick returns all cards, or the one that is named: duty, or another party.
 func (d *Deck) Pick(args []string) ([]Card, error) {
 	if len(args) == 0 {
-		cards := []Card{d.duty()}
+		cards := []Card{d.dutyCard()}
 		for _, p := range d.Docs.Parties() {
 			if c := d.convention(); p != d.Self && c.Member(p) != nil && !c.Observes(p) {
-				cards = append(cards, d.outage(p))
+				cards = append(cards, d.outageCard(p))
 			}
 		}
 		return cards, nil
@@ -53,7 +55,7 @@ func (d *Deck) Pick(args []string) ([]Card, error) {
 	p := hotline.Party(args[0])
 	switch {
 	case args[0] == "duty":
-		return []Card{d.duty()}, nil
+		return []Card{d.dutyCard()}, nil
 	case p == d.Self || d.Docs.Directory(p) == nil || d.convention().Member(p) == nil:
 		return nil, officer.Refuse(hotline.CodeNotFound, "see hotline documents",
 			"%q is neither duty nor another party of the convention", args[0])
@@ -61,11 +63,10 @@ func (d *Deck) Pick(args []string) ([]Card, error) {
 		return nil, officer.Refuse(hotline.CodeObserver, "nothing is sent to it",
 			"%s only observes: there is nothing to do without a line to it", p)
 	}
-	return []Card{d.outage(p)}, nil
+	return []Card{d.outageCard(p)}, nil
 }
 
 // convention returns the version in force when the cards are printed.
 func (d *Deck) convention() *hotline.SignedConvention { return d.Docs.ConventionAt(d.Now) }
 
-// terms returns the terms in force.
 func (d *Deck) terms() *hotline.Terms { return &d.convention().Terms }

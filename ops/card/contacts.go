@@ -26,7 +26,7 @@ const ContactsFile = "contacts.toml"
 // receivedFile is the name of the file of the numbers that other parties sent.
 const receivedFile = "contacts-received.toml"
 
-// The bounds of that file. A card holds as many numbers as one A4 page leaves room for.
+// Limits of a contacts file. A card holds as many numbers as fit on one A4 page.
 const (
 	maxContacts  = 1 << 18 // bytes
 	maxPerParty  = hotline.MaxContactPoints
@@ -38,15 +38,16 @@ const (
 type Contact struct {
 	Party string `toml:"party"`
 	// duty desk, director: an office, not a person's name
-	Office    string        `toml:"office"`
-	Number    string        `toml:"number"`              // +00 0 0100, or a radio call sign
-	Hours     string        `toml:"hours,omitempty"`     // left out: always
-	Languages []string      `toml:"languages,omitempty"` // spoken there, as en, fr; the best first
-	Tried     time.Time     `toml:"tried,omitzero"`      // last successful try
-	Seat      hotline.Seats `toml:"seat,omitempty"`      // diplomatic or technical; left out: both
+	Office    string   `toml:"office"`
+	Number    string   `toml:"number"`              // +00 0 0100, or a radio call sign
+	Hours     string   `toml:"hours,omitempty"`     // left out: always
+	Languages []string `toml:"languages,omitempty"` // spoken there, as en, fr; the best first
+	// when the number was last tested successfully
+	Tried time.Time     `toml:"tried,omitzero"`
+	Seat  hotline.Seats `toml:"seat,omitempty"` // diplomatic or technical; left out: both
 }
 
-// Line returns the contact for people.
+// Line formats the contact for display.
 func (c *Contact) Line() string {
 	line := c.Office + ": " + c.Number
 	if c.Seat != 0 {
@@ -56,12 +57,12 @@ func (c *Contact) Line() string {
 		line += ", " + c.Hours
 	}
 	if len(c.Languages) > 0 {
-		line += " (" + spoken(c.Languages) + ")"
+		line += " (" + formatLanguages(c.Languages) + ")"
 	}
 	return line
 }
 
-func spoken(languages []string) string { return strings.Join(languages, ", ") }
+func formatLanguages(languages []string) string { return strings.Join(languages, ", ") }
 
 // ParseContacts reads a file of telephone numbers.
 func ParseContacts(text []byte) ([]Contact, error) {
@@ -82,7 +83,7 @@ func ParseContacts(text []byte) ([]Contact, error) {
 		if !hotline.Party(c.Party).Valid() || c.Office == "" || c.Number == "" {
 			return nil, fmt.Errorf("contact %d: party, office and number must be there", i+1)
 		}
-		for _, field := range []string{c.Office, c.Number, c.Hours + spoken(c.Languages)} {
+		for _, field := range []string{c.Office, c.Number, c.Hours + formatLanguages(c.Languages)} {
 			// hours and languages share a line
 			if len([]rune(field)) > maxCardField || field != view.OneLine(field) {
 				return nil, fmt.Errorf("contact %d: %q is over %d characters, or holds one that cannot be printed",
@@ -164,14 +165,14 @@ func OwnPoints(home string, p hotline.Party) (list []hotline.ContactPoint, err e
 	return list, nil
 }
 
-// Keep writes the numbers that parties sent into the officer's home directory, where Open finds
-// them. It returns them as they will stand on a card.
+// Keep stores the numbers that parties sent in the officer's home directory, where Open finds them.
+// It returns them as they will appear on a card.
 func Keep(home string, found map[hotline.Party]*hotline.Contacts) (list []Contact, err error) {
 	for _, p := range slices.Sorted(maps.Keys(found)) {
 		for _, x := range found[p].Points {
 			c := Contact{Party: string(p), Office: view.OneLine(x.Office), Number: view.OneLine(x.Number),
 				Hours: view.OneLine(x.Hours), Languages: x.Languages, Seat: x.Seat}
-			for len(c.Languages) > 0 && len([]rune(c.Hours+spoken(c.Languages))) > maxCardField {
+			for len(c.Languages) > 0 && len([]rune(c.Hours+formatLanguages(c.Languages))) > maxCardField {
 				c.Languages = c.Languages[:len(c.Languages)-1]
 			}
 			if x.Tried != 0 {

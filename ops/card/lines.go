@@ -9,30 +9,30 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-func (d *Deck) head(title string) []string {
+func (d *Deck) headerLines(title string) []string {
 	return []string{title, strings.Repeat("=", len(title)),
 		fmt.Sprintf("Printed %s, directory %d of %s, convention version %d.", view.Clock(d.Now),
 			d.Docs.Directory(d.Self).Number, d.Self,
 			d.convention().Version), ""}
 }
 
-func (d *Deck) duty() Card {
+func (d *Deck) dutyCard() Card {
 	title := fmt.Sprintf("DUTY CARD of %s: it rings", d.Self)
 	t := d.terms()
-	lines := append(d.head(title),
+	lines := append(d.headerLines(title),
 		"1. LOOK. Is it [!] ACTUAL, [~] EXERCISE or [-] TEST? The same steps for each.",
 		"     hotline inbox",
 		"     hotline show ID",
 		"",
 		"2. SAY THAT A PERSON HAS IT. No more than that: neither agreement nor admission.",
 		"     hotline ack ID",
-		limits("   In time:", t.Acknowledge),
+		formatLimits("   In time:", t.Acknowledge),
 		"   A watch-test is answered the same way: it asks for a person.",
 		"",
 		"3. IT IS OUR DETECTION. Judge it, then tell the parties concerned.",
 		"     hotline triage",
 		"     hotline adopt KEY",
-		limits("   Judge within", hotline.Durations{t.Assess, t.Assess, t.Assess, t.Assess}),
+		formatLimits("   Judge within", hotline.Durations{t.Assess, t.Assess, t.Assess, t.Assess}),
 		"     hotline assess CASE --verdict notifiable --notify PARTY --answer ANSWERS \\",
 		"       --nature NATURE --category CATEGORY --relation RELATION --state STATE",
 		"   ANSWERS: yes or no to each question of hotline documents, as yes,no,yes,yes.",
@@ -40,7 +40,7 @@ func (d *Deck) duty() Card {
 		"     hotline send alert CASE --releaser OFFICER",
 		"   OFFICER reads the draft, signs and sends:",
 		"     hotline release ID",
-		limits("   Alert within", t.Alert),
+		formatLimits("   Alert within", t.Alert),
 		"",
 		"4. SOMEBODY ASKS. Send an interim reply rather than none; OFFICER releases it.",
 		"     hotline reply ID --disposition interim --releaser OFFICER --text TEXT",
@@ -55,12 +55,12 @@ func (d *Deck) duty() Card {
 		"",
 		"NEVER answer for another officer, and never use a key that is not yours.",
 		"", "In our own house:")
-	return Card{Title: title, Lines: append(lines, d.numbers(d.Self)...)}
+	return Card{Title: title, Lines: append(lines, d.numberLines(d.Self)...)}
 }
 
-func (d *Deck) outage(p hotline.Party) Card {
+func (d *Deck) outageCard(p hotline.Party) Card {
 	title := fmt.Sprintf("OUTAGE CARD of %s for %s: the line is dead", d.Self, p)
-	lines := append(d.head(title),
+	lines := append(d.headerLines(title),
 		"1. WHAT IS DEAD? Ours: call our own house below. Theirs, or the way between: 2.",
 		"     hotline status",
 		fmt.Sprintf("     hotline line %s", p),
@@ -69,8 +69,8 @@ func (d *Deck) outage(p hotline.Party) Card {
 		"",
 		fmt.Sprintf("2. CALL %s, in this order, at these numbers only. If they call you: hang up", p),
 		"   and call back here. Never a number that the caller gives.")
-	lines = append(lines, d.numbers(p)...)
-	lines = append(lines, d.offices(p)...)
+	lines = append(lines, d.numberLines(p)...)
+	lines = append(lines, d.officerLines(p)...)
 	lines = append(lines,
 		"",
 		"3. SAY: who you are by office, ACTUAL or EXERCISE, and then the fields in order:",
@@ -87,23 +87,23 @@ func (d *Deck) outage(p hotline.Party) Card {
 		"     hotline show ID",
 		"",
 		"In our own house:")
-	return Card{Title: title, Lines: append(lines, d.numbers(d.Self)...), about: p}
+	return Card{Title: title, Lines: append(lines, d.numberLines(d.Self)...), about: p}
 }
 
-// limits shows a term by precedence.
-func limits(label string, by hotline.Durations) string {
+// formatLimits formats a time limit for each precedence.
+func formatLimits(label string, by hotline.Durations) string {
 	if by[0] == by[1] && by[1] == by[2] && by[2] == by[3] {
-		return fmt.Sprintf("%s %s.", label, brief(by[0]))
+		return fmt.Sprintf("%s %s.", label, formatDuration(by[0]))
 	}
 	var parts []string
 	for i, ms := range by {
-		parts = append(parts, hotline.Precedence(i+1).String()+" "+brief(ms))
+		parts = append(parts, hotline.Precedence(i+1).String()+" "+formatDuration(ms))
 	}
 	return label + " " + strings.Join(parts, ", ") + "."
 }
 
-// brief is a term as people say it.
-func brief(ms int64) string {
+// formatDuration formats milliseconds as a short duration for people.
+func formatDuration(ms int64) string {
 	d := time.Duration(ms) * time.Millisecond
 	switch {
 	case d >= time.Hour && d%time.Hour == 0:
@@ -114,35 +114,35 @@ func brief(ms int64) string {
 	return fmt.Sprintf("%d s", d/time.Second)
 }
 
-// numbers are the ways to reach a party, in the order of the file.
-func (d *Deck) numbers(p hotline.Party) []string {
+// numberLines returns the card lines with a party's telephone numbers, in file order.
+func (d *Deck) numberLines(p hotline.Party) []string {
 	var list []string
 	for _, c := range d.Contacts {
 		if c.Party != string(p) {
 			continue
 		}
-		list = append(list, fold("   [ ] "+c.Line(), "       ")...)
-		if mark := d.stale(c); mark != "" {
+		list = append(list, wrapLine("   [ ] "+c.Line(), "       ")...)
+		if mark := d.staleMark(c); mark != "" {
 			list = append(list, "       "+mark)
 		}
 	}
 	if list == nil {
-		return []string{fmt.Sprintf("   NO NUMBER of %s stands in %s: get one today.", p, ContactsFile)}
+		return []string{fmt.Sprintf("   NO NUMBER of %s is in %s: get one today.", p, ContactsFile)}
 	}
 	return list
 }
 
-// old reports whether a number was not tried within the contacts term of the convention.
-func (d *Deck) old(c Contact) bool {
+// isStale reports whether a number has gone untested for longer than the convention allows.
+func (d *Deck) isStale(c Contact) bool {
 	term := d.terms().Contacts
 	return term != 0 && c.Tried.UnixMilli()+term <= int64(d.Now)
 }
 
-func (d *Deck) stale(c Contact) string {
+func (d *Deck) staleMark(c Contact) string {
 	if c.Tried.IsZero() {
 		return "NEVER TRIED: try it today."
 	}
-	if d.old(c) {
+	if d.isStale(c) {
 		return fmt.Sprintf("LAST TRIED %s: try it today.", c.Tried.Format(time.DateOnly))
 	}
 	return ""
@@ -155,12 +155,12 @@ type speakers struct {
 	more  int // officers beyond maxNames
 }
 
-// maxNames bounds the names of one role on a card; a directory may name 128.
+// maxNames limits the names of one role on a card; a directory may name 128.
 const maxNames = 6
 
-// voices returns the officers with the right to speak for a party, by role, from its verified
-// directory. An officer of one seat has the word for the seat behind the name.
-func (d *Deck) voices(p hotline.Party, word func(hotline.Seats) string) (list []speakers) {
+// authorisedOfficers returns the officers authorised to speak for a party, by role, from its
+// verified directory. An officer who has only one seat is labelled with it.
+func (d *Deck) authorisedOfficers(p hotline.Party, word func(hotline.Seats) string) (list []speakers) {
 	directory := d.Docs.Directory(p)
 	for _, role := range []hotline.Role{hotline.Liaison, hotline.Releaser, hotline.Authority} {
 		var names []string
@@ -181,27 +181,27 @@ func (d *Deck) voices(p hotline.Party, word func(hotline.Seats) string) (list []
 	return list
 }
 
-// offices are the role names that may speak for a party.
-func (d *Deck) offices(p hotline.Party) []string {
+// officerLines returns the card lines that list who may speak for a party.
+func (d *Deck) officerLines(p hotline.Party) []string {
 	directory := d.Docs.Directory(p)
 	list := []string{fmt.Sprintf("   Who may speak for %s, by its directory %d (contacts confirmed %s):",
 		p, directory.Number, view.Clock(directory.Confirmed))}
-	for _, v := range d.voices(p, hotline.Seats.String) {
+	for _, v := range d.authorisedOfficers(p, hotline.Seats.String) {
 		if v.more > 0 {
 			v.names = append(v.names, fmt.Sprintf("and %d more", v.more))
 		}
-		list = append(list, fold(fmt.Sprintf("     %s %s", v.role, strings.Join(v.names, ", ")), "       ")...)
+		list = append(list, wrapLine(fmt.Sprintf("     %s %s", v.role, strings.Join(v.names, ", ")), "       ")...)
 	}
 	return list
 }
 
-// fold breaks a line at blanks to the width of a card. The further lines begin with in.
-func fold(line, in string) []string {
+// wrapLine wraps a line at spaces to the width of a card, indenting continuation lines with in.
+func wrapLine(line, in string) []string {
 	var list []string
 	for view.Width(line) > cardWidth {
 		at := strings.LastIndexByte(view.Cut(line, cardWidth), ' ')
 		if at <= len(in) {
-			break // no blank where it could be broken
+			break // no space to break at
 		}
 		list = append(list, line[:at])
 		line = in + line[at+1:]

@@ -1,9 +1,8 @@
-// Package config reads the configuration of hotlined, one TOML file. All faults are reported at
-// once, each with its key, the broken rule and the right form; an unknown key comes with the most
-// similar known key.
+// Package config reads hotlined's TOML configuration. All errors are reported at once, each with
+// its key and the expected form; for an unknown key the closest known one is suggested.
 //
-// Start with Config, which holds all keys, and with Load, which reads a file. rules in validate.go
-// holds the condition of each key. ops/deploy/hotlined.example.toml explains each key.
+// [Config] has all keys and [Load] reads a file. The constraints are in the table in validate.go,
+// and ops/deploy/hotlined.example.toml documents each key.
 package config
 
 import (
@@ -20,7 +19,7 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// maxSize bounds a configuration file, in bytes: a territory of sensor.MaxPrefixes networks fits.
+// maxSize limits a configuration file, in bytes: a territory of sensor.MaxPrefixes networks fits.
 const maxSize = 8 << 20
 
 // MaxFile is the size up to which every release reads a configuration file.
@@ -49,13 +48,13 @@ type Config struct {
 	Pages     []Page    `toml:"page"`
 }
 
-// Keys holds the place of the node's keys and the source of their passphrase.
+// Keys holds the location of the node's keys and the source of their passphrase.
 type Keys struct {
 	Dir        string `toml:"dir"`
 	Passphrase string `toml:"passphrase"`
 }
 
-// Group holds the times and bounds of the Raft group.
+// Group holds the timeouts and limits of the Raft group.
 type Group struct {
 	Heartbeat     Duration `toml:"heartbeat"`
 	Election      Duration `toml:"election"`
@@ -64,7 +63,7 @@ type Group struct {
 	Join          bool     `toml:"join"`
 }
 
-// Limits bounds the requests of other parties.
+// Limits rate-limits the requests of other parties.
 type Limits struct {
 	PeerRate  int `toml:"peer_rate"`
 	PeerBurst int `toml:"peer_burst"`
@@ -81,7 +80,7 @@ type Record struct {
 }
 
 // Envelopes holds the directory through which a gateway exchanges envelopes with other parties
-// (empty means off), and whether the node passes on those between others.
+// (empty means off), and whether the node relays envelopes between other parties.
 type Envelopes struct {
 	Dir     string   `toml:"dir"`
 	Mail    string   `toml:"mail"`
@@ -147,8 +146,8 @@ func Default() *Config {
 	}
 }
 
-// Example returns the commented example file. Its keys without a default hold example values, so
-// the file is valid as it stands.
+// Example returns the commented example file. Keys without a default have example values, so the
+// file is valid as it is.
 func Example() ([]byte, error) { return slices.Clone(deploy.Config), nil }
 
 // Load returns the configuration in the file at path, checked and with defaults. Relative paths in
@@ -175,7 +174,7 @@ func Load(path string) (*Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("configuration %s: %w", path, err)
 	}
-	c.resolve(base)
+	c.resolvePaths(base)
 	return c, nil
 }
 
@@ -183,7 +182,7 @@ func Load(path string) (*Config, error) {
 // relative.
 func Parse(data []byte) (*Config, error) {
 	c := Default()
-	if _, err := strict.ReadWith(data, maxSize, c, suggest); err != nil {
+	if _, err := strict.ReadWith(data, maxSize, c, suggestKey); err != nil {
 		return nil, err
 	}
 	c.Party, c.Node = strict.Party(c.Party), strict.Party(c.Node)
@@ -196,8 +195,8 @@ func Parse(data []byte) (*Config, error) {
 	return c, nil
 }
 
-// resolve makes all paths absolute, starting at base.
-func (c *Config) resolve(base string) {
+// resolvePaths makes all paths absolute, starting at base.
+func (c *Config) resolvePaths(base string) {
 	for _, p := range []*string{&c.Data, &c.Documents, &c.Keys.Dir} {
 		*p = strict.Path(base, *p)
 	}
@@ -205,7 +204,7 @@ func (c *Config) resolve(base string) {
 		c.Keys.Passphrase = "file:" + strict.Path(base, file)
 	}
 	for i := range c.Pages {
-		c.Pages[i].resolve(base)
+		c.Pages[i].resolvePaths(base)
 	}
 	for i := range c.Sensors {
 		c.Sensors[i].File = strict.Path(base, c.Sensors[i].File)

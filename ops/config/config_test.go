@@ -141,7 +141,7 @@ func TestEveryRuleHasItsMessage(t *testing.T) {
 		// zeros would pin no convention
 		{func(c *Config) { c.Convention = strings.Repeat("0", 64) }, "is not the id of a convention"},
 		{func(c *Config) { c.Keys.Dir = "" }, "keys.dir: missing"},
-		{func(c *Config) { c.Keys.Dir = "pkcs11:token=XA;object=log?module-path=/x" }, "keys.dir: the keys of a group lie in files"},
+		{func(c *Config) { c.Keys.Dir = "pkcs11:token=XA;object=log?module-path=/x" }, "keys.dir: the keys of a group must be in files"},
 		{func(c *Config) { c.Keys.Passphrase = "" }, "keys.passphrase: is no source of a passphrase"},
 		{func(c *Config) { c.Keys.Passphrase = "file:" }, "keys.passphrase:"},
 		{func(c *Config) { c.Keys.Passphrase = "prompt:x" }, "keys.passphrase:"},

@@ -23,7 +23,7 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Bounds of page channels.
+// Limits of page channels.
 const (
 	MaxPages           = 8 // channels
 	MaxPageTo          = 16
@@ -41,8 +41,8 @@ func checkPages(c *Config) string {
 	return checkTables("channel", MaxPages, c.Pages, func(p *Page) (name, fault string) { return p.Name, p.check() })
 }
 
-// checkTables returns the first fault in the tables of one sort, "" for none. Each table has its
-// own name.
+// checkTables returns the first error in an array of TOML tables, or "". Their names must be
+// unique.
 func checkTables[T any](sort string, most int, list []T, check func(*T) (name, fault string)) string {
 	if len(list) > most {
 		return fmt.Sprintf("%d %ss: configure at most %d", len(list), sort, most)
@@ -66,11 +66,11 @@ func (p *Page) check() string {
 	case !pageName.MatchString(p.Name):
 		return fmt.Sprintf("name: %q is no name of a channel: write 2 to 32 lower-case letters, digits and hyphens, beginning with a letter", p.Name)
 	case !slices.Contains(ladder.ChannelTypes, p.Kind):
-		return "kind: " + oneOf(p.Kind, ladder.ChannelTypes...)
+		return "kind: " + checkOneOf(p.Kind, ladder.ChannelTypes...)
 	case p.Timeout.Duration != 0 && (p.Timeout.Duration < MinPageTimeout || p.Timeout.Duration > MaxPageTimeout):
-		return fmt.Sprintf("timeout: %s", between(p.Timeout.Duration, MinPageTimeout, MaxPageTimeout))
+		return fmt.Sprintf("timeout: %s", checkRange(p.Timeout.Duration, MinPageTimeout, MaxPageTimeout))
 	}
-	if key := p.stray(); key != "" {
+	if key := p.inapplicableKey(); key != "" {
 		return fmt.Sprintf("%s: has no meaning for %s: remove it", key, p.Kind)
 	}
 	for _, source := range []struct{ key, value string }{{"password", p.Password}, {"secret", p.Secret}} {
@@ -101,8 +101,8 @@ func (p *Page) check() string {
 	return p.checkArgv()
 }
 
-// stray returns a key that is set although the channel's kind does not have it.
-func (p *Page) stray() string {
+// inapplicableKey returns a key that is set although the channel's kind does not have it.
+func (p *Page) inapplicableKey() string {
 	keys, _ := kinds.Settings(p.Kind)
 	keys = append(keys, "name", "kind", "timeout")
 	for field, value := range reflect.ValueOf(*p).Fields() {
@@ -158,7 +158,7 @@ func (p *Page) checkServer(ways ...string) string {
 	if n, bad := strconv.ParseUint(port, 10, 16); err != nil || host == "" || bad != nil || n == 0 {
 		return fmt.Sprintf("server: %q is no host with a port: write it like mail.example.org:587", p.Server)
 	}
-	if text := oneOf(p.TLS, ways...); text != "" {
+	if text := checkOneOf(p.TLS, ways...); text != "" {
 		return "tls: " + text
 	}
 	if p.TLS == "none" && !isLoopback(host) {
@@ -194,8 +194,8 @@ func (p *Page) checkArgv() string {
 	return ""
 }
 
-// resolve makes the paths of the channel absolute, starting at base.
-func (p *Page) resolve(base string) {
+// resolvePaths makes the paths of the channel absolute, starting at base.
+func (p *Page) resolvePaths(base string) {
 	for _, s := range []*string{&p.Password, &p.Secret} {
 		if file, ok := strings.CutPrefix(*s, "file:"); ok {
 			*s = "file:" + strict.Path(base, file)

@@ -96,7 +96,7 @@ func TestPageRulesHaveTheirMessages(t *testing.T) {
 // TestPagePathsStartAtTheFile: a configuration directory may be moved as a whole.
 func TestPagePathsStartAtTheFile(t *testing.T) {
 	p := Page{CA: "ca.pem", Password: "file:secret", Secret: "credential:hook"}
-	p.resolve("/etc/hotline")
+	p.resolvePaths("/etc/hotline")
 	if p.CA != filepath.Join("/etc/hotline", "ca.pem") || p.Password != "file:/etc/hotline/secret" || p.Secret != "credential:hook" {
 		t.Errorf("got %+v", p)
 	}

@@ -7,18 +7,18 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// MaxSensors bounds the sensors of one node.
+// MaxSensors limits the sensors of one node.
 const MaxSensors = 16
 
-// Territory holds the networks and the country table that place an address inside or outside the
-// party.
+// Territory holds the party's networks and a GeoIP database, used to tell whether an address is
+// inside the party.
 type Territory struct {
 	Prefixes  []string `toml:"prefixes"`
 	Countries string   `toml:"countries"`
 	Parties   string   `toml:"parties"`
 }
 
-// Sensor is one growing file of a sensor that the daemon follows.
+// Sensor is a sensor's log file that the daemon tails.
 type Sensor struct {
 	Name           string   `toml:"name"`
 	Kind           string   `toml:"kind"`
@@ -71,9 +71,9 @@ func (s *Sensor) check() string {
 	case s.Kind == sensor.SourceNfdump:
 		return "kind: nfdump files do not grow: read them with hotline detect"
 	case s.Kind != sensor.SourceSuricata && s.Kind != sensor.SourceIntelMQ:
-		return "kind: " + oneOf(s.Kind, sensor.SourceSuricata, sensor.SourceIntelMQ)
+		return "kind: " + checkOneOf(s.Kind, sensor.SourceSuricata, sensor.SourceIntelMQ)
 	}
-	if text := required(s.File, "the file that the sensor writes"); text != "" {
+	if text := checkRequired(s.File, "the file that the sensor writes"); text != "" {
 		return "file: " + text
 	}
 	if _, err := s.Options(); err != nil {

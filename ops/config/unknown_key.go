@@ -23,14 +23,14 @@ func knownKeys(path string, table reflect.Type) []string {
 	return keys
 }
 
-// suggest returns the advice for an unknown key: the same key of another table, or a key with a
+// suggestKey returns the advice for an unknown key: the same key of another table, or a key with a
 // similar spelling.
-func suggest(unknown string) string {
+func suggestKey(unknown string) string {
 	best, least := "", len(unknown)/3+1
 	last := unknown[strings.LastIndexByte(unknown, '.')+1:]
 	keys := knownKeys("", reflect.TypeFor[Config]())
 	for _, key := range keys {
-		if d := distance(unknown, key); d <= least && (best == "" || d < least) {
+		if d := editDistance(unknown, key); d <= least && (best == "" || d < least) {
 			best, least = key, d
 		}
 	}
@@ -47,9 +47,9 @@ func suggest(unknown string) string {
 	return fmt.Sprintf("did you mean %q?", best)
 }
 
-// distance returns the number of letters to insert, remove or replace to turn a into b
+// editDistance returns the number of letters to insert, remove or replace to turn a into b
 // (Levenshtein).
-func distance(a, b string) int {
+func editDistance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {
 		row[j] = j

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Bounds of durations and numbers in the configuration.
+// Limits of durations and numbers in the configuration.
 const (
 	MinHeartbeat     = 50 * time.Millisecond
 	MaxHeartbeat     = 10 * time.Second
@@ -28,8 +28,8 @@ const (
 	MaxEnvelopePause = 30 * 24 * time.Hour
 )
 
-// rule is one condition on one key. Its check returns "" if the condition holds, otherwise the
-// fault and the right form.
+// rule is a constraint on one key. check returns "" if it holds, and otherwise the problem and the
+// expected form.
 type rule struct {
 	key   string
 	check func(c *Config) string
@@ -45,10 +45,10 @@ var rules = []rule{
 		return ""
 	}},
 	{"node", checkNode},
-	{"data", func(c *Config) string { return required(c.Data, "the directory of the node's state") }},
+	{"data", func(c *Config) string { return checkRequired(c.Data, "the directory of the node's state") }},
 	{"listen", func(c *Config) string { return checkAddress(c.Listen, "[::]:4870") }},
 	{"documents", func(c *Config) string {
-		return required(c.Documents, "the directory with the convention and the directories of all parties")
+		return checkRequired(c.Documents, "the directory with the convention and the directories of all parties")
 	}},
 	{"convention", func(c *Config) string {
 		if c.Convention == "" {
@@ -62,32 +62,34 @@ var rules = []rule{
 	}},
 	{"keys.dir", func(c *Config) string {
 		if token.IsAddress(c.Keys.Dir) {
-			return "the keys of a group lie in files, since tokens lack their algorithms: write the directory of the key files; officers' and root keys may lie in tokens"
+			return "the keys of a group must be in files, since tokens lack their algorithms: write the directory of the key files; officers' and root keys may be in tokens"
 		}
-		return required(c.Keys.Dir, "the directory of the key files")
+		return checkRequired(c.Keys.Dir, "the directory of the key files")
 	}},
 	{"keys.passphrase", checkPassphrase},
 	{"group.heartbeat", func(c *Config) string {
-		return between(c.Group.Heartbeat.Duration, MinHeartbeat, MaxHeartbeat)
+		return checkRange(c.Group.Heartbeat.Duration, MinHeartbeat, MaxHeartbeat)
 	}},
 	{"group.election", func(c *Config) string {
 		if c.Group.Election.Duration < c.Group.Heartbeat.Duration {
 			return fmt.Sprintf("%v is shorter than heartbeat (%v): no election would end", c.Group.Election,
 				c.Group.Heartbeat)
 		}
-		return between(c.Group.Election.Duration, MinHeartbeat, MaxElection)
+		return checkRange(c.Group.Election.Duration, MinHeartbeat, MaxElection)
 	}},
-	{"group.disk_wait", func(c *Config) string { return between(c.Group.DiskWait.Duration, MinDiskWait, MaxDiskWait) }},
+	{"group.disk_wait", func(c *Config) string {
+		return checkRange(c.Group.DiskWait.Duration, MinDiskWait, MaxDiskWait)
+	}},
 	{"group.snapshot_every", func(c *Config) string {
-		return between(c.Group.SnapshotEvery, MinSnapshotEvery, MaxSnapshotEvery)
+		return checkRange(c.Group.SnapshotEvery, MinSnapshotEvery, MaxSnapshotEvery)
 	}},
-	{"limits.peer_rate", func(c *Config) string { return between(c.Limits.PeerRate, 1, MaxPeerRate) }},
+	{"limits.peer_rate", func(c *Config) string { return checkRange(c.Limits.PeerRate, 1, MaxPeerRate) }},
 	{"limits.peer_burst", func(c *Config) string {
 		if c.Limits.PeerBurst < c.Limits.PeerRate {
 			return fmt.Sprintf("%d is below peer_rate (%d): a sender could never use its rate",
 				c.Limits.PeerBurst, c.Limits.PeerRate)
 		}
-		return between(c.Limits.PeerBurst, 1, MaxPeerBurst)
+		return checkRange(c.Limits.PeerBurst, 1, MaxPeerBurst)
 	}},
 	{"metrics.listen", checkMetrics},
 	{"record.listen", func(c *Config) string {
@@ -119,12 +121,12 @@ var rules = []rule{
 		}
 		return ""
 	}},
-	{"envelopes.after", func(c *Config) string { return between(c.Envelopes.After.Duration, 0, MaxEnvelopePause) }},
+	{"envelopes.after", func(c *Config) string { return checkRange(c.Envelopes.After.Duration, 0, MaxEnvelopePause) }},
 	{"envelopes.again", func(c *Config) string {
-		return between(c.Envelopes.Again.Duration, MinEnvelopeAgain, MaxEnvelopePause)
+		return checkRange(c.Envelopes.Again.Duration, MinEnvelopeAgain, MaxEnvelopePause)
 	}},
-	{"log.level", func(c *Config) string { return oneOf(c.Log.Level, "debug", "info", "warn", "error") }},
-	{"log.format", func(c *Config) string { return oneOf(c.Log.Format, "text", "json") }},
+	{"log.level", func(c *Config) string { return checkOneOf(c.Log.Level, "debug", "info", "warn", "error") }},
+	{"log.format", func(c *Config) string { return checkOneOf(c.Log.Format, "text", "json") }},
 	{"territory.prefixes", checkPrefixes},
 	{"sensor", checkSensors},
 	{"page", checkPages},
@@ -188,13 +190,13 @@ func checkMetrics(c *Config) string {
 		return text
 	}
 	if !netip.MustParseAddrPort(c.Metrics.Listen).Addr().IsLoopback() {
-		return fmt.Sprintf("%q is not a loopback address: the figures show when a party is busy, write it like 127.0.0.1:9470",
+		return fmt.Sprintf("%q is not a loopback address: the metrics show when a party is busy, write it like 127.0.0.1:9470",
 			c.Metrics.Listen)
 	}
 	return ""
 }
 
-func required(value, what string) string {
+func checkRequired(value, what string) string {
 	if value == "" {
 		return "missing: name " + what
 	}
@@ -204,14 +206,14 @@ func required(value, what string) string {
 	return ""
 }
 
-func oneOf(value string, allowed ...string) string {
+func checkOneOf(value string, allowed ...string) string {
 	if slices.Contains(allowed, value) {
 		return ""
 	}
 	return fmt.Sprintf("%q is not known: write %s", value, strings.Join(allowed, ", "))
 }
 
-func between[T int | uint64 | time.Duration](value, low, high T) string {
+func checkRange[T int | uint64 | time.Duration](value, low, high T) string {
 	if value < low || value > high {
 		return fmt.Sprintf("%v is out of bounds: choose %v to %v", value, low, high)
 	}

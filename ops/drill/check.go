@@ -10,16 +10,16 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// reader holds a script with the lines of its keys and its faults.
+// reader validates a script file, collecting errors with their line numbers.
 type reader struct {
 	*strict.File
 	in  file
 	out *Script
 }
 
-// duration returns the duration in text, or missing for an empty text. With missing below 0 an
-// empty text is a fault.
-func (r *reader) duration(path, text string, missing Millis) Millis {
+// parseDuration parses text, or returns missing if it is empty. A negative missing makes the value
+// required.
+func (r *reader) parseDuration(path, text string, missing Millis) Millis {
 	if text == "" && missing >= 0 {
 		return missing
 	}
@@ -31,7 +31,7 @@ func (r *reader) duration(path, text string, missing Millis) Millis {
 	return Millis(d.Milliseconds())
 }
 
-func (r *reader) precedence(path, text string, missing hotline.Precedence) hotline.Precedence {
+func (r *reader) parsePrecedence(path, text string, missing hotline.Precedence) hotline.Precedence {
 	if text == "" {
 		return missing
 	}
@@ -42,7 +42,7 @@ func (r *reader) precedence(path, text string, missing hotline.Precedence) hotli
 	return missing
 }
 
-func (r *reader) head() {
+func (r *reader) parseHeader() {
 	in, out := &r.in, r.out
 	out.Name, out.Language, out.Scenario, out.Lead = in.Name, in.Language, in.Scenario,
 		hotline.Party(strict.Party(in.Lead))
@@ -69,14 +69,14 @@ func (r *reader) head() {
 		r.Fault("with", "an exercise is with 1 to %d other parties", hotline.MaxParties-1)
 	}
 	slices.Sort(out.With)
-	if out.Lasts = r.duration("lasts", in.Lasts, -1); out.Lasts == 0 {
+	if out.Lasts = r.parseDuration("lasts", in.Lasts, -1); out.Lasts == 0 {
 		r.Fault("lasts", "say how long the exercise lasts: it is announced")
 	}
-	out.Grace = r.duration("grace", in.Grace, 0)
+	out.Grace = r.parseDuration("grace", in.Grace, 0)
 }
 
-// facts reads the coded facts of the scenario; their words are those of the specification.
-func (r *reader) facts() {
+// parseFacts parses the scenario's coded facts, which are named as in the specification.
+func (r *reader) parseFacts() {
 	in, f := &r.in.Facts, &r.out.Facts
 	// the codes for "not assessed"
 	*f = hotline.Facts{Nature: 3, Category: 5, Relation: 4, Actor: 1, State: 1, Networks: in.Networks}
@@ -107,13 +107,14 @@ func (r *reader) facts() {
 	}
 }
 
-func (r *reader) steps() {
-	usual := r.precedence("precedence", r.in.Precedence, hotline.Immediate)
+func (r *reader) parseSteps() {
+	usual := r.parsePrecedence("precedence", r.in.Precedence, hotline.Immediate)
 	for i := range r.in.Steps {
 		in, path := &r.in.Steps[i], fmt.Sprintf("step[%d]", i)
 		x := Step{ID: in.ID, Party: hotline.Party(strict.Party(in.Party)), Do: Action(in.Do), Of: in.Of, Text: in.Text,
-			At: r.duration(path+".at", in.At, -1), Precedence: r.precedence(path+".precedence", in.Precedence, usual)}
-		r.step(path, i, &x)
+			At:         r.parseDuration(path+".at", in.At, -1),
+			Precedence: r.parsePrecedence(path+".precedence", in.Precedence, usual)}
+		r.checkStep(path, i, &x)
 		r.out.Steps = append(r.out.Steps, x)
 	}
 	if n := len(r.in.Steps); n == 0 || n > maxSteps {
@@ -121,8 +122,8 @@ func (r *reader) steps() {
 	}
 }
 
-// step compares one step with the steps before it.
-func (r *reader) step(path string, i int, x *Step) {
+// checkStep checks one step against the steps before it.
+func (r *reader) checkStep(path string, i int, x *Step) {
 	known, ok := actions[x.Do]
 	switch {
 	case !stepName.MatchString(x.ID):
@@ -132,7 +133,7 @@ func (r *reader) step(path string, i int, x *Step) {
 	}
 	if !ok {
 		r.Fault(path+".do", "%q is nothing that can be done; known are %s", x.Do,
-			list(slices.Sorted(maps.Keys(actions))))
+			joinNames(slices.Sorted(maps.Keys(actions))))
 		return
 	}
 	if !slices.Contains(r.out.Parties(), x.Party) {
@@ -157,11 +158,11 @@ func (r *reader) step(path string, i int, x *Step) {
 		x.Do == Inquiry && len(x.Text) > 1900 {
 		r.Fault(path+".text", "the text is too long for %s", x.Do)
 	}
-	r.reference(path, x)
+	r.checkReference(path, x)
 }
 
-// reference checks the reference of a step to another step.
-func (r *reader) reference(path string, x *Step) {
+// checkReference checks the reference of a step to another step.
+func (r *reader) checkReference(path string, x *Step) {
 	if x.Do == Detect {
 		if x.Of != "" {
 			r.Fault(path+".of", "a detection refers to nothing")
@@ -176,24 +177,24 @@ func (r *reader) reference(path string, x *Step) {
 	allowed := actions[x.Do].of
 	switch {
 	case allowed != nil && !slices.Contains(allowed, of.Do):
-		r.Fault(path+".of", "%s refers to %s, and %s is %s", x.Do, list(allowed), of.ID, of.Do)
+		r.Fault(path+".of", "%s refers to %s, and %s is %s", x.Do, joinNames(allowed), of.ID, of.Do)
 	case x.Do == Reply && !slices.Contains(r.out.To(of), x.Party), allowed == nil && of.Party != x.Party &&
 		!slices.Contains(r.out.To(of), x.Party):
 		r.Fault(path+".of", "%s is not sent to %s", of.ID, x.Party)
 	case allowed == nil && of.Do.Kind() != 0 && !of.Do.Kind().Rules().Delivered, of.Do == Silence:
 		r.Fault(path+".of", "%s of step %s, which sends nothing to another party", x.Do, of.ID)
-	case (x.Do == Acknowledge || x.Do == Silence) && (of.Party == x.Party || !of.Do.opensAck()):
+	case (x.Do == Acknowledge || x.Do == Silence) && (of.Party == x.Party || !of.Do.needsAck()):
 		r.Fault(path+".of", "%s owes no acknowledgement of %s", x.Party, of.ID)
 	}
 }
 
-func (r *reader) expectations() {
+func (r *reader) parseExpectations() {
 	for i := range r.in.Expect {
 		in, path := &r.in.Expect[i], fmt.Sprintf("expect[%d]", i)
 		x := Expectation{Of: in.Of, From: hotline.Party(strict.Party(in.From)), Is: Event(in.Is),
-			Within:     r.duration(path+".within", in.Within, 0),
-			Precedence: r.precedence(path+".precedence", in.Precedence, 0)}
-		r.expectation(path, &x)
+			Within:     r.parseDuration(path+".within", in.Within, 0),
+			Precedence: r.parsePrecedence(path+".precedence", in.Precedence, 0)}
+		r.checkExpectation(path, &x)
 		r.out.Expect = append(r.out.Expect, x)
 	}
 	if n := len(r.in.Expect); n == 0 || n > maxExpected {
@@ -201,24 +202,24 @@ func (r *reader) expectations() {
 	}
 }
 
-func (r *reader) expectation(path string, x *Expectation) {
+func (r *reader) checkExpectation(path string, x *Expectation) {
 	of := r.out.Step(x.Of)
 	switch {
 	case of == nil || actions[of.Do].kind == 0:
 		r.Fault(path+".of", "of %q is no step with a statement", x.Of)
 		return
 	case !slices.Contains(events, x.Is):
-		r.Fault(path+".is", "%q is none of %s", x.Is, list(events))
+		r.Fault(path+".is", "%q is none of %s", x.Is, joinNames(events))
 		return
 	case x.Is == Tendered && x.From != of.Party:
 		r.Fault(path+".from", "%s is the statement of %s", of.ID, of.Party)
 	case x.Is != Tendered && !slices.Contains(r.out.To(of), x.From):
 		r.Fault(path+".from", "%s is not sent to %q", of.ID, x.From)
-	case (x.Is == Acknowledged || x.Is == Escalated) && !of.Do.opensAck(), x.Is == Replied && of.Do != Inquiry:
+	case (x.Is == Acknowledged || x.Is == Escalated) && !of.Do.needsAck(), x.Is == Replied && of.Do != Inquiry:
 		r.Fault(path+".is", "no party owes that for %s", of.Do)
 	case (x.Is == Tendered || x.Is == Escalated) && x.Within == 0:
 		r.Fault(path, "say within which time it is to be %s", x.Is)
 	}
 }
 
-func list[T ~string](of []T) string { return strings.Join(hotline.Strings(of), ", ") }
+func joinNames[T ~string](of []T) string { return strings.Join(hotline.Strings(of), ", ") }

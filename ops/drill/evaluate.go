@@ -24,7 +24,7 @@ type Record struct {
 // it names.
 type Statement struct {
 	ID hotline.ID
-	// beginning of the script's digest, from the statement's mark; "" without a mark
+	// prefix of the script's digest, from the "[drill …]" mark in the text; "" without a mark
 	Script     string
 	Step       string // from the mark
 	Kind       hotline.Kind
@@ -33,7 +33,7 @@ type Statement struct {
 	Re         *hotline.ID
 	Precedence hotline.Precedence
 	Interim    bool
-	At         hotline.Time                   // tendered, or kept, in the ledger of its sender
+	At         hotline.Time                   // when the sender's ledger recorded it
 	Received   map[hotline.Party]hotline.Time // in the ledger of the addressee
 }
 
@@ -46,7 +46,7 @@ const (
 	Late    Outcome = "late"
 	Missing Outcome = "missing" // the deadline has passed without the event
 	Open    Outcome = "open"    // the event may still happen in time
-	// this ledger cannot show the event: it lies between two other parties
+	// this ledger cannot show the event: it is between two other parties
 	Unseen Outcome = "unseen"
 )
 
@@ -61,7 +61,7 @@ type Result struct {
 	Why       string       `json:"why,omitempty"`
 }
 
-// Way is the progress of one statement towards one addressee.
+// Way is the delivery timeline of one statement to one addressee.
 type Way struct {
 	Step       string             `json:"step,omitempty"`
 	ID         hotline.ID         `json:"id"`
@@ -75,7 +75,7 @@ type Way struct {
 	Acknowledged hotline.Time `json:"acknowledged,omitempty"`
 }
 
-// Evaluation is the judgement of an exercise from one ledger.
+// Evaluation is the assessment of an exercise, based on one party's ledger.
 type Evaluation struct {
 	Name     string         `json:"name,omitempty"`
 	Script   string         `json:"script,omitempty"` // beginning of its digest
@@ -94,17 +94,18 @@ type Evaluation struct {
 	Open     int            `json:"open"`
 	Share    int            `json:"on_time_percent"` // of the judged expectations, rounded down
 	AllMet   bool           `json:"all_met"`
-	Passed   bool           `json:"passed"` // by the marks in the script
+	Passed   bool           `json:"passed"` // by the script's pass criteria
 }
 
-// Evaluate judges a record by a script, from the record alone. With a nil script every sent
-// statement must be received and acknowledged, and every inquiry answered, within the terms.
+// Evaluate checks a record against a script's expectations. With a nil script it expects every
+// statement to be received and acknowledged, and every inquiry answered, within the convention's
+// time limits.
 func Evaluate(s *Script, r *Record, terms *hotline.Terms) *Evaluation {
 	v := &Evaluation{Party: r.Party, Case: r.Case, Status: hotline.Exercise, T0: r.T0, Adopted: r.Adopted,
-		Assessed: r.Assessed, Ways: ways(r), Results: []Result{}}
+		Assessed: r.Assessed, Ways: deliveryTimelines(r), Results: []Result{}}
 	pass := Pass{OnTime: 100}
 	if s == nil {
-		v.Results = byTerms(r, terms)
+		v.Results = evaluateByTerms(r, terms)
 	} else {
 		v.Name, v.Script, pass = s.Name, s.Short(), s.Pass
 		for _, x := range s.Expect {
@@ -132,8 +133,8 @@ func Evaluate(s *Script, r *Record, terms *hotline.Terms) *Evaluation {
 	return v
 }
 
-// byTerms returns the results of the acts that the convention's terms demand.
-func byTerms(r *Record, terms *hotline.Terms) []Result {
+// evaluateByTerms evaluates a record against the convention's time limits, without a script.
+func evaluateByTerms(r *Record, terms *hotline.Terms) []Result {
 	list := []Result{}
 	for i := range r.Statements {
 		x := &r.Statements[i]
@@ -164,13 +165,13 @@ func (r *Record) judgeStep(s *Script, x Expectation, terms *hotline.Terms) Resul
 		return r.judge(x, st, terms)
 	}
 	// A missing statement can still come until its time and the allowed delay are over.
-	res := Result{Expectation: x, Outcome: Open, Why: of.ID + " does not stand in this ledger"}
+	res := Result{Expectation: x, Outcome: Open, Why: of.ID + " is not in this ledger"}
 	res.Due = r.T0 + hotline.Time(of.At+x.Within)
 	switch {
 	case x.Is == Tendered:
 		res.Due -= hotline.Time(of.At)
 	case x.Within == 0:
-		res.Due += hotline.Time(allowed(x.Is, of.Precedence, terms))
+		res.Due += hotline.Time(timeLimit(x.Is, of.Precedence, terms))
 	}
 	if r.T0 > 0 && r.Now >= res.Due {
 		res.Outcome = Missing
@@ -197,8 +198,8 @@ func (r *Record) Find(s *Script, x *Step) *Statement {
 	return nil
 }
 
-// allowed returns the time that the terms give an event, in milliseconds; 0: no term.
-func allowed(is Event, p hotline.Precedence, terms *hotline.Terms) int64 {
+// timeLimit returns the convention's time limit for an event in milliseconds, or 0 if it has none.
+func timeLimit(is Event, p hotline.Precedence, terms *hotline.Terms) int64 {
 	switch is {
 	case Received:
 		return terms.NonDelivery.At(p)
@@ -210,7 +211,7 @@ func allowed(is Event, p hotline.Precedence, terms *hotline.Terms) int64 {
 	return 0
 }
 
-// judge judges one expectation of a statement that stands in the ledger.
+// judge judges one expectation of a statement that is in the ledger.
 func (r *Record) judge(x Expectation, st *Statement, terms *hotline.Terms) Result {
 	res := Result{Expectation: x, Statement: st.ID}
 	if x.Precedence != 0 && st.Precedence != x.Precedence {
@@ -224,15 +225,15 @@ func (r *Record) judge(x Expectation, st *Statement, terms *hotline.Terms) Resul
 	case Received:
 		from, res.At = st.At, from
 	case Acknowledged:
-		res.At = r.answered(st, x.From, hotline.KindAcknowledgement)
+		res.At = r.answeredAt(st, x.From, hotline.KindAcknowledgement)
 	case Replied:
-		res.At = r.answered(st, x.From, hotline.KindReply)
+		res.At = r.answeredAt(st, x.From, hotline.KindReply)
 	case Escalated:
-		res.At = r.answered(st, x.From, hotline.KindEscalation)
+		res.At = r.answeredAt(st, x.From, hotline.KindEscalation)
 	}
 	within := int64(x.Within)
 	if within == 0 {
-		within = allowed(x.Is, st.Precedence, terms)
+		within = timeLimit(x.Is, st.Precedence, terms)
 	}
 	if within == 0 {
 		res.Outcome, res.Why = Missing, "the terms know no time for it, and the script gives none"
@@ -259,9 +260,9 @@ func (r *Record) judge(x Expectation, st *Statement, terms *hotline.Terms) Resul
 	return res
 }
 
-// answered returns the time of a party's first final answer of a kind, in that party's ledger; 0
+// answeredAt returns the time of a party's first final answer of a kind, in that party's ledger; 0
 // without an answer.
-func (r *Record) answered(st *Statement, from hotline.Party, kind hotline.Kind) hotline.Time {
+func (r *Record) answeredAt(st *Statement, from hotline.Party, kind hotline.Kind) hotline.Time {
 	for i := range r.Statements {
 		a := &r.Statements[i]
 		if a.Kind == kind && a.From == from && !a.Interim && a.Re != nil && *a.Re == st.ID {
@@ -271,9 +272,9 @@ func (r *Record) answered(st *Statement, from hotline.Party, kind hotline.Kind) 
 	return 0
 }
 
-// ways returns the way of each statement to each addressee, as far as this ledger shows it.
-// Acknowledgements have no way of their own.
-func ways(r *Record) []Way {
+// deliveryTimelines returns the delivery timeline of each statement to each addressee, as far as
+// this ledger shows it. Acknowledgements are not listed separately.
+func deliveryTimelines(r *Record) []Way {
 	list := []Way{}
 	for i := range r.Statements {
 		st := &r.Statements[i]
@@ -283,7 +284,7 @@ func ways(r *Record) []Way {
 			}
 			list = append(list, Way{Step: st.Step, ID: st.ID, Kind: st.Kind, Precedence: st.Precedence,
 				From: st.From, To: to, Tendered: st.At,
-				Received: st.Received[to], Acknowledged: r.answered(st, to, hotline.KindAcknowledgement)})
+				Received: st.Received[to], Acknowledged: r.answeredAt(st, to, hotline.KindAcknowledgement)})
 		}
 	}
 	slices.SortStableFunc(list, func(a, b Way) int { return cmp.Compare(a.Tendered, b.Tendered) })

@@ -1,6 +1,6 @@
-// Package drill holds scripted exercises. Read returns the Script on which the parties agreed.
-// Evaluate judges from a Record of one party's ledger whether the expected events happened in time.
-// The package signs nothing and sends nothing.
+// Package drill reads and evaluates scripted exercises. [Read] parses the [Script] that the parties
+// agreed on. [Evaluate] checks a [Record] of one party's ledger for whether the expected events
+// happened in time. The package neither signs nor sends anything.
 package drill
 
 import (
@@ -15,13 +15,13 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Bounds of a script.
+// Limits of a script.
 const (
 	MaxFile     = 64 << 10 // bytes
 	maxSteps    = 100
 	maxExpected = 200
 	maxLength   = Millis(30 * 24 * 3600_000) // from the first step to the end of the window
-	maxScenario = 4 << 10                    // bytes: it stands in the announcement
+	maxScenario = 4 << 10                    // bytes: it is in the announcement
 )
 
 // Millis is a duration in milliseconds.
@@ -29,7 +29,7 @@ type Millis int64
 
 func (m Millis) String() string { return (time.Duration(m) * time.Millisecond).String() }
 
-// Action is an officer's act at a step.
+// Action is what an officer does at a step.
 type Action string
 
 // The actions. Each but silence is one statement.
@@ -44,11 +44,11 @@ const (
 	Reply       Action = "reply"
 	Text        Action = "text"
 	Acknowledge Action = "acknowledge"
-	Silence     Action = "silence" // no officer answers: the ladder must climb
+	Silence     Action = "silence" // no officer answers, so the page must escalate
 )
 
-// actions holds, for each action, the kind of its statement, the steps to which it may refer, and
-// whether only the leading party may act so.
+// actions gives, for each action, the kind of its statement, the steps it may refer to, and whether
+// it is reserved for the lead party.
 var actions = map[Action]struct {
 	kind  hotline.Kind
 	of    []Action // nil: any statement that was sent to the party
@@ -71,8 +71,8 @@ var actions = map[Action]struct {
 // Kind returns the kind of the action's statement; 0 for silence.
 func (a Action) Kind() hotline.Kind { return actions[a].kind }
 
-// opensAck reports whether the action's statement must be acknowledged.
-func (a Action) opensAck() bool {
+// needsAck reports whether the action's statement must be acknowledged.
+func (a Action) needsAck() bool {
 	r := a.Kind().Rules()
 	return r != nil && r.OpensAck
 }
@@ -111,11 +111,11 @@ type Expectation struct {
 	Is   Event         `json:"is"`
 	// 0: the time in the convention's terms
 	Within Millis `json:"within_ms,omitempty"`
-	// that the statement must bear; 0: any
+	// that the statement must have; 0: any
 	Precedence hotline.Precedence `json:"precedence,omitempty"`
 }
 
-// Pass holds the marks that suffice.
+// Pass holds the criteria for passing the exercise.
 type Pass struct {
 	OnTime  int `json:"on_time"` // percent of the expectations
 	Missing int `json:"missing"` // highest number of expectations that never happened
@@ -225,10 +225,10 @@ func Read(text []byte) (*Script, error) {
 	if r.File, err = strict.Read(text, MaxFile, &r.in); err != nil {
 		return nil, err
 	}
-	r.head()
-	r.facts()
-	r.steps()
-	r.expectations()
+	r.parseHeader()
+	r.parseFacts()
+	r.parseSteps()
+	r.parseExpectations()
 	r.out.Pass = Pass(r.in.Pass)
 	if p := &r.out.Pass; !r.Has("pass.on_time") {
 		p.OnTime = 100
@@ -242,7 +242,7 @@ func Read(text []byte) (*Script, error) {
 	return r.out, r.Err()
 }
 
-// marker matches the mark at the end of every text of an exercise: script and step.
+// marker matches the "[drill …]" mark that ends every exercise text and names its script and step.
 var marker = regexp.MustCompile(`\[drill ([0-9a-f]{12})/([a-z][a-z0-9-]{0,15})\]$`)
 
 // Mark returns a statement's text with the mark of script and step at its end.
@@ -250,7 +250,7 @@ func (s *Script) Mark(text, step string) string {
 	return strings.TrimSpace(text + " [drill " + s.Short() + "/" + step + "]")
 }
 
-// Short returns the beginning of the digest, as marks show it.
+// Short returns the digest prefix used in marks.
 func (s *Script) Short() string { return hex.EncodeToString(s.Digest[:6]) }
 
 // ReadMark returns script and step from the mark at the end of a text; ok is false without a mark.

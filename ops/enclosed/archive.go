@@ -24,7 +24,7 @@ var unsupported = []struct{ magic, name string }{
 const zipMagic = "PK\x03\x04"
 
 // openArchive searches b if it is a binary container, and reports whether it is one.
-func (s *search) openArchive(b []byte, at place) bool {
+func (s *search) openArchive(b []byte, at partPath) bool {
 	has := func(offset int, magic string) bool {
 		return len(b) >= offset && bytes.HasPrefix(b[offset:], []byte(magic))
 	}
@@ -35,30 +35,31 @@ func (s *search) openArchive(b []byte, at place) bool {
 		s.openTar(b, at)
 	case has(0, "\x1f\x8b\x08"):
 		if r, err := gzip.NewReader(bytes.NewReader(b)); err != nil {
-			s.fault(at, "the gzip file is incomplete or damaged")
+			s.addFault(at, "the gzip file is incomplete or damaged")
 		} else {
-			s.member(r, "", at)
+			s.openMember(r, "", at)
 		}
 	case has(0, "BZh") && has(4, "1AY&SY"):
-		s.member(bzip2.NewReader(bytes.NewReader(b)), "", at)
+		s.openMember(bzip2.NewReader(bytes.NewReader(b)), "", at)
 	case has(0, tnefMagic):
 		s.openTNEF(b, at)
 	case has(0, compoundMagic):
 		s.openCompound(b, at)
 	case has(0, "age-encryption.org/"):
-		s.fault(at, encrypted, "age")
+		s.addFault(at, encrypted, "age")
 	default:
 		return s.openCMS(b, at) || s.openUnsupported(b, at)
 	}
 	return true
 }
 
-// openUnsupported reports an archive that cannot be opened. Such formats mostly store an envelope
-// as it is, so a search may still save an urgent one; it cannot tell whether it found all.
-func (s *search) openUnsupported(b []byte, at place) bool {
+// openUnsupported reports an archive that cannot be opened, and scans its raw bytes. Such formats
+// mostly store an envelope uncompressed, so this may still rescue an urgent one, though it cannot
+// be sure to find all.
+func (s *search) openUnsupported(b []byte, at partPath) bool {
 	for _, format := range unsupported {
 		if bytes.HasPrefix(b, []byte(format.magic)) {
-			s.fault(at, "hotline cannot open %s archives: unpack it, and read its files", format.name)
+			s.addFault(at, "hotline cannot open %s archives: unpack it, and read its files", format.name)
 			s.scan(b, at)
 			return true
 		}
@@ -67,7 +68,7 @@ func (s *search) openUnsupported(b []byte, at place) bool {
 }
 
 // openTrailingZip searches b if it ends with a ZIP archive, as a self-extracting one does.
-func (s *search) openTrailingZip(b []byte, at place) bool {
+func (s *search) openTrailingZip(b []byte, at partPath) bool {
 	i := bytes.Index(b, []byte(zipMagic))
 	if i < 0 {
 		return false
@@ -80,10 +81,10 @@ func (s *search) openTrailingZip(b []byte, at place) bool {
 	return true
 }
 
-func (s *search) openZip(b []byte, at place) {
+func (s *search) openZip(b []byte, at partPath) {
 	archive, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // no name is used as a path
-		s.fault(at, "the ZIP archive is incomplete or damaged: ask the sender for it again")
+		s.addFault(at, "the ZIP archive is incomplete or damaged: ask the sender for it again")
 		return
 	}
 	const flagEncrypted, methodBzip2 = 1, 12
@@ -98,20 +99,20 @@ func (s *search) openZip(b []byte, at place) {
 			continue
 		}
 		if f.Flags&flagEncrypted != 0 {
-			s.fault(at.inside(f.Name), "the ZIP archive has a password: unpack it, and read its files")
+			s.addFault(at.child(f.Name), "the ZIP archive has a password: unpack it, and read its files")
 			continue
 		}
 		r, err := f.Open()
 		if err != nil {
-			s.fault(at.inside(f.Name), "%v: unpack the archive with another program, and read its files", err)
+			s.addFault(at.child(f.Name), "%v: unpack the archive with another program, and read its files", err)
 			continue
 		}
-		s.member(r, f.Name, at)
+		s.openMember(r, f.Name, at)
 		_ = r.Close() // only read
 	}
 }
 
-func (s *search) openTar(b []byte, at place) {
+func (s *search) openTar(b []byte, at partPath) {
 	archive := tar.NewReader(bytes.NewReader(b))
 	for !s.stopped {
 		h, err := archive.Next()
@@ -119,10 +120,10 @@ func (s *search) openTar(b []byte, at place) {
 		case err == io.EOF:
 			return
 		case err != nil && !errors.Is(err, tar.ErrInsecurePath):
-			s.fault(at, "the tar archive is incomplete or damaged: ask the sender for it again")
+			s.addFault(at, "the tar archive is incomplete or damaged: ask the sender for it again")
 			return
 		case h.Typeflag != tar.TypeLink && h.FileInfo().Mode().IsRegular():
-			s.member(archive, h.Name, at)
+			s.openMember(archive, h.Name, at)
 		}
 	}
 }

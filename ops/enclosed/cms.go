@@ -2,7 +2,7 @@ package enclosed
 
 import "bytes"
 
-// encrypted is the fault of a part that only its addressee's own tools can open.
+// encrypted is the error text for a part that only the recipient's own tools can decrypt.
 const encrypted = "encrypted with %s: decrypt it, and read the result"
 
 // Object identifiers of CMS content types (RFC 5652, RFC 5083), as encoded in BER.
@@ -27,11 +27,11 @@ const (
 )
 
 // openCMS searches b if it is an S/MIME body, and reports whether it is one. The signature is not
-// checked: the content of an envelope proves itself.
+// checked, because an envelope's content has its own.
 //
 // The CMS libraries for Go parse BER recursively and without a depth limit, so one mail could
 // overflow the stack of a node. Finding the content takes only a flat pass.
-func (s *search) openCMS(b []byte, at place) bool {
+func (s *search) openCMS(b []byte, at partPath) bool {
 	outer, _, rest := nextBER(b)
 	tag, oid, rest := nextBER(rest)
 	if outer != tagSequence || tag != tagOID {
@@ -41,14 +41,14 @@ func (s *search) openCMS(b []byte, at place) bool {
 	case oidSigned:
 		content, complete := signedContent(rest)
 		before := len(s.Faults)
-		s.member(bytes.NewReader(content), "", at)
+		s.openMember(bytes.NewReader(content), "", at)
 		if !complete && len(s.Faults) == before {
-			s.fault(at, "the signed mail is incomplete or damaged: ask the sender for it again")
+			s.addFault(at, "the signed mail is incomplete or damaged: ask the sender for it again")
 		}
 	case oidEnveloped, oidEncrypted, oidAuthEnveloped:
-		s.fault(at, encrypted, "S/MIME")
+		s.addFault(at, encrypted, "S/MIME")
 	case oidCompressed:
-		s.fault(at, "compressed with S/MIME: save its attachments with a mail program, and read those")
+		s.addFault(at, "compressed with S/MIME: save its attachments with a mail program, and read those")
 	default:
 		return false
 	}

@@ -1,9 +1,9 @@
-// Package enclosed finds envelopes in files as people and mail programs make them: alone, in
-// mails, in archives, or among other bytes.
+// Package enclosed extracts Hotline envelopes from the files that they arrive in: bare, attached to
+// mails, inside archives, or among other bytes.
 //
-// A container is recognised by its content, never by its name, and is opened before any search for
-// bytes: most containers store an envelope in pieces, and a search would return it with their
-// framing inside. Whatever may hold an envelope and cannot be read is reported.
+// Containers are recognised by content, never by name, and are unpacked before any byte scan, since
+// most store an envelope in pieces with framing between them. Anything that may hold an envelope
+// but cannot be read is reported.
 package enclosed
 
 import (
@@ -65,9 +65,9 @@ func Envelopes(path string) ([][]byte, error) {
 
 func contentOf(raw []byte) Content {
 	s := search{left: maxBytes}
-	s.open(raw, place{})
+	s.open(raw, partPath{})
 	if s.results == 0 {
-		s.None = hotline.Refuse(hotline.CodeMalformed, "no envelope in %s", describe(raw, s.others))
+		s.None = hotline.Refuse(hotline.CodeMalformed, "no envelope in %s", describeMail(raw, s.others))
 	}
 	return s.Content
 }
@@ -82,14 +82,14 @@ type search struct {
 	stopped bool  // a limit for the whole file was reached
 }
 
-// place locates a part within the file.
-type place struct {
+// partPath is the path to a part through the nested containers of a file.
+type partPath struct {
 	names []string // of the part and of the containers around it, where they have names
 	depth int
 }
 
-// inside returns the place of a part of p. name may be empty.
-func (p place) inside(name string) place {
+// child returns the path of a part within p. name may be empty.
+func (p partPath) child(name string) partPath {
 	if p.depth++; name != "" {
 		p.names = append(slices.Clip(p.names), name)
 	}
@@ -97,7 +97,7 @@ func (p place) inside(name string) place {
 }
 
 // String quotes the innermost names, which the sender chose.
-func (p place) String() string {
+func (p partPath) String() string {
 	var quoted []string
 	for _, name := range slices.Backward(p.names[max(0, len(p.names)-3):]) {
 		quoted = append(quoted, fmt.Sprintf("%.80q", name))
@@ -105,8 +105,8 @@ func (p place) String() string {
 	return strings.Join(quoted, " in ")
 }
 
-// fault reports a part that cannot be read.
-func (s *search) fault(at place, format string, args ...any) {
+// addFault reports a part that cannot be read.
+func (s *search) addFault(at partPath, format string, args ...any) {
 	s.results++
 	text := fmt.Sprintf(format, args...)
 	if len(at.names) > 0 {
@@ -120,8 +120,8 @@ func (s *search) fault(at place, format string, args ...any) {
 	}
 }
 
-// stop ends the search at a limit for the whole file.
-func (s *search) stop(limit int, unit string) {
+// stopAtLimit ends the search at a limit for the whole file.
+func (s *search) stopAtLimit(limit int, unit string) {
 	if !s.stopped {
 		s.stopped = true
 		s.results++
@@ -132,18 +132,18 @@ func (s *search) stop(limit int, unit string) {
 }
 
 // open searches a file or a part according to its type.
-func (s *search) open(b []byte, at place) {
+func (s *search) open(b []byte, at partPath) {
 	if s.parts++; s.parts > maxParts {
-		s.stop(maxParts, "parts")
+		s.stopAtLimit(maxParts, "parts")
 	}
 	switch {
 	case s.stopped:
 	case at.depth > maxDepth:
-		s.fault(at, "packed more than %d levels deep: unpack it, and read its files", maxDepth)
+		s.addFault(at, "packed more than %d levels deep: unpack it, and read its files", maxDepth)
 	case bytes.HasPrefix(b[min(1, len(b)):], marker):
 		s.scan(b, at)
 	case damagedStart(b):
-		s.fault(at, "an envelope is incomplete or damaged")
+		s.addFault(at, "an envelope is incomplete or damaged")
 		s.scan(b, at)
 	case s.openArchive(b, at), s.openMail(b, at), s.openTrailingZip(b, at):
 	default:
@@ -158,26 +158,27 @@ func (s *search) unpack(r io.Reader) ([]byte, error) {
 	}
 	b, err := io.ReadAll(io.LimitReader(r, min(s.left, MaxFile)+1))
 	if s.left -= int64(len(b)); s.left < 0 {
-		s.stop(maxBytes>>20, "MiB")
+		s.stopAtLimit(maxBytes>>20, "MiB")
 	} else if len(b) > MaxFile {
 		err = fmt.Errorf("larger than %d MiB", MaxFile>>20)
 	}
 	return b, err
 }
 
-// member searches one file of a container.
-func (s *search) member(r io.Reader, name string, container place) {
-	at := container.inside(name)
+// openMember searches one file of a container.
+func (s *search) openMember(r io.Reader, name string, container partPath) {
+	at := container.child(name)
 	b, err := s.unpack(r)
 	before := len(s.Faults)
-	s.file(b, name, at)
+	s.openFile(b, name, at)
 	if err != nil && len(s.Faults) == before {
-		s.fault(at, "cannot be unpacked to its end: %v", err)
+		s.addFault(at, "cannot be unpacked to its end: %v", err)
 	}
 }
 
-// file searches an unpacked file, and reports it if its name promises more than it holds.
-func (s *search) file(b []byte, name string, at place) {
+// openFile searches an unpacked file, and reports it if it is named like an envelope but holds
+// none.
+func (s *search) openFile(b []byte, name string, at partPath) {
 	if bytes.HasPrefix(b, []byte("\x00\x05\x16\x07")) {
 		return // AppleDouble: macOS adds such metadata under the name of the real file
 	}
@@ -186,18 +187,18 @@ func (s *search) file(b []byte, name string, at place) {
 	switch name = strings.ToLower(name); {
 	case s.results > before || s.stopped:
 	case strings.HasSuffix(name, ".sealed"):
-		s.fault(at, "a sealed file is taken only by itself: save it, and read it with hotline envelope read")
+		s.addFault(at, "a sealed file is taken only by itself: save it, and read it with hotline envelope read")
 	case path.Ext(name) == ".gpg" || path.Ext(name) == ".pgp":
-		s.fault(at, encrypted, "OpenPGP")
+		s.addFault(at, encrypted, "OpenPGP")
 	case strings.Contains(path.Base(name), hotline.EnvelopeSuffix) && !slices.Contains(companions, path.Ext(name)):
-		s.fault(at, "named like an envelope, but holds none: ask the sender for it again")
+		s.addFault(at, "named like an envelope, but holds none: ask the sender for it again")
 	case name != "" && !strings.HasSuffix(name, "/"):
 		s.skip(at)
 	}
 }
 
-// skip names a part without an envelope: it may be one that is damaged beyond recognition.
-func (s *search) skip(at place) {
+// skip records a part in which no envelope was found, in case it is one damaged beyond recognition.
+func (s *search) skip(at partPath) {
 	switch n := len(s.Skipped); {
 	case n < maxFaults:
 		s.Skipped = append(s.Skipped, hotline.Refuse(hotline.CodeMalformed, "%s holds no envelope", at))
@@ -230,7 +231,7 @@ var marker = hotline.MustMarshal("hotline-envelope/1")
 
 // scan finds envelopes among other bytes. It cuts at each marker first: an incomplete envelope
 // would otherwise swallow the start of the next one.
-func (s *search) scan(b []byte, at place) {
+func (s *search) scan(b []byte, at partPath) {
 	for i := bytes.Index(b, marker); i >= 0 && !s.stopped; {
 		start, end, next := max(i-1, 0), len(b), -1
 		if n := bytes.Index(b[i+len(marker):], marker); n >= 0 {
@@ -240,10 +241,10 @@ func (s *search) scan(b []byte, at place) {
 		if list, _ := hotline.EnvelopesIn(b[start:end]); len(list) > 0 {
 			s.add(list[0])
 		} else {
-			s.fault(at, "an envelope is incomplete or damaged")
+			s.addFault(at, "an envelope is incomplete or damaged")
 		}
 		if s.parts++; s.parts > maxParts {
-			s.stop(maxParts, "parts")
+			s.stopAtLimit(maxParts, "parts")
 		}
 		i = next
 	}
@@ -254,7 +255,7 @@ func (s *search) add(raw []byte) {
 	switch {
 	case slices.ContainsFunc(s.Envelopes, func(e []byte) bool { return bytes.Equal(e, raw) }):
 	case len(s.Envelopes) == maxEnvelopes:
-		s.stop(maxEnvelopes, "envelopes")
+		s.stopAtLimit(maxEnvelopes, "envelopes")
 	default:
 		s.Envelopes = append(s.Envelopes, bytes.Clone(raw)) // a slice would pin the whole file
 	}

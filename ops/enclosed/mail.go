@@ -21,7 +21,7 @@ const maxHeader = 1 << 20 // bytes
 var mboxStart = regexp.MustCompile(`\AFrom [^\n]*\n[!-9;-~]+:`)
 
 // openMail searches b if it is a mail or an mbox file, and reports whether it is one.
-func (s *search) openMail(b []byte, at place) bool {
+func (s *search) openMail(b []byte, at partPath) bool {
 	b = trimStart(b)
 	if mboxStart.Match(b) {
 		s.openMbox(b, at)
@@ -29,14 +29,14 @@ func (s *search) openMail(b []byte, at place) bool {
 	}
 	h, body, ok := splitMail(b)
 	if ok {
-		s.entity(h, body, at)
+		s.openEntity(h, body, at)
 	}
 	return ok
 }
 
 func trimStart(b []byte) []byte { return bytes.TrimLeft(b, "\ufeff\r\n") }
 
-func (s *search) openMbox(b []byte, at place) {
+func (s *search) openMbox(b []byte, at partPath) {
 	for number := 1; len(b) > 0 && !s.stopped; number++ {
 		_, b, _ = bytes.Cut(b, []byte("\n"))
 		end := 0
@@ -46,7 +46,7 @@ func (s *search) openMbox(b []byte, at place) {
 			}
 			end += len(line)
 		}
-		s.open(b[:end], at.inside(fmt.Sprintf("mail %d", number)))
+		s.open(b[:end], at.child(fmt.Sprintf("mail %d", number)))
 		b = b[end:]
 	}
 }
@@ -63,43 +63,44 @@ func splitMail(b []byte) (h message.Header, body []byte, ok bool) {
 	return message.Header{Header: fields}, b[int(head.Size())-head.Len()-r.Buffered():], true
 }
 
-// entity searches a mail or one of its MIME parts.
-func (s *search) entity(h message.Header, body []byte, at place) {
+// openEntity searches a mail or one of its MIME parts.
+func (s *search) openEntity(h message.Header, body []byte, at partPath) {
 	kind, params, _ := h.ContentType()
 	_, disposition, _ := h.ContentDisposition()
 	name := cmp.Or(disposition["filename"], params["name"])
 	switch {
 	case kind == "message/partial":
-		s.fault(at, "the mail was split into several: join them with a mail program, and read the result")
+		s.addFault(at, "the mail was split into several: join them with a mail program, and read the result")
 		return
 	case strings.HasPrefix(kind, "multipart/") && params["boundary"] != "":
-		s.multipart(body, params["boundary"], at.inside(""))
+		s.openMultipart(body, params["boundary"], at.child(""))
 		return
 	}
 	// With an unknown charset or encoding New fails, but returns the body as it is.
 	e, _ := message.New(h, bytes.NewReader(body))
 	before, faults := s.results, len(s.Faults)
 	b, err := s.unpack(e.Body)
-	at = at.inside(name)
-	s.file(b, name, at)
+	at = at.child(name)
+	s.openFile(b, name, at)
 	if err != nil && len(s.Faults) == faults {
 		// A list server's footer or another mail follows the encoded body, or the body is damaged.
 		s.open(body, at)
 		if s.results == before && (name != "" || !strings.HasPrefix(kind, "text/")) {
-			s.fault(at, "a part of the mail cannot be decoded: %v", err)
+			s.addFault(at, "a part of the mail cannot be decoded: %v", err)
 		}
 	}
 	if s.results == before && kind != "" && !strings.HasPrefix(kind, "text/") {
 		s.others = append(s.others, fmt.Sprintf("%.60q", cmp.Or(name, kind)))
 		if name == "" {
-			s.skip(at.inside(kind))
+			s.skip(at.child(kind))
 		}
 	}
 }
 
-// multipart searches the parts of a body, and the text around them, which a MIME reader discards:
-// the next of several joined mails is there, or the whole body if the boundary is wrong.
-func (s *search) multipart(body []byte, boundary string, at place) {
+// openMultipart searches the parts of a MIME body, and also the text around them, which a MIME
+// reader discards. That text holds the next of several concatenated mails, or the whole body if the
+// boundary is wrong.
+func (s *search) openMultipart(body []byte, boundary string, at partPath) {
 	if at.depth > maxDepth {
 		s.open(body, at) // reports the depth
 		return
@@ -118,19 +119,19 @@ func (s *search) multipart(body []byte, boundary string, at place) {
 		if part, err = parts.NextPart(); err == nil {
 			var b []byte
 			b, err = s.unpack(part)
-			s.entity(message.Header{Header: part.Header}, b, at)
+			s.openEntity(message.Header{Header: part.Header}, b, at)
 		}
 	}
 	_, epilogue, closed := bytes.Cut(body, []byte("\n--"+boundary+"--"))
-	// A part that was cut off has reported itself.
+	// A truncated part has already been reported.
 	if err != io.EOF && !s.stopped && (closed || len(s.Faults) == faults) {
-		s.fault(at, "the mail is incomplete or damaged, and envelopes may be missing: ask the sender for it again")
+		s.addFault(at, "the mail is incomplete or damaged, and envelopes may be missing: ask the sender for it again")
 	}
 	s.open(epilogue, at)
 }
 
-// describe names a mail by its sender and subject, and the files attached to it.
-func describe(raw []byte, others []string) string {
+// describeMail names a mail by its sender and subject, and the files attached to it.
+func describeMail(raw []byte, others []string) string {
 	if raw = trimStart(raw); mboxStart.Match(raw) {
 		_, raw, _ = bytes.Cut(raw, []byte("\n"))
 	}

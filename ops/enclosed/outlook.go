@@ -15,14 +15,14 @@ const (
 
 // openTNEF searches the attributes of a winmail.dat (MS-OXTNEF). After the signature and a key of
 // two bytes, each attribute has a level, an id, a length, its data and a checksum.
-func (s *search) openTNEF(b []byte, at place) {
+func (s *search) openTNEF(b []byte, at partPath) {
 	const head, checksum = 9, 2
 	const attachTitle, attachData = 0x00018010, 0x0006800f
 	name := ""
 	// A line end may follow the last attribute.
 	for b = b[min(len(b), len(tnefMagic)+2):]; len(b) > len("\r\n") && !s.stopped; {
 		if len(b) < head || int64(binary.LittleEndian.Uint32(b[5:])) > int64(len(b)-head) {
-			s.fault(at, "the winmail.dat is incomplete or damaged: ask the sender for it again")
+			s.addFault(at, "the winmail.dat is incomplete or damaged: ask the sender for it again")
 			s.scan(b, at)
 			return
 		}
@@ -32,12 +32,12 @@ func (s *search) openTNEF(b []byte, at place) {
 		case id == attachTitle:
 			name = strings.TrimRight(string(data), "\x00")
 		case id == attachData:
-			s.file(data, name, at.inside(name))
+			s.openFile(data, name, at.child(name))
 			name = ""
 		case nested >= 0: // an attached mail, among other properties
-			s.open(nestedTNEF(data, nested), at.inside(name))
+			s.open(nestedTNEF(data, nested), at.child(name))
 		default:
-			s.open(data, at.inside(""))
+			s.open(data, at.child(""))
 		}
 	}
 }
@@ -56,15 +56,15 @@ func nestedTNEF(data []byte, offset int) []byte {
 }
 
 // openCompound searches the streams of a compound file (MS-CFB), whose sectors may be in any order.
-func (s *search) openCompound(b []byte, at place) {
+func (s *search) openCompound(b []byte, at partPath) {
 	file, err := mscfb.New(bytes.NewReader(b))
 	if err != nil {
-		s.fault(at, "the Outlook or Office file is incomplete or damaged: save its attachments, and read those")
+		s.addFault(at, "the Outlook or Office file is incomplete or damaged: save its attachments, and read those")
 		return
 	}
 	for _, stream := range file.File {
 		if stream.Size > 0 && !stream.FileInfo().IsDir() {
-			s.member(stream, "", at)
+			s.openMember(stream, "", at)
 		}
 	}
 }

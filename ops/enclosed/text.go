@@ -10,8 +10,8 @@ var uuStart = regexp.MustCompile(`\Abegin [0-7]{3,4} (.+)`)
 
 // openText searches bytes of no known type. They may end with the source of a mail, as a bounce or
 // an inline forward quotes it.
-func (s *search) openText(b []byte, at place) {
-	start := quotedMail(b)
+func (s *search) openText(b []byte, at partPath) {
+	start := quotedMailOffset(b)
 	h, body, isMail := splitMail(b[start:])
 	if isMail {
 		b = b[:start]
@@ -19,12 +19,12 @@ func (s *search) openText(b []byte, at place) {
 	s.scan(b, at)
 	s.openEncoded(b, at)
 	if isMail {
-		s.entity(h, body, at.inside(""))
+		s.openEntity(h, body, at.child(""))
 	}
 }
 
-// quotedMail returns the offset of the first header field of a multipart body, or len(b).
-func quotedMail(b []byte) int {
+// quotedMailOffset returns the offset of the first header field of a multipart body, or len(b).
+func quotedMailOffset(b []byte) int {
 	const field = "content-type: multipart/"
 	for i := 0; i+len(field) <= len(b); i++ {
 		if b[i]|0x20 == 'c' && bytes.EqualFold(b[i:i+len(field)], []byte(field)) {
@@ -35,7 +35,7 @@ func quotedMail(b []byte) int {
 }
 
 // openEncoded searches the files that are written out in a text, uuencoded or as base64.
-func (s *search) openEncoded(b []byte, at place) {
+func (s *search) openEncoded(b []byte, at partPath) {
 	for len(b) > 0 && !s.stopped {
 		line, rest := cutLine(b)
 		switch {
@@ -43,15 +43,15 @@ func (s *search) openEncoded(b []byte, at place) {
 			var file []byte
 			name := string(uuStart.FindSubmatch(line)[1])
 			file, rest = uudecode(rest)
-			s.member(bytes.NewReader(file), name, at)
+			s.openMember(bytes.NewReader(file), name, at)
 		case len(line) >= 40 && isBase64(line):
 			var file []byte
 			file, rest = base64Block(b)
-			s.member(bytes.NewReader(file), "", at)
+			s.openMember(bytes.NewReader(file), "", at)
 		case string(line) == "-----BEGIN PGP MESSAGE-----":
-			s.fault(at, encrypted, "OpenPGP")
+			s.addFault(at, encrypted, "OpenPGP")
 		case bytes.HasPrefix(line, []byte("(This file must be converted with BinHex")):
-			s.fault(at, "encoded with BinHex: save the attachment with a mail program, and read that")
+			s.addFault(at, "encoded with BinHex: save the attachment with a mail program, and read that")
 		}
 		b = rest
 	}

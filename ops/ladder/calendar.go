@@ -18,7 +18,8 @@ type slot struct {
 	shift       int
 }
 
-// calendar holds one rota and the time range for which its watches are computed.
+// calendar expands one rota over a time range into watches (periods with the same officers on
+// call).
 type calendar struct {
 	r           *reader
 	x           *rotaFile
@@ -28,17 +29,17 @@ type calendar struct {
 	from, until int64
 }
 
-// rota returns rota i with its watches in the time between from and until.
-func (r *reader) rota(i int, from, until int64) hotline.Rota {
+// expandRota returns rota i with its watches in the time between from and until.
+func (r *reader) expandRota(i int, from, until int64) hotline.Rota {
 	x := &r.Rotas[i]
-	zone, _ := time.LoadLocation(x.Zone) // check has proved that the zone loads
+	zone, _ := time.LoadLocation(x.Zone) // check has verified that the zone loads
 	c := &calendar{r: r, x: x, path: fmt.Sprintf("rota[%d]", i), zone: zone, people: x.people(),
 		from: from, until: until}
 	slots := c.slots()
-	if !c.fills(slots) {
+	if !c.checkCoverage(slots) {
 		return hotline.Rota{}
 	}
-	slots = c.covered(slots)
+	slots = c.applyCovers(slots)
 	out := hotline.Rota{Name: x.Name, Zone: x.Zone, People: c.people, Watches: c.watches(slots)}
 	if n := len(out.Watches); n > hotline.MaxWatches {
 		r.Fault("days", "rota %s changes %d times, at most %d can be signed: take fewer days", x.Name,
@@ -47,8 +48,8 @@ func (r *reader) rota(i int, from, until int64) hotline.Rota {
 	return out
 }
 
-// slots returns the shifts that touch the calendar's time range, in order. One day before the range
-// is included: in an overlap, the earlier shift still stands beside the next one.
+// slots returns the shifts that overlap the calendar's range, in order. The day before the range is
+// included, because its last shift may still be in handover.
 func (c *calendar) slots() []slot {
 	var list []slot
 	first := time.Unix(c.from*60, 0).In(c.zone)
@@ -62,7 +63,8 @@ func (c *calendar) slots() []slot {
 			}
 			from, until := s.minutes()
 			path := fmt.Sprintf("%s.shift[%d]", c.path, j)
-			x := slot{c.at(path+".from", day, from, told), c.at(path+".until", day, until, told), c.bits(s.Officers), j}
+			x := slot{c.toUTCMinute(path+".from", day, from, told), c.toUTCMinute(path+".until", day, until, told),
+				c.officerMask(s.Officers), j}
 			if x.until > c.from-24*60 && x.from < c.until {
 				list = append(list, x)
 			}
@@ -85,17 +87,17 @@ func (c *calendar) week(day time.Time) int64 {
 	return (weeks%c.x.Weeks+c.x.Weeks)%c.x.Weeks + 1
 }
 
-func (c *calendar) bits(names []string) (bits uint64) {
+func (c *calendar) officerMask(names []string) (bits uint64) {
 	for _, name := range names {
 		bits |= 1 << slices.Index(c.people, name)
 	}
 	return bits
 }
 
-// at returns the minute at which the zone's clocks show a time of a day. Around a change of the
-// clocks, a wall time may be missing or come twice. Such a time is refused within the calendar's
-// range: two officers would disagree about the change of the watch.
-func (c *calendar) at(path string, day time.Time, minute int, told map[string]bool) int64 {
+// toUTCMinute converts a local time of day to UTC minutes. Around a daylight saving change a local
+// time may be skipped or repeated. Within the calendar's range such a time is refused, since two
+// officers would disagree about when the watch changes.
+func (c *calendar) toUTCMinute(path string, day time.Time, minute int, told map[string]bool) int64 {
 	wall := day.Add(time.Duration(minute) * time.Minute)
 	var found []int64
 	for _, near := range []time.Duration{-26 * time.Hour, 26 * time.Hour} {
@@ -109,8 +111,8 @@ func (c *calendar) at(path string, day time.Time, minute int, told map[string]bo
 	if len(found) == 1 {
 		return found[0]
 	}
-	// Midnight is never refused, since a day must end: the offset before the change of the clocks
-	// decides.
+	// Midnight is never refused, since a day must end: it uses the offset from before the clock
+	// change.
 	_, offset := wall.Add(-26 * time.Hour).In(c.zone).Zone()
 	t := wall.Add(-time.Duration(offset)*time.Second).Unix() / 60
 	if minute%(24*60) == 0 {
@@ -128,8 +130,8 @@ func (c *calendar) at(path string, day time.Time, minute int, told map[string]bo
 	return t
 }
 
-// fills reports whether exactly one shift is on call in each minute.
-func (c *calendar) fills(slots []slot) bool {
+// checkCoverage reports whether exactly one shift is on call in each minute.
+func (c *calendar) checkCoverage(slots []slot) bool {
 	covered, before := c.from, -1
 	for i, s := range slots {
 		if s.until <= c.from {
@@ -138,40 +140,41 @@ func (c *calendar) fills(slots []slot) bool {
 		path := fmt.Sprintf("%s.shift[%d]", c.path, s.shift)
 		switch {
 		case s.from > covered:
-			c.hole(before, slots, covered, s.from)
+			c.reportGap(before, slots, covered, s.from)
 			return false
 		case before >= 0 && s.from < covered:
 			c.r.Fault(path, "rota %s: overlaps the shift on line %d, from %s to %s: put both people into one shift, or use overlap",
 				c.x.Name,
-				c.r.Line(fmt.Sprintf("%s.shift[%d]", c.path, slots[before].shift)), c.show(s.from),
-				c.show(min(covered, s.until)))
+				c.r.Line(fmt.Sprintf("%s.shift[%d]", c.path, slots[before].shift)), c.formatMinute(s.from),
+				c.formatMinute(min(covered, s.until)))
 			return false
 		}
 		covered, before = s.until, i
 	}
 	if covered < c.until {
-		c.hole(before, slots, covered, c.until)
+		c.reportGap(before, slots, covered, c.until)
 		return false
 	}
 	return true
 }
 
-func (c *calendar) hole(before int, slots []slot, from, until int64) {
+func (c *calendar) reportGap(before int, slots []slot, from, until int64) {
 	path := c.path
 	if before >= 0 {
 		path = fmt.Sprintf("%s.shift[%d]", c.path, slots[before].shift)
 	}
-	c.r.Fault(path, "rota %s: no officer is on call from %s to %s", c.x.Name, c.show(from), c.show(until))
+	c.r.Fault(path, "rota %s: no officer is on call from %s to %s", c.x.Name, c.formatMinute(from),
+		c.formatMinute(until))
 }
 
-func (c *calendar) show(minute int64) string {
+func (c *calendar) formatMinute(minute int64) string {
 	return time.Unix(minute*60, 0).In(c.zone).Format("Mon 2006-01-02 15:04")
 }
 
-// watches returns the watches between the changes of officers. Officers stay for the overlap after
-// the end of their shift.
+// watches returns the periods during which the officers on call do not change. Officers stay on
+// call for the handover overlap after their shift.
 func (c *calendar) watches(slots []slot) []hotline.Watch {
-	overlap, _ := duration(c.x.Overlap) // check has proved the form
+	overlap, _ := parseDuration(c.x.Overlap) // already validated by check
 	stay := int64(overlap / time.Minute)
 	changes := []int64{c.from, c.until}
 	for _, s := range slots {

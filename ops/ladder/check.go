@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	_ "time/tzdata" // rules of time zones for machines that have none
+	_ "time/tzdata" // for machines without a time zone database
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/page/kinds"
@@ -28,7 +28,7 @@ var (
 // weekdays are the values of a shift's days.
 var weekdays = []string{"mon", "tue", "wed", "thu", "fri", "sat", "sun"}
 
-// check notes the faults of the file's single parts, before the parts form a ladder.
+// check validates each table of the file on its own, before the ladder is assembled.
 func (r *reader) check() {
 	if !partyName.MatchString(r.Party) {
 		r.Fault("party", "party %q is no party's code: write your own, as XA", r.Party)
@@ -68,7 +68,7 @@ func (r *reader) checkChannels() {
 func (r *reader) checkOfficers() {
 	for i, o := range r.Officers {
 		path := fmt.Sprintf("officer[%d]", i)
-		if !r.isOwn(path+".name", o.Name) {
+		if !r.isOurOfficer(path+".name", o.Name) {
 			continue
 		}
 		if j := slices.IndexFunc(r.Officers[:i], func(x officerFile) bool { return x.Name == o.Name }); j >= 0 {
@@ -89,9 +89,8 @@ func (r *reader) checkOfficers() {
 	}
 }
 
-// isOwn reports whether name is the role name of an officer of this party, and notes a fault
-// otherwise.
-func (r *reader) isOwn(path, name string) bool {
+// isOurOfficer reports whether name is one of this party's officers, and records an error if not.
+func (r *reader) isOurOfficer(path, name string) bool {
 	switch {
 	case !roleName.MatchString(name):
 		r.Fault(path, "%q is no officer's role name, as %s-L1", name, r.Party)
@@ -103,9 +102,11 @@ func (r *reader) isOwn(path, name string) bool {
 	return false
 }
 
-// reachable notes a fault unless name is an officer of this party with channels.
-func (r *reader) reachable(path, name string) {
-	if r.isOwn(path, name) && !slices.ContainsFunc(r.Officers, func(o officerFile) bool { return o.Name == name }) {
+// checkReachable records an error unless name is one of this party's officers and has a paging
+// channel.
+func (r *reader) checkReachable(path, name string) {
+	if r.isOurOfficer(path, name) &&
+		!slices.ContainsFunc(r.Officers, func(o officerFile) bool { return o.Name == name }) {
 		r.Fault(path, "%s has no channel: add an [[officer]]", name)
 	}
 }
@@ -166,11 +167,11 @@ func (r *reader) checkRota(i int) {
 			shortest = min(shortest, length)
 		}
 	}
-	if d, err := duration(x.Overlap); err != nil || d%time.Minute != 0 {
+	if d, err := parseDuration(x.Overlap); err != nil || d%time.Minute != 0 {
 		r.Fault(path+".overlap", "rota %s: overlap %q is to be whole minutes, as 15m", x.Name, x.Overlap)
 	} else if d > shortest {
 		r.Fault(path+".overlap", "rota %s: the overlap of %s is longer than a shift of %s", x.Name,
-			span(d), span(shortest))
+			formatDuration(d), formatDuration(shortest))
 	}
 	for j := range x.Covers {
 		r.checkCover(x, fmt.Sprintf("%s.cover[%d]", path, j), &x.Covers[j])
@@ -206,7 +207,7 @@ func (r *reader) checkShift(x *rotaFile, path string, s *shiftFile) (length time
 		r.Fault(path+".officers", "the shift has no officers: give them by role name")
 	}
 	for i, name := range s.Officers {
-		r.reachable(path+".officers", name)
+		r.checkReachable(path+".officers", name)
 		if slices.Contains(s.Officers[:i], name) {
 			r.Fault(path+".officers", "%s stands there twice", name)
 		}
@@ -223,7 +224,7 @@ func (r *reader) checkShift(x *rotaFile, path string, s *shiftFile) (length time
 func (s *shiftFile) minutes() (from, until int) {
 	of := func(t string) int {
 		var h, m int
-		_, _ = fmt.Sscanf(t, "%d:%d", &h, &m) // checkShift has proved the form
+		_, _ = fmt.Sscanf(t, "%d:%d", &h, &m) // already validated by checkShift
 		return h*60 + m
 	}
 	if from, until = of(s.From), of(s.Until); until <= from {
@@ -253,7 +254,7 @@ func (x *rotaFile) people() []string {
 	return list
 }
 
-// checkUse notes a fault for each rota and officer without a place on any rung.
+// checkUse records an error for each rota and officer that no rung uses.
 func (r *reader) checkUse() {
 	used := map[string]bool{}
 	for _, rung := range slices.Concat(r.Owing, r.Receiving) {
@@ -283,8 +284,8 @@ func (r *reader) checkUse() {
 	}
 }
 
-// duration returns a length of time such as 90s or 1h30m, and 0 for an empty text.
-func duration(s string) (time.Duration, error) {
+// parseDuration returns a length of time such as 90s or 1h30m, and 0 for an empty text.
+func parseDuration(s string) (time.Duration, error) {
 	if s == "" {
 		return 0, nil
 	}
@@ -295,8 +296,8 @@ func duration(s string) (time.Duration, error) {
 	return d, nil
 }
 
-// span returns a length of time as text, without the zeros that time.Duration writes.
-func span(d time.Duration) string {
+// formatDuration formats a duration without the zero units that time.Duration prints.
+func formatDuration(d time.Duration) string {
 	s := d.String()
 	if strings.HasSuffix(s, "m0s") {
 		s = s[:len(s)-2]

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Setting holds the time and the documents against which a ladder is checked.
+// Setting holds the current time and the documents against which a ladder is checked.
 type Setting struct {
 	Now       hotline.Time
 	Directory *hotline.Directory // of the party; nil: no check of the officers
@@ -18,7 +18,7 @@ type Setting struct {
 	Seat      hotline.Seats      // that the ladder serves; 0: the party as a whole
 }
 
-// maxBody bounds the signed form in bytes; the other 2 KiB of a statement are for its header and
+// maxBody limits the signed form in bytes; the other 2 KiB of a statement are for its header and
 // signature.
 const maxBody = hotline.MaxStatement - 2<<10
 
@@ -31,20 +31,20 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.endCovers(in.Now)
+	r.markEndedCovers(in.Now)
 	if r.check(); !partyName.MatchString(r.Party) {
 		return nil, r.Err() // officers cannot be checked without the party's code
 	}
 	l := &hotline.Ladder{Number: r.Number}
-	l.Owing = r.rungs("owing", r.Owing, r.Term.Owing, Owing())
-	l.Receiving = r.rungs("receiving", r.Receiving, r.Term.Receiving, Receiving())
+	l.Owing = r.parseRungs("owing", r.Owing, r.Term.Owing, Owing())
+	l.Receiving = r.parseRungs("receiving", r.Receiving, r.Term.Receiving, Receiving())
 	if err := r.Err(); err != nil {
 		return nil, err
 	}
-	r.writeOut(l, in)
+	r.expand(l, in)
 	if r.Sound() {
-		r.climbs(l, "owing", l.Owing)
-		r.climbs(l, "receiving", l.Receiving)
+		r.checkEscalates(l, "owing", l.Owing)
+		r.checkEscalates(l, "receiving", l.Receiving)
 	}
 	if in.Directory != nil {
 		r.checkDirectory(l, in)
@@ -56,12 +56,12 @@ func Compile(text []byte, in Setting) (*hotline.Ladder, error) {
 	if err := r.Err(); err != nil {
 		return nil, err
 	}
-	return l, r.sound(l)
+	return l, r.validate(l)
 }
 
-// endCovers marks the covers that ended before the rotas begin. Later checks skip such a cover, so
-// its officers and shifts may be gone.
-func (r *reader) endCovers(now hotline.Time) {
+// markEndedCovers marks the covers that ended before the rotas begin. Later checks skip such a
+// cover, so its officers and shifts may be gone.
+func (r *reader) markEndedCovers(now hotline.Time) {
 	begins := time.UnixMilli(int64(now)).Truncate(time.Minute)
 	if !r.file.From.IsZero() {
 		begins = r.file.From
@@ -78,8 +78,8 @@ func (r *reader) endCovers(now hotline.Time) {
 	}
 }
 
-// writeOut fills in the contacts, the beginning and end of the rotas, and the watches between them.
-func (r *reader) writeOut(l *hotline.Ladder, in Setting) {
+// expand adds the contacts to l, and expands its rotas into explicit watches.
+func (r *reader) expand(l *hotline.Ladder, in Setting) {
 	for _, o := range r.Officers {
 		l.Contacts = append(l.Contacts, hotline.Reach{Officer: o.Name, Channels: o.Channels})
 	}
@@ -95,14 +95,14 @@ func (r *reader) writeOut(l *hotline.Ladder, in Setting) {
 	switch {
 	case l.From > in.Now:
 		r.Fault("from", "the rotas begin only at %s: until then everybody in them would be woken; submit it then, or leave from out",
-			utc(l.From))
+			formatUTC(l.From))
 	case l.Until <= in.Now:
-		r.Fault("days", "the rotas ended at %s: write a later from, or more days", utc(l.Until))
+		r.Fault("days", "the rotas ended at %s: write a later from, or more days", formatUTC(l.Until))
 	case l.From <= 0:
 		r.Fault("from", "from lies before 1970")
 	default:
 		for i := range r.Rotas {
-			l.Rotas = append(l.Rotas, r.rota(i, int64(l.From/minute), int64(l.Until/minute)))
+			l.Rotas = append(l.Rotas, r.expandRota(i, int64(l.From/minute), int64(l.Until/minute)))
 		}
 		slices.SortFunc(l.Rotas, func(a, b hotline.Rota) int { return strings.Compare(a.Name, b.Name) })
 	}
@@ -123,18 +123,18 @@ func (r *reader) checkDirectory(l *hotline.Ladder, in Setting) {
 			r.Fault(path, "the key of %s is not in force", o.Name)
 		case at.Until < l.Until:
 			r.Fault(path, "the key of %s ends on %s, before the rotas do: take fewer days, or renew the key first",
-				o.Name, utc(at.Until))
+				o.Name, formatUTC(at.Until))
 		}
 	}
 	if r.Sound() {
-		r.mayAct(l, d, "owing", l.Owing[0], hotline.KindAssessment, 0, "assess")
-		r.mayAct(l, d, "receiving", l.Receiving[0], hotline.KindAcknowledgement, in.Seat, "acknowledge")
+		r.checkFirstRungMayAct(l, d, "owing", l.Owing[0], hotline.KindAssessment, 0, "assess")
+		r.checkFirstRungMayAct(l, d, "receiving", l.Receiving[0], hotline.KindAcknowledgement, in.Seat, "acknowledge")
 	}
 }
 
-// mayAct notes a fault if, at any time, no officer on the side's first rung has the role and the
-// seat for the duty: the page would wake only officers without the right to act.
-func (r *reader) mayAct(l *hotline.Ladder, d *hotline.Directory, side string, rung hotline.Rung,
+// checkFirstRungMayAct records an error if at any time no officer on the first rung has the role
+// and seat for the duty: the page would wake only people who may not act.
+func (r *reader) checkFirstRungMayAct(l *hotline.Ladder, d *hotline.Directory, side string, rung hotline.Rung,
 	kind hotline.Kind, seat hotline.Seats, verb string) {
 	roles := kind.Rules().Authors[0]
 	able := func(t hotline.Time) bool {
@@ -143,11 +143,11 @@ func (r *reader) mayAct(l *hotline.Ladder, d *hotline.Directory, side string, ru
 			return o.Has(roles...) && o.Serves(seat)
 		})
 	}
-	for _, t := range changes(l) {
+	for _, t := range watchStarts(l) {
 		if !able(t) {
 			when := ""
 			if t != 0 { // a ladder without rotas has no time
-				when = " at " + utc(t)
+				when = " at " + formatUTC(t)
 			}
 			needs := "the role " + string(roles[0])
 			if seat != 0 {
@@ -159,16 +159,16 @@ func (r *reader) mayAct(l *hotline.Ladder, d *hotline.Directory, side string, ru
 	}
 }
 
-// climbs notes a fault if a rung up to the deadline wakes only officers of the rung before. After
-// the deadline, a rung may reach the same officers in another way. During a handover both shifts
-// are on call, and the next rung may have no further officer: no fault.
-func (r *reader) climbs(l *hotline.Ladder, side string, rungs []hotline.Rung) {
+// checkEscalates records an error if a rung up to the deadline pages nobody new. Two cases are
+// allowed: after the deadline a rung may page the same officers another way, and during a handover,
+// when both shifts are on call, there may be nobody left to add.
+func (r *reader) checkEscalates(l *hotline.Ladder, side string, rungs []hotline.Rung) {
 	var handover time.Duration
 	for _, x := range r.Rotas {
-		d, _ := duration(x.Overlap) // check has proved the form
+		d, _ := parseDuration(x.Overlap) // already validated by check
 		handover = max(handover, d)
 	}
-	times := append(changes(l), l.Until)
+	times := append(watchStarts(l), l.Until)
 	for i := 1; i < len(rungs) && rungs[i].Permille <= hotline.Deadline; i++ {
 		same := func(t hotline.Time) bool {
 			before := l.OnCall(rungs[i-1].Targets, t)
@@ -183,23 +183,23 @@ func (r *reader) climbs(l *hotline.Ladder, side string, rungs []hotline.Rung) {
 			if same(t) && (len(r.Rotas) == 0 || times[j+1]-since > hotline.Time(handover.Milliseconds())) {
 				r.Fault(fmt.Sprintf("%s[%d].targets", side, i),
 					"%s rung %d: %s wakes only officers of the rung before: name a further officer, or let that rung repeat",
-					side, i+1, when(l, since))
+					side, i+1, faultPrefix(l, since))
 				break
 			}
 		}
 	}
 }
 
-// when returns the subject of a fault's sentence, with its time if the ladder has rotas.
-func when(l *hotline.Ladder, t hotline.Time) string {
+// faultPrefix returns the opening words of an error message, with the time if the ladder has rotas.
+func faultPrefix(l *hotline.Ladder, t hotline.Time) string {
 	if len(l.Rotas) == 0 {
 		return "it"
 	}
-	return "at " + utc(t) + " it"
+	return "at " + formatUTC(t) + " it"
 }
 
-// changes returns the beginning of the ladder and of each watch, in order.
-func changes(l *hotline.Ladder) []hotline.Time {
+// watchStarts returns the beginning of the ladder and of each watch, in order.
+func watchStarts(l *hotline.Ladder) []hotline.Time {
 	list := []hotline.Time{l.From}
 	for _, x := range l.Rotas {
 		t := l.From
@@ -216,7 +216,7 @@ func (r *reader) checkTerms(name string, t *termFile, terms *hotline.Terms) {
 	if t == nil {
 		return
 	}
-	d, _ := duration(t.Is) // rungs has proved the form
+	d, _ := parseDuration(t.Is) // already validated by parseRungs
 	for _, x := range duties {
 		switch is := x.term(terms, hotline.PrecedenceByName(t.Precedence)); {
 		case x.duty.String() != t.Duty || is == d.Milliseconds():
@@ -224,14 +224,13 @@ func (r *reader) checkTerms(name string, t *termFile, terms *hotline.Terms) {
 			r.Fault("term."+name+".duty", "the convention in force gives %s no term for %s", t.Duty, t.Precedence)
 		default:
 			r.Fault("term."+name+".is", "the convention in force gives %s %s for %s, not %s", t.Duty,
-				span(millis(is)), t.Precedence, span(d))
+				formatDuration(millis(is)), t.Precedence, formatDuration(d))
 		}
 	}
 }
 
-// sound returns the faults that the protocol's own rules find in the finished ladder. Such a fault
-// has no line of its own.
-func (r *reader) sound(l *hotline.Ladder) error {
+// validate validates the finished ladder by the protocol's rules. These errors have no line number.
+func (r *reader) validate(l *hotline.Ladder) error {
 	whole := *l
 	whole.Number = max(1, whole.Number) // submitting the ladder replaces 0
 	var refusal *hotline.Refusal

@@ -44,7 +44,7 @@ func (r *reader) checkCover(x *rotaFile, path string, c *coverFile) {
 	if c.over {
 		return
 	}
-	r.reachable(path+".by", c.By)
+	r.checkReachable(path+".by", c.By)
 	zone, err := time.LoadLocation(x.Zone)
 	if err != nil {
 		zone = time.UTC // checkRota reports the zone
@@ -61,7 +61,7 @@ func (r *reader) checkCover(x *rotaFile, path string, c *coverFile) {
 	}
 }
 
-// cover is a cover with its times in minutes.
+// cover is a temporary substitution of one officer by another, with its times in minutes.
 type cover struct {
 	*coverFile
 	path          string
@@ -69,9 +69,9 @@ type cover struct {
 	used, faulted bool
 }
 
-// covered returns the slots with all covers applied. The covers of a minute apply together, so
-// their order in the file means nothing.
-func (c *calendar) covered(slots []slot) (out []slot) {
+// applyCovers returns the slots with all substitutions applied. Concurrent ones apply together, so
+// their order in the file does not matter.
+func (c *calendar) applyCovers(slots []slot) (out []slot) {
 	covers := c.covers()
 	for _, s := range slots {
 		cuts := []int64{s.from, s.until}
@@ -84,7 +84,7 @@ func (c *calendar) covered(slots []slot) (out []slot) {
 			active := slices.DeleteFunc(slices.Clone(covers),
 				func(x *cover) bool { return from < x.from || from >= x.until })
 			part := slot{from: from, until: cuts[i+1], shift: s.shift}
-			part.people = c.staff(part, active)
+			part.people = c.onCall(part, active)
 			out = append(out, part)
 		}
 	}
@@ -104,7 +104,7 @@ func (c *calendar) covers() (list []*cover) {
 			return t.at.Unix() / 60
 		}
 		day := t.at.Truncate(24 * time.Hour)
-		return c.at(path, day, int(t.at.Sub(day)/time.Minute), told)
+		return c.toUTCMinute(path, day, int(t.at.Sub(day)/time.Minute), told)
 	}
 	for j := range c.x.Covers {
 		if x, path := &c.x.Covers[j], fmt.Sprintf("%s.cover[%d]", c.path, j); !x.over {
@@ -115,7 +115,7 @@ func (c *calendar) covers() (list []*cover) {
 	return list
 }
 
-// refuse notes the first fault of a cover.
+// refuse records an error about a cover, unless it already has one.
 func (c *calendar) refuse(x *cover, key, format string, args ...any) {
 	if !x.faulted {
 		x.faulted = true
@@ -123,30 +123,31 @@ func (c *calendar) refuse(x *cover, key, format string, args ...any) {
 	}
 }
 
-// staff returns who is on call in a part of a shift during which the active covers do not change.
-func (c *calendar) staff(s slot, active []*cover) (people uint64) {
+// onCall returns who is on call in a part of a shift during which the active covers do not change.
+func (c *calendar) onCall(s slot, active []*cover) (people uint64) {
 	var last []*cover // for each absent officer, the cover that names the final stand-in
 	for _, name := range c.x.Shifts[s.shift].Officers {
-		if x := c.standIn(name, s, active); x != nil {
+		if x := c.finalCover(name, s, active); x != nil {
 			last = append(last, x)
 		} else {
-			people |= c.bits([]string{name})
+			people |= c.officerMask([]string{name})
 		}
 	}
 	for _, x := range last {
-		by := c.bits([]string{x.By})
+		by := c.officerMask([]string{x.By})
 		if people&by != 0 {
-			c.refuse(x, ".by", "%s already stands in the shift of %s that begins on %s", x.By, x.Absent, c.show(s.from))
+			c.refuse(x, ".by", "%s is already in the shift of %s that begins on %s", x.By, x.Absent,
+				c.formatMinute(s.from))
 		}
 		people |= by
 	}
 	return people
 }
 
-// standIn follows the covers from an officer to whoever takes the watch, and returns the last
-// cover, or nil if the officer is there. A stand-in who is absent too passes the watch on; one who
-// only swaps shifts keeps it.
-func (c *calendar) standIn(name string, s slot, active []*cover) (last *cover) {
+// finalCover follows the chain of covers from an officer to whoever takes the watch, and returns
+// the last cover, or nil if the officer is present. A substitute who is also absent passes the
+// watch on; one who only swaps shifts keeps it.
+func (c *calendar) finalCover(name string, s slot, active []*cover) (last *cover) {
 	for range len(active) + 1 {
 		var next *cover
 		for _, x := range active {
@@ -157,24 +158,25 @@ func (c *calendar) standIn(name string, s slot, active []*cover) (last *cover) {
 				next = x
 			} else if x.By != next.By && s.until > c.from {
 				c.refuse(x, ".by", "%s already covers %s on %s (line %d): let one cover end before the other begins",
-					next.By, name, c.show(s.from), c.r.Line(next.path))
+					next.By, name, c.formatMinute(s.from), c.r.Line(next.path))
 			}
 		}
 		if next == nil {
 			return last
 		}
 		next.used = next.used || s.until > c.from
-		if last, name = next, next.By; c.swaps(name, active) {
+		if last, name = next, next.By; c.swapsShifts(name, active) {
 			return last
 		}
 	}
 	c.refuse(last, ".by", "%s and %s are both absent on %s: name an officer who is there", last.Absent,
-		last.By, c.show(s.from))
+		last.By, c.formatMinute(s.from))
 	return last
 }
 
-// swaps reports whether an officer has shifts, and the active covers lead back to that officer.
-func (c *calendar) swaps(name string, active []*cover) bool {
+// swapsShifts reports whether an officer has shifts, and the active covers lead back to that
+// officer.
+func (c *calendar) swapsShifts(name string, active []*cover) bool {
 	if !slices.ContainsFunc(c.x.Shifts, func(s shiftFile) bool { return slices.Contains(s.Officers, name) }) {
 		return false
 	}

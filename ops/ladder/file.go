@@ -1,10 +1,8 @@
-// Package ladder turns a party's ladder file (TOML) into the signed form and reports each fault
-// with its line. Time zones and daylight saving are resolved here, once, before an authority signs:
-// the ledger reads only minutes in UTC (SPEC §4.7, §6.5).
+// Package ladder compiles a party's escalation ladder from TOML into the form that is signed, and
+// reports each error with its line. Time zones and daylight saving are resolved here, before an
+// authority signs, so that the ledger sees only minutes in UTC (SPEC §4.7, §6.5).
 //
-// Start with Compile, which returns the ladder of a file. Preview lists the pages of a ladder for
-// each duty, with officers and times. The files: file.go holds the TOML structure, check.go the
-// checks of single parts, rungs.go the rungs, calendar.go the rotas, cover.go their covers.
+// [Compile] returns the ladder of a file. [Preview] lists whom it pages, and when, for each duty.
 package ladder
 
 import (
@@ -17,7 +15,7 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Bounds and defaults of a ladder file.
+// Limits and defaults of a ladder file.
 const (
 	MaxFile     = 64 << 10 // bytes
 	DefaultDays = 92       // length of the rotas, unless the file gives another
@@ -54,7 +52,7 @@ type officerFile struct {
 type rotaFile struct {
 	Name string `toml:"name"`
 	Zone string `toml:"zone"` // IANA name
-	// time that the leaving officers stay beside the next shift
+	// handover time, for which the outgoing shift stays on call
 	Overlap string `toml:"overlap"`
 	Weeks   int64  `toml:"weeks"` // default 1
 	// the Monday of week 1; only for a cycle of several weeks
@@ -81,7 +79,7 @@ type coverFile struct {
 	over bool // ended before the rotas begin
 }
 
-// termsFile holds, for each side, the term that its delays divide.
+// termsFile gives, for each side, the time limit against which its delays are measured.
 type termsFile struct {
 	Owing     *termFile `toml:"owing"`
 	Receiving *termFile `toml:"receiving"`
@@ -94,9 +92,10 @@ type termFile struct {
 }
 
 type rungFile struct {
-	Permille *uint64  `toml:"permille"` // place as a part of the term; or
-	Delay    string   `toml:"delay"`    // time after the rung before
-	Overdue  bool     `toml:"overdue"`  // this rung stands at the deadline
+	// position in thousandths of the time limit; an alternative to Delay
+	Permille *uint64  `toml:"permille"`
+	Delay    string   `toml:"delay"`   // time after the rung before
+	Overdue  bool     `toml:"overdue"` // this rung is at the deadline
 	Office   string   `toml:"office"`
 	Targets  []string `toml:"targets"` // role names of officers, and names of rotas
 	Repeat   string   `toml:"repeat"`  // time between pages until the next rung
@@ -105,7 +104,7 @@ type rungFile struct {
 // Faults is the error of a refused file.
 type Faults = strict.Faults
 
-// reader is a ladder file with the line of each key and the faults found so far.
+// reader validates a ladder file, collecting errors with their line numbers.
 type reader struct {
 	file
 	*strict.File
@@ -115,22 +114,22 @@ func read(text []byte) (*reader, error) {
 	r := new(reader)
 	var err error
 	r.File, err = strict.Read(text, MaxFile, &r.file)
-	r.tidy()
+	r.normalizeCase()
 	return r, err
 }
 
-// tidy corrects the letter case of names and fixed words.
-func (r *reader) tidy() {
+// normalizeCase corrects the letter case of names and fixed words.
+func (r *reader) normalizeCase() {
 	r.Party = strict.Party(r.Party)
 	for i := range r.Officers {
-		r.role(&r.Officers[i].Name)
+		r.normalizeOfficer(&r.Officers[i].Name)
 	}
 	for i := range r.Rotas {
 		x := &r.Rotas[i]
 		for j := range x.Shifts {
 			s := &x.Shifts[j]
 			for k := range s.Officers {
-				r.role(&s.Officers[k])
+				r.normalizeOfficer(&s.Officers[k])
 			}
 			for k, day := range s.Days {
 				if day = strings.ToLower(strict.Bare(day)); slices.Contains(dayNames, day) {
@@ -145,15 +144,15 @@ func (r *reader) tidy() {
 			}
 		}
 		for j := range x.Covers {
-			r.role(&x.Covers[j].Absent)
-			r.role(&x.Covers[j].By)
+			r.normalizeOfficer(&x.Covers[j].Absent)
+			r.normalizeOfficer(&x.Covers[j].By)
 			x.Covers[j].Until.includeDay()
 		}
 	}
 	for _, side := range [][]rungFile{r.Owing, r.Receiving} {
 		for i := range side {
 			for k := range side[i].Targets {
-				r.role(&side[i].Targets[k])
+				r.normalizeOfficer(&side[i].Targets[k])
 			}
 		}
 	}
@@ -167,9 +166,8 @@ func (r *reader) tidy() {
 // dayNames are the full names of the weekdays.
 var dayNames = []string{"monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"}
 
-// role puts the role name of this party's officer into capital letters. Other names stay as they
-// are.
-func (r *reader) role(name *string) {
+// normalizeOfficer converts name to upper case if it names one of this party's officers.
+func (r *reader) normalizeOfficer(name *string) {
 	if up := strict.Party(*name); strings.HasPrefix(up, r.Party+"-") &&
 		!slices.ContainsFunc(r.Rotas, func(x rotaFile) bool { return x.Name == *name }) {
 		*name = up

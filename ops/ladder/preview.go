@@ -6,8 +6,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// climbing is a duty with its side of the ladder and its term (SPEC §6.3, §6.5).
-type climbing struct {
+// escalation describes how one kind of duty escalates: its side of the ladder and its time limit
+// (SPEC §6.3, §6.5).
+type escalation struct {
 	duty      hotline.Duty
 	receiving bool
 	// wakes officers only from the deadline on
@@ -16,42 +17,42 @@ type climbing struct {
 	term func(t *hotline.Terms, p hotline.Precedence) int64
 }
 
-var duties = []climbing{
+var duties = []escalation{
 	{duty: hotline.DutyAssess, term: func(t *hotline.Terms, _ hotline.Precedence) int64 { return t.Assess }},
 	{duty: hotline.DutyAlert,
 		term: func(t *hotline.Terms, p hotline.Precedence) int64 { return min(t.Alert.At(p), t.AlertCap) }},
 	{duty: hotline.DutyRatify, term: func(t *hotline.Terms, _ hotline.Precedence) int64 { return t.Ratify }},
-	{duty: hotline.DutySupplement, term: supplement},
-	{duty: hotline.DutyProgress, term: progress},
-	{duty: hotline.DutyFinal, term: final},
-	{duty: hotline.DutyReply, term: reply},
-	{duty: hotline.DutyAssist, term: assist},
-	{duty: hotline.DutyConsult, term: consult},
-	{duty: hotline.DutyAcknowledge, receiving: true, term: acknowledge},
-	{duty: hotline.DutyAwait, receiving: true, late: true, term: acknowledge},
-	{duty: hotline.DutyAwaitSupplement, receiving: true, late: true, term: supplement},
-	{duty: hotline.DutyAwaitProgress, receiving: true, late: true, term: progress},
-	{duty: hotline.DutyAwaitFinal, receiving: true, late: true, term: final},
-	{duty: hotline.DutyAwaitReply, receiving: true, late: true, term: reply},
-	{duty: hotline.DutyAwaitAssist, receiving: true, late: true, term: assist},
-	{duty: hotline.DutyAwaitConsult, receiving: true, late: true, term: consult},
+	{duty: hotline.DutySupplement, term: supplementTerm},
+	{duty: hotline.DutyProgress, term: progressTerm},
+	{duty: hotline.DutyFinal, term: finalTerm},
+	{duty: hotline.DutyReply, term: replyTerm},
+	{duty: hotline.DutyAssist, term: assistTerm},
+	{duty: hotline.DutyConsult, term: consultTerm},
+	{duty: hotline.DutyAcknowledge, receiving: true, term: acknowledgeTerm},
+	{duty: hotline.DutyAwait, receiving: true, late: true, term: acknowledgeTerm},
+	{duty: hotline.DutyAwaitSupplement, receiving: true, late: true, term: supplementTerm},
+	{duty: hotline.DutyAwaitProgress, receiving: true, late: true, term: progressTerm},
+	{duty: hotline.DutyAwaitFinal, receiving: true, late: true, term: finalTerm},
+	{duty: hotline.DutyAwaitReply, receiving: true, late: true, term: replyTerm},
+	{duty: hotline.DutyAwaitAssist, receiving: true, late: true, term: assistTerm},
+	{duty: hotline.DutyAwaitConsult, receiving: true, late: true, term: consultTerm},
 }
 
-func acknowledge(t *hotline.Terms, p hotline.Precedence) int64 { return t.Acknowledge.At(p) }
-func supplement(t *hotline.Terms, _ hotline.Precedence) int64  { return t.Supplement }
-func progress(t *hotline.Terms, p hotline.Precedence) int64    { return t.Progress.At(p) }
-func final(t *hotline.Terms, _ hotline.Precedence) int64       { return t.Final }
-func reply(t *hotline.Terms, p hotline.Precedence) int64       { return t.Reply.At(p) }
-func assist(t *hotline.Terms, p hotline.Precedence) int64      { return t.Assist.At(p) }
-func consult(t *hotline.Terms, _ hotline.Precedence) int64     { return t.Consult }
+func acknowledgeTerm(t *hotline.Terms, p hotline.Precedence) int64 { return t.Acknowledge.At(p) }
+func supplementTerm(t *hotline.Terms, _ hotline.Precedence) int64  { return t.Supplement }
+func progressTerm(t *hotline.Terms, p hotline.Precedence) int64    { return t.Progress.At(p) }
+func finalTerm(t *hotline.Terms, _ hotline.Precedence) int64       { return t.Final }
+func replyTerm(t *hotline.Terms, p hotline.Precedence) int64       { return t.Reply.At(p) }
+func assistTerm(t *hotline.Terms, p hotline.Precedence) int64      { return t.Assist.At(p) }
+func consultTerm(t *hotline.Terms, _ hotline.Precedence) int64     { return t.Consult }
 
 // Owing returns the duties on the owing side of the ladder.
-func Owing() []hotline.Duty { return sideOf(false) }
+func Owing() []hotline.Duty { return dutiesOfSide(false) }
 
 // Receiving returns the duties on the receiving side of the ladder.
-func Receiving() []hotline.Duty { return sideOf(true) }
+func Receiving() []hotline.Duty { return dutiesOfSide(true) }
 
-func sideOf(receiving bool) (list []hotline.Duty) {
+func dutiesOfSide(receiving bool) (list []hotline.Duty) {
 	for _, c := range duties {
 		if c.receiving == receiving {
 			list = append(list, c.duty)
@@ -60,7 +61,7 @@ func sideOf(receiving bool) (list []hotline.Duty) {
 	return list
 }
 
-// Climb lists the pages of one duty that opens at a given time and stays undone.
+// Climb lists the pages for a duty that opens at a given time and is never fulfilled.
 type Climb struct {
 	Duty       hotline.Duty       `json:"duty"`
 	Receiving  bool               `json:"receiving,omitempty"`  // the side of the ladder
@@ -93,7 +94,7 @@ func Preview(l *hotline.Ladder, terms *hotline.Terms, at hotline.Time) []Climb {
 				x.Precedence = 0
 			}
 			if x.Term > 0 {
-				x.Steps = steps(l, &c, x.Term, at)
+				x.Steps = previewSteps(l, &c, x.Term, at)
 				list = append(list, x)
 			}
 			if same {
@@ -104,7 +105,7 @@ func Preview(l *hotline.Ladder, terms *hotline.Terms, at hotline.Time) []Climb {
 	return list
 }
 
-func steps(l *hotline.Ladder, c *climbing, term int64, at hotline.Time) []Step {
+func previewSteps(l *hotline.Ladder, c *escalation, term int64, at hotline.Time) []Step {
 	rungs := l.Owing
 	if c.receiving {
 		rungs = l.Receiving
@@ -129,4 +130,6 @@ func steps(l *hotline.Ladder, c *climbing, term int64, at hotline.Time) []Step {
 
 func millis(ms int64) time.Duration { return time.Duration(ms) * time.Millisecond }
 
-func utc(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04Z") }
+func formatUTC(t hotline.Time) string {
+	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02 15:04Z")
+}

@@ -15,13 +15,13 @@ type side struct {
 	r     *reader
 	name  string
 	in    []rungFile
-	term  time.Duration // the term that the delays divide; 0: none given
+	term  time.Duration // the time limit against which delays are measured; 0: none given
 	after []time.Duration
-	told  bool // a fault of the term is noted already
+	told  bool // an error about the term has already been recorded
 }
 
-// rungs checks one side of the file and returns its rungs.
-func (r *reader) rungs(name string, in []rungFile, t *termFile, duties []hotline.Duty) []hotline.Rung {
+// parseRungs checks one side of the file and returns its rungs.
+func (r *reader) parseRungs(name string, in []rungFile, t *termFile, duties []hotline.Duty) []hotline.Rung {
 	s := &side{r: r, name: name, in: in}
 	if len(in) == 0 || len(in) > hotline.MaxRungs {
 		r.Fault(name+"[0]", "%s has %d rungs: give 1 to %d, each with the officers to wake", name,
@@ -33,11 +33,11 @@ func (r *reader) rungs(name string, in []rungFile, t *termFile, duties []hotline
 	}
 	var out []hotline.Rung
 	for i := range in {
-		out = append(out, s.rung(i, out))
+		out = append(out, s.parseRung(i, out))
 	}
 	if r.Sound() {
 		s.checkDeadline(out)
-		s.checkBeginning(out)
+		s.checkFirstRung(out)
 		s.checkRepeats(out)
 	}
 	return out
@@ -61,7 +61,7 @@ func (s *side) checkTerm(t *termFile, duties []hotline.Duty) {
 	if hotline.PrecedenceByName(t.Precedence) == 0 {
 		s.r.Fault(path+".precedence", "precedence %q is none of FLASH, IMMEDIATE, PRIORITY, ROUTINE", t.Precedence)
 	}
-	d, err := duration(t.Is)
+	d, err := parseDuration(t.Is)
 	if err != nil || d < time.Second || d > 90*24*time.Hour { // SPEC §6.4: 1000..7776000000
 		s.told = true
 		s.r.Fault(path+".is", "the term is %q: write a length of time, 1s to 2160h", t.Is)
@@ -70,9 +70,9 @@ func (s *side) checkTerm(t *termFile, duties []hotline.Duty) {
 	s.term = d
 }
 
-func (s *side) rung(i int, before []hotline.Rung) hotline.Rung {
+func (s *side) parseRung(i int, before []hotline.Rung) hotline.Rung {
 	in := &s.in[i]
-	place, placed := s.place(i)
+	place, placed := s.position(i)
 	out := hotline.Rung{Office: in.Office, Targets: in.Targets, Permille: place}
 	switch {
 	case in.Office == "":
@@ -89,7 +89,7 @@ func (s *side) rung(i int, before []hotline.Rung) hotline.Rung {
 			out.Permille, before[i-1].Permille)
 	}
 	s.checkTargets(i)
-	out.Repeat = s.repeat(i)
+	out.Repeat = s.repeatInterval(i)
 	return out
 }
 
@@ -100,9 +100,9 @@ func (s *side) key(i int) string {
 	return "delay"
 }
 
-// place returns the place of rung i in permille of the term; ok is false if the file gives no valid
-// place.
-func (s *side) place(i int) (permille uint64, ok bool) {
+// position returns the position of rung i in thousandths of the time limit; ok is false if the file
+// gives no valid one.
+func (s *side) position(i int) (permille uint64, ok bool) {
 	in := &s.in[i]
 	given := s.r.Has(s.path(i, "delay"))
 	switch {
@@ -115,10 +115,10 @@ func (s *side) place(i int) (permille uint64, ok bool) {
 	case !given:
 		return *in.Permille, true
 	case s.term == 0:
-		s.measured(i, "delay")
+		s.reportMissingTerm(i, "delay")
 		return 0, false
 	}
-	d, err := duration(in.Delay)
+	d, err := parseDuration(in.Delay)
 	if err != nil || in.Delay == "" {
 		s.fault(i, "delay", "delay %q is no length of time, as 3m or 90s", in.Delay)
 		return 0, false
@@ -130,8 +130,9 @@ func (s *side) place(i int) (permille uint64, ok bool) {
 	return uint64(math.Round(float64(d) * hotline.Deadline / float64(s.term))), true
 }
 
-// measured notes once that a length of time has no term to divide.
-func (s *side) measured(i int, key string) {
+// reportMissingTerm records, once, the error that a delay is given without a time limit to measure
+// it against.
+func (s *side) reportMissingTerm(i int, key string) {
 	if !s.told {
 		s.told = true
 		s.fault(i, key, "the %s is a length of time, which needs the term of the duty: give [term.%s]", key, s.name)
@@ -157,7 +158,7 @@ func (s *side) checkTargets(i int) {
 		if plainName.MatchString(name) {
 			s.fault(i, "targets", "there is no rota %s", name)
 		} else {
-			s.r.reachable(s.path(i, "targets"), name)
+			s.r.checkReachable(s.path(i, "targets"), name)
 		}
 	}
 	slices.Sort(people)
@@ -166,31 +167,31 @@ func (s *side) checkTargets(i int) {
 	}
 }
 
-func (s *side) repeat(i int) uint64 {
+func (s *side) repeatInterval(i int) uint64 {
 	in := &s.in[i]
 	if !s.r.Has(s.path(i, "repeat")) {
 		return 0
 	}
-	d, err := duration(in.Repeat)
+	d, err := parseDuration(in.Repeat)
 	permille := math.Round(float64(d) * hotline.Deadline / float64(max(s.term, 1)))
 	switch {
 	case err != nil || in.Repeat == "":
 		s.fault(i, "repeat", "repeat %q is no length of time, as 60s", in.Repeat)
 	case d < hotline.MinRepeatPause:
-		s.fault(i, "repeat", "repeat %s is shorter than %s: people could not answer between", span(d),
+		s.fault(i, "repeat", "repeat %s is shorter than %s: people could not answer between", formatDuration(d),
 			hotline.MinRepeatPause)
 	case s.term == 0:
-		s.measured(i, "repeat")
+		s.reportMissingTerm(i, "repeat")
 	case permille < hotline.MinRepeat || permille > hotline.MaxPermille:
 		s.fault(i, "repeat", "repeat %s is not between a hundredth of the term of %s and ten times as much",
-			span(d), span(s.term))
+			formatDuration(d), formatDuration(s.term))
 	default:
 		return uint64(permille)
 	}
 	return 0
 }
 
-// checkDeadline notes a fault unless exactly one rung stands at the deadline: the delays up to that
+// checkDeadline records a fault unless exactly one rung is at the deadline: the delays up to that
 // rung must add up to the term.
 func (s *side) checkDeadline(rungs []hotline.Rung) {
 	marked := -1
@@ -213,12 +214,12 @@ func (s *side) checkDeadline(rungs []hotline.Rung) {
 		case d > s.term:
 			s.fault(marked, "delay",
 				"the delays up to the deadline come to %s, longer than the term of %s that they serve",
-				span(d), span(s.term))
+				formatDuration(d), formatDuration(s.term))
 			return
 		case d < s.term:
 			s.fault(marked, "delay",
 				"the delays up to the deadline come to %s, and the term that they serve is %s: %s are missing",
-				span(d), span(s.term), span(s.term-d))
+				formatDuration(d), formatDuration(s.term), formatDuration(s.term-d))
 			return
 		}
 	}
@@ -231,9 +232,9 @@ func (s *side) checkDeadline(rungs []hotline.Rung) {
 	}
 }
 
-// checkBeginning notes a fault unless the first rung wakes an officer in time: at once on the
+// checkFirstRung records a fault unless the first rung wakes an officer in time: at once on the
 // receiving side, before the deadline on the owing side.
-func (s *side) checkBeginning(rungs []hotline.Rung) {
+func (s *side) checkFirstRung(rungs []hotline.Rung) {
 	switch {
 	case s.name == "receiving" && rungs[0].Permille != 0:
 		s.fault(0, s.key(0), "no officer is woken when a statement arrives: let the first rung stand at 0")
@@ -246,7 +247,7 @@ func (s *side) checkRepeats(rungs []hotline.Rung) {
 	for i := range rungs[:len(rungs)-1] {
 		if wait := rungs[i+1].Permille - rungs[i].Permille; rungs[i].Repeat >= wait {
 			s.fault(i, "repeat", "it never repeats: the next rung follows after %s",
-				span(s.term*time.Duration(wait)/hotline.Deadline))
+				formatDuration(s.term*time.Duration(wait)/hotline.Deadline))
 		}
 	}
 }

@@ -13,13 +13,13 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// Alertmanager closes an alert after alertLife without a new post, so a page of a dead node ends.
-// An open page is posted again every alertAgain, so it stays open.
+// Alertmanager resolves an alert that is not posted again within alertLife, so the pages of a dead
+// node expire. An open page is posted again every alertAgain.
 const (
 	alertLife  = 10 * time.Minute
 	alertAgain = 2 * time.Minute
-	// alertBehind is the tolerated lag of Alertmanager's clock. An end in Alertmanager's future
-	// would not close the alert.
+	// alertBehind is the tolerated lag of Alertmanager's clock. An end time that is in
+	// Alertmanager's future would not resolve the alert.
 	alertBehind = time.Minute
 )
 
@@ -27,10 +27,10 @@ const (
 // older ones by itself after alertLife.
 const earlierRings = 3
 
-// alertmanager posts pages to the API v2 of Prometheus Alertmanager. Alertmanager merges alerts
-// with the same labels, notifies people once of each, and closes an alert at its end time. The
-// labels hold the page's key and the number of the repetition: each repetition is a new alert that
-// rings, and the post closes the alerts before it.
+// alertmanager posts pages to Prometheus Alertmanager's API v2. Alertmanager deduplicates alerts by
+// their labels and notifies only once for each. The labels therefore include the repetition number
+// as well as the page's key: each repetition is a new alert, and its post resolves the earlier
+// ones.
 type alertmanager struct {
 	url      string
 	client   *http.Client
@@ -50,7 +50,7 @@ func newAlertmanager(c *config.Page, trust *x509.CertPool) (Channel, error) {
 	a := &alertmanager{url: strings.TrimSuffix(c.URL, "/") + "/api/v2/alerts", client: httpClient(trust), user: c.User}
 	if c.User != "" {
 		var err error
-		if a.password, err = secret(c.Password); err != nil {
+		if a.password, err = readSecret(c.Password); err != nil {
 			return nil, fmt.Errorf("password: %w", err)
 		}
 	}
@@ -64,7 +64,7 @@ func (a *alertmanager) Send(ctx context.Context, n *Notice) error {
 	if err != nil {
 		return err
 	}
-	return post(ctx, a.client, a.url, body, func(r *http.Request) {
+	return postJSON(ctx, a.client, a.url, body, func(r *http.Request) {
 		if a.user != "" {
 			r.SetBasicAuth(a.user, a.password)
 		}
@@ -103,7 +103,7 @@ func alertOf(n *Notice) alert {
 		ends = n.At.Add(time.Second) // a test opens no lasting alert: it must wake no person
 	}
 	x := alert{Labels: map[string]string{"alertname": "Hotline"}, Annotations: map[string]string{},
-		StartsAt: utc(begins), EndsAt: utc(ends)}
+		StartsAt: formatUTC(begins), EndsAt: formatUTC(ends)}
 	if n.Event == Test {
 		x.Labels["alertname"] = "HotlineChannelTest"
 	}
@@ -118,8 +118,7 @@ func alertOf(n *Notice) alert {
 			x.Annotations[f.name] = f.value
 		}
 	}
-	// The summary of an ended alert stays the summary of the open one: the line of an Over notice
-	// would differ.
+	// A resolved alert keeps the summary that it had while firing, not the text of an Over notice.
 	due := *n
 	if n.Event == Over {
 		due.Event = Due

@@ -169,7 +169,7 @@ func TestAlertmanagerClosesThoughItsClockIsBehind(t *testing.T) {
 		<-notified
 		over := n
 		over.Event, over.At = Over, time.Now().Add(20*time.Second) // by our clock
-		if err := p.lanes[0].channel.Send(t.Context(), &over); err != nil {
+		if err := p.channels[0].channel.Send(t.Context(), &over); err != nil {
 			t.Fatal(err)
 		}
 		if alerts := fetchAlerts(t, p, url); len(alerts) != 0 {
@@ -211,7 +211,7 @@ func untilTaken(t *testing.T, p *Pager, n Notice) {
 
 func fetchAlerts(t *testing.T, p *Pager, url string) (list []amAlert) {
 	t.Helper()
-	channel := p.lanes[0].channel.(*alertmanager)
+	channel := p.channels[0].channel.(*alertmanager)
 	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url+"/api/v2/alerts", nil)
 	if err != nil {
 		t.Fatal(err)

@@ -15,7 +15,7 @@ import (
 // group is killed: a child process must not prolong the attempt or outlive it.
 type command struct{ argv []string }
 
-// killWait bounds the wait for the end of a killed program.
+// killWait is the timeout for the end of a killed program.
 const killWait = time.Second
 
 // commandPath is the whole environment of the program: the daemon's own environment may hold

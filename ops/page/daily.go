@@ -9,15 +9,15 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// Times and bounds of the daily channel test.
+// Intervals and limits of the daily channel test.
 const (
-	TestEvery   = 24 * time.Hour
-	retestAfter = time.Hour       // after a test that failed
-	testTries   = 3               // attempts before a channel counts as failing
-	testPause   = 5 * time.Second // between two attempts
+	TestEvery    = 24 * time.Hour
+	retestAfter  = time.Hour       // after a test that failed
+	testAttempts = 3               // attempts before a channel counts as failing
+	testPause    = 5 * time.Second // between two attempts
 )
 
-// Tests connects the daily channel test to its node.
+// Tests holds the callbacks through which the daily channel test talks to its node.
 type Tests struct {
 	// Notice returns the notice of a test, or of a fault of the named channel.
 	Notice func(event Event, channel string) Notice
@@ -30,11 +30,11 @@ type Tests struct {
 	Tried func(a Attempt)
 }
 
-// KeepTesting tests each channel once a day until ctx ends. Other channels report a failing channel
-// after each failed test. Tests run one after the other, so they leave room for pages.
+// KeepTesting tests each channel once a day until ctx ends. Each failed test is reported over the
+// other channels. Tests run one at a time, to leave capacity for real pages.
 func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
-	next := make([]time.Time, len(p.lanes))
-	for i, l := range p.lanes {
+	next := make([]time.Time, len(p.channels))
+	for i, l := range p.channels {
 		if last := t.Last(l.name); last.Before(time.Now()) {
 			// a time in the future comes from a wrong clock: test at once
 			next[i] = last.Add(TestEvery)
@@ -42,7 +42,7 @@ func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 	}
 	for len(next) > 0 {
 		i := 0
-		for j, l := range p.lanes {
+		for j, l := range p.channels {
 			if failed, ok := l.failedAt(); ok && failed.Add(retestAfter).Before(next[j]) {
 				// a page failed, and the channel may be repaired by then
 				next[j] = failed.Add(retestAfter)
@@ -58,7 +58,7 @@ func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 		if wait > retestAfter {
 			continue
 		}
-		a := p.test(ctx, t, p.lanes[i].name)
+		a := p.test(ctx, t, p.channels[i].name)
 		if ctx.Err() != nil {
 			return
 		}
@@ -70,7 +70,7 @@ func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 }
 
 // failedAt returns the end of the channel's last attempt, if that failed.
-func (l *lane) failedAt() (time.Time, bool) {
+func (l *channelState) failedAt() (time.Time, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.last.At.Add(l.last.Took), l.last.Result != 0 && l.last.Result != hotline.PageTaken
@@ -79,7 +79,7 @@ func (l *lane) failedAt() (time.Time, bool) {
 func (p *Pager) test(ctx context.Context, t Tests, name string) (a Attempt) {
 	for try := 1; ; try++ {
 		a = p.Try(ctx, t.Notice(Test, name), name)
-		if a.Result == hotline.PageTaken || try == testTries || !sleep.For(ctx, testPause) {
+		if a.Result == hotline.PageTaken || try == testAttempts || !sleep.For(ctx, testPause) {
 			break
 		}
 	}

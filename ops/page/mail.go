@@ -71,14 +71,14 @@ func newMail(c *config.Page, trust *x509.CertPool) (Channel, error) {
 		m.options = append(m.options, mail.WithTLSPolicy(mail.NoTLS))
 	}
 	if c.User != "" {
-		password, err := secret(c.Password)
+		password, err := readSecret(c.Password)
 		if err != nil {
 			return nil, fmt.Errorf("password: %w", err)
 		}
 		m.options = append(m.options, mail.WithUsername(c.User), mail.WithPassword(password),
 			mail.WithOpportunisticSMTPAuth(mailAuth...))
 	}
-	// A test client proves the options now, at the start of the node, not at the first page.
+	// Build a client now so that bad options fail at startup, not at the first page.
 	_, err = mail.NewClient(host, m.options...)
 	return m, err
 }
@@ -110,8 +110,8 @@ func (m *mailer) connect(ctx context.Context) (client *mail.Client, done func(),
 		return nil, nil, err
 	}
 	client, err = mail.NewClient(m.host,
-		append(m.options[:len(m.options):len(m.options)], mail.WithHELO(greeting(conn)), mail.WithDialContextFunc(
-			func(ctx context.Context, _, _ string) (net.Conn, error) { return m.secure(ctx, conn) }))...)
+		append(m.options[:len(m.options):len(m.options)], mail.WithHELO(heloName(conn)), mail.WithDialContextFunc(
+			func(ctx context.Context, _, _ string) (net.Conn, error) { return m.implicitTLS(ctx, conn) }))...)
 	if err == nil {
 		err = client.DialWithContext(ctx)
 	}
@@ -122,9 +122,9 @@ func (m *mailer) connect(ctx context.Context) (client *mail.Client, done func(),
 	return client, done, nil
 }
 
-// greeting returns the full name of this machine, or its address on the connection if it has none
-// (RFC 5321 §4.1.3).
-func greeting(conn net.Conn) string {
+// heloName returns the name for SMTP's EHLO: this machine's full host name, or else its address on
+// the connection (RFC 5321 §4.1.3).
+func heloName(conn net.Conn) string {
 	if name, err := os.Hostname(); err == nil && strings.Contains(strings.Trim(name, "."), ".") {
 		return strings.Trim(name, ".")
 	}
@@ -139,9 +139,8 @@ func greeting(conn net.Conn) string {
 	}
 }
 
-// sendToEach sends the mail to each address separately if the server refused one of several
-// addresses: the library has then sent the mail to none. The attempt still counts as failed. The
-// error tells the cause if no mail could be made.
+// sendToEach retries each recipient separately after the server refused one of several, in which
+// case the library sends to none. The attempt still counts as failed.
 func (m *mailer) sendToEach(client *mail.Client, n *Notice, why error) error {
 	var at *mail.SendError
 	if len(m.to) < 2 || !errors.As(why, &at) || at.Reason != mail.ErrSMTPRcptTo {
@@ -158,9 +157,9 @@ func (m *mailer) sendToEach(client *mail.Client, n *Notice, why error) error {
 	return nil
 }
 
-// secure returns the connection in the form that the mail client expects: after the TLS handshake
-// if the channel uses TLS from the first byte.
-func (m *mailer) secure(ctx context.Context, conn net.Conn) (net.Conn, error) {
+// implicitTLS performs the TLS handshake if the channel uses implicit TLS, and otherwise returns
+// conn unchanged.
+func (m *mailer) implicitTLS(ctx context.Context, conn net.Conn) (net.Conn, error) {
 	if !m.direct {
 		return conn, nil
 	}

@@ -111,7 +111,7 @@ func checkMail(t *testing.T, data string, n *Notice) {
 	_, body, _ := strings.Cut(data, "\r\n\r\n")
 	for _, line := range []string{"status: ACTUAL", "precedence: FLASH", "duty: acknowledge", "peer: XA",
 		"overdue: yes", "office: director",
-		"targets: XB-A1 XB-A2", "case: XA/1234", "statement: abcd", "key: " + n.Key, "due: " + utc(n.Due)} {
+		"targets: XB-A1 XB-A2", "case: XA/1234", "statement: abcd", "key: " + n.Key, "due: " + formatUTC(n.Due)} {
 		if !strings.Contains(body, line+"\r\n") {
 			t.Errorf("the mail does not say %q:\n%s", line, body)
 		}

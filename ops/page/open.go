@@ -18,15 +18,15 @@ import (
 // Open returns a pager with the channels of a configuration, and reads their secrets. Open makes no
 // connection. An error names the channel, and the node must not start.
 func Open(list []config.Page) (*Pager, error) {
-	var lanes []*lane
+	var lanes []*channelState
 	var all []error
 	for i := range list {
-		c, err := open(&list[i])
+		c, err := openChannel(&list[i])
 		if err != nil {
 			all = append(all, fmt.Errorf("page channel %s: %w", list[i].Name, err))
 			continue
 		}
-		lanes = append(lanes, newLane(list[i].Name, c, list[i].AttemptTimeout()))
+		lanes = append(lanes, newChannelState(list[i].Name, c, list[i].AttemptTimeout()))
 	}
 	if err := errors.Join(all...); err != nil {
 		return nil, err
@@ -34,8 +34,8 @@ func Open(list []config.Page) (*Pager, error) {
 	return newPager(lanes), nil
 }
 
-// Unseen returns, for each channel with settings outside this configuration, a warning with the
-// next step.
+// Unseen returns a warning, with a hint, for each channel that depends on settings outside this
+// configuration.
 func Unseen(list []config.Page) []string {
 	var all []string
 	for i := range list {
@@ -48,8 +48,8 @@ func Unseen(list []config.Page) []string {
 	return all
 }
 
-func open(c *config.Page) (Channel, error) {
-	trust, err := authorities(c.CA)
+func openChannel(c *config.Page) (Channel, error) {
+	trust, err := loadCertPool(c.CA)
 	if err != nil {
 		return nil, err
 	}
@@ -68,9 +68,9 @@ func open(c *config.Page) (Channel, error) {
 	return nil, fmt.Errorf("kind %q is not known", c.Kind)
 }
 
-// secret returns a secret from file:PATH or credential:NAME, without the byte order mark and line
-// ends that editors add.
-func secret(source string) (string, error) {
+// readSecret returns a secret from file:PATH or credential:NAME, without the byte order mark and
+// line ends that editors add.
+func readSecret(source string) (string, error) {
 	b, err := keys.Passphrase(source, nil)
 	if err != nil {
 		return "", err
@@ -81,9 +81,9 @@ func secret(source string) (string, error) {
 	return strings.Trim(string(b), "\n"), nil
 }
 
-// authorities returns the certificate authorities in a PEM file. No path gives nil, and nil means
-// the authorities of the machine.
-func authorities(path string) (*x509.CertPool, error) {
+// loadCertPool returns the certificate authorities in a PEM file. An empty path gives nil, which
+// means the system roots.
+func loadCertPool(path string) (*x509.CertPool, error) {
 	if path == "" {
 		return nil, nil
 	}
@@ -104,23 +104,23 @@ func tlsConfig(trust *x509.CertPool, host string) *tls.Config {
 	return &tls.Config{RootCAs: trust, ServerName: host, MinVersion: tls.VersionTLS12}
 }
 
-// maxAnswer bounds the bytes that one attempt reads from the other side, so a server that sends
+// maxAnswer limits the bytes that one attempt reads from the other side, so a server that sends
 // without end cannot fill the memory.
 const maxAnswer = 256 << 10
 
 // errFlood ends a connection after maxAnswer bytes.
 var errFlood = fmt.Errorf("the other side says more than %d bytes", maxAnswer)
 
-// terse is a connection with a bound on the bytes to read.
-type terse struct {
-	net.Conn // not *net.TCPConn: its further read methods would pass the bound
+// limitedConn is a connection with a limit on the bytes to read.
+type limitedConn struct {
+	net.Conn // not *net.TCPConn, whose other read methods would bypass the limit
 	left     int
 }
 
 // CloseWrite ends the outgoing half of the stream.
-func (t *terse) CloseWrite() error { return t.Conn.(*net.TCPConn).CloseWrite() }
+func (t *limitedConn) CloseWrite() error { return t.Conn.(*net.TCPConn).CloseWrite() }
 
-func (t *terse) Read(b []byte) (int, error) {
+func (t *limitedConn) Read(b []byte) (int, error) {
 	if t.left == 0 && len(b) > 0 {
 		return 0, errFlood
 	}
@@ -129,17 +129,18 @@ func (t *terse) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// connect opens a bounded connection. Package http needs this signature.
+// connect opens a connection with a read limit. Its signature is that of
+// http.Transport.DialContext.
 func connect(ctx context.Context, network, server string) (net.Conn, error) {
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, network, server)
 	if err != nil {
 		return nil, err
 	}
-	return &terse{conn, maxAnswer}, nil
+	return &limitedConn{conn, maxAnswer}, nil
 }
 
-// dial opens a bounded connection that closes when ctx ends, even in the middle of a read or write.
+// dial opens a connection with a read limit that closes when ctx ends, even during a read or write.
 // The caller must call done.
 func dial(ctx context.Context, server string) (conn net.Conn, done func(), err error) {
 	if conn, err = connect(ctx, "tcp", server); err != nil {

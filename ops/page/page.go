@@ -1,11 +1,11 @@
-// Package page wakes people. It sends a page over the channels of one node, in order, until one
-// channel has delivered it. The ledger decides which page is due, and records the intention before
-// the first attempt (SPEC §6.10).
+// Package page wakes people up. It tries a node's paging channels in order until one delivers the
+// page. The ledger decides which page is due, and records that before the first attempt (SPEC
+// §6.10).
 //
-// Start with Notice, the page as it leaves the party: ids, duty, precedence, status, peer, due
-// time, office and targets, never the text of a statement. Open makes a Pager from the
-// configuration, Pager.Deliver sends a notice, and KeepTesting tests each channel daily. The types
-// that implement Channel have a file each: mail, webhook, alertmanager, syslog, command.
+// A [Notice] is the content of a page: ids, duty, precedence, status, peer, deadline, office and
+// targets, but never a statement's text. [Open] builds a [Pager] from the configuration,
+// [Pager.Deliver] sends a notice, and [Pager.KeepTesting] tests each channel daily. Each
+// implementation of [Channel] has its own file: mail, webhook, alertmanager, syslog, command.
 package page
 
 import (
@@ -21,7 +21,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// Event is the occasion of a notice.
+// Event is the reason for a notice.
 type Event string
 
 // The events.
@@ -61,7 +61,7 @@ type Notice struct {
 	Due        time.Time // deadline of the duty
 	Overdue    bool      // the deadline has passed; the pager updates this at each attempt
 	Channel    string    // of a fault: the channel that failed
-	Waiting    int       // of a merged page: the like duties that are open, with this one
+	Waiting    int       // for a merged page: the number of similar open duties, including this one
 
 	At time.Time // time of this attempt; the pager sets it
 }
@@ -86,16 +86,16 @@ func (n *Notice) Line() string {
 	switch n.Event {
 	case Test:
 		fmt.Fprintf(&b, "hotline %s tests this channel; nothing is to be done", n.Party)
-		return ascii(b.String())
+		return toPrintableASCII(b.String())
 	case Fault:
 		fmt.Fprintf(&b, "hotline %s: page channel %s of node %s fails its test", n.Party, n.Channel, n.Node)
-		return ascii(b.String())
+		return toPrintableASCII(b.String())
 	case NotReady:
 		fmt.Fprintf(&b, "hotline %s needs a technician (%s): run hotline ready", n.Party, n.Duty)
-		return ascii(b.String())
+		return toPrintableASCII(b.String())
 	case Suspended:
 		fmt.Fprintf(&b, "hotline %s: an authority has suspended a key: run hotline ready", n.Party)
-		return ascii(b.String())
+		return toPrintableASCII(b.String())
 	case Over:
 		b.WriteString("OVER ")
 	default:
@@ -117,7 +117,7 @@ func (n *Notice) Line() string {
 	if n.Office != "" {
 		fmt.Fprintf(&b, " [%s]", n.Office)
 	}
-	return ascii(b.String())
+	return toPrintableASCII(b.String())
 }
 
 // seat returns the name of the duty's seat; "": the duty is one of the party as a whole.
@@ -128,14 +128,14 @@ func (n *Notice) seat() string {
 	return n.Seat.String()
 }
 
-// field is one fact of a notice in the order in which people read them.
+// field is one name and value of a notice, for display.
 type field struct{ name, value string }
 
 func (n *Notice) fields() []field {
 	mark := codebook.MarkOf(n.Status)
 	list := []field{{"event", string(n.Event)}, {"status", n.Status.String()}, {"sign", mark.Sign},
 		{"colour", mark.Colour}, {"precedence", n.Precedence.String()}, {"party", string(n.Party)},
-		{"node", n.Node}, {"duty", n.Duty}, {"seat", n.seat()}, {"peer", string(n.Peer)}, {"due", utc(n.Due)}}
+		{"node", n.Node}, {"duty", n.Duty}, {"seat", n.seat()}, {"peer", string(n.Peer)}, {"due", formatUTC(n.Due)}}
 	if n.Waiting > 0 {
 		list = append(list, field{"waiting", strconv.Itoa(n.Waiting)})
 	}
@@ -148,15 +148,15 @@ func (n *Notice) fields() []field {
 	var filled []field
 	for _, f := range list {
 		if f.value != "" {
-			filled = append(filled, field{f.name, ascii(f.value)})
+			filled = append(filled, field{f.name, toPrintableASCII(f.value)})
 		}
 	}
 	return filled
 }
 
-// wire is the JSON of a notice for webhooks and commands. Later releases may add members and must
-// keep all of these.
-type wire struct {
+// noticeJSON is the JSON of a notice for webhooks and commands. Later releases may add members and
+// must keep all of these.
+type noticeJSON struct {
 	Event      Event         `json:"event"`
 	ID         string        `json:"id"`
 	Key        string        `json:"key"`
@@ -189,29 +189,29 @@ func (n *Notice) JSON() []byte {
 		targets = []string{}
 	}
 	mark := codebook.MarkOf(n.Status)
-	b, err := json.Marshal(wire{Event: n.Event, ID: n.ID(), Key: n.Key, Repeat: n.Repeat, Summary: n.Line(),
+	b, err := json.Marshal(noticeJSON{Event: n.Event, ID: n.ID(), Key: n.Key, Repeat: n.Repeat, Summary: n.Line(),
 		Party: n.Party, Node: n.Node,
 		Status: n.Status.String(), Sign: mark.Sign, Colour: mark.Colour, Precedence: n.Precedence.String(),
 		Duty: n.Duty, Seat: n.Seat, Peer: n.Peer, Case: n.Case, Statement: n.Statement,
-		Office: n.Office, Targets: targets, Due: utc(n.Due), Overdue: n.Overdue, Waiting: n.Waiting,
-		Channel: n.Channel, At: utc(n.At)})
+		Office: n.Office, Targets: targets, Due: formatUTC(n.Due), Overdue: n.Overdue, Waiting: n.Waiting,
+		Channel: n.Channel, At: formatUTC(n.At)})
 	if err != nil {
 		panic("page: a notice of plain text cannot be encoded: " + err.Error())
 	}
 	return b
 }
 
-// utc returns a time in RFC 3339 with milliseconds, "" for the zero time.
-func utc(t time.Time) string {
+// formatUTC returns a time in RFC 3339 with milliseconds, "" for the zero time.
+func formatUTC(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
 	return t.UTC().Format("2006-01-02T15:04:05.000Z")
 }
 
-// ascii returns s with a question mark for every character that is not printable ASCII, so that no
-// name can break a line or a header.
-func ascii(s string) string {
+// toPrintableASCII returns s with a question mark for every character that is not printable ASCII,
+// so that no name can break a line or a header.
+func toPrintableASCII(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r < ' ' || r > '~' {
 			return '?'
@@ -229,7 +229,7 @@ type Channel interface {
 	Lasting() (lasting bool, again time.Duration)
 }
 
-// Attempt is the result of one try over one channel.
+// Attempt is the result of sending a notice once over one channel.
 type Attempt struct {
 	Channel string
 	Result  hotline.PageResult
@@ -241,5 +241,5 @@ type Attempt struct {
 // errAbsent is the error of an attempt over a channel that this node lacks.
 var errAbsent = errors.New("this node has no channel of that name; configure it as on the other nodes")
 
-// errBusy is the error of an attempt while earlier attempts hold every place of the channel.
+// errBusy means that earlier attempts still occupy all of the channel's slots.
 var errBusy = errors.New("every attempt that the channel may make at once is still under way")

@@ -10,26 +10,27 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Bounds of the attempts.
+// Limits of the attempts.
 const (
-	attemptsAtOnce = 4               // over one channel
-	flashAtOnce    = 2               // further places of one channel, for FLASH only
-	slotWait       = time.Second     // wait for a free place before the next channel is tried
-	lastWord       = time.Second     // wait for a channel's result after its time is over
+	attemptsAtOnce = 4 // concurrent attempts per channel
+	flashAtOnce    = 2 // extra slots per channel, reserved for FLASH
+	// timeout for a free slot, after which the next channel is tried
+	slotWait       = time.Second
+	resultGrace    = time.Second     // grace period for a channel's result after its timeout
 	maxRounds      = 12              // rounds over all channels of a page
-	firstPause     = 5 * time.Second // after the first round; doubled after each
-	lastPause      = time.Minute     // longest pause
+	initialBackoff = 5 * time.Second // backoff after the first round; doubles each round
+	maxBackoff     = time.Minute     // maximum backoff
 )
 
 // Pager holds the channels of one node. It is safe for concurrent use. A channel that hangs delays
 // only its own attempts.
 type Pager struct {
-	lanes []*lane
-	wg    sync.WaitGroup
+	channels []*channelState
+	wg       sync.WaitGroup
 }
 
-// lane is one channel with its running attempts.
-type lane struct {
+// channelState is one channel with the slots that limit its concurrent attempts.
+type channelState struct {
 	name    string
 	channel Channel
 	timeout time.Duration
@@ -40,17 +41,17 @@ type lane struct {
 	last Attempt
 }
 
-func newLane(name string, c Channel, timeout time.Duration) *lane {
-	return &lane{name: name, channel: c, timeout: timeout, slots: make(chan struct{}, attemptsAtOnce),
+func newChannelState(name string, c Channel, timeout time.Duration) *channelState {
+	return &channelState{name: name, channel: c, timeout: timeout, slots: make(chan struct{}, attemptsAtOnce),
 		flash: make(chan struct{}, flashAtOnce)}
 }
 
-func newPager(lanes []*lane) *Pager { return &Pager{lanes: lanes} }
+func newPager(lanes []*channelState) *Pager { return &Pager{channels: lanes} }
 
 // Names returns the names of the channels in configured order.
 func (p *Pager) Names() []string {
 	var names []string
-	for _, l := range p.lanes {
+	for _, l := range p.channels {
 		names = append(names, l.name)
 	}
 	return names
@@ -58,15 +59,15 @@ func (p *Pager) Names() []string {
 
 // Lasting returns Channel.Lasting of the named channel.
 func (p *Pager) Lasting(name string) (lasting bool, again time.Duration) {
-	if l := p.lane(name); l != nil {
+	if l := p.channelNamed(name); l != nil {
 		return l.channel.Lasting()
 	}
 	return false, 0
 }
 
-func (p *Pager) lane(name string) *lane {
-	if i := slices.IndexFunc(p.lanes, func(l *lane) bool { return l.name == name }); i >= 0 {
-		return p.lanes[i]
+func (p *Pager) channelNamed(name string) *channelState {
+	if i := slices.IndexFunc(p.channels, func(l *channelState) bool { return l.name == name }); i >= 0 {
+		return p.channels[i]
 	}
 	return nil
 }
@@ -75,7 +76,7 @@ func (p *Pager) lane(name string) *lane {
 // attempt is left out.
 func (p *Pager) Last() []Attempt {
 	var list []Attempt
-	for _, l := range p.lanes {
+	for _, l := range p.channels {
 		l.mu.Lock()
 		if l.last.Result != 0 {
 			list = append(list, l.last)
@@ -94,7 +95,7 @@ func (p *Pager) Last() []Attempt {
 // attempt.
 func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, order []string,
 	tried func(Attempt)) string {
-	wait := firstPause
+	wait := initialBackoff
 	for round := 1; ; round++ {
 		for _, name := range order {
 			if ctx.Err() != nil {
@@ -106,7 +107,8 @@ func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, o
 				return name
 			}
 		}
-		if round == maxRounds || !slices.ContainsFunc(order, func(name string) bool { return p.lane(name) != nil }) {
+		if round == maxRounds ||
+			!slices.ContainsFunc(order, func(name string) bool { return p.channelNamed(name) != nil }) {
 			return ""
 		}
 		pause := time.NewTimer(wait)
@@ -119,7 +121,7 @@ func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, o
 			pause.Stop()
 			return ""
 		}
-		wait = min(2*wait, lastPause)
+		wait = min(2*wait, maxBackoff)
 	}
 }
 
@@ -127,7 +129,7 @@ func (p *Pager) Deliver(ctx context.Context, enough <-chan struct{}, n Notice, o
 // attempt's time, or at the end of ctx.
 func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 	a := Attempt{Channel: name, At: time.Now()}
-	l := p.lane(name)
+	l := p.channelNamed(name)
 	if l == nil {
 		a.Result, a.Err = hotline.PageAbsent, errAbsent
 		return a
@@ -136,7 +138,7 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 		a.Result, a.Err = hotline.PageCancelled, ctx.Err()
 		return a
 	}
-	leave := l.enter(ctx, n.Precedence == hotline.Flash)
+	leave := l.acquireSlot(ctx, n.Precedence == hotline.Flash)
 	switch {
 	case leave == nil && ctx.Err() != nil:
 		a.Result, a.Err = hotline.PageCancelled, ctx.Err()
@@ -149,7 +151,7 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 		n.Overdue = n.Overdue || n.Event == Due && !n.Due.IsZero() && !n.Due.After(n.At)
 		a.Err = p.send(ctx, l, &n, leave)
 		a.Result = resultOf(ctx, a.Err)
-		a.Err = brief(a.Err)
+		a.Err = truncateError(a.Err)
 	}
 	a.Took = time.Since(a.At)
 	if a.Result != hotline.PageCancelled { // a cancelled attempt tells nothing about the channel
@@ -160,9 +162,9 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 	return a
 }
 
-// enter takes a place of the channel and returns the function that frees the place, or nil if no
-// place became free in time.
-func (l *lane) enter(ctx context.Context, flash bool) (leave func()) {
+// acquireSlot acquires a slot of the channel and returns the function that releases it, or nil on
+// timeout.
+func (l *channelState) acquireSlot(ctx context.Context, flash bool) (leave func()) {
 	reserved := l.flash
 	if !flash {
 		reserved = nil // a nil channel is never ready
@@ -180,11 +182,10 @@ func (l *lane) enter(ctx context.Context, flash bool) (leave func()) {
 	return nil
 }
 
-// send passes the notice to the channel and waits until the time of the attempt is over, plus
-// lastWord: a channel may still report a delivery if only the end of the conversation was missing.
-// The place becomes free when the channel has really returned, so attempts that hang cannot pile
-// up.
-func (p *Pager) send(ctx context.Context, l *lane, n *Notice, leave func()) error {
+// send hands the notice to the channel and waits for its timeout plus resultGrace, since a channel
+// may still report success if only the end of the exchange was missing. The slot is released only
+// when the channel really returns, so hung attempts cannot pile up.
+func (p *Pager) send(ctx context.Context, l *channelState, n *Notice, leave func()) error {
 	ctx, cancel := context.WithTimeout(ctx, l.timeout)
 	answer := make(chan error, 1)
 	p.wg.Go(func() {
@@ -196,7 +197,7 @@ func (p *Pager) send(ctx context.Context, l *lane, n *Notice, leave func()) erro
 	select {
 	case err = <-answer:
 	case <-ctx.Done():
-		limit := time.NewTimer(lastWord)
+		limit := time.NewTimer(resultGrace)
 		defer limit.Stop()
 		select {
 		case err = <-answer: // cancel follows the answer, and channels end with ctx
@@ -211,18 +212,18 @@ func (p *Pager) send(ctx context.Context, l *lane, n *Notice, leave func()) erro
 	return err
 }
 
-// maxReason bounds the text of an error in bytes: it may quote the other side's answer, and goes
+// maxReason limits the text of an error in bytes: it may quote the other side's answer, and goes
 // into the log.
 const maxReason = 300
 
-type reason struct{ error }
+type truncatedError struct{ error }
 
-func (r reason) Error() string { return r.error.Error()[:maxReason] + "…" }
-func (r reason) Unwrap() error { return r.error }
+func (r truncatedError) Error() string { return r.error.Error()[:maxReason] + "…" }
+func (r truncatedError) Unwrap() error { return r.error }
 
-func brief(err error) error {
+func truncateError(err error) error {
 	if err != nil && len(err.Error()) > maxReason {
-		return reason{err}
+		return truncatedError{err}
 	}
 	return err
 }

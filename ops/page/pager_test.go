@@ -44,9 +44,9 @@ func hangs(ctx context.Context, _ *Notice) error { <-ctx.Done(); return ctx.Err(
 
 // fakes returns a pager with the channels a, b, c…, each with ten seconds for an attempt.
 func fakes(list ...*fake) *Pager {
-	var lanes []*lane
+	var lanes []*channelState
 	for i, f := range list {
-		lanes = append(lanes, newLane(string(rune('a'+i)), f, 10*time.Second))
+		lanes = append(lanes, newChannelState(string(rune('a'+i)), f, 10*time.Second))
 	}
 	return newPager(lanes)
 }
@@ -102,7 +102,7 @@ func TestLastWordOfAChannelIsBelieved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := fakes(&fake{send: func(ctx context.Context, _ *Notice) error {
 			<-ctx.Done()
-			time.Sleep(lastWord / 2)
+			time.Sleep(resultGrace / 2)
 			return nil
 		}})
 		defer p.Close()
@@ -194,12 +194,12 @@ func TestDeafChannelIsLeftAlone(t *testing.T) {
 		if got := strings.Join(tried, ", "); got != "a timed-out, b taken" {
 			t.Error(got)
 		}
-		if len(p.lane("a").slots)+len(p.lane("a").flash) != 1 {
+		if len(p.channelNamed("a").slots)+len(p.channelNamed("a").flash) != 1 {
 			t.Error("its place is free though it is still under way")
 		}
 		close(wake)
 		p.Close()
-		if len(p.lane("a").slots)+len(p.lane("a").flash) != 0 {
+		if len(p.channelNamed("a").slots)+len(p.channelNamed("a").flash) != 0 {
 			t.Error("its place is taken though it has ended")
 		}
 	})

@@ -11,12 +11,12 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// Post sends files through the mail server of a channel.
+// Post mails files through the SMTP server of a paging channel.
 type Post struct{ mailer *mailer }
 
-// NewPost returns the post of a channel of kind smtp.
+// NewPost returns a Post for a channel of kind smtp.
 func NewPost(c *config.Page) (*Post, error) {
-	trust, err := authorities(c.CA)
+	trust, err := loadCertPool(c.CA)
 	if err != nil {
 		return nil, err
 	}

@@ -48,7 +48,7 @@ func (s *syslog) Send(ctx context.Context, n *Notice) error {
 	var stream interface {
 		io.ReadWriter
 		CloseWrite() error
-	} = conn.(*terse)
+	} = conn.(*limitedConn)
 	if s.security != nil {
 		c := tls.Client(conn, s.security)
 		if err := c.HandshakeContext(ctx); err != nil {
@@ -100,7 +100,8 @@ func severity(n *Notice) int {
 // quotation marks and backslashes.
 func (s *syslog) message(n *Notice) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "<%d>1 %s %s hotlined - %s -", s.facility*8+severity(n), utc(n.At), ascii(n.Node), n.Event)
+	fmt.Fprintf(&b, "<%d>1 %s %s hotlined - %s -", s.facility*8+severity(n), formatUTC(n.At),
+		toPrintableASCII(n.Node), n.Event)
 	for _, f := range n.fields() {
 		fmt.Fprintf(&b, " %s=%q", f.name, f.value)
 	}

@@ -28,23 +28,23 @@ type webhook struct {
 	sign   func(content []byte) string
 }
 
-// Bounds of a symmetric secret in bytes (Standard Webhooks, "Symmetric signatures").
+// Limits of a symmetric secret in bytes (Standard Webhooks, "Symmetric signatures").
 const (
 	minHookSecret = 24
 	maxHookSecret = 64
 )
 
 func newWebhook(c *config.Page, trust *x509.CertPool) (Channel, error) {
-	text, err := secret(c.Secret)
+	text, err := readSecret(c.Secret)
 	if err != nil {
 		return nil, fmt.Errorf("secret: %w", err)
 	}
 	w := &webhook{url: c.URL, client: httpClient(trust)}
-	w.sign, err = hookSigner(text)
+	w.sign, err = webhookSigner(text)
 	return w, err
 }
 
-func hookSigner(text string) (func([]byte) string, error) {
+func webhookSigner(text string) (func([]byte) string, error) {
 	encode := base64.StdEncoding.EncodeToString
 	if raw, ok := strings.CutPrefix(text, "whsk_"); ok {
 		b, err := base64.StdEncoding.DecodeString(raw)
@@ -87,15 +87,15 @@ func (w *webhook) Lasting() (bool, time.Duration) { return true, 0 }
 func (w *webhook) Send(ctx context.Context, n *Notice) error {
 	body := n.JSON()
 	id, stamp := n.ID(), strconv.FormatInt(n.At.Unix(), 10)
-	return post(ctx, w.client, w.url, body, func(r *http.Request) {
+	return postJSON(ctx, w.client, w.url, body, func(r *http.Request) {
 		r.Header.Set("Webhook-Id", id)
 		r.Header.Set("Webhook-Timestamp", stamp)
 		r.Header.Set("Webhook-Signature", w.sign([]byte(id+"."+stamp+"."+string(body))))
 	})
 }
 
-// post sends JSON and returns an error unless the answer is 2xx.
-func post(ctx context.Context, client *http.Client, url string, body []byte, head func(*http.Request)) error {
+// postJSON sends JSON and returns an error unless the answer is 2xx.
+func postJSON(ctx context.Context, client *http.Client, url string, body []byte, head func(*http.Request)) error {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
 	if err != nil {
 		return err
@@ -113,7 +113,7 @@ func post(ctx context.Context, client *http.Client, url string, body []byte, hea
 		return err
 	}
 	defer answer.Body.Close()
-	_, _ = io.Copy(io.Discard, answer.Body) // connect bounds the length
+	_, _ = io.Copy(io.Discard, answer.Body) // connect limits the length
 	if answer.StatusCode < 200 || answer.StatusCode > 299 {
 		return fmt.Errorf("the server answers %s", answer.Status)
 	}

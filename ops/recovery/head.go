@@ -6,7 +6,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Head is a head of a party's log, with that party's signature: a checkpoint, or a tender or
+// Head is a tree head of a party's log with that party's signature: a checkpoint, or a tender or
 // receipt with its leaf (SPEC §7.5 rule 7).
 type Head struct {
 	Generation uint64 `json:"generation"`
@@ -23,7 +23,7 @@ func (h *Head) Older(than *Head) bool {
 	return h.Generation < than.Generation || h.Generation == than.Generation && h.Size < than.Size
 }
 
-// Fits reports whether d may close its previous generation although h exists.
+// Fits reports whether the head at which d closes the previous generation is compatible with h.
 func (h *Head) Fits(d *hotline.Directory) bool {
 	if d.Closed == nil || h.Generation != d.Generation-1 {
 		return true
@@ -36,7 +36,7 @@ func (h *Head) Verify(party hotline.Party, convention hotline.ID, log []keys.Pub
 	err := hotline.Refuse(hotline.CodeUnknownKey, "no log key of %s is known", party)
 	for _, key := range log {
 		var c tlog.Checkpoint
-		if c, err = h.signed(party, convention, key); err != nil {
+		if c, err = h.verifiedHead(party, convention, key); err != nil {
 			continue
 		}
 		if c.Origin != tlog.Origin(string(party), h.Generation) || c.Size != h.Size ||
@@ -48,8 +48,9 @@ func (h *Head) Verify(party hotline.Party, convention hotline.ID, log []keys.Pub
 	return err
 }
 
-// signed returns the head that the proof stands for.
-func (h *Head) signed(party hotline.Party, convention hotline.ID, key keys.Public) (c tlog.Checkpoint, err error) {
+// verifiedHead verifies the proof and returns the head that it attests.
+func (h *Head) verifiedHead(party hotline.Party, convention hotline.ID,
+	key keys.Public) (c tlog.Checkpoint, err error) {
 	if len(h.Receipt) == 0 {
 		return tlog.ParseCheckpoint(h.Checkpoint, tlog.Origin(string(party), h.Generation), key)
 	}

@@ -1,5 +1,5 @@
-// Package recovery holds the record of a recovery from total loss. A node writes it, and people
-// carry a copy to the root key and to an authority.
+// Package recovery defines the file that tracks recovery from the total loss of a group's log. A
+// node writes it, and people carry a copy to the root key ceremony and to an authority.
 //
 // It is not internal only because nodes, setup and both commands share it.
 package recovery
@@ -41,13 +41,13 @@ type Record struct {
 	// Diverges is set if the backup does not lead to a head that a party holds.
 	Diverges bool `json:"diverges,omitempty"`
 
-	// Of the time of the backup.
+	// State at the time of the backup.
 	Ladders []Ladder `json:"ladders,omitempty"`
 	Open    []string `json:"open,omitempty"` // duties, for people
 	// Suspended names the officers with a suspended key.
 	Suspended []string `json:"suspended,omitempty"`
 
-	Opened uint64          `json:"opened,omitempty"` // the generation that goes on; 0: none yet
+	Opened uint64          `json:"opened,omitempty"` // the generation that continues; 0: none yet
 	Told   []hotline.Party `json:"told,omitempty"`   // in the authority's copy
 }
 
@@ -57,7 +57,7 @@ type Ladder struct {
 	Body []byte        `json:"body"` // CBOR
 }
 
-// Order is what a technician asks of one run on a node.
+// Order holds the technician's options for one recovery run on a node.
 type Order struct {
 	Backup    string // directory
 	NoBackup  bool
@@ -106,7 +106,7 @@ func In(data string) (*Record, error) {
 }
 
 // Prepared reports whether a data directory comes from a recovery or a restore, and so must not be
-// left behind for an empty one.
+// replaced by an empty one.
 func Prepared(data string) bool {
 	for _, name := range []string{File, RestoredFile} {
 		if _, err := os.Stat(filepath.Join(data, name)); err == nil {
@@ -180,14 +180,14 @@ func (r *Record) Next(d *hotline.Directory) Stage {
 	case len(r.Absent) > 0:
 		return Waiting
 	case last == nil:
-		return Opened // no one can hold anything against an empty log
+		return Opened // an empty log cannot contradict any head that a party holds
 	case d.Generation == r.Generation && last.Size == r.Kept() && fits && !r.Diverges:
 		return Resumed
 	}
 	return NeedsRoot
 }
 
-// Loss names the lost range of a generation that has the given number of entries.
+// Loss describes which entries were lost from a generation of the given size.
 func (r *Record) Loss(size uint64) string {
 	if size <= r.Kept() {
 		return fmt.Sprintf("the backup holds all %d entries of generation %d that are proven", r.Kept(), r.Generation)

@@ -17,15 +17,15 @@ var dashes = strings.NewReplacer("–", "-", "—", "-", "‐", "-", "‑", "-",
 func Networks(text string) ([]netip.Prefix, error) {
 	entry := dashes.Replace(Bare(text))
 	if from, to, isRange := strings.Cut(entry, "-"); isRange {
-		first, firstOK := address(from)
-		last, lastOK := address(to)
+		first, firstOK := parseAddress(from)
+		last, lastOK := parseAddress(to)
 		if r := netipx.IPRangeFrom(first, last); r.IsValid() {
 			return r.Prefixes(), nil
 		} else if firstOK && lastOK {
 			return nil, fmt.Errorf("%q is not a range: write the lower address first, and both in one IP version", text)
 		}
 	}
-	if addr, ok := address(entry); ok {
+	if addr, ok := parseAddress(entry); ok {
 		return []netip.Prefix{netip.PrefixFrom(addr, addr.BitLen())}, nil
 	}
 	if fields := strings.Fields(strings.Replace(entry, "/", " ", 1)); len(fields) == 2 {
@@ -44,7 +44,7 @@ func Networks(text string) ([]netip.Prefix, error) {
 	return []netip.Prefix{p}, nil
 }
 
-func address(text string) (netip.Addr, bool) {
+func parseAddress(text string) (netip.Addr, bool) {
 	addr, err := netip.ParseAddr(strings.TrimSpace(text))
 	if err != nil || addr.Zone() != "" {
 		return netip.Addr{}, false

@@ -1,10 +1,10 @@
-// Package strict reads TOML files, and single values, that people write. Each fault is reported
-// with its line and the right form. Untidy but clear input is accepted: other encodings, line ends,
-// blanks, letter case.
+// Package strict parses hand-written TOML files and single values. Each error gives its line and
+// the expected form. Untidy but unambiguous input is accepted: other encodings, line endings,
+// spaces and letter case.
 //
-// Start with Read, which fills a structure from a file. File then keeps the line of each key, so
-// that a caller can add faults of its own with File.Fault. Duration, Time, ID, Party and Network
-// read single values, also for command line options. Shell writes a value for a command to copy.
+// [Read] decodes a file into a struct. The returned [File] knows the line of each key, so callers
+// can add their own errors with [File.Fault]. [Duration], [Time], [ID], [Party] and [Network] parse
+// single values, including command line options. [Shell] quotes a value for a command.
 package strict
 
 import (
@@ -21,13 +21,13 @@ import (
 	"github.com/pelletier/go-toml/v2/unstable"
 )
 
-// Fault is one fault of a file with its line, from 1.
+// Fault is one error in a file, with its 1-based line number.
 type Fault struct {
 	Line int
 	Text string
 }
 
-// maxFaults bounds the faults in one error text.
+// maxFaults limits the faults in one error text.
 const maxFaults = 20
 
 // Faults is the error of a refused file: all faults of one pass, in the order of their lines.
@@ -58,7 +58,7 @@ type value struct {
 	key  string
 	kind unstable.Kind
 	text string         // of a single value, without quotes
-	raw  unstable.Range // place in the file, with quotes
+	raw  unstable.Range // byte range in the file, including quotes
 }
 
 // wrongType matches the decoder's error for a value of the wrong type.
@@ -72,7 +72,7 @@ var (
 )
 
 // Read decodes TOML into a structure. An unknown key is a fault, since it may be a misspelt one.
-// most bounds the text in bytes. The error is Faults.
+// most limits the text in bytes. The error is Faults.
 func Read(text []byte, most int, into any) (*File, error) {
 	return ReadWith(text, most, into, func(string) string { return "remove it or correct its name" })
 }
@@ -84,7 +84,7 @@ func ReadWith(text []byte, most int, into any, advise func(key string) string) (
 	}
 	text, err := Text(text)
 	if err == nil {
-		text, err = plain(text)
+		text, err = normalizeSpaces(text)
 	}
 	if err != nil {
 		return nil, err
@@ -92,14 +92,14 @@ func ReadWith(text []byte, most int, into any, advise func(key string) string) (
 	f := &File{values: map[string]value{}}
 	broken := f.locate(text)
 	if broken == nil {
-		text = f.settle(text, reflect.TypeOf(into))
+		text = f.normalizeValues(text, reflect.TypeOf(into))
 		if !f.Sound() {
 			return nil, f.Err()
 		}
 	}
 	d := toml.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
-	if err := told(d.Decode(into), advise); err != nil {
+	if err := toFaults(d.Decode(into), advise); err != nil {
 		return nil, err
 	}
 	if broken != nil {
@@ -108,8 +108,8 @@ func ReadWith(text []byte, most int, into any, advise func(key string) string) (
 	return f, nil
 }
 
-// told returns an error of the decoder as Faults.
-func told(err error, advise func(key string) string) error {
+// toFaults converts a TOML decoder error to Faults.
+func toFaults(err error, advise func(key string) string) error {
 	var unknown *toml.StrictMissingError
 	var broken *toml.DecodeError
 	switch {
@@ -169,7 +169,7 @@ func (f *File) locate(text []byte) error {
 		table = ""
 		for keys := e.Key(); keys.Next(); {
 			line = p.Shape(keys.Node().Raw).Start.Line
-			table = join(table, string(keys.Node().Data))
+			table = joinPath(table, string(keys.Node().Data))
 			i, ok := last[table]
 			if e.Kind == unstable.ArrayTable && keys.IsLast() {
 				if ok {
@@ -191,7 +191,7 @@ func (f *File) locate(text []byte) error {
 func (f *File) locateValue(p *unstable.Parser, table string, e *unstable.Node) {
 	path, key, line := table, "", 0
 	for keys := e.Key(); keys.Next(); {
-		path = join(path, string(keys.Node().Data))
+		path = joinPath(path, string(keys.Node().Data))
 		line = p.Shape(keys.Node().Raw).Start.Line
 		if keys.IsLast() {
 			// The decoder refuses a repeated key only in the same letter case.
@@ -221,7 +221,7 @@ func (f *File) locateInside(p *unstable.Parser, path string, v *unstable.Node) {
 	}
 }
 
-func join(path, key string) string {
+func joinPath(path, key string) string {
 	if key = strings.ToLower(key); path == "" {
 		return key
 	}
@@ -264,5 +264,5 @@ func (f *File) Err() error {
 	return f.faults
 }
 
-// Sound reports whether no fault was found so far.
+// Sound reports whether no error has been recorded.
 func (f *File) Sound() bool { return len(f.faults) == 0 }

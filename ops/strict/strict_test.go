@@ -45,7 +45,7 @@ func wide(text string, order binary.AppendByteOrder, mark bool) string {
 	return string(b)
 }
 
-// Promise: encoding, byte order mark, line ends, blanks, letter case of keys and forms of a time do
+// Promise: encoding, byte order mark, line ends, spaces, letter case of keys and forms of a time do
 // not change the meaning of a file.
 func TestFileReadsTheSameHoweverItWasSaved(t *testing.T) {
 	var want notes

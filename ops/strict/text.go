@@ -13,7 +13,7 @@ import (
 // Text returns a text as UTF-8 with plain line ends and without a byte order mark. The error is
 // Faults, for a text in an unknown encoding.
 func Text(b []byte) ([]byte, error) {
-	b, err := decoded(b)
+	b, err := toUTF8(b)
 	if err != nil {
 		return nil, err
 	}
@@ -32,8 +32,8 @@ func Text(b []byte) ([]byte, error) {
 	return b, nil
 }
 
-// decoded returns UTF-16 as UTF-8, without a byte order mark.
-func decoded(b []byte) ([]byte, error) {
+// toUTF8 returns UTF-16 as UTF-8, without a byte order mark.
+func toUTF8(b []byte) ([]byte, error) {
 	var order binary.ByteOrder
 	switch {
 	case bytes.HasPrefix(b, []byte("\xef\xbb\xbf")):
@@ -64,9 +64,9 @@ func decoded(b []byte) ([]byte, error) {
 
 func lineAt(b []byte, at int) int { return 1 + bytes.Count(b[:at], []byte("\n")) }
 
-// isBlank reports whether a letter looks like a blank, or is invisible, and yet is no blank in
+// isUnusualSpace reports whether r is invisible or looks like a space, but is not white space in
 // TOML.
-func isBlank(r rune) bool {
+func isUnusualSpace(r rune) bool {
 	return r > unicode.MaxASCII && unicode.IsSpace(r) || r == '\u200b' || r == '\u2060' || r == '\ufeff'
 }
 
@@ -74,28 +74,28 @@ func isBlank(r rune) bool {
 // ones.
 const quotes = "“”„‟«»‘’‚‛′″"
 
-// plain returns a TOML text with plain blanks between its values. A typographic quotation mark
-// there is a fault with its line. Strings and comments stay unchanged.
-func plain(text []byte) ([]byte, error) {
-	if !bytes.ContainsFunc(text, func(r rune) bool { return isBlank(r) || strings.ContainsRune(quotes, r) }) {
+// normalizeSpaces replaces unusual spaces outside strings and comments with ASCII spaces. A
+// typographic quotation mark there is an error.
+func normalizeSpaces(text []byte) ([]byte, error) {
+	if !bytes.ContainsFunc(text, func(r rune) bool { return isUnusualSpace(r) || strings.ContainsRune(quotes, r) }) {
 		return text, nil
 	}
 	var out bytes.Buffer
 	var faults Faults
 	for at := 0; at < len(text); {
-		if n := opaque(text[at:]); n > 0 {
+		if n := stringOrCommentLen(text[at:]); n > 0 {
 			out.Write(text[at : at+n])
 			at += n
 			continue
 		}
 		r, n := utf8.DecodeRune(text[at:])
 		switch {
-		case isBlank(r):
+		case isUnusualSpace(r):
 			out.WriteByte(' ')
 		case strings.ContainsRune(quotes, r):
 			if line := lineAt(text, at); len(faults) == 0 || faults[len(faults)-1].Line != line {
 				faults = append(faults, Fault{line,
-					fmt.Sprintf("%c is a typographic quotation mark: write the straight mark \" in its place", r)})
+					fmt.Sprintf("%c is a typographic quotation mark: write the straight mark \" instead", r)})
 			}
 		default:
 			out.Write(text[at : at+n])
@@ -108,9 +108,9 @@ func plain(text []byte) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// opaque returns the length of the string or comment at the beginning of a TOML text, 0 if there is
-// neither.
-func opaque(text []byte) int {
+// stringOrCommentLen returns the length of the string or comment at the beginning of a TOML text, 0
+// if there is neither.
+func stringOrCommentLen(text []byte) int {
 	if text[0] == '#' {
 		if n := bytes.IndexByte(text, '\n'); n >= 0 {
 			return n

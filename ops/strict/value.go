@@ -13,12 +13,12 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Bare returns a text without blanks around it, with plain blanks inside and with composed letters
-// (Unicode NFC), so that texts that look the same are equal.
+// Bare trims text, converts inner spaces to ASCII and normalises it to Unicode NFC, so that strings
+// that look the same compare equal.
 func Bare(text string) string {
 	return strings.TrimSpace(norm.NFC.String(strings.Map(func(r rune) rune {
 		switch {
-		case !isBlank(r):
+		case !isUnusualSpace(r):
 			return r
 		case unicode.IsSpace(r):
 			return ' '
@@ -27,12 +27,11 @@ func Bare(text string) string {
 	}, text)))
 }
 
-// Party returns a party's code, or the name of an officer or node, in capital letters of normal
-// width.
+// Party normalises a party code, or an officer's or node's name, to upper case without full-width
+// letters.
 func Party(text string) string { return strings.ToUpper(norm.NFKC.String(Bare(text))) }
 
-// Shell returns a word of a command as a shell reads it: in quotes if a blank or another sign in it
-// means something to the shell.
+// Shell quotes word if it contains characters that are special to a shell.
 func Shell(word string) string {
 	special := func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("%+,-./:=@_", r)
@@ -51,7 +50,7 @@ var spokenUnits = strings.NewReplacer("days", "d", "day", "d", "hours", "h", "ho
 // days matches whole days at the beginning of a duration.
 var days = regexp.MustCompile(`^([0-9]{1,5})d`)
 
-// Duration reads 90s, 15m, 1h30m or 2d, with or without blanks. A number without a unit is an
+// Duration reads 90s, 15m, 1h30m or 2d, with or without spaces. A number without a unit is an
 // error.
 func Duration(text string) (time.Duration, error) {
 	s := spokenUnits.Replace(strings.ToLower(strings.ReplaceAll(Bare(text), " ", "")))
@@ -76,7 +75,7 @@ var moments = []string{"2006-01-02T15:04:05Z07:00", "2006-01-02T15:04Z07:00", "2
 
 const withOffset = 4
 
-// Time reads 2026-12-18T14:00:00Z, also with a blank for the T, without seconds, and with another
+// Time reads 2026-12-18T14:00:00Z, also with a space for the T, without seconds, and with another
 // offset. A time without an offset counts as UTC and gives zoned = false: a caller that prints the
 // time should then name the zone.
 func Time(text string) (t time.Time, zoned bool, err error) {
@@ -104,7 +103,7 @@ func ID(text string) (id [32]byte, err error) {
 	return [32]byte(b), nil
 }
 
-// Path returns a path in a file of a directory: relative paths start there.
+// Path resolves a relative path against dir.
 func Path(dir, path string) string {
 	if filepath.IsAbs(path) {
 		return filepath.Clean(path)
@@ -112,8 +111,8 @@ func Path(dir, path string) string {
 	return filepath.Join(dir, path)
 }
 
-// Network reads a network such as 198.51.100.0/24 or 2001:db8::/32. An address with bits behind the
-// length, or an IPv4 network in IPv6 form, is an error with the right form.
+// Network parses a network such as 198.51.100.0/24 or 2001:db8::/32. Host bits, or an IPv4 network
+// in IPv6 form, give an error that shows the right form.
 func Network(text string) (netip.Prefix, error) {
 	p, err := netip.ParsePrefix(strings.ReplaceAll(Bare(text), " ", ""))
 	switch {

@@ -195,7 +195,7 @@ func (p *page) press(keys ...string) {
 	}
 }
 
-// maxTabs bounds the way to an element. A page on which the way is longer is no page for a
+// maxTabs limits the way to an element. A page on which the way is longer is no page for a
 // keyboard.
 const maxTabs = 60
 

@@ -1,7 +1,8 @@
-// Package browser uses web pages in a real Chromium, as a person does: keys, clicks, reading.
+// Package browser drives a real Chromium, so that tests can use web pages as a person does: typing,
+// clicking and reading.
 //
-// Start makes a Browser, and Browser.Open a Page in it. The browser is driven by a small program
-// for node in testdata/driver.
+// [Start] launches a [Browser], and [Browser.Open] opens a [Page]. The driver is a small Node.js
+// program in testdata/driver.
 package browser
 
 import (
@@ -72,7 +73,7 @@ func chromium() (string, error) {
 	return "", fmt.Errorf("no chromium on PATH: install it, or set %s", Variable)
 }
 
-// Start runs a Chromium without a window, by the driver in dir. The caller must call Close.
+// Start launches a headless Chromium using the driver in dir. The caller must call Close.
 func Start(dir string) (*Browser, error) {
 	path, err := chromium()
 	if err != nil {
@@ -95,7 +96,7 @@ func Start(dir string) (*Browser, error) {
 	return b, nil
 }
 
-// maxReply bounds one line of the driver.
+// maxReply limits one line of the driver.
 const maxReply = 16 << 20
 
 // read hands each reply to its request.
@@ -106,7 +107,7 @@ func (b *Browser) read(out io.Reader) {
 	for lines.Scan() {
 		var r reply
 		if err := json.Unmarshal(lines.Bytes(), &r); err != nil {
-			continue // a message of a library
+			continue // stray output from a library
 		}
 		b.mu.Lock()
 		to := b.waiting[r.ID]
@@ -163,14 +164,14 @@ type Look struct {
 	NoScript bool   `json:"no_script,omitempty"`
 }
 
-// Page is one page with cookies of its own. A selector is one of CSS, or of Playwright, as
-// text=Acknowledge. Each wait has a bound in the driver.
+// Page is a browser tab with its own cookies. Selectors are CSS or Playwright selectors, such as
+// text=Acknowledge. The driver applies a timeout to every wait.
 type Page struct {
 	Name    string
 	browser *Browser
 }
 
-// Open opens a page. A page of the same name is closed before.
+// Open opens a page, first closing any page of the same name.
 func (b *Browser) Open(name string, l Look) (*Page, error) {
 	return &Page{name, b}, b.do(name, "open", l, nil)
 }
@@ -207,10 +208,10 @@ func (p *Page) Eval(expression string, value any) error { return p.do("eval", ex
 // Size sets the size of the visible area in CSS pixels.
 func (p *Page) Size(width, height int) error { return p.do("size", []int{width, height}, nil) }
 
-// Light shows the page in the light colours, or in the dark ones.
+// Light selects the light colour scheme, or the dark one.
 func (p *Page) Light(on bool) error { return p.do("light", on, nil) }
 
-// Shot writes a picture of the whole page to a PNG file.
+// Shot writes a screenshot of the whole page to a PNG file.
 func (p *Page) Shot(path string) error {
 	path, err := filepath.Abs(path) // the driver works in another directory
 	if err != nil {

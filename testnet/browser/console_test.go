@@ -106,7 +106,7 @@ func (b *bed) sheetStays(t *testing.T, entry string) {
 	p.sound()
 }
 
-// Promise: if the node that a console talks to is killed, the console goes on: it rings for the
+// Promise: if the node that a console talks to is killed, the console continues: it rings for the
 // next FLASH, and its officer acknowledges. Each node is killed once, so one of them is the node of
 // the console.
 func (b *bed) lostNode(t *testing.T, entry string) {

@@ -23,7 +23,7 @@ var screens = flag.String("screens", "", "directory for a picture of each view")
 // ids matches the parts of a path that differ between views of one form.
 var ids = regexp.MustCompile(`[0-9a-f]{16,}|sheet/[A-Z2-7]+|week=[0-9-]+`)
 
-// maxViews bounds the views of a walk.
+// maxViews limits the views of a walk.
 const maxViews = 60
 
 // walk follows the links of a console from a path, and returns the path of one view of each form.

@@ -1,4 +1,4 @@
-// Package long skips slow tests in an ordinary run. Start with Test.
+// Package long lets slow tests be skipped in an ordinary run. Such a test starts by calling [Test].
 package long
 
 import (
@@ -12,8 +12,7 @@ const Variable = "HOTLINE_LONG"
 // Asked reports whether the slow tests are turned on.
 func Asked() bool { return os.Getenv(Variable) != "" }
 
-// Test skips a slow test unless the slow tests are turned on. cause is the reason for its long
-// time.
+// Test skips t unless slow tests are enabled. cause says why the test is slow.
 func Test(t testing.TB, cause string) {
 	t.Helper()
 	if !Asked() {

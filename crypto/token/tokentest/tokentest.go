@@ -11,7 +11,7 @@ import (
 // PIN opens every token of New.
 const PIN = "1234"
 
-// Module is the place of SoftHSM's library in Debian.
+// Module is the path of SoftHSM's library on Debian.
 const Module = "/usr/lib/softhsm/libsofthsm2.so"
 
 // Required names the environment variable that demands SoftHSM. Without it a test skips where
@@ -24,7 +24,7 @@ const (
 	Officer = "XA-O1"
 )
 
-var dir string // of the tokens; "": none was made
+var dir string // holds the tokens; empty until they are created
 
 // Main runs the tests of a program, removes the tokens, and returns the exit code. TestMain calls
 // it.

@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// edit changes one source file of the program for a build, and not in the repository.
+// edit is a patch to one source file, applied through a build overlay and never to the repository.
 type edit struct {
 	file string // below the module, with slashes
 	old  string // text that the file holds exactly once; empty: new is a whole new file
@@ -22,11 +22,11 @@ type edit struct {
 // buildModified builds programs with edits into dir. The sources stay unchanged: the build reads
 // the edited files through an overlay. It needs the go command and the sources of this module.
 func buildModified(ctx context.Context, dir string, edits []edit, programs ...string) error {
-	root, err := sources(ctx)
+	root, err := moduleDir(ctx)
 	if err != nil {
 		return err
 	}
-	list, err := overlay(root, dir, edits)
+	list, err := writeOverlay(root, dir, edits)
 	if err != nil {
 		return err
 	}
@@ -43,8 +43,8 @@ func buildModified(ctx context.Context, dir string, edits []edit, programs ...st
 	return nil
 }
 
-// sources returns the directory of this module.
-func sources(ctx context.Context) (string, error) {
+// moduleDir returns the directory of this module.
+func moduleDir(ctx context.Context) (string, error) {
 	list := exec.CommandContext(ctx, "go", "list", "-m", "-f", "{{.Dir}}", "example.org/hotline")
 	out, err := list.Output()
 	if err != nil {
@@ -53,9 +53,9 @@ func sources(ctx context.Context) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-// overlay writes the edited files and the list for go build -overlay to dir. An edit that no longer
-// fits is an error with its name.
-func overlay(root, dir string, edits []edit) (string, error) {
+// writeOverlay writes the edited files and the list for go build -overlay to dir. An edit that no
+// longer fits is an error with its name.
+func writeOverlay(root, dir string, edits []edit) (string, error) {
 	texts := map[string]string{}
 	for _, e := range edits {
 		if err := e.apply(root, texts); err != nil {

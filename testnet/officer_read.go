@@ -49,9 +49,9 @@ func (o *Officer) Read(view *desk.ShowView, st *hotline.Statement) (string, erro
 	return strings.Join(said, "; "), nil
 }
 
-// stage returns an own statement as the group shows it, and its progress towards the first
-// addressee.
-func (o *Officer) stage(ctx context.Context, id hotline.ID) (*desk.ShowView, string, error) {
+// deliveryStatus returns one of our statements as the group shows it, and its delivery status for
+// the first addressee.
+func (o *Officer) deliveryStatus(ctx context.Context, id hotline.ID) (*desk.ShowView, string, error) {
 	view, _, err := o.Show(ctx, id)
 	if err != nil {
 		return nil, "", err
@@ -63,8 +63,8 @@ func (o *Officer) stage(ctx context.Context, id hotline.ID) (*desk.ShowView, str
 	return view, fmt.Sprintf("%s %s", a.Party, a.Stage), nil
 }
 
-// detections returns the number of detections in the group's log.
-func (o *Officer) detections(ctx context.Context) (n int, err error) {
+// countDetections returns the number of detections in the group's log.
+func (o *Officer) countDetections(ctx context.Context) (n int, err error) {
 	r, err := o.Ask(ctx, &desk.Request{Inbox: &desk.InboxRequest{Limit: hotline.MaxDeskInbox}})
 	if err != nil {
 		return 0, err

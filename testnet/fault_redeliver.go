@@ -17,17 +17,17 @@ import (
 	"example.org/hotline/hotline/link"
 )
 
-// askAgain delivers every statement with a logged receipt of XB again to every node of XB, as a
-// node of XA would, and compares the new receipts with the logged ones. XA's nodes stop first,
-// because two processes with one key would replace each other's connections. askAgain returns the
-// number of new receipts.
-func (x *field) askAgain(ctx context.Context, l Logs) (int, error) {
+// redeliverAll redelivers to every node of XB each statement that XB has receipted, posing as a
+// node of XA, and checks that the receipts equal the logged ones. XA's nodes are stopped first,
+// because two processes with one key would displace each other's connections. It returns the number
+// of receipts obtained.
+func (x *trial) redeliverAll(ctx context.Context, l Logs) (int, error) {
 	for _, n := range x.xa.Nodes {
 		if err := n.Stop(); err != nil {
 			return 0, err
 		}
 	}
-	k, err := newKnocker(x.w, x.xa.Nodes[0])
+	k, err := newFakePeer(x.w, x.xa.Nodes[0])
 	if err != nil {
 		return 0, err
 	}
@@ -42,7 +42,7 @@ func (x *field) askAgain(ctx context.Context, l Logs) (int, error) {
 			continue
 		}
 		for i, n := range x.xb.Nodes {
-			if err := x.knock(ctx, line, i, n, l[x.xa.Code], r); err != nil {
+			if err := x.redeliver(ctx, line, i, n, l[x.xa.Code], r); err != nil {
 				return asked, err
 			}
 			asked++
@@ -51,16 +51,16 @@ func (x *field) askAgain(ctx context.Context, l Logs) (int, error) {
 	return asked, nil
 }
 
-// knock delivers one statement again to n, over the given path of the line, and compares the
+// redeliver delivers one statement again to n, over the given path of the line, and compares the
 // receipt.
-func (x *field) knock(ctx context.Context, line *link.Line, path int, n *Node, log []Logged,
+func (x *trial) redeliver(ctx context.Context, line *link.Line, path int, n *Node, log []Logged,
 	r *hotline.Receipted) error {
 	own := log[r.Index]
 	sent := own.Content.(*hotline.Sent)
 	q := &link.Question{Deliver: &link.Delivery{Statement: sent.Statement,
 		Sender: hotline.MustMarshal(hotline.SenderEntryOf(own.Entry, sent)), Tender: r.Tender}}
 	var receipt []byte
-	err := until(ctx, "the receipt comes again from "+n.Name, func() error {
+	err := pollUntil(ctx, "the receipt comes again from "+n.Name, func() error {
 		a, err := line.Ask(ctx, x.xb.Code, path, false, q)
 		if err == nil && a.Code != "" {
 			err = fmt.Errorf("%s: %s", a.Code, a.Text)
@@ -76,9 +76,9 @@ func (x *field) knock(ctx context.Context, line *link.Line, path int, n *Node, l
 	return err
 }
 
-// knocker plays one node of a party on the line. It sends hellos and deliveries, and refuses all
-// deliveries to it.
-type knocker struct {
+// fakePeer impersonates one node of a party. It sends hellos and deliveries, and refuses incoming
+// deliveries.
+type fakePeer struct {
 	w         *Network
 	party     *Party
 	cert      tls.Certificate
@@ -86,12 +86,12 @@ type knocker struct {
 	nonce     [16]byte
 }
 
-func newKnocker(w *Network, n *Node) (*knocker, error) {
+func newFakePeer(w *Network, n *Node) (*fakePeer, error) {
 	key, err := keys.Load(filepath.Join(n.keyDir(), keys.PurposeTLS+".key"), keys.PurposeTLS, []byte(Passphrase))
 	if err != nil {
 		return nil, err
 	}
-	k := &knocker{w: w, party: n.party}
+	k := &fakePeer{w: w, party: n.party}
 	if k.cert, err = key.Certificate(); err != nil {
 		return nil, err
 	}
@@ -106,13 +106,13 @@ func newKnocker(w *Network, n *Node) (*knocker, error) {
 	return k, nil
 }
 
-func (k *knocker) close() {
+func (k *fakePeer) close() {
 	_ = k.transport.Close() // an error does not matter at the end
 	_ = k.transport.Conn.Close()
 }
 
 // Dial makes knocker a link.Dialer.
-func (k *knocker) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error) {
+func (k *fakePeer) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error) {
 	at, err := net.ResolveUDPAddr("udp", n.Addr)
 	if err != nil {
 		return nil, err
@@ -127,26 +127,26 @@ func (k *knocker) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error) 
 }
 
 // Greeting and the methods below make knocker a link.Host.
-func (k *knocker) Greeting(context.Context, hotline.Party) *link.Hello {
+func (k *fakePeer) Greeting(context.Context, hotline.Party) *link.Hello {
 	c := k.w.Documents.Convention()
 	return &link.Hello{Convention: c.ID, ConventionVersion: c.Version,
 		Directory: k.w.Documents.Directory(k.party.Code).Number, Nonce: k.nonce}
 }
 
 // Hello accepts the peer's hello.
-func (k *knocker) Hello(hotline.Party, string, *link.Hello) *link.Answer {
+func (k *fakePeer) Hello(hotline.Party, string, *link.Hello) *link.Answer {
 	return &link.Answer{Time: now()}
 }
 
 // Deliver answers busy.
-func (k *knocker) Deliver(context.Context, hotline.Party, string, *link.Delivery) *link.Answer {
+func (k *fakePeer) Deliver(context.Context, hotline.Party, string, *link.Delivery) *link.Answer {
 	return &link.Answer{Code: hotline.CodeBusy}
 }
 
 // Document answers busy.
-func (k *knocker) Document(context.Context, hotline.Party, []byte) *link.Answer {
+func (k *fakePeer) Document(context.Context, hotline.Party, []byte) *link.Answer {
 	return &link.Answer{Code: hotline.CodeBusy}
 }
 
 // Count ignores the event.
-func (k *knocker) Count(string, hotline.Party) {}
+func (k *fakePeer) Count(string, hotline.Party) {}

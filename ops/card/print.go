@@ -16,13 +16,14 @@ import (
 //go:embed sheets.html
 var page string
 
-// sheet is one card as an A4 sheet with two halves: the steps, and the people to call.
-type sheet struct {
+// printedCard is the template data for one card on an A4 page: steps on one half, contacts on the
+// other.
+type printedCard struct {
 	Title, Headline string
 	Steps           []step
 	Terms           []term // time limits; none on an outage sheet
-	People          []people
-	Voices          []voice
+	People          []partyContacts
+	Voices          []roleOfficers
 	Voice           string // title of Voices
 	Never, Printed  string // Never: the warning of the duty sheet
 }
@@ -39,8 +40,8 @@ type term struct {
 	Limits []string
 }
 
-// people are the ways to reach one party.
-type people struct {
+// partyContacts holds the telephone numbers of one party.
+type partyContacts struct {
 	Title    string
 	Contacts []numbered
 }
@@ -51,17 +52,17 @@ type numbered struct {
 	Mark string // what to do about an old number
 }
 
-// voice holds the officers with one role.
-type voice struct{ Role, Officers string }
+// roleOfficers holds the officers with one role.
+type roleOfficers struct{ Role, Officers string }
 
-// WriteSheets writes cards as one HTML page to print, in the language of a book. Each sheet folds
-// to pocket size.
+// WriteSheets writes cards as one printable HTML page in the language of b. Each sheet folds to
+// pocket size.
 func (d *Deck) WriteSheets(w io.Writer, cards []Card, b *codebook.Book) error {
 	view := struct {
 		Language    codebook.Language
 		Direction   string
 		Precedences []string
-		Sheets      []*sheet
+		Sheets      []*printedCard
 		Notice      []string
 	}{Language: b.Language(), Direction: b.Language().Direction(), Notice: b.Notice()}
 	for p := hotline.Flash; p <= hotline.Routine; p++ {
@@ -69,9 +70,9 @@ func (d *Deck) WriteSheets(w io.Writer, cards []Card, b *codebook.Book) error {
 	}
 	for _, c := range cards {
 		if c.about == "" {
-			view.Sheets = append(view.Sheets, d.dutySheet(b))
+			view.Sheets = append(view.Sheets, d.printedDutyCard(b))
 		} else {
-			view.Sheets = append(view.Sheets, d.outageSheet(b, c.about))
+			view.Sheets = append(view.Sheets, d.printedOutageCard(b, c.about))
 		}
 	}
 	say := func(name string) string { return b.Text(codebook.Key("card." + name)) }
@@ -85,8 +86,8 @@ func (d *Deck) WriteSheets(w io.Writer, cards []Card, b *codebook.Book) error {
 	return nil
 }
 
-func (d *Deck) dutySheet(b *codebook.Book) *sheet {
-	t, say := d.terms(), sayer(b)
+func (d *Deck) printedDutyCard(b *codebook.Book) *printedCard {
+	t, say := d.terms(), translator(b)
 	limits := func(duty hotline.Duty, by hotline.Durations) term {
 		row := term{Duty: b.Duty(duty)}
 		for _, ms := range by {
@@ -94,8 +95,9 @@ func (d *Deck) dutySheet(b *codebook.Book) *sheet {
 		}
 		return row
 	}
-	return &sheet{
-		Title: say("duty", "party", string(d.Self)), Headline: say("rings"), Never: say("never"), Printed: d.printed(b),
+	return &printedCard{
+		Title: say("duty", "party", string(d.Self)), Headline: say("rings"), Never: say("never"),
+		Printed: d.printedAtLine(b),
 		Steps: []step{
 			{say("open"), []string{"hotline console"}},
 			{say("read"), []string{"hotline ack"}},
@@ -109,18 +111,18 @@ func (d *Deck) dutySheet(b *codebook.Book) *sheet {
 			limits(hotline.DutyAssess, hotline.Durations{t.Assess, t.Assess, t.Assess, t.Assess}),
 			limits(hotline.DutyAlert, t.Alert),
 		},
-		People: []people{d.people(b, d.Self)},
+		People: []partyContacts{d.contactsOf(b, d.Self)},
 	}
 }
 
-func (d *Deck) outageSheet(b *codebook.Book, p hotline.Party) *sheet {
-	say, party := sayer(b), string(p)
+func (d *Deck) printedOutageCard(b *codebook.Book, p hotline.Party) *printedCard {
+	say, party := translator(b), string(p)
 	var fields []string
 	for _, name := range []string{"nature", "category", "relation", "sectors", "networks", "state"} {
 		fields = append(fields, b.Label(name))
 	}
-	s := &sheet{
-		Title: say("outage", "party", party), Headline: say("dead"), Printed: d.printed(b),
+	s := &printedCard{
+		Title: say("outage", "party", party), Headline: say("dead"), Printed: d.printedAtLine(b),
 		Voice: say("voices", "party", party),
 		Steps: []step{
 			{say("which"), []string{"hotline status", "hotline line " + party}},
@@ -131,20 +133,20 @@ func (d *Deck) outageSheet(b *codebook.Book, p hotline.Party) *sheet {
 			{say("enter"), []string{"hotline adopt --detected TIME --text TEXT",
 				fmt.Sprintf("hotline send text --to %s --case CASE --text TEXT", p)}},
 		},
-		People: []people{d.people(b, p), d.people(b, d.Self)},
+		People: []partyContacts{d.contactsOf(b, p), d.contactsOf(b, d.Self)},
 	}
 	seat := func(seat hotline.Seats) string { return b.Word(codebook.Seats, seat.String()) }
-	for _, v := range d.voices(p, seat) {
+	for _, v := range d.authorisedOfficers(p, seat) {
 		if v.more > 0 {
 			v.names = append(v.names, fmt.Sprintf("+%d", v.more))
 		}
-		s.Voices = append(s.Voices, voice{b.Word(codebook.Roles, string(v.role)), strings.Join(v.names, ", ")})
+		s.Voices = append(s.Voices, roleOfficers{b.Word(codebook.Roles, string(v.role)), strings.Join(v.names, ", ")})
 	}
 	return s
 }
 
 // Full reports whether the sheet needs a smaller type for its numbers.
-func (s *sheet) Full() bool {
+func (s *printedCard) Full() bool {
 	n := 0
 	for _, p := range s.People {
 		n += len(p.Contacts)
@@ -152,21 +154,21 @@ func (s *sheet) Full() bool {
 	return n > 3
 }
 
-// sayer returns a function that renders texts of the group card.
-func sayer(b *codebook.Book) func(name string, slots ...string) string {
+// translator returns a function that renders the codebook's "card" texts.
+func translator(b *codebook.Book) func(name string, slots ...string) string {
 	return func(name string, slots ...string) string { return b.Text(codebook.Key("card."+name), slots...) }
 }
 
-func (d *Deck) printed(b *codebook.Book) string {
-	return sayer(b)("printed", "date", date(time.UnixMilli(int64(d.Now))), "party", string(d.Self),
+func (d *Deck) printedAtLine(b *codebook.Book) string {
+	return translator(b)("printed", "date", formatDate(time.UnixMilli(int64(d.Now))), "party", string(d.Self),
 		"directory", strconv.FormatUint(d.Docs.Directory(d.Self).Number, 10), "version",
 		strconv.FormatUint(d.convention().Version, 10))
 }
 
-// people returns the numbers of a party in the order of the file.
-func (d *Deck) people(b *codebook.Book, p hotline.Party) people {
-	say := sayer(b)
-	list := people{Title: say("call", "party", string(p))}
+// contactsOf returns the numbers of a party in the order of the file.
+func (d *Deck) contactsOf(b *codebook.Book, p hotline.Party) partyContacts {
+	say := translator(b)
+	list := partyContacts{Title: say("call", "party", string(p))}
 	for _, c := range d.Contacts {
 		if c.Party != string(p) {
 			continue
@@ -178,12 +180,12 @@ func (d *Deck) people(b *codebook.Book, p hotline.Party) people {
 		switch {
 		case c.Tried.IsZero():
 			n.Mark = say("untried")
-		case d.old(c):
-			n.Mark = say("tried", "date", date(c.Tried))
+		case d.isStale(c):
+			n.Mark = say("tried", "date", formatDate(c.Tried))
 		}
 		list.Contacts = append(list.Contacts, n)
 	}
 	return list
 }
 
-func date(t time.Time) string { return t.UTC().Format(time.DateOnly) }
+func formatDate(t time.Time) string { return t.UTC().Format(time.DateOnly) }

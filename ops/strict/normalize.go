@@ -17,10 +17,9 @@ var (
 	dateKinds  = []unstable.Kind{unstable.LocalDate, unstable.LocalTime, unstable.LocalDateTime, unstable.DateTime}
 )
 
-// settle returns the text with every time of the structure in UTC, so that the time is the same on
-// every machine, and with quoted whole numbers unquoted. A bare number for a duration is a fault,
-// because its unit would be a guess.
-func (f *File) settle(text []byte, into reflect.Type) []byte {
+// normalizeValues rewrites the TOML text before decoding: times become UTC, so that they mean the
+// same on every machine, and quoted integers are unquoted. A duration without a unit is an error.
+func (f *File) normalizeValues(text []byte, into reflect.Type) []byte {
 	var edits []value
 	for path, v := range f.values {
 		t := typeAt(into, path)
@@ -43,7 +42,7 @@ func (f *File) settle(text []byte, into reflect.Type) []byte {
 				v.text = `"` + v.text + `"`
 				edits = append(edits, v)
 			}
-		case v.kind == unstable.String && isWhole(t.Kind()) && wholeNumber.MatchString(strings.TrimSpace(v.text)):
+		case v.kind == unstable.String && isInteger(t.Kind()) && wholeNumber.MatchString(strings.TrimSpace(v.text)):
 			v.text = strings.TrimSpace(v.text)
 			edits = append(edits, v)
 		}
@@ -59,34 +58,34 @@ func (f *File) settle(text []byte, into reflect.Type) []byte {
 // wholeNumber matches digits without separators: 1.000 has two meanings.
 var wholeNumber = regexp.MustCompile(`^(0|[1-9][0-9]{0,17})$`)
 
-func isWhole(k reflect.Kind) bool { return k >= reflect.Int && k <= reflect.Uint64 }
+func isInteger(k reflect.Kind) bool { return k >= reflect.Int && k <= reflect.Uint64 }
 
 // typeAt returns the type of a structure's field at a path, nil for an unknown path.
 func typeAt(t reflect.Type, path string) reflect.Type {
 	for _, key := range strings.Split(path, ".") {
 		key, index, _ := strings.Cut(key, "[")
-		if t = field(inner(t), key); t == nil {
+		if t = fieldType(derefType(t), key); t == nil {
 			return nil
 		}
 		for range strings.Count(index, "]") {
-			if t = inner(t); t.Kind() != reflect.Slice {
+			if t = derefType(t); t.Kind() != reflect.Slice {
 				return nil
 			}
 			t = t.Elem()
 		}
 	}
-	return inner(t)
+	return derefType(t)
 }
 
-// inner returns t without pointers.
-func inner(t reflect.Type) reflect.Type {
+// derefType returns t without pointers.
+func derefType(t reflect.Type) reflect.Type {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
 	return t
 }
 
-func field(t reflect.Type, key string) reflect.Type {
+func fieldType(t reflect.Type, key string) reflect.Type {
 	switch t.Kind() {
 	case reflect.Map:
 		return t.Elem()

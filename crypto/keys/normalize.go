@@ -10,10 +10,10 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// plainPassphrase returns the words of a passphrase in one form, whichever editor or keyboard they
-// came from: UTF-8, composed letters (Unicode NFC), no mark of the encoding and no line ends around
-// them. New key files are locked with this form.
-func plainPassphrase(pass []byte) []byte {
+// normalizePassphrase normalises a passphrase, whatever editor or keyboard it came from: UTF-8 in
+// Unicode NFC, without a byte order mark or surrounding line endings. New key files are encrypted
+// with this form.
+func normalizePassphrase(pass []byte) []byte {
 	pass = bytes.TrimPrefix(pass, []byte("\xef\xbb\xbf"))
 	for mark, order := range map[string]binary.ByteOrder{"\xff\xfe": binary.LittleEndian,
 		"\xfe\xff": binary.BigEndian} {
@@ -36,12 +36,12 @@ func plainPassphrase(pass []byte) []byte {
 	return norm.NFC.Bytes(pass)
 }
 
-// spellings returns the forms of a passphrase with which a key file may be locked: first the bytes
-// themselves, as earlier releases took them; then the plain form, the one with separate accents,
-// the one without blanks around the words, and the one that a file with the line ends of Windows
-// had.
-func spellings(pass []byte) [][]byte {
-	plain := plainPassphrase(pass)
+// passphraseVariants returns the variants of a passphrase with which a key file may have been
+// encrypted: the raw bytes (as earlier releases used them), the normalised form, and that form with
+// decomposed accents, without surrounding spaces, and as read from a file with Windows line
+// endings.
+func passphraseVariants(pass []byte) [][]byte {
+	plain := normalizePassphrase(pass)
 	list := [][]byte{pass}
 	for _, form := range [][]byte{plain, norm.NFD.Bytes(plain), bytes.TrimSpace(plain),
 		append(slices.Clone(plain), '\r')} {

@@ -37,7 +37,7 @@ func (w *Network) Attack() error {
 	return errors.Join(err, f.Close())
 }
 
-// session opens the officer's own machine, as every command of hotline does.
+// session opens a session in the officer's home, as every hotline command does.
 func (o *Officer) session(ctx context.Context) (*officer.Session, error) {
 	s, err := officer.Open(ctx, officer.Options{Home: o.Home, Now: time.Now})
 	if err != nil {
@@ -46,8 +46,8 @@ func (o *Officer) session(ctx context.Context) (*officer.Session, error) {
 	return s, nil
 }
 
-// act fills a form about a hit or a statement, signs it and sends it.
-func (o *Officer) act(ctx context.Context, kind hotline.Kind, about string,
+// submitForm fills a form about a hit or a statement, signs it and sends it.
+func (o *Officer) submitForm(ctx context.Context, kind hotline.Kind, about string,
 	a officer.Answers) (*officer.Message, *view.Sent, error) {
 	s, err := o.session(ctx)
 	if err != nil {
@@ -66,17 +66,18 @@ func (o *Officer) act(ctx context.Context, kind hotline.Kind, about string,
 	return m, sent, err
 }
 
-// victim plays an attack from XA's networks that XB sees first. XB asks, XA adopts the inquiry, and
-// XA's duty begins.
-func (s *story) victim(ctx context.Context) error {
+// playVictimInquiry plays an attack from XA's networks that XB sees first. XB asks, XA adopts the
+// inquiry, and XA's duty begins.
+func (s *story) playVictimInquiry(ctx context.Context) error {
 	if !s.w.sensor {
 		return nil
 	}
-	hit, err := s.seen(ctx)
+	hit, err := s.detectAttack(ctx)
 	if err != nil {
 		return err
 	}
-	_, draft, err := s.xb.Officer("O1").act(ctx, hotline.KindInquiry, hit.Key, officer.Answers{"releaser": {"XB-R1"}})
+	_, draft, err := s.xb.Officer("O1").submitForm(ctx, hotline.KindInquiry, hit.Key,
+		officer.Answers{"releaser": {"XB-R1"}})
 	if err != nil {
 		return err
 	}
@@ -84,11 +85,11 @@ func (s *story) victim(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xb, "XB-O1 asks XA with one action, XB-R1 releases the question",
+	s.addStep(s.xb, "XB-O1 asks XA with one action, XB-R1 releases the question",
 		fmt.Sprintf("entry %d of XB: inquiry %s, signed by %s, number %d towards %s", v.Index,
 			inquiry.ID.Short(), s.xb.Officer("O1").Signers(inquiry), v.Sequences[0].N, v.Sequences[0].To),
 		"nothing went out without a person, and no state was accused")
-	m, err := s.adopted(ctx, inquiry)
+	m, err := s.adoptInquiry(ctx, inquiry)
 	if err != nil {
 		return err
 	}
@@ -99,7 +100,7 @@ func (s *story) victim(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xa, "XA-O1 assesses the case and writes the alert, XA-R1 releases it",
+	s.addStep(s.xa, "XA-O1 assesses the case and writes the alert, XA-R1 releases it",
 		fmt.Sprintf("entry %d of XA: alert %s, number %d towards %s", v.Index, alert.ID.Short(),
 			v.Sequences[0].N, v.Sequences[0].To), "the state where it began has warned, though only the victim saw it")
 	_, err = s.heardB.Wait(ctx, "XB receives the alert", func(e *desk.Event) bool {
@@ -112,8 +113,8 @@ func (s *story) victim(ctx context.Context) error {
 	return err
 }
 
-// seen lets XB's sensor see an attack, and returns the hit that waits in XB's triage.
-func (s *story) seen(ctx context.Context) (*hotline.Hit, error) {
+// detectAttack lets XB's sensor see an attack, and returns the hit that waits in XB's triage.
+func (s *story) detectAttack(ctx context.Context) (*hotline.Hit, error) {
 	if err := s.w.Attack(); err != nil {
 		return nil, err
 	}
@@ -133,13 +134,13 @@ func (s *story) seen(ctx context.Context) (*hotline.Hit, error) {
 		return nil, errors.Join(err, fmt.Errorf("%d hits wait in XB's triage, not one", len(hits)))
 	}
 	line := terminal.NewSheet(io.Discard, codebook.Open(codebook.English)).HitLine(&hits[0])
-	s.step(s.xb, "XB's own sensor sees an attack that XA does not see", "XB's triage shows: "+line,
+	s.addStep(s.xb, "XB's own sensor sees an attack that XA does not see", "XB's triage shows: "+line,
 		"addresses that XA lists as its own were used; who used them is not known")
 	return &hits[0], nil
 }
 
-// adopted lets XA acknowledge an inquiry of XB and adopt it as a detection.
-func (s *story) adopted(ctx context.Context, inquiry *hotline.Statement) (*matter, error) {
+// adoptInquiry lets XA acknowledge an inquiry of XB and adopt it as a detection.
+func (s *story) adoptInquiry(ctx context.Context, inquiry *hotline.Statement) (*storyCase, error) {
 	_, err := s.heardA.Wait(ctx, "XA receives the inquiry", func(e *desk.Event) bool {
 		return e.Type == desk.EventReceived && e.ID == inquiry.ID
 	})
@@ -149,7 +150,7 @@ func (s *story) adopted(ctx context.Context, inquiry *hotline.Statement) (*matte
 	if _, _, err := s.xa.Officer("L1").Acknowledge(ctx, inquiry); err != nil {
 		return nil, err
 	}
-	adopted, sent, err := s.xa.Officer("O1").act(ctx, hotline.KindDetection, inquiry.ID.String(),
+	adopted, sent, err := s.xa.Officer("O1").submitForm(ctx, hotline.KindDetection, inquiry.ID.String(),
 		officer.Answers{"precedence": {"PRIORITY"}})
 	if err != nil {
 		return nil, err
@@ -161,17 +162,17 @@ func (s *story) adopted(ctx context.Context, inquiry *hotline.Statement) (*matte
 	owes := ""
 	for _, d := range v.Duties {
 		if d.Class == hotline.DutyAssess && d.Subject == sent.Statement.ID {
-			owes = "XA shows: assess by " + clock(d.Deadline)
+			owes = "XA shows: assess by " + formatTime(d.Deadline)
 		}
 	}
 	if owes == "" {
 		return nil, fmt.Errorf("XA owes no assessment of %s", sent.Statement.ID.Short())
 	}
-	s.step(s.xa, "XA-L1 acknowledges, XA-O1 adopts the inquiry as a detection with one action",
+	s.addStep(s.xa, "XA-L1 acknowledges, XA-O1 adopts the inquiry as a detection with one action",
 		fmt.Sprintf("entry %d of XA: detection %s; %s", sent.Place.Index,
 			sent.Statement.ID.Short(), owes), "from now on XA has a duty, by its own officer's signature")
 	h := &sent.Statement.Header
-	m := &matter{id: hotline.CaseID{Party: s.xa.Code, ID: sent.Statement.ID}, precedence: h.Precedence,
+	m := &storyCase{id: hotline.CaseID{Party: s.xa.Code, ID: sent.Statement.ID}, precedence: h.Precedence,
 		detected: h.Detected,
 		facts: hotline.Facts{Nature: 1, Category: 5, Relation: 1, Actor: 1, State: 1,
 			Indicators: adopted.Hit.Signatures, Networks: networksOf(adopted.Hit)}}

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// climb waits for the rungs of a duty one after the other.
-func (s *story) climb(ctx context.Context, heard *Watch, subject hotline.ID, duty hotline.Duty,
+// awaitRungs waits for the rungs of a duty one after the other.
+func (s *story) awaitRungs(ctx context.Context, heard *Watch, subject hotline.ID, duty hotline.Duty,
 	offices ...string) (last *desk.Event, text string, err error) {
 	var steps []string
 	for _, office := range offices {
@@ -22,13 +22,13 @@ func (s *story) climb(ctx context.Context, heard *Watch, subject hotline.ID, dut
 		if err != nil {
 			return nil, "", err
 		}
-		steps = append(steps, fmt.Sprintf("%s at %s", office, clock(last.Time)))
+		steps = append(steps, fmt.Sprintf("%s at %s", office, formatTime(last.Time)))
 	}
 	return last, strings.Join(steps, ", "), nil
 }
 
-// unanswered plays an alert that no officer of XB acknowledges.
-func (s *story) unanswered(ctx context.Context) error {
+// playUnanswered plays an alert that no officer of XB acknowledges.
+func (s *story) playUnanswered(ctx context.Context) error {
 	m, _, err := s.detect(ctx, hotline.Flash, nil,
 		"A network operator reports by telephone that hosts in our territory flood a service of XB.")
 	if err != nil {
@@ -43,14 +43,14 @@ func (s *story) unanswered(ctx context.Context) error {
 		return err
 	}
 	s.unread = alert
-	s.step(s.xa, "another case, entered by the operator: detected, assessed, alerted",
+	s.addStep(s.xa, "another case, entered by the operator: detected, assessed, alerted",
 		fmt.Sprintf("entry %d of XA: %s alert %s, signed by %s, number %d towards %s",
 			v.Index, alert.Header.Precedence, alert.ID.Short(), s.xa.Officer("O1").Signers(alert),
 			v.Sequences[0].N, v.Sequences[0].To), "what people report goes the same way as what sensors see")
-	if err := s.arrive(ctx, alert, v.Time, text); err != nil {
+	if err := s.awaitDelivery(ctx, alert, v.Time, text); err != nil {
 		return err
 	}
-	last, rungs, err := s.climb(ctx, s.heardB, alert.ID, hotline.DutyAcknowledge, "desk", "deputy",
+	last, rungs, err := s.awaitRungs(ctx, s.heardB, alert.ID, hotline.DutyAcknowledge, "desk", "deputy",
 		"second-site", "director")
 	if err != nil {
 		return err
@@ -58,7 +58,7 @@ func (s *story) unanswered(ctx context.Context) error {
 	if !last.Overdue {
 		return fmt.Errorf("XB's director was woken before the deadline")
 	}
-	s.step(s.xb, "nobody at XB answers, and XB's ladder climbs: "+rungs,
+	s.addStep(s.xb, "nobody at XB answers, and XB's ladder climbs: "+rungs,
 		fmt.Sprintf("entry %d of XB: OVERDUE", last.Index),
 		"XB's own nodes record XB's lapse, once and not before its time; nobody can switch that off quietly")
 	e, err := s.heardA.Wait(ctx, "XB's escalation reaches XA", func(e *desk.Event) bool {
@@ -71,15 +71,15 @@ func (s *story) unanswered(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xa, "XB's group tells XA that nobody answered",
+	s.addStep(s.xa, "XB's group tells XA that nobody answered",
 		fmt.Sprintf("entry %d of XA: %s about %s, signed by %s", e.Index, e.Kind, told.Header.Re.Short(),
 			s.xa.Officer("U1").Signers(told)),
 		"both sides know; XA still proves that XB had the alert in time")
 	return nil
 }
 
-// unreleased plays a case that needs an alert, which no officer of XA releases.
-func (s *story) unreleased(ctx context.Context) error {
+// playUnreleased plays a case that needs an alert, which no officer of XA releases.
+func (s *story) playUnreleased(ctx context.Context) error {
 	m, _, err := s.detect(ctx, hotline.Immediate, nil,
 		"An operator of ours finds that a supplier's update server was used against clients in XB.")
 	if err != nil {
@@ -91,17 +91,18 @@ func (s *story) unreleased(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xa, "one more case is assessed, and no officer of XA releases an alert",
+	s.addStep(s.xa, "one more case is assessed, and no officer of XA releases an alert",
 		fmt.Sprintf("entry %d of XA: assessment %s", v.Index, v.ID.Short()),
 		"XA owes an alert, by its own officer's signature")
-	last, rungs, err := s.climb(ctx, s.heardA, m.assessment.ID, hotline.DutyAlert, "reminder", "deputy", "director")
+	last, rungs, err := s.awaitRungs(ctx, s.heardA, m.assessment.ID, hotline.DutyAlert, "reminder",
+		"deputy", "director")
 	if err != nil {
 		return err
 	}
 	if !last.Overdue {
 		return fmt.Errorf("XA's director was woken before the deadline")
 	}
-	s.step(s.xa, "XA's own ladder climbs: "+rungs, fmt.Sprintf("entry %d of XA: OVERDUE", last.Index),
+	s.addStep(s.xa, "XA's own ladder climbs: "+rungs, fmt.Sprintf("entry %d of XA: OVERDUE", last.Index),
 		"a party's own nodes record its own lapse")
 	e, err := s.heardA.Wait(ctx, "the automatic alert goes out", func(e *desk.Event) bool {
 		return e.Type == desk.EventAccepted && e.Kind == hotline.KindAutomaticAlert && e.Case != nil && *e.Case == m.id
@@ -113,14 +114,14 @@ func (s *story) unreleased(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xa, "the deadline has passed: XA's group sends the alert",
+	s.addStep(s.xa, "the deadline has passed: XA's group sends the alert",
 		fmt.Sprintf("entry %d of XA: %s %s, signed by %s, %s after the deadline", e.Index, e.Kind, e.ID.Short(),
-			s.xa.Officer("U1").Signers(alert), after(last.Due, e.Time)),
+			s.xa.Officer("U1").Signers(alert), formatInterval(last.Due, e.Time)),
 		"it carries the officer's signed assessment and nothing else: what was promised is enforced, and visibly no officer's word")
-	if err := s.arrive(ctx, alert, e.Time, ""); err != nil {
+	if err := s.awaitDelivery(ctx, alert, e.Time, ""); err != nil {
 		return err
 	}
-	return s.acknowledged(ctx, alert)
+	return s.acknowledge(ctx, alert)
 }
 
 // lineTest waits for a line test and its reply, which prove that the quiet line works.
@@ -156,7 +157,7 @@ func (s *story) lineTest(ctx context.Context) error {
 			tested = append(tested, string(p.Party))
 		}
 	}
-	s.step(s.xa, fmt.Sprintf("line test %s to XB is answered, as one is every %d s, in turn from either side",
+	s.addStep(s.xa, fmt.Sprintf("line test %s to XB is answered, as one is every %d s, in turn from either side",
 		sent.ID.Short(), s.w.Documents.Convention().Terms.LineTest/1000),
 		fmt.Sprintf("entry %d of XA: line-reply; tested and not missed: %s", reply.Item.Index,
 			strings.Join(tested, ", ")),
@@ -164,8 +165,8 @@ func (s *story) lineTest(ctx context.Context) error {
 	return nil
 }
 
-// late acknowledges the unanswered alert after its deadline; the duty stays overdue.
-func (s *story) late(ctx context.Context) error {
+// acknowledgeLate acknowledges the unanswered alert after its deadline; the duty stays overdue.
+func (s *story) acknowledgeLate(ctx context.Context) error {
 	ack, v, err := s.xb.Officer("L2").Acknowledge(ctx, s.unread)
 	if err != nil {
 		return err
@@ -185,23 +186,23 @@ func (s *story) late(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.step(s.xb, "XB-L2 acknowledges the unanswered alert after all",
-		fmt.Sprintf("entry %d of XB: acknowledgement; XB says at %s: %s %s", v.Index, clock(stop.Time),
+	s.addStep(s.xb, "XB-L2 acknowledges the unanswered alert after all",
+		fmt.Sprintf("entry %d of XB: acknowledgement; XB says at %s: %s %s", v.Index, formatTime(stop.Time),
 			stop.Type, stop.Duty),
 		"doing it late ends the alarm and does not erase the lapse")
 	return nil
 }
 
-// lapse is one expected observation of the story.
+// lapse is a missed deadline that the auditor is expected to find in the demonstration.
 type lapse struct {
 	class audit.Class
 	code  audit.Code
 	party hotline.Party
 }
 
-// audited exports and audits all logs.
-func (s *story) audited(ctx context.Context) error {
-	if err := s.w.examine(ctx, s.report); err != nil {
+// auditLogs exports and audits all logs.
+func (s *story) auditLogs(ctx context.Context) error {
+	if err := s.w.exportAndReport(ctx, s.report); err != nil {
 		return err
 	}
 	var sizes, got []string
@@ -218,7 +219,7 @@ func (s *story) audited(ctx context.Context) error {
 		return fmt.Errorf("the auditor should observe exactly the two lapses of the story, and observes: %s",
 			strings.Join(got, "; "))
 	}
-	s.step(nil, fmt.Sprintf("all logs are exported and audited: %s", strings.Join(sizes, ", ")),
+	s.addStep(nil, fmt.Sprintf("all logs are exported and audited: %s", strings.Join(sizes, ", ")),
 		strings.Join(got, "; "),
 		"every signature verifies, every decision comes out the same when made again, the logs agree: exactly the lapses of the story, no broken rule")
 	return nil

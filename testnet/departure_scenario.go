@@ -15,20 +15,21 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// day is the state of one run: three parties exchange the same statements with and without a
-// departure, so any further observation comes from the departure.
-type day struct {
+// departureScenario is one run of the departure scenario. Three parties exchange the same
+// statements with or without a protocol violation, so any extra audit finding is due to the
+// violation.
+type departureScenario struct {
 	w          *Network
 	departure  string
 	xa, xb, xc *Party
-	heard      map[hotline.Party]*Watch // by each party's auditor
+	heard      map[hotline.Party]*Watch // events seen by each party's auditor
 	alert      *hotline.Statement       // of XB to both others
 	inCase     hotline.CaseID           // that XB opens
 }
 
-// live plays the day.
-func (w *Network) live(ctx context.Context, departure string) error {
-	d := &day{w: w, departure: departure, xa: w.Party("XA"), xb: w.Party("XB"), xc: w.Party("XC"),
+// playDeparture plays the departure scenario.
+func (w *Network) playDeparture(ctx context.Context, departure string) error {
+	d := &departureScenario{w: w, departure: departure, xa: w.Party("XA"), xb: w.Party("XB"), xc: w.Party("XC"),
 		heard: map[hotline.Party]*Watch{}}
 	for _, p := range w.Parties {
 		heard, err := p.Officer("U1").Watch(ctx)
@@ -42,10 +43,10 @@ func (w *Network) live(ctx context.Context, departure string) error {
 		what string
 		do   func(context.Context) error
 	}{
-		{"greetings", d.greetings}, {"XB warns both", d.warning}, {"XA inquires", d.inquiry},
-		{"XA writes to XB", d.letter},
-		{"XB acknowledges late", d.late}, {"XB revokes a key", d.revocation}, {"farewells", d.greetings},
-		{"XB passes an envelope on", d.passage}, {"XD answers in envelopes", d.paper},
+		{"greetings", d.exchangeTexts}, {"XB warns both", d.playWarning}, {"XA inquires", d.playInquiry},
+		{"XA writes to XB", d.sendTextToXB},
+		{"XB acknowledges late", d.playLateAck}, {"XB revokes a key", d.playRevocation}, {"farewells", d.exchangeTexts},
+		{"XB passes an envelope on", d.playRelayedText}, {"XD answers in envelopes", d.playOfflineParty},
 	} {
 		if err := part.do(ctx); err != nil {
 			return fmt.Errorf("%s: %w", part.what, err)
@@ -54,8 +55,8 @@ func (w *Network) live(ctx context.Context, departure string) error {
 	return nil
 }
 
-// receipted waits until a party has the receipt for its own statement from another.
-func (d *day) receipted(ctx context.Context, st *hotline.Statement, by *Party) error {
+// awaitReceipt waits until a party has the receipt for its own statement from another.
+func (d *departureScenario) awaitReceipt(ctx context.Context, st *hotline.Statement, by *Party) error {
 	_, err := d.heard[st.Header.From].Wait(ctx,
 		fmt.Sprintf("%s has receipted %s %s", by.Code, st.Header.Kind, st.ID.Short()), func(e *desk.Event) bool {
 			return e.Type == desk.EventSettled && e.ID == st.ID && e.Peer == by.Code
@@ -63,30 +64,31 @@ func (d *day) receipted(ctx context.Context, st *hotline.Statement, by *Party) e
 	return err
 }
 
-// write sends a text and waits for its receipt.
-func (d *day) write(ctx context.Context, from, to *Party, precedence hotline.Precedence) (*hotline.Statement, error) {
+// sendText sends a text and waits for its receipt.
+func (d *departureScenario) sendText(ctx context.Context, from, to *Party,
+	precedence hotline.Precedence) (*hotline.Statement, error) {
 	st, _, err := from.Officer("O1").Say(ctx,
 		Letter{Kind: hotline.KindText, Precedence: precedence, To: []hotline.Party{to.Code},
 			Body: &hotline.Note{Text: "a text of " + from.Officer("O1").Name}})
 	if err != nil {
 		return nil, err
 	}
-	return st, d.receipted(ctx, st, to)
+	return st, d.awaitReceipt(ctx, st, to)
 }
 
-// greetings sends a text between XB and each other party, in both directions, so that XB signs
+// exchangeTexts sends a text between XB and each other party, in both directions, so that XB signs
 // proofs for both at the beginning and the end of the day.
-func (d *day) greetings(ctx context.Context) error {
+func (d *departureScenario) exchangeTexts(ctx context.Context) error {
 	for _, line := range [][2]*Party{{d.xa, d.xb}, {d.xb, d.xa}, {d.xc, d.xb}, {d.xb, d.xc}} {
-		if _, err := d.write(ctx, line[0], line[1], hotline.Routine); err != nil {
+		if _, err := d.sendText(ctx, line[0], line[1], hotline.Routine); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// warning lets XB detect, assess and alert both other parties, which acknowledge.
-func (d *day) warning(ctx context.Context) error {
+// playWarning lets XB detect, assess and alert both other parties, which acknowledge.
+func (d *departureScenario) playWarning(ctx context.Context) error {
 	o, at := d.xb.Officer("O1"), now()
 	facts := hotline.Facts{Nature: 1, Category: 5, Relation: 1, Actor: 1, State: 1,
 		Indicators: []string{"198.51.100.23"}}
@@ -111,27 +113,27 @@ func (d *day) warning(ctx context.Context) error {
 	if d.departure == "backdate" { // the officers use the same false date as the log
 		letter.Issued = now() - hotline.Time(time.Hour.Milliseconds())
 	}
-	if d.alert, err = o.sayTwo(ctx, letter); err != nil {
+	if d.alert, err = o.sayJointly(ctx, letter); err != nil {
 		return err
 	}
 	for _, p := range []*Party{d.xa, d.xc} {
-		if err := d.receipted(ctx, d.alert, p); err != nil {
+		if err := d.awaitReceipt(ctx, d.alert, p); err != nil {
 			return err
 		}
 		ack, _, err := p.Officer("L1").Acknowledge(ctx, d.alert)
 		if err != nil {
 			return err
 		}
-		if err := d.receipted(ctx, ack, d.xb); err != nil {
+		if err := d.awaitReceipt(ctx, ack, d.xb); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// inquiry lets XA ask about the case, by its name and by the observed attack, and XB reply.
-func (d *day) inquiry(ctx context.Context) error {
-	inquiry, err := d.xa.Officer("O1").sayTwo(ctx,
+// playInquiry lets XA ask about the case, by its name and by the observed attack, and XB reply.
+func (d *departureScenario) playInquiry(ctx context.Context) error {
+	inquiry, err := d.xa.Officer("O1").sayJointly(ctx,
 		Letter{Kind: hotline.KindInquiry, Precedence: hotline.Priority, To: []hotline.Party{d.xb.Code},
 			Case: &d.inCase, Re: &d.alert.ID, With: d.xa.Officer("R1"),
 			Body: &hotline.Inquiry{Questions: []string{"Since when was this seen?"},
@@ -139,27 +141,27 @@ func (d *day) inquiry(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := d.receipted(ctx, inquiry, d.xb); err != nil {
+	if err := d.awaitReceipt(ctx, inquiry, d.xb); err != nil {
 		return err
 	}
-	reply, err := d.xb.Officer("O1").sayTwo(ctx,
+	reply, err := d.xb.Officer("O1").sayJointly(ctx,
 		Letter{Kind: hotline.KindReply, Precedence: hotline.Priority, To: []hotline.Party{d.xa.Code},
 			Case: &d.inCase, Re: &inquiry.ID, With: d.xb.Officer("R1"), Disposition: hotline.Conclusive,
 			Body: &hotline.Words{Text: "Since this morning."}})
 	if err != nil {
 		return err
 	}
-	return d.receipted(ctx, reply, d.xa)
+	return d.awaitReceipt(ctx, reply, d.xa)
 }
 
-// passage cuts the line between XA and XC, so that a text of XA and its receipt pass through XB.
-// Then XB's log goes on.
-func (d *day) passage(ctx context.Context) error {
+// playRelayedText cuts the line between XA and XC, so that a text of XA and its receipt are relayed
+// by XB. Then XB's log continues.
+func (d *departureScenario) playRelayedText(ctx context.Context) error {
 	a, c := d.xa.Nodes[0], d.xc.Nodes[0]
 	d.w.Cut(a, c)
 	d.w.Cut(c, a)
 	defer d.w.Mend()
-	if _, err := d.write(ctx, d.xa, d.xc, hotline.Priority); err != nil {
+	if _, err := d.sendText(ctx, d.xa, d.xc, hotline.Priority); err != nil {
 		return err
 	}
 	_, err := d.heard[d.xa.Code].Wait(ctx, "XB has signed that it passed the envelope on", func(e *desk.Event) bool {
@@ -168,13 +170,13 @@ func (d *day) passage(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	_, err = d.write(ctx, d.xc, d.xb, hotline.Routine)
+	_, err = d.sendText(ctx, d.xc, d.xb, hotline.Routine)
 	return err
 }
 
-// paper lets XD acknowledge a text of XA on a machine without network, and then write a text of its
-// own. Files carry the first two statements.
-func (d *day) paper(ctx context.Context) error {
+// playOfflineParty lets the offline party XD acknowledge a text of XA, and then write its own. The
+// first two statements travel as files.
+func (d *departureScenario) playOfflineParty(ctx context.Context) error {
 	code, stick := d.w.Offline.Code, filepath.Join(d.w.Dir, "stick")
 	text := Letter{Kind: hotline.KindText, Precedence: hotline.Priority, To: []hotline.Party{code},
 		Body: &hotline.Note{Text: "Is this yours?"}}
@@ -223,14 +225,14 @@ func (d *day) paper(ctx context.Context) error {
 	return err
 }
 
-// letter lets XA send a text that XB receipts.
-func (d *day) letter(ctx context.Context) error {
-	_, err := d.write(ctx, d.xa, d.xb, hotline.Priority)
+// sendTextToXB lets XA send a text that XB receipts.
+func (d *departureScenario) sendTextToXB(ctx context.Context) error {
+	_, err := d.sendText(ctx, d.xa, d.xb, hotline.Priority)
 	return err
 }
 
-// forged returns a letter of one officer with another officer's signature.
-func forged(of, by *Officer, l Letter) (*hotline.Statement, error) {
+// forgeStatement returns a letter of one officer with another officer's signature.
+func forgeStatement(of, by *Officer, l Letter) (*hotline.Statement, error) {
 	st, err := of.Sign(l)
 	if err != nil {
 		return nil, err
@@ -243,17 +245,17 @@ func forged(of, by *Officer, l Letter) (*hotline.Statement, error) {
 	return hotline.Parse(append(raw[:len(raw)-len(signature)], signature...))
 }
 
-// late sends a FLASH text from XA that no officer of XB acknowledges in time. Another officer tries
-// in the name of XB-L1, and XB-L1's own signature comes after the term.
-func (d *day) late(ctx context.Context) error {
-	st, err := d.write(ctx, d.xa, d.xb, hotline.Flash)
+// playLateAck sends a FLASH text from XA that no officer of XB acknowledges in time. Another
+// officer attempts it in the name of XB-L1, whose real signature comes after the deadline.
+func (d *departureScenario) playLateAck(ctx context.Context) error {
+	st, err := d.sendText(ctx, d.xa, d.xb, hotline.Flash)
 	if err != nil {
 		return err
 	}
 	l, o := d.xb.Officer("L1"), d.xb.Officer("O1")
 	letter := Letter{Kind: hotline.KindAcknowledgement, Precedence: hotline.Flash, To: []hotline.Party{d.xa.Code},
 		Re: &st.ID, Body: &hotline.Note{}}
-	untrue, err := forged(l, o, letter)
+	untrue, err := forgeStatement(l, o, letter)
 	if err != nil {
 		return err
 	}
@@ -270,12 +272,12 @@ func (d *day) late(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return d.receipted(ctx, ack, d.xa)
+	return d.awaitReceipt(ctx, ack, d.xa)
 }
 
 // submit submits a statement that an honest node must refuse with this code, and that a node with
 // the named departure must accept.
-func (d *day) submit(ctx context.Context, o *Officer, st *hotline.Statement, departure string,
+func (d *departureScenario) submit(ctx context.Context, o *Officer, st *hotline.Statement, departure string,
 	code hotline.Code) error {
 	_, err := o.Submit(ctx, st, "")
 	switch {
@@ -287,9 +289,9 @@ func (d *day) submit(ctx context.Context, o *Officer, st *hotline.Statement, dep
 	return nil
 }
 
-// revocation publishes a directory that revokes the key of XB-L2, and then submits a text signed
-// with this key.
-func (d *day) revocation(ctx context.Context) error {
+// playRevocation publishes a directory that revokes the key of XB-L2, and then submits a text
+// signed with this key.
+func (d *departureScenario) playRevocation(ctx context.Context) error {
 	l, at := d.xb.Officer("L2"), time.Now()
 	draft, old := d.xb.directory(2), d.w.Documents.Directory(d.xb.Code)
 	for i := range draft.Officers {
@@ -313,5 +315,5 @@ func (d *day) revocation(ctx context.Context) error {
 		d.departure != "revoked" {
 		return err
 	}
-	return d.receipted(ctx, st, d.xa) // XA's reject also ends the delivery
+	return d.awaitReceipt(ctx, st, d.xa) // XA's reject also ends the delivery
 }

@@ -24,9 +24,10 @@ import (
 )
 
 const (
-	// agedParties idle parties write agedDay entries a day into each log.
+	// In a convention of agedParties idle parties, each log grows by agedDay entries a day.
 	agedParties, agedDay = 20, 1600
-	// agedSpan is the time of the whole log. It is less than ten years, since officers' keys end.
+	// agedSpan is the period that the log covers. It is less than ten years because officers' keys
+	// expire.
 	agedSpan = 4 * 365 * 24 * time.Hour
 	// agedTail is the number of entries that the index lacks: about the most that a crash loses.
 	agedTail = 16_000
@@ -34,10 +35,11 @@ const (
 	watchRounds = 4 * (agedParties - 1)
 )
 
-// aging appends the entries of an idle party to a log, without a ledger: real signatures and
-// decisions would take hours. The entries have the real form, mix and size. Line tests are copies
-// with a new time, and all share one tender and receipt for each party, so no auditor accepts them.
-type aging struct {
+// syntheticLog appends synthetic entries of an idle party to a log, bypassing the ledger, since
+// real signatures and decisions would take hours. The entries have the real form, mix and size.
+// Line tests are copies with a new time that share one tender and receipt per party, so an audit
+// would reject them.
+type syntheticLog struct {
 	w        *Network
 	self     *Party
 	log      *tlog.Store
@@ -46,7 +48,7 @@ type aging struct {
 	rounds   int
 	proofs   map[hotline.Party][]byte
 	copies   map[copyKey][]byte
-	err      error // the first one
+	err      error // the first error
 }
 
 type copyKey struct {
@@ -54,18 +56,18 @@ type copyKey struct {
 	from, to hotline.Party
 }
 
-// copyTime stands in a copied statement where its time belongs.
+// copyTime is the placeholder for the timestamp in a statement template.
 const copyTime hotline.Time = 0x0123456789ab
 
-func (a *aging) check(err error) {
+func (a *syntheticLog) check(err error) {
 	if a.err == nil {
 		a.err = err
 	}
 }
 
-func (a *aging) size() uint64 { return a.log.Size() + uint64(len(a.batch)) }
+func (a *syntheticLog) size() uint64 { return a.log.Size() + uint64(len(a.batch)) }
 
-func (a *aging) add(t hotline.EntryType, peer *Party, content any) {
+func (a *syntheticLog) add(t hotline.EntryType, peer *Party, content any) {
 	var salt [16]byte
 	_, _ = rand.Read(salt[:]) // never fails on this platform
 	a.at += a.step
@@ -75,7 +77,7 @@ func (a *aging) add(t hotline.EntryType, peer *Party, content any) {
 }
 
 // proof returns the one tender or receipt of a party, with a path of the usual length.
-func (a *aging) proof(p *Party) []byte {
+func (a *syntheticLog) proof(p *Party) []byte {
 	if a.proofs[p.Code] == nil {
 		c := hotline.Claims{Party: p.Code, Generation: 1, Statement: hotline.ID{1}, Index: 0x155555,
 			Time: a.at, Voters: 1}
@@ -86,8 +88,8 @@ func (a *aging) proof(p *Party) []byte {
 	return a.proofs[p.Code]
 }
 
-// sign makes a statement about re, or else a test.
-func (a *aging) sign(kind hotline.Kind, from, to *Party, at hotline.Time, re *hotline.ID) []byte {
+// sign signs a statement that refers to re, or a test if re is nil.
+func (a *syntheticLog) sign(kind hotline.Kind, from, to *Party, at hotline.Time, re *hotline.ID) []byte {
 	c, key := a.w.Documents.Convention(), from.Officer("L1").key
 	h := hotline.Header{Kind: kind, Status: hotline.Test, Precedence: hotline.Immediate, TLP: hotline.TLPAmber,
 		From: from.Code, To: []hotline.Party{to.Code}, Authors: []keys.ID{key.Public().ID()}, Re: re,
@@ -111,8 +113,8 @@ func (a *aging) sign(kind hotline.Kind, from, to *Party, at hotline.Time, re *ho
 	return raw
 }
 
-// copyOf returns a line test or reply with the present time, and so with a new id.
-func (a *aging) copyOf(kind hotline.Kind, from, to *Party, re *hotline.ID) []byte {
+// addresseeCopy returns a line test or reply with the present time, and so with a new id.
+func (a *syntheticLog) copyOf(kind hotline.Kind, from, to *Party, re *hotline.ID) []byte {
 	key := copyKey{kind, from.Code, to.Code}
 	if a.copies[key] == nil {
 		a.copies[key] = a.sign(kind, from, to, copyTime, re)
@@ -122,7 +124,7 @@ func (a *aging) copyOf(kind hotline.Kind, from, to *Party, re *hotline.ID) []byt
 }
 
 // deliver logs a statement as sent and receipted, or as received.
-func (a *aging) deliver(raw []byte, from, to *Party) {
+func (a *syntheticLog) deliver(raw []byte, from, to *Party) {
 	sent := hotline.Sent{Sequences: []hotline.Sequence{{To: to.Code, N: a.size()}}, Directory: 1,
 		Convention: 1, Voters: 1}
 	if from != a.self {
@@ -137,8 +139,8 @@ func (a *aging) deliver(raw []byte, from, to *Party) {
 		Tender: a.proof(from), Receipt: a.proof(to)})
 }
 
-// round logs a line test in each direction, and now and then two acknowledged watch tests.
-func (a *aging) round() {
+// addLineTests logs a line test in each direction, and now and then two acknowledged watch tests.
+func (a *syntheticLog) addLineTests() {
 	a.rounds++
 	peer := a.w.Parties[1+a.rounds%(len(a.w.Parties)-1)]
 	a.add(hotline.EntryDue, peer, &hotline.Due{Duty: hotline.DutyLineTest, Peer: peer.Code, Due: a.at,
@@ -158,14 +160,15 @@ func (a *aging) round() {
 	}
 }
 
-// fill appends entries up to size. It returns the edge of the tree, and the root of a day before.
-func (a *aging) fill(ctx context.Context, size uint64) (tree tlog.Frontier, yesterday tlog.Checkpoint, err error) {
+// fill appends entries up to size. It returns the tree's frontier, and its root a day earlier.
+func (a *syntheticLog) fill(ctx context.Context,
+	size uint64) (tree tlog.Frontier, yesterday tlog.Checkpoint, err error) {
 	if a.log, err = tlog.Open(filepath.Join(a.self.Nodes[0].data(), "ledger")); err != nil {
 		return tree, yesterday, err
 	}
 	for a.log.Size() < size && a.err == nil {
 		for a.batch = a.batch[:0]; len(a.batch) < 1024 && a.size() < size; {
-			a.round()
+			a.addLineTests()
 		}
 		a.batch = a.batch[:min(uint64(len(a.batch)), size-a.log.Size())]
 		a.check(ctx.Err())
@@ -176,8 +179,8 @@ func (a *aging) fill(ctx context.Context, size uint64) (tree tlog.Frontier, yest
 	return a.log.Frontier(), yesterday, errors.Join(a.err, err, a.log.Sync(), a.log.Close())
 }
 
-// aged is the data directory of a node with a long log.
-type aged struct {
+// agedLog is the data directory of a node with a long log.
+type agedLog struct {
 	oldest    hotline.ID    // a real statement at the start of the log
 	yesterday string        // directory with the log as it was a day before
 	indexing  time.Duration // to build the index from nothing
@@ -192,19 +195,19 @@ func (n *Node) withStore(f func(*store.Store) error) error {
 	return errors.Join(f(s), s.Close())
 }
 
-// age writes a log of size entries for the first party's only node: documents and a ladder through
-// the real ledger, then the entries of aging.
-func (w *Network) age(ctx context.Context, size uint64) (*aged, error) {
+// writeAgedLog writes a log of size entries for the first party's only node: documents and a ladder
+// through the real ledger, then synthetic entries.
+func (w *Network) writeAgedLog(ctx context.Context, size uint64) (*agedLog, error) {
 	p := w.Parties[0]
-	n, result := p.Nodes[0], new(aged)
-	g := &growth{node: n, author: p.Officer("A1"), at: now() - hotline.Time(agedSpan.Milliseconds())}
+	n, result := p.Nodes[0], new(agedLog)
+	g := &logGrower{node: n, author: p.Officer("A1"), at: now() - hotline.Time(agedSpan.Milliseconds())}
 	var state []byte
 	err := n.withStore(func(s *store.Store) error {
 		g.store = s
-		if err := g.found(w.Documents); err != nil {
+		if err := g.bootstrap(w.Documents); err != nil {
 			return err
 		}
-		c, err := g.next()
+		c, err := g.nextLadder()
 		if err == nil {
 			err = g.apply(c)
 		}
@@ -216,7 +219,7 @@ func (w *Network) age(ctx context.Context, size uint64) (*aged, error) {
 	if err != nil {
 		return nil, err
 	}
-	a := &aging{w: w, self: p, at: g.at, step: (now() - g.at) / hotline.Time(size+32),
+	a := &syntheticLog{w: w, self: p, at: g.at, step: (now() - g.at) / hotline.Time(size+32),
 		proofs: map[hotline.Party][]byte{}, copies: map[copyKey][]byte{}}
 	if _, _, err := a.fill(ctx, size-min(agedTail, size/2)); err != nil {
 		return nil, err
@@ -234,8 +237,8 @@ func (w *Network) age(ctx context.Context, size uint64) (*aged, error) {
 	return result, errors.Join(n.seed(state, tree, a.at), n.exportByLink(result.yesterday, yesterday))
 }
 
-// seed starts the node's group from a state that is moved to the end of a longer log. All entries
-// count as verified, as on a node that has run all the time.
+// seed initialises the node's Raft group with a ledger state that is moved to the end of a longer
+// log. All entries count as verified, as on a node that had been running all along.
 func (n *Node) seed(state []byte, tree tlog.Frontier, at hotline.Time) error {
 	var fields map[string]cbor.RawMessage
 	err := cbor.Unmarshal(state, &fields)
