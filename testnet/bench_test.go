@@ -90,8 +90,8 @@ type benched struct {
 	Notes []string `json:"notes"`
 }
 
-// TestBenchTakesEveryFigure: every figure is measured, and each ratio uses its own floor. The
-// values do not matter, since the counts are tiny and the machine has other work.
+// Promise: every benchmark result is measured, and each ratio uses its own baseline. The values do
+// not matter, since the counts are tiny and the machine is busy.
 func TestBenchTakesEveryFigure(t *testing.T) {
 	t.Parallel() // mostly waits for other programs
 	if runtime.GOOS != "linux" {

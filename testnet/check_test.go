@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// TestCheckersFindWhatIsWrong: each checker finds its fault in changed logs of the story, and none
-// in the true logs. All trials of promises depend on the checkers.
+// Promise: each checker finds its fault in altered logs of the demonstration, and none in the real
+// ones. All fault-injection tests rely on the checkers.
 func TestCheckersFindWhatIsWrong(t *testing.T) {
 	t.Parallel() // mostly waits for clocks
 	long.Test(t, "runs a story")

@@ -8,7 +8,7 @@ import (
 // FreePorts is freePorts for tests that start daemons by themselves.
 var FreePorts = freePorts
 
-// Wearing is no promise but a test of faults: one node ends unasked in each round, and the run
+// Wearing tests the fault harness itself: one node exits unexpectedly in each round while the run
 // waits for it.
 var Wearing = Fault{Name: "wearing", run: rounds(func(ctx context.Context, x *trial, _ int) error {
 	n := x.xb.Nodes[0]

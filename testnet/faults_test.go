@@ -34,7 +34,8 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// Promise: a node that ends unasked ends the run at once, with the end of its own log.
+// Promise: a node that exits unexpectedly ends the run at once, and the error shows the tail of its
+// log.
 func TestNodeThatEndsUnaskedBreaksTheRunOff(t *testing.T) {
 	long.Test(t, "starts six processes and waits for elections")
 	err := testnet.Wearing.Try(t.Context(), testnet.FaultRun{Dir: filepath.Join(t.TempDir(), "net"), Rounds: 1, Tell: t.Logf})

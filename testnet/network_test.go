@@ -42,8 +42,7 @@ func TestNewRefusesWhatCannotBe(t *testing.T) {
 	}
 }
 
-// TestNodeThatDiesIsReported: if a process ends unasked, the story ends with the end of the
-// process's log.
+// Promise: if a node exits unexpectedly, the demonstration fails with the tail of that node's log.
 func TestNodeThatDiesIsReported(t *testing.T) {
 	w := up(t, 2, 1)
 	n := w.Party("XB").Nodes[0]

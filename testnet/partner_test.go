@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// novices take every usual answer.
+// novices accept every default answer.
 type novices struct{ t *testing.T }
 
 func (novices) Answer(q setup.Question) (string, error) { return q.Usual, nil }

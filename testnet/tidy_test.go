@@ -37,7 +37,7 @@ type sourceFile struct {
 
 func (f *sourceFile) isTest() bool { return strings.HasSuffix(f.path, "_test.go") }
 
-// at is the place of a node, for messages.
+// at returns the position of a syntax node, for messages.
 func (f *sourceFile) at(pos token.Pos) string {
 	return fmt.Sprintf("%s:%d", f.path, f.set.Position(pos).Line)
 }

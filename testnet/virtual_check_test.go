@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// promptly limits the delay of a clock after its time, and soon the delay after a new leader
-	// began to act.
+	// promptly is the maximum lateness of a timer, and soon the maximum delay after a new leader
+	// takes over.
 	promptly hotline.Time = 2000
 	soon     hotline.Time = 1000
 )

@@ -6,9 +6,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// The virtual network has faults at random times from the seed. A line between two parties is cut
-// for hours. A node stops in good order, as for an update, or is lost without notice: the leader, a
-// follower, or a quorum.
+// Faults are injected into the virtual network at seeded random times. A line between two parties
+// is cut for hours. Nodes stop cleanly, as for an update, or crash: the leader, a follower, or a
+// quorum.
 
 const (
 	cutEvery   = 30 * time.Hour // in the whole network

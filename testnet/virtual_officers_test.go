@@ -25,8 +25,8 @@ func (w *world) roll(n int64) int64 {
 // chance returns true with a probability in percent.
 func (w *world) chance(percent int64) bool { return w.roll(100) < percent }
 
-// later plans an officer's act for a duty with a term in milliseconds: mostly in time, sometimes
-// late, sometimes never. The officers of some parties sleep in the first six hours of a day.
+// later schedules an officer's action for a duty with a time limit in milliseconds: mostly on time,
+// sometimes late, sometimes never. Some parties' officers sleep for the first six hours of a day.
 func (p *party) later(term int64, do func()) {
 	var delay int64
 	if term == 0 {

@@ -16,8 +16,8 @@ const (
 	quietParties = 9 // one more than the witnesses of a log and its owner
 	quietHours   = 4
 	hour         = day / 24
-	// Every quietPace all nodes' clocks are set forward over all but quietAwake. In the remaining
-	// time every node does the work of the skipped time.
+	// In every period of quietPace, the nodes run for quietAwake and their clocks skip the rest.
+	// They catch up on the skipped time while they run.
 	quietPace  = hotline.Time(10 * 60_000)
 	quietAwake = 20 * time.Second
 )

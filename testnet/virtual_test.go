@@ -21,9 +21,9 @@ var (
 )
 
 // Promise: in a network of five parties with late and sleeping officers, cut lines, and lost
-// leaders and majorities, every clock of every duty fires once. No clock fires before its time, nor
-// later than 2 s after it or 1 s after a new leader began. No officer is paged about a duty that is
-// done. The verdicts of the auditor, of the party and of the other side agree.
+// leaders and quorums, every timer of every duty fires exactly once: never early, and at most 2 s
+// late or 1 s after a new leader takes over. No officer is paged about a finished duty. The
+// auditor, the party and its peer reach the same verdicts.
 func TestObligationsOverDays(t *testing.T) {
 	t.Parallel()
 	days := *virtualDays

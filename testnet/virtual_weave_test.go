@@ -18,7 +18,7 @@ const (
 	provableParties = 5
 	provableRounds  = 3
 	provableMedian  = 15 * time.Second
-	// longWork is the time that an officer works on a notification, while no other entry is logged
+	// longWork is how long an officer works on a notification, during which nothing else is logged.
 	longWork = 12 * time.Minute
 )
 

@@ -27,10 +27,10 @@ import (
 	"example.org/hotline/testnet"
 )
 
-// world is a network of parties in one bubble of virtual time: unmodified daemons with Raft and
-// QUIC, with packets in memory and files in a directory. The nodes' clocks run with the bubble's
-// clock. Over hours without a deadline or an act all clocks are set forward together, as if every
-// machine had been suspended, so a month takes only the time of its events.
+// world is a network of parties in one testing/synctest bubble: unmodified daemons with Raft and
+// QUIC, in-memory packets, and files in a directory. During hours without a deadline or an action,
+// all clocks jump forward together, as if every machine had been suspended, so a month takes only
+// as long as its events.
 type world struct {
 	t         *testing.T
 	rng       *rand.Rand // for the plan only: goroutines are not seeded
@@ -71,7 +71,7 @@ type party struct {
 // to act; 0: none has.
 type outage struct{ From, To hotline.Time }
 
-// seat is the place of one node; the node may be stopped.
+// seat is the slot of one node, which may be stopped.
 type seat struct {
 	cfg    *config.Config
 	mu     sync.Mutex
@@ -221,7 +221,7 @@ func (p *party) leader() *seat {
 	return nil
 }
 
-// figures returns two metrics of a node: leadership, and the time of its group's next clock.
+// figures returns two metrics of a node: whether it leads, and when its group's next timer is due.
 func figures(n *node.Node) (leads bool, next hotline.Time) {
 	families, err := n.Registry().Gather()
 	if err != nil {

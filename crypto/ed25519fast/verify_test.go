@@ -151,7 +151,7 @@ func TestTableMultipliesEveryScalar(t *testing.T) {
 			wide[j] = []byte{0, 127, 128, 129, 255, byte(chance.Uint32())}[chance.IntN(6)]
 		}
 		k, err := new(edwards25519.Scalar).SetUniformBytes(wide[:])
-		if i%2 == 0 { // below the order, with its pattern kept
+		if i%2 == 0 { // reduce below the group order, keeping the digit pattern
 			wide[31] &= 0x0f
 			k, err = new(edwards25519.Scalar).SetCanonicalBytes(wide[:32])
 		}
@@ -166,8 +166,8 @@ func TestTableMultipliesEveryScalar(t *testing.T) {
 	}
 }
 
-// Promise: a key gets a table after enough good signatures, and bad signatures do not count. The
-// cache stays in its limits. A damaged table refuses no good signature.
+// Promise: a key gets a table after enough valid signatures, and invalid ones do not count. The
+// cache stays within its limits. A corrupted table never rejects a valid signature.
 func TestCacheIsBounded(t *testing.T) {
 	var key string
 	for range maxTables + 3 {

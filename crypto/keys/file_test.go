@@ -172,7 +172,7 @@ func TestFileHeaderIsChecked(t *testing.T) {
 	}
 }
 
-// Promise: a key file has one form; nothing may stand around or inside the block.
+// Promise: a key file has one encoding; extra bytes around or inside the PEM block are refused.
 func TestFileHasOneForm(t *testing.T) {
 	file := mustFile(t, mustKey(t, Ed25519, 1).Encrypt, PurposeRoot)
 	text := string(file)
@@ -246,7 +246,7 @@ func TestWrite(t *testing.T) {
 	}
 }
 
-// Promise: a created file is complete at every moment of its existence.
+// Promise: Create is atomic: a reader never sees a partial file.
 func TestCreatedFilesAreWhole(t *testing.T) {
 	data := bytes.Repeat([]byte("line\n"), 8000)
 	for range 100 {

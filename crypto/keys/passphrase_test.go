@@ -84,9 +84,8 @@ func TestPassphraseRefused(t *testing.T) {
 	}
 }
 
-// Promise: a key opens with the same words, whichever editor saved them and whichever keyboard
-// typed them; and keys that an earlier release locked with the bytes of such a file open with that
-// file.
+// Promise: a key opens with the same passphrase whatever editor or keyboard produced it, and keys
+// that an earlier release encrypted with a file's raw bytes still open with that file.
 func TestSameWordsOpenTheKey(t *testing.T) {
 	key, err := Generate(Ed25519)
 	if err != nil {
@@ -155,7 +154,7 @@ func lockedAsBefore(t *testing.T, key *Private, pass []byte) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: pemType, Bytes: body})
 }
 
-// Promise: a passphrase that stands where its source belongs is refused without being shown.
+// Promise: a passphrase given by mistake as the passphrase source is refused, and not echoed.
 func TestPassphraseInPlaceOfItsSourceIsNotShown(t *testing.T) {
 	_, err := Passphrase("correct horse", nil)
 	if err == nil || strings.Contains(err.Error(), "horse") || !strings.Contains(err.Error(), "write prompt, file:PATH") {

@@ -76,8 +76,7 @@ func TestBodyRoundTrip(t *testing.T) {
 	}
 }
 
-// Promise: nothing of one sealing returns in another: content key and blind are
-// fresh, even for the same body.
+// Promise: every sealing uses a fresh content key and blind, even for the same body.
 func TestBodyIsFresh(t *testing.T) {
 	k := mustSealing(t, 1)
 	p1, c1 := mustSeal(t, []byte("same"), k)

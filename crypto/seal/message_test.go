@@ -560,7 +560,7 @@ func BenchmarkParseVerify(b *testing.B) {
 	}
 }
 
-// BenchmarkParse is the floor beside BenchmarkParseVerify: all but the signatures.
+// BenchmarkParse is the baseline for BenchmarkParseVerify: everything but the signatures.
 func BenchmarkParse(b *testing.B) {
 	raw, _ := mustSign(b, allKeys(b)[:2]...)
 	b.ReportAllocs()

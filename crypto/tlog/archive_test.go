@@ -117,7 +117,7 @@ func TestExportAgainstSumdb(t *testing.T) {
 	}
 }
 
-// tile paths are those of the example in C2SP tlog-tiles, and parse back only so.
+// Tile paths match the example in C2SP tlog-tiles, and no other spelling parses.
 func TestTilePaths(t *testing.T) {
 	t.Parallel()
 	if p := tilePath(1, 1234067, 256); p != "tile/1/x001/x234/067" {

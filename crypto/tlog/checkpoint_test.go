@@ -62,7 +62,7 @@ func TestCheckpointAgainstOtherImplementations(t *testing.T) {
 	}
 }
 
-// Signatures by unknown keys are ignored at every place.
+// Signatures by unknown keys are ignored wherever they appear.
 func TestCheckpointIgnoresOtherSignatures(t *testing.T) {
 	t.Parallel()
 	c, k, b := testCheckpoint(t)

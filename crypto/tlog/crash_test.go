@@ -26,9 +26,9 @@ func crashAt(n int) func(op, path string) error {
 	}
 }
 
-// A crash between any two changes that Truncate makes leaves a log that opens, not
-// shorter than the new size, not longer than the old, and with the old entries; a
-// second Truncate then finishes. A crash in that Open changes nothing about it.
+// A crash at any point of Truncate leaves a log that opens, with a prefix of the old entries at
+// least as long as the new size; a second Truncate then finishes. This holds even if that Open
+// crashes too.
 func TestTruncateCrashOrder(t *testing.T) {
 	t.Parallel()
 	const size = 1030
@@ -171,9 +171,8 @@ func (d *disk) lose(t *rapid.T) {
 	}
 }
 
-// Whatever a loss of power does to files that were not synced: the log opens,
-// holds all that Sync promised, and nothing but entries of its one history, never
-// one that Truncate has removed.
+// Whatever a power failure does to unsynced files, the log opens, holds everything that was synced,
+// and never holds an entry that Truncate removed.
 func TestLossOfPower(t *testing.T) {
 	t.Parallel()
 	base := t.TempDir()
@@ -261,8 +260,8 @@ func sortedKeys[V any](m map[string]V) []string {
 	return slices.Sorted(maps.Keys(m))
 }
 
-// Tiles of a removed history that survive above a gap are gone, durably, once Open
-// or Truncate has returned: otherwise they would join the log when it has grown to them.
+// Once Open or Truncate returns, stale tiles beyond a gap are durably gone. Otherwise they would
+// join the log when it grew to reach them.
 func TestNothingOfRemovedHistorySurvives(t *testing.T) {
 	t.Parallel()
 	const size = 1100
@@ -281,7 +280,7 @@ func TestNothingOfRemovedHistorySurvives(t *testing.T) {
 	if names := sortedKeys(d.names); len(names) > 0 {
 		t.Fatalf("a loss of power can bring back %v", names)
 	}
-	// The crash that a Truncate in another process may have died of.
+	// Simulate another process that crashed during Truncate.
 	for _, p := range []string{"tile/0/002", "tile/entries/002", "tile/0/003", "tile/entries/003", "edge/4"} {
 		writeFile(t, filepath.Join(dir, p), files[p])
 	}
@@ -338,9 +337,8 @@ func TestSyncBesideCompletionOfItsBundle(t *testing.T) {
 	checkPrefix(t, s, ref, int(s.Size()))
 }
 
-// Promise: Open syncs the changes of a process that ended before its own sync: names in the log's
-// directories, a shorter edge file, removed edge files. Otherwise a power failure could bring old
-// data back beside new entries.
+// Promise: Open syncs what a crashed process left unsynced: directory entries, a shortened edge
+// file, removed edge files. Otherwise a power failure could bring old data back among new entries.
 func TestOpenSyncsWhatACrashLeft(t *testing.T) {
 	t.Parallel()
 	for _, target := range []int{0, 300, 512, 590} {
@@ -374,8 +372,8 @@ func TestOpenSyncsWhatACrashLeft(t *testing.T) {
 	}
 }
 
-// crashFirstOpen ends the process before the n-th change of the first Open, and
-// says whether there was none.
+// crashFirstOpen simulates a crash before the n-th file change of the first Open, and reports
+// whether Open finished first.
 func crashFirstOpen(t *testing.T, dir string, n int) bool {
 	t.Helper()
 	s, err := open(dir, crashAt(n))

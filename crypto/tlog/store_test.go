@@ -163,7 +163,7 @@ func TestStoreAgainstSecondImplementation(t *testing.T) {
 	}
 }
 
-// A log with three levels of tiles is right around the places where a level fills.
+// A log with three levels of tiles is correct around the sizes at which a level fills.
 func TestStoreThreeLevels(t *testing.T) {
 	t.Parallel()
 	const size = 66000
@@ -246,9 +246,8 @@ func TestTruncateToEverySize(t *testing.T) {
 	}
 }
 
-// After a torn write at every byte of the edge file the log opens: with all whole
-// entries if only entries after the last Sync are torn, and as corrupt if one
-// that was made durable is.
+// The edge file is torn at every byte in turn. If only unsynced entries are affected, the log opens
+// with all complete entries; otherwise it is reported as corrupt.
 func TestTornEdge(t *testing.T) {
 	t.Parallel()
 	const synced, size = 270, 281
@@ -294,8 +293,8 @@ func TestTornEdge(t *testing.T) {
 	}
 }
 
-// Tiles and bundles that were torn before the first Sync after them are cut back,
-// and those that were made durable are refused by name.
+// Torn tiles and bundles are discarded if they were never synced, and reported by name if they
+// were.
 func TestTornTiles(t *testing.T) {
 	t.Parallel()
 	const synced, size = 300, 1100
@@ -448,9 +447,8 @@ func TestOpenRefusesMissingMark(t *testing.T) {
 	}
 }
 
-// Promise: a full bundle is the same file, to the byte, whether memory still holds its entries, and
-// still as they came, the log was opened again or cut in between, or the entries are more than
-// memory may hold.
+// Promise: a full bundle has the same bytes whether it is written from memory or from the edge
+// file: after memory corruption, a reopen or a truncation, or with entries too large to cache.
 func TestBundlesOfMemoryAndOfTheEdgeAreTheSame(t *testing.T) {
 	t.Parallel()
 	// 256 of them are more than maxHeld
@@ -502,8 +500,8 @@ func TestBundlesOfMemoryAndOfTheEdgeAreTheSame(t *testing.T) {
 	}
 }
 
-// Readers and Sync beside one appender see consistent trees, also when the bundle
-// that they read from is completed under them.
+// Readers and Sync that run concurrently with an appender see consistent trees, even when the
+// bundle they are reading is completed meanwhile.
 func TestReadersBesideAppend(t *testing.T) {
 	t.Parallel()
 	const size = 3000

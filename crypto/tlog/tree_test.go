@@ -314,8 +314,8 @@ func TestConsistencyBorderCases(t *testing.T) {
 	}
 }
 
-// Of every tree and every older size the path that ConsistencyRanges names leads
-// to both true roots; with one hash changed, left out or added it does not.
+// For every pair of sizes, the path that ConsistencyRanges describes yields both roots, and fails
+// if one hash is changed, removed or added.
 func TestRootsFromConsistencyExhaustive(t *testing.T) {
 	t.Parallel()
 	const most = 40

@@ -43,7 +43,7 @@ func mustSign(t *testing.T, k *Key, size int) {
 	}
 }
 
-// asMaker logs in to the officer's token as its maker's program would, until f returns.
+// asMaker logs in to the officer's token as the vendor's tool would, until f returns.
 func asMaker(t *testing.T, pin string, f func(*pkcs11.Ctx, pkcs11.SessionHandle) error) {
 	t.Helper()
 	m := pkcs11.New(tokentest.New(t))

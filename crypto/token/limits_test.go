@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// card is SoftHSM with the habits of a smart card.
+// card wraps SoftHSM to imitate the limits of a smart card.
 type card struct {
 	library
 	buffer int          // largest input of a signature; 0: any

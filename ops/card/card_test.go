@@ -57,8 +57,8 @@ func TestCardsFitOnePage(t *testing.T) {
 	}
 }
 
-// TestOutageCardNamesWhomToCall: numbers are in the order of the file, with a mark on those without
-// a recent try, and only the officers in force may speak for a party.
+// Promise: the outage card lists numbers in file order, marks those not tested recently, and names
+// only current officers as authorised.
 func TestOutageCardNamesWhomToCall(t *testing.T) {
 	at := func(day int) time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)).UTC().AddDate(0, 0, day) }
 	d := deckOf(t, Contact{Party: "XB", Office: "duty desk", Number: "+00 0 0100", Tried: at(199)},
@@ -84,8 +84,8 @@ func TestOutageCardNamesWhomToCall(t *testing.T) {
 	}
 }
 
-// TestContactsAreStrict: a wrong entry in the file is refused with its place, not discovered on the
-// telephone.
+// Promise: a bad entry in the contacts file is refused with its position, not discovered during a
+// call.
 func TestContactsAreStrict(t *testing.T) {
 	good := "[[contact]]\nparty = \"XB\"\noffice = \"desk\"\nnumber = \"+00 0 0100\"\n"
 	for name, c := range map[string]struct{ text, want string }{

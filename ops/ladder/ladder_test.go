@@ -141,8 +141,8 @@ func TestExampleIsGood(t *testing.T) {
 	}
 }
 
-// TestDelaysAreTheirPartsOfTheTerm: delays in minutes become parts of the term, so the ladder fits
-// every precedence.
+// Promise: delays in minutes become fractions of the time limit, so one ladder fits every
+// precedence.
 func TestDelaysAreTheirPartsOfTheTerm(t *testing.T) {
 	l := good(t, "")
 	var places []uint64

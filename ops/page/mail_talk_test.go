@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// talk is a mail server with answers chosen by the test.
+// talk is a fake SMTP server whose replies the test chooses.
 type talk struct {
 	addr  string
 	mails chan talked

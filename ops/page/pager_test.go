@@ -73,8 +73,7 @@ func TestNextChannelIsTriedAtOnce(t *testing.T) {
 	})
 }
 
-// Promise: a page that no channel delivers is tried again after growing pauses, for maxRounds
-// rounds.
+// Promise: an undelivered page is retried with exponential backoff, for maxRounds rounds.
 func TestRoundsAreBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fake{send: refuses}
@@ -96,8 +95,8 @@ func TestRoundsAreBounded(t *testing.T) {
 	})
 }
 
-// Promise: a channel that reports a delivery shortly after its time is over has delivered: the page
-// must not ring twice because a conversation did not end.
+// Promise: a delivery reported shortly after the timeout still counts, so that a page does not ring
+// twice because an exchange was slow to end.
 func TestLastWordOfAChannelIsBelieved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := fakes(&fake{send: func(ctx context.Context, _ *Notice) error {
@@ -148,8 +147,8 @@ func TestAbsentChannelsAreNotWaitedFor(t *testing.T) {
 	})
 }
 
-// Promise: a channel that hangs costs the time of one attempt and delays no other channel. Its
-// attempts cannot pile up: a channel without a free place is skipped.
+// Promise: a hung channel costs one timeout and delays no other channel. Its attempts cannot pile
+// up: a channel without a free slot is skipped.
 func TestHangingChannelHoldsUpNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		hung, good := &fake{send: hangs}, &fake{send: takes}
@@ -175,7 +174,7 @@ func TestHangingChannelHoldsUpNothing(t *testing.T) {
 		page(routine, "a busy, b taken", slotWait, "a", "b")
 		page(routine, "b taken", 0, "b")
 		for range flashAtOnce {
-			// places that only FLASH may take
+			// slots reserved for FLASH
 			page(alarm(), "a timed-out, b taken", 10*time.Second, "a", "b")
 		}
 		synctest.Wait()
@@ -184,7 +183,7 @@ func TestHangingChannelHoldsUpNothing(t *testing.T) {
 	})
 }
 
-// Promise: a channel that does not return at the end of its time keeps only its own place.
+// Promise: a channel that ignores its timeout blocks only its own slot.
 func TestDeafChannelIsLeftAlone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		wake := make(chan struct{})

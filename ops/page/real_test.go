@@ -29,7 +29,7 @@ import (
 // Promise: closed pagers and channels leave no goroutine.
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// patience limits every wait for another program, far above the time of any step.
+// patience is the timeout for other programs, far longer than any step takes.
 const patience = 3 * time.Minute
 
 // need returns the path of a program of this machine. Without the program the test is skipped, or

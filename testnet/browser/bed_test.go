@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// bed is a network of daemons with consoles and a browser for its officers.
+// bed is the test fixture: a network of daemons, with consoles and a browser for its officers.
 type bed struct {
 	testing.TB
 	*testnet.Network
@@ -37,7 +37,7 @@ type bed struct {
 	desk    int    // process of the console that was started last
 }
 
-// terms returns terms by which nothing lapses in a test.
+// terms returns time limits long enough that none expires during a test.
 func terms() hotline.Terms {
 	t := testnet.DemoTerms()
 	long := (30 * time.Minute).Milliseconds()
@@ -159,7 +159,7 @@ func (b *bed) enter(t testing.TB, name, entry string, l browser.Look) *page {
 	return x
 }
 
-// must ends the test with a picture of the page.
+// must fails the test on an error, and saves a screenshot.
 func (p *page) must(err error) {
 	p.t.Helper()
 	if err == nil {
@@ -195,8 +195,8 @@ func (p *page) press(keys ...string) {
 	}
 }
 
-// maxTabs limits the way to an element. A page on which the way is longer is no page for a
-// keyboard.
+// maxTabs limits the Tab presses needed to reach an element. A page that needs more is not usable
+// by keyboard.
 const maxTabs = 60
 
 // reach presses Tab until an element has the focus.

@@ -77,9 +77,9 @@ func (p *page) acknowledge() {
 	p.see(`.steps`)
 }
 
-// Promise: the sheet to sign stays while a more urgent alarm arrives, and the signature is for the
-// statement that the officer has read. The bar above the sheet names the new alarm. Escape leaves
-// the sheet without a signature, and the focus is on the way to acknowledge.
+// Promise: the review screen stays open when a more urgent alarm arrives, and the signature is for
+// the statement that the officer has read. A bar above it names the new alarm. Escape closes it
+// without signing, and moves the focus to the acknowledge control.
 func (b *bed) sheetStays(t *testing.T, entry string) {
 	p := b.enter(t, "XB-L1", entry, browser.Look{})
 	b.flash(t, "The first attack.")
@@ -125,10 +125,9 @@ func (b *bed) lostNode(t *testing.T, entry string) {
 	}
 }
 
-// Promise: an alarm does not hang on the silence of one node. Each node is frozen once, so one of
-// them is the node of the console, and one leads. The log tells the time from the sender's entry to
-// the alarm: about 1.4 s with a frozen follower; the successor of a frozen leader needs a second
-// more.
+// Promise: one unresponsive node does not hold up an alarm. Each node is frozen once, including the
+// console's node and the leader. The log shows the time from the sender's entry to the alarm: about
+// 1.4 s with a frozen follower, and a second more with a frozen leader.
 func (b *bed) frozenNode(t *testing.T, entry string) {
 	p := b.enter(t, "XB-L1", entry, browser.Look{})
 	for _, n := range b.Party("XB").Nodes {
@@ -205,8 +204,8 @@ func (b *bed) keyboard(t *testing.T, writes, releases, answers string) {
 	}
 }
 
-// renew has the page fetch its view again, as after a change in the group, and returns when the new
-// view stands.
+// renew makes the page refetch its view, as after a change in the group, and waits until it is
+// shown.
 func (p *page) renew() {
 	p.t.Helper()
 	old := eval[string](p, `document.getElementById('view').dataset.now`)

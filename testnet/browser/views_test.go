@@ -26,8 +26,8 @@ var ids = regexp.MustCompile(`[0-9a-f]{16,}|sheet/[A-Z2-7]+|week=[0-9-]+`)
 // maxViews limits the views of a walk.
 const maxViews = 60
 
-// walk follows the links of a console from a path, and returns the path of one view of each form.
-// It keeps to paths that fit.
+// walk crawls the console's links from a path, following only paths that match, and returns one
+// path for each kind of view.
 func (p *page) walk(from string, fits func(path string) bool) []string {
 	p.t.Helper()
 	seen, list := map[string]bool{from: true}, []string{from}
@@ -88,8 +88,8 @@ func (b *bed) share() (s shared) {
 	return s
 }
 
-// views checks by looks the views of a liaison officer with an alarm, and the forms of an operator
-// and of an authority.
+// views checks the layout and accessibility of a liaison officer's views during an alarm, and of an
+// operator's and an authority's forms.
 func (b *bed) views(t *testing.T, liaison, operator, authority string) {
 	s := b.share()
 	b.flash(t, "Power stations of yours are under attack from our territory.")
@@ -119,8 +119,8 @@ func (b *bed) views(t *testing.T, liaison, operator, authority string) {
 	})
 }
 
-// looks holds views to their window in every language at every width, and to WCAG 2.2 AA in the
-// dark and in the light.
+// looks checks that views fit the window in every language and width, and meet WCAG 2.2 AA in both
+// colour schemes.
 func (p *page) looks(paths []string) {
 	p.t.Logf("%d views: %s", len(paths), strings.Join(paths, " "))
 	for _, l := range codebook.Languages {
