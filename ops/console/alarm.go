@@ -14,10 +14,10 @@ import (
 type alarm struct {
 	Instrument string
 	Duty       desk.DutyView
-	Letter     *letter      // nil: the group does not show the statement
-	More       int          // further statements that wait
-	Mine       bool         // this officer may acknowledge it
-	Row        desk.DutyRow // that Duty is the first of
+	Letter     *statementCard // nil means the group does not show the statement
+	More       int            // further statements that wait
+	Mine       bool           // this officer may acknowledge it
+	Row        desk.DutyRow   // the group of similar duties that Duty heads
 }
 
 // Class returns the status for the style sheet.
@@ -28,21 +28,22 @@ func (a *alarm) Flash() bool {
 	return a.Duty.Status == hotline.Actual && a.Duty.Precedence == hotline.Flash
 }
 
-// urgent returns the most urgent statement of all instruments, or nil. Those that a seat of other
-// officers owes come last, as on the board.
-func (c *Console) urgent(b *codebook.Book) *alarm {
+// mostUrgent returns the most urgent statement of all instruments, or nil. Those that a seat of
+// other officers owes come last, as on the board.
+func (c *Console) mostUrgent(b *codebook.Book) *alarm {
 	var first *received
 	var of *instrument
 	var row desk.DutyRow
 	var count uint64
 	for _, i := range c.instruments() {
-		p := i.now()
+		p := i.currentSnapshot()
 		if p.Status == nil || p.Urgent == nil {
 			continue
 		}
 		rows, n := view.WaitingRows(p.Status)
 		count += n
-		if first == nil || cmp.Or(cmp.Compare(i.Profile().OthersOwe(&p.Urgent.Duty), of.Profile().OthersOwe(&first.Duty)),
+		if first == nil || cmp.Or(cmp.Compare(i.Profile().OthersOwe(&p.Urgent.Duty),
+			of.Profile().OthersOwe(&first.Duty)),
 			compareRows(&rows[0], &row)) < 0 {
 			first, of, row = p.Urgent, i, rows[0]
 		}
@@ -53,7 +54,7 @@ func (c *Console) urgent(b *codebook.Book) *alarm {
 	a := &alarm{Instrument: of.Name, Duty: first.Duty, Row: row, More: int(count - row.Count),
 		Mine: of.mayAcknowledge(first.Duty.Seat)}
 	if first.Statement != nil {
-		a.Letter = letterOf(first.ID, &first.Header, first.Body,
+		a.Letter = newStatementCard(first.ID, &first.Header, first.Body,
 			newFields(b).AddEntry(of.Documents, first.Show, first.Statement, first.Body).
 				AddMeaning(&first.Header, first.Body, first.Show))
 		a.Letter.Retracted = of.retracted(first.Statement.InCase(), first.Header.From, first.ID)
@@ -61,8 +62,8 @@ func (c *Console) urgent(b *codebook.Book) *alarm {
 	return a
 }
 
-// compareRows orders rows of different instruments. At the same status and precedence, a folded row
-// comes behind the others.
+// compareRows orders duty rows across conventions by urgency. At equal status and precedence, a row
+// of many duties comes last.
 func compareRows(a, b *desk.DutyRow) int {
 	x, y := a.Duty.Urgency(), b.Duty.Urgency()
 	x.Since, y.Since = 0, 0
@@ -71,8 +72,8 @@ func compareRows(a, b *desk.DutyRow) int {
 
 // alarmView shows the most urgent statement that waits, or else the board.
 func alarmView(r *request) (*response, error) {
-	if r.console.urgent(r.Book) == nil {
-		return goTo("/board"), nil
+	if r.console.mostUrgent(r.Book) == nil {
+		return redirect("/board"), nil
 	}
 	return &response{Name: "alarm", Title: r.say("alarm")}, nil
 }
@@ -84,7 +85,7 @@ func acknowledgeView(r *request) (*response, error) {
 		return nil, err
 	}
 	v, st, _, err := i.Reader().Read(r.Context(), r.PathValue("id"))
-	if st == nil { // a person can have a statement without its body
+	if st == nil { // an unreadable body does not prevent an acknowledgement
 		return nil, err
 	}
 	m, err := i.Composer().Acknowledge(v, st, new(hotline.Note))

@@ -18,9 +18,9 @@ func (b *bed) alert() *hotline.Statement {
 }
 
 // TestAlarmToReceipt: an officer reads the alarm, sees exactly what a signature covers, signs with
-// one confirmation, and gets the receipt. The sheet bears the status and the first words of the
-// alert, since an exercise may wait beside it. Then the alarm is over, every console names the
-// officer, and a second acknowledgement is refused before a signature.
+// one confirmation, and gets the receipt. The confirmation shows the alert's status and first
+// words, since an exercise may be waiting too. Afterwards every console names the officer, and a
+// second acknowledgement is refused before signing.
 func TestAlarmToReceipt(t *testing.T) {
 	b := newBed(t, "L1")
 	alert := b.alert()
@@ -70,8 +70,8 @@ func TestPageToThisOfficerRings(t *testing.T) {
 	b.Browser.Get("/board").Has(`data-ring=""`)
 }
 
-// Promise: a group that tells the desk no alarm wakes the officer as an alarm does, and the desk
-// says the cause and the next move.
+// Promise: losing the connection to the group rings like an alarm, and the console shows the cause
+// and a hint.
 func TestLostGroupRings(t *testing.T) {
 	b := newBed(t, "L1")
 	b.Until("/board", "Nothing is owed")
@@ -89,11 +89,11 @@ func TestOldAnswersLeaveRoomForTheAlarm(t *testing.T) {
 	for at := range 5 {
 		f.Answers = append(f.Answers, answered{answer{At: hotline.Time(at)}, ""})
 	}
-	if f.keepNewest(); len(f.Answers) != 3 || f.Answers[0].At != 4 {
+	if f.trimAcknowledgements(); len(f.Answers) != 3 || f.Answers[0].At != 4 {
 		t.Errorf("without an alarm: %+v", f.Answers)
 	}
 	f.Urgent = new(alarm)
-	if f.keepNewest(); len(f.Answers) != 1 || f.Answers[0].At != 4 {
+	if f.trimAcknowledgements(); len(f.Answers) != 1 || f.Answers[0].At != 4 {
 		t.Errorf("beside an alarm: %+v", f.Answers)
 	}
 }

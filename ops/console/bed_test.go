@@ -29,24 +29,24 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// bed is a console of XA over a group in memory, with a browser that has come in through the entry
-// file. XB is another party.
+// bed is the test fixture: a console of XA over an in-memory group, with a logged-in browser. XB is
+// another party.
 type bed struct {
 	testing.TB
 	XA, XB  *hotlinetest.Party
 	Group   *memory
-	Second  *memory // group under a second convention; nil: there is none
+	Second  *memory // group under a second convention; nil means there is none
 	Console *Console
 	Browser *browser
-	closed  []error   // of instruments without a session
-	now     time.Time // of the console
+	closed  []error   // errors of conventions that failed to open
+	now     time.Time // the console's clock
 	mu      sync.Mutex
 }
 
 // passphrase opens the officer's key in a bed.
 const passphrase = "only for tests"
 
-// patience ends a test that hangs. No test measures it.
+// patience is the timeout for a test that hangs. Nothing asserts on it.
 const patience = 3 * time.Minute
 
 // newBed starts a console for a post of XA, as L1.
@@ -151,8 +151,7 @@ func (b *bed) session(group *memory, post string, documents ...[]byte) *officer.
 	return s
 }
 
-// memory is the group of a party in memory: the statements that it holds, and the watches that hear
-// of new ones.
+// memory is a fake group: it holds statements and notifies watches of new ones.
 type memory struct {
 	party *hotlinetest.Party
 
@@ -165,12 +164,12 @@ type memory struct {
 	drafts    []*desk.DraftView
 	hits      []hotline.Hit
 	sealed    []byte // a sealed file
-	decayed   bool   // until the node reads the file again
+	decayed   bool   // the sealed file is corrupt until a request asks the node to verify it
 	file      desk.FileView
 	watched   chan struct{} // closed by the first watch
 	begin     func()
-	silent    atomic.Bool // no list of statements comes
-	fault     error       // in place of the status; nil: none
+	silent    atomic.Bool // inbox requests get no answer
+	fault     error       // if set, status requests fail with it
 }
 
 func newMemory(p *hotlinetest.Party) *memory {
@@ -455,7 +454,7 @@ func (b *bed) newBrowser() *browser {
 	}
 	transport := &http.Transport{DialContext: dial}
 	b.Cleanup(transport.CloseIdleConnections)
-	return &browser{b.TB, &http.Client{Transport: transport, Jar: jar}, "http://" + b.Console.door.host}
+	return &browser{b.TB, &http.Client{Transport: transport, Jar: jar}, "http://" + b.Console.auth.host}
 }
 
 // Colleague starts a console of another officer of XA over the same group.
@@ -487,7 +486,7 @@ func (b *bed) enter() *browser {
 	return x
 }
 
-// shown is an answer to a browser.
+// shown is an HTTP response as the browser received it.
 type shown struct {
 	testing.TB
 	Status int
@@ -502,7 +501,7 @@ func (x *browser) Get(path string) *shown {
 	return x.read(r, err)
 }
 
-// Post sends a form, given as names and values by turns.
+// Post sends a form, given as alternating names and values.
 func (x *browser) Post(path string, form ...string) *shown {
 	x.Helper()
 	values := url.Values{}
@@ -550,8 +549,8 @@ func (s *shown) Link(start string) string {
 // Until fetches a path again after each change in the group, until the answer has the text.
 func (b *bed) Until(path, text string) *shown {
 	b.Helper()
-	window := b.Console.windows.add()
-	defer b.Console.windows.remove(window)
+	window := b.Console.subscribers.add()
+	defer b.Console.subscribers.remove(window)
 	limit := time.After(patience)
 	for {
 		if s := b.Browser.Get(path); strings.Contains(s.Text, text) {

@@ -44,7 +44,7 @@ func BenchmarkViews(b *testing.B) {
 		t.Group.Take(t.XA.Acknowledgement(at, alert))
 		at, place = at+1000, "/case/hotline/"+alert.InCase().Key()
 	}
-	for total := 0; total < cases+2*casesPerView; { // until all are listed
+	for total := 0; total < cases+2*casesPerView; { // wait until the index has all cases
 		_, total = t.Console.instruments()[0].cases.Newest(0, 1)
 		sleep.For(b.Context(), 10*time.Millisecond)
 	}
@@ -59,7 +59,7 @@ func BenchmarkViews(b *testing.B) {
 		})
 	}
 	t.Group.mu.Lock()
-	t.Group.items = nil // the memory of the group is not the console's
+	t.Group.items = nil // don't count the fake group's memory
 	t.Group.mu.Unlock()
 	runtime.GC()
 	var m runtime.MemStats

@@ -12,33 +12,33 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// maxTitles bounds the statements that the board reads for titles.
+// maxTitles limits the statements that the board reads for titles.
 const maxTitles = 40
 
 // board is the data of the board's template.
 type board struct {
 	Ours, Theirs []openDuty
 	Drafts       []waitingDraft
-	Unread       []*officer.Failure // of drafts that cannot be shown
+	Unread       []*officer.Failure // why some drafts cannot be shown
 	Hits         []waitingHit
 	MoreHits     uint64
 	Groups       []group
-	Unknown      bool // a group has never answered
+	Unknown      bool // some group has not answered since the start
 }
 
 // openDuty is a duty with its clock.
 type openDuty struct {
 	Instrument string
 	desk.DutyView
-	Kind  hotline.Kind // of its subject; 0: unknown
+	Kind  hotline.Kind // kind of the duty's subject; 0 if unknown
 	Words string       // first words of its subject
-	Act   string       // path of the view that fulfils the duty; "": none does
+	Act   string       // path of the view that fulfils the duty; "" means none does
 
-	Retracted bool // its subject
+	Retracted bool // the duty's subject was retracted
 
-	Row desk.DutyRow // that the duty is the first of
+	Row desk.DutyRow // the group of similar duties that this one heads
 
-	others int // officer.Session.OthersOwe
+	others int // sort key: 1 if another seat owes the duty
 }
 
 // waitingDraft is a draft that waits for a second signature.
@@ -56,17 +56,17 @@ type waitingDraft struct {
 type waitingHit struct {
 	Instrument string
 	Key, Text  string
-	// parties that the hit is seen from: the officer asks one of them; "": none
+	// parties that the hit is seen from: the officer asks one of them; "" means none
 	Ask   string
-	At    hotline.Time // of its last event
-	Draft string       // id of the draft that asks about the hit; "": none
+	At    hotline.Time // time of the hit's last event
+	Draft string       // id of the draft that asks about the hit; "" means none
 }
 
-// group is the state of one own group and its lines.
+// group is the state of one of our groups and its lines.
 type group struct {
 	Instrument string
 	*desk.StatusView
-	Calls []desk.RungView // for a FLASH that arrives now
+	Calls []desk.RungView // who would be paged for a FLASH arriving now
 	Line  []openDuty      // overdue tests of the lines
 	Share bool            // the convention has the shared picture
 
@@ -81,7 +81,7 @@ func (g *group) Post(p hotline.Party) string {
 	return ""
 }
 
-// WaitsSince returns the time since which the oldest statement to a party waits; 0: none does.
+// WaitsSince returns the time since which the oldest statement to a party waits; 0 means none does.
 func (g *group) WaitsSince(p hotline.Party) hotline.Time {
 	_, oldest := view.Waiting(g.StatusView, p)
 	return oldest
@@ -91,7 +91,7 @@ func (g *group) WaitsSince(p hotline.Party) hotline.Time {
 func boardView(r *request) (*response, error) {
 	b := new(board)
 	for _, i := range r.console.instruments() {
-		if p := i.now(); p.Status != nil {
+		if p := i.currentSnapshot(); p.Status != nil {
 			b.add(r, i, &p)
 		} else {
 			b.Unknown = true
@@ -100,16 +100,16 @@ func boardView(r *request) (*response, error) {
 	urgent := func(x, y openDuty) int {
 		return cmp.Or(cmp.Compare(x.others, y.others), compareRows(&x.Row, &y.Row))
 	}
-	if len(b.Groups) > 1 { // one group's rows are in order, with the parties in turn
+	if len(b.Groups) > 1 { // a single group's rows are already ordered fairly across parties
 		slices.SortStableFunc(b.Ours, urgent)
 		slices.SortStableFunc(b.Theirs, urgent)
 	}
 	return &response{Name: "board", Title: r.say("board"), Data: b}, nil
 }
 
-// add puts the state of an instrument on the board. Without a node that answers, the newest picture
-// alone is shown.
-func (b *board) add(r *request, i *instrument, p *picture) {
+// add adds one convention's duties, drafts and hits. If no node answers, it shows only the last
+// snapshot.
+func (b *board) add(r *request, i *instrument, p *snapshot) {
 	g := group{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(), documents: i.Documents}
 	answers := p.Lost == nil
 	for n, row := range p.Status.Rows.Rows {
@@ -120,9 +120,9 @@ func (b *board) add(r *request, i *instrument, p *picture) {
 			}
 			continue
 		} else if n < maxTitles {
-			d.title(r, i)
+			d.loadTitle(r, i)
 		}
-		d.Act = actOn(i, &d.DutyView)
+		d.Act = actionPath(i, &d.DutyView)
 		if d.Act != "" && d.Class == hotline.DutyAcknowledge && row.Count > 1 {
 			d.Act = "/review/" + i.Name + "/" + string(d.Peer)
 		}
@@ -133,7 +133,7 @@ func (b *board) add(r *request, i *instrument, p *picture) {
 		}
 	}
 	if answers {
-		b.waiting(r, i, p.Status)
+		b.addDraftsAndHits(r, i, p.Status)
 		if l, err := i.Connection().Ladder(r.Context()); err == nil {
 			g.Calls = i.Profile().OnCall(l, hotline.Flash)
 		}
@@ -141,16 +141,16 @@ func (b *board) add(r *request, i *instrument, p *picture) {
 	b.Groups = append(b.Groups, g)
 }
 
-// title reads the subject of a duty.
-func (d *openDuty) title(r *request, i *instrument) {
-	if o := i.opened(r.Context(), d.Subject); o != nil {
+// loadTitle reads the subject of a duty.
+func (d *openDuty) loadTitle(r *request, i *instrument) {
+	if o := i.cachedStatement(r.Context(), d.Subject); o != nil {
 		d.Kind, d.Words = o.Header.Kind, r.format().FirstWords(o.Body)
 		d.Retracted = i.retracted(d.Case, o.Header.From, d.Subject)
 	}
 }
 
-// actOn returns the path of the view with which this officer can fulfil a duty, or "".
-func actOn(i *instrument, d *desk.DutyView) string {
+// actionPath returns the path of the view with which this officer can fulfil a duty, or "".
+func actionPath(i *instrument, d *desk.DutyView) string {
 	if d.Class == hotline.DutyAcknowledge {
 		if !i.mayAcknowledge(d.Seat) {
 			return ""
@@ -164,16 +164,17 @@ func actOn(i *instrument, d *desk.DutyView) string {
 }
 
 // mayAcknowledge reports whether this officer may acknowledge a statement for one of the seats that
-// still owe it; 0: the party as a whole.
+// still owe it; 0 means the party as a whole.
 func (i *instrument) mayAcknowledge(seats hotline.Seats) bool {
 	return i.Self.Has(hotline.Liaison) && (seats == 0 || i.Self.Among(seats) != 0)
 }
 
-// maxHits bounds the hits on the board. The others wait in the order of their arrival.
+// maxHits limits the hits on the board. The others wait in the order of their arrival.
 const maxHits = 10
 
-// waiting adds the drafts and the hits that wait in a group, as far as this officer may see them.
-func (b *board) waiting(r *request, i *instrument, v *desk.StatusView) {
+// addDraftsAndHits adds the drafts and the hits that wait in a group, as far as this officer may
+// see them.
+func (b *board) addDraftsAndHits(r *request, i *instrument, v *desk.StatusView) {
 	if v.Drafts > 0 {
 		drafts, unread := i.waitingDrafts(r)
 		b.Drafts, b.Unread = append(b.Drafts, drafts...), append(b.Unread, unread...)
@@ -200,8 +201,8 @@ func (b *board) waiting(r *request, i *instrument, v *desk.StatusView) {
 	b.MoreHits += uint64(max(0, len(hits)-maxHits))
 }
 
-// waitingDrafts returns the drafts of a group, and the causes for which some cannot be shown. An
-// officer without the right to see drafts gets none.
+// waitingDrafts returns the drafts of a group, and why some cannot be shown. An officer without the
+// right to see drafts gets none.
 func (i *instrument) waitingDrafts(r *request) (drafts []waitingDraft, unread []*officer.Failure) {
 	list, bad, err := i.Reader().StoredDrafts(r.Context())
 	if err != nil && hotline.CodeOf(err) != hotline.CodeDenied {
@@ -229,16 +230,16 @@ type opened struct {
 	Body hotline.Body
 }
 
-// maxOpened bounds the remembered statements of an instrument.
+// maxOpened limits the statement cache of an instrument.
 const maxOpened = 128
 
-// opened returns a statement of the log, or nil. It does not wait for a group that is known to be
-// silent.
-func (i *instrument) opened(ctx context.Context, id hotline.ID) *opened {
+// cachedStatement returns a statement from the cache or the log, or nil. It does not wait for a
+// group that is known to be unreachable.
+func (i *instrument) cachedStatement(ctx context.Context, id hotline.ID) *opened {
 	i.mu.Lock()
 	known := i.read[id]
 	i.mu.Unlock()
-	if known != nil || i.now().Lost != nil {
+	if known != nil || i.currentSnapshot().Lost != nil {
 		return known
 	}
 	_, st, body, err := i.Reader().Read(ctx, id.String())

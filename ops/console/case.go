@@ -17,12 +17,12 @@ import (
 
 const (
 	maxSteps     = 200 // newest statements of a case that one view shows
-	stepsAtOnce  = 16  // requests for them at a time
+	stepsAtOnce  = 16  // concurrent requests for a case's statements
 	casesPerView = 30
 )
 
-// story is the data of the case's template.
-type story struct {
+// casePage is the data of the case's template.
+type casePage struct {
 	Instrument string
 	ID         hotline.CaseID
 	Title      string // first words of the opening statement
@@ -31,19 +31,19 @@ type story struct {
 	Duties     []openDuty
 	Asked      []result
 	Steps      []step
-	Missing    bool // older statements are not read yet, or too many
+	Missing    bool // some statements are not shown: not indexed yet, or too many
 }
 
 // result is the result of a question in the case.
 type result struct {
-	Letter *letter
+	Letter *statementCard
 	Count  []view.Row
 	Open   bool // this officer can still take a position
 }
 
-// step is one statement of a case with all that is provable of it.
+// step is one statement of a case, with its proofs.
 type step struct {
-	Letter *letter
+	Letter *statementCard
 	Ours   bool // this party signed it
 	Item   *desk.InboxItem
 	By     []string // names of its signers
@@ -77,14 +77,14 @@ func caseView(r *request) (*response, error) {
 	if len(file.Entries) == 0 {
 		return nil, officer.Say(hotline.CodeNotFound, "", "unknown-case", "case", in)
 	}
-	s := &story{Instrument: i.Name, ID: in, Missing: !file.Complete || len(file.Entries) > maxSteps}
-	s.read(r, i, file.Entries[max(0, len(file.Entries)-maxSteps):])
-	if p := i.now(); p.Status != nil {
+	s := &casePage{Instrument: i.Name, ID: in, Missing: !file.Complete || len(file.Entries) > maxSteps}
+	s.loadSteps(r, i, file.Entries[max(0, len(file.Entries)-maxSteps):])
+	if p := i.currentSnapshot(); p.Status != nil {
 		for _, d := range p.Status.Duties {
 			if d.Case != nil && *d.Case == in {
-				x := openDuty{Instrument: i.Name, DutyView: d, Act: actOn(i, &d)}
+				x := openDuty{Instrument: i.Name, DutyView: d, Act: actionPath(i, &d)}
 				if len(s.Duties) < maxTitles {
-					x.title(r, i)
+					x.loadTitle(r, i)
 				}
 				s.Duties = append(s.Duties, x)
 			}
@@ -93,8 +93,8 @@ func caseView(r *request) (*response, error) {
 	return &response{Name: "case", Title: r.say("case", "party", string(in.Party)), Data: s}, nil
 }
 
-// read asks for the statements of a case, several at a time.
-func (s *story) read(r *request, i *instrument, entries []officer.CaseEntry) {
+// loadSteps asks for the statements of a case, several at a time.
+func (s *casePage) loadSteps(r *request, i *instrument, entries []officer.CaseEntry) {
 	steps := make([]*step, len(entries))
 	places := make(chan struct{}, stepsAtOnce)
 	var wg sync.WaitGroup
@@ -102,7 +102,7 @@ func (s *story) read(r *request, i *instrument, entries []officer.CaseEntry) {
 		places <- struct{}{}
 		wg.Go(func() {
 			defer func() { <-places }()
-			steps[n] = i.step(r.Context(), r.Book, entries[n].ID)
+			steps[n] = i.loadStep(r.Context(), r.Book, entries[n].ID)
 		})
 	}
 	wg.Wait()
@@ -115,7 +115,7 @@ func (s *story) read(r *request, i *instrument, entries []officer.CaseEntry) {
 		if s.Title == "" {
 			s.Title = x.Letter.Words
 		}
-		if x.Item.Code == "" && bearsOnCount(x) {
+		if x.Item.Code == "" && affectsCount(x) {
 			said = append(said, i.Profile().Said(x.view, x.st, x.body))
 		}
 		s.Steps = append(s.Steps, *x)
@@ -125,17 +125,18 @@ func (s *story) read(r *request, i *instrument, entries []officer.CaseEntry) {
 				func(row view.Row) bool { return row.Label != "late" })
 		}
 	}
-	s.count(r, i, said)
+	s.countQuestions(r, i, said)
 }
 
-// bearsOnCount reports whether a step can change the count of a question.
-func bearsOnCount(x *step) bool {
+// affectsCount reports whether a step can change the count of a question.
+func affectsCount(x *step) bool {
 	k := x.Item.Kind
 	return k == hotline.KindQuestion || k == hotline.KindAcknowledgement || officer.TakesSides(k)
 }
 
-// count puts the result of each question before the steps. said holds the steps that bear on it.
-func (s *story) count(r *request, i *instrument, said []hotline.Said) {
+// countQuestions counts the positions on each question in the case. said holds the statements that
+// affect the counts.
+func (s *casePage) countQuestions(r *request, i *instrument, said []hotline.Said) {
 	for _, x := range s.Steps {
 		asks, ok := x.body.(*hotline.Question)
 		if !ok {
@@ -158,14 +159,14 @@ func (i *instrument) mayAnswer(n *hotline.Count, now hotline.Time) bool {
 	return now < n.Closes && i.Profile().MaySign(officer.FormOf(hotline.KindPosition))
 }
 
-// step reads one statement. It returns nil if the group does not show the statement.
-func (i *instrument) step(ctx context.Context, b *codebook.Book, id hotline.ID) *step {
+// loadStep reads one statement. It returns nil if the group does not show the statement.
+func (i *instrument) loadStep(ctx context.Context, b *codebook.Book, id hotline.ID) *step {
 	v, st, body, err := i.Reader().Read(ctx, id.String())
 	if st == nil || err != nil {
 		return nil
 	}
 	x := &step{Ours: st.Header.From == i.Party(), Item: &v.Item, view: v, st: st, body: body}
-	x.Letter = letterOf(st.ID, &st.Header, body,
+	x.Letter = newStatementCard(st.ID, &st.Header, body,
 		newFields(b).AddContent(&st.Header, body).AddProofs(i.Documents, v, st))
 	x.Letter.Retracted = i.retracted(st.InCase(), st.Header.From, st.ID)
 	x.Letter.Fields = slices.DeleteFunc(x.Letter.Fields, func(row view.Row) bool {
@@ -185,8 +186,8 @@ func (i *instrument) step(ctx context.Context, b *codebook.Book, id hotline.ID) 
 type caseList struct {
 	Cases []caseLine
 	Total int
-	Newer int // cases to skip for the newer ones; -1: there are none
-	Older int // the same for the older ones
+	Newer int // "skip" parameter of the newer page; -1 if there is none
+	Older int // "skip" parameter of the older page; -1 if there is none
 }
 
 // caseLine is one case in the list.
@@ -198,7 +199,7 @@ type caseLine struct {
 
 // casesView lists the cases of all instruments, those with the newest statement first.
 func casesView(r *request) (*response, error) {
-	skip, _ := strconv.Atoi(r.FormValue("skip")) // else the newest
+	skip, _ := strconv.Atoi(r.FormValue("skip")) // an invalid value shows the first page
 	skip = max(0, skip)
 	l := &caseList{Newer: -1, Older: -1}
 	p := r.format()
@@ -207,7 +208,7 @@ func casesView(r *request) (*response, error) {
 		l.Total += total
 		for _, f := range list {
 			line := caseLine{Instrument: i.Name, CaseFile: f}
-			if o := i.opened(r.Context(), f.Entries[0].ID); o != nil {
+			if o := i.cachedStatement(r.Context(), f.Entries[0].ID); o != nil {
 				line.Words = firstWords(p, o.Body)
 			}
 			l.Cases = append(l.Cases, line)

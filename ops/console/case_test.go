@@ -10,7 +10,7 @@ import (
 )
 
 // TestCaseTellsBothSides: one view has every statement of a case in order, with its status, the
-// signatures and the places in the logs. A later statement of less urgency leaves the case as
+// signatures and the indexes in the logs. A later statement of less urgency leaves the case as
 // urgent as before in the list.
 func TestCaseTellsBothSides(t *testing.T) {
 	b := newBed(t, "L1")
@@ -99,7 +99,7 @@ func TestLongCaseCountsEveryPosition(t *testing.T) {
 	for range maxSteps - 1 {
 		b.Group.Take(in(hotline.KindText, opening, &hotline.Note{Text: "More."}, "L1"))
 	}
-	b.Group.Take(question) // over another way
+	b.Group.Take(question) // arrives by another route
 	s := b.Until(b.Until("/cases", "Is this yours?").Link("/case/"), "Do we meet?").Has("parties for option 1: 1 of 2; needed: 1")
 	if strings.Contains(s.Text, "/write/hotline/position") {
 		t.Error("a liaison officer gets a button for the position of an authority")

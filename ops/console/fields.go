@@ -12,19 +12,19 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// filled is the data of a form's template.
-type filled struct {
+// formPage is the data of a form's template.
+type formPage struct {
 	*officer.Guide
 	Unsent    *unsent
-	Stored    bool // the form lies on this machine
-	About     *letter
-	Hit       string   // the sensor's hit as a line; "": none
+	Stored    bool // the answers were saved on disk
+	About     *statementCard
+	Hit       string   // the sensor's hit as a line; "" means none
 	First     []*field // the questions that an officer always answers
 	More      []*field // the others, which have a usual answer or need none
 	Preview   template.HTML
 	Languages []language
 	PreviewIn codebook.Language
-	Failure   *officer.Failure // of the last try; nil: none
+	Failure   *officer.Failure // why the last attempt failed, or nil
 }
 
 // field is a question with its texts in the reader's language and the present answer.
@@ -36,7 +36,7 @@ type field struct {
 	Options []option
 	Asks    []asked // decision questions
 	Value   string  // free text
-	Counts  string  // says the number of words, in place of {count}
+	Counts  string  // text of the word counter, with the placeholder {count}
 	Count   int     // words of Value
 	Wrong   bool
 }
@@ -53,9 +53,10 @@ type asked struct {
 	Options []option
 }
 
-// fillIn shows a form with its present answers. failure is the refusal of the last try, or nil.
-func (r *request) fillIn(i *instrument, f *officer.Form, u *unsent, failure *officer.Failure) (*response, error) {
-	answers := given(u.Answers)
+// renderForm shows a form with its present answers. failure is the refusal of the last attempt, or
+// nil.
+func (r *request) renderForm(i *instrument, f *officer.Form, u *unsent, failure *officer.Failure) (*response, error) {
+	answers := nonEmptyAnswers(u.Answers)
 	if _, answered := u.Answers["language"]; !answered {
 		answers["language"] = []string{string(r.Language())}
 	}
@@ -63,13 +64,13 @@ func (r *request) fillIn(i *instrument, f *officer.Form, u *unsent, failure *off
 	if err != nil {
 		return nil, err
 	}
-	d := &filled{Guide: g, Unsent: u, Stored: u.Answers != nil, Failure: failure,
+	d := &formPage{Guide: g, Unsent: u, Stored: u.Answers != nil, Failure: failure,
 		PreviewIn: cmp.Or(u.Preview, r.Language())}
 	for _, l := range codebook.Languages {
 		d.Languages = append(d.Languages, language{l, languageNames[l]})
 	}
 	if st := g.Subject; st != nil {
-		d.About = letterOf(st.ID, &st.Header, g.Body, newFields(r.Book).AddStatement(i.Documents, st, g.Body))
+		d.About = newStatementCard(st.ID, &st.Header, g.Body, newFields(r.Book).AddStatement(i.Documents, st, g.Body))
 	}
 	h := g.Message.Hit
 	if of, ok := g.Body.(*hotline.Detection); ok {
@@ -90,7 +91,7 @@ func (r *request) fillIn(i *instrument, f *officer.Form, u *unsent, failure *off
 		if answered || len(answer) > 0 {
 			now[q.Name] = answer
 		}
-		x := r.field(&q, answer)
+		x := r.newField(&q, answer)
 		x.Wrong = failure != nil && failure.Field == q.Name
 		if q.Must || slices.Contains(prominent, q.Name) {
 			d.First = append(d.First, x)
@@ -100,7 +101,7 @@ func (r *request) fillIn(i *instrument, f *officer.Form, u *unsent, failure *off
 	}
 	slices.SortStableFunc(d.First, func(a, b *field) int { return cmp.Compare(ranks[a.Name], ranks[b.Name]) })
 	if m, err := i.Composer().Fill(r.Context(), f, u.About, now); err == nil {
-		// without a preview the form says that answers are missing
+		// on failure there is no preview, and the form says that answers are missing
 		d.Preview, _ = r.preview(i, m, d.PreviewIn)
 	}
 	v := &response{Name: "form", Title: r.Kind(f.Kind), Data: d}
@@ -110,15 +111,15 @@ func (r *request) fillIn(i *instrument, f *officer.Form, u *unsent, failure *off
 	return v, nil
 }
 
-// prominent lists the questions that stand first even without need of an answer.
+// prominent lists the optional questions that are shown among the required ones.
 var prominent = []string{"to", "status", "precedence", "releaser", "text", "note", "question", "state",
 	"always", "began", "impact", "outlook", "ended", "cause", "attached"}
 
-// ranks sorts the questions: the addressee, the content (0), the way of sending.
+// ranks orders the questions: addressee, content (0), then how to send.
 var ranks = map[string]int{"to": -1, "status": 1, "precedence": 2, "releaser": 3}
 
-// field makes the field of a question.
-func (r *request) field(q *officer.Question, answer []string) *field {
+// newField makes the field of a question.
+func (r *request) newField(q *officer.Question, answer []string) *field {
 	x := &field{Question: *q, Label: r.Text(q.Label), Value: strings.Join(answer, "\n")}
 	switch {
 	case q.Name == "answer":
@@ -135,27 +136,26 @@ func (r *request) field(q *officer.Question, answer []string) *field {
 	case q.Choices != nil:
 		x.Shape, x.Options = "select", r.options(q, answer)
 		if q.Name == "precedence" && len(q.Usual) > 0 {
-			x.Hints = append(x.Hints, r.write("proposed", "answer", r.Word("precedence", q.Usual[0])))
+			x.Hints = append(x.Hints, r.formText("proposed", "answer", r.Word("precedence", q.Usual[0])))
 		}
 	case q.Time:
 		x.Shape, x.Value = "time", strings.TrimSuffix(x.Value, "Z")
-		x.Hints = append(x.Hints, r.write("utc"))
+		x.Hints = append(x.Hints, r.formText("utc"))
 	case q.Many:
 		x.Shape = "lines"
-		x.Hints = append(x.Hints, r.write("lines"))
+		x.Hints = append(x.Hints, r.formText("lines"))
 	case slices.Contains(brief, q.Name):
 		x.Shape = "line"
 	default:
-		x.Shape, x.Count, x.Counts = "words", len(strings.Fields(x.Value)), r.write("words")
+		x.Shape, x.Count, x.Counts = "words", len(strings.Fields(x.Value)), r.formText("words")
 		if q.Words != 0 {
-			x.Counts = strings.ReplaceAll(r.write("words-of"), "{most}", strconv.Itoa(q.Words))
+			x.Counts = strings.ReplaceAll(r.formText("words-of"), "{most}", strconv.Itoa(q.Words))
 		}
 	}
 	return x
 }
 
-// Blank returns the text of the choice without an answer, or "" where a statement always has an
-// answer: there the usual one stands.
+// Blank returns the text key of a select's empty choice, or "" if the field always has a value.
 func (x *field) Blank() string {
 	switch {
 	case x.Must:
@@ -169,7 +169,7 @@ func (x *field) Blank() string {
 // always lists the questions that every statement answers.
 var always = []string{"status", "precedence", "tlp"}
 
-// brief lists the free answers that take one line.
+// brief lists the free-text fields that get a single-line input.
 var brief = []string{"case", "re", "language", "means", "share", "attached", "named"}
 
 // options returns the choices of a question in the reader's language.

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// fileView gives the browser the file that follows a statement. The file lies open on this machine
-// only until the browser has it.
+// fileView downloads the file attached to a statement. The decrypted copy is removed once it is
+// sent.
 func fileView(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {

@@ -14,9 +14,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: the view of evidence shows the part of its file that has arrived. A whole file comes as
-// a download with exactly the signed bytes, under a name that names no other place. A copy that has
-// decayed on the disk of a node is replaced unseen.
+// Promise: the page of evidence shows how much of its file has arrived. A complete file downloads
+// with exactly the signed bytes, under a name without a path. A corrupt copy on a node is replaced
+// without the officer noticing.
 func TestFileOfEvidenceIsADownload(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "L1")

@@ -19,9 +19,9 @@ func seenFromXB() hotline.Hit {
 }
 
 // Promise: the board leads from an attack to the filled question to its party. The question holds
-// no address of the own networks, and nothing that the officer has taken out. The hit stays in
-// triage, with the draft, until the question is released. No signature sends a question that its
-// author takes back while the releaser reads it.
+// no address of our networks, and nothing that the officer has taken out. The hit stays in triage,
+// with the draft, until the question is released. No signature sends a question that its author
+// takes back while the releaser reads it.
 func TestBoardAsksThePartyOfAnAttack(t *testing.T) {
 	b := newBed(t, "O1")
 	b.Group.Set(func(m *memory) { m.hits = []hotline.Hit{seenFromXB()} })
@@ -76,8 +76,8 @@ func (m *memory) holds(t *testing.T, hits, drafts int) {
 	}
 }
 
-// Promise: one button below an inquiry of another party makes it a detection of the own party,
-// which begins the duty to assess.
+// Promise: one button below an inquiry of another party makes it a detection of our party, which
+// begins the duty to assess.
 func TestInquiryBecomesADetection(t *testing.T) {
 	b := newBed(t, "O1")
 	st := b.XB.By(b.XB.Header(hotline.KindInquiry, hotlinetest.Epoch, hotlinetest.To("XA")),

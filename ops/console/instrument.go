@@ -16,19 +16,17 @@ import (
 )
 
 const (
-	// renewEvery is the time after which the picture is renewed without an event: lines open and
-	// close without one.
+	// renewEvery is the polling interval for the snapshot: lines go up and down without an event.
 	renewEvery = 15 * time.Second
-	// renewPause is the least time between two pictures, so that a busy group does not keep the
+	// renewPause is the minimum time between two snapshots, so that a busy group does not keep the
 	// console busy.
 	renewPause = 100 * time.Millisecond
-	// maxAnswers bounds the remembered acknowledgements.
+	// maxAnswers limits the remembered acknowledgements.
 	maxAnswers = 8
 )
 
-// instrument is the desk of one convention: the officer's session and the state that the console
-// keeps of the group. A newer document makes a new instrument with the same state, so a request
-// works with the same documents to its end.
+// instrument is the console's session for one convention, with its cached state. A newer document
+// creates a new instrument that shares the state, so a request sees the same documents throughout.
 type instrument struct {
 	*officer.Session
 	*state
@@ -36,32 +34,33 @@ type instrument struct {
 
 // state is all that the console keeps of a group.
 type state struct {
-	Name string // of the instrument, in paths
+	Name string // the convention's short name, used in URLs
 
-	changed func() // tells the browsers
+	changed func() // notifies the browsers
 	current *atomic.Pointer[instrument]
-	stale   chan struct{} // holds a value when the picture must be renewed
-	grown   chan struct{} // holds a value when the log may have new statements
+	stale   chan struct{} // signals that the snapshot needs a refresh
+	grown   chan struct{} // signals that the log may have new statements
 	cases   officer.Cases
 
 	mu        sync.Mutex // guards the fields below
 	published bool       // there may be newer documents
-	picture   picture
-	acks      []hotline.ID // own acknowledgements without a known officer yet, the oldest first
-	read      map[hotline.ID]*opened
+	snapshot  snapshot
+	// our acknowledgements whose signer is not looked up yet, the oldest first
+	acks []hotline.ID
+	read map[hotline.ID]*opened
 }
 
-// picture holds the facts that every view shows, of one moment.
-type picture struct {
-	At     time.Time        // of the newest answer; zero: none yet
-	Status *desk.StatusView // nil: no answer yet
-	Drift  hotline.Time     // of this machine's clock
-	// the most urgent statement that waits for an acknowledgement; nil: none
+// snapshot holds what every page shows about a group, as of one moment.
+type snapshot struct {
+	At     time.Time        // time of the group's last answer; zero before the first
+	Status *desk.StatusView // nil means no answer yet
+	Drift  hotline.Time     // how far this machine's clock is behind the group's
+	// the most urgent statement that waits for an acknowledgement; nil means none
 	Urgent  *received
 	Answers []answer // the newest acknowledgements of this sitting, the newest first
 	// the newest pages to this officer, without those for an acknowledgement
 	Calls []desk.Event
-	Lost  error // why no node answers; nil: one does
+	Lost  error // why no node answers; nil means one does
 }
 
 // received is a statement of another party, opened.
@@ -87,25 +86,24 @@ func newInstrument(s *officer.Session, changed func()) *atomic.Pointer[instrumen
 	return current
 }
 
-// now returns the newest picture.
-func (i *instrument) now() picture {
+func (i *instrument) currentSnapshot() snapshot {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	return i.picture
+	return i.snapshot
 }
 
-// follow keeps the picture new until ctx ends.
-func (i *instrument) follow(ctx context.Context) {
+// refreshLoop keeps the snapshot and the case index up to date until ctx ends.
+func (i *instrument) refreshLoop(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	wg.Go(func() { i.Connection().Watch(ctx, i.event, i.lost) })
-	wg.Go(func() { i.list(ctx) })
+	wg.Go(func() { i.Connection().Watch(ctx, i.onEvent, i.onConnectionLost) })
+	wg.Go(func() { i.indexCasesLoop(ctx) })
 	tick := time.NewTicker(renewEvery)
 	defer tick.Stop()
-	newest := i // the goroutines above keep i
+	newest := i // the goroutines above keep using i
 	for {
-		newest = newest.updated(ctx)
-		newest.renew(ctx)
+		newest = newest.withNewDocuments(ctx)
+		newest.refresh(ctx)
 		newest.changed()
 		if !sleep.For(ctx, renewPause) {
 			return
@@ -119,8 +117,8 @@ func (i *instrument) follow(ctx context.Context) {
 	}
 }
 
-// updated returns the instrument with the newest documents.
-func (i *instrument) updated(ctx context.Context) *instrument {
+// withNewDocuments returns the instrument with the newest documents.
+func (i *instrument) withNewDocuments(ctx context.Context) *instrument {
 	i.mu.Lock()
 	published := i.published
 	i.published = false
@@ -133,7 +131,8 @@ func (i *instrument) updated(ctx context.Context) *instrument {
 		i.mu.Lock()
 		i.published = true // try again
 		i.mu.Unlock()
-		if ctx.Err() == nil && !errors.Is(err, desk.ErrUnreachable) { // the views say so
+		if ctx.Err() == nil && !errors.Is(err, desk.ErrUnreachable) {
+			// every page already reports an unreachable group
 			i.Warn(err)
 		}
 		return i
@@ -146,8 +145,8 @@ func (i *instrument) updated(ctx context.Context) *instrument {
 // readPause is the least time between two requests for old statements.
 const readPause = 5 * time.Millisecond
 
-// list keeps the list of cases new until ctx ends.
-func (i *instrument) list(ctx context.Context) {
+// indexCasesLoop keeps the case index up to date until ctx ends.
+func (i *instrument) indexCasesLoop(ctx context.Context) {
 	for sleep.For(ctx, readPause) {
 		if done, err := i.cases.Read(ctx, i.Session); !done && err == nil {
 			continue
@@ -161,15 +160,15 @@ func (i *instrument) list(ctx context.Context) {
 	}
 }
 
-// event marks the picture as old.
-func (i *instrument) event(e *desk.Event) {
+// onEvent records what an event changes, and schedules a refresh.
+func (i *instrument) onEvent(e *desk.Event) {
 	if e.Type == desk.EventAccepted && e.Kind == hotline.KindAcknowledgement {
 		i.mu.Lock()
 		i.acks = append(i.acks, e.ID)
 		i.acks = i.acks[max(0, len(i.acks)-maxAnswers):]
 		i.mu.Unlock()
 	}
-	// A stream also begins after a time without one, in which our own key may have been renewed.
+	// Documents may have been published while we were disconnected, even one that renews our key.
 	if e.Type == desk.EventPublished || e.Type == desk.EventLost || e.Type == desk.EventBegin {
 		i.mu.Lock()
 		i.published = true
@@ -177,27 +176,28 @@ func (i *instrument) event(e *desk.Event) {
 	}
 	if e.Type == desk.EventPage && e.Duty != hotline.DutyAcknowledge && slices.Contains(e.Targets, i.Self.Name) {
 		i.mu.Lock()
-		i.picture.Calls = append(slices.Clone(i.picture.Calls[max(0, len(i.picture.Calls)+1-maxAnswers):]), *e)
+		i.snapshot.Calls = append(slices.Clone(i.snapshot.Calls[max(0, len(i.snapshot.Calls)+1-maxAnswers):]), *e)
 		i.mu.Unlock()
 	}
-	i.renewSoon()
+	i.scheduleRefresh()
 }
 
-// isOpen reports whether the duty of a page is still open. A page without a duty counts as open.
-func (p *picture) isOpen(page *desk.Event) bool {
+// isOpen reports whether the duty behind a page event is still open. An event without a duty counts
+// as open.
+func (p *snapshot) isOpen(page *desk.Event) bool {
 	return page.Duty == 0 || p.Status != nil && slices.ContainsFunc(p.Status.Duties, func(d desk.DutyView) bool {
 		return d.Class == page.Duty && d.Subject == page.ID
 	})
 }
 
-func (i *instrument) lost(err error) {
+func (i *instrument) onConnectionLost(err error) {
 	i.mu.Lock()
-	i.picture.Lost = err
+	i.snapshot.Lost = err
 	i.mu.Unlock()
-	i.renewSoon()
+	i.scheduleRefresh()
 }
 
-func (i *instrument) renewSoon() {
+func (i *instrument) scheduleRefresh() {
 	for _, to := range []chan struct{}{i.stale, i.grown} {
 		select {
 		case to <- struct{}{}:
@@ -206,19 +206,19 @@ func (i *instrument) renewSoon() {
 	}
 }
 
-// renew asks the group for its state and for the most urgent statement. After a failure the old
-// picture stays, with the cause.
-func (i *instrument) renew(ctx context.Context) {
-	next := i.now()
-	i.name(ctx, &next) // before the state: an answered statement never waits in the same picture
-	next.Lost = i.look(ctx, &next)
+// refresh fetches a new snapshot. After a failure the old one stays, marked with the error.
+func (i *instrument) refresh(ctx context.Context) {
+	next := i.currentSnapshot()
+	// first, so that no statement shows as both acknowledged and waiting
+	i.resolveAcknowledgers(ctx, &next)
+	next.Lost = i.fetchStatus(ctx, &next)
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	next.Calls = i.picture.Calls // event may have added one
-	i.picture = next
+	next.Calls = i.snapshot.Calls // onEvent may have added a page meanwhile
+	i.snapshot = next
 }
 
-func (i *instrument) look(ctx context.Context, next *picture) error {
+func (i *instrument) fetchStatus(ctx context.Context, next *snapshot) error {
 	status, err := i.Reader().Overview(ctx)
 	if err != nil {
 		return err
@@ -235,13 +235,13 @@ func (i *instrument) look(ctx context.Context, next *picture) error {
 		next.Urgent = &urgent
 		return nil
 	}
-	next.Urgent, err = i.receive(ctx, waiting[0].Duty)
+	next.Urgent, err = i.loadWaiting(ctx, waiting[0].Duty)
 	return err
 }
 
-// receive reads the statement of a duty to acknowledge. The alarm goes on without the statement if
-// the group does not show it.
-func (i *instrument) receive(ctx context.Context, d desk.DutyView) (*received, error) {
+// loadWaiting reads the statement of a duty to acknowledge. The alarm continues without the
+// statement if the group does not show it.
+func (i *instrument) loadWaiting(ctx context.Context, d desk.DutyView) (*received, error) {
 	v, st, body, err := i.Reader().Read(ctx, d.Subject.String())
 	if st == nil {
 		return &received{Duty: d}, err
@@ -249,8 +249,8 @@ func (i *instrument) receive(ctx context.Context, d desk.DutyView) (*received, e
 	return &received{Duty: d, Show: v, Statement: st, Body: body}, nil
 }
 
-// name finds the officers of the acknowledgements that the group has taken.
-func (i *instrument) name(ctx context.Context, next *picture) {
+// resolveAcknowledgers looks up which officers signed the newest acknowledgements.
+func (i *instrument) resolveAcknowledgers(ctx context.Context, next *snapshot) {
 	i.mu.Lock()
 	acks := i.acks
 	i.acks = nil

@@ -67,10 +67,10 @@ func TestOwnSeatRingsFirst(t *testing.T) {
 		s := &officer.Session{Settings: &officer.Settings{Name: d.Seat.String()},
 			Self: &hotline.Officer{Seat: hotline.Technical, Roles: []hotline.Role{hotline.Liaison}}}
 		i := newInstrument(s, func() {})
-		i.Load().picture = picture{Status: &desk.StatusView{Duties: []desk.DutyView{d}}, Urgent: &received{Duty: d}}
+		i.Load().snapshot = snapshot{Status: &desk.StatusView{Duties: []desk.DutyView{d}}, Urgent: &received{Duty: d}}
 		c.current = append(c.current, i)
 	}
-	if a := c.urgent(nil); a.Duty.Seat != hotline.Technical || !a.Mine || a.More != 1 {
+	if a := c.mostUrgent(nil); a.Duty.Seat != hotline.Technical || !a.Mine || a.More != 1 {
 		t.Errorf("%+v", a)
 	}
 }

@@ -26,7 +26,7 @@ func occupy(t *testing.T, host string) net.Listener {
 func TestConsoleHoldsBothLoopbackAddresses(t *testing.T) {
 	occupy(t, "::1")
 	b := newBed(t, "L1")
-	_, port, _ := net.SplitHostPort(b.Console.door.host)
+	_, port, _ := net.SplitHostPort(b.Console.auth.host)
 	for _, host := range []string{"127.0.0.1", "::1"} {
 		address := net.JoinHostPort(host, port)
 		if l, err := net.Listen("tcp", address); err == nil {
@@ -60,7 +60,7 @@ func TestHalfTakenPortIsRefused(t *testing.T) {
 func TestListenWhenIPv6Fails(t *testing.T) {
 	for _, c := range []struct {
 		errno       syscall.Errno
-		times, want int // failures of IPv6; listeners
+		times, want int // how often IPv6 fails; how many listeners result
 	}{
 		{syscall.EAFNOSUPPORT, portTries, 1},
 		{syscall.EADDRNOTAVAIL, portTries, 1},

@@ -5,10 +5,9 @@ import (
 	"time"
 )
 
-// lock closes after a while without a signature. A closed lock makes the console ask for the
-// passphrase before the next signature. The key stays in this process, because the connection to
-// the group needs it: the lock guards a desk that its officer has left, not the memory of the
-// machine.
+// lock makes the console ask for the passphrase again after a time without a signature. The key
+// stays in memory, because the connection needs it: the lock protects an unattended desk, not the
+// machine's memory.
 //
 // Each convention has its own key, so a passphrase or PIN opens the lock for that convention only.
 type lock struct {

@@ -12,9 +12,9 @@ import (
 // weekPicture is the data of the picture's template: the counts of all parties for one week.
 type weekPicture struct {
 	First, Last string // days of the week
-	// first days of the weeks beside it; Newer is "" for the last week that is over
+	// first days of the weeks next to it; Newer is "" for the last week that is over
 	Newer, Older string
-	Least        int // events in one count
+	Least        int // smallest count that may be shared
 	Instruments  []sharedPicture
 }
 
@@ -22,14 +22,14 @@ type weekPicture struct {
 type sharedPicture struct {
 	Instrument string
 	Rows       []pictureRow     // the last one has no party: it adds up the others
-	Share      bool             // this officer can send the own counts
-	Failure    *officer.Failure // nil: Rows holds the counts
+	Share      bool             // this officer can send our counts
+	Failure    *officer.Failure // nil means Rows holds the counts
 }
 
 // pictureRow holds the counts of one party.
 type pictureRow struct {
 	Party hotline.Party
-	Lines []string // none: the party sent nothing
+	Lines []string // empty if the party sent nothing
 	Sum   uint64
 	Width uint64 // of the bar, in percent of the longest one
 }
@@ -64,7 +64,7 @@ func pictureView(r *request) (*response, error) {
 // pictures asks the group for the pictures of a week. It does not wait for a group that is known to
 // be silent.
 func (i *instrument) pictures(ctx context.Context, week hotline.Time) ([]view.PartyPicture, error) {
-	if lost := i.now().Lost; lost != nil {
+	if lost := i.currentSnapshot().Lost; lost != nil {
 		return nil, lost
 	}
 	return i.Reader().Pictures(ctx, week)
@@ -94,11 +94,12 @@ func pictureRows(p *view.Formatter, list []view.PartyPicture) (rows []pictureRow
 	}
 	sum := hotline.PictureOf(0, all)
 	lines := p.SeenLines(sum.Seen)
-	// the last line bounds the other natures of one party, not of all
+	// The last line says that all other counts are small, which holds per party but not for the
+	// sum.
 	return append(rows, pictureRow{Lines: lines[:len(lines)-1], Sum: sum.Sum()})
 }
 
-// sharePicture counts the own events of a week, and shows the counts on the sheet to sign.
+// sharePicture counts our events of a week, and asks the officer to confirm sending them.
 func sharePicture(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {

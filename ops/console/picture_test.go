@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: the officer signs exactly the counts of the own hits and detections that the sheet
-// shows. The picture then shows the counts of each party, and says that a party without counts sent
+// Promise: the officer signs exactly the counts of our hits and detections that the sheet shows.
+// The picture then shows the counts of each party, and says that a party without counts sent
 // nothing.
 func TestPictureOfAWeek(t *testing.T) {
 	b := newBed(t, "R1")

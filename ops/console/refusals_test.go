@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// wrongAnswers are refused by some question of each form.
+// wrongAnswers are invalid for at least one question of each form.
 var wrongAnswers = []string{"", "?", "0001-01-01T00:00", "9999-01-01T00:00", "XA", "ZZ", "XA-O1",
 	"XA-X9", "01234567", strings.Repeat("word ", 5000), "10.0.0.1/8", "a\u202eb"}
 
@@ -104,8 +104,8 @@ func sharesWords(text, english string) bool {
 	return false
 }
 
-// Promise: every refusal by a node has a text and a next move in every language, also one of a
-// later version.
+// Promise: every refusal by a node has a text and a hint in every language, also one of a later
+// version.
 func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 	codes := []string{"of-a-later-version"}
 	for _, k := range codebook.Open(codebook.English).Keys() {
@@ -117,7 +117,7 @@ func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 		f := officer.Explain(&hotline.Refusal{Code: hotline.Code(code), Text: "the words of the node"})
 		for _, l := range codebook.Languages {
 			text, next, detail := f.In(codebook.Open(l))
-			// a lost line is for a technician
+			// a lost connection keeps its technical detail separate
 			inText := l == codebook.English && code != string(hotline.CodeUnknown)
 			if text == "" || next == "" || inText != (detail == "") || l != codebook.English && strings.Contains(text+next, "the words") {
 				t.Errorf("%s in %s: %q, %q, %q", code, l, text, next, detail)
@@ -126,8 +126,8 @@ func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 	}
 }
 
-// faceless lists the files of package officer with English refusals: no view of the console shows
-// them.
+// faceless lists the files that may refuse in English only, because the console never shows their
+// text.
 var faceless = map[string]string{
 	"console.go": "before the console opens", "key.go": "commands alone use the agent",
 	"session.go": "before the console opens", "settings.go": "before the console opens", "trial.go": "hotline setup tries a line",
@@ -141,10 +141,10 @@ var faceless = map[string]string{
 // Promise: each refusal that a view can show has a name in the codebook, and the codebook has no
 // other ones.
 func TestEveryRefusalHasAName(t *testing.T) {
-	named := map[string]bool{"other": true} // for all without a text
+	named := map[string]bool{"other": true} // the fallback for codes without a text
 	for _, code := range []string{"choose", "unreachable", "bad-answer", "passphrase", "locked", "usage", "needed", "no-answer",
 		"token-pin", "token-gone"} {
-		named[code] = true // package officer gives them to failures with other English words
+		named[code] = true // package officer sets these names without calling Say
 	}
 	for _, pattern := range []string{"*.go", "../officer/*.go"} {
 		files, err := filepath.Glob(pattern)
@@ -187,7 +187,7 @@ func TestEveryRefusalHasAName(t *testing.T) {
 	}
 }
 
-// nameAt holds the place of the name among the arguments of each function that refuses by name.
+// nameAt maps each function that takes a codebook name to that argument's index.
 var nameAt = map[string]int{"Say": 2, "SayWrong": 1, "refuse": 3}
 
 // refusalOf returns a call that makes a refusal for an officer, and the name of its function, or

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// reviewView reads the waiting statements of a party, and goes to the sheet that shows them. The
-// sheet keeps these statements, however many arrive while the officer reads.
+// reviewView loads a party's waiting statements and redirects to their confirmation page.
+// Statements that arrive later are not included.
 func reviewView(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
@@ -19,11 +19,11 @@ func reviewView(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return goTo("/sheet/" + r.console.sheets.add(&sheet{in: i, review: review}).Key), nil
+	return redirect("/sheet/" + r.console.confirmations.add(&confirmation{in: i, review: review}).Key), nil
 }
 
-// reviewing is the data of the review's template.
-type reviewing struct {
+// reviewPage is the data of the review's template.
+type reviewPage struct {
 	*view.ReviewText
 	Key        string
 	Instrument string
@@ -31,22 +31,22 @@ type reviewing struct {
 	Failure    *officer.Failure
 }
 
-func reviewWith(r *request, s *sheet, failure *officer.Failure) *response {
+func renderReview(r *request, s *confirmation, failure *officer.Failure) *response {
 	text := s.in.Profile().Describe(*r.format(), s.review)
 	v := &response{Name: "review", Title: r.say("review"),
-		Data: &reviewing{text, s.Key, s.in.Name, r.console.lock.isClosedFor(s.in.Name), failure}}
+		Data: &reviewPage{text, s.Key, s.in.Name, r.console.lock.isClosedFor(s.in.Name), failure}}
 	if failure != nil {
 		v.Status = 422
 	}
 	return v
 }
 
-// acknowledgeAll signs for the statements of the sheet's review. A second call goes on with the
-// rest.
-func (s *sheet) acknowledgeAll(ctx context.Context) error {
+// acknowledgeAll acknowledges the statements of the review. After an error, another call continues
+// with the rest.
+func (s *confirmation) acknowledgeAll(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	defer s.in.renewSoon()
+	defer s.in.scheduleRefresh()
 	_, err := s.in.Signer().AcknowledgeAll(ctx, s.review)
 	return err
 }

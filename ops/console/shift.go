@@ -20,14 +20,14 @@ type shift struct {
 func shiftView(r *request) (*response, error) {
 	var list []shift
 	for _, i := range r.console.instruments() {
-		p := i.now()
+		p := i.currentSnapshot()
 		if p.Status == nil {
 			continue
 		}
 		s := shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Profile().Successors(),
 			Open: view.OpenWork(r.Book, p.Status)}
 		if p.Lost == nil && p.Status.Drafts > 0 {
-			// the board tells the causes for which others cannot be shown
+			// the board tells why others cannot be shown
 			drafts, _ := i.waitingDrafts(r)
 			for _, d := range drafts {
 				if d.Header.Kind == hotline.KindHandover {

@@ -19,7 +19,7 @@ func TestBadDraftHidesNoOther(t *testing.T) {
 	b.Group.Set(func(m *memory) {
 		d := *m.drafts[0]
 		d.ID, d.Raw = bad, slices.Clone(d.Raw)
-		d.Raw[len(d.Raw)-1]++ // in the signature
+		d.Raw[len(d.Raw)-1]++ // corrupt the signature
 		m.drafts = slices.Insert(m.drafts, 0, &d)
 	})
 	b.Until("/board", "Draft "+bad.Short()+" cannot be trusted: a signature does not verify").Has("All is quiet.", "waits for XA-L2")

@@ -9,31 +9,32 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// followed is the data of the statement's template: a statement of the log, or a draft.
-type followed struct {
+// statementPage is the data of the statement's template: a statement of the log, or a draft.
+type statementPage struct {
 	Instrument string
-	Letter     *letter
+	Letter     *statementCard
 	Answers    string          // first words of the other party's statement that this one answers
-	Item       *desk.InboxItem // nil: a draft
-	Draft      *view.Draft     // nil: in the log
+	Item       *desk.InboxItem // nil for a draft
+	Draft      *view.Draft     // nil for a logged statement
 	WaitsFor   string          // officer who must sign the draft next
-	Overtaken  string          // says that an automatic alert left before the draft; "": none did
-	Mine       bool            // this officer must sign the draft next
-	Author     bool            // this officer is one of the authors of the draft
-	Owed       bool            // this officer can acknowledge the statement
-	Adoptable  bool            // this officer can adopt the inquiry as a detection
-	Open       bool            // this officer can still take a position on the question
-	File       *arrival        // nil: no file follows the statement
+	// says that an automatic alert left before the draft; "" means none did
+	Overtaken string
+	Mine      bool     // this officer must sign the draft next
+	Author    bool     // this officer is one of the authors of the draft
+	Owed      bool     // this officer can acknowledge the statement
+	Adoptable bool     // this officer can adopt the inquiry as a detection
+	Open      bool     // this officer can still take a position on the question
+	File      *arrival // nil means no file follows the statement
 }
 
 // arrival is the state of a file that follows a statement.
 type arrival struct {
 	Whole bool
-	Part  string // of the file, for people
+	Part  string // how much has arrived, as text
 }
 
-// arrived returns the state of the file that a body names, or nil.
-func (r *request) arrived(i *instrument, body hotline.Body) *arrival {
+// fileProgress returns the state of the file that a body names, or nil.
+func (r *request) fileProgress(i *instrument, body hotline.Body) *arrival {
 	f := i.Reader().Arrived(r.Context(), body)
 	if f == nil {
 		return nil
@@ -41,8 +42,8 @@ func (r *request) arrived(i *instrument, body hotline.Body) *arrival {
 	return &arrival{f.Whole, r.format().Part(f)}
 }
 
-// statementView shows one statement with its way so far. The place stays the same from the draft to
-// the acknowledgement.
+// statementView shows a statement and its progress. The URL stays the same from draft to
+// acknowledgement.
 func statementView(r *request) (*response, error) {
 	i, err := r.instrument()
 	if err != nil {
@@ -59,8 +60,8 @@ func statementView(r *request) (*response, error) {
 	if err := i.Reader().MarkRetracted(r.Context(), &v.Item); err != nil && i.Warn != nil {
 		i.Warn(err)
 	}
-	f := &followed{Instrument: i.Name, Item: &v.Item, Answers: r.answers(i, &st.Header),
-		Adoptable: i.Profile().Adoptable(st), File: r.arrived(i, body)}
+	f := &statementPage{Instrument: i.Name, Item: &v.Item, Answers: r.repliedToWords(i, &st.Header),
+		Adoptable: i.Profile().Adoptable(st), File: r.fileProgress(i, body)}
 	f.Owed = v.Item.Ack != nil && !v.Item.Ack.Acknowledged && i.mayAcknowledge(v.Item.Ack.Seats)
 	var count *hotline.Count
 	if _, ok := body.(*hotline.Question); ok {
@@ -73,7 +74,7 @@ func statementView(r *request) (*response, error) {
 	if count != nil {
 		fields.AddCount(count, r.now())
 	}
-	f.Letter = letterOf(st.ID, &st.Header, body, fields)
+	f.Letter = newStatementCard(st.ID, &st.Header, body, fields)
 	f.Letter.Retracted = v.Item.Retracted != nil
 	return &response{Name: "statement", Title: r.Kind(st.Header.Kind), Data: f}, nil
 }
@@ -89,11 +90,11 @@ func draftView(r *request, i *instrument, id string, missing error) (*response, 
 		return nil, missing
 	}
 	d := &list[n]
-	f := &followed{Instrument: i.Name, Draft: d, WaitsFor: i.Profile().Author(r.Book, i.Party(), d.Next()),
+	f := &statementPage{Instrument: i.Name, Draft: d, WaitsFor: i.Profile().Author(r.Book, i.Party(), d.Next()),
 		Mine:   d.Next() == i.Self.Key.ID(),
 		Author: slices.Contains(d.Statement.Header.Authors, i.Self.Key.ID())}
-	f.File, f.Overtaken = r.arrived(i, d.Body), i.Reader().Overtaken(r.Context(), r.Book, &d.Statement.Header)
-	f.Letter = letterOf(d.Statement.ID, &d.Statement.Header, d.Body,
+	f.File, f.Overtaken = r.fileProgress(i, d.Body), i.Reader().Overtaken(r.Context(), r.Book, &d.Statement.Header)
+	f.Letter = newStatementCard(d.Statement.ID, &d.Statement.Header, d.Body,
 		newFields(r.Book).AddStatement(i.Documents, d.Statement, d.Body).AddMeaning(&d.Statement.Header, d.Body, nil))
 	return &response{Name: "statement", Title: r.say("draft"), Data: f}, nil
 }
@@ -107,7 +108,7 @@ func withdrawDraft(r *request) (*response, error) {
 	if _, err := i.Signer().Withdraw(r.Context(), r.PathValue("id")); err != nil {
 		return nil, err
 	}
-	return goTo("/board"), nil
+	return redirect("/board"), nil
 }
 
 // releaseView prepares this officer's signature below the draft of another.
@@ -123,7 +124,7 @@ func releaseView(r *request) (*response, error) {
 	args := []string{"officer", i.Self.Name, "kind", r.Kind(d.Statement.Header.Kind), "parties",
 		view.JoinParties(d.Whole().Header.To)}
 	if len(d.Statement.Header.To) == 0 {
-		return r.confirmDraft(i, d, r.write("sign-log", args...))
+		return r.confirmDraft(i, d, r.formText("sign-log", args...))
 	}
 	return r.confirmDraft(i, d, r.say("sign-release", args...))
 }

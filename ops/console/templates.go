@@ -24,29 +24,29 @@ type templates struct {
 	views map[string]*template.Template
 }
 
-// frame is the data of base.html: the surroundings of a view.
+// frame is the data of base.html, the layout around every page.
 type frame struct {
 	*response
 	Language  codebook.Language
 	Languages []language
-	Notice    []string // remark on the wording
-	Path      string   // of the shown view
-	Self      string   // officers, by instrument
+	Notice    []string // remark that the translation is unreviewed
+	Path      string   // path of the current page
+	Self      string   // the officer's role name
 	Several   bool     // more than one instrument
 	Lost      []lostGroup
-	Closed    []error // of instruments that this desk leaves out
-	Urgent    *alarm  // the most urgent statement that waits; nil: none
+	Closed    []error // errors of conventions that failed to open
+	Urgent    *alarm  // the most urgent statement that waits; nil means none
 	Answers   []answered
 	Calls     []desk.Event // pages to this officer
 	Locked    bool
 	Now       hotline.Time // by the clock of the group
-	Drift     hotline.Time // by which this machine's clock is behind; 0: it is right
+	Drift     hotline.Time // how far this machine's clock is behind; 0 if it is right
 }
 
 // language is one choice of the reader.
 type language struct {
 	Tag  codebook.Language
-	Name string // in itself
+	Name string // the language's own name for itself
 }
 
 var languageNames = map[codebook.Language]string{codebook.Arabic: "العربية", codebook.Chinese: "中文",
@@ -76,14 +76,14 @@ func (f *frame) Ring() string {
 // lostGroup is a group that does not answer.
 type lostGroup struct {
 	Instrument string
-	Since      hotline.Time // of the newest picture; 0: none
+	Since      hotline.Time // time of the group's last answer; 0 if none
 	Why        *officer.Failure
 }
 
 // explained is a failure in the reader's language.
 type explained struct {
 	Field, Text, Next string
-	Detail            string // in English; "": the text has it all
+	Detail            string // technical detail in English, or ""
 }
 
 // answered is an acknowledgement of this sitting.
@@ -104,7 +104,7 @@ func (c *Console) frame(r *request, v *response) *frame {
 	}
 	for _, i := range c.instruments() {
 		f.Self = i.Self.Name
-		p := i.now()
+		p := i.currentSnapshot()
 		if p.Drift != 0 && f.Drift == 0 { // groups agree on the time
 			f.Drift = p.Drift
 			f.Now += p.Drift
@@ -123,14 +123,15 @@ func (c *Console) frame(r *request, v *response) *frame {
 			}
 		}
 	}
-	// after the answers: an answered statement never waits in the same view
-	f.Urgent = c.urgent(r.Book)
-	f.keepNewest()
+	// Read this last, so that no statement shows as both acknowledged and waiting.
+	f.Urgent = c.mostUrgent(r.Book)
+	f.trimAcknowledgements()
 	return f
 }
 
-// keepNewest leaves out old answers: in a busy hour they would push the alarm out of the window.
-func (f *frame) keepNewest() {
+// trimAcknowledgements drops older acknowledgements, which in a busy hour would push the alarm off
+// the screen.
+func (f *frame) trimAcknowledgements() {
 	most := 3
 	if f.Urgent != nil {
 		most = 1
@@ -149,7 +150,7 @@ func loadTemplates() map[codebook.Language]*templates {
 }
 
 func loadLanguage(b *codebook.Book) *templates {
-	base := template.Must(template.New("base.html").Funcs(functions(b)).ParseFS(embedded, "html/base.html",
+	base := template.Must(template.New("base.html").Funcs(templateFuncs(b)).ParseFS(embedded, "html/base.html",
 		"html/parts.html"))
 	names, err := fs.Glob(embedded, "html/*.html")
 	if err != nil {
@@ -168,17 +169,21 @@ func (t *templates) write(w io.Writer, f *frame) error {
 	return t.views[f.Name].ExecuteTemplate(w, "base.html", f)
 }
 
-// functions returns the functions of the templates, in the language of a book.
-func functions(b *codebook.Book) template.FuncMap {
+// templateFuncs returns the functions of the templates, in the language of a codebook.
+func templateFuncs(b *codebook.Book) template.FuncMap {
 	return template.FuncMap{
-		"say":   func(name string, args ...any) string { return b.Text(codebook.Key("console."+name), texts(args)...) },
-		"sheet": func(name string, args ...any) string { return b.Say(name, texts(args)...) },
-		"write": func(name string, args ...any) string { return b.Text(codebook.Key("write."+name), texts(args)...) },
-		"word":  func(group, code string) string { return b.Word(codebook.Group(group), code) },
-		"kind":  b.Kind, "status": b.Status, "precedence": b.Precedence, "duty": b.Duty,
+		"say": func(name string, args ...any) string {
+			return b.Text(codebook.Key("console."+name), toStrings(args)...)
+		},
+		"sheet": func(name string, args ...any) string { return b.Say(name, toStrings(args)...) },
+		"write": func(name string, args ...any) string {
+			return b.Text(codebook.Key("write."+name), toStrings(args)...)
+		},
+		"word": func(group, code string) string { return b.Word(codebook.Group(group), code) },
+		"kind": b.Kind, "status": b.Status, "precedence": b.Precedence, "duty": b.Duty,
 		"seat": func(s hotline.Seats) string { return b.Word(codebook.Seats, s.String()) }, "fixed": b.Fixed,
 		"mark":  func(s hotline.Status) string { return codebook.MarkOf(s).Sign },
-		"local": local, "utc": utc, "iso": view.Clock,
+		"local": localTime, "utc": utcTime, "iso": view.Clock,
 		"span": func(until, now hotline.Time) string {
 			return view.Span(time.Duration(max(until-now, now-until)) * time.Millisecond)
 		},
@@ -191,13 +196,13 @@ func functions(b *codebook.Book) template.FuncMap {
 		"join":     func(list []string) string { return strings.Join(list, " ") },
 		"sentence": codebook.Sentence,
 		"list":     func(values ...any) []any { return values },
-		"pieces":   piecesOf,
+		"pieces":   splitAtTimes,
 		"at":       func(t, now hotline.Time) moment { return moment{t, now} },
 	}
 }
 
-// texts returns the values of a template as texts.
-func texts(args []any) []string {
+// toStrings returns the values of a template as texts.
+func toStrings(args []any) []string {
 	list := make([]string, len(args))
 	for i, a := range args {
 		list[i] = fmt.Sprint(a)
@@ -214,7 +219,7 @@ type piece struct {
 
 var timeInText = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`)
 
-func piecesOf(text string) (list []piece) {
+func splitAtTimes(text string) (list []piece) {
 	end := 0
 	for _, at := range timeInText.FindAllStringIndex(text, -1) {
 		list = append(list, piece{Text: text[end:at[0]]}, piece{text[at[0]:at[1]], true})
@@ -226,13 +231,13 @@ func piecesOf(text string) (list []piece) {
 // moment is a time as seen from another one, for the parts "clock" and "left".
 type moment struct{ At, Now hotline.Time }
 
-// local returns a time by this machine's clock: the hour alone if the day is today.
-func local(t, now hotline.Time) string { return hour(t, now, time.Local) }
+// localTime returns a time by this machine's clock: the hour alone if the day is today.
+func localTime(t, now hotline.Time) string { return formatTime(t, now, time.Local) }
 
-// utc returns a time in UTC.
-func utc(t, now hotline.Time) string { return hour(t, now, time.UTC) }
+// utcTime returns a time in UTC.
+func utcTime(t, now hotline.Time) string { return formatTime(t, now, time.UTC) }
 
-func hour(t, now hotline.Time, zone *time.Location) string {
+func formatTime(t, now hotline.Time, zone *time.Location) string {
 	at, today := time.UnixMilli(int64(t)).In(zone), time.UnixMilli(int64(now)).In(zone)
 	if at.YearDay() == today.YearDay() && at.Year() == today.Year() {
 		return at.Format("15:04")

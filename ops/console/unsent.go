@@ -23,13 +23,13 @@ import (
 
 const (
 	unsentDir = "unsent" // below the officer's home directory
-	maxUnsent = 32       // forms; a new one takes the place of the oldest
+	maxUnsent = 32       // stored forms; a new one evicts the oldest
 
-	maxUnsentFile = 8 * maxForm // JSON takes up to six bytes for one
+	maxUnsentFile = 8 * maxForm // JSON escaping can turn one byte into six
 )
 
-// unsent is a form that an officer has begun. A form has one place for each subject, so that the
-// officer finds it again after a restart.
+// unsent is a form that an officer has started. It is stored once per kind and subject, so that it
+// survives a restart.
 type unsent struct {
 	Instrument string            `json:"instrument"`
 	Kind       string            `json:"kind"`
@@ -43,7 +43,7 @@ type unsent struct {
 func (u *unsent) Place() string {
 	place := "/write/" + u.Instrument + "/" + u.Kind
 	if u.About != "" || u.Kind == hotline.KindDetection.String() {
-		// an own observation has an empty subject
+		// A detection without a hit needs the empty parameter to skip the choice of a subject.
 		place += "?about=" + u.About
 	}
 	return place
@@ -64,7 +64,7 @@ func (l *unsentForms) path(u *unsent) string {
 	return filepath.Join(l.dir, hex.EncodeToString(sum[:16])+".json")
 }
 
-// find returns the stored form with the same place, or nil.
+// find returns the stored form with the same kind and subject, or nil.
 func (l *unsentForms) find(u *unsent) *unsent {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -127,7 +127,7 @@ func (l *unsentForms) all() (list []*unsent) {
 	entries, _ := os.ReadDir(l.dir) // no directory: no forms
 	for _, e := range entries {
 		if strings.HasPrefix(e.Name(), ".") {
-			continue // half a file, of a process that ended while writing
+			continue // a temporary file left by an interrupted write
 		}
 		path := filepath.Join(l.dir, e.Name())
 		if u, err := readUnsent(path); err == nil && l.path(u) == path {

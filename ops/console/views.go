@@ -16,21 +16,21 @@ import (
 //go:embed html files
 var embedded embed.FS
 
-// response is the answer to a browser: a template with its data, or another place to go to.
+// response is what a view returns: a template with its data, a redirect or a download.
 type response struct {
-	Name   string // of the template
-	Title  string // in the reader's language
-	Status int    // of HTTP; 0: 200
-	Data   any
-	place  string       // path to go to, in place of a template
-	cookie *http.Cookie // for the browser to keep; nil: none
-	file   string       // path of a saved file to send, in place of a template
+	Name     string // name of the template
+	Title    string // in the reader's language
+	Status   int    // HTTP status; 0 means 200
+	Data     any
+	location string       // if set, redirect to this path
+	cookie   *http.Cookie // cookie to set, or nil
+	file     string       // path of a saved file to send, instead of a template
 }
 
-// goTo sends the browser on, so that a reload repeats no POST.
-func goTo(place string) *response { return &response{place: place} }
+// redirect redirects the browser, so that a reload does not repeat a POST.
+func redirect(place string) *response { return &response{location: place} }
 
-// request is a request of the officer's browser with the reader's book.
+// request is an HTTP request with the codebook of the reader's language.
 type request struct {
 	*http.Request
 	*codebook.Book
@@ -68,15 +68,15 @@ func (c *Console) views() map[string]func(*request) (*response, error) {
 		"POST /shift/{instrument}":            handOver,
 		"GET /acknowledge/{instrument}/{id}":  acknowledgeView,
 		"GET /review/{instrument}/{party}":    reviewView,
-		"GET /sheet/{sheet}":                  sheetView,
-		"POST /sheet/{sheet}":                 signSheet,
+		"GET /sheet/{sheet}":                  confirmationView,
+		"POST /sheet/{sheet}":                 signConfirmed,
 		"GET /statement/{instrument}/{id}":    statementView,
 		"GET /file/{instrument}/{id}":         fileView,
 		"GET /release/{instrument}/{id}":      releaseView,
 		"POST /withdraw/{instrument}/{id}":    withdrawDraft,
 		"GET /write":                          writeView,
 		"GET /write/{instrument}/{kind}":      formView,
-		"POST /write/{instrument}/{kind}":     written,
+		"POST /write/{instrument}/{kind}":     submitForm,
 		"POST /language":                      chooseLanguage,
 		"POST /lock":                          closeLock,
 	}
@@ -85,7 +85,7 @@ func (c *Console) views() map[string]func(*request) (*response, error) {
 func (c *Console) handler() http.Handler {
 	mux := http.NewServeMux()
 	for pattern, show := range c.views() {
-		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { c.answer(w, r, show) })
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { c.respond(w, r, show) })
 	}
 	mux.HandleFunc("GET /events", c.stream)
 	files, err := fs.Sub(embedded, "files")
@@ -94,15 +94,15 @@ func (c *Console) handler() http.Handler {
 	}
 	mux.Handle("GET /files/", http.StripPrefix("/files/", http.FileServerFS(files)))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		c.answer(w, r, func(*request) (*response, error) {
+		c.respond(w, r, func(*request) (*response, error) {
 			return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
 		})
 	})
-	return c.door.guard(mux)
+	return c.auth.guard(mux)
 }
 
-// answer writes a view, or the sheet of its error.
-func (c *Console) answer(w http.ResponseWriter, r *http.Request, show func(*request) (*response, error)) {
+// respond runs a view and writes its response, or an error page.
+func (c *Console) respond(w http.ResponseWriter, r *http.Request, show func(*request) (*response, error)) {
 	in := &request{Request: r, Book: c.bookOf(r), console: c}
 	v, err := show(in)
 	if err != nil {
@@ -111,8 +111,8 @@ func (c *Console) answer(w http.ResponseWriter, r *http.Request, show func(*requ
 	if v.cookie != nil {
 		http.SetCookie(w, v.cookie)
 	}
-	if v.place != "" {
-		http.Redirect(w, r, v.place, http.StatusSeeOther)
+	if v.location != "" {
+		http.Redirect(w, r, v.location, http.StatusSeeOther)
 		return
 	}
 	if v.file != "" {
@@ -122,7 +122,7 @@ func (c *Console) answer(w http.ResponseWriter, r *http.Request, show func(*requ
 	var page strings.Builder
 	if err := c.books[in.Language()].write(&page, c.frame(in, v)); err != nil {
 		c.Warn(err)
-		c.door.refuse(w, r, http.StatusInternalServerError, "broken-view")
+		c.auth.refuse(w, r, http.StatusInternalServerError, "broken-view")
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
@@ -132,8 +132,8 @@ func (c *Console) answer(w http.ResponseWriter, r *http.Request, show func(*requ
 	_, _ = io.WriteString(w, printable(page.String()))
 }
 
-// printable makes each character visible that could move, hide or turn the text around it, except
-// the isolates of the books. No text of a party holds an isolate (SPEC §1).
+// printable escapes characters that could move, hide or reverse the surrounding text. Bidi isolates
+// stay: they come from the codebook, since a party's text cannot contain them (SPEC §1).
 func printable(page string) string {
 	const isolates = "\u2066\u2067\u2068\u2069"
 	page = strings.ReplaceAll(page, "\t", " ")
@@ -168,7 +168,7 @@ func errorView(r *request, err error) *response {
 // languageCookie holds the language that the reader has chosen.
 const languageCookie = "language"
 
-// bookOf returns the book in the language that the reader has chosen, or in that of the command.
+// bookOf returns the codebook of the reader's chosen language, or of the default one.
 func (c *Console) bookOf(r *http.Request) *codebook.Book {
 	if cookie, err := r.Cookie(languageCookie); err == nil {
 		if l, ok := codebook.ParseLanguage(cookie.Value); ok {

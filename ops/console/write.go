@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// writing is the data of the view that lists the forms.
-type writing struct {
+// formListPage is the data of the view that lists the forms.
+type formListPage struct {
 	Open  []*unsent // begun and not sent
 	Desks []formsOf
 }
@@ -26,7 +26,7 @@ type formsOf struct {
 
 // writeView lists the forms: those left open, then all others.
 func writeView(r *request) (*response, error) {
-	w := &writing{Open: r.console.unsent.list()}
+	w := &formListPage{Open: r.console.unsent.list()}
 	for _, i := range r.console.instruments() {
 		of := formsOf{Instrument: i.Name}
 		for n := range officer.Forms {
@@ -36,11 +36,11 @@ func writeView(r *request) (*response, error) {
 		}
 		w.Desks = append(w.Desks, of)
 	}
-	return &response{Name: "write", Title: r.write("choose"), Data: w}, nil
+	return &response{Name: "write", Title: r.formText("choose"), Data: w}, nil
 }
 
-// write returns a text of the forms.
-func (r *request) write(name string, args ...string) string {
+// formText returns a text from the codebook's group "write".
+func (r *request) formText(name string, args ...string) string {
 	return r.Text(codebook.Key("write."+name), args...)
 }
 
@@ -79,7 +79,7 @@ func formView(r *request) (*response, error) {
 	if found := r.console.unsent.find(u); found != nil {
 		u = found
 	}
-	return r.fillIn(i, f, u, nil)
+	return r.renderForm(i, f, u, nil)
 }
 
 // subjects is the data of the view that offers the subjects of a form.
@@ -99,7 +99,7 @@ type subject struct {
 	Words string
 }
 
-// maxSubjects bounds the statements that a list of subjects opens to show their first words.
+// maxSubjects limits the statements that a list of subjects opens to show their first words.
 const maxSubjects = 20
 
 func subjectsView(r *request, i *instrument, f *officer.Form) (*response, error) {
@@ -133,15 +133,15 @@ func firstWords(p *view.Formatter, body hotline.Body) string {
 	return p.FirstWords(body)
 }
 
-// written keeps the answers of a form, and goes on to the sheet for the signature if the officer
-// asks for it.
-func written(r *request) (*response, error) {
+// submitForm saves the answers of a form, and goes on to the confirmation page if the officer asks
+// for it.
+func submitForm(r *request) (*response, error) {
 	i, f, u, err := r.form()
 	if err != nil {
 		return nil, err
 	}
 	if r.PostForm.Get("do") == "clear" {
-		return goTo(u.Place()), r.console.unsent.remove(u)
+		return redirect(u.Place()), r.console.unsent.remove(u)
 	}
 	u.Answers = readAnswers(f, r.PostForm)
 	u.Preview, _ = codebook.ParseLanguage(r.PostForm.Get("preview"))
@@ -149,35 +149,35 @@ func written(r *request) (*response, error) {
 		return nil, err
 	}
 	if r.PostForm.Get("do") != "review" {
-		return goTo(u.Place()), nil
+		return redirect(u.Place()), nil
 	}
 	m, err := i.Composer().Fill(r.Context(), f, u.About, u.Answers)
 	if err == nil {
 		var v *response
-		if v, err = r.confirm(i, m, r.signs(i, m), func() { r.console.forget(u) }); err == nil {
+		if v, err = r.confirm(i, m, r.describeSigning(i, m), func() { r.console.deleteForm(u) }); err == nil {
 			return v, nil
 		}
 	}
-	return r.fillIn(i, f, u, officer.Explain(err))
+	return r.renderForm(i, f, u, officer.Explain(err))
 }
 
-// forget deletes the stored form of a sent statement.
-func (c *Console) forget(u *unsent) {
+// deleteForm deletes the stored form of a sent statement.
+func (c *Console) deleteForm(u *unsent) {
 	if err := c.unsent.remove(u); err != nil && c.Warn != nil {
 		c.Warn(err)
 	}
 }
 
-// signs names the act of signing a message in one sentence.
-func (r *request) signs(i *instrument, m *officer.Message) string {
+// describeSigning names the act of signing a message in one sentence.
+func (r *request) describeSigning(i *instrument, m *officer.Message) string {
 	args := []string{"officer", i.Self.Name, "kind", r.Kind(m.Kind), "parties", view.JoinParties(m.To)}
 	switch {
 	case len(m.To) == 0:
-		return r.write("sign-log", args...)
+		return r.formText("sign-log", args...)
 	case m.Cosigner != nil:
-		return r.write("sign-draft", append(args, "releaser", m.Cosigner.Name)...)
+		return r.formText("sign-draft", append(args, "releaser", m.Cosigner.Name)...)
 	}
-	return r.write("sign-send", args...)
+	return r.formText("sign-send", args...)
 }
 
 // readAnswers reads the answers of a form. An answer that the officer has emptied stays, with no
@@ -188,7 +188,7 @@ func readAnswers(f *officer.Form, sent url.Values) officer.Answers {
 		if !sent.Has(q.Name) {
 			continue
 		}
-		if q.Name == "answer" { // each stands in the place of its question
+		if q.Name == "answer" { // keep empty values: the position identifies the question
 			a[q.Name] = sent[q.Name]
 			continue
 		}
@@ -214,8 +214,8 @@ func splitLines(text string) []string {
 	return slices.DeleteFunc(lines, func(s string) bool { return s == "" })
 }
 
-// given returns the answers that have a value, in the form of officer.Answers.
-func given(a officer.Answers) officer.Answers {
+// nonEmptyAnswers returns the answers that have a value, in the form of officer.Answers.
+func nonEmptyAnswers(a officer.Answers) officer.Answers {
 	list := officer.Answers{}
 	for name, values := range a {
 		if len(values) > 0 {
@@ -232,7 +232,7 @@ func (r *request) preview(i *instrument, m *officer.Message, l codebook.Language
 		return "", err
 	}
 	st := &hotline.Statement{Header: u.Header, Signed: 1}
-	letter := letterOf(st.ID, &st.Header, u.Body,
+	letter := newStatementCard(st.ID, &st.Header, u.Body,
 		newFields(codebook.Open(l)).AddStatement(i.Documents, st, u.Body))
 	var b strings.Builder
 	err = r.console.books[l].views["form"].ExecuteTemplate(&b, "preview", letter)

@@ -46,7 +46,7 @@ func TestBegunFormOutlivesTheConsole(t *testing.T) {
 	}
 }
 
-// Promise: a wrong answer is named beside its question, and nothing is lost.
+// Promise: a wrong answer is named next to its question, and nothing is lost.
 func TestWrongAnswerStaysInTheForm(t *testing.T) {
 	b := newBed(t, "O1")
 	got := b.Browser.Post("/write/hotline/text", "do", "review", "to", "XB", "text", "Words stay.", "tlp", "PINK")
@@ -78,8 +78,8 @@ func TestPreviewInEveryLanguage(t *testing.T) {
 	}
 }
 
-// Promise: the machine keeps a bounded number of begun forms, the newest ones, and passes over
-// damaged files.
+// Promise: the machine keeps a bounded number of begun forms, the newest ones, and skips damaged
+// files.
 func TestBegunFormsAreBounded(t *testing.T) {
 	l := newUnsentForms(t.TempDir())
 	for n := range maxUnsent + 3 {

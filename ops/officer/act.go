@@ -15,18 +15,18 @@ import (
 )
 
 // An act with more addressees than one statement can have takes several statements. If the act
-// stops midway, the same act again goes on where it stopped, so no party is told twice.
+// stops midway, the same act again continues where it stopped, so no party is told twice.
 
-// actsDir holds, below the home directory, a file for each act of several statements.
+// actsDir is the subdirectory of home that has one file per act of several statements.
 const actsDir = "acts"
 
-// act lists the statements of one act.
+// act lists the statements of one act. It is stored on disk so that an interrupted act can resume.
 type act struct {
 	Issued     hotline.Time `cbor:"1,keyasint"`
 	Statements []actPart    `cbor:"2,keyasint"`
 
 	path string
-	left []*Unsigned // those that an earlier try has signed and left on this machine
+	left []*Unsigned // statements that an earlier attempt signed, whose outcome is unknown
 }
 
 // actPart is a statement of an act with the parties that it tells or names.
@@ -35,17 +35,18 @@ type actPart struct {
 	Parties []hotline.Party `cbor:"2,keyasint"`
 }
 
-// told returns the parties of the listed statements.
-func (a *act) told() (list []hotline.Party) {
+// reachedParties returns the parties of the listed statements.
+func (a *act) reachedParties() (list []hotline.Party) {
 	for _, part := range a.Statements {
 		list = append(list, part.Parties...)
 	}
 	return partySet(list)
 }
 
-// rest returns the message for the parties that no statement of the act tells; nil: there are none.
-func (a *act) rest(m *Message) *Message {
-	known := a.told()
+// remaining returns the message restricted to the parties that the act has not reached, or nil if
+// there are none.
+func (a *act) remaining(m *Message) *Message {
+	known := a.reachedParties()
 	for _, u := range a.left {
 		known = append(known, u.Header.To...)
 		known = append(known, u.Header.Notify...)
@@ -60,11 +61,11 @@ func (a *act) rest(m *Message) *Message {
 	return &part
 }
 
-// actPath returns the place of the file of an act. Two acts share it if they say the same to the
-// same addressees.
+// actPath returns the path of an act's file. It is a hash of content and addressees, so a repeated
+// command finds the same file.
 func (s *Composer) actPath(m *Message) string {
 	h := m.Header()
-	if m.toAll { // the parties that can be addressed may be others by then
+	if m.toAll { // "all" may expand to other parties on a retry
 		h.To, h.Notify = nil, nil
 	}
 	h.Authors = append(h.Authors, s.Self.Key.ID())
@@ -75,9 +76,9 @@ func (s *Composer) actPath(m *Message) string {
 	return filepath.Join(s.Settings.Home, actsDir, name.String())
 }
 
-// resume returns the act of a message: that of an earlier try that stopped midway, with its
-// statements that the group has, or an empty one.
-func (s *Composer) resume(ctx context.Context, m *Message) (*act, error) {
+// resumeAct loads the interrupted act for a message, keeping only the statements that the group
+// has. Without one it returns an empty act.
+func (s *Composer) resumeAct(ctx context.Context, m *Message) (*act, error) {
 	fresh := &act{path: s.actPath(m)}
 	b, err := ceremony.ReadFile(fresh.path, hotline.MaxDeskMessage)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -97,14 +98,14 @@ func (s *Composer) resume(ctx context.Context, m *Message) (*act, error) {
 	signed := before.Statements
 	before.Statements = nil
 	for _, part := range signed {
-		if u, err := s.unsettled(part.ID, m.Body); err != nil {
+		if u, err := s.pendingStatement(part.ID, m.Body); err != nil {
 			return nil, err
 		} else if u != nil {
 			before.left = append(before.left, u)
 			continue
 		}
 		if !slices.ContainsFunc(drafts, func(d view.Draft) bool { return d.Statement.ID == part.ID }) {
-			if _, _, err := s.conn.Find(ctx, part.ID.String()); isMissing(err) {
+			if _, _, err := s.conn.Find(ctx, part.ID.String()); isNotFound(err) {
 				continue // withdrawn, refused, or never sent
 			} else if err != nil {
 				return nil, err
@@ -112,16 +113,16 @@ func (s *Composer) resume(ctx context.Context, m *Message) (*act, error) {
 		}
 		before.Statements = append(before.Statements, part)
 	}
-	if len(before.Statements) == len(signed) { // complete: the officer says the same once more
+	if len(before.Statements) == len(signed) {
+		// the act was completed, so this is a deliberate repeat
 		return fresh, nil
 	}
 	return &before, nil
 }
 
-// unsettled returns the statement with this id from the submissions without a known outcome, or
-// nil.
-func (s *Composer) unsettled(id hotline.ID, body hotline.Body) (*Unsigned, error) {
-	req, err := readSubmission(filepath.Join(s.Settings.Home, openDir, id.String()))
+// pendingStatement returns the stored submission with this id whose outcome is unknown, or nil.
+func (s *Composer) pendingStatement(id hotline.ID, body hotline.Body) (*Unsigned, error) {
+	req, err := readSubmission(filepath.Join(s.Settings.Home, pendingDir, id.String()))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -135,8 +136,8 @@ func (s *Composer) unsettled(id hotline.ID, body hotline.Body) (*Unsigned, error
 	return &Unsigned{Header: st.Header, Body: body, signed: st.Raw}, nil
 }
 
-// begin writes the file of an act before its statements leave.
-func (a *act) begin(signed [][]byte) error {
+// save records the signed statements on disk. Call it before sending them.
+func (a *act) save(signed [][]byte) error {
 	for _, raw := range signed {
 		st, err := hotline.Parse(raw)
 		if err != nil {
@@ -151,7 +152,7 @@ func (a *act) begin(signed [][]byte) error {
 	return errors.Join(a.removeOld(), ceremony.ReplaceDraft(a.path, hotline.MustMarshal(a)))
 }
 
-// removeOld removes the files of acts that are too old to go on.
+// removeOld removes the files of acts that are too old to resume.
 func (a *act) removeOld() (failed error) {
 	dir := filepath.Dir(a.path)
 	entries, err := os.ReadDir(dir)

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Promise: the files of acts stay few, and an act of today can still go on.
+// Promise: the files of acts stay few, and an act of today can still continue.
 func TestOldActsAreForgotten(t *testing.T) {
 	a := act{path: filepath.Join(t.TempDir(), actsDir, "new"), Issued: hotline.Time(time.Now().UnixMilli())}
 	for name, age := range map[string]time.Duration{"old": 2 * hotline.SubmitWindow, "today": time.Hour} {
@@ -21,7 +21,7 @@ func TestOldActsAreForgotten(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := a.begin(nil); err != nil {
+	if err := a.save(nil); err != nil {
 		t.Fatal(err)
 	}
 	left, err := filepath.Glob(filepath.Join(filepath.Dir(a.path), "*"))

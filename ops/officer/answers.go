@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Answers holds the given answers of a form by name. The answer "body" is the whole body as JSON,
-// in place of all answers of the body.
+// Answers holds the answers to a form by field name. The answer "body" is a whole body as JSON and
+// replaces all answers about the body.
 type Answers map[string][]string
 
 // Text returns one answer, or "".
@@ -32,7 +32,8 @@ var (
 	verdictWords    = []string{"notifiable", "below-threshold"}
 )
 
-// codeOf returns the number of a coded word, from 1.
+// codeOf returns the 1-based position of word in words, ignoring case. name is the field to blame
+// in the error.
 func codeOf(name, word string, words []string) (uint8, error) {
 	i := slices.IndexFunc(words, func(w string) bool { return strings.EqualFold(w, strings.TrimSpace(word)) })
 	if i < 0 {
@@ -41,7 +42,7 @@ func codeOf(name, word string, words []string) (uint8, error) {
 	return uint8(i + 1), nil
 }
 
-// notOneOf refuses an answer that is none of the choices. A console shows the choices beside the
+// notOneOf refuses an answer that is none of the choices. A console shows the choices next to the
 // question.
 func notOneOf(name, answer string, choices []string) error {
 	return &Failure{Effect: Invalid, Field: name, Code: CodeUsage,
@@ -54,8 +55,9 @@ func ParsePrecedence(word string) (hotline.Precedence, error) {
 	return hotline.Precedence(n), err
 }
 
-// choose sets a field of a header to a coded answer, if the answer is given.
-func choose[T ~uint8 | ~uint64](a Answers, name string, words []string, to *T) error {
+// setCode parses the named answer as one of words and stores its code in to. A missing answer
+// changes nothing.
+func setCode[T ~uint8 | ~uint64](a Answers, name string, words []string, to *T) error {
 	given := a.Text(name)
 	if given == "" {
 		return nil
@@ -92,8 +94,9 @@ var (
 	comingTimes = []string{"closes", "proposed", "until", "wanted"}
 )
 
-// timely refuses a time on the wrong side of now. The clocks of two machines may differ a little.
-func (a Answers) timely(now hotline.Time) error {
+// checkTimes refuses a past event dated in the future and a deadline in the past, allowing for a
+// little clock skew.
+func (a Answers) checkTimes(now hotline.Time) error {
 	for _, name := range slices.Concat(pastTimes, comingTimes) {
 		if a.Text(name) == "" {
 			continue
@@ -111,7 +114,7 @@ func (a Answers) timely(now hotline.Time) error {
 	return nil
 }
 
-// readBody makes the body of a form. Facts without an answer are those of the named body.
+// readBody builds the body from the answers. Facts that have no answer are inherited from named.
 func (f *Form) readBody(a Answers, named hotline.Body) (hotline.Body, error) {
 	b := f.Kind.Rules().Body()
 	if text := a.Text("body"); text != "" {
@@ -130,15 +133,15 @@ func (f *Form) readBody(a Answers, named hotline.Body) (hotline.Body, error) {
 	if p, ok := b.(*hotline.Progress); ok {
 		p.State = inherited.State
 	}
-	err := a.fill(reflect.ValueOf(b).Elem(), inherited)
+	err := a.fillBody(reflect.ValueOf(b).Elem(), inherited)
 	if final, ok := b.(*hotline.Final); ok && final.Ended != 0 && a.Text("state") == "" {
 		final.Facts.State = stateEnded
 	}
 	return b, err
 }
 
-// fill sets the fields of a body to their answers.
-func (a Answers) fill(body reflect.Value, inherited hotline.Facts) (err error) {
+// fillBody sets the fields of a body to their answers.
+func (a Answers) fillBody(body reflect.Value, inherited hotline.Facts) (err error) {
 	for i := range body.NumField() {
 		switch to := body.Field(i).Addr().Interface().(type) {
 		case *hotline.Facts:
@@ -149,7 +152,7 @@ func (a Answers) fill(body reflect.Value, inherited hotline.Facts) (err error) {
 				**to, err = a.fillFacts(inherited)
 			}
 		default:
-			err = a.set(body.Field(i), answerName(body.Type().Field(i)))
+			err = a.setField(body.Field(i), answerName(body.Type().Field(i)))
 		}
 		if err != nil {
 			return err
@@ -163,8 +166,8 @@ func (a Answers) values(name string) []string {
 	return slices.DeleteFunc(slices.Clone(a[name]), func(s string) bool { return s == "" })
 }
 
-// set sets one field of a body to its answer. An empty answer clears an inherited value.
-func (a Answers) set(v reflect.Value, name string) (err error) {
+// setField sets one field of a body to its answer. An empty answer clears an inherited value.
+func (a Answers) setField(v reflect.Value, name string) (err error) {
 	given := a.values(name)
 	if name == "question" && a.Text("text") != "" {
 		given = append(given, a.Text("text"))
@@ -205,16 +208,16 @@ func (a Answers) set(v reflect.Value, name string) (err error) {
 	case *hotline.Share:
 		*to, err = shareOf(a.Text(name))
 	case **hotline.Record:
-		*to, err = a.period(name)
+		*to, err = a.recordStart(name)
 	case **hotline.File:
-		*to, err = nameFile(name, a.Text(name))
+		*to, err = describeFile(name, a.Text(name))
 	default:
 		err = fmt.Errorf("no answer can set %s", v.Type())
 	}
 	return err
 }
 
-// fromJSON reads a whole body from JSON. Codes may stand there as their words.
+// fromJSON decodes a whole body from JSON, in which codes may be given as words.
 func fromJSON(text []byte, b hotline.Body) error {
 	var loose map[string]any
 	if err := json.Unmarshal(text, &loose); err != nil {
@@ -236,7 +239,7 @@ func fromJSON(text []byte, b hotline.Body) error {
 	return nil
 }
 
-// numberCodes puts the number of each coded word in its place, in the object and in its facts.
+// numberCodes replaces each coded word in a JSON object and its facts by the code's number.
 func numberCodes(object map[string]any) error {
 	number := func(name string, v any) (any, error) {
 		word, ok := v.(string)

@@ -36,7 +36,7 @@ func offline(t *testing.T) (a, d *hotlinetest.Party, homes []string) {
 		documents := filepath.Join(home, "documents")
 		must(os.MkdirAll(documents, 0o700))
 		for _, raw := range [][]byte{c.Raw, d.Directory(1).Raw} {
-			// that of XA comes with the first envelope
+			// XA's directory arrives with the first envelope
 			_, err := ceremony.StoreDocument(documents, raw)
 			must(err)
 		}
@@ -89,8 +89,8 @@ func opened(t *testing.T, a *hotlinetest.Party, path string) *hotline.Statement 
 
 // Promise: on a machine without network the officers of a party without a log open an envelope,
 // read and acknowledge the alert in it, and release a warning of their own. Each signed statement
-// lies in a file for its addressee. The same step twice makes no second statement. A damaged file
-// in the archive is an alarm, and hides no other.
+// is in a file for its addressee. The same step twice makes no second statement. A damaged file in
+// the archive is an alarm, and hides no other.
 func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	a, d, homes := offline(t)
 	at := hotlinetest.Epoch + 1
@@ -159,7 +159,7 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 		t.Fatalf("the draft: %+v, %v", sent, err)
 	}
 	if v, err := releaser.Connection().Status(ctx); err != nil || v.Drafts != 1 {
-		// the console asks for drafts only then
+		// the console fetches drafts only if the status counts some
 		t.Errorf("%+v, %v", v, err)
 	}
 	if _, err := operator.Signer().Deliver(ctx, text); err == nil || Explain(err).Code != string(hotline.CodeDuplicate) {

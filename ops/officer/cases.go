@@ -9,16 +9,16 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// Cases lists the cases in the own log with their statements, without bodies. Read fills the list;
-// it is safe for concurrent use.
+// Cases lists the cases in our log with their statements, without bodies. Read fills the list; it
+// is safe for concurrent use.
 type Cases struct {
 	mu    sync.Mutex
 	files map[hotline.CaseID]*CaseFile
-	from  uint64 // the entries of the log from here to until were read
+	from  uint64 // the log is indexed from this entry up to until
 	until uint64
 }
 
-// CaseFile holds the places of one case's statements.
+// CaseFile indexes the statements of one case.
 type CaseFile struct {
 	ID       hotline.CaseID
 	Entries  []CaseEntry // the oldest first
@@ -45,10 +45,10 @@ func (f *CaseFile) AllRetracted() bool {
 	return len(alerts) > 0 && !slices.ContainsFunc(alerts, func(e CaseEntry) bool { return !f.Retracted(e.from, e.ID) })
 }
 
-// CaseEntry is the place of one statement.
+// CaseEntry locates one statement of a case in the log.
 type CaseEntry struct {
 	Index      uint64
-	Time       hotline.Time // committed
+	Time       hotline.Time // when it was committed
 	ID         hotline.ID
 	Kind       hotline.Kind
 	Precedence hotline.Precedence
@@ -57,17 +57,16 @@ type CaseEntry struct {
 	from hotline.Party
 }
 
-// maxCaseEntries bounds the places in memory. The oldest cases of a longer log are missing.
+// maxCaseEntries limits the index in memory. In a longer log the oldest cases are left out.
 const maxCaseEntries = 250_000
 
-// Read reads the statements that came since the last call, and then older ones. done is set when
-// nothing is left to read: one call reads at most as many old statements as one answer holds, so
-// that the newest cases are there at once.
+// Read indexes new statements, then one page of older ones, so that the newest cases appear at
+// once. Call it until done is true.
 func (c *Cases) Read(ctx context.Context, s *Session) (done bool, err error) {
 	c.mu.Lock()
 	from, until := c.from, c.until
 	c.mu.Unlock()
-	top, err := c.read(ctx, s, 0, until)
+	top, err := c.readRange(ctx, s, 0, until)
 	if err != nil {
 		return false, err
 	}
@@ -77,19 +76,20 @@ func (c *Cases) Read(ctx context.Context, s *Session) (done bool, err error) {
 	if from == 0 || c.count() >= maxCaseEntries {
 		return true, nil
 	}
-	rest, err := c.read(ctx, s, from, max(from, 1)-1)
+	rest, err := c.readRange(ctx, s, from, max(from, 1)-1)
 	return err == nil && rest.from == 0, err
 }
 
-// span is a part of the log.
-type span struct{ from, until uint64 }
+// logRange is a range of log indexes.
+type logRange struct{ from, until uint64 }
 
-// read reads the statements below before, the newest first, at least until one stands below down.
-// before 0 is the end of the log.
-func (c *Cases) read(ctx context.Context, s *Session, before, down uint64) (span, error) {
-	read := span{from: before, until: before}
+// readRange indexes statements backwards from before (0 for the end of the log) until it passes
+// index down. If down is 0 it reads one page.
+func (c *Cases) readRange(ctx context.Context, s *Session, before, down uint64) (logRange, error) {
+	read := logRange{from: before, until: before}
 	for {
-		v, err := s.Connection().inbox(ctx, &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Before: read.from, InCases: true})
+		v, err := s.Connection().inbox(ctx,
+			&desk.InboxRequest{Limit: hotline.MaxDeskInbox, Before: read.from, InCases: true})
 		if err != nil {
 			return read, err
 		}

@@ -11,7 +11,7 @@ import (
 // subject.
 func (s *Composer) Choices(f *Form, given Answers) []Question {
 	g := &Guide{Form: f, Message: &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}}
-	s.ask(g, nil, given)
+	s.buildQuestions(g, nil, given)
 	return g.Questions
 }
 

@@ -23,8 +23,7 @@ type Composer struct {
 	record func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error)
 }
 
-// Check refuses answers that no session could make a statement of. It needs neither key nor
-// network.
+// Check refuses answers that could never make a valid statement. It needs neither key nor network.
 func (f *Form) Check(about string, a Answers) error {
 	switch {
 	case f.Kind == hotline.KindDetection && about == "" && a.Text("text") == "":
@@ -39,7 +38,7 @@ func (f *Form) Check(about string, a Answers) error {
 		}
 		return SayWrong(missing, "case-and-seat")
 	}
-	if err := f.header(new(Message), a); err != nil {
+	if err := f.fillHeader(new(Message), a); err != nil {
 		return err
 	}
 	if f.Kind == hotline.KindAssessment {
@@ -83,38 +82,38 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 		return nil, err
 	}
 	m := &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}
-	named, err := s.about(ctx, f, m, about)
+	named, err := s.inheritFromSubject(ctx, f, m, about)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.refer(ctx, m, a); err != nil {
+	if err := s.resolveReferences(ctx, m, a); err != nil {
 		return nil, err
 	}
 	if err := s.inheritLabel(ctx, m); err != nil {
 		return nil, err
 	}
-	labels := m.labels()
-	if err := errors.Join(f.header(m, a), a.timely(s.Time())); err != nil {
+	labels := m.allowedLabels()
+	if err := errors.Join(f.fillHeader(m, a), a.checkTimes(s.Time())); err != nil {
 		return nil, err
 	}
 	if int(m.TLP) > len(labels) {
 		return nil, notOneOf("tlp", a.Text("tlp"), labels)
 	}
-	s.everybody(m)
-	if err := s.leaveOutNamed(ctx, m); err != nil {
+	s.expandEverybody(m)
+	if err := s.dropAlreadyNotified(ctx, m); err != nil {
 		return nil, err
 	}
 	if len(partySet(m.Notify)) > hotline.MaxAddressees && s.Convention().Suite < hotline.Suite2 {
 		return nil, SayWrong("notify", "many-named", "most", hotline.MaxAddressees)
 	}
-	if m.Cosigner, err = s.cosigner(a.Text("releaser")); err != nil {
+	if m.Cosigner, err = s.findCosigner(a.Text("releaser")); err != nil {
 		return nil, err
 	}
-	if err := s.enoughSigners(m); err != nil {
+	if err := s.checkSigners(m); err != nil {
 		return nil, err
 	}
 	if f.Kind == hotline.KindAssessment {
-		if err := s.judge(m, a); err != nil {
+		if err := s.fillDecisions(m, a); err != nil {
 			return nil, err
 		}
 	}
@@ -124,13 +123,13 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 	if err := m.attach(a); err != nil {
 		return nil, err
 	}
-	if err := s.complete(ctx, m, named); err != nil {
+	if err := s.completeBody(ctx, m, named); err != nil {
 		return nil, err
 	}
 	m.noteUnlisted()
 	if err := m.Body.Validate(); err != nil && m.Kind != hotline.KindDetection {
-		// its hit is still missing
-		return nil, f.wrongBody(a, named, err)
+		// A detection is exempt, because its hit is only set below.
+		return nil, f.blameAnswer(a, named, err)
 	}
 	if d, ok := m.Body.(*hotline.Detection); ok {
 		d.Hit = m.Hit
@@ -142,10 +141,10 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 	return m, nil
 }
 
-// wrongBody names the answer for which a body breaks a rule: the rule holds without this answer, or
-// an answer is missing.
-func (f *Form) wrongBody(a Answers, named hotline.Body, broken error) error {
-	failure := wrongInput(broken)
+// blameAnswer finds the field responsible for an invalid body: a required one that is missing, or
+// one whose removal changes the error.
+func (f *Form) blameAnswer(a Answers, named hotline.Body, broken error) error {
+	failure := invalidBody(broken)
 	if a.Text("body") != "" {
 		return failure
 	}
@@ -171,9 +170,9 @@ func (f *Form) wrongBody(a Answers, named hotline.Body, broken error) error {
 	return failure
 }
 
-// about takes case, status, precedence and addressees from the statement that a form is about, and
-// returns the body of that statement.
-func (s *Composer) about(ctx context.Context, f *Form, m *Message, name string) (hotline.Body, error) {
+// inheritFromSubject copies case, status, precedence and addressees from the form's subject into m,
+// and returns the subject's body.
+func (s *Composer) inheritFromSubject(ctx context.Context, f *Form, m *Message, name string) (hotline.Body, error) {
 	switch {
 	case f.Kind == hotline.KindDetection:
 		m.Precedence = hotline.Immediate
@@ -181,10 +180,10 @@ func (s *Composer) about(ctx context.Context, f *Form, m *Message, name string) 
 			return nil, nil
 		}
 		var err error
-		if m.Hit, err = s.reader.Hit(ctx, name); isMissing(err) {
-			if other := s.adoptInquiry(ctx, m, name); !isMissing(other) {
+		if m.Hit, err = s.reader.Hit(ctx, name); isNotFound(err) {
+			if other := s.adoptInquiry(ctx, m, name); !isNotFound(other) {
 				err = other
-			} else if first := s.reader.adopted(ctx, name); first != nil {
+			} else if first := s.reader.findAdoption(ctx, name); first != nil {
 				err = first
 			}
 		} else if err == nil {
@@ -193,8 +192,8 @@ func (s *Composer) about(ctx context.Context, f *Form, m *Message, name string) 
 		return nil, err
 	case f.Kind == hotline.KindInquiry && name != "":
 		var err error
-		if m.Hit, err = s.reader.Hit(ctx, name); isMissing(err) {
-			return nil, nil // about a statement
+		if m.Hit, err = s.reader.Hit(ctx, name); isNotFound(err) {
+			return nil, nil // not a hit, so name refers to a statement
 		}
 		return nil, err
 	case f.Kind == hotline.KindAssessment:
@@ -210,15 +209,15 @@ func (s *Composer) about(ctx context.Context, f *Form, m *Message, name string) 
 			in, &in.ID, s.Time()
 		return nil, nil
 	case f.To == Assessed:
-		return s.aboutAssessment(ctx, m, name)
+		return s.inheritFromAssessment(ctx, m, name)
 	case f.About == "":
 		return nil, nil
 	}
-	return s.aboutStatement(ctx, f, m, name)
+	return s.inheritFromStatement(ctx, f, m, name)
 }
 
-// aboutStatement is about for a form that refers to one statement.
-func (s *Composer) aboutStatement(ctx context.Context, f *Form, m *Message, name string) (hotline.Body, error) {
+// inheritFromStatement is inheritFromSubject for a form whose subject is one statement.
+func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message, name string) (hotline.Body, error) {
 	v, st, body, err := s.reader.Read(ctx, statementOf(name))
 	if err != nil {
 		return nil, err
@@ -228,13 +227,13 @@ func (s *Composer) aboutStatement(ctx context.Context, f *Form, m *Message, name
 		return nil, Say(hotline.CodeReference, "hotline inbox --kind alert lists the alerts",
 			"not-own-alert", "id", st.ID.Short(), "kind", h.Kind, "party", h.From)
 	}
-	if f.Kind == hotline.KindRetract && st.InCase() != nil && !f.takes(&v.Item, h.From == s.Party()) {
+	if f.Kind == hotline.KindRetract && st.InCase() != nil && !f.acceptsSubject(&v.Item, h.From == s.Party()) {
 		return nil, Say(hotline.CodeReference, "hotline send text says it in your words", "not-retractable",
 			"id", st.ID.Short(), "kind", h.Kind, "party", h.From)
 	}
 	m.Re, m.Case, m.Status, m.Precedence, m.TLP = &st.ID, st.InCase(), h.Status,
 		hotline.UsualPrecedence(f.Kind, h.Precedence), h.TLP
-	if h.From != s.Party() { // our words take neither a wide label nor the facts of another party
+	if h.From != s.Party() { // never inherit another party's facts, or a label wider than AMBER
 		m.TLP = policy.Stricter(m.TLP, hotline.TLPAmber)
 		if view.FactsOf(body) != nil {
 			body = nil
@@ -263,20 +262,20 @@ func (s *Composer) aboutStatement(ctx context.Context, f *Form, m *Message, name
 		m.Cause = v.Late[i].Entry + 1
 	}
 	if slices.Contains(reportKinds, f.Kind) && m.Case != nil {
-		return s.reader.lastTold(ctx, m, body)
+		return s.reader.lastReportedFacts(ctx, m, body)
 	}
 	return body, nil
 }
 
-// aboutAssessment takes the header of an alert from the newest NOTIFIABLE assessment of a case, and
-// returns the body of the assessment. The alert goes to the parties of all assessments since the
-// last change of mind.
-func (s *Composer) aboutAssessment(ctx context.Context, m *Message, name string) (hotline.Body, error) {
+// inheritFromAssessment takes the header of an alert from the newest NOTIFIABLE assessment of a
+// case, and returns the body of the assessment. The alert goes to the parties of all assessments
+// since the last change of mind.
+func (s *Composer) inheritFromAssessment(ctx context.Context, m *Message, name string) (hotline.Body, error) {
 	_, in, err := s.reader.FindCase(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	found, to, err := s.reader.named(ctx, in)
+	found, to, err := s.reader.partiesToNotify(ctx, in)
 	if err != nil {
 		return nil, err
 	}
@@ -302,37 +301,39 @@ func (s *Composer) aboutAssessment(ctx context.Context, m *Message, name string)
 	return body, nil
 }
 
-// named returns the newest NOTIFIABLE assessment of a case, or nil, and the parties that it names
-// together with the assessments before it, back to a retraction or an assessment BELOW-THRESHOLD.
-func (s *Reader) named(ctx context.Context,
+// partiesToNotify returns the newest NOTIFIABLE assessment of a case, or nil, and the parties that
+// it names together with the assessments before it, back to a retraction or an assessment
+// BELOW-THRESHOLD.
+func (s *Reader) partiesToNotify(ctx context.Context,
 	in *hotline.CaseID) (newest *hotline.Statement, to []hotline.Party, err error) {
-	err = s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true}, func(it *desk.InboxItem) (bool, error) {
-		switch {
-		case it.Case == nil || *it.Case != *in || it.From != s.Party():
-		case it.Kind == hotline.KindAssessment && it.Verdict == hotline.Notifiable:
-			_, st, err := s.conn.Find(ctx, it.ID.String())
-			if err != nil {
-				return false, err
+	err = s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
+		func(it *desk.InboxItem) (bool, error) {
+			switch {
+			case it.Case == nil || *it.Case != *in || it.From != s.Party():
+			case it.Kind == hotline.KindAssessment && it.Verdict == hotline.Notifiable:
+				_, st, err := s.conn.Find(ctx, it.ID.String())
+				if err != nil {
+					return false, err
+				}
+				if newest == nil {
+					newest = st
+				}
+				to = append(to, st.Header.Notify...)
+			case it.Kind == hotline.KindAssessment || it.Kind == hotline.KindRetract:
+				return newest == nil, nil
 			}
-			if newest == nil {
-				newest = st
-			}
-			to = append(to, st.Header.Notify...)
-		case it.Kind == hotline.KindAssessment || it.Kind == hotline.KindRetract:
-			return newest == nil, nil
-		}
-		return it.ID != in.ID, nil
-	})
+			return it.ID != in.ID, nil
+		})
 	return newest, partySet(to), err
 }
 
-// leaveOutNamed removes the parties from an assessment to all that earlier assessments of the case
-// name. If there are no others, the list stays.
-func (s *Composer) leaveOutNamed(ctx context.Context, m *Message) error {
+// dropAlreadyNotified removes, from an assessment that notifies "all", the parties named by earlier
+// assessments of the case, unless that would leave none.
+func (s *Composer) dropAlreadyNotified(ctx context.Context, m *Message) error {
 	if !m.toAll || len(m.Notify) == 0 || m.Case == nil {
 		return nil
 	}
-	_, before, err := s.reader.named(ctx, m.Case)
+	_, before, err := s.reader.partiesToNotify(ctx, m.Case)
 	others := slices.DeleteFunc(slices.Clone(m.Notify),
 		func(p hotline.Party) bool { return slices.Contains(before, p) })
 	if len(others) > 0 {
@@ -341,9 +342,9 @@ func (s *Composer) leaveOutNamed(ctx context.Context, m *Message) error {
 	return err
 }
 
-// refer sets the statement that the message answers, and the case, by their ids. The message takes
-// the status of the last one.
-func (s *Composer) refer(ctx context.Context, m *Message, a Answers) error {
+// resolveReferences looks up the answers "re" and "case" and sets them in m. The message inherits
+// the status of the case, or else of the answered statement.
+func (s *Composer) resolveReferences(ctx context.Context, m *Message, a Answers) error {
 	if re := a.Text("re"); re != "" {
 		_, st, err := s.conn.Find(ctx, re)
 		if err != nil {
@@ -361,8 +362,8 @@ func (s *Composer) refer(ctx context.Context, m *Message, a Answers) error {
 	return nil
 }
 
-// header sets the fields of the header that answers name.
-func (f *Form) header(m *Message, a Answers) (err error) {
+// fillHeader sets the header fields of m from the answers.
+func (f *Form) fillHeader(m *Message, a Answers) (err error) {
 	rules := f.Kind.Rules()
 	if len(a["to"]) > 0 || f.To == Chosen {
 		if m.To, err = a.parties("to"); err != nil {
@@ -394,13 +395,13 @@ func (f *Form) header(m *Message, a Answers) (err error) {
 	}
 	m.Notify, err = a.parties("notify")
 	tlp := Answers{"tlp": {strings.TrimPrefix(strings.ToUpper(a.Text("tlp")), "TLP:")}}
-	return errors.Join(err, choose(a, "status", statusWords, &m.Status),
-		choose(a, "precedence", precedenceWords, &m.Precedence), choose(a, "seat", seatWords, &m.Seats),
-		choose(tlp, "tlp", policy.TLPWords, &m.TLP))
+	return errors.Join(err, setCode(a, "status", statusWords, &m.Status),
+		setCode(a, "precedence", precedenceWords, &m.Precedence), setCode(a, "seat", seatWords, &m.Seats),
+		setCode(tlp, "tlp", policy.TLPWords, &m.TLP))
 }
 
-// enoughSigners refuses a message that needs a second officer and names none.
-func (s *Composer) enoughSigners(m *Message) error {
+// checkSigners refuses a message that needs a second officer and names none.
+func (s *Composer) checkSigners(m *Message) error {
 	rules := m.Kind.Rules()
 	if m.Cosigner != nil || len(rules.Authors) < 2 || rules.OneOfficer != nil && m.Status != hotline.Actual {
 		return nil
@@ -414,8 +415,9 @@ func (s *Composer) enoughSigners(m *Message) error {
 	return Say(hotline.CodeMissingAuthor, secondOfficer, "alert-officers")
 }
 
-// judge sets the answers to the convention's decision questions, and the always-notifiable item.
-func (s *Composer) judge(m *Message, a Answers) error {
+// fillDecisions sets the answers to the convention's decision questions, and the always-notifiable
+// item.
+func (s *Composer) fillDecisions(m *Message, a Answers) error {
 	c := s.Convention()
 	if item := a.Text("always"); item != "" {
 		i := slices.Index(c.Always, item)
@@ -457,8 +459,8 @@ func (s *Composer) dateDetection(m *Message, a Answers) (err error) {
 	return err
 }
 
-// Acknowledge makes the message that this officer has a received statement. It speaks for the
-// addressed seats of this officer that still have to answer.
+// Acknowledge builds the acknowledgement of a received statement, on behalf of those of this
+// officer's seats that still owe one.
 func (s *Composer) Acknowledge(v *desk.ShowView, st *hotline.Statement, note *hotline.Note) (*Message, error) {
 	h := &st.Header
 	if v.Item.Direction != desk.Received || v.Item.Code != "" {
@@ -484,8 +486,8 @@ func (s *Composer) Acknowledge(v *desk.ShowView, st *hotline.Statement, note *ho
 		Re: &st.ID, Body: note}, nil
 }
 
-// cosigner finds the officer who signs after this one, by name. It returns nil for no name.
-func (s *Composer) cosigner(name string) (*hotline.Officer, error) {
+// findCosigner finds the officer who signs after this one, by name. It returns nil for no name.
+func (s *Composer) findCosigner(name string) (*hotline.Officer, error) {
 	if name == "" {
 		return nil, nil
 	}

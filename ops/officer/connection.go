@@ -25,11 +25,11 @@ type Connection struct {
 	warn   warner
 }
 
-// ask sends a request to the group and returns the part of the reply that pick names.
-func ask[V any](ctx context.Context, s *Connection, req *desk.Request, pick func(*desk.Reply) *V) (*V, error) {
+// request sends a request to the group and returns the part of the reply that pick names.
+func request[V any](ctx context.Context, s *Connection, req *desk.Request, pick func(*desk.Reply) *V) (*V, error) {
 	r, err := s.client.Do(ctx, req)
 	if err != nil {
-		return nil, tooOld(err)
+		return nil, explainOldNode(err)
 	}
 	v := pick(r)
 	if v == nil {
@@ -38,8 +38,8 @@ func ask[V any](ctx context.Context, s *Connection, req *desk.Request, pick func
 	return v, nil
 }
 
-// tooOld explains the refusal of a node that does not know a request, or a part of one.
-func tooOld(err error) error {
+// explainOldNode explains the refusal of a node that does not know a request, or a part of one.
+func explainOldNode(err error) error {
 	var r *hotline.Refusal
 	if !errors.As(err, &r) || r.Code != hotline.CodeMalformed || !strings.HasPrefix(r.Text, "not strict cbor") {
 		return err
@@ -48,27 +48,28 @@ func tooOld(err error) error {
 		"the program of the node that answers is too old for this request")
 }
 
-// searchDepth bounds the statements that one search reads.
+// searchDepth limits the statements that one search reads.
 const searchDepth = 100_000
 
-// uploadTries bounds the answers in a row after which the group holds no more than before.
+// uploadTries limits the consecutive attempts that make no progress.
 const uploadTries = 10
 
 // maxDutyRows limits the rows in one answer of a node, far above what a ledger can hold of a party.
 const maxDutyRows = 16 * hotline.MaxUnanswered
 
-func (s *Connection) outgoing(ctx context.Context, r *desk.OutgoingRequest, take func(*desk.OutgoingView) error) error {
+func (s *Connection) streamOutgoing(ctx context.Context, r *desk.OutgoingRequest,
+	take func(*desk.OutgoingView) error) error {
 	err := s.client.Stream(ctx, &desk.Request{Outgoing: r}, func(reply *desk.Reply) error {
 		if reply.Outgoing == nil {
 			return fmt.Errorf("%w: no envelope", desk.ErrAnswer)
 		}
 		return take(reply.Outgoing)
 	})
-	return tooOld(err)
+	return explainOldNode(err)
 }
 
-// upload gives a sealed file to the group. After a failure of a node it goes on where a majority of
-// the nodes stands.
+// upload sends a sealed file to the group in pieces. If a node fails, it resumes at the offset that
+// a quorum holds.
 func (s *Connection) upload(ctx context.Context, src io.ReaderAt, f *hotline.SealedFile) error {
 	piece := make([]byte, hotline.DeskPiece)
 	for held, tries := uint64(0), 0; held < f.Size; {
@@ -106,12 +107,12 @@ func (s *Connection) Files(ctx context.Context) (list []desk.FileView, err error
 	return list, err
 }
 
-// download takes a sealed file from the group. If the file has decayed on the disk of one node,
-// another node gives it.
+// download fetches a sealed file from the group. If the hash is wrong it retries once, which makes
+// the node replace its damaged copy.
 func (s *Connection) download(ctx context.Context, to *os.File, f *hotline.SealedFile) error {
-	same, err := s.takePieces(ctx, to, f, false)
+	same, err := s.downloadPieces(ctx, to, f, false)
 	if err == nil && !same {
-		same, err = s.takePieces(ctx, to, f, true)
+		same, err = s.downloadPieces(ctx, to, f, true)
 	}
 	if err == nil && !same {
 		err = Say(hotline.CodeMalformed, "hotline file list shows the progress", "file-differs")
@@ -119,9 +120,9 @@ func (s *Connection) download(ctx context.Context, to *os.File, f *hotline.Seale
 	return err
 }
 
-// takePieces writes the pieces of a sealed file, and reports whether they have its hash. With
+// downloadPieces writes the pieces of a sealed file, and reports whether they have its hash. With
 // verify the node first reads its file again.
-func (s *Connection) takePieces(ctx context.Context, to *os.File, f *hotline.SealedFile,
+func (s *Connection) downloadPieces(ctx context.Context, to *os.File, f *hotline.SealedFile,
 	verify bool) (same bool, err error) {
 	h := sha256.New()
 	for held := uint64(0); held < f.Size; {
@@ -149,7 +150,7 @@ func (s *Connection) takePieces(ctx context.Context, to *os.File, f *hotline.Sea
 
 // Status returns the state of the group, its lines and its duties.
 func (s *Connection) Status(ctx context.Context) (*desk.StatusView, error) {
-	return ask(ctx, s, &desk.Request{Status: &desk.StatusRequest{}},
+	return request(ctx, s, &desk.Request{Status: &desk.StatusRequest{}},
 		func(r *desk.Reply) *desk.StatusView { return r.Status })
 }
 
@@ -158,13 +159,13 @@ func (s *Connection) Ladder(ctx context.Context) (*hotline.Ladder, error) { retu
 
 // LadderOf gets the ladder in force for a seat, or for the party as a whole.
 func (s *Connection) LadderOf(ctx context.Context, seat hotline.Seats) (*hotline.Ladder, error) {
-	return ask(ctx, s, &desk.Request{Ladder: &desk.LadderRequest{Seat: seat}},
+	return request(ctx, s, &desk.Request{Ladder: &desk.LadderRequest{Seat: seat}},
 		func(r *desk.Reply) *hotline.Ladder { return r.Ladder })
 }
 
-// LogProof returns the proof that a statement stands in the own log. The caller verifies the proof.
+// LogProof returns the inclusion proof of a statement in our log. The caller must verify it.
 func (s *Connection) LogProof(ctx context.Context, id string) (*desk.ProofView, error) {
-	return ask(ctx, s, &desk.Request{Proof: &desk.ProofRequest{ID: id}},
+	return request(ctx, s, &desk.Request{Proof: &desk.ProofRequest{ID: id}},
 		func(r *desk.Reply) *desk.ProofView { return r.Proof })
 }
 
@@ -175,9 +176,9 @@ func (s *Connection) Inbox(ctx context.Context, limit, before uint64) (*desk.Inb
 }
 
 func (s *Connection) inbox(ctx context.Context, r *desk.InboxRequest) (*desk.InboxView, error) {
-	v, err := ask(ctx, s, &desk.Request{Inbox: r}, func(r *desk.Reply) *desk.InboxView { return r.Inbox })
+	v, err := request(ctx, s, &desk.Request{Inbox: r}, func(r *desk.Reply) *desk.InboxView { return r.Inbox })
 	if err != nil && (r.NoLineTests || r.InCases) && Explain(err).Code == string(hotline.CodeVersion) {
-		r.NoLineTests, r.InCases = false, false // an older node sends more, and the caller chooses
+		r.NoLineTests, r.InCases = false, false // an older node cannot filter, so the caller must
 		return s.inbox(ctx, r)
 	}
 	if err == nil && uint64(len(v.Items)) > r.Limit {
@@ -192,11 +193,11 @@ func (s *Connection) Search(ctx context.Context, visit func(*desk.InboxItem) (mo
 	return s.search(ctx, desk.InboxRequest{}, visit)
 }
 
-// search is Search among the statements that a request chooses. The group may add others: nodes of
-// a release without suite 2 cannot choose.
+// search is Search restricted by a request's filter. visit must check the filter again, because
+// older nodes ignore it.
 func (s *Connection) search(ctx context.Context, r desk.InboxRequest,
 	visit func(*desk.InboxItem) (more bool, err error)) error {
-	r.Limit = cmp.Or(r.Limit, hotline.MaxDeskInbox) // of the first answer
+	r.Limit = cmp.Or(r.Limit, hotline.MaxDeskInbox) // size of the first page
 	for seen := 0; seen < searchDepth; {
 		v, err := s.inbox(ctx, &r)
 		chooses := r.Kinds != nil || r.Since != 0
@@ -230,7 +231,7 @@ func (s *Connection) Find(ctx context.Context, id string) (*desk.ShowView, *hotl
 	if err := CheckID(id); err != nil {
 		return nil, nil, err
 	}
-	v, err := ask(ctx, s, &desk.Request{Show: &desk.ShowRequest{ID: id}},
+	v, err := request(ctx, s, &desk.Request{Show: &desk.ShowRequest{ID: id}},
 		func(r *desk.Reply) *desk.ShowView { return r.Show })
 	if err != nil {
 		return nil, nil, err
@@ -245,17 +246,17 @@ func (s *Connection) Find(ctx context.Context, id string) (*desk.ShowView, *hotl
 	return v, st, nil
 }
 
-// settleHit takes a hit out of triage after a statement other than a detection has been sent about
+// dismissHit takes a hit out of triage after a statement other than a detection has been sent about
 // it.
-func (s *Connection) settleHit(ctx context.Context, key string) {
+func (s *Connection) dismissHit(ctx context.Context, key string) {
 	_, err := s.client.Do(ctx, &desk.Request{Dismiss: &desk.DismissRequest{Key: key}})
-	if !isMissing(err) {
+	if !isNotFound(err) {
 		s.warn(err)
 	}
 }
 
 // newestHead returns the newest cosigned head of an addressee's log that the group knows, or nil.
-// The head proves that the statement is not older.
+// Including it in a statement proves that the statement was made after it.
 func (s *Connection) newestHead(ctx context.Context, to []hotline.Party) (*hotline.PeerHead, error) {
 	v, err := s.Status(ctx)
 	if err != nil {
@@ -271,7 +272,8 @@ func (s *Connection) newestHead(ctx context.Context, to []hotline.Party) (*hotli
 
 // dutyRows answers a request from the status if that holds every duty, or if the node is too old
 // to tell more. Otherwise it asks the node.
-func (s *Connection) dutyRows(ctx context.Context, v *desk.StatusView, r *desk.DutiesRequest) (*desk.DutiesView, error) {
+func (s *Connection) dutyRows(ctx context.Context, v *desk.StatusView,
+	r *desk.DutiesRequest) (*desk.DutiesView, error) {
 	all := new(desk.DutiesView)
 	add := func(reply *desk.Reply) error {
 		if reply.Duties == nil || len(all.Rows) > maxDutyRows {
@@ -290,7 +292,8 @@ func (s *Connection) dutyRows(ctx context.Context, v *desk.StatusView, r *desk.D
 	return all, r.Answer(v.Duties, add)
 }
 
-func (s *Connection) streamDocuments(ctx context.Context, req *desk.DocumentsRequest, take func(raw []byte) error) error {
+func (s *Connection) streamDocuments(ctx context.Context, req *desk.DocumentsRequest,
+	take func(raw []byte) error) error {
 	return s.client.Stream(ctx, &desk.Request{Documents: req}, func(r *desk.Reply) error {
 		if r.Documents == nil {
 			return fmt.Errorf("%w: no documents", desk.ErrAnswer)
@@ -316,9 +319,9 @@ func (s *Connection) Published(ctx context.Context) (list [][]byte, err error) {
 	return list, err
 }
 
-// hand gives a statement to the group: for the log, or as a draft for the next author. A draft has
-// no place, so its view has the id alone.
-func (s *Connection) hand(ctx context.Context, req *desk.SubmitRequest) (*desk.SubmitView, error) {
+// sendSubmission sends a complete statement to the log, and an incomplete one to the group's
+// drafts. For a draft the result has only the id.
+func (s *Connection) sendSubmission(ctx context.Context, req *desk.SubmitRequest) (*desk.SubmitView, error) {
 	if st, err := hotline.Parse(req.Statement); err == nil && !st.Complete() {
 		_, err := s.client.Do(ctx, &desk.Request{Draft: &desk.DraftRequest{Statement: req.Statement}})
 		return &desk.SubmitView{ID: st.ID}, err

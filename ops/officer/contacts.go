@@ -8,11 +8,12 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// SendContacts tells parties how to reach the own party by voice. to may be Everybody.
-func (s *Signer) SendContacts(ctx context.Context, points []hotline.ContactPoint, to []hotline.Party) (*view.Sent, error) {
+// SendContacts tells parties how to reach our party by voice. to may be Everybody.
+func (s *Signer) SendContacts(ctx context.Context, points []hotline.ContactPoint,
+	to []hotline.Party) (*view.Sent, error) {
 	m := &Message{Kind: hotline.KindContacts, Status: hotline.Actual, Precedence: hotline.Routine,
 		To: to, Body: &hotline.Contacts{Points: points}}
-	s.composer.everybody(m)
+	s.composer.expandEverybody(m)
 	return s.Deliver(ctx, m)
 }
 

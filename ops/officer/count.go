@@ -26,8 +26,8 @@ func (s *Reader) Questions(ctx context.Context, limit uint64) ([]view.Counted, e
 		switch {
 		case err == nil:
 			list = append(list, view.Counted{InboxItem: it, Asks: asks, Count: count})
-		case concernsOne(err):
-			s.warn(leftOut(it.Kind, it.ID, it.From, err))
+		case affectsOneStatement(err):
+			s.warn(skippedWarning(it.Kind, it.ID, it.From, err))
 		default:
 			return nil, err
 		}
@@ -129,17 +129,17 @@ func (s *Profile) CountSaid(st *hotline.Statement, asks *hotline.Question,
 	}
 	said = slices.DeleteFunc(slices.Clone(said), func(x hotline.Said) bool {
 		if x.Statement.ID == st.ID {
-			return false // without it, every addressee would pass for reached
+			return false // keep the question: without it, every addressee would count as reached
 		}
 		err := s.Verify(x.Statement)
-		s.warn(leftOut(x.Statement.Header.Kind, x.Statement.ID, x.Statement.Header.From, err))
+		s.warn(skippedWarning(x.Statement.Header.Kind, x.Statement.ID, x.Statement.Header.From, err))
 		return err != nil
 	})
 	return hotline.CountPositions(st, asks, &s.Documents.Conventions[i].Convention, said), nil
 }
 
-// Said returns a statement with its places in the logs: the tender gives its place in the log of
-// its sender, and the receipts give those of others.
+// Said pairs a statement with its indexes in the logs, for counting: the tender gives the index in
+// the sender's log, the receipts those in the others.
 func (s *Profile) Said(v *desk.ShowView, st *hotline.Statement, body hotline.Body) hotline.Said {
 	x := hotline.Said{Statement: st, Body: body}
 	if v.Tender != nil {

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: the count shows each position that a party signed, with the party that logged it first:
-// also a position that the party changed or denies, and two positions for one place of its log.
+// Promise: the count shows each position that a party signed, and who logged it first, even if the
+// party changed it, denies it, or signed two positions for one log index.
 func TestCountShowsEachSignedPosition(t *testing.T) {
 	a, b := hotlinetest.NewParty("XA", "count"), hotlinetest.NewParty("XB", "count")
 	c := hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b)

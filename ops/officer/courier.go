@@ -26,10 +26,10 @@ type Courier struct {
 	update func(context.Context) error // fetches newer documents
 }
 
-// Envelopes carry statements and receipts where no line does (SPEC §9.7). The group seals and opens
-// them; the officer's machine only moves files.
+// Envelopes carry statements and receipts when there is no network line (SPEC §9.7). The group
+// seals and opens them; the officer's machine only moves files.
 
-// maxEnvelopes bounds the files that one command reads.
+// maxEnvelopes limits the files that one command reads.
 const maxEnvelopes = 4096
 
 // WriteEnvelopes writes an envelope to dir for each statement without a receipt of party to. An id,
@@ -41,14 +41,14 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 		return nil, Refuse(CodeFile, "hotline envelope write PARTY DIR needs a directory that exists",
 			"there is no directory %s", dir)
 	}
-	err = s.conn.outgoing(ctx, &desk.OutgoingRequest{To: to, ID: id}, func(v *desk.OutgoingView) error {
+	err = s.conn.streamOutgoing(ctx, &desk.OutgoingRequest{To: to, ID: id}, func(v *desk.OutgoingView) error {
 		e, err := hotline.ParseEnvelope(v.Envelope)
 		if err != nil {
 			return fmt.Errorf("%w: %w", desk.ErrAnswer, err)
 		}
 		path, err := writeEnvelope(dir, e.Head.FileOf(v.Statement.ID.Short(), v.Envelope))
 		if err == nil {
-			list = append(list, view.WrittenEnvelope{File: path, To: to, Post: s.postOf(to), OutgoingView: *v})
+			list = append(list, view.WrittenEnvelope{File: path, To: to, Post: s.postalAddress(to), OutgoingView: *v})
 		}
 		return err
 	})
@@ -57,12 +57,12 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 			w.Sealed, err = s.writeSealed(ctx, w.Statement.ID, dir)
 		}
 	}
-	if s.postOf(to) == nil || s.Offline() {
+	if s.postalAddress(to) == nil || s.Offline() {
 		return list, err
 	}
-	for i := range list { // only a written file is on its way
+	for i := range list { // tell the group which envelopes were actually written
 		left := &desk.OutgoingRequest{To: to, ID: list[i].Statement.ID.String(), Left: true}
-		err = cmp.Or(err, s.conn.outgoing(ctx, left, func(*desk.OutgoingView) error { return nil }))
+		err = cmp.Or(err, s.conn.streamOutgoing(ctx, left, func(*desk.OutgoingView) error { return nil }))
 	}
 	return list, err
 }
@@ -70,8 +70,8 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 // WaitingFor returns the statements that wait for a party's receipt and may travel in an envelope,
 // the most urgent first. It writes no file.
 func (s *Courier) WaitingFor(ctx context.Context, p hotline.Party) (list []view.WrittenEnvelope, err error) {
-	err = s.conn.outgoing(ctx, &desk.OutgoingRequest{To: p, List: true}, func(v *desk.OutgoingView) error {
-		list = append(list, view.WrittenEnvelope{Post: s.postOf(p), OutgoingView: *v})
+	err = s.conn.streamOutgoing(ctx, &desk.OutgoingRequest{To: p, List: true}, func(v *desk.OutgoingView) error {
+		list = append(list, view.WrittenEnvelope{Post: s.postalAddress(p), OutgoingView: *v})
 		return nil
 	})
 	return list, err
@@ -82,10 +82,10 @@ func writeEnvelope(dir string, f hotline.EnvelopeFile) (string, error) {
 	return path, keys.Replace(path, f.Raw, 0o644)
 }
 
-// openedFile is an envelope in a file that ReadEnvelopes reads, or a fault of that file.
-type openedFile struct {
+// envelopeSource is an envelope in a file that ReadEnvelopes reads, or a fault of that file.
+type envelopeSource struct {
 	path string
-	at   int                  // place among the envelopes of the file
+	at   int                  // index among the envelopes of the file
 	head hotline.EnvelopeHead // empty for a file without an envelope
 	view *desk.IncomingView
 	err  error
@@ -94,16 +94,16 @@ type openedFile struct {
 	skipped bool
 }
 
-// ReadEnvelopes hands envelopes to the group, the most urgent first, and writes the receipts for
-// their senders to the directory answers. A path is a file, or a directory that is searched for
-// envelopes. A file that fails keeps no other back. files holds the paths of the answers.
+// ReadEnvelopes submits envelopes to the group, the most urgent first, and writes the receipts for
+// their senders into the directory answers. Each path is a file or a directory to search. A bad
+// file does not stop the others. files lists the receipt files written.
 func (s *Courier) ReadEnvelopes(ctx context.Context, paths []string,
 	answers string) (list []view.EnvelopeOutcome, files []string, err error) {
-	opened, err := openFiles(paths)
+	opened, err := scanEnvelopeFiles(paths)
 	if err != nil {
 		return nil, nil, err
 	}
-	handErr := s.handIn(ctx, opened)
+	handErr := s.submitEnvelopes(ctx, opened)
 	if handErr == nil {
 		// the receipts need the sealing keys of directories that came in the envelopes
 		handErr = s.update(ctx)
@@ -111,18 +111,18 @@ func (s *Courier) ReadEnvelopes(ctx context.Context, paths []string,
 	for _, f := range opened {
 		list = append(list, s.outcomes(f)...)
 	}
-	for _, path := range sealedIn(paths) {
+	for _, path := range findSealedFiles(paths) {
 		if handErr == nil {
-			list = append(list, s.bring(ctx, path))
+			list = append(list, s.uploadSealed(ctx, path))
 		}
 	}
-	files, err = s.answer(opened, answers)
+	files, err = s.writeReceipts(opened, answers)
 	return list, files, cmp.Or(handErr, err)
 }
 
-// handIn gives each envelope to the group. It ends early if no node can take any.
-func (s *Courier) handIn(ctx context.Context, opened []*openedFile) error {
-	// the file whose envelopes are in list: all files together could fill the memory
+// submitEnvelopes gives each envelope to the group. It ends early if no node can take any.
+func (s *Courier) submitEnvelopes(ctx context.Context, opened []*envelopeSource) error {
+	// Keep one file's envelopes at a time: all files together could exhaust memory.
 	var path string
 	var list [][]byte
 	for round := range 2 {
@@ -140,27 +140,27 @@ func (s *Courier) handIn(ctx context.Context, opened []*openedFile) error {
 				continue
 			}
 			r := &desk.Request{Incoming: &desk.IncomingRequest{Envelope: list[f.at]}}
-			f.view, f.err = ask(ctx, s.conn, r, func(r *desk.Reply) *desk.IncomingView { return r.Incoming })
+			f.view, f.err = request(ctx, s.conn, r, func(r *desk.Reply) *desk.IncomingView { return r.Incoming })
 			if err := f.err; err != nil && !desk.Decided(err) && hotline.CodeOf(err) != hotline.CodeBusy {
-				return halted(err)
+				return explainEnvelopeFailure(err)
 			}
 		}
 	}
 	return nil
 }
 
-// halted returns the failure after which no further envelope is handed in. The group may have taken
-// earlier ones.
-func halted(err error) error {
+// explainEnvelopeFailure explains an error that stops the reading of envelopes. The group may have
+// accepted earlier ones.
+func explainEnvelopeFailure(err error) error {
 	f := Explain(err)
 	if f.Effect == Unreachable || f.Effect == Unknown {
-		return follow(f, "check the network, then run hotline envelope read DIR again: the log takes each statement once")
+		return withHint(f, "check the network, then run hotline envelope read DIR again: the log takes each statement once")
 	}
 	return f
 }
 
-// openFiles reads envelopes and sorts them by precedence. Faults and other files come last.
-func openFiles(paths []string) (list []*openedFile, err error) {
+// scanEnvelopeFiles reads envelopes and sorts them by precedence. Faults and other files come last.
+func scanEnvelopeFiles(paths []string) (list []*envelopeSource, err error) {
 	var names []string
 	for _, path := range paths {
 		if isSealed(path) {
@@ -180,33 +180,34 @@ func openFiles(paths []string) (list []*openedFile, err error) {
 	for _, name := range names {
 		expected := slices.Contains(paths, name) ||
 			strings.Contains(strings.ToLower(filepath.Base(name)), hotline.EnvelopeSuffix)
-		list = append(list, openFile(name, expected)...)
+		list = append(list, scanEnvelopeFile(name, expected)...)
 	}
-	place := func(f *openedFile) hotline.Precedence { return cmp.Or(f.head.Precedence, hotline.Routine+1) }
-	slices.SortStableFunc(list, func(a, b *openedFile) int { return cmp.Compare(place(a), place(b)) })
+	place := func(f *envelopeSource) hotline.Precedence { return cmp.Or(f.head.Precedence, hotline.Routine+1) }
+	slices.SortStableFunc(list, func(a, b *envelopeSource) int { return cmp.Compare(place(a), place(b)) })
 	return list, nil
 }
 
-// openFile returns the envelopes and the faults of a file. A file without either is a failure only
-// if an envelope is expected in it: a memory stick holds other files too.
-func openFile(path string, expected bool) (list []*openedFile) {
+// scanEnvelopeFile returns the envelopes and the faults of a file. A file without either is a
+// failure only if an envelope is expected in it: a memory stick holds other files too.
+func scanEnvelopeFile(path string, expected bool) (list []*envelopeSource) {
 	if info, err := os.Stat(path); err == nil && !expected {
 		switch {
 		case info.IsDir():
-			return []*openedFile{{path: path, skipped: true, err: errors.New("a directory: name it to read its files")}}
+			return []*envelopeSource{{path: path, skipped: true,
+				err: errors.New("a directory: name it to read its files")}}
 		case !info.Mode().IsRegular():
-			return []*openedFile{{path: path, skipped: true, err: errors.New("not a regular file")}}
+			return []*envelopeSource{{path: path, skipped: true, err: errors.New("not a regular file")}}
 		case info.Size() > enclosed.MaxFile:
-			return []*openedFile{{path: path, skipped: true,
+			return []*envelopeSource{{path: path, skipped: true,
 				err: fmt.Errorf("larger than %d MiB", enclosed.MaxFile>>20)}}
 		}
 	}
 	c := enclosed.Read(path)
 	if c.None != nil {
-		return []*openedFile{{path: path, skipped: !expected, err: c.None}}
+		return []*envelopeSource{{path: path, skipped: !expected, err: c.None}}
 	}
 	for i, raw := range c.Envelopes {
-		f := &openedFile{path: path, at: i}
+		f := &envelopeSource{path: path, at: i}
 		e, err := hotline.ParseEnvelope(raw)
 		if f.err = err; err == nil {
 			f.head = e.Head
@@ -214,10 +215,10 @@ func openFile(path string, expected bool) (list []*openedFile) {
 		list = append(list, f)
 	}
 	for _, fault := range c.Faults {
-		list = append(list, &openedFile{path: path, err: fault})
+		list = append(list, &envelopeSource{path: path, err: fault})
 	}
 	for _, part := range c.Skipped {
-		list = append(list, &openedFile{path: path, skipped: true, err: part})
+		list = append(list, &envelopeSource{path: path, skipped: true, err: part})
 	}
 	return list
 }
@@ -238,8 +239,8 @@ func filesAt(path string) (names []string, err error) {
 	return names, err
 }
 
-// outcomes returns a line for the statement, or for each receipt, of a file.
-func (s *Courier) outcomes(f *openedFile) (list []view.EnvelopeOutcome) {
+// outcomes returns the result for the statement, or for each receipt, in one envelope.
+func (s *Courier) outcomes(f *envelopeSource) (list []view.EnvelopeOutcome) {
 	o := view.EnvelopeOutcome{File: f.path, Party: f.head.From}
 	switch {
 	case f.skipped:
@@ -253,7 +254,8 @@ func (s *Courier) outcomes(f *openedFile) (list []view.EnvelopeOutcome) {
 	case f.head.To != s.Party():
 		o.Result, o.Party = view.EnvelopeOther, f.head.To
 	case f.view == nil:
-		o.Result, o.Code, o.Text = view.EnvelopeRefused, hotline.CodeBusy, "not handed in: the group did not answer before"
+		o.Result, o.Code, o.Text = view.EnvelopeRefused, hotline.CodeBusy,
+			"not handed in: the group did not answer before"
 	case f.view.Statement != nil:
 		o.EnvelopeItem, o.Result = *f.view.Statement, view.EnvelopeTaken
 		if o.Code != "" {
@@ -276,8 +278,8 @@ func (s *Courier) outcomes(f *openedFile) (list []view.EnvelopeOutcome) {
 	return []view.EnvelopeOutcome{o}
 }
 
-// answer writes the receipts of the group for each sender.
-func (s *Courier) answer(opened []*openedFile, dir string) (paths []string, err error) {
+// writeReceipts writes the receipts of the group for each sender.
+func (s *Courier) writeReceipts(opened []*envelopeSource, dir string) (paths []string, err error) {
 	receipts, highest := map[hotline.Party][][]byte{}, map[hotline.Party]hotline.Precedence{}
 	for _, f := range opened {
 		from := f.head.From
@@ -305,12 +307,12 @@ func (s *Courier) answer(opened []*openedFile, dir string) (paths []string, err 
 	return paths, nil
 }
 
-// outDir holds, below the home directory, the envelopes that wait to be given away.
+// outDir is the subdirectory of home for envelopes that wait to be handed to a courier.
 const outDir = "out"
 
-// writeOut writes an envelope with a signed statement for each of its addressees. The statement is
-// kept already, so a failure says how to write the envelopes again.
-func (s *Courier) writeOut(ctx context.Context, st *hotline.Statement) (files []view.WrittenEnvelope, err error) {
+// writeToOutbox writes an envelope with a signed statement for each of its addressees. The
+// statement is kept already, so a failure says how to write the envelopes again.
+func (s *Courier) writeToOutbox(ctx context.Context, st *hotline.Statement) (files []view.WrittenEnvelope, err error) {
 	dir := filepath.Join(s.Settings.Home, outDir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
@@ -318,7 +320,7 @@ func (s *Courier) writeOut(ctx context.Context, st *hotline.Statement) (files []
 	for _, p := range st.Header.To {
 		list, err := s.WriteEnvelopes(ctx, p, st.ID.String(), dir)
 		if err != nil {
-			return files, follow(Explain(err),
+			return files, withHint(Explain(err),
 				"the statement is signed and kept here: hotline envelope write "+string(p)+" DIR writes its file")
 		}
 		files = append(files, list...)

@@ -16,10 +16,10 @@ import (
 
 // The courier of an envelope also carries the sealed file that its evidence names (SPEC §9.9).
 
-// sealedSuffix ends the name of a sealed file in the hands of a courier.
+// sealedSuffix is the extension of a sealed file that travels with envelopes.
 const sealedSuffix = ".sealed"
 
-// writeSealed writes the sealed file of an own statement to a directory, and returns its path.
+// writeSealed writes the sealed file of one of our statements to a directory, and returns its path.
 // Without a file that follows, or where the officer's role reads no bodies, the path is "".
 func (s *Courier) writeSealed(ctx context.Context, id hotline.ID, dir string) (string, error) {
 	_, _, body, err := s.reader.Read(ctx, id.String())
@@ -30,9 +30,9 @@ func (s *Courier) writeSealed(ctx context.Context, id hotline.ID, dir string) (s
 	return s.copySealed(ctx, e.File.Sealed, dir)
 }
 
-// BackUpFiles writes the sealed files of the group to a directory, from which hotline envelope read
-// takes them in. left holds those that the group does not hold in full. Without keep, BackUpFiles
-// writes nothing, and left holds all.
+// BackUpFiles copies the group's sealed files into dir, from which hotline envelope read can
+// restore them. left lists those that the group holds only in part. If keep is false nothing is
+// written, and left lists all.
 func (s *Courier) BackUpFiles(ctx context.Context, dir string, keep bool) (kept, left []desk.FileView, err error) {
 	return s.BackUpNewFiles(ctx, dir, "", keep)
 }
@@ -106,14 +106,14 @@ func (s *Courier) copySealed(ctx context.Context, f *hotline.SealedFile, dir str
 
 func isSealed(name string) bool { return strings.EqualFold(filepath.Ext(name), sealedSuffix) }
 
-// sealedIn returns the sealed files at the paths, and in the directories among them.
-func sealedIn(paths []string) (names []string) {
+// findSealedFiles returns the sealed files at the paths, and in the directories among them.
+func findSealedFiles(paths []string) (names []string) {
 	for _, path := range paths {
 		if isSealed(path) {
 			names = append(names, path)
 			continue
 		}
-		found, _ := os.ReadDir(path) // fails for an envelope
+		found, _ := os.ReadDir(path) // fails for a plain file, which is then not a sealed one
 		for _, f := range found {
 			if isSealed(f.Name()) && !strings.HasPrefix(f.Name(), ".") {
 				names = append(names, filepath.Join(path, f.Name()))
@@ -123,8 +123,8 @@ func sealedIn(paths []string) (names []string) {
 	return names
 }
 
-// bring gives a sealed file to the group.
-func (s *Courier) bring(ctx context.Context, path string) view.EnvelopeOutcome {
+// uploadSealed uploads a sealed file that came with the envelopes.
+func (s *Courier) uploadSealed(ctx context.Context, path string) view.EnvelopeOutcome {
 	o := view.EnvelopeOutcome{File: path, Result: view.EnvelopeFile}
 	f, err := os.Open(path)
 	if err == nil {

@@ -31,7 +31,8 @@ func (s *Session) CheckChoices(f *Form, given Answers) error {
 // SendContacts forwards to [Signer.SendContacts].
 //
 // Deprecated: Use s.Signer().SendContacts.
-func (s *Session) SendContacts(ctx context.Context, points []hotline.ContactPoint, to []hotline.Party) (*view.Sent, error) {
+func (s *Session) SendContacts(ctx context.Context, points []hotline.ContactPoint,
+	to []hotline.Party) (*view.Sent, error) {
 	return s.Signer().SendContacts(ctx, points, to)
 }
 
@@ -400,7 +401,8 @@ func (s *Session) Reachable(to []hotline.Party) []hotline.Party {
 // SendNetworks forwards to [Signer.SendNetworks].
 //
 // Deprecated: Use s.Signer().SendNetworks.
-func (s *Session) SendNetworks(ctx context.Context, list []netip.Prefix, to []hotline.Party) (all *view.Sent, err error) {
+func (s *Session) SendNetworks(ctx context.Context, list []netip.Prefix,
+	to []hotline.Party) (all *view.Sent, err error) {
 	return s.Signer().SendNetworks(ctx, list, to)
 }
 

@@ -321,7 +321,7 @@ func TestCutListOfSourcesSaysSo(t *testing.T) {
 	}
 	l.hits = []hotline.Hit{h}
 	m := l.fill(t, hotline.KindInquiry, h.Key,
-		Answers{"to": {"XB"}, "question": {"Yours?"}, "network": hosts(h.From), "releaser": {"XA-R1"}})
+		Answers{"to": {"XB"}, "question": {"Yours?"}, "network": hostPrefixes(h.From), "releaser": {"XA-R1"}})
 	proposed := Answers{}
 	proposed.proposeHit(&h)
 	for _, text := range []string{TextOf(m.Body), proposed.Text("note")} {
@@ -337,7 +337,7 @@ func TestFormsOfferEveryLiveStatement(t *testing.T) {
 	l := newDeskLog(t)
 	at, memory := hotlinetest.Epoch, hotline.Time(hotline.SettledMemory.Milliseconds())
 	l.Now = func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch + 2*memory)) }
-	l.warnXB(at) // forgotten
+	l.warnXB(at) // old enough for the ledger to forget it
 	_, owed := l.warnXB(at + 1)
 	l.duties = []desk.DutyView{{Class: hotline.DutyAwaitReply, Subject: owed.ID, Case: owed.InCase()}}
 	_, touched := l.warnXB(at + 2)

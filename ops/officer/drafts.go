@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// BadDraft is the error of a draft that does not verify on this machine: no officer can release it
-// here. The other drafts wait beside it.
+// BadDraft is the error for a draft that fails verification on this machine. Other drafts are not
+// affected.
 type BadDraft struct {
 	ID hotline.ID
 	*Failure
@@ -36,7 +36,7 @@ func (s *Reader) StoredDrafts(ctx context.Context) (list []view.Draft, bad []*Ba
 			return fmt.Errorf("%w: no draft", desk.ErrAnswer)
 		}
 		if d, err := s.openDraft(r.Draft); err != nil {
-			bad = append(bad, &BadDraft{r.Draft.ID, distrust(r.Draft.ID, err)})
+			bad = append(bad, &BadDraft{r.Draft.ID, badDraftFailure(r.Draft.ID, err)})
 		} else {
 			list = append(list, *d)
 		}
@@ -58,8 +58,8 @@ func (s *Reader) openDraft(v *desk.DraftView) (*view.Draft, error) {
 	return &view.Draft{Statement: st, Since: v.Since, Body: body}, err
 }
 
-// distrust returns the failure of a draft that does not verify.
-func distrust(id hotline.ID, cause error) *Failure {
+// badDraftFailure returns the failure of a draft that does not verify.
+func badDraftFailure(id hotline.ID, cause error) *Failure {
 	code := hotline.CodeOf(cause)
 	return Explain(Say(code, "tell a technician; hotline withdraw "+id.Short()+" removes it",
 		"bad-draft", "id", id.Short(), "cause", codebook.Key("refusal."+string(code))))
@@ -73,9 +73,9 @@ func (s *Reader) findDraft(ctx context.Context, id string) (*view.Draft, error) 
 	if err != nil {
 		return nil, err
 	}
-	d, err := only(list, id, "hotline release lists the drafts that wait",
+	d, err := findByPrefix(list, id, "hotline release lists the drafts that wait",
 		func(d *view.Draft) string { return d.Statement.ID.String() })
-	if isMissing(err) {
+	if isNotFound(err) {
 		if i := slices.IndexFunc(bad, func(d *BadDraft) bool { return strings.HasPrefix(d.ID.String(), id) }); i >= 0 {
 			err = bad[i]
 		} else if _, st, unsent := s.conn.Find(ctx, id); unsent == nil {
@@ -86,7 +86,7 @@ func (s *Reader) findDraft(ctx context.Context, id string) (*view.Draft, error) 
 	if err != nil {
 		return nil, err
 	}
-	gather(d, list)
+	collectParts(d, list)
 	return d, nil
 }
 

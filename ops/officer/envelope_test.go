@@ -30,7 +30,7 @@ func TestEnvelopesAreReadOneByOne(t *testing.T) {
 		return int64(m.HeapAlloc)
 	}
 	before := heap()
-	list, err := openFiles([]string{dir})
+	list, err := scanEnvelopeFiles([]string{dir})
 	if grown := heap() - before; err != nil || len(list) != 256 || grown > 8<<20 {
 		t.Errorf("%d files hold %d bytes, %v", len(list), grown, err)
 	}
@@ -54,7 +54,7 @@ func TestEveryFileOfADirectoryIsAccountedFor(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(dir, "more"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	list, err := openFiles([]string{dir})
+	list, err := scanEnvelopeFiles([]string{dir})
 	var got []string
 	for _, f := range list {
 		result := "read"
@@ -87,8 +87,8 @@ func TestEveryAttachmentIsAccountedFor(t *testing.T) {
 	if err := os.WriteFile(path, []byte(mail+"--b--\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	list := openFile(path, true)
-	names := func(f *openedFile, name string) bool { return strings.Contains(fmt.Sprint(f.err), name) }
+	list := scanEnvelopeFile(path, true)
+	names := func(f *envelopeSource, name string) bool { return strings.Contains(fmt.Sprint(f.err), name) }
 	if len(list) != 3 || list[0].err != nil || list[1].skipped || !names(list[1], "ATT2.dat") ||
 		!list[2].skipped || !names(list[2], "ATT3.dat") {
 		for _, f := range list {

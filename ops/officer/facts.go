@@ -29,19 +29,19 @@ func (a Answers) hasFacts() bool {
 		func(x Field) bool { return len(a.values(x.Name)) > 0 })
 }
 
-// fillFacts returns the inherited facts, changed by the answers. A code that is still missing
-// becomes the one that asserts least. The state has no such code: see checkState.
+// fillFacts returns the inherited facts, overridden by the answers. Missing codes default to the
+// one that claims least. The state has no such code; see checkState.
 func (a Answers) fillFacts(inherited hotline.Facts) (hotline.Facts, error) {
 	f := inherited
-	err := a.fill(reflect.ValueOf(&f).Elem(), inherited)
+	err := a.fillBody(reflect.ValueOf(&f).Elem(), inherited)
 	f.Nature, f.Category = cmp.Or(f.Nature, natureNotAssessed), cmp.Or(f.Category, categoryOther)
 	f.Relation, f.Actor = cmp.Or(f.Relation, relationUnknown), cmp.Or(f.Actor, actorNotAssessed)
 	f.State = cmp.Or(f.State, stateOngoing)
 	return f, err
 }
 
-// checkState refuses a message that would tell another party a state of the event that no officer
-// gave. A final report closes the case, so it does not inherit "ongoing".
+// checkState refuses a message that would report a state of the event, such as "ongoing", that no
+// officer entered. A final report closes the case, so it never inherits "ongoing".
 func checkState(m *Message, a Answers, named hotline.Body) error {
 	facts := view.FactsOf(m.Body)
 	if facts == nil || !m.Kind.Rules().Delivered || a.Text("body") != "" {
@@ -66,9 +66,10 @@ func checkState(m *Message, a Answers, named hotline.Body) error {
 var reportKinds = []hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAlert,
 	hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal}
 
-// lastTold returns a body with the facts and the state that the addressees of a report were told
-// last, so that the next report undoes no correction. If there are none, it returns named.
-func (s *Reader) lastTold(ctx context.Context, m *Message, named hotline.Body) (hotline.Body, error) {
+// lastReportedFacts returns a body with the facts and the state that the addressees of a report
+// were told last, so that the next report undoes no correction. If there are none, it returns
+// named.
+func (s *Reader) lastReportedFacts(ctx context.Context, m *Message, named hotline.Body) (hotline.Body, error) {
 	var state uint8
 	retracted := map[hotline.ID]bool{}
 	r := desk.InboxRequest{Kinds: append([]hotline.Kind{hotline.KindRetract}, reportKinds...)}
@@ -99,8 +100,9 @@ func (s *Reader) lastTold(ctx context.Context, m *Message, named hotline.Body) (
 	return &hotline.Supplement{Facts: *facts}, nil
 }
 
-// unlisted returns a sentence if a hit lists only some of its source addresses, else "".
-func unlisted(h *hotline.Hit, language string) string {
+// omittedAddressesNote returns a sentence if a hit lists only some of its source addresses, else
+// "".
+func omittedAddressesNote(h *hotline.Hit, language string) string {
 	if h.FromTotal <= uint(len(h.From)) {
 		return ""
 	}
@@ -121,10 +123,10 @@ func bookOf(language string) *codebook.Book {
 // incomplete, unless the officer has replaced that list.
 func (m *Message) noteUnlisted() {
 	q, ok := m.Body.(*hotline.Inquiry)
-	if !ok || m.Hit == nil || !slices.Equal(q.Networks, hosts(m.Hit.From)) {
+	if !ok || m.Hit == nil || !slices.Equal(q.Networks, hostPrefixes(m.Hit.From)) {
 		return
 	}
-	if text := unlisted(m.Hit, q.Language); text != "" && len(q.Questions) > 0 {
+	if text := omittedAddressesNote(m.Hit, q.Language); text != "" && len(q.Questions) > 0 {
 		q.Questions = append(q.Questions, text)
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Effect is the effect of a failed request on the record.
+// Effect says whether a failed request may have changed anything.
 type Effect uint8
 
 // The effects of a failure.
@@ -28,15 +28,15 @@ const (
 	Unknown                   // something may have been done: ask again with the same id
 )
 
-// Failure is an error with a code and a next move, for a person and for a program.
+// Failure is an error with a code for programs and a hint (Next) for people.
 type Failure struct {
 	Effect Effect `json:"-"`
-	Field  string `json:"-"` // name of the answer that must change; "": none
+	Field  string `json:"-"` // name of the answer that must change; "" means none
 	Code   string `json:"code"`
 	Text   string `json:"text"`
 	Next   string `json:"next,omitempty"`
 
-	name string // of the text in the codebook's group failure; "": the code alone has one
+	name string // key in the codebook's group "failure"; if "", the text of Code is used
 	args []any
 }
 
@@ -61,41 +61,40 @@ func (f *Failure) Write(w io.Writer, asJSON bool) {
 	io.WriteString(w, hotline.ErrorLine("hotline", f.Error()))
 }
 
-// Refuse returns the failure of a request that was understood.
+// Refuse returns a failure for a well-formed request that is not allowed. next is the hint. The
+// text is English only; see Say.
 func Refuse(code hotline.Code, next, format string, args ...any) error {
 	return &Failure{Code: string(code), Text: fmt.Sprintf(format, args...), Next: next}
 }
 
-// Say returns the failure of a request that was understood. Its text is failure.NAME of the
-// codebook, so a reader gets it in their language. next is the next command. args hold names of
-// slots and their values by turns: a codebook.Key, a list of keys and a kind are texts of the
-// codebook too.
+// Say is like Refuse, but its text is failure.NAME in the codebook, so it can be translated. args
+// alternate between placeholder names and values. A value that is a codebook.Key, a list of keys or
+// a kind is translated too.
 func Say(code hotline.Code, next, name string, args ...any) error {
 	f := &Failure{Code: string(code), Next: next, name: name, args: args}
-	f.Text = f.say(codebook.Open(codebook.English))
+	f.Text = f.localize(codebook.Open(codebook.English))
 	return f
 }
 
-// SayWrong is Say for an answer that cannot be understood. field is the name of the answer, or ""
-// for the request as a whole.
+// SayWrong is like Wrong, but takes its text from the codebook as Say does.
 func SayWrong(field, name string, args ...any) error {
 	f := &Failure{Effect: Invalid, Field: field, Code: CodeUsage, name: name, args: args}
-	f.Text = f.say(codebook.Open(codebook.English))
+	f.Text = f.localize(codebook.Open(codebook.English))
 	return f
 }
 
-// follow gives a failure a next move.
-func follow(err error, next string) error {
+// withHint returns err as a failure whose hint is next.
+func withHint(err error, next string) error {
 	f := *Explain(err)
 	f.Next = next
 	return &f
 }
 
-// maxQuoted bounds the columns of a value in the text of a failure.
+// maxQuoted limits the width of a value quoted in a failure.
 const maxQuoted = 200
 
-// say renders the text of a failure with a name.
-func (f *Failure) say(b *codebook.Book) string {
+// localize renders the failure's codebook text in the language of b.
+func (f *Failure) localize(b *codebook.Book) string {
 	texts := make([]string, len(f.args))
 	for i, arg := range f.args {
 		switch arg := arg.(type) {
@@ -116,13 +115,13 @@ func (f *Failure) say(b *codebook.Book) string {
 	return b.Text(codebook.Key("failure."+f.name), texts...)
 }
 
-// In returns the text of a failure and the next move at a console, as sentences of a language. The
-// text of a refusal by a node, or of a fault of this machine, is that of its code: detail holds the
-// English words. In English the text has them itself, unless only a technician needs them.
+// In returns the failure and its hint in the language of b, for the console. A failure without its
+// own translation gets the generic text of its code, and detail holds the English original. In
+// English, text is the original, unless only a technician needs it.
 func (f *Failure) In(b *codebook.Book) (text, next, detail string) {
 	switch {
 	case f.name != "":
-		if text = f.say(b); f.Text != f.say(codebook.Open(codebook.English)) {
+		if text = f.localize(b); f.Text != f.localize(codebook.Open(codebook.English)) {
 			detail = f.Text
 		}
 	case f.Field != "" && f.Code == string(hotline.CodeMalformed):
@@ -139,8 +138,8 @@ func (f *Failure) In(b *codebook.Book) (text, next, detail string) {
 		b.First(codebook.Key("next."+f.name), codebook.Key("next."+f.Code), "next.other"), detail
 }
 
-// Wrong returns the failure of an answer that cannot be understood. field is the name of the
-// answer, or "" for the request as a whole.
+// Wrong returns a failure for invalid input. field names the answer at fault, or is "" for the
+// whole request.
 func Wrong(field, format string, args ...any) error {
 	return &Failure{Effect: Invalid, Field: field, Code: CodeUsage, Text: fmt.Sprintf(format, args...)}
 }
@@ -151,16 +150,15 @@ const (
 	CodeFile        hotline.Code = "file"
 	CodeKey         hotline.Code = "key"
 	CodeStopped     hotline.Code = "stopped"
-	CodeRepeated    hotline.Code = "repeated" // the same again sends the statement
+	CodeRepeated    hotline.Code = "repeated" // a likely duplicate; asking again sends it anyway
 	codeExists      hotline.Code = "exists"
 	codePassphrase  hotline.Code = "passphrase"
 	codeUnreachable hotline.Code = "unreachable"
 	codeAnswer      hotline.Code = "bad-answer"
 )
 
-// fileMoves holds the next move for each code of a refused file. A refusal with another code
-// explains itself.
-var fileMoves = map[hotline.Code]string{
+// fileHints maps the code of a refused file to a hint. Other codes need none.
+var fileHints = map[hotline.Code]string{
 	hotline.CodeMalformed:     "get the file again from its author",
 	hotline.CodeTooLarge:      "send less",
 	hotline.CodeBadSignature:  "get the file again from its signers, and compare the fingerprints of the root keys",
@@ -179,8 +177,8 @@ var fileMoves = map[hotline.Code]string{
 
 const secondOfficer = "name a second officer with --releaser: hotline documents lists the officers"
 
-// groupMoves holds the next move for each code of a refusal by the own group.
-var groupMoves = map[hotline.Code]string{
+// groupHints maps the code of a refusal by our group to a hint.
+var groupHints = map[hotline.Code]string{
 	hotline.CodeDenied:         "ask an officer who has the right; a new directory can give it to you: see hotline directory --help",
 	hotline.CodeNotLeader:      "try again in a few seconds; hotline status shows the group",
 	hotline.CodeBusy:           "try again in a minute",
@@ -203,8 +201,8 @@ var groupMoves = map[hotline.Code]string{
 	hotline.CodeNeed:           "publish the missing document: hotline documents import FILE",
 }
 
-// Explain returns the failure for an error of a session: of the connection, of the own group, or of
-// a local file.
+// Explain returns the failure for an error of a session: of the connection, of our group, or of a
+// local file.
 func Explain(err error) *Failure {
 	var f *Failure
 	if errors.As(err, &f) {
@@ -231,9 +229,9 @@ func Explain(err error) *Failure {
 	case errors.Is(err, context.Canceled):
 		return &Failure{Code: string(CodeStopped), Text: "stopped",
 			Next: "hotline inbox shows the statements that were entered"}
-	case refused && groupMoves[r.Code] != "":
+	case refused && groupHints[r.Code] != "":
 		return &Failure{Code: string(r.Code), Text: view.OneLine(strings.Replace(err.Error(), r.Error(), r.Text, 1)),
-			Next: groupMoves[r.Code]}
+			Next: groupHints[r.Code]}
 	}
 	return ExplainFile(err)
 }
@@ -249,11 +247,11 @@ func ExplainFile(err error) *Failure {
 	var r *hotline.Refusal
 	switch {
 	case errors.As(err, &r):
-		add(r.Code, fileMoves[r.Code])
-		// some texts end with the next move
+		add(r.Code, fileHints[r.Code])
+		// some texts end with the hint
 		f.Text = strings.TrimSuffix(strings.Replace(f.Text, r.Error(), r.Text, 1), "; "+f.Next)
 	case token.Caused(err):
-		add(CodeKey, "") // the text ends with the next move
+		add(CodeKey, "") // the text ends with the hint
 		if errors.Is(err, token.ErrPIN) {
 			f.name = "token-pin"
 		} else if errors.Is(err, token.ErrGone) {

@@ -20,10 +20,10 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// A file that evidence names follows in sealed form (SPEC §9.9). The officer's machine seals the
-// file and opens it; the group sees the sealed bytes alone.
+// A file attached to evidence travels separately, encrypted (SPEC §9.9). The officer's machine
+// encrypts and decrypts it; the group sees only ciphertext.
 
-// attach takes the file that follows the evidence, or names the file that stays.
+// attach reads the answers that attach a file to evidence, or name one that is not sent.
 func (m *Message) attach(a Answers) (err error) {
 	e, ok := m.Body.(*hotline.Evidence)
 	if !ok {
@@ -34,7 +34,7 @@ func (m *Message) attach(a Answers) (err error) {
 		if e.File != nil {
 			return SayWrong("named", "one-file")
 		}
-		e.File, err = nameFile("named", stays)
+		e.File, err = describeFile("named", stays)
 	}
 	return err
 }
@@ -46,7 +46,7 @@ func (s *Courier) SendFile(ctx context.Context, m *Message) error {
 		return nil
 	}
 	if err := m.Body.Validate(); err != nil {
-		return wrongInput(err)
+		return invalidBody(err)
 	}
 	sealed, err := os.CreateTemp(s.Settings.Home, "sealed-*")
 	if err != nil {
@@ -108,7 +108,7 @@ func (s *Courier) SaveFile(ctx context.Context, id, path string) (*SavedFile, er
 	if about, err := os.Stat(path); path == "" || err == nil && about.IsDir() {
 		path = filepath.Join(path, SafeName(st, f))
 	}
-	if err := isFree(path); err != nil { // before a long download
+	if err := checkPathFree(path); err != nil { // fail before a long download
 		return nil, err
 	}
 	sealed, err := os.CreateTemp(s.Settings.Home, "sealed-*")
@@ -123,8 +123,8 @@ func (s *Courier) SaveFile(ctx context.Context, id, path string) (*SavedFile, er
 	return &SavedFile{File: f, Statement: st.ID, From: st.Header.From, Path: path}, openSealed(sealed, f, path)
 }
 
-// isFree returns an error if a new file cannot stand at path.
-func isFree(path string) error {
+// checkPathFree returns an error unless a new file can be created at path.
+func checkPathFree(path string) error {
 	if _, err := os.Lstat(path); err == nil {
 		return &fs.PathError{Op: "save", Path: path, Err: fs.ErrExist}
 	}
@@ -164,17 +164,17 @@ func (s *Reader) fileOf(ctx context.Context, id string) (*hotline.Statement, *ho
 	return st, e.File, nil
 }
 
-// Arrived returns the state of the file that a body names, or nil if no file follows the statement.
-// Of a file that the group does not list, no byte is here.
+// Arrived returns how much of the file attached to a body has reached our group, or nil if none is
+// attached.
 func (s *Reader) Arrived(ctx context.Context, body hotline.Body) *desk.FileView {
 	e, ok := body.(*hotline.Evidence)
 	if !ok || e.File == nil || e.File.Sealed == nil {
 		return nil
 	}
-	return s.arrivedOf(ctx, e.File)
+	return s.fileProgress(ctx, e.File)
 }
 
-func (s *Reader) arrivedOf(ctx context.Context, f *hotline.File) *desk.FileView {
+func (s *Reader) fileProgress(ctx context.Context, f *hotline.File) *desk.FileView {
 	// a node of an earlier version knows no files, and the statement is shown without them
 	list, _ := s.conn.Files(ctx)
 	for i := range list {
@@ -188,13 +188,13 @@ func (s *Reader) arrivedOf(ctx context.Context, f *hotline.File) *desk.FileView 
 // AwaitFile waits until the file of a statement has arrived.
 func (s *Reader) AwaitFile(ctx context.Context, id string) error {
 	_, f, err := s.fileOf(ctx, id)
-	for err == nil && !s.arrivedOf(ctx, f).Whole && sleep.For(ctx, time.Second) {
+	for err == nil && !s.fileProgress(ctx, f).Whole && sleep.For(ctx, time.Second) {
 	}
 	return errors.Join(err, ctx.Err())
 }
 
-// openSealed writes the file in a sealed file to a new path. A file that differs from its signed
-// name is removed.
+// openSealed decrypts a sealed file to a new path. It removes the result if size or hash differ
+// from those signed.
 func openSealed(sealed io.Reader, f *hotline.File, path string) (err error) {
 	plain, err := seal.OpenFile(sealed, f.Sealed.Key)
 	if err != nil {
@@ -215,12 +215,11 @@ func openSealed(sealed io.Reader, f *hotline.File, path string) (err error) {
 	return nil
 }
 
-// longestName bounds a name that a saved file takes from its author, in characters.
+// longestName limits, in characters, the part of a saved file's name that comes from its author.
 const longestName = 60
 
-// SafeName returns the name under which a file from another state is stored: the beginning of the
-// statement's id, then the author's name without any character that could name another place, hide
-// the rest, or mean something to a shell.
+// SafeName returns a safe local name for a file from another party: the statement's short id, then
+// the author's name with everything but letters, digits, dots and hyphens replaced.
 func SafeName(st *hotline.Statement, f *hotline.File) string {
 	clean := []rune(strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) || r == '.' || r == '-' {
@@ -228,6 +227,6 @@ func SafeName(st *hotline.Statement, f *hotline.File) string {
 		}
 		return '_'
 	}, f.Name))
-	// the end has the type
+	// Truncate at the front, to keep the extension.
 	return st.ID.Short() + "-" + string(clean[max(0, len(clean)-longestName):])
 }

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// Promise: a courier carries the sealed file beside the envelope of its evidence, also from and to
+// Promise: a courier carries the sealed file next to the envelope of its evidence, also from and to
 // officers without nodes. The file that an officer saves is the one that the statement names, and
 // replaces no other.
 func TestCourierCarriesTheFile(t *testing.T) {
@@ -34,7 +34,7 @@ func TestCourierCarriesTheFile(t *testing.T) {
 		To: []hotline.Party{"XA"}, Case: &in, File: path,
 		Body: &hotline.Evidence{Obtained: 1, Text: "Packets"}}
 	var err error
-	if m.Body.(*hotline.Evidence).File, err = nameFile("attached", path); err != nil {
+	if m.Body.(*hotline.Evidence).File, err = describeFile("attached", path); err != nil {
 		t.Fatal(err)
 	}
 	m.Body.(*hotline.Evidence).File.TLP = hotline.TLPRed
@@ -76,7 +76,7 @@ func TestEveryNameFitsAStatement(t *testing.T) {
 		if err := os.WriteFile(path, []byte("x"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		f, err := nameFile("attached", path)
+		f, err := describeFile("attached", path)
 		if err != nil || f.Name != want {
 			t.Errorf("%q: %+v, %v", name, f, err)
 			continue

@@ -10,8 +10,9 @@ import (
 
 // Form describes the answers that make a statement of one kind.
 type Form struct {
-	Kind  hotline.Kind
-	About string // the statement or case that the form is about, as ALERT; "": none
+	Kind hotline.Kind
+	// placeholder for the form's subject in usage text, such as ALERT; "" if it has none
+	About string
 	Short string
 	Long  string
 	To    Addressing
@@ -28,7 +29,7 @@ const (
 	Everyone                   // its sender and its addressees, unless the officer names others
 	// the parties that the assessment of the case notifies, unless the officer names others
 	Assessed
-	OwnLog // none: the statement stays in the own log
+	OwnLog // none: the statement stays in our log
 )
 
 // Forms lists the statements that an officer composes from answers.
@@ -110,9 +111,9 @@ func FormOf(k hotline.Kind) *Form {
 type Field struct {
 	Name    string // key in Answers
 	Help    string
-	Default string // shown; an answer that is not given needs none
+	Default string // shown in help; the caller need not pass it as an answer
 	Many    bool   // takes several answers
-	Commas  bool   // commas part the answers in one text
+	Commas  bool   // one text may hold several answers, separated by commas
 	Body    bool   // belongs to the body, not to the header
 }
 

@@ -114,7 +114,7 @@ func TestFactsComeFromTheNamedStatement(t *testing.T) {
 	}
 }
 
-// Promise: the package serves every face alike: it reads no terminal or environment, knows no
+// Promise: the package serves every front end alike: it reads no terminal or environment, knows no
 // command line, and prints only to a given writer.
 func TestPackageKnowsNoTerminal(t *testing.T) {
 	var files []string
@@ -150,7 +150,7 @@ func TestTimesLieOnTheirSideOfNow(t *testing.T) {
 	}
 	for name, coming := range map[string]bool{"closes": true, "proposed": true, "until": true,
 		"wanted": true, "began": false, "detected": false, "ended": false} {
-		before, after := Answers{name: {"2026-12-24 01:00"}}.timely(now), Answers{name: {"2026-12-24 18:00"}}.timely(now)
+		before, after := Answers{name: {"2026-12-24 01:00"}}.checkTimes(now), Answers{name: {"2026-12-24 18:00"}}.checkTimes(now)
 		if (before != nil) != coming || (after != nil) == coming {
 			t.Errorf("%s: before now %v, after now %v", name, before, after)
 		}

@@ -16,67 +16,67 @@ import (
 type Question struct {
 	Field
 	Label   codebook.Key // the question in words
-	Choices []Choice     // possible answers that fit the other answers; nil: free text
+	Choices []Choice     // possible answers that fit the other answers; nil means free text
 	Usual   []string     // proposed answers
 	Must    bool         // the statement needs an answer
 	Time    bool         // the answer is a time
-	Words   int          // most words of the answer; 0: no such limit
+	Words   int          // word limit; 0 means none
 	Asks    []string     // the convention's decision questions, of the field "answer"
 }
 
 // Choice is one possible answer of a question.
 type Choice struct {
 	Answer string
-	Text   codebook.Key // for people; "": the answer itself, such as a party code
-	Words  string       // of another party, shown after the answer; "": none
+	Text   codebook.Key // label to display; if "", display Answer itself
+	Words  string       // another party's text, shown after the answer, or ""
 }
 
-// Guide leads an officer through a form.
+// Guide holds the questions of a form, with choices and defaults, for interactive use.
 type Guide struct {
 	*Form
 	Questions []Question
 	// the facts that follow from the subject: case, status, precedence, addressees
 	Message *Message
-	Subject *hotline.Statement // the statement that the form is about; nil: none
-	Body    hotline.Body       // of the subject; nil: not shown
+	Subject *hotline.Statement // the statement that the form is about; nil means none
+	Body    hotline.Body       // body of the subject; nil if unreadable
 }
 
-// Guide returns the questions of a form, with the answers that follow from the subject. about names
-// the subject: a statement, a case or a hit; "": none. A form without a subject of its own answers
-// the statement that about names. The answers given so far narrow the choices of other questions.
+// Guide returns the questions of a form, with defaults taken from its subject. about names a
+// statement, case or hit, or is "". For a form that needs no subject, about names the statement to
+// reply to. The answers given so far narrow the choices of other questions.
 func (s *Composer) Guide(ctx context.Context, f *Form, about string, given Answers) (*Guide, error) {
 	g := &Guide{Form: f, Message: &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}}
-	named, err := s.about(ctx, f, g.Message, about)
+	named, err := s.inheritFromSubject(ctx, f, g.Message, about)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.subject(ctx, g, about); err != nil {
+	if err := s.loadSubject(ctx, g, about); err != nil {
 		return nil, err
 	}
 	// The proposed status and label follow the statement that the form answers.
 	if g.About == "" && g.Subject != nil {
 		g.Message.Re, g.Message.Case = &g.Subject.ID, g.Subject.InCase()
 	}
-	_ = s.refer(ctx, g.Message, given) // Fill refuses a wrong id, and names the cause
+	_ = s.resolveReferences(ctx, g.Message, given) // Fill refuses a wrong id, and names the cause
 	if err := s.inheritLabel(ctx, g.Message); err != nil {
 		return nil, err
 	}
-	s.ask(g, named, given)
+	s.buildQuestions(g, named, given)
 	return g, nil
 }
 
-// ask sets the questions of a guide. named is the body that gives the coded facts.
-func (s *Composer) ask(g *Guide, named hotline.Body, given Answers) {
-	usual := s.usual(g, named, given)
+// buildQuestions sets the questions of a guide. named is the body that gives the coded facts.
+func (s *Composer) buildQuestions(g *Guide, named hotline.Body, given Answers) {
+	usual := s.defaultAnswers(g, named, given)
 	for _, field := range g.Fields() {
 		if g.Kind == hotline.KindInquiry && field.Name == "text" {
-			continue // another question, which the field of the questions takes too
+			continue // redundant here: the field "question" takes several
 		}
 		q := Question{Field: field, Label: labelOf(g.Kind, field.Name), Usual: usual[field.Name]}
 		if q.Usual == nil && field.Default != "" {
 			q.Usual = []string{field.Default}
 		}
-		s.shape(g, &q, given)
+		s.setChoices(g, &q, given)
 		if q.Must && len(q.Choices) == 1 {
 			q.Usual = []string{q.Choices[0].Answer}
 		}
@@ -97,8 +97,8 @@ func labelOf(k hotline.Kind, name string) codebook.Key {
 	return codebook.Key("write.ask-" + name)
 }
 
-// subject reads the statement that a form is about.
-func (s *Composer) subject(ctx context.Context, g *Guide, about string) (err error) {
+// loadSubject reads the statement that a form is about.
+func (s *Composer) loadSubject(ctx context.Context, g *Guide, about string) (err error) {
 	id := ""
 	switch {
 	case g.Kind == hotline.KindDetection, g.Message.Hit != nil, about == "":
@@ -115,8 +115,8 @@ func (s *Composer) subject(ctx context.Context, g *Guide, about string) (err err
 	return nil // an unreadable subject can still be answered
 }
 
-// usual returns the proposed answers of a form, by name.
-func (s *Composer) usual(g *Guide, named hotline.Body, given Answers) Answers {
+// defaultAnswers returns the proposed answers of a form, by name.
+func (s *Composer) defaultAnswers(g *Guide, named hotline.Body, given Answers) Answers {
 	m, a := g.Message, Answers{}
 	a["status"], a["precedence"] = []string{m.Status.String()}, []string{m.Precedence.String()}
 	if m.TLP != 0 {
@@ -137,7 +137,7 @@ func (s *Composer) usual(g *Guide, named hotline.Body, given Answers) Answers {
 		a["to"] = append(a["to"], string(p))
 	}
 	if f := view.FactsOf(named); f != nil {
-		a.propose(f)
+		a.proposeFacts(f)
 	}
 	if g.Kind == hotline.KindFinal {
 		a.proposeFinal(given)
@@ -156,8 +156,8 @@ func (s *Composer) usual(g *Guide, named hotline.Body, given Answers) Answers {
 	return a
 }
 
-// propose adds the answers for coded facts.
-func (a Answers) propose(f *hotline.Facts) {
+// proposeFacts adds the answers for coded facts.
+func (a Answers) proposeFacts(f *hotline.Facts) {
 	for name, code := range map[string]uint8{"nature": f.Nature, "category": f.Category,
 		"relation": f.Relation, "actor": f.Actor, "state": f.State} {
 		if words := codeWords[name]; code > 0 && int(code) <= len(words) {
@@ -175,8 +175,8 @@ func (a Answers) propose(f *hotline.Facts) {
 	}
 }
 
-// proposeFinal takes back the proposals that a final report would turn into another claim: that
-// the event goes on, and that the first measures are those against a recurrence.
+// proposeFinal removes the defaults that would mean something else in a final report: the state
+// "ongoing", and the initial measures, which would read as measures against a recurrence.
 func (a Answers) proposeFinal(given Answers) {
 	delete(a, "measures")
 	states := codeWords["state"]
@@ -199,8 +199,8 @@ func (a Answers) proposeHit(h *hotline.Hit) {
 	if h.Direction != hotline.HitOutbound {
 		return
 	}
-	a["relation"], a["network"] = codeWords["relation"][:1], hosts(h.From)
-	if text := unlisted(h, ""); text != "" {
+	a["relation"], a["network"] = codeWords["relation"][:1], hostPrefixes(h.From)
+	if text := omittedAddressesNote(h, ""); text != "" {
 		a["note"] = []string{text}
 	}
 }
@@ -208,14 +208,14 @@ func (a Answers) proposeHit(h *hotline.Hit) {
 // times lists the answers that are a time.
 var times = []string{"detected", "began", "ended", "begins", "until", "wanted", "proposed", "closes", "record"}
 
-// shape sets the choices and the limits of a question.
-func (s *Composer) shape(g *Guide, q *Question, given Answers) {
+// setChoices sets the choices and the limits of a question.
+func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 	rules := g.Kind.Rules()
 	below := strings.EqualFold(given.Text("verdict"), verdictWords[hotline.BelowThreshold-1])
 	q.Must, q.Time = needsAnswer(g.Kind, q.Name), slices.Contains(times, q.Name)
 	switch q.Name {
 	case "to", "notify":
-		q.Choices = s.parties(g.Kind)
+		q.Choices = s.addresseeChoices(g.Kind)
 		if below {
 			q.Choices = []Choice{}
 		}
@@ -230,28 +230,28 @@ func (s *Composer) shape(g *Guide, q *Question, given Answers) {
 		}
 		q.Must = !below && (q.Name == "notify" || g.To == Chosen)
 	case "status":
-		q.Choices = coded("status", statusWords)
+		q.Choices = codeChoices("status", statusWords)
 		if g.Subject != nil {
-			q.Choices = coded("status", q.Usual) // a case has one status
+			q.Choices = codeChoices("status", q.Usual) // a case has one status
 		}
 	case "precedence":
-		q.Choices = coded("precedence", precedenceWords)
+		q.Choices = codeChoices("precedence", precedenceWords)
 	case "case", "seat":
-		s.shapeSeat(g, q, given)
+		s.setSeatChoices(g, q, given)
 	case "tlp":
-		for _, word := range g.Message.labels() {
+		for _, word := range g.Message.allowedLabels() {
 			q.Choices = append(q.Choices,
 				Choice{Answer: word, Text: codebook.Key("tlp.tlp-" +
 					strings.ToLower(strings.ReplaceAll(word, "+", "-")))})
 		}
 	case "releaser":
-		q.Choices, q.Must = s.releasers(rules), !s.alone(g, given)
+		q.Choices, q.Must = s.releaserChoices(rules), !s.oneSignerSuffices(g, given)
 	case "reason":
-		q.Choices = coded("reason", reasons(g.Kind))
+		q.Choices = codeChoices("reason", reasons(g.Kind))
 	case "disposition":
-		q.Choices = coded("disposition", dispositions(rules))
+		q.Choices = codeChoices("disposition", dispositions(rules))
 	case "verdict":
-		q.Choices = coded("verdict", verdictWords)
+		q.Choices = codeChoices("verdict", verdictWords)
 		if s.mustNotify(given) {
 			q.Choices = q.Choices[:1]
 		}
@@ -270,7 +270,7 @@ func (s *Composer) shape(g *Guide, q *Question, given Answers) {
 		}
 	default:
 		if words := codeWords[q.Name]; words != nil {
-			q.Choices = coded(groupOf(q.Name), sensible(q.Name, words, given))
+			q.Choices = codeChoices(codebookGroup(q.Name), consistentCodes(q.Name, words, given))
 		}
 		if g.Kind == hotline.KindAssessment && slices.Contains(factsOfVerdict, q.Name) {
 			q.Must = !below
@@ -281,20 +281,20 @@ func (s *Composer) shape(g *Guide, q *Question, given Answers) {
 	}
 }
 
-// shapeSeat sets the choices of a seat. A handover passes a case to a seat, so without seats only
-// the desk passes.
-func (s *Composer) shapeSeat(g *Guide, q *Question, given Answers) {
+// setSeatChoices sets the choices of a seat. Without seats (before suite 2) a handover can pass
+// only the whole desk, not a case.
+func (s *Composer) setSeatChoices(g *Guide, q *Question, given Answers) {
 	passes := g.Kind == hotline.KindHandover
 	switch {
 	case s.Convention().Suite < hotline.Suite2 && (passes || q.Name == "seat"):
 		q.Choices = []Choice{}
 	case q.Name == "seat":
-		q.Choices, q.Must = coded("seat", seatWords), passes && given.Text("case") != ""
+		q.Choices, q.Must = codeChoices("seat", seatWords), passes && given.Text("case") != ""
 	}
 }
 
-// coded returns the choices of coded words.
-func coded(group string, words []string) []Choice {
+// codeChoices returns the choices of coded words.
+func codeChoices(group string, words []string) []Choice {
 	list := []Choice{}
 	for _, word := range words {
 		list = append(list, Choice{Answer: word, Text: codebook.Key(group + "." + strings.ToLower(word))})
@@ -302,17 +302,17 @@ func coded(group string, words []string) []Choice {
 	return list
 }
 
-// groupOf returns the group of a coded answer in the codebook.
-func groupOf(name string) string {
+// codebookGroup returns the group of a coded answer in the codebook.
+func codebookGroup(name string) string {
 	if name == "form" {
 		return string(codebook.Assistance)
 	}
 	return name
 }
 
-// sensible leaves out the codes that contradict the other answers: an accident has no actor, and is
-// neither a crime nor terrorism.
-func sensible(name string, words []string, given Answers) []string {
+// consistentCodes leaves out the codes that contradict the other answers: an accident has no actor,
+// and is neither a crime nor terrorism.
+func consistentCodes(name string, words []string, given Answers) []string {
 	if given.Text("nature") != "accident" {
 		return words
 	}
@@ -340,18 +340,17 @@ func (s *Composer) mustNotify(a Answers) bool {
 	return a.Text("always") != "" || threshold != 0 && yes >= threshold
 }
 
-// alone reports whether one officer suffices for the statement as answered so far.
-func (s *Composer) alone(g *Guide, given Answers) bool {
+// oneSignerSuffices reports whether one officer suffices for the statement as answered so far.
+func (s *Composer) oneSignerSuffices(g *Guide, given Answers) bool {
 	m := *g.Message
-	if choose(given, "status", statusWords, &m.Status) != nil ||
-		choose(given, "precedence", precedenceWords, &m.Precedence) != nil {
+	if setCode(given, "status", statusWords, &m.Status) != nil ||
+		setCode(given, "precedence", precedenceWords, &m.Precedence) != nil {
 		return false
 	}
-	return s.enoughSigners(&m) == nil
+	return s.checkSigners(&m) == nil
 }
 
-// needsAnswer reports whether the statement needs an answer to a field: one of the header that its
-// kind demands, or one of the body that is never left out and has no usual value.
+// needsAnswer reports whether a form field is required for a kind of statement.
 func needsAnswer(k hotline.Kind, name string) bool {
 	switch name {
 	case "reason", "disposition", "verdict":

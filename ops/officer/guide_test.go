@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// guided returns the questions of a form for an officer of XA, in a convention that two answers of
-// yes make a case notifiable.
+// guided returns the questions of a form for an officer of XA, under a convention in which two
+// "yes" answers make a case notifiable.
 func guided(t *testing.T, post string, k hotline.Kind, given Answers) (*Session, map[string]Question) {
 	t.Helper()
 	xa, xb := hotlinetest.NewParty("XA", "guide"), hotlinetest.NewParty("XB", "guide")
@@ -30,7 +30,7 @@ func guided(t *testing.T, post string, k hotline.Kind, given Answers) (*Session,
 		t.Fatal(err)
 	}
 	g := &Guide{Form: FormOf(k), Message: &Message{Kind: k, Status: hotline.Actual, Precedence: hotline.Priority}}
-	s.Composer().ask(g, nil, given)
+	s.Composer().buildQuestions(g, nil, given)
 	list := map[string]Question{}
 	for _, q := range g.Questions {
 		list[q.Name] = q

@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// Propose returns the answers of a form with the proposed ones in place of those that are not
-// given. Only an inquiry about a sensor's hit needs them: the hit holds the whole question.
+// Propose fills the missing answers of an inquiry about a sensor hit from that hit. For other forms
+// it returns given unchanged.
 func (s *Composer) Propose(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
 	if f.Kind != hotline.KindInquiry || about == "" {
 		return given, nil
@@ -45,12 +45,12 @@ func (s *Composer) Propose(ctx context.Context, f *Form, about string, given Ans
 }
 
 // proposeInquiry adds the answers with which a victim asks about a hit: the asked party and the
-// coded facts. The addresses of the own territory stay out.
+// coded facts. The addresses of our territory stay out.
 func (a Answers) proposeInquiry(h *hotline.Hit, language string) {
 	if from := h.SeenFrom(); len(from) == 1 {
 		a["to"] = []string{string(from[0])}
 	}
-	a["indicator"], a["network"] = append(slices.Clone(h.Signatures), tallyOf(h).String()), hosts(h.From)
+	a["indicator"], a["network"] = append(slices.Clone(h.Signatures), tallyOf(h).String()), hostPrefixes(h.From)
 	b := bookOf(language)
 	traffic := h.Protocol
 	if h.Port != 0 {
@@ -63,13 +63,13 @@ func (a Answers) proposeInquiry(h *hotline.Hit, language string) {
 	a["question"], a["language"] = []string{codebook.WithoutIsolates(question)}, []string{string(b.Language())}
 }
 
-// isMissing reports whether an error says that nothing bears the name.
-func isMissing(err error) bool {
+// isNotFound reports whether err has the code not-found.
+func isNotFound(err error) bool {
 	return err != nil && Explain(err).Code == string(hotline.CodeNotFound)
 }
 
-// hosts returns each address as a network of its own.
-func hosts(list []string) (networks []string) {
+// hostPrefixes converts IP addresses to single-address prefixes (/32 or /128).
+func hostPrefixes(list []string) (networks []string) {
 	for _, text := range list {
 		if addr, err := netip.ParseAddr(text); err == nil {
 			networks = append(networks, netip.PrefixFrom(addr, addr.BitLen()).String())
@@ -106,7 +106,7 @@ func asksAbout(d *view.Draft, h *hotline.Hit) bool {
 		slices.ContainsFunc(d.Statement.Header.To, func(p hotline.Party) bool { return !slices.Contains(from, p) }) {
 		return false
 	}
-	return !slices.ContainsFunc(hosts(h.From), func(n string) bool { return !slices.Contains(q.Networks, n) })
+	return !slices.ContainsFunc(hostPrefixes(h.From), func(n string) bool { return !slices.Contains(q.Networks, n) })
 }
 
 // Asked returns the drafts that ask about hits, by the key of the hit. Such a hit stays in triage
@@ -128,13 +128,13 @@ func (s *Reader) Asked(ctx context.Context, hits []hotline.Hit) map[string]*view
 	return asked
 }
 
-// settleAsked takes the hits out of triage about which a released draft asks.
-func (s *Signer) settleAsked(ctx context.Context, d *view.Draft) {
+// dismissAskedHits takes the hits out of triage about which a released draft asks.
+func (s *Signer) dismissAskedHits(ctx context.Context, d *view.Draft) {
 	hits, _, err := s.reader.Hits(ctx)
 	s.warn(err)
 	for i := range hits {
 		if asksAbout(d, &hits[i]) {
-			s.conn.settleHit(ctx, hits[i].Key)
+			s.conn.dismissHit(ctx, hits[i].Key)
 		}
 	}
 }

@@ -30,13 +30,13 @@ func Homes(home string) ([]string, error) {
 		}
 	}
 	if len(list) == 0 {
-		list = append(list, home) // Load names the missing key
+		list = append(list, home) // so that Load reports the missing settings
 	}
 	return list, nil
 }
 
-// nameOf returns the name of a directory as the short name of an instrument.
-func nameOf(dir string) string {
+// instrumentName derives the short name of a convention from its directory.
+func instrumentName(dir string) string {
 	name := strings.Map(func(r rune) rune {
 		if strings.ContainsRune(instrumentLetters, r) {
 			return r
@@ -46,9 +46,9 @@ func nameOf(dir string) string {
 	return name[:min(len(name), maxInstrument)]
 }
 
-// Closed is the failure of an instrument that could not be opened.
+// Closed is the error for a convention whose session could not be opened.
 type Closed struct {
-	Name string // of its directory
+	Name string // name of its directory
 	Err  error
 }
 
@@ -82,13 +82,13 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 		s, err := Open(ctx, one)
 		if err != nil {
 			if errors.Is(err, token.ErrPIN) {
-				typed.forget() // one slip must not cost two of the token's tries
+				typed.forget() // one typo must not use up two of the token's attempts
 			}
 			failed = append(failed, &Closed{filepath.Base(home), err})
 			continue
 		}
 		if s.Settings.Name == "" && home != o.Home {
-			s.Settings.Name = nameOf(home)
+			s.Settings.Name = instrumentName(home)
 		}
 		open = append(open, s)
 	}

@@ -15,12 +15,11 @@ import (
 	"example.org/hotline/ops/officer/internal/agent"
 )
 
-// tries is the number of times that an officer may type a passphrase.
-const tries = 3
+// passphraseAttempts is the number of times that an officer may type a passphrase.
+const passphraseAttempts = 3
 
-// openKey returns the officer's key. Every other part of a session only calls its two methods, so
-// the key may lie outside this process. A key with a typed passphrase is handed to an agent, which
-// then holds the key for the sitting.
+// openKey returns the officer's key from a token, a running agent or the key file. If the
+// passphrase was typed, it starts an agent so that later commands need not ask again.
 func openKey(settings *Settings, o *Options) (keys.Signer, error) {
 	source := cmp.Or(o.Passphrase, settings.Passphrase)
 	if token.IsAddress(settings.Key) {
@@ -28,20 +27,20 @@ func openKey(settings *Settings, o *Options) (keys.Signer, error) {
 	}
 	kept := source == "prompt" && o.Keep != nil && settings.sitting > 0
 	if kept {
-		if key := agentOf(settings); key != nil {
+		if key := keyFromAgent(settings); key != nil {
 			return key, nil
 		}
 	}
 	key, pass, err := unlock(settings.Key, source, o.Ask)
 	defer clear(pass)
 	if err != nil {
-		return nil, err // not key: a nil *Private in an interface is not nil
+		return nil, err // a literal nil: a nil *Private would make a non-nil interface
 	}
 	if !kept {
 		return key, nil
 	}
 	err = o.Keep(pass)
-	if held := agentOf(settings); held != nil {
+	if held := keyFromAgent(settings); held != nil {
 		return held, nil
 	}
 	if o.Warn != nil {
@@ -86,7 +85,7 @@ func tokenOf(home string) token.Address {
 type typedSecrets map[secretFor][]byte
 
 type secretFor struct {
-	token token.Address // zero: key files
+	token token.Address // zero means key files
 	label string
 }
 
@@ -121,7 +120,7 @@ func (t typedSecrets) forget() {
 
 // unlock opens a key file. After a wrong passphrase it asks again.
 func unlock(path, source string, ask func(string) ([]byte, error)) (key *keys.Private, pass []byte, err error) {
-	for range tries {
+	for range passphraseAttempts {
 		if pass, err = keys.Passphrase(source, ask); err != nil {
 			return nil, nil, err
 		}
@@ -133,8 +132,8 @@ func unlock(path, source string, ask func(string) ([]byte, error)) (key *keys.Pr
 	return key, pass, err
 }
 
-// agentOf returns the key that an agent holds, or nil if none holds the key of the settings.
-func agentOf(settings *Settings) keys.Signer {
+// keyFromAgent returns the key that an agent holds, or nil if none holds the key of the settings.
+func keyFromAgent(settings *Settings) keys.Signer {
 	key, err := agent.Dial(settings.Home)
 	if err != nil {
 		return nil

@@ -20,7 +20,7 @@ import (
 func TestTokenGetsNoOtherSecret(t *testing.T) {
 	const pinA, pinB = `PIN of the token "A"`, `PIN of the token "B"`
 	for _, c := range []struct {
-		tokens []string // of each convention; "": a key file
+		tokens []string // of each convention; "" means a key file
 		flag   bool     // --passphrase file:
 		asked  []string
 	}{
@@ -34,7 +34,7 @@ func TestTokenGetsNoOtherSecret(t *testing.T) {
 			slices.Sort(homes)
 			for i, home := range homes {
 				key := ""
-				if c.tokens[i] != "" { // the PIN is read before the module is missed
+				if c.tokens[i] != "" { // the PIN is asked for before the missing module is noticed
 					key = "pkcs11:token=" + c.tokens[i] + ";object=key?module-path=none.so"
 				}
 				path := filepath.Join(home, SettingsFile)

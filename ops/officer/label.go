@@ -13,16 +13,16 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-func isReport(h *hotline.Hit) bool {
+func isImportedReport(h *hotline.Hit) bool {
 	return h != nil && (h.Source == sensor.SourceSTIX || h.Source == sensor.SourceMISP)
 }
 
-// sourceLabels holds the strictest label that reports of other teams put on each address. A report
-// that is issued again with another label gives new hits, which wait beside the old ones.
+// sourceLabels maps each address to the strictest TLP label that imported reports give it. A report
+// reissued with another label creates new hits while the old ones still wait.
 type sourceLabels map[string]hotline.TLP
 
 func (l sourceLabels) add(h *hotline.Hit) {
-	if isReport(h) {
+	if isImportedReport(h) {
 		label := policy.HitLabel(h)
 		for _, address := range h.From {
 			l[address] = policy.Stricter(l[address], label)
@@ -32,7 +32,7 @@ func (l sourceLabels) add(h *hotline.Hit) {
 
 // apply notes a stricter label in the hit of a report, so that its case takes that label.
 func (l sourceLabels) apply(h *hotline.Hit) {
-	if !isReport(h) {
+	if !isImportedReport(h) {
 		return
 	}
 	own := cmp.Or(policy.HitLabel(h), hotline.TLPAmber)
@@ -57,15 +57,16 @@ func relabel(hits []hotline.Hit) {
 	}
 }
 
-// relabelByAdopted does the same with the hits that recent detections took out of the queue.
+// relabelByAdopted narrows the TLP label of a hit to that of hits with the same sources that recent
+// detections adopted.
 func (s *Reader) relabelByAdopted(ctx context.Context, h *hotline.Hit) {
-	if !isReport(h) {
+	if !isImportedReport(h) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, reportsWait)
 	defer cancel()
 	labels := sourceLabels{}
-	_ = s.reported(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
+	_ = s.findRecentReport(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
 		if d, ok := body.(*hotline.Detection); ok {
 			labels.add(d.Hit)
 		}
@@ -74,9 +75,9 @@ func (s *Reader) relabelByAdopted(ctx context.Context, h *hotline.Hit) {
 	labels.apply(h)
 }
 
-// labels returns the labels that an officer may give a message, the strictest first. The label of a
-// detection is that of its case, and can only be narrowed.
-func (m *Message) labels() []string {
+// allowedLabels returns the labels that an officer may give a message, the strictest first. The
+// label of a detection is that of its case, and can only be narrowed.
+func (m *Message) allowedLabels() []string {
 	if m.Kind != hotline.KindDetection {
 		return policy.TLPWords
 	}
@@ -96,16 +97,16 @@ func (s *Reader) sourceLabel(ctx context.Context, h *hotline.Header, hit *hotlin
 	label := policy.HitLabel(hit)
 	for _, id := range slices.Compact(ids) {
 		_, st, body, err := s.Read(ctx, id.String())
-		if isMissing(err) && h.Case != nil && id == h.Case.ID {
+		if isNotFound(err) && h.Case != nil && id == h.Case.ID {
 			st, err = s.newestOfOpener(ctx, h.Case)
 		}
-		if err != nil && !concernsOne(err) {
+		if err != nil && !affectsOneStatement(err) {
 			return 0, err
 		}
 		if st == nil {
 			continue
 		}
-		// Nobody chooses the AMBER of a statement that stays in our log.
+		// AMBER on an undelivered statement is only the default, so it restricts nothing.
 		if of := &st.Header; of.Kind.Rules().Delivered || of.TLP < hotline.TLPAmber {
 			label = policy.Stricter(label, of.TLP)
 		}
@@ -133,7 +134,8 @@ func (s *Reader) newestOfOpener(ctx context.Context, in *hotline.CaseID) (st *ho
 	return st, err
 }
 
-// inheritLabel narrows the default label of a message to that of its material.
+// inheritLabel narrows the default TLP label of a message to the strictest label of its hit, case
+// and referenced statement.
 func (s *Composer) inheritLabel(ctx context.Context, m *Message) error {
 	label, err := s.reader.sourceLabel(ctx, &hotline.Header{Case: m.Case, Re: m.Re}, m.Hit)
 	if label != 0 && label < cmp.Or(m.TLP, hotline.TLPAmber) {

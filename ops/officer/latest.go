@@ -10,10 +10,9 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// latest calls take for the accepted statements of a kind that were logged from a time on, the
-// newest first. take reports whether a statement replaces the older ones of its party. The order of
-// signing decides, not the order of arrival: an envelope can bring an old statement after a newer
-// one. A statement without a valid signature is left out, and keeps no other back.
+// latest calls take for each accepted, verified statement of a kind logged since a time, newest
+// first. Once take returns true, statements that the same party signed earlier are skipped. Signing
+// time decides, because an envelope can deliver an old statement late.
 func (s *Reader) latest(ctx context.Context, k hotline.Kind, since hotline.Time,
 	take func(it *desk.InboxItem, body hotline.Body) (replaces bool)) error {
 	return s.latestOrSkipped(ctx, k, since, func(*desk.InboxItem, error) {}, take)
@@ -24,14 +23,15 @@ func (s *Reader) latest(ctx context.Context, k hotline.Kind, since hotline.Time,
 func (s *Reader) latestOrSkipped(ctx context.Context, k hotline.Kind, since hotline.Time,
 	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (replaces bool),
 ) error {
-	signed := map[hotline.Party]hotline.Time{} // of the statement that replaces the older ones
+	// per party, the signing time of the newest statement taken
+	signed := map[hotline.Party]hotline.Time{}
 	return s.conn.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
 		func(it *desk.InboxItem) (bool, error) {
 			if it.Time < since {
 				return false, nil
 			}
 			if it.Kind != k || it.Time < signed[it.From] {
-				// no newer one was signed before that time
+				// Logged before the taken one was signed, so it cannot be newer.
 				return true, nil
 			}
 			if it.Code != "" {
@@ -46,9 +46,9 @@ func (s *Reader) latestOrSkipped(ctx context.Context, k hotline.Kind, since hotl
 			if unreadable {
 				err = errors.New(view.OneLine(v.Unreadable))
 			}
-			if unreadable || concernsOne(err) {
+			if unreadable || affectsOneStatement(err) {
 				skip(it, err)
-				s.warn(leftOut(it.Kind, it.ID, it.From, err))
+				s.warn(skippedWarning(it.Kind, it.ID, it.From, err))
 				return true, nil
 			}
 			if err != nil {
@@ -61,18 +61,18 @@ func (s *Reader) latestOrSkipped(ctx context.Context, k hotline.Kind, since hotl
 		})
 }
 
-// leftOut returns the warning about a statement that a list leaves out; nil: there is no cause.
-func leftOut(k hotline.Kind, id hotline.ID, from hotline.Party, cause error) error {
+// skippedWarning returns the warning that a list omits a statement, or nil if cause is nil.
+func skippedWarning(k hotline.Kind, id hotline.ID, from hotline.Party, cause error) error {
 	if cause == nil {
 		return nil
 	}
 	return fmt.Errorf("%s %s of %s is left out: %w", k, id.Short(), from, cause)
 }
 
-// concernsOne reports whether an error is the fault of one statement, so that a list goes on
-// without it. Other errors concern the group or the line.
-func concernsOne(err error) bool {
-	var own *Failure // a check on this machine
+// affectsOneStatement reports whether an error is the fault of one statement, so that a list
+// continues without it. Other errors concern the group or the line.
+func affectsOneStatement(err error) bool {
+	var own *Failure // a local check failed
 	var r *hotline.Refusal
 	return errors.As(err, &own) || desk.Decided(err) || errors.Is(err, desk.ErrAnswer) ||
 		errors.As(err, &r) && r.Code == hotline.CodeInternal

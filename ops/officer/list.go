@@ -10,14 +10,14 @@ import (
 
 // Filter chooses statements of the log.
 type Filter struct {
-	Kinds     []hotline.Kind // nil: every kind
-	Party     hotline.Party  // author or addressee; "": any
+	Kinds     []hotline.Kind // nil means every kind
+	Party     hotline.Party  // author or addressee; "" means any
 	Since     hotline.Time   // entered at this time or later
-	LineTests bool           // line tests and their replies too, without Kinds
+	LineTests bool           // include line tests and their replies; ignored if Kinds is set
 }
 
-// takes reports whether the filter chooses a statement.
-func (f *Filter) takes(it *desk.InboxItem) bool {
+// matches reports whether the filter chooses a statement.
+func (f *Filter) matches(it *desk.InboxItem) bool {
 	switch {
 	case f.Kinds != nil && !slices.Contains(f.Kinds, it.Kind):
 		return false
@@ -37,7 +37,7 @@ func (s *Connection) List(ctx context.Context, f *Filter, limit, before uint64) 
 		if it.Time < f.Since {
 			return false, nil
 		}
-		if f.takes(it) {
+		if f.matches(it) {
 			if v.More = uint64(len(v.Items)) == limit; v.More {
 				return false, nil
 			}

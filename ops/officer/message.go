@@ -16,7 +16,7 @@ type Message struct {
 	Kind        hotline.Kind
 	Status      hotline.Status
 	Precedence  hotline.Precedence
-	TLP         hotline.TLP // 0: AMBER
+	TLP         hotline.TLP // 0 means AMBER
 	To          []hotline.Party
 	Notify      []hotline.Party
 	Case        *hotline.CaseID
@@ -24,57 +24,58 @@ type Message struct {
 	Detected    hotline.Time
 	Assessed    hotline.Time
 	Verdict     hotline.Verdict
-	Answers     []bool // to the decision questions, in an assessment
-	Always      uint64 // number of the always-notifiable item, in an assessment; 0: none
+	Answers     []bool // answers to the decision questions of an assessment
+	Always      uint64 // number of the always-notifiable item, in an assessment; 0 means none
 	Reason      hotline.Code
 	Disposition hotline.Disposition
-	// addressed, or for which the last author acts; 0: the party as a whole
+	// the seats addressed, or those the last author acts for; 0 means the whole party
 	Seats    hotline.Seats
 	Cause    uint64           // entry that a late reason explains
-	Cosigner *hotline.Officer // signs after this officer; nil: one signature is enough
+	Cosigner *hotline.Officer // signs after this officer; nil means one signature is enough
 	Hit      *hotline.Hit     // sensor hit that the message is about: it leaves triage
 	Body     hotline.Body
-	File     string // path of the file that follows the evidence; "": none
+	File     string // path of the file that follows the evidence; "" means none
 
-	toAll bool              // Everybody was given in place of the parties
-	head  *hotline.PeerHead // of the addressee; nil: Prepare asks the group for it
+	toAll bool              // Everybody was given instead of the parties
+	head  *hotline.PeerHead // head of the addressee's log; if nil, Prepare asks the group
 }
 
 // Unsigned is a complete statement without a signature: exactly the content that Sign signs.
 type Unsigned struct {
 	Header hotline.Header
 	Body   hotline.Body
-	// the same for further addressees, if they are more than one statement can have
+	// copies for the addressees that don't fit in this statement
 	Further []*Unsigned
-	Told    []hotline.Party // parties that have the same by an earlier try, which stopped midway
+	// parties that an interrupted attempt has already reached
+	Told    []hotline.Party
 	payload []byte
-	signed  []byte // by that try; nil: not signed yet
-	act     *act   // nil: one statement suffices
+	signed  []byte // set if an interrupted attempt has already signed it
+	act     *act   // nil if one statement suffices
 }
 
-// Prepare makes the statement of a message. The body is sealed to the own party, the addressees and
-// the parties to notify, with the sealing keys of verified directories. If the same message was
-// sent before and stopped midway, the result tells only the parties without it.
+// Prepare builds the unsigned statement for a message, and encrypts its body to our party, the
+// addressees and the parties to notify. If an earlier attempt was interrupted, the result addresses
+// only the parties that it did not reach.
 func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
-	parts := m.parts()
+	parts := m.split()
 	if len(parts) == 1 && (!m.toAll || len(m.Notify) == 0) {
-		// of an assessment to all, this may be the rest
+		// An assessment to all is excluded here, because it may be resuming an act.
 		u, err := s.prepare(ctx, m, s.Time())
 		if err == nil && m.Cosigner != nil {
 			err = s.refuseDrafted(ctx, u)
 		}
 		return u, err
 	}
-	a, err := s.resume(ctx, m)
+	a, err := s.resumeAct(ctx, m)
 	if err != nil {
 		return nil, err
 	}
 	issued, list := s.Time(), a.left
 	if m.Cosigner != nil && a.Issued != 0 {
-		issued = a.Issued // one release takes all drafts with the same time
+		issued = a.Issued // drafts with the same issue time are released together
 	}
-	if m = a.rest(m); m != nil {
-		for _, part := range m.parts() {
+	if m = a.remaining(m); m != nil {
+		for _, part := range m.split() {
 			u, err := s.prepare(ctx, part, issued)
 			if err != nil {
 				return nil, err
@@ -83,19 +84,20 @@ func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 		}
 	}
 	if len(list) == 0 {
-		return nil, Say(hotline.CodeDuplicate, groupMoves[hotline.CodeDuplicate], "all-told")
+		return nil, Say(hotline.CodeDuplicate, groupHints[hotline.CodeDuplicate], "all-told")
 	}
 	first := list[0]
-	first.Further, first.act, first.Told = list[1:], a, a.told()
+	first.Further, first.act, first.Told = list[1:], a, a.reachedParties()
 	if len(first.Told) > 0 {
-		s.warn(Say(hotline.CodeDuplicate, "", "goes-on", "count", len(first.Told), "parties", view.JoinParties(first.Told)))
+		s.warn(Say(hotline.CodeDuplicate, "", "goes-on", "count", len(first.Told), "parties",
+			view.JoinParties(first.Told)))
 	}
 	return first, nil
 }
 
 func (s *Composer) prepare(ctx context.Context, m *Message, issued hotline.Time) (*Unsigned, error) {
 	if err := m.Body.Validate(); err != nil {
-		return nil, wrongInput(err)
+		return nil, invalidBody(err)
 	}
 	if slices.Contains(m.To, s.Party()) || slices.Contains(m.Notify, s.Party()) {
 		return nil, Say(hotline.CodeWrongAddressee, "hotline documents lists the other parties",
@@ -130,12 +132,12 @@ func (s *Composer) prepare(ctx context.Context, m *Message, issued hotline.Time)
 	return &Unsigned{Header: h, Body: m.Body, payload: payload}, nil
 }
 
-// refuseDrafted refuses a statement that a waiting draft holds already: released twice, one event
-// would pass for two.
+// refuseDrafted refuses a statement that duplicates a waiting draft: if both were released, one
+// event would look like two.
 func (s *Composer) refuseDrafted(ctx context.Context, u *Unsigned) error {
-	drafts, _ := s.reader.Drafts(ctx) // a draft that cannot be read here stops no warning
+	drafts, _ := s.reader.Drafts(ctx) // an error here must not block a warning
 	for i := range drafts {
-		if d := &drafts[i]; says(d, &u.Header, u.Body) {
+		if d := &drafts[i]; hasSameContent(d, &u.Header, u.Body) {
 			return Say(hotline.CodeDuplicate, "hotline withdraw "+d.Statement.ID.Short()+" takes it back",
 				"drafted-already", "id", d.Statement.ID.Short())
 		}
@@ -143,8 +145,8 @@ func (s *Composer) refuseDrafted(ctx context.Context, u *Unsigned) error {
 	return nil
 }
 
-// wrongInput is the failure of a body that this officer has written.
-func wrongInput(err error) *Failure {
+// invalidBody is the failure of a body that this officer has written.
+func invalidBody(err error) *Failure {
 	f := *ExplainFile(err)
 	if f.Code == string(hotline.CodeMalformed) {
 		f.Next = "correct your answers and try again"

@@ -12,9 +12,10 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// SendNetworks tells parties the networks of the own party, with as many statements as the list
-// takes. to may be Everybody.
-func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix, to []hotline.Party) (all *view.Sent, err error) {
+// SendNetworks tells parties the networks of our party, with as many statements as the list takes.
+// to may be Everybody.
+func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix,
+	to []hotline.Party) (all *view.Sent, err error) {
 	parts, id := networkParts(sensor.Summarise(list))
 	if len(parts) == 0 || len(parts) > hotline.MaxNetworkParts {
 		return nil, SayWrong("", "networks-size", "count", len(list), "most", hotline.MaxNetworkParts)
@@ -22,7 +23,7 @@ func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix, to []hot
 	for i, text := range parts {
 		m := &Message{Kind: hotline.KindNetworks, Status: hotline.Actual, Precedence: hotline.Routine, To: to,
 			Body: &hotline.Networks{List: id, Part: uint64(i + 1), Parts: uint64(len(parts)), Networks: text}}
-		s.composer.everybody(m)
+		s.composer.expandEverybody(m)
 		sent, err := s.Deliver(ctx, m)
 		if err != nil {
 			return nil, err
@@ -59,7 +60,7 @@ func networkParts(list []netip.Prefix) (parts []hotline.NetworkText, id hotline.
 
 // NetworkList is the newest complete list of networks of a party.
 type NetworkList struct {
-	Sent     hotline.Time        `json:"sent"` // entry of its newest part here
+	Sent     hotline.Time        `json:"sent"` // when its newest part was logged here
 	Networks hotline.NetworkText `json:"networks"`
 }
 
@@ -79,7 +80,7 @@ func (s *Reader) Networks(ctx context.Context) (map[hotline.Party]*NetworkList, 
 			parts[of], newest[of] = map[uint64]hotline.NetworkText{}, it.Time
 		}
 		parts[of][n.Part] = n.Networks
-		text, whole := joined(parts[of], n)
+		text, whole := joinNetworkParts(parts[of], n)
 		if whole {
 			found[it.From] = &NetworkList{newest[of], text}
 		}
@@ -89,9 +90,9 @@ func (s *Reader) Networks(ctx context.Context) (map[hotline.Party]*NetworkList, 
 	return found, err
 }
 
-// joined returns the whole list to which a part belongs; false: parts are missing, or do not fit
-// together.
-func joined(parts map[uint64]hotline.NetworkText, of *hotline.Networks) (hotline.NetworkText, bool) {
+// joinNetworkParts returns the whole list to which a part belongs; false means parts are missing,
+// or do not fit together.
+func joinNetworkParts(parts map[uint64]hotline.NetworkText, of *hotline.Networks) (hotline.NetworkText, bool) {
 	if uint64(len(parts)) < of.Parts {
 		return "", false
 	}

@@ -50,7 +50,7 @@ func (s *Reader) InboxRows(ctx context.Context, page []desk.InboxItem, limit uin
 	var list []view.InboxRow
 	for i := range items {
 		it := &items[i]
-		switch n := slices.IndexFunc(rows, func(row desk.DutyRow) bool { return folds(&row, it) }); {
+		switch n := slices.IndexFunc(rows, func(row desk.DutyRow) bool { return rowCovers(&row, it) }); {
 		case n < 0:
 			list = append(list, view.InboxRow{Item: it})
 		case rows[n].Duty.Subject == it.ID:
@@ -60,8 +60,8 @@ func (s *Reader) InboxRows(ctx context.Context, page []desk.InboxItem, limit uin
 	return list, nil
 }
 
-// folds reports whether a waiting statement is one of the many in a row.
-func folds(row *desk.DutyRow, it *desk.InboxItem) bool {
+// rowCovers reports whether a waiting statement is one of the many in a row.
+func rowCovers(row *desk.DutyRow, it *desk.InboxItem) bool {
 	d := &row.Duty
 	return row.Count > 1 && it.Ack != nil && !it.Ack.Acknowledged &&
 		it.From == d.Peer && it.Status == d.Status && it.Precedence == d.Precedence &&

@@ -11,8 +11,7 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// WeekOf returns the begin of the week that holds a day, or of the last week that is over if day is
-// "".
+// WeekOf returns the start of the week that contains day, or of the last full week if day is "".
 func WeekOf(day string, now hotline.Time) (hotline.Time, error) {
 	if day == "" {
 		return hotline.LastWeek(now), nil
@@ -27,7 +26,7 @@ func WeekOf(day string, now hotline.Time) (hotline.Time, error) {
 // Picture counts our events in a week (SPEC §4.42): those of the hits in triage, and of our ACTUAL
 // detections and inquiries. It refuses a week that is not over.
 func (s *Reader) Picture(ctx context.Context, week hotline.Time) (*hotline.Picture, error) {
-	if err := s.needsPicture(); err != nil {
+	if err := s.checkHasPicture(); err != nil {
 		return nil, err
 	}
 	of := &hotline.Picture{Week: week}
@@ -108,18 +107,18 @@ func (s *Reader) loggedSightings(ctx context.Context, since hotline.Time) (detec
 // Share returns the message that tells parties a picture. to may be Everybody.
 func (s *Composer) Share(p *hotline.Picture, to ...hotline.Party) *Message {
 	m := &Message{Kind: hotline.KindPicture, Status: hotline.Actual, Precedence: hotline.Routine, To: to, Body: p}
-	s.everybody(m)
+	s.expandEverybody(m)
 	return m
 }
 
-// Pictures returns the newest picture of each party about a week, with the own party. Picture is
-// nil for a party without a readable one. It verifies the signature of each statement.
+// Pictures returns the newest picture of each party about a week, with our party. Picture is nil
+// for a party without a readable one. It verifies the signature of each statement.
 func (s *Reader) Pictures(ctx context.Context, week hotline.Time) ([]view.PartyPicture, error) {
-	if err := s.needsPicture(); err != nil {
+	if err := s.checkHasPicture(); err != nil {
 		return nil, err
 	}
 	list := []view.PartyPicture{{Party: s.Party()}}
-	for _, c := range s.parties(hotline.KindPicture) {
+	for _, c := range s.addresseeChoices(hotline.KindPicture) {
 		list = append(list, view.PartyPicture{Party: hotline.Party(c.Answer)})
 	}
 	at := map[hotline.Party]*view.PartyPicture{}

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/internal/signers"
 )
 
-// Profile answers who the officer is and what the documents allow. It has neither key nor network.
+// Profile says who the officer is and what the documents allow. It has neither key nor network.
 type Profile struct {
 	Settings  *Settings
 	Documents *ceremony.Documents
@@ -44,9 +44,9 @@ func (s *Profile) MayTriage() bool {
 	return s.Self.Has(hotline.Operator, hotline.Releaser, hotline.Authority)
 }
 
-// postOf returns the address for envelopes to a party, or nil if the group of the party gives
-// receipts for them.
-func (s *Profile) postOf(p hotline.Party) *string {
+// postalAddress returns the address for envelopes to a party, or nil if the group of the party
+// gives receipts for them.
+func (s *Profile) postalAddress(p hotline.Party) *string {
 	d := s.Documents.Directory(p)
 	if d == nil || d.KeepsLog() && !s.Offline() {
 		return nil
@@ -103,8 +103,8 @@ func (s *Profile) MaySign(f *Form) bool {
 		c.Excludes(s.Party(), &hotline.Header{Kind: f.Kind}) == ""
 }
 
-// parties lists the parties to which a kind can go.
-func (s *Profile) parties(k hotline.Kind) []Choice {
+// addresseeChoices lists the parties to which a kind can go.
+func (s *Profile) addresseeChoices(k hotline.Kind) []Choice {
 	list := []Choice{}
 	c := s.Convention()
 	for _, m := range c.Parties {
@@ -115,8 +115,8 @@ func (s *Profile) parties(k hotline.Kind) []Choice {
 	return list
 }
 
-// releasers lists the officers who can sign after this one.
-func (s *Profile) releasers(rules *hotline.Rules) []Choice {
+// releaserChoices lists the officers who can sign after this one.
+func (s *Profile) releaserChoices(rules *hotline.Rules) []Choice {
 	list := []Choice{}
 	now := s.Time()
 	for _, o := range s.Directory().Officers {
@@ -131,7 +131,7 @@ func (s *Profile) releasers(rules *hotline.Rules) []Choice {
 }
 
 // Successors returns the officers that can take over the desk from this one.
-func (s *Profile) Successors() []Choice { return s.releasers(hotline.KindHandover.Rules()) }
+func (s *Profile) Successors() []Choice { return s.releaserChoices(hotline.KindHandover.Rules()) }
 
 // Adoptable reports whether a statement is an inquiry that this officer can adopt as a detection.
 func (s *Profile) Adoptable(st *hotline.Statement) bool {
@@ -153,9 +153,9 @@ func (s *Profile) Reachable(to []hotline.Party) []hotline.Party {
 // HasPicture reports whether the convention in force has the shared picture.
 func (s *Profile) HasPicture() bool { return s.Convention().Suite >= hotline.KindPicture.Rules().Suite }
 
-// needsPicture refuses a convention without the shared picture: its parties would wrongly seem
+// checkHasPicture refuses a convention without the shared picture: its parties would wrongly seem
 // silent.
-func (s *Profile) needsPicture() error {
+func (s *Profile) checkHasPicture() error {
 	if s.HasPicture() {
 		return nil
 	}
@@ -166,10 +166,10 @@ func (s *Profile) needsPicture() error {
 // MayShare reports whether this officer can sign a picture under the convention in force.
 func (s *Profile) MayShare() bool { return s.MaySign(&Form{Kind: hotline.KindPicture}) }
 
-// Party returns the own party.
+// Party returns our party.
 func (s *Profile) Party() hotline.Party { return hotline.Party(s.Settings.Party) }
 
-// Directory returns the newest own directory, or nil.
+// Directory returns our newest directory, or nil.
 func (s *Profile) Directory() *hotline.SignedDirectory { return s.Documents.Directory(s.Party()) }
 
 // Time returns this machine's clock in the unit of the protocol.
@@ -190,8 +190,8 @@ func (s *Profile) AuthorName(st *hotline.Statement) string {
 // Proof returns view.Verified, or why the signatures of a statement are invalid.
 func (s *Profile) Proof(st *hotline.Statement) string { return signers.Proof(s.Documents, st) }
 
-// Offline reports whether the own party keeps no log: then this machine answers, and envelopes
-// carry every statement.
+// Offline reports whether our party keeps no log: then this machine answers, and envelopes carry
+// every statement.
 func (s *Profile) Offline() bool { return !s.Directory().KeepsLog() }
 
 // Verify checks the signatures of a statement, and of the assessment inside an automatic alert.
@@ -202,6 +202,6 @@ func (s *Profile) Author(b *codebook.Book, from hotline.Party, id keys.ID) strin
 	return signers.Author(s.Documents, b, from, id)
 }
 
-// minDrift is the least difference between two clocks that counts. A slow network delays an answer
-// for less.
+// minDrift is the smallest clock difference worth reporting, in milliseconds. Network delay stays
+// below it.
 const minDrift = 10_000

@@ -17,18 +17,19 @@ func (s *Session) Publish(ctx context.Context, raw []byte) error {
 	return err
 }
 
-// Import is Publish, and says what a directory changes. With lockOut, a directory of ours may leave
-// no officer able to act.
+// Import is like Publish, and also returns what a directory changes. It refuses a directory that
+// leaves none of our officers able to act, unless lockOut is set.
 func (s *Session) Import(ctx context.Context, raw []byte, lockOut bool) (*ready.Preview, error) {
 	next := s.Documents
-	if !s.holds(raw) {
+	if !s.hasDocument(raw) {
 		var err error
 		if next, err = s.Documents.With(raw); err != nil {
 			return nil, err
 		}
 	}
 	preview := s.preview(ctx, next, raw)
-	if preview != nil && preview.LocksOut && !lockOut { // an older node would take it
+	if preview != nil && preview.LocksOut && !lockOut {
+		// check here, because an older node would accept it
 		return preview, preview.Err()
 	}
 	req := &desk.PublishRequest{Document: raw, LockOut: lockOut}
@@ -42,18 +43,18 @@ func (s *Session) Import(ctx context.Context, raw []byte, lockOut bool) (*ready.
 		return preview, err
 	}
 	*s.Documents = *next
-	return preview, s.store(raw)
+	return preview, s.storeDocument(raw)
 }
 
 // StoreHeld stores a document that the group has already, if this session holds it.
 func (s *Session) StoreHeld(raw []byte) error {
-	if !s.holds(raw) {
+	if !s.hasDocument(raw) {
 		return nil
 	}
-	return s.store(raw)
+	return s.storeDocument(raw)
 }
 
-func (s *Session) holds(raw []byte) bool {
+func (s *Session) hasDocument(raw []byte) bool {
 	return slices.ContainsFunc(s.Documents.Raw(), func(have []byte) bool { return bytes.Equal(have, raw) })
 }
 
@@ -88,7 +89,7 @@ func (s *Session) tookEffect(ctx context.Context, raw []byte, lost error) bool {
 	}
 	list, err := s.Connection().Published(ctx)
 	if hotline.CodeOf(err) == hotline.CodeDenied {
-		// The key was accepted a moment ago. Now the group acts as this directory says.
+		// Our key worked a moment ago, so the denial shows that this directory took effect.
 		return bytes.Equal(s.Directory().Raw, raw) && s.lockedOut()
 	}
 	return slices.ContainsFunc(list, func(have []byte) bool { return bytes.Equal(have, raw) })

@@ -28,8 +28,8 @@ func optionsOf(q *hotline.Question) (list []Choice) {
 	return list
 }
 
-// numberOption puts the number of an option in the place of its words. Without the question any
-// words may be an option.
+// numberOption replaces the text of a chosen option by its number. If the question is unknown, text
+// cannot be checked and is dropped.
 func (a Answers) numberOption(question hotline.Body) (Answers, error) {
 	answer := a.Text("choice")
 	if answer == "" || question == nil && slices.Contains(optionNumbers, answer) {
@@ -52,13 +52,13 @@ func (a Answers) numberOption(question hotline.Body) (Answers, error) {
 	return nil, notOneOf("choice", answer, options)
 }
 
-// recordPeriod is the period of a record that has no begin, in milliseconds.
+// recordPeriod is the default period of a record of duties, in milliseconds.
 const recordPeriod = 90 * 86400_000
 
-// complete adds the parts of a body that do not come from answers: the record of a question, and
-// the label of a file. It refuses a position on an option that the question does not have, and a
-// question to more parties than one statement can have.
-func (s *Composer) complete(ctx context.Context, m *Message, named hotline.Body) error {
+// completeBody adds the parts of a body that do not come from answers: the record of a question,
+// and the label of a file. It refuses a position on an option that the question does not have, and
+// a question to more parties than one statement can have.
+func (s *Composer) completeBody(ctx context.Context, m *Message, named hotline.Body) error {
 	switch b := m.Body.(type) {
 	case *hotline.Question:
 		if len(m.To) > hotline.MaxAddressees {
@@ -95,8 +95,8 @@ func (s *Composer) addRecord(ctx context.Context, q *hotline.Question) (err erro
 	return err
 }
 
-// period reads the begin of a record. Fill replaces the record.
-func (a Answers) period(name string) (*hotline.Record, error) {
+// recordStart parses the start of a record of duties. Fill computes the record itself.
+func (a Answers) recordStart(name string) (*hotline.Record, error) {
 	from, err := a.time(name)
 	return &hotline.Record{From: from, Until: from + 1}, err
 }
@@ -113,8 +113,8 @@ func shareOf(text string) (s hotline.Share, err error) {
 	return s, nil
 }
 
-// nameFile returns the name, the hash and the size of a file on this machine.
-func nameFile(answer, path string) (*hotline.File, error) {
+// describeFile returns the name, the hash and the size of a file on this machine.
+func describeFile(answer, path string) (*hotline.File, error) {
 	f, err := openRegular(path)
 	if err != nil {
 		return nil, SayWrong(answer, "no-file", "file", path)

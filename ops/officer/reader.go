@@ -40,7 +40,8 @@ func (s *Reader) UrgentFirst(ctx context.Context, list []desk.InboxItem, limit u
 	return s.putFirst(ctx, open, list, limit)
 }
 
-// putFirst puts the statements of open duties before the rest of a list, and adds at most limit.
+// putFirst moves the statements of open duties to the front of list, and fetches at most limit that
+// it lacks.
 func (s *Reader) putFirst(ctx context.Context, open []desk.DutyView, list []desk.InboxItem,
 	limit uint64) ([]desk.InboxItem, error) {
 	var first []desk.InboxItem
@@ -59,7 +60,7 @@ func (s *Reader) putFirst(ctx context.Context, open []desk.DutyView, list []desk
 		switch {
 		case err == nil:
 			first = append(first, v.Item)
-		case concernsOne(err):
+		case affectsOneStatement(err):
 			first = append(first, waitingItem(&open[i]))
 		default:
 			return nil, err
@@ -68,7 +69,8 @@ func (s *Reader) putFirst(ctx context.Context, open []desk.DutyView, list []desk
 	return append(first, rest...), nil
 }
 
-// waitingItem returns all that the duty to acknowledge a statement tells of the statement.
+// waitingItem builds an inbox item from a duty to acknowledge, for a statement that cannot be
+// fetched.
 func waitingItem(d *desk.DutyView) desk.InboxItem {
 	return desk.InboxItem{Time: d.Opened, ID: d.Subject, From: d.Peer, Case: d.Case, Precedence: d.Precedence,
 		Status: d.Status, Direction: desk.Received,
@@ -85,7 +87,7 @@ func (s *Reader) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.
 	options.Learn(st, body)
 	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && options.Of(st.Header.Re) == nil {
 		if of, asked, err := s.conn.Find(ctx, st.Header.Re.String()); err == nil {
-			// else the position shows the number of its option alone
+			// On failure the position shows only the option's number.
 			asks, _ := view.OpenBody(asked, of.Body, of.Blind)
 			options.Learn(asked, asks)
 		}
@@ -93,14 +95,14 @@ func (s *Reader) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.
 	return v, st, body, err
 }
 
-// FindCase finds a case by the id of any of its statements, or by PARTY/ID. It returns the named
-// statement and the case. The detection that gives a case its id stays in the log of its party:
-// elsewhere the newest statement of the case stands for the detection.
+// FindCase finds a case by the id of any of its statements, or by PARTY/ID, and returns that
+// statement too. A case has the id of its detection, which only the detecting party holds; other
+// parties get the newest statement of the case instead.
 func (s *Reader) FindCase(ctx context.Context, name string) (*hotline.Statement, *hotline.CaseID, error) {
 	id := statementOf(name)
 	_, st, err := s.conn.Find(ctx, id)
 	if hotline.CodeOf(err) == hotline.CodeNotFound && len(id) == 2*len(hotline.ID{}) {
-		// a shorter id could begin several cases
+		// Only a full id is searched for: a prefix could match several cases.
 		missing := err
 		err = s.conn.search(ctx, desk.InboxRequest{Kinds: caseKinds(), InCases: true},
 			func(it *desk.InboxItem) (more bool, err error) {
@@ -150,20 +152,21 @@ func (s *Reader) Hits(ctx context.Context) (list []hotline.Hit, lost uint64, err
 
 // Hit finds a waiting hit by the beginning of its key.
 func (s *Reader) Hit(ctx context.Context, prefix string) (*hotline.Hit, error) {
-	if len(prefix) < hotline.MinIDDigits || !lowerHex(prefix) {
-		return nil, follow(SayWrong("", "no-key", "answer", prefix, "least", hotline.MinIDDigits),
+	if len(prefix) < hotline.MinIDDigits || !isLowerHex(prefix) {
+		return nil, withHint(SayWrong("", "no-key", "answer", prefix, "least", hotline.MinIDDigits),
 			"hotline triage lists the keys")
 	}
 	list, _, err := s.Hits(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return only(list, prefix, "hotline triage lists the keys that wait", func(h *hotline.Hit) string { return h.Key })
+	return findByPrefix(list, prefix, "hotline triage lists the keys that wait",
+		func(h *hotline.Hit) string { return h.Key })
 }
 
-// only returns the one element with a key that begins with prefix. next is the move after a
-// refusal.
-func only[E any](list []E, prefix, next string, key func(*E) string) (*E, error) {
+// findByPrefix returns the single element whose key starts with prefix. next is the hint if there
+// is none or several.
+func findByPrefix[E any](list []E, prefix, next string, key func(*E) string) (*E, error) {
 	var found *E
 	for i := range list {
 		if !strings.HasPrefix(key(&list[i]), prefix) {
@@ -180,7 +183,7 @@ func only[E any](list []E, prefix, next string, key func(*E) string) (*E, error)
 	return found, nil
 }
 
-func lowerHex(s string) bool { return strings.Trim(s, "0123456789abcdef") == "" }
+func isLowerHex(s string) bool { return strings.Trim(s, "0123456789abcdef") == "" }
 
 // statementOf returns the id in PARTY/ID, or name itself.
 func statementOf(name string) string {
@@ -190,8 +193,8 @@ func statementOf(name string) string {
 	return name
 }
 
-// PlainID returns an id, or a case as PARTY/ID, without blanks and without the dots of a shortened
-// id, with small digits.
+// PlainID normalises a typed id or PARTY/ID: it removes spaces and a trailing ellipsis, and
+// lowercases the digits.
 func PlainID(text string) string {
 	s := strings.ReplaceAll(strict.Bare(text), " ", "")
 	s = strings.TrimRight(s, "….")
@@ -205,8 +208,8 @@ func PlainID(text string) string {
 // CheckID refuses a text that is neither an id, nor a long enough beginning of one, nor PARTY/ID.
 func CheckID(text string) error {
 	id := statementOf(text)
-	if n := len(id); n < hotline.MinIDDigits || n > 2*len(hotline.ID{}) || !lowerHex(id) {
-		return follow(SayWrong("", "no-id", "answer", id, "least", hotline.MinIDDigits, "most", 2*len(hotline.ID{})),
+	if n := len(id); n < hotline.MinIDDigits || n > 2*len(hotline.ID{}) || !isLowerHex(id) {
+		return withHint(SayWrong("", "no-id", "answer", id, "least", hotline.MinIDDigits, "most", 2*len(hotline.ID{})),
 			"hotline inbox lists the ids")
 	}
 	return nil

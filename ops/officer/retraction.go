@@ -30,7 +30,7 @@ func (s *Reader) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) er
 		// A retraction can overtake its statement, but is signed after it.
 		if _, st, err := s.conn.Find(ctx, it.ID.String()); err == nil {
 			since = min(since, st.Header.Issued)
-		} else if !concernsOne(err) {
+		} else if !affectsOneStatement(err) {
 			return err
 		}
 	}
@@ -57,7 +57,8 @@ func (s *Reader) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) er
 	})
 }
 
-// retracts reports whether by is an accepted retraction of it by its own author (SPEC §4.21).
+// retracts reports whether the statement "by" is an accepted retraction of "it" by the same party
+// (SPEC §4.21).
 func retracts(by, it *desk.InboxItem) bool {
 	return by.Kind == hotline.KindRetract && by.Code == "" && by.From == it.From &&
 		by.Re != nil && *by.Re == it.ID && by.Case != nil && *by.Case == *it.Case

@@ -26,14 +26,14 @@ const (
 type Review struct {
 	From hotline.Party
 
-	contents []*content // the most urgent first, then the rarest
-	later    uint64     // statements that wait, and that the review does not show
-	causes   []error    // for some of them
+	contents []*contentGroup // the most urgent first, then the rarest
+	later    uint64          // statements that wait, and that the review does not show
+	causes   []error         // why some of those are left out
 }
 
-// content is what some statements say, all alike.
-type content struct {
-	statement hotline.Statement // the first one, without what tells it from the others
+// contentGroup groups the statements of a review that have identical content.
+type contentGroup struct {
+	statement hotline.Statement // the first statement, reduced to what all have in common
 	body      hotline.Body
 	item      desk.InboxItem
 	last      hotline.Time
@@ -75,13 +75,13 @@ func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline
 		}
 	}
 	slices.SortStableFunc(duties, func(a, b desk.DutyView) int { return cmp.Compare(a.Opened, b.Opened) })
-	read, causes := make([]*content, len(duties)), make([]error, len(duties))
+	read, causes := make([]*contentGroup, len(duties)), make([]error, len(duties))
 	g, reading := errgroup.WithContext(ctx)
 	g.SetLimit(reviewWorkers)
 	for i := range duties {
 		g.Go(func() (err error) {
 			if read[i], err = s.readContent(reading, &duties[i], note); read[i] != nil ||
-				err != nil && !concernsOne(err) {
+				err != nil && !affectsOneStatement(err) {
 				return err
 			}
 			id := duties[i].Subject.Short()
@@ -94,7 +94,7 @@ func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline
 	}
 	s.warn(s.markContents(ctx, read))
 	causes = slices.DeleteFunc(causes, func(err error) bool { return err == nil })
-	r := &Review{From: from, contents: distinct(read), causes: causes[:min(len(causes), maxCauses)]}
+	r := &Review{From: from, contents: mergeEqualContents(read), causes: causes[:min(len(causes), maxCauses)]}
 	r.later = waiting.More + uint64(len(duties)-r.Count())
 	switch {
 	case len(r.contents) > 0:
@@ -107,7 +107,7 @@ func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline
 
 // readContent returns the content of one waiting statement, or nil if it cannot be read or
 // verified.
-func (s *Composer) readContent(ctx context.Context, d *desk.DutyView, note *hotline.Note) (*content, error) {
+func (s *Composer) readContent(ctx context.Context, d *desk.DutyView, note *hotline.Note) (*contentGroup, error) {
 	v, st, body, err := s.reader.Read(ctx, d.Subject.String())
 	if st == nil {
 		return nil, err
@@ -119,15 +119,15 @@ func (s *Composer) readContent(ctx context.Context, d *desk.DutyView, note *hotl
 	if err != nil {
 		return nil, err
 	}
-	c := &content{statement: *st, body: body, item: v.Item, last: v.Item.Time, acks: []*ack{{message: m}}}
+	c := &contentGroup{statement: *st, body: body, item: v.Item, last: v.Item.Time, acks: []*ack{{message: m}}}
 	c.issued = st.Header.Issued
 	c.statement.ID, c.statement.Header = hotline.ID{}, commonPart(st.Header)
 	return c, nil
 }
 
 // markContents marks the statements that their author has retracted.
-func (s *Composer) markContents(ctx context.Context, read []*content) error {
-	read = slices.DeleteFunc(slices.Clone(read), func(c *content) bool { return c == nil })
+func (s *Composer) markContents(ctx context.Context, read []*contentGroup) error {
+	read = slices.DeleteFunc(slices.Clone(read), func(c *contentGroup) bool { return c == nil })
 	var items []*desk.InboxItem
 	for _, c := range read {
 		// With the time of signing and no direction, MarkRetracted need not read each one again.
@@ -142,8 +142,8 @@ func (s *Composer) markContents(ctx context.Context, read []*content) error {
 	return err
 }
 
-// commonPart returns a header without the fields that differ between copies of one message. An
-// alert brings its case with it. Any other kind says something else in another case.
+// commonPart returns a header without the fields that differ between copies of one message. Alerts
+// each open their own case, so their case is removed too.
 func commonPart(h hotline.Header) hotline.Header {
 	h.Issued, h.Detected, h.Assessed, h.Commitment = 0, 0, 0, [32]byte{}
 	h.Peer, h.Cause, h.Directory, h.ConventionVersion = nil, 0, 0, 0
@@ -154,9 +154,9 @@ func commonPart(h hotline.Header) hotline.Header {
 	return h
 }
 
-// key is equal for equal contents. It rests on the signed bytes, not on what a screen makes of
-// them.
-func (c *content) key() string {
+// key identifies equal contents. It uses the encoded bytes, because different contents could be
+// displayed alike.
+func (c *contentGroup) key() string {
 	key := hotline.MustMarshal(&c.statement.Header)
 	if r := c.item.Retracted; r != nil {
 		key = append(key, hotline.MustMarshal(r.Reason)...)
@@ -169,10 +169,10 @@ func (c *content) key() string {
 	return string(append(key, hotline.MustMarshal(c.body)...))
 }
 
-// distinct merges equal contents, skipping nil. The rarest come first: a true warning among a
-// script's copies is what the reader must find.
-func distinct(read []*content) (list []*content) {
-	byKey := map[string]*content{}
+// mergeEqualContents merges equal contents, skipping nil. Within an urgency the rarest come first,
+// so that a real warning stands out from a flood of copies.
+func mergeEqualContents(read []*contentGroup) (list []*contentGroup) {
+	byKey := map[string]*contentGroup{}
 	for _, c := range read {
 		if c == nil {
 			continue
@@ -184,10 +184,10 @@ func distinct(read []*content) (list []*content) {
 			byKey[key], list = c, append(list, c)
 		}
 	}
-	urgency := func(c *content) hotline.Urgency {
+	urgency := func(c *contentGroup) hotline.Urgency {
 		return hotline.Urgency{Status: c.statement.Header.Status, Precedence: c.statement.Header.Precedence}
 	}
-	slices.SortStableFunc(list, func(a, b *content) int {
+	slices.SortStableFunc(list, func(a, b *contentGroup) int {
 		return cmp.Or(urgency(a).Compare(urgency(b)), cmp.Compare(len(a.acks), len(b.acks)))
 	})
 	return list[:min(len(list), maxContents)]
@@ -195,14 +195,14 @@ func distinct(read []*content) (list []*content) {
 
 // AcknowledgeAll signs and sends an acknowledgement for each statement of a review, and for no
 // other. It returns the statements that this call has acknowledged, also after an error. Another
-// call goes on with the rest.
+// call continues with the rest.
 func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, error) {
 	var acks []*ack
 	for _, c := range r.contents {
 		acks = append(acks, c.acks...)
 	}
 	acks = slices.DeleteFunc(acks, func(a *ack) bool { return a.done })
-	// once: a status is costly in a flood
+	// fetch once: a status is costly during a flood
 	head, err := s.conn.newestHead(ctx, []hotline.Party{r.From})
 	if err != nil {
 		return nil, err

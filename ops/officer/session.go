@@ -16,41 +16,39 @@ import (
 	"example.org/hotline/ops/officer/internal/archive"
 )
 
-// missingDirectory is the next move where an officer's machine lacks the directory of the own
-// party.
+// missingDirectory is the hint for a machine that lacks our party's directory.
 const missingDirectory = "put the newest one there: hotline documents lists it on the machine of a colleague"
 
-// Session is one officer with an open key and a connection to the own group. A session with
-// Documents alone can verify and render.
+// Session holds an officer's unlocked key, the verified documents and the connection to our group.
+// Its parts do the work; see the package comment. Verifying needs only Documents.
 type Session struct {
 	Settings  *Settings
-	Documents *ceremony.Documents // verified
+	Documents *ceremony.Documents // verified conventions and directories
 	// signs for TLS and statements; closed with the session if it is an io.Closer
 	Key    keys.Signer
-	Self   *hotline.Officer // entry of the officer in the newest own directory
+	Self   *hotline.Officer // entry of the officer in our newest directory
 	Client *desk.Client
 	Now    func() time.Time
-	// Warn is told of a trouble that stops nothing; nil: no one is told.
+	// Warn is told of a non-fatal problem; nil means no one is told.
 	Warn func(error)
-	// Record returns the duties that a party owed to the own party in a period, by the own log;
-	// nil: questions have no record.
+	// Record returns the duties that a party owed to our party in a period, by our log; nil means
+	// questions have no record.
 	Record func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error)
 }
 
-// Options are the ways in which a session meets its surroundings.
+// Options configure Open. Each may be left out.
 type Options struct {
 	Home string // directory of the settings; "" for the current one
-	// Passphrase is the source of the key's passphrase (see keys.Passphrase); "": the source in the
-	// settings.
+	// Passphrase is the source of the key's passphrase (see keys.Passphrase); "" means the source
+	// in the settings.
 	Passphrase string
 	Ask        func(label string) ([]byte, error) // asks the officer for a passphrase
 	// Keep starts a process that calls HoldKey with a typed passphrase, and returns once the
-	// process holds the key. nil: every session asks.
+	// process holds the key. nil means every session asks.
 	Keep func(passphrase []byte) error
 	Now  func() time.Time // nil for time.Now
-	Warn func(error)      // gets problems that stop nothing; nil ignores them
-	// Later opens the session without a node that answers. The first request connects, and Renewed
-	// gets the newer documents.
+	Warn func(error)      // receives non-fatal problems; nil ignores them
+	// Later defers connecting until the first request. Call Renewed to get newer documents.
 	Later bool
 	// Known spares the verification of documents that an earlier session has verified
 	// (ceremony.LoadKnown).
@@ -100,14 +98,14 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	} else {
 		s.Client, err = connect(ctx, s.Key, s.nodes())
 	}
-	if err != nil && own.KeepsLog() && s.takeBrought(o.Brought) {
+	if err != nil && own.KeepsLog() && s.addBroughtDocuments(o.Brought) {
 		s.Client, err = connect(ctx, s.Key, s.nodes())
 	}
 	if err != nil {
 		defer s.Close()
 		return nil, s.whyRefused(err)
 	}
-	// A node tells a reporter nothing, newer documents included: the local ones must do.
+	// Nodes send a reporter nothing, not even documents, so it uses the local ones.
 	if err = s.Identify(); err != nil || !o.Later && !s.Self.Has(hotline.Reporter) {
 		err = errors.Join(s.Update(ctx), s.Identify())
 	}
@@ -160,9 +158,9 @@ func (s *Session) warn(err error) {
 	}
 }
 
-// takeBrought adds the documents that verify, in memory only, and reports whether our directory is
-// newer then. Publish says what is wrong with the others.
-func (s *Session) takeBrought(list [][]byte) bool {
+// addBroughtDocuments adds the documents that verify, in memory only, and reports whether our
+// directory is newer then. Publish says what is wrong with the others.
+func (s *Session) addBroughtDocuments(list [][]byte) bool {
 	before := s.Directory()
 	for _, raw := range list {
 		_ = s.Documents.Add(raw)
@@ -218,16 +216,16 @@ func (s *Session) Close() {
 		s.Client.Close()
 	}
 	if key, ok := s.Key.(io.Closer); ok {
-		_ = key.Close() // nothing waits to be written
+		_ = key.Close() // there is nothing to flush
 	}
 }
 
-// Identify sets Self: the entry of the key in the own directory.
+// Identify sets Self: the entry of the key in our directory.
 func (s *Session) Identify() error {
 	own := s.Directory()
 	s.Self = own.ActingOfficer(own.Officer(s.Key.Public().ID()), s.Time())
 	if s.Self == nil {
-		return Refuse(hotline.CodeUnknownKey, groupMoves[hotline.CodeUnknownKey],
+		return Refuse(hotline.CodeUnknownKey, groupHints[hotline.CodeUnknownKey],
 			"directory %d of %s does not hold the key in %s",
 			own.Number, own.Party, s.Settings.Key)
 	}
@@ -239,7 +237,7 @@ func (s *Session) Identify() error {
 }
 
 // Update gets newer documents from the group, and verifies each before it is used or stored: a
-// group cannot make a directory. Requests go to the nodes of the newest own directory from then on.
+// group cannot make a directory. Requests go to the nodes of our newest directory from then on.
 func (s *Session) Update(ctx context.Context) error {
 	req := &desk.DocumentsRequest{Convention: s.Documents.Convention().Version}
 	for _, p := range s.Documents.Parties() {
@@ -249,13 +247,13 @@ func (s *Session) Update(ctx context.Context) error {
 		if err := s.Documents.Add(raw); err != nil {
 			return fmt.Errorf("a document from the group does not fit the local ones: %w", err)
 		}
-		return s.store(raw)
+		return s.storeDocument(raw)
 	})
 	s.Client.Use(s.nodes())
 	return err
 }
 
-// nodes returns the nodes of the own group by the newest own directory.
+// nodes returns the nodes of our group by our newest directory.
 func (s *Session) nodes() (list []desk.Node) {
 	own := s.Directory()
 	for i := range own.Nodes {
@@ -265,8 +263,8 @@ func (s *Session) nodes() (list []desk.Node) {
 	return list
 }
 
-// store writes a verified document to the directory of documents.
-func (s *Session) store(raw []byte) error {
+// storeDocument writes a verified document to the directory of documents.
+func (s *Session) storeDocument(raw []byte) error {
 	_, err := ceremony.StoreDocument(s.Settings.Documents, raw)
 	return err
 }

@@ -22,14 +22,14 @@ const SettingsFile = "profile.toml"
 
 const correctSettings = "correct the settings: hotline --help shows their form"
 
-// maxSettings bounds the settings in bytes. A long list of prefixes fits.
+// maxSettings limits the size of the settings file, leaving room for a long list of prefixes.
 const maxSettings = 8 << 20
 
-// maxSitting bounds the time for which one passphrase opens a key.
+// maxSitting limits how long one passphrase keeps a key unlocked.
 const maxSitting = 24 * time.Hour
 
-// Settings hold the facts that an officer's machine needs before the first connection. Signed
-// documents hold the rest.
+// Settings hold what an officer's machine needs before it first connects. Everything else comes
+// from signed documents.
 type Settings struct {
 	Party   string `toml:"party"`
 	Officer string `toml:"officer"` // role name, XA-L3
@@ -48,9 +48,10 @@ type Settings struct {
 	SealingPassphrase string `toml:"sealing_passphrase"`
 	Archive           string `toml:"archive"`
 
-	// short name of the convention, for an officer of several: small letters, digits and hyphens
+	// short name of the convention, for an officer of several: lowercase letters, digits and
+	// hyphens
 	Name string `toml:"instrument"`
-	// time for which a typed passphrase opens the key, as 12h; 0s: for one command
+	// how long a typed passphrase keeps the key unlocked, such as 12h; 0s for one command
 	Sitting string `toml:"sitting"`
 
 	Home string     `toml:"-"` // directory of the settings
@@ -118,7 +119,7 @@ func parseSettings(text []byte) (*Settings, error) {
 	if err != nil {
 		return nil, fmt.Errorf("convention: %w", err)
 	}
-	if s.Pin = pin; s.Pin.IsZero() { // any convention would fit
+	if s.Pin = pin; s.Pin.IsZero() { // a zero pin would match any convention
 		return nil, errors.New("convention is all zeros, and no convention has that id")
 	}
 	if s.sitting, err = strict.Duration(s.Sitting); err != nil || s.sitting < 0 || s.sitting > maxSitting {

@@ -16,7 +16,7 @@ key = "XA-O1.key"
 convention = "00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff"
 `
 
-// TestSettingsIsStrict: a slip in the settings is told with its place, and never guessed at.
+// TestSettingsIsStrict: a mistake in the settings is reported with its location, never guessed at.
 func TestSettingsIsStrict(t *testing.T) {
 	p, err := parseSettings([]byte(goodSettings + "node = [\"XA-1=127.0.0.1:4870\"]\nprefixes = [\"198.51.100.0/24\"]\n"))
 	if err != nil {

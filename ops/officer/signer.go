@@ -27,19 +27,19 @@ type Signer struct {
 	courier  *Courier
 }
 
-// Send submits a statement that all its authors have signed, or leaves a draft for the next author.
-// hit is the key of the sensor hit that the statement is about, or "": the hit leaves triage.
+// Send submits a fully signed statement, or leaves a draft for the next author. hit, unless "", is
+// the key of the sensor hit that the statement is about, which then leaves triage.
 func (s *Signer) Send(ctx context.Context, raw []byte, hit string) (*view.Sent, error) {
 	st, err := hotline.Parse(raw)
 	if err != nil {
 		return nil, err
 	}
 	if hit != "" && st.Header.Kind != hotline.KindDetection {
-		// a submission takes a hit out for a detection alone (SPEC §12 rule 11)
+		// The group removes the hit by itself only for a detection (SPEC §12 rule 11).
 		sent, err := s.Send(ctx, raw, "")
 		if err == nil && st.Complete() {
 			// a draft may never be released: until then the hit waits in triage
-			s.conn.settleHit(ctx, hit)
+			s.conn.dismissHit(ctx, hit)
 		}
 		return sent, err
 	}
@@ -50,31 +50,31 @@ func (s *Signer) Send(ctx context.Context, raw []byte, hit string) (*view.Sent, 
 	sent := &view.Sent{Statement: st}
 	if sent.Place, err = s.submit(ctx, st, hit); err == nil && s.Offline() {
 		sent.Kept = true
-		sent.Files, err = s.courier.writeOut(ctx, st)
+		sent.Files, err = s.courier.writeToOutbox(ctx, st)
 	}
 	return sent, err
 }
 
-// openDir holds, below the home directory, the submissions without a known outcome.
-const openDir = "unsettled"
+// pendingDir is the subdirectory of home for submissions whose outcome is unknown.
+const pendingDir = "unsettled"
 
-// submit stores the submission on this machine until the group has told the outcome. A second try
-// then has the same id.
+// submit stores the submission on disk until its outcome is known, so that a retry sends the same
+// statement.
 func (s *Signer) submit(ctx context.Context, st *hotline.Statement, hit string) (*desk.SubmitView, error) {
 	req := &desk.SubmitRequest{Statement: st.Raw, Adopts: hit}
-	path, err := s.note(st, req)
+	path, err := s.storePending(st, req)
 	if errors.Is(err, fs.ErrExist) {
 		return s.resubmit(ctx, path)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return s.settle(ctx, path, req, false)
+	return s.sendPending(ctx, path, req, false)
 }
 
-// note stores a submission on this machine and returns the path of its file.
-func (s *Signer) note(st *hotline.Statement, req *desk.SubmitRequest) (path string, err error) {
-	dir := filepath.Join(s.Settings.Home, openDir)
+// storePending stores a submission on this machine and returns the path of its file.
+func (s *Signer) storePending(st *hotline.Statement, req *desk.SubmitRequest) (path string, err error) {
+	dir := filepath.Join(s.Settings.Home, pendingDir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", err
 	}
@@ -87,10 +87,10 @@ func (s *Signer) resubmit(ctx context.Context, path string) (*desk.SubmitView, e
 	if err != nil {
 		return nil, err
 	}
-	return s.settle(ctx, path, req, true)
+	return s.sendPending(ctx, path, req, true)
 }
 
-// readSubmission returns a submission that note has stored.
+// readSubmission reads a file written by storePending.
 func readSubmission(path string) (*desk.SubmitRequest, error) {
 	b, err := ceremony.ReadFile(path, hotline.MaxDeskMessage)
 	if err != nil {
@@ -100,12 +100,12 @@ func readSubmission(path string) (*desk.SubmitRequest, error) {
 	return req, hotline.Unmarshal(b, req, hotline.MaxDeskMessage)
 }
 
-// settle submits the request that stands at path, and removes the file once the outcome is known. A
-// request that was sent before may stand in the ledger: then only an answer of the ledger is an
-// outcome, not a busy or unreachable node.
-func (s *Signer) settle(ctx context.Context, path string, req *desk.SubmitRequest,
+// sendPending submits the request stored at path, and removes the file once the outcome is known.
+// If it was sent before, the ledger may already hold it, so a busy or unreachable node leaves the
+// outcome unknown.
+func (s *Signer) sendPending(ctx context.Context, path string, req *desk.SubmitRequest,
 	before bool) (*desk.SubmitView, error) {
-	place, err := s.conn.hand(ctx, req)
+	place, err := s.conn.sendSubmission(ctx, req)
 	if err != nil && before && !desk.Decided(err) && hotline.CodeOf(err) != hotline.CodeUnknown {
 		err = hotline.Refuse(hotline.CodeUnknown, "%s", view.OneLine(err.Error()))
 	}
@@ -121,17 +121,17 @@ func (s *Signer) settle(ctx context.Context, path string, req *desk.SubmitReques
 	return place, nil
 }
 
-// Retry submits again each statement without a known outcome. It returns the places that are known
-// now, and the number of statements tried.
+// Retry resubmits each statement whose outcome is unknown. It returns the log positions now known
+// and the number of statements tried.
 func (s *Signer) Retry(ctx context.Context) (places []*desk.SubmitView, tried int, err error) {
-	dir := filepath.Join(s.Settings.Home, openDir)
+	dir := filepath.Join(s.Settings.Home, pendingDir)
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, 0, err
 	}
 	var failed error
 	for _, e := range entries {
-		if strings.HasPrefix(e.Name(), ".") { // half a file, of a process that ended while writing
+		if strings.HasPrefix(e.Name(), ".") { // a temporary file left by an interrupted write
 			continue
 		}
 		tried++
@@ -139,7 +139,7 @@ func (s *Signer) Retry(ctx context.Context) (places []*desk.SubmitView, tried in
 		case err == nil:
 			places = append(places, v)
 		case hotline.CodeOf(err) == hotline.CodeUnknown:
-			// stands first: the first failure decides the exit code
+			// Put it first, because the first failure decides the exit code.
 			failed = errors.Join(fmt.Errorf("%s: %w", e.Name(), err), failed)
 		default:
 			failed = errors.Join(failed, fmt.Errorf("%s: %w", e.Name(), err))
@@ -170,7 +170,7 @@ func (s *Signer) Withdraw(ctx context.Context, id string) (first hotline.ID, err
 
 // Release adds this officer's signature to a draft and sends the statement, with all its parts. It
 // refuses a draft that was withdrawn while this officer read it. The same release again, after a
-// lost answer, returns the place of the statement.
+// lost answer, returns the log index of the statement.
 func (s *Signer) Release(ctx context.Context, d *view.Draft) (*view.Sent, error) {
 	if _, err := s.reader.findDraft(ctx, d.Statement.ID.String()); err != nil &&
 		Explain(err).Code != string(hotline.CodeDuplicate) {
@@ -182,7 +182,7 @@ func (s *Signer) Release(ctx context.Context, d *view.Draft) (*view.Sent, error)
 	}
 	sent, err := s.SendAll(ctx, signed, "")
 	if err == nil && d.Statement.Header.Kind == hotline.KindInquiry && s.MayTriage() {
-		s.settleAsked(ctx, d)
+		s.dismissAskedHits(ctx, d)
 	}
 	return sent, err
 }

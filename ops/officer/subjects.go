@@ -11,7 +11,7 @@ import (
 // Subject is a statement that a form can be about.
 type Subject struct {
 	desk.InboxItem
-	Owed *desk.DutyView // the duty that the form fulfils; nil: none
+	Owed *desk.DutyView // the duty that the form fulfils; nil means none
 }
 
 // fulfils holds the kind of the form that fulfils a duty of this party.
@@ -39,7 +39,7 @@ func (s *Reader) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
 			continue
 		}
 		v, _, err := s.conn.Find(ctx, d.Subject.String())
-		if concernsOne(err) {
+		if affectsOneStatement(err) {
 			continue // such as the test of a line, which is no statement
 		}
 		if err != nil {
@@ -47,7 +47,7 @@ func (s *Reader) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
 		}
 		list = append(list, Subject{v.Item, d})
 	}
-	items, err := s.referable(ctx, f, status.Duties)
+	items, err := s.candidateSubjects(ctx, f, status.Duties)
 	if err != nil {
 		return nil, err
 	}
@@ -63,16 +63,17 @@ func (s *Reader) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
 	return list, nil
 }
 
-// referable returns the statements that a form can be about, the newest first: all in the cases
-// that the ledger remembers, except retracted ones. The ledger remembers a case while a duty is
-// open, and for hotline.SettledMemory after its last statement (SPEC §6.9).
-func (s *Reader) referable(ctx context.Context, f *Form, duties []desk.DutyView) ([]desk.InboxItem, error) {
+// candidateSubjects returns the statements that a form can be about, the newest first: all in the
+// cases that the ledger remembers, except retracted ones. The ledger remembers a case while a duty
+// is open, and for hotline.SettledMemory after its last statement (SPEC §6.9).
+func (s *Reader) candidateSubjects(ctx context.Context, f *Form, duties []desk.DutyView) ([]desk.InboxItem, error) {
 	recent := s.Time() - hotline.Time(hotline.SettledMemory.Milliseconds())
 	if f.Kind == hotline.KindPosition {
 		recent = s.Time() - recordPeriod // a question can stay open for months
 	}
 	recent = max(recent, 0)
-	live := map[hotline.CaseID]hotline.ID{} // a statement of the case; zero once its first is seen
+	// any statement of each case; zero once the case's first is seen
+	live := map[hotline.CaseID]hotline.ID{}
 	for i := range duties {
 		if d := &duties[i]; d.Case != nil {
 			live[*d.Case] = d.Subject
@@ -94,7 +95,7 @@ func (s *Reader) referable(ctx context.Context, f *Form, duties []desk.DutyView)
 			if it.Kind == hotline.KindRetract && it.Re != nil {
 				retracted[*it.Re] = it.From
 			}
-			if retracted[it.ID] != it.From && f.takes(it, it.From == s.Party()) {
+			if retracted[it.ID] != it.From && f.acceptsSubject(it, it.From == s.Party()) {
 				list = append(list, *it)
 			}
 			return true, nil
@@ -103,16 +104,16 @@ func (s *Reader) referable(ctx context.Context, f *Form, duties []desk.DutyView)
 	if err := walk(desk.InboxRequest{Kinds: caseKinds(), InCases: true, Since: recent}, hotline.LastTime); err != nil {
 		return nil, err
 	}
-	since, err := s.earliest(ctx, live, recent)
+	since, err := s.earliestOpening(ctx, live, recent)
 	if err == nil && since < recent {
 		err = walk(desk.InboxRequest{Kinds: caseKinds(), InCases: true, Since: since}, recent)
 	}
 	return list, err
 }
 
-// earliest returns the time when the oldest of some cases was opened, or limit if that is earlier.
-// cases holds a statement of each case, or zero for one that was opened after limit.
-func (s *Reader) earliest(ctx context.Context, cases map[hotline.CaseID]hotline.ID,
+// earliestOpening returns the time when the oldest of some cases was opened, or limit if that is
+// earlier. cases holds a statement of each case, or zero for one that was opened after limit.
+func (s *Reader) earliestOpening(ctx context.Context, cases map[hotline.CaseID]hotline.ID,
 	limit hotline.Time) (hotline.Time, error) {
 	for _, id := range cases {
 		if id.IsZero() {
@@ -120,7 +121,7 @@ func (s *Reader) earliest(ctx context.Context, cases map[hotline.CaseID]hotline.
 		}
 		v, _, err := s.conn.Find(ctx, id.String())
 		switch {
-		case err != nil && !concernsOne(err):
+		case err != nil && !affectsOneStatement(err):
 			return 0, err
 		case err == nil && v.Case != nil:
 			limit = min(limit, v.Case.Opened)
@@ -170,8 +171,9 @@ func onePerCase(list []Subject) []Subject {
 	return list
 }
 
-// takes reports whether a form can be about a statement. own is set for a statement of this party.
-func (f *Form) takes(it *desk.InboxItem, own bool) bool {
+// acceptsSubject reports whether a form can be about a statement. own is set for a statement of
+// this party.
+func (f *Form) acceptsSubject(it *desk.InboxItem, own bool) bool {
 	switch f.Kind {
 	case hotline.KindAssessment:
 		return own && it.Kind == hotline.KindDetection

@@ -19,9 +19,9 @@ func (s *Session) Suspend(ctx context.Context, name string) error {
 		return Refuse(hotline.CodeVersion, "upgrade it; or "+withRoot,
 			"node %s runs an older version, which cannot suspend a key", s.Client.Node())
 	case code == hotline.CodeNotFound:
-		return follow(err, "hotline documents lists the officers")
+		return withHint(err, "hotline documents lists the officers")
 	case code == hotline.CodeDenied && s.Self.Has(hotline.Authority):
-		return follow(err, withRoot)
+		return withHint(err, withRoot)
 	}
 	return err
 }

@@ -8,8 +8,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// tally is what the shared picture needs of a hit. An inquiry takes its hit out of triage, so it
-// carries the tally as an indicator: the log is the only record that all officers share.
+// tally is the part of a hit that the shared picture counts. An inquiry removes its hit from
+// triage, so it carries the tally as an indicator: the log is the only record that all officers
+// share.
 type tally struct {
 	count  uint64
 	nature hotline.HitNature
@@ -35,7 +36,8 @@ func tallyIn(q *hotline.Inquiry) (t tally, ok bool) {
 			continue
 		}
 		if first, err := time.Parse(time.RFC3339, since); err == nil {
-			t.nature, _ = hotline.HitNatureByName(nature) // otherwise unstated
+			// an unknown name leaves the nature unstated
+			t.nature, _ = hotline.HitNatureByName(nature)
 			t.first = hotline.Time(first.UnixMilli())
 			return t, true
 		}
@@ -43,14 +45,17 @@ func tallyIn(q *hotline.Inquiry) (t tally, ok bool) {
 	return tally{}, false
 }
 
-// sighting is a tally with the sources that tell its hit from others of the same second.
+// sighting is a tally with the source addresses, which distinguish hits that began in the same
+// second.
 type sighting struct {
 	tally
-	sources []string // as networks
+	sources []string // in CIDR notation
 	sectors []uint16
 }
 
-func sightingOf(h *hotline.Hit) sighting { return sighting{tally: tallyOf(h), sources: hosts(h.From)} }
+func sightingOf(h *hotline.Hit) sighting {
+	return sighting{tally: tallyOf(h), sources: hostPrefixes(h.From)}
+}
 
 // sameHit reports whether two sightings are of one hit. Its count may have grown in between.
 func (a sighting) sameHit(b sighting) bool {

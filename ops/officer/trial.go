@@ -15,15 +15,15 @@ import (
 type Trial struct {
 	Party   hotline.Party `json:"party"`
 	ID      hotline.ID    `json:"id"`
-	Receipt uint64        `json:"receipt"` // entry of the other party's log
+	Receipt uint64        `json:"receipt"` // index in the other party's log
 	Took    time.Duration `json:"took"`    // from the signature to the receipt here
 }
 
 // trialPause is the longest time between two requests for the line or the receipt.
 const trialPause = 200 * time.Millisecond
 
-// TryLine sends a TEST text to a party and waits for the receipt: a proof of the whole way through
-// both logs. Nothing is sent while the line is down. The wait ends with ctx.
+// TryLine sends a TEST text to a party and waits for the receipt, which tests the whole path
+// through both logs. It first waits for the line to be up. ctx limits both waits.
 func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) {
 	if d := s.Documents.Directory(to); d != nil && !d.KeepsLog() {
 		return nil, Refuse(hotline.CodeWrongAddressee,

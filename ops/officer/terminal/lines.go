@@ -15,7 +15,8 @@ import (
 // QuestionLines returns a question in two lines: its id, its author and its first words, then its
 // closing time and its count.
 func (p *Sheet) QuestionLines(q *view.Counted) []string {
-	return []string{p.Short(strings.Join([]string{q.ID.Short(), p.Isolate(string(q.From)), p.Formatter().FirstWords(q.Asks)},
+	return []string{p.Short(strings.Join([]string{q.ID.Short(), p.Isolate(string(q.From)),
+		p.Formatter().FirstWords(q.Asks)},
 		"  "), 0),
 		"    " + p.Label("closes") + " " + p.Clock(q.Count.Closes) + "; " + p.Formatter().Total(q.Count)}
 }
@@ -132,7 +133,8 @@ func (p *Sheet) EventLine(e *desk.Event) string {
 		add(p.Say("overdue"))
 	}
 	if e.Office != "" {
-		add(p.Word(codebook.Offices, view.OneLine(e.Office)) + " (" + p.Isolate(view.OneLine(strings.Join(e.Targets, " "))) + ")")
+		add(p.Word(codebook.Offices, view.OneLine(e.Office)) + " (" +
+			p.Isolate(view.OneLine(strings.Join(e.Targets, " "))) + ")")
 	}
 	if e.Text != "" {
 		add(p.Isolate(view.OneLine(e.Text)))
@@ -156,8 +158,7 @@ func (p *Sheet) Title(h *hotline.Header, body hotline.Body) string {
 	return line
 }
 
-// WriteSent prints the place of a sent statement in the log, or the officer who must sign the draft
-// next.
+// WriteSent prints where a sent statement was logged, or who must sign the draft next.
 func (p *Sheet) WriteSent(x *view.Sent) {
 	h, v := &x.Statement.Header, x.Place
 	if v == nil {

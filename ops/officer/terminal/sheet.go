@@ -14,15 +14,15 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Sheet prints views on a terminal or into a file, in the language of its book.
+// Sheet prints views on a terminal or into a file, in the language of its codebook.
 type Sheet struct {
 	*codebook.Book
 	io.Writer
 	Colour  bool           // the writer shows ANSI colours
-	Columns int            // of the terminal; 0: unknown, or no terminal
-	Zone    *time.Location // of the local time beside UTC; nil: none
+	Columns int            // terminal width; 0 if unknown or not a terminal
+	Zone    *time.Location // zone of the local time shown after UTC; nil for UTC only
 
-	widths  map[string]int // of columns, by group of codes
+	widths  map[string]int // cached column widths, by codebook group
 	capture *[]view.Row    // set only by the deprecated Rows
 }
 
@@ -45,23 +45,24 @@ func (p *Sheet) WriteRows(rows ...view.Row) {
 		*p.capture = append(*p.capture, rows...)
 		return
 	}
-	width := p.width("label", 24)
+	width := p.columnWidth("label", 24)
 	for _, r := range rows {
 		if r.Label == "" && r.Name == "" {
 			if p.Columns > 0 {
-				r.Value = strings.Join(Wrap(r.Value, max(leastRoom, p.Columns-5)), "\n    ")
+				r.Value = strings.Join(Wrap(r.Value, max(minValueWidth, p.Columns-5)), "\n    ")
 			}
 			fmt.Fprintf(p, "  · %s\n", r.Value)
 			continue
 		}
 		if r.Quote != "" {
-			r.Value = p.quoted(r.Name, r.Quote)
+			r.Value = p.wrapQuote(r.Name, r.Quote)
 		}
 		if p.Columns > 0 && !strings.ContainsAny(r.Value, "\x1b\u2068") {
 			// Wrapping would break a colour or an isolate that spans several words.
-			r.Value = strings.Join(Wrap(r.Value, max(leastRoom, p.Columns-4-max(width, view.Width(r.Name)))), "\n")
+			r.Value = strings.Join(Wrap(r.Value, max(minValueWidth, p.Columns-4-max(width, view.Width(r.Name)))), "\n")
 		}
-		fmt.Fprintf(p, "  %s %s\n", Pad(r.Name, width), strings.ReplaceAll(r.Value, "\n", "\n"+strings.Repeat(" ", width+3)))
+		fmt.Fprintf(p, "  %s %s\n", Pad(r.Name, width),
+			strings.ReplaceAll(r.Value, "\n", "\n"+strings.Repeat(" ", width+3)))
 	}
 }
 
@@ -73,16 +74,16 @@ func (p *Sheet) Formatter() *view.Formatter {
 // Clock returns a time in UTC, followed by the reader's local time.
 func (p *Sheet) Clock(t hotline.Time) string { return p.Formatter().Clock(t) }
 
-// leastRoom is the number of columns that a text gets beside its label on the narrowest terminal.
-const leastRoom = 10
+// minValueWidth is the width that a value keeps even on the narrowest terminal.
+const minValueWidth = 10
 
-// quoted breaks a text of another party to the room beside its label. A terminal would continue a
-// long line in the first column, and there a reader expects only lines of this program.
-func (p *Sheet) quoted(name, text string) string {
+// wrapQuote wraps another party's text to the value column. Left to the terminal, a long line would
+// continue in the first column, where it could pass for this program's output.
+func (p *Sheet) wrapQuote(name, text string) string {
 	if p.Columns == 0 {
 		return p.Isolate(text)
 	}
-	lines := Wrap(text, max(leastRoom, p.Columns-4-max(p.width("label", 24), view.Width(name))))
+	lines := Wrap(text, max(minValueWidth, p.Columns-4-max(p.columnWidth("label", 24), view.Width(name))))
 	for i := range lines {
 		lines[i] = p.Isolate(lines[i])
 	}
@@ -105,9 +106,8 @@ func Wrap(text string, room int) (lines []string) {
 	return lines
 }
 
-// WriteNotice prints the remark on an unreviewed translation, if the book has one and the writer is
-// no terminal: the remark goes with a text that is handed on. At a terminal the remark stands where
-// the reader chooses a language.
+// WriteNotice prints the remark that a translation is unreviewed, but only into files and pipes,
+// whose text may be passed on. A terminal shows it when the language is chosen.
 func (p *Sheet) WriteNotice() {
 	if p.Columns > 0 {
 		return
@@ -117,8 +117,8 @@ func (p *Sheet) WriteNotice() {
 	}
 }
 
-// width returns the width of a column for a group's texts, at most most.
-func (p *Sheet) width(group string, most int) int {
+// columnWidth returns the width of the longest codebook text in a group, up to most.
+func (p *Sheet) columnWidth(group string, most int) int {
 	if n, ok := p.widths[group]; ok {
 		return n
 	}
@@ -133,7 +133,7 @@ func (p *Sheet) width(group string, most int) int {
 }
 
 // Column pads a text of a group to the group's column.
-func (p *Sheet) Column(group, text string) string { return Pad(text, p.width(group, 16)) }
+func (p *Sheet) Column(group, text string) string { return Pad(text, p.columnWidth(group, 16)) }
 
 // Sign returns the sign of a status, in its colour.
 func (p *Sheet) Sign(s hotline.Status) string { return p.Paint(s, p.Isolate(codebook.MarkOf(s).Sign)) }
@@ -149,8 +149,8 @@ func (p *Sheet) Paint(s hotline.Status, text string) string {
 // Signed returns the sign and the word of a status.
 func (p *Sheet) Signed(s hotline.Status) string { return p.Sign(s) + " " + p.Status(s) }
 
-// table prints rows in columns as wide as their widest cell.
-func (p *Sheet) table(rows [][]string) {
+// writeTable prints rows in columns as wide as their widest cell.
+func (p *Sheet) writeTable(rows [][]string) {
 	var widths []int
 	for _, row := range rows {
 		for i, cell := range row {
@@ -170,19 +170,18 @@ func (p *Sheet) table(rows [][]string) {
 	}
 }
 
-// Pad fills a text with blanks to n columns.
+// Pad fills a text with spaces to n columns.
 func Pad(s string, n int) string { return s + strings.Repeat(" ", max(0, n-view.Width(s))) }
 
-// Short returns the beginning of a line that fits the terminal behind an indentation.
+// Short truncates a line to the terminal's width, less indent.
 func (p *Sheet) Short(line string, indent int) string {
 	if p.Columns == 0 || view.Width(line) <= p.Columns-indent {
 		return line
 	}
-	return view.Cut(line, max(leastRoom, p.Columns-indent-1)) + "…"
+	return view.Cut(line, max(minValueWidth, p.Columns-indent-1)) + "…"
 }
 
-// Hour returns the time of day in the reader's zone for a line of news on a terminal, and else the
-// whole time in UTC.
+// Hour returns the local time of day on a terminal, and otherwise the full time in UTC.
 func (p *Sheet) Hour(t hotline.Time) string {
 	if p.Zone == nil || t == 0 {
 		return view.Clock(t)

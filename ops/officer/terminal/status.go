@@ -39,7 +39,7 @@ func (p *Sheet) WriteStatus(v *desk.StatusView) {
 	if v.Generation == 0 { // SPEC §5.5
 		p.Line(p.Say("no-log", "party", string(v.Party), "size", strconv.FormatUint(v.Size, 10)))
 		p.writeSuite(v)
-		p.writeDesk(v)
+		p.writePeersAndDuties(v)
 		return
 	}
 	leader := p.Isolate(v.Leader)
@@ -71,7 +71,7 @@ func (p *Sheet) WriteStatus(v *desk.StatusView) {
 	p.writeSuite(v)
 	p.WriteWitnesses(v.Cosigned, v.Size, v.Parties, v.Clock)
 	p.Line(p.Say("waiting", "hits", number(v.Triage), "drafts", number(v.Drafts)))
-	p.writeDesk(v)
+	p.writePeersAndDuties(v)
 }
 
 func (p *Sheet) writeSuite(v *desk.StatusView) {
@@ -80,8 +80,8 @@ func (p *Sheet) writeSuite(v *desk.StatusView) {
 	}
 }
 
-// writeDesk prints the lines to other parties and the duties.
-func (p *Sheet) writeDesk(v *desk.StatusView) {
+// writePeersAndDuties prints the lines to other parties and the duties.
+func (p *Sheet) writePeersAndDuties(v *desk.StatusView) {
 	number := func(n uint64) string { return strconv.FormatUint(n, 10) }
 	for i := range v.Peers {
 		l := &v.Peers[i]
@@ -129,9 +129,9 @@ func (p *Sheet) WriteLines(v *view.Lines) {
 		}
 		rows = append(rows, []string{string(l.Party), p.Word(codebook.Links, string(l.Link)),
 			view.Clock(l.Asked), view.Clock(l.Tested), trip, view.Clock(l.Heard),
-			number(l.Missed), person(l.There), person(l.Here), view.Clock(l.Confirmed)})
+			number(l.Missed), manualTestText(l.There), manualTestText(l.Here), view.Clock(l.Confirmed)})
 	}
-	p.table(rows)
+	p.writeTable(rows)
 	for i := range v.Lines {
 		for _, d := range v.Lines[i].Rings {
 			p.Line(p.Say("line-rings", "party", string(v.Lines[i].Party), "duty", p.Duty(d)))
@@ -144,14 +144,14 @@ func (p *Sheet) WriteLines(v *view.Lines) {
 		p.Say("column-failed"), p.Say("column-newest")}}
 	for i := range v.Lines {
 		for _, x := range v.Lines[i].Nodes {
-			rows = append(rows, p.path(&x))
+			rows = append(rows, p.pathRow(&x))
 		}
 	}
-	p.table(rows)
+	p.writeTable(rows)
 	p.WriteNotice()
 }
 
-func (p *Sheet) path(x *desk.NodeView) []string {
+func (p *Sheet) pathRow(x *desk.NodeView) []string {
 	trip, ahead := "", ""
 	if x.RTT != 0 {
 		trip = fmt.Sprintf("%.1f", float64(x.RTT)/1000)
@@ -185,8 +185,8 @@ func (p *Sheet) WriteWitnesses(v *desk.CosignedView, total, parties uint64, now 
 	}
 }
 
-// person returns the officer of a manual test and its time.
-func person(m desk.ManView) string {
+// manualTestText returns the officer of a manual test and its time.
+func manualTestText(m desk.ManView) string {
 	if m.At == 0 {
 		return "-"
 	}

@@ -81,7 +81,8 @@ func TextOf(b hotline.Body) string {
 	return ""
 }
 
-// LanguageOf returns the language of the free text of a body, as its author named it; "": none.
+// LanguageOf returns the language of the free text of a body, as its author named it; "" means
+// none.
 func LanguageOf(b hotline.Body) string {
 	if b == nil {
 		return ""

@@ -28,22 +28,22 @@ func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 	return p
 }
 
-// AddBody adds the fields of a body in the order of the specification. A new kind needs no line
-// here: the json tag of a field names its label in the book.
+// AddBody adds the fields of a body in the order of the specification. A field's json tag names its
+// label in the codebook.
 func (p *Fields) AddBody(b hotline.Body) *Fields {
 	switch b := b.(type) {
-	case *hotline.AutomaticAlert: // without the facts: addCarried adds the rest
+	case *hotline.AutomaticAlert: // its facts are unreadable; addCarried shows the rest
 	case *CarriedBody:
-		p.fields(reflect.ValueOf(&hotline.Assessment{Facts: b.Facts, Note: b.Note}).Elem(), "")
+		p.addStruct(reflect.ValueOf(&hotline.Assessment{Facts: b.Facts, Note: b.Note}).Elem(), "")
 	default:
-		p.fields(reflect.ValueOf(b).Elem(), "")
+		p.addStruct(reflect.ValueOf(b).Elem(), "")
 	}
 	return p
 }
 
-// fields adds every field that is set. A structure with a field Language has free text in that
-// language, others in language.
-func (p *Fields) fields(v reflect.Value, language string) {
+// addStruct adds a row for each non-zero field of a struct. language is that of its free text,
+// unless the struct has a Language field.
+func (p *Fields) addStruct(v reflect.Value, language string) {
 	if own := v.FieldByName("Language"); own.IsValid() {
 		language = own.String()
 	}
@@ -55,35 +55,35 @@ func (p *Fields) fields(v reflect.Value, language string) {
 		if name == "from" {
 			name = "begins"
 		}
-		p.bodyField(name, language, v.Field(i).Interface())
+		p.addValue(name, language, v.Field(i).Interface())
 	}
 }
 
-func (p *Fields) bodyField(name, language string, value any) {
+func (p *Fields) addValue(name, language string, value any) {
 	switch v := value.(type) {
 	case hotline.Facts:
-		p.fields(reflect.ValueOf(v), language)
+		p.addStruct(reflect.ValueOf(v), language)
 	case *hotline.Facts:
-		p.fields(reflect.ValueOf(*v), language)
+		p.addStruct(reflect.ValueOf(*v), language)
 	case *hotline.Hit:
 		p.add(name, p.HitLine(v))
 		if len(v.Notes) > 0 {
-			p.given("notes", strings.Join(v.Notes, "\n"))
+			p.addVerbatim("notes", strings.Join(v.Notes, "\n"))
 		}
 	case hotline.Time:
-		p.given(name, p.Clock(v))
+		p.addVerbatim(name, p.Clock(v))
 	case hotline.Party:
-		p.given(name, string(v))
+		p.addVerbatim(name, string(v))
 	case []hotline.Party:
 		p.add(name, p.Parties(v))
 	case uint8:
-		p.add(name, p.coded(name, int(v)))
+		p.add(name, p.codeText(name, int(v)))
 	case []uint16:
-		p.add(name, p.codedList(name, v))
+		p.add(name, p.codeListText(name, v))
 	case hotline.Share:
-		p.given(name, fmt.Sprintf("%d/%d", v.Num, v.Den))
+		p.addVerbatim(name, fmt.Sprintf("%d/%d", v.Num, v.Den))
 	case *hotline.Record:
-		p.add(name, p.record(v))
+		p.add(name, p.formatRecord(v))
 	case *hotline.File:
 		text := fmt.Sprintf("%s\nSHA-256 %s\n%s, %s", p.Isolate(OneLine(v.Name)), v.Hash, Bytes(v.Size),
 			p.Isolate(v.TLP.String()))
@@ -92,32 +92,32 @@ func (p *Fields) bodyField(name, language string, value any) {
 		}
 		p.add(name, text)
 	case hotline.NetworkText:
-		p.given(name, p.networks(v))
+		p.addVerbatim(name, p.formatNetworks(v))
 	case []hotline.ContactPoint:
-		p.given(name, p.points(v))
+		p.addVerbatim(name, p.formatContactPoints(v))
 	case []hotline.SeenCount:
 		p.add(name, strings.Join(p.SeenLines(v), "\n"))
 	case []hotline.Rung:
-		p.add(name, p.rungs(v))
+		p.add(name, p.formatRungs(v))
 	case []hotline.Rota:
-		p.given(name, rotas(v))
+		p.addVerbatim(name, formatRotas(v))
 	case []hotline.Reach:
-		p.given(name, contacts(v))
+		p.addVerbatim(name, formatContacts(v))
 	case []string:
-		p.quote(name, p.Label(name), joinStrings(name, v))
+		p.addQuote(name, p.Label(name), joinStrings(name, v))
 	case string:
 		if name == "office" {
 			p.add(name, p.Word(codebook.Offices, v))
 			return
 		}
-		p.words(name, language, v)
+		p.addFreeText(name, language, v)
 	default:
-		p.given(name, fmt.Sprint(Plain(v)))
+		p.addVerbatim(name, fmt.Sprint(Plain(v)))
 	}
 }
 
-// rotas returns the people of each rota. hotline ladder shows the watches.
-func rotas(list []hotline.Rota) string {
+// formatRotas lists the people of each rota. Their shifts are left to hotline ladder.
+func formatRotas(list []hotline.Rota) string {
 	var lines []string
 	for _, r := range list {
 		lines = append(lines, fmt.Sprintf("%s (%s): %s", r.Name, r.Zone, strings.Join(r.People, " ")))
@@ -125,7 +125,7 @@ func rotas(list []hotline.Rota) string {
 	return strings.Join(lines, "\n")
 }
 
-func contacts(list []hotline.Reach) string {
+func formatContacts(list []hotline.Reach) string {
 	var lines []string
 	for _, c := range list {
 		lines = append(lines, c.Officer+": "+strings.Join(c.Channels, " "))
@@ -148,15 +148,15 @@ func joinStrings(name string, list []string) string {
 	return strings.Join(list, ", ")
 }
 
-// coded returns the text of a coded field. Codes count from 1.
-func (p *Formatter) coded(name string, n int) string {
+// codeText returns the text of a coded field. Codes count from 1.
+func (p *Formatter) codeText(name string, n int) string {
 	if name == "activity" && n <= len(hotline.Activities) {
 		return p.Word(codebook.Activities, hotline.Activities[n-1])
 	}
 	return p.Fact(name, n)
 }
 
-func (p *Formatter) codedList(name string, list []uint16) string {
+func (p *Formatter) codeListText(name string, list []uint16) string {
 	var words []string
 	for _, n := range list {
 		if name == "forms" && int(n) <= len(hotline.AssistanceForms) {
@@ -168,8 +168,8 @@ func (p *Formatter) codedList(name string, list []uint16) string {
 	return p.List(words)
 }
 
-// record returns a line for the period, and one for each duty.
-func (p *Fields) record(r *hotline.Record) string {
+// formatRecord returns a line for the period, and one for each duty.
+func (p *Fields) formatRecord(r *hotline.Record) string {
 	lines := []string{p.Clock(r.From) + " – " + p.Clock(r.Until)}
 	for i := range r.Duties {
 		d := &r.Duties[i]
@@ -190,12 +190,12 @@ func (p *Fields) record(r *hotline.Record) string {
 	return strings.Join(lines, "\n")
 }
 
-// maxListed bounds the networks that a sheet lists.
+// maxListed limits the networks that are listed in full.
 const maxListed = 8
 
-// networks returns the networks of a text. Of a long list it returns the number, the first and the
-// last.
-func (p *Fields) networks(text hotline.NetworkText) string {
+// formatNetworks returns the networks of a text. Of a long list it returns the number, the first
+// and the last.
+func (p *Fields) formatNetworks(text hotline.NetworkText) string {
 	list := strings.Fields(string(text))
 	if len(list) <= maxListed {
 		return strings.Join(list, "\n")
@@ -203,8 +203,8 @@ func (p *Fields) networks(text hotline.NetworkText) string {
 	return p.Say("network-count", "count", strconv.Itoa(len(list)), "first", list[0], "last", list[len(list)-1])
 }
 
-// points returns a line for each contact point.
-func (p *Fields) points(list []hotline.ContactPoint) string {
+// formatContactPoints returns a line for each contact point.
+func (p *Fields) formatContactPoints(list []hotline.ContactPoint) string {
 	var lines []string
 	for _, c := range list {
 		parts := []string{OneLine(c.Office) + ": " + OneLine(c.Number)}
@@ -222,7 +222,7 @@ func (p *Fields) points(list []hotline.ContactPoint) string {
 	return strings.Join(lines, "\n")
 }
 
-func (p *Fields) rungs(list []hotline.Rung) string {
+func (p *Fields) formatRungs(list []hotline.Rung) string {
 	var lines []string
 	for _, r := range list {
 		lines = append(lines, p.Say("rung", "office", p.Word(codebook.Offices, r.Office), "targets",

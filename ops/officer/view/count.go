@@ -12,9 +12,9 @@ import (
 func (p *Fields) AddCount(n *hotline.Count, now hotline.Time) *Fields {
 	p.AddResult(n, now)
 	for i := range n.Positions {
-		p.row("count", p.Isolate(string(n.Positions[i].Party)), p.stand(&n.Positions[i], now < n.Closes))
+		p.addRow("count", p.Isolate(string(n.Positions[i].Party)), p.formatPosition(&n.Positions[i], now < n.Closes))
 	}
-	p.fixed("positions")
+	p.addRemark("positions")
 	return p
 }
 
@@ -33,7 +33,7 @@ func (p *Fields) AddResult(n *hotline.Count, now hotline.Time) *Fields {
 	p.add("count", total)
 	for i, o := range n.Options {
 		if len(o.Parties) > 0 {
-			p.row("count", number(i+1), p.Isolate(o.Text)+"\n"+p.Parties(o.Parties))
+			p.addRow("count", number(i+1), p.Isolate(o.Text)+"\n"+p.Parties(o.Parties))
 		}
 	}
 	var voteless []string
@@ -43,7 +43,7 @@ func (p *Fields) AddResult(n *hotline.Count, now hotline.Time) *Fields {
 		case x.Position == nil:
 			voteless = append(voteless, p.Isolate(string(x.Party)))
 		default:
-			voteless = append(voteless, p.Isolate(string(x.Party))+": "+p.choice(x.Position))
+			voteless = append(voteless, p.Isolate(string(x.Party))+": "+p.formatChoice(x.Position))
 		}
 	}
 	if len(voteless) > 0 {
@@ -58,18 +58,18 @@ func (p *Fields) AddResult(n *hotline.Count, now hotline.Time) *Fields {
 	return p
 }
 
-// choice returns the option and the confidence of a position.
-func (p *Fields) choice(b *hotline.Position) string {
+// formatChoice returns the option and the confidence of a position.
+func (p *Fields) formatChoice(b *hotline.Position) string {
 	confidence := p.Fact("confidence", int(b.Confidence))
 	return p.Say("position", "choice", strconv.Itoa(int(b.Choice)), "confidence", confidence)
 }
 
-// stand returns a position with its reasons, its proof, and the cause for which it does not count.
-// open tells whether the question is still open.
-func (p *Fields) stand(x *hotline.Stand, open bool) string {
+// formatPosition returns a position with its reasons, its proof, and why it does not count. open
+// tells whether the question is still open.
+func (p *Fields) formatPosition(x *hotline.Stand, open bool) string {
 	text := ""
 	if b := x.Position; b != nil {
-		text = p.choice(b) + "\n"
+		text = p.formatChoice(b) + "\n"
 		if b.Text != "" {
 			text += p.Isolate(b.Text) + "\n"
 		}

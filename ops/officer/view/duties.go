@@ -77,8 +77,8 @@ func DutyRows(v *desk.StatusView) *desk.DutiesView {
 }
 
 // OpenWork returns the open duties as text for a handover, a line each, the most urgent first:
-// those of the own party, then those of others. Duties that the groups fulfil by themselves are
-// left out. The text ends with the number of duties that do not fit.
+// those of our party, then those of others. Duties that the groups fulfil by themselves are left
+// out. The text ends with the number of duties that do not fit.
 func OpenWork(b *codebook.Book, v *desk.StatusView) string {
 	var lines []string
 	size, omitted := 0, v.MoreDuties
@@ -110,5 +110,5 @@ func OpenWork(b *codebook.Book, v *desk.StatusView) string {
 	return strings.Join(lines, "\n")
 }
 
-// maxOpenWork bounds the text of OpenWork in bytes, and leaves room for the officer's own words.
+// maxOpenWork limits the text of OpenWork in bytes, leaving room for the officer's own words.
 const maxOpenWork = 4000

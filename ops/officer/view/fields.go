@@ -23,22 +23,24 @@ type Fields struct {
 func (p *Formatter) Fields() *Fields { return &Fields{Formatter: p} }
 
 // add appends a value, which must be isolated or in the reader's language, under a codebook label.
-func (p *Fields) add(label, value string) { p.row(label, p.Label(label), value) }
+func (p *Fields) add(label, value string) { p.addRow(label, p.Label(label), value) }
 
-func (p *Fields) row(label, name, value string) { p.Rows = append(p.Rows, Row{label, name, value, ""}) }
+func (p *Fields) addRow(label, name, value string) {
+	p.Rows = append(p.Rows, Row{label, name, value, ""})
+}
 
-// quote appends text written by another party.
-func (p *Fields) quote(label, name, text string) {
+// addQuote appends text written by another party.
+func (p *Fields) addQuote(label, name, text string) {
 	p.Rows = append(p.Rows, Row{label, name, p.Isolate(text), text})
 }
 
-// fixed appends a remark from the codebook that is not part of the statement.
-func (p *Fields) fixed(name string) { p.row("", "", p.Fixed(name)) }
+// addRemark appends a remark from the codebook that is not part of the statement.
+func (p *Fields) addRemark(name string) { p.addRow("", "", p.Fixed(name)) }
 
 // Row is a labelled value in the reader's language. A row with only a Value is a remark on what a
 // statement does not imply.
 type Row struct {
-	Label string // name of the field in the book's labels; "": the field has none
+	Label string // name of the field in the codebook's labels; "" means the field has none
 	Name  string
 	Value string // may have several lines
 	// Quote is set if Value is text by another party: the same text without isolates, so that a
@@ -51,9 +53,9 @@ type Row struct {
 func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, body hotline.Body) *Fields {
 	h := &st.Header
 	if p.Language() != codebook.English {
-		p.given("codes", fmt.Sprintf("%s %s %s %s", h.Kind, h.Status, h.Precedence, h.TLP))
+		p.addVerbatim("codes", fmt.Sprintf("%s %s %s %s", h.Kind, h.Status, h.Precedence, h.TLP))
 	}
-	p.given("from", string(h.From))
+	p.addVerbatim("from", string(h.From))
 	if len(h.To) > 0 {
 		p.add("to", p.Parties(h.To))
 	}
@@ -67,14 +69,14 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 		}
 		p.add(label, signers.Author(docs, p.Book, h.From, id))
 	}
-	p.references(h)
-	p.decisions(docs, h)
+	p.addReferences(h)
+	p.addDecisions(docs, h)
 	for _, t := range []struct {
 		label string
 		at    hotline.Time
 	}{{"detected", h.Detected}, {"assessed", h.Assessed}, {"issued", h.Issued}} {
 		if t.at != 0 {
-			p.given(t.label, p.Clock(t.at))
+			p.addVerbatim(t.label, p.Clock(t.at))
 		}
 	}
 	p.add("tlp", p.TLP(h.TLP))
@@ -85,21 +87,21 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 	return p
 }
 
-// references adds the ids that a header names.
-func (p *Fields) references(h *hotline.Header) {
+// addReferences adds the ids that a header names.
+func (p *Fields) addReferences(h *hotline.Header) {
 	if h.Case != nil {
-		p.given("case", h.Case.Key())
+		p.addVerbatim("case", h.Case.Key())
 	}
 	if h.Re != nil {
-		p.given("re", h.Re.String())
+		p.addVerbatim("re", h.Re.String())
 	}
 	if h.Supersedes != nil {
-		p.given("supersedes", h.Supersedes.String())
+		p.addVerbatim("supersedes", h.Supersedes.String())
 	}
 }
 
-// decisions adds the author's decisions in a header.
-func (p *Fields) decisions(docs *ceremony.Documents, h *hotline.Header) {
+// addDecisions adds the author's decisions in a header.
+func (p *Fields) addDecisions(docs *ceremony.Documents, h *hotline.Header) {
 	if h.Verdict != 0 {
 		p.add("verdict", p.Verdict(h.Verdict))
 	}
@@ -110,7 +112,7 @@ func (p *Fields) decisions(docs *ceremony.Documents, h *hotline.Header) {
 		p.add("answers", p.yesNo(h.Answers))
 	}
 	if h.Always != 0 {
-		p.given("always", alwaysNotifiable(docs, h))
+		p.addVerbatim("always", alwaysNotifiable(docs, h))
 	}
 	if h.Disposition != 0 {
 		p.add("disposition", p.Disposition(h.Disposition))
@@ -120,7 +122,7 @@ func (p *Fields) decisions(docs *ceremony.Documents, h *hotline.Header) {
 	case h.Kind == hotline.KindRetract || h.Kind == hotline.KindLateReason:
 		p.add("reason", p.Word(codebook.Reasons, string(h.Reason)))
 	default:
-		p.add("reason", p.refusal(h.Reason))
+		p.add("reason", p.formatRefusal(h.Reason))
 	}
 }
 
@@ -132,8 +134,8 @@ func (p *Fields) yesNo(answers []bool) string {
 	return p.List(s)
 }
 
-// refusal returns a code with its meaning.
-func (p *Fields) refusal(c hotline.Code) string {
+// formatRefusal returns a code with its meaning.
+func (p *Fields) formatRefusal(c hotline.Code) string {
 	if text := p.Refusal(c); text != p.Isolate(string(c)) {
 		return p.Isolate(string(c)) + ": " + text
 	}
@@ -157,12 +159,12 @@ func alwaysNotifiable(docs *ceremony.Documents, h *hotline.Header) string {
 // released the alert.
 func (p *Fields) addCarried(docs *ceremony.Documents, h *hotline.Header, in *hotline.Statement) {
 	p.add("released-by", p.Say("not-released"))
-	p.given("assessment", in.ID.String())
+	p.addVerbatim("assessment", in.ID.String())
 	for _, id := range in.Header.Authors {
 		p.add("assessed-by", signers.Author(docs, p.Book, h.From, id))
 	}
-	p.decisions(docs, &in.Header)
-	p.given("assessed", p.Clock(in.Header.Assessed))
+	p.addDecisions(docs, &in.Header)
+	p.addVerbatim("assessed", p.Clock(in.Header.Assessed))
 }
 
 // AddRetraction adds that a statement was retracted, when and why.
@@ -179,7 +181,8 @@ func (p *Fields) AddRetraction(r *desk.Retraction) *Fields {
 const Verified = signers.Verified
 
 // AddEntry adds a logged statement with its retraction, proofs and case.
-func (p *Fields) AddEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement, body hotline.Body) *Fields {
+func (p *Fields) AddEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement,
+	body hotline.Body) *Fields {
 	p.AddStatement(docs, st, body)
 	p.AddRetraction(v.Item.Retracted)
 	if body == nil || st.Carried() != nil && FactsOf(body) == nil {
@@ -196,21 +199,22 @@ func (p *Fields) AddProof(proof string) *Fields {
 		p.add("signatures", p.Say("verified"))
 		return p
 	}
-	p.given("signatures", OneLine(proof))
+	p.addVerbatim("signatures", OneLine(proof))
 	return p
 }
 
-// AddProofs adds all that is provable of a statement: its signatures, its places in the logs,
-// and the state of its acknowledgement.
+// AddProofs adds all that is provable of a statement: its signatures, its indexes in the logs, and
+// the state of its acknowledgement.
 func (p *Fields) AddProofs(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement) *Fields {
 	p.AddProof(signers.Proof(docs, st))
-	p.addPlaces(v)
-	p.addWay(v)
+	p.addLogPositions(v)
+	p.addRelays(v)
 	return p
 }
 
-// addPlaces adds the places of a statement in the logs, and the state of its acknowledgement.
-func (p *Fields) addPlaces(v *desk.ShowView) {
+// addLogPositions adds the indexes of a statement in the logs, and the state of its
+// acknowledgement.
+func (p *Fields) addLogPositions(v *desk.ShowView) {
 	number := func(n uint64) string { return strconv.FormatUint(n, 10) }
 	p.add("here", p.Say("here", "index", number(v.Item.Index), "time", p.Clock(v.Item.Time),
 		"direction", p.Word(codebook.Directions, string(v.Item.Direction))))
@@ -243,7 +247,7 @@ func (p *Fields) addPlaces(v *desk.ShowView) {
 		if a.Awaited != 0 {
 			p.add("seat", p.Awaited(a.Awaited))
 		}
-		p.named(p.Isolate(string(a.Party)),
+		p.addNamed(p.Isolate(string(a.Party)),
 			p.Say("addressee", "stage", p.Word(codebook.Stages, string(a.Stage)), "sequence", number(a.Sequence)))
 	}
 	command := "  (" + p.Isolate("hotline ack "+v.Item.ID.Short()) + ")"
@@ -261,8 +265,8 @@ func (p *Fields) addPlaces(v *desk.ShowView) {
 	}
 }
 
-// addWay adds each party that signed that it passed an own statement on.
-func (p *Fields) addWay(v *desk.ShowView) {
+// addRelays adds a row for each party that signed for relaying our statement.
+func (p *Fields) addRelays(v *desk.ShowView) {
 	for _, w := range v.PassedOn {
 		answer := p.Say("passed-answered")
 		if w.Answer != "" {
@@ -285,26 +289,26 @@ func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 			for _, m := range l.Marks {
 				words = append(words, p.Word(codebook.Stages, m))
 			}
-			p.named(p.Isolate(string(l.Teller)+" → "+string(l.Told)), strings.Join(words, ", "))
+			p.addNamed(p.Isolate(string(l.Teller)+" → "+string(l.Told)), strings.Join(words, ", "))
 		}
 		for _, t := range []struct {
 			label string
 			at    hotline.Time
 		}{{"detected", c.Detected}, {"adopted", c.Opened}, {"assessed", c.Assessed}} {
 			if c.Detected != 0 && t.at != 0 {
-				p.given(t.label, p.Clock(t.at))
+				p.addVerbatim(t.label, p.Clock(t.at))
 			}
 		}
 	}
 	for i := range v.Late {
-		p.add("late", p.late(&v.Late[i]))
+		p.add("late", p.formatOverdue(&v.Late[i]))
 	}
 	return p
 }
 
-// late returns an overdue duty with the time when it was done and the reason, as far as they are
-// known.
-func (p *Fields) late(l *desk.LateView) string {
+// formatOverdue returns an overdue duty with the time when it was done and the reason, as far as
+// they are known.
+func (p *Fields) formatOverdue(l *desk.LateView) string {
 	parts := []string{p.Duty(l.Class) + " " + p.Isolate(strings.TrimSpace(l.Subject.Short()+" "+string(l.Peer))) +
 		p.OfSeat(l.Seat),
 		p.Say("overdue-since", "time", p.Clock(l.Due)), p.Say("at-entry", "index", strconv.FormatUint(l.Entry, 10))}
@@ -320,29 +324,30 @@ func (p *Fields) late(l *desk.LateView) string {
 // AddMeaning adds remarks about the limits of a statement's meaning. v is nil where
 // only the statement is known.
 func (p *Fields) AddMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowView) *Fields {
-	if text := p.onlyText(body); text != "" && v == nil { // while the author can still correct them
+	if text := p.untypedIndicatorsWarning(body); text != "" && v == nil {
+		// only before signing, while the author can still correct them
 		p.add("mark", text)
 	}
 	switch h.Status {
 	case hotline.Exercise:
-		p.fixed("exercise")
+		p.addRemark("exercise")
 	case hotline.Test:
-		p.fixed("test")
+		p.addRemark("test")
 	}
 	if h.Kind == hotline.KindAutomaticAlert {
-		p.fixed("automatic")
+		p.addRemark("automatic")
 	}
 	if v != nil && len(v.Receipts) > 0 {
-		p.fixed("receipt")
+		p.addRemark("receipt")
 	}
 	if h.Kind == hotline.KindAcknowledgement || v != nil && hasAcknowledgement(&v.Item) {
-		p.fixed("acknowledgement")
+		p.addRemark("acknowledgement")
 	}
 	if body != nil && FactsOf(body) != nil {
-		p.fixed("territory")
+		p.addRemark("territory")
 	}
 	if p.Language() != codebook.English {
-		p.fixed("codes")
+		p.addRemark("codes")
 	}
 	return p
 }
@@ -353,17 +358,17 @@ func hasAcknowledgement(it *desk.InboxItem) bool {
 		slices.ContainsFunc(it.Addressees, func(a desk.AddresseeView) bool { return a.Stage == desk.StageAcknowledged })
 }
 
-// named adds a value under a name that is no label of the book.
-func (p *Fields) named(name, value string) { p.row("", name, value) }
+// addNamed adds a value under a name that is not a codebook label.
+func (p *Fields) addNamed(name, value string) { p.addRow("", name, value) }
 
-// given adds a value that is the same in every language.
-func (p *Fields) given(label, value string) { p.add(label, p.Isolate(value)) }
+// addVerbatim adds a value that is the same in every language.
+func (p *Fields) addVerbatim(label, value string) { p.add(label, p.Isolate(value)) }
 
-// words adds free text as its author wrote it, with the language that the author named.
-func (p *Fields) words(label, language, text string) {
+// addFreeText adds free text as its author wrote it, with the language that the author named.
+func (p *Fields) addFreeText(label, language, text string) {
 	name := p.Label(label)
 	if language != "" {
 		name += " (" + p.Isolate(language) + ")"
 	}
-	p.quote(label, name, text)
+	p.addQuote(label, name, text)
 }

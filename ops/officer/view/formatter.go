@@ -29,11 +29,10 @@ type Formatter struct {
 // Cautions returns the warnings about a hit and a body that an officer must see before signing.
 // Some may be empty.
 func (p *Formatter) Cautions(h *hotline.Hit, body hotline.Body) []string {
-	return append(p.hitCautions(h), p.onlyText(body))
+	return append(p.hitCautions(h), p.untypedIndicatorsWarning(body))
 }
 
-// Clock returns a time in UTC, with the time of the reader's zone beside it, and the day where it
-// is another one there.
+// Clock returns a time in UTC, followed by the local time, and by the local date if that differs.
 func (p *Formatter) Clock(t hotline.Time) string {
 	if p.Zone == nil || t == 0 {
 		return Clock(t)
@@ -61,8 +60,7 @@ func (p *Formatter) Awaited(seats hotline.Seats) string {
 	return p.Say("seat-awaited", "seat", p.Word(codebook.Seats, seats.String()))
 }
 
-// OfSeat returns the seat that owes a duty, as the end of the duty's name; "": the party as a
-// whole.
+// OfSeat returns a suffix that names the seat which owes a duty, or "" if the whole party does.
 func (p *Formatter) OfSeat(seat hotline.Seats) string {
 	if seat == 0 {
 		return ""
@@ -140,7 +138,7 @@ func (p *Formatter) FirstWords(body hotline.Body) string {
 	text = strings.Join(strings.Fields(OneLine(text)), " ")
 	if part := Cut(text, titleColumns); part != text {
 		if end := strings.LastIndexByte(part, ' '); end > len(part)/2 {
-			// some languages have no blanks
+			// some languages have no spaces
 			part = part[:end]
 		}
 		text = part + "…"
@@ -185,8 +183,9 @@ func (p *Formatter) Total(n *hotline.Count) string {
 		strconv.Itoa(n.Needed))
 }
 
-// onlyText names the indicators and networks of a body that no tool will detect, or returns "".
-func (p *Formatter) onlyText(body hotline.Body) string {
+// untypedIndicatorsWarning warns of the indicators and networks in a body that tools will not
+// recognise, or returns "".
+func (p *Formatter) untypedIndicatorsWarning(body hotline.Body) string {
 	facts := FactsOf(body)
 	if facts == nil {
 		return ""
@@ -198,7 +197,7 @@ func (p *Formatter) onlyText(body hotline.Body) string {
 	return p.Say("only-text", "list", OneLine(strings.Join(list, "; ")))
 }
 
-// The most columns of free text in one line: behind a title, and behind facts.
+// Width limits for free text in one-line summaries.
 const (
 	titleColumns = 60
 	factsColumns = 120
@@ -223,13 +222,13 @@ func (p *Formatter) FactsLine(docs *ceremony.Documents, st *hotline.Statement, b
 		add("assessed-by", signers.Author(docs, p.Book, in.Header.From, in.Header.Authors[0]))
 	}
 	f := FactsOf(body)
-	add("nature", p.coded("nature", int(f.Nature)))
-	add("category", p.coded("category", int(f.Category)))
-	add("relation", p.coded("relation", int(f.Relation)))
+	add("nature", p.codeText("nature", int(f.Nature)))
+	add("category", p.codeText("category", int(f.Category)))
+	add("relation", p.codeText("relation", int(f.Relation)))
 	if len(f.Sectors) > 0 {
-		add("sectors", p.codedList("sectors", f.Sectors))
+		add("sectors", p.codeListText("sectors", f.Sectors))
 	}
-	add("state", p.coded("state", int(f.State)))
+	add("state", p.codeText("state", int(f.State)))
 	if len(f.Networks) > 0 {
 		add("networks", p.Isolate(OneLine(firstOf(f.Networks, uint(len(f.Networks))))))
 	}
@@ -242,7 +241,7 @@ func (p *Formatter) FactsLine(docs *ceremony.Documents, st *hotline.Statement, b
 	return strings.Join(parts, "; ")
 }
 
-// TriageLine returns a hit as one line, with the draft that asks about the hit; nil: there is none.
+// TriageLine returns a hit as one line. asked is the draft of an inquiry about the hit, or nil.
 func (p *Formatter) TriageLine(docs *ceremony.Documents, h *hotline.Hit, asked *Draft) string {
 	line := p.HitLine(h)
 	if asked != nil {

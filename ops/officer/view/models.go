@@ -3,7 +3,7 @@
 // no I/O. Package terminal and the browser console both render it.
 //
 // A new field of a body needs no code here: its json tag names its label in the codebook. A field
-// of a new type needs a case in Fields.bodyField.
+// of a new type needs a case in Fields.addValue.
 package view
 
 import (
@@ -14,23 +14,23 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// Sent is the outcome of a signed statement: a place in the log, or a draft that waits for another
-// officer.
+// Sent is the outcome of sending a statement: its position in the log, or a draft that waits for
+// another officer.
 type Sent struct {
 	Statement *hotline.Statement
-	Place     *desk.SubmitView  // nil: a draft
-	WaitsFor  *hotline.Officer  // of a draft
-	Kept      bool              // on this machine, by an officer of a party without a log
-	Files     []WrittenEnvelope // of a kept statement: give each to its addressee
-	Further   []*Sent           // the same for further addressees
+	Place     *desk.SubmitView  // position in the log; nil for a draft
+	WaitsFor  *hotline.Officer  // who must sign a draft next
+	Kept      bool              // stored on this machine, because our party has no log
+	Files     []WrittenEnvelope // if Kept, the envelopes to hand to the addressees
+	Further   []*Sent           // the copies sent to further addressees
 }
 
 // Draft is a statement that waits for another signature.
 type Draft struct {
 	Statement *hotline.Statement
 	Since     hotline.Time
-	Body      hotline.Body // nil: the group did not show it
-	Further   []*Draft     // the same for further addressees
+	Body      hotline.Body // nil means the group did not show it
+	Further   []*Draft     // the copies for further addressees
 }
 
 // Next returns the key that must sign next.
@@ -80,7 +80,7 @@ type WrittenEnvelope struct {
 	// path of the sealed file that the statement names
 	Sealed string        `json:"sealed,omitempty"`
 	To     hotline.Party `json:"to,omitempty"`
-	// address for envelopes, "" if the directory names none; nil: a receipt follows
+	// address for envelopes, "" if the directory names none; nil means a receipt follows
 	Post *string `json:"post,omitempty"`
 	desk.OutgoingView
 }
@@ -99,7 +99,7 @@ const (
 	EnvelopeKnown = "known" // the log held the statement or the receipt before
 	// the log holds the statement with the code of its rejection; a signed reject goes back
 	EnvelopeRejected  = "rejected"
-	EnvelopeReceipted = "receipted" // the delivery of an own statement is over
+	EnvelopeReceipted = "receipted" // the delivery of one of our statements is over
 	EnvelopeRefused   = "refused"   // nothing was logged
 	// the log may hold the statement: the same envelope may be read again
 	EnvelopeUnknown = "unknown"

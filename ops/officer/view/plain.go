@@ -9,19 +9,19 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Plain returns any value of the protocol as JSON knows it: maps, lists, numbers and texts. Ids and
-// bytes become hexadecimal, a code with a name becomes the name, and times stay Unix milliseconds.
-// The json tag of a field, or its name in snake case, is the name in the map.
+// Plain converts a protocol value to maps, lists, numbers and strings for JSON output. Ids and
+// bytes become hexadecimal, codes become their names, and times stay Unix milliseconds. A field's
+// key is its json tag, or its name in snake case.
 //
-// A code that a statement lacks has a text such as "verdict(0)", on which programs may rely. The
-// list absent names these fields.
+// An unset code prints as, for example, "verdict(0)", which programs may rely on. The key "absent"
+// lists such fields.
 func Plain(v any) any { return plainValue(reflect.ValueOf(v)) }
 
 func plainValue(v reflect.Value) any {
 	if !v.IsValid() {
 		return nil
 	}
-	if text, ok := named(v); ok {
+	if text, ok := codeName(v); ok {
 		return text
 	}
 	switch v.Kind() {
@@ -51,8 +51,8 @@ func plainValue(v reflect.Value) any {
 	return v.Interface()
 }
 
-// named returns the word of a coded value. Structures and ids are no codes.
-func named(v reflect.Value) (string, bool) {
+// codeName returns the word of a coded value. Structures and ids are no codes.
+func codeName(v reflect.Value) (string, bool) {
 	switch v.Kind() {
 	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
 		if s, ok := v.Interface().(fmt.Stringer); ok {
@@ -71,7 +71,7 @@ func plainBytes(v reflect.Value) string {
 }
 
 func plainStruct(v reflect.Value) any {
-	if c, ok := v.Interface().(hotline.CaseID); ok { // as commands take a case
+	if c, ok := v.Interface().(hotline.CaseID); ok { // PARTY/ID, the form that commands accept
 		return c.Key()
 	}
 	out := map[string]any{}
@@ -86,7 +86,7 @@ func plainStruct(v reflect.Value) any {
 			continue
 		}
 		if name == "" {
-			name = snake(f.Name)
+			name = snakeCase(f.Name)
 		}
 		out[name] = plainValue(v.Field(i))
 		if text, ok := out[name].(string); ok && v.Field(i).IsZero() && strings.HasSuffix(text, "(0)") {
@@ -99,8 +99,8 @@ func plainStruct(v reflect.Value) any {
 	return out
 }
 
-// snake makes peer_head of PeerHead, and id of ID.
-func snake(name string) string {
+// snakeCase converts PeerHead to peer_head, and ID to id.
+func snakeCase(name string) string {
 	var b strings.Builder
 	for i, r := range name {
 		upper := r >= 'A' && r <= 'Z'

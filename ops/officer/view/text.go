@@ -33,7 +33,7 @@ func Span(d time.Duration) string {
 // JoinParties returns party codes with commas between them.
 func JoinParties(list []hotline.Party) string { return strings.Join(hotline.Strings(list), ",") }
 
-// OneLine returns a text from elsewhere as one printable line.
+// OneLine returns untrusted text as one printable line.
 func OneLine(s string) string { return strings.ReplaceAll(hotline.Printable(s), "\n", " ") }
 
 // Bytes returns a number of bytes for people, as 3.2 MiB.

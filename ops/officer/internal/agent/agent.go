@@ -32,15 +32,15 @@ var (
 
 const (
 	agentDir  = "agent" // in the home directory, with mode 0700
-	agentName = "key"   // of the socket
-	// agentClients bounds the commands that use one agent at a time.
+	agentName = "key"   // file name of the socket
+	// agentClients limits the commands that use one agent at a time.
 	agentClients = 64
-	// agentLine bounds a request: a statement in base64.
+	// agentLine limits the size of a request, which holds a statement in base64.
 	agentLine = 2 * hotline.MaxStatement
-	// agentCheck is the time between two looks at the clock and the socket.
-	agentCheck = time.Minute
-	// agentWait bounds one signature. An agent that takes longer hangs.
-	agentWait = 10 * time.Second
+	// checkInterval is how often the agent checks the wall clock and that its socket still exists.
+	checkInterval = time.Minute
+	// requestTimeout limits one request to the agent.
+	requestTimeout = 10 * time.Second
 )
 
 type agentRequest struct {
@@ -55,17 +55,15 @@ type agentReply struct {
 	Error     string `json:"error,omitempty"`
 }
 
-// agent is a running agent.
 type agent struct {
 	key   keys.Signer
-	until time.Time // on the wall clock, which goes on while the machine sleeps
+	until time.Time // on the wall clock, which continues while the machine sleeps
 	lock  context.CancelFunc
 	over  context.Context // ends when the sitting ends
 }
 
-// Hold signs with key until the sitting ends. Commands that are connected at the end, such as a
-// watch, may still prove their key to a node until they close: a desk goes on ringing. The agent
-// signs nothing else for them.
+// Hold signs with key until the sitting ends. After that it signs only TLS handshakes, for commands
+// that are still connected, so that a running watch can reconnect and keep ringing.
 func Hold(ctx context.Context, home string, key keys.Signer, sitting time.Duration, ready func()) error {
 	path, err := agentSocket(home)
 	if err != nil {
@@ -84,7 +82,7 @@ func Hold(ctx context.Context, home string, key keys.Signer, sitting time.Durati
 	var wait sync.WaitGroup
 	defer wait.Wait()
 	wait.Go(func() {
-		a.keepTime(path)
+		a.waitForExpiry(path)
 		_ = l.Close() // removes the socket
 	})
 	ready()
@@ -131,9 +129,9 @@ func agentSocket(home string) (string, error) {
 	return path, nil
 }
 
-// keepTime returns when the sitting is over.
-func (a *agent) keepTime(path string) {
-	tick := time.NewTicker(agentCheck)
+// waitForExpiry returns when the sitting is over.
+func (a *agent) waitForExpiry(path string) {
+	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
 	for {
 		select {
@@ -178,8 +176,8 @@ func (a *agent) answer(r *agentRequest) (reply agentReply) {
 	return agentReply{Signature: signature}
 }
 
-// isHandshake reports whether a message proves the client's key in TLS 1.3 (RFC 8446 section
-// 4.4.3). No statement begins so.
+// isHandshake reports whether msg is a TLS 1.3 client CertificateVerify input (RFC 8446 section
+// 4.4.3). No statement has this prefix.
 func isHandshake(msg []byte) bool {
 	return bytes.HasPrefix(msg, []byte(strings.Repeat(" ", 64)+"TLS 1.3, client CertificateVerify\x00"))
 }
@@ -217,7 +215,7 @@ func (k *Key) ask(r agentRequest) (*agentReply, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	var reply agentReply
-	if err := errors.Join(k.conn.SetDeadline(time.Now().Add(agentWait)),
+	if err := errors.Join(k.conn.SetDeadline(time.Now().Add(requestTimeout)),
 		json.NewEncoder(k.conn).Encode(r)); err != nil ||
 		!k.lines.Scan() {
 		return nil, ErrGone
@@ -248,7 +246,7 @@ func (k *Key) Sign(msg []byte) ([]byte, error) {
 	return reply.Signature, nil
 }
 
-// Close ends the connection. The agent goes on.
+// Close ends the connection. The agent continues.
 func (k *Key) Close() error { return k.conn.Close() }
 
 // Lock ends the sitting of a home directory. It reports whether an agent held the key.

@@ -41,7 +41,7 @@ func Open(c Config, docs *ceremony.Documents) (desk.Host, error) {
 		}
 	}
 	a := &archive{Config: c, docs: docs, files: files.Open(filepath.Join(c.Dir, fileDir))}
-	return a, a.learn()
+	return a, a.loadDocuments()
 }
 
 // archive keeps the statements of a party without a log as files on its officers' machine, and
@@ -58,7 +58,7 @@ type archive struct {
 	damaged []string // files that cannot be read
 }
 
-// archived is a statement of the archive, read.
+// archived is a stored statement, parsed.
 type archived struct {
 	hotline.Archived
 	st *hotline.Statement
@@ -69,13 +69,13 @@ const (
 	newsDir  = "documents" // documents that came in envelopes, for every officer of the machine
 )
 
-// learn takes the documents that came to other officers of this machine.
-func (a *archive) learn() error {
+// loadDocuments loads the documents that other officers on this machine have received.
+func (a *archive) loadDocuments() error {
 	files, err := os.ReadDir(filepath.Join(a.Dir, newsDir))
 	if err != nil {
 		return err
 	}
-	for range 2 { // a directory may need a version of the convention behind it
+	for range 2 { // twice: a directory may need a convention that sorts after it
 		for _, f := range files[:min(len(files), ceremony.MaxDocumentFiles)] {
 			if raw, err := ceremony.ReadFile(filepath.Join(a.Dir, newsDir, f.Name()), hotline.MaxDocument); err == nil {
 				_ = a.docs.Add(raw) // refuses a known document
@@ -87,7 +87,7 @@ func (a *archive) learn() error {
 
 // Handle answers a request from the files. It implements desk.Host.
 func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request, send func(*desk.Reply) error) error {
-	if r.Watch != nil { // nothing comes by itself
+	if r.Watch != nil { // without nodes, no event follows the first
 		if err := send(&desk.Reply{Event: &desk.Event{Type: desk.EventBegin, Time: a.Now()}}); err != nil {
 			return err
 		}
@@ -96,7 +96,7 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if err := a.read(); err != nil {
+	if err := a.loadNew(); err != nil {
 		return err
 	}
 	one := func(reply *desk.Reply, err error) error {
@@ -115,9 +115,9 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 	case r.Submit != nil:
 		return one(a.submit(r.Submit.Statement))
 	case r.Draft != nil:
-		return one(&desk.Reply{}, a.draft(r.Draft.Statement))
+		return one(&desk.Reply{}, a.storeDraft(r.Draft.Statement))
 	case r.Drafts != nil:
-		return a.drafts(send)
+		return a.sendDrafts(send)
 	case r.Withdraw != nil:
 		return one(&desk.Reply{}, os.Remove(a.draftPath(r.Withdraw.ID)))
 	case r.Inbox != nil:
@@ -127,19 +127,19 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 	case r.Triage != nil:
 		return send(&desk.Reply{Triage: &desk.TriageView{}})
 	case r.Outgoing != nil:
-		return a.outgoing(r.Outgoing, send)
+		return a.sendEnvelopes(r.Outgoing, send)
 	case r.Incoming != nil:
-		return one(a.incoming(r.Incoming.Envelope))
+		return one(a.acceptEnvelope(r.Incoming.Envelope))
 	case r.Keep != nil:
-		return one(a.keep(r.Keep))
+		return one(a.storePiece(r.Keep))
 	case r.Piece != nil:
-		return one(a.piece(r.Piece))
+		return one(a.readPiece(r.Piece))
 	case r.Files != nil:
 		return a.listFiles(send)
 	case r.Duties != nil:
 		return r.Duties.Answer(a.duties(), send)
 	case r.Ready != nil:
-		return send(&desk.Reply{Ready: a.ready()})
+		return send(&desk.Reply{Ready: a.checkReadiness()})
 	case r.Build != nil:
 		b := hotline.ThisBuild()
 		return send(&desk.Reply{Build: &b})
@@ -148,9 +148,9 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 		a.Party)
 }
 
-// read reads the statements that another officer has added. A damaged one keeps its number and no
-// other back.
-func (a *archive) read() error {
+// loadNew loads the statements that other officers have added. A damaged file keeps its number and
+// does not hide later ones.
+func (a *archive) loadNew() error {
 	for len(a.list) < hotline.MaxArchive {
 		path := a.path(len(a.list) + 1)
 		x, err := readArchived(path)
@@ -190,7 +190,7 @@ func (a *archive) add(x archived) (number int, err error) {
 		number = len(a.list) + 1
 		err := keys.Write(a.path(number), hotline.MustMarshal(&x.Archived))
 		if errors.Is(err, fs.ErrExist) { // another officer was faster
-			if err := a.read(); err != nil {
+			if err := a.loadNew(); err != nil {
 				return 0, err
 			}
 			continue
@@ -219,8 +219,7 @@ func (a *archive) acknowledgedBy(p hotline.Party, st *hotline.Statement) (done b
 	return done && left == 0, left
 }
 
-// status tells of the statements that wait for a person here, and of the parties with statements
-// that wait for an answer.
+// status reports the statements that wait for an acknowledgement, here or by other parties.
 func (a *archive) status(who *desk.Officer) (*desk.Reply, error) {
 	now, drafts := a.Now(), 0
 	if err := a.eachDraft(func(x *archived) error {
@@ -233,7 +232,7 @@ func (a *archive) status(who *desk.Officer) (*desk.Reply, error) {
 	}
 	c := a.docs.ConventionAt(now)
 	var alarms []string
-	for _, f := range a.ready().Findings {
+	for _, f := range a.checkReadiness().Findings {
 		alarms = append(alarms, f.String())
 	}
 	v := &desk.StatusView{Alarms: alarms, Party: a.Party, Node: who.Name, Role: "leader", Leader: who.Name,
@@ -253,7 +252,7 @@ func (a *archive) status(who *desk.Officer) (*desk.Reply, error) {
 func (a *archive) duties() (list []desk.DutyView) {
 	now := a.Now()
 	for _, x := range a.list {
-		if h := &x.st.Header; a.owed(&x) {
+		if h := &x.st.Header; a.awaitsAcknowledgement(&x) {
 			_, left := a.acknowledgedBy(a.Party, x.st)
 			list = append(list, desk.DutyView{Class: hotline.DutyAcknowledge, Subject: x.st.ID,
 				Case: x.st.InCase(), Peer: h.From, Precedence: h.Precedence,
@@ -263,8 +262,8 @@ func (a *archive) duties() (list []desk.DutyView) {
 	return list
 }
 
-// owed reports whether a person here still has to acknowledge a statement.
-func (a *archive) owed(x *archived) bool {
+// awaitsAcknowledgement reports whether a person here still has to acknowledge a statement.
+func (a *archive) awaitsAcknowledgement(x *archived) bool {
 	done, _ := a.acknowledgedBy(a.Party, x.st)
 	return x.st.Header.From != a.Party && x.st.Header.Kind.Rules().OpensAck && !done
 }
@@ -310,7 +309,7 @@ func (a *archive) publish(raw []byte) error {
 	return err
 }
 
-// submit keeps an own statement. The addressees judge it again when its envelope arrives.
+// submit stores a statement of ours. The addressees validate it again when its envelope arrives.
 func (a *archive) submit(raw []byte) (*desk.Reply, error) {
 	st, err := hotline.Parse(raw)
 	if err != nil {
@@ -327,7 +326,7 @@ func (a *archive) submit(raw []byte) (*desk.Reply, error) {
 		return nil, hotline.Refuse(hotline.CodeMissingAuthor, "%d of %d authors have signed", st.Signed,
 			len(st.Header.Authors))
 	}
-	if err := a.judge(st); err != nil {
+	if err := a.verify(st); err != nil {
 		return nil, err
 	}
 	if number, err = a.add(archived{hotline.Archived{At: now, Statement: raw}, st}); err != nil {
@@ -340,8 +339,8 @@ func (a *archive) submit(raw []byte) (*desk.Reply, error) {
 	return &desk.Reply{Submit: v}, nil
 }
 
-// judge checks the signatures of a statement, and the right of its officers to sign it now.
-func (a *archive) judge(st *hotline.Statement) error {
+// verify checks the signatures of a statement, and the right of its officers to sign it now.
+func (a *archive) verify(st *hotline.Statement) error {
 	h := &st.Header
 	if h.Convention != a.docs.Convention().ID {
 		return hotline.Refuse(hotline.CodeConvention, "the statement belongs to another convention")
@@ -354,7 +353,7 @@ func (a *archive) judge(st *hotline.Statement) error {
 		return err
 	}
 	if h.Kind == hotline.KindAcknowledgement {
-		if n := a.find(*h.Re); n == 0 || !a.owed(&a.list[n-1]) {
+		if n := a.find(*h.Re); n == 0 || !a.awaitsAcknowledgement(&a.list[n-1]) {
 			return a.Refuse(hotline.CodeNotOwed,
 				fmt.Sprintf("hotline envelope write %s DIR writes the file again", h.To[0]),
 				"statement %s is acknowledged already", h.Re.Short())
@@ -363,7 +362,7 @@ func (a *archive) judge(st *hotline.Statement) error {
 	return st.Verify(a.keysOf(h.From))
 }
 
-// keysOf returns the look-up of a party's keys in all of its directories here.
+// keysOf returns a function that finds a key in any known directory of p.
 func (a *archive) keysOf(p hotline.Party) func(keys.ID) (keys.Public, bool) {
 	return func(id keys.ID) (keys.Public, bool) {
 		for _, d := range slices.Backward(a.docs.Directories[p]) {
@@ -385,9 +384,9 @@ func (x *archived) expired(t hotline.Time) bool {
 	return (&view.Draft{Statement: x.st}).Expired(t)
 }
 
-// draft keeps a statement that another officer still has to sign, and removes the drafts that are
-// too old.
-func (a *archive) draft(raw []byte) error {
+// storeDraft keeps a statement that another officer still has to sign, and removes the drafts that
+// are too old.
+func (a *archive) storeDraft(raw []byte) error {
 	st, err := hotline.Parse(raw)
 	if err != nil {
 		return err
@@ -403,15 +402,15 @@ func (a *archive) draft(raw []byte) error {
 	return keys.Replace(a.draftPath(st.ID), hotline.MustMarshal(&hotline.Archived{At: a.Now(), Statement: raw}), 0o600)
 }
 
-// eachDraft calls visit for each draft, at most hotline.MaxDrafts. It passes over a damaged one.
+// eachDraft calls visit for each draft, at most hotline.MaxDrafts. It skips a damaged one.
 func (a *archive) eachDraft(visit func(*archived) error) error {
 	files, err := os.ReadDir(filepath.Join(a.Dir, draftDir))
-	// half a file, of a process that ended while writing
+	// a temporary file left by an interrupted write
 	files = slices.DeleteFunc(files, func(f fs.DirEntry) bool { return strings.HasPrefix(f.Name(), ".") })
 	for _, f := range files[:min(len(files), hotline.MaxDrafts)] {
 		path := filepath.Join(a.Dir, draftDir, f.Name())
 		x, err := readArchived(path)
-		if errors.Is(err, fs.ErrNotExist) { // released at this moment
+		if errors.Is(err, fs.ErrNotExist) { // another officer has just released it
 			continue
 		}
 		if err != nil {
@@ -427,16 +426,16 @@ func (a *archive) eachDraft(visit func(*archived) error) error {
 	return err
 }
 
-func (a *archive) drafts(send func(*desk.Reply) error) error {
+func (a *archive) sendDrafts(send func(*desk.Reply) error) error {
 	return a.eachDraft(func(x *archived) error {
 		v := &desk.DraftView{ID: x.st.ID, Raw: x.st.Raw, Since: x.At}
-		v.Body, v.Blind, _ = a.open(x.st)
+		v.Body, v.Blind, _ = a.decryptBody(x.st)
 		return send(&desk.Reply{Draft: v})
 	})
 }
 
-// open returns the sealed body of a statement; nothing if there is none.
-func (a *archive) open(st *hotline.Statement) (body, blind []byte, err error) {
+// decryptBody returns the sealed body of a statement; nothing if there is none.
+func (a *archive) decryptBody(st *hotline.Statement) (body, blind []byte, err error) {
 	sealed := st.SealedPart()
 	if sealed == nil {
 		return nil, nil, nil
@@ -476,7 +475,7 @@ func (a *archive) item(number int) desk.InboxItem {
 	case h.From != a.Party:
 		it.Direction = desk.Received
 		if h.Kind.Rules().OpensAck {
-			it.Ack = &desk.AckView{Acknowledged: !a.owed(x)}
+			it.Ack = &desk.AckView{Acknowledged: !a.awaitsAcknowledgement(x)}
 			if !it.Ack.Acknowledged {
 				it.Ack.Deadline = a.deadline(x)
 				it.Ack.Overdue = a.Now() > it.Ack.Deadline
@@ -522,7 +521,7 @@ func (a *archive) show(digits string) (*desk.Reply, error) {
 	if t, err := hotline.ParseReceipt(x.Tender); err == nil {
 		v.Tender = &t.Claims
 	}
-	if v.Body, v.Blind, err = a.open(x.st); err != nil {
+	if v.Body, v.Blind, err = a.decryptBody(x.st); err != nil {
 		v.Body, v.Blind, v.Unreadable = nil, nil, err.Error()
 	}
 	return &desk.Reply{Show: v}, nil

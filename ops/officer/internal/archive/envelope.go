@@ -10,8 +10,8 @@ import (
 
 // The envelopes of a party without a log (SPEC §5.5, §9.7).
 
-// waitingFor returns the numbers of the own statements that an envelope may still carry to a party:
-// no person there has acknowledged them, and they are not stale.
+// waitingFor returns the numbers of our statements that an envelope may still carry to a party: no
+// person there has acknowledged them, and they are not stale.
 func (a *archive) waitingFor(p hotline.Party) (numbers []int) {
 	oldest := a.Now() - hotline.Time(hotline.SettledMemory.Milliseconds())
 	for i := range a.list {
@@ -24,7 +24,7 @@ func (a *archive) waitingFor(p hotline.Party) (numbers []int) {
 	return numbers
 }
 
-func (a *archive) outgoing(r *desk.OutgoingRequest, send func(*desk.Reply) error) error {
+func (a *archive) sendEnvelopes(r *desk.OutgoingRequest, send func(*desk.Reply) error) error {
 	if r.To == a.Party || a.docs.Directory(r.To) == nil {
 		return hotline.Refuse(hotline.CodeWrongAddressee, "%s is no other party with a directory", r.To)
 	}
@@ -61,7 +61,7 @@ func itemOf(st *hotline.Statement) desk.EnvelopeItem {
 	return desk.EnvelopeItem{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence}
 }
 
-// seal returns an envelope with a statement and the newest own directory.
+// seal returns an envelope with a statement and our newest directory.
 func (a *archive) seal(st *hotline.Statement, to hotline.Party) ([]byte, error) {
 	head := hotline.EnvelopeHead{From: a.Party, To: to, Convention: a.docs.Convention().ID,
 		Precedence: st.Header.Precedence}
@@ -69,8 +69,8 @@ func (a *archive) seal(st *hotline.Statement, to hotline.Party) ([]byte, error) 
 	return hotline.SealEnvelope(head, content, a.docs.Directory(to).Sealing)
 }
 
-// incoming opens an envelope, and keeps its statement once.
-func (a *archive) incoming(raw []byte) (*desk.Reply, error) {
+// acceptEnvelope opens an envelope and stores its statement, unless that is already known.
+func (a *archive) acceptEnvelope(raw []byte) (*desk.Reply, error) {
 	e, err := hotline.ParseEnvelope(raw)
 	if err != nil {
 		return nil, err
@@ -92,18 +92,18 @@ func (a *archive) incoming(raw []byte) (*desk.Reply, error) {
 		return nil, err
 	}
 	for _, document := range c.Documents {
-		// a known or a bad one changes nothing: the statement is judged without it
+		// Ignore known or invalid documents; the statement is verified without them.
 		_ = a.publish(document)
 	}
 	x := archived{Archived: hotline.Archived{At: a.Now()}}
 	switch {
 	case c.Delivery != nil:
 		x.Statement, x.Tender = c.Delivery.Statement, c.Delivery.Tender
-		x.st, err = a.delivered(c.Delivery)
+		x.st, err = a.verifyDelivery(c.Delivery)
 	case len(c.Statement) > 0:
 		x.Statement = c.Statement
 		if x.st, err = hotline.Parse(c.Statement); err == nil {
-			err = a.judge(x.st)
+			err = a.verify(x.st)
 		}
 	default:
 		err = hotline.Refuse(hotline.CodeReceipt,
@@ -119,8 +119,9 @@ func (a *archive) incoming(raw []byte) (*desk.Reply, error) {
 	return &desk.Reply{Incoming: &desk.IncomingView{From: e.Head.From, Statement: &item}}, err
 }
 
-// delivered returns the statement of a delivery after a check of its signatures and of the tender.
-func (a *archive) delivered(d *hotline.Delivery) (*hotline.Statement, error) {
+// verifyDelivery returns the statement of a delivery after a check of its signatures and of the
+// tender.
+func (a *archive) verifyDelivery(d *hotline.Delivery) (*hotline.Statement, error) {
 	st, err := hotline.Parse(d.Statement)
 	if err != nil {
 		return nil, err

@@ -8,20 +8,20 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// The sealed files of a party without a log lie beside its statements (SPEC §9.9). A courier brings
-// and takes them with the envelopes.
+// The sealed files of a party without a log are next to its statements (SPEC §9.9). A courier
+// brings and takes them with the envelopes.
 
-// fileDir holds, below the archive's directory, the sealed files.
+// fileDir is the archive's subdirectory for sealed files.
 const fileDir = "files"
 
-// keep stores a piece of a sealed file.
-func (a *archive) keep(r *desk.KeepRequest) (*desk.Reply, error) {
+// storePiece stores a piece of a sealed file.
+func (a *archive) storePiece(r *desk.KeepRequest) (*desk.Reply, error) {
 	held, err := a.files.Add(r.Name, r.Size, r.From, r.Piece)
 	return &desk.Reply{Keep: &desk.KeepView{Held: held}}, err
 }
 
-// piece returns the next bytes of a sealed file.
-func (a *archive) piece(r *desk.PieceRequest) (*desk.Reply, error) {
+// readPiece returns the next bytes of a sealed file.
+func (a *archive) readPiece(r *desk.PieceRequest) (*desk.Reply, error) {
 	piece, err := a.files.Piece(r.Name, r.From, hotline.DeskPiece)
 	return &desk.Reply{Piece: &desk.PieceView{Bytes: piece}}, err
 }
@@ -32,7 +32,7 @@ func (a *archive) listFiles(send func(*desk.Reply) error) error {
 		if x.st.Header.Kind != hotline.KindEvidence {
 			continue
 		}
-		raw, blind, err := a.open(x.st)
+		raw, blind, err := a.decryptBody(x.st)
 		if err != nil {
 			continue
 		}

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline/ready"
 )
 
-// ready checks a party without nodes, which has only its documents and its archive.
-func (a *archive) ready() *ready.Report {
+// checkReadiness checks a party without nodes, which has only its documents and its archive.
+func (a *archive) checkReadiness() *ready.Report {
 	report := ready.Check(a.docs.Facts(a.Party, a.Now()))
 	if n := len(a.damaged); n > 0 {
 		f := ready.BadDocument.Finding(fmt.Sprintf("%d files of the archive are damaged; the first is %s",

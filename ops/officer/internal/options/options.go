@@ -13,7 +13,7 @@ var (
 	by map[hotline.ID][]string // by the id of the question
 )
 
-// maxOptionTexts bounds the questions. After a further one the lists are read again.
+// maxOptionTexts limits the cached questions. A full cache is cleared.
 const maxOptionTexts = 256
 
 // Learn adds the options of a statement that is a question.

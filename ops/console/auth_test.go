@@ -29,8 +29,8 @@ func (x *browser) send(method, path string, headers map[string]string) int {
 	return answer.StatusCode
 }
 
-// TestOnlyTheOfficersBrowserComesIn: another user of the machine, a page of another site and a name
-// that leads to this address get nothing: neither a view nor a signature.
+// TestOnlyTheOfficersBrowserComesIn: other local users, other sites and other host names for this
+// address get neither a page nor a signature.
 func TestOnlyTheOfficersBrowserComesIn(t *testing.T) {
 	b := newBed(t, "L1")
 	alert := b.alert()
@@ -78,7 +78,7 @@ func TestEntryOpensOnce(t *testing.T) {
 	if err != nil || file.Mode().Perm() != 0o600 {
 		t.Errorf("%v, %v", file.Mode(), err)
 	}
-	token := b.Console.door.token
+	token := b.Console.auth.token
 	if got := b.newBrowser().send("GET", "/enter?token="+token, nil); got != http.StatusOK {
 		t.Errorf("the token gives %d", got)
 	}

@@ -21,9 +21,9 @@ import (
 // Everybody is the answer to the questions "to" and "notify" that names every other party.
 const Everybody = "all"
 
-// everybody puts every party that can be addressed with this status in the place of Everybody. A
-// party without a directory here stops no warning to the others.
-func (s *Composer) everybody(m *Message) {
+// expandEverybody replaces Everybody by all parties that can be addressed with the message's
+// status. A party without a directory is skipped with a warning.
+func (s *Composer) expandEverybody(m *Message) {
 	list := &m.To
 	if slices.Contains(m.Notify, Everybody) {
 		list = &m.Notify
@@ -32,7 +32,7 @@ func (s *Composer) everybody(m *Message) {
 		return
 	}
 	*list, m.toAll = nil, true
-	for _, c := range s.parties(m.Kind) {
+	for _, c := range s.addresseeChoices(m.Kind) {
 		p := hotline.Party(c.Answer)
 		if s.Convention().Excludes(p, &hotline.Header{Kind: m.Kind, Status: m.Status, To: []hotline.Party{p}}) != "" {
 			continue
@@ -45,9 +45,9 @@ func (s *Composer) everybody(m *Message) {
 	}
 }
 
-// parts returns the message once for each group of addressees, or of parties to notify, that one
-// statement can have.
-func (m *Message) parts() (list []*Message) {
+// split divides a message into copies whose addressees, or parties to notify, each fit in one
+// statement.
+func (m *Message) split() (list []*Message) {
 	if notify := partySet(m.Notify); len(notify) > hotline.MaxAddressees {
 		for some := range slices.Chunk(notify, hotline.MaxAddressees) {
 			part := *m
@@ -68,8 +68,8 @@ func (m *Message) parts() (list []*Message) {
 	return list
 }
 
-// SignAll signs a statement, and the same content for its further addressees. The same message
-// prepared again goes on with these statements until the group has taken all of them.
+// SignAll signs a statement and its copies for further addressees. It records the act, so that
+// preparing the same message again resumes it.
 func (s *Signer) SignAll(u *Unsigned) (signed [][]byte, err error) {
 	for _, part := range append([]*Unsigned{u}, u.Further...) {
 		raw, err := s.Sign(part)
@@ -79,7 +79,7 @@ func (s *Signer) SignAll(u *Unsigned) (signed [][]byte, err error) {
 		signed = append(signed, raw)
 	}
 	if u.act != nil {
-		err = u.act.begin(signed)
+		err = u.act.save(signed)
 	}
 	return signed, err
 }
@@ -96,18 +96,18 @@ func (s *Signer) CountersignAll(d *view.Draft) (signed [][]byte, err error) {
 	return signed, nil
 }
 
-// SendAll sends signed statements one after the other, as Send does. After an error, Retry or the
-// same call sends the same bytes again, and a ledger takes each once.
+// SendAll sends signed statements in order. It is idempotent: after an error, call it again or use
+// Retry.
 func (s *Signer) SendAll(ctx context.Context, signed [][]byte, hit string) (first *view.Sent, err error) {
 	if len(signed) > 1 {
-		if err := s.noteAll(signed); err != nil {
+		if err := s.storeAllPending(signed); err != nil {
 			return nil, err
 		}
 	}
 	for i, raw := range signed {
 		sent, err := s.Send(ctx, raw, hit)
 		if err != nil {
-			return nil, s.halted(signed, i, err)
+			return nil, s.explainPartialSend(signed, i, err)
 		}
 		if first == nil {
 			first = sent
@@ -118,31 +118,32 @@ func (s *Signer) SendAll(ctx context.Context, signed [][]byte, hit string) (firs
 	return first, nil
 }
 
-// noteAll stores the statements of one act on this machine: a new act would tell some parties
-// twice.
-func (s *Signer) noteAll(signed [][]byte) error {
+// storeAllPending stores all statements of an act before the first is sent. Signing them again
+// after a crash would notify some parties twice.
+func (s *Signer) storeAllPending(signed [][]byte) error {
 	for _, raw := range signed {
 		st, err := hotline.Parse(raw)
 		if err != nil {
 			return err
 		}
-		if _, err := s.note(st, &desk.SubmitRequest{Statement: raw}); err != nil && !errors.Is(err, fs.ErrExist) {
+		if _, err := s.storePending(st, &desk.SubmitRequest{Statement: raw}); err != nil &&
+			!errors.Is(err, fs.ErrExist) {
 			return err
 		}
 	}
 	return nil
 }
 
-// halted returns the error for the officer after the i-th statement of an act failed. If the group
-// has refused the first one, it takes none.
-func (s *Signer) halted(signed [][]byte, i int, cause error) error {
+// explainPartialSend returns the error after statement i of an act failed. If the group refused the
+// first one, the whole act is discarded.
+func (s *Signer) explainPartialSend(signed [][]byte, i int, cause error) error {
 	if len(signed) == 1 {
 		return cause
 	}
 	if i == 0 && hotline.CodeOf(cause) != hotline.CodeUnknown {
 		for _, raw := range signed[1:] {
 			if st, err := hotline.Parse(raw); err == nil {
-				cause = errors.Join(cause, os.Remove(filepath.Join(s.Settings.Home, openDir, st.ID.String())))
+				cause = errors.Join(cause, os.Remove(filepath.Join(s.Settings.Home, pendingDir, st.ID.String())))
 			}
 		}
 		return cause
@@ -161,27 +162,27 @@ func (u *Unsigned) Whole() *hotline.Statement {
 	return st
 }
 
-// gather sets the further parts of a draft: the drafts of the same authors with the same content
-// for other addressees.
-func gather(d *view.Draft, list []view.Draft) {
+// collectParts sets the further parts of a draft: the drafts of the same authors with the same
+// content for other addressees.
+func collectParts(d *view.Draft, list []view.Draft) {
 	for i := range list {
-		if x := &list[i]; x.Statement.ID != d.Statement.ID && sameBut(d, x) {
+		if x := &list[i]; x.Statement.ID != d.Statement.ID && differsOnlyInAddressees(d, x) {
 			d.Further = append(d.Further, x)
 		}
 	}
 }
 
-// says reports whether a draft differs from a statement only in the time of signing, and in the
-// fields that follow from that time.
-func says(d *view.Draft, h *hotline.Header, body hotline.Body) bool {
+// hasSameContent reports whether a draft differs from a statement only in the time of signing, and
+// in the fields that follow from that time.
+func hasSameContent(d *view.Draft, h *hotline.Header, body hotline.Body) bool {
 	a := d.Statement.Header
 	a.Issued, a.Detected, a.Commitment, a.Peer, a.Directory = h.Issued, h.Detected, h.Commitment, h.Peer, h.Directory
 	return reflect.DeepEqual(&a, h) && reflect.DeepEqual(d.Body, body)
 }
 
-// sameBut reports whether two drafts differ only in their addressees, and in the fields that follow
-// from the addressees.
-func sameBut(d *view.Draft, x *view.Draft) bool {
+// differsOnlyInAddressees reports whether two drafts differ only in their addressees, and in the
+// fields that follow from the addressees.
+func differsOnlyInAddressees(d *view.Draft, x *view.Draft) bool {
 	a, b := d.Statement.Header, x.Statement.Header
 	a.To, a.Commitment, a.Peer = b.To, b.Commitment, b.Peer
 	return len(a.To) > 0 && d.Statement.Signed == x.Statement.Signed && reflect.DeepEqual(a, b) &&

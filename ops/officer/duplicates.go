@@ -12,18 +12,19 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Two officers may report one event at the same minute. The second one hears of the first report
-// before the own one leaves, and may still send it.
+// Two officers may report the same event at about the same time. The second is told of the first
+// report before sending, and may still send.
 
 const (
-	repeatSpan  = hotline.SubmitWindow // an older statement repeats nothing
+	repeatSpan  = hotline.SubmitWindow // how far back to look for a duplicate
 	mostReports = 64                   // statements that one search opens, the newest first
-	sameMinutes = 10 * 60_000          // between two officers' detections of probably one event
-	// for the group's answers: a slow node delays no warning for longer
+	// detections by two officers this close are probably of one event
+	sameMinutes = 10 * 60_000
+	// timeout for advisory checks, so that a slow node cannot hold up a warning
 	reportsWait = 3 * time.Second
 )
 
-// reports lists the kinds that begin or tell an event: a second one would pass for a second event.
+// reports lists the kinds that report an event, where a duplicate would look like a second event.
 var reports = []hotline.Kind{hotline.KindDetection, hotline.KindAlert, hotline.KindInquiry}
 
 // Header returns the choices of a message as the header that Prepare completes.
@@ -34,8 +35,8 @@ func (m *Message) Header() hotline.Header {
 		Disposition: m.Disposition, Seats: m.Seats}
 }
 
-// Reported returns a failure that names an earlier report of the same event, sent or drafted; nil:
-// there is none. Only reports of status ACTUAL count. A log that cannot be read here stops no
+// Reported returns a failure that names an earlier statement or draft about the same event, or nil.
+// Only status ACTUAL counts. Errors in reading the log are ignored, so that they never block a
 // warning.
 func (s *Reader) Reported(ctx context.Context, h *hotline.Header, body hotline.Body) error {
 	if h.Status != hotline.Actual || !slices.Contains(reports, h.Kind) {
@@ -44,25 +45,25 @@ func (s *Reader) Reported(ctx context.Context, h *hotline.Header, body hotline.B
 	ctx, cancel := context.WithTimeout(ctx, reportsWait)
 	defer cancel()
 	same := func(x *hotline.Header, text hotline.Body) bool {
-		return !reflect.DeepEqual(x, h) && meet(x, h) && s.sameEvent(x, text, h, body)
+		return !reflect.DeepEqual(x, h) && shareAddressee(x, h) && s.sameEvent(x, text, h, body)
 	}
 	drafts, _ := s.Drafts(ctx)
 	for i := range drafts {
 		d := &drafts[i]
 		if x := &d.Statement.Header; x.Kind == h.Kind && same(x, d.Body) {
-			return repeated("hotline release lists the drafts that wait", h.Kind, d.Statement.ID, d.Since)
+			return alreadyReported("hotline release lists the drafts that wait", h.Kind, d.Statement.ID, d.Since)
 		}
 	}
-	return s.reported(ctx, h.Kind, same)
+	return s.findRecentReport(ctx, h.Kind, same)
 }
 
-func repeated(next string, k hotline.Kind, id hotline.ID, t hotline.Time) error {
+func alreadyReported(next string, k hotline.Kind, id hotline.ID, t hotline.Time) error {
 	return Say(CodeRepeated, next, "reported-already", "kind", k, "id", id.Short(), "time", view.Clock(t))
 }
 
-// meet reports whether two statements of one kind and status go to the same seats of a party, or
-// both to none.
-func meet(x, h *hotline.Header) bool {
+// shareAddressee reports whether two statements of one kind and status go to the same seats of a
+// party, or both to none.
+func shareAddressee(x, h *hotline.Header) bool {
 	return x.Status == h.Status && x.Seats == h.Seats &&
 		(len(h.To) == 0 || slices.ContainsFunc(x.To, func(p hotline.Party) bool { return slices.Contains(h.To, p) }))
 }
@@ -87,9 +88,9 @@ func (s *Reader) sameEvent(x *hotline.Header, text hotline.Body, h *hotline.Head
 	return reflect.DeepEqual(text, body)
 }
 
-// reported returns a failure that names the newest own statement of a kind for which same returns
-// true.
-func (s *Reader) reported(ctx context.Context, k hotline.Kind,
+// findRecentReport returns a failure that names our newest statement of a kind for which same
+// returns true.
+func (s *Reader) findRecentReport(ctx context.Context, k hotline.Kind,
 	same func(*hotline.Header, hotline.Body) bool) (found error) {
 	opened, since := 0, s.Time()-hotline.Time(repeatSpan.Milliseconds())
 	_ = s.conn.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
@@ -100,17 +101,17 @@ func (s *Reader) reported(ctx context.Context, k hotline.Kind,
 			opened++
 			_, st, body, err := s.Read(ctx, it.ID.String())
 			if err == nil && same(&st.Header, body) {
-				found = repeated("hotline show "+it.ID.Short()+" shows the first one", k, it.ID, it.Time)
+				found = alreadyReported("hotline show "+it.ID.Short()+" shows the first one", k, it.ID, it.Time)
 			}
 			return found == nil && opened < mostReports && it.Time >= since, nil
 		})
 	return found
 }
 
-// adopted returns a failure that names the detection which adopted the hit with this key; nil:
-// there is none.
-func (s *Reader) adopted(ctx context.Context, key string) error {
-	return s.reported(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
+// findAdoption returns a failure that names the detection which adopted the hit with this key; nil
+// means there is none.
+func (s *Reader) findAdoption(ctx context.Context, key string) error {
+	return s.findRecentReport(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
 		d, ok := body.(*hotline.Detection)
 		return ok && d.Hit != nil && strings.HasPrefix(d.Hit.Key, key)
 	})

@@ -10,16 +10,16 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// letter is a statement as a person reads it.
-type letter struct {
+// statementCard is a statement laid out for reading.
+type statementCard struct {
 	Header   *hotline.Header
-	ID       hotline.ID // zero: not signed yet
+	ID       hotline.ID // zero means not signed yet
 	Facts    *hotline.Facts
 	Summary  string // the coded facts as a sentence
 	Words    string // free text of the author
-	Language string // of Words
+	Language string // language of Words
 	Fields   []view.Row
-	Meaning  []string // limits of the statement's meaning
+	Meaning  []string // remarks on what the statement does not imply
 
 	Retracted bool
 }
@@ -29,9 +29,9 @@ func newFields(b *codebook.Book) *view.Fields {
 	return (&view.Formatter{Book: b, Zone: time.Local}).Fields()
 }
 
-// letterOf lays out a statement and its fields for the template "letter".
-func letterOf(id hotline.ID, h *hotline.Header, body hotline.Body, b *view.Fields) *letter {
-	l := &letter{Header: h, ID: id, Facts: view.FactsOf(body), Words: strings.TrimSpace(view.TextOf(body)),
+// newStatementCard lays out a statement and its fields for the template "letter".
+func newStatementCard(id hotline.ID, h *hotline.Header, body hotline.Body, b *view.Fields) *statementCard {
+	l := &statementCard{Header: h, ID: id, Facts: view.FactsOf(body), Words: strings.TrimSpace(view.TextOf(body)),
 		Language: view.LanguageOf(body)}
 	if f := l.Facts; f != nil {
 		l.Summary = b.Sentence(h.From, f)
@@ -46,8 +46,8 @@ func letterOf(id hotline.ID, h *hotline.Header, body hotline.Body, b *view.Field
 	for _, row := range b.Rows {
 		if row.Name == "" {
 			l.Meaning = append(l.Meaning, row.Value)
-		} else if row.Label != "acknowledge" && !l.saysInWords(row) {
-			// acknowledge is a command of the terminal
+		} else if row.Label != "acknowledge" && !l.repeatsFreeText(row) {
+			// The row "acknowledge" names a terminal command, so it is left out.
 			l.Fields = append(l.Fields, row)
 		}
 	}
@@ -64,10 +64,10 @@ func (i *instrument) retracted(in *hotline.CaseID, author hotline.Party, id hotl
 }
 
 // Status returns the class of the statement's status in the style sheet.
-func (l *letter) Status() string { return strings.ToLower(l.Header.Status.String()) }
+func (l *statementCard) Status() string { return strings.ToLower(l.Header.Status.String()) }
 
-// saysInWords reports whether a field holds the free text, which stands above the fields.
-func (l *letter) saysInWords(row view.Row) bool {
+// repeatsFreeText reports whether a row only repeats the free text shown above the rows.
+func (l *statementCard) repeatsFreeText(row view.Row) bool {
 	return slices.Contains([]string{"text", "note", "questions"}, row.Label) &&
 		strings.TrimSpace(codebook.WithoutIsolates(row.Value)) == l.Words
 }

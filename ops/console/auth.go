@@ -20,37 +20,38 @@ import (
 // entryFile is the name of the entry file in the officer's home directory.
 const entryFile = "console.html"
 
-// cookieName is the name of the cookie that a browser gets at the door.
+// cookieName is the name of the session cookie.
 const cookieName = "hotline"
 
-// maxForm bounds the body of a request in bytes.
+// maxForm limits the body of a request in bytes.
 const maxForm = 256 << 10
 
-// door lets in the browser of the officer, and no one else on the machine.
+// authenticator admits the officer's browser and no other user of the machine.
 //
-// The entry file can be read by the officer alone. It leads to a token that opens the door once,
-// and the browser gets a cookie. The command line of the browser would show a token to other users.
-// The host has a random name below localhost, which browsers resolve to loopback: a cookie of
-// 127.0.0.1 would also go to a server of another user on another port.
-type door struct {
+// Only the officer can read the entry file. It holds a single-use token, which the browser
+// exchanges for a cookie. A token on the browser's command line would be visible to other users.
+// The host is a random name under localhost, because a cookie for 127.0.0.1 would also be sent to
+// other users' servers on other ports.
+type authenticator struct {
 	host   string // NAME.localhost:PORT
-	path   string // of the entry file
+	path   string // path of the entry file
 	cookie string
-	book   func(*http.Request) *codebook.Book // of the reader
+	book   func(*http.Request) *codebook.Book // picks the reader's language
 
 	mu    sync.Mutex
-	token string // opens once
+	token string // single-use login token
 	file  []byte // content of the entry file
 }
 
-func newDoor(home string, port int, book func(*http.Request) *codebook.Book) (*door, error) {
-	d := &door{host: fmt.Sprintf("desk-%s.localhost:%d", strings.ToLower(rand.Text()), port),
+func newAuthenticator(home string, port int, book func(*http.Request) *codebook.Book) (*authenticator, error) {
+	d := &authenticator{host: fmt.Sprintf("desk-%s.localhost:%d", strings.ToLower(rand.Text()), port),
 		path: filepath.Join(home, entryFile), cookie: rand.Text(), book: book}
-	return d, d.renew()
+	return d, d.rotateToken()
 }
 
-// renew writes an entry file with a new token. The caller holds mu, or the door is new.
-func (d *door) renew() error {
+// rotateToken writes the entry file with a new token. The caller holds mu, except during
+// construction.
+func (d *authenticator) rotateToken() error {
 	d.token = rand.Text()
 	url := "http://" + d.host + "/enter?token=" + d.token
 	d.file = fmt.Appendf(nil,
@@ -64,7 +65,7 @@ func (d *door) renew() error {
 }
 
 // close removes the entry file, unless a later console has replaced it.
-func (d *door) close() error {
+func (d *authenticator) close() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.token = ""
@@ -77,16 +78,16 @@ func (d *door) close() error {
 	return nil
 }
 
-// enter takes the token, and gives the browser its cookie. A redirect would reach the console
-// without the cookie, since the journey began outside; the small sheet begins another one.
-func (d *door) enter(w http.ResponseWriter, r *http.Request) {
+// login exchanges the token for the session cookie. It answers with a page that refreshes, because
+// a redirect would continue a cross-site navigation and so omit the SameSite cookie.
+func (d *authenticator) login(w http.ResponseWriter, r *http.Request) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if !same(r.URL.Query().Get("token"), d.token) {
+	if !secretsEqual(r.URL.Query().Get("token"), d.token) {
 		d.refuse(w, r, http.StatusForbidden, "entry-used")
 		return
 	}
-	if err := d.renew(); err != nil {
+	if err := d.rotateToken(); err != nil {
 		d.refuse(w, r, http.StatusInternalServerError, "other")
 		return
 	}
@@ -97,16 +98,15 @@ func (d *door) enter(w http.ResponseWriter, r *http.Request) {
 		`<p><a href="/">hotline console</a></p></html>`)
 }
 
-// guard passes requests of the officer's browser from the console's own sheets, and refuses all
-// others.
-func (d *door) guard(next http.Handler) http.Handler {
+// guard passes on same-origin requests from the officer's browser, and refuses all others.
+func (d *authenticator) guard(next http.Handler) http.Handler {
 	inside := http.NewCrossOriginProtection().Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		site := r.Header.Get("Sec-Fetch-Site")
 		cookie, err := r.Cookie(cookieName)
 		switch {
 		case site != "" && site != "same-origin" && site != "none":
 			d.refuse(w, r, http.StatusForbidden, "other-site")
-		case err != nil || !same(cookie.Value, d.cookie):
+		case err != nil || !secretsEqual(cookie.Value, d.cookie):
 			d.refuse(w, r, http.StatusForbidden, "not-yours")
 		default:
 			r.Body = http.MaxBytesReader(w, r.Body, maxForm)
@@ -121,15 +121,14 @@ func (d *door) guard(next http.Handler) http.Handler {
 		case r.Host != d.host:
 			d.refuse(w, r, http.StatusMisdirectedRequest, "other-address")
 		case r.URL.Path == "/enter" && r.Method == http.MethodGet:
-			d.enter(w, r)
+			d.login(w, r)
 		default:
 			inside.ServeHTTP(w, r)
 		}
 	})
 }
 
-// headers stand on every answer. Nothing comes from outside, and no script or style stands in a
-// sheet itself.
+// headers are set on every response. They forbid external resources and inline scripts and styles.
 var headers = map[string]string{
 	"Content-Security-Policy": "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; form-action 'self'; " +
 		"frame-ancestors 'none'; base-uri 'none'",
@@ -140,9 +139,11 @@ var headers = map[string]string{
 	"Cache-Control":                "no-store",
 }
 
-// refuse answers with a sentence alone: failure.NAME of the codebook.
-func (d *door) refuse(w http.ResponseWriter, r *http.Request, status int, name string) {
+// refuse answers with the codebook text failure.NAME as plain text.
+func (d *authenticator) refuse(w http.ResponseWriter, r *http.Request, status int, name string) {
 	http.Error(w, codebook.Sentence(d.book(r).Text(codebook.Key("failure."+name))), status)
 }
 
-func same(a, b string) bool { return b != "" && subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
+func secretsEqual(a, b string) bool {
+	return b != "" && subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1
+}

@@ -7,21 +7,21 @@ import (
 	"time"
 )
 
-// maxWindows bounds the streams to browsers. A browser opens one for all its windows.
+// maxWindows limits the streams to browsers. A browser opens one for all its windows.
 const maxWindows = 32
 
-// heartbeat is the time between two signs of life on a silent stream.
+// heartbeat is the interval of keep-alive events on an idle stream.
 const heartbeat = 10 * time.Second
 
-// windows are the open streams to browsers.
-type windows struct {
+// subscribers are the open event streams to browsers.
+type subscribers struct {
 	mu   sync.Mutex
 	open map[chan struct{}]bool
 }
 
-// tell makes each browser fetch its view again. A browser that has not yet heard of the change
-// before hears of both at once.
-func (w *windows) tell() {
+// notify makes each browser reload its view. Notifications that a browser has not read yet are
+// merged.
+func (w *subscribers) notify() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for window := range w.open {
@@ -32,8 +32,8 @@ func (w *windows) tell() {
 	}
 }
 
-// add returns a channel that gets a value after each change; nil: there are too many.
-func (w *windows) add() chan struct{} {
+// add returns a channel that gets a value after each change; nil means there are too many.
+func (w *subscribers) add() chan struct{} {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if len(w.open) >= maxWindows {
@@ -48,7 +48,7 @@ func (w *windows) add() chan struct{} {
 	return window
 }
 
-func (w *windows) remove(window chan struct{}) {
+func (w *subscribers) remove(window chan struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	delete(w.open, window)
@@ -56,12 +56,12 @@ func (w *windows) remove(window chan struct{}) {
 
 // stream sends an event for each change until the browser or the console goes.
 func (c *Console) stream(w http.ResponseWriter, r *http.Request) {
-	window := c.windows.add()
+	window := c.subscribers.add()
 	if window == nil {
-		c.door.refuse(w, r, http.StatusTooManyRequests, "windows")
+		c.auth.refuse(w, r, http.StatusTooManyRequests, "windows")
 		return
 	}
-	defer c.windows.remove(window)
+	defer c.subscribers.remove(window)
 	w.Header().Set("Content-Type", "text/event-stream")
 	out := http.NewResponseController(w)
 	beat := time.NewTicker(heartbeat)

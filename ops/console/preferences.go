@@ -9,7 +9,7 @@ import (
 
 // chooseLanguage stores the reader's language in the browser.
 func chooseLanguage(r *request) (*response, error) {
-	v := goTo(back(r))
+	v := redirect(returnPath(r))
 	if l, ok := codebook.ParseLanguage(r.PostFormValue("language")); ok {
 		v.cookie = &http.Cookie{Name: languageCookie, Value: string(l), Path: "/", MaxAge: 365 * 24 * 3600,
 			HttpOnly: true, SameSite: http.SameSiteStrictMode}
@@ -20,11 +20,12 @@ func chooseLanguage(r *request) (*response, error) {
 // closeLock makes the next signature ask for the passphrase.
 func closeLock(r *request) (*response, error) {
 	r.console.lock.close()
-	return goTo(back(r)), nil
+	return redirect(returnPath(r)), nil
 }
 
-// back returns the view of the console that a small form stood on.
-func back(r *request) string {
+// returnPath returns the local path to go back to after a small form, or "/" if the given one is
+// not local.
+func returnPath(r *request) string {
 	place := r.PostFormValue("back")
 	if !strings.HasPrefix(place, "/") || strings.HasPrefix(place, "//") || strings.ContainsAny(place, "\\\r\n") {
 		return "/"

@@ -1,0 +1,215 @@
+package console
+
+import (
+	"context"
+	"crypto/rand"
+	"slices"
+	"sync"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+const (
+	maxSheets = 64 // pending confirmations; a new one evicts the oldest
+	// A confirmation expires after this time, because its statement carries the time of issue.
+	sheetTime = 15 * time.Minute
+)
+
+// confirmation is a statement, draft or review that waits for this officer's signature, exactly as
+// it will be signed.
+type confirmation struct {
+	Key    string // random id, used in URLs
+	Says   string // the act in one sentence
+	in     *instrument
+	made   time.Time
+	hit    *hotline.Hit      // the sensor hit that the statement is about, or nil
+	after  func()            // if set, runs once when the statement is sent
+	fresh  *officer.Unsigned // a new statement; nil for a draft or review
+	draft  *view.Draft       // another officer's draft to release, or nil
+	review *officer.Review   // statements to acknowledge together, or nil
+
+	mu    sync.Mutex
+	told  bool     // the check for duplicate reports has run
+	tried bool     // signing was attempted, so a retry no longer expires
+	raw   [][]byte // the signed statements, kept for retries; nil for a draft
+	sent  *view.Sent
+}
+
+// confirmations holds the newest confirmations, the oldest first.
+type confirmations struct {
+	now  func() time.Time
+	mu   sync.Mutex
+	list []*confirmation
+}
+
+func newConfirmations(now func() time.Time) *confirmations { return &confirmations{now: now} }
+
+func (l *confirmations) add(s *confirmation) *confirmation {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	s.Key, s.made = rand.Text(), l.now()
+	l.list = append(l.list, s)
+	l.list = slices.Clone(l.list[max(0, len(l.list)-maxSheets):])
+	return s
+}
+
+func (l *confirmations) find(key string) (*confirmation, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, s := range l.list {
+		if s.Key == key {
+			return s, nil
+		}
+	}
+	return nil, officer.Say(hotline.CodeStale, "", "sheet-gone")
+}
+
+// confirm prepares a message and redirects to its confirmation page. says describes the act in one
+// sentence. after, if not nil, runs once when the statement is sent.
+func (r *request) confirm(i *instrument, m *officer.Message, says string, after func()) (*response, error) {
+	if err := i.Courier().SendFile(r.Context(), m); err != nil {
+		return nil, err
+	}
+	u, err := i.Composer().Prepare(r.Context(), m)
+	if err != nil {
+		return nil, err
+	}
+	s := &confirmation{in: i, Says: says, fresh: u, after: after, hit: m.Hit}
+	return redirect("/sheet/" + r.console.confirmations.add(s).Key), nil
+}
+
+// confirmDraft redirects to the confirmation page for releasing another officer's draft.
+func (r *request) confirmDraft(i *instrument, d *view.Draft, says string) (*response, error) {
+	return redirect("/sheet/" + r.console.confirmations.add(&confirmation{in: i, Says: says, draft: d}).Key), nil
+}
+
+// statement returns the statement to confirm, as it will be once this officer has signed.
+func (s *confirmation) statement() (*hotline.Statement, hotline.Body) {
+	if s.draft != nil {
+		st := s.draft.Whole()
+		st.Signed++
+		return st, s.draft.Body
+	}
+	return s.fresh.Whole(), s.fresh.Body
+}
+
+// confirmationView shows exactly what the officer signs.
+func confirmationView(r *request) (*response, error) {
+	s, err := r.console.confirmations.find(r.PathValue("sheet"))
+	if err != nil {
+		return nil, err
+	}
+	return renderConfirmation(r, s, nil), nil
+}
+
+// confirmationPage is the data of sheet.html.
+type confirmationPage struct {
+	*confirmation
+	Instrument string
+	Letter     *statementCard
+	Answers    string           // first words of the other party's statement that this one answers
+	Locked     bool             // the signature needs the passphrase
+	Failure    *officer.Failure // why the last attempt failed, or nil
+	Readers    []string         // who may come to read the content, and when
+	Cautions   []string         // may hold empty texts
+}
+
+func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *response {
+	if s.review != nil {
+		return renderReview(r, s, failure)
+	}
+	st, body := s.statement()
+	l := newStatementCard(st.ID, &st.Header, body,
+		newFields(r.Book).AddStatement(s.in.Documents, st, body).AddMeaning(&st.Header, body, nil))
+	ctx, h := r.Context(), &st.Header
+	v := &response{Name: "sheet", Title: r.say("sign"), Data: &confirmationPage{
+		confirmation: s, Instrument: s.in.Name, Letter: l, Answers: r.repliedToWords(s.in, h),
+		Locked: r.console.lock.isClosedFor(s.in.Name), Failure: failure, Readers: s.in.Reader().Readers(ctx, r.Book, h),
+		Cautions: []string{s.in.Reader().Overtaken(ctx, r.Book, h), s.in.Reader().WiderLabel(ctx, r.Book, h, s.hit),
+			s.in.Reader().Voteless(ctx, r.Book, h)},
+	}}
+	if failure != nil {
+		v.Status = 422
+	}
+	return v
+}
+
+// repliedToWords returns the first words of another party's statement that a header answers, or "".
+func (r *request) repliedToWords(i *instrument, h *hotline.Header) string {
+	if h.Re == nil {
+		return ""
+	}
+	o := i.cachedStatement(r.Context(), *h.Re)
+	if o == nil || o.Body == nil || o.Header.From == i.Party() {
+		return ""
+	}
+	return r.format().FirstWords(o.Body)
+}
+
+// signConfirmed signs and sends what the officer has confirmed, and redirects to the statement.
+// Posting twice sends the same statement.
+func signConfirmed(r *request) (*response, error) {
+	s, err := r.console.confirmations.find(r.PathValue("sheet"))
+	if err != nil {
+		return nil, err
+	}
+	if r.console.lock.isClosedFor(s.in.Name) {
+		if err := s.in.CheckPassphrase([]byte(r.PostFormValue("passphrase"))); err != nil {
+			return renderConfirmation(r, s, officer.Explain(err)), nil
+		}
+	}
+	r.console.lock.use(s.in.Name)
+	if s.review != nil {
+		if err := s.acknowledgeAll(r.Context()); err != nil {
+			return renderConfirmation(r, s, officer.Explain(err)), nil
+		}
+		return redirect("/board"), nil
+	}
+	sent, err := s.send(r.Context(), r.console.Now())
+	if err != nil {
+		return renderConfirmation(r, s, officer.Explain(err)), nil
+	}
+	s.in.scheduleRefresh()
+	return redirect("/statement/" + s.in.Name + "/" + sent.Statement.ID.String()), nil
+}
+
+// send signs and sends the statement. If the same event was already reported, the first call only
+// says so. Later calls are idempotent.
+func (s *confirmation) send(ctx context.Context, now time.Time) (*view.Sent, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.sent != nil {
+		return s.sent, nil
+	}
+	if !s.tried && now.Sub(s.made) > sheetTime {
+		return nil, officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.Span(sheetTime))
+	}
+	if st, body := s.statement(); !s.told {
+		s.told = true
+		if first := s.in.Reader().Reported(ctx, &st.Header, body); first != nil {
+			return nil, first
+		}
+	}
+	s.tried = true
+	var err error
+	if s.draft != nil {
+		s.sent, err = s.in.Signer().Release(ctx, s.draft)
+		return s.sent, err
+	}
+	if s.raw == nil {
+		if s.raw, err = s.in.Signer().SignAll(s.fresh); err != nil {
+			return nil, err
+		}
+	}
+	key := ""
+	if s.hit != nil {
+		key = s.hit.Key
+	}
+	if s.sent, err = s.in.Signer().SendAll(ctx, s.raw, key); err == nil && s.after != nil {
+		s.after()
+	}
+	return s.sent, err
+}
