@@ -41,7 +41,7 @@ var byHand = map[string]bool{
 }
 
 // offline lists the moves for files that people pass on: the act is that of the signers.
-const offline = "fileMoves"
+const offline = "fileHints"
 
 // Promise: every refusal names the next move, and each command in it is understood as printed. A
 // word in capitals stands for the officer's own value.

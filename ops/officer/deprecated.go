@@ -14,555 +14,399 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Choices forwards to [Composer.Choices].
-//
-// Deprecated: Use s.Composer().Choices.
+// Deprecated: Use [Composer.Choices].
 func (s *Session) Choices(f *Form, given Answers) []Question {
 	return s.Composer().Choices(f, given)
 }
 
-// CheckChoices forwards to [Composer.CheckChoices].
-//
-// Deprecated: Use s.Composer().CheckChoices.
+// Deprecated: Use [Composer.CheckChoices].
 func (s *Session) CheckChoices(f *Form, given Answers) error {
 	return s.Composer().CheckChoices(f, given)
 }
 
-// SendContacts forwards to [Signer.SendContacts].
-//
-// Deprecated: Use s.Signer().SendContacts.
+// Deprecated: Use [Signer.SendContacts].
 func (s *Session) SendContacts(ctx context.Context, points []hotline.ContactPoint,
 	to []hotline.Party) (*view.Sent, error) {
 	return s.Signer().SendContacts(ctx, points, to)
 }
 
-// Contacts forwards to [Reader.Contacts].
-//
-// Deprecated: Use s.Reader().Contacts.
+// Deprecated: Use [Reader.Contacts].
 func (s *Session) Contacts(ctx context.Context) (map[hotline.Party]*hotline.Contacts, error) {
 	return s.Reader().Contacts(ctx)
 }
 
-// Questions forwards to [Reader.Questions].
-//
-// Deprecated: Use s.Reader().Questions.
+// Deprecated: Use [Reader.Questions].
 func (s *Session) Questions(ctx context.Context, limit uint64) ([]view.Counted, error) {
 	return s.Reader().Questions(ctx, limit)
 }
 
-// CountQuestion forwards to [Reader.CountQuestion].
-//
-// Deprecated: Use s.Reader().CountQuestion.
+// Deprecated: Use [Reader.CountQuestion].
 func (s *Session) CountQuestion(ctx context.Context,
 	id string) (*desk.ShowView, *hotline.Statement, *hotline.Question, *hotline.Count, error) {
 	return s.Reader().CountQuestion(ctx, id)
 }
 
-// Count forwards to [Reader.Count].
-//
-// Deprecated: Use s.Reader().Count.
+// Deprecated: Use [Reader.Count].
 func (s *Session) Count(ctx context.Context, st *hotline.Statement, asks *hotline.Question,
 	about []hotline.ID) (*hotline.Count, error) {
 	return s.Reader().Count(ctx, st, asks, about)
 }
 
-// CountSaid forwards to [Profile.CountSaid].
-//
-// Deprecated: Use s.Profile().CountSaid.
+// Deprecated: Use [Profile.CountSaid].
 func (s *Session) CountSaid(st *hotline.Statement, asks *hotline.Question,
 	said []hotline.Said) (*hotline.Count, error) {
 	return s.Profile().CountSaid(st, asks, said)
 }
 
-// Said forwards to [Profile.Said].
-//
-// Deprecated: Use s.Profile().Said.
+// Deprecated: Use [Profile.Said].
 func (s *Session) Said(v *desk.ShowView, st *hotline.Statement, body hotline.Body) hotline.Said {
 	return s.Profile().Said(v, st, body)
 }
 
-// OnCall forwards to [Profile.OnCall].
-//
-// Deprecated: Use s.Profile().OnCall.
+// Deprecated: Use [Profile.OnCall].
 func (s *Session) OnCall(l *hotline.Ladder, p hotline.Precedence) []desk.RungView {
 	return s.Profile().OnCall(l, p)
 }
 
-// MayTriage forwards to [Profile.MayTriage].
-//
-// Deprecated: Use s.Profile().MayTriage.
+// Deprecated: Use [Profile.MayTriage].
 func (s *Session) MayTriage() bool {
 	return s.Profile().MayTriage()
 }
 
-// WriteEnvelopes forwards to [Courier.WriteEnvelopes].
-//
-// Deprecated: Use s.Courier().WriteEnvelopes.
+// Deprecated: Use [Courier.WriteEnvelopes].
 func (s *Session) WriteEnvelopes(ctx context.Context, to hotline.Party,
 	id, dir string) (list []view.WrittenEnvelope, err error) {
 	return s.Courier().WriteEnvelopes(ctx, to, id, dir)
 }
 
-// WaitingFor forwards to [Courier.WaitingFor].
-//
-// Deprecated: Use s.Courier().WaitingFor.
+// Deprecated: Use [Courier.WaitingFor].
 func (s *Session) WaitingFor(ctx context.Context, p hotline.Party) (list []view.WrittenEnvelope, err error) {
 	return s.Courier().WaitingFor(ctx, p)
 }
 
-// ReadEnvelopes forwards to [Courier.ReadEnvelopes].
-//
-// Deprecated: Use s.Courier().ReadEnvelopes.
+// Deprecated: Use [Courier.ReadEnvelopes].
 func (s *Session) ReadEnvelopes(ctx context.Context, paths []string,
 	answers string) (list []view.EnvelopeOutcome, files []string, err error) {
 	return s.Courier().ReadEnvelopes(ctx, paths, answers)
 }
 
-// BackUpFiles forwards to [Courier.BackUpFiles].
-//
-// Deprecated: Use s.Courier().BackUpFiles.
+// Deprecated: Use [Courier.BackUpFiles].
 func (s *Session) BackUpFiles(ctx context.Context, dir string, keep bool) (kept, left []desk.FileView, err error) {
 	return s.Courier().BackUpFiles(ctx, dir, keep)
 }
 
-// SendFile forwards to [Courier.SendFile].
-//
-// Deprecated: Use s.Courier().SendFile.
+// Deprecated: Use [Courier.SendFile].
 func (s *Session) SendFile(ctx context.Context, m *Message) error {
 	return s.Courier().SendFile(ctx, m)
 }
 
-// Files forwards to [Connection.Files].
-//
-// Deprecated: Use s.Connection().Files.
+// Deprecated: Use [Connection.Files].
 func (s *Session) Files(ctx context.Context) (list []desk.FileView, err error) {
 	return s.Connection().Files(ctx)
 }
 
-// SaveFile forwards to [Courier.SaveFile].
-//
-// Deprecated: Use s.Courier().SaveFile.
+// Deprecated: Use [Courier.SaveFile].
 func (s *Session) SaveFile(ctx context.Context, id, path string) (*SavedFile, error) {
 	return s.Courier().SaveFile(ctx, id, path)
 }
 
-// Arrived forwards to [Reader.Arrived].
-//
-// Deprecated: Use s.Reader().Arrived.
+// Deprecated: Use [Reader.Arrived].
 func (s *Session) Arrived(ctx context.Context, body hotline.Body) *desk.FileView {
 	return s.Reader().Arrived(ctx, body)
 }
 
-// AwaitFile forwards to [Reader.AwaitFile].
-//
-// Deprecated: Use s.Reader().AwaitFile.
+// Deprecated: Use [Reader.AwaitFile].
 func (s *Session) AwaitFile(ctx context.Context, id string) error {
 	return s.Reader().AwaitFile(ctx, id)
 }
 
-// Fill forwards to [Composer.Fill].
-//
-// Deprecated: Use s.Composer().Fill.
+// Deprecated: Use [Composer.Fill].
 func (s *Session) Fill(ctx context.Context, f *Form, about string, a Answers) (*Message, error) {
 	return s.Composer().Fill(ctx, f, about, a)
 }
 
-// Acknowledge forwards to [Composer.Acknowledge].
-//
-// Deprecated: Use s.Composer().Acknowledge.
+// Deprecated: Use [Composer.Acknowledge].
 func (s *Session) Acknowledge(v *desk.ShowView, st *hotline.Statement, note *hotline.Note) (*Message, error) {
 	return s.Composer().Acknowledge(v, st, note)
 }
 
-// Status forwards to [Connection.Status].
-//
-// Deprecated: Use s.Connection().Status.
+// Deprecated: Use [Connection.Status].
 func (s *Session) Status(ctx context.Context) (*desk.StatusView, error) {
 	return s.Connection().Status(ctx)
 }
 
-// Drift forwards to [Profile.Drift].
-//
-// Deprecated: Use s.Profile().Drift.
+// Deprecated: Use [Profile.Drift].
 func (s *Session) Drift(v *desk.StatusView) hotline.Time {
 	return s.Profile().Drift(v)
 }
 
-// Ladder forwards to [Connection.Ladder].
-//
-// Deprecated: Use s.Connection().Ladder.
+// Deprecated: Use [Connection.Ladder].
 func (s *Session) Ladder(ctx context.Context) (*hotline.Ladder, error) {
 	return s.Connection().Ladder(ctx)
 }
 
-// LadderOf forwards to [Connection.LadderOf].
-//
-// Deprecated: Use s.Connection().LadderOf.
+// Deprecated: Use [Connection.LadderOf].
 func (s *Session) LadderOf(ctx context.Context, seat hotline.Seats) (*hotline.Ladder, error) {
 	return s.Connection().LadderOf(ctx, seat)
 }
 
-// LogProof forwards to [Connection.LogProof].
-//
-// Deprecated: Use s.Connection().LogProof.
+// Deprecated: Use [Connection.LogProof].
 func (s *Session) LogProof(ctx context.Context, id string) (*desk.ProofView, error) {
 	return s.Connection().LogProof(ctx, id)
 }
 
-// Inbox forwards to [Connection.Inbox].
-//
-// Deprecated: Use s.Connection().Inbox.
+// Deprecated: Use [Connection.Inbox].
 func (s *Session) Inbox(ctx context.Context, limit, before uint64) (*desk.InboxView, error) {
 	return s.Connection().Inbox(ctx, limit, before)
 }
 
-// Search forwards to [Connection.Search].
-//
-// Deprecated: Use s.Connection().Search.
+// Deprecated: Use [Connection.Search].
 func (s *Session) Search(ctx context.Context, visit func(*desk.InboxItem) (more bool, err error)) error {
 	return s.Connection().Search(ctx, visit)
 }
 
-// Waiting forwards to [Reader.Waiting].
-//
-// Deprecated: Use s.Reader().Waiting.
+// Deprecated: Use [Reader.Waiting].
 func (s *Session) Waiting(ctx context.Context) ([]desk.DutyView, error) {
 	return s.Reader().Waiting(ctx)
 }
 
-// WaitingIn forwards to [Profile.WaitingIn].
-//
-// Deprecated: Use s.Profile().WaitingIn.
+// Deprecated: Use [Profile.WaitingIn].
 func (s *Session) WaitingIn(v *desk.StatusView) []desk.DutyView {
 	return s.Profile().WaitingIn(v)
 }
 
-// OwnSeatFirst forwards to [Profile.OwnSeatFirst].
-//
-// Deprecated: Use s.Profile().OwnSeatFirst.
+// Deprecated: Use [Profile.OwnSeatFirst].
 func (s *Session) OwnSeatFirst(list []desk.DutyView) {
 	s.Profile().OwnSeatFirst(list)
 }
 
-// OthersOwe forwards to [Profile.OthersOwe].
-//
-// Deprecated: Use s.Profile().OthersOwe.
+// Deprecated: Use [Profile.OthersOwe].
 func (s *Session) OthersOwe(d *desk.DutyView) int {
 	return s.Profile().OthersOwe(d)
 }
 
-// UrgentFirst forwards to [Reader.UrgentFirst].
-//
-// Deprecated: Use s.Reader().UrgentFirst.
+// Deprecated: Use [Reader.UrgentFirst].
 func (s *Session) UrgentFirst(ctx context.Context, list []desk.InboxItem, limit uint64) ([]desk.InboxItem, error) {
 	return s.Reader().UrgentFirst(ctx, list, limit)
 }
 
-// Find forwards to [Connection.Find].
-//
-// Deprecated: Use s.Connection().Find.
+// Deprecated: Use [Connection.Find].
 func (s *Session) Find(ctx context.Context, id string) (*desk.ShowView, *hotline.Statement, error) {
 	return s.Connection().Find(ctx, id)
 }
 
-// Read forwards to [Reader.Read].
-//
-// Deprecated: Use s.Reader().Read.
+// Deprecated: Use [Reader.Read].
 func (s *Session) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.Statement, hotline.Body, error) {
 	return s.Reader().Read(ctx, id)
 }
 
-// FindCase forwards to [Reader.FindCase].
-//
-// Deprecated: Use s.Reader().FindCase.
+// Deprecated: Use [Reader.FindCase].
 func (s *Session) FindCase(ctx context.Context, name string) (*hotline.Statement, *hotline.CaseID, error) {
 	return s.Reader().FindCase(ctx, name)
 }
 
-// Hits forwards to [Reader.Hits].
-//
-// Deprecated: Use s.Reader().Hits.
+// Deprecated: Use [Reader.Hits].
 func (s *Session) Hits(ctx context.Context) (list []hotline.Hit, lost uint64, err error) {
 	return s.Reader().Hits(ctx)
 }
 
-// Hit forwards to [Reader.Hit].
-//
-// Deprecated: Use s.Reader().Hit.
+// Deprecated: Use [Reader.Hit].
 func (s *Session) Hit(ctx context.Context, prefix string) (*hotline.Hit, error) {
 	return s.Reader().Hit(ctx, prefix)
 }
 
-// MaySign forwards to [Profile.MaySign].
-//
-// Deprecated: Use s.Profile().MaySign.
+// Deprecated: Use [Profile.MaySign].
 func (s *Session) MaySign(f *Form) bool {
 	return s.Profile().MaySign(f)
 }
 
-// Guide forwards to [Composer.Guide].
-//
-// Deprecated: Use s.Composer().Guide.
+// Deprecated: Use [Composer.Guide].
 func (s *Session) Guide(ctx context.Context, f *Form, about string, given Answers) (*Guide, error) {
 	return s.Composer().Guide(ctx, f, about, given)
 }
 
-// Successors forwards to [Profile.Successors].
-//
-// Deprecated: Use s.Profile().Successors.
+// Deprecated: Use [Profile.Successors].
 func (s *Session) Successors() []Choice {
 	return s.Profile().Successors()
 }
 
-// Propose forwards to [Composer.Propose].
-//
-// Deprecated: Use s.Composer().Propose.
+// Deprecated: Use [Composer.Propose].
 func (s *Session) Propose(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
 	return s.Composer().Propose(ctx, f, about, given)
 }
 
-// Adoptable forwards to [Profile.Adoptable].
-//
-// Deprecated: Use s.Profile().Adoptable.
+// Deprecated: Use [Profile.Adoptable].
 func (s *Session) Adoptable(st *hotline.Statement) bool {
 	return s.Profile().Adoptable(st)
 }
 
-// Asked forwards to [Reader.Asked].
-//
-// Deprecated: Use s.Reader().Asked.
+// Deprecated: Use [Reader.Asked].
 func (s *Session) Asked(ctx context.Context, hits []hotline.Hit) map[string]*view.Draft {
 	return s.Reader().Asked(ctx, hits)
 }
 
-// List forwards to [Connection.List].
-//
-// Deprecated: Use s.Connection().List.
+// Deprecated: Use [Connection.List].
 func (s *Session) List(ctx context.Context, f *Filter, limit, before uint64) (*desk.InboxView, error) {
 	return s.Connection().List(ctx, f, limit, before)
 }
 
-// SignAll forwards to [Signer.SignAll].
-//
-// Deprecated: Use s.Signer().SignAll.
+// Deprecated: Use [Signer.SignAll].
 func (s *Session) SignAll(u *Unsigned) (signed [][]byte, err error) {
 	return s.Signer().SignAll(u)
 }
 
-// CountersignAll forwards to [Signer.CountersignAll].
-//
-// Deprecated: Use s.Signer().CountersignAll.
+// Deprecated: Use [Signer.CountersignAll].
 func (s *Session) CountersignAll(d *view.Draft) (signed [][]byte, err error) {
 	return s.Signer().CountersignAll(d)
 }
 
-// SendAll forwards to [Signer.SendAll].
-//
-// Deprecated: Use s.Signer().SendAll.
+// Deprecated: Use [Signer.SendAll].
 func (s *Session) SendAll(ctx context.Context, signed [][]byte, hit string) (first *view.Sent, err error) {
 	return s.Signer().SendAll(ctx, signed, hit)
 }
 
-// Compose forwards to [Signer.Compose].
-//
-// Deprecated: Use s.Signer().Compose.
+// Deprecated: Use [Signer.Compose].
 func (s *Session) Compose(ctx context.Context, m *Message) ([]byte, error) {
 	return s.Signer().Compose(ctx, m)
 }
 
-// Deliver forwards to [Signer.Deliver].
-//
-// Deprecated: Use s.Signer().Deliver.
+// Deprecated: Use [Signer.Deliver].
 func (s *Session) Deliver(ctx context.Context, m *Message) (*view.Sent, error) {
 	return s.Signer().Deliver(ctx, m)
 }
 
-// Sign forwards to [Signer.Sign].
-//
-// Deprecated: Use s.Signer().Sign.
+// Deprecated: Use [Signer.Sign].
 func (s *Session) Sign(u *Unsigned) ([]byte, error) {
 	return s.Signer().Sign(u)
 }
 
-// Prepare forwards to [Composer.Prepare].
-//
-// Deprecated: Use s.Composer().Prepare.
+// Deprecated: Use [Composer.Prepare].
 func (s *Session) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 	return s.Composer().Prepare(ctx, m)
 }
 
-// Reachable forwards to [Profile.Reachable].
-//
-// Deprecated: Use s.Profile().Reachable.
+// Deprecated: Use [Profile.Reachable].
 func (s *Session) Reachable(to []hotline.Party) []hotline.Party {
 	return s.Profile().Reachable(to)
 }
 
-// SendNetworks forwards to [Signer.SendNetworks].
-//
-// Deprecated: Use s.Signer().SendNetworks.
+// Deprecated: Use [Signer.SendNetworks].
 func (s *Session) SendNetworks(ctx context.Context, list []netip.Prefix,
 	to []hotline.Party) (all *view.Sent, err error) {
 	return s.Signer().SendNetworks(ctx, list, to)
 }
 
-// Networks forwards to [Reader.Networks].
-//
-// Deprecated: Use s.Reader().Networks.
+// Deprecated: Use [Reader.Networks].
 func (s *Session) Networks(ctx context.Context) (map[hotline.Party]*NetworkList, error) {
 	return s.Reader().Networks(ctx)
 }
 
-// Picture forwards to [Reader.Picture].
-//
-// Deprecated: Use s.Reader().Picture.
+// Deprecated: Use [Reader.Picture].
 func (s *Session) Picture(ctx context.Context, week hotline.Time) (*hotline.Picture, error) {
 	return s.Reader().Picture(ctx, week)
 }
 
-// HasPicture forwards to [Profile.HasPicture].
-//
-// Deprecated: Use s.Profile().HasPicture.
+// Deprecated: Use [Profile.HasPicture].
 func (s *Session) HasPicture() bool {
 	return s.Profile().HasPicture()
 }
 
-// MayShare forwards to [Profile.MayShare].
-//
-// Deprecated: Use s.Profile().MayShare.
+// Deprecated: Use [Profile.MayShare].
 func (s *Session) MayShare() bool {
 	return s.Profile().MayShare()
 }
 
-// Share forwards to [Composer.Share].
-//
-// Deprecated: Use s.Composer().Share.
+// Deprecated: Use [Composer.Share].
 func (s *Session) Share(p *hotline.Picture, to ...hotline.Party) *Message {
 	return s.Composer().Share(p, to...)
 }
 
-// Pictures forwards to [Reader.Pictures].
-//
-// Deprecated: Use s.Reader().Pictures.
+// Deprecated: Use [Reader.Pictures].
 func (s *Session) Pictures(ctx context.Context, week hotline.Time) ([]view.PartyPicture, error) {
 	return s.Reader().Pictures(ctx, week)
 }
 
-// Reported forwards to [Reader.Reported].
-//
-// Deprecated: Use s.Reader().Reported.
+// Deprecated: Use [Reader.Reported].
 func (s *Session) Reported(ctx context.Context, h *hotline.Header, body hotline.Body) error {
 	return s.Reader().Reported(ctx, h, body)
 }
 
-// Published forwards to [Connection.Published].
-//
-// Deprecated: Use s.Connection().Published.
+// Deprecated: Use [Connection.Published].
 func (s *Session) Published(ctx context.Context) (list [][]byte, err error) {
 	return s.Connection().Published(ctx)
 }
 
-// AuthorName forwards to [Profile.AuthorName].
-//
-// Deprecated: Use s.Profile().AuthorName.
+// Deprecated: Use [Profile.AuthorName].
 func (s *Session) AuthorName(st *hotline.Statement) string {
 	return s.Profile().AuthorName(st)
 }
 
-// Proof forwards to [Profile.Proof].
-//
-// Deprecated: Use s.Profile().Proof.
+// Deprecated: Use [Profile.Proof].
 func (s *Session) Proof(st *hotline.Statement) string {
 	return s.Profile().Proof(st)
 }
 
-// Subjects forwards to [Reader.Subjects].
-//
-// Deprecated: Use s.Reader().Subjects.
+// Deprecated: Use [Reader.Subjects].
 func (s *Session) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
 	return s.Reader().Subjects(ctx, f)
 }
 
-// Send forwards to [Signer.Send].
-//
-// Deprecated: Use s.Signer().Send.
+// Deprecated: Use [Signer.Send].
 func (s *Session) Send(ctx context.Context, raw []byte, hit string) (*view.Sent, error) {
 	return s.Signer().Send(ctx, raw, hit)
 }
 
-// Retry forwards to [Signer.Retry].
-//
-// Deprecated: Use s.Signer().Retry.
+// Deprecated: Use [Signer.Retry].
 func (s *Session) Retry(ctx context.Context) (places []*desk.SubmitView, tried int, err error) {
 	return s.Signer().Retry(ctx)
 }
 
-// Drafts forwards to [Reader.Drafts].
-//
-// Deprecated: Use s.Reader().Drafts.
+// Deprecated: Use [Reader.Drafts].
 func (s *Session) Drafts(ctx context.Context) ([]view.Draft, error) {
 	return s.Reader().Drafts(ctx)
 }
 
-// StoredDrafts forwards to [Reader.StoredDrafts].
-//
-// Deprecated: Use s.Reader().StoredDrafts.
+// Deprecated: Use [Reader.StoredDrafts].
 func (s *Session) StoredDrafts(ctx context.Context) (list []view.Draft, bad []*BadDraft, err error) {
 	return s.Reader().StoredDrafts(ctx)
 }
 
-// Withdraw forwards to [Signer.Withdraw].
-//
-// Deprecated: Use s.Signer().Withdraw.
+// Deprecated: Use [Signer.Withdraw].
 func (s *Session) Withdraw(ctx context.Context, id string) (first hotline.ID, err error) {
 	return s.Signer().Withdraw(ctx, id)
 }
 
-// Draft forwards to [Reader.Draft].
-//
-// Deprecated: Use s.Reader().Draft.
+// Deprecated: Use [Reader.Draft].
 func (s *Session) Draft(ctx context.Context, id string) (*view.Draft, error) {
 	return s.Reader().Draft(ctx, id)
 }
 
-// Release forwards to [Signer.Release].
-//
-// Deprecated: Use s.Signer().Release.
+// Deprecated: Use [Signer.Release].
 func (s *Session) Release(ctx context.Context, d *view.Draft) (*view.Sent, error) {
 	return s.Signer().Release(ctx, d)
 }
 
-// TryLine forwards to [Signer.TryLine].
-//
-// Deprecated: Use s.Signer().TryLine.
+// Deprecated: Use [Signer.TryLine].
 func (s *Session) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) {
 	return s.Signer().TryLine(ctx, to)
 }
 
-// Watch forwards to [Connection.Watch].
-//
-// Deprecated: Use s.Connection().Watch.
+// Deprecated: Use [Connection.Watch].
 func (s *Session) Watch(ctx context.Context, event func(*desk.Event), lost func(error)) {
 	s.Connection().Watch(ctx, event, lost)
 }
 
-// Offline forwards to [Profile.Offline].
-//
-// Deprecated: Use s.Profile().Offline.
+// Deprecated: Use [Profile.Offline].
 func (s *Session) Offline() bool {
 	return s.Profile().Offline()
 }
 
-// Verify forwards to [Profile.Verify].
-//
-// Deprecated: Use s.Profile().Verify.
+// Deprecated: Use [Profile.Verify].
 func (s *Session) Verify(st *hotline.Statement) error {
 	return s.Profile().Verify(st)
 }
 
-// Author forwards to [Profile.Author].
-//
-// Deprecated: Use s.Profile().Author.
+// Deprecated: Use [Profile.Author].
 func (s *Session) Author(b *codebook.Book, from hotline.Party, id keys.ID) string {
 	return s.Profile().Author(b, from, id)
 }
