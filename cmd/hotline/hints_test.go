@@ -160,14 +160,14 @@ func movesAt(n ast.Node, texts map[string]string) (list []found) {
 		case *ast.Ident:
 			name = f.Name
 		case *ast.SelectorExpr:
-			if of, ok := f.X.(*ast.Ident); ok && of.Name == "officer" {
+			if of, ok := f.X.(*ast.Ident); ok && (of.Name == "officer" || of.Name == "a") { // a is the archive
 				name = f.Sel.Name
 			}
 		}
-		if (name == "Refuse" || name == "Say") && len(n.Args) > 2 || (name == "add" || name == "follow") && len(n.Args) == 2 {
+		if (name == "Refuse" || name == "Say") && len(n.Args) > 2 || (name == "add" || name == "withHint") && len(n.Args) == 2 {
 			add(n.Args[1], "")
 		}
-		if name == "only" && len(n.Args) == 4 {
+		if name == "findByPrefix" && len(n.Args) == 4 {
 			add(n.Args[2], "")
 		}
 	case *ast.AssignStmt:
@@ -179,7 +179,7 @@ func movesAt(n ast.Node, texts map[string]string) (list []found) {
 			add(n.Value, "")
 		}
 	case *ast.ValueSpec:
-		if table := n.Names[0].Name; strings.HasSuffix(table, "Moves") {
+		if table := n.Names[0].Name; strings.HasSuffix(table, "Hints") {
 			for _, e := range n.Values[0].(*ast.CompositeLit).Elts {
 				add(e.(*ast.KeyValueExpr).Value, table)
 			}
