@@ -24,7 +24,7 @@ func newInclusionCmd() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "inclusion FILE",
 		Short: "check a proof that a statement was logged and witnessed",
-		Long: "inclusion checks a C2SP tlog-proof, as `hotline proof` writes it (SPEC §7.9): that an entry stands in a party's log, and which parties\n" +
+		Long: "inclusion checks a C2SP tlog-proof, as `hotline proof` writes it (SPEC §7.9): that an entry is in a party's log, and which parties\n" +
 			"have cosigned the log with it. It needs the entry or its leaf hash, and the documents of the convention; no export, no network\n" +
 			"and no private key. The directories must be those of the log's party and of its witnesses.\n\n" +
 			"Exit codes: 0 it proves what is printed, 2 it proves nothing.",

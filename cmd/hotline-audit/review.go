@@ -138,7 +138,7 @@ func parseAnnex(text []byte) (list []audit.Article, err error) {
 		return nil, err
 	}
 	if len(in.Article) == 0 {
-		return nil, errors.New("no article stands in the file: begin each one with [[article]]")
+		return nil, errors.New("the file has no article: begin each one with [[article]]")
 	}
 	duties, taken := map[string]hotline.Duty{}, map[string]bool{}
 	for _, d := range audit.ReviewDuties {

@@ -75,7 +75,7 @@ func TestCrossOfHonestLogs(t *testing.T) {
 }
 
 // Promise: an entry that one side left out is named, with the other side's entry that holds the
-// signature. A place beyond the end of an export is not yet shown, and a missing entry without a
+// signature. An index beyond the end of an export is not yet shown, and a missing entry without a
 // signature is not called left out.
 func TestCrossNamesWhatOneSideLeftOut(t *testing.T) {
 	t.Parallel()

@@ -333,7 +333,7 @@ func TestTheOtherVerifierRefusesDamagedFiles(t *testing.T) {
 	}
 }
 
-// Promise: both judge the cosignatures beside an export alike.
+// Promise: both verifiers judge an export's cosigned checkpoint alike.
 func TestTheOtherVerifierJudgesCosignatures(t *testing.T) {
 	t.Parallel()
 	node := verifier(t)

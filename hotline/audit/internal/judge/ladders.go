@@ -126,7 +126,7 @@ func (c *rungTracker) flush(n int) error {
 	return nil
 }
 
-// lineTestTracker follows the own line tests of one log.
+// lineTestTracker follows the line tests that one log's owner sent.
 type lineTestTracker struct {
 	open  map[hotline.ID]*openTest
 	tests *spill.Spool[LineTest]

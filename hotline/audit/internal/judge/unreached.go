@@ -33,7 +33,7 @@ func (c *crossCheck) recordUnreached(holder int, p *proof) error {
 // unreachedLog holds the evidence about one log while checkUnreached goes through its indexes in
 // order.
 type unreachedLog struct {
-	last, newest *heldProof // the previous place, and the earlier place with the latest time
+	last, newest *heldProof // the previous proof, and the earlier proof with the latest time
 	forks, back  contradiction
 }
 
