@@ -30,6 +30,13 @@ type Count struct {
 	// Undecided is set if the outcome is unknown: the disclosed positions fall short of the share,
 	// but the undisclosed ones could make up the difference.
 	Undecided bool `json:"undecided,omitempty"`
+
+	// Digest names a question to all, whichever of its parts the reader holds.
+	Digest string `json:"digest,omitempty"`
+	// Partial reports that the reader of a question to all lacks the asker's log, which alone holds
+	// every position.
+	Partial bool         `json:"partial,omitempty"`
+	Tallies []TallyCheck `json:"tallies,omitempty"`
 }
 
 // OptionCount holds the parties with a counted position for one option.
@@ -85,12 +92,13 @@ type Said struct {
 	Generation uint64 // generation of the sender's log; 0 if it keeps none
 	Index      uint64
 	Seen       []Sighting // where other parties logged it
+	AtSender   bool       // the reader has the statement from the sender's own log
 }
 
 // CountPositions counts the positions on a question. c is the convention version that the question
-// names. said holds the question itself, its acknowledgements, and the positions and retractions of
-// the case, each once, in any order; other statements have no effect. If said lacks the question,
-// every addressee is taken to have received it.
+// names. said holds the question itself, its other parts, their acknowledgements, and the
+// positions, retractions and tallies of the case, each once, in any order; other statements have no
+// effect. If said lacks the question, every addressee is taken to have received it.
 func CountPositions(question *Statement, asks *Question, c *Convention, said []Said) *Count {
 	h := &question.Header
 	n := &Count{Question: question.ID.String(), Case: question.InCase().Key(), Text: asks.Text,
@@ -100,16 +108,23 @@ func CountPositions(question *Statement, asks *Question, c *Convention, said []S
 	for _, text := range asks.Options {
 		n.Options = append(n.Options, OptionCount{Text: text, Parties: []Party{}})
 	}
+	if h.Digest != nil {
+		said = n.toAll(question, c, said)
+	}
+	parts := map[ID]bool{question.ID: true}
+	for _, s := range said {
+		parts[s.Statement.ID] = question.SameQuestion(s.Statement)
+	}
 	unread := 0
-	for _, p := range append([]Party{h.From}, h.To...) {
-		switch last := n.addPositions(p, c.May(p, ActVote), question, said); {
+	for _, p := range append([]Party{h.From}, n.Asked...) {
+		switch last := n.addPositions(p, c.May(p, ActVote), question, parts, said); {
 		case last != nil && last.State == StandCounted:
 			o := &n.Options[last.Position.Choice-1]
 			o.Parties = append(o.Parties, p)
 		case last != nil && last.State == StandUnread:
 			unread++
 		case last != nil || p == h.From:
-		case n.delivered(p, question.ID, said):
+		case n.delivered(p, parts, said):
 			n.Silent = append(n.Silent, p)
 		default:
 			n.Unreached = append(n.Unreached, p)
@@ -120,29 +135,32 @@ func CountPositions(question *Statement, asks *Question, c *Convention, said []S
 	}
 	n.For = len(n.Options[0].Parties)
 	n.Reached = n.For >= n.Needed
-	n.Undecided = !n.Reached && n.For+unread >= n.Needed
+	n.Undecided = !n.Reached && (n.Partial || n.For+unread >= n.Needed)
 	slices.SortStableFunc(n.Positions, func(a, b Stand) int { return cmp.Compare(a.Party, b.Party) })
+	n.checkTallies(question, c, said)
 	return n
 }
 
 // delivered reports whether p provably had the question before it closed: p logged it, or another
 // party logged p's answer. A party without a log gives no receipts, so only its answer can tell.
-func (n *Count) delivered(p Party, question ID, said []Said) bool {
-	i := slices.IndexFunc(said, func(s Said) bool { return s.Statement.ID == question })
-	if i < 0 {
+func (n *Count) delivered(p Party, parts map[ID]bool, said []Said) bool {
+	if !slices.ContainsFunc(said, func(s Said) bool { return parts[s.Statement.ID] }) {
 		return true
 	}
 	logged := func(x Sighting) bool { return x.Party == p && x.Time < n.Closes }
-	answered := func(s Said) bool {
+	return slices.ContainsFunc(said, func(s Said) bool {
 		h := &s.Statement.Header
-		return h.From == p && (h.Kind == KindAcknowledgement || h.Kind == KindPosition) &&
-			h.Re != nil && *h.Re == question && s.firstSighting() != nil && s.firstSighting().Time < n.Closes
-	}
-	return slices.ContainsFunc(said[i].Seen, logged) || slices.ContainsFunc(said, answered)
+		if parts[s.Statement.ID] {
+			return slices.ContainsFunc(s.Seen, logged)
+		}
+		return h.From == p && (h.Kind == KindAcknowledgement || h.Kind.IsPosition()) &&
+			h.Re != nil && parts[*h.Re] && s.firstSighting() != nil && s.firstSighting().Time < n.Closes
+	})
 }
 
 // addPositions adds p's positions to the count and returns the one that represents p, or nil.
-func (n *Count) addPositions(p Party, votes bool, question *Statement, said []Said) (last *Stand) {
+func (n *Count) addPositions(p Party, votes bool, question *Statement, parts map[ID]bool,
+	said []Said) (last *Stand) {
 	var list []Stand
 	back := map[string]bool{}
 	for i := range said {
@@ -156,7 +174,7 @@ func (n *Count) addPositions(p Party, votes bool, question *Statement, said []Sa
 		if h.Kind == KindRetract && inTime {
 			back[h.Re.String()] = true
 		}
-		if h.Kind != KindPosition || *h.Re != question.ID {
+		if !h.Kind.IsPosition() || !parts[*h.Re] {
 			continue
 		}
 		x := Stand{Party: p, Statement: s.Statement.ID.String(), Generation: s.Generation, Index: s.Index,

@@ -65,6 +65,9 @@ func (w *world) header(k Kind, full bool) Header {
 	if in(r.Seats) {
 		h.Seats = BothSeats
 	}
+	if r.Digest == Must {
+		h.Digest = &ID{7}
+	}
 	if in(r.Duty) {
 		h.Duty = DutyReply
 	}
@@ -285,7 +288,9 @@ func stagedBody(k Kind, facts Facts) Body {
 		return &Consult{Subject: "the case"}
 	case KindQuestion:
 		return &Question{Matter: 4, Text: "Do we meet?", Options: []string{"yes", "no"}, Closes: at, Share: Share{Num: 1, Den: 2}}
-	case KindPosition:
+	case KindTally:
+		return &Tally{Rows: []TallyRow{{Party: "XA", Choice: 1}, {Party: "XB", Choice: 8}}}
+	case KindPosition, KindQuietPosition:
 		return &Position{Choice: 1, Confidence: 3}
 	case KindEvidence:
 		return &Evidence{Obtained: 1, Text: "seen"}
@@ -329,7 +334,9 @@ func fullStagedBody(k Kind) Body {
 			Options: []string{"No", "Yes"}, Closes: at, Share: Share{Num: 2, Den: 3},
 			Concerned: []Party{"XB"}, Record: &Record{From: at - 10, Until: at,
 				Duties: []Recorded{{Duty: DutyReply, Subject: someID("x"), Due: at - 9, Done: at - 2, Reason: "staff"}}}}
-	case KindPosition:
+	case KindTally:
+		return &Tally{Rows: []TallyRow{{Party: "XA", Choice: 1}, {Party: "XB", Choice: 8}}}
+	case KindPosition, KindQuietPosition:
 		return &Position{Choice: 2, Confidence: 1, Language: "en", Text: "Our officers were ill"}
 	case KindContacts:
 		return &Contacts{Points: []ContactPoint{{Office: "duty desk", Number: "+00 0 0100",

@@ -35,6 +35,7 @@ func TestHeaderRulesOfEveryKind(t *testing.T) {
 		"requests": func(h *Header) { h.Requests = []Request{RequestStop} },
 		"outcomes": func(h *Header) { h.Outcomes = []Outcome{{Request: RequestStop, Result: ResultDone}} },
 		"confirms": func(h *Header) { h.Confirms = TrafficEnded },
+		"digest":   func(h *Header) { h.Digest = &ID{7} },
 		"duty":     func(h *Header) { h.Duty = DutyAcknowledge },
 	}
 	clear := map[string]func(*Header){
@@ -48,6 +49,7 @@ func TestHeaderRulesOfEveryKind(t *testing.T) {
 
 		"requests": func(h *Header) { h.Requests = nil }, "outcomes": func(h *Header) { h.Outcomes = nil },
 		"confirms": func(h *Header) { h.Confirms = 0 }, "duty": func(h *Header) { h.Duty = 0 },
+		"digest": func(h *Header) { h.Digest = nil },
 	}
 	for _, r := range Kinds() {
 		st := w.statement(t, r.Kind, false)
@@ -155,7 +157,7 @@ func TestHeaderRanges(t *testing.T) {
 		code   Code
 	}{
 		"kind 0":                  {func(h *Header) { h.Kind = 0 }, CodeUnknownKind},
-		"kind after the last":     {func(h *Header) { h.Kind = Kind(len(Kinds()) + 1) }, CodeUnknownKind},
+		"kind after the last":     {func(h *Header) { h.Kind = Kinds()[len(Kinds())-1].Kind + 1 }, CodeUnknownKind},
 		"status 0":                {func(h *Header) { h.Status = 0 }, CodeHeader},
 		"status 4":                {func(h *Header) { h.Status = 4 }, CodeHeader},
 		"precedence 0":            {func(h *Header) { h.Precedence = 0 }, CodeHeader},

@@ -82,6 +82,7 @@ type Rules struct {
 	Requests Presence
 	Outcomes Presence
 	Confirms Presence
+	Digest   Presence
 	Duty     Presence
 	// Dispositions lists the allowed values of a field that must then be set; nil: the field must
 	// not be set.
@@ -170,6 +171,7 @@ func (r *Rules) checkHeader(h *Header) error {
 		{"requests", r.Requests, len(h.Requests) > 0},
 		{"outcomes", r.Outcomes, len(h.Outcomes) > 0},
 		{"confirms", r.Confirms, h.Confirms != 0},
+		{"digest", r.Digest, h.Digest != nil},
 		{"duty", r.Duty, h.Duty != 0},
 		{"to", presence(r.Delivered), len(h.To) > 0},
 		{"commitment", presence(r.Sealed), h.Commitment != [32]byte{}},

@@ -10,7 +10,8 @@ var KindQuestion = register(Rules{
 	Kind: 36, Name: "question", Class: ByOfficers, Suite: Suite2, Act: ActAsk,
 	Authors: [][]Role{{Authority}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
-	Case: May,
+	Case: May, Digest: May,
+	Check: checkOwnCase, CheckBody: checkDigest,
 	Body: func() Body { return new(Question) },
 })
 
@@ -46,6 +47,8 @@ type Question struct {
 	Share     Share    `cbor:"6,keyasint" json:"share"`
 	Concerned []Party  `cbor:"7,keyasint,omitempty" json:"concerned,omitempty"`
 	Record    *Record  `cbor:"8,keyasint,omitempty" json:"record,omitempty"`
+	// Salt is random, and only in a question to all: it keeps the digest from revealing the text.
+	Salt *ID `cbor:"9,keyasint,omitempty" json:"-"`
 }
 
 // Validate checks the options, the share, the parties and the record.
@@ -55,6 +58,9 @@ func (q *Question) Validate() error {
 	}
 	if err := checkCode("matter", q.Matter); err != nil {
 		return err
+	}
+	if q.Salt != nil && q.Salt.IsZero() {
+		return Refuse(CodeMalformed, "the salt is zero")
 	}
 	if len(q.Options) < 2 || len(q.Options) > MaxOptions {
 		return Refuse(CodeMalformed, "%d options, 2 to %d are allowed", len(q.Options), MaxOptions)

@@ -81,7 +81,7 @@ func TestEveryKindMatchesSpec(t *testing.T) {
 			}
 		}
 	}
-	if got, want := rules["kind"].typ.list[1].number.Int64(), int64(len(Kinds())); got != want {
+	if got, want := rules["kind"].typ.list[1].number.Int64(), int64(Kinds()[len(Kinds())-1].Kind); got != want {
 		t.Errorf("SPEC §3.2 knows %d kinds, the code %d", got, want)
 	}
 }
@@ -322,7 +322,8 @@ func presences(r *Rules) []presence {
 	return []presence{{"case", r.Case}, {"re", r.Re}, {"notify", r.Notify}, {"verdict", r.Verdict}, {"cause", r.Cause},
 		{"reason", r.Reason}, {"detected", r.Detected}, {"assessed", r.Assessed}, {"disposition", dispositions(r)},
 		{"answers", r.Answers}, {"always", r.Answers}, {"seats", r.Seats},
-		{"requests", r.Requests}, {"outcomes", r.Outcomes}, {"confirms", r.Confirms}, {"duty", r.Duty}}
+		{"requests", r.Requests}, {"outcomes", r.Outcomes}, {"confirms", r.Confirms}, {"duty", r.Duty},
+		{"digest", r.Digest}}
 }
 
 func dispositions(r *Rules) Presence {

@@ -225,6 +225,8 @@ type Header struct {
 	Outcomes []Outcome `cbor:"28,keyasint,omitempty" json:"outcomes,omitempty"`
 	// Confirms makes an information the asker's confirmation about the inquiry in Re.
 	Confirms Confirmation `cbor:"29,keyasint,omitempty" json:"confirms,omitempty"`
+	// Digest links the parts of a question to all, and its tally (SPEC §4.36).
+	Digest *ID `cbor:"32,keyasint,omitempty" json:"digest,omitempty"`
 	// Duty is the overdue duty that an explanation is about.
 	Duty Duty `cbor:"34,keyasint,omitempty" json:"duty,omitempty"`
 }
@@ -295,6 +297,12 @@ func Sign(h Header, payload []byte, signers ...keys.Signer) ([]byte, error) {
 		return nil, err
 	}
 	return raw, h.Kind.Rules().checkSize(len(raw))
+}
+
+// StatementID returns the id that Sign will give a statement, so that another can refer to it.
+func StatementID(h Header, payload []byte) (ID, error) {
+	prot, err := Marshal(&protected{Crit: []int64{HeaderLabel}, Header: h})
+	return seal.ID(DomainStatement, prot, payload), err
 }
 
 // Countersign adds the signature of the draft's next author.
@@ -409,7 +417,8 @@ func (h *Header) check() error {
 		return Refuse(CodeHeader, "peer origin %q is not hotline/<party>/<generation>", h.Peer.Origin)
 	case h.Case != nil && (!h.Case.Party.Valid() || h.Case.ID.IsZero()):
 		return Refuse(CodeHeader, "case names no party or no statement")
-	case h.Re != nil && h.Re.IsZero(), h.Supersedes != nil && h.Supersedes.IsZero():
+	case h.Re != nil && h.Re.IsZero(), h.Supersedes != nil && h.Supersedes.IsZero(),
+		h.Digest != nil && h.Digest.IsZero():
 		return Refuse(CodeHeader, "reference to the zero id")
 	}
 	if err := h.checkActions(); err != nil {

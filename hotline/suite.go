@@ -17,6 +17,7 @@ var headerAdditions = []addition[Header]{
 	{Suite3, "requests", func(h *Header) bool { return len(h.Requests) > 0 }},
 	{Suite3, "outcomes", func(h *Header) bool { return len(h.Outcomes) > 0 }},
 	{Suite3, "confirmation", func(h *Header) bool { return h.Confirms != 0 }},
+	{Suite3, "question in parts", func(h *Header) bool { return h.Digest != nil }},
 }
 
 // The particulars of a reply need no row: they come only with outcomes.
@@ -29,6 +30,10 @@ var bodyAdditions = []addition[Body]{
 	{Suite3, "typed indicators", func(b *Body) bool { return len(descriptionOf(*b).typed) > 0 }},
 	{Suite3, "coded advice", func(b *Body) bool { return len(descriptionOf(*b).advice) > 0 }},
 	{Suite3, "coded measures", func(b *Body) bool { return len(descriptionOf(*b).taken) > 0 }},
+	{Suite3, "question in parts", func(b *Body) bool {
+		q, ok := (*b).(*Question)
+		return ok && q.Salt != nil
+	}},
 	{Suite3, "permission to pass addresses on", func(b *Body) bool {
 		i, ok := (*b).(*Inquiry)
 		return ok && i.PassOn

@@ -35,7 +35,7 @@ func suite3Body(w *world, k Kind) Body {
 	b := body(w, k, true)
 	added := map[string]any{"Traffic": fullTraffic(), "PassOn": true, "Title": "Attack on a hospital",
 		"Incident": uint8(36), "Severity": uint8(4), "Ticket": "XA-2026-0042", "Typed": fullIndicators(),
-		"Advice": []uint16{1, 8}, "Taken": []uint16{1, 7}}
+		"Advice": []uint16{1, 8}, "Taken": []uint16{1, 7}, "Salt": &ID{9}}
 	v := reflect.ValueOf(b).Elem()
 	parts := []reflect.Value{v}
 	if facts := v.FieldByName("Facts"); facts.IsValid() {
@@ -61,6 +61,9 @@ func (w *world) suite3Header(k Kind) Header {
 	if r.Outcomes != Never {
 		h.Outcomes = []Outcome{{Request: RequestStop, Result: ResultLeadsOn}, {Request: RequestPreserve, Result: ResultDone},
 			{Request: RequestTrace, Result: ResultNotFound}, {Request: RequestInformOwner, Result: ResultRefused}}
+	}
+	if k == KindQuestion {
+		h.Digest = new(suite3Body(w, k).(*Question).Digest())
 	}
 	if r.Confirms != Never {
 		h.Confirms = TrafficContinues
@@ -97,7 +100,7 @@ func TestOlderSuitesRefuseEachAddition(t *testing.T) {
 		case r.Suite == Suite3:
 			wantCode(t, r.Name, old.CheckSuite(&plain), CodeUnknownKind)
 			continue
-		case r.Requests != Never || r.Outcomes != Never || r.Confirms != Never:
+		case r.Requests != Never || r.Outcomes != Never || r.Confirms != Never || r.Digest != Never:
 			wantCode(t, r.Name, old.CheckSuite(&h), CodeHeader)
 		}
 		wantCode(t, r.Name, old.CheckSuite(&plain), "")
@@ -190,6 +193,12 @@ func agreementVectors(t *testing.T, w *world) (list []vector) {
 		{KindAlert, "sources for two addressees", "", func(h *Header, b Body) {
 			h.To, *b.(*Alert).Traffic = both, TrafficOf(b).WithoutTargets()
 		}},
+		{KindQuestion, "another text than the digest names", CodeReference, func(_ *Header, b Body) { b.(*Question).Text += "?" }},
+		{KindQuestion, "salt without a digest", CodeReference, func(h *Header, _ Body) { h.Digest = nil }},
+		{KindQuestion, "digest without a salt", CodeReference, func(h *Header, b Body) {
+			b.(*Question).Salt = nil
+			h.Digest = new(b.(*Question).Digest())
+		}},
 		{KindReply, "preserved without a time", CodeReference, func(_ *Header, b Body) { b.(*Reply).Preserved = 0 }},
 		{KindReply, "leads on to no state", CodeReference, func(_ *Header, b Body) { b.(*Reply).LeadsTo = "" }},
 		{KindReply, "leads on to the sender", CodeReference, func(_ *Header, b Body) { b.(*Reply).LeadsTo = "XA" }},
@@ -230,6 +239,11 @@ var suite3HeaderMutations = []mutation{
 	{"information", "confirmation without a case", to(11), nil, CodeHeader},
 	{"information", "confirmation without an inquiry", to(12), nil, CodeHeader},
 	{"information", "confirmation to two", to(6, add), "XC", CodeHeader},
+	{"question", "zero digest", to(32), make([]byte, 32), CodeHeader},
+	{"question", "digest in a case of another party", to(11, 0), "XB", CodeHeader},
+	{"quiet-position", "with seats", to(26), 1, CodeHeader},
+	{"tally", "no digest", to(32), nil, CodeHeader},
+	{"tally", "in a case of another party", to(11, 0), "XB", CodeHeader},
 	{"explanation", "no duty", to(34), nil, CodeHeader},
 	{"explanation", "a duty owed to no party", to(34), 1, CodeHeader},
 	{"explanation", "no cause", to(14), nil, CodeHeader},
@@ -295,6 +309,12 @@ var suite3BodyMutations = []mutation{
 	{"reply", "preserved beyond the year 9999", to(3), LastTime + 1, CodeMalformed},
 	{"reply", "leads on to no party code", to(4), "xc", CodeMalformed},
 	{"reply", "ground 6", to(5), 6, CodeMalformed},
+	{"question", "zero salt", to(9), make([]byte, 32), CodeMalformed},
+	{"question", "salt of 16 bytes", to(9), make([]byte, 16), CodeMalformed},
+	{"quiet-position", "option 9", to(1), 9, CodeMalformed},
+	{"tally", "option 9", to(1, 0, 1), 9, CodeMalformed},
+	{"tally", "a party twice", to(1, 1, 0), "XA", CodeMalformed},
+	{"tally", "no list", to(1), nil, CodeMalformed},
 	{"explanation", "no text", to(2), nil, CodeMalformed},
 	{"explanation", "particulars of a reply", to(5), 1, CodeMalformed},
 }

@@ -240,7 +240,7 @@ func TestEveryFieldOfABodyHasALabel(t *testing.T) {
 		}
 		for _, name := range fields(reflect.TypeOf(r.Body())) {
 			for _, l := range Languages {
-				if Open(l).texts[key("label", name)] == "" {
+				if name != "-" && Open(l).texts[key("label", name)] == "" {
 					t.Errorf("%s has no label for %s of %s", l, name, r.Name)
 				}
 			}

@@ -229,6 +229,8 @@ func about(st *hotline.Statement) hotlinetest.Option {
 	}
 }
 
+func digest(h *hotline.Header) { h.Digest = &hotline.ID{1} }
+
 func toSender(st *hotline.Statement) hotlinetest.Option {
 	return func(h *hotline.Header) { h.To = []hotline.Party{st.Header.From} }
 }
@@ -397,6 +399,16 @@ func init() {
 			st := w.st(a.word(0))
 			return plan{hotline.KindExplanation, []hotlinetest.Option{about(st), toSender(st), hotlinetest.Reason("staff")},
 				words, []string{"O1"}}
+		},
+		"question": func(w *world, m *member, a args) plan { // a part of a question to all
+			return plan{hotline.KindQuestion, []hotlinetest.Option{digest}, words, []string{"A1"}}
+		},
+		"quiet-position": func(w *world, m *member, a args) plan {
+			st := w.st(a.word(0))
+			return plan{hotline.KindQuietPosition, []hotlinetest.Option{about(st), toSender(st)}, words, []string{"A1"}}
+		},
+		"tally": func(w *world, m *member, a args) plan {
+			return plan{hotline.KindTally, []hotlinetest.Option{digest}, words, []string{"A1"}}
 		},
 		"dispute": func(w *world, m *member, a args) plan {
 			st := w.st(a.word(0))

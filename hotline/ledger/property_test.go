@@ -310,6 +310,9 @@ func (g *game) anything(m *member) {
 	if rules.Dispositions != nil {
 		h.Disposition = rules.Dispositions[g.pick(len(rules.Dispositions), "disposition")]
 	}
+	if rules.Digest == hotline.Must {
+		h.Digest = &hotline.ID{1}
+	}
 	if rules.Duty == hotline.Must {
 		h.Duty = hotline.DutyAcknowledge
 	}

@@ -199,7 +199,8 @@ func bodyFields(body reflect.Type, list []Field) []Field {
 }
 
 // unasked lists the fields of suite 3, which no form offers: an older suite must never get them.
-var unasked = []string{"Traffic", "PassOn", "Title", "Incident", "Severity", "Ticket", "Typed", "Advice", "Taken"}
+var unasked = []string{"Traffic", "PassOn", "Title", "Incident", "Severity", "Ticket", "Typed", "Advice", "Taken",
+	"Salt"}
 
 // phrases lists the answers that may hold commas.
 var phrases = []string{"indicator", "question", "option"}

@@ -91,6 +91,10 @@ function counted ({ questions, unread, observations }, json) {
       console.log(`  silent: ${n.silent.join(', ') || 'none'}`)
       if (n.unreached) console.log(`  no position, and no proof that the question arrived in time: ${n.unreached.join(', ')}`)
       for (const s of n.positions) console.log(`  ${s.party} entry ${s.entry}, option ${s.position?.choice ?? 'not shown'}: ${s.state}`)
+      if (n.partial) console.log(`  only the log of ${n.from} holds every position`)
+      for (const t of n.tallies ?? []) {
+        console.log(`  tally ${t.statement}: ${t.for} for option 1; left out: ${t.left_out?.join(', ') ?? 'none'}; unfounded: ${t.unfounded?.join(', ') ?? 'none'}`)
+      }
     }
     unread.forEach(id => console.log(`question ${id}: its body is not disclosed`))
     observations.forEach(o => console.log(`${o.code} (${o.class}) ${o.party} entry ${o.entry}: ${o.text}`))

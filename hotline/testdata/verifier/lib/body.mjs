@@ -137,6 +137,8 @@ const rules = {
   consult: language(1),
   question,
   position: language(3),
+  'quiet-position': language(3),
+  tally: b => demand(sorted(b.get(1).map(row => row[0])), 'parties are not sorted'),
   evidence: withFacts(language(3)),
   'passed-on': (b, spec, st) => demand(!st || ![st.from, ...st.to].includes(b.get(1)), 'the addressee of the envelope is no third party'),
   contacts (b) {
@@ -351,6 +353,9 @@ export function disclosed (spec, st, blind, bytes) {
   if (hex(sha256(blind, bytes)) !== hex(st.commitment)) refuse('bad-signature', 'not the body that was committed to')
   const body = checkBody(spec, st.kind.name, bytes)
   if (st.kind.name === 'reply') particulars(st, body)
+  if (st.kind.name === 'question') {
+    demand(st.digest ? body.has(9) && equal(sha256(bytes), st.digest) : !body.has(9), 'body and digest differ', 'reference')
+  }
   const rows = observing.includes(st.kind.name) ? body.get(10)?.get(1) ?? [] : []
   const readers = [...st.to ?? [], ...st.notify ?? []]
   demand(readers.length < 2 || !rows.some(row => row.has(6)), 'targets for several readers', 'wrong-addressee')

@@ -157,6 +157,7 @@ class Walk {
     if (st.kind.suite > suite) refuse('unknown-kind', `${st.kind.name} in suite ${suite}`)
     if (st.seats && suite < 2) refuse('header', 'a seat needs suite 2')
     if ((st.requests || st.outcomes || st.confirms) && suite < 3) refuse('header', 'requests, outcomes and confirmations need suite 3')
+    if (st.digest && suite < 3) refuse('header', 'a question to all needs suite 3')
     if (!complete(st)) refuse('missing-author', `${st.signatures.length} of ${st.authors.length} have signed`)
     verify(st, this.author(st, directory, time))
     this.checked.signatures += st.signatures.length
@@ -194,7 +195,7 @@ class Walk {
 
   // hear keeps a statement that can change the count of a question: its place in the log of its sender, and that in another log.
   hear (st, generation, index, seen) {
-    if (caseOf(st) && ['question', 'acknowledgement', 'position', 'retract'].includes(st.kind.name)) this.voices.push({ st, generation, index, seen })
+    if (caseOf(st) && ['question', 'acknowledgement', 'position', 'quiet-position', 'retract', 'tally'].includes(st.kind.name)) this.voices.push({ st, generation, index, seen })
   }
 
   // here is the place of an entry of this log.

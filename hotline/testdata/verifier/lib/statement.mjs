@@ -12,7 +12,7 @@ const fields = {
   kind: 1, status: 2, precedence: 3, tlp: 4, from: 5, to: 6, authors: 7, convention: 8, version: 9, directory: 10,
   case: 11, re: 12, supersedes: 13, cause: 14, issued: 15, detected: 16, assessed: 17, peer: 18, commitment: 19,
   verdict: 20, notify: 21, reason: 22, disposition: 23, answers: 24, always: 25, seats: 26,
-  requests: 27, outcomes: 28, confirms: 29, duty: 34
+  requests: 27, outcomes: 28, confirms: 29, digest: 32, duty: 34
 }
 
 const ACTUAL = 1
@@ -89,7 +89,7 @@ function checkHeader (spec, st) {
   const authors = st.authors.map(hex)
   if (new Set(authors).size !== authors.length) refuse('same-officer', 'an author twice')
   for (const list of [st.to ?? [], st.notify ?? []]) if (!sorted(list)) refuse('header', 'a list of parties is not sorted')
-  for (const id of [st.re, st.supersedes, st.case?.[1]]) if (id && zero(id)) refuse('header', 'a reference to no statement')
+  for (const id of [st.re, st.supersedes, st.digest, st.case?.[1]]) if (id && zero(id)) refuse('header', 'a reference to no statement')
   if (st.peer && BigInt(st.peer[0].split('/')[2]) >= 1n << 64n) refuse('header', 'generation of the peer')
   if ([...st.to ?? [], ...st.notify ?? []].includes(st.from)) refuse('wrong-addressee', 'the sender addresses itself')
   checkPresence(st)
@@ -104,7 +104,7 @@ function checkPresence (st) {
   const convention = k.name === 'convention'
   const must = new Set([...k.must, ...(k.delivered ? ['to'] : []), ...(k.sealed ? ['commitment'] : [])])
   const may = new Set(['supersedes'].filter(() => k.word === 'officers').concat(k.may))
-  for (const name of ['case', 're', 'supersedes', 'cause', 'detected', 'assessed', 'commitment', 'verdict', 'notify', 'reason', 'disposition', 'answers', 'always', 'seats', 'requests', 'outcomes', 'confirms', 'duty', 'to']) {
+  for (const name of ['case', 're', 'supersedes', 'cause', 'detected', 'assessed', 'commitment', 'verdict', 'notify', 'reason', 'disposition', 'answers', 'always', 'seats', 'requests', 'outcomes', 'confirms', 'digest', 'duty', 'to']) {
     if (st[name] === undefined && must.has(name)) refuse('header', `${k.name} needs ${name}`)
     if (st[name] !== undefined && !must.has(name) && !may.has(name)) refuse('header', `${k.name} bears no ${name}`)
   }
@@ -118,6 +118,7 @@ function checkKind (st) {
   if (st.kind.name === 'handover' && !st.case !== !st.seats) refuse('header', 'a case and a seat stand together')
   if (st.confirms && !(st.case && st.re && st.to.length === 1)) refuse('header', 'a confirmation names one inquiry and one party')
   if (st.kind.name === 'explanation' && st.to.length !== 1) refuse('header', 'an explanation goes to one party')
+  if (st.digest && st.case && st.case[0] !== st.from) refuse('header', 'a question to all in a case of another party')
   const known = reasons[st.kind.name]
   if (known && !known.includes(st.reason)) refuse('header', `reason ${st.reason}`)
   if (st.kind.name === 'assessment' && (st.verdict === 1) !== (st.notify !== undefined)) refuse('header', 'NOTIFIABLE names whom to notify, BELOW-THRESHOLD nobody')

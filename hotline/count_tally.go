@@ -1,0 +1,96 @@
+package hotline
+
+import (
+	"bytes"
+	"slices"
+)
+
+// TallyCheck is a tally of the asker, compared with the positions that the reader holds.
+type TallyCheck struct {
+	Statement string        `json:"statement"`
+	For       int           `json:"for"` // by the tally, as are Reached and Options
+	Reached   bool          `json:"reached"`
+	Options   []OptionCount `json:"options"`
+	// LeftOut lists the parties whose position counts, but is missing from the tally or has another
+	// option there. Stand.First is the asker's receipt for it.
+	LeftOut []Party `json:"left_out,omitempty"`
+	// Unfounded lists the parties in the tally whose position does not count, or does not exist.
+	Unfounded []Party `json:"unfounded,omitempty"`
+}
+
+// toAll turns n into the count of a question to all. It returns said with only those sightings of
+// positions that decide: the asker's, and for the asker's own position any.
+func (n *Count) toAll(question *Statement, c *Convention, said []Said) []Said {
+	h := &question.Header
+	n.Digest, n.Asked, n.Partial = h.Digest.String(), nil, true
+	for _, m := range c.Parties {
+		if m.Party != h.From && c.Excludes(m.Party, h) == "" {
+			n.Asked = append(n.Asked, m.Party)
+		}
+	}
+	said = slices.Clone(said)
+	for i := range said {
+		s := &said[i]
+		if s.AtSender && question.SameQuestion(s.Statement) {
+			n.Partial = false
+		}
+		if x := &s.Statement.Header; x.Kind.IsPosition() && x.From != h.From {
+			s.Seen = slices.DeleteFunc(slices.Clone(s.Seen), func(at Sighting) bool { return at.Party != h.From })
+		}
+	}
+	return said
+}
+
+// checkTallies compares each different tally of the asker with the count.
+func (n *Count) checkTallies(question *Statement, c *Convention, said []Said) {
+	tallies := slices.DeleteFunc(slices.Clone(said), func(s Said) bool {
+		_, shown := s.Body.(*Tally)
+		return !shown || !question.linked(s.Statement)
+	})
+	slices.SortFunc(tallies, func(a, b Said) int { return bytes.Compare(a.Statement.ID[:], b.Statement.ID[:]) })
+	for i, s := range tallies {
+		rows := s.Body.(*Tally).Rows
+		if !slices.ContainsFunc(tallies[:i], func(x Said) bool { return slices.Equal(x.Body.(*Tally).Rows, rows) }) {
+			n.Tallies = append(n.Tallies, n.checkTally(s.Statement.ID, rows, c))
+		}
+	}
+}
+
+func (n *Count) checkTally(id ID, rows []TallyRow, c *Convention) TallyCheck {
+	t := TallyCheck{Statement: id.String()}
+	for _, o := range n.Options {
+		t.Options = append(t.Options, OptionCount{Text: o.Text, Parties: []Party{}})
+	}
+	for _, row := range rows {
+		possible := int(row.Choice) <= len(t.Options) && c.Member(row.Party) != nil && c.May(row.Party, ActVote)
+		if possible {
+			o := &t.Options[row.Choice-1]
+			o.Parties = append(o.Parties, row.Party)
+		}
+		held := slices.ContainsFunc(n.Positions, func(x Stand) bool {
+			return x.Party == row.Party && (x.State == StandCounted || x.State == StandUnread)
+		})
+		if !possible || !held && !n.Partial {
+			t.Unfounded = append(t.Unfounded, row.Party)
+		}
+	}
+	for _, row := range n.Tally().Rows {
+		if !slices.Contains(rows, row) {
+			t.LeftOut = append(t.LeftOut, row.Party)
+		}
+	}
+	t.For = len(t.Options[0].Parties)
+	t.Reached = t.For >= n.Needed
+	return t
+}
+
+// Tally returns the tally that agrees with the count.
+func (n *Count) Tally() *Tally {
+	t := &Tally{Rows: []TallyRow{}}
+	for _, x := range n.Positions {
+		if x.State == StandCounted {
+			t.Rows = append(t.Rows, TallyRow{Party: x.Party, Choice: x.Position.Choice})
+		}
+	}
+	return t
+}
