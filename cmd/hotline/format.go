@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -13,8 +14,11 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// writeFormat prints a statement with facts in the format of another tool.
-func (s *session) writeFormat(ctx context.Context, v *desk.ShowView, st *hotline.Statement, format string) error {
+var formats = []string{indicators.STIX, indicators.MISP, indicators.XARF}
+
+// writeFormat prints an inquiry or a statement with facts in the format of another tool.
+func (s *session) writeFormat(ctx context.Context, v *desk.ShowView, st *hotline.Statement, format string,
+	abuse abuseOptions) error {
 	if proof := s.Profile().Proof(st); proof != view.Verified {
 		return officer.Refuse(hotline.CodeBadSignature, "settle that first: hotline show "+st.ID.Short(),
 			"the statement is not proven: %s", proof)
@@ -30,28 +34,27 @@ func (s *session) writeFormat(ctx context.Context, v *desk.ShowView, st *hotline
 	if err != nil {
 		return err
 	}
-	facts := view.FactsOf(body)
+	facts := view.Described(body)
 	if facts == nil {
 		return officer.Refuse(hotline.CodeUnreadable,
 			"hotline inbox --kind alert,assessment,supplement lists statements with facts",
 			"%s %s shows no facts", st.Header.Kind, st.ID.Short())
 	}
-	said, _ := view.PlainBody(body).(map[string]any)
-	text, _ := said["text"].(string)
-	if note, ok := said["note"].(string); ok {
-		text = note
-	}
-	language, _ := said["language"].(string)
-	report := indicators.Of(st, facts, text, language)
+	report := reportOf(st, body, facts)
 	if r := v.Item.Retracted; r != nil {
 		report.Retracted = time.UnixMilli(int64(r.Issued))
-		fmt.Fprintf(s.err, "hotline: %s retracted this in %s: import this version to end the detection\n",
-			v.Item.From, r.ID.Short())
 	} else if alertsRetracted(v) {
 		fmt.Fprintf(s.err, "hotline: %s retracted its alert in this case, but not this %s: ask before you block\n",
 			v.Item.From, v.Item.Kind)
 	}
-	for _, text := range indicators.Untyped(slices.Concat(facts.Indicators, facts.Networks)) {
+	if format == indicators.XARF {
+		return s.writeAbuseReports(report, abuse)
+	}
+	if r := v.Item.Retracted; r != nil {
+		fmt.Fprintf(s.err, "hotline: %s retracted this in %s: import this version to end the detection\n",
+			v.Item.From, r.ID.Short())
+	}
+	for _, text := range indicators.Untyped(slices.Concat(report.Indicators, report.Networks)) {
 		fmt.Fprintf(s.err, "hotline: tools will see only text, and detect nothing, for %q\n", text)
 	}
 	data, err := indicators.Write(format, report)
@@ -59,6 +62,23 @@ func (s *session) writeFormat(ctx context.Context, v *desk.ShowView, st *hotline
 		_, err = s.out.Write(data)
 	}
 	return err
+}
+
+// reportOf prepares a statement for export.
+func reportOf(st *hotline.Statement, body hotline.Body, facts *hotline.Facts) *indicators.Report {
+	said, _ := view.PlainBody(body).(map[string]any)
+	text, _ := said["text"].(string)
+	if note, ok := said["note"].(string); ok {
+		text = note
+	}
+	language, _ := said["language"].(string)
+	q, asks := body.(*hotline.Inquiry)
+	if asks {
+		text = strings.Join(q.Questions, "\n\n")
+	}
+	r := indicators.Of(st, facts, text, language)
+	r.Traffic, r.PassOn = hotline.TrafficOf(body), asks && q.PassOn
+	return r
 }
 
 // alertsRetracted reports whether a statement's author retracted all its alerts to some party in

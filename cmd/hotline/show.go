@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -21,6 +22,7 @@ import (
 // newShowCmd shows one statement, or checks a disclosed one.
 func newShowCmd(a *app) *cobra.Command {
 	var disclose, disclosed, documents, format string
+	var abuse abuseOptions
 	cmd := &cobra.Command{
 		Use:   "show ID | show --disclosed FILE",
 		Short: "Show a statement, its place in the log, and its receipts",
@@ -29,7 +31,9 @@ func newShowCmd(a *app) *cobra.Command {
 			"key. --disclosed checks such a file: that this is the body that the author committed to, and, if there are documents, that\n" +
 			"the author signed it. It asks no node and needs no key.\n\n" +
 			"--format prints the indicators, facts and text of an alert as a STIX 2.1 bundle or a MISP event, with its TLP label.\n" +
-			"A retracted alert is printed as a newer, revoked version: import it to end the detection.",
+			"A retracted alert is printed as a newer, revoked version: import it to end the detection.\n\n" +
+			"--format xarf prints an abuse report in XARF 4 for the provider of each observed source, one on each line. It names\n" +
+			"targets only if the inquiry allows passing them on, and is refused under TLP:RED and TLP:AMBER+STRICT.",
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.PreRunE = checkIDs
@@ -37,7 +41,10 @@ func newShowCmd(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&disclose, "disclose", "", "write the body and its proof to this file")
 	cmd.Flags().StringVar(&disclosed, "disclosed", "", "check the body in this file")
 	cmd.Flags().StringVar(&documents, "documents", "", "with --disclosed: directory of the convention and directories")
-	cmd.Flags().StringVar(&format, "format", "", "print an alert for another tool: stix or misp")
+	cmd.Flags().StringVar(&format, "format", "", "print an alert or an inquiry for another tool: stix, misp or xarf")
+	cmd.Flags().StringVar(&abuse.reporter, "reporter", "",
+		`with --format xarf: your team, as "CERT XA <abuse@cert.example>"; default: reporter in profile.toml`)
+	cmd.Flags().StringVar(&abuse.source, "source", "", "with --format xarf: only the report on this address")
 	inLog := a.withSession(func(ctx context.Context, s *session, args []string) error {
 		v, st, err := s.Connection().Find(ctx, args[0])
 		if err != nil {
@@ -47,7 +54,7 @@ func newShowCmd(a *app) *cobra.Command {
 			return s.disclose(v, st, disclose)
 		}
 		if format != "" {
-			return s.writeFormat(ctx, v, st, format)
+			return s.writeFormat(ctx, v, st, format, abuse)
 		}
 		s.markRetracted(ctx, &v.Item)
 		return s.showStatement(v, st)
@@ -56,8 +63,11 @@ func newShowCmd(a *app) *cobra.Command {
 		if (disclosed != "") == (len(args) == 1) || disclosed != "" && disclose != "" {
 			return usage("give either an id or --disclosed FILE")
 		}
-		if format != "" && (format != indicators.STIX && format != indicators.MISP || disclose+disclosed != "") {
-			return usage("--format: write stix or misp, without --disclose and --disclosed")
+		if format != "" && (!slices.Contains(formats, format) || disclose+disclosed != "") {
+			return usage("--format: write stix, misp or xarf, without --disclose and --disclosed")
+		}
+		if format != indicators.XARF && abuse != (abuseOptions{}) {
+			return usage("--reporter and --source apply only to --format xarf: leave them out")
 		}
 		if documents != "" && disclosed == "" {
 			return usage("--documents applies only to --disclosed FILE: leave it out")

@@ -1,6 +1,6 @@
 // Package indicators converts between Hotline alerts and threat intelligence formats. [Write]
-// exports an alert as a STIX 2.1 bundle or a MISP event. [Read] extracts attacker and target
-// addresses from other teams' STIX and MISP reports.
+// exports an alert as a STIX 2.1 bundle, a MISP event or XARF 4 abuse reports. [Read] extracts
+// attacker and target addresses from other teams' STIX and MISP reports.
 package indicators
 
 import (
@@ -18,9 +18,10 @@ import (
 const (
 	STIX = "stix"
 	MISP = "misp"
+	XARF = "xarf" // only written
 )
 
-// Report is an alert prepared for export as STIX or MISP.
+// Report is an alert or an inquiry prepared for export.
 type Report struct {
 	ID         string // of the statement, in hexadecimal
 	Party      string // of the author
@@ -35,6 +36,12 @@ type Report struct {
 	// Retracted is the time of the author's retraction, or zero. A retracted report is written as
 	// a newer version with the same ids, which detects nothing.
 	Retracted time.Time
+
+	Traffic hotline.Traffic
+	// PassOn and Reporter apply to XARF, which names targets only if PassOn is set. Reporter is the
+	// team that hands the report to a provider, such as "CERT XA <abuse@cert.example>".
+	PassOn   bool
+	Reporter string
 }
 
 // Write returns a report in a format. The same report gives the same bytes and ids.
@@ -44,8 +51,10 @@ func Write(format string, r *Report) ([]byte, error) {
 		return r.encodeSTIX()
 	case MISP:
 		return r.encodeMISP()
+	case XARF:
+		return r.encodeXARF()
 	}
-	return nil, fmt.Errorf("format %q is unknown: choose %s or %s", format, STIX, MISP)
+	return nil, fmt.Errorf("format %q is unknown: choose %s, %s or %s", format, STIX, MISP, XARF)
 }
 
 // partUUID returns the UUID of a part of the report: version 5 of RFC 9562, in the name space of
@@ -58,6 +67,16 @@ func uuid(name string) string {
 	sum[6], sum[8] = sum[6]&0x0f|0x50, sum[8]&0x3f|0x80
 	text := hex.EncodeToString(sum[:16])
 	return strings.Join([]string{text[:8], text[8:12], text[12:16], text[16:20], text[20:]}, "-")
+}
+
+// label returns the word of the first label with a name, or "".
+func (r *Report) label(name string) string {
+	for _, l := range r.Labels {
+		if word, ok := strings.CutPrefix(l, name+":"); ok {
+			return word
+		}
+	}
+	return ""
 }
 
 // exerciseLabel returns "exercise" or "test" for a report of that status, and otherwise "".

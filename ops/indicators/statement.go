@@ -14,8 +14,9 @@ func Of(st *hotline.Statement, facts *hotline.Facts, text, language string) *Rep
 	h := &st.Header
 	r := &Report{ID: st.ID.String(), Party: string(h.From), Time: time.UnixMilli(int64(h.Issued)),
 		TLP: h.TLP, Language: language,
-		Title:      fmt.Sprintf("%s %s of %s", h.Kind, st.ID.Short(), h.From),
-		Indicators: facts.Indicators, Networks: facts.Networks}
+		Title:    fmt.Sprintf("%s %s of %s", h.Kind, st.ID.Short(), h.From),
+		Networks: facts.Networks}
+	r.Traffic, r.Indicators = hotline.SplitTraffic(facts.Indicators)
 	if h.Status != hotline.Actual {
 		r.Title = h.Status.String() + ": " + r.Title
 	}
@@ -31,6 +32,8 @@ func Of(st *hotline.Statement, facts *hotline.Facts, text, language string) *Rep
 	add("relation", int(facts.Relation))
 	add("actor", int(facts.Actor))
 	add("state", int(facts.State))
+	add("incident", int(facts.Incident))
+	add("severity", int(facts.Severity))
 	for _, s := range facts.Sectors {
 		add("sector", int(s))
 	}

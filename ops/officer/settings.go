@@ -54,6 +54,9 @@ type Settings struct {
 	// how long a typed passphrase keeps the key unlocked, such as 12h; 0s for one command
 	Sitting string `toml:"sitting"`
 
+	// the team that hands abuse reports to providers, such as "CERT XA <abuse@cert.example>"
+	Reporter string `toml:"reporter"`
+
 	Home string     `toml:"-"` // directory of the settings
 	Pin  hotline.ID `toml:"-"` // Convention, parsed
 

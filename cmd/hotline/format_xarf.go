@@ -1,0 +1,71 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer"
+)
+
+// abuseOptions are the options of show that apply only to --format xarf.
+type abuseOptions struct{ reporter, source string }
+
+// writeAbuseReports prints an XARF report for each source that a statement has observed.
+func (s *session) writeAbuseReports(r *indicators.Report, o abuseOptions) error {
+	askAuthor := "hotline send text asks " + r.Party + " to send "
+	switch {
+	case !r.Retracted.IsZero():
+		return officer.Refuse(hotline.CodeReference, "tell the provider, if it has a report already",
+			"%s retracted this statement", r.Party)
+	case r.TLP == hotline.TLPRed || r.TLP == hotline.TLPAmberStrict:
+		return officer.Refuse(hotline.CodeRole, askAuthor+"the observations under TLP:AMBER",
+			"%s does not allow passing this on to a provider", r.TLP)
+	case !slices.ContainsFunc(r.Traffic.Rows, func(row hotline.TrafficRow) bool { return row.Source != "" }):
+		return officer.Refuse(hotline.CodeNotFound, askAuthor+"source address, source port and time",
+			"the statement has no observation with a source address")
+	}
+	if r.Reporter = cmp.Or(o.reporter, s.Settings.Reporter); r.Reporter == "" {
+		return usage(`the provider must know who reports: give --reporter "TEAM <MAIL ADDRESS>", or set reporter in %s`,
+			officer.SettingsFile)
+	}
+	if err := keepSource(&r.Traffic, o.source); err != nil {
+		return err
+	}
+	data, err := indicators.Write(indicators.XARF, r)
+	if err != nil {
+		return usage("%v", err)
+	}
+	if n := bytes.Count(data, []byte("\n")); n > 1 {
+		fmt.Fprintf(s.err, "hotline: %d reports, one on each line: give each provider only its own; "+
+			"--source ADDRESS prints one\n", n)
+	}
+	if r.Traffic.Omitted > 0 {
+		fmt.Fprintf(s.err, "hotline: %s left out %d observations, which may name other sources\n",
+			r.Party, r.Traffic.Omitted)
+	}
+	_, err = s.out.Write(data)
+	return err
+}
+
+// keepSource removes the rows of all other sources. An empty source keeps every row.
+func keepSource(t *hotline.Traffic, source string) error {
+	if source == "" {
+		return nil
+	}
+	addr, err := netip.ParseAddr(strings.Trim(source, " []"))
+	if err != nil {
+		return usage("--source %q is not an IP address", source)
+	}
+	t.Rows = slices.DeleteFunc(t.Rows, func(row hotline.TrafficRow) bool { return row.Source != addr.Unmap().String() })
+	if len(t.Rows) == 0 {
+		return officer.Refuse(hotline.CodeNotFound, "leave out --source to see all sources",
+			"no observation has the source %s", addr)
+	}
+	return nil
+}

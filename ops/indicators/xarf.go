@@ -1,0 +1,165 @@
+package indicators
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/mail"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+)
+
+// xarfReport is an abuse report in XARF 4. It goes to a provider outside the convention, so it holds
+// none of the author's free text, which may name the victim.
+type xarfReport struct {
+	Version    string      `json:"xarf_version"`
+	ID         string      `json:"report_id"`
+	Timestamp  string      `json:"timestamp"`
+	Reporter   xarfContact `json:"reporter"`
+	Sender     xarfContact `json:"sender"`
+	Source     string      `json:"source_identifier"`
+	SourcePort uint16      `json:"source_port,omitempty"`
+	Category   string      `json:"category"`
+	Type       string      `json:"type"`
+
+	Protocol   string `json:"protocol,omitempty"`
+	Target     string `json:"destination_ip,omitempty"`
+	TargetPort uint16 `json:"destination_port,omitempty"`
+	FirstSeen  string `json:"first_seen"`
+	LastSeen   string `json:"last_seen"`
+	Compromise string `json:"compromise_evidence,omitempty"`
+	Threat     string `json:"threat_type,omitempty"`
+
+	Description string         `json:"description"`
+	Tags        []string       `json:"tags"`
+	Evidence    []xarfEvidence `json:"evidence"`
+}
+
+type xarfContact struct {
+	Org     string `json:"org"`
+	Contact string `json:"contact"`
+	Domain  string `json:"domain"`
+}
+
+type xarfEvidence struct {
+	ContentType string `json:"content_type"`
+	Description string `json:"description"`
+	Payload     []byte `json:"payload"`
+}
+
+// xarfConnections maps incident types to the types of XARF's category "connection".
+var xarfConnections = map[string]string{"dos": "ddos", "ddos": "ddos", "brute-force": "login_attack",
+	"scanner": "port_scan"}
+
+// xarfProtocols are the protocols that those types allow.
+var xarfProtocols = []string{"tcp", "udp", "icmp", "sctp"}
+
+const maxXARFOrg = 200
+
+// parseReporter reads a team's name and mail address, such as "CERT XA <abuse@cert.example>".
+func parseReporter(text string) (xarfContact, error) {
+	wrong := fmt.Errorf("reporter %q is not a name with a mail address, as \"CERT XA <abuse@cert.example>\"", text)
+	// Names such as "CERT (XA), Desk 2" need quotes in a mail header, but not here.
+	name, address, _ := strings.Cut(text, "<")
+	name = strings.Trim(name, " \t\"")
+	a, err := mail.ParseAddress("<" + address)
+	if err != nil || name == "" || len([]rune(name)) > maxXARFOrg {
+		return xarfContact{}, wrong
+	}
+	local, domain, _ := strings.Cut(a.Address, "@")
+	host, kind := parseHost(domain, true)
+	if kind != domainType || strings.Contains(host, "_") || len(local) > 64 ||
+		strings.ContainsFunc(local, func(r rune) bool { return r <= ' ' || r > '~' }) {
+		return xarfContact{}, wrong
+	}
+	return xarfContact{Org: name, Contact: local + "@" + host, Domain: host}, nil
+}
+
+// encodeXARF returns one report for each source address, each on a line of its own.
+func (r *Report) encodeXARF() ([]byte, error) {
+	reporter, err := parseReporter(r.Reporter)
+	if err != nil {
+		return nil, err
+	}
+	traffic := r.Traffic
+	if !r.PassOn {
+		traffic = traffic.WithoutTargets()
+	}
+	var sources []string
+	rows := map[string][]hotline.TrafficRow{}
+	for _, row := range traffic.Rows {
+		if row.Source == "" {
+			continue
+		}
+		if rows[row.Source] == nil {
+			sources = append(sources, row.Source)
+		}
+		rows[row.Source] = append(rows[row.Source], row)
+	}
+	if sources == nil {
+		return nil, errors.New("no observation names a source address")
+	}
+	var b bytes.Buffer
+	e := json.NewEncoder(&b)
+	e.SetEscapeHTML(false)
+	for _, source := range sources {
+		if err := e.Encode(r.xarfOf(rows[source], reporter)); err != nil {
+			return nil, err
+		}
+	}
+	return b.Bytes(), nil
+}
+
+// xarfOf returns the report on the rows of one source. A provider looks up port and time together,
+// so both come from one row; the evidence lists all rows.
+func (r *Report) xarfOf(rows []hotline.TrafficRow, reporter xarfContact) *xarfReport {
+	row := rows[max(0, slices.IndexFunc(rows, func(row hotline.TrafficRow) bool { return row.SourcePort != 0 }))]
+	first, last := row.First, row.First
+	var lines []byte
+	for _, row := range rows {
+		first, last = min(first, row.First), max(last, row.First, row.Last)
+		lines = fmt.Appendln(lines, row)
+	}
+	incident := cmp.Or(r.label("incident"), "undetermined")
+	x := &xarfReport{Version: "4.0.0", ID: r.partUUID("xarf:" + row.Source), Timestamp: exactTime(row.First),
+		Reporter: reporter, Sender: reporter, Source: row.Source, SourcePort: row.SourcePort,
+		Protocol: strings.ToLower(row.Protocol), Target: row.Target, TargetPort: row.TargetPort,
+		FirstSeen: exactTime(first), LastSeen: exactTime(last),
+		Description: fmt.Sprintf("%s. Abuse from %s was reported to us (incident type: %s): %s.",
+			r.TLP, row.Source, incident, row),
+		Tags:     []string{mispLabel(r.TLP), "rsit:" + incident},
+		Evidence: []xarfEvidence{{"text/plain", "All reported observations of this source, in UTC", lines}}}
+	if r.Traffic.Omitted > 0 {
+		x.Description += " The observations are a sample."
+	}
+	if severity := r.label("severity"); severity != "" {
+		x.Tags = append(x.Tags, "severity:"+severity)
+	}
+	if word := r.exerciseLabel(); word != "" {
+		x.Description = strings.ToUpper(word) + ", take no action. " + x.Description
+		x.Tags = append(x.Tags, "status:"+word)
+	}
+	x.classify(incident)
+	return x
+}
+
+// classify sets category and type. Where XARF has no type for the incident, or requires a fact that
+// was not observed, the report has the general type: it never invents a port or a protocol.
+func (x *xarfReport) classify(incident string) {
+	switch kind := xarfConnections[incident]; {
+	case kind != "" && x.SourcePort != 0 && slices.Contains(xarfProtocols, x.Protocol):
+		x.Category, x.Type = "connection", kind
+	case incident == "infected-system" || incident == "c2-server":
+		x.Category, x.Type, x.Compromise = "infrastructure", "botnet", "Traffic reported as "+incident
+	default:
+		x.Category, x.Type, x.Threat = "reputation", "threat_intelligence", incident
+	}
+}
+
+// exactTime formats a time in UTC with milliseconds.
+func exactTime(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format(stixTime) }

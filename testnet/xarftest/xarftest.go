@@ -1,0 +1,71 @@
+// Package xarftest checks abuse reports against the published schema of XARF 4. The schema is not
+// part of this repository: it lies beside it, in ../shared/data/xarf.
+package xarftest
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/santhosh-tekuri/jsonschema/v6"
+)
+
+// published is the address under which the schema's files refer to each other.
+const published = "https://xarf.org/schemas/v4/"
+
+// Check fails t unless output holds one or more valid reports, one on each line, and returns them.
+// Without the schema it skips t, or fails it if HOTLINE_SHARED_REQUIRED is set.
+func Check(t testing.TB, output []byte) (reports []map[string]any) {
+	t.Helper()
+	schema, err := load()
+	if os.IsNotExist(err) && os.Getenv("HOTLINE_SHARED_REQUIRED") == "" {
+		t.Skipf("the schema of XARF is missing: %v", err)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range bytes.Lines(output) {
+		var report map[string]any
+		if err := json.Unmarshal(line, &report); err != nil {
+			t.Fatalf("%v: %s", err, line)
+		}
+		if err := schema.Validate(report); err != nil {
+			t.Errorf("%v\n%s", err, line)
+		}
+		reports = append(reports, report)
+	}
+	if reports == nil {
+		t.Fatal("there is no XARF report")
+	}
+	return reports
+}
+
+// load compiles the schema from local files. It never uses the network.
+var load = sync.OnceValues(func() (*jsonschema.Schema, error) {
+	_, source, _, _ := runtime.Caller(0)
+	dir := filepath.Join(filepath.Dir(source), "../../../shared/data/xarf/schemas/v4")
+	if _, err := os.Stat(dir); err != nil {
+		return nil, err
+	}
+	c := jsonschema.NewCompiler()
+	c.AssertFormat()
+	c.AssertContent()
+	c.UseLoader(localFiles(dir))
+	return c.Compile(published + "xarf-v4-master.json")
+})
+
+// localFiles is a directory that stands for the published address.
+type localFiles string
+
+func (dir localFiles) Load(url string) (any, error) {
+	data, err := os.ReadFile(filepath.Join(string(dir), strings.TrimPrefix(url, published)))
+	if err != nil {
+		return nil, err
+	}
+	return jsonschema.UnmarshalJSON(bytes.NewReader(data))
+}
