@@ -53,6 +53,8 @@ type Member struct {
 	Acceded bool `cbor:"6,keyasint,omitempty" json:"acceded,omitempty"`
 	// only exchanges information, and only in cases that others opened to it
 	Technical bool `cbor:"7,keyasint,omitempty" json:"technical,omitempty"`
+	// reads and advises on single cases to which a party admits it
+	Adviser bool `cbor:"8,keyasint,omitempty" json:"adviser,omitempty"`
 }
 
 // Share is the fraction of the voting members that must sign an amendment.
@@ -284,7 +286,7 @@ func (c *Convention) Validate() error {
 			return err
 		}
 		if t := m.Type(); c.Suite < memberSuites[t] {
-			return Refuse(CodeDocument, "%s is a %s, which needs suite %d", m.Party, t, memberSuites[t])
+			return Refuse(CodeDocument, "%s has the type %s, which needs suite %d", m.Party, t, memberSuites[t])
 		}
 		if m.Acceded && c.Version == 1 {
 			return Refuse(CodeDocument, "%s cannot accede to version 1: let %s sign it", m.Party, m.Party)
@@ -331,14 +333,14 @@ func (m *Member) validate() error {
 		return Refuse(CodeDocument, "the root key of %s is %s, want Ed25519 or ES256", m.Party, alg)
 	}
 	types := 0
-	for _, is := range []bool{m.Observer, m.Secretariat, m.Acceded, m.Technical} {
+	for _, is := range []bool{m.Observer, m.Secretariat, m.Acceded, m.Technical, m.Adviser} {
 		if is {
 			types++
 		}
 	}
 	if types > 1 {
 		return Refuse(CodeDocument,
-			"%s has two of the types observer, secretariat, acceding party and technical community: choose one",
+			"%s has two of the types observer, secretariat, acceding party, technical community and adviser: choose one",
 			m.Party)
 	}
 	if m.Observer && len(m.Reservations) > 0 {
@@ -472,10 +474,12 @@ func (c *SignedConvention) checkSuccessorOf(before *SignedConvention, h *Header)
 		return Refuse(CodeDocument, "version %d would be valid before version %d", c.Version, before.Version)
 	case slices.ContainsFunc(c.Parties, func(m Member) bool {
 		old := before.Member(m.Party)
-		return old != nil && (old.Secretariat != m.Secretariat || old.Technical != m.Technical)
+		return old != nil && (old.Secretariat != m.Secretariat || old.Technical != m.Technical ||
+			old.Adviser != m.Adviser)
 	}):
 		return Refuse(CodeDocument,
-			"a party cannot become a secretariat or technical community, nor the reverse: let the member join under a new code")
+			"a party cannot become a secretariat, technical community or adviser, nor the reverse: "+
+				"let the member join under a new code")
 	case c.Suite < before.Suite:
 		return Refuse(CodeDocument, "version %d has suite %d, but version %d has suite %d: keep the suite",
 			c.Version, c.Suite, before.Version, before.Suite)
@@ -573,6 +577,9 @@ func (s *Statement) Disclose(blind [32]byte, body []byte) (Body, error) {
 	}
 	b, err := DecodeBody(s.Header.Kind, body)
 	if err != nil {
+		return nil, err
+	}
+	if err := checkParts(&s.Header, blind, body); err != nil {
 		return nil, err
 	}
 	if err := checkSealedBody(&s.Header, b); err != nil {

@@ -294,6 +294,10 @@ func stagedBody(k Kind, facts Facts) Body {
 		return &Position{Choice: 1, Confidence: 3}
 	case KindEvidence:
 		return &Evidence{Obtained: 1, Text: "seen"}
+	case KindAdmission:
+		return &Admission{Adviser: "XB", Text: "Was the warning in time?"}
+	case KindFinding:
+		return &Finding{Confidence: 1, Text: "It was."}
 	case KindContacts:
 		return &Contacts{Points: []ContactPoint{{Office: "duty desk", Number: "+00 0 0100"}}}
 	case KindNetworks:
@@ -309,6 +313,10 @@ func fullStagedBody(k Kind) Body {
 	switch k {
 	case KindSupplement:
 		return &Supplement{Facts: facts, Language: "en", Text: "More", Began: at, Impact: "Two hospitals", Outlook: "It will end today"}
+	case KindAdmission:
+		return &Admission{Adviser: "XB", Language: "en", Text: "Was the warning in time?"}
+	case KindFinding:
+		return &Finding{Facts: &facts, Confidence: 3, Language: "en", Text: "It was."}
 	case KindProgress:
 		return &Progress{State: 3, Language: "en", Text: "Contained", Measures: "Servers taken down"}
 	case KindFinal:

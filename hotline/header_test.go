@@ -35,6 +35,7 @@ func TestHeaderRulesOfEveryKind(t *testing.T) {
 		"requests": func(h *Header) { h.Requests = []Request{RequestStop} },
 		"outcomes": func(h *Header) { h.Outcomes = []Outcome{{Request: RequestStop, Result: ResultDone}} },
 		"confirms": func(h *Header) { h.Confirms = TrafficEnded },
+		"parts":    func(h *Header) { h.Parts = make([][32]byte, 3) },
 		"digest":   func(h *Header) { h.Digest = &ID{7} },
 		"duty":     func(h *Header) { h.Duty = DutyAcknowledge },
 	}
@@ -48,6 +49,7 @@ func TestHeaderRulesOfEveryKind(t *testing.T) {
 		"seats":  func(h *Header) { h.Seats = 0 },
 
 		"requests": func(h *Header) { h.Requests = nil }, "outcomes": func(h *Header) { h.Outcomes = nil },
+		"parts":    func(h *Header) { h.Parts = nil },
 		"confirms": func(h *Header) { h.Confirms = 0 }, "duty": func(h *Header) { h.Duty = 0 },
 		"digest": func(h *Header) { h.Digest = nil },
 	}

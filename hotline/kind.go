@@ -84,6 +84,7 @@ type Rules struct {
 	Confirms Presence
 	Digest   Presence
 	Duty     Presence
+	Parts    Presence // register permits them to the kinds in layouts
 	// Dispositions lists the allowed values of a field that must then be set; nil: the field must
 	// not be set.
 	Dispositions []Disposition
@@ -120,6 +121,9 @@ func register(r Rules) Kind {
 	}
 	if r.Class == ByOfficers && r.OpensAck {
 		r.Seats = May
+	}
+	if _, ok := layouts[r.Name]; ok {
+		r.Parts = May
 	}
 	table[r.Kind] = &r
 	return r.Kind
@@ -173,6 +177,7 @@ func (r *Rules) checkHeader(h *Header) error {
 		{"confirms", r.Confirms, h.Confirms != 0},
 		{"digest", r.Digest, h.Digest != nil},
 		{"duty", r.Duty, h.Duty != 0},
+		{"parts", r.Parts, len(h.Parts) > 0},
 		{"to", presence(r.Delivered), len(h.To) > 0},
 		{"commitment", presence(r.Sealed), h.Commitment != [32]byte{}},
 		{"convention", presence(r.Kind != KindConvention || h.ConventionVersion > 1), h.Convention != ID{}},

@@ -1,5 +1,7 @@
 package hotline
 
+import "slices"
+
 // MemberType determines what a member of a convention may do. Each member has one type (SPEC §5.1).
 type MemberType uint8
 
@@ -12,10 +14,12 @@ const (
 	SecretariatBody // tests the lines and leads exercises
 	// a response team or a forum of teams: exchanges information in cases that others opened to it
 	TechnicalBody
+	AdviserBody // an expert, a panel or a court: reads and advises on cases to which it was admitted
 )
 
 func (t MemberType) String() string {
-	return [...]string{"party", "party that acceded", "observer", "secretariat", "technical community"}[t]
+	return [...]string{"party", "party that acceded", "observer", "secretariat", "technical community",
+		"adviser"}[t]
 }
 
 // Act is a permission that the convention grants to a member type. To exchange a statement, the
@@ -48,6 +52,7 @@ var allowed = [...][]Act{
 	ObserverMember:  {ActWitness},
 	SecretariatBody: {ActSpeak, ActAlert, ActAsk, ActInform, ActOpenCase, ActWitness},
 	TechnicalBody:   {ActSpeak, ActInform, ActActual, ActWitness},
+	AdviserBody:     {ActSpeak, ActAsk, ActInform, ActActual}, // narrowed by adviserSends and adviserReceives
 }
 
 // May reports whether a member of this type may do a.
@@ -69,6 +74,8 @@ func (m *Member) Type() MemberType {
 		return SecretariatBody
 	case m.Technical:
 		return TechnicalBody
+	case m.Adviser:
+		return AdviserBody
 	case m.Acceded:
 		return AccededParty
 	}
@@ -95,6 +102,10 @@ func (c *Convention) Excludes(p Party, h *Header) Code {
 	case h.Status == Actual && len(h.To)+len(h.Notify) > 0 && !t.May(ActActual):
 		return CodeStatus
 	case !t.May(rules.Act), p == h.From && rules.Opens && h.Case == nil && !t.May(ActOpenCase):
+		return CodeNoPart
+	case p == h.From && m.Adviser && !slices.Contains(adviserSends, h.Kind),
+		p != h.From && m.Adviser && !slices.Contains(adviserReceives, h.Kind),
+		p == h.From && !m.Adviser && h.Kind == KindFinding:
 		return CodeNoPart
 	}
 	return ""

@@ -138,7 +138,7 @@ func checkExcludes(t *testing.T, c *Convention, may map[Act][]Party, h Header) {
 		has := func(act Act) bool { return slices.Contains(may[act], p) }
 		rules := h.Kind.Rules()
 		want := has(ActSpeak) && has(rules.Act) && (h.Status != Actual || has(ActActual)) &&
-			(p != h.From || !rules.Opens || has(ActOpenCase))
+			(p != h.From || !rules.Opens || has(ActOpenCase)) && (p != h.From || h.Kind != KindFinding)
 		if code := c.Excludes(p, &h); (code == "") != want {
 			t.Fatalf("%s, a %s, in %s %s from %s: code %q", p, c.Member(p).Type(), h.Status, h.Kind, h.From, code)
 		}

@@ -77,6 +77,9 @@ func TestEveryKindMatchesSpec(t *testing.T) {
 					// only a party without a log has an address for envelopes
 					d.Post = "x"
 				}
+				if c, ok := sample.(*Convention); ok {
+					c.Parties[0].Adviser = true // see adviserConventions
+				}
 				noZero(t, name, reflect.ValueOf(sample))
 			}
 		}
@@ -273,7 +276,7 @@ func membersTable() string {
 		fmt.Fprintf(&b, " %s |", a)
 	}
 	b.WriteString("\n|---|" + strings.Repeat("---|", int(ActWitness)+1) + "\n")
-	for m := FullParty; m <= TechnicalBody; m++ {
+	for m := FullParty; m <= AdviserBody; m++ {
 		fmt.Fprintf(&b, "| %s |", m)
 		for a := ActSpeak; a <= ActWitness; a++ {
 			if m.May(a) {
@@ -323,7 +326,7 @@ func presences(r *Rules) []presence {
 		{"reason", r.Reason}, {"detected", r.Detected}, {"assessed", r.Assessed}, {"disposition", dispositions(r)},
 		{"answers", r.Answers}, {"always", r.Answers}, {"seats", r.Seats},
 		{"requests", r.Requests}, {"outcomes", r.Outcomes}, {"confirms", r.Confirms}, {"duty", r.Duty},
-		{"digest", r.Digest}}
+		{"parts", r.Parts}, {"digest", r.Digest}}
 }
 
 func dispositions(r *Rules) Presence {

@@ -225,6 +225,8 @@ type Header struct {
 	Outcomes []Outcome `cbor:"28,keyasint,omitempty" json:"outcomes,omitempty"`
 	// Confirms makes an information the asker's confirmation about the inquiry in Re.
 	Confirms Confirmation `cbor:"29,keyasint,omitempty" json:"confirms,omitempty"`
+	// Parts holds the commitments to facts, observations and text (SPEC §6.18).
+	Parts [][32]byte `cbor:"30,keyasint,omitempty" json:"parts,omitempty"`
 	// Digest links the parts of a question to all, and its tally (SPEC §4.36).
 	Digest *ID `cbor:"32,keyasint,omitempty" json:"digest,omitempty"`
 	// Duty is the overdue duty that an explanation is about.
@@ -413,6 +415,8 @@ func (h *Header) check() error {
 		return Refuse(CodeHeader, "disposition, answers or always-notifiable item out of range")
 	case h.Seats > BothSeats:
 		return Refuse(CodeHeader, "seats %d", h.Seats)
+	case h.Parts != nil && len(h.Parts) != len(bodyParts):
+		return Refuse(CodeMalformed, "%d commitments to parts, want %d", len(h.Parts), len(bodyParts))
 	case h.Peer != nil && !validOrigin(h.Peer.Origin):
 		return Refuse(CodeHeader, "peer origin %q is not hotline/<party>/<generation>", h.Peer.Origin)
 	case h.Case != nil && (!h.Case.Party.Valid() || h.Case.ID.IsZero()):

@@ -17,6 +17,7 @@ var headerAdditions = []addition[Header]{
 	{Suite3, "requests", func(h *Header) bool { return len(h.Requests) > 0 }},
 	{Suite3, "outcomes", func(h *Header) bool { return len(h.Outcomes) > 0 }},
 	{Suite3, "confirmation", func(h *Header) bool { return h.Confirms != 0 }},
+	{Suite3, "commitments to parts", func(h *Header) bool { return len(h.Parts) > 0 }},
 	{Suite3, "question in parts", func(h *Header) bool { return h.Digest != nil }},
 }
 
@@ -53,8 +54,9 @@ var directoryAdditions = []addition[Directory]{
 
 // memberSuites and roleSuites hold the first suite of each member type and role that suite 1 lacks.
 var (
-	memberSuites = map[MemberType]uint64{AccededParty: Suite2, SecretariatBody: Suite2, TechnicalBody: Suite2}
-	roleSuites   = map[Role]uint64{}
+	memberSuites = map[MemberType]uint64{AccededParty: Suite2, SecretariatBody: Suite2, TechnicalBody: Suite2,
+		AdviserBody: Suite3}
+	roleSuites = map[Role]uint64{}
 )
 
 // CheckSuite refuses a header with a kind or a field that this version of the convention lacks.
@@ -79,6 +81,9 @@ func (c *Convention) CheckBody(h *Header, b Body) error {
 
 // checkSealedBody compares an opened body with its header.
 func checkSealedBody(h *Header, b Body) error {
+	if a, ok := b.(*Admission); ok { // not in its Rules: the check refers to the kind itself
+		return a.check(h)
+	}
 	if check := h.Kind.Rules().CheckBody; check != nil {
 		if err := check(h, b); err != nil {
 			return err

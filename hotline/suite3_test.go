@@ -33,6 +33,9 @@ func suite3Body(w *world, k Kind) Body {
 		return &Reply{Language: "en", Text: "words", Preserved: at + 1, LeadsTo: "XC", Ground: 5}
 	}
 	b := body(w, k, true)
+	if a, ok := b.(*Admission); ok {
+		a.Excerpts = []Excerpt{*w.wholeExcerpt(KindText, nil), *must(w.wholeExcerpt(KindReply, nil).Without(PartText))}
+	}
 	added := map[string]any{"Traffic": fullTraffic(), "PassOn": true, "Title": "Attack on a hospital",
 		"Incident": uint8(36), "Severity": uint8(4), "Ticket": "XA-2026-0042", "Typed": fullIndicators(),
 		"Advice": []uint16{1, 8}, "Taken": []uint16{1, 7}, "Salt": &ID{9}}

@@ -34,7 +34,7 @@ func UsualPrecedence(k Kind, named Precedence) Precedence {
 	switch k {
 	case KindSupplement, KindReply, KindAssistanceResponse, KindDispute:
 		return max(Priority, named) // FLASH is the lowest number
-	case KindProgress, KindFinal, KindAssistanceDelivered, KindExplanation:
+	case KindProgress, KindFinal, KindAssistanceDelivered, KindExplanation, KindAdmission, KindFinding:
 		return Routine
 	}
 	return named

@@ -135,6 +135,8 @@ func judge(t *testing.T, f *vectorFile, v *vector) error {
 	case "body":
 		_, err := DecodeBody(Kind(v.Kind), raw)
 		return err
+	case "excerpt":
+		return judgeExcerpt(raw)
 	case "entry":
 		_, _, err := DecodeEntry(raw)
 		return err
@@ -261,6 +263,7 @@ func makeVectors(t *testing.T) map[string]*vectorFile {
 	files["directories-without-log"] = withoutLogVectors()
 	// Last, so that the random bytes of the older files stay the same.
 	maps.Copy(files, suite3Vectors(t, x.world, files["statements"]))
+	maps.Copy(files, adviserVectors(t, x.world, files["statements"]))
 	return files
 }
 

@@ -161,6 +161,7 @@ func (v *Header) Written(w *Wire) {
 	mayList(&f, 27, &v.Requests, number)
 	mayList(&f, 28, &v.Outcomes, (*Outcome).Written)
 	MayNumber(&f, 29, &v.Confirms)
+	mayList(&f, 30, &v.Parts, hash)
 	MayPart(&f, 32, &v.Digest)
 	MayNumber(&f, 34, &v.Duty)
 	f.End()

@@ -93,21 +93,29 @@ func Commitment(blind [32]byte, body []byte) [32]byte {
 // is valid UTF-8 of 1 to MaxParty bytes (ErrRecipients). Two recipients may have the same key: a
 // party that lists another party's key must not prevent a body to both.
 func SealBody(body, context []byte, to []Recipient) (payload []byte, commitment [32]byte, err error) {
+	payload, blind, err := SealBlinded(body, context, to)
+	if err != nil {
+		return nil, commitment, err
+	}
+	return payload, Commitment(blind, body), nil
+}
+
+// SealBlinded is like SealBody, but returns the blind, for an author who makes further commitments.
+func SealBlinded(body, context []byte, to []Recipient) (payload []byte, blind [32]byte, err error) {
 	if len(body) > MaxBody {
-		return nil, commitment, fmt.Errorf("%w: body of %d bytes, at most %d", ErrTooLarge, len(body), MaxBody)
+		return nil, blind, fmt.Errorf("%w: body of %d bytes, at most %d", ErrTooLarge, len(body), MaxBody)
 	}
 	var contentKey [contentKeySize]byte
-	var blind [blindSize]byte
 	rand.Read(contentKey[:])
 	rand.Read(blind[:])
 	defer clear(contentKey[:])
 	list, err := sealKeys(contentKey[:], context, to)
 	if err != nil {
-		return nil, commitment, err
+		return nil, blind, err
 	}
 	aead, err := bodyCipher(contentKey[:])
 	if err != nil {
-		return nil, commitment, err
+		return nil, blind, err
 	}
 	padded := make([]byte, sizeClass(blindSize+len(body)+1))
 	copy(padded, blind[:])
@@ -119,7 +127,7 @@ func SealBody(body, context []byte, to []Recipient) (payload []byte, commitment 
 	b = aead.Seal(b, make([]byte, aead.NonceSize()), padded, bodyAAD(context, list))
 	clear(padded)
 	b = append(appendInt(b, 2), list...)
-	return b, Commitment(blind, body), nil
+	return b, blind, nil
 }
 
 // sealKeys returns the encoded array of [party, key id, sealed key].

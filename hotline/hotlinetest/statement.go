@@ -82,11 +82,11 @@ func (p *Party) Seal(h *hotline.Header, body []byte) []byte {
 	for _, code := range slices.Compact(readers) {
 		to = append(to, seal.Recipient{Party: string(code), Key: p.Peer(code).Sealing.Public()})
 	}
-	payload, commitment, err := seal.SealBody(body, hotline.BodyContext(h.Convention, h.From, h.Status), to)
+	payload, blind, err := seal.SealBlinded(body, hotline.BodyContext(h.Convention, h.From, h.Status), to)
 	if err != nil {
 		panic("hotlinetest: " + err.Error())
 	}
-	h.Commitment = commitment
+	_ = p.Convention.Commit(h, blind, body) // a body that is malformed on purpose has no parts
 	return payload
 }
 

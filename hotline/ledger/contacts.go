@@ -26,7 +26,9 @@ func (s *State) House() []*Duty { return s.PartyDuties() }
 // The duty is never overdue before then, and gets no reminders dated before it opened.
 func (r *run) scheduleContactCheck() {
 	s := r.s
-	knows := func(c *hotline.SignedConvention) bool { return c.Terms.Contacts != 0 && !c.Observes(s.self) }
+	knows := func(c *hotline.SignedConvention) bool {
+		return c.Terms.Contacts != 0 && !c.Observes(s.self) && !c.Advises(s.self)
+	}
 	c, at := r.versionWith(knows)
 	d := s.Directory(s.self)
 	if c == nil || d == nil {

@@ -194,8 +194,11 @@ func (m *Manned) record(d *hotline.SignedDirectory, st *hotline.Statement, t hot
 }
 
 // testsLine reports whether version c of the convention requires tests of the line to p. It does
-// not for a party that has left, is an observer, has made a reservation, or has no log.
+// not for a party that has left, is an observer or adviser, has made a reservation, or has no log.
 func (s *State) testsLine(c *hotline.SignedConvention, p hotline.Party) bool {
+	if c.Advises(s.self) || c.Advises(p) {
+		return false
+	}
 	return c.May(s.self, hotline.ActSpeak) && c.May(p, hotline.ActSpeak) && s.KeepsLog(p) && c.Terms.LineTest != 0 &&
 		!c.Reserves(s.self, hotline.ReserveLineTest) && !c.Reserves(p, hotline.ReserveLineTest)
 }

@@ -306,7 +306,7 @@ func (r *Replay) assumeElsewhere(st *hotline.Statement, code hotline.Code, t hot
 // either way. Only the status, the limit on open cases and the parties of the case may differ.
 func (r *Replay) assumeReceived(e *hotline.Entry, st *hotline.Statement, code hotline.Code) (forget func()) {
 	s, h, in := r.s, &st.Header, st.InCase()
-	s.caseGone = code == hotline.CodeCase || code == hotline.CodeBusy && in.Party == h.From
+	s.caseGone = code == hotline.CodeCase || code == hotline.CodeBusy && (in.Party == h.From || s.admitsSelf(h))
 	if code == hotline.CodeCase {
 		return func() {}
 	}

@@ -256,20 +256,24 @@ func (r *run) alreadyAccepted(st *hotline.Statement) bool {
 }
 
 // peerCase returns the case of a peer's statement. The party that opened a case may open it here;
-// any other party must be in it already.
+// any other party must be in it already, unless it admits us as an adviser.
 func (s *State) peerCase(st *hotline.Statement, t hotline.Time) (*Case, error) {
 	h := &st.Header
 	in := st.InCase()
 	if in == nil {
 		return nil, nil
 	}
-	if k := s.caseOf(in); in.Party == h.From && (k == nil || s.caseExpired(k, t)) {
+	k, admits := s.caseOf(in), s.admitsSelf(h)
+	if (in.Party == h.From || admits) && (k == nil || s.caseExpired(k, t)) {
 		if s.limitReached(len(s.cases), hotline.MaxOpenCases) ||
-			s.limitReached(s.openCases[h.From], hotline.MaxCasesOfOne) {
+			s.limitReached(s.openCases[in.Party], hotline.MaxCasesOfOne) {
 			return nil, hotline.Refuse(hotline.CodeBusy, "%d cases are open here, %d of them by %s",
-				len(s.cases), s.openCases[h.From], h.From)
+				len(s.cases), s.openCases[in.Party], in.Party)
 		}
 		return nil, nil
+	}
+	if admits && k.Status == h.Status && !slices.Contains(k.Parties, h.From) {
+		return k, nil
 	}
 	return s.usableCase(in, h, t)
 }

@@ -114,11 +114,11 @@ func (s *State) checkTerms(h *hotline.Header) error {
 		case hotline.CodeStatus:
 			return hotline.Refuse(code, "%s is the secretariat: it exchanges only TEST and EXERCISE statements", p)
 		default:
-			return hotline.Refuse(code, "%s is a %s, which has no part in this %s: leave %s out", p,
+			return hotline.Refuse(code, "%s (%s) has no part in this %s: leave %s out", p,
 				c.Member(p).Type(), h.Kind, p)
 		}
 	}
-	return nil
+	return checkAdmission(&c.Convention, h)
 }
 
 // checkOutbox refuses a statement if an addressee's outbox is full; the last slots are reserved for

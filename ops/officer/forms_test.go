@@ -56,7 +56,7 @@ func TestFormsFillTheWholeBody(t *testing.T) {
 		}
 		v := reflect.ValueOf(body).Elem()
 		for i := range v.NumField() {
-			if field := v.Type().Field(i); v.Field(i).IsZero() && field.Name != "Hit" &&
+			if field := v.Type().Field(i); v.Field(i).IsZero() && field.Name != "Hit" && field.Name != "Excerpts" &&
 				!slices.Contains(unasked, field.Name) {
 				t.Errorf("%s: no answer sets %s", f.Kind, field.Name)
 			}

@@ -1,6 +1,7 @@
 // Bodies: what the text of SPEC §4 and §5 adds to the structures.
 import { decode, equal, refuse } from './cbor.mjs'
 import { hex, keyId, MLDSA44, sha256, validKem, validKey } from './keys.mjs'
+import { checkAdmission, checkExcerpt, checkParts } from './parts.mjs'
 import { complete, parse, sorted, zero } from './statement.mjs'
 
 // What is out of bounds has its own code in documents and ladders.
@@ -140,6 +141,11 @@ const rules = {
   'quiet-position': language(3),
   tally: b => demand(sorted(b.get(1).map(row => row[0])), 'parties are not sorted'),
   evidence: withFacts(language(3)),
+  finding: withFacts(language(3)),
+  admission (b) {
+    for (const e of b.get(4) ?? []) checkExcerpt(e)
+    language(2)(b)
+  },
   'passed-on': (b, spec, st) => demand(!st || ![st.from, ...st.to].includes(b.get(1)), 'the addressee of the envelope is no third party'),
   contacts (b) {
     for (const p of b.get(1)) {
@@ -339,12 +345,13 @@ function convention (c) {
   bad(distinct(c.get(7).map(m => keyId(m.get(2)))), 'a root key twice')
   for (const m of c.get(7)) bad(sorted(m.get(4) ?? []) && !(m.has(3) && m.has(4)), 'reservations are not sorted, or of an observer')
   for (const m of c.get(7)) {
-    bad([3, 5, 6, 7].filter(k => m.has(k)).length <= 1, 'two types of one member')
+    bad([3, 5, 6, 7, 8].filter(k => m.has(k)).length <= 1, 'two types of one member')
     bad(![5, 6, 7].some(k => m.has(k)) || c.get(6) > 1, 'a type of suite 2')
+    bad(!m.has(8) || c.get(6) > 2, 'a type of suite 3')
     bad(!m.has(6) || c.get(1) > 1, 'an accession to version 1')
   }
   bad(!c.has(13) || (c.get(6) > 1 && c.get(7).some(m => m.get(1) === c.get(13))), 'the depositary is no member')
-  bad(c.get(7).filter(m => !m.has(3) && !m.has(5) && !m.has(6)).length >= 2, 'fewer than two parties that vote')
+  bad(c.get(7).filter(m => ![3, 5, 6, 7, 8].some(k => m.has(k))).length >= 2, 'fewer than two parties that vote')
   bad(c.get(8)[0] <= c.get(8)[1], 'share above 1')
 }
 
@@ -352,6 +359,13 @@ function convention (c) {
 export function disclosed (spec, st, blind, bytes) {
   if (hex(sha256(blind, bytes)) !== hex(st.commitment)) refuse('bad-signature', 'not the body that was committed to')
   const body = checkBody(spec, st.kind.name, bytes)
+  checkParts(st, blind, body)
+  return agreeing(spec, st, body)
+}
+
+// agreeing holds a valid body to its header.
+export function agreeing (spec, st, body) {
+  if (st.kind.name === 'admission') checkAdmission(spec, st, body)
   if (st.kind.name === 'reply') particulars(st, body)
   if (st.kind.name === 'question') {
     demand(st.digest ? body.has(9) && equal(sha256(bytes), st.digest) : !body.has(9), 'body and digest differ', 'reference')

@@ -4,7 +4,7 @@ import { hex, keyId, sha256, verified } from './keys.mjs'
 import { keysOf } from './body.mjs'
 import { parse, verify } from './statement.mjs'
 
-const members = c => c.body.get(7).map(m => ({ party: m.get(1), root: m.get(2), id: keyId(m.get(2)), observer: m.get(3) === true, votes: ![3, 5, 6, 7].some(k => m.has(k)), acceded: m.has(6), secretariat: m.has(5), technical: m.has(7) }))
+const members = c => c.body.get(7).map(m => ({ party: m.get(1), root: m.get(2), id: keyId(m.get(2)), observer: m.get(3) === true, votes: ![3, 5, 6, 7, 8].some(k => m.has(k)), acceded: m.has(6), secretariat: m.has(5), technical: m.has(7), adviser: m.has(8) }))
 
 // parseConvention verifies a version against the one before, undefined for version 1.
 export function parseConvention (spec, raw, before) {
@@ -29,7 +29,7 @@ function follows (c, st, before) {
   if (c.version !== before.version + 1) refuse('need', `version ${c.version - 1}`)
   if (!equal(c.body.get(3), before.hash)) refuse('document', 'another version before')
   if (c.body.get(4) < before.body.get(4)) refuse('document', 'valid before the version before')
-  if (c.members.some(m => before.members.some(b => b.party === m.party && (b.secretariat !== m.secretariat || b.technical !== m.technical)))) refuse('document', 'a party becomes a secretariat or technical community, or the other way')
+  if (c.members.some(m => before.members.some(b => b.party === m.party && (b.secretariat !== m.secretariat || b.technical !== m.technical || b.adviser !== m.adviser)))) refuse('document', 'a party becomes a secretariat, technical community or adviser, or the other way')
   if (c.body.get(6) < before.body.get(6)) refuse('document', 'a lower suite than the version before')
   accession(c, before)
 }

@@ -157,6 +157,7 @@ class Walk {
     if (st.kind.suite > suite) refuse('unknown-kind', `${st.kind.name} in suite ${suite}`)
     if (st.seats && suite < 2) refuse('header', 'a seat needs suite 2')
     if ((st.requests || st.outcomes || st.confirms) && suite < 3) refuse('header', 'requests, outcomes and confirmations need suite 3')
+    if (st.parts && suite < 3) refuse('header', 'commitments to parts need suite 3')
     if (st.digest && suite < 3) refuse('header', 'a question to all needs suite 3')
     if (!complete(st)) refuse('missing-author', `${st.signatures.length} of ${st.authors.length} have signed`)
     verify(st, this.author(st, directory, time))

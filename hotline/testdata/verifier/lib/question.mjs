@@ -1,7 +1,7 @@
 // Counts the positions on each question of a dossier (SPEC §6.14), from its exports and disclosed bodies alone.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { disclosed } from './body.mjs'
+import { checkExcerpt, excerptOf, openExcerpt } from './parts.mjs'
 import { refuse } from './cbor.mjs'
 import { walkExport } from './export.mjs'
 import { hex } from './keys.mjs'
@@ -58,9 +58,10 @@ function disclose (spec, dir, said) {
   for (const name of readdirSync(join(dir, 'bodies')).filter(n => n.endsWith('.json'))) {
     const text = readFileSync(join(dir, 'bodies', name))
     if (text.length > MAX_BODY) refuse('unusable', `${name} is too large`)
-    const [raw, blind, body] = ['statement', 'blind', 'body'].map(k => new Uint8Array(Buffer.from(JSON.parse(text)[k], 'base64')))
+    const excerpt = excerptOf(JSON.parse(text))
+    const raw = excerpt.get(1)
     const logged = said.get(hex(parse(spec, raw).id))
-    if (logged) logged.body = disclosed(spec, logged.st, blind, body)
+    if (logged) logged.body = openExcerpt(spec, checkExcerpt(spec.check('excerpt', excerpt, 'malformed')), logged.st)
   }
 }
 

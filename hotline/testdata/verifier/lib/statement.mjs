@@ -12,7 +12,7 @@ const fields = {
   kind: 1, status: 2, precedence: 3, tlp: 4, from: 5, to: 6, authors: 7, convention: 8, version: 9, directory: 10,
   case: 11, re: 12, supersedes: 13, cause: 14, issued: 15, detected: 16, assessed: 17, peer: 18, commitment: 19,
   verdict: 20, notify: 21, reason: 22, disposition: 23, answers: 24, always: 25, seats: 26,
-  requests: 27, outcomes: 28, confirms: 29, digest: 32, duty: 34
+  requests: 27, outcomes: 28, confirms: 29, parts: 30, digest: 32, duty: 34
 }
 
 const ACTUAL = 1
@@ -104,7 +104,7 @@ function checkPresence (st) {
   const convention = k.name === 'convention'
   const must = new Set([...k.must, ...(k.delivered ? ['to'] : []), ...(k.sealed ? ['commitment'] : [])])
   const may = new Set(['supersedes'].filter(() => k.word === 'officers').concat(k.may))
-  for (const name of ['case', 're', 'supersedes', 'cause', 'detected', 'assessed', 'commitment', 'verdict', 'notify', 'reason', 'disposition', 'answers', 'always', 'seats', 'requests', 'outcomes', 'confirms', 'digest', 'duty', 'to']) {
+  for (const name of ['case', 're', 'supersedes', 'cause', 'detected', 'assessed', 'commitment', 'verdict', 'notify', 'reason', 'disposition', 'answers', 'always', 'seats', 'requests', 'outcomes', 'confirms', 'parts', 'digest', 'duty', 'to']) {
     if (st[name] === undefined && must.has(name)) refuse('header', `${k.name} needs ${name}`)
     if (st[name] !== undefined && !must.has(name) && !may.has(name)) refuse('header', `${k.name} bears no ${name}`)
   }

@@ -9,6 +9,7 @@ import { openEnvelope } from './envelope.mjs'
 import { checkFork } from './fork.mjs'
 import { hex, unhex } from './keys.mjs'
 import { checkCosignature, parseCheckpoint } from './note.mjs'
+import { checkExcerpt, openExcerpt } from './parts.mjs'
 import { checkProof } from './proof.mjs'
 import { parseReceipt, parseSender, verifyReceipt, verifyTender } from './receipt.mjs'
 import { openBody } from './sealed.mjs'
@@ -32,6 +33,7 @@ const forms = {
     if (!kind) refuse('unknown-kind', `kind ${v.kind}`)
     checkBody(spec, kind.name, raw)
   },
+  excerpt: (spec, file, v, raw) => openExcerpt(spec, checkExcerpt(spec.check('excerpt', decode(raw), 'malformed'))),
   entry: (spec, file, v, raw) => parseEntry(spec, raw),
   convention: (spec, file, v, raw) => parseConvention(spec, raw, conventionBefore(spec, file)),
   directory: (spec, file, v, raw) => parseDirectory(spec, raw, conventionBefore(spec, file)),

@@ -1,0 +1,183 @@
+package hotline
+
+import (
+	"bytes"
+	"maps"
+	"net/netip"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Excerpt shows a sealed body, whole or in part, to a reader without a key (SPEC §6.18). It has
+// either Blind and Body, or Parts.
+type Excerpt struct {
+	Statement []byte      `cbor:"1,keyasint" json:"statement"`
+	Blind     []byte      `cbor:"2,keyasint,omitempty" json:"blind,omitempty"` // 32 bytes
+	Body      []byte      `cbor:"3,keyasint,omitempty" json:"body,omitempty"`
+	Parts     []ShownPart `cbor:"4,keyasint,omitempty" json:"parts,omitempty"` // the facts, and at most one more
+}
+
+// Withheld lists the parts that e does not show, whether or not they hold anything.
+func (e *Excerpt) Withheld() (list []BodyPart) {
+	for _, p := range bodyParts {
+		if e.Parts != nil && !slices.ContainsFunc(e.Parts, func(s ShownPart) bool { return s.Part == p }) {
+			list = append(list, p)
+		}
+	}
+	return list
+}
+
+func (e *Excerpt) checkForm() error {
+	whole := len(e.Blind) == 32 && len(e.Body) > 0 && e.Parts == nil
+	inPart := e.Blind == nil && e.Body == nil && len(e.Parts) > 0 && len(e.Parts) < len(bodyParts)
+	for i, p := range e.Parts {
+		inPart = inPart && len(p.Salt) == 32 && len(p.Content) > 0 && (i == 0) == (p.Part == PartFacts) &&
+			slices.Contains(bodyParts[:], p.Part)
+	}
+	if len(e.Statement) == 0 || !whole && !inPart {
+		return Refuse(CodeMalformed, "an excerpt has a statement, and its whole body or its facts and at most one more part")
+	}
+	return nil
+}
+
+// Open checks e against the commitments of its statement, and verifies no signature. Withheld
+// fields are zero in the body, which may therefore fail Validate.
+func (e *Excerpt) Open() (*Statement, Body, error) {
+	if err := e.checkForm(); err != nil {
+		return nil, nil, err
+	}
+	st, err := Parse(e.Statement)
+	if err != nil {
+		return nil, nil, err
+	}
+	var body Body
+	if e.Parts == nil {
+		body, err = st.Disclose([32]byte(e.Blind), e.Body)
+	} else {
+		body, err = openParts(&st.Header, e.Parts)
+	}
+	return st, body, err
+}
+
+func openParts(h *Header, parts []ShownPart) (Body, error) {
+	var contents [][]byte
+	for _, p := range parts {
+		if h.Parts == nil || p.commitment() != h.Parts[p.Part-1] {
+			return nil, Refuse(CodeBadSignature, "this is not the part %q that the sender committed to", p.Part)
+		}
+		contents = append(contents, p.Content)
+	}
+	l := layouts[h.Kind.String()]
+	fields, err := l.join(contents)
+	if err != nil {
+		return nil, err
+	}
+	shown := MustMarshal(fields)
+	for _, p := range parts {
+		if again, err := l.extract(shown, p.Part); err != nil || !bytes.Equal(again, p.Content) {
+			return nil, Refuse(CodeMalformed, "the part %q holds a field of another part", p.Part)
+		}
+	}
+	// With a placeholder for a withheld text, the rules of the kind judge all that is shown.
+	if l.required != 0 && fields[l.required] == nil {
+		fields[l.required] = MustMarshal("-")
+		if h.Kind == KindInquiry {
+			fields[l.required] = MustMarshal([]string{"-"})
+		}
+	}
+	padded, err := DecodeBody(h.Kind, MustMarshal(fields))
+	if err != nil {
+		return nil, err
+	}
+	if err := checkSealedBody(h, padded); err != nil {
+		return nil, err
+	}
+	body := reflect.New(reflect.TypeOf(padded).Elem()).Interface().(Body)
+	return body, decoder.Unmarshal(shown, body)
+}
+
+// Without returns e without some parts. The facts can't be withheld. A statement that has no
+// commitments to parts stays whole if those parts are empty, and is refused otherwise.
+func (e *Excerpt) Without(withheld ...BodyPart) (*Excerpt, error) {
+	st, _, err := e.Open()
+	if err != nil || len(withheld) == 0 {
+		return e, err
+	}
+	h := &st.Header
+	if slices.Contains(withheld, PartFacts) {
+		return nil, Refuse(CodeMalformed, "every disclosure shows the facts")
+	}
+	parts := e.Parts
+	if parts == nil {
+		if parts, err = splitBody(h.Kind, [32]byte(e.Blind), e.Body); err != nil {
+			return nil, err
+		}
+	}
+	var kept []ShownPart
+	for _, p := range parts {
+		switch {
+		case !slices.Contains(withheld, p.Part):
+			kept = append(kept, p)
+		case h.Parts == nil && (!isEmptyMap(p.Content) || h.Kind == KindAdmission): // it holds other bodies
+			return nil, Refuse(CodeHeader, "%s %s can be shown only whole, with its %s", h.Kind, st.ID.Short(), p.Part)
+		}
+	}
+	if h.Parts == nil {
+		return e, nil
+	}
+	return &Excerpt{Statement: e.Statement, Parts: kept}, nil
+}
+
+// Address returns something that e shows and that looks like an address, or "". See FindAddress.
+func (e *Excerpt) Address() string {
+	found := FindAddress(e.Body)
+	for i := 0; found == "" && i < len(e.Parts); i++ {
+		found = FindAddress(e.Parts[i].Content)
+	}
+	return found
+}
+
+// FindAddress returns the first word in the texts of an encoded body that looks like an IP address
+// or a host name, defanged or not; "" if there is none. It catches slips, and proves nothing: words
+// can identify a victim in other ways.
+func FindAddress(body []byte) string {
+	var v any
+	if decoder.Unmarshal(body, &v) != nil {
+		return ""
+	}
+	found := addressesIn(v)
+	if len(found) == 0 {
+		return ""
+	}
+	return slices.Min(found) // the order of a map is random
+}
+
+var (
+	defangedDot = regexp.MustCompile(`(?i) ?[\[({] ?(\.|dot) ?[\])}] ?|\\\.|[．。]`)
+	dottedName  = regexp.MustCompile(`\d{1,3}(\.\d{1,3}){3}|[A-Za-z0-9][A-Za-z0-9.-]*\.[a-z]{2,}\b|[A-Z0-9-]{2,}\.[A-Z]{2,}\b`)
+	colonWord   = regexp.MustCompile(`[0-9A-Fa-f]{1,4}(:[0-9A-Fa-f]{0,4}){2,7}`)
+)
+
+func addressesIn(v any) (found []string) {
+	switch v := v.(type) {
+	case map[any]any:
+		return addressesIn(slices.Collect(maps.Values(v)))
+	case []any:
+		for _, item := range v {
+			found = append(found, addressesIn(item)...)
+		}
+	case string:
+		text := strings.ReplaceAll(defangedDot.ReplaceAllString(v, "."), "[:]", ":")
+		found = dottedName.FindAllString(text, 1)
+		for _, word := range colonWord.FindAllString(text, -1) {
+			for _, word := range []string{word, strings.TrimSuffix(word, ":")} {
+				if _, err := netip.ParseAddr(word); err == nil {
+					return append(found, word)
+				}
+			}
+		}
+	}
+	return found
+}

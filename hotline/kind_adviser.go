@@ -1,0 +1,128 @@
+package hotline
+
+import "slices"
+
+// KindAdmission lets an adviser into one case, and passes earlier statements of the case on to it
+// (SPEC §4.44). It also goes to the parties whose words it holds, and wakes no one.
+var KindAdmission = register(Rules{
+	Kind: 44, Name: "admission", Class: ByOfficers, Suite: Suite3, Act: ActAsk,
+	Authors: [][]Role{{Operator, Releaser}, {Releaser}}, OneOfficer: notActual,
+	Delivered: true, Sealed: true, Undeliver: true, Rejects: true,
+	Case: Must, Re: May,
+	Body: func() Body { return new(Admission) },
+})
+
+// KindFinding is the signed opinion of an adviser on a case (SPEC §4.45). It binds no one.
+var KindFinding = register(Rules{
+	Kind: 45, Name: "finding", Class: ByOfficers, Suite: Suite3, Act: ActInform,
+	Authors:   [][]Role{{Authority}},
+	Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
+	Case: Must, Re: May,
+	Body: func() Body { return new(Finding) },
+})
+
+// The only kinds that an adviser sends, and the only kinds that it receives (SPEC §5.1 rule 15).
+// None of the latter opens a duty.
+var (
+	adviserSends = []Kind{KindEvidence, KindFinding, KindRetract, KindReject, KindUnreadable, KindNonDelivery,
+		KindLadder, KindHandover, KindDirectory, KindConvention}
+	adviserReceives = []Kind{KindAdmission, KindAcknowledgement, KindEscalation, KindExplanation, KindReject,
+		KindUnreadable}
+)
+
+// Advises reports whether p is an adviser.
+func (c *Convention) Advises(p Party) bool {
+	m := c.Member(p)
+	return m != nil && m.Adviser
+}
+
+// maxExcerpts limits an admission. MaxStatement is usually reached first.
+const maxExcerpts = 32
+
+// Admission holds what a party asks of an adviser, and what the adviser may read.
+type Admission struct {
+	Adviser  Party     `cbor:"1,keyasint" json:"adviser"`
+	Language string    `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
+	Text     string    `cbor:"3,keyasint" json:"text"`
+	Excerpts []Excerpt `cbor:"4,keyasint,omitempty" json:"excerpts,omitempty"`
+}
+
+// Validate checks the text and the form of the excerpts. Convention.CheckBody opens them.
+func (a *Admission) Validate() error {
+	if !a.Adviser.Valid() || a.Text == "" || len(a.Excerpts) > maxExcerpts {
+		return Refuse(CodeMalformed, "an admission needs an adviser, a text and at most %d excerpts", maxExcerpts)
+	}
+	for i := range a.Excerpts {
+		if err := a.Excerpts[i].checkForm(); err != nil {
+			return err
+		}
+	}
+	return checkTexts(a.Language, field{"text", a.Text})
+}
+
+func (a *Admission) check(h *Header) error {
+	if !slices.Contains(h.To, a.Adviser) {
+		return Refuse(CodeWrongAddressee, "the adviser %s is no addressee", a.Adviser)
+	}
+	for i := range a.Excerpts {
+		// The header comes first, so that no admission within an admission is ever opened.
+		st, err := Parse(a.Excerpts[i].Statement)
+		if err == nil {
+			err = a.MayHold(h, st)
+		}
+		if err == nil {
+			_, _, err = a.Excerpts[i].Open()
+		}
+		if err != nil {
+			return wrap(err, "excerpt %d", i+1)
+		}
+	}
+	return nil
+}
+
+// MayHold returns the reason why an admission with the header h must not pass st on, or nil.
+func (a *Admission) MayHold(h *Header, st *Statement) error {
+	of, in := &st.Header, st.InCase()
+	if in == nil || *in != *h.Case || of.Convention != h.Convention || of.Status != h.Status ||
+		of.Kind == KindAdmission || !st.Complete() {
+		return Refuse(CodeReference, "%s %s is no signed statement of this case that can be passed on",
+			of.Kind, st.ID.Short())
+	}
+	told, readers := append(slices.Clone(h.To), h.From), slices.Concat(of.To, of.Notify, []Party{of.From, a.Adviser})
+	if !slices.Contains(told, of.From) {
+		return Refuse(CodeWrongAddressee, "%s wrote %s %s, and must be told", of.From, of.Kind, st.ID.Short())
+	}
+	for _, p := range told {
+		if !slices.Contains(readers, p) {
+			return Refuse(CodeWrongAddressee, "%s is no reader of %s %s", p, of.Kind, st.ID.Short())
+		}
+	}
+	if of.TLP < h.TLP || of.TLP <= TLPAmberStrict && of.From != h.From {
+		return Refuse(CodeWrongAddressee, "%s %s of %s has the label %s", of.Kind, st.ID.Short(), of.From, of.TLP)
+	}
+	return nil
+}
+
+// Finding holds the opinion of an adviser, and how sure the adviser is.
+type Finding struct {
+	Facts      *Facts `cbor:"1,keyasint,omitempty" json:"facts,omitempty"`
+	Confidence uint8  `cbor:"2,keyasint" json:"confidence"`
+	Language   string `cbor:"3,keyasint,omitempty" json:"language,omitempty"`
+	Text       string `cbor:"4,keyasint" json:"text"`
+}
+
+// Validate checks the facts, the code and the text, and refuses an empty text.
+func (f *Finding) Validate() error {
+	if f.Text == "" {
+		return Refuse(CodeMalformed, "the finding has no text: say what you found")
+	}
+	if err := checkCode("confidence", f.Confidence); err != nil {
+		return err
+	}
+	if f.Facts != nil {
+		if err := f.Facts.Validate(); err != nil {
+			return err
+		}
+	}
+	return checkTexts(f.Language, field{"text", f.Text})
+}

@@ -1,0 +1,178 @@
+package hotline
+
+import (
+	"crypto/sha256"
+	"maps"
+	"slices"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"example.org/hotline/crypto/seal"
+)
+
+// BodyPart is a part of a body with a commitment of its own, so that it can be disclosed without
+// the others (SPEC §6.18).
+type BodyPart uint8
+
+// The parts of a body.
+const (
+	PartFacts        BodyPart = 1 // codes, times and party codes: it has no room for an address
+	PartObservations BodyPart = 2 // traffic, hits, indicators, networks and files
+	PartText         BodyPart = 3 // all that a person typed freely, also title and ticket number
+)
+
+var bodyParts = [...]BodyPart{PartFacts, PartObservations, PartText}
+
+func (p BodyPart) String() string { return nameOf(p, "part(%d)", "facts", "observations", "text") }
+
+// BodyPartByName returns the part with this name, or 0.
+func BodyPartByName(name string) BodyPart { return byName(name, PartText) }
+
+// A layout assigns the fields of a map to parts, by key. A field that it does not list is text.
+type layout struct {
+	facts, observations []uint64
+	nested              bool // field 1 holds Facts, which are divided by factsLayout
+	// required is a field without which the body is invalid, and which a disclosure may withhold
+	required uint64
+}
+
+var factsLayout = layout{facts: []uint64{1, 2, 3, 4, 5, 6, 12, 13, 16, 17}, observations: []uint64{7, 8, 15}}
+
+// layouts lists the kinds with parts, by name: the rules of a kind can't refer to its variable.
+var layouts = map[string]layout{
+	"detection":          {observations: []uint64{2, 10}, required: 1},
+	"assessment":         {nested: true, observations: []uint64{10}},
+	"alert":              {nested: true, observations: []uint64{10}},
+	"supplement":         {nested: true, facts: []uint64{4}, observations: []uint64{10}},
+	"progress":           {facts: []uint64{1}, observations: []uint64{10}, required: 3},
+	"final":              {nested: true, facts: []uint64{4}, observations: []uint64{10}, required: 3},
+	"information":        {nested: true, observations: []uint64{10}, required: 3},
+	"advance-notice":     {facts: []uint64{1, 2, 3}, observations: []uint64{4}},
+	"inquiry":            {facts: []uint64{5, 12, 13}, observations: []uint64{3, 4, 10, 15}, required: 1},
+	"reply":              {facts: []uint64{3, 4, 5}, required: 2},
+	"third-party-report": {nested: true, facts: []uint64{2}, observations: []uint64{10}},
+	"evidence":           {nested: true, facts: []uint64{2}, observations: []uint64{5}, required: 4},
+	"finding":            {nested: true, facts: []uint64{2}, required: 4},
+}
+
+// fieldMap is a CBOR map whose values stay encoded.
+type fieldMap map[uint64]cbor.RawMessage
+
+func decodeFields(b []byte) (fieldMap, error) {
+	var m fieldMap
+	if err := Unmarshal(b, &m, MaxStatement); err != nil {
+		return nil, err
+	}
+	if m == nil {
+		return nil, Refuse(CodeMalformed, "not a map of fields")
+	}
+	return m, nil
+}
+
+func (l layout) partOf(key uint64) BodyPart {
+	switch {
+	case slices.Contains(l.facts, key):
+		return PartFacts
+	case slices.Contains(l.observations, key):
+		return PartObservations
+	}
+	return PartText
+}
+
+// extract returns the encoding of a body with only the fields of one part.
+func (l layout) extract(body []byte, p BodyPart) ([]byte, error) {
+	m, err := decodeFields(body)
+	if err != nil {
+		return nil, err
+	}
+	facts, nested := m[1]
+	maps.DeleteFunc(m, func(key uint64, _ cbor.RawMessage) bool { return l.partOf(key) != p })
+	if nested && l.nested {
+		if m[1], err = factsLayout.extract(facts, p); err != nil {
+			return nil, err
+		}
+		if isEmptyMap(m[1]) {
+			delete(m, 1)
+		}
+	}
+	return Marshal(m)
+}
+
+func isEmptyMap(b []byte) bool { return string(b) == "\xa0" }
+
+// join is the reverse of extract.
+func (l layout) join(parts [][]byte) (fieldMap, error) {
+	all := fieldMap{}
+	var facts [][]byte
+	for _, part := range parts {
+		m, err := decodeFields(part)
+		if err != nil {
+			return nil, err
+		}
+		if f, ok := m[1]; ok && l.nested {
+			facts = append(facts, f)
+		}
+		maps.Copy(all, m)
+	}
+	if facts != nil {
+		m, err := factsLayout.join(facts)
+		if err != nil {
+			return nil, err
+		}
+		all[1] = MustMarshal(m)
+	}
+	return all, nil
+}
+
+// ShownPart is one part of a body, with the salt that opens its commitment.
+type ShownPart struct {
+	_       struct{} `cbor:",toarray"`
+	Part    BodyPart `json:"part"`
+	Salt    []byte   `json:"salt"` // 32 bytes
+	Content []byte   `json:"content"`
+}
+
+func (p *ShownPart) commitment() [32]byte { return seal.Commitment([32]byte(p.Salt), p.Content) }
+
+// splitBody divides a body into its parts. A salt reveals neither the blind nor another salt.
+func splitBody(k Kind, blind [32]byte, body []byte) (parts []ShownPart, err error) {
+	for _, p := range bodyParts {
+		content, err := layouts[k.String()].extract(body, p)
+		if err != nil {
+			return nil, err
+		}
+		salt := sha256.Sum256(MustMarshal([]any{"hotline/part", blind[:], p}))
+		parts = append(parts, ShownPart{Part: p, Salt: salt[:], Content: content})
+	}
+	return parts, nil
+}
+
+func partCommitments(k Kind, blind [32]byte, body []byte) (list [][32]byte, err error) {
+	parts, err := splitBody(k, blind, body)
+	for i := range parts {
+		list = append(list, parts[i].commitment())
+	}
+	return list, err
+}
+
+// Commit sets the commitments of a header to a sealed body: the one to the whole and, where suite
+// and kind have parts, one to each part.
+func (c *Convention) Commit(h *Header, blind [32]byte, body []byte) (err error) {
+	h.Commitment, h.Parts = seal.Commitment(blind, body), nil
+	if c.Suite >= Suite3 && h.Kind.Rules().Parts != Never {
+		h.Parts, err = partCommitments(h.Kind, blind, body)
+	}
+	return err
+}
+
+// checkParts keeps a sender from showing its addressees one body and outsiders the parts of another.
+func checkParts(h *Header, blind [32]byte, body []byte) error {
+	if h.Parts == nil {
+		return nil
+	}
+	list, err := partCommitments(h.Kind, blind, body)
+	if err == nil && !slices.Equal(list, h.Parts) {
+		return Refuse(CodeReference, "the commitments to the parts are not those of the body")
+	}
+	return err
+}
