@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/ops/strict"
 )
@@ -20,6 +21,8 @@ type dossierFlags struct {
 	auditFlags
 	out, check string
 	disclosed  []string
+	withhold   []string
+	despite    bool
 	asJSON     bool
 }
 
@@ -32,7 +35,9 @@ func newDossierCmd(code *int) *cobra.Command {
 			"chronology, the verdicts, what is observed, and proofs of every entry. Its README.txt says how to check it. CASE is\n" +
 			"PARTY/ID, or the id of the statement that opened it, with at least 8 digits if no other begins so. --disclose takes files that\n" +
 			"`hotline show --disclose` wrote. --check makes a dossier again from its exports, and compares the facts. It names texts that\n" +
-			"another version of this program worded.\n\n" + exitCodes,
+			"another version of this program worded.\n\n" +
+			"--withhold observations leaves traffic, indicators, networks and files out of every disclosed body, and refuses a text that\n" +
+			"seems to hold an address; --withhold text leaves out what people typed. The dossier says what it withholds.\n\n" + exitCodes,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			sum, err := r.run(cmd, args)
@@ -47,6 +52,9 @@ func newDossierCmd(code *int) *cobra.Command {
 	f.StringVar(&r.out, "out", "", "directory to make; it must not exist")
 	f.StringVar(&r.check, "check", "", "check the dossier in this directory")
 	f.StringArrayVar(&r.disclosed, "disclose", nil, "file of a disclosed body; may be given several times")
+	f.StringSliceVar(&r.withhold, "withhold", nil, "leave observations, text, or both out of the disclosed bodies")
+	f.BoolVar(&r.despite, "despite-addresses", false,
+		"with --withhold observations: show a text although it seems to hold an address")
 	f.BoolVar(&r.asJSON, "json", false, "print one JSON object")
 	r.register(c)
 	return c
@@ -61,7 +69,7 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, e
 		return nil, err
 	}
 	if r.check != "" {
-		if len(args) > 0 || r.out != "" || len(r.disclosed) > 0 {
+		if len(args) > 0 || r.out != "" || len(r.disclosed) > 0 || r.withhold != nil || r.despite {
 			return nil, fmt.Errorf("--check takes a dossier and nothing else but --convention, --json, --temp and --workers")
 		}
 		return audit.CheckDossier(cmd.Context(), r.check, opt)
@@ -69,11 +77,29 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, e
 	if len(args) < 2 || r.out == "" {
 		return nil, fmt.Errorf("give a case, --out DIR and at least one export, or --check DIR")
 	}
+	if opt.Withhold, err = r.withheldParts(); err != nil {
+		return nil, err
+	}
+	opt.DespiteAddresses = r.despite
 	id, err := audit.FindCase(args[1:], args[0])
 	if err != nil {
 		return nil, err
 	}
 	return audit.WriteDossier(cmd.Context(), r.out, id, args[1:], r.disclosed, opt)
+}
+
+func (r *dossierFlags) withheldParts() (parts []hotline.BodyPart, err error) {
+	for _, name := range r.withhold {
+		p := hotline.BodyPartByName(strings.ToLower(strings.TrimSpace(name)))
+		if p == 0 || p == hotline.PartFacts {
+			return nil, fmt.Errorf("--withhold %q: write observations, text, or both", name)
+		}
+		parts = append(parts, p)
+	}
+	if parts == nil && (r.withhold != nil || r.despite) {
+		return nil, fmt.Errorf("--withhold names no part: write observations, text, or both")
+	}
+	return parts, nil
 }
 
 func (r *dossierFlags) printSummary(w io.Writer, sum *audit.Dossier) error {
@@ -94,6 +120,9 @@ func (r *dossierFlags) printSummary(w io.Writer, sum *audit.Dossier) error {
 	_, err := fmt.Fprintf(w,
 		"%s case %s by %d exports: %d entries with their proofs, %d statements, %d sealed bodies disclosed, %d not\n",
 		what, sum.Case, sum.Exports, sum.Entries, sum.Statements, sum.Disclosed, sum.Sealed)
+	if err == nil && sum.InPart > 0 {
+		_, err = fmt.Fprintf(w, "Parts of %d disclosed bodies are withheld: bodies.txt names them.\n", sum.InPart)
+	}
 	if err != nil || sum.Reworded == "" {
 		return err
 	}

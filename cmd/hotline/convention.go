@@ -26,7 +26,7 @@ func newConventionCmd(a *app) *cobra.Command {
 type proposalFlags struct {
 	name, profile, amend, scale, validFrom, overlap, depositary        string
 	parties, remove, observers, speakers, reserve, settings, questions []string
-	always, amends, signers, secretariat, technical, accede            []string
+	always, amends, signers, secretariat, technical, advisers, accede  []string
 	witnesses, suite                                                   uint64
 }
 
@@ -49,6 +49,8 @@ func (f *proposalFlags) add(cmd *cobra.Command) {
 		"CODE: a new member that sends tests and exercises, and takes no other statements (suite 2; repeat)")
 	flags.StringArrayVar(&f.technical, "technical", nil,
 		"CODE: a new member, such as a response team, that gives and takes information, reports and evidence alone (suite 2; repeat)")
+	flags.StringArrayVar(&f.advisers, "adviser", nil,
+		"CODE: a new member, such as an expert or a court, that reads only cases to which a party admits it (suite 3; repeat)")
 	flags.StringArrayVar(&f.reserve, "reserve", nil,
 		"CODE=automatic-alert or CODE=line-test: a party's reservation (repeat)")
 	flags.StringVar(&f.amend, "amend", "", "share of the parties that must sign an amendment (2/3 in version 1)")
@@ -76,7 +78,7 @@ func (f *proposalFlags) proposal(cmd *cobra.Command) (*ceremony.Proposal, error)
 	p := &ceremony.Proposal{Name: f.name, Profile: f.profile, Settings: f.settings, Questions: f.questions,
 		Always: f.always, Suite: f.suite,
 		Remove: partyCodes(f.remove), Observers: partyCodes(f.observers), Speakers: partyCodes(f.speakers),
-		Secretariat: partyCodes(f.secretariat), Technical: partyCodes(f.technical),
+		Secretariat: partyCodes(f.secretariat), Technical: partyCodes(f.technical), Advisers: partyCodes(f.advisers),
 		Depositary: hotline.Party(f.depositary)}
 	for list, texts := range map[*[]ceremony.PartyRoot][]string{&p.Parties: f.parties, &p.Accede: f.accede} {
 		for _, text := range texts {

@@ -47,7 +47,8 @@ func (s *session) documents() any {
 			officers = append(officers, of)
 		}
 		pages = append(pages, map[string]any{"party": p, "observer": c.Observes(p), "number": d.Number,
-			"issued": int64(d.Issued), "generation": d.Generation,
+			"adviser": c.Advises(p),
+			"issued":  int64(d.Issued), "generation": d.Generation,
 			"nodes": len(d.Nodes), "officers": officers})
 	}
 	return map[string]any{"convention": c.ID.String(), "in_force": c.Version, "versions": versions,

@@ -20,7 +20,7 @@ import (
 var topLevelCommands = map[hotline.Kind]string{hotline.KindDetection: "adopt", hotline.KindAssessment: "assess",
 	hotline.KindInquiry: "inquire",
 	hotline.KindReply:   "reply", hotline.KindRetract: "retract", hotline.KindQuestion: "ask",
-	hotline.KindPosition: "position"}
+	hotline.KindPosition: "position", hotline.KindAdmission: "admit", hotline.KindFinding: "finding"}
 
 // newFormCmds returns a command for each form: the top-level ones in verbs, and send with the rest.
 func newFormCmds(a *app) []*cobra.Command {

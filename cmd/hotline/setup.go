@@ -52,6 +52,8 @@ func newSetupCmd(a *app) *cobra.Command {
 	flags.StringVar(&given.Profile, "profile", "",
 		"deadlines of a new convention: crisis (minutes) or standard (hours)")
 	flags.Uint64Var(&given.Suite, "suite", 0, "forms of a new convention: 2 where a party has no nodes")
+	flags.StringArrayVar(&given.Advisers, "adviser", nil,
+		"CODE: a member of a new convention that only advises on cases to which a party admits it (repeat)")
 	flags.StringVar(&given.RootKey, "root-key", "", "file of the root key, where it is not DIR/root.key any more")
 	flags.StringVar(&given.Spare, "spare", "",
 		"folder on a second medium: make a spare copy of the root key there, or test the one that is there")

@@ -23,13 +23,15 @@ import (
 func newShowCmd(a *app) *cobra.Command {
 	var disclose, disclosed, documents, format string
 	var abuse abuseOptions
+	var withhold withholding
 	cmd := &cobra.Command{
 		Use:   "show ID | show --disclosed FILE",
 		Short: "Show a statement, its place in the log, and its receipts",
 		Long: "ID is the whole id, or at least 8 of its first digits if no other statement's id begins so; the group resolves it.\n\n" +
 			"--disclose writes the opened body with its blind to a file, which proves the text of this one statement to a reader without a\n" +
 			"key. --disclosed checks such a file: that this is the body that the author committed to, and, if there are documents, that\n" +
-			"the author signed it. It asks no node and needs no key.\n\n" +
+			"the author signed it. It asks no node and needs no key. Under suite 3, --withhold leaves parts out of the file: the\n" +
+			"observations (traffic, indicators, networks, files), the text (with title and ticket number), or both.\n\n" +
 			"--format prints the indicators, facts and text of an alert as a STIX 2.1 bundle or a MISP event, with its TLP label.\n" +
 			"A retracted alert is printed as a newer, revoked version: import it to end the detection.\n\n" +
 			"--format xarf prints an abuse report in XARF 4 for the provider of each observed source, one on each line. It names\n" +
@@ -39,6 +41,7 @@ func newShowCmd(a *app) *cobra.Command {
 	cmd.PreRunE = checkIDs
 	cmd.ValidArgsFunction = a.completeID(a.newestIDs)
 	cmd.Flags().StringVar(&disclose, "disclose", "", "write the body and its proof to this file")
+	withhold.register(cmd)
 	cmd.Flags().StringVar(&disclosed, "disclosed", "", "check the body in this file")
 	cmd.Flags().StringVar(&documents, "documents", "", "with --disclosed: directory of the convention and directories")
 	cmd.Flags().StringVar(&format, "format", "", "print an alert or an inquiry for another tool: stix, misp or xarf")
@@ -51,7 +54,7 @@ func newShowCmd(a *app) *cobra.Command {
 			return err
 		}
 		if disclose != "" {
-			return s.disclose(v, st, disclose)
+			return s.disclose(v, st, disclose, &withhold)
 		}
 		if format != "" {
 			return s.writeFormat(ctx, v, st, format, abuse)
@@ -68,6 +71,9 @@ func newShowCmd(a *app) *cobra.Command {
 		}
 		if format != indicators.XARF && abuse != (abuseOptions{}) {
 			return usage("--reporter and --source apply only to --format xarf: leave them out")
+		}
+		if err := withhold.parse(disclose != ""); err != nil {
+			return err
 		}
 		if documents != "" && disclosed == "" {
 			return usage("--documents applies only to --disclosed FILE: leave it out")
@@ -115,6 +121,15 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement) error {
 	if len(v.PassedOn) > 0 {
 		result["passed_on"] = view.Plain(v.PassedOn)
 	}
+	if a, ok := body.(*hotline.Admission); ok {
+		proofs := map[string]string{}
+		for _, e := range a.Excerpts {
+			if in, err := hotline.Parse(e.Statement); err == nil {
+				proofs[in.ID.String()] = s.Profile().Proof(in)
+			}
+		}
+		result["excerpt_signatures"] = proofs
+	}
 	if in := st.Carried(); in != nil {
 		header := view.Plain(in.Header).(map[string]any)
 		delete(header, "disposition") // an assessment has no disposition
@@ -124,7 +139,7 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement) error {
 }
 
 // disclose writes a file with which a third person can verify this statement's body.
-func (s *session) disclose(v *desk.ShowView, st *hotline.Statement, path string) error {
+func (s *session) disclose(v *desk.ShowView, st *hotline.Statement, path string, withhold *withholding) error {
 	if len(v.Blind) != 32 {
 		return officer.Refuse(hotline.CodeUnreadable,
 			"ask an officer whose role reads bodies: hotline documents lists the roles",
@@ -134,11 +149,19 @@ func (s *session) disclose(v *desk.ShowView, st *hotline.Statement, path string)
 		return err
 	}
 	sealed := st.SealedPart()
-	if err := keys.Write(path, audit.Disclose(sealed.Raw, v.Blind, v.Body).Encode()); err != nil {
+	d, err := audit.Disclose(sealed.Raw, v.Blind, v.Body).Without(withhold.parts, withhold.despite)
+	if err != nil {
+		return usage("%v", err)
+	}
+	if err := keys.Write(path, d.Encode()); err != nil {
 		return err
 	}
-	return s.show(map[string]string{"disclosed": sealed.ID.String(), "file": path}, func(w io.Writer) {
-		fmt.Fprintf(w, "%s holds the text of %s %s; hotline show --disclosed %s checks it\n", path,
+	result, what := map[string]any{"disclosed": sealed.ID.String(), "file": path}, "the text of %s %s"
+	if parts := d.Withheld(); parts != nil {
+		result["withheld"], what = view.Plain(parts), "%s %s without its "+audit.JoinParts(parts)
+	}
+	return s.show(result, func(w io.Writer) {
+		fmt.Fprintf(w, "%s holds "+what+"; hotline show --disclosed %s checks it\n", path,
 			sealed.Header.Kind, sealed.ID.Short(), strict.Shell(path))
 	})
 }
@@ -149,7 +172,7 @@ func (a *app) checkDisclosure(path, documents string) error {
 	if err != nil {
 		return err
 	}
-	_, st, body, err := audit.ParseDisclosure(text)
+	d, st, body, err := audit.ParseDisclosure(text)
 	if err != nil {
 		return err
 	}
@@ -166,9 +189,13 @@ func (a *app) checkDisclosure(path, documents string) error {
 	}
 	result := map[string]any{"header": view.Plain(st.Header), "id": st.ID.String(),
 		"body": view.PlainBody(body), "signatures": proof, "commitment": "verified"}
+	if parts := d.Withheld(); parts != nil {
+		result["withheld"] = view.Plain(parts)
+	}
 	return a.show(result, func(w io.Writer) {
 		p := a.newPrinter(w)
 		p.WriteStatement(s.Documents, st, body)
+		p.WriteRows(p.Formatter().Fields().AddWithheld(d.Withheld()).Rows...)
 		p.Field("commitment", p.Say("committed"))
 		if documents == "" {
 			p.Field("signatures", p.Say("unchecked", "documents", "--documents"))

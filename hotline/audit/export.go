@@ -82,7 +82,11 @@ func Disclose(statement, blind, body []byte) *Disclosure {
 }
 
 // ParseDisclosure parses a disclosure file. It checks the body against the commitment, but not the
-// statement's signatures. The errors have the codes of SPEC §10.1.
+// statement's signatures. Fields of the parts that Disclosure.Withheld lists are zero.
+// The errors have the codes of SPEC §10.1.
 func ParseDisclosure(b []byte) (*Disclosure, *hotline.Statement, hotline.Body, error) {
 	return export.ParseDisclosure(b)
 }
+
+// JoinParts returns the names of parts of a body for a sentence, as in "observations and text".
+func JoinParts(parts []hotline.BodyPart) string { return export.JoinParts(parts) }

@@ -126,12 +126,12 @@ func (rl *relay) sendViaOthers(ctx context.Context, o lateStatement, attempt int
 		return
 	}
 	q := &link.Question{Envelope: raw}
-	if supportsKind(rl.store, rl.now(), hotline.KindPassedOn) {
+	if supportsKind(rl.store, rl.now(), hotline.KindPassedOn) && !rl.advises(rl.party) {
 		q.Statement = &o.id
 	}
 	var others []hotline.Party
 	for _, p := range rl.peers() {
-		if p.Party != o.to {
+		if p.Party != o.to && !rl.advises(p.Party) {
 			others = append(others, p.Party)
 		}
 	}
@@ -155,6 +155,16 @@ func (rl *relay) sendViaOthers(ctx context.Context, o lateStatement, attempt int
 			return
 		}
 	}
+}
+
+// advises reports whether p is an adviser. An adviser must not learn who writes to whom, so it is
+// asked to relay nothing, and it takes no passed-on statement.
+func (rl *relay) advises(p hotline.Party) (is bool) {
+	rl.store.View(func(s *ledger.State) {
+		c := s.Convention(rl.now())
+		is = c != nil && c.Advises(p)
+	})
+	return is
 }
 
 // supportsKind reports whether the convention in force at time t has statements of kind k.

@@ -39,8 +39,9 @@ func (c *checker) checkGroup() {
 	if len(versions) > 1 {
 		c.add(MixedVersions, nil, "the nodes differ: %s", list(builds))
 	}
-	observer := c.Directory != nil && c.Convention != nil && c.Convention.Observes(c.Directory.Party)
-	if len(mute) > 0 && !observer {
+	neverPaged := c.Directory != nil && c.Convention != nil &&
+		(c.Convention.Observes(c.Directory.Party) || c.Convention.Advises(c.Directory.Party))
+	if len(mute) > 0 && !neverPaged {
 		f := c.add(NoChannel, mute,
 			"no page channel is configured on %s: while such a node leads, only an open console wakes people",
 			list(mute))
@@ -122,7 +123,9 @@ func (c *checker) checkLines() {
 	for _, n := range c.Nodes {
 		if n.Name == carrier {
 			for _, l := range n.Lines {
-				byState[l.State], down[l.Party] = append(byState[l.State], string(l.Party)), true
+				if !c.advisory(l.Party) {
+					byState[l.State], down[l.Party] = append(byState[l.State], string(l.Party)), true
+				}
 			}
 		}
 	}
@@ -135,7 +138,7 @@ func (c *checker) checkLines() {
 	for _, n := range c.Nodes {
 		var parties []string
 		for _, l := range n.Lines {
-			if !down[l.Party] {
+			if !down[l.Party] && !c.advisory(l.Party) {
 				parties = append(parties, string(l.Party))
 			}
 		}
@@ -168,4 +171,10 @@ func (c *checker) checkFaults() {
 	for _, f := range order {
 		c.add(f.code, nodes[f], "%s: %s", list(nodes[f]), f.text)
 	}
+}
+
+// advisory reports whether p is an adviser. No warning travels on the line to one, and an adviser
+// need not keep its nodes running.
+func (c *checker) advisory(p hotline.Party) bool {
+	return c.Convention != nil && c.Convention.Advises(p)
 }

@@ -25,6 +25,9 @@ var jobs = []job{
 	{hotline.ActAlert, "set the ladder or ratify an alert (authority)", hotline.KindLadder.Rules().Authors, Degraded},
 }
 
+// advise is the only job of an adviser.
+var advise = job{hotline.ActInform, "give a finding (authority)", hotline.KindFinding.Rules().Authors, Degraded}
+
 // active reports whether an officer can work at t. Nodes disconnect a key as soon as a directory
 // revokes it, whatever the date of the revocation.
 func active(o *hotline.Officer, t hotline.Time) bool { return o.Revoked == 0 && o.InForce(t) }
@@ -45,6 +48,12 @@ func staffed(officers []hotline.Officer, signers [][]hotline.Role, t hotline.Tim
 
 // unstaffed returns our jobs that no officers can do at t.
 func (c *checker) unstaffed(t hotline.Time) (list []job) {
+	if c.Convention.Advises(c.Directory.Party) {
+		if !staffed(c.Directory.Officers, advise.signers, t) {
+			return []job{advise}
+		}
+		return nil
+	}
 	for _, j := range jobs {
 		if c.Convention.May(c.Directory.Party, j.act) && !staffed(c.Directory.Officers, j.signers, t) {
 			list = append(list, j)
@@ -161,7 +170,8 @@ func (c *checker) checkOtherParties() {
 	term := hotline.Time(c.Convention.Terms.Contacts)
 	for _, d := range append([]*hotline.Directory{c.Directory}, c.Others...) {
 		known[d.Party] = true
-		if !c.Convention.May(d.Party, hotline.ActSpeak) {
+		if !c.Convention.May(d.Party, hotline.ActSpeak) || c.Convention.Advises(d.Party) ||
+			c.Convention.Advises(c.Directory.Party) {
 			continue
 		}
 		if d != c.Directory && !staffed(d.Officers, jobs[0].signers, c.Now) {

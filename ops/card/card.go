@@ -46,7 +46,7 @@ func (d *Deck) Pick(args []string) ([]Card, error) {
 	if len(args) == 0 {
 		cards := []Card{d.dutyCard()}
 		for _, p := range d.Docs.Parties() {
-			if c := d.convention(); p != d.Self && c.Member(p) != nil && !c.Observes(p) {
+			if c := d.convention(); p != d.Self && c.Member(p) != nil && !c.Observes(p) && !c.Advises(p) {
 				cards = append(cards, d.outageCard(p))
 			}
 		}

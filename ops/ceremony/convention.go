@@ -324,6 +324,7 @@ type memberText struct {
 	Observer     bool     `toml:"observer"`
 	Secretariat  bool     `toml:"secretariat,omitempty"`
 	Technical    bool     `toml:"technical,omitempty"`
+	Adviser      bool     `toml:"adviser,omitempty"`
 	Acceded      bool     `toml:"acceded,omitempty" comment:"Joined by accession: no vote until an amendment confirms the member."`
 	Reservations []string `toml:"reservations" comment:"automatic-alert: its group sends none; line-test: its pairs run none."`
 	Fingerprint  string   `toml:"fingerprint"`
@@ -381,7 +382,7 @@ func (d *ConventionDraft) encode(head string) ([]byte, error) {
 			return nil, fmt.Errorf("root key of %s: %w", m.Party, err)
 		}
 		t.Parties = append(t.Parties, memberText{Party: string(m.Party), Observer: m.Observer,
-			Secretariat: m.Secretariat, Technical: m.Technical, Acceded: m.Acceded,
+			Secretariat: m.Secretariat, Technical: m.Technical, Adviser: m.Adviser, Acceded: m.Acceded,
 			Reservations: notNil(m.Reservations),
 			Fingerprint:  oneLine(m.Root.Fingerprint()), Root: string(root)})
 	}
@@ -479,7 +480,7 @@ func (t *conventionText) members() (list []hotline.Member, err error) {
 		}
 		list = append(list, hotline.Member{Party: hotline.Party(strict.Party(m.Party)), Root: root,
 			Observer:    m.Observer,
-			Secretariat: m.Secretariat, Technical: m.Technical, Acceded: m.Acceded,
+			Secretariat: m.Secretariat, Technical: m.Technical, Adviser: m.Adviser, Acceded: m.Acceded,
 			Reservations: orNil(m.Reservations)})
 	}
 	return list, nil

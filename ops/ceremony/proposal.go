@@ -22,6 +22,7 @@ type Proposal struct {
 	// Secretariat names new members that exchange TEST and EXERCISE statements alone.
 	Secretariat []hotline.Party
 	Technical   []hotline.Party // new members that give and take information alone
+	Advisers    []hotline.Party // new members that advise on cases to which a party admits them
 	Reserve     []Reservation
 	Depositary  hotline.Party // "": that of the version before
 	// Accede names new members that join by their own signature and that of the depositary. Any
@@ -184,13 +185,14 @@ func (p *Proposal) applyMembers(c *hotline.Convention) error {
 	if err := p.applyRoles(c); err != nil {
 		return err
 	}
-	for _, code := range slices.Concat(p.Secretariat, p.Technical) {
+	for _, code := range slices.Concat(p.Secretariat, p.Technical, p.Advisers) {
 		m := c.Member(code)
 		if m == nil {
 			return unknownPartyError(code)
 		}
 		m.Secretariat = m.Secretariat || slices.Contains(p.Secretariat, code)
 		m.Technical = m.Technical || slices.Contains(p.Technical, code)
+		m.Adviser = m.Adviser || slices.Contains(p.Advisers, code)
 	}
 	for _, r := range p.Reserve {
 		m := c.Member(r.Party)

@@ -167,7 +167,7 @@ func (i *instrument) loadStep(ctx context.Context, b *codebook.Book, id hotline.
 	}
 	x := &step{Ours: st.Header.From == i.Party(), Item: &v.Item, view: v, st: st, body: body}
 	x.Letter = newStatementCard(st.ID, &st.Header, body,
-		newFields(b).AddContent(&st.Header, body).AddProofs(i.Documents, v, st))
+		newFields(b).AddContent(&st.Header, body).AddExcerpts(i.Documents, body).AddProofs(i.Documents, v, st))
 	x.Letter.Retracted = i.retracted(st.InCase(), st.Header.From, st.ID)
 	x.Letter.Fields = slices.DeleteFunc(x.Letter.Fields, func(row view.Row) bool {
 		if !slices.Contains(proofLabels, row.Label) && row.Label != "" {

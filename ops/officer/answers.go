@@ -202,6 +202,11 @@ func (a Answers) setField(v reflect.Value, name string) (err error) {
 		*to = slices.Compact(*to)
 	case *hotline.Time:
 		*to, err = a.time(name)
+	case *hotline.Party:
+		var list []hotline.Party
+		if list, err = a.parties(name); err == nil {
+			*to = list[0]
+		}
 	case *[]hotline.Party:
 		*to, err = a.parties(name)
 		*to = partySet(*to)

@@ -126,6 +126,11 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 	if err := s.completeBody(ctx, m, named); err != nil {
 		return nil, err
 	}
+	if b, ok := m.Body.(*hotline.Admission); ok && b.Validate() == nil {
+		if err := s.admit(ctx, m, b, a); err != nil {
+			return nil, err
+		}
+	}
 	m.noteUnlisted()
 	if err := m.Body.Validate(); err != nil && m.Kind != hotline.KindDetection {
 		// A detection is exempt, because its hit is only set below.
@@ -250,7 +255,7 @@ func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message
 				"no-question", "id", st.ID.Short(), "kind", h.Kind)
 		}
 		m.To = s.Reachable(slices.DeleteFunc(append(slices.Clone(h.To), h.From),
-			func(p hotline.Party) bool { return p == s.Party() }))
+			func(p hotline.Party) bool { return p == s.Party() || s.Convention().Advises(p) }))
 	case OwnLog:
 		i := slices.IndexFunc(v.Late, func(late desk.LateView) bool {
 			return late.Subject == st.ID && late.Reason == ""

@@ -93,6 +93,13 @@ var Forms = []Form{
 		"The evidence names a file by its SHA-256, its size and its TLP label. An attached file follows, sealed to the\n" +
 			"readers of the evidence: hotline file list shows the arrived part. A file under --named stays on this machine.",
 		Everyone},
+	{hotline.KindAdmission, "STATEMENT", "Let an adviser read one case and give a finding on it",
+		"The adviser gets the statements of the case that all parties of STATEMENT have read, without their observations unless\n" +
+			"--withhold says otherwise. Those parties are told, and see what was passed on. Another party's statement labelled RED or\n" +
+			"AMBER+STRICT is never passed on. Run the command again to pass on later statements. Nothing can be taken back.",
+		Everyone},
+	{hotline.KindFinding, "ADMISSION", "Give, as the authority of an adviser, your finding on a case",
+		"The finding goes to every party that has the admission. It binds no one.", Everyone},
 	{hotline.KindRetract, "STATEMENT",
 		"Take back an own statement, towards all of its addressees; it stays in every log",
 		"A party that the assessment names and that was not told yet must still be told, if need be by the automatic alert. To end that duty,\n" +
@@ -123,7 +130,8 @@ func (f *Form) Fields() []Field {
 	var list []Field
 	add := func(when bool, name, usual, help string) {
 		if when {
-			many := name == "to" && f.Kind != hotline.KindText || name == "notify" || name == "answer"
+			many := name == "to" && f.Kind != hotline.KindText || name == "notify" || name == "answer" ||
+				name == "withhold"
 			list = append(list, Field{Name: name, Default: usual, Help: help, Many: many, Commas: many})
 		}
 	}
@@ -134,6 +142,8 @@ func (f *Form) Fields() []Field {
 	add(f.Kind == hotline.KindEvidence, "to", "", "other addressees than the parties that have the statement")
 	add(f.Kind == hotline.KindEvidence, "named", "",
 		"file that stays on this machine: the evidence names it by its hash")
+	add(f.Kind == hotline.KindAdmission, "withhold", "",
+		"parts that the adviser does not get: observations (the default), text, both, or nothing")
 	add(chosen, "status", "", status+"; default: that of the case, or ACTUAL")
 	if f.To != OwnLog {
 		add(true, "tlp", "AMBER",
@@ -178,7 +188,7 @@ func seatHelp(k hotline.Kind) string {
 func bodyFields(body reflect.Type, list []Field) []Field {
 	for i := range body.NumField() {
 		f := body.Field(i)
-		if f.Type == reflect.TypeFor[*hotline.Hit]() || slices.Contains(unasked, f.Name) {
+		if f.Type == reflect.TypeFor[*hotline.Hit]() || f.Name == "Excerpts" || slices.Contains(unasked, f.Name) {
 			continue
 		}
 		if inner, ok := factsType(f.Type); ok {
@@ -270,6 +280,7 @@ var answerHelps = map[string]string{
 	"share":        "share of all parties that the proposal needs, as 2/3",
 	"record":       "begin of the record of duties, as 2026-01-31T12:00:00Z; default: 90 days ago",
 	"choice":       "option that your party chooses: its number or its words",
+	"adviser":      "code of the adviser: hotline documents lists the members",
 	"attached":     "file on this machine that follows the evidence, sealed to its readers",
 }
 

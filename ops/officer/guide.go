@@ -263,6 +263,11 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 		if of, ok := g.Body.(*hotline.Question); ok {
 			q.Choices = optionsOf(of)
 		}
+	case "adviser":
+		q.Choices = s.adviserChoices()
+	case "withhold":
+		q.Usual = withholdWords[:1]
+		q.Choices = append(codeChoices("label", withholdWords[:2]), Choice{Answer: withholdWords[2], Text: "write.nothing"})
 	case "always":
 		q.Choices = []Choice{}
 		for _, item := range s.Convention().Always {

@@ -177,13 +177,18 @@ func (s *Composer) seal(h *hotline.Header, body []byte) ([]byte, error) {
 		case hotline.CodeStatus:
 			return nil, Say(code, "leave it out", "party-secretariat", "party", p)
 		case hotline.CodeNoPart:
+			if c.Advises(p) {
+				return nil, Say(code, "hotline admit STATEMENT passes it on afterwards", "party-adviser", "party", p)
+			}
 			return nil, Say(code, "leave it out", "party-no-part", "party", p)
 		}
 		readers = append(readers, seal.Recipient{Party: string(p), Key: directory.Sealing})
 	}
-	payload, commitment, err := seal.SealBody(body, hotline.BodyContext(h.Convention, h.From, h.Status), readers)
-	h.Commitment = commitment
-	return payload, err
+	payload, blind, err := seal.SealBlinded(body, hotline.BodyContext(h.Convention, h.From, h.Status), readers)
+	if err != nil {
+		return nil, err
+	}
+	return payload, c.Commit(h, blind, body)
 }
 
 // partySet returns the parties of a list once each, sorted.

@@ -177,6 +177,7 @@ func collectParts(d *view.Draft, list []view.Draft) {
 func hasSameContent(d *view.Draft, h *hotline.Header, body hotline.Body) bool {
 	a := d.Statement.Header
 	a.Issued, a.Detected, a.Commitment, a.Peer, a.Directory = h.Issued, h.Detected, h.Commitment, h.Peer, h.Directory
+	a.Parts = h.Parts
 	return reflect.DeepEqual(&a, h) && reflect.DeepEqual(d.Body, body)
 }
 
@@ -184,7 +185,7 @@ func hasSameContent(d *view.Draft, h *hotline.Header, body hotline.Body) bool {
 // fields that follow from the addressees.
 func differsOnlyInAddressees(d *view.Draft, x *view.Draft) bool {
 	a, b := d.Statement.Header, x.Statement.Header
-	a.To, a.Commitment, a.Peer = b.To, b.Commitment, b.Peer
+	a.To, a.Commitment, a.Parts, a.Peer = b.To, b.Commitment, b.Parts, b.Peer
 	return len(a.To) > 0 && d.Statement.Signed == x.Statement.Signed && reflect.DeepEqual(a, b) &&
 		reflect.DeepEqual(d.Body, x.Body)
 }

@@ -100,7 +100,8 @@ func (s *Profile) MaySign(f *Form) bool {
 	rules := f.Kind.Rules()
 	c := s.Convention()
 	return s.Self.Has(rules.Authors[0]...) && rules.Suite <= c.Suite &&
-		c.Excludes(s.Party(), &hotline.Header{Kind: f.Kind}) == ""
+		c.Excludes(s.Party(), &hotline.Header{Kind: f.Kind, From: s.Party(), Case: &hotline.CaseID{}}) == "" &&
+		(f.Kind != hotline.KindAdmission || len(s.adviserChoices()) > 0)
 }
 
 // addresseeChoices lists the parties to which a kind can go.

@@ -145,7 +145,7 @@ func (s *Composer) markContents(ctx context.Context, read []*contentGroup) error
 // commonPart returns a header without the fields that differ between copies of one message. Alerts
 // each open their own case, so their case is removed too.
 func commonPart(h hotline.Header) hotline.Header {
-	h.Issued, h.Detected, h.Assessed, h.Commitment = 0, 0, 0, [32]byte{}
+	h.Issued, h.Detected, h.Assessed, h.Commitment, h.Parts = 0, 0, 0, [32]byte{}, nil
 	h.Peer, h.Cause, h.Directory, h.ConventionVersion = nil, 0, 0, 0
 	switch h.Kind {
 	case hotline.KindAlert, hotline.KindAutomaticAlert, hotline.KindAssessment:

@@ -57,7 +57,7 @@ func (s *Reader) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
 			list = append(list, Subject{it, nil})
 		}
 	}
-	if f.Kind == hotline.KindEvidence {
+	if f.Kind == hotline.KindEvidence || f.Kind == hotline.KindAdmission {
 		list = onePerCase(list)
 	}
 	return list, nil
@@ -187,8 +187,11 @@ func (f *Form) acceptsSubject(it *desk.InboxItem, own bool) bool {
 		return !own && it.Kind == hotline.KindAssistanceRequest
 	case hotline.KindPosition:
 		return it.Kind == hotline.KindQuestion
-	case hotline.KindEvidence:
-		return it.Case != nil && it.Kind.Rules().Delivered && it.Kind.Rules().OpensAck
+	case hotline.KindFinding:
+		return it.Kind == hotline.KindAdmission
+	case hotline.KindEvidence, hotline.KindAdmission:
+		return it.Case != nil && it.Kind.Rules().Delivered && it.Kind.Rules().OpensAck ||
+			it.Kind == hotline.KindAdmission
 	case hotline.KindDispute:
 		return !own && it.Case != nil && it.Kind.Rules().OpensAck
 	case hotline.KindRetract:

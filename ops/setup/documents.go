@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -37,6 +38,9 @@ func (c *Ceremony) agreeOnConvention() error {
 
 func members(c *hotline.Convention) (list []string) {
 	for _, m := range c.Parties {
+		if m.Adviser {
+			m.Party += " (adviser)"
+		}
 		list = append(list, string(m.Party))
 	}
 	return list
@@ -76,6 +80,9 @@ func (c *Ceremony) draftFirstConvention(path string) error {
 	p.Parties = []ceremony.PartyRoot{own}
 	for _, r := range roots {
 		p.Parties = append(p.Parties, ceremony.PartyRoot{Party: hotline.Party(r.Name), Root: r.Signing})
+	}
+	for _, code := range c.Given.Advisers {
+		p.Advisers, p.Suite = append(p.Advisers, hotline.Party(code)), cmp.Or(c.Given.Suite, hotline.Suite3)
 	}
 	p.Begin(nil, c.time())
 	version, err := p.Version(nil)

@@ -21,6 +21,11 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 		r.Next = "Carry the folders of the officers to their machine, side by side: together they release alerts. An envelope is opened there with:\n\n    hotline --home HOME envelope read FILE"
 		return nil
 	}
+	if c.docs.Convention().Advises(c.party) {
+		c.People.Tell("    %s is an adviser: its lines are not tested.", c.party)
+		r.Next = "When a party admits you to a case, an officer finds the admission with:\n\n    hotline --home HOME inbox"
+		return nil
+	}
 	lines := c.testableParties()
 	if len(lines) == 0 {
 		c.People.Tell("    No other party has nodes, and so there is no line.")
@@ -64,7 +69,8 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 func (c *Ceremony) testableParties() []hotline.Party {
 	v := c.docs.Convention()
 	return slices.DeleteFunc(c.docs.Parties(), func(p hotline.Party) bool {
-		return p == c.party || !c.docs.Directory(p).KeepsLog() || v.Observes(p) || v.Member(p) == nil
+		return p == c.party || !c.docs.Directory(p).KeepsLog() || v.Observes(p) || v.Member(p) == nil ||
+			v.Advises(p)
 	})
 }
 

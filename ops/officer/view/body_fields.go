@@ -88,6 +88,7 @@ func (p *Fields) addValue(name, language string, value any) {
 			lines = append(lines, p.Fact("indicator", int(i.Type))+": "+p.Isolate(OneLine(i.Value)))
 		}
 		p.add(name, strings.Join(lines, "\n"))
+	case []hotline.Excerpt: // AddExcerpts has the documents to verify them
 	case hotline.Share:
 		p.addVerbatim(name, fmt.Sprintf("%d/%d", v.Num, v.Den))
 	case *hotline.Record:

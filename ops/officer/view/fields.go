@@ -83,8 +83,7 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 	if in := st.Carried(); in != nil {
 		p.addCarried(docs, h, in)
 	}
-	p.AddContent(h, body)
-	return p
+	return p.AddContent(h, body).AddExcerpts(docs, body)
 }
 
 // addReferences adds the ids that a header names.
@@ -336,6 +335,9 @@ func (p *Fields) AddMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowVi
 	}
 	if h.Kind == hotline.KindAutomaticAlert {
 		p.addRemark("automatic")
+	}
+	if h.Kind == hotline.KindFinding {
+		p.addRemark("finding")
 	}
 	if v != nil && len(v.Receipts) > 0 {
 		p.addRemark("receipt")

@@ -118,6 +118,9 @@ func PlainBody(b hotline.Body) any {
 	if !ok {
 		return nil
 	}
+	if a, ok := b.(*hotline.Admission); ok {
+		m["excerpts"] = plainExcerpts(a)
+	}
 	if facts := FactsOf(b); facts != nil {
 		m["facts"] = factWords(facts)
 	}

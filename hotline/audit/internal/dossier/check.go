@@ -56,6 +56,7 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
 	again := filepath.Join(tmp, "dossier")
+	opt.Withhold = nil // the stored bodies say what is withheld
 	d, err := build(ctx, again, id, exports, bodies, opt)
 	if err != nil {
 		return nil, err

@@ -121,6 +121,9 @@ func (d *builder) writeBodyIndex(w io.Writer) error {
 		switch {
 		case d.disclosed[st.ID] != nil:
 			what = "disclosed: " + name + ".json, and in words " + name + ".txt"
+			if parts := d.disclosed[st.ID].Withheld(); parts != nil {
+				what = export.JoinParts(parts) + " WITHHELD, the rest " + what
+			}
 		case st.Header.Kind.Rules().Sealed:
 			what = "sealed, not disclosed"
 		case st.Header.Kind == hotline.KindAutomaticAlert:
@@ -144,7 +147,11 @@ func (d *builder) writeReadme() error {
 		fmt.Fprintf(&b, "  exports/%-16s log of %s, generation %d, first %d entries%s\n", d.names[i],
 			h.Party, h.Generation, h.Size, describePart(h))
 	}
-	fmt.Fprintf(&b, readmeNot, d.sum.Statements, d.sum.Sealed+d.sum.Disclosed, d.sum.Sealed)
+	withheld := ""
+	if d.sum.InPart > 0 {
+		withheld = fmt.Sprintf(readmeWithheld, d.sum.InPart)
+	}
+	fmt.Fprintf(&b, readmeNot, d.sum.Statements, d.sum.Sealed+d.sum.Disclosed, d.sum.Sealed, withheld)
 	all := "exports/" + strings.Join(d.names, " exports/")
 	fmt.Fprintf(&b, readmeCheck, d.sum.Convention, all)
 	for _, name := range d.names {
@@ -194,7 +201,7 @@ What it does not show
   - That no entry of the case is hidden by a party from which nothing shown had to follow, unless the log of another
     party in this folder proves it. Other cases, and what was said without a case, are left out on purpose.
   - What sealed bodies say that nobody disclosed: of %d statements %d are sealed, and of %d of these the body is not here.
-  - When something truly happened: a time is the word of the log that gives it. What is provable, signatures of other
+%s  - When something truly happened: a time is the word of the log that gives it. What is provable, signatures of other
     parties bound; the chronology says so beside each entry.
   - That the convention is the right one. Compare its id, above, with one that you know from elsewhere.
   - What stands behind the last entry of an export.
@@ -207,6 +214,10 @@ them. Get the two programs from a source that you trust, not from the giver of t
 Run what follows in this folder.
 
 1. Nothing was changed since the folder was made (this alone proves nothing: whoever changes a file can change MANIFEST):
+`
+	readmeWithheld = `  - The withheld parts of %d disclosed bodies; bodies.txt names them. Observations are traffic, indicators, networks and
+    files; text is all that a person typed. What is shown is proven by itself, but a withheld part may qualify it.
+    The exports still hold the addresses of the members' own nodes, as every directory does.
 `
 	readmeCheck = `    sha256sum --quiet --check MANIFEST
 

@@ -29,6 +29,8 @@ type Dossier struct {
 	Statements int    `json:"statements"` // statements of the case
 	Disclosed  int    `json:"disclosed"`  // sealed bodies that are disclosed
 	Sealed     int    `json:"sealed"`     // sealed bodies that stay sealed
+	// InPart counts the disclosed bodies of which parts are withheld.
+	InPart int `json:"disclosed_in_part,omitempty"`
 	// Reworded lists, separated by spaces, the text files of a checked dossier whose wording
 	// differs because another version of this program wrote them.
 	Reworded string `json:"reworded,omitempty"`
@@ -200,9 +202,16 @@ func (d *builder) collectStatements() error {
 // readDisclosures adds the disclosed bodies, each of a statement of the case.
 func (d *builder) readDisclosures(files []string) error {
 	for _, name := range files {
-		given, st, says, err := export.ReadDisclosure(name)
+		given, st, _, err := export.ReadDisclosure(name)
 		if err != nil {
 			return err
+		}
+		if given, err = given.Without(d.opt.Withhold, d.opt.DespiteAddresses); err != nil {
+			return export.Unusable(name, "", "%v", err)
+		}
+		_, _, says, err := export.ParseDisclosure(given.Encode()) // the texts must show no more than the file
+		if err != nil {
+			return export.Unusable(name, "", "%v", err)
 		}
 		i := slices.IndexFunc(d.statements, func(x *hotline.Statement) bool { return x.ID == st.ID })
 		if i < 0 {
@@ -219,6 +228,7 @@ func (d *builder) readDisclosures(files []string) error {
 func (d *builder) writeBodyFiles() error {
 	for _, st := range d.statements {
 		says, err := st.OpenBody()
+		withheld := ""
 		if st.Header.Kind.Rules().Sealed {
 			given := d.disclosed[st.ID]
 			if given == nil {
@@ -230,13 +240,21 @@ func (d *builder) writeBodyFiles() error {
 				given.Encode()); err != nil {
 				return err
 			}
-			says, err = st.Disclose([32]byte(given.Blind), given.Body)
+			says, err = d.shown[st.ID], nil
+			if parts := given.Withheld(); parts != nil {
+				d.sum.InPart++
+				withheld = "\nWITHHELD: " + export.JoinParts(parts) + ". The author signed these too; they may be empty.\n"
+			}
+		} else if a := hotline.FindAddress(st.Payload); a != "" && !d.opt.DespiteAddresses &&
+			slices.Contains(d.opt.Withhold, hotline.PartObservations) {
+			return fmt.Errorf("%w: %s %s is not sealed and holds %q, which looks like an address: "+
+				"give --despite-addresses if it may be seen", export.ErrUnusable, st.Header.Kind, st.ID.Short(), a)
 		}
 		if err != nil {
 			return fmt.Errorf("%w: the body of statement %s: %w", export.ErrUnusable, st.ID.Short(), err)
 		}
 		if err := export.WriteFile(d.dir, path.Join(export.DirBodies, st.ID.String()+".txt"),
-			[]byte(render.BodyText(d.officers, st, says))); err != nil {
+			[]byte(render.BodyText(d.officers, st, says)+withheld)); err != nil {
 			return err
 		}
 	}

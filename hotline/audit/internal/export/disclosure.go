@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 )
@@ -13,8 +15,9 @@ const (
 	// MaxDisclosure limits the file of a disclosed body, in bytes.
 	MaxDisclosure = 256 << 10
 
-	// disclosureFormat is the only version of the file.
-	disclosureFormat = 1
+	// The formats of the file. A whole body keeps the first, which older programs read.
+	formatWhole = 1
+	formatParts = 2
 )
 
 // Disclosure is the file that shows one sealed body to a third person (SPEC §3.6): the signed
@@ -23,14 +26,49 @@ const (
 type Disclosure struct {
 	Format    uint64 `json:"format"`
 	Statement []byte `json:"statement"`
-	Blind     []byte `json:"blind"` // 32 bytes
-	Body      []byte `json:"body"`
+	Blind     []byte `json:"blind,omitempty"` // 32 bytes
+	Body      []byte `json:"body,omitempty"`
+	// Parts replaces Blind and Body if some parts of the body are withheld (SPEC §6.18).
+	Parts []hotline.ShownPart `json:"parts,omitempty"`
+}
+
+func (d *Disclosure) excerpt() *hotline.Excerpt {
+	return &hotline.Excerpt{Statement: d.Statement, Blind: d.Blind, Body: d.Body, Parts: d.Parts}
+}
+
+// Withheld lists the parts of the body that d does not show.
+func (d *Disclosure) Withheld() []hotline.BodyPart { return d.excerpt().Withheld() }
+
+// Without returns d without some parts of the body. If the observations are among them, it refuses
+// a rest that seems to hold an address, unless despiteAddresses is set.
+func (d *Disclosure) Without(parts []hotline.BodyPart, despiteAddresses bool) (*Disclosure, error) {
+	e, err := d.excerpt().Without(parts...)
+	if err != nil {
+		return nil, fmt.Errorf("%w: leave it sealed, or withhold nothing", err)
+	}
+	if address := e.Address(); address != "" && !despiteAddresses && slices.Contains(parts, hotline.PartObservations) {
+		return nil, fmt.Errorf("the text holds %q, which looks like an address: "+
+			"give --withhold observations,text, or --despite-addresses if it may be seen", address)
+	}
+	if e.Parts == nil {
+		return d, nil
+	}
+	return &Disclosure{Format: formatParts, Statement: e.Statement, Parts: e.Parts}, nil
+}
+
+// JoinParts returns the names of parts for a sentence.
+func JoinParts(parts []hotline.BodyPart) string {
+	var names []string
+	for _, p := range parts {
+		names = append(names, p.String())
+	}
+	return strings.Join(names, " and ")
 }
 
 // Disclose returns the disclosure of a statement. The caller must have checked that blind and body
 // fit its commitment.
 func Disclose(statement, blind, body []byte) *Disclosure {
-	return &Disclosure{Format: disclosureFormat, Statement: statement, Blind: blind, Body: body}
+	return &Disclosure{Format: formatWhole, Statement: statement, Blind: blind, Body: body}
 }
 
 // Encode returns the file.
@@ -42,15 +80,15 @@ func ParseDisclosure(b []byte) (d *Disclosure, st *hotline.Statement, says hotli
 	d = &Disclosure{}
 	in := json.NewDecoder(bytes.NewReader(b))
 	in.DisallowUnknownFields()
-	if err := in.Decode(d); err != nil || d.Format != disclosureFormat || len(d.Blind) != len([32]byte{}) ||
-		len(b) > MaxDisclosure {
+	err = in.Decode(d)
+	known := d.Format == formatWhole && len(d.Blind) == len([32]byte{}) || d.Format == formatParts && d.Parts != nil
+	if err != nil || !known || len(b) > MaxDisclosure {
 		return nil, nil, nil, hotline.Refuse(hotline.CodeMalformed,
 			"no disclosed statement; get the file again from its author")
 	}
-	if st, err = hotline.Parse(d.Statement); err != nil {
+	if st, says, err = d.excerpt().Open(); st == nil {
 		return nil, nil, nil, err
 	}
-	says, err = st.Disclose([32]byte(d.Blind), d.Body)
 	return d, st, says, err
 }
 

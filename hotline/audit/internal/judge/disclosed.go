@@ -11,7 +11,8 @@ type DisclosedBody struct {
 	Kind      string
 	Party     hotline.Party
 	Signers   string
-	Automatic string // id of the automatic alert that embeds the statement; "": none
+	Automatic string             // id of the automatic alert that embeds the statement; "": none
+	Withheld  []hotline.BodyPart // parts that Body lacks
 
 	st   *hotline.Statement
 	Body hotline.Body
@@ -26,11 +27,11 @@ func (r *Report) Disclose(dirs, files []string) error {
 	}
 	given, names := map[hotline.ID]*DisclosedBody{}, map[hotline.ID]string{}
 	for _, name := range files {
-		_, st, body, err := export.ReadDisclosure(name)
+		d, st, body, err := export.ReadDisclosure(name)
 		if err != nil {
 			return err
 		}
-		given[st.ID], names[st.ID] = &DisclosedBody{st: st, Body: body}, name
+		given[st.ID], names[st.ID] = &DisclosedBody{st: st, Body: body, Withheld: d.Withheld()}, name
 	}
 	officers, found := export.OfficerNames{}, map[hotline.ID]bool{}
 	for _, dir := range dirs {

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/audit/internal/judge"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -25,6 +26,15 @@ func Fields(b hotline.Body) []Field {
 // translatedFields returns the content of a body with the codes in the book's language.
 func translatedFields(book *codebook.Book, b hotline.Body) []Field {
 	return structFields(book, reflect.ValueOf(b).Elem())
+}
+
+// disclosedFields returns the content of a disclosed body, and names its withheld parts.
+func disclosedFields(book *codebook.Book, s *judge.DisclosedBody) []Field {
+	list := translatedFields(book, s.Body)
+	for _, p := range s.Withheld {
+		list = append(list, Field{"withheld", book.Label(p.String())})
+	}
+	return list
 }
 
 func structFields(book *codebook.Book, v reflect.Value) (list []Field) {
@@ -67,6 +77,10 @@ func formatValue(book *codebook.Book, name string, value any) string {
 		return strings.Join(words, ", ")
 	case []string:
 		return strings.Join(v, ", ")
+	case hotline.Party:
+		return string(v)
+	case []hotline.Excerpt:
+		return excerptLines(v)
 	case hotline.Share:
 		return fmt.Sprintf("%d/%d", v.Num, v.Den)
 	case *hotline.File:
@@ -79,6 +93,21 @@ func formatValue(book *codebook.Book, name string, value any) string {
 		return err.Error()
 	}
 	return string(text)
+}
+
+// excerptLines names the statements that an admission passed on.
+func excerptLines(list []hotline.Excerpt) string {
+	var lines []string
+	for _, e := range list {
+		if st, err := hotline.Parse(e.Statement); err == nil {
+			line := fmt.Sprintf("%s %s", st.Header.Kind, st.ID.Short())
+			if parts := e.Withheld(); parts != nil {
+				line += " without its " + export.JoinParts(parts)
+			}
+			lines = append(lines, line)
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // recordLines returns a line for the period of a record, and one for each duty.

@@ -25,7 +25,7 @@ func (w translator) functions() template.FuncMap {
 			return w.text("limit", string(l.Question), "parties", w.parties(l.Parties))
 		},
 		"heading": w.articleHeading, "delays": w.delays, "grounds": w.reasons, "outcomes": w.outcomes,
-		"fields": func(s judge.DisclosedBody) []Field { return translatedFields(w.book, s.Body) },
+		"fields": func(s judge.DisclosedBody) []Field { return disclosedFields(w.book, &s) },
 		"add":    func(a uint64, b int) uint64 { return a + uint64(b) },
 		"witnesses": func(l judge.Log) (list []hotline.Party) {
 			for _, w := range l.Witnesses {

@@ -144,7 +144,7 @@ func (k *Keyring) OpenStatement(st *hotline.Statement) (blind [32]byte, body []b
 	if blind, body, err = k.openSealed(st); err != nil {
 		return blind, nil, err
 	}
-	if _, err = hotline.DecodeBody(st.Header.Kind, body); err != nil {
+	if _, err = st.Disclose(blind, body); err != nil {
 		return blind, nil, err
 	}
 	return blind, body, nil

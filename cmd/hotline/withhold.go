@@ -1,0 +1,32 @@
+package main
+
+import (
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+)
+
+// withholding holds the flags that leave parts of a body out of a disclosure.
+type withholding struct {
+	words   []string
+	despite bool
+	parts   []hotline.BodyPart // set by parse
+}
+
+func (w *withholding) register(cmd *cobra.Command) {
+	cmd.Flags().StringSliceVar(&w.words, "withhold", nil, "with --disclose: leave out observations, text, or both")
+	cmd.Flags().BoolVar(&w.despite, "despite-addresses", false,
+		"with --withhold observations: disclose a text although it seems to hold an address")
+}
+
+func (w *withholding) parse(discloses bool) (err error) {
+	switch {
+	case w.words != nil && len(w.words) == 0: // as from an unset shell variable
+		return usage("--withhold names no part: write observations, text, or both")
+	case w.words != nil && !discloses, w.despite && w.words == nil:
+		return usage("--withhold needs --disclose FILE, and --despite-addresses needs --withhold")
+	}
+	w.parts, err = officer.ParseWithheld(w.words)
+	return err
+}
