@@ -56,8 +56,9 @@ func newDetectCmd(a *app) *cobra.Command {
 				return usage("--%s does not apply to a feed: give it to hotline adopt KEY", name)
 			}
 		}
+		given := answersFromFlags(cmd)
 		switch {
-		case f.from == "" && len(args) == 0 && answersFromFlags(cmd).Text("text") != "":
+		case f.from == "" && len(args) == 0 && given.Text("text")+given.Text("observation") != "":
 			return form.Check("", answersFromFlags(cmd))
 		case f.from == "" || answersFromFlags(cmd).Text("text") != "" || len(args) != 1:
 			return usage("give either --text, or --from and a file")

@@ -174,6 +174,9 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	}
 	h, p := m.Header(), s.newPrinter(s.err)
 	p.WriteCautions(m.Hit, m.Body)
+	for _, text := range m.Remarks(p.Book) {
+		writeSentence(p, text)
+	}
 	writeSentence(p, s.Reader().Voteless(ctx, p.Book, &h))
 	if m.Cosigner != nil {
 		h.Authors = []keys.ID{s.Self.Key.ID(), m.Cosigner.Key.ID()}
@@ -243,6 +246,9 @@ func addAnswerFlags(cmd *cobra.Command, f *officer.Form) {
 		default:
 			flags.String(x.Name, x.Default, x.Help)
 		}
+		if x.Name == "observation" {
+			flags.String(rowsFileFlag, "", "file with rows, addresses or a table with a header; -: standard input")
+		}
 	}
 }
 
@@ -256,6 +262,7 @@ func answersFromFlags(cmd *cobra.Command) officer.Answers {
 			given[f.Name] = []string{f.Value.String()}
 		}
 	})
+	delete(given, rowsFileFlag) // readRowsFile has made it an observation
 	return given
 }
 

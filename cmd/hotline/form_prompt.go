@@ -38,7 +38,7 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, about string,
 		}
 		st := u.Whole()
 		fmt.Fprintln(p)
-		p.WriteStatement(s.Documents, st, u.Body)
+		p.WritePrepared(s.Documents, st, u.AddTo)
 		p.WriteMeaning(&st.Header, u.Body, nil)
 		s.writeReaders(ctx, p, &st.Header, hit)
 		answer, err := s.promptLine(p.Say("confirm", "kind", p.Kind(f.Kind), "officer", s.Self.Name) +
@@ -154,6 +154,9 @@ func (s *session) promptQuestion(p *terminal.Sheet, q *officer.Question) ([]stri
 		answer, err := s.promptLine(promptText(p, q))
 		if err != nil {
 			return nil, err
+		}
+		if q.Name == "observation" && answer != "" {
+			return s.promptRows(answer)
 		}
 		list, wrong := parseAnswer(q, answer)
 		switch {

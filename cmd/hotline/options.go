@@ -60,7 +60,7 @@ func normalizerFor(option string) func(string) (string, error) {
 // normalizeFlags normalises the value of every flag that is set. "--text -" is read from in. For
 // each time without a zone, it writes the assumed zone to notes.
 func normalizeFlags(cmd *cobra.Command, in io.Reader, notes io.Writer) error {
-	var all []error
+	all := []error{readRowsFile(cmd, in)}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		read := normalizerFor(f.Name)
 		if read == nil || f.Name == "from" && cmd.Name() == "detect" {

@@ -194,9 +194,15 @@ func (w *watch) printFacts(ctx context.Context, e *desk.Event) {
 		return
 	}
 	_, st, body, err := w.Reader().Read(ctx, e.ID.String())
-	if err == nil && view.FactsOf(body) != nil {
-		// errors are left to hotline show, which explains them
-		w.printLine("    %s", w.newPrinter(w.out).Formatter().FactsLine(w.Documents, st, body))
+	if err != nil {
+		return // hotline show explains it
+	}
+	p := w.newPrinter(w.out).Formatter()
+	if view.FactsOf(body) != nil {
+		w.printLine("    %s", p.FactsLine(w.Documents, st, body))
+	}
+	for _, line := range p.TrafficLines(view.TrafficOf(body)) {
+		w.printLine("    %s", p.Isolate(line))
 	}
 }
 

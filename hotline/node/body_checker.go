@@ -91,7 +91,7 @@ func (b *bodyChecker) checkReadable(ctx context.Context, index uint64) {
 	if sealed == nil {
 		return
 	}
-	if _, _, err = b.open(sealed); err == nil {
+	if err = b.check(sealed); err == nil {
 		return
 	}
 	b.log.Error("the body of a received statement cannot be read", "from", st.Header.From, "id",
@@ -102,4 +102,25 @@ func (b *bodyChecker) checkReadable(ctx context.Context, index uint64) {
 		[]hotline.Party{st.Header.From}, st.InCase(), &id
 	h.Cause, h.Reason = index+1, hotline.CodeUnreadable
 	b.submit(ctx, h, &hotline.Service{})
+}
+
+// check opens a sealed body and applies the rules of the version of the convention that its header
+// names. Desks still show a body that breaks only these rules: it may be a real warning.
+func (b *bodyChecker) check(sealed *hotline.Statement) error {
+	_, raw, err := b.open(sealed)
+	if err != nil {
+		return err
+	}
+	body, err := hotline.DecodeBody(sealed.Header.Kind, raw)
+	if err != nil {
+		return err
+	}
+	var versions []*hotline.SignedConvention
+	b.store.View(func(s *ledger.State) { versions = s.Conventions() })
+	for _, c := range versions {
+		if c.Version == sealed.Header.ConventionVersion {
+			return c.CheckBody(&sealed.Header, body)
+		}
+	}
+	return nil // the ledger accepts no statement under an unknown version
 }

@@ -71,3 +71,8 @@ func (l *statementCard) repeatsFreeText(row view.Row) bool {
 	return slices.Contains([]string{"text", "note", "questions"}, row.Label) &&
 		strings.TrimSpace(codebook.WithoutIsolates(row.Value)) == l.Words
 }
+
+// Traffic returns the table of observations, which an alarm shows without a click.
+func (l *statementCard) Traffic() []view.Row {
+	return slices.DeleteFunc(slices.Clone(l.Fields), func(row view.Row) bool { return row.Label != "observations" })
+}

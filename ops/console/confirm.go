@@ -122,8 +122,13 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 		return renderReview(r, s, failure)
 	}
 	st, body := s.statement()
-	l := newStatementCard(st.ID, &st.Header, body,
-		newFields(r.Book).AddStatement(s.in.Documents, st, body).AddMeaning(&st.Header, body, nil))
+	fields := newFields(r.Book)
+	if s.draft != nil {
+		fields.AddStatement(s.in.Documents, st, body)
+	} else {
+		s.fresh.AddTo(fields, s.in.Documents)
+	}
+	l := newStatementCard(st.ID, &st.Header, body, fields.AddMeaning(&st.Header, body, nil))
 	ctx, h := r.Context(), &st.Header
 	v := &response{Name: "sheet", Title: r.say("sign"), Data: &confirmationPage{
 		confirmation: s, Instrument: s.in.Name, Letter: l, Answers: r.repliedToWords(s.in, h),

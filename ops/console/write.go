@@ -195,7 +195,7 @@ func readAnswers(f *officer.Form, sent url.Values) officer.Answers {
 		a[q.Name] = []string{}
 		for _, value := range sent[q.Name] {
 			value = strings.TrimSpace(strings.ReplaceAll(value, "\r\n", "\n"))
-			if q.Many && value != "" {
+			if q.Many && q.Name != "observation" && value != "" { // a pasted table stays one text
 				a[q.Name] = append(a[q.Name], splitLines(value)...)
 			} else if value != "" {
 				a[q.Name] = append(a[q.Name], value)
@@ -233,7 +233,7 @@ func (r *request) preview(i *instrument, m *officer.Message, l codebook.Language
 	}
 	st := &hotline.Statement{Header: u.Header, Signed: 1}
 	letter := newStatementCard(st.ID, &st.Header, u.Body,
-		newFields(codebook.Open(l)).AddStatement(i.Documents, st, u.Body))
+		u.AddTo(newFields(codebook.Open(l)), i.Documents))
 	var b strings.Builder
 	err = r.console.books[l].views["form"].ExecuteTemplate(&b, "preview", letter)
 	return template.HTML(b.String()), err

@@ -72,7 +72,11 @@ func (s *Composer) actPath(m *Message) string {
 	if m.Cosigner != nil {
 		h.Authors = append(h.Authors, m.Cosigner.Key.ID())
 	}
-	name := hotline.ID(sha256.Sum256(append(hotline.MustMarshal(&h), hotline.MustMarshal(m.Body)...)))
+	content := append(hotline.MustMarshal(&h), hotline.MustMarshal(m.Body)...)
+	for _, x := range m.shares {
+		content = append(content, hotline.MustMarshal(x.body)...)
+	}
+	name := hotline.ID(sha256.Sum256(content))
 	return filepath.Join(s.Settings.Home, actsDir, name.String())
 }
 

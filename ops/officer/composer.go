@@ -25,8 +25,11 @@ type Composer struct {
 
 // Check refuses answers that could never make a valid statement. It needs neither key nor network.
 func (f *Form) Check(about string, a Answers) error {
+	if err := a.checkTraffic(); err != nil {
+		return err
+	}
 	switch {
-	case f.Kind == hotline.KindDetection && about == "" && a.Text("text") == "":
+	case f.Kind == hotline.KindDetection && about == "" && a.Text("text") == "" && a.Text("observation") == "":
 		return SayWrong("", "no-observation")
 	case f.Kind == hotline.KindInquiry && about != "" && a.Text("to") == "":
 		return nil // the hit names the party: see Propose
@@ -117,6 +120,11 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 			return nil, err
 		}
 	}
+	record, err := s.reader.readCase(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	named = record.factsFor(m, named)
 	if m.Body, err = f.readBody(a, named); err != nil {
 		return nil, err
 	}
@@ -132,6 +140,9 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 		}
 	}
 	m.noteUnlisted()
+	if err := s.observe(ctx, f, m, about, a, record, named); err != nil {
+		return nil, err
+	}
 	if err := m.Body.Validate(); err != nil && m.Kind != hotline.KindDetection {
 		// A detection is exempt, because its hit is only set below.
 		return nil, f.blameAnswer(a, named, err)

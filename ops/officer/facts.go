@@ -97,7 +97,8 @@ func (s *Reader) lastReportedFacts(ctx context.Context, m *Message, named hotlin
 		return named, err
 	}
 	facts.State = cmp.Or(state, facts.State)
-	return &hotline.Supplement{Facts: *facts}, nil
+	traffic := view.TrafficOf(named)
+	return &hotline.Supplement{Facts: *facts, Traffic: &traffic}, nil
 }
 
 // omittedAddressesNote returns a sentence if a hit lists only some of its source addresses, else

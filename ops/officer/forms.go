@@ -174,7 +174,7 @@ func (f *Form) Fields() []Field {
 	add(judges, "always", "", "item of the convention's list that is always notifiable")
 	add(judges, "verdict", "", strings.Join(verdictWords, " or "))
 	add(judges, "notify", "", "party that must be told, may be given again; or all")
-	return bodyFields(reflect.TypeOf(rules.Body()).Elem(), list)
+	return append(bodyFields(reflect.TypeOf(rules.Body()).Elem(), list), trafficFields(f.Kind)...)
 }
 
 func seatHelp(k hotline.Kind) string {

@@ -189,7 +189,7 @@ func (a Answers) proposeFinal(given Answers) {
 
 // proposeHit adds the answers that a sensor's hit supports. The officer judges the rest.
 func (a Answers) proposeHit(h *hotline.Hit) {
-	a["indicator"] = h.Signatures
+	a["indicator"] = ruleTexts(h)
 	if h.Source == sensor.SourceInquiry {
 		a["notify"] = []string{h.Sensor} // the party that asked
 	}

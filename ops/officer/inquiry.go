@@ -45,12 +45,12 @@ func (s *Composer) Propose(ctx context.Context, f *Form, about string, given Ans
 }
 
 // proposeInquiry adds the answers with which a victim asks about a hit: the asked party and the
-// coded facts. The addresses of our territory stay out.
+// coded facts. Fill adds the rows.
 func (a Answers) proposeInquiry(h *hotline.Hit, language string) {
 	if from := h.SeenFrom(); len(from) == 1 {
 		a["to"] = []string{string(from[0])}
 	}
-	a["indicator"], a["network"] = append(slices.Clone(h.Signatures), tallyOf(h).String()), hostPrefixes(h.From)
+	a["indicator"], a["network"] = append(ruleTexts(h), tallyOf(h).String()), hostPrefixes(h.From)
 	b := bookOf(language)
 	traffic := h.Protocol
 	if h.Port != 0 {
@@ -94,6 +94,7 @@ func (s *Composer) adoptInquiry(ctx context.Context, m *Message, name string) er
 		return err
 	}
 	m.Hit = sensor.FromInquiry(st.Header.From, st.ID, v.Item.Time, q, territory)
+	m.asked = hotline.TrafficOf(q)
 	m.Status, m.TLP = st.Header.Status, policy.Stricter(st.Header.TLP, hotline.TLPAmber)
 	return nil
 }

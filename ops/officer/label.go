@@ -42,6 +42,9 @@ func (l sourceLabels) apply(h *hotline.Hit) {
 	}
 	if label != own {
 		h.Notes = slices.Insert(slices.Clone(h.Notes), 0, policy.StricterNote+label.String())
+		if len(h.Notes) > hotline.MaxHitNotes {
+			_ = h.SetTraffic(h.Traffic()) // makes room if it can, and counts the rows that must go
+		}
 		h.Notes = h.Notes[:min(len(h.Notes), hotline.MaxHitNotes)]
 	}
 }

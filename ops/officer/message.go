@@ -38,6 +38,10 @@ type Message struct {
 
 	toAll bool              // Everybody was given instead of the parties
 	head  *hotline.PeerHead // head of the addressee's log; if nil, Prepare asks the group
+
+	asked   hotline.Traffic // of an adopted inquiry, whose hit may not hold all rows
+	shares  []share         // if set, these bodies replace Body, which has no targets
+	remarks []remark
 }
 
 // Unsigned is a complete statement without a signature: exactly the content that Sign signs.
@@ -48,6 +52,7 @@ type Unsigned struct {
 	Further []*Unsigned
 	// parties that an interrupted attempt has already reached
 	Told    []hotline.Party
+	message *Message
 	payload []byte
 	signed  []byte // set if an interrupted attempt has already signed it
 	act     *act   // nil if one statement suffices
@@ -70,7 +75,7 @@ func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 	if err != nil {
 		return nil, err
 	}
-	issued, list := s.Time(), a.left
+	whole, issued, list := m, s.Time(), a.left
 	if m.Cosigner != nil && a.Issued != 0 {
 		issued = a.Issued // drafts with the same issue time are released together
 	}
@@ -87,7 +92,7 @@ func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 		return nil, Say(hotline.CodeDuplicate, groupHints[hotline.CodeDuplicate], "all-told")
 	}
 	first := list[0]
-	first.Further, first.act, first.Told = list[1:], a, a.reachedParties()
+	first.Further, first.act, first.Told, first.message = list[1:], a, a.reachedParties(), whole
 	if len(first.Told) > 0 {
 		s.warn(Say(hotline.CodeDuplicate, "", "goes-on", "count", len(first.Told), "parties",
 			view.JoinParties(first.Told)))
@@ -115,6 +120,9 @@ func (s *Composer) prepare(ctx context.Context, m *Message, issued hotline.Time)
 	if m.Cosigner != nil {
 		h.Authors = append(h.Authors, m.Cosigner.Key.ID())
 	}
+	if err := convention.CheckBody(&h, m.Body); err != nil {
+		return nil, invalidBody(err)
+	}
 	payload, err := hotline.Marshal(m.Body)
 	if err != nil {
 		return nil, err
@@ -129,7 +137,7 @@ func (s *Composer) prepare(ctx context.Context, m *Message, issued hotline.Time)
 			return nil, err
 		}
 	}
-	return &Unsigned{Header: h, Body: m.Body, payload: payload}, nil
+	return &Unsigned{Header: h, Body: m.Body, message: m, payload: payload}, nil
 }
 
 // refuseDrafted refuses a statement that duplicates a waiting draft: if both were released, one

@@ -48,6 +48,9 @@ func (s *Composer) expandEverybody(m *Message) {
 // split divides a message into copies whose addressees, or parties to notify, each fit in one
 // statement.
 func (m *Message) split() (list []*Message) {
+	if len(m.shares) > 0 {
+		return m.sharedParts()
+	}
 	if notify := partySet(m.Notify); len(notify) > hotline.MaxAddressees {
 		for some := range slices.Chunk(notify, hotline.MaxAddressees) {
 			part := *m

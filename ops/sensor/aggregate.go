@@ -56,6 +56,7 @@ type aggregate struct {
 	ports   map[uint16]struct{}
 	hints   map[netip.Addr]string // countries in the feed
 	remarks remark
+	sample  sample
 
 	// The remaining fields are used only when tailing a feed.
 	base    [3]uint   // totals of from, to and ports before a restart: lower bounds
@@ -140,10 +141,10 @@ func (e *event) merge(o *observation) {
 	switch {
 	case e.remarks&remarkOpposed != 0:
 	case o.named && !e.named:
-		e.from, e.to, e.port, e.named = o.from, o.to, o.port, true
+		e.from, e.sourcePort, e.to, e.port, e.named = o.from, o.sourcePort, o.to, o.port, true
 		e.remarks &^= remarkRoles
 	case o.named && (o.from != e.from || o.to != e.to):
-		e.from, e.to, e.port, e.named = e.sender, e.addressee, e.destPort, false
+		e.from, e.sourcePort, e.to, e.port, e.named = e.sender, e.fromPort, e.addressee, e.destPort, false
 		e.remarks |= remarkOpposed | remarkRoles
 	}
 	if e.listed && !o.listed {
@@ -262,6 +263,7 @@ func (g *aggregator) addToHit(a *aggregate, e *event) {
 		h.Flows = appendNew(h.Flows, e.flow, hotline.MaxHitFlows)
 	}
 	a.remarks |= e.remarks
+	a.sample.add(e)
 	h.From = g.addAddress(a, h.From, a.from, e.from, e.hint[0])
 	if e.to.IsValid() {
 		h.To = g.addAddress(a, h.To, a.to, e.to, e.hint[1])
@@ -369,6 +371,7 @@ func (g *aggregator) buildHit(a *aggregate) hotline.Hit {
 			h.Notes = append(h.Notes, r.text)
 		}
 	}
+	addTraffic(&h, a.sample.traffic(&h))
 	return h
 }
 

@@ -178,7 +178,7 @@ func (d *eveDecoder) toObservation() (*observation, error) {
 		return nil, errNothing // a decoder's event about a packet without addresses
 	}
 	o := &d.seen
-	o.port = o.destPort
+	o.sourcePort, o.port = o.fromPort, o.destPort
 	err := o.setTime(stamp, d.opt.Zone)
 	if err != nil {
 		return nil, err
@@ -251,7 +251,7 @@ func (d *eveDecoder) parseAlert(o *observation) error {
 // only for rules with the keyword "target", and can be the reverse of src_ip and dest_ip: a rule
 // can match an answer of the victim. One of the two alone is ignored.
 func (o *observation) setAttackerAndTarget(a *eveAlert) error {
-	from, _, err := parseEVEEndpoint(&a.source)
+	from, sourcePort, err := parseEVEEndpoint(&a.source)
 	if err != nil {
 		return err
 	}
@@ -269,7 +269,7 @@ func (o *observation) setAttackerAndTarget(a *eveAlert) error {
 	if o.to, err = parseAddress("alert.target.ip", to); err != nil {
 		return err
 	}
-	o.port, o.named = port, true
+	o.sourcePort, o.port, o.named = sourcePort, port, true
 	return nil
 }
 

@@ -29,7 +29,7 @@ const (
 	// separately to hits that ring (alert an operator) and to all others.
 	MaxOpenHits = 1024
 	// maxState limits the state file of a feed in bytes.
-	maxState = 64 << 20
+	maxState = 128 << 20
 	// stateVersion is the format version of the state file.
 	stateVersion = 1
 )
@@ -293,6 +293,7 @@ type savedHit struct {
 	Ports   []uint16    `json:"ports"` // null: none, or too many to save
 	Remarks remark      `json:"remarks"`
 	Hit     hotline.Hit `json:"hit"`
+	Rows    []string    `json:"rows,omitempty"`
 }
 
 func (f *Feed) saveState(now time.Time) error {
@@ -305,7 +306,8 @@ func (f *Feed) saveState(now time.Time) error {
 		}
 		st.Hits = append(st.Hits,
 			savedHit{groupID: a.id, Anchor: a.anchor, Touched: a.touched, Told: a.told, Dirty: a.dirty, Lines: a.lines,
-				Totals: [3]uint{a.total(0), a.total(1), a.total(2)}, Ports: ports, Remarks: a.remarks, Hit: a.hit})
+				Totals: [3]uint{a.total(0), a.total(1), a.total(2)}, Ports: ports, Remarks: a.remarks, Hit: a.hit,
+				Rows: a.sample.save()})
 	}
 	data, err := json.Marshal(&st)
 	if err != nil {
@@ -376,6 +378,9 @@ func (g *aggregator) restoreHit(s *savedHit) error {
 			}
 			addDistinct(set, addr, a.room)
 		}
+	}
+	if err := a.sample.restore(s.Rows); err != nil {
+		return err
 	}
 	for _, port := range s.Ports {
 		addDistinct(a.ports, port, a.room)

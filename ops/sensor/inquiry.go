@@ -29,7 +29,9 @@ func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hot
 		Territory: territory.Digest(),
 		Notes: []string{fmt.Sprintf("%s reports this in its inquiry %s, which arrived at the given time: no sensor of ours saw it",
 			from, id.Short())}}
-	for _, text := range q.Indicators {
+	traffic := hotline.TrafficOf(q)
+	_, texts := hotline.SplitTraffic(q.Indicators)
+	for _, text := range texts {
 		if text = sanitize(text, hotline.MaxHitText); text != "" {
 			h.Signatures = appendNew(h.Signatures, text, hotline.MaxHitTotal)
 		}
@@ -41,7 +43,7 @@ func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hot
 		h.Notes = append(h.Notes,
 			fmt.Sprintf("only %d of the inquiry's %d indicators are listed", len(h.Signatures), n))
 	}
-	hosts, wide := inquiryAddresses(q, territory)
+	hosts, wide := inquiryAddresses(q, texts, traffic, territory)
 	all := slices.Concat(hosts.own, hosts.other)
 	switch {
 	case len(all) == 0:
@@ -65,7 +67,24 @@ func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hot
 		h.Notes = append(h.Notes, "the inquiry names networks not known as ours: "+abbreviateList(wide.other))
 	}
 	h.From, h.FromTotal = all[:min(len(all), hotline.MaxHitAddresses)], uint(len(all))
+	takeRows(h, traffic)
 	return h
+}
+
+// takeRows gives a hit the observations of an inquiry, and their targets and protocol.
+func takeRows(h *hotline.Hit, t hotline.Traffic) {
+	var targets, protocols []string
+	for _, row := range t.Rows {
+		if row.Target != "" {
+			targets = appendNew(targets, row.Target, hotline.MaxHitTotal)
+		}
+		protocols = appendNew(protocols, row.Protocol, 2)
+	}
+	h.To, h.ToTotal = append(h.To, targets[:min(len(targets), hotline.MaxHitAddresses)]...), uint(len(targets))
+	if len(protocols) == 1 && protocols[0] != "" {
+		h.Protocol = protocols[0]
+	}
+	addTraffic(h, t)
 }
 
 // bySide holds distinct addresses or networks, split by whether they overlap the territory.
@@ -80,14 +99,20 @@ func (s *bySide) add(text string, own bool) {
 }
 
 // inquiryAddresses returns the single addresses and the wider networks of an inquiry.
-func inquiryAddresses(q *hotline.Inquiry, territory *Prefixes) (hosts, wide bySide) {
+func inquiryAddresses(q *hotline.Inquiry, texts []string, t hotline.Traffic,
+	territory *Prefixes) (hosts, wide bySide) {
 	var networks []netip.Prefix
 	for _, text := range q.Networks {
 		if p, err := netip.ParsePrefix(text); err == nil {
 			networks = append(networks, p)
 		}
 	}
-	for _, p := range append(networks, indicators.Networks(q.Indicators)...) {
+	for _, row := range t.Rows {
+		if addr, err := netip.ParseAddr(row.Source); err == nil {
+			networks = append(networks, netip.PrefixFrom(addr, addr.BitLen()))
+		}
+	}
+	for _, p := range append(networks, indicators.Networks(texts)...) {
 		if p.IsSingleIP() {
 			hosts.add(p.Addr().Unmap().String(), territory.Contains(p.Addr()))
 		} else {

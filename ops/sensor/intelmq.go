@@ -84,6 +84,7 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 		destPort: number("destination.port"),
 		sensor:   d.opt.Sensor, protocol: sanitize(strings.ToUpper(text("protocol.transport")), hotline.MaxHitName)}
 	o := &d.seen
+	o.sourcePort = o.fromPort
 	if o.sensor == "" {
 		o.sensor = sanitize(text("feed.name"), hotline.MaxHitName)
 	}

@@ -46,7 +46,7 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	}
 	o := &d.seen
 	*o = observation{sensor: d.g.opt.Sensor, fromPort: rec.fromPort, port: rec.toPort, destPort: rec.toPort,
-		remarks: remarkFlows}
+		sourcePort: rec.fromPort, remarks: remarkFlows}
 	if o.from, err = parseAddress("source address", rec.from); err != nil {
 		return nil, err
 	}

@@ -82,25 +82,26 @@ var natureRemarks = map[hotline.HitNature]remark{
 // observation is one validated line or record, in a form common to all sensors. A missing address
 // is the zero value.
 type observation struct {
-	at        time.Time
-	flow      uint64
-	sensor    string
-	from, to  netip.Addr
-	sender    netip.Addr
-	addressee netip.Addr
-	fromPort  uint16
-	port      uint16
-	destPort  uint16
-	named     bool
-	listed    bool
-	nature    hotline.HitNature
-	measure   measure
-	protocol  string
-	signature string
-	family    string
-	label     string    // TLP label of a report
-	hint      [2]string // countries of from and to, as the feed says
-	remarks   remark
+	at         time.Time
+	flow       uint64
+	sensor     string
+	from, to   netip.Addr
+	sender     netip.Addr
+	addressee  netip.Addr
+	fromPort   uint16 // of sender
+	sourcePort uint16 // of from
+	port       uint16
+	destPort   uint16
+	named      bool
+	listed     bool
+	nature     hotline.HitNature
+	measure    measure
+	protocol   string
+	signature  string
+	family     string
+	label      string    // TLP label of a report
+	hint       [2]string // countries of from and to, as the feed says
+	remarks    remark
 }
 
 // measure selects what is counted against a threshold to make a hit.

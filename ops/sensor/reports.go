@@ -102,7 +102,7 @@ func findingToObservation(f *indicators.Finding, opt *Options, now time.Time) *o
 		at: f.At.UTC(), from: f.From, to: f.To, port: f.Port, destPort: f.Port, named: true,
 		nature: hotline.HitAttack, protocol: f.Protocol, signature: title, family: title,
 		sensor: cmp.Or(opt.Sensor, sanitize(oneLine(f.Author), hotline.MaxHitName)), listed: !f.Traffic,
-		label: f.Label,
+		label: f.Label, sourcePort: f.FromPort,
 	}
 	details := ""
 	if !f.Until.IsZero() && f.Until.Before(now) {

@@ -32,6 +32,13 @@ func (p *Sheet) WriteStatement(docs *ceremony.Documents, st *hotline.Statement, 
 	p.WriteRows(p.fields().AddStatement(docs, st, body).Rows...)
 }
 
+// WritePrepared is WriteStatement for an unsigned statement, which adds its own rows.
+func (p *Sheet) WritePrepared(docs *ceremony.Documents, st *hotline.Statement,
+	add func(*view.Fields, *ceremony.Documents) *view.Fields) {
+	p.writeHeading(st)
+	p.WriteRows(add(p.fields(), docs).Rows...)
+}
+
 // WriteEntry prints a logged statement with its proofs, its case and its meaning.
 func (p *Sheet) WriteEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement, body hotline.Body) {
 	if v.Item.Retracted != nil { // before the content, which is no longer true

@@ -13,11 +13,13 @@ type CarriedBody struct {
 	Facts hotline.Facts `json:"facts"`
 	Note  string        `json:"note,omitempty"`
 	Raw   []byte        `json:"assessment"` // the signed assessment
+
+	Traffic *hotline.Traffic `json:"observations,omitempty"` // suite 3; see TrafficOf
 }
 
 // Validate checks the facts.
 func (b *CarriedBody) Validate() error {
-	return (&hotline.Assessment{Facts: b.Facts, Note: b.Note}).Validate()
+	return b.assessment().Validate()
 }
 
 // OpenBody returns the body of a statement, checked against the author's commitment. opened and
@@ -43,15 +45,16 @@ func OpenBody(st *hotline.Statement, opened, blind []byte) (hotline.Body, error)
 		return nil, err
 	}
 	a := assessment.(*hotline.Assessment)
-	return &CarriedBody{Facts: a.Facts, Note: a.Note, Raw: alert.(*hotline.AutomaticAlert).Assessment}, nil
+	return &CarriedBody{Facts: a.Facts, Note: a.Note, Traffic: a.Traffic,
+		Raw: alert.(*hotline.AutomaticAlert).Assessment}, nil
 }
 
-// FactsOf returns the coded facts of a body, or nil.
+// FactsOf returns the coded facts of a body, or nil. Their indicators hold no observations.
 func FactsOf(b hotline.Body) *hotline.Facts {
 	if b == nil {
 		return nil
 	}
-	f := reflect.ValueOf(b).Elem().FieldByName("Facts")
+	f := reflect.ValueOf(withoutTraffic(b)).Elem().FieldByName("Facts")
 	if !f.IsValid() {
 		return nil
 	}
@@ -69,7 +72,7 @@ func TextOf(b hotline.Body) string {
 	if b == nil {
 		return ""
 	}
-	v := reflect.ValueOf(b).Elem()
+	v := reflect.ValueOf(withoutTraffic(b)).Elem()
 	for _, name := range []string{"Text", "Note"} {
 		if f := v.FieldByName(name); f.IsValid() && f.String() != "" {
 			return f.String()

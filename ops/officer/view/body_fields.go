@@ -31,14 +31,14 @@ func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 // AddBody adds the fields of a body in the order of the specification. A field's json tag names its
 // label in the codebook.
 func (p *Fields) AddBody(b hotline.Body) *Fields {
-	switch b := b.(type) {
+	switch b := withoutTraffic(b).(type) {
 	case *hotline.AutomaticAlert: // its facts are unreadable; addCarried shows the rest
 	case *CarriedBody:
-		p.addStruct(reflect.ValueOf(&hotline.Assessment{Facts: b.Facts, Note: b.Note}).Elem(), "")
+		p.addStruct(reflect.ValueOf(b.assessment()).Elem(), "")
 	default:
 		p.addStruct(reflect.ValueOf(b).Elem(), "")
 	}
-	return p
+	return p.addTraffic(TrafficOf(b))
 }
 
 // addStruct adds a row for each non-zero field of a struct. language is that of its free text,
@@ -67,8 +67,8 @@ func (p *Fields) addValue(name, language string, value any) {
 		p.addStruct(reflect.ValueOf(*v), language)
 	case *hotline.Hit:
 		p.add(name, p.HitLine(v))
-		if len(v.Notes) > 0 {
-			p.addVerbatim("notes", strings.Join(v.Notes, "\n"))
+		if _, notes := hotline.SplitTraffic(v.Notes); len(notes) > 0 {
+			p.addVerbatim("notes", strings.Join(notes, "\n"))
 		}
 	case hotline.Time:
 		p.addVerbatim(name, p.Clock(v))
@@ -80,8 +80,6 @@ func (p *Fields) addValue(name, language string, value any) {
 		p.add(name, p.codeText(name, int(v)))
 	case []uint16:
 		p.add(name, p.codeListText(name, v))
-	case *hotline.Traffic:
-		p.addVerbatim(name, v.String())
 	case []hotline.Indicator:
 		var lines []string
 		for _, i := range v {

@@ -114,12 +114,15 @@ func snakeCase(name string) string {
 
 // PlainBody returns a body as Plain does, with the words of coded facts.
 func PlainBody(b hotline.Body) any {
-	m, ok := Plain(b).(map[string]any)
+	m, ok := Plain(withoutTraffic(b)).(map[string]any)
 	if !ok {
 		return nil
 	}
 	if a, ok := b.(*hotline.Admission); ok {
 		m["excerpts"] = plainExcerpts(a)
+	}
+	if t := TrafficOf(b); len(t.Rows) > 0 || t.Omitted > 0 {
+		m["observations"] = Plain(t) // under every suite
 	}
 	if facts := FactsOf(b); facts != nil {
 		m["facts"] = factWords(facts)

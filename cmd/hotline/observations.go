@@ -1,0 +1,62 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// rowsFileFlag names the flag with a file of observations.
+const rowsFileFlag = "observations"
+
+// maxRowsText limits pasted observations, in bytes. Larger exports are a sensor's feed.
+const maxRowsText = 1 << 20
+
+// readRowsFile adds the text of --observations to the flag --observation.
+func readRowsFile(cmd *cobra.Command, in io.Reader) error {
+	flag := cmd.Flags().Lookup(rowsFileFlag)
+	if flag == nil || !flag.Changed {
+		return nil
+	}
+	path := flag.Value.String()
+	if text := cmd.Flags().Lookup("text"); path == "-" && text != nil && text.Value.String() == "-" {
+		return errors.New("--text and --observations cannot both read standard input: name a file for the rows")
+	}
+	if path != "-" {
+		f, err := os.Open(path)
+		if err != nil {
+			return fmt.Errorf("--observations: %w", err)
+		}
+		defer f.Close()
+		in = f
+	}
+	text, err := io.ReadAll(io.LimitReader(in, maxRowsText+1))
+	switch {
+	case err != nil:
+		return fmt.Errorf("--observations: %w", err)
+	case len(text) == 0:
+		return fmt.Errorf("--observations: %s is empty", path)
+	case len(text) > maxRowsText:
+		return fmt.Errorf("--observations: %s is larger than %d bytes: keep only the rows that matter", path, maxRowsText)
+	}
+	return cmd.Flags().Set("observation", string(text))
+}
+
+// promptRows reads pasted lines up to an empty one, so that none of them answers the next question.
+func (s *session) promptRows(first string) ([]string, error) {
+	var text strings.Builder
+	for line := first; line != ""; {
+		if text.WriteString(line + "\n"); text.Len() > maxRowsText {
+			return nil, usage("more than %d bytes of observations: keep only the rows that matter", maxRowsText)
+		}
+		var err error
+		if line, err = s.promptLine("> "); err != nil {
+			return nil, err
+		}
+	}
+	return []string{text.String()}, nil
+}

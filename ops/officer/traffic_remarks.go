@@ -1,0 +1,104 @@
+package officer
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/view"
+)
+
+// remark is a sentence of the codebook that tells the author what happened to their input.
+type remark struct {
+	name string
+	args []string
+}
+
+func (m *Message) remark(name string, args ...string) {
+	m.remarks = append(m.remarks, remark{name, args})
+}
+
+// Remarks returns what the author must know about the message's observations before signing: what
+// was assumed, who gets which targets, and what goes to nobody.
+func (m *Message) Remarks(b *codebook.Book) (list []string) {
+	for _, r := range m.remarks {
+		list = append(list, b.Say(r.name, r.args...))
+	}
+	return list
+}
+
+func (m *Message) remarkPasted(p *indicators.Paste, at hotline.Time) {
+	if p.Undated > 0 {
+		m.remark("rows-undated", "count", strconv.Itoa(p.Undated), "time", view.Clock(at))
+	}
+	if p.Unzoned > 0 {
+		m.remark("rows-unzoned")
+	}
+	if len(p.Unneeded) > 0 {
+		m.remark("rows-columns", "list", view.OneLine(strings.Join(p.Unneeded, ", ")))
+	}
+}
+
+// remarkWithheld names the targets that a list assigns to a reader, and those that no reader gets.
+func (m *Message) remarkWithheld(r *routing, kept hotline.Traffic) {
+	type cause struct{ name, parties string }
+	var order []cause
+	targets := map[cause][]string{}
+	for _, row := range r.traffic.Rows {
+		addr := addressOf(row.Target)
+		owners := r.of(addr)
+		_, settled := r.settled[addr]
+		c := cause{"rows-other", view.JoinParties(owners)}
+		switch isKept := slices.Contains(kept.Rows, row); {
+		case isKept && !settled && len(owners) == 1 && owners[0] != r.self:
+			c.name = "rows-listed"
+		case isKept:
+			continue
+		case len(owners) == 0:
+			c.name = "rows-unlisted"
+		case len(owners) > 1:
+			c.name = "rows-contested"
+		}
+		if targets[c] == nil {
+			order = append(order, c)
+		}
+		if list := targets[c]; len(list) <= hotline.MaxTrafficRows && !slices.Contains(list, row.Target) {
+			targets[c] = append(list, row.Target)
+		}
+	}
+	for _, c := range order {
+		list := targets[c]
+		if len(list) > hotline.MaxTrafficRows {
+			list[hotline.MaxTrafficRows] = "…"
+		}
+		m.remark(c.name, "list", strings.Join(list, ", "), "parties", c.parties)
+	}
+}
+
+func (m *Message) remarkHidden(hidden []string) {
+	if len(hidden) > 0 {
+		m.remark("targets-hidden", "list", strings.Join(hidden, ", "))
+	}
+}
+
+// AddTo adds the statement to a review, with its remarks. A statement that was split by victim is
+// shown once for each.
+func (u *Unsigned) AddTo(f *view.Fields, docs *ceremony.Documents) *view.Fields {
+	if u.message == nil || len(u.message.shares) == 0 {
+		f.AddStatement(docs, u.Whole(), u.Body)
+	} else {
+		for _, part := range append([]*Unsigned{u}, u.Further...) {
+			f.AddStatement(docs, &hotline.Statement{Header: part.Header, Signed: 1}, part.Body)
+		}
+	}
+	if u.message != nil {
+		for _, text := range u.message.Remarks(f.Book) {
+			f.Rows = append(f.Rows, view.Row{Label: "mark", Name: f.Label("mark"), Value: text})
+		}
+	}
+	return f
+}

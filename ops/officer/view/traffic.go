@@ -1,0 +1,111 @@
+package view
+
+import (
+	"cmp"
+	"net/netip"
+	"reflect"
+	"strconv"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+)
+
+// TrafficOf is like hotline.TrafficOf, and also reads the body of an automatic alert.
+func TrafficOf(b hotline.Body) hotline.Traffic {
+	if carried, ok := b.(*CarriedBody); ok {
+		b = carried.assessment()
+	}
+	return hotline.TrafficOf(b)
+}
+
+func (b *CarriedBody) assessment() *hotline.Assessment {
+	return &hotline.Assessment{Facts: b.Facts, Note: b.Note, Traffic: b.Traffic}
+}
+
+// withoutTraffic returns a body without the rows that TrafficOf returns. Before suite 3 they are
+// among the indicators or in the text, where a reader or a tool would take them for something else.
+func withoutTraffic(b hotline.Body) hotline.Body {
+	if t := TrafficOf(b); len(t.Rows) == 0 && t.Omitted == 0 {
+		return b
+	}
+	v := reflect.New(reflect.TypeOf(b).Elem())
+	v.Elem().Set(reflect.ValueOf(b).Elem())
+	rest := v.Interface().(hotline.Body)
+	if typed := v.Elem().FieldByName("Traffic"); !typed.IsNil() {
+		typed.SetZero()
+		return rest
+	}
+	switch x := rest.(type) {
+	case *CarriedBody:
+		_, x.Facts.Indicators = hotline.SplitTraffic(x.Facts.Indicators)
+		return x
+	case *hotline.Information:
+		if x.Facts != nil {
+			x.Facts = new(*x.Facts)
+		}
+	}
+	_ = new(hotline.Convention).SetTraffic(rest, hotline.Traffic{}, nil) // removing cannot fail
+	return rest
+}
+
+// addTraffic adds observations as a table with a line for each row.
+func (p *Fields) addTraffic(t hotline.Traffic) *Fields {
+	if lines := p.TrafficLines(t); len(lines) > 0 {
+		p.addQuote("observations", p.Label("observations"), strings.Join(lines, "\n"))
+	}
+	return p
+}
+
+// TrafficLines returns observations as an aligned table, without isolates. The addresses come
+// first, so that a narrow screen wraps the time. Nothing is abbreviated.
+func (p *Formatter) TrafficLines(t hotline.Traffic) (lines []string) {
+	table := [][]string{{p.Say("row-source"), "→", p.Say("row-target"), "", "", p.Say("row-time")}}
+	widths := make([]int, len(table[0]))
+	for _, r := range t.Rows {
+		count, when := "", rowTime(r.First)
+		if r.Count > 1 {
+			count = "×" + strconv.FormatUint(r.Count, 10)
+		}
+		if r.Last != 0 {
+			when += " – " + strings.TrimPrefix(rowTime(r.Last), when[:len("2006-01-02T")])
+		}
+		table = append(table, []string{rowEnd(r.Source, r.SourcePort), "→", rowEnd(r.Target, r.TargetPort),
+			r.Protocol, count, when})
+	}
+	for _, row := range table {
+		for i, cell := range row {
+			widths[i] = max(widths[i], Width(cell))
+		}
+	}
+	for _, row := range table {
+		var line strings.Builder
+		for i, cell := range row {
+			if widths[i] > 0 {
+				line.WriteString(cell + strings.Repeat(" ", widths[i]-Width(cell)+1))
+			}
+		}
+		if len(t.Rows) > 0 {
+			lines = append(lines, strings.TrimRight(line.String(), " "))
+		}
+	}
+	if t.Omitted > 0 {
+		lines = append(lines, codebook.WithoutIsolates(p.Say("rows-omitted", "count", strconv.FormatUint(t.Omitted, 10))))
+	}
+	return lines
+}
+
+func rowTime(t hotline.Time) string {
+	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02T15:04:05.000Z")
+}
+
+func rowEnd(address string, port uint16) string {
+	if port == 0 {
+		return cmp.Or(address, "*")
+	}
+	if addr, err := netip.ParseAddr(address); err == nil {
+		return netip.AddrPortFrom(addr, port).String()
+	}
+	return "*:" + strconv.Itoa(int(port))
+}

@@ -1,0 +1,178 @@
+package sensor
+
+import (
+	"net/netip"
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+// maxSampleRows limits the rows of one hit. Its notes hold about this many.
+const maxSampleRows = 16
+
+// sample keeps some of a hit's connections. It prefers those that add a network of targets, then a
+// target, then a source, so that a loud victim does not crowd out a quiet one in another state.
+type sample struct {
+	rows []sampleRow
+	// The row that adds least to the others, and how much. Both are set once the sample is full.
+	weakest, weakestGain int
+}
+
+// sampleRow is the events of one connection.
+type sampleRow struct {
+	source, target netip.AddrPort
+	first, last    hotline.Time
+	count          uint64
+}
+
+// add counts an event. An event whose time is only that of its report gives no row: with a wrong
+// time, a provider would find the wrong subscriber.
+func (s *sample) add(e *event) {
+	if e.remarks&(remarkUndated|remarkReported) != 0 {
+		return
+	}
+	at := hotline.Time(e.at.UnixMilli())
+	row := sampleRow{endpoint(e.from, e.sourcePort), endpoint(e.to, e.port), at, at, 1}
+	if row.source.IsValid() || row.target.IsValid() {
+		s.insert(row)
+	}
+}
+
+// endpoint returns the zero value for an address that the feed does not know.
+func endpoint(addr netip.Addr, port uint16) netip.AddrPort {
+	if !addr.IsValid() || addr.IsUnspecified() {
+		return netip.AddrPort{}
+	}
+	return netip.AddrPortFrom(addr, port)
+}
+
+func (s *sample) insert(row sampleRow) {
+	for i := range s.rows {
+		if r := &s.rows[i]; r.source == row.source && r.target == row.target {
+			r.first, r.last, r.count = min(r.first, row.first), max(r.last, row.last), r.count+row.count
+			return
+		}
+	}
+	switch {
+	case len(s.rows) < maxSampleRows:
+		s.rows = append(s.rows, row)
+	case row.gain(s.rows, s.weakest) > s.weakestGain:
+		s.rows[s.weakest] = row
+	default:
+		return
+	}
+	if len(s.rows) < maxSampleRows {
+		return
+	}
+	for i := range s.rows {
+		if gain := s.rows[i].gain(s.rows, i); i == 0 || gain <= s.weakestGain {
+			s.weakest, s.weakestGain = i, gain
+		}
+	}
+}
+
+// What a row can add to a sample. Each outweighs all before it together.
+const (
+	newSource = 1 << iota
+	newTarget
+	newSite   // a /24 or /48 of targets
+	newRegion // a /16 or /32 of targets
+)
+
+// gain returns what r adds to rows, not counting the row at index skip.
+func (r *sampleRow) gain(rows []sampleRow, skip int) int {
+	gain := newSource | newTarget | newSite | newRegion
+	target := r.target.Addr()
+	siteBits, regionBits := 24, 16
+	if target.Is6() {
+		siteBits, regionBits = 48, 32
+	}
+	site, region := netip.PrefixFrom(target, siteBits), netip.PrefixFrom(target, regionBits)
+	for i := range rows {
+		if i == skip {
+			continue
+		}
+		if rows[i].source.Addr() == r.source.Addr() {
+			gain &^= newSource
+		}
+		switch other := rows[i].target.Addr(); {
+		case other == target:
+			gain &= newSource
+		case gain&newSite != 0 && site.Contains(other):
+			gain &^= newSite | newRegion
+		case gain&newRegion != 0 && region.Contains(other):
+			gain &^= newRegion
+		}
+	}
+	return gain
+}
+
+// traffic returns the rows of a hit, those that add most first, because the notes may not hold all.
+// Each of the hit's events that is in no row counts as one row left out.
+func (s *sample) traffic(h *hotline.Hit) (t hotline.Traffic) {
+	rows, covered := slices.Clone(s.rows), uint64(0)
+	for n := range rows {
+		best, bestGain := n, -1
+		for i := n; i < len(rows); i++ {
+			if gain := rows[i].gain(rows[:n], -1); gain > bestGain {
+				best, bestGain = i, gain
+			}
+		}
+		row := rows[best]
+		copy(rows[n+1:], rows[n:best])
+		rows[n] = row
+		t.Rows = append(t.Rows, row.export(h.Protocol))
+		covered += row.count
+	}
+	if len(rows) > 0 && h.Count > covered {
+		t.Omitted = h.Count - covered
+	}
+	return t
+}
+
+func (r *sampleRow) export(protocol string) hotline.TrafficRow {
+	row := hotline.TrafficRow{First: r.first, Protocol: protocol, Count: r.count}
+	if r.last > r.first {
+		row.Last = r.last
+	}
+	if r.source.IsValid() {
+		row.Source, row.SourcePort = r.source.Addr().String(), r.source.Port()
+	}
+	if r.target.IsValid() {
+		row.Target, row.TargetPort = r.target.Addr().String(), r.target.Port()
+	}
+	if protocol == "UNKNOWN" || protocol == "OTHER" || row.Validate() != nil {
+		row.Protocol = "" // the hit still has the feed's own word
+	}
+	return row
+}
+
+// save returns the rows in their text form, for the state file.
+func (s *sample) save() (lines []string) {
+	for i := range s.rows {
+		lines = append(lines, s.rows[i].export("").String())
+	}
+	return lines
+}
+
+func (s *sample) restore(lines []string) error {
+	for _, line := range lines {
+		r, err := hotline.ParseTrafficRow(line)
+		if err != nil {
+			return err
+		}
+		source, _ := netip.ParseAddr(r.Source) // valid or absent
+		target, _ := netip.ParseAddr(r.Target)
+		s.insert(sampleRow{endpoint(source, r.SourcePort), endpoint(target, r.TargetPort),
+			r.First, max(r.First, r.Last), r.Count})
+	}
+	return nil
+}
+
+// addTraffic puts rows into a hit's notes. If the remarks leave no room for them, the remarks stay,
+// since they say how far the hit can be trusted, and the hit still lists its addresses.
+func addTraffic(h *hotline.Hit, t hotline.Traffic) {
+	if err := h.SetTraffic(t); err != nil && len(h.Notes) < hotline.MaxHitNotes {
+		h.Notes = append(h.Notes, "the times and ports of single connections are left out: the feed has them")
+	}
+}
