@@ -66,13 +66,17 @@ func TestExampleDrill(t *testing.T) {
 	runScenes(t, "drill", terms)
 }
 
-func runScenes(t *testing.T, dir string, terms hotline.Terms) {
+func runScenes(t *testing.T, dir string, terms hotline.Terms, changes ...func(*testnet.Options)) {
 	testscript.Run(t, testscript.Params{
 		Dir: filepath.Join("testdata", dir),
 		Setup: func(env *testscript.Env) error {
-			w, err := testnet.New(testnet.Options{Dir: filepath.Join(env.WorkDir, "net"), Parties: 2,
+			options := testnet.Options{Dir: filepath.Join(env.WorkDir, "net"), Parties: 2,
 				Nodes: 1, Terms: terms, Suite: hotline.Suite2,
-				Territory: []string{"198.51.100.0/24", "2001:db8:a::/48"}, Program: []string{os.Args[0], "node"}, Sensor: true})
+				Territory: []string{"198.51.100.0/24", "2001:db8:a::/48"}, Program: []string{os.Args[0], "node"}, Sensor: true}
+			for _, change := range changes {
+				change(&options)
+			}
+			w, err := testnet.New(options)
 			if err != nil {
 				return err
 			}

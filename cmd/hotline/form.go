@@ -40,7 +40,7 @@ func newFormCmds(a *app) []*cobra.Command {
 			return s.promptForm(ctx, f, "", officer.Answers{})
 		})(cmd, args)
 	}
-	list := []*cobra.Command{send}
+	list := []*cobra.Command{send, newConfirmCmd(a)}
 	for i := range officer.Forms {
 		f := &officer.Forms[i]
 		switch verb := topLevelCommands[f.Kind]; {
@@ -124,7 +124,7 @@ func (a *app) addSubjectArg(cmd *cobra.Command, f *officer.Form) {
 	case f.Kind == hotline.KindDetection:
 		cmd.Use, cmd.Args = cmd.Use+" KEY | "+cmd.Use+" INQUIRY | "+cmd.Use+" --text TEXT", cobra.MaximumNArgs(1)
 	case f.Kind == hotline.KindInquiry:
-		cmd.Use, cmd.Args = cmd.Use+" KEY | "+cmd.Use+" --to PARTY", cobra.MaximumNArgs(1)
+		cmd.Use, cmd.Args = cmd.Use+" KEY | "+cmd.Use+" --to PARTY | "+cmd.Use+" --onward INQUIRY", cobra.MaximumNArgs(1)
 	case f.About != "":
 		cmd.Use += " " + f.About
 		cmd.Args = func(cmd *cobra.Command, args []string) error {
@@ -239,6 +239,8 @@ func addAnswerFlags(cmd *cobra.Command, f *officer.Form) {
 	flags := cmd.Flags()
 	for _, x := range f.Fields() {
 		switch {
+		case x.Switch:
+			flags.Bool(x.Name, false, x.Help)
 		case x.Commas:
 			flags.StringSlice(x.Name, nil, x.Help)
 		case x.Many:
@@ -249,6 +251,7 @@ func addAnswerFlags(cmd *cobra.Command, f *officer.Form) {
 		if x.Name == "observation" {
 			flags.String(rowsFileFlag, "", "file with rows, addresses or a table with a header; -: standard input")
 		}
+		flags.Lookup(x.Name).Hidden = isOutcome(x.Name) // --outcome sets them all
 	}
 }
 
@@ -258,6 +261,8 @@ func answersFromFlags(cmd *cobra.Command) officer.Answers {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if list, ok := f.Value.(pflag.SliceValue); ok {
 			given[f.Name] = list.GetSlice()
+		} else if f.Value.Type() == "bool" {
+			given[f.Name] = []string{map[string]string{"true": "yes", "false": "no"}[f.Value.String()]}
 		} else {
 			given[f.Name] = []string{f.Value.String()}
 		}

@@ -134,7 +134,8 @@ func (s *session) buildStatement(ctx context.Context, g *officer.Guide, about st
 // opens an exchange.
 func alwaysAsked(g *officer.Guide, q *officer.Question) bool {
 	return q.Must || q.Name == "text" || q.Name == "note" || q.Name == "precedence" && g.Subject == nil ||
-		q.Name == "case" && g.Kind == hotline.KindHandover
+		q.Name == "case" && g.Kind == hotline.KindHandover ||
+		q.Name == "request" || q.Name == "tell" || isOutcome(q.Name)
 }
 
 // promptQuestion prompts for the answer to q until it is valid.

@@ -27,12 +27,13 @@ func normalizerFor(option string) func(string) (string, error) {
 			}
 			return strict.Party(s), nil
 		}
-	case "releaser", "concerned", "remove", "observer", "full-party", "secretariat", "depositary", "signers":
+	case "releaser", "concerned", "remove", "observer", "full-party", "secretariat", "depositary", "signers",
+		"leads-to":
 		return func(s string) (string, error) { return strict.Party(s), nil }
 	case "case", "re":
 		return func(s string) (string, error) { return officer.PlainID(s), nil }
 	case "detected", "from", "until", "at", "valid-from", "confirmed", "began", "ended", "begins",
-		"closes", "proposed", "wanted", "record":
+		"closes", "proposed", "wanted", "record", "preserved-until":
 		return func(s string) (string, error) {
 			t, _, err := strict.Time(s)
 			if err != nil {

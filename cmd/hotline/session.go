@@ -99,11 +99,19 @@ func (s *session) showSent(x *view.Sent) error {
 	if len(views) > 1 { // the addressees did not fit into one statement
 		result = map[string]any{"statements": views}
 	}
+	var requests *view.Requests
+	if x.Place != nil {
+		requests = s.requestsOf(x.Statement)
+	}
+	if requests != nil {
+		result.(map[string]any)["requests"] = view.Plain(requests)
+	}
 	return s.show(result, func(w io.Writer) {
 		p := s.newPrinter(w)
 		for _, part := range all {
 			p.WriteSent(part)
 		}
+		s.writeRequests(w, requests)
 	})
 }
 

@@ -135,7 +135,14 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement) error {
 		delete(header, "disposition") // an assessment has no disposition
 		result["carries"] = map[string]any{"id": in.ID.String(), "header": header, "signatures": s.Profile().Proof(in)}
 	}
-	return s.show(result, func(w io.Writer) { s.newPrinter(w).WriteEntry(s.Documents, v, st, body) })
+	requests := s.requestsOf(st)
+	if requests != nil {
+		result["requests"] = view.Plain(requests)
+	}
+	return s.show(result, func(w io.Writer) {
+		s.newPrinter(w).WriteEntry(s.Documents, v, st, body)
+		s.writeRequests(w, requests)
+	})
 }
 
 // disclose writes a file with which a third person can verify this statement's body.

@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -19,12 +20,14 @@ type statementPage struct {
 	WaitsFor   string          // officer who must sign the draft next
 	// says that an automatic alert left before the draft; "" means none did
 	Overtaken string
-	Mine      bool     // this officer must sign the draft next
-	Author    bool     // this officer is one of the authors of the draft
-	Owed      bool     // this officer can acknowledge the statement
-	Adoptable bool     // this officer can adopt the inquiry as a detection
-	Open      bool     // this officer can still take a position on the question
-	File      *arrival // nil means no file follows the statement
+	Mine      bool       // this officer must sign the draft next
+	Author    bool       // this officer is one of the authors of the draft
+	Owed      bool       // this officer can acknowledge the statement
+	Adoptable bool       // this officer can adopt the inquiry as a detection
+	Open      bool       // this officer can still take a position on the question
+	File      *arrival   // nil means no file follows the statement
+	Next      *view.Step // the next step about requests, if this officer can take it
+	NextText  string
 }
 
 // arrival is the state of a file that follows a statement.
@@ -73,6 +76,13 @@ func statementView(r *request) (*response, error) {
 	fields := newFields(r.Book).AddEntry(i.Documents, v, st, body).AddMeaning(&st.Header, body, v)
 	if count != nil {
 		fields.AddCount(count, r.now())
+	}
+	if requests, err := i.Reader().Requests(r.Context(), st); err != nil {
+		return nil, err
+	} else if fields.AddRequests(requests); requests != nil && requests.Next != nil {
+		if form := officer.FormOf(requests.Next.Form); form != nil && i.Profile().MaySign(form) {
+			f.Next, f.NextText = requests.Next, fields.StepText(requests.Next)
+		}
 	}
 	f.Letter = newStatementCard(st.ID, &st.Header, body, fields)
 	f.Letter.Retracted = v.Item.Retracted != nil

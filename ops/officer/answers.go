@@ -91,7 +91,7 @@ func (a Answers) time(name string) (hotline.Time, error) {
 // The answers that name the time of a past event, and those that name a time to come.
 var (
 	pastTimes   = []string{"detected", "began", "ended"}
-	comingTimes = []string{"closes", "proposed", "until", "wanted"}
+	comingTimes = []string{"closes", "proposed", "until", "wanted", "preserved-until"}
 )
 
 // checkTimes refuses a past event dated in the future and a deadline in the past, allowing for a

@@ -19,7 +19,7 @@ func (s *Composer) Choices(f *Form, given Answers) []Question {
 // key nor network.
 func (s *Composer) CheckChoices(f *Form, given Answers) error {
 	for _, q := range s.Choices(f, given) {
-		if len(q.Choices) == 0 {
+		if len(q.Choices) == 0 || isRequestField(f.Kind, q.Name) { // Form.Check knows the short forms
 			continue
 		}
 		var words []string

@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,11 +29,12 @@ func (f *Form) Check(about string, a Answers) error {
 	if err := a.checkTraffic(); err != nil {
 		return err
 	}
+	a = f.withImplied(a)
 	switch {
 	case f.Kind == hotline.KindDetection && about == "" && a.Text("text") == "" && a.Text("observation") == "":
 		return SayWrong("", "no-observation")
-	case f.Kind == hotline.KindInquiry && about != "" && a.Text("to") == "":
-		return nil // the hit names the party: see Propose
+	case f.Kind == hotline.KindInquiry && about+a.Text("onward") != "" && a.Text("to") == "":
+		return f.fillRequests(new(Message), a) // the hit or our reply names the party: see Propose
 	}
 	if f.Kind == hotline.KindHandover && (a.Text("case") == "") != (a.Text("seat") == "") {
 		missing := "case"
@@ -81,9 +83,10 @@ func checkVerdict(a Answers) error {
 
 // Fill makes the message of a form. about names the statement, case or hit that the form is about.
 func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (*Message, error) {
-	if err := f.Check(about, a); err != nil {
+	if err := cmp.Or(f.Check(about, a), s.checkRequestSuite(f, a)); err != nil {
 		return nil, err
 	}
+	f, a = f.orExplanation(a), f.withImplied(a)
 	m := &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}
 	named, err := s.inheritFromSubject(ctx, f, m, about)
 	if err != nil {
@@ -141,6 +144,9 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 	}
 	m.noteUnlisted()
 	if err := s.observe(ctx, f, m, about, a, record, named); err != nil {
+		return nil, err
+	}
+	if err := s.completeRequests(ctx, m, a); err != nil {
 		return nil, err
 	}
 	if err := m.Body.Validate(); err != nil && m.Kind != hotline.KindDetection {
@@ -268,19 +274,35 @@ func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message
 		m.To = s.Reachable(slices.DeleteFunc(append(slices.Clone(h.To), h.From),
 			func(p hotline.Party) bool { return p == s.Party() || s.Convention().Advises(p) }))
 	case OwnLog:
-		i := slices.IndexFunc(v.Late, func(late desk.LateView) bool {
-			return late.Subject == st.ID && late.Reason == ""
-		})
-		if i < 0 {
-			return nil, Say(hotline.CodeNotOwed, "hotline show "+st.ID.Short()+" lists the overdue duties",
-				"no-overdue", "id", st.ID.Short())
+		if err := m.chooseLateDuty(v.Late); err != nil {
+			return nil, err
 		}
-		m.Cause = v.Late[i].Entry + 1
 	}
 	if slices.Contains(reportKinds, f.Kind) && m.Case != nil {
 		return s.reader.lastReportedFacts(ctx, m, body)
 	}
 	return body, nil
+}
+
+// chooseLateDuty sets the overdue duty about m.Re that m explains: the first one without a reason.
+// An explanation needs a duty towards another party, and may repeat a reason.
+func (m *Message) chooseLateDuty(list []desk.LateView) error {
+	tells, id := m.Kind == hotline.KindExplanation, m.Re.Short()
+	list = slices.DeleteFunc(slices.Clone(list), func(l desk.LateView) bool {
+		return l.Subject != *m.Re || tells && (!l.Class.Recorded() || l.Peer == "")
+	})
+	i := slices.IndexFunc(list, func(l desk.LateView) bool { return l.Reason == "" })
+	switch {
+	case tells && len(list) == 0:
+		return Say(hotline.CodeNotOwed, "hotline show "+id+" lists the overdue duties", "nobody-to-tell", "id", id)
+	case tells:
+		i = max(i, 0)
+		m.To, m.Duty = []hotline.Party{list[i].Peer}, list[i].Class
+	case i < 0:
+		return Say(hotline.CodeNotOwed, "hotline show "+id+" lists the overdue duties", "no-overdue", "id", id)
+	}
+	m.Cause = list[i].Entry + 1
+	return nil
 }
 
 // inheritFromAssessment takes the header of an alert from the newest NOTIFIABLE assessment of a
@@ -380,6 +402,9 @@ func (s *Composer) resolveReferences(ctx context.Context, m *Message, a Answers)
 
 // fillHeader sets the header fields of m from the answers.
 func (f *Form) fillHeader(m *Message, a Answers) (err error) {
+	if err := f.fillRequests(m, a); err != nil {
+		return err
+	}
 	rules := f.Kind.Rules()
 	if len(a["to"]) > 0 || f.To == Chosen {
 		if m.To, err = a.parties("to"); err != nil {

@@ -32,7 +32,7 @@ func (m *Message) Header() hotline.Header {
 	return hotline.Header{Kind: m.Kind, Status: m.Status, Precedence: m.Precedence, TLP: m.TLP,
 		To: partySet(m.To), Notify: partySet(m.Notify), Case: m.Case, Re: m.Re,
 		Detected: m.Detected, Verdict: m.Verdict, Answers: m.Answers, Always: m.Always, Reason: m.Reason,
-		Disposition: m.Disposition, Seats: m.Seats}
+		Disposition: m.Disposition, Seats: m.Seats, Requests: m.Requests, Outcomes: m.Outcomes, Confirms: m.Confirms}
 }
 
 // Reported returns a failure that names an earlier statement or draft about the same event, or nil.

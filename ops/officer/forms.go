@@ -80,7 +80,8 @@ var Forms = []Form{
 		"KEY is that of a hit that hotline triage shows as seen from a party. The inquiry then goes to this party, with the addresses, the rules that\n" +
 			"matched and a question; your answers replace these.", Chosen},
 	{hotline.KindReply, "REQUEST", "Reply to an inquiry or a consult",
-		"The disposition is interim or final; after interim another term begins.", Sender},
+		"The disposition is interim or final; after interim another term begins. A final reply has an outcome for each\n" +
+			"request of the inquiry. With outcomes, you need no text, and the reply is final unless a trail leads on.", Sender},
 	{hotline.KindQuestion, "", "Ask parties, as an authority, for their position",
 		"The first option is the proposal, and the share is the share of all parties that it needs. No log holds an outcome: hotline question\n" +
 			"show counts the positions. A question about the repeated lapses of one party takes the record of its duties from the own log.",
@@ -121,6 +122,7 @@ type Field struct {
 	Default string // shown in help; the caller need not pass it as an answer
 	Many    bool   // takes several answers
 	Commas  bool   // one text may hold several answers, separated by commas
+	Switch  bool   // the answer is yes or no
 	Body    bool   // belongs to the body, not to the header
 }
 
@@ -169,6 +171,7 @@ func (f *Form) Fields() []Field {
 	add(chosen && rules.Re == hotline.May, "re", "", "id of the statement it answers")
 	add(len(rules.Authors) == 2, "releaser", "", "role name of the officer who signs after you")
 	add(rules.Reason == hotline.Must, "reason", "", "one of "+strings.Join(reasons(f.Kind), ", "))
+	list = append(list, requestFields(f.Kind)...)
 	add(rules.Dispositions != nil, "disposition", "", "one of "+strings.Join(dispositions(rules), ", "))
 	add(judges, "answer", "", "yes or no to each decision question, in order: yes,no,yes")
 	add(judges, "always", "", "item of the convention's list that is always notifiable")

@@ -18,10 +18,13 @@ import (
 func sampleOf(f *Form, x Field) string {
 	samples := map[string]string{"to": "XB", "notify": "XB", "concerned": "XC", "answer": "yes",
 		"status": "TEST", "precedence": "FLASH", "tlp": "TLP:RED", "seat": "technical",
-		"verdict": "notifiable", "network": "198.51.100.0/24", "share": "2/3", "choice": "2", "attached": "forms_test.go"}
+		"request": "stop", "pass-on": "yes", "replace-observations": "no", "tell": "no", "traffic": "ended",
+		"outcome": "", "verdict": "notifiable", "network": "198.51.100.0/24", "share": "2/3", "choice": "2", "attached": "forms_test.go"}
 	switch {
-	case samples[x.Name] != "":
+	case samples[x.Name] != "", x.Name == "outcome":
 		return samples[x.Name]
+	case strings.HasPrefix(x.Name, outcomePrefix):
+		return "done"
 	case x.Body && codeWords[x.Name] != nil:
 		return strings.ToUpper(codeWords[x.Name][0])
 	case strings.Contains(x.Help, "T12:00:00Z"), x.Name == "until", x.Name == "wanted", x.Name == "proposed":

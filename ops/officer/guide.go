@@ -2,6 +2,7 @@ package officer
 
 import (
 	"context"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -39,6 +40,8 @@ type Guide struct {
 	Message *Message
 	Subject *hotline.Statement // the statement that the form is about; nil means none
 	Body    hotline.Body       // body of the subject; nil if unreadable
+
+	onward Answers // proposed for an inquiry that passes a received one on; otherwise nil
 }
 
 // Guide returns the questions of a form, with defaults taken from its subject. about names a
@@ -46,11 +49,14 @@ type Guide struct {
 // reply to. The answers given so far narrow the choices of other questions.
 func (s *Composer) Guide(ctx context.Context, f *Form, about string, given Answers) (*Guide, error) {
 	g := &Guide{Form: f, Message: &Message{Kind: f.Kind, Status: hotline.Actual, Precedence: hotline.Priority}}
-	named, err := s.inheritFromSubject(ctx, f, g.Message, about)
+	named, err := s.inheritFromSubject(ctx, f.orExplanation(given), g.Message, about)
 	if err != nil {
 		return nil, err
 	}
 	if err := s.loadSubject(ctx, g, about); err != nil {
+		return nil, err
+	}
+	if err := s.loadOnward(ctx, g, given); err != nil {
 		return nil, err
 	}
 	// The proposed status and label follow the statement that the form answers.
@@ -68,6 +74,10 @@ func (s *Composer) Guide(ctx context.Context, f *Form, about string, given Answe
 // buildQuestions sets the questions of a guide. named is the body that gives the coded facts.
 func (s *Composer) buildQuestions(g *Guide, named hotline.Body, given Answers) {
 	usual := s.defaultAnswers(g, named, given)
+	maps.Copy(usual, g.onward)
+	if list, _ := given.outcomes(); len(list) > 0 {
+		usual["disposition"] = []string{usualDisposition(list)}
+	}
 	for _, field := range g.Fields() {
 		if g.Kind == hotline.KindInquiry && field.Name == "text" {
 			continue // redundant here: the field "question" takes several
@@ -206,13 +216,19 @@ func (a Answers) proposeHit(h *hotline.Hit) {
 }
 
 // times lists the answers that are a time.
-var times = []string{"detected", "began", "ended", "begins", "until", "wanted", "proposed", "closes", "record"}
+var times = []string{"detected", "began", "ended", "begins", "until", "wanted", "proposed", "closes", "record",
+	"preserved-until"}
 
 // setChoices sets the choices and the limits of a question.
 func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 	rules := g.Kind.Rules()
 	below := strings.EqualFold(given.Text("verdict"), verdictWords[hotline.BelowThreshold-1])
 	q.Must, q.Time = needsAnswer(g.Kind, q.Name), slices.Contains(times, q.Name)
+	if isRequestField(g.Kind, q.Name) {
+		s.setRequestChoices(g, q, given)
+		return
+	}
+	q.Must = q.Must && (q.Name != "text" || !g.impliesText(given))
 	switch q.Name {
 	case "to", "notify":
 		q.Choices = s.addresseeChoices(g.Kind)

@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"cmp"
 	"context"
 	"net/netip"
 	"slices"
@@ -13,10 +14,15 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// Propose fills the missing answers of an inquiry about a sensor hit from that hit. For other forms
-// it returns given unchanged.
+// Propose fills the missing answers of an inquiry about a sensor hit, of an inquiry that passes
+// another on, and of a confirmation. For other forms it returns given unchanged.
 func (s *Composer) Propose(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
-	if f.Kind != hotline.KindInquiry || about == "" {
+	switch {
+	case given.Text("traffic") != "" && about+given.Text("re") != "":
+		return s.proposeConfirmation(ctx, cmp.Or(about, given.Text("re")), given)
+	case f.Kind == hotline.KindInquiry && given.Text("onward") != "":
+		return s.withDefaults(ctx, f, about, given)
+	case f.Kind != hotline.KindInquiry || about == "":
 		return given, nil
 	}
 	h, err := s.reader.Hit(ctx, about)
@@ -30,6 +36,11 @@ func (s *Composer) Propose(ctx context.Context, f *Form, about string, given Ans
 	if from := h.SeenFrom(); len(from) > 1 && given.Text("to") == "" {
 		return nil, SayWrong("to", "claimed", "parties", view.JoinParties(from))
 	}
+	return s.withDefaults(ctx, f, about, given)
+}
+
+// withDefaults returns the given answers, and the proposed one for each other question.
+func (s *Composer) withDefaults(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
 	g, err := s.Guide(ctx, f, about, given)
 	if err != nil {
 		return nil, err

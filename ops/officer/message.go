@@ -36,6 +36,11 @@ type Message struct {
 	Body     hotline.Body
 	File     string // path of the file that follows the evidence; "" means none
 
+	Requests []hotline.Request    // of an inquiry
+	Outcomes []hotline.Outcome    // of a reply
+	Confirms hotline.Confirmation // of an information about our inquiry
+	Duty     hotline.Duty         // that an explanation is about
+
 	toAll bool              // Everybody was given instead of the parties
 	head  *hotline.PeerHead // head of the addressee's log; if nil, Prepare asks the group
 
@@ -116,7 +121,7 @@ func (s *Composer) prepare(ctx context.Context, m *Message, issued hotline.Time)
 		Case:      m.Case, Re: m.Re, Issued: issued, Detected: m.Detected, Assessed: m.Assessed,
 		Verdict: m.Verdict, Notify: partySet(m.Notify),
 		Answers: m.Answers, Always: m.Always, Reason: m.Reason, Disposition: m.Disposition, Cause: m.Cause,
-		Seats: m.Seats}
+		Seats: m.Seats, Requests: m.Requests, Outcomes: m.Outcomes, Confirms: m.Confirms, Duty: m.Duty}
 	if m.Cosigner != nil {
 		h.Authors = append(h.Authors, m.Cosigner.Key.ID())
 	}

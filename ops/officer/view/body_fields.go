@@ -72,6 +72,8 @@ func (p *Fields) addValue(name, language string, value any) {
 		}
 	case hotline.Time:
 		p.addVerbatim(name, p.Clock(v))
+	case bool: // false is left out
+		p.add(name, p.Say("yes"))
 	case hotline.Party:
 		p.addVerbatim(name, string(v))
 	case []hotline.Party:

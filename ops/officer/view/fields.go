@@ -116,9 +116,10 @@ func (p *Fields) addDecisions(docs *ceremony.Documents, h *hotline.Header) {
 	if h.Disposition != 0 {
 		p.add("disposition", p.Disposition(h.Disposition))
 	}
+	p.addRequestCodes(h)
 	switch {
 	case h.Reason == "":
-	case h.Kind == hotline.KindRetract || h.Kind == hotline.KindLateReason:
+	case h.Kind == hotline.KindRetract || h.Kind == hotline.KindLateReason || h.Kind == hotline.KindExplanation:
 		p.add("reason", p.Word(codebook.Reasons, string(h.Reason)))
 	default:
 		p.add("reason", p.formatRefusal(h.Reason))
@@ -338,6 +339,9 @@ func (p *Fields) AddMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowVi
 	}
 	if h.Kind == hotline.KindFinding {
 		p.addRemark("finding")
+	}
+	if len(h.Outcomes) > 0 || h.Confirms != 0 {
+		p.addRow("", "", p.Say("claims"))
 	}
 	if v != nil && len(v.Receipts) > 0 {
 		p.addRemark("receipt")

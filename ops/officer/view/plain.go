@@ -124,6 +124,9 @@ func PlainBody(b hotline.Body) any {
 	if t := TrafficOf(b); len(t.Rows) > 0 || t.Omitted > 0 {
 		m["observations"] = Plain(t) // under every suite
 	}
+	if r, ok := b.(*hotline.Reply); ok && r.Ground != 0 {
+		m["ground"] = hotline.FactCodes["ground"][r.Ground-1]
+	}
 	if facts := FactsOf(b); facts != nil {
 		m["facts"] = factWords(facts)
 	}

@@ -1,0 +1,75 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// newConfirmCmd says whether the traffic ended after a party replied to our inquiry.
+func newConfirmCmd(a *app) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "confirm INQUIRY --traffic ended|continues",
+		Short: "Tell the party that replied to your inquiry whether the traffic has ended",
+		Long: "An auditor counts your confirmation beside the outcomes that the party stated. Both are claims.\n" +
+			"You may confirm again; the newest confirmation counts.",
+		Args: cobra.ExactArgs(1), PreRunE: checkIDs,
+	}
+	cmd.ValidArgsFunction = a.completeID(a.newestIDs)
+	flags := cmd.Flags()
+	flags.String("traffic", "", "what you see now: ended or continues")
+	flags.String("to", "", "the party that replied, if you asked several")
+	flags.String("text", "", "your words; default: the confirmation as a sentence")
+	flags.String("language", "", "language of the text, as en or fr-CA")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		given := answersFromFlags(cmd)
+		if given.Text("traffic") == "" {
+			return usage("give --traffic ended or --traffic continues")
+		}
+		return a.withSession(func(ctx context.Context, s *session, args []string) error {
+			return s.sendForm(ctx, officer.FormOf(hotline.KindInformation), args[0], given)
+		})(cmd, args)
+	}
+	return cmd
+}
+
+// requestsWait limits the search for the replies to an inquiry.
+const requestsWait = 10 * time.Second
+
+// requestsOf returns where the requests stand to which a statement belongs, or nil. If the lookup
+// fails it only warns, because the statement itself has been shown or sent.
+func (s *session) requestsOf(st *hotline.Statement) *view.Requests {
+	ctx, cancel := context.WithTimeout(context.Background(), requestsWait)
+	defer cancel()
+	r, err := s.Reader().Requests(ctx, st)
+	if err != nil {
+		fmt.Fprintf(s.err, "hotline: the state of the requests is not shown: %s\n", officer.Explain(err).Text)
+		return nil
+	}
+	return r
+}
+
+// writeRequests prints where requests stand. The next command is on one line, so that it can be
+// copied.
+func (s *session) writeRequests(w io.Writer, r *view.Requests) {
+	if r == nil {
+		return
+	}
+	p := s.newPrinter(w)
+	fmt.Fprintln(p)
+	p.WriteRows(p.Formatter().Fields().AddRequests(r).Rows...)
+	if r.Next != nil {
+		fmt.Fprintln(p, "  "+r.Next.Command)
+	}
+}
+
+// isOutcome reports whether an answer of a form is the result of one request.
+func isOutcome(name string) bool { return strings.HasPrefix(name, "outcome-") }

@@ -1,0 +1,137 @@
+package officer
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"regexp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+)
+
+// An onward is a received inquiry whose requests we pass on to a further party.
+//
+// The new inquiry opens its own case, because the id of the first case would name the victim. It
+// refers to the first inquiry only by its hash, which leads us back when the further party replies.
+type onward struct {
+	view *desk.ShowView
+	st   *hotline.Statement
+	body *hotline.Inquiry
+}
+
+// readOnward reads the received inquiry with an id.
+func (s *Composer) readOnward(ctx context.Context, id string) (*onward, error) {
+	v, st, body, err := s.reader.Read(ctx, statementOf(PlainID(id)))
+	if err != nil {
+		return nil, err
+	}
+	q, ok := body.(*hotline.Inquiry)
+	if !ok || st.Header.From == s.Party() {
+		return nil, withHint(SayWrong("onward", "not-onward", "id", st.ID.Short()),
+			"hotline inbox --kind inquiry lists the inquiries")
+	}
+	if st.Header.TLP < hotline.TLPAmber && !q.PassOn {
+		return nil, Say(hotline.CodeReference, "hotline send text asks "+string(st.Header.From)+" for permission",
+			"onward-label", "label", st.Header.TLP.String())
+	}
+	return &onward{v, st, q}, nil
+}
+
+// loadOnward notes the inquiry that a form passes on, if any: the answer "onward", or else the
+// inquiry to which the form's subject, our reply, says that it leads on.
+func (s *Composer) loadOnward(ctx context.Context, g *Guide, given Answers) (err error) {
+	id := given.Text("onward")
+	if st := g.Subject; id == "" && st != nil && st.Header.From == s.Party() &&
+		hasResult(st.Header.Outcomes, hotline.ResultLeadsOn) {
+		id = st.Header.Re.String()
+	}
+	if id == "" || g.Kind != hotline.KindInquiry {
+		return nil
+	}
+	o, err := s.readOnward(ctx, id)
+	if err != nil {
+		return err
+	}
+	g.Subject, g.Body = nil, nil // or the form would propose the victim's case and party
+	g.Message.Re, g.Message.Case, g.Message.Status = &o.st.ID, nil, o.st.Header.Status
+	g.onward, err = s.proposeOnward(ctx, o, given.Text("language"))
+	return err
+}
+
+// proposeOnward returns the answers that pass an inquiry on. Free text may name the victim, so the
+// questions never go on, and the indicators only with the victim's permission.
+func (s *Composer) proposeOnward(ctx context.Context, o *onward, language string) (Answers, error) {
+	h, b := &o.st.Header, bookOf(language)
+	a := Answers{"onward": {o.st.ID.String()}, "status": {h.Status.String()}, "precedence": {h.Precedence.String()},
+		"question": {codebook.WithoutIsolates(b.Text("write.onward-question"))}, "language": {string(b.Language())}}
+	for _, r := range h.Requests {
+		a["request"] = append(a["request"], r.String())
+	}
+	if o.body.PassOn {
+		_, a["indicator"] = hotline.SplitTraffic(o.body.Indicators)
+		a["network"] = o.body.Networks
+	}
+	list, err := s.reader.standings(ctx, o.view, o.st)
+	if err == nil && list[0].LeadsTo != "" {
+		a["to"] = []string{string(list[0].LeadsTo)}
+	}
+	return a, err
+}
+
+// completeOnward adds the observations and the codes of the inquiry that q passes on.
+func (s *Composer) completeOnward(ctx context.Context, m *Message, q *hotline.Inquiry, a Answers) error {
+	if a.Text("onward") == "" {
+		if a.isOn("replace-observations") {
+			return SayWrong("replace-observations", "only-onward")
+		}
+		return nil
+	}
+	o, err := s.readOnward(ctx, a.Text("onward"))
+	if err != nil {
+		return err
+	}
+	if len(m.To) == 0 {
+		return SayWrong("to", "no-addressee")
+	}
+	if m.Re != nil || m.Case != nil || m.Hit != nil {
+		return SayWrong("onward", "onward-alone")
+	}
+	if m.Re = &o.st.ID; a.Text("status") == "" {
+		m.Status = o.st.Header.Status
+	}
+	if a.Text("tlp") == "" {
+		m.TLP = min(o.st.Header.TLP, hotline.TLPAmber)
+	}
+	q.Incident, q.Severity = cmp.Or(q.Incident, o.body.Incident), cmp.Or(q.Severity, o.body.Severity)
+	theirs, all := hotline.TrafficOf(o.body), hotline.TrafficOf(q)
+	passed := theirs
+	if !o.body.PassOn {
+		passed = theirs.WithoutTargets()
+	} else if len(q.Typed) == 0 {
+		q.Typed = o.body.Typed
+	}
+	if !a.isOn("replace-observations") {
+		all.Rows, all.Omitted = slices.Concat(all.Rows, passed.Rows), all.Omitted+passed.Omitted
+	}
+	if err := s.Convention().SetTraffic(q, all, m.To); err != nil || o.body.PassOn {
+		return err
+	}
+	return refuseTargets(q, theirs)
+}
+
+// refuseTargets refuses an inquiry in which the officer has typed or pasted a target of the victim.
+func refuseTargets(q *hotline.Inquiry, victims hotline.Traffic) error {
+	text, err := json.Marshal(q)
+	if err != nil {
+		return err
+	}
+	for _, r := range victims.Rows {
+		if r.Target != "" && regexp.MustCompile(`(?i)\D`+regexp.QuoteMeta(r.Target)+`\D`).Match(text) {
+			return withHint(SayWrong("", "onward-target", "address", r.Target), "leave that address out")
+		}
+	}
+	return nil
+}

@@ -1,0 +1,376 @@
+package officer
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+)
+
+// This file turns answers into the requests of an inquiry, the outcomes of a reply and the
+// confirmation of the party that asked (SPEC §6.17).
+
+// outcomePrefix begins the name of the answer for one request, as in "outcome-stop". Prompts and
+// the browser use these answers; a command line gives them all as "outcome".
+const outcomePrefix = "outcome-"
+
+var (
+	requestWords = hotline.FactCodes["request"]
+	resultWords  = hotline.FactCodes["result"]
+	groundWords  = hotline.FactCodes["ground"]
+	trafficWords = hotline.FactCodes["confirmation"]
+)
+
+// shortWords holds the short forms that officers may type for a request or a result.
+var shortWords = map[string]string{"preserve": "preserve-logs", "inform": "inform-owner", "not-ours": "not-our-network"}
+
+// requestFields returns the answers about requests, and about telling a late reason, that the form
+// of a kind takes. All need suite 3.
+func requestFields(k hotline.Kind) []Field {
+	switch k {
+	case hotline.KindInquiry:
+		return []Field{
+			{Name: "request", Many: true, Commas: true,
+				Help: "what the party should do, may be given again: " + strings.Join(requestWords, ", ")},
+			{Name: "pass-on", Switch: true, Help: "the party may pass the addresses of our targets on to a further party"},
+			{Name: "onward", Help: "id of a received inquiry whose requests and observations go on to a further party"},
+			{Name: "replace-observations", Switch: true,
+				Help: "with --onward: send only the observations that you give, instead of adding them"}}
+	case hotline.KindReply:
+		list := []Field{{Name: "outcome", Many: true, Commas: true,
+			Help: "REQUEST=RESULT, once for each request; results: " + strings.Join(resultWords, ", ")}}
+		for _, word := range requestWords {
+			list = append(list, Field{Name: outcomePrefix + word, Help: "result of the request " + word})
+		}
+		return append(list,
+			Field{Name: "preserved-until", Help: "until when the logs are preserved, as 2026-03-01T12:00:00Z"},
+			Field{Name: "leads-to", Help: "state to which the trail leads on"},
+			Field{Name: "ground", Help: "why a request is refused: " + strings.Join(groundWords, ", ")})
+	case hotline.KindInformation:
+		return []Field{{Name: "traffic",
+			Help: "what we see after the reply to our inquiry --re: " + strings.Join(trafficWords, " or ")}}
+	case hotline.KindLateReason:
+		return []Field{{Name: "tell", Switch: true,
+			Help: "also send the reason and your words to the party to which the duty was owed"}}
+	}
+	return nil
+}
+
+// isRequestField reports whether requestFields lists an answer for a kind.
+func isRequestField(k hotline.Kind, name string) bool {
+	return slices.ContainsFunc(requestFields(k), func(x Field) bool { return x.Name == name })
+}
+
+// isOn reports whether a switch is answered with yes.
+func (a Answers) isOn(name string) bool { return strings.EqualFold(a.Text(name), "yes") }
+
+// with returns a copy of the answers in which name has a value, unless it had one.
+func (a Answers) with(name, value string) Answers {
+	all := Answers{}
+	maps.Copy(all, a)
+	if a.Text(name) == "" {
+		all[name] = []string{value}
+	}
+	return all
+}
+
+// codeOrShort is codeOf for a word that may be one of shortWords.
+func codeOrShort(name, word string, words []string) (uint8, error) {
+	return codeOf(name, cmp.Or(shortWords[strings.ToLower(strings.TrimSpace(word))], word), words)
+}
+
+// requests returns the answered requests, sorted.
+func (a Answers) requests() (list []hotline.Request, err error) {
+	for _, word := range a.values("request") {
+		n, err := codeOrShort("request", word, requestWords)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, hotline.Request(n))
+	}
+	slices.Sort(list)
+	return slices.Compact(list), nil
+}
+
+// outcomes returns the answered outcomes, sorted by request.
+func (a Answers) outcomes() (list []hotline.Outcome, err error) {
+	results := map[hotline.Request]hotline.Result{}
+	add := func(field, request, result string) error {
+		r, err := codeOrShort(field, request, requestWords)
+		if err != nil {
+			return err
+		}
+		n, err := codeOrShort(field, result, resultWords)
+		if old, twice := results[hotline.Request(r)]; err == nil && twice && old != hotline.Result(n) {
+			return SayWrong(field, "outcome-twice", "request", requestWords[r-1])
+		}
+		results[hotline.Request(r)] = hotline.Result(n)
+		return err
+	}
+	for _, pair := range a.values("outcome") {
+		request, result, ok := strings.Cut(pair, "=")
+		if !ok {
+			return nil, SayWrong("outcome", "no-outcome", "answer", pair)
+		}
+		if err := add("outcome", request, result); err != nil {
+			return nil, err
+		}
+	}
+	for _, request := range requestWords {
+		if name := outcomePrefix + request; a.Text(name) != "" {
+			if err := add(name, request, a.Text(name)); err != nil {
+				return nil, err
+			}
+		}
+	}
+	for _, r := range slices.Sorted(maps.Keys(results)) {
+		list = append(list, hotline.Outcome{Request: r, Result: results[r]})
+	}
+	return list, nil
+}
+
+// fillRequests sets the codes about requests in the header of m.
+func (f *Form) fillRequests(m *Message, a Answers) (err error) {
+	for _, x := range requestFields(f.Kind) {
+		if x.Switch && a.Text(x.Name) != "" {
+			if _, err := codeOf(x.Name, a.Text(x.Name), []string{"yes", "no"}); err != nil {
+				return err
+			}
+		}
+	}
+	switch f.Kind {
+	case hotline.KindInquiry:
+		m.Requests, err = a.requests()
+	case hotline.KindReply:
+		m.Outcomes, err = a.outcomes()
+	case hotline.KindInformation:
+		err = setCode(a, "traffic", trafficWords, &m.Confirms)
+	}
+	return err
+}
+
+func hasResult(list []hotline.Outcome, r hotline.Result) bool {
+	return slices.ContainsFunc(list, func(o hotline.Outcome) bool { return o.Result == r })
+}
+
+func preservesLogs(list []hotline.Outcome) bool {
+	return slices.Contains(list, hotline.Outcome{Request: hotline.RequestPreserve, Result: hotline.ResultDone})
+}
+
+// usualDisposition returns the disposition that outcomes suggest. A trail that leads on keeps the
+// inquiry open, so that the further party's result can be passed back.
+func usualDisposition(list []hotline.Outcome) string {
+	if hasResult(list, hotline.ResultLeadsOn) {
+		return "interim"
+	}
+	return "final"
+}
+
+// withImplied adds the answers that follow from outcomes or a confirmation: the disposition, and a
+// text that repeats the codes in words.
+func (f *Form) withImplied(a Answers) Answers {
+	var m Message
+	if f.fillRequests(&m, a) != nil || len(m.Outcomes) == 0 && m.Confirms == 0 {
+		return a // fillHeader reports the error
+	}
+	b := bookOf(a.Text("language"))
+	var lines []string
+	for _, o := range m.Outcomes {
+		lines = append(lines, b.Say("outcome", "request", b.Fact("request", int(o.Request)),
+			"result", b.Fact("result", int(o.Result))))
+	}
+	if m.Confirms != 0 {
+		lines = append(lines, b.Fact("confirmation", int(m.Confirms)))
+	} else {
+		a = a.with("disposition", usualDisposition(m.Outcomes))
+	}
+	if a.Text("text") != "" || a.Text("body") != "" {
+		return a
+	}
+	a = a.with("text", codebook.WithoutIsolates(strings.Join(lines, "\n")))
+	a["language"] = []string{string(b.Language())}
+	return a
+}
+
+// checkRequestSuite refuses the answers about requests under a suite that cannot carry them.
+func (s *Composer) checkRequestSuite(f *Form, a Answers) error {
+	c := s.Convention()
+	for _, x := range requestFields(f.Kind) {
+		if c.Suite < hotline.Suite3 && len(a.values(x.Name)) > 0 && (!x.Switch || a.isOn(x.Name)) {
+			return withHint(SayWrong(x.Name, "needs-suite-3", "suite", c.Suite),
+				"say it in your own words, or amend the convention to suite 3")
+		}
+	}
+	return nil
+}
+
+// completeRequests adds the parts of a body that belong to requests, and checks the codes against
+// the inquiry that they refer to.
+func (s *Composer) completeRequests(ctx context.Context, m *Message, a Answers) error {
+	switch b := m.Body.(type) {
+	case *hotline.Inquiry:
+		b.PassOn = b.PassOn || a.isOn("pass-on")
+		return s.completeOnward(ctx, m, b, a)
+	case *hotline.Words:
+		if m.Kind != hotline.KindReply {
+			return nil
+		}
+		_, inquiry, err := s.conn.Find(ctx, m.Re.String())
+		if err != nil {
+			return err
+		}
+		if err := checkOutcomes(m, inquiry.Header.Requests); err != nil {
+			return err
+		}
+		return s.addParticulars(m, b, a)
+	}
+	if m.Confirms != 0 && m.Re == nil {
+		return SayWrong("re", "not-own-inquiry")
+	}
+	return nil
+}
+
+// checkOutcomes refuses what the ledger would refuse, but before a second officer is called, and
+// names the answer to correct.
+func checkOutcomes(m *Message, requests []hotline.Request) error {
+	h := m.Header()
+	for _, r := range h.Answered() {
+		if !slices.Contains(requests, r) {
+			return SayWrong("outcome", "not-requested", "request", r.String())
+		}
+	}
+	for _, r := range requests {
+		if m.Disposition.Concludes() && !slices.Contains(h.Answered(), r) {
+			return withHint(SayWrong(outcomePrefix+r.String(), "outcome-missing", "request", r.String()),
+				"add --outcome "+r.String()+"=RESULT, or give --disposition interim")
+		}
+	}
+	return nil
+}
+
+// neededParticulars says for each particular of a reply whether the outcomes need it.
+func neededParticulars(list []hotline.Outcome) map[string]bool {
+	return map[string]bool{"preserved-until": preservesLogs(list), "leads-to": hasResult(list, hotline.ResultLeadsOn),
+		"ground": hasResult(list, hotline.ResultRefused)}
+}
+
+// addParticulars extends the body of a reply by exactly the particulars that its outcomes need.
+func (s *Composer) addParticulars(m *Message, words *hotline.Words, a Answers) (err error) {
+	needed := neededParticulars(m.Outcomes)
+	for _, name := range slices.Sorted(maps.Keys(needed)) {
+		if given := a.Text(name) != ""; needed[name] && !given {
+			return SayWrong(name, "particular-missing")
+		} else if given && !needed[name] {
+			return SayWrong(name, "particular-unneeded")
+		}
+	}
+	r := hotline.Reply{Language: words.Language, Text: words.Text}
+	if needed["preserved-until"] {
+		if r.Preserved, err = a.time("preserved-until"); err != nil {
+			return err
+		}
+	}
+	if needed["leads-to"] {
+		list, err := a.parties("leads-to")
+		if err != nil {
+			return err
+		}
+		if r.LeadsTo = list[0]; r.LeadsTo == s.Party() {
+			return SayWrong("leads-to", "own-party", "party", s.Party())
+		}
+	}
+	if err := setCode(a, "ground", groundWords, &r.Ground); err != nil {
+		return err
+	}
+	if r != hotline.AsReply(words) {
+		m.Body = &r
+	}
+	return nil
+}
+
+// proposeConfirmation adds the inquiry and the asked party to the answers of a confirmation. about
+// names our inquiry, or a reply to it.
+func (s *Composer) proposeConfirmation(ctx context.Context, about string, a Answers) (Answers, error) {
+	_, st, err := s.conn.Find(ctx, statementOf(about))
+	if err != nil {
+		return nil, err
+	}
+	if h := &st.Header; h.Kind == hotline.KindReply {
+		a = a.with("to", string(h.From))
+		if _, st, err = s.conn.Find(ctx, h.Re.String()); err != nil {
+			return nil, err
+		}
+	}
+	h := &st.Header
+	if !s.isOwnInquiry(st) {
+		return nil, withHint(SayWrong("", "not-own-inquiry"), "hotline inbox --kind inquiry lists the inquiries")
+	}
+	if len(h.To) == 1 {
+		a = a.with("to", string(h.To[0]))
+	}
+	return a.with("re", st.ID.String()), nil
+}
+
+func (s *Profile) isOwnInquiry(st *hotline.Statement) bool {
+	return st != nil && st.Header.Kind == hotline.KindInquiry && st.Header.From == s.Party()
+}
+
+// setRequestChoices sets the choices of a question of requestFields. A question that does not apply
+// gets an empty list of choices, which removes it.
+func (s *Composer) setRequestChoices(g *Guide, q *Question, given Answers) {
+	var requests []hotline.Request
+	if g.Subject != nil {
+		requests = g.Subject.Header.Requests
+	}
+	outcomes, _ := given.outcomes()
+	request, forOne := strings.CutPrefix(q.Name, outcomePrefix)
+	applies := true
+	switch {
+	case q.Switch:
+		q.Choices = []Choice{{Answer: "no", Text: "say.no"}, {Answer: "yes", Text: "say.yes"}}
+		applies = q.Name != "replace-observations" || g.onward != nil
+	case q.Name == "request":
+		q.Choices = codeChoices("request", requestWords)
+	case q.Name == "onward":
+		applies = g.onward != nil
+	case q.Name == "traffic":
+		q.Choices, applies = codeChoices("confirmation", trafficWords), s.isOwnInquiry(g.Subject)
+	case q.Name == "outcome":
+		applies = false
+	case forOne:
+		listed, _ := Answers{"outcome": given["outcome"]}.outcomes()
+		q.Choices = codeChoices("result", resultWords)
+		applies = slices.ContainsFunc(requests, func(r hotline.Request) bool { return r.String() == request }) &&
+			!slices.ContainsFunc(listed, func(o hotline.Outcome) bool { return o.Request.String() == request })
+	default: // a particular
+		q.Must, applies = neededParticulars(outcomes)[q.Name], len(requests) > 0
+		if q.Name == "ground" {
+			q.Choices = codeChoices("ground", groundWords)
+		}
+	}
+	if !applies || s.Convention().Suite < hotline.Suite3 {
+		q.Choices, q.Must = []Choice{}, false
+	}
+}
+
+// impliesText reports whether the codes of a statement can replace its text; see withImplied.
+func (g *Guide) impliesText(given Answers) bool {
+	outcomes, _ := given.outcomes()
+	return g.Kind == hotline.KindReply && len(outcomes) > 0 || given.Text("traffic") != ""
+}
+
+// explanationForm replaces the form of a late reason that the officer wants to tell. An explanation
+// counts as the late reason, so one statement does both.
+var explanationForm = Form{Kind: hotline.KindExplanation, About: "STATEMENT", To: OwnLog}
+
+// orExplanation returns the form that the answers call for.
+func (f *Form) orExplanation(a Answers) *Form {
+	if f.Kind == hotline.KindLateReason && a.isOn("tell") {
+		return &explanationForm
+	}
+	return f
+}

@@ -1,0 +1,235 @@
+package officer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Requests returns where the requests of an inquiry stand, and what our party should do next. st is
+// the inquiry, a reply with outcomes or a confirmation; for any other statement the result is nil.
+func (s *Reader) Requests(ctx context.Context, st *hotline.Statement) (*view.Requests, error) {
+	id := st.ID
+	if h := &st.Header; len(h.Outcomes) > 0 || h.Confirms != 0 {
+		id = *h.Re
+	} else if len(h.Requests) == 0 {
+		return nil, nil
+	}
+	v, inquiry, err := s.conn.Find(ctx, id.String())
+	if err != nil || len(inquiry.Header.Requests) == 0 {
+		return nil, err
+	}
+	r := &view.Requests{Inquiry: id}
+	if r.Parties, err = s.standings(ctx, v, inquiry); err != nil {
+		return nil, err
+	}
+	if err := s.MarkRetracted(ctx, &v.Item); err != nil || v.Item.Retracted != nil || v.Item.Code != "" {
+		return r, err
+	}
+	if inquiry.Header.From == s.Party() {
+		r.Next, err = s.nextForAsker(ctx, inquiry, r.Parties)
+	} else {
+		r.Next, err = s.nextForAsked(ctx, v, &r.Parties[0])
+	}
+	return r, err
+}
+
+// standings returns the standing of each party that we asked in an inquiry, or ours alone if we
+// were asked.
+func (s *Reader) standings(ctx context.Context, v *desk.ShowView, inquiry *hotline.Statement) ([]view.Standing, error) {
+	asked := inquiry.Header.To
+	if inquiry.Header.From != s.Party() {
+		asked = []hotline.Party{s.Party()}
+	}
+	list := make([]view.Standing, len(asked))
+	for i, p := range asked {
+		list[i].Party = p
+		for _, r := range inquiry.Header.Requests {
+			list[i].Outcomes = append(list[i].Outcomes, view.Outcome{Request: r})
+		}
+	}
+	items, err := s.History(ctx, v)
+	if err != nil {
+		return nil, err
+	}
+	for _, it := range slices.Backward(items) {
+		if it.Kind != hotline.KindReply && it.Kind != hotline.KindInformation || it.Re == nil ||
+			*it.Re != inquiry.ID || it.Code != "" ||
+			slices.ContainsFunc(items, func(by desk.InboxItem) bool { return retracts(&by, &it) }) {
+			continue
+		}
+		_, st, body, err := s.Read(ctx, it.ID.String())
+		if st == nil { // the codes count even if the body is unreadable
+			return nil, err
+		}
+		for i := range list {
+			applyToStanding(&list[i], st, body)
+		}
+	}
+	return list, nil
+}
+
+// applyToStanding updates x by the next reply or confirmation (SPEC §6.17 rules 2 and 5).
+func applyToStanding(x *view.Standing, st *hotline.Statement, body hotline.Body) {
+	h := &st.Header
+	if h.Confirms != 0 && h.To[0] == x.Party {
+		x.Traffic = h.Confirms
+	}
+	if h.Kind != hotline.KindReply || h.From != x.Party || x.Final {
+		return
+	}
+	x.Reply, x.Final = &st.ID, h.Disposition.Concludes()
+	for _, o := range h.Outcomes {
+		if i := slices.IndexFunc(x.Outcomes, func(have view.Outcome) bool { return have.Request == o.Request }); i >= 0 {
+			x.Outcomes[i].Result = o.Result
+		}
+	}
+	r := hotline.AsReply(body)
+	if slices.Contains(h.Answered(), hotline.RequestPreserve) {
+		x.Preserved = r.Preserved
+	}
+	if r.LeadsTo != "" || !x.Has(hotline.ResultLeadsOn) {
+		x.LeadsTo = r.LeadsTo
+	}
+	if r.Ground != 0 {
+		x.Ground = groundWords[r.Ground-1]
+	} else if !x.Has(hotline.ResultRefused) {
+		x.Ground = ""
+	}
+}
+
+// nextForAsker returns the next step for our own inquiry: pass a result back, confirm, or wait.
+func (s *Reader) nextForAsker(ctx context.Context, inquiry *hotline.Statement, list []view.Standing) (*view.Step, error) {
+	if h := &inquiry.Header; h.Case == nil && h.Re != nil {
+		v, first, err := s.conn.Find(ctx, h.Re.String())
+		if err != nil && !affectsOneStatement(err) {
+			return nil, err
+		}
+		if err == nil && len(first.Header.Requests) > 0 && first.Header.From != s.Party() {
+			ours, err := s.standings(ctx, v, first)
+			if err != nil {
+				return nil, err
+			}
+			return passBack(first.ID, &ours[0], inquiry.ID, list), nil
+		}
+	}
+	id := inquiry.ID
+	for _, x := range list {
+		if x.Final && x.Traffic != hotline.TrafficEnded {
+			to := ""
+			if len(list) > 1 {
+				to = " --to " + string(x.Party)
+			}
+			return &view.Step{Do: "confirm", Party: x.Party, Form: hotline.KindInformation, About: id,
+				Command: "hotline confirm " + id.Short() + to + " --traffic ended|continues"}, nil
+		}
+	}
+	return waitFor(id, list), nil
+}
+
+// waitFor returns the step of waiting for the first party without a final reply, or nil.
+func waitFor(inquiry hotline.ID, list []view.Standing) *view.Step {
+	i := slices.IndexFunc(list, func(x view.Standing) bool { return !x.Final })
+	if i < 0 {
+		return nil
+	}
+	return &view.Step{Do: "wait", Party: list[i].Party, About: inquiry, Command: "hotline show " + inquiry.Short()}
+}
+
+// nextForAsked returns the next step for a received inquiry: reply, ask further, wait, or pass the
+// further party's result back.
+func (s *Reader) nextForAsked(ctx context.Context, v *desk.ShowView, ours *view.Standing) (*view.Step, error) {
+	id := v.Item.ID
+	next, inquiry, err := s.findOnward(ctx, &v.Item)
+	switch {
+	case err != nil:
+		return nil, err
+	case inquiry != nil:
+		further, err := s.standings(ctx, next, inquiry)
+		if err != nil {
+			return nil, err
+		}
+		return passBack(id, ours, inquiry.ID, further), nil
+	case ours.LeadsTo != "" && ours.LeadsTo != v.Item.From && s.Convention().Member(ours.LeadsTo) != nil:
+		return &view.Step{Do: "onward", Party: ours.LeadsTo, Form: hotline.KindInquiry, About: *ours.Reply,
+			Command: "hotline inquire --onward " + id.Short()}, nil
+	case ours.Final:
+		return nil, nil
+	}
+	command := replyCommand(id, ours)
+	if ours.Has(hotline.ResultLeadsOn) { // to a state that we cannot ask
+		command += " --disposition final"
+	}
+	return &view.Step{Do: "reply", Party: v.Item.From, Form: hotline.KindReply, About: id, Command: command}, nil
+}
+
+// findOnward returns our newest inquiry that passes a received one on, or nil.
+func (s *Reader) findOnward(ctx context.Context, first *desk.InboxItem) (v *desk.ShowView, st *hotline.Statement, err error) {
+	retracted := map[hotline.ID]bool{}
+	r := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindInquiry, hotline.KindRetract}, Since: first.Time}
+	err = s.conn.search(ctx, r, func(it *desk.InboxItem) (more bool, err error) {
+		switch {
+		case it.From != s.Party() || it.Re == nil || it.Case == nil || retracted[it.ID]:
+		case it.Kind == hotline.KindRetract:
+			retracted[*it.Re] = true
+		case *it.Re == first.ID && it.Case.ID == it.ID:
+			v, st, err = s.conn.Find(ctx, it.ID.String())
+			return false, err
+		}
+		return it.Time >= first.Time, nil
+	})
+	return v, st, err
+}
+
+// passBack returns the step of a party in the middle. Once the further party has replied finally,
+// its results replace our "leads on" in the reply to the first inquiry.
+func passBack(first hotline.ID, ours *view.Standing, next hotline.ID, further []view.Standing) *view.Step {
+	if step := waitFor(next, further); step != nil || ours.Final {
+		return step
+	}
+	merged := further[0]
+	merged.Outcomes = slices.Clone(ours.Outcomes)
+	for i, o := range merged.Outcomes {
+		n := slices.IndexFunc(further[0].Outcomes, func(x view.Outcome) bool { return x.Request == o.Request })
+		switch {
+		case n >= 0 && (o.Result == 0 || o.Result == hotline.ResultLeadsOn):
+			merged.Outcomes[i] = further[0].Outcomes[n]
+		case o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone:
+			merged.Preserved = ours.Preserved
+		case o.Result == hotline.ResultRefused:
+			merged.Ground = ours.Ground
+		case o.Result == hotline.ResultLeadsOn:
+			merged.LeadsTo = ours.LeadsTo
+		}
+	}
+	return &view.Step{Do: "pass-back", Party: merged.Party, Form: hotline.KindReply, About: first,
+		Command: replyCommand(first, &merged) + " --disposition final"}
+}
+
+// replyCommand returns the command line of a reply with the outcomes of x.
+func replyCommand(inquiry hotline.ID, x *view.Standing) string {
+	var b strings.Builder
+	b.WriteString("hotline reply " + inquiry.Short())
+	for _, o := range x.Outcomes {
+		result := "RESULT"
+		if o.Result != 0 {
+			result = o.Result.String()
+		}
+		fmt.Fprintf(&b, " --outcome %s=%s", o.Request, result)
+		if o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone {
+			b.WriteString(" --preserved-until " + view.Clock(x.Preserved))
+		}
+	}
+	if x.Has(hotline.ResultLeadsOn) {
+		b.WriteString(" --leads-to " + string(x.LeadsTo))
+	}
+	if x.Has(hotline.ResultRefused) {
+		b.WriteString(" --ground " + x.Ground)
+	}
+	return b.String()
+}

@@ -1,0 +1,109 @@
+package view
+
+import (
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+)
+
+// Requests says where the requests of an inquiry stand. All results are claims of the parties.
+type Requests struct {
+	Inquiry hotline.ID `json:"inquiry"`
+	Parties []Standing `json:"parties"`
+	Next    *Step      `json:"next,omitempty"` // nil if nothing is left for our party to do
+}
+
+// Standing is what one asked party has stated, and what the asking party has confirmed.
+type Standing struct {
+	Party     hotline.Party        `json:"party"`
+	Outcomes  []Outcome            `json:"outcomes"`
+	Reply     *hotline.ID          `json:"reply,omitempty"` // the final reply, or else the newest
+	Final     bool                 `json:"final"`
+	Preserved hotline.Time         `json:"preserved,omitempty"`
+	LeadsTo   hotline.Party        `json:"leads_to,omitempty"`
+	Ground    string               `json:"ground,omitempty"`
+	Traffic   hotline.Confirmation `json:"confirms,omitempty"`
+}
+
+// Outcome is a request with its result, which is zero while the request is open.
+type Outcome struct {
+	Request hotline.Request `json:"request"`
+	Result  hotline.Result  `json:"result,omitempty"`
+}
+
+// Has reports whether any request has the result r.
+func (x *Standing) Has(r hotline.Result) bool {
+	return slices.ContainsFunc(x.Outcomes, func(o Outcome) bool { return o.Result == r })
+}
+
+// Step is what our party should do next about an inquiry.
+type Step struct {
+	Do      string        `json:"do"` // reply, onward, pass-back, confirm or wait
+	Party   hotline.Party `json:"party"`
+	Command string        `json:"command"`
+	Form    hotline.Kind  `json:"-"` // the form that takes the step; 0 for waiting
+	About   hotline.ID    `json:"-"` // the subject of that form
+}
+
+// addRequestCodes adds the requests, outcomes, confirmation and duty of a header.
+func (p *Fields) addRequestCodes(h *hotline.Header) {
+	var lines []string
+	for _, r := range h.Requests {
+		lines = append(lines, p.Fact("request", int(r)))
+	}
+	for _, o := range h.Outcomes {
+		lines = append(lines, p.outcomeLine(Outcome{o.Request, o.Result}))
+	}
+	switch {
+	case len(h.Requests) > 0:
+		p.add("requests", strings.Join(lines, "\n"))
+	case len(h.Outcomes) > 0:
+		p.add("outcomes", strings.Join(lines, "\n"))
+	case h.Confirms != 0:
+		p.add("confirms", p.Fact("confirmation", int(h.Confirms)))
+	case h.Duty != 0:
+		p.add("duty", p.Duty(h.Duty))
+	}
+}
+
+func (p *Fields) outcomeLine(o Outcome) string {
+	result := p.Say("no-outcome-yet")
+	if o.Result != 0 {
+		result = p.Fact("result", int(o.Result))
+	}
+	return p.Say("outcome", "request", p.Fact("request", int(o.Request)), "result", result)
+}
+
+// AddRequests adds where the requests of an inquiry stand, and the next step. r may be nil.
+func (p *Fields) AddRequests(r *Requests) *Fields {
+	if r == nil {
+		return p
+	}
+	for _, x := range r.Parties {
+		lines := []string{p.Say("stated-by", "party", string(x.Party))}
+		for _, o := range x.Outcomes {
+			lines = append(lines, p.outcomeLine(o))
+		}
+		if x.Preserved != 0 {
+			lines = append(lines, p.Label("preserved")+" "+p.Isolate(p.Clock(x.Preserved)))
+		}
+		if x.LeadsTo != "" {
+			lines = append(lines, p.Label("leads-to")+" "+p.Isolate(string(x.LeadsTo)))
+		}
+		if x.Ground != "" {
+			lines = append(lines, p.Word("ground", x.Ground))
+		}
+		if x.Traffic != 0 {
+			lines = append(lines, p.Say("asker-states", "text", p.Fact("confirmation", int(x.Traffic))))
+		}
+		p.add("standing", strings.Join(lines, "\n"))
+	}
+	if r.Next != nil {
+		p.add("next-step", p.StepText(r.Next))
+	}
+	return p
+}
+
+// StepText returns the next step as a sentence.
+func (p *Formatter) StepText(s *Step) string { return p.Say("step-"+s.Do, "party", string(s.Party)) }
