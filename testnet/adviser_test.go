@@ -17,7 +17,7 @@ import (
 func TestAdviserReadsOneCase(t *testing.T) {
 	t.Parallel() // mostly waits for other programs
 	long.Test(t, "builds and runs whole daemons")
-	script, err := filepath.Abs(filepath.Join("testdata", "adviser.sh"))
+	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,10 +25,11 @@ func TestAdviserReadsOneCase(t *testing.T) {
 	command(t, "..", nil, "go", "build", "-o", bin, "./cmd/hotline", "./cmd/hotlined", "./cmd/hotline-audit")
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, "bash", script)
+	cmd := exec.CommandContext(ctx, "bash", filepath.Join(root, "testnet/testdata/adviser.sh"))
 	cmd.Dir, cmd.SysProcAttr, cmd.WaitDelay = work, &syscall.SysProcAttr{Setpgid: true}, 5*time.Second
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	cmd.Env = append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "XA="+freeUDP(t), "XB="+freeUDP(t), "XE="+freeUDP(t))
+	cmd.Env = append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "VERIFIER="+root+"/hotline/testdata/verifier",
+		"XA="+freeUDP(t), "XB="+freeUDP(t), "XE="+freeUDP(t))
 	out, err := cmd.CombinedOutput()
 	endDaemons(t, work)
 	if t.Logf("%s", out); err != nil {

@@ -11,6 +11,9 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
+// codeWithheld marks the warnings about what an admission leaves out.
+const codeWithheld hotline.Code = "withheld"
+
 // withholdWords are the answers to what an admission withholds. The first is the default.
 var withholdWords = []string{"observations", "text", "nothing"}
 
@@ -73,10 +76,8 @@ func (s *Composer) admit(ctx context.Context, m *Message, b *hotline.Admission, 
 	room, more := bodyRoom(len(m.To)+1), 0
 	for _, x := range earlier {
 		e := s.passable(h, b, x, withheld)
-		if e == nil || slices.ContainsFunc(passed[x.st.ID], func(before []hotline.BodyPart) bool {
-			return !slices.ContainsFunc(before, func(p hotline.BodyPart) bool { return !slices.Contains(e.Withheld(), p) })
-		}) {
-			continue // the adviser has seen at least this much
+		if e == nil || slices.ContainsFunc(passed[x.st.ID], func(old hotline.Excerpt) bool { return covers(&old, e) }) {
+			continue
 		}
 		alone, with := *b, *b
 		alone.Excerpts, with.Excerpts = []hotline.Excerpt{*e}, append(slices.Clone(b.Excerpts), *e)
@@ -90,9 +91,16 @@ func (s *Composer) admit(ctx context.Context, m *Message, b *hotline.Admission, 
 		}
 	}
 	if more > 0 {
-		s.warn(Say(hotline.CodeTooLarge, "", "more-to-pass", "count", more))
+		s.warn(Say(codeWithheld, "", "more-to-pass", "count", more))
 	}
 	return nil
+}
+
+// covers reports whether one excerpt of a statement shows every part that another shows.
+func covers(e, other *hotline.Excerpt) bool {
+	return !slices.ContainsFunc(e.Withheld(), func(p hotline.BodyPart) bool {
+		return !slices.Contains(other.Withheld(), p)
+	})
 }
 
 // bodyRoom returns the size of a body that fits a statement with so many readers (SPEC §3.6).
@@ -102,7 +110,7 @@ func bodyRoom(readers int) int {
 }
 
 func (s *Composer) warnOf(st *hotline.Statement, name, next string, args ...any) {
-	s.warn(Say(hotline.CodeWrongAddressee, next, name,
+	s.warn(Say(codeWithheld, next, name,
 		append([]any{"kind", st.Header.Kind, "id", st.ID.Short()}, args...)...))
 }
 
@@ -134,10 +142,10 @@ type sealedStatement struct {
 	whole *hotline.Excerpt
 }
 
-// excerpts returns the sealed statements in the case of a statement, oldest first. passed holds, for
-// each time that an earlier admission showed a statement to the adviser, the parts that it withheld.
+// excerpts returns the sealed statements in the case of a statement, oldest first. passed holds what
+// earlier admissions showed the adviser of each.
 func (s *Reader) excerpts(ctx context.Context, of *hotline.ID,
-	adviser hotline.Party) (list []sealedStatement, passed map[hotline.ID][][]hotline.BodyPart, err error) {
+	adviser hotline.Party) (list []sealedStatement, passed map[hotline.ID][]hotline.Excerpt, err error) {
 	v, _, err := s.conn.Find(ctx, of.String())
 	if err != nil {
 		return nil, nil, err
@@ -147,7 +155,7 @@ func (s *Reader) excerpts(ctx context.Context, of *hotline.ID,
 		return nil, nil, err
 	}
 	items = slices.DeleteFunc(items, func(it desk.InboxItem) bool { return it.Code != "" })
-	passed = map[hotline.ID][][]hotline.BodyPart{}
+	passed = map[hotline.ID][]hotline.Excerpt{}
 	for _, it := range slices.Backward(items) {
 		v, st, err := s.conn.Find(ctx, it.ID.String())
 		if err != nil {
@@ -158,7 +166,7 @@ func (s *Reader) excerpts(ctx context.Context, of *hotline.ID,
 		if a, ok := body.(*hotline.Admission); ok && a.Adviser == adviser {
 			for _, e := range a.Excerpts {
 				if in, err := hotline.Parse(e.Statement); err == nil {
-					passed[in.ID] = append(passed[in.ID], e.Withheld())
+					passed[in.ID] = append(passed[in.ID], e)
 				}
 			}
 		}

@@ -1,6 +1,6 @@
 # The session of TestAdviserReadsOneCase. XA warns XB twice. XB, which did not open the case, admits
 # the adviser XE to the first case. An outsider then checks XE's finding.
-set -euo pipefail
+set -Eeuo pipefail
 trap 'echo "line $LINENO failed"' ERR
 mkdir session && cd session
 printf 'choose your own words\n' > pass && chmod 600 pass
@@ -62,13 +62,18 @@ lacks "203\.0\.113\|198\.51\.100\|waterworks\|$OTHER" read
 refused '' as XE-O1 show "$OTHER"
 as XE-O1 ready
 
-# A second admission passes on only what is new.
-as XB-O1 send text --to XA --case "$ALERT" --text 'The clinic works again.'
-as XB-O1 admit "$ALERT" --adviser XE --text 'One more statement.' --releaser XB-R1
-release XB-R1
-as XB-O1 show "$(newest XB-O1 admission)" > again
-grep -q 'The clinic works again.' again
-lacks 'We are isolating' again
+# Further admissions pass on only what is new, and as much as fits.
+for ward in 1 2 3 4 5 6; do
+  as XB-O1 send text --to XA --case "$ALERT" --text "Ward $ward works again. $(seq -s ' ' 500)"
+done
+for more in second third; do
+  as XB-O1 admit "$ALERT" --adviser XE --text "The $more admission." --releaser XB-R1 > $more 2>&1
+  release XB-R1 >> $more
+done
+grep 'did not fit' second
+grep -q 'Ward 1 works' second
+grep -q 'Ward 6 works' third
+lacks 'We are isolating\|Ward 1 works\|did not fit' third
 
 as XE-O1 send evidence "$ADMISSION" --obtained public --text 'The worm was known.' --releaser XE-R1
 release XE-R1
@@ -85,7 +90,7 @@ hotline show --disclosed patched.json --documents XB/XB-O1/documents | grep 'wit
 as XB-O1 show "$ALERT" --disclose alert.json
 as XB-O1 show "$FINDING" --disclose finding.json
 for X in XA XB XE; do as $X-R1 export $X/log; done
-hotline-audit replay --convention "$ID" XA/log XB/log XE/log
+hotline-audit replay --convention "$ID" XA/log XB/log XE/log > replayed
 dossier() { hotline-audit dossier "$CASE" --out dossier --withhold observations "$@" XA/log XB/log XE/log; }
 refused 'looks like an address' dossier --disclose whole.json
 dossier --disclose alert.json --disclose patched.json --disclose finding.json
@@ -93,6 +98,7 @@ hotline-audit dossier --check dossier --convention "$ID"
 grep 'The warning was timely' "dossier/bodies/$FINDING.txt"
 grep 'signed by XE-R1' "dossier/bodies/$FINDING.txt"
 grep 'alert .* observations WITHHELD' dossier/bodies.txt
+if [ -d "$VERIFIER/node_modules" ]; then node "$VERIFIER/verify.mjs" question dossier --convention "$ID"; fi
 mkdir decoded
 for file in dossier/bodies/*.json; do
   sed -n 's/.*"\(content\|body\)": "\(.*\)".*/\2/p' "$file" | while read -r part; do base64 -d <<< "$part"; done
