@@ -83,7 +83,8 @@ func (s *Composer) admit(ctx context.Context, m *Message, b *hotline.Admission, 
 		alone.Excerpts, with.Excerpts = []hotline.Excerpt{*e}, append(slices.Clone(b.Excerpts), *e)
 		switch {
 		case len(hotline.MustMarshal(&alone)) > room:
-			s.warnOf(x.st, "too-large-to-pass", "hand it over as a file: hotline show ID --disclose FILE")
+			s.warn(Say(codeWithheld, "hand it over as a file: hotline show ID --disclose FILE", "too-large-to-pass",
+				"kind", x.st.Header.Kind, "id", x.st.ID.Short()))
 		case len(hotline.MustMarshal(&with)) > room:
 			more++
 		default:
@@ -109,28 +110,24 @@ func bodyRoom(readers int) int {
 	return (hotline.MaxStatement-headerAndSignatures-readers*sealedKey)/sizeClass*sizeClass - blindAndPadding
 }
 
-func (s *Composer) warnOf(st *hotline.Statement, name, next string, args ...any) {
-	s.warn(Say(codeWithheld, next, name,
-		append([]any{"kind", st.Header.Kind, "id", st.ID.Short()}, args...)...))
-}
-
 // passable returns what an admission may show of a statement, or nil.
 func (s *Composer) passable(h *hotline.Header, b *hotline.Admission, x sealedStatement,
 	withheld []hotline.BodyPart) *hotline.Excerpt {
 	if x.whole == nil || b.MayHold(h, x.st) != nil {
-		s.warnOf(x.st, "not-passed", "")
+		s.warn(Say(codeWithheld, "", "not-passed", "kind", x.st.Header.Kind, "id", x.st.ID.Short()))
 		return nil
 	}
 	e, err := x.whole.Without(withheld...)
 	if err == nil && slices.Contains(withheld, hotline.PartObservations) {
 		if address := e.Address(); address != "" {
 			if e, err = e.Without(hotline.PartText); err == nil {
-				s.warnOf(x.st, "text-withheld", "", "address", address)
+				s.warn(Say(codeWithheld, "", "text-withheld",
+					"kind", x.st.Header.Kind, "id", x.st.ID.Short(), "address", address))
 			}
 		}
 	}
 	if err != nil {
-		s.warnOf(x.st, "only-whole", "")
+		s.warn(Say(codeWithheld, "", "only-whole", "kind", x.st.Header.Kind, "id", x.st.ID.Short()))
 		return nil
 	}
 	return e

@@ -191,7 +191,10 @@ func TestEveryAnswerArrivesOrIsRefused(t *testing.T) {
 		"proposed": {"", soon}, "verdict": {"notifiable", "below-threshold"}}
 	for i := range Forms {
 		f := &Forms[i]
-		about := map[string]string{"CASE": detection.ID.String(), "ALERT": alert.ID.String(),
+		if f.Kind == hotline.KindAdmission {
+			continue // this convention has no adviser: see TestAdviserReadsOneCase in testnet
+		}
+		about := map[string]string{"CASE": detection.ID.String(), "ALERT": alert.ID.String(), "ADMISSION": alert.ID.String(),
 			"STATEMENT": alert.ID.String(), "REQUEST": question.ID.String(), "QUESTION": question.ID.String()}[f.About]
 		least, other := Answers{}, Answers{}
 		for _, q := range l.Composer().Choices(f, nil) {

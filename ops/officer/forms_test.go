@@ -17,6 +17,7 @@ import (
 // sampleOf returns an answer that a field accepts.
 func sampleOf(f *Form, x Field) string {
 	samples := map[string]string{"to": "XB", "notify": "XB", "concerned": "XC", "answer": "yes",
+		"adviser": "XE", "withhold": "text",
 		"status": "TEST", "precedence": "FLASH", "tlp": "TLP:RED", "seat": "technical",
 		"request": "stop", "pass-on": "yes", "replace-observations": "no", "tell": "no", "traffic": "ended",
 		"outcome": "", "verdict": "notifiable", "network": "198.51.100.0/24", "share": "2/3", "choice": "2", "attached": "forms_test.go"}
