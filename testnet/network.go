@@ -35,8 +35,11 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// MaxParties limits a network: codes are XA to XZ, and every node is a process.
-const MaxParties = 26
+// MaxParties limits a network: every node is a process.
+const MaxParties = 60
+
+// partyCode returns the code of the i-th party: XA to XZ, then YA and so on.
+func partyCode(i int) hotline.Party { return hotline.Party([]byte{byte('X' + i/26), byte('A' + i%26)}) }
 
 // Passphrase opens every key file of a network. It guards nothing: the keys are made for one
 // network that only this machine reaches.
@@ -164,7 +167,7 @@ func (w *Network) makeParties(opt Options) error {
 		return err
 	}
 	for i := range opt.Parties {
-		p := &Party{Code: hotline.Party([]byte{'X', byte('A' + i)}), territory: []string{}}
+		p := &Party{Code: partyCode(i), territory: []string{}}
 		if i == 0 {
 			p.territory = opt.Territory
 		}
@@ -177,7 +180,7 @@ func (w *Network) makeParties(opt Options) error {
 		w.Parties = append(w.Parties, p)
 	}
 	if opt.Offline {
-		w.Offline = &Party{Code: hotline.Party([]byte{'X', byte('A' + opt.Parties)}), territory: []string{}}
+		w.Offline = &Party{Code: partyCode(opt.Parties), territory: []string{}}
 		if err := w.makeParty(w.Offline, nil); err != nil {
 			return fmt.Errorf("make party %s: %w", w.Offline.Code, err)
 		}

@@ -29,8 +29,8 @@ func TestNewRefusesWhatCannotBe(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, opt := range map[string]testnet.Options{
-		"1 parties: choose 2 to 26":  {Dir: t.TempDir(), Parties: 1, Nodes: 3, Terms: testnet.DemoTerms()},
-		"27 parties: choose 2 to 26": {Dir: t.TempDir(), Parties: 27, Nodes: 1, Terms: testnet.DemoTerms()},
+		"1 parties: choose 2 to 60":  {Dir: t.TempDir(), Parties: 1, Nodes: 3, Terms: testnet.DemoTerms()},
+		"61 parties: choose 2 to 60": {Dir: t.TempDir(), Parties: 61, Nodes: 1, Terms: testnet.DemoTerms()},
 		"2 nodes a party: choose":    {Dir: t.TempDir(), Parties: 2, Nodes: 2, Terms: testnet.DemoTerms()},
 		"is not empty":               {Dir: full, Parties: 2, Nodes: 1, Terms: testnet.DemoTerms()},
 		"is not in CIDR notation":    {Dir: t.TempDir(), Parties: 2, Nodes: 1, Terms: testnet.DemoTerms(), Territory: []string{"here"}},

@@ -51,7 +51,7 @@ func newDossierCmd(code *int) *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&r.out, "out", "", "directory to make; it must not exist")
 	f.StringVar(&r.check, "check", "", "check the dossier in this directory")
-	f.StringArrayVar(&r.disclosed, "disclose", nil, "file of a disclosed body; may be given several times")
+	f.Var((*disclosures)(&r.disclosed), "disclose", disclosuresHelp)
 	f.StringSliceVar(&r.withhold, "withhold", nil, "leave observations, text, or both out of the disclosed bodies")
 	f.BoolVar(&r.despite, "despite-addresses", false,
 		"with --withhold observations: show a text although it seems to hold an address")

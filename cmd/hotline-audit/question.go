@@ -39,7 +39,7 @@ func newQuestionCmd(code *int) *cobra.Command {
 			})
 		},
 	}
-	c.Flags().StringArrayVar(&disclosed, "disclose", nil, "file of a disclosed body; may be given several times")
+	c.Flags().Var((*disclosures)(&disclosed), "disclose", disclosuresHelp)
 	c.Flags().BoolVar(&asJSON, "json", false, "print one JSON object")
 	in.register(c)
 	return c

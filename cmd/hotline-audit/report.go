@@ -51,8 +51,8 @@ func newReportCmd(code *int) *cobra.Command {
 	}
 	c.Flags().StringVar(&html, "html", "", "file to write, - is standard output; one that is there is replaced")
 	c.Flags().StringVar(&lang, "lang", string(codebook.English), "language of the page: "+languages())
-	c.Flags().StringArrayVar(&disclosed, "disclose", nil,
-		"file of a disclosed body to show in its case; may be given several times")
+	c.Flags().Var((*disclosures)(&disclosed), "disclose",
+		"file of a disclosed body to show in its case, or a folder of them; may be given several times")
 	in.register(c)
 	return c
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -54,6 +55,9 @@ func newInboxCmd(a *app) *cobra.Command {
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
 		list := s.Connection().Inbox
 		if filter != nil {
+			if slices.Contains(filter.Kinds, hotline.KindPosition) && s.Profile().Convention().Suite >= hotline.Suite3 {
+				filter.Kinds = append(filter.Kinds, hotline.KindQuietPosition)
+			}
 			list = func(ctx context.Context, limit, before uint64) (*desk.InboxView, error) {
 				return s.Connection().List(ctx, filter, limit, before)
 			}

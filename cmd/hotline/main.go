@@ -116,7 +116,7 @@ func newRoot() *cobra.Command {
 		newShowCmd(a), newAckCmd(a), newWatchCmd(a), newConsoleCmd(a), newStatusCmd(a), newReadyCmd(a),
 		newLineCmd(a), newCardCmd(a), newContactsCmd(a), newPictureCmd(a), newNetworksCmd(a), newLadderCmd(a),
 		newExportCmd(a), newBackupCmd(a), newProofCmd(a), newEnvelopeCmd(a), newFileCmd(a), newDrillCmd(a),
-		newDocumentsCmd(a), newRetryCmd(a), newLockCmd(a), newAgentCmd(a))
+		newDocumentsCmd(a), newResendCmd(a), newRetryCmd(a), newLockCmd(a), newAgentCmd(a))
 	checkArguments(root)
 	return root
 }

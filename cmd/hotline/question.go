@@ -2,14 +2,20 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"strconv"
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
 )
 
 // newQuestionCmd returns the commands for questions to the convention, with ask among them.
@@ -21,10 +27,15 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 			"before the question closed. Silence is no consent. hotline-audit question makes the same count from exports.",
 		Args: cobra.ExactArgs(1), PreRunE: checkIDs, ValidArgsFunction: a.completeID(a.newestIDs),
 	}
+	disclose := show.Flags().String("disclose", "",
+		"write the question, its positions and its tally into this new folder, for hotline-audit")
 	show.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		_, st, asks, count, err := s.Reader().CountQuestion(ctx, args[0])
 		if err != nil {
 			return err
+		}
+		if *disclose != "" {
+			return s.discloseCount(ctx, count, *disclose)
 		}
 		view := map[string]any{"header": view.Plain(st.Header), "body": view.PlainBody(asks),
 			"signatures": s.Profile().Proof(st), "count": count}
@@ -38,6 +49,35 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 	})
 	return newGroupCmd("question", "Ask parties for their positions, and count the positions", ask,
 		show, newQuestionListCmd(a))
+}
+
+// discloseCount writes the bodies that an outsider needs for a recount into a new folder.
+func (s *session) discloseCount(ctx context.Context, n *hotline.Count, dir string) error {
+	ids := []string{n.Question}
+	for _, x := range n.Positions {
+		if x.Position != nil {
+			ids = append(ids, x.Statement)
+		}
+	}
+	for _, t := range n.Tallies {
+		ids = append(ids, t.Statement)
+	}
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		return err
+	}
+	for _, id := range ids {
+		v, st, err := s.Connection().Find(ctx, id)
+		if err == nil {
+			err = keys.Write(filepath.Join(dir, id+".json"), audit.Disclose(st.Raw, v.Blind, v.Body).Encode())
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return s.show(map[string]any{"disclosed": ids, "folder": dir}, func(w io.Writer) {
+		fmt.Fprintf(w, "%s holds the texts of %d statements; hotline-audit question EXPORT --disclose %s counts them\n",
+			dir, len(ids), strict.Shell(dir))
+	})
 }
 
 // maxQuestionsListed limits how many questions are listed.

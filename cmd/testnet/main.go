@@ -82,7 +82,7 @@ func newRoot() *cobra.Command {
 		"Suricata EVE file to read as the feed of XA's sensor (default a bundled sample)")
 	f.StringSliceVar(&u.territory, "territory", slices.Concat(testnet.SampleTerritory, testnet.FeedTerritory),
 		"XA's own networks, by which a hit has left its territory")
-	f.IntVar(&u.parties, "parties", 3, "number of parties, 2 to 26")
+	f.IntVar(&u.parties, "parties", 3, "number of parties, 2 to 60")
 	f.IntVar(&u.nodes, "nodes", 3, "number of nodes of each party: 1, 3 or 5")
 	for _, role := range []struct {
 		use, short string

@@ -14,6 +14,7 @@ const (
 	PeerNoLiaison  Code = "peer-no-liaison"
 	NoDirectory    Code = "no-directory"
 	ContactsOld    Code = "contacts-old"
+	ListsUnsent    Code = "lists-unsent"
 	NotRunning     Code = "not-running"
 	NoLeader       Code = "no-leader"
 	NodeSilent     Code = "node-silent"
@@ -68,6 +69,7 @@ var usual = map[Code]Finding{
 	PeerNoLiaison: {Severity: Broken, Fix: "call them: hotline card PARTY has the numbers"},
 	NoDirectory:   {Severity: Broken, Fix: "get it from that party and run hotline documents import FILE"},
 	ContactsOld:   {Severity: Degraded, Fix: "call the numbers; the party's next directory confirms them"},
+	ListsUnsent:   {Severity: Degraded, Fix: "have a liaison or an authority run hotline resend PARTY"},
 	NotRunning:    {Severity: Broken, Fix: "start it, or read its log"},
 	NoLeader: {Severity: Broken,
 		Fix: "start the nodes that are down, and check the network between them; if another node has a leader, this one is cut off or was replaced"},

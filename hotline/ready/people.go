@@ -196,6 +196,9 @@ func (c *checker) checkOtherParties() {
 	if len(deaf) > 0 {
 		c.add(PeerNoLiaison, deaf, "no officer of %s has a valid key to acknowledge our warnings", list(deaf))
 	}
+	if joined := hotline.Strings(c.Joined); len(joined) > 0 {
+		c.add(ListsUnsent, joined, "%s joined after we last sent our contacts or networks", list(joined))
+	}
 	if len(old) > 0 {
 		c.add(ContactsOld, old, "the contact data of %s were not confirmed in the last %d days", list(old), term/day)
 	}

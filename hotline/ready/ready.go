@@ -79,6 +79,7 @@ type Facts struct {
 	Ladders    []*hotline.Ladder
 	Suspended  []Suspension
 	Waiting    map[hotline.Party]int // statements without our acknowledgement, by sender
+	Joined     []hotline.Party       // parties that joined after we last sent our contacts or networks
 
 	Self    string // the node that gathered the facts
 	Leader  string

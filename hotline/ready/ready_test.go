@@ -94,6 +94,7 @@ func TestFindings(t *testing.T) {
 		{"contacts", func(f *ready.Facts) {
 			f.Convention.Terms.Contacts, f.Directory.Confirmed = int64(day), now
 		}, "degraded contacts-old", "of XB were"},
+		{"a party joined", func(f *ready.Facts) { f.Joined = []hotline.Party{"XC"} }, "degraded lists-unsent", "XC joined"},
 		{"no leader", func(f *ready.Facts) { f.Leader = "" }, "broken no-leader", "sees no leader"},
 		{"new node", func(f *ready.Facts) { f.Leader, f.Unjoined = "", true }, "broken no-leader", "has not joined"},
 		{"removed node", func(f *ready.Facts) { f.Leader, f.Removed = "", true }, "broken no-leader", "has left the directory"},

@@ -131,17 +131,20 @@ func (s *casePage) loadSteps(r *request, i *instrument, entries []officer.CaseEn
 // affectsCount reports whether a step can change the count of a question.
 func affectsCount(x *step) bool {
 	k := x.Item.Kind
-	return k == hotline.KindQuestion || k == hotline.KindAcknowledgement || officer.TakesSides(k)
+	return k == hotline.KindQuestion || k == hotline.KindAcknowledgement || k == hotline.KindTally ||
+		officer.TakesSides(k)
 }
 
 // countQuestions counts the positions on each question in the case. said holds the statements that
 // affect the counts.
 func (s *casePage) countQuestions(r *request, i *instrument, said []hotline.Said) {
+	var counted []*hotline.Statement
 	for _, x := range s.Steps {
 		asks, ok := x.body.(*hotline.Question)
-		if !ok {
+		if !ok || slices.ContainsFunc(counted, x.st.SameQuestion) {
 			continue
 		}
+		counted = append(counted, x.st)
 		n, err := i.Profile().CountSaid(x.st, asks, said)
 		if s.Missing { // older positions may count
 			_, _, _, n, err = i.Reader().CountQuestion(r.Context(), x.st.ID.String())

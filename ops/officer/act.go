@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -24,6 +25,9 @@ const actsDir = "acts"
 type act struct {
 	Issued     hotline.Time `cbor:"1,keyasint"`
 	Statements []actPart    `cbor:"2,keyasint"`
+	// Question and Case are what all parts of a question to all share.
+	Question *hotline.Question `cbor:"3,keyasint,omitempty"`
+	Case     *hotline.CaseID   `cbor:"4,keyasint,omitempty"`
 
 	path string
 	left []*Unsigned // statements that an earlier attempt signed, whose outcome is unknown
@@ -72,7 +76,14 @@ func (s *Composer) actPath(m *Message) string {
 	if m.Cosigner != nil {
 		h.Authors = append(h.Authors, m.Cosigner.Key.ID())
 	}
-	content := append(hotline.MustMarshal(&h), hotline.MustMarshal(m.Body)...)
+	body := m.Body
+	if q := m.questionToAll(); q != nil { // the same command fills these fields anew
+		same := *q
+		same.Salt, same.Closes, same.Record = nil, 0, nil
+		body, h.ConventionVersion = &same, s.Convention().Version
+	}
+	h.Digest = m.digest
+	content := append(hotline.MustMarshal(&h), hotline.MustMarshal(body)...)
 	for _, x := range m.shares {
 		content = append(content, hotline.MustMarshal(x.body)...)
 	}
@@ -83,7 +94,10 @@ func (s *Composer) actPath(m *Message) string {
 // resumeAct loads the interrupted act for a message, keeping only the statements that the group
 // has. Without one it returns an empty act.
 func (s *Composer) resumeAct(ctx context.Context, m *Message) (*act, error) {
-	fresh := &act{path: s.actPath(m)}
+	fresh := &act{path: s.actPath(m), Question: m.questionToAll(), Case: m.Case}
+	if fresh.Question == nil {
+		fresh.Case = nil // older desks refuse the field
+	}
 	b, err := ceremony.ReadFile(fresh.path, hotline.MaxDeskMessage)
 	if errors.Is(err, fs.ErrNotExist) {
 		return fresh, nil
@@ -99,10 +113,11 @@ func (s *Composer) resumeAct(ctx context.Context, m *Message) (*act, error) {
 	if err != nil {
 		return nil, err
 	}
-	signed := before.Statements
+	signed, again := before.Statements, *m
+	before.link(&again)
 	before.Statements = nil
 	for _, part := range signed {
-		if u, err := s.pendingStatement(part.ID, m.Body); err != nil {
+		if u, err := s.pendingStatement(part.ID, again.Body); err != nil {
 			return nil, err
 		} else if u != nil {
 			before.left = append(before.left, u)
@@ -120,6 +135,12 @@ func (s *Composer) resumeAct(ctx context.Context, m *Message) (*act, error) {
 	if len(before.Statements) == len(signed) {
 		// the act was completed, so this is a deliberate repeat
 		return fresh, nil
+	}
+	if before.Question != nil && len(before.Statements)+len(before.left) == 0 {
+		return fresh, nil // no part has opened the case
+	}
+	if q := before.Question; q != nil && q.Closes != fresh.Question.Closes {
+		s.warn(fmt.Errorf("the question keeps the closing time of the first attempt, %s", view.Clock(q.Closes)))
 	}
 	return &before, nil
 }

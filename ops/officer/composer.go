@@ -273,6 +273,9 @@ func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message
 		}
 		m.To = s.Reachable(slices.DeleteFunc(append(slices.Clone(h.To), h.From),
 			func(p hotline.Party) bool { return p == s.Party() || s.Convention().Advises(p) }))
+		if f.Kind == hotline.KindPosition && h.Digest != nil && h.From != s.Party() {
+			m.To = []hotline.Party{h.From} // SPEC §4.46
+		}
 	case OwnLog:
 		if err := m.chooseLateDuty(v.Late); err != nil {
 			return nil, err

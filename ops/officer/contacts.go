@@ -20,11 +20,17 @@ func (s *Signer) SendContacts(ctx context.Context, points []hotline.ContactPoint
 // Contacts returns the newest contact points that each other party has sent. It verifies the
 // signature of each statement.
 func (s *Reader) Contacts(ctx context.Context) (map[hotline.Party]*hotline.Contacts, error) {
+	found, err := s.contacts(ctx)
+	delete(found, s.Party())
+	return found, err
+}
+
+// contacts is like Contacts, and includes our party.
+func (s *Reader) contacts(ctx context.Context) (map[hotline.Party]*hotline.Contacts, error) {
 	found := map[hotline.Party]*hotline.Contacts{}
 	err := s.latest(ctx, hotline.KindContacts, 0, func(it *desk.InboxItem, body hotline.Body) bool {
 		found[it.From] = body.(*hotline.Contacts)
 		return true
 	})
-	delete(found, s.Party())
 	return found, err
 }

@@ -19,7 +19,7 @@ func (s *Reader) Questions(ctx context.Context, limit uint64) ([]view.Counted, e
 	}
 	list := make([]view.Counted, 0, len(v.Items))
 	for _, it := range v.Items {
-		if it.Code != "" {
+		if it.Code != "" || s.mergePart(ctx, list, &it) {
 			continue
 		}
 		_, _, asks, count, err := s.CountQuestion(ctx, it.ID.String())
@@ -56,13 +56,21 @@ func (s *Reader) CountQuestion(ctx context.Context,
 	// A position may arrive before the question, over another line.
 	since := min(st.Header.Issued, v.Item.Time) - hotline.Time(hotline.SubmitWindow.Milliseconds())
 	kinds := []hotline.Kind{hotline.KindPosition, hotline.KindRetract}
-	if st.Header.From == s.Party() && len(v.Receipts) < len(st.Header.To) {
+	if s.Convention().Suite >= hotline.Suite3 { // older nodes don't know these kinds
+		kinds = append(kinds, hotline.KindQuietPosition, hotline.KindTally)
+	}
+	toAll := st.Header.Digest != nil
+	if toAll {
+		kinds = append(kinds, hotline.KindQuestion)
+	}
+	if st.Header.From == s.Party() && (toAll || len(v.Receipts) < len(st.Header.To)) {
 		// An acknowledgement proves delivery where a receipt is missing.
 		kinds = append(kinds, hotline.KindAcknowledgement)
 	}
 	err = s.conn.search(ctx, desk.InboxRequest{Kinds: kinds, Since: since}, func(it *desk.InboxItem) (bool, error) {
 		acknowledges := it.Kind == hotline.KindAcknowledgement && it.Re != nil && *it.Re == st.ID
-		if acknowledges || it.Case != nil && *it.Case == *st.InCase() && TakesSides(it.Kind) {
+		inCase := it.Case != nil && *it.Case == *st.InCase() && it.ID != st.ID
+		if acknowledges || inCase && (TakesSides(it.Kind) || toAll && slices.Contains(kinds, it.Kind)) {
 			about = append(about, it.ID)
 		}
 		return it.Time >= since, nil
@@ -77,7 +85,7 @@ func (s *Reader) CountQuestion(ctx context.Context,
 // Voteless returns a sentence if h is a position of a member that has no vote on its question.
 // Otherwise it returns "".
 func (s *Reader) Voteless(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
-	if h.Kind != hotline.KindPosition || h.Re == nil {
+	if !h.Kind.IsPosition() || h.Re == nil {
 		return ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, reportsWait)
@@ -97,7 +105,7 @@ func (s *Reader) Voteless(ctx context.Context, b *codebook.Book, h *hotline.Head
 }
 
 // TakesSides reports whether a kind changes the count of a question: a position, or a retraction.
-func TakesSides(k hotline.Kind) bool { return k == hotline.KindPosition || k == hotline.KindRetract }
+func TakesSides(k hotline.Kind) bool { return k.IsPosition() || k == hotline.KindRetract }
 
 // Count counts the positions on a question. about holds the ids of the statements that
 // hotline.CountPositions needs.
@@ -141,7 +149,7 @@ func (s *Profile) CountSaid(st *hotline.Statement, asks *hotline.Question,
 // Said pairs a statement with its indexes in the logs, for counting: the tender gives the index in
 // the sender's log, the receipts those in the others.
 func (s *Profile) Said(v *desk.ShowView, st *hotline.Statement, body hotline.Body) hotline.Said {
-	x := hotline.Said{Statement: st, Body: body}
+	x := hotline.Said{Statement: st, Body: body, AtSender: v.Item.Direction != desk.Received}
 	if v.Tender != nil {
 		x.Generation, x.Index = v.Tender.Generation, v.Tender.Index
 	} else if v.Item.Direction != desk.Received {

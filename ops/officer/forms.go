@@ -87,8 +87,12 @@ var Forms = []Form{
 			"show counts the positions. A question about the repeated lapses of one party takes the record of its duties from the own log.",
 		Chosen},
 	{hotline.KindPosition, "QUESTION", "Give, as an authority, the position of your party on a question",
-		"The position goes to every party that has the question. Your party may give another position later; the last one before the question\n" +
+		"The position goes to every party that has the question, or to the asker alone if it asked more than 24.\n" +
+			"Your party may give another position later; the last one before the question\n" +
 			"closes counts.", Everyone},
+	{hotline.KindTally, "QUESTION", "Tell all parties, as an authority, the result of your question to all",
+		"Positions on a question to more than 24 parties go to your party alone. After the question has\n" +
+			"closed, the tally lists the option of each party. Each party checks it against its own position.", Same},
 	{hotline.KindEvidence, "STATEMENT",
 		"Show facts, indicators or the hash of a file to the parties that have a statement",
 		"The evidence names a file by its SHA-256, its size and its TLP label. An attached file follows, sealed to the\n" +
@@ -213,7 +217,7 @@ func bodyFields(body reflect.Type, list []Field) []Field {
 
 // unasked lists the fields of suite 3, which no form offers: an older suite must never get them.
 var unasked = []string{"Traffic", "PassOn", "Title", "Incident", "Severity", "Ticket", "Typed", "Advice", "Taken",
-	"Salt"}
+	"Salt", "Rows"}
 
 // phrases lists the answers that may hold commas.
 var phrases = []string{"indicator", "question", "option"}

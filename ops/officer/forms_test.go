@@ -73,7 +73,7 @@ func TestEveryKindOfOfficersHasAForm(t *testing.T) {
 	for _, r := range hotline.Kinds() {
 		other := slices.Contains([]hotline.Kind{hotline.KindAcknowledgement, hotline.KindLadder,
 			hotline.KindContacts, hotline.KindPicture, hotline.KindNetworks, hotline.KindExplanation,
-			hotline.KindQuietPosition, hotline.KindTally}, r.Kind)
+			hotline.KindQuietPosition}, r.Kind)
 		if r.Class == hotline.ByOfficers && (FormOf(r.Kind) == nil) != other {
 			t.Errorf("%s: form %v", r.Name, FormOf(r.Kind))
 		}

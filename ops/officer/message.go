@@ -47,6 +47,8 @@ type Message struct {
 	asked   hotline.Traffic // of an adopted inquiry, whose hit may not hold all rows
 	shares  []share         // if set, these bodies replace Body, which has no targets
 	remarks []remark
+
+	digest *hotline.ID // of the question to all that the message is a part or the tally of
 }
 
 // Unsigned is a complete statement without a signature: exactly the content that Sign signs.
@@ -86,7 +88,11 @@ func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 	}
 	if m = a.remaining(m); m != nil {
 		for _, part := range m.split() {
+			a.link(part)
 			u, err := s.prepare(ctx, part, issued)
+			if err == nil {
+				err = a.noteCase(u)
+			}
 			if err != nil {
 				return nil, err
 			}
@@ -121,7 +127,8 @@ func (s *Composer) prepare(ctx context.Context, m *Message, issued hotline.Time)
 		Case:      m.Case, Re: m.Re, Issued: issued, Detected: m.Detected, Assessed: m.Assessed,
 		Verdict: m.Verdict, Notify: partySet(m.Notify),
 		Answers: m.Answers, Always: m.Always, Reason: m.Reason, Disposition: m.Disposition, Cause: m.Cause,
-		Seats: m.Seats, Requests: m.Requests, Outcomes: m.Outcomes, Confirms: m.Confirms, Duty: m.Duty}
+		Seats: m.Seats, Requests: m.Requests, Outcomes: m.Outcomes, Confirms: m.Confirms, Duty: m.Duty,
+		Digest: m.digest}
 	if m.Cosigner != nil {
 		h.Authors = append(h.Authors, m.Cosigner.Key.ID())
 	}

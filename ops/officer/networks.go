@@ -28,13 +28,7 @@ func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix,
 		if err != nil {
 			return nil, err
 		}
-		if all == nil {
-			all = sent
-			continue
-		}
-		further := sent.Further
-		sent.Further = nil
-		all.Further = append(append(all.Further, sent), further...)
+		all = joinSent(all, sent)
 	}
 	return all, nil
 }
@@ -67,6 +61,13 @@ type NetworkList struct {
 // Networks returns the newest complete list that each other party has sent. It verifies the
 // signature of each statement.
 func (s *Reader) Networks(ctx context.Context) (map[hotline.Party]*NetworkList, error) {
+	found, err := s.networks(ctx)
+	delete(found, s.Party())
+	return found, err
+}
+
+// networks is like Networks, and includes our party.
+func (s *Reader) networks(ctx context.Context) (map[hotline.Party]*NetworkList, error) {
 	type list struct {
 		from hotline.Party
 		id   hotline.ID
@@ -86,7 +87,6 @@ func (s *Reader) Networks(ctx context.Context) (map[hotline.Party]*NetworkList, 
 		}
 		return whole
 	})
-	delete(found, s.Party())
 	return found, err
 }
 

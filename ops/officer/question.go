@@ -61,14 +61,19 @@ const recordPeriod = 90 * 86400_000
 func (s *Composer) completeBody(ctx context.Context, m *Message, named hotline.Body) error {
 	switch b := m.Body.(type) {
 	case *hotline.Question:
-		if len(m.To) > hotline.MaxAddressees {
-			return SayWrong("to", "many-asked", "most", hotline.MaxAddressees)
+		if err := s.checkAsked(m, b); err != nil {
+			return err
 		}
 		return s.addRecord(ctx, b)
 	case *hotline.Position:
 		if of, ok := named.(*hotline.Question); ok && int(b.Choice) > len(of.Options) {
 			return SayWrong("choice", "no-option", "most", len(of.Options))
 		}
+		if s.Convention().Suite >= hotline.Suite3 && m.Seats == 0 {
+			m.Kind = hotline.KindQuietPosition
+		}
+	case *hotline.Tally:
+		return s.completeTally(ctx, m)
 	case *hotline.Evidence:
 		if b.File != nil && b.File.TLP == 0 {
 			b.File.TLP = cmp.Or(m.TLP, hotline.TLPAmber)

@@ -129,8 +129,17 @@ func (s *Signer) Retry(ctx context.Context) (places []*desk.SubmitView, tried in
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, 0, err
 	}
-	var failed error
+	// The first part of a question to all opens the case of the others.
+	var opening, others []fs.DirEntry
 	for _, e := range entries {
+		if opensCase(filepath.Join(dir, e.Name())) {
+			opening = append(opening, e)
+		} else {
+			others = append(others, e)
+		}
+	}
+	var failed error
+	for _, e := range append(opening, others...) {
 		if strings.HasPrefix(e.Name(), ".") { // a temporary file left by an interrupted write
 			continue
 		}
@@ -226,4 +235,14 @@ func (s *Signer) Sign(u *Unsigned) ([]byte, error) {
 		return u.signed, nil
 	}
 	return hotline.Sign(u.Header, u.payload, s.key)
+}
+
+// opensCase reports whether a pending submission opens a case.
+func opensCase(path string) bool {
+	req, err := readSubmission(path)
+	if err != nil {
+		return false
+	}
+	st, err := hotline.Parse(req.Statement)
+	return err == nil && st.Header.Case == nil && st.InCase() != nil
 }

@@ -68,7 +68,7 @@ func (s *Reader) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
 // is open, and for hotline.SettledMemory after its last statement (SPEC §6.9).
 func (s *Reader) candidateSubjects(ctx context.Context, f *Form, duties []desk.DutyView) ([]desk.InboxItem, error) {
 	recent := s.Time() - hotline.Time(hotline.SettledMemory.Milliseconds())
-	if f.Kind == hotline.KindPosition {
+	if f.Kind == hotline.KindPosition || f.Kind == hotline.KindTally {
 		recent = s.Time() - recordPeriod // a question can stay open for months
 	}
 	recent = max(recent, 0)
@@ -187,6 +187,8 @@ func (f *Form) acceptsSubject(it *desk.InboxItem, own bool) bool {
 		return !own && it.Kind == hotline.KindAssistanceRequest
 	case hotline.KindPosition:
 		return it.Kind == hotline.KindQuestion
+	case hotline.KindTally:
+		return own && it.Kind == hotline.KindQuestion && len(it.To) == hotline.MaxAddressees // a full part
 	case hotline.KindFinding:
 		return it.Kind == hotline.KindAdmission
 	case hotline.KindEvidence, hotline.KindAdmission:

@@ -35,6 +35,11 @@ func (p *Fields) AddBody(b hotline.Body) *Fields {
 	case *hotline.AutomaticAlert: // its facts are unreadable; addCarried shows the rest
 	case *CarriedBody:
 		p.addStruct(reflect.ValueOf(b.assessment()).Elem(), "")
+	case *hotline.Question:
+		if b.Salt != nil {
+			p.add("to", p.Say("asked-all"))
+		}
+		p.addStruct(reflect.ValueOf(b).Elem(), "")
 	default:
 		p.addStruct(reflect.ValueOf(b).Elem(), "")
 	}
@@ -49,7 +54,7 @@ func (p *Fields) addStruct(v reflect.Value, language string) {
 	}
 	for i := range v.NumField() {
 		name, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("json"), ",")
-		if v.Field(i).IsZero() || name == "language" {
+		if v.Field(i).IsZero() || name == "language" || name == "-" {
 			continue
 		}
 		if name == "from" {
@@ -89,6 +94,8 @@ func (p *Fields) addValue(name, language string, value any) {
 		}
 		p.add(name, strings.Join(lines, "\n"))
 	case []hotline.Excerpt: // AddExcerpts has the documents to verify them
+	case []hotline.TallyRow:
+		p.add(name, p.formatTally(v))
 	case hotline.Share:
 		p.addVerbatim(name, fmt.Sprintf("%d/%d", v.Num, v.Den))
 	case *hotline.Record:

@@ -21,21 +21,20 @@ func (p *Fields) AddCount(n *hotline.Count, now hotline.Time) *Fields {
 // AddResult adds the options of a question with their parties, the members that answered
 // without a vote, and the parties without a position.
 func (p *Fields) AddResult(n *hotline.Count, now hotline.Time) *Fields {
-	number := strconv.Itoa
 	total := p.Total(n)
 	if now < n.Closes {
 		total += "\n" + p.Say("still-open", "time", p.Clock(n.Closes))
-	} else if n.Reached {
+	} else if n.Reached && !n.Partial {
 		total += "\n" + p.Say("share-reached")
-	} else if !n.Undecided {
+	} else if !n.Undecided && !n.Partial {
 		total += "\n" + p.Say("share-missed")
 	}
 	p.add("count", total)
-	for i, o := range n.Options {
-		if len(o.Parties) > 0 {
-			p.addRow("count", number(i+1), p.Isolate(o.Text)+"\n"+p.Parties(o.Parties))
-		}
+	p.addTallies(n, now)
+	if n.Partial { // we don't know who else has answered
+		return p
 	}
+	p.addOptions(n.Options)
 	var voteless []string
 	for _, x := range n.Positions {
 		switch {
@@ -56,6 +55,15 @@ func (p *Fields) AddResult(n *hotline.Count, now hotline.Time) *Fields {
 		p.add("unreached", p.Parties(n.Unreached)+"\n"+p.Say("question-unreached"))
 	}
 	return p
+}
+
+// addOptions adds each option that a party chose.
+func (p *Fields) addOptions(options []hotline.OptionCount) {
+	for i, o := range options {
+		if len(o.Parties) > 0 {
+			p.addRow("count", strconv.Itoa(i+1), p.Isolate(o.Text)+"\n"+p.Parties(o.Parties))
+		}
+	}
 }
 
 // formatChoice returns the option and the confidence of a position.

@@ -176,6 +176,9 @@ func (p *Formatter) Folded(row *desk.DutyRow) string {
 // Total says how many parties are for the first option, and how many are needed, or that
 // this cannot be told.
 func (p *Formatter) Total(n *hotline.Count) string {
+	if n.Partial {
+		return p.partialTotal(n)
+	}
 	if n.Undecided {
 		return p.Say("share-undecided", "parties", strconv.Itoa(n.Parties), "need", strconv.Itoa(n.Needed))
 	}

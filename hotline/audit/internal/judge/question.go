@@ -69,7 +69,8 @@ func (j *logAudit) affectsCount(h *hotline.Header) bool {
 	if h.Kind == hotline.KindAcknowledgement {
 		return h.Re != nil && j.asked[*h.Re]
 	}
-	return h.Kind == hotline.KindQuestion || h.Kind == hotline.KindPosition || h.Kind == hotline.KindRetract
+	return h.Kind == hotline.KindQuestion || h.Kind.IsPosition() || h.Kind == hotline.KindRetract ||
+		h.Kind == hotline.KindTally
 }
 
 // CountFunc is the type of hotline.CountPositions.
@@ -114,6 +115,8 @@ func (r *Report) CountQuestions(shown map[hotline.ID]hotline.Body,
 		}
 		if v.seen != nil {
 			s.Seen = append(s.Seen, *v.seen)
+		} else {
+			s.AtSender = true
 		}
 	}
 	cases := map[hotline.CaseID][]hotline.Said{}
@@ -122,9 +125,10 @@ func (r *Report) CountQuestions(shown map[hotline.ID]hotline.Body,
 		cases[in] = append(cases[in], *said[id])
 	}
 	slices.SortFunc(order, func(a, b hotline.ID) int { return slices.Compare(a[:], b[:]) })
+	var counted []*hotline.Statement // one part of each question to all
 	for _, id := range order {
 		st := said[id].Statement
-		if st.Header.Kind != hotline.KindQuestion {
+		if st.Header.Kind != hotline.KindQuestion || slices.ContainsFunc(counted, st.SameQuestion) {
 			continue
 		}
 		n := slices.IndexFunc(r.conventions, func(c *hotline.SignedConvention) bool {
@@ -132,8 +136,13 @@ func (r *Report) CountQuestions(shown map[hotline.ID]hotline.Body,
 		})
 		asks, ok := said[id].Body.(*hotline.Question)
 		if !ok || n < 0 {
-			unread = append(unread, st)
+			if st.Header.Digest == nil || !slices.ContainsFunc(unread, st.SameQuestion) {
+				unread = append(unread, st)
+			}
 			continue
+		}
+		if st.Header.Digest != nil {
+			counted, unread = append(counted, st), slices.DeleteFunc(unread, st.SameQuestion)
 		}
 		counts = append(counts, count(st, asks, &r.conventions[n].Convention, cases[*st.InCase()]))
 	}

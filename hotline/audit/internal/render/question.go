@@ -44,7 +44,10 @@ func writeCount(w io.Writer, n *hotline.Count) {
 	reached := map[bool]string{true: "share reached", false: "share not reached"}
 	fmt.Fprintf(w, "\nQuestion %.12s of %s to %s, closes %s\n  %s\n", n.Question, n.From, joinParties(n.Asked),
 		human.Time(n.Closes), oneLine(n.Text))
-	if n.Undecided {
+	if n.Partial {
+		fmt.Fprintf(w, "  cannot be counted: only the log of %s holds every position; ask it for an export of the case\n",
+			n.From)
+	} else if n.Undecided {
 		fmt.Fprintf(w, "  cannot be counted: positions that are not disclosed decide whether the share is reached\n"+
 			"  %d of %d parties are needed for option 1; disclosed positions for it: %d\n"+
 			"  to disclose a position, run: hotline show ID --disclose FILE\n", n.Needed, n.Parties, n.For)
@@ -55,13 +58,14 @@ func writeCount(w io.Writer, n *hotline.Count) {
 	for i, o := range n.Options {
 		fmt.Fprintf(w, "  option %d, %s: %s\n", i+1, oneLine(o.Text), joinParties(o.Parties))
 	}
-	if len(n.Silent) > 0 || len(n.Unreached) == 0 {
+	if !n.Partial && (len(n.Silent) > 0 || len(n.Unreached) == 0) {
 		fmt.Fprintf(w, "  no position: %s\n", joinParties(n.Silent))
 	}
-	if len(n.Unreached) > 0 {
+	if !n.Partial && len(n.Unreached) > 0 {
 		fmt.Fprintf(w, "  no position, and no proof here that the question arrived before it closed: %s\n",
 			joinParties(n.Unreached))
 	}
+	writeTallies(w, n)
 	for i := range n.Positions {
 		x := &n.Positions[i]
 		fmt.Fprintf(w, "  %-8s position %.12s, entry %d of %s/%d", x.Party, x.Statement, x.Index, x.Party, x.Generation)
@@ -74,6 +78,20 @@ func writeCount(w io.Writer, n *hotline.Count) {
 		}
 		if p := x.Position; p != nil && p.Text != "" {
 			fmt.Fprintf(w, "           %s\n", oneLine(p.Text))
+		}
+	}
+}
+
+// writeTallies prints the asker's tallies, and where they differ from the positions.
+func writeTallies(w io.Writer, n *hotline.Count) {
+	for _, t := range n.Tallies {
+		fmt.Fprintf(w, "  tally %.12s of %s claims %d parties for option 1\n", t.Statement, n.From, t.For)
+		if len(t.LeftOut) > 0 {
+			fmt.Fprintf(w, "    FALSE TALLY: it leaves out or changes the positions of %s, which %s holds\n",
+				joinParties(t.LeftOut), n.From)
+		}
+		if len(t.Unfounded) > 0 {
+			fmt.Fprintf(w, "    FALSE TALLY: no position here supports its rows for %s\n", joinParties(t.Unfounded))
 		}
 	}
 }

@@ -30,6 +30,8 @@ type Checker struct {
 	Self      func() ready.Node               // this node's report
 	Directory func() *hotline.SignedDirectory // our newest directory, even if not yet in the ledger
 	Page      func(context.Context, []ready.Finding) (accepted bool)
+
+	lists sentLists
 }
 
 // Check reports whether the party can warn and be warned, as far as this node knows. The other
@@ -55,6 +57,7 @@ func (ch *Checker) facts() *ready.Facts {
 		f.Voters, f.LogTime, f.Ladders = s.Voters(), s.Time(), s.Ladders()
 		f.Suspended = suspensionFacts(s)
 		f.Waiting = countUnacknowledged(s)
+		f.Joined = ch.lists.lacking(s, f.Now)
 		if c := s.Convention(f.Now); c != nil {
 			f.Convention = &c.Convention
 		}
@@ -76,6 +79,7 @@ func byName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name) }
 func (ch *Checker) Remind(ctx context.Context) {
 	var schedule reminder.Schedule
 	for sleep.For(ctx, PollInterval) {
+		ch.lists.refresh(ch.Store)
 		facts := ch.facts()
 		due := schedule.Due(ready.Check(facts).Findings, time.UnixMilli(int64(ch.Now())))
 		if due == nil {

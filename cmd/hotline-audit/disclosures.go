@@ -1,0 +1,34 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// disclosures is the value of --disclose. A folder stands for the JSON files in it.
+type disclosures []string
+
+const disclosuresHelp = "file of a disclosed body, or a folder of them; may be given several times"
+
+func (d *disclosures) Type() string   { return "stringArray" }
+func (d *disclosures) String() string { return strings.Join(*d, ", ") }
+
+func (d *disclosures) Set(path string) error {
+	if info, err := os.Stat(path); err != nil || !info.IsDir() {
+		*d = append(*d, path) // reading it reports the error
+		return nil
+	}
+	entries, err := os.ReadDir(path)
+	before := len(*d)
+	for _, e := range entries {
+		if filepath.Ext(e.Name()) == ".json" && !strings.HasPrefix(e.Name(), ".") {
+			*d = append(*d, filepath.Join(path, e.Name()))
+		}
+	}
+	if err == nil && len(*d) == before {
+		err = fmt.Errorf("%s holds no .json file: hotline question show --disclose DIR writes them", path)
+	}
+	return err
+}

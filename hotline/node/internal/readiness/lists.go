@@ -1,0 +1,108 @@
+package readiness
+
+import (
+	"slices"
+	"sync"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/store"
+)
+
+// listBatches limits the lookups in the log for one kind in one round. While the store rebuilds its
+// index, a lookup reads entries.
+const listBatches = 64
+
+// listKinds are the statements that a party which joins later should get too.
+var listKinds = [...]hotline.Kind{hotline.KindContacts, hotline.KindNetworks}
+
+// sentLists finds our newest statement of each of listKinds, a few entries at a time.
+type sentLists struct {
+	searches [len(listKinds)]listSearch // only refresh uses them
+
+	mu     sync.Mutex
+	newest [len(listKinds)]sentList
+}
+
+// sentList says when a list was sent. The zero value means never.
+type sentList struct {
+	version uint64 // of the convention
+	time    hotline.Time
+}
+
+// listSearch walks the log from top down to done. It has come as far as rest.
+type listSearch struct{ done, rest, top uint64 }
+
+// refresh continues the searches. Calls must not overlap.
+func (l *sentLists) refresh(s *store.Store) {
+	if s.Complete() != nil {
+		return
+	}
+	for i, kind := range listKinds {
+		if found, ok := l.searches[i].next(s, kind); ok {
+			l.mu.Lock()
+			l.newest[i] = found
+			l.mu.Unlock()
+		}
+	}
+}
+
+// next returns a newer list if it finds one. After an error it tries the same entries again in the
+// next round; the scrubber reports a damaged log.
+func (x *listSearch) next(s *store.Store, kind hotline.Kind) (found sentList, ok bool) {
+	if x.rest <= x.done {
+		x.done, x.top = x.top, s.Size()
+		x.rest = x.top
+	}
+	for n := 0; n < listBatches && x.rest > x.done; n++ {
+		indexes, rest, err := s.Newest([]hotline.Kind{kind}, false, x.rest)
+		if err != nil {
+			return found, false
+		}
+		for _, i := range indexes {
+			if i < x.done {
+				break
+			}
+			st, e, content, err := s.Statement(i)
+			if err != nil {
+				return found, false
+			}
+			if _, ours := content.(*hotline.Sent); ours {
+				x.rest = 0
+				return sentList{st.Header.ConventionVersion, e.Time}, true
+			}
+		}
+		x.rest = rest
+	}
+	return found, false
+}
+
+// lacking returns the parties that could not be addressed when we last sent a list, and can be now.
+// A party that we left out on purpose is not among them.
+func (l *sentLists) lacking(s *ledger.State, now hotline.Time) (late []hotline.Party) {
+	l.mu.Lock()
+	newest := l.newest
+	l.mu.Unlock()
+	c, versions := s.Convention(now), s.Conventions()
+	for i, sent := range newest {
+		h := &hotline.Header{Kind: listKinds[i], Status: hotline.Actual, To: []hotline.Party{s.Self()}}
+		takes := func(c *hotline.SignedConvention, p hotline.Party) bool {
+			return c.Member(p) != nil && c.Excludes(p, h) == ""
+		}
+		if c == nil || sent.version == 0 || sent.version > uint64(len(versions)) || !takes(c, s.Self()) {
+			continue
+		}
+		for _, m := range c.Parties {
+			p := m.Party
+			if p == s.Self() || !takes(c, p) || s.Directory(p) == nil || slices.Contains(late, p) {
+				continue
+			}
+			first := s.DirectoryNumber(p, 1)
+			if !takes(versions[sent.version-1], p) || first != nil && first.Issued > sent.time {
+				late = append(late, p)
+			}
+		}
+	}
+	slices.Sort(late)
+	return late
+}

@@ -1,0 +1,67 @@
+package view
+
+import (
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+)
+
+// addTallies adds what is wrong with each tally of the asker. A reader without the asker's log gets
+// the result from the tally too.
+func (p *Fields) addTallies(n *hotline.Count, now hotline.Time) {
+	asker := string(n.From)
+	if n.Digest != "" && !n.Partial && len(n.Tallies) == 0 && now >= n.Closes {
+		p.add("count", p.Say("tally-due", "command", "hotline send tally "+n.Question[:12]))
+	}
+	for _, t := range n.Tallies {
+		if n.Partial {
+			result := p.Say("share-missed")
+			if t.Reached {
+				result = p.Say("share-reached")
+			}
+			if len(n.Tallies) > 1 { // Total shows only the first
+				result = p.tallyTotal(n, &t) + "\n" + result
+			}
+			p.add("count", result)
+			p.addOptions(t.Options)
+		}
+		if len(t.LeftOut) > 0 {
+			p.add("count", p.Say("tally-left-out", "party", asker, "parties", JoinParties(t.LeftOut)))
+		}
+		if len(t.Unfounded) > 0 {
+			p.add("count", p.Say("tally-unfounded", "party", asker, "parties", JoinParties(t.Unfounded)))
+		}
+	}
+}
+
+// partialTotal is Total for a party that was asked a question to all.
+func (p *Formatter) partialTotal(n *hotline.Count) string {
+	if len(n.Tallies) == 0 {
+		return p.Say("tally-awaited", "party", string(n.From), "need", strconv.Itoa(n.Needed),
+			"parties", strconv.Itoa(n.Parties))
+	}
+	return p.tallyTotal(n, &n.Tallies[0])
+}
+
+func (p *Formatter) tallyTotal(n *hotline.Count, t *hotline.TallyCheck) string {
+	return p.Say("tally-claim", "party", string(n.From), "count", strconv.Itoa(t.For),
+		"parties", strconv.Itoa(n.Parties), "need", strconv.Itoa(n.Needed))
+}
+
+// formatTally returns a line for each option that a party chose.
+func (p *Fields) formatTally(rows []hotline.TallyRow) string {
+	var lines []string
+	for option := 1; option <= hotline.MaxOptions; option++ {
+		var parties []hotline.Party
+		for _, row := range rows {
+			if int(row.Choice) == option {
+				parties = append(parties, row.Party)
+			}
+		}
+		if len(parties) > 0 {
+			lines = append(lines, strconv.Itoa(option)+": "+p.Parties(parties))
+		}
+	}
+	return strings.Join(lines, "\n")
+}
