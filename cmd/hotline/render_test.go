@@ -143,6 +143,9 @@ func fill(t *testing.T, v reflect.Value) {
 				Protocol: "TCP", Signatures: []string{"scan"}, Direction: hotline.HitOutbound,
 				Evidence: hotline.HitObserved, Nature: hotline.HitAttack, Notes: []string{"one"}}))
 			continue
+		case *hotline.ID:
+			f.Set(reflect.ValueOf(&hotline.ID{1}))
+			continue
 		case []hotline.Party:
 			f.Set(reflect.ValueOf([]hotline.Party{"XB"}))
 			continue

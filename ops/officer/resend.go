@@ -11,8 +11,7 @@ import (
 // them from the log, so it works on any liaison's machine.
 func (s *Signer) Resend(ctx context.Context, to []hotline.Party) (*view.Sent, error) {
 	if !s.Self.Has(hotline.Liaison, hotline.Authority) { // only they both read and sign both kinds
-		return nil, Refuse(hotline.CodeRole, "hotline documents lists the roles",
-			"only a liaison or an authority can send contacts and networks again")
+		return nil, Say(hotline.CodeRole, "hotline documents lists the roles", "resend-role")
 	}
 	contacts, err := s.reader.contacts(ctx)
 	if err != nil {
