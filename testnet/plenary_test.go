@@ -233,7 +233,7 @@ func TestLateJoinerGetsContactsAndNetworks(t *testing.T) {
 	}
 	t.Log(p.run("XA-L2", "resend", "xc"))
 	p.await("+999 555 0100", "XC-L1", "contacts", "fetch")
-	p.await("networks: 1", "XC-O1", "networks", "fetch", "lists")
+	p.await("networks: 1", "XC-O1", "networks", "fetch", t.TempDir())
 	for _, who := range []string{"XA-T1", "XB-T1"} {
 		_, err := p.poll(func(out string) bool { return !strings.Contains(out, "joined after") }, who, "ready")
 		p.must(err)
