@@ -163,7 +163,7 @@ func isProtocol(word string) bool { return slices.Contains(protocols, strings.To
 // line describes a connection. Otherwise the line is a list of addresses.
 func (p *Paste) addEnds(row hotline.TrafficRow, ends []netip.AddrPort, arrowAt int, reversed bool,
 	line string) *PasteError {
-	if arrowAt < 0 && len(ends) == 2 && (row != hotline.TrafficRow{} || ends[0].Port() != ends[1].Port()) {
+	if arrowAt < 0 && len(ends) == 2 && (row != hotline.TrafficRow{} || p.crossesBorder(ends)) {
 		arrowAt = 1
 	}
 	var pairs [][2]netip.AddrPort
@@ -191,6 +191,12 @@ func (p *Paste) addEnds(row hotline.TrafficRow, ends []netip.AddrPort, arrowAt i
 		}
 	}
 	return nil
+}
+
+// crossesBorder reports whether the first of two addresses is a source with a port, and the second
+// is not a source.
+func (p *Paste) crossesBorder(ends []netip.AddrPort) bool {
+	return ends[0].Port() != 0 && p.IsSource != nil && p.IsSource(ends[0].Addr()) && !p.IsSource(ends[1].Addr())
 }
 
 // pairUp returns each source with each target. With several of both it returns nothing, because
@@ -263,12 +269,14 @@ var addressLike = regexp.MustCompile(`(?i)\d{1,3}(?:(?:\\?\.| ?[\[({] ?(?:\.|dot
 
 var address6Like = regexp.MustCompile(`(?i)[0-9a-f]{0,4}(?:(?::|[\[({]:[\])}])[0-9a-f]{0,5}){2,}`)
 
+var leadingZeros = regexp.MustCompile(`(^|\.)0+(\d)`)
+
 // ReplaceAddresses returns text with each IP address for which hide is true replaced by with. It
 // also finds addresses that are defanged or have a port.
 func ReplaceAddresses(text, with string, hide func(netip.Addr) bool) string {
 	replace := func(match string) string {
 		// A colon may join an IPv6 address to a label before it or a port after it.
-		plain := refang(match)
+		plain := leadingZeros.ReplaceAllString(refang(match), "$1$2")
 		_, unlabelled, _ := strings.Cut(plain, ":")
 		for _, s := range []string{plain, unlabelled} {
 			for _, s := range []string{s, s[:max(0, strings.LastIndexByte(s, ':'))]} {

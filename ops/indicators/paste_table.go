@@ -1,6 +1,7 @@
 package indicators
 
 import (
+	"cmp"
 	"encoding/csv"
 	"net/netip"
 	"regexp"
@@ -174,12 +175,15 @@ func (p *Paste) setField(row *hotline.TrafficRow, c column, text string) *PasteE
 	}
 	switch c {
 	case columnDay, columnFirst, columnLast:
-		rest, wrong := p.cutTimes(row, text)
+		var cell hotline.TrafficRow
+		rest, wrong := p.cutTimes(&cell, text)
 		if wrong != nil {
 			return wrong
 		}
-		if row.Last != 0 && row.Last < row.First && c != columnLast { // the last time came first
-			row.First, row.Last = row.Last, row.First
+		if c == columnLast {
+			row.Last = cell.First
+		} else {
+			row.First, row.Last = cell.First, cmp.Or(row.Last, cell.Last)
 		}
 		ok = strings.TrimSpace(rest) == ""
 	case columnProtocol:

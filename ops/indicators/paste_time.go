@@ -24,12 +24,15 @@ var (
 	timePattern = regexp.MustCompile(`(?i)(?:^|[\s,;|"'(\[/=])(?:` + datePattern + `(?:[-T:]|,? +|[,;\t]))?` +
 		clockPattern + zonePattern + `(?:\]|$|[\s,;|"')/])`)
 	unixPattern = regexp.MustCompile(`(?:^|[\s,;|"=])([12]\d{9})(\.\d{1,9}|\d{3})?(?:$|[\s,;|"])`)
-	dateParts   = regexp.MustCompile(`\d+|[A-Za-z]+`)
+	// Without a date, "03:10-03:12" is a period, not a time with an offset.
+	clockRange = regexp.MustCompile(`^(\d\d?:\d\d(?::\d\d)?) ?[-–](\d\d?:\d\d)`)
+	dateParts  = regexp.MustCompile(`\d+|[A-Za-z]+`)
 )
 
 // cutTimes moves the times of a text into a row, the first and then the last, and returns the rest
 // of the text.
 func (p *Paste) cutTimes(row *hotline.TrafficRow, text string) (string, *PasteError) {
+	text = clockRange.ReplaceAllString(text, "$1 - $2")
 	for row.Last == 0 {
 		var at time.Time
 		var found string
