@@ -335,7 +335,7 @@ func unsafeRune(text string) rune {
 // same lists the texts that French or Spanish share with English.
 var same = map[Language][]Key{
 	French: {"precedence.flash", "label.codes", "label.signatures", "label.nature", "label.note",
-		"unit.hour", "unit.minute", "unit.second"},
+		"unit.hour", "unit.minute", "unit.second", "say.row-source"},
 	Spanish: {"say.no", "unit.day", "unit.hour", "unit.minute", "unit.second"},
 }
 

@@ -70,6 +70,21 @@ func TestUnreadableBodyIsToldToTheSender(t *testing.T) {
 	s.deliverValid(t)
 }
 
+// Promise: a body with a field that the convention's suite lacks is reported to its sender.
+func TestBodyOfALaterSuiteIsToldToTheSender(t *testing.T) {
+	t.Parallel()
+	_, s := startScriptedPeer(t, nil)
+	rows := &hotline.Traffic{Rows: []hotline.TrafficRow{{First: now(), Source: "198.51.100.77"}}}
+	st := s.By(s.Header(hotline.KindInquiry, now(), hotlinetest.To("XA")),
+		&hotline.Inquiry{Questions: []string{"Is this yours?"}, Traffic: rows}, "O1", "R1")
+	if a := s.send(t, st); a.Code != "" {
+		t.Fatalf("answered %q (%s), want a receipt", a.Code, a.Text)
+	}
+	if told := s.next(t, hotline.KindUnreadable); told.Header.Re == nil || *told.Header.Re != st.ID {
+		t.Errorf("unreadable names %v, want %s", told.Header.Re, st.ID.Short())
+	}
+}
+
 // Promise: an alert without an acknowledgement in time is escalated on both sides: the sender gets
 // the receiver's signed statement and wakes its people.
 func TestUnansweredAlertIsEscalatedOnBothSides(t *testing.T) {

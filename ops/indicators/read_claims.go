@@ -84,11 +84,12 @@ func (o *origin) setEdited(at time.Time) {
 // claim holds addresses that belong together: each source goes with each target.
 type claim struct {
 	origin
-	ends     []endpoint
-	ports    []uint16
-	protocol string
-	traffic  bool
-	weak     bool // used only if no other claim has its address
+	ends       []endpoint
+	ports      []uint16
+	sourcePort uint16
+	protocol   string
+	traffic    bool
+	weak       bool // used only if no other claim has its address
 }
 
 type reportAddress struct {
@@ -271,6 +272,9 @@ func (c *collector) addFindings(k *claim, from endpoint, targets []endpoint) {
 		if to.net != from.net {
 			f.To = to.net.Addr()
 		}
+		if f.To.IsValid() {
+			f.FromPort = cmp.Or(f.FromPort, k.sourcePort)
+		}
 		for _, f.Port = range ports {
 			c.Findings = append(c.Findings, f)
 		}
@@ -347,10 +351,18 @@ func addressesInText(text string) (ends []endpoint) {
 
 // addPort adds a port to the claim. A text that is no port number adds nothing.
 func (k *claim) addPort(text string) {
-	n, err := strconv.ParseUint(strings.TrimSuffix(strings.TrimSpace(text), ".0"), 10, 16)
-	if err == nil && n > 0 && !slices.Contains(k.ports, uint16(n)) {
-		k.ports = append(k.ports, uint16(n))
+	if n := portOf(text); n > 0 && !slices.Contains(k.ports, n) {
+		k.ports = append(k.ports, n)
 	}
+}
+
+// portOf returns 0 if text is not a port.
+func portOf(text string) uint16 {
+	n, err := strconv.ParseUint(strings.TrimSuffix(strings.TrimSpace(text), ".0"), 10, 16)
+	if err != nil {
+		return 0
+	}
+	return uint16(n)
 }
 
 var transports = map[string]string{

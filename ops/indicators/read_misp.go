@@ -265,6 +265,8 @@ func (g *mispGroup) toClaim(c *collector, victims map[looseString]bool) claim {
 		switch {
 		case relation.has("port") && !relation.has(sourceWords...):
 			k.addPort(string(a.Value))
+		case relation.has("port"):
+			k.sourcePort = portOf(string(a.Value))
 		case relation.has("protocol", "proto", "transport"):
 			k.addProtocol(string(a.Value))
 		case relation.has("first", "start") && (a.Type.lower() == "datetime" || relation.has("seen")),

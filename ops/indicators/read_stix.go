@@ -44,6 +44,7 @@ type inputObject struct {
 	Value         looseString            `json:"value"`
 	From          looseString            `json:"src_ref"`
 	To            looseString            `json:"dst_ref"`
+	SourcePort    looseString            `json:"src_port"`
 	Port          looseString            `json:"dst_port"`
 	Protocols     oneOrMany[looseString] `json:"protocols"`
 	Start         looseString            `json:"start"`
@@ -401,6 +402,7 @@ func (r *stixReader) endpoint(o *inputObject, part role) endpoint {
 func (r *stixReader) addTraffic(o *inputObject) {
 	k := claim{origin: r.originOf(o, 0), traffic: true}
 	k.addPort(string(o.Port))
+	k.sourcePort = portOf(string(o.SourcePort))
 	for _, p := range o.Protocols {
 		k.addProtocol(string(p))
 	}

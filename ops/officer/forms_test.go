@@ -17,6 +17,7 @@ import (
 // sampleOf returns an answer that a field accepts.
 func sampleOf(f *Form, x Field) string {
 	samples := map[string]string{"to": "XB", "notify": "XB", "concerned": "XC", "answer": "yes",
+		"observation": "203.0.113.60", "target": "203.0.113.60",
 		"adviser": "XE", "withhold": "text",
 		"status": "TEST", "precedence": "FLASH", "tlp": "TLP:RED", "seat": "technical",
 		"request": "stop", "pass-on": "yes", "replace-observations": "no", "tell": "no", "traffic": "ended",

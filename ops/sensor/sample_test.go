@@ -23,6 +23,12 @@ func TestEveryReaderKeepsRows(t *testing.T) {
 			`"source.port":51877,"destination.ip":"203.0.113.60","destination.port":443,"protocol.transport":"tcp"}`},
 		{SourceNfdump, `{"type":"FLOW","first":"2026-01-31T03:31:07.000","proto":6,"tcp_flags":"......S.",` +
 			`"src4_addr":"198.51.100.77","src_port":51877,"dst4_addr":"203.0.113.60","dst_port":443}`},
+		{SourceMISP, `{"Event":{"info":"x","Object":[{"name":"network-connection","first_seen":"2026-01-31T03:31:07Z",` +
+			`"Attribute":[{"type":"ip-src","object_relation":"ip-src","value":"198.51.100.77","to_ids":true},` +
+			`{"type":"ip-dst","object_relation":"ip-dst","value":"203.0.113.60"},` +
+			`{"type":"port","object_relation":"src-port","value":"51877"},` +
+			`{"type":"port","object_relation":"dst-port","value":"443"},` +
+			`{"type":"text","object_relation":"layer4-protocol","value":"TCP"}]}]}}`},
 		{SourceSTIX, `{"type":"bundle","id":"bundle--1","objects":[{"type":"ipv4-addr","id":"a","value":"198.51.100.77"},` +
 			`{"type":"ipv4-addr","id":"b","value":"203.0.113.60"},{"type":"network-traffic","id":"n","src_ref":"a",` +
 			`"dst_ref":"b","src_port":51877,"dst_port":443,"protocols":["tcp"],"start":"2026-01-31T03:31:07Z"}]}`},

@@ -81,6 +81,12 @@ func noted(h hotline.Hit, part string) bool {
 	return slices.ContainsFunc(h.Notes, func(note string) bool { return strings.Contains(note, part) })
 }
 
+// remarksOf returns the notes of a hit that are not observations.
+func remarksOf(h hotline.Hit) []string {
+	_, rest := hotline.SplitTraffic(h.Notes)
+	return rest
+}
+
 func hasFlow(h hotline.Hit, flow uint64) bool { return slices.Contains(h.Flows, flow) }
 
 // alertLine writes one EVE alert in its shortest form.
@@ -203,7 +209,7 @@ func TestRolesNamedByTheRuleBeatThePacket(t *testing.T) {
 	named := alertLine(at, 5, victim, attacker, 40000, "ET SCAN B", roles)
 	for _, feed := range []string{named, plain + named, named + plain} {
 		h := oneHit(t, read(t, strings.NewReader(feed), territoryXA(t), Options{}), attacker)
-		if h.Direction != hotline.HitOutbound || !h.RolesConfirmed || h.To[0] != victim || h.Port != 80 || len(h.Notes) != 0 {
+		if h.Direction != hotline.HitOutbound || !h.RolesConfirmed || h.To[0] != victim || h.Port != 80 || len(remarksOf(h)) != 0 {
 			t.Errorf("feed %q: %+v", feed, h)
 		}
 	}
@@ -256,7 +262,7 @@ func TestDirectionFollowsPrefixesAndPlace(t *testing.T) {
 			t.Errorf("%s to %s, place %d: got %s known=%t %q, want %s known=%t %q", c.from, c.to, c.place, h.Direction,
 				h.DestinationKnown, h.Notes, c.want, c.known, c.note)
 		}
-		if c.note == "" && len(h.Notes) != 1 {
+		if c.note == "" && len(remarksOf(h)) != 1 {
 			t.Errorf("%s to %s, place %d: only the roles are in doubt, got %q", c.from, c.to, c.place, h.Notes)
 		}
 	}
