@@ -70,7 +70,7 @@ func (a Answers) paste(p *indicators.Paste) error {
 		case wrong != nil:
 			return SayWrong("observation", "row-unread", "line", wrong.Line, "text", view.OneLine(wrong.Text))
 		case err != nil:
-			return Wrong("observation", "%v", err)
+			return SayWrong("observation", "rows-encoding")
 		}
 	}
 	if len(p.Traffic.Rows) == 0 && p.Traffic.Omitted == 0 {
@@ -84,7 +84,7 @@ func (a Answers) targets() (list []netip.Prefix, err error) {
 	for _, text := range a.values("target") {
 		networks, err := strict.Networks(text)
 		if err != nil {
-			return nil, Wrong("target", "%v", err)
+			return nil, SayWrong("target", "target-unread", "text", view.Cut(view.OneLine(text), 50))
 		}
 		list = append(list, networks...)
 	}
