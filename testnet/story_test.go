@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 func up(t *testing.T, parties, nodes int) *testnet.Network {
 	t.Helper()
 	w, err := testnet.New(testnet.Options{Dir: t.TempDir(), Parties: parties, Nodes: nodes,
-		Terms: testnet.DemoTerms(), Suite: hotline.Suite2,
+		Terms: testnet.DemoTerms(), Suite: hotline.MaxSuite,
 		Territory: slices.Concat(testnet.SampleTerritory, testnet.FeedTerritory), Sensor: true})
 	if err != nil {
 		t.Fatal(err)

@@ -64,7 +64,8 @@ func (f *proposalFlags) add(cmd *cobra.Command) {
 		"how long the version before is still good for statements in flight (24h in version 1)")
 	flags.Uint64Var(&f.witnesses, "witnesses", 0, "most witnesses of one log (7 in version 1)")
 	flags.Uint64Var(&f.suite, "suite", 0,
-		"forms of the convention: 2 adds questions and positions, once every node of every party runs a version that knows suite 2 (1 in version 1)")
+		"forms of the convention: 2 adds questions and seats, 3 requests with outcomes and advisers; "+
+			"every program of every party must speak it first (1 in version 1)")
 	flags.StringArrayVar(&f.questions, "question", nil,
 		"a question that an assessment answers (repeat); default: the four that ship with the profiles")
 	flags.StringArrayVar(&f.always, "always", nil,

@@ -51,7 +51,8 @@ func newSetupCmd(a *app) *cobra.Command {
 	flags.StringVar(&given.Name, "name", "", "name of a new convention")
 	flags.StringVar(&given.Profile, "profile", "",
 		"deadlines of a new convention: crisis (minutes) or standard (hours)")
-	flags.Uint64Var(&given.Suite, "suite", 0, "forms of a new convention: 2 where a party has no nodes")
+	flags.Uint64Var(&given.Suite, "suite", 0,
+		"forms of a new convention: 1, 2 or 3; without it, the newest that all parties' programs speak")
 	flags.StringArrayVar(&given.Advisers, "adviser", nil,
 		"CODE: a member of a new convention that only advises on cases to which a party admits it (repeat)")
 	flags.StringVar(&given.RootKey, "root-key", "", "file of the root key, where it is not DIR/root.key any more")

@@ -157,7 +157,7 @@ func (u *up) newNetwork() (*testnet.Network, error) {
 		}
 	}
 	w, err := testnet.New(testnet.Options{Dir: dir, Parties: u.parties, Nodes: u.nodes,
-		Terms: testnet.DemoTerms(), Suite: hotline.Suite2,
+		Terms: testnet.DemoTerms(), Suite: hotline.MaxSuite,
 		Territory: u.territory, Sensor: true})
 	if err != nil && u.dir == "" {
 		err = errors.Join(err, os.RemoveAll(dir))

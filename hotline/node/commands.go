@@ -25,6 +25,7 @@ type commandHandler struct {
 
 	maySign      func() error
 	checkLockOut func(document []byte) error
+	checkSuite   func(document []byte) error
 	anchor       func() []byte
 
 	// held during an adoption, so that a second officer sees the outcome of the first
@@ -46,6 +47,11 @@ func (h *commandHandler) handle(ctx context.Context, a *group.Request) *group.Re
 	c := a.Command
 	if c.Type == ledger.Document && !a.LockOut {
 		if err := h.checkLockOut(c.Document); err != nil {
+			return group.Refusal(err)
+		}
+	}
+	if c.Type == ledger.Document {
+		if err := h.checkSuite(c.Document); err != nil {
 			return group.Refusal(err)
 		}
 	}

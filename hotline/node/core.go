@@ -52,11 +52,13 @@ func (n *Node) wireLeader() {
 	n.members = &membership.Manager{Self: n.cfg.Node, Docs: n.docs, Store: n.store, Group: n.group, Roster: n.roster,
 		Line: n.peers.line, Log: n.log}
 	n.commands = commandHandler{store: n.store, group: n.group, docs: n.docs, roster: n.roster, rotation: n.rotation,
-		maySign: n.heads.MaySign, checkLockOut: n.local.checker.CheckLockOut, anchor: n.local.collector.Anchor}
+		maySign: n.heads.MaySign, checkLockOut: n.local.checker.CheckLockOut, anchor: n.local.collector.Anchor,
+		checkSuite: n.local.checker.CheckSuite}
 	n.leader = &leader{store: n.store, group: n.group, docs: n.docs, deliverer: &n.peers.deliverer,
 		pager: n.local.pager,
 		log:   n.log, now: n.now, compose: n.composer.Compose, maySign: n.heads.MaySign,
-		checkLockOut: n.local.checker.CheckLockOut, recordVoters: n.members.RecordVoters,
+		checkLockOut: n.local.checker.CheckLockOut, checkSuite: n.local.checker.CheckSuite,
+		recordVoters: n.members.RecordVoters,
 		tasks: []func(context.Context){n.members.Run, n.local.pager.Run, n.local.pager.PageSuspensions,
 			n.peers.bodies.run, n.peers.relay.run, n.local.collector.Run},
 		effects: make(chan []ledger.Effect, effectQueueSize), overflow: make(chan struct{}, 1)}

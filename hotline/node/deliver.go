@@ -64,6 +64,7 @@ type sender struct {
 	outbox           *link.Outbox
 	sendingDocuments bool // sendNeededDocuments is running
 	documentsSent    time.Time
+	refusal          amendmentRefusal
 
 	// hashes of the documents that the peer accepted in this term; used by offerDocuments only
 	accepted map[[32]byte]bool

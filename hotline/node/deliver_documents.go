@@ -1,15 +1,20 @@
 package node
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/readiness"
 )
 
 // documentsInterval is the minimum time between two batches of documents that a peer has asked for.
@@ -107,5 +112,64 @@ func (x *sender) offerDocument(raw []byte) (taken bool, err error) {
 	if a.Need != nil {
 		x.sendNeededDocuments(x.pool.ctx, path, a.Need)
 	}
+	x.recordRefusal(raw, a)
 	return a.Code == "", nil
+}
+
+// amendmentRefusal is a peer's refusal of a version of the convention. The zero value is none.
+type amendmentRefusal struct {
+	version uint64
+	text    string
+}
+
+// newestConvention returns the newest version in the ledger, or nil.
+func (dl *deliverer) newestConvention() (c *hotline.SignedConvention) {
+	dl.store.View(func(s *ledger.State) {
+		if versions := s.Conventions(); len(versions) > 0 {
+			c = versions[len(versions)-1]
+		}
+	})
+	return c
+}
+
+// recordRefusal remembers whether the peer refuses a document that is our newest amendment, as a
+// program does that lacks its suite.
+func (x *sender) recordRefusal(raw []byte, a *link.Answer) {
+	c := x.newestConvention()
+	if c == nil || c.Version == 1 || !bytes.Equal(c.Raw, raw) {
+		return
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	switch a.Code {
+	case "":
+		x.refusal = amendmentRefusal{}
+	case hotline.CodeDocument, hotline.CodeMalformed, hotline.CodeVersion:
+		x.refusal = amendmentRefusal{c.Version, truncate(a.Text, maxLinkError)}
+	}
+}
+
+// amendmentAlarm names the peers that refuse the newest version of the convention. Only the leader
+// offers documents, so only it knows them.
+func (dl *deliverer) amendmentAlarm() string {
+	s, c := dl.current.Load(), dl.newestConvention()
+	if s == nil || c == nil {
+		return ""
+	}
+	s.mu.Lock()
+	all := maps.Clone(s.all)
+	s.mu.Unlock()
+	var parties, reasons []string
+	for _, p := range slices.Sorted(maps.Keys(all)) {
+		x := all[p]
+		x.mu.Lock()
+		if x.refusal.version == c.Version && c.Member(p) != nil {
+			parties, reasons = append(parties, string(p)), append(reasons, fmt.Sprintf("%s says %q", p, x.refusal.text))
+		}
+		x.mu.Unlock()
+	}
+	if len(parties) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s is refused by %s; %s", readiness.Amendment(c), strings.Join(parties, ", "), reasons[0])
 }

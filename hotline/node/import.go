@@ -29,6 +29,9 @@ func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) 
 	if err := n.docs.Check(raw); err != nil {
 		return nil, err
 	}
+	if err := n.local.checker.CheckSuite(raw); err != nil {
+		return nil, err
+	}
 	return n.local.checker.Preview(raw), nil
 }
 
@@ -51,6 +54,9 @@ func (n *Node) Import(ctx context.Context, raw []byte, lockOut bool) error {
 		}
 		n.log.Warn("a directory that locks every officer out is handed in on purpose")
 		a.LockOut = true
+	}
+	if err := n.local.checker.CheckSuite(raw); err != nil {
+		return err // an older leader would refuse too, but not name the nodes
 	}
 	t := n.group.AskLeader(ctx, a)
 	if a.LockOut && t.Code == hotline.CodeMalformed {

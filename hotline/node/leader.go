@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync"
@@ -29,6 +30,7 @@ type leader struct {
 	compose      composeFunc
 	maySign      func() error
 	checkLockOut func(document []byte) error
+	checkSuite   func(document []byte) error
 	recordVoters func(context.Context) error
 	// Each task runs on its own goroutine during a term, so it never delays a warning or a
 	// deadline.
@@ -182,7 +184,7 @@ func (l *leader) bootstrap(ctx context.Context) error {
 // logged and skipped, so that the node can still work.
 func (l *leader) publishFiles(ctx context.Context) error {
 	for _, raw := range l.docs.Unpublished() {
-		err := l.checkLockOut(raw)
+		err := cmp.Or(l.checkLockOut(raw), l.checkSuite(raw))
 		if err == nil {
 			err = l.group.Ensure(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
 		}

@@ -89,6 +89,7 @@ func (n *Node) faults() (list []ready.Finding) {
 	}
 	add(ready.BadDocument, textOf(n.docs.Folder.Fault()))
 	add(ready.BadDocument, n.roster.Cache.Fault(), n.folderLocksOut())
+	add(ready.AmendmentWaits, n.local.checker.HeldBack(), n.peers.deliverer.amendmentAlarm())
 	if n.group.Leading.Load() { // only the leader collects cosignatures
 		add(ready.NotWitnessed, n.local.cosigned.Alarm())
 	}

@@ -47,6 +47,7 @@ const (
 
 	RetiredKeyMissing Code = "retired-key-missing"
 	KeyNotDestroyed   Code = "key-not-destroyed"
+	AmendmentWaits    Code = "amendment-waits"
 )
 
 const (
@@ -111,6 +112,8 @@ var usual = map[Code]Finding{
 	RetiredKeyMissing: {Severity: Degraded,
 		Fix: addKeys + "; if the key is lost, record that with hotline key destroy"},
 	KeyNotDestroyed: {Severity: Degraded, Fix: "remove the cause; the node then destroys the key by itself"},
+	AmendmentWaits: {Severity: Degraded,
+		Fix: "before that time, have every node of that party updated, then run hotline documents import FILE there"},
 }
 
 // Finding returns a finding of this code with its usual severity and fix.

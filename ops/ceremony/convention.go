@@ -308,7 +308,7 @@ type conventionText struct {
 	Issued     time.Time    `toml:"issued"`
 	ValidFrom  time.Time    `toml:"valid_from"`
 	Overlap    millis       `toml:"overlap" comment:"How long the version before is still good for statements in flight."`
-	Suite      uint64       `toml:"suite" comment:"1, or 2 for questions, positions and other later forms. A node of version 1 cannot follow suite 2."`
+	Suite      uint64       `toml:"suite" comment:"1; 2 adds questions and seats; 3 adds requests and advisers. Every program of every party must speak it."`
 	Amend      string       `toml:"amend" comment:"The share of the parties that must sign an amendment."`
 	Witnesses  *uint64      `toml:"witnesses" comment:"Most witnesses of one log."`
 	Depositary string       `toml:"depositary,omitempty" comment:"A state may join by its own signature and that of this member."`

@@ -61,10 +61,7 @@ func (c *Ceremony) draftFirstConvention(path string) error {
 			c.path(PublicDir))
 		return c.waitForParties("A convention needs another party: its root key, or its draft, is not here yet.")
 	}
-	p := ceremony.Proposal{Suite: c.Given.Suite}
-	if c.page.Post != "" {
-		p.Suite = hotline.Suite2
-	}
+	p := ceremony.Proposal{Suite: c.chooseSuite(roots)}
 	if p.Name, err = c.answer(c.Given.Name,
 		Question{Flag: "name", Usual: "Early warning", Text: "Name of the new convention"}); err != nil {
 		return err

@@ -78,7 +78,7 @@ type Answers struct {
 	Name     string   // of a new convention
 	Profile  string   // of a new convention
 	Advisers []string // of a new convention: codes of the members that only advise
-	Suite    uint64   // of a new convention; 0: the lowest that our party needs
+	Suite    uint64   // of a new convention; 0: the newest that all parties speak
 	RootKey  string   // path of the root key, or its address in a token; "": root.key in the folder
 	Source   string   // where officers' passphrases come from, as in their settings; "": prompt
 	Spare    string   // folder for the spare copy of the root key; "": spare in the party's folder

@@ -16,7 +16,7 @@ import (
 
 const (
 	// versionFile says, in the public folder, which program the party used last. It is not signed:
-	// it informs people, and no rule depends on it.
+	// it only proposes the suite of a new convention, which every party reads and signs.
 	versionFile    = "version.json"
 	maxVersionFile = 4 << 10
 )

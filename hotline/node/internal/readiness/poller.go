@@ -47,7 +47,8 @@ type nodeState struct {
 	// When each fault began; zero while there is none.
 	silent, behind time.Time
 	linesDown      map[hotline.Party]time.Time
-	answered       bool // whether the node has ever answered
+	answered       bool   // whether the node has ever answered
+	suite          uint64 // of its last answer, kept while it is silent
 }
 
 // Run polls the other nodes until ctx ends. After each poll it calls polled, with true if a node's
@@ -132,6 +133,7 @@ func (p *Poller) recordRound(round map[string]*ready.Node, now time.Time) (newly
 			continue
 		}
 		x.Node, x.answered, p.size = *answer, true, max(p.size, answer.Size)
+		x.suite = answer.Suite
 		x.behind = since(x.behind, !x.Unreported && x.Size < size)
 		x.Lagging = lasts(x.behind)
 		down := map[hotline.Party]time.Time{}

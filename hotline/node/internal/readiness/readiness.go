@@ -7,6 +7,7 @@ import (
 	"context"
 	"log/slog"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -31,7 +32,8 @@ type Checker struct {
 	Directory func() *hotline.SignedDirectory // our newest directory, even if not yet in the ledger
 	Page      func(context.Context, []ready.Finding) (accepted bool)
 
-	lists sentLists
+	lists    sentLists
+	heldBack atomic.Pointer[hotline.SignedConvention] // the newest amendment that CheckSuite refused
 }
 
 // Check reports whether the party can warn and be warned, as far as this node knows. The other

@@ -1,0 +1,57 @@
+package setup
+
+import (
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+)
+
+// unstatedSuite is the suite of a party without a version file: the programs that wrote public
+// folders without one speak suite 2.
+const unstatedSuite = hotline.Suite2
+
+// suiteAdds says in people's words what each suite adds to the one before.
+var suiteAdds = map[uint64]string{
+	hotline.Suite2: "questions, seats, contacts, lists of networks, files, parties without nodes",
+	hotline.Suite3: "requests with outcomes, coded advice, advisers, questions to more than 24 parties",
+}
+
+// chooseSuite returns the suite of a new convention with these other parties: the one asked for, or
+// else the newest that all speak. It tells the people why, and what an older suite lacks.
+func (c *Ceremony) chooseSuite(others []*ceremony.PublicKey) uint64 {
+	common := uint64(hotline.MaxSuite)
+	var limits []string
+	for _, other := range others {
+		v, _, err := readVersion(c.versionOf(other.Name))
+		switch {
+		case err != nil:
+			common = min(common, unstatedSuite)
+			limits = append(limits, "no public folder of "+other.Name+" names its suites")
+		case v.Suite < hotline.MaxSuite:
+			common = min(common, v.Suite)
+			limits = append(limits, "the program of "+other.Name+" speaks "+hotline.Suites(v.Suite))
+		}
+	}
+	suite, why := common, strings.Join(limits, "; ")
+	switch {
+	case c.page.Post != "" && (c.Given.Suite == hotline.Suite1 || common == hotline.Suite1 && c.Given.Suite == 0):
+		suite, why = hotline.Suite2, "a party without nodes needs it"
+	case c.Given.Suite != 0:
+		suite, why = c.Given.Suite, "you asked for it"
+	case why == "":
+		why = "it is the newest, and every party's program speaks it"
+	}
+	c.People.Tell("    The convention gets suite %d: %s.", suite, why)
+	if suite > common && len(limits) > 0 {
+		c.People.Tell("    WARNING: %s. A program refuses a suite that it does not speak.", strings.Join(limits, "; "))
+	}
+	for later := suite + 1; later <= hotline.MaxSuite; later++ {
+		c.People.Tell("    It lacks what suite %d adds: %s.", later, suiteAdds[later])
+	}
+	if suite < hotline.MaxSuite {
+		c.People.Tell("    Once every party runs a program that speaks suite %d, an amendment brings it "+
+			"(ops/CONVENTION.md, Suites).", hotline.MaxSuite)
+	}
+	return suite
+}
