@@ -12,54 +12,58 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// releasedCommit is the newest released version. Its sources come from the history of this
+// releasedCommit is the first released version. Its sources come from the history of this
 // repository.
 const releasedCommit = "fc86785"
 
 // needsReleased returns an error unless the sources of the released version are here.
-func needsReleased() error {
+func needsReleased() error { return needsCommit(releasedCommit) }
+
+func needsCommit(commit string) error {
 	ctx := context.Background()
 	root, err := moduleDir(ctx)
 	if err != nil {
 		return err
 	}
 	if out, err := exec.CommandContext(ctx, "git", "-C", root, "cat-file", "-e",
-		releasedCommit+"^{commit}").CombinedOutput(); err != nil {
+		commit+"^{commit}").CombinedOutput(); err != nil {
 		return fmt.Errorf("the history lacks the released version %s: fetch the whole history: %s",
-			releasedCommit, bytes.TrimSpace(out))
+			commit, bytes.TrimSpace(out))
 	}
 	return nil
 }
 
-// buildReleased builds the testnet of the released version, which runs nodes of that version, and
-// returns its path.
-func buildReleased(ctx context.Context, dir string) (string, error) {
+// buildCommit builds programs of a released version into dir.
+func buildCommit(ctx context.Context, dir, commit string, programs ...string) error {
 	root, err := moduleDir(ctx)
 	if err != nil {
-		return "", err
+		return err
 	}
 	source, archive := filepath.Join(dir, "source"), filepath.Join(dir, "source.tar")
 	if err := os.MkdirAll(source, 0o700); err != nil {
-		return "", err
+		return err
 	}
-	program := filepath.Join(dir, "testnet")
+	build := []string{"go", "build", "-C", source, "-buildvcs=false", "-o", dir + string(filepath.Separator)}
+	for _, name := range programs {
+		build = append(build, "./cmd/"+name)
+	}
 	for _, args := range [][]string{
-		{"git", "-C", root, "archive", "-o", archive, releasedCommit},
+		{"git", "-C", root, "archive", "-o", archive, commit},
 		{"tar", "-xf", archive, "-C", source},
-		{"go", "build", "-C", source, "-buildvcs=false", "-o", program, "./cmd/testnet"},
+		build,
 	} {
 		if out, err := exec.CommandContext(ctx, args[0], args[1:]...).CombinedOutput(); err != nil {
-			return "", fmt.Errorf("%s of the released version: %w\n%s", args[0], err, out)
+			return fmt.Errorf("%s of the released version: %w\n%s", args[0], err, out)
 		}
 	}
-	return program, nil
+	return nil
 }
 
 // tryUpgrade tests a rolling upgrade and rollback. XA starts on the released version; under traffic
 // each node is moved to this version, the leader last, and then back.
 func tryUpgrade(ctx context.Context, x *trial) error {
-	released, err := buildReleased(ctx, filepath.Join(x.Dir, "released"))
-	if err != nil {
+	released := filepath.Join(x.Dir, "released", "testnet")
+	if err := buildCommit(ctx, filepath.Dir(released), releasedCommit, "testnet"); err != nil {
 		return err
 	}
 	for _, n := range x.xa.Nodes {
@@ -123,7 +127,7 @@ func (x *trial) rollingRestart(ctx context.Context, program []string) error {
 // checkCaughtUp returns an error unless the node has every entry that its group had at the time of
 // the call.
 func (x *trial) checkCaughtUp(ctx context.Context, n *Node) error {
-	group, err := x.xa.otherNode(n).status(ctx)
+	group, err := n.party.otherNode(n).status(ctx)
 	if err != nil {
 		return err
 	}
