@@ -43,7 +43,7 @@ func TestAmendmentToSuite3UnderTraffic(t *testing.T) {
 	a := startMixed(t)
 	xa, xb := a.xa, a.xb
 	stop := a.traffic()
-	inquiry, alerted, unalerted := a.openCases()
+	inquiry, alert, unalerted := a.openCases()
 
 	next, file := a.signAmendment()
 	a.update(xb.Nodes[1])
@@ -73,7 +73,7 @@ func TestAmendmentToSuite3UnderTraffic(t *testing.T) {
 		}
 		return err
 	})
-	a.finishCases(inquiry, alerted, unalerted)
+	a.finishCases(inquiry, alert, unalerted)
 	stop()
 	a.must(a.checkInvariants(t.Context()))
 	for _, p := range a.w.Parties {
@@ -142,7 +142,7 @@ var pastedRow = time.Now().UTC().Format(time.RFC3339) + " tcp 198.51.100.77:5187
 
 // openCases leaves an unanswered inquiry, a case with an alert and one without. New desks write the
 // observations, and released desks release and read them.
-func (a *amendment) openCases() (inquiry, alerted, unalerted string) {
+func (a *amendment) openCases() (inquiry, alert, unalerted string) {
 	xa, xb := a.xa, a.xb
 	a.must(a.w.Attack())
 	var triage struct {
@@ -174,20 +174,20 @@ func (a *amendment) openCases() (inquiry, alerted, unalerted string) {
 		a.send(program, xa, append([]string{"assess", id, "--verdict", "notifiable", "--notify", "XB", "--nature", "attack",
 			"--category", "other", "--relation", "origin", "--state", "ongoing", "--answer", "yes,yes,no,yes"}, more...)...)
 	}
-	alerted = a.send(a.newDesk, xa, "adopt", "--text", "Told by telephone.", "--precedence", "PRIORITY")
-	assess(a.newDesk, alerted, "--observation", pastedRow)
-	alert := a.send(a.newDesk, xa, "send", "alert", alerted, "--releaser", "XA-R1", "--text", "We look into it.")
+	told := a.send(a.newDesk, xa, "adopt", "--text", "Told by telephone.", "--precedence", "PRIORITY")
+	assess(a.newDesk, told, "--observation", pastedRow)
+	alert = a.send(a.newDesk, xa, "send", "alert", told, "--releaser", "XA-R1", "--text", "We look into it.")
 	a.run(a.oldDesk, xa.Officer("R1"), "release", "--yes", alert)
 	a.read(a.oldDesk, xb, alert, "198.51.100.77:51877")
 	a.run(a.oldDesk, xb.Officer("L1"), "ack", alert)
 
 	unalerted = a.send(a.oldDesk, xa, "adopt", inquiry, "--precedence", "PRIORITY")
 	assess(a.oldDesk, unalerted)
-	return inquiry, alerted, unalerted
+	return inquiry, alert, unalerted
 }
 
 // finishCases ends what openCases began, and asks with a request, which only suite 3 has.
-func (a *amendment) finishCases(inquiry, alerted, unalerted string) {
+func (a *amendment) finishCases(inquiry, alert, unalerted string) {
 	xa, xb := a.xa, a.xb
 	deliver := func(from, to *Party, args ...string) *hotline.Statement {
 		a.t.Helper()
@@ -205,7 +205,7 @@ func (a *amendment) finishCases(inquiry, alerted, unalerted string) {
 	}
 	deliver(xa, xb, "send", "alert", unalerted, "--text", "We have found the hosts.")
 	deliver(xa, xb, "reply", inquiry, "--disposition", "final", "--text", "The hosts are shut off.")
-	deliver(xa, xb, "send", "final", alerted, "--state", "ended", "--text", "It has ended.")
+	deliver(xa, xb, "send", "final", alert, "--state", "ended", "--text", "It has ended.")
 	s, err := xa.Officer("U1").Status(a.t.Context())
 	a.must(err)
 	for _, d := range s.Duties {
