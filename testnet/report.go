@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// Report is the result of the demonstration. All fields except Nodes, Hits and Steps come from the
-// exported logs. Times are Unix milliseconds, and 0 or absent if not in the logs. Ids are 64
+// Report is the result of the demonstration. All fields except Nodes, Hits, Steps and AbuseReport
+// come from the exported logs. Times are Unix milliseconds, and 0 or absent if not in the logs. Ids are 64
 // hexadecimal digits.
 type Report struct {
 	// Dir holds keys, documents, logs and exports of the network. A run with --once and without
@@ -31,6 +31,8 @@ type Report struct {
 	Hits []HitLine `json:"hits"`
 	// Steps holds the printed steps of the story.
 	Steps []Step `json:"steps"`
+	// AbuseReport is the file of the XARF report that the party which stopped the attack wrote.
+	AbuseReport string `json:"abuse_report,omitempty"`
 	// Statements has one line for each statement and addressee, and one for each that stays in its
 	// own ledger, in order of tendering.
 	Statements []StatementLine `json:"statements"`

@@ -31,8 +31,7 @@ type Story struct {
 	Tell func(Step)
 }
 
-// story is the state of one run of a Story: XA warns XB, and the other parties only test their
-// lines.
+// story is the state of one run of a Story. Parties after XC only test their lines.
 type story struct {
 	Story
 	w              *Network
@@ -43,10 +42,10 @@ type story struct {
 	report         *Report
 }
 
-// Run plays the story on a ready network: a warning with a timely answer, one without an answer,
-// one that no officer releases, a line test, and an audit of all logs. It waits only for events at
-// the desks. It fails if any fact differs from the story, including the auditor's observations, or
-// if a process ends.
+// Run plays the story on a ready network: an attack that is stopped at the victim's request, a
+// warning with a timely answer, one without an answer, one that no officer releases, a line test,
+// and an audit of all logs. The first part needs Options.Sensor and suite 3. Run fails if any fact
+// differs from the story, including the auditor's observations, or if a process ends.
 func (w *Network) Run(ctx context.Context, how Story) (report *Report, err error) {
 	err = w.whileUp(ctx, func(ctx context.Context) (err error) {
 		report, err = w.playStory(ctx, how)
@@ -71,9 +70,8 @@ func (w *Network) playStory(ctx context.Context, how Story) (*Report, error) {
 		defer heard.Close()
 		*place.watch = heard
 	}
-	for _, chapter := range []func(context.Context) error{s.reportOpening, s.playAnswered,
-		s.playVictimInquiry, s.playUnanswered,
-		s.playUnreleased, s.lineTest, s.acknowledgeLate, s.auditLogs} {
+	for _, chapter := range []func(context.Context) error{s.reportOpening, s.playStoppedAttack, s.playAnswered,
+		s.playUnanswered, s.playUnreleased, s.lineTest, s.acknowledgeLate, s.auditLogs} {
 		if err := chapter(ctx); err != nil {
 			return nil, err
 		}
@@ -82,7 +80,7 @@ func (w *Network) playStory(ctx context.Context, how Story) (*Report, error) {
 	return s.report, nil
 }
 
-// addStep adds to the report an action, its recorded result, and what that proves.
+// addStep adds to the report an action in one short line, its recorded result, and what that proves.
 func (s *story) addStep(p *Party, did, fact, proves string) {
 	line := Step{At: time.Since(s.Begin).Milliseconds(), Did: did, Fact: fact, Proves: proves}
 	if p != nil {
@@ -97,10 +95,6 @@ func (s *story) addStep(p *Party, did, fact, proves string) {
 // reportOpening reports the state before the first act.
 func (s *story) reportOpening(ctx context.Context) error {
 	c := s.w.Documents.Convention()
-	var codes []string
-	for _, p := range s.w.Parties {
-		codes = append(codes, string(p.Code))
-	}
 	var leaders, inForce []string
 	voters := 0
 	for _, p := range s.w.Parties {
@@ -113,10 +107,10 @@ func (s *story) reportOpening(ctx context.Context) error {
 			v.Party, v.Convention.Short(), v.ConventionVersion, v.Directory))
 		voters += len(v.Voters)
 	}
-	s.addStep(nil, fmt.Sprintf("%s sign one convention with their root keys, terms %q", strings.Join(codes, ", "),
-		c.Terms.Profile), strings.Join(inForce, "; "),
+	s.addStep(nil, fmt.Sprintf("%d parties sign one convention: suite %d, deadlines in seconds", len(s.w.Parties),
+		c.Suite), strings.Join(inForce, "; "),
 		"what binds the parties is one text with one id, which every statement names")
-	s.addStep(nil, fmt.Sprintf("%d parties run with %d voting nodes, each a process", len(s.w.Parties), voters),
+	s.addStep(nil, fmt.Sprintf("their %d nodes run, each a process", voters),
 		strings.Join(leaders, "; "),
 		"every party decides by itself: no group spans two parties, and no line needs a third")
 	return nil
@@ -251,9 +245,9 @@ func (s *story) triageFeed(ctx context.Context) ([]hotline.Hit, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.addStep(s.xa, fmt.Sprintf("XA's sensor feed is read: %d lines, %d alerts, %d broken; %d hits, %d of them leave the territory",
-		found.Lines, found.Events, found.Broken, len(found.Hits), len(outbound)),
-		fmt.Sprintf("%d hits wait in triage; %d detections are in the log", v.Triage, adopted),
+	s.addStep(s.xa, fmt.Sprintf("another case: XA's own sensor has %d hits that leave its territory", len(outbound)),
+		fmt.Sprintf("%d lines, %d alerts, %d broken; %d hits wait in triage; %d detections are in the log",
+			found.Lines, found.Events, found.Broken, v.Triage, adopted),
 		"a sensor alone obliges nobody: a hit counts only when a person adopts it")
 	return outbound, nil
 }
@@ -306,8 +300,9 @@ func (s *story) playAnswered(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.addStep(s.xa, fmt.Sprintf("XA-O1 adopts the strongest hit (%s)", explainHit(&hits[0])),
-		fmt.Sprintf("entry %d of XA: detection %s, logged at %s", v.Index, v.ID.Short(), formatTime(v.Time)),
+	s.addStep(s.xa, "XA adopts the strongest hit, and its deadlines begin",
+		fmt.Sprintf("entry %d of XA: detection %s at %s of %s", v.Index, v.ID.Short(), formatTime(v.Time),
+			explainHit(&hits[0])),
 		"from now on XA owes an assessment, and its own ladder runs")
 	if v, err = s.assess(ctx, m, ""); err != nil {
 		return err
@@ -316,7 +311,7 @@ func (s *story) playAnswered(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.addStep(s.xa, "XA-O1 answers the questions",
+	s.addStep(s.xa, "XA assesses it: XB must be told",
 		fmt.Sprintf("entry %d of XA: assessment %s, signed by %s: %s, notify %s", v.Index, v.ID.Short(),
 			s.xa.Officer("O1").Signers(judged), judged.Header.Verdict,
 			strings.Join(hotline.Strings(judged.Header.Notify), ", ")),
@@ -326,7 +321,7 @@ func (s *story) playAnswered(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.addStep(s.xa, "XA-O1 writes the alert, XA-R1 releases it",
+	s.addStep(s.xa, "one officer writes the alert, another releases it",
 		fmt.Sprintf("entry %d of XA: alert %s, signed by %s, number %d towards %s",
 			v.Index, alert.ID.Short(), s.xa.Officer("O1").Signers(alert), v.Sequences[0].N, v.Sequences[0].To),
 		"XA was in time, whatever XB does: that is judged on tendered")
@@ -347,10 +342,6 @@ func (s *story) awaitDelivery(ctx context.Context, st *hotline.Statement, tender
 	if text != "" && bytes.Contains(st.Raw, []byte(text)) {
 		return fmt.Errorf("the text of alert %s can be read in its signed bytes: it is not sealed", st.ID.Short())
 	}
-	s.addStep(s.xb, fmt.Sprintf("XB receives %d bytes of signed CBOR with the body sealed, %s after tendering",
-		len(st.Raw), formatInterval(tendered, e.Time)),
-		fmt.Sprintf("entry %d of XB: %s %s", e.Index, e.Type, e.ID.Short()),
-		"XB verified XA's signatures and XA's tender: exactly these bytes are in XA's log, with this number")
 	_, err = s.heardA.Wait(ctx, "XA has the receipt", func(e *desk.Event) bool {
 		return e.Type == desk.EventSettled && e.ID == st.ID && e.Peer == s.xb.Code
 	})
@@ -365,9 +356,10 @@ func (s *story) awaitDelivery(ctx context.Context, st *hotline.Statement, tender
 		return fmt.Errorf("XA holds %d receipts of %s, not one", len(view.Receipts), st.ID.Short())
 	}
 	r := view.Receipts[0]
-	s.addStep(s.xa, fmt.Sprintf("XB's receipt is verified and logged by XA: entry %d of XB, on a majority of %d",
-		r.Index, r.Voters), "XA shows: "+stage,
-		"XA can prove with XB's own signature that XB has it, and where")
+	s.addStep(s.xb, fmt.Sprintf("XB has it after %s, and gives a receipt", formatInterval(tendered, e.Time)),
+		fmt.Sprintf("entry %d of XB, on a majority of %d: %d signed bytes with the body sealed; XA shows: %s",
+			r.Index, r.Voters, len(st.Raw), stage),
+		"XB verified XA's signatures and tender; XA can prove with XB's own signature that XB has it, and where")
 	return nil
 }
 
@@ -391,9 +383,9 @@ func (s *story) acknowledge(ctx context.Context, st *hotline.Statement) error {
 	if view.Item.Ack == nil {
 		return fmt.Errorf("XB shows no duty to acknowledge %s", st.ID.Short())
 	}
-	s.addStep(s.xb, fmt.Sprintf("XB's desk rings: %s are woken, XB-L1 reads: %s",
-		strings.Join(page.Targets, " and "), read),
-		"XB shows: acknowledge by "+formatTime(view.Item.Ack.Deadline),
+	s.addStep(s.xb, "XB's desk rings, and a liaison reads the "+st.Header.Kind.String(),
+		fmt.Sprintf("%s are woken, to acknowledge by %s; XB-L1 reads: %s", strings.Join(page.Targets, " and "),
+			formatTime(view.Item.Ack.Deadline), read),
 		"XB's group opens the body for its officers, who check it against what XA signed")
 	ack, v, err := l.Acknowledge(ctx, got)
 	if err != nil {
@@ -405,7 +397,7 @@ func (s *story) acknowledge(ctx context.Context, st *hotline.Statement) error {
 	if err != nil {
 		return err
 	}
-	s.addStep(s.xb, "XB-L1 acknowledges", fmt.Sprintf("entry %d of XB, signed by %s, and entry %d of XA %s later",
+	s.addStep(s.xb, "the liaison acknowledges in time", fmt.Sprintf("entry %d of XB, signed by %s, and entry %d of XA %s later",
 		v.Index, l.Signers(ack), e.Index, formatInterval(v.Time, e.Time)),
 		"a person has it, with their own key; that is no agreement and no admission")
 	return nil

@@ -43,7 +43,7 @@ func (s *story) playUnanswered(ctx context.Context) error {
 		return err
 	}
 	s.unread = alert
-	s.addStep(s.xa, "another case, entered by the operator: detected, assessed, alerted",
+	s.addStep(s.xa, "a third case, reported by telephone: XA sends a FLASH alert",
 		fmt.Sprintf("entry %d of XA: %s alert %s, signed by %s, number %d towards %s",
 			v.Index, alert.Header.Precedence, alert.ID.Short(), s.xa.Officer("O1").Signers(alert),
 			v.Sequences[0].N, v.Sequences[0].To), "what people report goes the same way as what sensors see")
@@ -58,8 +58,8 @@ func (s *story) playUnanswered(ctx context.Context) error {
 	if !last.Overdue {
 		return fmt.Errorf("XB's director was woken before the deadline")
 	}
-	s.addStep(s.xb, "nobody at XB answers, and XB's ladder climbs: "+rungs,
-		fmt.Sprintf("entry %d of XB: OVERDUE", last.Index),
+	s.addStep(s.xb, "nobody answers; XB's ladder climbs to the director: OVERDUE",
+		fmt.Sprintf("%s; entry %d of XB: OVERDUE", rungs, last.Index),
 		"XB's own nodes record XB's lapse, once and not before its time; nobody can switch that off quietly")
 	e, err := s.heardA.Wait(ctx, "XB's escalation reaches XA", func(e *desk.Event) bool {
 		return e.Type == desk.EventReceived && e.Kind == hotline.KindEscalation && e.Case != nil && *e.Case == m.id
@@ -71,7 +71,7 @@ func (s *story) playUnanswered(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.addStep(s.xa, "XB's group tells XA that nobody answered",
+	s.addStep(s.xb, "XB's nodes tell XA that nobody answered",
 		fmt.Sprintf("entry %d of XA: %s about %s, signed by %s", e.Index, e.Kind, told.Header.Re.Short(),
 			s.xa.Officer("U1").Signers(told)),
 		"both sides know; XA still proves that XB had the alert in time")
@@ -91,7 +91,7 @@ func (s *story) playUnreleased(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.addStep(s.xa, "one more case is assessed, and no officer of XA releases an alert",
+	s.addStep(s.xa, "a fourth case: XB must be told, but no officer releases an alert",
 		fmt.Sprintf("entry %d of XA: assessment %s", v.Index, v.ID.Short()),
 		"XA owes an alert, by its own officer's signature")
 	last, rungs, err := s.awaitRungs(ctx, s.heardA, m.assessment.ID, hotline.DutyAlert, "reminder",
@@ -102,7 +102,8 @@ func (s *story) playUnreleased(ctx context.Context) error {
 	if !last.Overdue {
 		return fmt.Errorf("XA's director was woken before the deadline")
 	}
-	s.addStep(s.xa, "XA's own ladder climbs: "+rungs, fmt.Sprintf("entry %d of XA: OVERDUE", last.Index),
+	s.addStep(s.xa, "XA's ladder climbs to the director: OVERDUE",
+		fmt.Sprintf("%s; entry %d of XA: OVERDUE", rungs, last.Index),
 		"a party's own nodes record its own lapse")
 	e, err := s.heardA.Wait(ctx, "the automatic alert goes out", func(e *desk.Event) bool {
 		return e.Type == desk.EventAccepted && e.Kind == hotline.KindAutomaticAlert && e.Case != nil && *e.Case == m.id
@@ -114,7 +115,7 @@ func (s *story) playUnreleased(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.addStep(s.xa, "the deadline has passed: XA's group sends the alert",
+	s.addStep(s.xa, "XA's nodes send the alert themselves",
 		fmt.Sprintf("entry %d of XA: %s %s, signed by %s, %s after the deadline", e.Index, e.Kind, e.ID.Short(),
 			s.xa.Officer("U1").Signers(alert), formatInterval(last.Due, e.Time)),
 		"it carries the officer's signed assessment and nothing else: what was promised is enforced, and visibly no officer's word")
@@ -157,8 +158,8 @@ func (s *story) lineTest(ctx context.Context) error {
 			tested = append(tested, string(p.Party))
 		}
 	}
-	s.addStep(s.xa, fmt.Sprintf("line test %s to XB is answered, as one is every %d s, in turn from either side",
-		sent.ID.Short(), s.w.Documents.Convention().Terms.LineTest/1000),
+	s.addStep(s.xa, fmt.Sprintf("a line test to XB is answered, as one is every %d s",
+		s.w.Documents.Convention().Terms.LineTest/1000),
 		fmt.Sprintf("entry %d of XA: line-reply; tested and not missed: %s", reply.Item.Index,
 			strings.Join(tested, ", ")),
 		"silence on this line means that nothing happened: signing, commit, delivery and receipt work in both directions")
@@ -186,7 +187,7 @@ func (s *story) acknowledgeLate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.addStep(s.xb, "XB-L2 acknowledges the unanswered alert after all",
+	s.addStep(s.xb, "XB acknowledges the FLASH alert late; the lapse stays on record",
 		fmt.Sprintf("entry %d of XB: acknowledgement; XB says at %s: %s %s", v.Index, formatTime(stop.Time),
 			stop.Type, stop.Duty),
 		"doing it late ends the alarm and does not erase the lapse")
@@ -219,8 +220,8 @@ func (s *story) auditLogs(ctx context.Context) error {
 		return fmt.Errorf("the auditor should observe exactly the two lapses of the story, and observes: %s",
 			strings.Join(got, "; "))
 	}
-	s.addStep(nil, fmt.Sprintf("all logs are exported and audited: %s", strings.Join(sizes, ", ")),
-		strings.Join(got, "; "),
+	s.addStep(nil, "the auditor replays all logs: no broken rule, two missed deadlines",
+		strings.Join(sizes, ", ")+"; "+strings.Join(got, "; "),
 		"every signature verifies, every decision comes out the same when made again, the logs agree: exactly the lapses of the story, no broken rule")
 	return nil
 }

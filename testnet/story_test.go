@@ -1,7 +1,9 @@
 package testnet_test
 
 import (
+	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -12,6 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/xarftest"
 )
 
 // TestMain lets the test's own executable run as a node, or as a network that a test kills.
@@ -115,6 +118,7 @@ type report struct {
 	Steps []struct {
 		Party string `json:"party"`
 		Did   string `json:"did"`
+		Fact  string `json:"fact"`
 	} `json:"steps"`
 	Observations []struct {
 		Class string `json:"class"`
@@ -122,7 +126,8 @@ type report struct {
 		Party string `json:"party"`
 		Entry uint64 `json:"entry"`
 	} `json:"observations"`
-	Exit int `json:"audit_exit"`
+	Exit        int    `json:"audit_exit"`
+	AbuseReport string `json:"abuse_report"`
 }
 
 // TestStoryLeavesExactlyItsLapses defends the first command of a newcomer: three parties of real
@@ -131,7 +136,8 @@ type report struct {
 func TestStoryLeavesExactlyItsLapses(t *testing.T) {
 	t.Parallel() // mostly waits for clocks
 	long.Test(t, "starts nine processes for half a minute")
-	r := run(t, up(t, 3, 3), "")
+	w := up(t, 3, 3)
+	r := run(t, w, "")
 	if len(r.Parties) != 3 || len(r.Nodes) != 9 {
 		t.Errorf("%d parties and %d nodes, want 3 and 9", len(r.Parties), len(r.Nodes))
 	}
@@ -148,6 +154,12 @@ func TestStoryLeavesExactlyItsLapses(t *testing.T) {
 	otherVerifier(t, r)
 	checkStatements(t, r)
 	checkReading(t, r)
+	t.Run("abuse report", func(t *testing.T) { checkAbuseReport(t, w, r, "XC") })
+	for _, s := range r.Steps {
+		if len(s.Did) > 67 { // with time and party, a line of 80 columns
+			t.Errorf("the step is too long for one line: %s", s.Did)
+		}
+	}
 	var rungs []string
 	for _, g := range r.Rungs {
 		rungs = append(rungs, g.Party+" "+g.Duty+" "+g.Office)
@@ -157,6 +169,30 @@ func TestStoryLeavesExactlyItsLapses(t *testing.T) {
 		if !slices.Contains(rungs, want) {
 			t.Errorf("rung %q was not climbed: %q", want, rungs)
 		}
+	}
+}
+
+// checkAbuseReport fails unless the party's report is valid XARF, has source, port and time of the
+// first line of XB's sensor, and does not name the victim.
+func checkAbuseReport(t *testing.T, w *testnet.Network, r *report, party string) {
+	text, errText := os.ReadFile(r.AbuseReport)
+	feed, errFeed := os.ReadFile(w.Feed())
+	var line struct {
+		Time   string  `json:"timestamp"`
+		Source string  `json:"src_ip"`
+		Port   float64 `json:"src_port"`
+		Target string  `json:"dest_ip"`
+	}
+	if err := errors.Join(errText, errFeed, json.NewDecoder(bytes.NewReader(feed)).Decode(&line)); err != nil {
+		t.Fatal(err)
+	}
+	got := xarftest.Check(t, text)[0]
+	millis := line.Time[:len("2006-01-02T15:04:05.000")] + "Z"
+	if got["source_identifier"] != line.Source || got["source_port"] != line.Port || got["timestamp"] != millis {
+		t.Errorf("the report lacks source, port or time of %+v: %s", line, text)
+	}
+	if !bytes.Contains(text, []byte("CERT "+party)) || bytes.Contains(text, []byte(line.Target)) {
+		t.Errorf("the report is not that of %s, or names the victim: %s", party, text)
 	}
 }
 
@@ -170,8 +206,8 @@ func checkReading(t *testing.T, r *report) {
 		}
 		for _, want := range []string{"signed by XA's group", "assessed NOTIFIABLE by XA-O1",
 			"nature: attack", "relation: transit", "state: ongoing", "note: Clients in XB"} {
-			if !strings.Contains(s.Did, want) {
-				t.Errorf("XB's officer does not read %q: %s", want, s.Did)
+			if !strings.Contains(s.Fact, want) {
+				t.Errorf("XB's officer does not read %q: %s", want, s.Fact)
 			}
 		}
 		return
@@ -198,7 +234,7 @@ func checkStatements(t *testing.T, r *report) {
 			// a line test may be undelivered when the logs are exported
 			t.Errorf("%s of %s was received at %d, tendered at %d", s.Kind, s.From, s.Received, s.Tendered)
 		}
-		owes := s.Kind == "alert" || s.Kind == "automatic-alert" || s.Kind == "inquiry"
+		owes := slices.Contains([]string{"alert", "automatic-alert", "inquiry", "reply", "information"}, s.Kind)
 		if owes != (s.Acknowledged >= max(s.Received, 1)) {
 			t.Errorf("%s of %s was received at %d, acknowledged at %d", s.Kind, s.From, s.Received, s.Acknowledged)
 		}
@@ -206,8 +242,10 @@ func checkStatements(t *testing.T, r *report) {
 			kinds[s.Kind] = 1
 		}
 	}
-	want := map[string]int{"detection XA ": 4, "assessment XA ": 4, "alert XA XB": 3, "automatic-alert XA XB": 1, "escalation XB XA": 1,
-		"acknowledgement XB XA": 4, "inquiry XB XA": 1, "acknowledgement XA XB": 1, "line-test": 1, "line-reply": 1}
+	want := map[string]int{"inquiry XB XA": 1, "inquiry XA XC": 1, "reply XA XB": 2, "reply XC XA": 1, "information XB XA": 1,
+		"detection XA ": 3, "assessment XA ": 3, "alert XA XB": 2, "automatic-alert XA XB": 1, "escalation XB XA": 1,
+		"acknowledgement XB XA": 5, "acknowledgement XA XB": 2, "acknowledgement XA XC": 1, "acknowledgement XC XA": 1,
+		"line-test": 1, "line-reply": 1}
 	if fmt.Sprint(kinds) != fmt.Sprint(want) {
 		t.Errorf("statements %v, want %v", kinds, want)
 	}
@@ -225,7 +263,9 @@ func TestRecordedFeedLeadsToItsConclusions(t *testing.T) {
 		t.Skipf("the recorded feed is not beside this repository: %v", err)
 	}
 	long.Test(t, "starts processes for half a minute")
-	r := run(t, up(t, 2, 1), feed)
+	w := up(t, 2, 1)
+	r := run(t, w, feed)
+	t.Run("abuse report", func(t *testing.T) { checkAbuseReport(t, w, r, "XA") })
 	want := []struct {
 		flow       uint64
 		from       string

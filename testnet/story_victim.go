@@ -6,34 +6,43 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
 
+// eveTime is the layout of times in Suricata's EVE log.
+const eveTime = "2006-01-02T15:04:05.000000-0700"
+
 // Attack writes alerts of the second party's sensor: traffic from eight addresses of
 // 198.51.100.0/24 into VictimTerritory, as many as one hit needs.
 func (w *Network) Attack() error {
-	f, err := os.OpenFile(w.Feed(), os.O_APPEND|os.O_WRONLY, 0)
-	if err != nil {
-		return err
-	}
 	var lines strings.Builder
 	for i := range sensor.DefaultPartyThreshold {
 		fmt.Fprintf(&lines, `{"timestamp":%q,"flow_id":%d,"event_type":"alert","src_ip":"198.51.100.%d","src_port":%d,"dest_ip":"203.0.113.%d","dest_port":445,"proto":"TCP",`+
 			`"alert":{"signature":"SMB service scan","category":"Attempted Administrator Privilege Gain",`+
 			`"source":{"ip":"198.51.100.%d","port":%d},"target":{"ip":"203.0.113.%d","port":445}}}`+"\n",
-			time.Now().UTC().Format("2006-01-02T15:04:05.000000-0700"), i+1, 20+i%8, 40000+i, 1+i%50,
+			time.Now().UTC().Format(eveTime), i+1, 20+i%8, 40000+i, 1+i%50,
 			20+i%8, 40000+i, 1+i%50)
 	}
-	_, err = io.WriteString(f, lines.String())
+	return w.appendToFeed(lines.String())
+}
+
+func (w *Network) appendToFeed(lines string) error {
+	f, err := os.OpenFile(w.Feed(), os.O_APPEND|os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	_, err = io.WriteString(f, lines)
 	return errors.Join(err, f.Close())
 }
 
@@ -48,74 +57,161 @@ func (o *Officer) session(ctx context.Context) (*officer.Session, error) {
 
 // submitForm fills a form about a hit or a statement, signs it and sends it.
 func (o *Officer) submitForm(ctx context.Context, kind hotline.Kind, about string,
-	a officer.Answers) (*officer.Message, *view.Sent, error) {
+	a officer.Answers) (*view.Sent, error) {
 	s, err := o.session(ctx)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	defer s.Close()
 	f := officer.FormOf(kind)
 	if a, err = s.Composer().Propose(ctx, f, about, a); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	m, err := s.Composer().Fill(ctx, f, about, a)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	sent, err := s.Signer().Deliver(ctx, m)
-	return m, sent, err
+	return s.Signer().Deliver(ctx, m)
 }
 
-// playVictimInquiry plays an attack from XA's networks that XB sees first. XB asks, XA adopts the
-// inquiry, and XA's duty begins.
-func (s *story) playVictimInquiry(ctx context.Context) error {
-	if !s.w.sensor {
+// playStoppedAttack plays an attack from XA's networks that only its victim XB sees. XB asks to
+// stop it, and confirms its end. With a third party the trail leads on to XC; else XA stops it.
+func (s *story) playStoppedAttack(ctx context.Context) error {
+	if !s.hasStoppedAttack() {
 		return nil
 	}
 	hit, err := s.detectAttack(ctx)
 	if err != nil {
 		return err
 	}
-	_, draft, err := s.xb.Officer("O1").submitForm(ctx, hotline.KindInquiry, hit.Key,
-		officer.Answers{"releaser": {"XB-R1"}})
+	inquiry, err := s.send(ctx, s.xb, s.xa, hotline.KindInquiry, hit.Key, officer.Answers{"request": {"stop"}},
+		"XB asks XA to stop it; address, port and time go along",
+		"nothing went out without two officers, nothing was retyped, and no state was accused")
 	if err != nil {
 		return err
 	}
-	inquiry, v, err := s.xb.Officer("R1").Release(ctx, draft.Statement.ID)
+	if len(s.w.Parties) == 2 {
+		err = s.stopAttack(ctx, s.xa, s.xb, inquiry)
+	} else {
+		err = s.passOn(ctx, inquiry)
+	}
 	if err != nil {
 		return err
 	}
-	s.addStep(s.xb, "XB-O1 asks XA with one action, XB-R1 releases the question",
-		fmt.Sprintf("entry %d of XB: inquiry %s, signed by %s, number %d towards %s", v.Index,
-			inquiry.ID.Short(), s.xb.Officer("O1").Signers(inquiry), v.Sequences[0].N, v.Sequences[0].To),
-		"nothing went out without a person, and no state was accused")
-	m, err := s.adoptInquiry(ctx, inquiry)
-	if err != nil {
-		return err
-	}
-	if _, err = s.assess(ctx, m, ""); err != nil {
-		return err
-	}
-	alert, v, err := s.alert(ctx, m, "On your inquiry we found the cause in our territory, and close it.")
-	if err != nil {
-		return err
-	}
-	s.addStep(s.xa, "XA-O1 assesses the case and writes the alert, XA-R1 releases it",
-		fmt.Sprintf("entry %d of XA: alert %s, number %d towards %s", v.Index, alert.ID.Short(),
-			v.Sequences[0].N, v.Sequences[0].To), "the state where it began has warned, though only the victim saw it")
-	_, err = s.heardB.Wait(ctx, "XB receives the alert", func(e *desk.Event) bool {
-		return e.Type == desk.EventReceived && e.ID == alert.ID
-	})
-	if err != nil {
-		return err
-	}
-	_, _, err = s.xb.Officer("L1").Acknowledge(ctx, alert)
+	_, err = s.send(ctx, s.xb, s.xa, hotline.KindInformation, inquiry.ID.String(), officer.Answers{"traffic": {"ended"}},
+		"XB confirms: the traffic has ended", "the victim's word is on record beside the word of the state that it asked")
 	return err
 }
 
+func (s *story) hasStoppedAttack() bool {
+	return s.w.sensor && s.w.Documents.Convention().Suite >= hotline.Suite3
+}
+
+// passOn lets XA follow the trail to XC, and tell XB what came of it.
+func (s *story) passOn(ctx context.Context, inquiry *hotline.Statement) error {
+	xc, id := s.w.Parties[2], inquiry.ID.String()
+	_, err := s.send(ctx, s.xa, s.xb, hotline.KindReply, id,
+		officer.Answers{"outcome": {"stop=leads-on"}, "leads-to": {string(xc.Code)}},
+		"XA replies: the address is leased to a provider in XC",
+		"the outcome is in the signed header, where an auditor counts it; the name of XC is sealed")
+	if err != nil {
+		return err
+	}
+	onward, err := s.send(ctx, s.xa, xc, hotline.KindInquiry, "", officer.Answers{"onward": {id}},
+		"XA passes the request on to XC, without the victim's address",
+		"XC gets what it needs to find the subscriber, and does not learn who was attacked")
+	if err != nil {
+		return err
+	}
+	if err := s.stopAttack(ctx, xc, s.xa, onward); err != nil {
+		return err
+	}
+	_, err = s.send(ctx, s.xa, s.xb, hotline.KindReply, id, officer.Answers{"outcome": {"stop=done"}},
+		"XA passes that on to XB", "a final reply has an outcome for every request")
+	return err
+}
+
+// stopAttack lets p write the abuse report for its provider, and tell the asker that it is done.
+func (s *story) stopAttack(ctx context.Context, p, asker *Party, inquiry *hotline.Statement) error {
+	o, err := p.Officer("O1").session(ctx)
+	if err != nil {
+		return err
+	}
+	defer o.Close()
+	_, st, body, err := o.Reader().Read(ctx, inquiry.ID.String())
+	if err != nil {
+		return err
+	}
+	r := indicators.Of(st, view.Described(body), "", "")
+	r.Traffic = hotline.TrafficOf(body)
+	r.Reporter = fmt.Sprintf("CERT %s <abuse@cert.%s.example>", p.Code, strings.ToLower(string(p.Code)))
+	report, err := indicators.Write(indicators.XARF, r)
+	if err != nil {
+		return fmt.Errorf("abuse report of %s: %w", p.Code, err)
+	}
+	s.report.AbuseReport = filepath.Join(p.dir, "abuse-report.json")
+	if err := os.WriteFile(s.report.AbuseReport, report, 0o600); err != nil {
+		return err
+	}
+	s.addStep(p, fmt.Sprintf("%s writes the abuse report for its provider (XARF)", p.Code),
+		fmt.Sprintf("%s: %s", s.report.AbuseReport, r.Traffic.WithoutTargets().Rows[0]),
+		"source port and exact time let a provider find one subscriber behind a shared address")
+	_, err = s.send(ctx, p, asker, hotline.KindReply, inquiry.ID.String(), officer.Answers{"outcome": {"stop=done"}},
+		fmt.Sprintf("the provider cuts the host off, and %s replies: stopped", p.Code),
+		"the record shows that a state says it has acted, not only that it has answered")
+	return err
+}
+
+// send plays one step: an operator fills a form, a releaser signs too if the kind needs one, and
+// the addressee receives the statement and acknowledges it if it must.
+func (s *story) send(ctx context.Context, from, to *Party, kind hotline.Kind, about string, a officer.Answers,
+	did, proves string) (*hotline.Statement, error) {
+	if len(kind.Rules().Authors) == 2 {
+		a["releaser"] = []string{from.Officer("R1").Name}
+	}
+	sent, err := from.Officer("O1").submitForm(ctx, kind, about, a)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", did, err)
+	}
+	st, place := sent.Statement, sent.Place
+	if sent.WaitsFor != nil {
+		if st, place, err = from.Officer("R1").Release(ctx, st.ID); err != nil {
+			return nil, err
+		}
+	}
+	var got *desk.ShowView
+	err = pollUntil(ctx, fmt.Sprintf("%s receives the %s", to.Code, kind), func() (err error) {
+		got, _, err = to.Officer("L1").Show(ctx, st.ID)
+		return err
+	})
+	if err == nil && got.Item.Ack != nil {
+		_, _, err = to.Officer("L1").Acknowledge(ctx, st)
+	}
+	if err != nil {
+		return nil, err
+	}
+	s.addStep(from, did, fmt.Sprintf("entry %d of %s and entry %d of %s: %s %s, signed by %s", place.Index, from.Code,
+		got.Item.Index, to.Code, kind, st.ID.Short(), from.Officer("O1").Signers(st)), proves)
+	return st, nil
+}
+
+// guessingLine is Suricata's alert for one of many connections that try passwords. Its arguments are
+// the time, the flow and the source port.
+const guessingLine = `{"timestamp":%[1]q,"flow_id":%[2]d,"in_iface":"eth1","event_type":"alert",` +
+	`"src_ip":"198.51.100.77","src_port":%[3]d,"dest_ip":"203.0.113.60","dest_port":22,"proto":"TCP",` +
+	`"alert":{"action":"allowed","gid":1,"signature_id":2001219,"rev":21,"signature":"ET SCAN Potential SSH Scan",` +
+	`"category":"Attempted Information Leak","severity":2},` +
+	`"flow":{"pkts_toserver":1,"pkts_toclient":0,"bytes_toserver":60,"bytes_toclient":0,"start":%[1]q}}` + "\n"
+
 // detectAttack lets XB's sensor see an attack, and returns the hit that waits in XB's triage.
 func (s *story) detectAttack(ctx context.Context) (*hotline.Hit, error) {
-	if err := s.w.Attack(); err != nil {
+	const events, pause = sensor.DefaultPartyThreshold, 50 * time.Millisecond
+	var lines strings.Builder
+	first := time.Now().UTC().Add(-events * pause)
+	for i := range events {
+		fmt.Fprintf(&lines, guessingLine, first.Add(time.Duration(i)*pause).Format(eveTime), 880143210070000+int64(i), 51877+i)
+	}
+	if err := s.w.appendToFeed(lines.String()); err != nil {
 		return nil, err
 	}
 	_, err := s.heardB.Wait(ctx, "a hit of XB's sensor waits", func(e *desk.Event) bool {
@@ -134,47 +230,7 @@ func (s *story) detectAttack(ctx context.Context) (*hotline.Hit, error) {
 		return nil, errors.Join(err, fmt.Errorf("%d hits wait in XB's triage, not one", len(hits)))
 	}
 	line := terminal.NewSheet(io.Discard, codebook.Open(codebook.English)).HitLine(&hits[0])
-	s.addStep(s.xb, "XB's own sensor sees an attack that XA does not see", "XB's triage shows: "+line,
-		"addresses that XA lists as its own were used; who used them is not known")
+	s.addStep(s.xb, "XB's sensor sees an attack from XA's network: "+strings.Join(hits[0].From, ", "),
+		"XB's triage shows: "+line, "addresses that XA lists as its own were used; who used them is not known")
 	return &hits[0], nil
-}
-
-// adoptInquiry lets XA acknowledge an inquiry of XB and adopt it as a detection.
-func (s *story) adoptInquiry(ctx context.Context, inquiry *hotline.Statement) (*storyCase, error) {
-	_, err := s.heardA.Wait(ctx, "XA receives the inquiry", func(e *desk.Event) bool {
-		return e.Type == desk.EventReceived && e.ID == inquiry.ID
-	})
-	if err != nil {
-		return nil, err
-	}
-	if _, _, err := s.xa.Officer("L1").Acknowledge(ctx, inquiry); err != nil {
-		return nil, err
-	}
-	adopted, sent, err := s.xa.Officer("O1").submitForm(ctx, hotline.KindDetection, inquiry.ID.String(),
-		officer.Answers{"precedence": {"PRIORITY"}})
-	if err != nil {
-		return nil, err
-	}
-	v, err := s.xa.Officer("O1").Status(ctx)
-	if err != nil {
-		return nil, err
-	}
-	owes := ""
-	for _, d := range v.Duties {
-		if d.Class == hotline.DutyAssess && d.Subject == sent.Statement.ID {
-			owes = "XA shows: assess by " + formatTime(d.Deadline)
-		}
-	}
-	if owes == "" {
-		return nil, fmt.Errorf("XA owes no assessment of %s", sent.Statement.ID.Short())
-	}
-	s.addStep(s.xa, "XA-L1 acknowledges, XA-O1 adopts the inquiry as a detection with one action",
-		fmt.Sprintf("entry %d of XA: detection %s; %s", sent.Place.Index,
-			sent.Statement.ID.Short(), owes), "from now on XA has a duty, by its own officer's signature")
-	h := &sent.Statement.Header
-	m := &storyCase{id: hotline.CaseID{Party: s.xa.Code, ID: sent.Statement.ID}, precedence: h.Precedence,
-		detected: h.Detected,
-		facts: hotline.Facts{Nature: 1, Category: 5, Relation: 1, Actor: 1, State: 1,
-			Indicators: adopted.Hit.Signatures, Networks: networksOf(adopted.Hit)}}
-	return m, nil
 }

@@ -75,6 +75,7 @@ func newRoot() *cobra.Command {
 	f.BoolVar(&u.once, "once", false, "end when the story is over, instead of staying up")
 	f.BoolVar(&u.json, "json", false,
 		"print one JSON object when the story is over; the story itself goes to standard error")
+	f.BoolVar(&u.verbose, "verbose", false, "print with each step what is on record now, and what that proves")
 	f.BoolVar(&u.keep, "keep", false, "with --once: leave the directory of the network as it is")
 	f.StringVar(&u.dir, "dir", "",
 		"directory for everything of the network; must be empty or not exist (default a temporary one)")
@@ -103,6 +104,7 @@ func newRoot() *cobra.Command {
 // up holds the flags of testnet up.
 type up struct {
 	once, json, keep bool
+	verbose          bool
 	dir, detections  string
 	territory        []string
 	parties, nodes   int
@@ -174,7 +176,7 @@ func (u *up) runNetwork(ctx context.Context, w *testnet.Network, begin time.Time
 		return err
 	}
 	report, err := w.Run(ctx,
-		testnet.Story{Detections: u.detections, Begin: begin, Tell: func(s testnet.Step) { printStep(people, s) }})
+		testnet.Story{Detections: u.detections, Begin: begin, Tell: func(s testnet.Step) { u.printStep(people, s) }})
 	if err != nil {
 		return err
 	}
@@ -197,24 +199,29 @@ func (u *up) printResult(out, people io.Writer, r *testnet.Report) error {
 		e.SetIndent("", "  ")
 		return e.Encode(r)
 	}
-	fmt.Fprintf(people, "\nhits that left XA's territory (a hit is a machine's remark, never a finding):\n")
-	for _, h := range r.Hits {
-		fmt.Fprintf(people, "  %s\n    flows %s; rules: %s\n", h.Conclusion, strings.Trim(fmt.Sprint(h.Flows), "[]"),
-			strings.Join(h.Signatures, "; "))
+	if u.verbose || u.detections != "" {
+		fmt.Fprintf(people, "\nhits that left XA's territory (a hit is a machine's remark, never a finding):\n")
+		for _, h := range r.Hits {
+			fmt.Fprintf(people, "  %s\n    flows %s; rules: %s\n", h.Conclusion, strings.Trim(fmt.Sprint(h.Flows), "[]"),
+				strings.Join(h.Signatures, "; "))
+		}
 	}
-	fmt.Fprintf(people, "\nThe story took %.1f s. It shows whether agreed procedure was followed; it attributes nothing and is no legal determination.\n",
+	fmt.Fprintf(people, "\nThe story took %.1f s; --verbose adds facts and proofs.\n"+
+		"It shows whether agreed procedure was followed. It attributes nothing, and is no legal determination.\n",
 		float64(r.Elapsed)/1000)
 	return nil
 }
 
 // printStep prints one step of the story.
-func printStep(out io.Writer, s testnet.Step) {
+func (u *up) printStep(out io.Writer, s testnet.Step) {
 	party := string(s.Party)
 	if party == "" {
 		party = "all"
 	}
-	fmt.Fprintf(out, "%6.2f s  %-4s %s\n               fact:   %s\n               proves: %s\n",
-		float64(s.At)/1000, party, s.Did, s.Fact, s.Proves)
+	fmt.Fprintf(out, "%4.1f s  %-3s  %s\n", float64(s.At)/1000, party, s.Did)
+	if u.verbose {
+		fmt.Fprintf(out, "             fact:   %s\n             proves: %s\n", s.Fact, s.Proves)
+	}
 }
 
 // printCommands prints commands to try while the network is up. They use a PRIORITY case, which
