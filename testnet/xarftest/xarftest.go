@@ -5,9 +5,9 @@ package xarftest
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -47,8 +47,11 @@ func Check(t testing.TB, output []byte) (reports []map[string]any) {
 
 // load compiles the schema from local files. It never uses the network.
 var load = sync.OnceValues(func() (*jsonschema.Schema, error) {
-	_, source, _, _ := runtime.Caller(0)
-	dir := filepath.Join(filepath.Dir(source), "../../../shared/data/xarf/schemas/v4")
+	root, err := moduleRoot()
+	if err != nil {
+		return nil, err
+	}
+	dir := root + "/../shared/data/xarf/schemas/v4"
 	if _, err := os.Stat(dir); err != nil {
 		return nil, err
 	}
@@ -58,6 +61,18 @@ var load = sync.OnceValues(func() (*jsonschema.Schema, error) {
 	c.UseLoader(localFiles(dir))
 	return c.Compile(published + "xarf-v4-master.json")
 })
+
+// moduleRoot returns the directory of go.mod. It starts from the test's working directory, because
+// -trimpath hides the paths of source files.
+func moduleRoot() (string, error) {
+	dir, err := os.Getwd()
+	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
+			return dir, nil
+		}
+	}
+	return "", errors.Join(errors.New("the working directory is outside the module"), err)
+}
 
 // localFiles is a directory that stands for the published address.
 type localFiles string
