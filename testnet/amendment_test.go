@@ -75,7 +75,6 @@ func TestAmendmentToSuite3UnderTraffic(t *testing.T) {
 	})
 	a.finishCases(inquiry, alert, unalerted)
 	stop()
-	a.must(a.checkInvariants(t.Context()))
 	for _, p := range a.w.Parties {
 		a.until("no amendment waits at "+string(p.Code), func() error {
 			text, err := a.amendmentFindings(p)
@@ -85,6 +84,7 @@ func TestAmendmentToSuite3UnderTraffic(t *testing.T) {
 			return err
 		})
 	}
+	a.must(a.checkInvariants(t.Context()))
 }
 
 // startMixed starts a network of suite 2 in which only XB-1, which follows the sensor, is new.
