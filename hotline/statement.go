@@ -307,6 +307,15 @@ func StatementID(h Header, payload []byte) (ID, error) {
 	return seal.ID(DomainStatement, prot, payload), err
 }
 
+// IDOf returns the id that a statement will have once it is signed. Signatures are no part of it.
+func IDOf(h Header, payload []byte) (ID, error) {
+	if err := h.check(); err != nil {
+		return ID{}, err
+	}
+	prot, err := Marshal(&protected{Crit: []int64{HeaderLabel}, Header: h})
+	return ID(seal.ID(DomainStatement, prot, payload)), err
+}
+
 // Countersign adds the signature of the draft's next author.
 func Countersign(raw []byte, s keys.Signer) ([]byte, error) {
 	st, err := Parse(raw)

@@ -43,7 +43,7 @@ func newDetectCmd(a *app) *cobra.Command {
 			"others. The group answers with a receipt that its service key has signed. A reporter is told nothing else.",
 		Args: cobra.MaximumNArgs(1),
 	}
-	addAnswerFlags(cmd, form)
+	addFieldFlags(cmd, form.Fields())
 	ofText := map[string]bool{}
 	cmd.Flags().VisitAll(func(x *pflag.Flag) { ofText[x.Name] = true })
 	f.flags(cmd)

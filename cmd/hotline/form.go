@@ -64,7 +64,7 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 	var file string
 	var below bool
 	a.addSubjectArg(cmd, f)
-	addAnswerFlags(cmd, f)
+	addFieldFlags(cmd, f.Fields())
 	a.completeAnswers(cmd, f)
 	if f.Kind == hotline.KindAssessment {
 		cmd.Flags().BoolVar(&below, "below", false, "the same as --verdict below-threshold")
@@ -181,6 +181,9 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	if m.Cosigner != nil {
 		h.Authors = []keys.ID{s.Self.Key.ID(), m.Cosigner.Key.ID()}
 	}
+	if s.interactive() && officer.Alone(p.Book, &h)+s.Reader().Unnamed(ctx, p.Book, &h) != "" {
+		return s.confirmRisky(ctx, m)
+	}
 	if err := s.confirmLabel(ctx, &h, m.Hit); err != nil {
 		return err
 	}
@@ -195,6 +198,24 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, about string, g
 	}
 	writeSentence(p, s.Reader().Overtaken(ctx, p.Book, &h))
 	return nil
+}
+
+// confirmRisky shows a statement that leaves without a second officer, or to a party that no
+// assessment names, and sends it only if the officer agrees.
+func (s *session) confirmRisky(ctx context.Context, m *officer.Message) error {
+	if err := s.Courier().SendFile(ctx, m); err != nil {
+		return err
+	}
+	u, err := s.Composer().Prepare(ctx, m)
+	if err != nil {
+		return err
+	}
+	p := s.newPrinter(s.err)
+	s.writeUnsigned(ctx, p, u, m.Hit)
+	if err := s.confirmYes(p.Say("confirm", "kind", p.Kind(m.Kind), "officer", s.Self.Name) + " "); err != nil {
+		return err
+	}
+	return s.sendReviewed(ctx, u, m.Hit)
 }
 
 // assumesState reports whether a form lacks only the state, in a command line for which released
@@ -234,10 +255,10 @@ func (a *app) checkChoices(f *officer.Form, given officer.Answers) error {
 	return s.Composer().CheckChoices(f, given)
 }
 
-// addAnswerFlags adds a flag for each answer of a form.
-func addAnswerFlags(cmd *cobra.Command, f *officer.Form) {
+// addFieldFlags adds a flag for each answer of a form.
+func addFieldFlags(cmd *cobra.Command, fields []officer.Field) {
 	flags := cmd.Flags()
-	for _, x := range f.Fields() {
+	for _, x := range fields {
 		switch {
 		case x.Switch:
 			flags.Bool(x.Name, false, x.Help)

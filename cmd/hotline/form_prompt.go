@@ -36,11 +36,7 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, about string,
 		if err != nil {
 			return err
 		}
-		st := u.Whole()
-		fmt.Fprintln(p)
-		p.WritePrepared(s.Documents, st, u.AddTo)
-		p.WriteMeaning(&st.Header, u.Body, nil)
-		s.writeReaders(ctx, p, &st.Header, hit)
+		s.writeUnsigned(ctx, p, u, hit)
 		answer, err := s.promptLine(p.Say("confirm", "kind", p.Kind(f.Kind), "officer", s.Self.Name) +
 			"  " + p.Text("terminal.more") + " ")
 		if err != nil {
@@ -52,23 +48,37 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, about string,
 		if err := checkYes(answer); err != nil {
 			return err
 		}
-		if err := s.confirmRepeat(ctx, &st.Header, u.Body, hit, true); err != nil {
-			return err
-		}
-		signed, err := s.Signer().SignAll(u)
-		if err != nil {
-			return err
-		}
-		key := ""
-		if hit != nil {
-			key = hit.Key
-		}
-		sent, err := s.Signer().SendAll(ctx, signed, key)
-		if err != nil {
-			return err
-		}
-		return s.showSent(sent)
+		return s.sendReviewed(ctx, u, hit)
 	}
+}
+
+// writeUnsigned prints a statement with its readers, before the question whether to sign it.
+func (s *session) writeUnsigned(ctx context.Context, p *terminal.Sheet, u *officer.Unsigned, hit *hotline.Hit) {
+	st := u.Whole()
+	fmt.Fprintln(p)
+	p.WritePrepared(s.Documents, st, u.AddTo)
+	p.WriteMeaning(&st.Header, u.Body, nil)
+	s.writeReaders(ctx, p, &st.Header, hit)
+}
+
+// sendReviewed signs and sends a statement that the officer has agreed to.
+func (s *session) sendReviewed(ctx context.Context, u *officer.Unsigned, hit *hotline.Hit) error {
+	if err := s.confirmRepeat(ctx, &u.Whole().Header, u.Body, hit, true); err != nil {
+		return err
+	}
+	signed, err := s.Signer().SignAll(u)
+	if err != nil {
+		return err
+	}
+	key := ""
+	if hit != nil {
+		key = hit.Key
+	}
+	sent, err := s.Signer().SendAll(ctx, signed, key)
+	if err != nil {
+		return err
+	}
+	return s.showSent(sent)
 }
 
 // promptAnswers prompts until the answers make a valid statement. If more is set, it also asks the
@@ -301,6 +311,12 @@ func (s *session) chooseSubject(ctx context.Context, p *terminal.Sheet, f *offic
 	if f.Kind == hotline.KindDetection {
 		own = p.Text("terminal.own-words") + " "
 	}
+	return s.pickSubject(p, own, ids, lines)
+}
+
+// pickSubject returns the id that the officer chooses from a menu or types. If own is not "", it
+// offers 0 for no subject.
+func (s *session) pickSubject(p *terminal.Sheet, own string, ids, lines []string) (string, error) {
 	for {
 		i, typed, err := s.pickFromMenu(p, p.Text("write.subject"), own, lines)
 		if err != nil || i >= 0 {
@@ -365,8 +381,9 @@ func (s *session) chooseForm(p *terminal.Sheet) (*officer.Form, error) {
 	}
 }
 
-// chooseDraft asks which draft this officer releases. It returns nil if none waits for them.
-func (s *session) chooseDraft(ctx context.Context) (*view.Draft, error) {
+// chooseDrafts asks which draft this officer releases. An alert comes with the others of its case.
+// It returns nil if none waits for them.
+func (s *session) chooseDrafts(ctx context.Context) ([]*view.Draft, error) {
 	all, err := s.storedDrafts(ctx)
 	if err != nil {
 		return nil, err
@@ -375,7 +392,11 @@ func (s *session) chooseDraft(ctx context.Context) (*view.Draft, error) {
 	var ids, lines []string
 	for i := range all {
 		if d := &all[i]; d.Next() == s.Self.Key.ID() && !d.Expired(s.Time()) {
-			ids, lines = append(ids, d.Statement.ID.String()),
+			id := d.Statement.ID
+			if h := &d.Statement.Header; h.Kind == hotline.KindAlert && h.Case != nil {
+				id = h.Case.ID
+			}
+			ids, lines = append(ids, id.String()),
 				append(lines, p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since, s.Self.Name))
 		}
 	}
@@ -387,7 +408,7 @@ func (s *session) chooseDraft(ctx context.Context) (*view.Draft, error) {
 			if err != nil {
 				return nil, err
 			}
-			return s.Reader().Draft(ctx, ids[i])
+			return s.findDrafts(ctx, ids[i])
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"slices"
@@ -16,10 +17,11 @@ import (
 func newReleaseCmd(a *app) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
-		Use:   "release [ID]",
+		Use:   "release [ID | CASE]",
 		Short: "Read the draft of another officer, sign it too, and send it",
 		Long: "Shows the header and the body that you sign; the body is checked against the header's commitment. Then it asks, signs with your key\n" +
-			"and submits. Without ID it lists the drafts that wait; on a terminal you choose the one that you release.",
+			"and submits. Without ID it lists the drafts that wait; on a terminal you choose the one that you release.\n" +
+			"With the id of a case, or from that list, it shows all alerts of the case that wait for you, and asks once.",
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
@@ -31,38 +33,81 @@ func newReleaseCmd(a *app) *cobra.Command {
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	cmd.ValidArgsFunction = a.completeID(a.draftIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
-		var d *view.Draft
+		var list []*view.Draft
 		var err error
 		switch {
 		case len(args) == 1:
-			d, err = s.Reader().Draft(ctx, args[0])
+			list, err = s.findDrafts(ctx, args[0])
 		case a.interactive():
-			d, err = s.chooseDraft(ctx)
+			list, err = s.chooseDrafts(ctx)
 		}
 		if err != nil {
 			return err
 		}
-		if d == nil {
+		if len(list) == 0 {
 			return s.listDrafts(ctx)
 		}
-		p, st := s.newPrinter(s.err), d.Whole()
-		p.WriteStatement(s.Documents, st, d.Body)
-		p.WriteMeaning(&st.Header, d.Body, nil)
-		if yes {
-			s.writeReaders(ctx, p, &st.Header, nil)
-		} else if err := s.confirm(ctx, p, &st.Header, nil); err != nil {
-			return err
-		}
-		if err := s.confirmRepeat(ctx, &d.Statement.Header, d.Body, nil, !yes && a.interactive()); err != nil {
-			return err
-		}
-		sent, err := s.Signer().Release(ctx, d)
-		if err != nil {
-			return err
-		}
-		return s.showSent(sent)
+		return s.release(ctx, list, yes)
 	})
 	return cmd
+}
+
+// findDrafts returns the draft with an id, or else the alerts that wait in the case with that id.
+func (s *session) findDrafts(ctx context.Context, id string) ([]*view.Draft, error) {
+	d, err := s.Reader().Draft(ctx, id)
+	if err == nil {
+		return []*view.Draft{d}, nil
+	}
+	if list, failed := s.Reader().DraftsInCase(ctx, id); len(list) > 0 || failed != nil {
+		return list, failed
+	}
+	return nil, err
+}
+
+// release shows drafts, asks once unless yes is set, and sends them.
+func (s *session) release(ctx context.Context, list []*view.Draft, yes bool) error {
+	p := s.newPrinter(s.err)
+	for i, d := range list {
+		if i > 0 {
+			p.Line()
+		}
+		st := d.Whole()
+		p.WriteStatement(s.Documents, st, d.Body)
+		p.WriteMeaning(&st.Header, d.Body, nil)
+		s.writeReaders(ctx, p, &st.Header, nil)
+	}
+	question := p.Say("confirm", "kind", p.Kind(list[0].Statement.Header.Kind), "officer", s.Self.Name)
+	if len(list) > 1 {
+		question = p.Text("write.release-all", "officer", s.Self.Name)
+	}
+	if !yes {
+		if err := s.confirmYes(question + " "); err != nil {
+			return err
+		}
+	}
+	for _, d := range list {
+		if err := s.confirmRepeat(ctx, &d.Statement.Header, d.Body, nil, !yes && s.interactive()); err != nil {
+			return err
+		}
+	}
+	var all []*view.Sent
+	var failed error
+	for _, d := range list { // a refusal for one victim must not hold up the others
+		sent, err := s.Signer().Release(ctx, d)
+		if err != nil {
+			if failed != nil {
+				s.Warn(failed)
+			}
+			failed = err
+			continue
+		}
+		all = append(append(all, sent), sent.Further...)
+	}
+	if len(all) == 0 {
+		return failed
+	}
+	all[0].Further = all[1:]
+	return cmp.Or(s.showSent(all[0]), failed)
 }
 
 // storedDrafts returns the drafts that the group holds, and names those that cannot be released.

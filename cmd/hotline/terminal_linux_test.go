@@ -247,3 +247,54 @@ func warn(s *terminalSession) {
 	s.see("waits for XA-R1")
 	end()
 }
+
+// Promise: at a terminal, warn asks only what it cannot know and signs nothing before its one
+// review. An alert to a party that no assessment names, or without a releaser, asks first.
+func TestWarnAtATerminal(t *testing.T) {
+	t.Parallel()
+	xa := startParties(t, 3).Party("XA")
+	program := filepath.Join(t.TempDir(), "hotline")
+	must(t, os.Symlink(os.Args[0], program))
+	s := newTerminalSession(t, program, xa.Officer("O1"))
+	end := s.start("warn")
+	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("What did you see?", "198.51.100.77:51877 -> 203.0.113[.]60:443\n\n")
+	s.see("No party has sent us its list of networks")
+	s.press("Which parties do you warn?", "XB\n")
+	s.press("Do the targets that no party lists", "y\n")
+	s.press("How urgent is it?", "1\n")
+	for range 4 {
+		s.press("[y/n] ", "y\n")
+	}
+	s.press("What happened?", "1\n")
+	s.press("What kind of event is it?", "4\n")
+	s.press("What part does your territory have in it?", "1\n")
+	s.press("Is it still going on?", "1\n")
+	s.press("Your words to the other side", "Look at your portal.\n")
+	s.see("If no alert is released by about")
+	s.press("[y/N/+]", "y\n")
+	s.see("Call XA-R1 now")
+	id := regexp.MustCompile(`detection +([0-9a-f]{12})`).FindStringSubmatch(s.screen)[1]
+	end()
+
+	end = s.start("send", "alert", id, "--to", "XC", "--releaser", "XA-R1", "--text", "You too.")
+	s.see("No assessment of this case names XC.")
+	s.press("[y/N]", "y\n")
+	s.see("waits for XA-R1")
+	end()
+
+	s = newTerminalSession(t, program, xa.Officer("R1"))
+	end = s.start("release")
+	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("[1] > ", "\n")
+	s.press("Sign and send all these alerts as XA-R1?", "y\n")
+	s.see("tendered to XB")
+	s.see("tendered to XC")
+	end()
+	end = s.start("send", "alert", id, "--text", "Once more.")
+	s.see("You send this alone")
+	s.press("[y/N]", "y\n")
+	s.press("[y/N]", "y\n") // it repeats the alert before
+	s.see("tendered to XB")
+	end()
+}

@@ -35,8 +35,8 @@ func (s *Reader) Readers(ctx context.Context, b *codebook.Book, h *hotline.Heade
 
 // notifiedReaders says when the parties to notify get a NOTIFIABLE assessment (SPEC §4.8).
 func (s *Reader) notifiedReaders(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
-	c, parties := s.Convention(), b.List(hotline.Strings(h.Notify))
-	if !s.Directory().KeepsLog() || !c.Terms.Automatic || c.Reserves(s.Party(), hotline.ReserveAutomaticAlert) {
+	parties := b.List(hotline.Strings(h.Notify))
+	if !s.sendsAutomaticAlerts() {
 		return b.Text("write.readers-sealed", "parties", parties)
 	}
 	ctx, cancel := context.WithTimeout(ctx, reportsWait)
@@ -45,13 +45,22 @@ func (s *Reader) notifiedReaders(ctx context.Context, b *codebook.Book, h *hotli
 	if err != nil {
 		return b.Text("write.readers-automatic-undated", "parties", parties)
 	}
-	now := s.Time()
-	due := min(now+hotline.Time(c.Terms.Alert.At(h.Precedence)),
-		v.Item.Time+hotline.Time(c.Terms.AlertCap))
-	if due <= now {
+	due := s.alertDue(h.Precedence, v.Item.Time)
+	if due <= s.Time() {
 		return b.Text("write.readers-automatic-now", "parties", parties)
 	}
 	return b.Text("write.readers-automatic", "parties", parties, "time", view.Clock(due))
+}
+
+func (s *Profile) sendsAutomaticAlerts() bool {
+	c := s.Convention()
+	return s.Directory().KeepsLog() && c.Terms.Automatic && !c.Reserves(s.Party(), hotline.ReserveAutomaticAlert)
+}
+
+// alertDue returns when the alert is due if a case that was opened at a time is assessed now.
+func (s *Profile) alertDue(p hotline.Precedence, opened hotline.Time) hotline.Time {
+	terms := &s.Convention().Terms
+	return min(s.Time()+hotline.Time(terms.Alert.At(p)), opened+hotline.Time(terms.AlertCap))
 }
 
 // Overtaken returns a sentence if h is an alert and our group has already sent an automatic alert

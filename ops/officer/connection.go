@@ -23,6 +23,8 @@ import (
 type Connection struct {
 	client *desk.Client
 	warn   warner
+	// statements of an act under review, which lookups treat as logged; see planned.go
+	planned []plannedStatement
 }
 
 // request sends a request to the group and returns the part of the reply that pick names.
@@ -197,6 +199,9 @@ func (s *Connection) Search(ctx context.Context, visit func(*desk.InboxItem) (mo
 // older nodes ignore it.
 func (s *Connection) search(ctx context.Context, r desk.InboxRequest,
 	visit func(*desk.InboxItem) (more bool, err error)) error {
+	if more, err := s.searchPlanned(&r, visit); !more {
+		return err
+	}
 	r.Limit = cmp.Or(r.Limit, hotline.MaxDeskInbox) // size of the first page
 	for seen := 0; seen < searchDepth; {
 		v, err := s.inbox(ctx, &r)
@@ -230,6 +235,9 @@ func (s *Connection) search(ctx context.Context, r desk.InboxRequest,
 func (s *Connection) Find(ctx context.Context, id string) (*desk.ShowView, *hotline.Statement, error) {
 	if err := CheckID(id); err != nil {
 		return nil, nil, err
+	}
+	if p := s.findPlanned(id); p != nil {
+		return &desk.ShowView{Item: p.item}, p.statement, nil
 	}
 	v, err := request(ctx, s, &desk.Request{Show: &desk.ShowRequest{ID: id}},
 		func(r *desk.Reply) *desk.ShowView { return r.Show })

@@ -29,5 +29,6 @@
 //   - A screen: its model in package view, a method of Reader that builds it, and its rendering in
 //     package terminal or console.
 //   - An act of several statements: Composer prepares them all for review, then Signer sends them.
+//     [Warning] is one.
 //   - A client for other programs: a package of its own on top of Reader, Composer and Signer.
 package officer

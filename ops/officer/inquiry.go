@@ -97,8 +97,7 @@ func (s *Composer) adoptInquiry(ctx context.Context, m *Message, name string) er
 	}
 	q, ok := body.(*hotline.Inquiry)
 	if !ok || st.Header.From == s.Party() {
-		return Say(hotline.CodeReference, "hotline triage lists the hits", "not-adoptable", "kind",
-			st.Header.Kind, "id", st.ID.Short())
+		return notAdoptable(st)
 	}
 	territory, err := sensor.NewPrefixes(s.Settings.Prefixes)
 	if err != nil {
@@ -108,6 +107,11 @@ func (s *Composer) adoptInquiry(ctx context.Context, m *Message, name string) er
 	m.asked = hotline.TrafficOf(q)
 	m.Status, m.TLP = st.Header.Status, policy.Stricter(st.Header.TLP, hotline.TLPAmber)
 	return nil
+}
+
+func notAdoptable(st *hotline.Statement) error {
+	return Say(hotline.CodeReference, "hotline triage lists the hits", "not-adoptable", "kind",
+		st.Header.Kind, "id", st.ID.Short())
 }
 
 // asksAbout reports whether a draft asks a party of a hit about each shown source of the hit.

@@ -83,6 +83,9 @@ func (s *Reader) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.
 	if err != nil {
 		return nil, nil, nil, err
 	}
+	if p := s.conn.findPlanned(id); p != nil {
+		return v, st, p.body, nil
+	}
 	body, err := view.OpenBody(st, v.Body, v.Blind)
 	options.Learn(st, body)
 	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && options.Of(st.Header.Re) == nil {

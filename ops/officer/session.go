@@ -120,7 +120,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 func (s *Session) Profile() *Profile { return &Profile{s.Settings, s.Documents, s.Self, s.Now, s.warn} }
 
 // Connection returns the transport to our group.
-func (s *Session) Connection() *Connection { return &Connection{s.Client, s.warn} }
+func (s *Session) Connection() *Connection { return &Connection{client: s.Client, warn: s.warn} }
 
 // Reader returns the part that queries the log.
 func (s *Session) Reader() *Reader { return &Reader{*s.Profile(), s.Connection()} }

@@ -1,0 +1,323 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
+)
+
+const warnHelp = `Signs the detection, the assessment and the draft of the alert in one act. A releaser then sends the
+alert with hotline release. HIT is a key from hotline triage, INQUIRY the id of another party's
+inquiry, CASE the id of any statement of a case of ours. Without one, give --observation or --text.
+
+It proposes the parties that list the targets as theirs, asks what it cannot know, shows everything
+that follows, and asks once. Each victim gets only its own addresses. A case below the threshold
+ends with its assessment. With --yes it takes the proposed answers and asks nothing.
+
+If it is interrupted, run the same command again: it signs only what is missing. For 24 hours the
+same words and rows mean the same case; --detected with a new time reports a new event.`
+
+func newWarnCmd(a *app) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "warn [HIT | INQUIRY | CASE]",
+		Short: "Warn another party: from what was seen to an alert that waits for its releaser",
+		Long:  warnHelp,
+		Example: "  hotline warn\n  hotline warn 3fa9c2d1\n" +
+			"  hotline warn --observation '198.51.100.77:51877 -> 203.0.113.60:443' --precedence FLASH",
+		Args: cobra.MaximumNArgs(1),
+	}
+	addFieldFlags(cmd, officer.WarningFields())
+	yes := cmd.Flags().Bool("yes", false, "ask nothing")
+	cmd.ValidArgsFunction = a.completeID(a.subjectIDs(officer.FormOf(hotline.KindDetection)))
+	var given officer.Answers
+	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
+		given = answersFromFlags(cmd)
+		return checkIDs(cmd, args)
+	}
+	run := a.withSession(func(ctx context.Context, s *session, args []string) error {
+		if err := s.Signer().SettleWarnings(ctx); err != nil {
+			return err
+		}
+		plan := s.promptWarning
+		if *yes {
+			plan = s.planWarning
+		}
+		w, err := plan(ctx, strings.Join(args, ""), given)
+		if err != nil {
+			return err
+		}
+		sent, err := s.Signer().Warn(ctx, w)
+		if err != nil {
+			return s.explainStop(w, sent, err)
+		}
+		return s.showWarning(w, sent)
+	})
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if !*yes && !a.interactive() {
+			return usage("no one can be asked here: give the answers as options, and --yes")
+		}
+		return run(cmd, args)
+	}
+	return cmd
+}
+
+// planWarning plans a warning without questions, and prints its review.
+func (s *session) planWarning(ctx context.Context, about string, given officer.Answers) (*officer.Warning, error) {
+	w, err := s.Composer().PlanWarning(ctx, about, given)
+	if err != nil {
+		return nil, err
+	}
+	p := s.newPrinter(s.err)
+	var claims []string
+	if given.Text("to") == "" && len(w.Done) == 0 {
+		claims = w.Claims(p.Book)
+	}
+	switch err := w.Err(); {
+	case err != nil && w.Victims != nil && len(w.Victims.Proposed) == 0:
+		f := *officer.Explain(err) // with the reason why no party is proposed
+		f.Text = strings.TrimSuffix(strings.Join(append([]string{f.Text}, claims...), "; "), ".")
+		return nil, &f
+	case err != nil:
+		return nil, err
+	case s.json:
+		writeSentences(p, s.Reader().Cautions(ctx, p.Formatter(), w))
+	case len(w.Steps) > 0:
+		writeSentences(p, claims)
+		s.writeWarning(ctx, p, w)
+	}
+	return w, nil
+}
+
+// promptWarning asks for the missing answers of a warning, and returns it once the officer agrees.
+func (s *session) promptWarning(ctx context.Context, about string, given officer.Answers) (*officer.Warning, error) {
+	p := s.newPrinter(s.err)
+	if about == "" && given.Text("text") == "" && given.Text("observation") == "" {
+		var err error
+		if about, err = s.chooseWarning(ctx, p); err != nil {
+			return nil, err
+		}
+	}
+	for resumed := false; ; {
+		w, err := s.Composer().PlanWarning(ctx, about, given)
+		if !resumed && len(w.Done) > 0 && len(w.Missing)+len(w.Steps) > 0 {
+			resumed = true
+			writeSentence(p, p.Text("write.warn-resumes", "id", w.Case.ID.Short()))
+		}
+		ask := w.Missing[:min(len(w.Missing), 1)]
+		if err != nil {
+			if ask = refusedQuestion(w, err); ask == nil {
+				return nil, err
+			}
+			text, _, _ := officer.Explain(err).In(p.Book)
+			writeSentence(p, text)
+		}
+		if len(ask) == 0 && len(w.Steps) == 0 {
+			return w, nil
+		}
+		if len(ask) == 0 {
+			s.writeWarning(ctx, p, w)
+			answer, err := s.promptLine("\n" + p.Text("write.warn-confirm", "officer", s.Self.Name) + " ")
+			if err != nil {
+				return nil, err
+			}
+			if answer != "+" {
+				return w, checkYes(answer)
+			}
+			if ask, err = s.chooseQuestion(p, w, given); err != nil {
+				return nil, err
+			}
+		}
+		for _, q := range ask {
+			if q.Name == "to" && w.Victims != nil {
+				fmt.Fprintln(p)
+				writeSentences(p, w.Claims(p.Book))
+			}
+			if len(q.Asks) > 0 {
+				fmt.Fprintf(p, "\n%s\n", p.Text(q.Label))
+			}
+			if given[q.Name], err = s.promptQuestion(p, &q); err != nil {
+				return nil, err
+			}
+		}
+	}
+}
+
+// refusedQuestion returns the question whose answer err refuses, or nil.
+func refusedQuestion(w *officer.Warning, err error) []officer.Question {
+	var wrong *officer.Failure
+	if !errors.As(err, &wrong) {
+		return nil
+	}
+	i := slices.IndexFunc(w.Questions, func(q officer.Question) bool { return q.Name == wrong.Field })
+	if i < 0 {
+		return nil
+	}
+	return w.Questions[i : i+1]
+}
+
+// chooseQuestion asks which answer the officer wants to change or add.
+func (s *session) chooseQuestion(p *terminal.Sheet, w *officer.Warning,
+	given officer.Answers) ([]officer.Question, error) {
+	q := officer.Question{Label: "write.warn-change", Field: officer.Field{Many: true}}
+	for _, x := range w.Questions {
+		q.Choices = append(q.Choices, officer.Choice{Answer: x.Name, Text: x.Label})
+	}
+	names, err := s.promptQuestion(p, &q)
+	var list []officer.Question
+	for _, x := range w.Questions {
+		if old := given[x.Name]; len(old) > 0 {
+			x.Usual = old
+		}
+		if slices.Contains(names, x.Name) {
+			list = append(list, x)
+		}
+	}
+	return list, err
+}
+
+// chooseWarning asks what a warning is about: an unfinished case or a hit. It returns "" for the
+// officer's own observation.
+func (s *session) chooseWarning(ctx context.Context, p *terminal.Sheet) (string, error) {
+	var ids, lines []string
+	for _, k := range []hotline.Kind{hotline.KindAlert, hotline.KindAssessment} {
+		list, err := s.Reader().Subjects(ctx, officer.FormOf(k))
+		if err != nil {
+			return "", err
+		}
+		for _, x := range list {
+			if x.Owed != nil && x.Case != nil && !slices.Contains(ids, x.Case.ID.String()) {
+				ids, lines = append(ids, x.Case.ID.String()), append(lines, p.DutyLine(x.Owed, s.Time()))
+			}
+		}
+	}
+	hits, _, err := s.Reader().Hits(ctx)
+	if err != nil {
+		return "", err
+	}
+	for i := range hits {
+		ids, lines = append(ids, hits[i].Key), append(lines, p.Formatter().HitLine(&hits[i]))
+	}
+	if len(ids) == 0 {
+		return "", nil
+	}
+	return s.pickSubject(p, p.Text("write.warn-own")+" ", ids, lines)
+}
+
+// writeWarning prints the one review of a warning: each statement, then all that follows.
+func (s *session) writeWarning(ctx context.Context, p *terminal.Sheet, w *officer.Warning) {
+	for _, part := range w.Review(p.Formatter()) {
+		fmt.Fprintln(p)
+		p.Line(p.Signed(part.Header.Status), p.Precedence(part.Header.Precedence), part.Title)
+		p.WriteRows(part.Rows...)
+	}
+	fmt.Fprintf(p, "\n%s\n", p.Text("write.warn-when"))
+	item := func(mark, text string) {
+		lines := []string{text}
+		if p.Columns > 0 && !strings.Contains(text, "\u2068") {
+			lines = terminal.Wrap(text, max(p.Columns-5, 10))
+		}
+		fmt.Fprintf(p, "  %s %s\n", mark, strings.Join(lines, "\n    "))
+	}
+	for _, text := range w.Consequences(p.Formatter()) {
+		item("-", text)
+	}
+	for _, text := range s.Reader().Cautions(ctx, p.Formatter(), w) {
+		item("!", text)
+	}
+	p.WriteNotice()
+}
+
+func writeSentences(p *terminal.Sheet, texts []string) {
+	for _, text := range texts {
+		writeSentence(p, text)
+	}
+}
+
+// explainStop returns the failure of a warning that stopped midway. Its exit code must not say that
+// nothing was done.
+func (s *session) explainStop(w *officer.Warning, sent []*view.Sent, cause error) error {
+	f := *officer.Explain(cause)
+	if len(sent) == 0 && f.Effect != officer.Unknown {
+		return &f
+	}
+	if f.Effect != officer.Refused {
+		f.Next = "run the same hotline warn again: it signs only what is missing"
+	}
+	f.Effect = officer.Unknown
+	if len(sent) > 0 {
+		f.Text = fmt.Sprintf("case %s is open, but the warning is not complete: %s", w.Case.ID.Short(), f.Text)
+	}
+	return &f
+}
+
+// showWarning prints where each statement of the warning now is, and what comes next.
+func (s *session) showWarning(w *officer.Warning, sent []*view.Sent) error {
+	all := slices.Concat(w.Done, w.Steps)
+	var statements []map[string]any
+	var drafts []officer.WarningStep
+	for i, step := range all {
+		h := &step.Statement.Header
+		fields := map[string]any{}
+		if i >= len(w.Done) {
+			fields = sentFields(sent[i-len(w.Done)])
+		}
+		if step.WaitsFor != nil {
+			fields["draft"], fields["waits_for"] = step.Statement.ID.String(), step.WaitsFor.Name
+			drafts = append(drafts, step)
+		}
+		fields["id"], fields["kind"], fields["earlier"] = step.Statement.ID.String(), h.Kind.String(), i < len(w.Done)
+		fields["parties"] = append([]hotline.Party{}, slices.Concat(h.To, h.Notify)...)
+		statements = append(statements, fields)
+	}
+	result := map[string]any{"case": w.Case.ID.String(), "below_threshold": w.Below, "statements": statements}
+	if w.Automatic && len(drafts) > 0 {
+		result["automatic_alert"] = int64(w.Due)
+	}
+	return s.show(result, func(out io.Writer) {
+		p := s.newPrinter(out)
+		if len(sent) == 0 {
+			writeSentence(p, p.Text("write.warn-complete"))
+			writeSentence(p, p.Text("write.warn-again", "withdraw", "hotline withdraw", "option", "--detected"))
+		}
+		for _, step := range all {
+			h := &step.Statement.Header
+			p.Line(strings.TrimSpace(strings.Join([]string{p.Signed(h.Status), p.Column("kind", p.Kind(h.Kind)),
+				p.Isolate(step.Statement.ID.Short()), p.Formatter().Parties(slices.Concat(h.To, h.Notify))}, "  ")))
+		}
+		for _, x := range sent {
+			if len(x.Files) > 0 {
+				p.WriteSent(x)
+			}
+		}
+		s.writeNextStep(p, w, drafts)
+	})
+}
+
+func (s *session) writeNextStep(p *terminal.Sheet, w *officer.Warning, drafts []officer.WarningStep) {
+	next := func(text, command string) {
+		writeSentence(p, text)
+		fmt.Fprintf(p, "    %s\n", command)
+	}
+	fmt.Fprintln(p)
+	switch id := w.Case.ID.Short(); {
+	case w.Below:
+		next(p.Text("write.warn-stopped"), "hotline warn "+id+" --verdict notifiable")
+	case len(drafts) == 0:
+		next(p.Text("write.warn-sent"), "hotline show "+id)
+	default:
+		if len(drafts) == 1 {
+			id = drafts[0].Statement.ID.Short()
+		}
+		next(p.Text("write.warn-waits", "releaser", drafts[len(drafts)-1].WaitsFor.Name), "hotline release "+id)
+	}
+}

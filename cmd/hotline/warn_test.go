@@ -1,0 +1,175 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/testscript"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet"
+)
+
+// Promise: under every suite, one command leads from a hit, an inquiry or pasted rows to a draft
+// for each victim, and stops below the threshold.
+func TestWarn(t *testing.T) {
+	for _, suite := range []uint64{hotline.Suite3, hotline.Suite2, hotline.Suite1} {
+		t.Run(fmt.Sprint("suite", suite), func(t *testing.T) {
+			t.Parallel()
+			testscript.Run(t, testscript.Params{
+				Dir:       filepath.Join("testdata", "warn"),
+				Setup:     func(env *testscript.Env) error { return startVictims(t, env, suite) },
+				Condition: func(name string) (bool, error) { return name == fmt.Sprint("suite", suite), nil },
+				Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "capture": capture,
+					"await": await, "next": awaitKind, "decrypt": decryptAll},
+			})
+		})
+	}
+}
+
+// startParties starts parties of one node each.
+func startParties(t *testing.T, parties int) *testnet.Network {
+	t.Helper()
+	terms, _ := hotline.Profile("crisis")
+	net, err := testnet.New(testnet.Options{Dir: filepath.Join(t.TempDir(), "net"), Parties: parties, Nodes: 1,
+		Terms: terms, Suite: hotline.Suite3, Program: []string{os.Args[0], "node"}})
+	must(t, err)
+	t.Cleanup(func() { must(t, net.Close()) })
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	must(t, net.Start(ctx))
+	must(t, net.Ready(ctx))
+	return net
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func openSession(t *testing.T, o *testnet.Officer) *officer.Session {
+	t.Helper()
+	s, err := officer.Open(t.Context(), officer.Options{Home: o.Home})
+	must(t, err)
+	t.Cleanup(s.Close)
+	return s
+}
+
+// breakAt returns a session whose line to the real node breaks at a submission, counted from 1.
+// If taken is set, the node has taken that statement and only its answer is lost.
+func breakAt(s *officer.Session, submission int, taken bool) *officer.Session {
+	broken := *s
+	broken.Client = desk.Local(desk.Officer{Name: s.Self.Name, Roles: s.Self.Roles, Key: s.Self.Key.ID()},
+		hostFunc(func(ctx context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+			if req.Submit != nil || req.Draft != nil {
+				submission--
+			}
+			if submission > 0 {
+				return s.Client.Stream(ctx, req, send)
+			}
+			if !taken {
+				return hotline.Refuse(hotline.CodeBusy, "the line is down")
+			}
+			if taken = false; submission == 0 {
+				_, _ = s.Client.Do(ctx, req)
+			}
+			return hotline.Refuse(hotline.CodeUnknown, "the answer is lost")
+		}))
+	return &broken
+}
+
+func runWarning(ctx context.Context, s *officer.Session, given officer.Answers) (*officer.Warning, error) {
+	if err := s.Signer().SettleWarnings(ctx); err != nil {
+		return nil, err
+	}
+	w, err := s.Composer().PlanWarning(ctx, "", given)
+	if err == nil {
+		_, err = s.Signer().Warn(ctx, w)
+	}
+	return w, err
+}
+
+// Promise: a warning that is interrupted at any statement, before or after the node took it, ends
+// with one case, and one assessment and one draft for each victim, when it is run again.
+func TestWarningResumesAfterEachStep(t *testing.T) {
+	t.Parallel()
+	net, ctx := startParties(t, 3), t.Context()
+	xa := net.Party("XA")
+	watch, err := xa.Officer("L2").Watch(ctx)
+	must(t, err)
+	defer watch.Close()
+	for party, network := range map[hotline.Party]string{"XB": "203.0.113.0/24", "XC": "192.0.2.0/24"} {
+		sent, err := openSession(t, net.Party(party).Officer("O1")).Signer().SendNetworks(ctx,
+			[]netip.Prefix{netip.MustParsePrefix(network)}, []hotline.Party{"XA"})
+		must(t, err)
+		_, err = watch.Wait(ctx, "a list", func(e *desk.Event) bool { return e.ID == sent.Statement.ID })
+		must(t, err)
+	}
+	s, cases := openSession(t, xa.Officer("O1")), 0
+	answers := func() officer.Answers {
+		cases++
+		return officer.Answers{"observation": {"198.51.100.7 -> 203.0.113.60\n198.51.100.7 -> 192.0.2.90"},
+			"text": {fmt.Sprint("attack ", cases)}, "answer": {"yes", "yes", "yes", "yes"}, "nature": {"attack"},
+			"category": {"other"}, "relation": {"origin"}, "state": {"ongoing"}}
+	}
+	check := func(name string, given officer.Answers) {
+		w, err := s.Composer().PlanWarning(ctx, "", given)
+		must(t, err)
+		var got []string
+		for _, step := range w.Done {
+			h := &step.Statement.Header
+			got = append(got, fmt.Sprint(h.Kind, h.Notify, h.To))
+		}
+		slices.Sort(got)
+		want := []string{"alert [] [XB]", "alert [] [XC]", "assessment [XB] []", "assessment [XC] []", "detection [] []"}
+		if !slices.Equal(got, want) || len(w.Steps) > 0 {
+			t.Errorf("%s: the case has %q, and %d steps remain; want %q", name, got, len(w.Steps), want)
+		}
+		r, err := s.Client.Do(ctx, &desk.Request{Inbox: &desk.InboxRequest{Limit: 100,
+			Kinds: []hotline.Kind{hotline.KindDetection}}})
+		must(t, err)
+		drafts, err := s.Reader().Drafts(ctx)
+		must(t, err)
+		if len(r.Inbox.Items) != cases || len(drafts) != 2*cases {
+			t.Fatalf("%s: %d cases and %d drafts after %d warnings", name, len(r.Inbox.Items), len(drafts), cases)
+		}
+	}
+	for submission := 1; submission <= 5; submission++ {
+		for _, taken := range []bool{false, true} {
+			name, given := fmt.Sprint("statement ", submission, ", taken ", taken), answers()
+			if _, err := runWarning(ctx, breakAt(s, submission, taken), given); err == nil {
+				t.Fatalf("%s: the broken line went unnoticed", name)
+			}
+			_, err := runWarning(ctx, s, given)
+			must(t, err)
+			check(name, given)
+		}
+	}
+
+	// A plan that waited at its review while the same warning was signed elsewhere signs nothing.
+	given := answers()
+	stale, err := s.Composer().PlanWarning(ctx, "", given)
+	must(t, err)
+	_, err = runWarning(ctx, s, given)
+	must(t, err)
+	if _, err := s.Signer().Warn(ctx, stale); err == nil {
+		t.Error("an overtaken plan was signed")
+	}
+	check("overtaken", given)
+
+	// Answers under the convention's threshold end the warning with its assessment.
+	w, err := runWarning(ctx, s, officer.Answers{"text": {"a scan"}, "answer": {"no", "no", "no", "no"}})
+	must(t, err)
+	if !w.Below || len(w.Steps) != 2 {
+		t.Errorf("below the threshold: %t, with %d statements", w.Below, len(w.Steps))
+	}
+}

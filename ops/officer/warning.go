@@ -1,0 +1,505 @@
+package officer
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Warning is the plan of one act that leads from a hit, an inquiry or the officer's own observation
+// to an alert: a detection, an assessment and an alert, without those that the log has already.
+// [Composer.PlanWarning] makes it, and [Signer.Warn] carries it out.
+type Warning struct {
+	Case *hotline.CaseID // nil until the detection can be made
+	// Questions holds all that the remaining steps can be told, in the order of asking.
+	Questions []Question
+	// Missing holds the unanswered questions that an officer should see. Steps uses their proposed
+	// answers. If one must be answered and has none, Steps is empty and Err says so.
+	Missing []Question
+	// Victims says whose the targets are by the lists of networks. It is nil if there are no targets.
+	Victims *Victims
+	NoLists bool // no other party's list of networks is in our log
+
+	Done  []WarningStep // signed before, the oldest first
+	Steps []WarningStep // to be signed, in this order
+	Below bool          // the case is below the threshold, so no one is warned
+
+	// Due is when the alert must have left, if Steps begins that duty. With Automatic set, the
+	// group then sends the assessment by itself.
+	Due       hotline.Time
+	Automatic bool
+
+	composer *Composer // reads the log with Steps in it
+	source   *warningSource
+	messages []*Message
+	unsigned []*Unsigned // one for each message
+}
+
+// WarningStep is one statement of a warning.
+type WarningStep struct {
+	Statement *hotline.Statement
+	Body      hotline.Body     // nil in Done
+	WaitsFor  *hotline.Officer // the releaser of a draft, or nil
+}
+
+// warningKinds lists the statements of a warning in their order.
+var warningKinds = []hotline.Kind{hotline.KindDetection, hotline.KindAssessment, hotline.KindAlert}
+
+// WarningFields lists the answers that a warning takes: those of its three forms. The answer "to"
+// also names the parties to notify.
+func WarningFields() (list []Field) {
+	helps := map[string]string{
+		"to":       "party to warn, may be given again; or all; default: those that list the targets as theirs",
+		"text":     "your words to the parties, at most 200",
+		"note":     "words of an automatic alert; default: those of --text",
+		"releaser": "officer who releases the alert; default: the only one; '' sends alone where that is allowed",
+		"verdict":  "notifiable or below-threshold; default: what the answers make it by the convention",
+		"tlp":      "RED, AMBER+STRICT, AMBER, GREEN or CLEAR; default: AMBER, or the stricter label of the source",
+	}
+	for _, k := range warningKinds {
+		for _, f := range FormOf(k).Fields() {
+			if f.Name != "notify" && !slices.ContainsFunc(list, func(have Field) bool { return have.Name == f.Name }) {
+				f.Help = cmp.Or(helps[f.Name], f.Help)
+				list = append(list, f)
+			}
+		}
+	}
+	return list
+}
+
+// Err returns a failure that names the missing answers without which there are no steps, or nil.
+func (w *Warning) Err() error {
+	var names []string
+	for _, q := range w.Missing {
+		if q.Must && len(q.Usual) == 0 {
+			names = append(names, "--"+q.Name)
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return SayWrong("", "warning-needs", "list", strings.Join(names, ", "))
+}
+
+// PlanWarning returns what remains to be signed to warn others of a hit, an inquiry or a case, or
+// of the officer's own observation if about is "". It signs nothing. Call it again with each new
+// answer. If an answer is refused, the plan still has the questions that were reached.
+//
+// After an interruption, call [Signer.SettleWarnings] first.
+func (s *Composer) PlanWarning(ctx context.Context, about string, given Answers) (*Warning, error) {
+	p := &warningPlanner{Composer: s.planning(), given: given}
+	p.w = &Warning{composer: p.Composer}
+	if !s.MaySign(FormOf(hotline.KindAssessment)) {
+		return p.w, Say(hotline.CodeRole, "hotline documents lists the names", "not-operator", "officer", s.Self.Name)
+	}
+	var err error
+	if p.w.source, err = s.findWarningSource(ctx, about, given); err != nil {
+		return p.w, err
+	}
+	p.w.Case, p.w.Done = p.w.source.in, p.w.source.done
+	for _, stage := range []func(context.Context) error{p.detect, p.address, p.assess, p.alert} {
+		if err = stage(ctx); err != nil {
+			break
+		}
+	}
+	if err != nil || p.w.Err() != nil {
+		p.w.Steps, p.w.unsigned = nil, nil
+	}
+	p.orderQuestions()
+	return p.w, err
+}
+
+// warningPlanner fills the forms of a warning one after another. A stage that lacks an answer still
+// adds its questions, so that a desk can show them all at once.
+type warningPlanner struct {
+	*Composer
+	w     *Warning
+	given Answers
+
+	to       []hotline.Party
+	targets  []string // the targets that the officer assigns to the one addressee
+	assessed bool     // this act has an assessment
+}
+
+// ask adds a question unless an earlier form has it. It is missing if it has no answer, and is
+// either required without a proposal, or always put to the officer.
+func (p *warningPlanner) ask(q Question, always bool) {
+	if slices.ContainsFunc(p.w.Questions, func(have Question) bool { return have.Name == q.Name }) {
+		return
+	}
+	_, answered := p.given[q.Name]
+	if !answered && (always || q.Must && len(q.Usual) == 0) {
+		p.w.Missing = append(p.w.Missing, q)
+	}
+	p.w.Questions = append(p.w.Questions, q)
+}
+
+// orderQuestions puts the questions in the order of the officer's thought: what was seen, whom it
+// concerns, how bad it is, and only then the words.
+func (p *warningPlanner) orderQuestions() {
+	order := []string{"observation", "required text", "to", "target", "precedence", "answer", "always", "verdict",
+		"", "text", "releaser"}
+	rank := func(q Question) int {
+		if q.Name == "text" && q.Must { // it is all that the detection holds
+			return slices.Index(order, "required text")
+		}
+		if i := slices.Index(order, q.Name); i >= 0 {
+			return i
+		}
+		return slices.Index(order, "")
+	}
+	for _, list := range [][]Question{p.w.Questions, p.w.Missing} {
+		slices.SortStableFunc(list, func(a, b Question) int { return rank(a) - rank(b) })
+	}
+}
+
+// answersFor returns the given answers that a form takes.
+func (p *warningPlanner) answersFor(f *Form) Answers {
+	a := Answers{}
+	for _, field := range f.Fields() {
+		if list, ok := p.given[field.Name]; ok {
+			a[field.Name] = list
+		}
+	}
+	if f.Kind != hotline.KindDetection && !p.w.source.named {
+		delete(a, "observation") // the detection has the rows, and each party inherits its own
+	}
+	if f.Kind != hotline.KindDetection && p.targets != nil {
+		a["target"] = p.targets
+	}
+	return a
+}
+
+// questionsOf returns the questions of a form, with the proposals of the case if there is one yet.
+func (p *warningPlanner) questionsOf(ctx context.Context, f *Form, a Answers) ([]Question, error) {
+	if p.w.Case == nil || f.Kind == hotline.KindAlert && p.w.Err() != nil {
+		return p.Choices(f, a), nil
+	}
+	g, err := p.Guide(ctx, f, p.w.Case.ID.String(), a)
+	if err != nil {
+		return nil, err
+	}
+	return g.Questions, nil
+}
+
+// add fills a form and adds its statements to the plan, unless a required answer is missing.
+func (p *warningPlanner) add(ctx context.Context, f *Form, about string, a Answers) error {
+	if p.w.Err() != nil {
+		return nil
+	}
+	m, err := p.Fill(ctx, f, about, a)
+	if err != nil {
+		return err
+	}
+	u, err := p.Prepare(ctx, m)
+	if err != nil {
+		return err
+	}
+	for _, part := range append([]*Unsigned{u}, u.Further...) {
+		st, err := p.conn.plan(part)
+		if err != nil {
+			return err
+		}
+		p.w.Case, p.w.Steps = st.InCase(), append(p.w.Steps, WarningStep{st, part.Body, m.Cosigner})
+	}
+	p.w.messages, p.w.unsigned = append(p.w.messages, m), append(p.w.unsigned, u)
+	return nil
+}
+
+func (p *warningPlanner) detect(ctx context.Context) error {
+	src, f := p.w.source, FormOf(hotline.KindDetection)
+	a := p.answersFor(f)
+	if src.in != nil {
+		return src.checkUnchanged(a)
+	}
+	if label := strings.ToUpper(a.Text("tlp")); strings.HasSuffix(label, "GREEN") || strings.HasSuffix(label, "CLEAR") {
+		delete(a, "tlp") // a case is never wider than AMBER; the alert may be
+	}
+	g, err := p.Guide(ctx, f, src.about, a)
+	if err != nil {
+		return err
+	}
+	own := src.about == ""
+	for _, q := range g.Questions {
+		switch q.Name {
+		case "text":
+			q.Label, q.Words = "write.warn-ask-text", hotline.MaxAlertWords
+			q.Must = own && len(a.values("observation")) == 0
+		case "observation":
+			q.Label = "write.warn-ask-rows"
+		}
+		p.ask(q, q.Name == "precedence" || q.Name == "text" || q.Name == "observation" && own && a.Text("text") == "")
+	}
+	return p.add(ctx, f, src.about, a)
+}
+
+// address settles whom to warn. The lists of networks only propose: each is a party's own claim.
+func (p *warningPlanner) address(ctx context.Context) error {
+	src := p.w.source
+	proposed, err := p.proposeParties(ctx)
+	if err != nil {
+		return err
+	}
+	q := Question{Field: Field{Name: "to", Many: true, Commas: true}, Label: "write.warn-ask-to",
+		Usual:   hotline.Strings(partySet(slices.Concat(proposed, src.notified))),
+		Choices: p.addresseeChoices(hotline.KindAlert)}
+	if len(q.Choices) == 1 {
+		q.Usual = []string{q.Choices[0].Answer}
+	} else if len(q.Choices) > 2 {
+		q.Choices = append(q.Choices, Choice{Answer: Everybody, Text: "write.everybody"})
+	}
+	below := p.verdict() == hotline.BelowThreshold
+	q.Must = !below
+	settled := len(src.notified) > 0 && len(q.Usual) == len(src.notified)
+	p.ask(q, !settled && !below)
+	chosen := Answers{"to": q.Usual}
+	if list := p.given.values("to"); len(list) > 0 {
+		chosen["to"] = list
+	}
+	m := &Message{Kind: hotline.KindAlert, Status: src.status}
+	if m.To, err = chosen.parties("to"); err != nil {
+		return err
+	}
+	if len(p.w.messages) > 0 {
+		m.Status = p.w.messages[0].Status
+	}
+	p.expandEverybody(m)
+	if p.to = partySet(m.To); len(p.to) == 1 && !below && len(without(p.to, src.notified)) == 1 {
+		p.askTargets()
+	}
+	return nil
+}
+
+// proposeParties returns the parties that list a target as theirs, and the party whose inquiry the
+// case adopts.
+func (p *warningPlanner) proposeParties(ctx context.Context) (list []hotline.Party, err error) {
+	if p.w.Case == nil {
+		return nil, nil
+	}
+	_, _, body, err := p.reader.Read(ctx, p.w.Case.ID.String())
+	d, ok := body.(*hotline.Detection)
+	if !ok {
+		return nil, err
+	}
+	if d.Hit != nil {
+		usual := Answers{}
+		usual.proposeHit(d.Hit)
+		if list, err = usual.parties("notify"); err != nil {
+			return nil, err
+		}
+	}
+	traffic := hotline.TrafficOf(d)
+	if !traffic.HasTargets() {
+		return list, nil
+	}
+	if p.w.Victims, err = p.reader.Victims(ctx, traffic, d.Hit); err != nil {
+		return nil, err
+	}
+	for _, v := range p.w.Victims.Proposed {
+		list = append(list, v.Party)
+	}
+	if len(list) == 0 {
+		lists, err := p.reader.Networks(ctx)
+		p.w.NoLists = len(lists) == 0
+		return nil, err
+	}
+	return p.Reachable(list), nil
+}
+
+// unlistedTargets returns the targets that no party lists.
+func (w *Warning) unlistedTargets() (list []string) {
+	if w.Victims == nil {
+		return nil
+	}
+	for _, x := range w.Victims.Unassigned {
+		if len(x.Claimants) == 0 && !slices.Contains(list, x.Row.Target) {
+			list = append(list, x.Row.Target)
+		}
+	}
+	return list
+}
+
+// askTargets asks whether the targets that no party lists are those of the one addressee. That is
+// proposed only to an officer who has named both the rows and the party.
+func (p *warningPlanner) askTargets() {
+	unlisted := strings.Join(p.w.unlistedTargets(), ",")
+	if unlisted == "" {
+		return
+	}
+	q := Question{Field: Field{Name: "target"}, Label: "write.warn-ask-target",
+		Choices: []Choice{{Answer: unlisted, Text: "say.yes", Words: "y"}, {Text: "say.no", Words: "n"}}}
+	if len(p.given.values("observation")) > 0 && p.given.Text("to") != "" {
+		q.Usual = []string{unlisted}
+	}
+	p.ask(q, true)
+	answer, ok := p.given["target"]
+	if !ok {
+		answer = q.Usual
+	}
+	p.targets = strings.Split(strings.Join(answer, ","), ",")
+}
+
+// verdict returns the given verdict, or that of the log, or else the one that follows from the
+// decision questions. It returns 0 while these have no answer.
+func (p *warningPlanner) verdict() (v hotline.Verdict) {
+	src, c := p.w.source, p.Convention()
+	switch {
+	case setCode(p.given, "verdict", verdictWords, &v) != nil || v != 0:
+		return v
+	case src.newest != nil:
+		return src.newest.Verdict
+	case c.Terms.Threshold == 0 || p.mustNotify(p.given):
+		return hotline.Notifiable
+	case len(p.given["answer"]) == len(c.Questions):
+		return hotline.BelowThreshold
+	}
+	return 0
+}
+
+func (p *warningPlanner) assess(ctx context.Context) error {
+	src, f, verdict := p.w.source, FormOf(hotline.KindAssessment), p.verdict()
+	notify := without(p.to, src.notified, src.alerted)
+	p.w.Below = verdict == hotline.BelowThreshold
+	switch {
+	case p.w.Below && src.newest != nil && src.newest.Verdict == verdict:
+		return nil
+	case !p.w.Below && len(src.notified) > 0 && (len(notify) == 0 || p.Convention().Suite < hotline.Suite2):
+		return nil // suite 1 has one assessment, but an alert may go to further parties
+	}
+	a := src.judgement(p.Convention())
+	maps.Copy(a, p.answersFor(f))
+	if verdict != 0 && a.Text("verdict") == "" {
+		a["verdict"] = verdictWords[verdict-1:][:1]
+	}
+	if !p.w.Below {
+		a["notify"] = hotline.Strings(notify)
+	}
+	questions, err := p.questionsOf(ctx, f, a)
+	if err != nil {
+		return err
+	}
+	for _, q := range questions {
+		usual := q.Usual
+		if list, ok := a[q.Name]; ok {
+			q.Usual = list
+		} else if q.Body && q.Name != "observation" && len(usual) > 0 {
+			a[q.Name] = usual
+		}
+		if _, own := p.given["note"]; q.Name == "note" && !own {
+			a["note"] = []string{strings.Join(slices.Concat(p.given.values("text"), usual), "\n")}
+			q.Usual = a.values("note")
+		}
+		// Under the threshold the officer decides. Before the answers, the verdict is not yet open.
+		open := q.Name == "verdict" && src.newest == nil && verdict != 0 && !p.mustNotify(a)
+		if q.Name == "verdict" && verdict == 0 {
+			q.Must = false
+		}
+		if q.Name != "notify" && q.Name != "target" {
+			p.ask(q, open)
+		}
+	}
+	if p.w.Case == nil {
+		return nil
+	}
+	p.assessed = true
+	if err := p.add(ctx, f, p.w.Case.ID.String(), a); err != nil || p.w.Below || p.w.Err() != nil {
+		return err
+	}
+	m := p.w.messages[len(p.w.messages)-1]
+	p.w.Due, p.w.Automatic = p.alertDue(m.Precedence, cmp.Or(src.opened, p.Time())), p.sendsAutomaticAlerts()
+	return nil
+}
+
+func (p *warningPlanner) alert(ctx context.Context) error {
+	f := FormOf(hotline.KindAlert)
+	to := without(p.to, p.w.source.alerted)
+	if p.w.Below || len(to) == 0 && len(p.to) > 0 {
+		return nil
+	}
+	a := p.answersFor(f)
+	if a["to"] = hotline.Strings(to); p.assessed {
+		delete(a, "target") // the assessment has settled them
+	}
+	questions, err := p.questionsOf(ctx, f, a)
+	if err != nil {
+		return err
+	}
+	for _, q := range questions {
+		switch q.Name {
+		case "releaser": // going alone is never the default
+			if q.Must = q.Must || len(q.Choices) > 0; len(q.Choices) == 1 {
+				q.Usual = []string{q.Choices[0].Answer}
+			}
+		case "text":
+			if q.Label = "write.warn-ask-text"; p.assessed {
+				q.Usual = nil
+			}
+		case "target":
+			continue
+		}
+		if _, ok := a[q.Name]; !ok && (q.Name == "releaser" || q.Name == "text") {
+			a[q.Name] = q.Usual
+		}
+		p.ask(q, q.Name == "text" && len(q.Usual) == 0)
+	}
+	if p.w.Case == nil {
+		return nil
+	}
+	return p.add(ctx, f, p.w.Case.ID.String(), a)
+}
+
+// without returns the parties of list that are in none of the others.
+func without(list []hotline.Party, others ...[]hotline.Party) []hotline.Party {
+	all := slices.Concat(others...)
+	return slices.DeleteFunc(slices.Clone(list), func(p hotline.Party) bool { return slices.Contains(all, p) })
+}
+
+// Claims returns sentences that say whose the targets are by the lists of networks, for the officer
+// who chooses the addressees.
+func (w *Warning) Claims(b *codebook.Book) (list []string) {
+	if w.Victims == nil {
+		return nil
+	}
+	for _, v := range w.Victims.Proposed {
+		list = append(list, b.Text("write.warn-listed", "party", string(v.Party), "list", listTargets(v.Traffic.Rows)))
+	}
+	claimed := map[string][]hotline.TrafficRow{}
+	for _, x := range w.Victims.Unassigned {
+		parties := view.JoinParties(x.Claimants)
+		claimed[parties] = append(claimed[parties], x.Row)
+	}
+	for _, parties := range slices.Sorted(maps.Keys(claimed)) {
+		text := codebook.Key("write.warn-contested")
+		switch parties {
+		case "":
+			text = "write.warn-unlisted"
+		case string(w.composer.Party()):
+			text = "write.warn-ours"
+		}
+		list = append(list, b.Text(text, "parties", parties, "list", listTargets(claimed[parties])))
+	}
+	switch {
+	case w.NoLists && w.composer.Convention().Suite < hotline.Suite2:
+		list = append(list, b.Text("write.warn-lists-never"))
+	case w.NoLists:
+		list = append(list, b.Text("write.warn-lists-none", "command", "hotline networks send"))
+	}
+	return list
+}
+
+// listTargets lists the targets of rows, each once.
+func listTargets(rows []hotline.TrafficRow) string {
+	var list []string
+	for _, row := range rows {
+		if row.Target != "" && !slices.Contains(list, row.Target) {
+			list = append(list, row.Target)
+		}
+	}
+	return strings.Join(list, ", ")
+}

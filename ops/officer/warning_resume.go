@@ -1,0 +1,314 @@
+package officer
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/sensor"
+)
+
+// warningSource is what a warning is about, and how far the log says that it has come.
+type warningSource struct {
+	about string
+	named bool   // about names the case itself
+	path  string // file that remembers the case of an observation without a hit, or ""
+	given Answers
+
+	in       *hotline.CaseID // nil before the detection
+	status   hotline.Status
+	opened   hotline.Time
+	done     []WarningStep
+	newest   *hotline.Header // the newest assessment, or nil
+	facts    *hotline.Facts  // its facts, or nil
+	notified []hotline.Party // named by the assessments in force
+	alerted  []hotline.Party // with an alert or a draft that stands
+}
+
+// findWarningSource finds the case that about has led to, if any, and reads its progress.
+func (s *Composer) findWarningSource(ctx context.Context, about string, given Answers) (*warningSource, error) {
+	src := &warningSource{about: about, given: given, status: hotline.Actual}
+	var id hotline.ID
+	var err error
+	if about == "" {
+		src.path = s.observationPath(given)
+		id, err = s.rememberedCase(ctx, src.path)
+	} else {
+		id, src.named, err = s.caseOf(ctx, about)
+	}
+	if err != nil || id.IsZero() {
+		return src, err
+	}
+	return src, s.readProgress(ctx, src, id)
+}
+
+// observationPath returns the file of the act that reports an observation. The log cannot tell a
+// repeated command from a new event, because a row without a time gets the time of each attempt.
+func (s *Composer) observationPath(given Answers) string {
+	seen := []string{strings.Join(given["observation"], "\n"), given.Text("text"), given.Text("detected"),
+		strings.ToUpper(given.Text("status"))}
+	name := hotline.ID(sha256.Sum256(hotline.MustMarshal(seen)))
+	return filepath.Join(s.Settings.Home, actsDir, name.String())
+}
+
+// rememberedCase returns the detection that a file names, if it is recent and in the log.
+func (s *Composer) rememberedCase(ctx context.Context, path string) (none hotline.ID, err error) {
+	b, err := ceremony.ReadFile(path, hotline.MaxDeskMessage)
+	if errors.Is(err, fs.ErrNotExist) {
+		return none, nil
+	}
+	var before act
+	if err == nil {
+		err = hotline.Unmarshal(b, &before, hotline.MaxDeskMessage)
+	}
+	if err != nil || len(before.Statements) == 0 || s.Time()-before.Issued > hotline.Time(repeatSpan.Milliseconds()) {
+		return none, err
+	}
+	id := before.Statements[0].ID
+	if _, _, err = s.conn.Find(ctx, id.String()); isNotFound(err) {
+		return none, nil
+	}
+	return id, err
+}
+
+// caseOf returns the detection of the case that a hit, an inquiry or a statement belongs to. It is
+// zero for a hit or an inquiry that no one has adopted. named is set for a statement of the case.
+func (s *Composer) caseOf(ctx context.Context, about string) (id hotline.ID, named bool, err error) {
+	since, key := s.Time()-hotline.Time(repeatSpan.Milliseconds()), about
+	_, noHit := s.reader.Hit(ctx, statementOf(about))
+	if !isNotFound(noHit) {
+		return id, false, noHit // a hit leaves triage when it is adopted
+	}
+	v, st, err := s.conn.Find(ctx, statementOf(about))
+	switch {
+	case isNotFound(err):
+	case err != nil:
+		return id, false, err
+	case s.Adoptable(st):
+		nowhere, err := sensor.NewPrefixes(nil)
+		if err != nil {
+			return id, false, err
+		}
+		key = sensor.FromInquiry(st.Header.From, st.ID, v.Item.Time, new(hotline.Inquiry), nowhere).Key
+		since, noHit = v.Item.Time, nil
+	case st.InCase() != nil && st.InCase().Party == s.Party():
+		return st.InCase().ID, true, nil
+	default:
+		return id, false, notAdoptable(st)
+	}
+	// Unlike Reported, this search fails if it cannot read: a miss would open a second case.
+	err = s.conn.search(ctx, desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindDetection}, Since: since},
+		func(it *desk.InboxItem) (bool, error) {
+			if it.Kind != hotline.KindDetection || it.From != s.Party() {
+				return it.Time >= since, nil
+			}
+			_, _, body, err := s.reader.Read(ctx, it.ID.String())
+			if d, ok := body.(*hotline.Detection); ok && d.Hit != nil && strings.HasPrefix(d.Hit.Key, key) {
+				id, noHit = it.ID, nil
+			}
+			if err != nil && !affectsOneStatement(err) {
+				return false, err
+			}
+			return id.IsZero() && it.Time >= since, nil
+		})
+	if err == nil {
+		err = noHit
+	}
+	return id, false, err
+}
+
+// readProgress reads our statements and drafts in the case of a detection.
+func (s *Composer) readProgress(ctx context.Context, src *warningSource, id hotline.ID) error {
+	// Drafts come first: one that is released meanwhile is then found in the log.
+	drafts, err := s.reader.Drafts(ctx)
+	if err != nil {
+		return err
+	}
+	v, opening, err := s.conn.Find(ctx, id.String())
+	if err != nil {
+		return err
+	}
+	if opening.Header.Kind != hotline.KindDetection {
+		return notAdoptable(opening)
+	}
+	src.in, src.status, src.opened = opening.InCase(), opening.Header.Status, v.Item.Time
+	history, err := s.reader.History(ctx, v)
+	if err != nil {
+		return err
+	}
+	for _, it := range slices.Backward(history) {
+		retracted := slices.ContainsFunc(history, func(by desk.InboxItem) bool { return retracts(&by, &it) })
+		if it.From != s.Party() || it.Code != "" || retracted || !slices.Contains(warningKinds, it.Kind) {
+			continue
+		}
+		_, st, body, err := s.reader.Read(ctx, it.ID.String())
+		if st == nil {
+			return err
+		}
+		src.done, src.alerted = append(src.done, WarningStep{Statement: st}), append(src.alerted, st.Header.To...)
+		if h := &st.Header; h.Kind == hotline.KindAssessment {
+			src.newest, src.facts, src.notified = h, view.FactsOf(body), partySet(append(src.notified, h.Notify...))
+			if h.Verdict == hotline.BelowThreshold {
+				src.notified = nil
+			}
+		}
+	}
+	for _, d := range drafts {
+		logged := slices.ContainsFunc(history, func(it desk.InboxItem) bool { return it.ID == d.Statement.ID })
+		if h := &d.Statement.Header; isAlertIn(h, src.in) && !logged {
+			src.done = append(src.done, WarningStep{Statement: d.Statement, WaitsFor: s.Directory().Officer(d.Next())})
+			src.alerted = append(src.alerted, h.To...)
+		}
+	}
+	return nil
+}
+
+func isAlertIn(h *hotline.Header, in *hotline.CaseID) bool {
+	return h.Kind == hotline.KindAlert && h.Case != nil && *h.Case == *in
+}
+
+// checkUnchanged refuses an answer that contradicts the detection in the log.
+func (src *warningSource) checkUnchanged(a Answers) error {
+	status, opening := src.status, &src.done[0].Statement.Header
+	if err := setCode(a, "status", statusWords, &status); err != nil {
+		return err
+	}
+	if status != src.status {
+		return SayWrong("status", "signed-before", "id", src.in.ID.Short())
+	}
+	if a.Text("detected") == "" {
+		return nil
+	}
+	t, err := a.time("detected")
+	if err == nil && t != opening.Detected {
+		err = SayWrong("detected", "signed-before", "id", src.in.ID.Short())
+	}
+	return err
+}
+
+// judgement returns the decisions and coded facts of the assessment in force, so that one for
+// further parties need not ask again. Free text stays out, as it may describe another victim.
+func (src *warningSource) judgement(c *hotline.SignedConvention) Answers {
+	a := Answers{}
+	if len(src.notified) == 0 || src.facts == nil || src.newest.ConventionVersion != c.Version {
+		return a
+	}
+	facts := Answers{}
+	facts.proposeFacts(src.facts)
+	for name, list := range facts {
+		if codeWords[name] != nil {
+			a[name] = list
+		}
+	}
+	for _, yes := range src.newest.Answers {
+		a["answer"] = append(a["answer"], map[bool]string{true: "yes", false: "no"}[yes])
+	}
+	if n := src.newest.Always; n > 0 && n <= uint64(len(c.Always)) {
+		a["always"] = c.Always[n-1:][:1]
+	}
+	a["precedence"] = []string{src.newest.Precedence.String()}
+	return a
+}
+
+// SettleWarnings submits again the detections, assessments and alerts whose outcome is unknown, so
+// that a plan rests on what the log holds. A statement that the group refuses is only reported.
+func (s *Signer) SettleWarnings(ctx context.Context) error {
+	dir := filepath.Join(s.Settings.Home, pendingDir)
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	paths := map[hotline.Kind][]string{}
+	for _, e := range entries {
+		path := filepath.Join(dir, e.Name())
+		// Retry reports a damaged file. Here it must not hold up a warning.
+		if req, err := readSubmission(path); err == nil && !strings.HasPrefix(e.Name(), ".") {
+			if st, err := hotline.Parse(req.Statement); err == nil {
+				paths[st.Header.Kind] = append(paths[st.Header.Kind], path)
+			}
+		}
+	}
+	for _, k := range warningKinds {
+		for _, path := range paths[k] {
+			_, err := s.resubmit(ctx, path)
+			if hotline.CodeOf(err) == hotline.CodeUnknown {
+				return err
+			}
+			s.warn(err)
+		}
+	}
+	return nil
+}
+
+// Warn signs and sends the steps of a warning in order. It returns what has reached the group, also
+// after an error; a new plan then holds the rest. It refuses a plan that a colleague has overtaken.
+func (s *Signer) Warn(ctx context.Context, w *Warning) (list []*view.Sent, err error) {
+	if err := w.Err(); err != nil {
+		return nil, err
+	}
+	now, err := s.composer.findWarningSource(ctx, w.source.about, w.source.given)
+	if err != nil {
+		return nil, err
+	}
+	if !slices.EqualFunc(now.done, w.Done, func(a, b WarningStep) bool { return a.Statement.ID == b.Statement.ID }) {
+		return nil, Say(hotline.CodeDuplicate, "hotline warn CASE goes on from there", "case-changed")
+	}
+	for i, u := range w.unsigned {
+		signed, err := s.SignAll(u)
+		if err != nil {
+			return list, err
+		}
+		hit := ""
+		if m := w.messages[i]; m.Kind == hotline.KindDetection && m.Hit != nil {
+			hit = m.Hit.Key
+		} else if m.Kind == hotline.KindDetection {
+			if err := (&act{path: w.source.path}).save(signed); err != nil {
+				return list, err
+			}
+		}
+		sent, err := s.SendAll(ctx, signed, hit)
+		if err != nil {
+			return list, err
+		}
+		list = append(append(list, sent), sent.Further...)
+	}
+	return list, nil
+}
+
+// DraftsInCase returns the alerts of a case that wait for this officer, such as one for each victim.
+// id is the beginning of the case's id.
+func (s *Reader) DraftsInCase(ctx context.Context, id string) (list []*view.Draft, err error) {
+	all, err := s.Drafts(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var in *hotline.CaseID
+	seen := map[hotline.ID]bool{}
+	for _, d := range all {
+		h := &d.Statement.Header
+		if in == nil && h.Case != nil && strings.HasPrefix(h.Case.ID.String(), statementOf(id)) {
+			in = h.Case
+		}
+		if in == nil || !isAlertIn(h, in) || d.Next() != s.Self.Key.ID() || seen[d.Statement.ID] {
+			continue
+		}
+		whole, err := s.Draft(ctx, d.Statement.ID.String())
+		if err != nil {
+			return nil, err
+		}
+		for _, part := range whole.Further {
+			seen[part.Statement.ID] = true
+		}
+		list = append(list, whole)
+	}
+	return list, nil
+}

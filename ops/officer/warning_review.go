@@ -1,0 +1,157 @@
+package officer
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Consequences returns what happens when the officer signs a warning, in the order of time: each
+// signature, who reads what, and what follows without a person.
+func (w *Warning) Consequences(p *view.Formatter) (list []string) {
+	say := func(text codebook.Key, args ...string) { list = append(list, p.Text(text, args...)) }
+	var notify string
+	for _, u := range w.unsigned {
+		h := &u.Whole().Header
+		to := p.List(hotline.Strings(partySet(h.To)))
+		switch last := w.Steps[len(w.Steps)-1]; {
+		case h.Kind == hotline.KindDetection:
+			say("write.warn-detects")
+		case h.Verdict == hotline.BelowThreshold:
+			say("write.warn-below")
+		case h.Kind == hotline.KindAssessment:
+			notify = p.List(hotline.Strings(partySet(h.Notify)))
+			say("write.warn-assesses", "parties", notify, "time", p.Clock(w.Due))
+		case last.WaitsFor != nil:
+			say("write.warn-drafts", "parties", to, "releaser", last.WaitsFor.Name)
+		default:
+			say("write.warn-sends", "parties", to)
+		}
+		if term := w.composer.Convention().Terms.Acknowledge.At(h.Precedence); h.Kind == hotline.KindAlert && term > 0 {
+			say("write.warn-acknowledge", "parties", to, "length", p.Length(time.Duration(term)*time.Millisecond))
+		}
+	}
+	switch {
+	case notify == "":
+	case !w.Automatic:
+		say("write.readers-sealed", "parties", notify)
+	case w.Due <= w.composer.Time():
+		say("write.readers-automatic-now", "parties", notify)
+	case w.Steps[len(w.Steps)-1].WaitsFor != nil:
+		say("write.readers-automatic", "parties", notify, "time", p.Clock(w.Due))
+	}
+	if n := len(w.Steps); n > 0 {
+		say("write.readers-own", "tlp", w.Steps[n-1].Statement.Header.TLP.String())
+	}
+	return list
+}
+
+// Cautions returns what the officer must know about the steps before signing: what became of their
+// input, and earlier reports of the same event.
+func (s *Reader) Cautions(ctx context.Context, p *view.Formatter, w *Warning) (list []string) {
+	add := func(texts ...string) {
+		for _, text := range texts {
+			if text != "" && !slices.Contains(list, text) {
+				list = append(list, text)
+			}
+		}
+	}
+	planned := w.composer.reader
+	for i, u := range w.unsigned {
+		m, h := w.messages[i], &u.Whole().Header
+		add(p.Cautions(m.Hit, m.Body)...)
+		add(m.Remarks(p.Book)...)
+		add(planned.WiderLabel(ctx, p.Book, h, m.Hit))
+		if w.source.in != nil {
+			add(s.Overtaken(ctx, p.Book, h))
+		}
+		add(planned.Unnamed(ctx, p.Book, h))
+		if first := s.Reported(ctx, &u.Header, u.Body); first != nil {
+			text, _, _ := Explain(first).In(p.Book)
+			add(text)
+		}
+	}
+	return list
+}
+
+// Unnamed returns a sentence if h is an alert to a party that no assessment of its case names.
+// Otherwise it returns "".
+func (s *Reader) Unnamed(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
+	if h.Kind != hotline.KindAlert || h.Case == nil {
+		return ""
+	}
+	ctx, cancel := context.WithTimeout(ctx, reportsWait)
+	defer cancel()
+	_, named, err := s.partiesToNotify(ctx, h.Case)
+	s.warn(err) // the parties that were not found count as unnamed
+	if others := without(h.To, named); len(others) > 0 {
+		return b.Text("write.unnamed", "parties", b.List(hotline.Strings(others)))
+	}
+	return ""
+}
+
+// Alone returns a sentence if a statement that usually takes two officers leaves with one signature.
+// Otherwise it returns "".
+func Alone(b *codebook.Book, h *hotline.Header) string {
+	if rules := h.Kind.Rules(); len(h.Authors) > 1 || len(rules.Authors) < 2 || !rules.Delivered {
+		return ""
+	}
+	return b.Text("write.alone")
+}
+
+// WarningText is one statement in the review of a warning.
+type WarningText struct {
+	Header *hotline.Header
+	Title  string
+	Rows   []view.Row
+}
+
+// Review returns the steps in the language of p, without ids and without saying anything twice: an
+// assessment leaves out what the alert to the same parties repeats.
+func (w *Warning) Review(p *view.Formatter) (list []WarningText) {
+	docs := w.composer.Documents
+	rowsOf := func(x WarningStep) []view.Row {
+		return slices.DeleteFunc(p.Fields().AddStatement(docs, x.Statement, x.Body).Rows, func(r view.Row) bool {
+			return slices.Contains([]string{"codes", "from", "to", "notify", "signed-by", "waits-for", "case", "re",
+				"assessed", "issued"}, r.Label) || r.Label == "detected" && x.Statement.Header.Case != nil
+		})
+	}
+	var shown []view.Row // by the assessment before, whose answers are the same
+	for _, step := range w.Steps {
+		h := &step.Statement.Header
+		parties := p.List(hotline.Strings(slices.Concat(h.To, h.Notify)))
+		text := WarningText{Header: h, Rows: rowsOf(step)}
+		switch h.Kind {
+		case hotline.KindDetection:
+			text.Title = p.Text("write.warn-detection")
+		case hotline.KindAlert:
+			text.Title = p.Text("write.warn-alert", "parties", parties)
+		default:
+			repeated := shown
+			text.Title = p.Text("write.warn-assessment", "parties", parties)
+			if h.Verdict == hotline.BelowThreshold {
+				text.Title = p.Kind(h.Kind)
+			}
+			for _, x := range w.Steps {
+				if to := x.Statement.Header.To; len(to) > 0 && slices.Equal(to, h.Notify) {
+					text.Title = p.Text("write.warn-assessment-same", "parties", parties)
+					repeated = slices.Concat(repeated, rowsOf(x))
+				}
+			}
+			text.Rows = slices.DeleteFunc(text.Rows, func(r view.Row) bool {
+				return slices.ContainsFunc(repeated, func(x view.Row) bool {
+					return x.Value == r.Value && (x.Label == r.Label || r.Label == "note")
+				})
+			})
+			if text.Title != p.Text("write.warn-assessment", "parties", parties) {
+				shown = append(shown, text.Rows...)
+			}
+		}
+		list = append(list, text)
+	}
+	return list
+}
