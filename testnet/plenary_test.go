@@ -135,7 +135,9 @@ func TestSixtyPartiesAnswerOneQuestion(t *testing.T) {
 	n := *plenaryParties
 	p := newPlenary(t, n, hotline.Suite3)
 	t.Log(time.Now().Format(time.TimeOnly), "the nodes start")
-	p.must(p.Start(t.Context()))
+	for _, party := range p.Parties { // all at once, their handshakes time out on a small machine
+		p.must(party.Nodes[0].Start(t.Context()))
+	}
 	p.must(p.Ready(t.Context()))
 	t.Log(time.Now().Format(time.TimeOnly), "all lines are up")
 	closes := time.Now().Add(p.timeToAnswer()).Truncate(time.Second)
@@ -185,8 +187,10 @@ func (p *plenary) recount(id string) *hotline.Count {
 	outputs := []string{p.run("", "question", "dossier", "--json")}
 	if node := verifierProgram(p.t); node != "" {
 		out, err := exec.CommandContext(p.t.Context(), node, filepath.Join(verifierDir, "verify.mjs"), "question",
-			filepath.Join(p.Dir, "dossier"), "--json").Output()
-		p.must(err)
+			filepath.Join(p.Dir, "dossier"), "--json").CombinedOutput()
+		if err != nil {
+			p.t.Fatalf("the other verifier: %v\n%s", err, out)
+		}
 		outputs = append(outputs, string(bytes.TrimSpace(out)))
 	}
 	for _, out := range outputs {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"log/slog"
+	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -225,6 +226,20 @@ func (rv *receiver) sameSequence(rec *hotline.Received, c *ledger.Command) bool 
 	return numberOf(c) == numberOf(&ledger.Command{Sender: rec.Sender, Tender: rec.Tender})
 }
 
+// holdsDocument reports whether raw is the newest convention or a newest directory in our ledger.
+// Every peer offers all of these on a new line, and parsing one checks each of its keys.
+func (rv *receiver) holdsDocument(raw []byte) (held bool) {
+	rv.store.View(func(s *ledger.State) {
+		versions := s.Conventions()
+		held = len(versions) > 0 && bytes.Equal(versions[len(versions)-1].Raw, raw) ||
+			slices.ContainsFunc(s.Peers(), func(p hotline.Party) bool {
+				d := s.Directory(p)
+				return d != nil && bytes.Equal(d.Raw, raw)
+			})
+	})
+	return held
+}
+
 // acceptDocument commits a document from a peer. Documents need no sequence or receipt, and may
 // belong to any party, because only the root key's signature counts.
 func (rv *receiver) acceptDocument(ctx context.Context, from hotline.Party, raw []byte) *link.Answer {
@@ -233,6 +248,9 @@ func (rv *receiver) acceptDocument(ctx context.Context, from hotline.Party, raw 
 		rv.refused.WithLabelValues(string(from), string(hotline.CodeBusy)).Inc()
 		return &link.Answer{Code: hotline.CodeBusy, Text: "documents come too fast: send this one again later",
 			Time: rv.now()}
+	}
+	if rv.holdsDocument(raw) {
+		return &link.Answer{Time: rv.now()}
 	}
 	t := rv.group.Commit(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
 	if t.Code == hotline.CodeOldNumber {
