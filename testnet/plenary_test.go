@@ -138,7 +138,11 @@ func TestSixtyPartiesAnswerOneQuestion(t *testing.T) {
 	for _, party := range p.Parties { // all at once, their handshakes time out on a small machine
 		p.must(party.Nodes[0].Start(t.Context()))
 	}
-	p.must(p.Ready(t.Context()))
+	err := p.Ready(t.Context())
+	for limit := time.Now().Add(6 * time.Minute); err != nil && time.Now().Before(limit); time.Sleep(time.Second) {
+		err = p.Ready(t.Context()) // each node first offers every directory to every other
+	}
+	p.must(err)
 	t.Log(time.Now().Format(time.TimeOnly), "all lines are up")
 	closes := time.Now().Add(p.timeToAnswer()).Truncate(time.Second)
 	sent := p.run("XA-A1", "question", "ask", "--to", "all", "--matter", "joint-assessment", "--text", "One campaign?",

@@ -1,5 +1,5 @@
 // Bodies: what the text of SPEC §4 and §5 adds to the structures.
-import { decode, equal, refuse } from './cbor.mjs'
+import { decode, encode, equal, refuse } from './cbor.mjs'
 import { hex, keyId, MLDSA44, sha256, validKem, validKey } from './keys.mjs'
 import { checkAdmission, checkExcerpt, checkParts } from './parts.mjs'
 import { complete, parse, sorted, zero } from './statement.mjs'
@@ -368,7 +368,7 @@ export function agreeing (spec, st, body) {
   if (st.kind.name === 'admission') checkAdmission(spec, st, body)
   if (st.kind.name === 'reply') particulars(st, body)
   if (st.kind.name === 'question') {
-    demand(st.digest ? body.has(9) && equal(sha256(bytes), st.digest) : !body.has(9), 'body and digest differ', 'reference')
+    demand(st.digest ? body.has(9) && equal(sha256(encode(body)), st.digest) : !body.has(9), 'body and digest differ', 'reference')
   }
   const rows = observing.includes(st.kind.name) ? body.get(10)?.get(1) ?? [] : []
   const readers = [...st.to ?? [], ...st.notify ?? []]
