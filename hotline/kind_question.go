@@ -96,6 +96,8 @@ type Record struct {
 	From   Time       `cbor:"1,keyasint" json:"from"`
 	Until  Time       `cbor:"2,keyasint" json:"until"`
 	Duties []Recorded `cbor:"3,keyasint" json:"duties"`
+	// Requests counts the requests to the party in the period. It belongs to suite 3.
+	Requests []RecordedRequests `cbor:"4,keyasint,omitempty" json:"requests,omitempty"`
 }
 
 // Recorded is one duty of a record.
@@ -115,6 +117,9 @@ func (r *Recorded) LateBy() int64 { return max(0, int64(r.Done-r.Due)) }
 func (r *Record) validate() error {
 	if r.From < 1 || r.Until <= r.From || r.Until > LastTime {
 		return Refuse(CodeMalformed, "the period of the record ends before it begins")
+	}
+	if err := checkRecordedRequests(r.Requests); err != nil {
+		return err
 	}
 	if len(r.Duties) > MaxRecorded {
 		return Refuse(CodeMalformed, "%d duties in a record, at most %d: choose a shorter period",

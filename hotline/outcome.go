@@ -1,6 +1,9 @@
 package hotline
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // This file holds what an inquiry asks a party to do, and what came of it (SPEC §6.17). The codes
 // are in the header, so that an auditor counts them without reading content. All are claims.
@@ -140,6 +143,30 @@ func checkParticulars(h *Header, b Body) error {
 		return Refuse(CodeReference, "an outcome cannot lead on to %s itself: name another state", h.From)
 	case (r.Ground != 0) != h.hasResult(ResultRefused):
 		return Refuse(CodeReference, "give a ground if a request is refused, and only then")
+	}
+	return nil
+}
+
+// RecordedRequests is the number of requests in a Record that have the same codes.
+type RecordedRequests struct {
+	_        struct{}     `cbor:",toarray"`
+	Request  Request      `json:"request"`
+	Result   Result       `json:"result,omitempty"`   // 0: no outcome
+	Confirms Confirmation `json:"confirms,omitempty"` // 0: none
+	Count    uint64       `json:"count"`
+}
+
+// Compare orders rows by their codes, as a Record lists them.
+func (r RecordedRequests) Compare(s RecordedRequests) int {
+	return cmp.Or(cmp.Compare(r.Request, s.Request), cmp.Compare(r.Result, s.Result), cmp.Compare(r.Confirms, s.Confirms))
+}
+
+func checkRecordedRequests(list []RecordedRequests) error {
+	for i, r := range list {
+		if r.Request < 1 || r.Request > RequestInformOwner || r.Result > ResultRefused || r.Confirms > TrafficContinues ||
+			r.Count < 1 || r.Count > maxCount || i > 0 && list[i-1].Compare(r) >= 0 {
+			return Refuse(CodeMalformed, "row %d of the record's requests is out of range or out of order", i+1)
+		}
 	}
 	return nil
 }

@@ -35,6 +35,10 @@ var bodyAdditions = []addition[Body]{
 		q, ok := (*b).(*Question)
 		return ok && q.Salt != nil
 	}},
+	{Suite3, "requests in a record", func(b *Body) bool {
+		q, ok := (*b).(*Question)
+		return ok && q.Record != nil && len(q.Record.Requests) > 0
+	}},
 	{Suite3, "permission to pass addresses on", func(b *Body) bool {
 		i, ok := (*b).(*Inquiry)
 		return ok && i.PassOn

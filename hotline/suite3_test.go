@@ -36,6 +36,10 @@ func suite3Body(w *world, k Kind) Body {
 	if a, ok := b.(*Admission); ok {
 		a.Excerpts = []Excerpt{*w.wholeExcerpt(KindText, nil), *must(w.wholeExcerpt(KindReply, nil).Without(PartText))}
 	}
+	if q, ok := b.(*Question); ok {
+		q.Record.Requests = []RecordedRequests{{Request: RequestStop, Count: 2},
+			{Request: RequestStop, Result: ResultDone, Confirms: TrafficContinues, Count: 1}}
+	}
 	added := map[string]any{"Traffic": fullTraffic(), "PassOn": true, "Title": "Attack on a hospital",
 		"Incident": uint8(36), "Severity": uint8(4), "Ticket": "XA-2026-0042", "Typed": fullIndicators(),
 		"Advice": []uint16{1, 8}, "Taken": []uint16{1, 7}, "Salt": &ID{9}}
@@ -121,6 +125,9 @@ func TestOlderSuitesRefuseEachAddition(t *testing.T) {
 // withOneAddition returns, by the name of each field that suite 3 adds, a body with that field alone.
 func withOneAddition(w *world, k Kind) map[string]Body {
 	bodies := map[string]Body{}
+	if q, ok := suite3Body(w, k).(*Question); ok {
+		q.Salt, bodies["Record.Requests"] = nil, q
+	}
 	whole := func(b Body) reflect.Value { return reflect.ValueOf(b).Elem() }
 	facts := func(b Body) reflect.Value { return reflect.Indirect(whole(b).FieldByName("Facts")) }
 	for _, part := range []func(Body) reflect.Value{whole, facts} {
@@ -257,6 +264,13 @@ var suite3HeaderMutations = []mutation{
 func repeated(n int, v any) []any { return slices.Repeat([]any{v}, n) }
 
 var suite3BodyMutations = []mutation{
+	{"question", "record with an empty list of requests", to(8, 4), []any{}, CodeMalformed},
+	{"question", "record with request 5", to(8, 4, 1, 0), 5, CodeMalformed},
+	{"question", "record with result 6", to(8, 4, 1, 1), 6, CodeMalformed},
+	{"question", "record with confirmation 3", to(8, 4, 1, 2), 3, CodeMalformed},
+	{"question", "record that counts 0 requests", to(8, 4, 0, 3), 0, CodeMalformed},
+	{"question", "record with requests out of order", to(8, 4, 0, 0), 2, CodeMalformed},
+	{"question", "record with the same codes twice", to(8, 4, 1), []any{1, 0, 0, 1}, CodeMalformed},
 	{"alert", "65 rows", to(10, 1), repeated(65, map[int]any{1: 1, 4: "192.0.2.1"}), CodeTooLarge},
 	{"alert", "no row and none left out", to(10), map[int]any{1: []any{}}, CodeMalformed},
 	{"alert", "no list of rows", to(10, 1), nil, CodeMalformed},

@@ -145,7 +145,8 @@ func capture(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Setenv(args[0], m[1])
 }
 
-// await PARTY EVENT ID waits until the party's desk has heard of the statement.
+// await PARTY EVENT ID waits until the party's desk has heard of the statement. The event
+// "overdue" is a missed deadline towards another party.
 func await(ts *testscript.TestScript, _ bool, args []string) {
 	if len(args) != 3 {
 		ts.Fatalf("usage: await PARTY EVENT ID")
@@ -154,7 +155,8 @@ func await(ts *testscript.TestScript, _ bool, args []string) {
 	defer cancel()
 	w := ts.Value("scene").(*scene).watches[args[0]]
 	_, err := w.Wait(ctx, strings.Join(args, " "), func(e *desk.Event) bool {
-		return e.Type == desk.EventType(args[1]) && strings.HasPrefix(e.ID.String(), args[2])
+		missed := args[1] == "overdue" && e.Overdue && e.Duty.Recorded()
+		return (missed || e.Type == desk.EventType(args[1])) && strings.HasPrefix(e.ID.String(), args[2])
 	})
 	ts.Check(err)
 }

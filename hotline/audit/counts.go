@@ -27,6 +27,12 @@ type (
 	LineCount        = tally.LineCount
 )
 
+// The counts of requests, in Statistics and in a Review.
+type (
+	Requests     = tally.Requests
+	RequestCount = tally.RequestCount
+)
+
 // The parts of a Review.
 type (
 	Coverage      = tally.Coverage
@@ -77,6 +83,9 @@ func (r *Report) Review(articles []Article, from, until hotline.Time) (*Review, 
 		}
 	}
 	s, err := c.Finish(articles)
+	if err == nil {
+		s.Requests, err = tally.CountRequests(r.inner(), from, until, MaxDirections)
+	}
 	return (*Review)(s), err
 }
 

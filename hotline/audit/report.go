@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/audit/internal/tally"
 )
 
 // Options configures an audit. The zero value works; set Convention to pin the convention.
@@ -84,9 +85,9 @@ func (r *Report) Questions(files []string) (counts []*hotline.Count, unread []*h
 	return r.inner().Questions(files)
 }
 
-// Record returns the ACTUAL duties of a party that were due in a period, for a question about its
-// lapses (SPEC §4.36). A record has a size limit: if there are more duties, the period begins
-// later.
+// Record returns the ACTUAL duties of a party that were due in a period, and the requests that it
+// got, for a question about its lapses (SPEC §4.36). A record has a size limit: if there are more
+// duties, the period begins later.
 func (r *Report) Record(p hotline.Party, from, until hotline.Time) (*hotline.Record, error) {
 	list := &hotline.Record{From: from, Until: until, Duties: []hotline.Recorded{}}
 	for v, err := range r.Verdicts() {
@@ -111,6 +112,11 @@ func (r *Report) Record(p hotline.Party, from, until hotline.Time) (*hotline.Rec
 			list.Duties = list.Duties[1:]
 		}
 	}
+	requests, err := tally.RecordRequests(r.inner(), p, list.From, until)
+	if err != nil {
+		return nil, err
+	}
+	list.Requests = requests
 	return list, nil
 }
 

@@ -86,7 +86,11 @@ func (s *Composer) buildQuestions(g *Guide, named hotline.Body, given Answers) {
 		if q.Usual == nil && field.Default != "" {
 			q.Usual = []string{field.Default}
 		}
-		s.setChoices(g, &q, given)
+		if isRequestField(g.Kind, q.Name) {
+			s.setRequestChoices(g, &q, given)
+		} else {
+			s.setChoices(g, &q, given)
+		}
 		if q.Must && len(q.Choices) == 1 {
 			q.Usual = []string{q.Choices[0].Answer}
 		}
@@ -224,10 +228,6 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 	rules := g.Kind.Rules()
 	below := strings.EqualFold(given.Text("verdict"), verdictWords[hotline.BelowThreshold-1])
 	q.Must, q.Time = needsAnswer(g.Kind, q.Name), slices.Contains(times, q.Name)
-	if isRequestField(g.Kind, q.Name) {
-		s.setRequestChoices(g, q, given)
-		return
-	}
 	q.Must = q.Must && (q.Name != "text" || !g.impliesText(given))
 	switch q.Name {
 	case "to", "notify":

@@ -17,6 +17,9 @@ import (
 // Propose fills the missing answers of an inquiry about a sensor hit, of an inquiry that passes
 // another on, and of a confirmation. For other forms it returns given unchanged.
 func (s *Composer) Propose(ctx context.Context, f *Form, about string, given Answers) (Answers, error) {
+	if err := s.checkRequestSuite(f, given); err != nil {
+		return nil, err
+	}
 	switch {
 	case given.Text("traffic") != "" && about+given.Text("re") != "":
 		return s.proposeConfirmation(ctx, cmp.Or(about, given.Text("re")), given)

@@ -329,6 +329,7 @@ func (s *Composer) setRequestChoices(g *Guide, q *Question, given Answers) {
 	outcomes, _ := given.outcomes()
 	request, forOne := strings.CutPrefix(q.Name, outcomePrefix)
 	applies := true
+	q.Time = slices.Contains(times, q.Name)
 	switch {
 	case q.Switch:
 		q.Choices = []Choice{{Answer: "no", Text: "say.no"}, {Answer: "yes", Text: "say.yes"}}

@@ -203,7 +203,7 @@ func (p *Fields) formatRecord(r *hotline.Record) string {
 		}
 		lines = append(lines, line)
 	}
-	return strings.Join(lines, "\n")
+	return strings.Join(append(lines, p.recordedRequestLines(r.Requests)...), "\n")
 }
 
 // maxListed limits the networks that are listed in full.

@@ -2,6 +2,7 @@ package view
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -73,6 +74,21 @@ func (p *Fields) outcomeLine(o Outcome) string {
 		result = p.Fact("result", int(o.Result))
 	}
 	return p.Say("outcome", "request", p.Fact("request", int(o.Request)), "result", result)
+}
+
+// recordedRequestLines returns the requests in the record of a question.
+func (p *Fields) recordedRequestLines(list []hotline.RecordedRequests) (lines []string) {
+	for _, r := range list {
+		line := strconv.FormatUint(r.Count, 10) + " × " + p.outcomeLine(Outcome{r.Request, r.Result})
+		if r.Confirms != 0 {
+			line += " " + p.Say("asker-states", "text", p.Fact("confirmation", int(r.Confirms)))
+		}
+		lines = append(lines, line)
+	}
+	if len(lines) > 0 {
+		lines = append(lines, p.Say("claims"))
+	}
+	return lines
 }
 
 // AddRequests adds where the requests of an inquiry stand, and the next step. r may be nil.

@@ -157,7 +157,7 @@ func statementTitle(st *hotline.Statement) string {
 	if h.Kind == hotline.KindRetract {
 		text += ", " + string(h.Reason)
 	}
-	return text
+	return text + describeClaims(h)
 }
 
 // seatSuffix returns the seats that a statement names, as the end of a sentence; "": the party as a

@@ -41,6 +41,8 @@ const (
 	// Reason and ReasonEntry explain the duty that entry Said of Log calls overdue
 	rowReason       dutyRowKind = 1
 	rowNotification dutyRowKind = 2 // Notification describes the alert whose ID is Subject
+	// Party has told Log the Reason for its duty Class about Subject
+	rowExplanation dutyRowKind = 3
 )
 
 // key returns the sort key that brings together a duty, the other side's view of it, its reason and
@@ -85,9 +87,12 @@ func (d *dutyTracker) recordStatement(it *item, st *hotline.Statement) error {
 	received, _ := it.content.(*hotline.Received)
 	alert := h.Kind == hotline.KindAlert || h.Kind == hotline.KindAutomaticAlert
 	switch {
-	case own && h.Kind == hotline.KindLateReason && h.Re != nil && h.Cause != 0:
+	case own && givesLateReason(h.Kind) && h.Re != nil && h.Cause != 0:
 		row.RowKind, row.Subject, row.Said, row.Reason, row.ReasonEntry = rowReason, *h.Re, h.Cause-1,
 			h.Reason, it.Index
+	case h.Kind == hotline.KindExplanation && received != nil && received.Code == "":
+		row.RowKind, row.Subject, row.Party, row.Class = rowExplanation, *h.Re, h.From, h.Duty
+		row.Reason, row.ReasonEntry = h.Reason, it.Index
 	case own && alert:
 		row.RowKind, row.Notification = rowNotification,
 			&Notification{Party: h.From, Generation: d.head.Generation, Entry: it.Index, Time: it.entry.Time}
@@ -214,12 +219,17 @@ func (d *dutyTracker) store(v *Verdict) error { return d.rows.all.Add(&dutyRow{V
 func mergeDutyRows(rows []*dutyRow) (list []*Verdict, alerts map[hotline.ID]*Notification) {
 	duties, reasons := map[dutyKey][]*Verdict{}, map[overdueEntry]*dutyRow{}
 	alerts = map[hotline.ID]*Notification{}
+	told := map[dutyKey]*dutyRow{}
 	for _, row := range rows {
 		v := &row.Verdict
 		switch row.RowKind {
 		case rowReason:
 			if key := (overdueEntry{v.Log, v.Generation, v.Said}); reasons[key] == nil {
 				reasons[key] = row
+			}
+		case rowExplanation:
+			if key := (dutyKey{party: v.Party, peer: v.Log, class: v.Class, subject: v.Subject}); told[key] == nil {
+				told[key] = row
 			}
 		case rowNotification:
 			alerts[v.Subject] = v.Notification
@@ -236,6 +246,10 @@ func mergeDutyRows(rows []*dutyRow) (list []*Verdict, alerts map[hotline.ID]*Not
 	}
 	for _, v := range list {
 		if reason := reasons[overdueEntry{v.Log, v.Generation, v.Said}]; reason != nil && v.Said != 0 {
+			v.Reason, v.ReasonEntry = reason.Reason, reason.ReasonEntry
+		}
+		// The waiting party's log has no entry that the explanation could name.
+		if reason := told[dutyKey{party: v.Party, peer: v.Log, class: OwedDuty(v), subject: v.Subject}]; reason != nil {
 			v.Reason, v.ReasonEntry = reason.Reason, reason.ReasonEntry
 		}
 	}

@@ -42,7 +42,7 @@ func (j *logAudit) trackLapses(it *item, verified bool) {
 		}
 	}
 	if st := it.facts.st; verified && st != nil && st.Header.From == j.export.Head.Party &&
-		st.Header.Kind == hotline.KindLateReason {
+		givesLateReason(st.Header.Kind) {
 		j.addLateReason(st.Header.Cause-1, st.Header.Reason, it.Index)
 	}
 	if j.stopped {
@@ -67,6 +67,11 @@ func (j *logAudit) trackLapses(it *item, verified bool) {
 			o.Text += fmt.Sprintf("; it was done at %s, %s late", human.Time(e.Time), human.Duration(e.Time-o.Due))
 		}
 	}
+}
+
+// givesLateReason reports whether a kind explains an overdue duty of its sender (SPEC §4.43).
+func givesLateReason(k hotline.Kind) bool {
+	return k == hotline.KindLateReason || k == hotline.KindExplanation
 }
 
 // addLateReason adds the party's signed reason to the observation of a lapse. due is the entry that

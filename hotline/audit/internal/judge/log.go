@@ -43,6 +43,7 @@ type logAudit struct {
 	sequences  map[hotline.Party]*spill.Array[sequenced]
 	proofs     *spill.Spool[proof]
 	chronology *chronology
+	claims     *spill.Sorter[claimRow] // shared by all logs; nil: requests are not counted
 	duties     *dutyTracker
 	sides      *spill.Sorter[side]               // nil: Options.Cross is not set
 	archives   map[hotline.Party]*export.Archive // archives of the parties without a log
@@ -265,6 +266,9 @@ func (j *logAudit) collectEvidence(it *item) error {
 	}
 	j.checkArchived(it)
 	j.collectCountInput(it)
+	if err := j.collectClaims(it); err != nil {
+		return err
+	}
 	return j.collectProofs(it)
 }
 

@@ -112,14 +112,14 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 	cross := newCrossCheck(r, opt.Proofs)
 	defer cross.close()
 	rows := newDutyRows(r.streams.Dir)
-	r.duties = rows.all
+	r.duties, r.claims = rows.all, spill.NewSorter(r.streams.Dir, "claims", compareClaims)
 	var sides *spill.Sorter[side]
 	if opt.Cross {
 		sides = spill.NewSorter(r.streams.Dir, "sides", compareSides)
 	}
 	for _, x := range open {
 		j := newLogAudit(x, r.streams.Dir, rows, open.Shows)
-		j.sides, j.archives = sides, archives
+		j.sides, j.archives, j.claims = sides, archives, r.claims
 		j.earlier = cross.exportsOfLog(&x.Head)
 		cross.logs = append(cross.logs, j)
 		if err := j.readLog(ctx, workers, progress); err != nil {

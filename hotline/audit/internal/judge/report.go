@@ -39,6 +39,7 @@ type Report struct {
 	streams     Streams
 	bounds      *timeBounds
 	duties      *spill.Sorter[dutyRow]
+	claims      *spill.Sorter[claimRow]
 	gaps        *spill.Sorter[Gap]
 	said        map[string][]DisclosedBody // disclosed bodies by case, for the HTML report
 	countInputs []countInput               // statements that affect the counts of questions

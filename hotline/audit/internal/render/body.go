@@ -129,6 +129,7 @@ func recordLines(r *hotline.Record) string {
 		}
 		lines = append(lines, line)
 	}
+	lines = append(lines, recordedRequestLines(r.Requests)...)
 	return strings.Join(lines, "\n")
 }
 

@@ -51,6 +51,7 @@ func WriteReview(s *tally.Review, w io.Writer, how Text) error {
 		fmt.Fprintf(b, "\n%d more duties are not counted above: a review has at most %d rows\n",
 			s.More, tally.MaxDirections)
 	}
+	writeRequests(b, s.Requests, how)
 	return b.Flush()
 }
 
@@ -155,21 +156,38 @@ func reasonsCell(g *tally.ReviewCount) string {
 	return cmp.Or(strings.Join(list, ", "), "-")
 }
 
-// reviewLine is a line of the table: a count, or a party without one.
+// reviewColumns names the columns of a review as CSV. The last dutyColumns of them count duties.
+const (
+	reviewColumns = "article,duty,status,party,to,log,shown,owed,in_time,late,not_done,running,cancelled,not_shown," +
+		"differs,on_time_permille,median_delay_ms,longest_delay_ms,reasons,no_reason"
+	dutyColumns = 13
+)
+
+// reviewLine is a line of the table: a count of duties, a party without one, or a count of requests.
 type reviewLine struct {
 	article *tally.ArticleReview
 	tally.ReviewCount
-	shown string // yes, or no if the exports do not show the duties of the party
+	shown    string              // yes, or no if the exports do not show the duties of the party
+	requests *tally.RequestCount // if set, the only field
 }
 
 // WriteReviewCSV writes the review as CSV, as Report.WriteCSV does. A party without a duty has one
 // line for each article, with 0 duties if its log shows so, and with empty cells if the exports do
-// not show its duties.
+// not show its duties. If there are requests, they add lines and columns at the end.
 func WriteReviewCSV(s *tally.Review, w io.Writer) error {
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
-	err := writeRows(out, "article,duty,status,party,to,log,shown,owed,in_time,late,not_done,running,cancelled,not_shown,differs,on_time_permille,"+
-		"median_delay_ms,longest_delay_ms,reasons,no_reason", reviewLines(s), (*reviewLine).cells)
+	head, added := reviewColumns, 0
+	if s.Requests != nil {
+		head, added = head+","+requestColumns, strings.Count(requestColumns, ",")+1
+	}
+	err := writeRows(out, head, reviewLines(s), func(l *reviewLine) []string {
+		if g := l.requests; g != nil {
+			line := []string{requestsTitle, "", g.Status, string(g.Party), string(g.Asker), "", "yes"}
+			return slices.Concat(line, make([]string, dutyColumns), requestCells(g))
+		}
+		return append(l.cells(), make([]string, added)...)
+	})
 	out.Flush()
 	return errors.Join(err, out.Error())
 }
@@ -180,18 +198,23 @@ func reviewLines(s *tally.Review) iter.Seq2[reviewLine, error] {
 			a := &s.Articles[i]
 			var list []reviewLine
 			for _, g := range a.Counts {
-				list = append(list, reviewLine{a, g, "yes"})
+				list = append(list, reviewLine{a, g, "yes", nil})
 			}
 			for _, p := range a.Idle {
-				list = append(list, reviewLine{a, tally.ReviewCount{Party: p, Log: p}, "yes"})
+				list = append(list, reviewLine{a, tally.ReviewCount{Party: p, Log: p}, "yes", nil})
 			}
 			for _, p := range a.Unseen {
-				list = append(list, reviewLine{a, tally.ReviewCount{Party: p}, "no"})
+				list = append(list, reviewLine{a, tally.ReviewCount{Party: p}, "no", nil})
 			}
 			for _, line := range list {
 				if !yield(line, nil) {
 					return
 				}
+			}
+		}
+		for i := 0; s.Requests != nil && i < len(s.Requests.Counts); i++ {
+			if !yield(reviewLine{requests: &s.Requests.Counts[i]}, nil) {
+				return
 			}
 		}
 	}
@@ -201,7 +224,7 @@ func (l *reviewLine) cells() []string {
 	line := []string{articleTitle(l.article), cmp.Or(l.Duty, strings.Join(l.article.Duties, " ")), l.Status,
 		string(l.Party), string(l.Peer), string(l.Log), l.shown}
 	if l.shown == "no" {
-		return append(line, make([]string, 13)...)
+		return append(line, make([]string, dutyColumns)...)
 	}
 	for _, n := range []uint64{l.Owed, l.InTime, l.Late, l.NotDone, l.Running, l.Cancelled, l.NotShown, l.Differs} {
 		line = append(line, formatCount(n))

@@ -44,6 +44,7 @@ func WriteStatistics(s *tally.Statistics, w io.Writer, how Text) error {
 				d.Name(), d.Precedence, d.Count, d.InTime, d.Late,
 				d.NotDone, d.Running, d.Other, figureCells(d.Figures))
 		})
+	writeRequests(b, s.Requests, how)
 	writeTable(b, "Line tests, by the log of the sender",
 		"status\tfrom\tto\ttests\tanswered\tmissed\tmost missed in a row\tavailability", s.Lines,
 		func(l *tally.LineCount) string {

@@ -46,6 +46,8 @@ type Review struct {
 	To       string          `json:"to"`   // first UTC day after the period
 	Parties  []Coverage      `json:"parties"`
 	Articles []ArticleReview `json:"articles"`
+	// of the inquiries issued in the period; nil if they have none
+	Requests *Requests `json:"requests,omitempty"`
 	// duties that are not counted because there are more than MaxDirections counts
 	More uint64 `json:"more,omitempty"`
 }

@@ -22,6 +22,7 @@ type Statistics struct {
 	Statements   []StatementCount   `json:"statements"`
 	Duties       []DutyCount        `json:"duties"`
 	Lines        []LineCount        `json:"lines"`
+	Requests     *Requests          `json:"requests,omitempty"` // nil if no inquiry has any
 	// number of events left out above: groups beyond MaxGroups, and observations beyond
 	// MaxObservations
 	More uint64 `json:"more,omitempty"`
@@ -138,6 +139,9 @@ func NewStatistics(r *judge.Report) (s *Statistics, err error) {
 		if err := count(r, s); err != nil {
 			return nil, err
 		}
+	}
+	if s.Requests, err = CountRequests(r, 0, hotline.LastTime+1, MaxGroups); err != nil {
+		return nil, err
 	}
 	return s, nil
 }

@@ -182,6 +182,8 @@ function question (b) {
   const [from, until] = [record.get(1), record.get(2)]
   demand(until > from && until <= 253402300799999, 'the period of the record')
   demand(record.get(3).every(d => d[2] >= from && d[2] < until), 'a duty outside of the period')
+  const codes = (record.get(4) ?? []).map(r => r.slice(0, 3).join())
+  demand(codes.every((c, i) => i === 0 || codes[i - 1] < c), 'requests of the record are not sorted')
 }
 
 function automatic (b, spec, st) {

@@ -1,0 +1,189 @@
+package judge
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+)
+
+// RequestState is one request of an inquiry to one party, with what the two parties claim about it
+// (SPEC §6.17 rule 6).
+type RequestState struct {
+	Asker, Asked hotline.Party
+	Status       hotline.Status
+	Issued       hotline.Time // of the inquiry
+	Request      hotline.Request
+	Result       hotline.Result       // 0: no outcome is shown
+	Confirms     hotline.Confirmation // 0: none since the result was first stated
+	Withdrawn    bool                 // the inquiry was retracted, and the request has no outcome
+}
+
+// claimRow is one logged inquiry with requests, reply with outcomes, confirmation or retraction,
+// from one party to one other.
+type claimRow struct {
+	Case, ID, Re hotline.ID
+	Kind         hotline.Kind
+	From, To     hotline.Party
+	Status       hotline.Status
+	Issued       hotline.Time
+	// by request, from 1: the result in a reply, or 1 for a request of an inquiry
+	Codes    [hotline.RequestInformOwner + 1]byte
+	Final    bool
+	Confirms hotline.Confirmation
+	Rejected bool
+}
+
+func compareClaims(a, b *claimRow) int { return bytes.Compare(a.Case[:], b.Case[:]) }
+
+// collectClaims records the statement in a verified entry if it bears on requests. It leaves out
+// pairs of parties whose replies this export need not show: those would count as missing.
+func (j *logAudit) collectClaims(it *item) error {
+	st, head := it.facts.st, &j.export.Head
+	if st == nil || st.InCase() == nil || j.claims == nil {
+		return nil
+	}
+	h := &st.Header
+	if len(h.Requests) == 0 && len(h.Outcomes) == 0 && h.Confirms == 0 && h.Kind != hotline.KindRetract {
+		return nil
+	}
+	row := claimRow{Case: st.InCase().ID, ID: st.ID, Kind: h.Kind, From: h.From, Status: h.Status, Issued: h.Issued,
+		Final: h.Disposition.Concludes(), Confirms: h.Confirms}
+	switch c := it.content.(type) {
+	case *hotline.Sent, *hotline.Brought:
+	case *hotline.Received:
+		row.Rejected = c.Code != ""
+	default:
+		return nil
+	}
+	if h.Re != nil {
+		row.Re = *h.Re
+	}
+	for _, r := range h.Requests {
+		row.Codes[r] = 1
+	}
+	for _, o := range h.Outcomes {
+		row.Codes[o.Request] = byte(o.Result)
+	}
+	for _, row.To = range h.To {
+		pair := []hotline.Party{row.From, row.To}
+		if !slices.Contains(pair, head.Party) || head.With != "" && !slices.Contains(pair, head.With) {
+			continue
+		}
+		if err := j.claims.Add(&row); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// RequestStates yields each request that the exports show, once, however many logs hold it.
+func (r *Report) RequestStates() iter.Seq2[RequestState, error] {
+	return func(yield func(RequestState, error) bool) {
+		for rows, err := range r.claims.Groups() {
+			if err != nil {
+				yield(RequestState{}, err)
+				return
+			}
+			for _, s := range requestsOfCase(rows) {
+				if !yield(s, nil) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// claimKey identifies a statement from one party to another.
+type claimKey struct {
+	id       hotline.ID
+	from, to hotline.Party
+}
+
+// requestsOfCase returns the requests among the rows of one case.
+func requestsOfCase(rows []*claimRow) (list []RequestState) {
+	rejected, retracted := map[claimKey]bool{}, map[claimKey]bool{}
+	for _, x := range rows {
+		if x.Rejected {
+			rejected[claimKey{x.ID, x.From, x.To}] = true
+		}
+	}
+	rows = slices.DeleteFunc(rows, func(x *claimRow) bool { return rejected[claimKey{x.ID, x.From, x.To}] })
+	slices.SortFunc(rows, func(a, b *claimRow) int {
+		return cmp.Or(cmp.Compare(a.Issued, b.Issued), bytes.Compare(a.ID[:], b.ID[:]), cmp.Compare(a.To, b.To))
+	})
+	rows = slices.CompactFunc(rows, func(a, b *claimRow) bool { return *a == *b })
+	for _, x := range rows {
+		if x.Kind == hotline.KindRetract {
+			retracted[claimKey{x.Re, x.From, x.To}] = true
+		}
+	}
+	answers := map[claimKey][]*claimRow{} // by inquiry
+	for _, x := range rows {
+		key := claimKey{x.Re, x.From, x.To}
+		if x.Kind == hotline.KindReply {
+			key.from, key.to = x.To, x.From
+		}
+		if !retracted[claimKey{x.ID, x.From, x.To}] {
+			answers[key] = append(answers[key], x)
+		}
+	}
+	for _, x := range rows {
+		for request, asked := range x.Codes {
+			if x.Kind != hotline.KindInquiry || asked == 0 {
+				continue
+			}
+			key := claimKey{x.ID, x.From, x.To}
+			s := RequestState{Asker: x.From, Asked: x.To, Status: x.Status, Issued: x.Issued,
+				Request: hotline.Request(request)}
+			s.settle(answers[key])
+			s.Withdrawn = retracted[key] && s.Result == 0
+			list = append(list, s)
+		}
+	}
+	return list
+}
+
+// settle applies the replies and confirmations of an inquiry, oldest first. A confirmation is about
+// the result that stood when it was given, so a new result ends it.
+func (s *RequestState) settle(rows []*claimRow) {
+	final := false
+	for _, x := range rows {
+		result := hotline.Result(x.Codes[s.Request])
+		switch {
+		case x.Confirms != 0:
+			s.Confirms = x.Confirms
+		case x.Kind == hotline.KindReply && !final:
+			if final = x.Final; result != 0 && result != s.Result {
+				s.Result, s.Confirms = result, 0
+			}
+		}
+	}
+}
+
+// describeClaims returns the requests, outcomes or confirmation of a header as the end of its
+// title, or "".
+func describeClaims(h *hotline.Header) string {
+	var words []string
+	for _, r := range h.Requests {
+		words = append(words, r.String())
+	}
+	for _, o := range h.Outcomes {
+		words = append(words, fmt.Sprintf("%s=%s", o.Request, o.Result))
+	}
+	switch {
+	case len(h.Requests) > 0:
+		return " [requests: " + strings.Join(words, ", ") + "]"
+	case len(h.Outcomes) > 0:
+		return " [the sender claims: " + strings.Join(words, ", ") + "]"
+	case h.Confirms != 0:
+		return " [the sender claims: traffic " + h.Confirms.String() + "]"
+	case h.Kind == hotline.KindExplanation:
+		return fmt.Sprintf(" [reason for the late duty %s: %s; it stays overdue]", h.Duty, h.Reason)
+	}
+	return ""
+}

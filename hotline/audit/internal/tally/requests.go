@@ -1,0 +1,127 @@
+package tally
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/judge"
+)
+
+// ClaimsNote accompanies every count of requests.
+const ClaimsNote = "Outcomes and confirmations are claims of the parties. Nobody has checked them."
+
+// Requests counts what inquiries requested, and what the parties claim came of it (SPEC §6.17).
+type Requests struct {
+	Note   string         `json:"note"`
+	Counts []RequestCount `json:"counts"`
+	More   uint64         `json:"more,omitempty"` // requests left out, because there are too many rows
+}
+
+// RequestCount counts the requests of one sort and status from one party to another. Count is the
+// sum of the seven numbers from Done to Withdrawn.
+type RequestCount struct {
+	Status    string        `json:"status"`
+	Party     hotline.Party `json:"party"` // the party that was asked
+	Asker     hotline.Party `json:"asked_by"`
+	Request   string        `json:"request"`
+	Count     uint64        `json:"count"`
+	Done      uint64        `json:"done"`
+	NotFound  uint64        `json:"not_found"`
+	NotOurs   uint64        `json:"not_our_network"`
+	LeadsOn   uint64        `json:"leads_on"`
+	Refused   uint64        `json:"refused"`
+	NoOutcome uint64        `json:"no_outcome"` // by the end of the logs
+	Withdrawn uint64        `json:"withdrawn"`  // before it had an outcome
+	// The asker's confirmations, whatever the result.
+	Ended     uint64 `json:"traffic_ended"`
+	Continues uint64 `json:"traffic_continues"`
+	// requests to stop that the party calls done, while the asker says that the traffic continues
+	Disputed uint64 `json:"done_but_continues"`
+}
+
+// Numbers returns the counts in the order of the fields.
+func (g *RequestCount) Numbers() []uint64 {
+	return []uint64{g.Count, g.Done, g.NotFound, g.NotOurs, g.LeadsOn, g.Refused, g.NoOutcome, g.Withdrawn,
+		g.Ended, g.Continues, g.Disputed}
+}
+
+// CountRequests counts the requests of inquiries issued in [from, until), in at most limit rows. It
+// returns nil if there are none.
+func CountRequests(r *judge.Report, from, until hotline.Time, limit uint64) (*Requests, error) {
+	out, groups := &Requests{Note: ClaimsNote}, Groups[RequestCount]{limit: limit}
+	for s, err := range r.RequestStates() {
+		if err != nil {
+			return nil, err
+		}
+		if s.Issued < from || s.Issued >= until {
+			continue
+		}
+		key := RequestCount{Status: s.Status.String(), Party: s.Asked, Asker: s.Asker, Request: s.Request.String()}
+		if g, _ := groups.Get(key); g != nil {
+			g.add(&s)
+		} else {
+			out.More++
+		}
+	}
+	if len(groups.list) == 0 {
+		return nil, nil
+	}
+	order := hotline.FactCodes["request"]
+	out.Counts = groups.Values()
+	slices.SortFunc(out.Counts, func(a, b RequestCount) int {
+		return cmp.Or(CompareStatus(a.Status, b.Status), cmp.Compare(a.Party, b.Party), cmp.Compare(a.Asker, b.Asker),
+			cmp.Compare(slices.Index(order, a.Request), slices.Index(order, b.Request)))
+	})
+	return out, nil
+}
+
+func (g *RequestCount) add(s *judge.RequestState) {
+	g.Count++
+	if s.Withdrawn {
+		g.Withdrawn++
+		return
+	}
+	results := [...]*uint64{&g.NoOutcome, hotline.ResultDone: &g.Done, hotline.ResultNotFound: &g.NotFound,
+		hotline.ResultNotOurs: &g.NotOurs, hotline.ResultLeadsOn: &g.LeadsOn, hotline.ResultRefused: &g.Refused}
+	*results[s.Result]++
+	switch s.Confirms {
+	case hotline.TrafficEnded:
+		g.Ended++
+	case hotline.TrafficContinues:
+		g.Continues++
+		if s.Request == hotline.RequestStop && s.Result == hotline.ResultDone {
+			g.Disputed++
+		}
+	}
+}
+
+// ByStatus returns the rows that fit on a page, with a table for each status.
+func (r *Requests) ByStatus() []StatusPart[RequestCount] {
+	return SplitByStatus(r.Counts[:min(len(r.Counts), MaxTableRows)], func(g *RequestCount) string { return g.Status })
+}
+
+// Left returns the number of requests that a page leaves out.
+func (r *Requests) Left() uint64 {
+	n := r.More
+	for _, g := range r.Counts[min(len(r.Counts), MaxTableRows):] {
+		n += g.Count
+	}
+	return n
+}
+
+// RecordRequests returns the ACTUAL requests to a party in [from, until), as a record counts them
+// (SPEC §4.36).
+func RecordRequests(r *judge.Report, p hotline.Party, from, until hotline.Time) ([]hotline.RecordedRequests, error) {
+	var groups Groups[hotline.RecordedRequests] // 72 rows at most
+	for s, err := range r.RequestStates() {
+		if err != nil {
+			return nil, err
+		}
+		if s.Asked == p && s.Status == hotline.Actual && !s.Withdrawn && s.Issued >= from && s.Issued < until {
+			g, _ := groups.Get(hotline.RecordedRequests{Request: s.Request, Result: s.Result, Confirms: s.Confirms})
+			g.Count++
+		}
+	}
+	return slices.SortedFunc(slices.Values(groups.Values()), hotline.RecordedRequests.Compare), nil
+}

@@ -1,0 +1,136 @@
+package audit
+
+import (
+	"encoding/csv"
+	"reflect"
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/hotlinetest"
+)
+
+// requestStory returns a world in which XA asks XB, and once XC too, to stop traffic.
+func requestStory(t *testing.T) *world {
+	w := newWorldUnder(t, func(all []*hotlinetest.Party) *hotline.SignedConvention {
+		c := hotlinetest.Draft(terms(), all...)
+		c.Suite = hotline.Suite3
+		return hotlinetest.Amend(nil, c, all...)
+	}, "XA", "XB", "XC")
+	a, b := w.at("XA"), w.at("XB")
+	say := func(p *peer, h hotline.Header, body hotline.Body, posts ...string) *hotline.Statement {
+		st := p.submit(p.By(h, body, posts...))
+		p.send(st, h.To...)
+		w.pass(minute)
+		return st
+	}
+	about := func(p *peer, k hotline.Kind, of *hotline.Statement, to hotline.Party) hotline.Header {
+		return p.Header(k, w.now, hotlinetest.To(to), hotlinetest.In(hotlinetest.CaseOf(of)), hotlinetest.Re(of.ID))
+	}
+	ask := func(to ...hotline.Party) *hotline.Statement {
+		h := a.Header(hotline.KindInquiry, w.now, hotlinetest.To(to...))
+		h.Requests = []hotline.Request{hotline.RequestStop}
+		return say(a, h, &hotline.Inquiry{Questions: []string{"Secret words"}}, "O1", "R1")
+	}
+	reply := func(of *hotline.Statement, d hotline.Disposition, r hotline.Result) *hotline.Statement {
+		h := about(b, hotline.KindReply, of, "XA")
+		h.Disposition, h.Outcomes = d, []hotline.Outcome{{Request: hotline.RequestStop, Result: r}}
+		return say(b, h, &hotline.Words{Text: "Secret words"}, "O1", "R1")
+	}
+	confirm := func(of *hotline.Statement, c hotline.Confirmation) {
+		h := about(a, hotline.KindInformation, of, "XB")
+		h.Confirms = c
+		say(a, h, &hotline.Information{Text: "Secret words"}, "O1")
+	}
+	retract := func(p *peer, of *hotline.Statement) {
+		h := about(p, hotline.KindRetract, of, of.Header.To[0])
+		h.Reason = "mistaken"
+		say(p, h, &hotline.Words{Text: "Secret words"}, "O1", "R1")
+	}
+	q := ask("XB") // done, and the newest confirmation agrees
+	reply(q, hotline.Conclusive, hotline.ResultDone)
+	confirm(q, hotline.TrafficContinues)
+	confirm(q, hotline.TrafficEnded)
+	q = ask("XB") // done, but it continues; saying "done" again does not undo that
+	reply(q, hotline.Interim, hotline.ResultDone)
+	confirm(q, hotline.TrafficContinues)
+	reply(q, hotline.Conclusive, hotline.ResultDone)
+	q = ask("XB") // the confirmation was about an earlier result
+	reply(q, hotline.Interim, hotline.ResultNotFound)
+	confirm(q, hotline.TrafficContinues)
+	reply(q, hotline.Conclusive, hotline.ResultDone)
+	retract(b, reply(ask("XB"), hotline.Conclusive, hotline.ResultDone)) // no outcome
+	retract(a, ask("XB"))
+	reply(ask("XB", "XC"), hotline.Conclusive, hotline.ResultNotOurs) // XC stays silent
+	return w
+}
+
+// Promise: each request counts once, with the same outcome by the log of either side, and an export
+// does not call a reply missing that it need not show.
+func TestRequestsAreCountedOnce(t *testing.T) {
+	t.Parallel()
+	w := requestStory(t)
+	a, b := w.at("XA"), w.at("XB")
+	ofB := RequestCount{Status: "ACTUAL", Party: "XB", Asker: "XA", Request: "stop", Count: 6, Done: 3, NotOurs: 1,
+		NoOutcome: 1, Withdrawn: 1, Ended: 1, Continues: 1, Disputed: 1}
+	ofC := RequestCount{Status: "ACTUAL", Party: "XC", Asker: "XA", Request: "stop", Count: 1, NoOutcome: 1}
+	for name, c := range map[string]struct {
+		dirs []string
+		want []RequestCount
+	}{
+		"both":   {[]string{a.export(), b.export()}, []RequestCount{ofB, ofC}},
+		"asked":  {[]string{b.export()}, []RequestCount{ofB}},
+		"a pair": {[]string{a.pair("XB")}, []RequestCount{ofB}},
+	} {
+		s, err := audited(t, c.dirs...).Statistics()
+		if err != nil || s.Requests == nil || !reflect.DeepEqual(s.Requests.Counts, c.want) {
+			t.Errorf("%s: %+v, %v", name, s.Requests, err)
+		}
+	}
+	record, err := audited(t, a.pair("XB")).Record("XB", 1, w.now)
+	stop, done := hotline.RequestStop, hotline.ResultDone
+	want := []hotline.RecordedRequests{{Request: stop, Count: 1}, {Request: stop, Result: done, Count: 1},
+		{Request: stop, Result: done, Confirms: hotline.TrafficEnded, Count: 1},
+		{Request: stop, Result: done, Confirms: hotline.TrafficContinues, Count: 1},
+		{Request: stop, Result: hotline.ResultNotOurs, Count: 1}}
+	if err != nil || !reflect.DeepEqual(record.Requests, want) {
+		t.Errorf("record: %+v, %v", record, err)
+	}
+}
+
+// Promise: every output that counts outcomes calls them claims, and holds no content. A period
+// without requests has no such part.
+func TestOutcomesAreCalledClaims(t *testing.T) {
+	t.Parallel()
+	w := requestStory(t)
+	r := audited(t, w.at("XA").export())
+	s, err := r.Statistics()
+	if err != nil {
+		t.Fatal(err)
+	}
+	review, err := r.Review(Articles(), 1, w.now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, write := range map[string]func(*strings.Builder) error{
+		"stats":       func(b *strings.Builder) error { return s.WriteText(b, Text{}) },
+		"stats json":  func(b *strings.Builder) error { return s.WriteJSON(b) },
+		"review":      func(b *strings.Builder) error { return review.WriteText(b, Text{}) },
+		"review json": func(b *strings.Builder) error { return review.WriteJSON(b) },
+		"review csv":  func(b *strings.Builder) error { return review.WriteCSV(b) },
+		"review html": func(b *strings.Builder) error { return review.WritePage(b, codebook.English) },
+		"chronology":  func(b *strings.Builder) error { return r.WriteText(b, Text{}) },
+	} {
+		var b strings.Builder
+		if err := write(&b); err != nil || !strings.Contains(b.String(), "claim") || strings.Contains(b.String(), "Secret") {
+			t.Errorf("%s: %v\n%s", name, err, &b)
+		}
+		if _, err := csv.NewReader(strings.NewReader(b.String())).ReadAll(); name == "review csv" && err != nil {
+			t.Error(err)
+		}
+	}
+	if later, err := r.Review(Articles(), w.now, w.now+minute); err != nil || later.Requests != nil {
+		t.Errorf("%+v, %v", later.Requests, err)
+	}
+}
