@@ -41,6 +41,8 @@ type Report struct {
 	Rungs []RungLine `json:"rungs"`
 	// Observations holds the auditor's observations about all logs together.
 	Observations []ObservationLine `json:"observations"`
+	// Requests holds the auditor's counts of requests, outcomes and confirmations.
+	Requests *audit.Requests `json:"requests,omitempty"`
 	// NotJudged lists facts that the exports do not show.
 	NotJudged []string `json:"not_judged"`
 	// Exit is the exit code that hotline-audit gives for these exports: 0 nothing to observe, 1
@@ -180,6 +182,11 @@ func (w *Network) exportAndReport(ctx context.Context, r *Report) error {
 		return fmt.Errorf("audit: %w", err)
 	}
 	defer found.Close()
+	counts, err := found.Statistics()
+	if err != nil {
+		return fmt.Errorf("audit: %w", err)
+	}
+	r.Requests = counts.Requests
 	r.Exit, r.NotJudged, r.Observations = found.ExitCode(), found.NotJudged, []ObservationLine{}
 	for _, o := range found.Observations {
 		r.Observations = append(r.Observations, ObservationLine{o.Class, o.Code, o.Party, o.Other, o.Entry, o.Text})

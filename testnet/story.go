@@ -71,7 +71,7 @@ func (w *Network) playStory(ctx context.Context, how Story) (*Report, error) {
 		*place.watch = heard
 	}
 	for _, chapter := range []func(context.Context) error{s.reportOpening, s.playStoppedAttack, s.playAnswered,
-		s.playUnanswered, s.playUnreleased, s.lineTest, s.acknowledgeLate, s.auditLogs} {
+		s.playUnanswered, s.playUnreleased, s.lineTest, s.acknowledgeLate, s.auditLogs, s.reportOutcomes} {
 		if err := chapter(ctx); err != nil {
 			return nil, err
 		}

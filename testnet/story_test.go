@@ -128,6 +128,17 @@ type report struct {
 	} `json:"observations"`
 	Exit        int    `json:"audit_exit"`
 	AbuseReport string `json:"abuse_report"`
+	Requests    struct {
+		Counts []requestCount `json:"counts"`
+	} `json:"requests"`
+}
+
+type requestCount struct {
+	Party   string `json:"party"`
+	Asker   string `json:"asked_by"`
+	Request string `json:"request"`
+	Done    int    `json:"done"`
+	Ended   int    `json:"traffic_ended"`
 }
 
 // TestStoryLeavesExactlyItsLapses defends the first command of a newcomer: three parties of real
@@ -154,6 +165,9 @@ func TestStoryLeavesExactlyItsLapses(t *testing.T) {
 	otherVerifier(t, r)
 	checkStatements(t, r)
 	checkReading(t, r)
+	if want := []requestCount{{"XA", "XB", "stop", 1, 1}, {"XC", "XA", "stop", 1, 0}}; !slices.Equal(r.Requests.Counts, want) {
+		t.Errorf("the auditor counts %+v, want %+v", r.Requests.Counts, want)
+	}
 	t.Run("abuse report", func(t *testing.T) { checkAbuseReport(t, w, r, "XC") })
 	for _, s := range r.Steps {
 		if len(s.Did) > 67 { // with time and party, a line of 80 columns

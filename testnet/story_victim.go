@@ -234,3 +234,22 @@ func (s *story) detectAttack(ctx context.Context) (*hotline.Hit, error) {
 		"XB's triage shows: "+line, "addresses that XA lists as its own were used; who used them is not known")
 	return &hits[0], nil
 }
+
+// reportOutcomes reports what the auditor has counted of the requests to stop the attack.
+func (s *story) reportOutcomes(context.Context) error {
+	if !s.hasStoppedAttack() {
+		return nil
+	}
+	if s.report.Requests == nil {
+		return errors.New("the auditor counts no request")
+	}
+	var asked, done, ended uint64
+	var rows []string
+	for _, c := range s.report.Requests.Counts {
+		asked, done, ended = asked+c.Count, done+c.Done, ended+c.Ended
+		rows = append(rows, fmt.Sprintf("%s asked %s to %s: %d done, %d confirmed", c.Asker, c.Party, c.Request, c.Done, c.Ended))
+	}
+	s.addStep(nil, fmt.Sprintf("the auditor counts requests to stop: %d made, %d done, %d confirmed", asked, done, ended),
+		strings.Join(rows, "; "), "the counts need no content. "+s.report.Requests.Note)
+	return nil
+}
