@@ -57,6 +57,9 @@ func (s *session) writeFormat(ctx context.Context, v *desk.ShowView, st *hotline
 	for _, text := range indicators.Untyped(slices.Concat(report.Indicators, report.Networks)) {
 		fmt.Fprintf(s.err, "hotline: tools will see only text, and detect nothing, for %q\n", text)
 	}
+	for _, text := range report.Withheld() {
+		fmt.Fprintf(s.err, "hotline: %q covers an observed target, so tools will see only text\n", text)
+	}
 	data, err := indicators.Write(format, report)
 	if err == nil {
 		_, err = s.out.Write(data)

@@ -83,6 +83,7 @@ func newInboxCmd(a *app) *cobra.Command {
 			return err
 		}
 		s.markRetracted(ctx, pointers(items)...)
+		s.Reader().AddTitles(ctx, pointers(items)...)
 		return s.show(view.Plain(result), func(w io.Writer) {
 			p := s.newPrinter(w)
 			for _, line := range lines {

@@ -537,8 +537,16 @@ func (s *screen) contentLines(p *terminal.Sheet, width int) []string {
 		return terminal.Wrap(officer.Explain(c.why).Error(), width)
 	}
 	lines := []string{strings.ToUpper(p.Kind(c.st.Header.Kind))}
+	if title := view.TitleOf(c.body); title != "" {
+		for _, line := range terminal.Wrap(title, width-2) {
+			lines = append(lines, "  "+p.Isolate(line))
+		}
+	}
 	if f := view.FactsOf(c.body); f != nil {
 		lines = append(lines, terminal.Wrap(p.Sentence(c.st.Header.From, f), width)...)
+		for _, advice := range p.Formatter().Sentences("advice", f.Advice) {
+			lines = append(lines, terminal.Wrap(advice, width)...)
+		}
 	}
 	if text := view.TextOf(c.body); text != "" {
 		lines = append(lines, "")

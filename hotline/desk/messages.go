@@ -380,6 +380,8 @@ type InboxItem struct {
 	Seats hotline.Seats `cbor:"16,keyasint,omitempty" json:"seats,omitempty"`
 	// Retracted is never sent. The desk sets it from the retractions in the log.
 	Retracted *Retraction `cbor:"-" json:"retracted,omitempty"`
+	// Title is never sent either. The desk sets it from the opened body.
+	Title string `cbor:"-" json:"title,omitempty"`
 }
 
 // Retraction names the statement by which an author retracted another.

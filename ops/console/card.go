@@ -15,9 +15,11 @@ type statementCard struct {
 	Header   *hotline.Header
 	ID       hotline.ID // zero means not signed yet
 	Facts    *hotline.Facts
-	Summary  string // the coded facts as a sentence
-	Words    string // free text of the author
-	Language string // language of Words
+	Title    string   // the author's
+	Advice   []string // as sentences
+	Summary  string   // the coded facts as a sentence
+	Words    string   // free text of the author
+	Language string   // language of Words
 	Fields   []view.Row
 	Meaning  []string // remarks on what the statement does not imply
 
@@ -32,9 +34,9 @@ func newFields(b *codebook.Book) *view.Fields {
 // newStatementCard lays out a statement and its fields for the template "letter".
 func newStatementCard(id hotline.ID, h *hotline.Header, body hotline.Body, b *view.Fields) *statementCard {
 	l := &statementCard{Header: h, ID: id, Facts: view.FactsOf(body), Words: strings.TrimSpace(view.TextOf(body)),
-		Language: view.LanguageOf(body)}
+		Language: view.LanguageOf(body), Title: view.TitleOf(body)}
 	if f := l.Facts; f != nil {
-		l.Summary = b.Sentence(h.From, f)
+		l.Summary, l.Advice = b.Sentence(h.From, f), b.Sentences("advice", f.Advice)
 		var sectors []string
 		for _, n := range f.Sectors {
 			sectors = append(sectors, b.Fact("sector", int(n)))

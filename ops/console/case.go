@@ -113,7 +113,7 @@ func (s *casePage) loadSteps(r *request, i *instrument, entries []officer.CaseEn
 			continue
 		}
 		if s.Title == "" {
-			s.Title = x.Letter.Words
+			s.Title = cmp.Or(x.Letter.Title, x.Letter.Words)
 		}
 		if x.Item.Code == "" && affectsCount(x) {
 			said = append(said, i.Profile().Said(x.view, x.st, x.body))

@@ -115,7 +115,7 @@ func (r *request) renderForm(i *instrument, f *officer.Form, u *unsent, failure 
 var prominent = []string{"to", "status", "precedence", "releaser", "text", "note", "question", "state",
 	"always", "began", "impact", "outlook", "ended", "cause", "attached", "request", "pass-on", "traffic", "tell",
 	"outcome-stop", "outcome-preserve-logs", "outcome-trace", "outcome-inform-owner", "preserved-until", "leads-to",
-	"ground"}
+	"ground", "title"}
 
 // ranks orders the questions: addressee, content (0), then how to send.
 var ranks = map[string]int{"to": -1, "status": 1, "precedence": 2, "releaser": 3}
@@ -172,7 +172,8 @@ func (x *field) Blank() string {
 var always = []string{"status", "precedence", "tlp"}
 
 // brief lists the free-text fields that get a single-line input.
-var brief = []string{"case", "re", "language", "means", "share", "attached", "named", "onward", "leads-to"}
+var brief = []string{"case", "re", "language", "means", "share", "attached", "named", "onward", "leads-to",
+	"title", "ticket"}
 
 // options returns the choices of a question in the reader's language.
 func (r *request) options(q *officer.Question, answer []string) (list []option) {

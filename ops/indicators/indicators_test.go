@@ -36,7 +36,8 @@ func TestBundleIsSoundSTIX(t *testing.T) {
 		}
 		t.Skipf("%v: install node and run npm ci in ops/indicators/%s", err, dir)
 	}
-	for _, r := range []*Report{sample(), {ID: "00", Party: "XB", TLP: hotline.TLPClear, Title: "Alert", Time: time.Unix(1.8e9, 0)}} {
+	traffic := observed(t, hotline.Actual, hotline.Facts{Ticket: "7", Incident: 17}, attackRow, "03:31:08.000Z * -> 2001:db8::1")
+	for _, r := range []*Report{sample(), traffic, {ID: "00", Party: "XB", TLP: hotline.TLPClear, Title: "Alert", Time: time.Unix(1.8e9, 0)}} {
 		data, err := Write(STIX, r)
 		if err != nil {
 			t.Fatal(err)

@@ -1,6 +1,7 @@
 package indicators
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 	"time"
@@ -24,6 +25,7 @@ type mispEvent struct {
 	Published    bool            `json:"published"`
 	Author       mispTeam        `json:"Orgc"`
 	Attributes   []mispAttribute `json:"Attribute"`
+	Objects      []mispObject    `json:"Object,omitempty"`
 	Tags         []mispTag       `json:"Tag"`
 }
 
@@ -35,6 +37,7 @@ type mispTeam struct {
 type mispAttribute struct {
 	UUID         string    `json:"uuid"`
 	Type         string    `json:"type"`
+	Relation     string    `json:"object_relation,omitempty"`
 	Category     string    `json:"category"`
 	ToIDS        bool      `json:"to_ids"`
 	Distribution string    `json:"distribution"`
@@ -57,20 +60,26 @@ const (
 	mispInherit = "5" // distribution: inherited from the event
 )
 
+// mispThreatLevels maps severities to threat levels, of which MISP has only three.
+var mispThreatLevels = map[string]string{"critical": "1", "high": "1", "medium": "2", "low": "3"}
+
 // mispExercise holds the tags of exercises and tests, in the namespace of MISP's taxonomy.
 var mispExercise = map[string]string{"exercise": "exercise:generic", "test": `exercise:generic="comcheck"`}
 
 // encodeMISP returns the report as a MISP event. Its Attribute list has every indicator, and the
-// author's text as a comment.
+// author's text as a comment. Each observation is an object.
 func (r *Report) encodeMISP() ([]byte, error) {
 	at := strconv.FormatInt(r.modified(time.Second).Unix(), 10)
 	e := mispEvent{UUID: r.partUUID("event"), Info: r.title(), Date: r.Time.UTC().Format("2006-01-02"),
-		Timestamp: at, ThreatLevel: mispUndefined, Analysis: mispOngoing,
-		Distribution: mispOwnTeam, Author: mispTeam{r.Party, uuid("hotline:party:" + r.Party)},
+		Timestamp: at, ThreatLevel: cmp.Or(mispThreatLevels[r.label("severity")], mispUndefined),
+		Analysis: mispOngoing, Distribution: mispOwnTeam, Author: mispTeam{r.Party, uuid("hotline:party:" + r.Party)},
 		Attributes: []mispAttribute{}, Tags: []mispTag{{mispLabel(r.TLP)}}}
 	for _, l := range r.Labels {
 		name, word, _ := strings.Cut(l, ":")
 		e.Tags = append(e.Tags, mispTag{"hotline:" + name + `="` + word + `"`})
+	}
+	if tag := r.rsitTag(); tag != "" {
+		e.Tags = append(e.Tags, mispTag{tag})
 	}
 	var marks []mispTag // on each attribute too: tools often fetch attributes without their event
 	if word := r.exerciseLabel(); word != "" {
@@ -81,13 +90,20 @@ func (r *Report) encodeMISP() ([]byte, error) {
 	}
 	e.Tags = append(e.Tags, marks...)
 	list := r.observables()
-	if r.Text != "" {
-		list = append(list, observable{value: r.Text, kind: "comment", category: "Other", remark: "text of the alert"})
+	if r.Ticket != "" {
+		list = append(list, observable{value: r.Ticket, kind: "other", category: "Internal reference",
+			remark: "ticket number of " + r.Party})
+	}
+	if text := r.description(); text != "" {
+		list = append(list, observable{value: text, kind: "comment", category: "Other", remark: "text of the alert"})
 	}
 	for _, o := range list {
 		e.Attributes = append(e.Attributes, mispAttribute{UUID: r.partUUID(o.kind + ":" + o.value), Type: o.kind,
 			Category: o.category, ToIDS: o.pattern != "" && marks == nil, Distribution: mispInherit,
 			Timestamp: at, Comment: o.remark, Value: o.value, Tags: marks})
+	}
+	for _, row := range r.distinctRows() {
+		e.Objects = append(e.Objects, r.mispConnection(row, at, marks))
 	}
 	return marshalIndented(mispDocument{e})
 }

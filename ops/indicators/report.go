@@ -4,6 +4,7 @@
 package indicators
 
 import (
+	"cmp"
 	"crypto/sha1" //nolint:gosec // RFC 9562 builds names on it
 	"encoding/hex"
 	"fmt"
@@ -37,6 +38,8 @@ type Report struct {
 	// a newer version with the same ids, which detects nothing.
 	Retracted time.Time
 
+	Ticket  string // the author's own number
+	Typed   []hotline.Indicator
 	Traffic hotline.Traffic
 	// PassOn and Reporter apply to XARF, which names targets only if PassOn is set. Reporter is the
 	// team that hands the report to a provider, such as "CERT XA <abuse@cert.example>".
@@ -63,6 +66,10 @@ func (r *Report) partUUID(part string) string { return uuid("hotline:" + r.ID + 
 
 func uuid(name string) string {
 	space := []byte{0x6b, 0xa7, 0xb8, 0x11, 0x9d, 0xad, 0x11, 0xd1, 0x80, 0xb4, 0x00, 0xc0, 0x4f, 0xd4, 0x30, 0xc8}
+	return uuidIn(space, name)
+}
+
+func uuidIn(space []byte, name string) string {
 	sum := sha1.Sum(append(space, name...)) //nolint:gosec // no secret rests on it
 	sum[6], sum[8] = sum[6]&0x0f|0x50, sum[8]&0x3f|0x80
 	text := hex.EncodeToString(sum[:16])
@@ -109,18 +116,40 @@ func (r *Report) title() string {
 	return "RETRACTED: " + r.Title
 }
 
-// observables returns the values of the indicators and networks, each once.
+// description returns Text, and says so if the observations are incomplete.
+func (r *Report) description() string {
+	if r.Traffic.Omitted == 0 {
+		return r.Text
+	}
+	return strings.TrimSpace(fmt.Sprintf("%s\n\nObservations left out: %d", r.Text, r.Traffic.Omitted))
+}
+
+// observables returns the values of the indicators and networks, each once. A value that covers an
+// observed target is only text.
 func (r *Report) observables() (list []observable) {
-	for i, text := range slices.Concat(r.Indicators, r.Networks) {
-		for _, o := range recognise(text) {
-			if i >= len(r.Indicators) {
-				o.remark = "origin network"
+	add := func(found []observable, remark string) {
+		for _, o := range found {
+			if o.remark = cmp.Or(remark, o.remark); r.coversTarget(o) {
+				o = observable{value: o.value, kind: "text", category: "Other", remark: remarkTarget}
 			}
-			same := func(x observable) bool { return x.kind == o.kind && x.value == o.value }
-			if o.value != "" && !slices.ContainsFunc(list, same) {
+			i := slices.IndexFunc(list, func(x observable) bool {
+				return x.value == o.value && (x.kind == o.kind || x.kind == "text" || o.kind == "text")
+			})
+			if i < 0 && o.value != "" {
 				list = append(list, o)
+			} else if i >= 0 && list[i].kind == "text" && list[i].remark != remarkTarget {
+				list[i] = o
 			}
 		}
+	}
+	for _, text := range r.Indicators {
+		add(recognise(text), "")
+	}
+	for _, i := range r.Typed {
+		add(typedObservables(i), "")
+	}
+	for _, text := range r.Networks {
+		add(recognise(text), "origin network")
 	}
 	return list
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 )
 
 // Of builds the report for a statement from its coded facts and its author's text. The title of an
@@ -15,8 +16,11 @@ func Of(st *hotline.Statement, facts *hotline.Facts, text, language string) *Rep
 	r := &Report{ID: st.ID.String(), Party: string(h.From), Time: time.UnixMilli(int64(h.Issued)),
 		TLP: h.TLP, Language: language,
 		Title:    fmt.Sprintf("%s %s of %s", h.Kind, st.ID.Short(), h.From),
-		Networks: facts.Networks}
+		Networks: facts.Networks, Ticket: facts.Ticket, Typed: facts.Typed}
 	r.Traffic, r.Indicators = hotline.SplitTraffic(facts.Indicators)
+	if facts.Title != "" {
+		r.Title += ": " + facts.Title
+	}
 	if h.Status != hotline.Actual {
 		r.Title = h.Status.String() + ": " + r.Title
 	}
@@ -37,8 +41,17 @@ func Of(st *hotline.Statement, facts *hotline.Facts, text, language string) *Rep
 	for _, s := range facts.Sectors {
 		add("sector", int(s))
 	}
+	sentences := func(group string, codes []uint16) string {
+		var list []string
+		for _, code := range codes {
+			add(group, int(code))
+			list = append(list, codebook.Open(codebook.English).Fact(group, int(code)))
+		}
+		return strings.Join(list, " ")
+	}
 	for _, part := range []struct{ name, text string }{{"", text}, {"Measures: ", facts.Measures},
-		{"Help: ", facts.Help}} {
+		{"Help: ", facts.Help}, {"Advice: ", sentences("advice", facts.Advice)},
+		{"Already done: ", sentences("taken", facts.Taken)}} {
 		if part.text != "" {
 			r.Text = strings.TrimSpace(r.Text + "\n\n" + part.name + part.text)
 		}

@@ -3,6 +3,7 @@ package indicators
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 
@@ -32,6 +33,22 @@ type stixObject struct {
 	ObjectRefs     []string                `json:"object_refs,omitempty"`
 	Markings       []string                `json:"object_marking_refs,omitempty"`
 	Extensions     map[string]tlpExtension `json:"extensions,omitempty"`
+	References     []stixReference         `json:"external_references,omitempty"`
+
+	FirstObserved string `json:"first_observed,omitempty"`
+	LastObserved  string `json:"last_observed,omitempty"`
+	Observed      uint64 `json:"number_observed,omitempty"`
+	Relationship  string `json:"relationship_type,omitempty"`
+	SourceRef     string `json:"source_ref,omitempty"`
+	TargetRef     string `json:"target_ref,omitempty"`
+
+	stixObservable
+}
+
+// stixReference names the author's ticket.
+type stixReference struct {
+	Source string `json:"source_name"`
+	ID     string `json:"external_id"`
 }
 
 // tlpExtension is the extension that carries a TLP 2.0 label in a marking definition.
@@ -66,7 +83,7 @@ var stixMarkings = map[hotline.TLP]string{
 }
 
 // encodeSTIX returns the report as a bundle: the author, the marking, an indicator for each value
-// that STIX has a pattern for, and a report that refers to them and has all texts.
+// that STIX has a pattern for, the observations, and a report that refers to them and has all texts.
 func (r *Report) encodeSTIX() ([]byte, error) {
 	at := r.Time.UTC().Format(stixTime)
 	author := stixObject{Type: "identity", SpecVersion: stixVersion, ID: "identity--" + uuid("hotline:party:"+r.Party),
@@ -84,8 +101,14 @@ func (r *Report) encodeSTIX() ([]byte, error) {
 	}
 	report := own("report", "report")
 	report.Name, report.Description, report.Language, report.Labels, report.Published = r.title(),
-		r.Text, r.Language, r.Labels, at
+		r.description(), r.Language, r.Labels, at
 	report.ReportTypes, report.ObjectRefs = []string{"indicator"}, []string{author.ID}
+	if tag := r.rsitTag(); tag != "" {
+		report.Labels = append(slices.Clip(report.Labels), tag)
+	}
+	if r.Ticket != "" {
+		report.References = []stixReference{{r.Party, r.Ticket}}
+	}
 	objects := []stixObject{author, marking}
 	for _, o := range r.observables() {
 		if o.pattern == "" {
@@ -101,6 +124,13 @@ func (r *Report) encodeSTIX() ([]byte, error) {
 		}
 		objects = append(objects, i)
 		report.ObjectRefs = append(report.ObjectRefs, i.ID)
+	}
+	for _, row := range r.distinctRows() {
+		for _, o := range r.stixTraffic(row, own) {
+			if !slices.ContainsFunc(objects, func(x stixObject) bool { return x.ID == o.ID }) {
+				objects, report.ObjectRefs = append(objects, o), append(report.ObjectRefs, o.ID)
+			}
+		}
 	}
 	id := r.partUUID("bundle")
 	if report.Revoked {

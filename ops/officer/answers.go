@@ -252,6 +252,9 @@ func numberCodes(object map[string]any) error {
 		if other := answerNames[name]; other != "" {
 			set = codeWords[other]
 		}
+		if name == "type" {
+			set = hotline.FactCodes["indicator"]
+		}
 		if !ok || set == nil {
 			return v, nil
 		}
@@ -269,6 +272,11 @@ func numberCodes(object map[string]any) error {
 			}
 		case []any:
 			for i := range v {
+				if typed, ok := v[i].(map[string]any); ok && name == "typed_indicators" {
+					if typed["type"], err = number("type", typed["type"]); err != nil {
+						return err
+					}
+				}
 				if v[i], err = number(name, v[i]); err != nil {
 					return err
 				}

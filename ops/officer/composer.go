@@ -131,6 +131,9 @@ func (s *Composer) Fill(ctx context.Context, f *Form, about string, a Answers) (
 	if m.Body, err = f.readBody(a, named); err != nil {
 		return nil, err
 	}
+	if err := s.describe(m, a); err != nil {
+		return nil, err
+	}
 	if err := m.attach(a); err != nil {
 		return nil, err
 	}

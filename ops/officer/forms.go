@@ -153,14 +153,14 @@ func (f *Form) Fields() []Field {
 	add(chosen, "status", "", status+"; default: that of the case, or ACTUAL")
 	if f.To != OwnLog {
 		add(true, "tlp", "AMBER",
-			"RED, AMBER+STRICT, AMBER, GREEN or CLEAR; a policy.Stricter label of the case replaces the default")
+			"RED, AMBER+STRICT, AMBER, GREEN or CLEAR; a stricter label of the case replaces the default")
 	}
 	switch {
 	case f.Kind == hotline.KindDetection:
 		add(true, "status", "ACTUAL", status)
 		add(true, "precedence", "IMMEDIATE", precedence)
 		add(true, "tlp", "AMBER",
-			"label of the case: RED, AMBER+STRICT or AMBER; a policy.Stricter label of the hit or inquiry replaces the default")
+			"label of the case: RED, AMBER+STRICT or AMBER; a stricter label of the hit or inquiry replaces the default")
 		add(true, "detected", "",
 			"time of the first sight, as 2026-01-31T12:00:00Z; default: the hit's first event, or now")
 	case f.Kind == hotline.KindText:
@@ -215,9 +215,8 @@ func bodyFields(body reflect.Type, list []Field) []Field {
 	return list
 }
 
-// unasked lists the fields of suite 3, which no form offers: an older suite must never get them.
-var unasked = []string{"Traffic", "PassOn", "Title", "Incident", "Severity", "Ticket", "Typed", "Advice", "Taken",
-	"Salt", "Rows"}
+// unasked lists the fields of a body that no answer sets directly.
+var unasked = []string{"Traffic", "PassOn", "Typed", "Salt", "Rows"}
 
 // phrases lists the answers that may hold commas.
 var phrases = []string{"indicator", "question", "option"}
@@ -255,6 +254,8 @@ var codeWords = map[string][]string{"nature": hotline.FactCodes["nature"], "cate
 	"relation": hotline.FactCodes["relation"], "sector": hotline.FactCodes["sector"],
 	"actor": hotline.FactCodes["actor"],
 	"state": hotline.FactCodes["state"], "activity": hotline.Activities, "form": hotline.AssistanceForms,
+	"incident": hotline.FactCodes["incident"], "severity": hotline.FactCodes["severity"],
+	"advice": hotline.FactCodes["advice"], "taken": hotline.FactCodes["taken"],
 	"matter":     hotline.FactCodes["matter"],
 	"confidence": hotline.FactCodes["confidence"], "obtained": hotline.FactCodes["obtained"]}
 
@@ -265,6 +266,12 @@ var answerHelps = map[string]string{
 	"form":         "may be given again: ",
 	"indicator":    "indicator, may be given again",
 	"network":      "origin network in CIDR notation, may be given again",
+	"title":        "the event in one line (suite 3)",
+	"incident":     "incident type (suite 3): ",
+	"severity":     "severity of the event (suite 3): ",
+	"ticket":       "your own ticket number (suite 3)",
+	"advice":       "what the reader should do (suite 3), may be given again: ",
+	"taken":        "what you have done (suite 3), may be given again: ",
 	"measures":     "measures taken",
 	"help-offered": "help offered",
 	"text":         "your words",

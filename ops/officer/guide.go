@@ -82,6 +82,9 @@ func (s *Composer) buildQuestions(g *Guide, named hotline.Body, given Answers) {
 		if g.Kind == hotline.KindInquiry && field.Name == "text" {
 			continue // redundant here: the field "question" takes several
 		}
+		if slices.Contains(incidentAnswers, field.Name) && s.Convention().Suite < hotline.Suite3 {
+			continue
+		}
 		q := Question{Field: field, Label: labelOf(g.Kind, field.Name), Usual: usual[field.Name]}
 		if q.Usual == nil && field.Default != "" {
 			q.Usual = []string{field.Default}
@@ -152,6 +155,7 @@ func (s *Composer) defaultAnswers(g *Guide, named hotline.Body, given Answers) A
 	}
 	if f := view.FactsOf(named); f != nil {
 		a.proposeFacts(f)
+		a.proposeIncident(f)
 	}
 	if g.Kind == hotline.KindFinal {
 		a.proposeFinal(given)
@@ -161,9 +165,11 @@ func (s *Composer) defaultAnswers(g *Guide, named hotline.Body, given Answers) A
 	}
 	if d, ok := g.Body.(*hotline.Detection); ok && d.Hit != nil && g.Kind == hotline.KindAssessment {
 		a.proposeHit(d.Hit)
+		a.proposeClass(d.Hit)
 	}
 	if h := m.Hit; h != nil && g.Kind == hotline.KindInquiry {
 		a.proposeInquiry(h, given.Text("language"))
+		a.proposeClass(h)
 	} else if h != nil {
 		a["detected"] = []string{view.Clock(hotline.Time(h.First))}
 	}

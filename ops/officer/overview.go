@@ -47,6 +47,7 @@ func (s *Reader) InboxRows(ctx context.Context, page []desk.InboxItem, limit uin
 		marked = append(marked, &items[i])
 	}
 	s.warn(s.MarkRetracted(ctx, marked...))
+	s.AddTitles(ctx, marked...)
 	var list []view.InboxRow
 	for i := range items {
 		it := &items[i]

@@ -371,6 +371,7 @@ func (g *aggregator) buildHit(a *aggregate) hotline.Hit {
 			h.Notes = append(h.Notes, r.text)
 		}
 	}
+	noteSeverity(&h, a.remarks)
 	addTraffic(&h, a.sample.traffic(&h))
 	return h
 }

@@ -54,7 +54,7 @@ func newEVEDecoder(opt *Options) *eveDecoder {
 		"log": &l.log, "MESSAGE": &l.journal}
 	a := &d.alert
 	d.inner = fields{"action": &a.action, "gid": &a.gid, "signature_id": &a.id, "signature": &a.signature,
-		"category": &a.category, "source": &a.source, "target": &a.target}
+		"category": &a.category, "severity": &a.severity, "source": &a.source, "target": &a.target}
 	return d
 }
 
@@ -211,7 +211,7 @@ func (l *eveLine) sensorName() string {
 
 // eveAlert holds the members of the object "alert".
 type eveAlert struct {
-	action, gid, id, signature, category, source, target member
+	action, gid, id, signature, category, severity, source, target member
 }
 
 // parseAlert sets the rule that matched, attacker and target if the rule names them, and the nature
@@ -243,7 +243,7 @@ func (d *eveDecoder) parseAlert(o *observation) error {
 	case matched.reflects && !o.named && o.protocol == "UDP" && d.opt.isReflectorPort(o.fromPort):
 		o.nature = hotline.HitReflector
 	}
-	o.remarks |= natureRemarks[o.nature]
+	o.remarks |= natureRemarks[o.nature] | severityRemark(&a.severity)
 	return nil
 }
 

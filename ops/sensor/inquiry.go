@@ -66,6 +66,7 @@ func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hot
 	if len(wide.other) > 0 {
 		h.Notes = append(h.Notes, "the inquiry names networks not known as ours: "+abbreviateList(wide.other))
 	}
+	h.Notes = append(h.Notes, inquiryNotes(q)...)
 	h.From, h.FromTotal = all[:min(len(all), hotline.MaxHitAddresses)], uint(len(all))
 	takeRows(h, traffic)
 	return h

@@ -38,6 +38,9 @@ const (
 	remarkUndated
 	remarkMarking
 	remarkSignatures
+	remarkHigh // severities of rules; see noteSeverity
+	remarkMedium
+	remarkLow
 )
 
 // NoteUnknownMarking is the note of a hit whose report may be more restricted than its label says.

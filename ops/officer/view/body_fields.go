@@ -60,7 +60,14 @@ func (p *Fields) addStruct(v reflect.Value, language string) {
 		if name == "from" {
 			name = "begins"
 		}
-		p.addValue(name, language, v.Field(i).Interface())
+		value := v.Field(i).Interface()
+		if texts, ok := value.([]string); ok && name == "indicators" {
+			if texts = untypedTexts(v, texts); len(texts) == 0 {
+				continue
+			}
+			value = texts
+		}
+		p.addValue(name, language, value)
 	}
 }
 
@@ -173,6 +180,9 @@ func (p *Formatter) codeText(name string, n int) string {
 }
 
 func (p *Formatter) codeListText(name string, list []uint16) string {
+	if name == "advice" || name == "taken" {
+		return strings.Join(p.Sentences(name, list), "\n")
+	}
 	var words []string
 	for _, n := range list {
 		if name == "forms" && int(n) <= len(hotline.AssistanceForms) {

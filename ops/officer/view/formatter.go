@@ -118,15 +118,15 @@ func (p *Formatter) Sentence(from hotline.Party, f *hotline.Facts) string {
 		"relation", p.Fact("relation", int(f.Relation)), "state", p.Fact("state", int(f.State)))
 }
 
-// FirstWords returns the beginning of a body: of its text, else of its first question, else its
-// coded facts.
+// FirstWords returns the beginning of a body: of its title, else of its text, else of its first
+// question, else its coded facts.
 func (p *Formatter) FirstWords(body hotline.Body) string {
 	if body == nil {
 		return ""
 	}
-	var text string
+	text := TitleOf(body)
 	v := reflect.ValueOf(body).Elem()
-	if f := v.FieldByName("Text"); f.IsValid() {
+	if f := v.FieldByName("Text"); text == "" && f.IsValid() {
 		text = f.String()
 	}
 	if q := v.FieldByName("Questions"); text == "" && q.IsValid() && q.Len() > 0 {
@@ -225,6 +225,17 @@ func (p *Formatter) FactsLine(docs *ceremony.Documents, st *hotline.Statement, b
 		add("assessed-by", signers.Author(docs, p.Book, in.Header.From, in.Header.Authors[0]))
 	}
 	f := FactsOf(body)
+	if title := TitleOf(body); title != "" {
+		add("title", p.Isolate(Cut(title, factsColumns)))
+	}
+	for _, x := range []struct {
+		name string
+		code uint8
+	}{{"incident", f.Incident}, {"severity", f.Severity}} {
+		if x.code != 0 {
+			add(x.name, p.codeText(x.name, int(x.code)))
+		}
+	}
 	add("nature", p.codeText("nature", int(f.Nature)))
 	add("category", p.codeText("category", int(f.Category)))
 	add("relation", p.codeText("relation", int(f.Relation)))

@@ -129,26 +129,23 @@ func PlainBody(b hotline.Body) any {
 	}
 	if facts := FactsOf(b); facts != nil {
 		m["facts"] = factWords(facts)
+	} else if asked := Described(b); asked != nil {
+		nameIncidentCodes(m, asked)
 	}
 	return m
 }
 
 // factWords returns coded facts by their words.
 func factWords(f *hotline.Facts) map[string]any {
-	word := func(name string, n int) string {
-		if words := hotline.FactCodes[name]; n >= 1 && n <= len(words) {
-			return words[n-1]
-		}
-		return fmt.Sprint(n)
-	}
 	out := Plain(f).(map[string]any)
 	for name, n := range map[string]uint8{"nature": f.Nature, "category": f.Category, "relation": f.Relation,
 		"actor": f.Actor, "state": f.State} {
-		out[name] = word(name, int(n))
+		out[name] = factWord(name, int(n))
 	}
+	nameIncidentCodes(out, f)
 	var sectors []string
 	for _, n := range f.Sectors {
-		sectors = append(sectors, word("sector", int(n)))
+		sectors = append(sectors, factWord("sector", int(n)))
 	}
 	if sectors != nil {
 		out["sectors"] = sectors

@@ -1,0 +1,110 @@
+package officer
+
+import (
+	"context"
+	"reflect"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/sensor"
+)
+
+// incidentAnswers lists the answers about an event that need suite 3.
+var incidentAnswers = []string{"title", "incident", "severity", "ticket", "advice", "taken"}
+
+// describe completes what suite 3 says about an event: it tidies title and ticket number, and types
+// the indicators. Their texts stay as the officer wrote them. An older suite refuses these answers.
+func (s *Composer) describe(m *Message, a Answers) error {
+	if view.Described(m.Body) == nil || a.Text("body") != "" {
+		return nil
+	}
+	if c := s.Convention(); c.Suite < hotline.Suite3 {
+		for _, name := range incidentAnswers {
+			if len(a.values(name)) > 0 {
+				return Wrong(name, "version %d of the convention has suite %d, and this needs suite 3: "+
+					"leave it out, and say it in your text", c.Version, c.Suite)
+			}
+		}
+		return nil
+	}
+	_, replaced := a["indicator"]
+	complete := func(title, ticket *string, texts []string, typed *[]hotline.Indicator) {
+		*title, *ticket = strings.Join(strings.Fields(*title), " "), strings.Join(strings.Fields(*ticket), " ")
+		if replaced || len(*typed) == 0 {
+			*typed = indicators.Typed(texts)
+		}
+	}
+	if q, ok := m.Body.(*hotline.Inquiry); ok {
+		complete(&q.Title, &q.Ticket, q.Indicators, &q.Typed)
+		return nil
+	}
+	f := reflect.Indirect(reflect.ValueOf(m.Body).Elem().FieldByName("Facts")).Addr().Interface().(*hotline.Facts)
+	complete(&f.Title, &f.Ticket, f.Indicators, &f.Typed)
+	return nil
+}
+
+// proposeIncident adds the answers for the facts of suite 3.
+func (a Answers) proposeIncident(f *hotline.Facts) {
+	for name, text := range map[string]string{"title": f.Title, "ticket": f.Ticket} {
+		if text != "" {
+			a[name] = []string{text}
+		}
+	}
+	for name, codes := range map[string][]uint16{"incident": {uint16(f.Incident)}, "severity": {uint16(f.Severity)},
+		"advice": f.Advice, "taken": f.Taken} {
+		for _, code := range codes {
+			if code != 0 {
+				a[name] = append(a[name], codeWords[name][code-1])
+			}
+		}
+	}
+	derived := indicators.Typed(f.Indicators)
+	for _, i := range f.Typed {
+		if !slices.Contains(derived, i) { // from a body that a program wrote
+			a["indicator"] = append(slices.Clip(a["indicator"]), i.Value)
+		}
+	}
+}
+
+// proposeClass adds the incident type and the severity that the source of a hit states.
+func (a Answers) proposeClass(h *hotline.Hit) {
+	incident, severity := sensor.Classify(h)
+	for name, word := range map[string]string{"incident": incident, "severity": severity} {
+		if word != "" {
+			a[name] = []string{word}
+		}
+	}
+}
+
+// mayHaveTitle reports whether the body of a kind can hold a title.
+func mayHaveTitle(k hotline.Kind) bool {
+	f := FormOf(k)
+	return k == hotline.KindAutomaticAlert ||
+		f != nil && slices.ContainsFunc(f.Fields(), func(x Field) bool { return x.Name == "title" })
+}
+
+// AddTitles sets the title of each item whose body has one that this officer may read. If the
+// lookup fails, it warns and leaves the remaining items without a title.
+func (s *Reader) AddTitles(ctx context.Context, items ...*desk.InboxItem) {
+	if s.Convention().Suite < hotline.Suite3 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, reportsWait)
+	defer cancel()
+	for _, it := range items {
+		if it.Code != "" || !mayHaveTitle(it.Kind) {
+			continue
+		}
+		_, _, body, err := s.Read(ctx, it.ID.String())
+		if err == nil {
+			it.Title = view.TitleOf(body)
+		} else if !affectsOneStatement(err) {
+			s.warn(err)
+			return
+		}
+	}
+}

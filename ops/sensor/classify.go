@@ -1,0 +1,77 @@
+package sensor
+
+import (
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+)
+
+// A hit holds its classification in notes, because older nodes of a group refuse a new field.
+const (
+	incidentNote = "reported incident type: "
+	severityNote = "reported severity: "
+)
+
+// ruleSeverities holds the remarks for Suricata's severities from 1, the highest, with their words.
+var ruleSeverities = []struct {
+	flag remark
+	word string
+}{{remarkHigh, "high"}, {remarkMedium, "medium"}, {remarkLow, "low"}}
+
+// severityRemark returns the remark for the member alert.severity. An unusable value gives none: it
+// is no reason to lose the alert.
+func severityRemark(m *member) remark {
+	var r memberReader
+	n := int(r.number(m, 255))
+	if r.err != nil || n == 0 {
+		return 0
+	}
+	return ruleSeverities[min(n, len(ruleSeverities))-1].flag
+}
+
+// noteSeverity notes the highest severity among the rules of a hit, if there is room.
+func noteSeverity(h *hotline.Hit, remarks remark) {
+	for _, s := range ruleSeverities {
+		if remarks&s.flag != 0 && len(h.Notes) < hotline.MaxHitNotes-3 { // observations matter more
+			h.Notes = append(h.Notes, severityNote+s.word)
+			return
+		}
+	}
+}
+
+// inquiryNotes returns the notes that keep the classification of an adopted inquiry.
+func inquiryNotes(q *hotline.Inquiry) (notes []string) {
+	if q.Incident != 0 {
+		notes = append(notes, incidentNote+hotline.FactCodes["incident"][q.Incident-1])
+	}
+	if q.Severity != 0 {
+		notes = append(notes, severityNote+hotline.FactCodes["severity"][q.Severity-1])
+	}
+	return notes
+}
+
+// Classify returns the incident type and the severity that the source of a hit states, as words of
+// hotline.FactCodes. Each is "" if the source states none, or if its events disagree on the type.
+func Classify(h *hotline.Hit) (incident, severity string) {
+	noted := func(prefix, group string) string {
+		for _, word := range hotline.FactCodes[group] {
+			if slices.Contains(h.Notes, prefix+word) {
+				return word
+			}
+		}
+		return ""
+	}
+	incident, severity = noted(incidentNote, "incident"), noted(severityNote, "severity")
+	if h.Source != SourceIntelMQ {
+		return incident, severity
+	}
+	for _, signature := range h.Signatures {
+		word, _, _ := strings.Cut(signature, ":")
+		if !slices.Contains(hotline.FactCodes["incident"], word) || incident != "" && word != incident {
+			return "", severity
+		}
+		incident = word
+	}
+	return incident, severity
+}
