@@ -80,7 +80,7 @@ func reportOf(st *hotline.Statement, body hotline.Body, facts *hotline.Facts) *i
 		text = strings.Join(q.Questions, "\n\n")
 	}
 	r := indicators.Of(st, facts, text, language)
-	r.Traffic, r.PassOn = hotline.TrafficOf(body), asks && q.PassOn
+	r.Traffic, r.PassOn = view.TrafficOf(body), asks && q.PassOn
 	return r
 }
 

@@ -58,10 +58,16 @@ func newBed(t testing.TB, post string) *bed {
 // newBedOf starts a console for one or two instruments.
 func newBedOf(t testing.TB, post string, instruments ...string) *bed {
 	t.Helper()
+	return newBedUnder(t, hotline.Suite2, post, instruments...)
+}
+
+// newBedUnder is newBedOf for a convention of any suite.
+func newBedUnder(t testing.TB, suite uint64, post string, instruments ...string) *bed {
+	t.Helper()
 	b := &bed{TB: t, XA: hotlinetest.NewParty("XA", "console"), XB: hotlinetest.NewParty("XB", "console"),
 		now: time.UnixMilli(int64(hotlinetest.Epoch)).Add(time.Minute)}
 	draft := hotlinetest.Draft(hotlinetest.Terms("crisis"), b.XA, b.XB)
-	draft.Suite = hotline.Suite2
+	draft.Suite = suite
 	convention := hotlinetest.Amend(nil, draft, b.XA, b.XB)
 	b.Group = newMemory(b.XA)
 	groups := []*memory{b.Group}

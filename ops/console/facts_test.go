@@ -1,0 +1,37 @@
+package console
+
+import (
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
+)
+
+// Promise: the alarm shows the title as text and the advice as a sentence.
+func TestAlarmShowsTitleAndAdvice(t *testing.T) {
+	b := newBedUnder(t, hotline.Suite3, "L1", "hotline")
+	body := hotlinetest.AlertBody()
+	body.Facts.Title, body.Facts.Advice = "<b>Flood", []uint16{1}
+	b.Group.Take(b.XB.By(b.alert().Header, body, "R1"))
+	b.Until("/", "alert from XB").Has(`<q dir="auto">&lt;b&gt;Flood</q>`, "<p>Block traffic from the source.</p>")
+}
+
+// Promise: a form offers the facts of suite 3 only under that suite, and proposes the sensor's.
+func TestFormOffersTheFactsOfItsSuite(t *testing.T) {
+	hit := seenFromXB()
+	hit.Notes = append(hit.Notes, "reported severity: high")
+	for _, suite := range []uint64{hotline.Suite2, hotline.Suite3} {
+		b := newBedUnder(t, suite, "O1", "hotline")
+		b.Group.Set(func(m *memory) { m.hits = []hotline.Hit{hit} })
+		form := b.Browser.Get("/write/hotline/inquiry?about=" + hit.Key).Has("SMB service scan")
+		if strings.Contains(form.Text, `name="title"`) != (suite == hotline.Suite3) {
+			t.Errorf("suite %d: %s", suite, form.Text)
+		}
+		if suite == hotline.Suite3 {
+			form.Has(`value="high" selected`)
+			b.Browser.Post("/write/hotline/inquiry", "do", "review", "about", hit.Key, "to", "XB", "question", "Yours?",
+				"title", "Scans of a port", "ticket", "XA#7", "releaser", "XA-R1").Has("Scans of a port", "XA#7")
+		}
+	}
+}
