@@ -133,6 +133,9 @@ func (p *Fields) addValue(name, language string, value any) {
 			p.add(name, p.Word(codebook.Offices, v))
 			return
 		}
+		if name == "ticket" {
+			language = "" // a number is in no language
+		}
 		p.addFreeText(name, language, v)
 	default:
 		p.addVerbatim(name, fmt.Sprint(Plain(v)))
