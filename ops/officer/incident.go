@@ -25,8 +25,7 @@ func (s *Composer) describe(m *Message, a Answers) error {
 	if c := s.Convention(); c.Suite < hotline.Suite3 {
 		for _, name := range incidentAnswers {
 			if len(a.values(name)) > 0 {
-				return Wrong(name, "version %d of the convention has suite %d, and this needs suite 3: "+
-					"leave it out, and say it in your text", c.Version, c.Suite)
+				return SayWrong(name, "fact-needs-suite", "version", c.Version)
 			}
 		}
 		return nil
