@@ -15,10 +15,10 @@ import (
 // Anchor is a recent checkpoint of the log that holds it, with cosignatures of other parties (SPEC
 // §7.13).
 type Anchor struct {
-	Party      Party // owner of the log
+	Party      Party // the party that owns the log
 	Generation uint64
 	Checkpoint tlog.Checkpoint
-	Witnesses  []Party // the claimed cosigners, sorted
+	Witnesses  []Party // parties claimed to have cosigned, sorted
 	Time       Time    // time of the latest cosignature, in whole seconds
 
 	Raw []byte

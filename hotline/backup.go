@@ -32,7 +32,7 @@ type Backup struct {
 	Party      Party    `cbor:"1,keyasint"`
 	Generation uint64   `cbor:"2,keyasint"`
 	Convention ID       `cbor:"3,keyasint"`
-	Size       uint64   `cbor:"4,keyasint"` // number of entries
+	Size       uint64   `cbor:"4,keyasint"` // number of log entries in the backup
 	Root       [32]byte `cbor:"5,keyasint"` // root of the tree at Size
 	State      [32]byte `cbor:"6,keyasint"` // SHA-256 of the state file
 }

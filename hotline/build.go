@@ -14,8 +14,9 @@ import (
 type Build struct {
 	// tag of the source, or Go's name for a commit without a tag
 	Version string `cbor:"1,keyasint" json:"version"`
-	Commit  string `cbor:"2,keyasint,omitempty" json:"commit,omitempty"` // at least 12 digits
-	// day of the commit in UTC, 2026-11-20
+	// the commit hash, at least 12 hexadecimal digits
+	Commit string `cbor:"2,keyasint,omitempty" json:"commit,omitempty"`
+	// UTC date of the commit, such as 2026-11-20
 	Date string `cbor:"3,keyasint,omitempty" json:"date,omitempty"`
 }
 
@@ -70,7 +71,8 @@ func (b Build) String() string {
 // Suites formats the list of suites up to newest, as in "suites 1, 2".
 func Suites(newest uint64) string {
 	text := "suites 1"
-	for s := uint64(Suite2); s <= min(newest, 99); s++ { // another program may claim any number
+	for s := uint64(Suite2); s <= min(newest, 99); s++ {
+		// cap the loop: another program may claim any suite number
 		text += fmt.Sprintf(", %d", s)
 	}
 	return text

@@ -30,12 +30,12 @@ type Convention struct {
 	Overlap int64 `cbor:"5,keyasint" json:"overlap"`
 	// numbered set of algorithms and forms; never negotiated
 	Suite     uint64   `cbor:"6,keyasint" json:"suite"`
-	Parties   []Member `cbor:"7,keyasint" json:"parties"` // sorted by code
+	Parties   []Member `cbor:"7,keyasint" json:"parties"` // the members, sorted by party code
 	Amend     Share    `cbor:"8,keyasint" json:"amend"`
 	Terms     Terms    `cbor:"9,keyasint" json:"terms"`
 	Questions []string `cbor:"10,keyasint,omitempty" json:"questions,omitempty"`
 	Always    []string `cbor:"11,keyasint,omitempty" json:"always,omitempty"`
-	Witnesses uint64   `cbor:"12,keyasint" json:"witnesses"` // most witnesses per log
+	Witnesses uint64   `cbor:"12,keyasint" json:"witnesses"` // maximum number of witnesses per log
 	// Depositary is the party that signs accessions. If it is empty, a party can join only by
 	// amendment.
 	Depositary Party `cbor:"13,keyasint,omitempty" json:"depositary,omitempty"`
@@ -43,10 +43,11 @@ type Convention struct {
 
 // Member is one member of a convention. Its type determines what it may do (SPEC §5.1).
 type Member struct {
-	Party        Party       `cbor:"1,keyasint" json:"party"`
-	Root         keys.Public `cbor:"2,keyasint" json:"root"`
-	Observer     bool        `cbor:"3,keyasint,omitempty" json:"observer,omitempty"`
-	Reservations []string    `cbor:"4,keyasint,omitempty" json:"reservations,omitempty"` // sorted
+	Party    Party       `cbor:"1,keyasint" json:"party"`
+	Root     keys.Public `cbor:"2,keyasint" json:"root"`
+	Observer bool        `cbor:"3,keyasint,omitempty" json:"observer,omitempty"`
+	// the party's reservations to the convention, sorted
+	Reservations []string `cbor:"4,keyasint,omitempty" json:"reservations,omitempty"`
 	// exchanges TEST and EXERCISE statements alone, and has no vote
 	Secretariat bool `cbor:"5,keyasint,omitempty" json:"secretariat,omitempty"`
 	// joined by accession, and has no vote until an amendment confirms the member
@@ -97,38 +98,42 @@ func (d Durations) At(p Precedence) int64 { return d[p-1] }
 // the time allowed from event a to event b.
 type Terms struct {
 	Profile string `cbor:"1,keyasint" json:"profile"`
-	Assess  int64  `cbor:"2,keyasint" json:"assess"` // detection → assessment
-	// assessment → alert tendered
+	// time allowed from a detection to its assessment
+	Assess int64 `cbor:"2,keyasint" json:"assess"`
+	// time allowed from an assessment to tendering the alert
 	Alert Durations `cbor:"3,keyasint" json:"alert"`
-	// detection → alert tendered, at the latest
-	AlertCap     int64     `cbor:"4,keyasint" json:"alert_cap"`
-	FirstAttempt Durations `cbor:"5,keyasint" json:"first_attempt"` // commit → first attempt
-	// no receipt → another path
+	// overall limit from a detection to tendering the alert
+	AlertCap int64 `cbor:"4,keyasint" json:"alert_cap"`
+	// time allowed from commit to the first delivery attempt
+	FirstAttempt Durations `cbor:"5,keyasint" json:"first_attempt"`
+	// time without a receipt before another path is tried
 	NextPath Durations `cbor:"6,keyasint" json:"next_path"`
-	// no receipt → non-delivery recorded
+	// time without a receipt before a non-delivery is recorded
 	NonDelivery Durations `cbor:"7,keyasint" json:"non_delivery"`
-	// received → acknowledged by a person
+	// time allowed for a person to acknowledge a received statement
 	Acknowledge Durations `cbor:"8,keyasint" json:"acknowledge"`
-	// one-officer FLASH → ratification
+	// time allowed to ratify a FLASH alert that one officer released
 	Ratify int64 `cbor:"9,keyasint" json:"ratify"`
-	// interval per pair; 0: none
+	// interval between the line tests of two parties; 0 disables them
 	LineTest  int64 `cbor:"10,keyasint" json:"line_test"`
-	LineReply int64 `cbor:"11,keyasint" json:"line_reply"` // test received → reply
+	LineReply int64 `cbor:"11,keyasint" json:"line_reply"` // time allowed to reply to a line test
 	// a releaser alone may send an ACTUAL FLASH alert
 	OneOfficer bool `cbor:"12,keyasint" json:"one_officer_flash"`
 	// the group sends an alert that was not released in time
 	Automatic bool `cbor:"13,keyasint" json:"automatic_alert"`
 
 	// The remaining terms are optional; 0 disables the deadline or rule.
-	Supplement int64 `cbor:"14,keyasint,omitempty" json:"supplement"` // alert → supplement
-	// alert or report → next report
+	// time allowed from an alert to its supplement
+	Supplement int64 `cbor:"14,keyasint,omitempty" json:"supplement"`
+	// time allowed from an alert or report to the next progress report
 	Progress Durations `cbor:"15,keyasint,omitzero" json:"progress"`
-	Final    int64     `cbor:"16,keyasint,omitempty" json:"final"` // alert → final report
-	// inquiry, or interim reply → reply
+	// time allowed from an alert to the final report
+	Final int64 `cbor:"16,keyasint,omitempty" json:"final"`
+	// time allowed for a reply, from an inquiry or an interim reply
 	Reply Durations `cbor:"17,keyasint,omitzero" json:"reply"`
-	// assistance request, or PENDING response → response
+	// time allowed to respond to an assistance request, renewed by PENDING
 	Assist Durations `cbor:"18,keyasint,omitzero" json:"assist"`
-	// consult, or interim reply → reply
+	// time allowed for a reply, from a consult or an interim reply
 	Consult int64 `cbor:"19,keyasint,omitempty" json:"consult"`
 	// number of "yes" answers that make a case notifiable
 	Threshold uint64 `cbor:"20,keyasint,omitempty" json:"threshold"`
@@ -136,7 +141,7 @@ type Terms struct {
 	LineAlarm uint64 `cbor:"21,keyasint,omitempty" json:"line_alarm"`
 	// interval between the watch tests of a party
 	WatchTest int64 `cbor:"22,keyasint,omitempty" json:"watch_test"`
-	// contact data confirmed → confirmed again
+	// interval at which a party must reconfirm its contact data
 	Contacts int64 `cbor:"23,keyasint,omitempty" json:"contacts"`
 }
 
@@ -196,7 +201,7 @@ func Profile(name string) (Terms, bool) {
 		t.Assess = 24 * hour
 		t.Alert = Durations{24 * hour, 24 * hour, 24 * hour, 24 * hour}
 		t.Acknowledge = Durations{30 * minute, 3 * hour, 24 * hour, 72 * hour}
-		t.Progress = Durations{} // on request: an inquiry asks for it
+		t.Progress = Durations{} // progress reports are owed only when an inquiry asks for one
 		t.Reply = Durations{48 * hour, 48 * hour, 48 * hour, 48 * hour}
 		t.Assist = t.Reply
 		return t, true

@@ -9,16 +9,16 @@ import (
 // §6.14). No log stores it. Its ids are in hexadecimal.
 type Count struct {
 	Question string  `json:"question"`
-	Case     string  `json:"case"` // PARTY/ID
+	Case     string  `json:"case"` // the question's case, as PARTY/ID
 	Text     string  `json:"text"`
 	From     Party   `json:"from"` // the asking party
 	Asked    []Party `json:"asked"`
 	Closes   Time    `json:"closes"`
 	// number of voting parties in the convention version that the question names
 	Parties int           `json:"parties"`
-	Needed  int           `json:"needed"`  // parties that the proposal needs
-	For     int           `json:"for"`     // parties with a counted position for the proposal
-	Reached bool          `json:"reached"` // For is at least Needed
+	Needed  int           `json:"needed"`  // number of votes that the proposal needs
+	For     int           `json:"for"`     // number of parties counted in favour of the proposal
+	Reached bool          `json:"reached"` // whether the proposal has the votes that it needs
 	Options []OptionCount `json:"options"`
 	// addressees that had the question in time and took no position
 	Silent []Party `json:"silent"`
@@ -82,7 +82,7 @@ type Sighting struct {
 	Party      Party  `json:"party"`
 	Generation uint64 `json:"generation"`
 	Index      uint64 `json:"entry"`
-	Time       Time   `json:"time"` // according to that log
+	Time       Time   `json:"time"` // time of the entry, according to that party's log
 }
 
 // Said is a statement that may affect a count, with the logs that recorded it.
@@ -91,7 +91,7 @@ type Said struct {
 	Body       Body   // nil if the body is not disclosed
 	Generation uint64 // generation of the sender's log; 0 if it keeps none
 	Index      uint64
-	Seen       []Sighting // where other parties logged it
+	Seen       []Sighting // where other parties logged the statement
 	AtSender   bool       // the reader has the statement from the sender's own log
 }
 

@@ -24,20 +24,22 @@ type Directory struct {
 	Issued Time   `cbor:"3,keyasint" json:"issued"`
 	// generation of the log; 0 if the party keeps none (see KeepsLog)
 	Generation uint64      `cbor:"4,keyasint" json:"generation"`
-	Nodes      []Node      `cbor:"5,keyasint" json:"nodes"` // sorted by name
+	Nodes      []Node      `cbor:"5,keyasint" json:"nodes"` // the party's nodes, sorted by name
 	Log        keys.Public `cbor:"6,keyasint,omitzero" json:"log,omitzero"`
 	Service    keys.Public `cbor:"7,keyasint,omitzero" json:"service,omitzero"`
-	Witness    keys.Public `cbor:"8,keyasint,omitzero" json:"witness,omitzero"` // Ed25519
-	// ML-DSA-44
+	// the Ed25519 key that cosigns other parties' logs
+	Witness keys.Public `cbor:"8,keyasint,omitzero" json:"witness,omitzero"`
+	// the post-quantum (ML-DSA-44) key that cosigns other parties' logs
 	WitnessPQ keys.Public        `cbor:"9,keyasint,omitzero" json:"witness_pq,omitzero"`
 	Sealing   keys.SealingPublic `cbor:"10,keyasint" json:"sealing"`
-	Officers  []Officer          `cbor:"11,keyasint" json:"officers"` // sorted by name
-	UTCOffset int64              `cbor:"12,keyasint" json:"utc_offset"`
+	// the party's officers, sorted by name
+	Officers  []Officer `cbor:"11,keyasint" json:"officers"`
+	UTCOffset int64     `cbor:"12,keyasint" json:"utc_offset"`
 	// salted hashes of the party's network prefixes
 	Prefixes []ID `cbor:"13,keyasint,omitempty" json:"prefixes,omitempty"`
 	// last successful test of every contact point; 0: unknown
 	Confirmed Time `cbor:"14,keyasint,omitempty" json:"confirmed,omitempty"`
-	// nil in the first generation
+	// how the log's previous generation ended; nil in the first
 	Closed *ClosedLog `cbor:"15,keyasint,omitempty" json:"closed,omitempty"`
 	// one proof for each of ListedKeys, in their order
 	Possession [][]byte `cbor:"16,keyasint" json:"possession"`
@@ -70,22 +72,25 @@ func (c *ClosedLog) validate(generation uint64) error {
 
 // Node is one daemon of the party.
 type Node struct {
-	Name string      `cbor:"1,keyasint" json:"name"` // for example XA-1
-	Addr string      `cbor:"2,keyasint" json:"addr"` // IP:port, UDP; no name service is needed
-	Key  keys.Public `cbor:"3,keyasint" json:"key"`  // Ed25519, TLS
+	Name string `cbor:"1,keyasint" json:"name"` // the node's name, such as XA-1
+	// UDP address as IP:port, so that DNS is not needed
+	Addr string      `cbor:"2,keyasint" json:"addr"`
+	Key  keys.Public `cbor:"3,keyasint" json:"key"` // the node's Ed25519 key for TLS
 }
 
 // Officer is a person with a key. Name is a role name. The person's real name appears only in
 // Person, salted and hashed.
 type Officer struct {
-	Name    string      `cbor:"1,keyasint" json:"name"` // for example XA-L3
-	Key     keys.Public `cbor:"2,keyasint" json:"key"`
-	Roles   []Role      `cbor:"3,keyasint" json:"roles"` // in the order of Roles
-	From    Time        `cbor:"4,keyasint" json:"from"`
-	Until   Time        `cbor:"5,keyasint" json:"until"`
-	Revoked Time        `cbor:"6,keyasint,omitempty" json:"revoked,omitempty"`
-	Person  ID          `cbor:"7,keyasint,omitzero" json:"person,omitzero"`
-	Seat    Seats       `cbor:"8,keyasint,omitempty" json:"seat,omitempty"` // 0: both seats
+	Name string      `cbor:"1,keyasint" json:"name"` // the officer's role name, such as XA-L3
+	Key  keys.Public `cbor:"2,keyasint" json:"key"`
+	// the officer's roles, in the order of the list Roles
+	Roles   []Role `cbor:"3,keyasint" json:"roles"`
+	From    Time   `cbor:"4,keyasint" json:"from"`
+	Until   Time   `cbor:"5,keyasint" json:"until"`
+	Revoked Time   `cbor:"6,keyasint,omitempty" json:"revoked,omitempty"`
+	Person  ID     `cbor:"7,keyasint,omitzero" json:"person,omitzero"`
+	// the officer's seat; 0 means both
+	Seat Seats `cbor:"8,keyasint,omitempty" json:"seat,omitempty"`
 }
 
 // Has reports whether the officer has one of the roles.

@@ -12,7 +12,6 @@ import (
 // EntryType is the type of a log entry (SPEC §7.2). Numbers are never reused.
 type EntryType uint64
 
-// The types of entry.
 const (
 	EntryGenesis   EntryType = 1
 	EntrySent      EntryType = 2 // a local statement, with a sequence number for each addressee
@@ -28,7 +27,6 @@ const (
 // Cause distinguishes entries that record external input from those that Apply derived itself.
 type Cause uint8
 
-// The two causes.
 const (
 	Outside Cause = 0
 	Derived Cause = 1
@@ -37,7 +35,6 @@ const (
 // ScopeClass says whether an entry concerns all parties, one pair of parties or one case.
 type ScopeClass uint8
 
-// The classes of scope.
 const (
 	ScopeCommon ScopeClass = 0
 	ScopePair   ScopeClass = 1
@@ -57,7 +54,7 @@ type Scope struct {
 type Entry struct {
 	_       struct{} `cbor:",toarray"`
 	Type    EntryType
-	Time    Time // committed time of the command that made it
+	Time    Time // committed time of the command that made the entry
 	Salt    [16]byte
 	Scope   Scope
 	Cause   Cause
@@ -76,7 +73,7 @@ type Parts struct {
 // Marks flag irregularities of a statement that was accepted anyway.
 type Marks uint64
 
-// The marks (SPEC §6.2, §3.7).
+// The marks that a log entry can put on a statement (SPEC §6.2, §3.7).
 const (
 	MarkTimeUnproven Marks = 1 << iota // no quorum of the nodes' clocks confirmed the time
 	MarkSkewed                         // the issued time is far from the entry's time
@@ -102,13 +99,16 @@ type Genesis struct {
 // Sent is the content of EntrySent. Directory and Convention are the numbers in force in the
 // sender's ledger at this entry: the receiver judges keys and versions by them.
 type Sent struct {
-	Sequences  []Sequence `cbor:"1,keyasint,omitempty"` // in the order of the header's to
+	// one sequence number per addressee, in the header's order
+	Sequences  []Sequence `cbor:"1,keyasint,omitempty"`
 	Directory  uint64     `cbor:"2,keyasint"`
 	Convention uint64     `cbor:"3,keyasint"`
 	Marks      Marks      `cbor:"4,keyasint,omitempty"`
 	Voters     uint64     `cbor:"5,keyasint"`
-	Statement  []byte     `cbor:"6,keyasint,omitempty"` // absent in a SenderEntry
-	Anchor     []byte     `cbor:"7,keyasint,omitempty"` // see ParseAnchor
+	// the signed statement; omitted in a SenderEntry
+	Statement []byte `cbor:"6,keyasint,omitempty"`
+	// an optional encoded Anchor; see ParseAnchor
+	Anchor []byte `cbor:"7,keyasint,omitempty"`
 }
 
 // Received is the content of EntryReceived. A code means that the statement was verified but
@@ -125,7 +125,7 @@ type Received struct {
 // Receipted is the content of EntryReceipted.
 type Receipted struct {
 	Statement ID     `cbor:"1,keyasint"`
-	Index     uint64 `cbor:"2,keyasint"` // of the local EntrySent
+	Index     uint64 `cbor:"2,keyasint"` // index of the EntrySent in our log
 	// as sent with the statement; needed to rebuild the peer's leaf
 	Tender  []byte `cbor:"3,keyasint"`
 	Receipt []byte `cbor:"4,keyasint"`
@@ -136,22 +136,22 @@ type Duty uint8
 
 // The duties. Those described as "wait for" are owed by the peer; we only time them.
 const (
-	DutyAssess      Duty = 1 // assess an adopted detection
-	DutyAlert       Duty = 2 // tender an alert
-	DutyRatify      Duty = 3 // ratify a FLASH alert that one officer released
-	DutyDeliver     Duty = 4 // wait for the addressee's receipt
-	DutyAcknowledge Duty = 5 // acknowledge a received statement
-	DutyAwait       Duty = 6 // wait for the addressee's acknowledgement
-	DutyLineTest    Duty = 7 // the next line test of a pair
-	DutyLineReply   Duty = 8 // wait for the reply to a line test
+	DutyAssess      Duty = 1 // the duty to assess an adopted detection
+	DutyAlert       Duty = 2 // the duty to tender an alert
+	DutyRatify      Duty = 3 // the duty to ratify a FLASH alert that one officer released
+	DutyDeliver     Duty = 4 // times the wait for the addressee's receipt
+	DutyAcknowledge Duty = 5 // the duty to acknowledge a received statement
+	DutyAwait       Duty = 6 // times the wait for the addressee's acknowledgement
+	DutyLineTest    Duty = 7 // the duty to send a peer the next line test
+	DutyLineReply   Duty = 8 // times the wait for the reply to a line test
 
-	// Owed to one peer.
-	DutySupplement Duty = 9  // tender a supplement
-	DutyProgress   Duty = 10 // tender the next progress report
-	DutyFinal      Duty = 11 // tender the final report
-	DutyReply      Duty = 12 // reply to an inquiry
-	DutyAssist     Duty = 13 // respond to an assistance request
-	DutyConsult    Duty = 14 // reply to a consult
+	// These duties are owed to one peer.
+	DutySupplement Duty = 9  // the duty to tender a supplement to an alert
+	DutyProgress   Duty = 10 // the duty to tender the next progress report
+	DutyFinal      Duty = 11 // the duty to tender the final report
+	DutyReply      Duty = 12 // the duty to reply to an inquiry
+	DutyAssist     Duty = 13 // the duty to respond to an assistance request
+	DutyConsult    Duty = 14 // the duty to reply to a consult
 
 	// The same six, owed by the peer: wait for them.
 	DutyAwaitSupplement Duty = 15
@@ -162,9 +162,9 @@ const (
 	DutyAwaitConsult    Duty = 20
 
 	DutyLineAnswered Duty = 21 // wait for the reply to any local line test
-	DutyLineHeard    Duty = 22 // wait for any line test of the peer
-	DutyWatchTest    Duty = 23 // the next watch test of a pair
-	DutyContacts     Duty = 24 // confirm the contact data in our directory
+	DutyLineHeard    Duty = 22 // times the wait for any line test from the peer
+	DutyWatchTest    Duty = 23 // the duty to send a peer the next watch test
+	DutyContacts     Duty = 24 // the duty to confirm the contact data in our directory
 )
 
 // Provisional reports whether the peer owes the duty. We only time such a duty; the peer's ledger
@@ -210,7 +210,7 @@ type Due struct {
 	Clock   uint64 `cbor:"5,keyasint"`           // number of the timer within its case or pair
 	// elapsed part of the duty's term, in thousandths
 	Permille uint64   `cbor:"6,keyasint"`
-	Overdue  bool     `cbor:"7,keyasint,omitempty"` // this clock is the duty's deadline
+	Overdue  bool     `cbor:"7,keyasint,omitempty"` // whether this entry marks the duty's deadline
 	Office   string   `cbor:"8,keyasint,omitempty"` // the rung's office, fixed when the duty opened
 	Targets  []string `cbor:"9,keyasint,omitempty"`
 	// the seat that owes the duty, or that is awaited; 0: the party as a whole
@@ -231,7 +231,7 @@ type Reading struct {
 
 // Members is the content of EntryMembers: the voters after a change.
 type Members struct {
-	Voters []string `cbor:"1,keyasint"` // sorted
+	Voters []string `cbor:"1,keyasint"` // names of the voting nodes, sorted
 }
 
 // RulesVersion is the content of EntryRules.
@@ -252,7 +252,7 @@ type SenderEntry struct {
 	Salt  [16]byte
 	Scope Scope
 	Cause Cause
-	Sent  Sent // without the statement
+	Sent  Sent // the sent entry's content, without the statement
 }
 
 // newContent returns an empty content value for an entry type, or nil for an unknown type.

@@ -2,7 +2,7 @@ package hotline
 
 // The entries for statements to and from a party without a log (SPEC §5.5).
 const (
-	EntryBrought EntryType = 12 // a statement of such a party
+	EntryBrought EntryType = 12 // records a statement from a party without a log
 	// a local statement was dispatched to such a party, which sends no receipt
 	EntryHanded EntryType = 13
 )
@@ -21,7 +21,7 @@ type Brought struct {
 // dispatched.
 type Handed struct {
 	Statement ID     `cbor:"1,keyasint"`
-	Index     uint64 `cbor:"2,keyasint"` // of the local EntrySent
+	Index     uint64 `cbor:"2,keyasint"` // index of the EntrySent in our log
 	To        Party  `cbor:"3,keyasint"`
 	// our officer or node that dispatched the envelope
 	By string `cbor:"4,keyasint"`

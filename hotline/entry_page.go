@@ -39,7 +39,7 @@ func PageKeyOf(convention ID, party Party, generation, index uint64) (k PageKey)
 type Page struct {
 	Due      uint64        `cbor:"1,keyasint"` // index of the due entry
 	Key      []byte        `cbor:"2,keyasint"` // the bytes of a PageKey
-	Repeat   uint64        `cbor:"3,keyasint"` // 0: the first alarm
+	Repeat   uint64        `cbor:"3,keyasint"` // number of the repeated page; 0 for the first alarm
 	Routes   []PageRoute   `cbor:"4,keyasint,omitempty"`
 	End      PageEnd       `cbor:"5,keyasint,omitempty"`
 	Node     string        `cbor:"6,keyasint,omitempty"` // the node that tried its channels
@@ -49,25 +49,24 @@ type Page struct {
 // PageRoute lists officers that are woken together, and the channels to try in order.
 type PageRoute struct {
 	_        struct{} `cbor:",toarray"`
-	Targets  []string // role names of officers
+	Targets  []string // role names of the officers to page
 	Channels []string
 }
 
 // PageAttempt sums up the attempts of one route over one channel.
 type PageAttempt struct {
 	_       struct{} `cbor:",toarray"`
-	Route   uint64   // index in the intent's Routes
+	Route   uint64   // index into the Routes of the logged intent to page
 	Channel string
 	Tries   uint64
 	First   Time // time of the first attempt, by the clock of Node
 	Last    Time
-	Result  PageResult // of the last attempt
+	Result  PageResult // result of the last attempt on this route
 }
 
 // PageEnd says whether a page reached the officers on all its routes.
 type PageEnd uint8
 
-// The outcomes of a page.
 const (
 	PageDelivered PageEnd = 1 // every route had a channel that accepted the page
 	PagePartly    PageEnd = 2 // some routes had one; all channels of the others failed
@@ -86,7 +85,6 @@ func (e PageEnd) String() string {
 // PageResult is the result of one attempt to send a page over one channel.
 type PageResult uint8
 
-// The results of an attempt.
 const (
 	PageTaken     PageResult = 1 // the channel accepted the page
 	PageRefused   PageResult = 2 // the channel refused, or could not be reached

@@ -13,7 +13,8 @@ const EntryWitnessed EntryType = 11
 
 // Witnessed is the content of EntryWitnessed.
 type Witnessed struct {
-	Heads []WitnessedHead `cbor:"1,keyasint"` // sorted by party, without duplicates
+	// the cosigned log heads, one per party, sorted by party
+	Heads []WitnessedHead `cbor:"1,keyasint"`
 }
 
 // WitnessedHead is one checkpoint of another party's log, signed by that log and without

@@ -12,9 +12,9 @@ import (
 // Delivery carries one statement, the sender's entry without the statement, and the tender (SPEC
 // §9.4).
 type Delivery struct {
-	Statement []byte `cbor:"1,keyasint"` // at most MaxStatement
-	Sender    []byte `cbor:"2,keyasint"` // SenderEntry, at most MaxReceipt
-	Tender    []byte `cbor:"3,keyasint"` // at most MaxReceipt
+	Statement []byte `cbor:"1,keyasint"` // the signed statement, at most MaxStatement bytes
+	Sender    []byte `cbor:"2,keyasint"` // the encoded SenderEntry, at most MaxReceipt bytes
+	Tender    []byte `cbor:"3,keyasint"` // the statement's tender, at most MaxReceipt bytes
 }
 
 // Check returns an error if a part is missing or too long.
@@ -39,7 +39,7 @@ func (d *Delivery) Check() error {
 // It is not signed, because everything in it is.
 type Envelope struct {
 	_      struct{} `cbor:",toarray"`
-	Format string   // always envelopeFormat
+	Format string   // the fixed string that identifies an envelope file
 	Head   EnvelopeHead
 	Sealed []byte // encrypted EnvelopeContent
 }
@@ -59,14 +59,15 @@ type EnvelopeContent struct {
 	// the convention version, then the directory; at most two
 	Documents [][]byte  `cbor:"1,keyasint,omitempty"`
 	Delivery  *Delivery `cbor:"2,keyasint,omitempty"`
-	Receipts  [][]byte  `cbor:"3,keyasint,omitempty"` // at most EnvelopeReceipts
-	Statement []byte    `cbor:"4,keyasint,omitempty"` // of a party without a log (SPEC §5.5)
+	Receipts  [][]byte  `cbor:"3,keyasint,omitempty"` // up to EnvelopeReceipts encoded receipts
+	// a statement from a party without a log (SPEC §5.5)
+	Statement []byte `cbor:"4,keyasint,omitempty"`
 }
 
 const (
 	envelopeFormat = "hotline-envelope/1"
 	domainEnvelope = "hotline sealed envelope/1"
-	envelopeStep   = 16 << 10 // the padded content is a multiple of this
+	envelopeStep   = 16 << 10 // an envelope's content is padded to a multiple of this size
 	maxEnvelope    = 12 * envelopeStep
 	paddingMark    = 0x80
 

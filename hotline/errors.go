@@ -68,7 +68,7 @@ const (
 	CodeDocument Code = "document"
 	// the number of a document goes back or is not the next
 	CodeOldNumber Code = "old-number"
-	CodeLadder    Code = "ladder" // a ladder breaks the rule in the text
+	CodeLadder    Code = "ladder" // a ladder is invalid; the error text names the rule
 	// a party's reservation in the convention switched this off
 	CodeReserved   Code = "reserved"
 	CodeUnreadable Code = "unreadable" // the addressee cannot open the sealed body

@@ -26,7 +26,7 @@ type ForkProof struct {
 	Documents [][]byte // convention versions from 1 on, and directories of the party
 	Older     SignedHead
 	Newer     SignedHead
-	Path      []tlog.Hash // see tlog.RootsFromConsistency
+	Path      []tlog.Hash // the consistency proof; see tlog.RootsFromConsistency
 }
 
 // SignedHead is a signed head of a log: a checkpoint, or a tender or receipt with its leaf.
@@ -38,7 +38,7 @@ type SignedHead struct {
 
 // Fork describes the fork that a verified proof demonstrates.
 type Fork struct {
-	Convention   *SignedConvention // the last version in the file
+	Convention   *SignedConvention // the newest convention version in the proof file
 	Party        Party
 	Generation   uint64
 	Older, Newer ProvenHead
@@ -50,7 +50,7 @@ type ProvenHead struct {
 	Size      uint64
 	Root      tlog.Hash
 	Claims    *Claims     // set for a tender or receipt; nil for a checkpoint
-	Key       keys.Public // log key that signed it
+	Key       keys.Public // the log key that signed this head
 	Directory uint64      // number of the directory that lists the key
 }
 
@@ -97,7 +97,7 @@ type headClaim struct {
 	generation uint64
 	size       uint64
 	root       tlog.Hash
-	receipt    *Receipt // nil: a checkpoint
+	receipt    *Receipt // nil if the head comes from a checkpoint
 }
 
 func (h *SignedHead) claim() (*headClaim, error) {

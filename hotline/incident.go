@@ -37,7 +37,7 @@ var (
 // Indicator is a sign of an attack with its type, so that a program need not guess what it is.
 type Indicator struct {
 	_     struct{} `cbor:",toarray"`
-	Type  uint8    `json:"type"` // of FactCodes["indicator"]
+	Type  uint8    `json:"type"` // the indicator's type, a code from FactCodes["indicator"]
 	Value string   `json:"value"`
 }
 

@@ -15,9 +15,9 @@ type Class uint8
 
 // The classes of signers.
 const (
-	ByOfficers Class = 1 // one or two officers' keys
+	ByOfficers Class = 1 // signed by one or two officers
 	ByGroup    Class = 2 // the group's service key: never speaks for a person
-	ByRoots    Class = 3 // root keys of parties
+	ByRoots    Class = 3 // signed by the root keys of parties
 )
 
 // Role is a right of an officer.
@@ -46,7 +46,7 @@ type Rules struct {
 	Kind  Kind
 	Name  string
 	Class Class
-	Suite uint64 // first suite that has the kind; 0: Suite1
+	Suite uint64 // first suite that has this kind; 0 means Suite1
 	Act   Act    // permission that sender and addressees need (SPEC §5.1)
 
 	// Authors lists the permitted roles of each author in turn, for a kind signed ByOfficers. An
@@ -56,7 +56,7 @@ type Rules struct {
 	OneOfficer func(*Header) bool
 
 	Opens     bool // a statement without a case opens one, named by the statement's id
-	Delivered bool // goes to addressees, with sequence, tender and receipt
+	Delivered bool // the statement goes to addressees, with sequence, tender and receipt
 	// the body is sealed to addressees and sender; otherwise the payload is the open body
 	Sealed    bool
 	OpensAck  bool // opens the receiver's duty to acknowledge
@@ -67,9 +67,9 @@ type Rules struct {
 	// must be ACTUAL outside a case: changes of officers, terms and ladder cannot be exercised
 	ActualOnly bool
 	TestOnly   bool // no officer signs it, so it must not alarm people as an ACTUAL statement does
-	MaxSize    int  // size limit of the whole statement; 0: MaxStatement
+	MaxSize    int  // size limit of the whole statement; 0 means MaxStatement
 
-	Case     Presence // never set in an opening statement
+	Case     Presence // whether the header names a case; an opening statement never does
 	Re       Presence
 	Notify   Presence
 	Verdict  Presence
@@ -77,7 +77,7 @@ type Rules struct {
 	Reason   Presence
 	Detected Presence
 	Assessed Presence
-	Answers  Presence // also governs Header.Always
+	Answers  Presence // whether the header has Answers; also governs Header.Always
 	Seats    Presence // register allows them for officers' kinds that need an acknowledgement
 	Requests Presence
 	Outcomes Presence
@@ -89,8 +89,8 @@ type Rules struct {
 	// not be set.
 	Dispositions []Disposition
 
-	Check     func(*Header) error       // further rules for the header; nil: none
-	Body      func() Body               // returns an empty body
+	Check     func(*Header) error       // checks further rules for the header; may be nil
+	Body      func() Body               // returns an empty body of this kind
 	CheckBody func(*Header, Body) error // compares the body with the header; nil: no rule
 
 	// extended returns an empty body with the fields that a later suite adds, where Body must keep

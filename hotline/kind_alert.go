@@ -203,20 +203,22 @@ type Facts struct {
 	Actor      uint8    `cbor:"5,keyasint" json:"actor"`
 	State      uint8    `cbor:"6,keyasint" json:"state"`
 	Indicators []string `cbor:"7,keyasint,omitempty" json:"indicators,omitempty"`
-	// origin networks, CIDR
+	// networks where the traffic originates, in CIDR notation
 	Networks []string `cbor:"8,keyasint,omitempty" json:"networks,omitempty"`
 	Measures string   `cbor:"9,keyasint,omitempty" json:"measures,omitempty"`
 	Help     string   `cbor:"10,keyasint,omitempty" json:"help,omitempty"`
 
 	// The fields below belong to suite 3. FactCodes has the words of the codes; lists of codes are
 	// sorted.
-	Title    string      `cbor:"11,keyasint,omitempty" json:"title,omitempty"`
-	Incident uint8       `cbor:"12,keyasint,omitempty" json:"incident,omitempty"`
-	Severity uint8       `cbor:"13,keyasint,omitempty" json:"severity,omitempty"`
-	Ticket   string      `cbor:"14,keyasint,omitempty" json:"ticket,omitempty"` // the sender's own
-	Typed    []Indicator `cbor:"15,keyasint,omitempty" json:"typed_indicators,omitempty"`
-	Advice   []uint16    `cbor:"16,keyasint,omitempty" json:"advice,omitempty"`
-	Taken    []uint16    `cbor:"17,keyasint,omitempty" json:"taken,omitempty"` // coded measures
+	Title    string `cbor:"11,keyasint,omitempty" json:"title,omitempty"`
+	Incident uint8  `cbor:"12,keyasint,omitempty" json:"incident,omitempty"`
+	Severity uint8  `cbor:"13,keyasint,omitempty" json:"severity,omitempty"`
+	// the sender's own ticket number for the case
+	Ticket string      `cbor:"14,keyasint,omitempty" json:"ticket,omitempty"`
+	Typed  []Indicator `cbor:"15,keyasint,omitempty" json:"typed_indicators,omitempty"`
+	Advice []uint16    `cbor:"16,keyasint,omitempty" json:"advice,omitempty"`
+	// codes of the measures already taken
+	Taken []uint16 `cbor:"17,keyasint,omitempty" json:"taken,omitempty"`
 }
 
 // The highest code of each field; FactCodes has the words.
@@ -240,11 +242,11 @@ var FactCodes = map[string][]string{
 		"transport", "communications-internet-core", "elections", "government", "military"},
 	"actor": {"not-assessed", "non-state", "state-organ"},
 	"state": {"ongoing", "contained", "ended"},
-	// Of a question, a position and evidence.
+	// These codes are used in questions, positions and evidence.
 	"matter":     {"joint-assessment", "repeated-lapses", "authorisation", "other"},
 	"confidence": {"low", "moderate", "high"},
 	"obtained":   {"sensors", "examination", "affected", "third-party", "public", "other"},
-	// Of suite 3.
+	// These codes were added in suite 3.
 	"incident": incidentTypes, "severity": severities, "indicator": indicatorTypes,
 	"advice": adviceCodes, "taken": takenCodes,
 	"request": requestCodes, "result": resultCodes, "ground": groundCodes, "confirmation": confirmationCodes,

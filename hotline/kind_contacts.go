@@ -18,15 +18,16 @@ type Contacts struct {
 
 // ContactPoint is one office with its number.
 type ContactPoint struct {
-	Office string `cbor:"1,keyasint" json:"office"` // never a person's name
+	Office string `cbor:"1,keyasint" json:"office"` // name of the office, never of a person
 	Number string `cbor:"2,keyasint" json:"number"`
-	// empty: reachable at all hours
+	// hours when the office is reachable; empty means always
 	Hours string `cbor:"3,keyasint,omitempty" json:"hours,omitempty"`
-	// BCP 47 tags, the best spoken first
+	// spoken languages as BCP 47 tags, the best first
 	Languages []string `cbor:"4,keyasint,omitempty" json:"spoken,omitempty"`
-	// last successful test call; 0: never
-	Tried Time  `cbor:"5,keyasint,omitempty" json:"last_reached,omitempty"`
-	Seat  Seats `cbor:"6,keyasint,omitempty" json:"seat,omitempty"` // 0: both seats
+	// time of the last successful test call; 0 if never
+	Tried Time `cbor:"5,keyasint,omitempty" json:"last_reached,omitempty"`
+	// the seat of this contact point; 0 means both
+	Seat Seats `cbor:"6,keyasint,omitempty" json:"seat,omitempty"`
 }
 
 // Validate checks the number of points and each point.

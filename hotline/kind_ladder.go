@@ -31,7 +31,7 @@ type Ladder struct {
 	From Time `cbor:"4,keyasint,omitempty" json:"from"`
 	// end of the rotas, a whole minute; 0 without rotas
 	Until Time   `cbor:"5,keyasint,omitempty" json:"until"`
-	Rotas []Rota `cbor:"6,keyasint,omitempty" json:"rotas"` // sorted by name
+	Rotas []Rota `cbor:"6,keyasint,omitempty" json:"rotas"` // the duty rotas, sorted by name
 	// sorted by officer; none: each daemon uses its own order
 	Contacts []Reach `cbor:"7,keyasint,omitempty" json:"contacts"`
 }
@@ -40,7 +40,8 @@ type Ladder struct {
 type Rung struct {
 	_        struct{} `cbor:",toarray"`
 	Permille uint64   `json:"permille"` // thousandths of the duty's term; 1000 is the deadline
-	Office   string   `json:"office"`   // desk, deputy, second-site, director, voice, authority
+	// the rung's office: desk, deputy, second-site, director, voice or authority
+	Office string `json:"office"`
 	// people to wake: role names of officers, and names of rotas
 	Targets []string `json:"targets"`
 	// interval of repeated pages until the next rung, in permille of the term; 0: one page

@@ -161,7 +161,7 @@ var KindPassedOn = register(Rules{
 type PassedOn struct {
 	// addressee of the envelope
 	To Party `cbor:"1,keyasint" json:"to"`
-	// as claimed by the envelope's sender
+	// id of the enclosed statement, as the envelope's sender claims it
 	Statement ID `cbor:"2,keyasint" json:"statement"`
 	Envelope  ID `cbor:"3,keyasint" json:"envelope"` // SHA-256 of the envelope
 	// the addressee's answer; CodeNoReceipt: none; empty: an envelope came back

@@ -17,9 +17,10 @@ var KindNetworks = register(Rules{
 // Networks holds a part of a party's list of networks. The newest list with all of its parts
 // replaces the lists before.
 type Networks struct {
-	List     ID          `cbor:"1,keyasint" json:"list"`  // SHA-256 of the texts of all parts
-	Part     uint64      `cbor:"2,keyasint" json:"part"`  // counted from 1
-	Parts    uint64      `cbor:"3,keyasint" json:"parts"` // at most MaxNetworkParts
+	List ID     `cbor:"1,keyasint" json:"list"` // SHA-256 of the texts of all parts
+	Part uint64 `cbor:"2,keyasint" json:"part"` // number of this part of the list, from 1
+	// total number of parts, at most MaxNetworkParts
+	Parts    uint64      `cbor:"3,keyasint" json:"parts"`
 	Networks NetworkText `cbor:"4,keyasint" json:"networks"`
 }
 

@@ -17,16 +17,16 @@ var KindPicture = register(Rules{
 // Picture counts the attacks and other events that a party saw in one week. The newest picture of a
 // party and week replaces the pictures before.
 type Picture struct {
-	Week Time        `cbor:"1,keyasint" json:"week"` // Monday, 00:00 UTC
+	Week Time        `cbor:"1,keyasint" json:"week"` // start of the week: Monday, 00:00 UTC
 	Seen []SeenCount `cbor:"2,keyasint" json:"seen"`
 }
 
 // SeenCount is the number of events of one nature in one sector.
 type SeenCount struct {
 	_      struct{}  `cbor:",toarray"`
-	Nature HitNature `json:"nature"` // 0: unstated
-	Sector uint16    `json:"sector"` // 0: none, or several
-	Count  uint64    `json:"count"`  // at least LeastSeen
+	Nature HitNature `json:"nature"` // nature of the counted events; 0 if unstated
+	Sector uint16    `json:"sector"` // the affected sector; 0 for none or several
+	Count  uint64    `json:"count"`  // number of events, at least LeastSeen
 }
 
 // week is the length of a week, and firstMonday the start of the first one after 1970, in

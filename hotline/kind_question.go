@@ -106,8 +106,9 @@ type Recorded struct {
 	Duty    Duty     `json:"duty"`
 	Subject ID       `json:"subject"` // the statement that opened the duty
 	Due     Time     `json:"due"`
-	Done    Time     `json:"done"`   // 0: not done when the question was asked
-	Reason  Code     `json:"reason"` // why the duty was late; empty if unknown
+	// when the duty was done; 0 if still open when the question was asked
+	Done   Time `json:"done"`
+	Reason Code `json:"reason"` // why the duty was late; empty if unknown
 }
 
 // LateBy returns how late the duty was done, in milliseconds. It returns 0 for a duty done in time,
@@ -191,7 +192,7 @@ func (e *Evidence) Validate() error {
 // otherwise it stays with its author.
 type File struct {
 	Name   string      `cbor:"1,keyasint" json:"name"`
-	Hash   ID          `cbor:"2,keyasint" json:"hash"` // SHA-256
+	Hash   ID          `cbor:"2,keyasint" json:"hash"` // SHA-256 of the file
 	Size   uint64      `cbor:"3,keyasint" json:"size"`
 	TLP    TLP         `cbor:"4,keyasint" json:"tlp"`
 	Sealed *SealedFile `cbor:"5,keyasint,omitempty" json:"sealed,omitempty"`

@@ -58,7 +58,7 @@ var KindProgress = register(Rules{
 
 // Progress holds the state of the event and the news since the last report.
 type Progress struct {
-	State    uint8  `cbor:"1,keyasint" json:"state"` // as in Facts
+	State    uint8  `cbor:"1,keyasint" json:"state"` // state of the incident, coded as in Facts
 	Language string `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
 	Text     string `cbor:"3,keyasint" json:"text"`
 	Measures string `cbor:"4,keyasint,omitempty" json:"measures,omitempty"`
@@ -96,7 +96,8 @@ type Final struct {
 	Text     string `cbor:"3,keyasint" json:"text"`
 	Ended    Time   `cbor:"4,keyasint,omitempty" json:"ended,omitempty"`
 	Cause    string `cbor:"5,keyasint,omitempty" json:"cause,omitempty"`
-	Measures string `cbor:"6,keyasint,omitempty" json:"measures,omitempty"` // against a recurrence
+	// measures taken to prevent a recurrence
+	Measures string `cbor:"6,keyasint,omitempty" json:"measures,omitempty"`
 
 	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
 }
@@ -198,10 +199,13 @@ var Activities = []string{"scan", "takedown", "exercise", "maintenance", "other"
 
 // AdvanceNotice holds the activity, its time window and the networks that it comes from.
 type AdvanceNotice struct {
-	Activity uint8    `cbor:"1,keyasint" json:"activity"` // number in Activities, from 1
-	From     Time     `cbor:"2,keyasint" json:"from"`
-	Until    Time     `cbor:"3,keyasint" json:"until"`                        // after From
-	Networks []string `cbor:"4,keyasint,omitempty" json:"networks,omitempty"` // CIDR
+	// the announced activity: its position in Activities, from 1
+	Activity uint8 `cbor:"1,keyasint" json:"activity"`
+	From     Time  `cbor:"2,keyasint" json:"from"`
+	// end of the activity; must be after From
+	Until Time `cbor:"3,keyasint" json:"until"`
+	// networks in CIDR notation
+	Networks []string `cbor:"4,keyasint,omitempty" json:"networks,omitempty"`
 	Language string   `cbor:"5,keyasint,omitempty" json:"language,omitempty"`
 	Text     string   `cbor:"6,keyasint,omitempty" json:"text,omitempty"`
 }

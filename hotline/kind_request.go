@@ -30,19 +30,22 @@ type Inquiry struct {
 	Questions  []string `cbor:"1,keyasint" json:"questions"`
 	Language   string   `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
 	Indicators []string `cbor:"3,keyasint,omitempty" json:"indicators,omitempty"`
-	Networks   []string `cbor:"4,keyasint,omitempty" json:"networks,omitempty"` // CIDR
+	// networks in CIDR notation
+	Networks []string `cbor:"4,keyasint,omitempty" json:"networks,omitempty"`
 
 	// PassOn allows the asked party to pass the addresses of the targets on to a further party. It
 	// and the fields below belong to suite 3; the last five are as in Facts.
 	PassOn bool `cbor:"5,keyasint,omitempty" json:"pass_on,omitempty"`
 
-	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"` // suite 3; see TrafficOf
+	// observed network traffic, from suite 3 on; see TrafficOf
+	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 
-	Title    string      `cbor:"11,keyasint,omitempty" json:"title,omitempty"`
-	Incident uint8       `cbor:"12,keyasint,omitempty" json:"incident,omitempty"`
-	Severity uint8       `cbor:"13,keyasint,omitempty" json:"severity,omitempty"`
-	Ticket   string      `cbor:"14,keyasint,omitempty" json:"ticket,omitempty"` // the sender's own
-	Typed    []Indicator `cbor:"15,keyasint,omitempty" json:"typed_indicators,omitempty"`
+	Title    string `cbor:"11,keyasint,omitempty" json:"title,omitempty"`
+	Incident uint8  `cbor:"12,keyasint,omitempty" json:"incident,omitempty"`
+	Severity uint8  `cbor:"13,keyasint,omitempty" json:"severity,omitempty"`
+	// the sender's own ticket number for the case
+	Ticket string      `cbor:"14,keyasint,omitempty" json:"ticket,omitempty"`
+	Typed  []Indicator `cbor:"15,keyasint,omitempty" json:"typed_indicators,omitempty"`
 }
 
 // Validate checks all fields, and refuses an inquiry without a question.
@@ -86,7 +89,7 @@ var KindConsult = register(Rules{
 type Consult struct {
 	Language string `cbor:"1,keyasint,omitempty" json:"language,omitempty"`
 	Subject  string `cbor:"2,keyasint" json:"subject"`
-	// voice line, place of a meeting
+	// how to consult, such as a voice line or a meeting place
 	Means    string `cbor:"3,keyasint,omitempty" json:"means,omitempty"`
 	Proposed Time   `cbor:"4,keyasint,omitempty" json:"proposed,omitempty"`
 }
@@ -132,7 +135,7 @@ var AssistanceForms = []string{"technical", "legal", "financial", "training"}
 
 // AssistanceRequest holds the wanted forms of help, with a text.
 type AssistanceRequest struct {
-	// of AssistanceForms, sorted, without duplicates
+	// codes from AssistanceForms, sorted, without duplicates
 	Forms    []uint16 `cbor:"1,keyasint" json:"forms"`
 	Language string   `cbor:"2,keyasint,omitempty" json:"language,omitempty"`
 	Text     string   `cbor:"3,keyasint" json:"text"`

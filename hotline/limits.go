@@ -7,59 +7,59 @@ import "time"
 
 // Limits of the protocol, equal for all parties.
 const (
-	MaxStatement = 40 << 10     // a COSE_Sign with its signatures
-	MaxDocument  = MaxStatement // a convention or a directory: both are statements
+	MaxStatement = 40 << 10     // bytes of a statement, including its signatures
+	MaxDocument  = MaxStatement // bytes of a convention or a directory; both are statements
 	MaxEntry     = 60 << 10     // one leaf; a C2SP entry bundle carries at most 65535
 	// an assessment: an automatic alert embeds the whole statement
 	MaxAssessment    = MaxStatement - 1<<10
-	MaxReceipt       = 4 << 10 // a tender or a receipt
-	MaxOwnCheckpoint = 512     // a checkpoint without cosignatures
+	MaxReceipt       = 4 << 10 // bytes of a tender or a receipt
+	MaxOwnCheckpoint = 512     // bytes of a checkpoint without cosignatures
 	// a checkpoint with the signature of its log and MaxAnchorLines cosignatures
 	MaxAnchor     = 1 << 10
-	MaxFrame      = 56 << 10 // one message of a link, padding included
+	MaxFrame      = 56 << 10 // bytes of one message between parties, including padding
 	MaxNesting    = 8
 	MaxArrayItems = 1024
 	MaxMapPairs   = 64
 	MaxAuthors    = MaxParties // a convention has one signature per party
 	MaxAddressees = 24         // each takes about 1.2 KiB in a sealed body
-	MaxOfficers   = 128        // per directory
+	MaxOfficers   = 128        // most officers in one directory
 	MaxNodes      = 5
 	// the signatures of a convention fit seal.MaxSignatures and, with 4 KiB of texts, MaxDocument
 	MaxParties     = 193
-	MaxText        = 16 << 10 // free text in a body
+	MaxText        = 16 << 10 // bytes of free text in a statement's body
 	MaxAlertWords  = 200      // ACP 121: FLASH and IMMEDIATE at most 200 words
 	MaxRungs       = 16
 	MaxTargets     = 16
 	MaxRotas       = 16
-	MaxWatches     = MaxArrayItems // per rota
-	MaxChannels    = 8             // per officer in a ladder
+	MaxWatches     = MaxArrayItems // most watches in one rota
+	MaxChannels    = 8             // most paging channels per officer in a ladder
 	MaxZoneName    = 64
 	MaxIndicators  = 64
 	MaxNetworks    = 64
-	MaxTrafficRows = 64 // observations in one body
-	MaxTicket      = 64 // the sender's own number of a case
+	MaxTrafficRows = 64 // most rows of observed traffic in one body
+	MaxTicket      = 64 // length of the sender's own ticket number for a case
 	MaxRoleName    = 32
-	MaxOptions     = 8 // per question
+	MaxOptions     = 8 // most options that one question may offer
 	// duties in the record of a question: the question fits MaxStatement with 24 addressees
 	MaxRecorded      = 128
 	MaxContactPoints = 4  // per party: as many as fit on an outage card
 	MaxContactText   = 40 // characters of an office, a number or the hours
-	MaxSpoken        = 6  // languages of a contact point
+	MaxSpoken        = 6  // most languages listed for one contact point
 	MaxNetworkParts  = 64 // statements of one list of networks: each holds about 900
 	// smallest count in a picture: a smaller one could identify a single victim
 	LeastSeen        = 5
-	MaxSeen          = 10_000_000      // events in a count of a picture
+	MaxSeen          = 10_000_000      // largest event count in a shared weekly picture
 	MaxName          = 200             // an option of a question, and the name of a file
-	MaxFile          = 1 << 30         // a file that evidence names
-	MaxSealedFile    = MaxFile + 1<<20 // the same file when sealed
+	MaxFile          = 1 << 30         // bytes of a file attached as evidence
+	MaxSealedFile    = MaxFile + 1<<20 // bytes of an evidence file after sealing
 	MaxPiece         = 48 << 10        // piece of a sealed file in one answer on a link (SPEC §9.9)
 	MaxPost          = 200             // address for envelopes to a party without a log
-	MaxForkProof     = 4 << 20         // a fork proof (SPEC §7.11)
-	MaxForkDocuments = 256             // convention versions and directories of a fork proof
+	MaxForkProof     = 4 << 20         // bytes of a fork proof (SPEC §7.11)
+	MaxForkDocuments = 256             // most convention versions and directories in a fork proof
 	// cosignatures: at least two are by parties other than the addressee
 	MaxAnchorLines   = 3
-	MaxEnvelope      = 194 << 10 // an envelope (SPEC §9.7)
-	EnvelopeReceipts = 24        // receipts in one envelope
+	MaxEnvelope      = 194 << 10 // bytes of an envelope (SPEC §9.7)
+	EnvelopeReceipts = 24        // most receipts in one envelope
 	// how far above its watermark a receiver accepts sequence numbers; beyond that it answers busy
 	MaxSequenceGap = 4096
 )
@@ -70,11 +70,11 @@ const (
 	LastTime = 253_402_300_799_999
 	// how far committed time may run ahead of the last time that a quorum confirmed
 	MaxClockStep = 30 * time.Second
-	MaxClockSkew = 2 * time.Second // between the readings of a quorum
+	MaxClockSkew = 2 * time.Second // largest difference between the clock readings of a quorum
 	// a larger gap between issued time and entry time marks the statement
 	SkewMark       = 5 * time.Minute
 	SubmitWindow   = 24 * time.Hour       // a ledger refuses local statements older than this
-	MaxRotaSpan    = 366 * 24 * time.Hour // time covered by the rotas of a ladder
+	MaxRotaSpan    = 366 * 24 * time.Hour // longest time that the rotas of a ladder may cover
 	MinRepeatPause = 10 * time.Second     // shortest interval between repeated pages of a rung
 	// interval between entries that list cosigned checkpoints
 	WitnessInterval = time.Hour
@@ -83,25 +83,26 @@ const (
 	AnchorRefresh = 10 * time.Second
 	// newest directories of one party in the state, for statements in flight
 	DirectoryMemory = 64
-	DirectoryBurst  = 2 * DirectoryMemory // directories of another party accepted at once
-	DirectoryPace   = 10 * time.Minute    // minimum interval between directories after a burst
-	AmendmentLead   = 14 * 24 * time.Hour // from the draft of an amendment to its usual valid-from
+	// most directories accepted from another party in one burst
+	DirectoryBurst = 2 * DirectoryMemory
+	DirectoryPace  = 10 * time.Minute    // minimum interval between directories after a burst
+	AmendmentLead  = 14 * 24 * time.Hour // from the draft of an amendment to its usual valid-from
 )
 
-// Working state of one group.
+// Limits on the working state of one group.
 const (
-	MaxTriage      = 1024 // waiting sensor hits
-	MaxTriageOfOne = 128  // waiting hits of one reporter
+	MaxTriage      = 1024 // most sensor hits waiting for triage
+	MaxTriageOfOne = 128  // most hits of one reporter waiting for triage
 	MaxSettledHits = 1024 // keys of adopted and dismissed hits; the oldest is forgotten first
-	MaxDrafts      = 256  // statements that wait for a second signature
-	MaxDraftsOfOne = 64   // drafts of one first author
+	MaxDrafts      = 256  // most statements waiting for a second signature
+	MaxDraftsOfOne = 64   // most waiting drafts that one officer may have begun
 	// statements per peer without a receipt; FlashReserve slots are reserved for FLASH
 	MaxOutbox     = 8192
 	MaxAwaiting   = 65536 // statements per peer without a receipt or without an acknowledgement
 	FlashReserve  = 1024
 	MaxOpenCases  = 65536
-	MaxCasesOfOne = 2048 // open cases of one peer
-	MaxInCase     = 4096 // statements of one peer in one case
+	MaxCasesOfOne = 2048 // most cases that one peer may have open
+	MaxInCase     = 4096 // most statements of one peer in one case
 	// unacknowledged statements from one peer; FlashReserve slots are reserved for FLASH
 	MaxUnanswered = 4096
 	AnswerPlaces  = 2048 // slots of MaxOutbox that the group's automatic answers may use
@@ -113,20 +114,21 @@ const (
 	MaxOwnCommand = MaxStatement + MaxReceipt + 8<<10
 )
 
-// Link (between parties) and desk.
+// Limits of the link between parties and of the officers' desk connections.
 const (
 	// frames per second and peer, before a signature is checked
 	LinkRate     = 200
-	DocumentRate = 2 // documents per second and node within LinkRate
+	DocumentRate = 2 // documents per second and node, counted within LinkRate
 	// documents at once: a new member needs every directory and version
 	DocumentBurst = 256
 	// records of relayed envelopes that a node makes in one burst for one sender
-	PassedOnBurst  = 64
-	PassedOnPause  = 10 * time.Minute // minimum interval between such records after a burst
+	PassedOnBurst = 64
+	// minimum interval between records of forwarded envelopes after a burst
+	PassedOnPause  = 10 * time.Minute
 	LinkBurst      = 1000
-	LinkStreams    = 256 // per connection
+	LinkStreams    = 256 // most concurrent streams per connection to a peer
 	LinkInFlight   = 64  // deliveries to one peer at a time; FLASH has FlashInFlight more
-	FlashInFlight  = 16  // for FLASH alone
+	FlashInFlight  = 16  // deliveries in flight that are reserved for FLASH
 	LinkKeepAlive  = 10 * time.Second
 	LinkIdle       = 35 * time.Second // idle timeout of a connection to a peer
 	LinkExchange   = 10 * time.Second // timeout of one request and its answer
@@ -135,8 +137,8 @@ const (
 	DeskExchange   = 30 * time.Second
 	MaxDeskMessage = 256 << 10
 	MaxWatchers    = 64
-	MaxDeskInbox   = 100 // items in one answer
-	MaxDeskDuties  = 200 // in one status, most urgent first
+	MaxDeskInbox   = 100 // most inbox items in one reply
+	MaxDeskDuties  = 200 // most duties in one status reply, the most urgent first
 	// hexadecimal digits in the shortest id prefix that may name a statement
 	MinIDDigits   = 8
 	DeskHandshake = 5 * time.Second
@@ -144,8 +146,9 @@ const (
 	DeskIdle      = 20 * time.Second
 	DeskKeepAlive = 5 * time.Second
 	// time without an acknowledged packet after which a client tries the next node
-	DeskDeaf           = 2 * time.Second
-	DeskRetry          = 500 * time.Millisecond // between retries while the group has no leader
+	DeskDeaf = 2 * time.Second
+	// pause between retries while the group has no leader
+	DeskRetry          = 500 * time.Millisecond
 	MaxDeskConnections = 256
 	ExportChunk        = 128 << 10
 	GroupExchange      = 10 * time.Second
@@ -168,7 +171,7 @@ const (
 	MaxFileTags = 4096 // files of the newest statements in a node's list
 )
 
-// Record service (SPEC §7.9).
+// Limits of the record service (SPEC §7.9).
 const (
 	RecordRate           = 50 // requests per second of all clients together
 	RecordBurst          = 400

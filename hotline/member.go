@@ -10,8 +10,8 @@ const (
 	FullParty MemberType = iota
 	// joined by accession: no vote until an amendment confirms the member
 	AccededParty
-	ObserverMember  // witnesses and audits
-	SecretariatBody // tests the lines and leads exercises
+	ObserverMember  // an observer only witnesses and audits logs
+	SecretariatBody // a secretariat tests the lines and leads exercises
 	// a response team or a forum of teams: exchanges information in cases that others opened to it
 	TechnicalBody
 	AdviserBody // an expert, a panel or a court: reads and advises on cases to which it was admitted
@@ -29,15 +29,15 @@ type Act uint8
 // The acts, in the order of the table in SPEC §5.1. Each kind of statement belongs to one of the
 // first four.
 const (
-	ActSpeak  Act = iota // exchange housekeeping statements about lines and cases
-	ActAlert             // alerts, and the reports that follow them
-	ActAsk               // requests, questions, their answers, and free text
-	ActInform            // information, reports on others, evidence
+	ActSpeak  Act = iota // may exchange housekeeping statements about lines and cases
+	ActAlert             // may exchange alerts and the reports that follow them
+	ActAsk               // may exchange requests, questions, their answers, and free text
+	ActInform            // may exchange information, reports on others, and evidence
 	// exchange ACTUAL statements; TEST and EXERCISE need no more than ActSpeak
 	ActActual
-	ActOpenCase // send the statement that opens a case
+	ActOpenCase // may send the statement that opens a case
 	ActVote     // decide on amendments, and count among the parties of a question
-	ActWitness  // cosign logs, and audit
+	ActWitness  // may cosign and audit logs
 )
 
 func (a Act) String() string {

@@ -11,10 +11,9 @@ import (
 // Request is an action that an inquiry asks for.
 type Request uint64
 
-// The requests.
 const (
 	RequestStop        Request = 1
-	RequestPreserve    Request = 2 // the logs
+	RequestPreserve    Request = 2 // asks the addressee to preserve its logs
 	RequestTrace       Request = 3
 	RequestInformOwner Request = 4
 )
@@ -27,14 +26,13 @@ const (
 	ResultDone     Result = 1
 	ResultNotFound Result = 2
 	ResultNotOurs  Result = 3
-	ResultLeadsOn  Result = 4 // to another state
+	ResultLeadsOn  Result = 4 // the trail leads on to another state
 	ResultRefused  Result = 5
 )
 
 // Confirmation is what the asking party sees after a reply.
 type Confirmation uint8
 
-// The confirmations.
 const (
 	TrafficEnded     Confirmation = 1
 	TrafficContinues Confirmation = 2

@@ -20,7 +20,8 @@ type Claims struct {
 	Index      uint64 `cbor:"4,keyasint"`
 	Time       Time   `cbor:"5,keyasint"`
 	Voters     uint64 `cbor:"6,keyasint"`
-	Of         *Of    `cbor:"7,keyasint,omitempty"` // nil in a tender
+	// identifies the receipted statement; nil in a tender
+	Of *Of `cbor:"7,keyasint,omitempty"`
 }
 
 // Of names the sender's entry that a receipt answers.

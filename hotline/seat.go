@@ -6,7 +6,6 @@ import "fmt"
 // matters (SPEC §6.15). 0 means the party as a whole.
 type Seats uint8
 
-// The two seats.
 const (
 	Diplomatic Seats = 1
 	Technical  Seats = 2

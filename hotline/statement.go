@@ -110,7 +110,7 @@ func StatusByName(name string) Status { return byName(name, Test) }
 // Precedence is the urgency of a statement. It determines delivery order and deadlines (ACP 121).
 type Precedence uint8
 
-// The four precedences.
+// The four precedences of a statement.
 const (
 	Flash     Precedence = 1
 	Immediate Precedence = 2
@@ -161,7 +161,7 @@ const (
 	Conclusive Disposition = 2 // the last reply
 	Approved   Disposition = 3 // this and the next two answer an assistance request
 	Denied     Disposition = 4
-	Pending    Disposition = 5 // not decided yet
+	Pending    Disposition = 5 // the request is not decided yet
 	Suspended  Disposition = 6
 	Resumed    Disposition = 7
 )
@@ -190,14 +190,17 @@ type Header struct {
 	Precedence Precedence `cbor:"3,keyasint"`
 	TLP        TLP        `cbor:"4,keyasint"`
 	From       Party      `cbor:"5,keyasint"`
-	To         []Party    `cbor:"6,keyasint,omitempty"` // sorted, without duplicates
-	Authors    []keys.ID  `cbor:"7,keyasint"`           // one signature each, in this order
+	// the addressees, sorted, without duplicates
+	To []Party `cbor:"6,keyasint,omitempty"`
+	// key ids of the signers, in the order of their signatures
+	Authors []keys.ID `cbor:"7,keyasint"`
 	// zero only in version 1 of the convention itself
 	Convention        ID     `cbor:"8,keyasint"`
 	ConventionVersion uint64 `cbor:"9,keyasint"`
 	// number of the sender's directory that the author used
-	Directory  uint64  `cbor:"10,keyasint"`
-	Case       *CaseID `cbor:"11,keyasint,omitempty"` // absent in an opening statement
+	Directory uint64 `cbor:"10,keyasint"`
+	// the statement's case; absent if the statement opens one
+	Case       *CaseID `cbor:"11,keyasint,omitempty"`
 	Re         *ID     `cbor:"12,keyasint,omitempty"` // the statement that this one refers to
 	Supersedes *ID     `cbor:"13,keyasint,omitempty"`
 	// 1 + index of the local entry that caused a group's statement

@@ -8,7 +8,7 @@ import "slices"
 // An addition is a part of a T that a convention has only from some suite on.
 type addition[T any] struct {
 	suite uint64
-	name  string // follows "has no" in a refusal
+	name  string // completes the words "has no" in an error message
 	in    func(*T) bool
 }
 

@@ -9,15 +9,17 @@ import (
 // Traffic is a sample of what was seen on the network: the observations of SPEC §6.16. TrafficOf
 // reads it from a body of any suite, and Convention.SetTraffic writes it.
 type Traffic struct {
-	Rows    []TrafficRow `cbor:"1,keyasint" json:"rows"`
-	Omitted uint64       `cbor:"2,keyasint,omitempty" json:"omitted,omitempty"` // rows left out
+	Rows []TrafficRow `cbor:"1,keyasint" json:"rows"`
+	// number of traffic rows left out
+	Omitted uint64 `cbor:"2,keyasint,omitempty" json:"omitted,omitempty"`
 }
 
 // TrafficRow is one observation. First and one address are required; any other field is zero if it
 // is unknown. Behind carrier-grade NAT, only the source port and the exact time find a subscriber.
 type TrafficRow struct {
 	First Time `cbor:"1,keyasint" json:"first"`
-	Last  Time `cbor:"2,keyasint,omitempty" json:"last,omitempty"` // after First; 0 for one moment
+	// time of the last event, after First; 0 for a single moment
+	Last Time `cbor:"2,keyasint,omitempty" json:"last,omitempty"`
 	// Protocol is in upper case, such as "TCP".
 	Protocol string `cbor:"3,keyasint,omitempty" json:"protocol,omitempty"`
 	// Source and Target are addresses as netip.Addr prints them, unmapped and without a zone.
@@ -25,7 +27,8 @@ type TrafficRow struct {
 	SourcePort uint16 `cbor:"5,keyasint,omitempty" json:"source_port,omitempty"`
 	Target     string `cbor:"6,keyasint,omitempty" json:"target,omitempty"`
 	TargetPort uint16 `cbor:"7,keyasint,omitempty" json:"target_port,omitempty"`
-	Count      uint64 `cbor:"8,keyasint,omitempty" json:"count,omitempty"` // events
+	// number of events observed
+	Count uint64 `cbor:"8,keyasint,omitempty" json:"count,omitempty"`
 }
 
 const (

@@ -13,7 +13,7 @@ import (
 const (
 	rowPrefix     = "observed "
 	omittedPrefix = "observations left out: "
-	rowSeparator  = "; " // between the rows of one note
+	rowSeparator  = "; " // separates the traffic rows within one note
 	rowTime       = "2006-01-02T15:04:05.000Z"
 	noAddress     = "*"
 )

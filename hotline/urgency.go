@@ -5,8 +5,8 @@ import "cmp"
 // Urgency is the sort key of anything that waits for an officer.
 type Urgency struct {
 	Status     Status
-	Precedence Precedence // 0: none, after ROUTINE
-	Since      Time       // when it began to wait
+	Precedence Precedence // 0 means no precedence, and sorts after ROUTINE
+	Since      Time       // when the item began to wait
 }
 
 // Compare sorts the more urgent first: ACTUAL before the rest, then the higher precedence, then the

@@ -270,14 +270,14 @@ func list[T any](v *[]T, w *Wire, item func(*T, *Wire)) {
 // their encoded keys.
 type Fields struct {
 	w     *Wire
-	pairs uint64 // written so far, or still to be read
-	start int    // offset of the head of a written map
+	pairs uint64 // map pairs written so far, or still to be read
+	start int    // offset of the CBOR head of the map being written
 }
 
 // Fields begins a map. End must follow.
 func (w *Wire) Fields() Fields {
 	if w.writing {
-		w.b = append(w.b, majorMap<<5) // End completes this head
+		w.b = append(w.b, majorMap<<5) // End fills in the map's length
 		return Fields{w: w, start: len(w.b) - 1}
 	}
 	return Fields{w: w, pairs: w.head(majorMap, 0)}

@@ -46,9 +46,9 @@ type BenchOptions struct {
 type BenchReport struct {
 	Began   time.Time `json:"began"`
 	Seconds float64   `json:"seconds"` // length of the run
-	Go      string    `json:"go"`      // version
+	Go      string    `json:"go"`      // the Go version
 	System  string    `json:"system"`  // operating system and architecture
-	Cores   int       `json:"cores"`   // available to the programs
+	Cores   int       `json:"cores"`   // CPU cores available to the programs
 	// average of the minute before the run, caused by other work; -1: unknown
 	Load    float64 `json:"load"`
 	Repeats int     `json:"repeats"`
@@ -82,7 +82,7 @@ type BenchFigure struct {
 
 // BenchPromise is a performance target for a result. Kept reports whether it was met.
 type BenchPromise struct {
-	Of   string  `json:"of"` // ratio, or median
+	Of   string  `json:"of"` // what is compared: "ratio" or "median"
 	Most float64 `json:"at_most,omitempty"`
 	// Least replaces Most if more is better.
 	Least float64 `json:"at_least,omitempty"`
@@ -95,9 +95,9 @@ type benchCounts struct {
 	idle                     time.Duration // how long idle nodes are observed
 	// statements to send with 1 in flight, and with benchOutstanding in flight
 	alone, crowd int
-	small, large uint64 // entries of a restarted log
+	small, large uint64 // sizes, in entries, of the logs used to measure restarts
 	failovers    int
-	aged         []uint64 // entries of old logs
+	aged         []uint64 // sizes, in entries, of the logs used to measure ageing
 }
 
 // benchOutstanding is the number of statements in flight in the throughput test.

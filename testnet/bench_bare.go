@@ -45,7 +45,7 @@ const (
 	// answered with one byte at the commit of the statement, and one more at the commit of its
 	// receipt
 	bareSubmit  byte = 'S'
-	bareDeliver byte = 'D' // answered with a receipt
+	bareDeliver byte = 'D' // a delivery, which is answered with a receipt
 )
 
 // bareTiming makes a change of leader unlikely, because a change would fail the run.
@@ -99,7 +99,7 @@ func RunBare(addr string) (err error) {
 	wg.Go(func() { n.accept(ctx, ln, &wg) })
 	err = n.run(ctx, ln.Addr().String(), &wg)
 	cancel()
-	err = errors.Join(err, n.transport.Close()) // ends every stream
+	err = errors.Join(err, n.transport.Close()) // closing the transport ends every stream
 	wg.Wait()
 	return err
 }
@@ -273,7 +273,7 @@ func (bareMachine) Restore(r io.Reader) error { return nil }
 // bareGroups holds two groups, and the connection to the first.
 type bareGroups struct {
 	all  []*helper
-	conn *quic.Conn // to the leader of the senders
+	conn *quic.Conn // connection to the leader of the sending group
 }
 
 func (b *bench) newBareGroups(ctx context.Context) (g *bareGroups, err error) {
@@ -328,7 +328,7 @@ func (g *bareGroups) startGroup(ctx context.Context, b *bench, name string) (*he
 			filepath.Join(b.opt.Dir, "bare", members[i].ID), members}); err != nil {
 			return nil, err
 		}
-		go func() { // ends with the process
+		go func() { // the goroutine ends with the process
 			_, err := h.readLine()
 			leads <- said{h, err}
 		}()
@@ -365,7 +365,7 @@ func (g *bareGroups) sendOne(ctx context.Context) (p latencies, err error) {
 	if err != nil {
 		return p, err
 	}
-	_ = s.SetReadDeadline(began.Add(waitLimit)) // fails only when closed
+	_ = s.SetReadDeadline(began.Add(waitLimit)) // setting a deadline fails only on a closed stream
 	if _, err := io.ReadFull(s, msg[:1]); err != nil {
 		return p, err
 	}
@@ -413,7 +413,7 @@ func (b *bench) measureBare(ctx context.Context) (err error) {
 			if err != nil {
 				return err
 			}
-			if i > 0 { // the first load only fills the caches
+			if i > 0 { // the first round only warms the caches
 				s.add(passed, took, part.count, resourceUse{all: micros(after-before) / float64(part.count)})
 			}
 		}

@@ -96,7 +96,7 @@ func (b *bench) quicTrips(ctx context.Context, n int) ([]float64, error) {
 		return nil, err
 	}
 	var wg sync.WaitGroup
-	wg.Go(func() { echo(ctx, ln) }) // ends with the connection
+	wg.Go(func() { echo(ctx, ln) }) // the goroutine ends with the connection
 	defer wg.Wait()
 	defer ln.Close()
 	return roundTrips(ctx, ln.Addr().String(), n, 0)
@@ -171,7 +171,8 @@ func roundTrips(ctx context.Context, addr string, n int, rest time.Duration) ([]
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = conn.CloseWithError(0, "") }() // ends echo too
+	// closing the connection also stops the echo server
+	defer func() { _ = conn.CloseWithError(0, "") }()
 	msg := make([]byte, floorBytes)
 	return timedWithPause(ctx, n, rest, func() error {
 		s, err := send(ctx, conn, msg)

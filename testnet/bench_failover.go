@@ -81,7 +81,7 @@ func (w *Network) survivorDesk(ctx context.Context, dies *Node) (*hotline.Statem
 	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine,
 		To: []hotline.Party{w.Parties[1].Code}, Body: &hotline.Note{Text: "The leader ends."}})
 	if err == nil {
-		_, err = o.desk(ctx) // connects
+		_, err = o.desk(ctx) // the first request opens the connection
 	}
 	return st, o, err
 }
@@ -92,7 +92,7 @@ type hedgedSubmit struct {
 	desk  *Officer
 	st    *hotline.Statement
 	began time.Time
-	done  chan time.Duration // the first answer
+	done  chan time.Duration // receives the time until the first answer
 	wg    sync.WaitGroup
 }
 
@@ -104,7 +104,7 @@ func (h *hedgedSubmit) ask(ctx context.Context) time.Duration {
 	took := time.Since(h.began)
 	select {
 	case h.done <- took:
-	default: // another request was first
+	default: // another request was answered first
 	}
 	return took
 }

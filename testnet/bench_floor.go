@@ -189,7 +189,7 @@ func (b *bench) udpTrips(ctx context.Context, n int) ([]float64, error) {
 		return nil, err
 	}
 	var wg sync.WaitGroup
-	wg.Go(func() { // ends when far is closed
+	wg.Go(func() { // the goroutine ends when the echoing socket is closed
 		buf := make([]byte, floorBytes)
 		for {
 			got, from, err := far.ReadFromUDP(buf)
@@ -208,7 +208,8 @@ func (b *bench) udpTrips(ctx context.Context, n int) ([]float64, error) {
 	defer near.Close()
 	buf := make([]byte, floorBytes)
 	return timed(ctx, n, func() error {
-		_ = near.SetDeadline(time.Now().Add(waitLimit)) // fails only when closed
+		// setting a deadline fails only on a closed socket
+		_ = near.SetDeadline(time.Now().Add(waitLimit))
 		if _, err := near.Write(buf); err != nil {
 			return err
 		}

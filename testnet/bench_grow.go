@@ -32,7 +32,7 @@ type logGrower struct {
 	store  *store.Store
 	member *replica.Member
 	last   hotline.ID // the newest statement
-	made   uint64     // number of ladders
+	made   uint64     // number of ladders made so far
 	at     hotline.Time
 }
 
@@ -155,7 +155,7 @@ func (g *logGrower) stamp(c *ledger.Command) {
 		g.at = t
 	}
 	c.Time, c.Seed = g.at, make([]byte, 32)
-	_, _ = rand.Read(c.Seed) // never fails on this platform
+	_, _ = rand.Read(c.Seed) // crypto/rand.Read never returns an error
 	g.store.View(func(s *ledger.State) {
 		if s.Self() != "" && s.NeedsReadings(c.Time) {
 			c.Readings = []hotline.Reading{{Node: g.node.Name, Time: c.Time}}

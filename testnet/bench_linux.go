@@ -13,7 +13,7 @@ import (
 // usage is the resource usage of one process since it started, from proc(5).
 type usage struct {
 	processor time.Duration // of all its threads, in user and kernel mode
-	resident  int64         // bytes of memory, now
+	resident  int64         // current resident memory, in bytes
 	peak      int64         // highest memory so far, in bytes
 	read      int64         // bytes read from files and pipes
 	wrote     int64         // bytes written to files, pipes and terminals

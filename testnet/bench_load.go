@@ -20,11 +20,11 @@ var benchPosts = []string{"O1", "R1", "L1", "L2", "A1", "T1"}
 // benchLoad sends statements from one party to another and follows them until they are settled.
 type benchLoad struct {
 	from, to *Party
-	leader   *Node      // of from; it takes all requests
-	far      *Node      // leader of to
-	desks    []*Officer // at leader
-	answers  []*Officer // liaison officers of to, at far
-	ears     *Officer   // watches for events at leader
+	leader   *Node      // leader of the sending party; it takes all requests
+	far      *Node      // leader of the receiving party
+	desks    []*Officer // officers connected to the sending party's leader
+	answers  []*Officer // liaison officers connected to the receiving party's leader
+	ears     *Officer   // the officer who watches for events at the sending party's leader
 	deaf     context.CancelFunc
 	wg       sync.WaitGroup
 
@@ -85,7 +85,7 @@ func (l *benchLoad) markSettled(id hotline.ID) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if c := l.waiting[id]; c != nil {
-		c <- at // the channel has room for one
+		c <- at // the channel is buffered, so this never blocks
 		delete(l.waiting, id)
 	}
 }
@@ -259,10 +259,11 @@ var benchRoles = []string{"sender's leader", "sender's followers", "receiver's l
 
 // resourceUse is the resource usage per statement.
 type resourceUse struct {
-	processor            map[string]float64 // us, by role
-	all                  float64            // us, of all nodes
-	wire, wrote, dirtied float64            // bytes
-	peak                 float64            // MiB, of the largest node so far
+	processor map[string]float64 // CPU time in microseconds, by node role
+	all       float64            // CPU time of all nodes, in microseconds
+	// bytes sent on the network, written, and dirtied on disk
+	wire, wrote, dirtied float64
+	peak                 float64 // highest memory use of any node so far, in MiB
 }
 
 // measureUsage runs f and returns the network's use of the machine, divided by n statements.
@@ -343,7 +344,7 @@ func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor 
 			if err != nil {
 				return err
 			}
-			if i == 0 { // the first load only fills the caches
+			if i == 0 { // the first round only warms the caches
 				list = list[:max(1, len(list)/8)]
 			}
 			var passed []latencies

@@ -69,7 +69,7 @@ func (a *syntheticLog) size() uint64 { return a.log.Size() + uint64(len(a.batch)
 
 func (a *syntheticLog) add(t hotline.EntryType, peer *Party, content any) {
 	var salt [16]byte
-	_, _ = rand.Read(salt[:]) // never fails on this platform
+	_, _ = rand.Read(salt[:]) // crypto/rand.Read never returns an error
 	a.at += a.step
 	raw, err := hotline.EncodeEntry(t, a.at, salt, hotline.PairScope(a.self.Code, peer.Code), hotline.Outside, content)
 	a.check(err)
@@ -183,7 +183,7 @@ func (a *syntheticLog) fill(ctx context.Context,
 type agedLog struct {
 	oldest    hotline.ID    // a real statement at the start of the log
 	yesterday string        // directory with the log as it was a day before
-	indexing  time.Duration // to build the index from nothing
+	indexing  time.Duration // time taken to build the index from scratch
 }
 
 // withStore calls f with the store of a stopped node.

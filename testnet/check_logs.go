@@ -18,7 +18,7 @@ type Logged struct {
 	Index   uint64
 	Raw     []byte
 	Entry   *hotline.Entry
-	Content any // as hotline.DecodeEntry gives it
+	Content any // the entry's content, as hotline.DecodeEntry returns it
 	// Statement is the sent or received statement; nil: the entry holds none.
 	Statement *hotline.Statement
 }

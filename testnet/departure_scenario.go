@@ -23,8 +23,8 @@ type departureScenario struct {
 	departure  string
 	xa, xb, xc *Party
 	heard      map[hotline.Party]*Watch // events seen by each party's auditor
-	alert      *hotline.Statement       // of XB to both others
-	inCase     hotline.CaseID           // that XB opens
+	alert      *hotline.Statement       // XB's alert to both other parties
+	inCase     hotline.CaseID           // the case that XB opens
 }
 
 // playDeparture plays the departure scenario.

@@ -19,8 +19,8 @@ import (
 // XC are honest.
 type Departure struct {
 	Name string
-	By   hotline.Party // "": XB
-	Did  string        // the departure in words
+	By   hotline.Party // the party that breaks the protocol; empty means XB
+	Did  string        // describes how the party breaks the protocol
 	// Proof names the signatures that prove the departure.
 	Proof string
 	// Others lists the audit codes expected from the exports of XA and XC alone; it may be empty.
@@ -70,7 +70,7 @@ var Control = Departure{Name: "control", Did: "keeps to the protocol, as XA and 
 // DepartureRun holds the options of a run in which one party breaks the protocol.
 type DepartureRun struct {
 	Dir     string               // directory of the network; must be empty or not exist
-	Program string               // of BuildDeparting
+	Program string               // path of the program that BuildDeparting built
 	Tell    func(string, ...any) // takes a line for each observation; must not be nil
 }
 

@@ -16,24 +16,25 @@ type Owed struct {
 	Case     *hotline.CaseID
 	Opened   hotline.Time
 	Deadline hotline.Time
-	Closed   hotline.Time // 0: still open when the log ends
+	Closed   hotline.Time // when the duty closed; 0 if it is open at the end of the log
 
-	rungs []uint64 // permille of the term
+	rungs []uint64 // when each rung is due, in thousandths of the duty's term
 }
 
 // DutyBook is an independent model of the duties in one log, against which the ledger is checked.
 type DutyBook struct {
-	All []*Owed      // in the order in which they were opened
-	End hotline.Time // of the log
+	All []*Owed      // all duties, in the order in which they were opened
+	End hotline.Time // time at which the log ends
 
 	self             hotline.Party
 	open             []*Owed
 	conventions      []*hotline.SignedConvention
 	owing, receiving []uint64 // permille of the rungs of the ladder in force
 	known            map[hotline.ID]*hotline.Header
-	acknowledged     map[addresseeCopy]bool // own statements, by addressee
-	cases            map[hotline.CaseID]*caseHistory
-	retracted        map[hotline.CaseID]bool // cases with a retraction
+	// which addressees have acknowledged which of our statements
+	acknowledged map[addresseeCopy]bool
+	cases        map[hotline.CaseID]*caseHistory
+	retracted    map[hotline.CaseID]bool // cases with a retraction
 }
 
 // caseHistory holds the statements of a case that affect duties.

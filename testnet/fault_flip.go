@@ -22,7 +22,7 @@ import (
 // every kind of file exists.
 const (
 	flipTexts    = 320
-	flipSnapshot = 64 // commands
+	flipSnapshot = 64 // commands between two snapshots
 	flipAsked    = 4  // receipts requested again after each flip
 )
 
@@ -100,7 +100,7 @@ func (f *flipTrial) saveLogs(ctx context.Context) (err error) {
 
 // flip is one flipped bit.
 type flip struct {
-	file string // below the data of the node
+	file string // path under the node's data directory
 	kind string
 	at   int
 	bit  int

@@ -23,7 +23,8 @@ type step struct {
 	party func(*trial) *Party
 	// before waits for the cause of the step; nil: no cause.
 	before func(*matrixCase, context.Context) error
-	do     func(*matrixCase, context.Context) error // nil: the step happens by itself
+	// performs the step; nil if it happens by itself
+	do func(*matrixCase, context.Context) error
 }
 
 func ofXA(x *trial) *Party { return x.xa }
@@ -109,13 +110,13 @@ func tryMatrix(ctx context.Context, x *trial, round int) error {
 // matrixCase is one case being played through the fault matrix.
 type matrixCase struct {
 	*trial
-	at     int // step with the fault
+	at     int // index of the step at which the fault is injected
 	blow   *faultKind
 	victim *Node
 	silent bool // no officer answers the alert
 
-	heard                  *Watch // at a node of XB without the fault
-	heardA                 *Watch // at a node of XA without the fault
+	heard                  *Watch // watches events at a healthy node of XB
+	heardA                 *Watch // watches events at a healthy node of XA
 	id                     hotline.CaseID
 	detected               hotline.Time
 	assessment, alert, ack *hotline.Statement
@@ -174,7 +175,7 @@ func (m *matrixCase) injectFault(ctx context.Context, s *step) (over chan error,
 	}
 	lasts := blowMin + time.Duration(m.chance.Int64N(int64(blowMax-blowMin)))
 	over = make(chan error, 1)
-	go func() { // the caller waits for over
+	go func() { // the caller waits for this goroutine
 		sleep.For(ctx, lasts)
 		over <- m.blow.end(ctx, m.trial, m.victim)
 	}()

@@ -67,7 +67,7 @@ func (x *trial) timeAlertWithKill(ctx context.Context, kill time.Duration) (took
 	defer end()
 	killed := make(chan error, 1)
 	submission := time.Now().Add(max(0, -kill))
-	go func() { // awaited below
+	go func() { // this goroutine is awaited below
 		sleep.For(ctx, time.Until(submission.Add(kill)))
 		killed <- leader.Kill()
 	}()

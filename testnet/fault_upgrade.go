@@ -141,7 +141,7 @@ func (x *trial) checkCaughtUp(ctx context.Context, n *Node) error {
 // underTraffic submits one alert after the other while act runs, and returns when both have ended.
 func (x *trial) underTraffic(ctx context.Context, act func() error) error {
 	stop, sent := make(chan struct{}), make(chan error, 1)
-	go func() { // ends soon after stop; awaited below
+	go func() { // this goroutine ends soon after being stopped, and is awaited below
 		for {
 			select {
 			case <-stop:

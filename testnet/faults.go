@@ -19,12 +19,12 @@ import (
 type Fault struct {
 	Name    string
 	Promise string
-	Rounds  int // rounds of a full run
+	Rounds  int // number of rounds in a full run
 	// Needs returns the missing requirement of this machine, or nil.
 	Needs func() error
 
-	direct bool                 // without relays between the nodes
-	tune   func(*config.Config) // nil: the configuration of every testnet
+	direct bool                 // connect the nodes directly, without relays
+	tune   func(*config.Config) // adjusts the nodes' configuration; nil keeps the default
 	run    func(context.Context, *trial) error
 }
 
@@ -115,7 +115,7 @@ type trial struct {
 	w       *Network
 	xa, xb  *Party
 	chance  *rand.Rand
-	alerts  []hotline.ID    // tendered by XA to XB
+	alerts  []hotline.ID    // ids of the alerts that XA tendered to XB
 	took    []time.Duration // times from the end of a fault until all nodes were healthy
 	commits []time.Duration // times from a fault until the group committed again
 	undo    []func() error  // functions that undo changes to the machine

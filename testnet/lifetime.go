@@ -21,7 +21,7 @@ import (
 // is set.
 type Lifetime struct {
 	Dir  string   // for everything of the run; must be empty or not exist
-	Only []string // names of the jobs to play; nil: all
+	Only []string // names of the jobs to run; nil means all
 }
 
 // lifetimeJob is one runbook procedure. It starts and ends with a ready network, and depends on no
@@ -111,10 +111,10 @@ type lifetimeRun struct {
 	transcript *os.File
 	daemons    *lifelines
 	pager      *pageInbox
-	disk       *disk // nil until one is mounted
+	disk       *disk // the test disk; nil until one is mounted
 
 	xa        []string // XA's nodes, oldest first
-	replaced  int      // how many of them were replaced
+	replaced  int      // how many of XA's nodes were replaced
 	directory int      // the number of XA's newest directory
 	oldLogs   []string // exports of closed generations
 	unplayed  string   // the skipped steps, for the final line of output

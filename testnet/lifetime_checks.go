@@ -39,7 +39,7 @@ func newPageInbox() (*pageInbox, error) {
 	p := &pageInbox{url: "http://" + listener.Addr().String(),
 		secret: "whsec_" + base64.StdEncoding.EncodeToString([]byte(rand.Text()))}
 	p.server = &http.Server{Handler: p, ReadTimeout: waitLimit}
-	go p.server.Serve(listener) // ends when the server is closed
+	go p.server.Serve(listener) // the goroutine ends when the server is closed
 	return p, nil
 }
 

@@ -38,7 +38,7 @@ func homeOf(name string) string   { return filepath.Join("desks", name) }
 type programCall struct {
 	life    *lifetimeRun
 	where   string
-	line    string // as the run prints it
+	line    string // the command line as the run prints it
 	program string
 	args    []string
 	input   string

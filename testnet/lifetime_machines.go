@@ -32,7 +32,7 @@ func (l *lifetimeRun) moveMachine() {
 
 	oldest, other, newest := l.xa[0], l.xa[1], l.xa[2]
 	l.stop(oldest)
-	l.flash("XA-O1") // now oldest lacks entries
+	l.flash("XA-O1") // this alert leaves the oldest copy of the log behind
 	l.kill(other)
 	l.start(oldest)
 	if by := l.answerWarning(l.warn("XB", "XA"), "XA-O1"); by != newest {

@@ -80,14 +80,14 @@ type Options struct {
 type Network struct {
 	Dir       string
 	Parties   []*Party
-	Offline   *Party // keeps no log; nil: there is none
+	Offline   *Party // the party without a log; nil if there is none
 	Documents *ceremony.Documents
 
 	passphraseFile string
 	sensor         bool
 	program        []string
 	tune           func(*config.Config)
-	relays         *relays // nil: none
+	relays         *relays // relays between the nodes; nil if they connect directly
 	spawner        *spawner
 	failed         chan error // the first process that exited unexpectedly
 	closing        sync.Once
@@ -549,7 +549,7 @@ func (w *Network) whileUp(ctx context.Context, f func(ctx context.Context) error
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	done := make(chan error, 1)
-	go func() { done <- f(ctx) }() // awaited below
+	go func() { done <- f(ctx) }() // this goroutine is awaited below
 	select {
 	case err := <-done:
 		select {

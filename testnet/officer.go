@@ -20,10 +20,10 @@ import (
 // Officer is one officer of a party with key and documents, as on their own machine. Every act goes
 // through the desk protocol to any node of the officer's group.
 type Officer struct {
-	Name  string // role name, XA-L1
+	Name  string // the officer's role name, such as XA-L1
 	Role  hotline.Role
 	Party *Party
-	Home  string // for hotline --home
+	Home  string // the directory to pass to hotline --home
 
 	key       *keys.Private
 	documents *ceremony.Documents
@@ -147,13 +147,13 @@ type Letter struct {
 	Detected   hotline.Time
 	Assessed   hotline.Time
 	Verdict    hotline.Verdict
-	Answers    []bool // of an assessment
+	Answers    []bool // answers to the decision questions of an assessment
 	Notify     []hotline.Party
-	With       *Officer // second signer; nil: none
+	With       *Officer // the second signer; nil if there is none
 	Body       hotline.Body
 
 	Disposition hotline.Disposition
-	Issued      hotline.Time // 0: now
+	Issued      hotline.Time // time of issue; 0 means now
 }
 
 // Sign makes the ACTUAL statement of a letter, seals its body to every reader, and signs it. With a
@@ -447,7 +447,7 @@ func (w *Network) whyNotReady(p *Party, s *desk.StatusView) error {
 	}
 	for _, peer := range s.Peers {
 		if w.Offline != nil && peer.Party == w.Offline.Code {
-			continue // it has no line
+			continue // there is no line to this party
 		}
 		if peer.Directory == 0 || peer.Link != desk.LinkUp {
 			return fmt.Errorf("its line to %s is %s", peer.Party, peer.Link)

@@ -14,7 +14,7 @@ import (
 
 // edit is a patch to one source file, applied through a build overlay and never to the repository.
 type edit struct {
-	file string // below the module, with slashes
+	file string // slash-separated path relative to the module root
 	old  string // text that the file holds exactly once; empty: new is a whole new file
 	new  string
 }

@@ -26,7 +26,7 @@ import (
 // Node is one node of a party: a process that can be started, stopped, killed and frozen.
 type Node struct {
 	Name string
-	Addr string // IP:port, as the directory has it
+	Addr string // the node's IP:port, as listed in the directory
 	Log  string // file to which the process writes its log
 
 	party   *Party
@@ -34,7 +34,7 @@ type Node struct {
 	dir     string
 	listen  string // IP:port of the process; differs from Addr if it is behind a relay
 	config  string
-	program []string // replaces the network's program; nil: no replacement
+	program []string // runs instead of the network's program, unless nil
 	env     []string // added to this process's environment
 
 	mu      sync.Mutex // guards running

@@ -134,7 +134,7 @@ func (r *dossierFlags) printSummary(w io.Writer, sum *audit.Dossier) error {
 // rebuildArgs returns the arguments that would make the checked dossier again.
 func (r *dossierFlags) rebuildArgs() string {
 	var words []string
-	exports, _ := fs.Glob(os.DirFS(r.check), "exports/*") // the pattern is constant and valid
+	exports, _ := fs.Glob(os.DirFS(r.check), "exports/*") // Glob fails only for a bad pattern
 	for _, name := range exports {
 		words = append(words, strict.Shell(filepath.Join(r.check, name)))
 	}

@@ -46,7 +46,7 @@ func writeEverything(out io.Writer, r *audit.Report) error {
 		{"cross", r.WriteCrossJSON},
 		{"stats", figures.WriteJSON},
 	} {
-		// an error stays in w until Flush
+		// Flush reports any write error
 		fmt.Fprintf(w, "%s%q: ", map[bool]string{true: "{\n", false: ","}[i == 0], part.name)
 		if err := part.write(w); err != nil {
 			return err

@@ -15,7 +15,7 @@ import (
 type auditFlags struct {
 	pin, temp, proofs string
 	workers           int
-	archives          []string // of parties without a log, as XD=DIR
+	archives          []string // archive directories of parties without a log, as XD=DIR
 	cross             bool     // look up each statement between two parties in both logs
 }
 

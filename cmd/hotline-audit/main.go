@@ -23,7 +23,7 @@ import (
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	audit.TuneMemory() // safe here, because this process does nothing else
+	audit.TuneMemory() // process-wide memory settings are safe: this process only audits
 	code := run(ctx, os.Args[1:], os.Stdout, os.Stderr)
 	stop()
 	os.Exit(code)
@@ -53,7 +53,7 @@ func newRootCmd(code *int) *cobra.Command {
 		Version:            version(),
 		SilenceUsage:       true,
 		SilenceErrors:      true,
-		DisableSuggestions: true, // an error is one line
+		DisableSuggestions: true, // keeps each error message to one line
 	}
 	root.SetVersionTemplate("{{.Version}}\n")
 	root.AddCommand(newReplayCmd(code), newVersionCmd())
@@ -120,7 +120,7 @@ func (b *progressBar) show(done, total uint64) {
 
 func (b *progressBar) clear() {
 	if b.p != nil {
-		_ = b.p.Clear() // nor must an error in clearing it
+		_ = b.p.Clear() // failing to clear the progress bar must not stop the audit
 	}
 }
 

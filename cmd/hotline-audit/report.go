@@ -63,7 +63,7 @@ func languages() string { return strings.Join(hotline.Strings(codebook.Languages
 // writeFile writes a file with access for its owner only. The file appears under its name only when
 // it is complete.
 func writeFile(name string, write func(io.Writer) error) (err error) {
-	f, err := os.CreateTemp(filepath.Dir(name), ".hotline-audit-") // mode 0600
+	f, err := os.CreateTemp(filepath.Dir(name), ".hotline-audit-")
 	if err != nil {
 		return fmt.Errorf("report: %w", err)
 	}

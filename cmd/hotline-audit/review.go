@@ -173,7 +173,8 @@ func readLimited(name string, limit int64) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	return io.ReadAll(io.LimitReader(f, limit+1)) // strict.Read refuses more than limit
+	// the extra byte lets strict.Read detect an oversized file
+	return io.ReadAll(io.LimitReader(f, limit+1))
 }
 
 // write prints the review in the chosen form.

@@ -42,7 +42,7 @@ func newConsoleCmd(a *app) *cobra.Command {
 		ctx, stop := commandContext(cmd)
 		defer stop()
 		warn := func(err error) { fmt.Fprint(a.err, hotline.ErrorLine("hotline", officer.Explain(err).Error())) }
-		// without Keep: the key stays in this process
+		// Keep is unset, so no agent gets the officer's key
 		o := officer.Options{Home: a.home, Ask: a.secret, Now: a.now, Warn: warn, Later: true}
 		if f := cmd.Flags().Lookup("passphrase"); f != nil && f.Changed {
 			o.Passphrase = a.passphrase

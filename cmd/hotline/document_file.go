@@ -20,7 +20,7 @@ type documentView struct {
 	Kind  string `json:"kind"`
 	Draft bool   `json:"draft"`
 	Hash  string `json:"hash"`
-	// parties with a signature; verify checks the signatures
+	// parties that have signed; the signatures are not verified here
 	Signed  []string       `json:"signed,omitempty"`
 	Missing []string       `json:"missing,omitempty"` // parties that have not signed
 	Content map[string]any `json:"content"`

@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Error codes of the drill commands.
 const (
 	// the exercise is not announced, or a party has not acknowledged the announcement
 	codeConsent  hotline.Code = "consent"

@@ -84,7 +84,7 @@ func (s *session) subscribe(ctx context.Context) (heard <-chan struct{}, stop fu
 			case ring <- struct{}{}:
 			default:
 			}
-		}, func(error) {}) // errors are ignored because the player also polls
+		}, func(error) {}) // watch errors are ignored because the drill player also polls
 	})
 	return ring, func() {
 		cancel()

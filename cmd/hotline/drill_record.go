@@ -151,7 +151,8 @@ func (o *drillRecord) unreadStatements(ctx context.Context) (list []desk.InboxIt
 		if it.Status == hotline.Exercise && it.Code == "" {
 			list = append(list, *it)
 		}
-		return o.in == nil || it.ID != o.in.ID, nil // the case begins with that statement
+		// stop reading at the statement that opened the case
+		return o.in == nil || it.ID != o.in.ID, nil
 	})
 	slices.Reverse(list)
 	return list, err

@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// Exit codes of the program.
 const (
 	exitOK          = 0
 	exitRefused     = 1

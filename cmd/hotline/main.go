@@ -31,15 +31,15 @@ type app struct {
 	brought [][]byte // documents being imported, for officer.Options.Brought
 
 	in         io.Reader
-	lines      *bufio.Reader // buffers in; created at the first prompt
+	lines      *bufio.Reader // buffered standard input, created at the first prompt
 	out        io.Writer
 	err        io.Writer
 	now        func() time.Time
 	secret     func(label string) ([]byte, error) // prompts for a passphrase with echo off
-	json       bool                               // --json
-	home       string                             // --home
-	lang       string                             // --lang
-	passphrase string                             // --passphrase
+	json       bool
+	home       string
+	lang       string
+	passphrase string
 }
 
 func main() { os.Exit(run(os.Args[1:])) }
@@ -103,7 +103,7 @@ func newRoot() *cobra.Command {
 	flags.StringVar(&a.lang, "lang", cmp.Or(os.Getenv(languageVariable), string(codebook.English)),
 		"language in which codes are shown: "+languageList()+
 			"; hotline codebook says whether a native legal reader has confirmed it")
-	// likewise
+	// the help names the environment variable instead of its value
 	flags.Lookup("lang").DefValue = "$" + languageVariable + ", or en"
 	root.PersistentPreRunE = func(*cobra.Command, []string) error { return a.checkLanguage() }
 	flags.StringVar(&a.passphrase, "passphrase", "prompt",

@@ -45,7 +45,7 @@ func normalizerFor(option string) func(string) (string, error) {
 		return func(s string) (string, error) {
 			p, err := strict.Network(s)
 			if err != nil {
-				return s, nil // the command refuses it
+				return s, nil // the command itself reports the invalid network
 			}
 			return p.String(), nil
 		}

@@ -15,8 +15,8 @@ const previousHelp = "With --previous only new entries are fetched. The others c
 
 // previousLog is an earlier backup or full export, whose entries need not be fetched again.
 type previousLog struct {
-	dir    string // empty if --previous was not given
-	reused uint64 // number of entries taken from dir
+	dir    string // the earlier export given with --previous, if any
+	reused uint64 // number of entries reused from the earlier export
 }
 
 func previousFlag(cmd *cobra.Command) *previousLog {

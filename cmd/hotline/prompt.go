@@ -124,7 +124,7 @@ func (a *app) readLineOr(question string, ended error) (string, error) {
 // long lines silently, so it asks again if the line reaches maxAnswer.
 func (a *app) readLine(question string) (string, error) {
 	if a.lines == nil {
-		// shared by all prompts, because it reads ahead
+		// all prompts share one reader, because it reads ahead
 		a.lines = bufio.NewReaderSize(a.in, maxAnswer)
 	}
 	read := func() ([]byte, error) {

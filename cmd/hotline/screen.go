@@ -28,11 +28,11 @@ import (
 type panel uint8
 
 const (
-	panelAlarm  panel = iota // the selected statement and the latest events
-	panelSign                // the statement that Enter signs
-	panelUnlock              // the passphrase prompt, after the key was locked
-	panelPages               // the whole case, or the help
-	panelLeave               // the prompt to confirm quitting
+	panelAlarm  panel = iota // this panel shows the selected statement and the latest events
+	panelSign                // this panel shows the statement that Enter will sign
+	panelUnlock              // this panel asks for the passphrase of a locked key
+	panelPages               // this panel shows the whole case, or the help
+	panelLeave               // this panel asks whether to quit
 )
 
 const (
@@ -59,11 +59,11 @@ type screen struct {
 	chosen *selection
 	// the acknowledgement or detection that panelSign and panelUnlock will sign
 	pending    *officer.Message
-	pass       []byte   // typed so far in panelUnlock
-	pages      []string // lines of panelPages
-	from       int      // first shown line of pages
+	pass       []byte   // the passphrase typed so far
+	pages      []string // lines of the scrolling panel that shows a case or the help
+	from       int      // index of the first visible line of the scrolling panel
 	lastResult string   // result of the officer's last action
-	newest     []string // events, the newest last
+	newest     []string // recent events for display, the newest last
 
 	readers []string // who will be able to read the pending statement
 	// statements to acknowledge together; if not nil, signed instead of the pending statement
@@ -119,7 +119,7 @@ func firstKey(typed string) string {
 func (s *screen) close() {
 	s.stop()
 	if s.tty.SetReadDeadline(time.Unix(1, 0)) == nil {
-		// otherwise the reader ends with the process
+		// otherwise the keyboard reader ends with the process
 		s.wait.Wait()
 	}
 	_ = s.tty.Close()
@@ -188,7 +188,7 @@ func (s *screen) selectStatement(ctx context.Context, i int) {
 // handleInput handles keyboard input. It returns false if the officer quits.
 func (s *screen) handleInput(ctx context.Context, typed string) bool {
 	key := firstKey(typed)
-	if key == "\x03" { // Ctrl-C
+	if key == "\x03" {
 		return false
 	}
 	switch s.panel {

@@ -51,12 +51,12 @@ func newWatchCmd(a *app) *cobra.Command {
 // watch is the state of hotline watch. One goroutine receives events; run does everything else.
 type watch struct {
 	*session
-	tick   <-chan time.Time // once a second
+	tick   <-chan time.Time // ticks once a second
 	screen *screen          // nil in line mode, which prints one line per event
 
-	open  []desk.DutyView // the first duty of each of rows
+	open  []desk.DutyView // the first duty of each row of waiting statements
 	rows  []desk.DutyRow  // statements awaiting our acknowledgement, most urgent first
-	count uint64          // number of statements in rows
+	count uint64          // total number of statements awaiting our acknowledgement
 	stale bool            // an aggregated row has changed since the last refresh
 	drift hotline.Time    // the group's time minus this machine's
 	rang  time.Time
@@ -125,7 +125,8 @@ func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 	w.lost = nil
 	folded := w.inFlood(e)
 	if w.json {
-		if err := json.NewEncoder(w.out).Encode(view.Plain(e)); err != nil { // one event a line
+		if err := json.NewEncoder(w.out).Encode(view.Plain(e)); err != nil {
+			// print one JSON event per line
 			w.printLine("%v", err)
 		}
 	} else if w.screen == nil {
@@ -209,7 +210,8 @@ func (w *watch) printFacts(ctx context.Context, e *desk.Event) {
 // ringIfDue rings the bell once a minute while a statement awaits acknowledgement, and in
 // full-screen mode also while the event stream is down.
 func (w *watch) ringIfDue() {
-	silent := w.screen != nil && w.lost != nil // no alarm can arrive
+	// without a connection to the group, no alarm can arrive
+	silent := w.screen != nil && w.lost != nil
 	if len(w.open) == 0 && !silent || w.Now().Sub(w.rang) < ringEvery {
 		return
 	}

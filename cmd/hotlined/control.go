@@ -51,13 +51,14 @@ func serveControl(data string, n *node.Node) (stop func(), err error) {
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /ready", func(w http.ResponseWriter, _ *http.Request) {
-		_ = json.NewEncoder(w).Encode(n.Ready()) // fails only if the client has disconnected
+		// writing fails only if the client has disconnected
+		_ = json.NewEncoder(w).Encode(n.Ready())
 	})
 	mux.Handle("POST /import", serveImport(n))
 	stopServer := serve(l, http.MaxBytesHandler(mux, maxControlBytes))
 	return func() {
 		stopServer()
-		_ = os.Remove(path) // the next start removes it otherwise
+		_ = os.Remove(path) // if removal fails, the next start removes the file
 	}, nil
 }
 

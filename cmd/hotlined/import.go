@@ -103,7 +103,7 @@ func importAll(ctx context.Context, cfg *config.Config, route string, paths []st
 			return results, &failure{exitStopped, err}
 		}
 		r.File = f.Path
-		// the node has refused any other kind
+		// the node has already refused anything but a document
 		r.Document, _ = ceremony.DocumentName(f.Statement.Raw)
 		results = append(results, r)
 	}
@@ -165,7 +165,7 @@ func serveImport(n *node.Node) http.HandlerFunc {
 		} else if err != nil {
 			r.Outcome, r.Why = outcomeRefused, err.Error()
 		}
-		_ = json.NewEncoder(w).Encode(r) // fails only if the client has disconnected
+		_ = json.NewEncoder(w).Encode(r) // writing fails only if the client has disconnected
 	}
 }
 

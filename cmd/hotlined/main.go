@@ -36,7 +36,7 @@ import (
 const (
 	exitOK      = 0
 	exitStopped = 1 // the process had to stop, and the log says why; or the party is not ready
-	exitUsage   = 2 // configuration, documents or keys have a fault
+	exitUsage   = 2 // the configuration, documents or keys are invalid
 )
 
 // failure carries an exit code to main.
@@ -222,7 +222,7 @@ func passphrase(source string) ([]byte, error) {
 
 func logger(c config.Log) *slog.Logger {
 	var level slog.Level
-	_ = level.UnmarshalText([]byte(c.Level)) // config.Load has checked it
+	_ = level.UnmarshalText([]byte(c.Level)) // config.Load has validated the log level
 	opt := &slog.HandlerOptions{Level: level}
 	if c.Format == "json" {
 		return slog.New(slog.NewJSONHandler(os.Stderr, opt))
@@ -258,7 +258,8 @@ func run(path string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	log.Info("node is up", "party", cfg.Party, "node", cfg.Node, "listen", cfg.Listen)
-	_, _ = daemon.SdNotify(false, daemon.SdNotifyReady) // fails outside systemd
+	// notifying fails harmlessly outside systemd
+	_, _ = daemon.SdNotify(false, daemon.SdNotifyReady)
 	watchdog(ctx, n, log)
 	log.Info("stopping; leadership is handed over")
 	_, _ = daemon.SdNotify(false, daemon.SdNotifyStopping)
@@ -333,7 +334,7 @@ func serveHTTP(addr string, n *node.Node) (stop func(), err error) {
 func serve(l net.Listener, h http.Handler) (stop func()) {
 	s := &http.Server{Handler: h, ReadHeaderTimeout: 5 * time.Second}
 	done := make(chan struct{})
-	go func() { // ends with stop
+	go func() { // stop ends this goroutine
 		defer close(done)
 		_ = s.Serve(l)
 	}()

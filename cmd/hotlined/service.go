@@ -38,7 +38,8 @@ type owner struct{ uid, gid int }
 // uses that of the machine's only node.
 func (l layout) load(path string) (*config.Config, string, error) {
 	if path == l.config && fileMissing(path) {
-		nodes, _ := os.ReadDir(filepath.Dir(path)) // without any, Load names the missing file
+		// if no node is found, config.Load reports the missing file
+		nodes, _ := os.ReadDir(filepath.Dir(path))
 		var found []string
 		for _, e := range nodes {
 			file := filepath.Join(filepath.Dir(path), e.Name(), filepath.Base(path))
@@ -139,7 +140,7 @@ func (l layout) writeData(cfg *config.Config, write func(*config.Config) error) 
 	if os.Geteuid() != 0 || o.uid == 0 {
 		return write(cfg)
 	}
-	made := filepath.Clean(cfg.Data) // the topmost directory that write may make
+	made := filepath.Clean(cfg.Data) // the topmost data directory that may have to be created
 	for fileMissing(filepath.Dir(made)) {
 		made = filepath.Dir(made)
 	}

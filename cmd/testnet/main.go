@@ -27,7 +27,6 @@ import (
 	"example.org/hotline/testnet"
 )
 
-// Exit codes.
 const (
 	exitFailed = 1 // the network did not behave as the demonstration expects
 	exitUsage  = 2

@@ -85,7 +85,7 @@ func neutral() *extended {
 type builder struct {
 	table *table
 	rows  int
-	next  *extended // 256^rows·P
+	next  *extended // the point P multiplied by 256^rows
 }
 
 func builderOf(p *edwards25519.Point) *builder {
@@ -113,7 +113,7 @@ func (b *builder) addRow() bool {
 	}
 	to := &b.table[b.rows]
 	batchToAffine(to, &row)
-	p.add(&to[127], false) // 128 + 128 times the base
+	p.add(&to[127], false) // 256 times the base is 128 times the base, doubled
 	b.next = p
 	b.rows++
 	return b.rows == len(b.table)
@@ -129,7 +129,7 @@ func (b *builder) complete() *table {
 // batchToAffine converts a row to affine points with one inversion instead of 128: it inverts the
 // product of all z, and divides the later z off one by one.
 func batchToAffine(to *[128]affine, row *[128]extended) {
-	var before [128]field.Element // product of the z of all earlier points
+	var before [128]field.Element // product of the z coordinates of all earlier points
 	var all field.Element
 	all.One()
 	for j := range row {

@@ -35,15 +35,15 @@ const (
 var cache = struct {
 	sync.RWMutex
 	tables   map[string]*table
-	counts   map[string]*keyUsage // of keys without a finished table
-	building map[string]*keyUsage // the counts with an unfinished table
+	counts   map[string]*keyUsage // usage counts of keys without a finished table
+	building map[string]*keyUsage // keys whose precomputed table is still being built
 	waited   int                  // total uses by keys that were waiting for a builder slot
 }{tables: map[string]*table{}, counts: map[string]*keyUsage{}, building: map[string]*keyUsage{}}
 
 // keyUsage tracks how often one key is used, and its table while that is being built.
 type keyUsage struct {
 	uses    int
-	builder *builder // nil before enoughUses
+	builder *builder // nil until the key has been used often enough to earn a table
 	last    int      // cache.waited at the last use of builder
 }
 

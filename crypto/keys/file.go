@@ -105,7 +105,7 @@ type header struct {
 	_       struct{} `cbor:",toarray"`
 	Format  string
 	Purpose string
-	Public  []byte // Public.Bytes or SealingPublic.Bytes
+	Public  []byte // the public key, encoded by Public.Bytes or SealingPublic.Bytes
 	Cost    costArray
 	Salt    []byte
 	Nonce   []byte

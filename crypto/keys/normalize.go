@@ -26,7 +26,8 @@ func normalizePassphrase(pass []byte) []byte {
 			break
 		}
 	}
-	if pass = bytes.Trim(pass, "\r\n"); !utf8.Valid(pass) { // the editor saved in Latin-1
+	if pass = bytes.Trim(pass, "\r\n"); !utf8.Valid(pass) {
+		// assume that an editor saved the passphrase in Latin-1
 		letters := make([]rune, len(pass))
 		for i, b := range pass {
 			letters[i] = rune(b)

@@ -39,7 +39,7 @@ type Private struct {
 // Generate makes a key from the system's randomness.
 func Generate(alg Algorithm) (*Private, error) {
 	var seed [SeedSize]byte
-	rand.Read(seed[:]) // never fails: the runtime ends the process instead
+	rand.Read(seed[:]) // crypto/rand.Read never returns an error
 	return FromSeed(alg, seed)
 }
 
@@ -94,7 +94,7 @@ func es256FromSeed(seed [SeedSize]byte) (*ecdsa.PrivateKey, error) {
 
 // compressPoint returns the point of SEC 1 section 2.3.3, 33 bytes.
 func compressPoint(pub *ecdsa.PublicKey) ([]byte, error) {
-	point, err := pub.Bytes() // 4, x, y
+	point, err := pub.Bytes() // uncompressed point encoding: the byte 4, then x, then y
 	if err != nil || len(point) != 65 {
 		return nil, fmt.Errorf("%w: not a point of P-256", ErrKey)
 	}

@@ -16,9 +16,9 @@ type KEM uint16
 const MLKEM768X25519 KEM = 0x647a
 
 const (
-	sealingKeySize = 1216 // ML-KEM-768 key 1184, X25519 key 32
-	encapsulation  = 1120 // ML-KEM-768 ciphertext 1088, X25519 key 32
-	sealingTag     = 16   // of AES-256-GCM
+	sealingKeySize = 1216 // bytes: an ML-KEM-768 key (1184) and an X25519 key (32)
+	encapsulation  = 1120 // bytes: an ML-KEM-768 ciphertext (1088) and an X25519 key (32)
+	sealingTag     = 16   // bytes of an AES-256-GCM authentication tag
 
 	// SealOverhead is the length of a sealed text minus that of its plaintext.
 	SealOverhead = encapsulation + sealingTag
@@ -138,7 +138,7 @@ type SealingPrivate struct {
 // GenerateSealing makes a key from the system's randomness.
 func GenerateSealing() (*SealingPrivate, error) {
 	var seed [SeedSize]byte
-	rand.Read(seed[:]) // never fails: the runtime ends the process instead
+	rand.Read(seed[:]) // crypto/rand.Read never returns an error
 	return SealingFromSeed(seed)
 }
 

@@ -32,7 +32,7 @@ func Certificate(s Signer) (tls.Certificate, error) {
 		SerialNumber: big.NewInt(1),
 		Subject:      pkix.Name{CommonName: "hotline"},
 		NotBefore:    time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC),
-		// RFC 5280 section 4.1.2.5: no end
+		// this date means no expiry (RFC 5280 section 4.1.2.5)
 		NotAfter: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC),
 		KeyUsage: x509.KeyUsageDigitalSignature,
 	}

@@ -15,9 +15,9 @@ import (
 
 // Limits of a CBOR map whose contents this package does not interpret.
 const (
-	MaxNesting  = 8    // levels, the outermost map is the first
-	MaxElements = 1024 // elements of one array
-	MaxPairs    = 64   // pairs of one map
+	MaxNesting  = 8    // maximum CBOR nesting depth, counting the outermost map
+	MaxElements = 1024 // maximum elements in one CBOR array
+	MaxPairs    = 64   // maximum key-value pairs in one CBOR map
 )
 
 // ErrMalformed means that the input is not the canonical encoding of the expected value.

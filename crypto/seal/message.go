@@ -15,9 +15,9 @@ const (
 	// MaxSignatures limits the signatures of one message.
 	MaxSignatures = 256
 
-	tagSign = 98 // COSE_Sign, RFC 9052 section 4.1
+	tagSign = 98 // CBOR tag of COSE_Sign (RFC 9052 section 4.1)
 
-	contextSignature = "Signature" // RFC 9052 section 4.4, for COSE_Sign
+	contextSignature = "Signature" // signature context of COSE_Sign (RFC 9052 section 4.4)
 )
 
 var (
@@ -33,7 +33,7 @@ var (
 type Message struct {
 	Raw        []byte // the whole message as received
 	Protected  []byte // the encoded header map
-	Payload    []byte // never nil, may be empty
+	Payload    []byte // the payload may be empty but is never nil
 	Signatures []Signature
 }
 

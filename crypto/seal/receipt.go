@@ -12,13 +12,13 @@ const (
 	// ClaimsLabel is the private label of the claims in a receipt's protected header.
 	ClaimsLabel = -70002
 
-	tagSign1          = 18           // COSE_Sign1, RFC 9052 section 4.2
-	contextSignature1 = "Signature1" // RFC 9052 section 4.4, for COSE_Sign1
+	tagSign1          = 18           // CBOR tag of COSE_Sign1 (RFC 9052 section 4.2)
+	contextSignature1 = "Signature1" // signature context of COSE_Sign1 (RFC 9052 section 4.4)
 
 	// Labels and values of RFC 9942.
-	labelVDS       = 395 // verifiable data structure, protected
-	labelVDP       = 396 // verifiable data structure proofs, unprotected
-	vdsRFC9162     = 1   // RFC9162_SHA256
+	labelVDS       = 395 // protected header label for the verifiable data structure
+	labelVDP       = 396 // unprotected header label for the proofs
+	vdsRFC9162     = 1   // identifies the RFC9162_SHA256 Merkle tree
 	proofInclusion = -1
 
 	hashSize = 32

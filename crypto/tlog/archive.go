@@ -16,7 +16,7 @@ import (
 type Archive struct {
 	fsys fs.FS
 	size uint64
-	root *Hash // set once everything has been read and checked
+	root *Hash // the tree's root, set once the whole archive is verified
 }
 
 // dirBatch is the number of names read from a directory at a time.
@@ -169,7 +169,7 @@ func (a *Archive) Entries(from, to uint64) iter.Seq2[[]byte, error] {
 // Leaf is an entry with its hash.
 type Leaf struct {
 	Entry []byte
-	Hash  Hash // LeafHash of Entry, computed from it
+	Hash  Hash // the leaf hash computed from Entry
 }
 
 // Leaves is Entries with the leaf hash of each entry.

@@ -19,11 +19,11 @@ import (
 type ArchiveWriter struct {
 	dir      string
 	edge     edge
-	bundle   []byte          // the growing bundle
-	unsynced map[string]bool // files and directories
+	bundle   []byte          // the entry bundle that is being filled
+	unsynced map[string]bool // files and directories that still need an fsync
 
 	earlier string     // directory of the reused archive
-	base    Checkpoint // its checkpoint
+	base    Checkpoint // checkpoint of the reused archive
 }
 
 // NewArchiveWriter returns a writer of tile/ below dir. Only the owner can read the files.

@@ -142,7 +142,7 @@ type noteKey struct {
 	name   string
 	hash   uint32
 	public keys.Public
-	signer keys.Signer // nil to verify only
+	signer keys.Signer // nil if the key is only used to verify
 }
 
 // newNoteKey computes the key ID as signed-note recommends:

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	tileHeight = 8               // C2SP tlog-tiles
+	tileHeight = 8               // tile height fixed by C2SP tlog-tiles
 	tileWidth  = 1 << tileHeight // hashes in a full tile, entries in a full bundle
 	tileBytes  = tileWidth * sha256.Size
 	maxLevels  = 7 // tile levels of a tree smaller than MaxSize: 50 bits, 8 each

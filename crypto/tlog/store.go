@@ -48,17 +48,17 @@ type Store struct {
 	view atomic.Pointer[view]
 
 	smu  sync.Mutex // held by Sync, Truncate, Close; taken before wmu
-	mark uint64     // size that edge/mark promises; guarded by smu
+	mark uint64     // log size recorded in the file edge/mark; guarded by smu
 
 	wmu  sync.Mutex // guards the fields below
 	next view       // the state that is published as view after each change
-	file *os.File   // edge file of the growing bundle
+	file *os.File   // file for the entries of the unfinished bundle
 	// entries below this index must survive a crash; equal to mark, or larger while a Sync runs
 	promised uint64
 	held     []byte // the growing bundle so far; nil if only the edge file has all of it
-	sum      uint32 // checksum of held
+	sum      uint32 // checksum of the unfinished bundle
 	buf      []byte // records of one write, at most maxWrite and one entry
-	leaves   []Hash // and their leaf hashes
+	leaves   []Hash // leaf hashes of the buffered records
 	failed   error  // first error that left the files in an unknown state, or ErrClosed
 }
 
@@ -206,7 +206,7 @@ func (s *Store) startEdge(n uint64) error {
 		}
 	}
 	s.file = f
-	s.held, s.sum = slices.Grow(s.held[:0], 1), 0 // empty, and not nil
+	s.held, s.sum = slices.Grow(s.held[:0], 1), 0 // the buffer must be empty but not nil
 	s.next.offsets = append(make([]int64, 0, tileWidth+1), 0)
 	return nil
 }

@@ -18,13 +18,13 @@ type Key struct {
 	public  keys.Public
 	token   identity
 	visible bool       // the token shows the public key without a login
-	pin     *cachedPIN // nil after Close
+	pin     *cachedPIN // the cached PIN; nil after Close
 }
 
 // cachedPIN is the PIN that a token last accepted. All open keys of the token share it, so a
 // changed PIN uses up one of the token's few attempts, not one per key.
 type cachedPIN struct {
-	value []byte // nil once the token has refused it
+	value []byte // the PIN; nil once the token has refused it
 	keys  int
 }
 

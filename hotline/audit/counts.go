@@ -17,7 +17,6 @@ type Statistics tally.Statistics
 // no case, statement, person or node (SPEC §10.7).
 type Review tally.Review
 
-// The rows of Statistics.
 type (
 	LogCount         = tally.LogCount
 	ObservationCount = tally.ObservationCount
@@ -33,7 +32,6 @@ type (
 	RequestCount = tally.RequestCount
 )
 
-// The parts of a Review.
 type (
 	Coverage      = tally.Coverage
 	Extent        = tally.Extent
@@ -44,7 +42,6 @@ type (
 // Article is an article of a convention, with the duties that it demands.
 type Article = tally.Article
 
-// The values of Extent.
 const (
 	ShownWhole   = tally.ShownWhole
 	ShownPart    = tally.ShownPart
@@ -52,8 +49,8 @@ const (
 )
 
 const (
-	MaxGroups     = tally.MaxGroups     // rows of one table of Statistics
-	MaxDirections = tally.MaxDirections // rows of a Review
+	MaxGroups     = tally.MaxGroups     // maximum rows in one table of Statistics
+	MaxDirections = tally.MaxDirections // maximum rows in a Review
 	MinSample     = tally.MinSample     // completed duties needed to publish a median and a share
 	MinTail       = tally.MinTail       // completed duties needed to publish a 95th percentile
 )

@@ -119,14 +119,12 @@ const (
 // Codes lists every observation in the order of SPEC §10.2.
 var Codes = judge.Codes
 
-// The values of Role.
 const (
 	Owed        = judge.Owed
 	Provisional = judge.Provisional
 	Clock       = judge.Clock
 )
 
-// The values of Outcome.
 const (
 	InTime    = judge.InTime
 	DoneLate  = judge.DoneLate
@@ -138,7 +136,6 @@ const (
 	Unjudged  = judge.Unjudged
 )
 
-// The values of GapWhat.
 const (
 	GapStatement = judge.GapStatement
 	GapTender    = judge.GapTender

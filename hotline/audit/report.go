@@ -25,15 +25,15 @@ type Report judge.Report
 func (r *Report) inner() *judge.Report { return (*judge.Report)(r) }
 
 const (
-	MaxLogs         = export.MaxLogs        // exports in one audit
-	MaxObservations = judge.MaxObservations // listed observations of one class in one log
+	MaxLogs         = export.MaxLogs        // most exports in one audit
+	MaxObservations = judge.MaxObservations // most observations listed per class and log
 	ProgressEvery   = judge.ProgressEvery   // leaves between two calls of Options.Progress
 )
 
 // Exit codes of hotline-audit.
 const (
-	ExitClean    = judge.ExitClean    // nothing to observe
-	ExitTerms    = judge.ExitTerms    // only missed deadlines
+	ExitClean    = judge.ExitClean    // the audit found nothing
+	ExitTerms    = judge.ExitTerms    // the audit found only missed deadlines
 	ExitUnusable = judge.ExitUnusable // the input cannot be judged
 	ExitProtocol = judge.ExitProtocol // a rule or a proof is broken
 )

@@ -27,10 +27,9 @@ var files embed.FS
 // Language is the BCP 47 tag of a supported language.
 type Language string
 
-// The languages.
 const (
 	Arabic  Language = "ar"
-	Chinese Language = "zh" // simplified characters
+	Chinese Language = "zh" // Chinese in simplified characters
 	English Language = "en"
 	French  Language = "fr"
 	Russian Language = "ru"
@@ -62,7 +61,7 @@ type Key string
 type Book struct {
 	language Language
 	texts    map[Key]string
-	reviewed string // digest in the file, entered after a review
+	reviewed string // digest that a reviewer recorded in the translation file
 }
 
 var books = func() map[Language]func() *Book {
@@ -197,7 +196,7 @@ func (b *Book) value(name string, args []string) string {
 // text between them cannot reorder its surroundings.
 const (
 	isolate    = "\u2068" // FSI: the following text has a direction of its own
-	endIsolate = "\u2069" // PDI
+	endIsolate = "\u2069" // Unicode POP DIRECTIONAL ISOLATE
 )
 
 // Isolate wraps each line of an inserted value in bidirectional isolates, so that a terminal does

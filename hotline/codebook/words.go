@@ -15,21 +15,21 @@ type Group string
 
 // The groups of codes that are words.
 const (
-	Stages        Group = "stage"     // of a case, and of an addressee
-	Directions    Group = "direction" // in which a statement came into the ledger
-	Links         Group = "link"      // states of a line
+	Stages        Group = "stage"     // stages of a case or of a delivery
+	Directions    Group = "direction" // how a statement entered the ledger
+	Links         Group = "link"      // states of the line to another party
 	Members       Group = "member"    // role of a node in its group
-	Events        Group = "event"     // of a watch
-	Offices       Group = "office"    // rungs of a ladder; it may have others
+	Events        Group = "event"     // events that a watching desk receives
+	Offices       Group = "office"    // standard names of a ladder's rungs; a ladder may use others
 	HitDirections Group = "hit-direction"
 	HitEvidence   Group = "hit-evidence"
 	HitNatures    Group = "hit-nature"
-	Activities    Group = "activity"   // of an advance notice
-	Assistance    Group = "assistance" // forms of help
-	Reasons       Group = "reason"     // of a retraction, and of lateness
+	Activities    Group = "activity"   // activities that an advance notice announces
+	Assistance    Group = "assistance" // forms of assistance that a party can request
+	Reasons       Group = "reason"     // reasons for a retraction or for lateness
 	Marks         Group = "mark"
-	Roles         Group = "role" // of officers
-	Seats         Group = "seat" // of a party (SPEC §6.15)
+	Roles         Group = "role" // roles of officers
+	Seats         Group = "seat" // a party's diplomatic and technical seats (SPEC §6.15)
 )
 
 // Word renders a code of a group. A code without a text, such as one of a later version, is

@@ -45,7 +45,7 @@ func (c *Client) BackupAfter(ctx context.Context, dir string, log keys.Public, d
 	}
 	err = f.fetch(ctx, c, f.tiles.Size())
 	if hotline.CodeOf(err) == hotline.CodeMalformed && f.tiles.Size() > 0 {
-		err = f.fetch(ctx, c, 0) // an older node sends all entries
+		err = f.fetch(ctx, c, 0) // a node with an older release sends all entries
 	}
 	if err != nil {
 		return nil, err

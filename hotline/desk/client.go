@@ -46,8 +46,8 @@ const (
 // Node is one node of the officer's own group, from a verified directory.
 type Node struct {
 	Name string
-	Addr string      // IP:port
-	Key  keys.Public // key of its TLS certificate
+	Addr string      // the node's address, as IP:port
+	Key  keys.Public // public key of the node's TLS certificate
 }
 
 // Client sends requests to any node of a group. It keeps one connection. When the connection ends,
@@ -60,7 +60,7 @@ type Client struct {
 	dialing sync.Mutex // one dial at a time; held during the dial
 	mu      sync.Mutex
 	nodes   []Node
-	socket  *socket // used by conn, or for the next dial
+	socket  *socket // UDP socket of the current connection, or for the next dial
 	conn    *quic.Conn
 	at      Node // the node that answered last; initially the first
 	closed  bool
@@ -83,13 +83,13 @@ func openSocket() (*socket, error) {
 // Transport returns a QUIC transport for a socket. It turns off quic-go's warning about small
 // socket buffers, which would clutter the officer's screen.
 func Transport(socket net.PacketConn) *quic.Transport {
-	// fails only for a malformed name
+	// Setenv fails only for a malformed name
 	_ = os.Setenv("QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING", "true")
 	return &quic.Transport{Conn: socket}
 }
 
 func (s *socket) close() {
-	_ = s.Transport.Close() // the socket is closed next
+	_ = s.Transport.Close() // an error does not matter: the socket is closed next
 	_ = s.udp.Close()
 }
 
@@ -198,7 +198,7 @@ func (c *Client) connect(ctx context.Context, failed *quic.Conn) (*quic.Conn, st
 	first := max(0, slices.Index(nodes, at))
 	if conn != nil {
 		_ = conn.CloseWithError(CloseEnd, "")
-		first++ // the failed node comes last
+		first++ // try the failed node last
 		var err error
 		if so, err = c.reopen(); err != nil {
 			return nil, "", err
@@ -256,7 +256,7 @@ func (c *Client) dialFirst(ctx context.Context, so *socket, nodes []Node) (*quic
 			results <- dialResult{conn, at, err}
 		})
 	}
-	defer func() { // closes the other connections
+	defer func() { // on return, close the connections that were not chosen
 		cancel()
 		wg.Wait()
 		close(results)

@@ -10,34 +10,38 @@ const ALPN = "hotline-desk/1"
 
 // Request is one request of an officer's machine. Exactly one of the pointers is set.
 type Request struct {
-	Version   uint64            `cbor:"1,keyasint"` // hotline.Protocol; set by the Client
-	Status    *StatusRequest    `cbor:"2,keyasint,omitempty"`
-	Documents *DocumentsRequest `cbor:"3,keyasint,omitempty"` // stream of Reply.Documents
+	// the protocol version, which the Client sets to hotline.Protocol
+	Version uint64         `cbor:"1,keyasint"`
+	Status  *StatusRequest `cbor:"2,keyasint,omitempty"`
+	// answered by a stream of Reply.Documents
+	Documents *DocumentsRequest `cbor:"3,keyasint,omitempty"`
 	Publish   *PublishRequest   `cbor:"4,keyasint,omitempty"`
 	Submit    *SubmitRequest    `cbor:"5,keyasint,omitempty"` // answered by Reply.Submit
 	Draft     *DraftRequest     `cbor:"6,keyasint,omitempty"`
-	Drafts    *DraftsRequest    `cbor:"7,keyasint,omitempty"` // stream of Reply.Draft
+	Drafts    *DraftsRequest    `cbor:"7,keyasint,omitempty"` // answered by a stream of Reply.Draft
 	Hits      *HitsRequest      `cbor:"8,keyasint,omitempty"` // answered by Reply.Hits
-	Triage    *TriageRequest    `cbor:"9,keyasint,omitempty"` // stream of Reply.Triage
-	Dismiss   *DismissRequest   `cbor:"10,keyasint,omitempty"`
-	Inbox     *InboxRequest     `cbor:"11,keyasint,omitempty"` // answered by Reply.Inbox
-	Show      *ShowRequest      `cbor:"12,keyasint,omitempty"` // answered by Reply.Show
-	// stream of Reply.Event, until the client leaves
-	Watch    *WatchRequest    `cbor:"13,keyasint,omitempty"`
-	Export   *ExportRequest   `cbor:"14,keyasint,omitempty"` // stream of Reply.Export
-	Ladder   *LadderRequest   `cbor:"15,keyasint,omitempty"` // answered by Reply.Ladder
-	Backup   *BackupRequest   `cbor:"16,keyasint,omitempty"` // stream of Reply.Backup
-	Proof    *ProofRequest    `cbor:"17,keyasint,omitempty"` // answered by Reply.Proof
-	Build    *BuildRequest    `cbor:"18,keyasint,omitempty"` // answered by Reply.Build
-	Outgoing *OutgoingRequest `cbor:"19,keyasint,omitempty"` // stream of Reply.Outgoing
+	// answered by a stream of Reply.Triage
+	Triage  *TriageRequest  `cbor:"9,keyasint,omitempty"`
+	Dismiss *DismissRequest `cbor:"10,keyasint,omitempty"`
+	Inbox   *InboxRequest   `cbor:"11,keyasint,omitempty"` // answered by Reply.Inbox
+	Show    *ShowRequest    `cbor:"12,keyasint,omitempty"` // answered by Reply.Show
+	// answered by a stream of Reply.Event until the client disconnects
+	Watch  *WatchRequest  `cbor:"13,keyasint,omitempty"`
+	Export *ExportRequest `cbor:"14,keyasint,omitempty"` // answered by a stream of Reply.Export
+	Ladder *LadderRequest `cbor:"15,keyasint,omitempty"` // answered by Reply.Ladder
+	Backup *BackupRequest `cbor:"16,keyasint,omitempty"` // answered by a stream of Reply.Backup
+	Proof  *ProofRequest  `cbor:"17,keyasint,omitempty"` // answered by Reply.Proof
+	Build  *BuildRequest  `cbor:"18,keyasint,omitempty"` // answered by Reply.Build
+	// answered by a stream of Reply.Outgoing
+	Outgoing *OutgoingRequest `cbor:"19,keyasint,omitempty"`
 	Incoming *IncomingRequest `cbor:"20,keyasint,omitempty"` // answered by Reply.Incoming
 	Withdraw *WithdrawRequest `cbor:"21,keyasint,omitempty"`
 	Keep     *KeepRequest     `cbor:"22,keyasint,omitempty"` // answered by Reply.Keep
 	Piece    *PieceRequest    `cbor:"23,keyasint,omitempty"` // answered by Reply.Piece
-	Files    *FilesRequest    `cbor:"24,keyasint,omitempty"` // stream of Reply.File
+	Files    *FilesRequest    `cbor:"24,keyasint,omitempty"` // answered by a stream of Reply.File
 	Ready    *ReadyRequest    `cbor:"25,keyasint,omitempty"` // answered by Reply.Ready
 	Suspend  *SuspendRequest  `cbor:"32,keyasint,omitempty"`
-	Duties   *DutiesRequest   `cbor:"26,keyasint,omitempty"` // stream of Reply.Duties
+	Duties   *DutiesRequest   `cbor:"26,keyasint,omitempty"` // answered by a stream of Reply.Duties
 }
 
 // StatusRequest requests the state of the node, the group, its lines and its duties.
@@ -48,7 +52,7 @@ type StatusRequest struct{}
 // Have.
 type DocumentsRequest struct {
 	Convention uint64 `cbor:"1,keyasint"`
-	// sorted by party; at most hotline.MaxParties
+	// directories the client has, sorted by party; at most hotline.MaxParties
 	Have []Directory `cbor:"2,keyasint,omitempty"`
 }
 
@@ -61,7 +65,7 @@ type Directory struct {
 
 // PublishRequest gives a convention version or a directory to the group.
 type PublishRequest struct {
-	Document []byte `cbor:"1,keyasint"` // at most hotline.MaxDocument
+	Document []byte `cbor:"1,keyasint"` // the signed document, at most hotline.MaxDocument bytes
 	// LockOut allows publishing a directory of our party that leaves no officer able to act. An
 	// older node accepts any such directory, but refuses this field with CodeMalformed.
 	LockOut bool `cbor:"2,keyasint,omitempty"`
@@ -69,13 +73,13 @@ type PublishRequest struct {
 
 // SuspendRequest suspends an officer's key. An older node refuses it with CodeMalformed.
 type SuspendRequest struct {
-	Officer string `cbor:"1,keyasint"` // role name
+	Officer string `cbor:"1,keyasint"` // the officer's role name
 }
 
 // SubmitRequest gives a statement with all signatures to the group. Until the outcome is known, the
 // client may repeat it with the same bytes.
 type SubmitRequest struct {
-	Statement []byte `cbor:"1,keyasint"` // at most hotline.MaxStatement
+	Statement []byte `cbor:"1,keyasint"` // the signed statement, at most hotline.MaxStatement bytes
 	// key of the hit that this detection takes out of triage
 	Adopts string `cbor:"2,keyasint,omitempty"`
 }
@@ -95,7 +99,7 @@ type WithdrawRequest struct {
 
 // HitsRequest puts sensor hits into the triage queue.
 type HitsRequest struct {
-	// 1 to hotline.MaxHitsAtOnce that fit hotline.MaxDeskMessage
+	// 1 to hotline.MaxHitsAtOnce hits, within hotline.MaxDeskMessage bytes
 	Hits []hotline.Hit `cbor:"1,keyasint"`
 }
 
@@ -109,7 +113,8 @@ type DismissRequest struct {
 
 // InboxRequest requests statements in the ledger, newest first.
 type InboxRequest struct {
-	Limit  uint64 `cbor:"1,keyasint"`           // 1 to hotline.MaxDeskInbox
+	// number of items wanted, from 1 to hotline.MaxDeskInbox
+	Limit  uint64 `cbor:"1,keyasint"`
 	Before uint64 `cbor:"2,keyasint,omitempty"` // only entries below this index; 0: from the newest
 	// Kinds filters by kind of statement; empty means all. Since leaves out earlier entries. A node
 	// that predates suite 2 refuses both fields.
@@ -151,7 +156,8 @@ type ProofRequest struct {
 
 // LadderRequest requests the ladder in force.
 type LadderRequest struct {
-	Seat hotline.Seats `cbor:"1,keyasint,omitempty"` // 0: the ladder of the party
+	// the seat whose ladder is wanted; 0 for the party's ladder
+	Seat hotline.Seats `cbor:"1,keyasint,omitempty"`
 }
 
 // BuildRequest requests the version of the node's program. An older node refuses the request with
@@ -164,8 +170,9 @@ type BuildRequest struct{}
 type OutgoingRequest struct {
 	To hotline.Party `cbor:"1,keyasint"`
 	// only this statement, receipted or not; as in ShowRequest
-	ID   string `cbor:"2,keyasint,omitempty"`
-	List bool   `cbor:"3,keyasint,omitempty"` // without envelopes
+	ID string `cbor:"2,keyasint,omitempty"`
+	// only list the waiting statements, without their envelopes
+	List bool `cbor:"3,keyasint,omitempty"`
 	// Left reports that the envelope with statement ID was dispatched to a party without a log. The
 	// group logs this instead of a receipt, and streams no envelope back (SPEC §5.5).
 	Left bool `cbor:"4,keyasint,omitempty"`
@@ -173,7 +180,7 @@ type OutgoingRequest struct {
 
 // IncomingRequest gives an envelope to the group. It is idempotent.
 type IncomingRequest struct {
-	Envelope []byte `cbor:"1,keyasint"` // at most hotline.MaxEnvelope
+	Envelope []byte `cbor:"1,keyasint"` // the envelope, at most hotline.MaxEnvelope bytes
 }
 
 // KeepRequest uploads a piece of a sealed file to the group. The client continues at the offset in
@@ -182,7 +189,7 @@ type KeepRequest struct {
 	Name  hotline.ID `cbor:"1,keyasint"` // SHA-256 of the sealed file
 	Size  uint64     `cbor:"2,keyasint"`
 	From  uint64     `cbor:"3,keyasint"`
-	Piece []byte     `cbor:"4,keyasint"` // at most hotline.DeskPiece
+	Piece []byte     `cbor:"4,keyasint"` // part of the sealed file, at most hotline.DeskPiece bytes
 }
 
 // PieceRequest requests the bytes of a sealed file from From on.
@@ -199,7 +206,7 @@ type FilesRequest struct{}
 // Reply is one answer of a node. An empty Code means success. In a stream, a reply with a code is
 // the last one.
 type Reply struct {
-	Version   uint64         `cbor:"1,keyasint"` // set by Serve
+	Version   uint64         `cbor:"1,keyasint"` // the protocol version, which Serve sets
 	Code      hotline.Code   `cbor:"2,keyasint,omitempty"`
 	Text      string         `cbor:"3,keyasint,omitempty"` // human-readable explanation
 	Status    *StatusView    `cbor:"4,keyasint,omitempty"`
@@ -242,11 +249,11 @@ type FileView struct {
 	Statement hotline.ID    `cbor:"1,keyasint" json:"statement"`
 	From      hotline.Party `cbor:"2,keyasint" json:"from"`
 	Since     hotline.Time  `cbor:"3,keyasint" json:"since"`
-	Name      string        `cbor:"4,keyasint" json:"name"` // as its author wrote it
+	Name      string        `cbor:"4,keyasint" json:"name"` // the file name as its author wrote it
 	Size      uint64        `cbor:"5,keyasint" json:"size"`
 	TLP       hotline.TLP   `cbor:"6,keyasint" json:"tlp"`
 	Sealed    hotline.ID    `cbor:"7,keyasint" json:"sealed"` // SHA-256 of the sealed file
-	Total     uint64        `cbor:"8,keyasint" json:"total"`  // bytes of the sealed file
+	Total     uint64        `cbor:"8,keyasint" json:"total"`  // size of the sealed file, in bytes
 	Held      uint64        `cbor:"9,keyasint" json:"held"`
 	Whole     bool          `cbor:"10,keyasint" json:"whole"`
 	// the statement waits for a signature
@@ -256,8 +263,9 @@ type FileView struct {
 // OutgoingView is a local statement with an envelope for one addressee.
 type OutgoingView struct {
 	Statement EnvelopeItem `cbor:"1,keyasint" json:"statement"`
-	Tendered  hotline.Time `cbor:"2,keyasint" json:"tendered"` // committed time of its entry
-	Envelope  []byte       `cbor:"3,keyasint,omitempty" json:"-"`
+	// when the statement was committed to our log
+	Tendered hotline.Time `cbor:"2,keyasint" json:"tendered"`
+	Envelope []byte       `cbor:"3,keyasint,omitempty" json:"-"`
 }
 
 // IncomingView is the outcome of one envelope.
@@ -277,7 +285,7 @@ type EnvelopeItem struct {
 	Kind       hotline.Kind       `cbor:"2,keyasint,omitempty" json:"kind,omitempty"`
 	Status     hotline.Status     `cbor:"3,keyasint,omitempty" json:"status,omitempty"`
 	Precedence hotline.Precedence `cbor:"4,keyasint,omitempty" json:"precedence,omitempty"`
-	// already in the log
+	// the log already held the statement
 	Known bool `cbor:"5,keyasint,omitempty" json:"known,omitempty"`
 	// set for a rejected statement or a refused receipt
 	Code hotline.Code `cbor:"6,keyasint,omitempty" json:"code,omitempty"`
@@ -327,9 +335,8 @@ type TriageView struct {
 // Direction is the way in which a statement entered the ledger.
 type Direction string
 
-// The directions.
 const (
-	Sent     Direction = "sent"     // local statement to others
+	Sent     Direction = "sent"     // our statement to other parties
 	Received Direction = "received" // statement of another party
 	Kept     Direction = "kept"     // local statement that is not sent to anyone
 )
@@ -337,7 +344,7 @@ const (
 // Stage is the progress of a statement towards one addressee, or of a case.
 type Stage string
 
-// The stages, named as in the ledger.
+// The stages of a case, named as in the ledger.
 const (
 	StageTendered     Stage = "TENDERED"
 	StageReceived     Stage = "RECEIVED"
@@ -359,8 +366,9 @@ type InboxView struct {
 
 // InboxItem is one statement in the ledger, without its body.
 type InboxItem struct {
-	Index      uint64             `cbor:"1,keyasint" json:"index"`
-	Time       hotline.Time       `cbor:"2,keyasint" json:"time"` // committed time
+	Index uint64 `cbor:"1,keyasint" json:"index"`
+	// when the statement was committed to the log
+	Time       hotline.Time       `cbor:"2,keyasint" json:"time"`
 	ID         hotline.ID         `cbor:"3,keyasint" json:"id"`
 	Kind       hotline.Kind       `cbor:"4,keyasint" json:"kind"`
 	From       hotline.Party      `cbor:"5,keyasint" json:"from"`
@@ -393,7 +401,7 @@ type Retraction struct {
 
 // AckView is the duty to acknowledge a received statement.
 type AckView struct {
-	// 0 after the ledger has dropped the duty
+	// the deadline; 0 once the ledger has dropped the duty
 	Deadline     hotline.Time `cbor:"1,keyasint,omitempty" json:"deadline,omitempty"`
 	Overdue      bool         `cbor:"2,keyasint,omitempty" json:"overdue,omitempty"`
 	Acknowledged bool         `cbor:"3,keyasint,omitempty" json:"acknowledged,omitempty"`
@@ -425,8 +433,9 @@ type ShowView struct {
 	Receipts []hotline.Claims `cbor:"6,keyasint,omitempty" json:"receipts,omitempty"`
 	// Body and Blind are set if the body is sealed, the group can open it, and the officer may read
 	// bodies. Raw holds an unsealed body.
-	Body  []byte `cbor:"7,keyasint,omitempty" json:"body,omitempty"`
-	Blind []byte `cbor:"8,keyasint,omitempty" json:"blind,omitempty"` // 32 bytes
+	Body []byte `cbor:"7,keyasint,omitempty" json:"body,omitempty"`
+	// the 32-byte blinding value of the body's commitment
+	Blind []byte `cbor:"8,keyasint,omitempty" json:"blind,omitempty"`
 	// Unreadable is the reason for a missing sealed body.
 	Unreadable string `cbor:"9,keyasint,omitempty" json:"unreadable,omitempty"`
 	// Case is the progress of the statement's case; absent without a case, and after the ledger has
@@ -450,18 +459,18 @@ type ShowView struct {
 type HandedView struct {
 	Party hotline.Party `cbor:"1,keyasint" json:"party"`
 	At    hotline.Time  `cbor:"2,keyasint" json:"at"`
-	By    string        `cbor:"3,keyasint" json:"by"` // officer or node
+	By    string        `cbor:"3,keyasint" json:"by"` // name of the officer or node
 }
 
 // PassedOnView is a party's claim that it relayed an envelope (SPEC §4.39).
 type PassedOnView struct {
 	By hotline.Party `cbor:"1,keyasint" json:"by"`
 	To hotline.Party `cbor:"2,keyasint" json:"to"`
-	// issued, by the clock of that party
+	// time of issue, by that party's clock
 	Time hotline.Time `cbor:"3,keyasint" json:"time"`
-	// empty: an envelope came back
+	// empty if an envelope came back as the answer
 	Answer hotline.Code `cbor:"4,keyasint,omitempty" json:"answer,omitempty"`
-	// the statement with the claim
+	// id of the statement that makes the claim
 	ID hotline.ID `cbor:"5,keyasint" json:"id"`
 }
 
@@ -469,11 +478,12 @@ type PassedOnView struct {
 type CaseView struct {
 	ID    hotline.CaseID `cbor:"1,keyasint" json:"id"`
 	Stage Stage          `cbor:"2,keyasint" json:"stage"`
-	// T0, of a local detection
+	// time of detection (T0), if we detected the incident
 	Detected hotline.Time `cbor:"3,keyasint,omitempty" json:"detected,omitempty"`
 	// committed; for a local detection, the time of its adoption
-	Opened   hotline.Time `cbor:"4,keyasint" json:"opened"`
-	Assessed hotline.Time `cbor:"5,keyasint,omitempty" json:"assessed,omitempty"` // committed time
+	Opened hotline.Time `cbor:"4,keyasint" json:"opened"`
+	// when the assessment was committed to the log
+	Assessed hotline.Time `cbor:"5,keyasint,omitempty" json:"assessed,omitempty"`
 	Lives    []LifeView   `cbor:"6,keyasint,omitempty" json:"lives,omitempty"`
 	// local seat that has the case; absent: the party as a whole
 	Seat hotline.Seats `cbor:"7,keyasint,omitempty" json:"seat,omitempty"`
@@ -495,9 +505,10 @@ type LateView struct {
 	Peer    hotline.Party `cbor:"3,keyasint,omitempty" json:"peer,omitempty"`
 	Due     hotline.Time  `cbor:"4,keyasint" json:"due"`
 	// index of the overdue entry: a late reason names the index
-	Entry uint64       `cbor:"5,keyasint" json:"entry"`
-	Done  hotline.Time `cbor:"6,keyasint,omitempty" json:"done,omitempty"` // 0: not yet
-	// absent: not explained
+	Entry uint64 `cbor:"5,keyasint" json:"entry"`
+	// when the duty was done; 0 if it is still open
+	Done hotline.Time `cbor:"6,keyasint,omitempty" json:"done,omitempty"`
+	// reason for the lateness; absent if none was given
 	Reason hotline.Code `cbor:"7,keyasint,omitempty" json:"reason,omitempty"`
 	// the seat that owed the duty; absent: the whole party
 	Seat hotline.Seats `cbor:"8,keyasint,omitempty" json:"seat,omitempty"`
@@ -505,8 +516,9 @@ type LateView struct {
 
 // PostView is the officer at the desk of a role, by the last handover.
 type PostView struct {
-	Role    hotline.Role `cbor:"1,keyasint" json:"role"`
-	Officer string       `cbor:"2,keyasint" json:"officer"` // role name, XA-L3
+	Role hotline.Role `cbor:"1,keyasint" json:"role"`
+	// the officer's role name, such as XA-L3
+	Officer string       `cbor:"2,keyasint" json:"officer"`
 	Since   hotline.Time `cbor:"3,keyasint" json:"since"`
 }
 
@@ -514,13 +526,13 @@ type PostView struct {
 type StatusView struct {
 	Party hotline.Party `cbor:"1,keyasint" json:"party"`
 	Node  string        `cbor:"2,keyasint" json:"node"`
-	// leader, follower, candidate or learner
+	// the node's Raft role: leader, follower, candidate or learner
 	Role string `cbor:"3,keyasint" json:"role"`
-	// absent while the group has no leader
+	// name of the leading node; absent while there is none
 	Leader string `cbor:"4,keyasint,omitempty" json:"leader,omitempty"`
 	// generation of the log
 	Generation uint64 `cbor:"5,keyasint" json:"generation"`
-	// number of entries
+	// number of entries in the log
 	Size uint64 `cbor:"6,keyasint" json:"size"`
 	// root of the tree at Size
 	Root hotline.ID `cbor:"7,keyasint" json:"root"`
@@ -529,18 +541,18 @@ type StatusView struct {
 	// this node's clock
 	Clock      hotline.Time `cbor:"9,keyasint" json:"clock"`
 	Convention hotline.ID   `cbor:"10,keyasint" json:"convention"` // the convention's id
-	// version in force
+	// the convention version in force
 	ConventionVersion uint64 `cbor:"11,keyasint" json:"convention_version"`
 	// number of the party's own directory in force
 	Directory uint64 `cbor:"12,keyasint" json:"directory"`
-	// sorted
+	// names of the voting nodes, sorted
 	Voters []string `cbor:"13,keyasint" json:"voters"`
-	// members without a vote
+	// names of the nodes without a vote
 	Learners []string `cbor:"14,keyasint,omitempty" json:"learners,omitempty"`
-	// waiting hits
+	// number of hits waiting for triage
 	Triage uint64 `cbor:"15,keyasint" json:"triage"`
 	Drafts uint64 `cbor:"16,keyasint" json:"drafts"`
-	// sorted by party
+	// the other parties, sorted by code
 	Peers []PeerView `cbor:"17,keyasint,omitempty" json:"peers,omitempty"`
 	// Duties holds the open duties that SetDuties chooses, at most hotline.MaxDeskDuties.
 	// MoreDuties is the number of the other open duties.
@@ -572,15 +584,16 @@ type StatusView struct {
 
 // CosignedView is the newest cosigned checkpoint of the party's log that the node knows.
 type CosignedView struct {
-	// number of entries that it covers
-	Size uint64        `cbor:"1,keyasint" json:"size"`
-	By   []WitnessView `cbor:"2,keyasint,omitempty" json:"by,omitempty"` // sorted by party
+	// number of log entries that the cosigned checkpoint covers
+	Size uint64 `cbor:"1,keyasint" json:"size"`
+	// the witnesses that cosigned, sorted by party
+	By []WitnessView `cbor:"2,keyasint,omitempty" json:"by,omitempty"`
 }
 
 // WitnessView is a party that has cosigned a checkpoint with both its keys.
 type WitnessView struct {
 	Party hotline.Party `cbor:"1,keyasint" json:"party"`
-	// by its own clock, to the second
+	// time of the cosignature by the witness's clock, in whole seconds
 	At hotline.Time `cbor:"2,keyasint" json:"at"`
 	// an observer, and so independent of every pair (SPEC §7.8)
 	Observer bool `cbor:"3,keyasint,omitempty" json:"observer,omitempty"`
@@ -589,10 +602,10 @@ type WitnessView struct {
 // LinkState is the current state of the line to a peer.
 type LinkState string
 
-// The states of a line.
+// The states of the line to another party.
 const (
 	LinkUp     LinkState = "up"
-	LinkDown   LinkState = "down"   // no connection
+	LinkDown   LinkState = "down"   // there is no connection to the peer
 	LinkSilent LinkState = "silent" // connected, but the peer does not answer
 	LinkNone   LinkState = "none"   // a party without a log, reachable only by envelope
 )
@@ -601,48 +614,48 @@ const (
 type PeerView struct {
 	Party hotline.Party `cbor:"1,keyasint" json:"party"`
 	Link  LinkState     `cbor:"2,keyasint" json:"link"`
-	// statements without receipt
+	// number of our statements that the peer has not receipted
 	Outbox uint64 `cbor:"3,keyasint" json:"outbox"`
-	// last answered line test
+	// time of the last line test that the peer answered
 	Tested hotline.Time `cbor:"4,keyasint,omitempty" json:"tested,omitempty"`
-	// line tests without a reply, in a row
+	// number of consecutive unanswered line tests
 	Missed    uint64 `cbor:"5,keyasint,omitempty" json:"missed,omitempty"`
 	Directory uint64 `cbor:"6,keyasint,omitempty" json:"directory,omitempty"`
 	// newest cosigned head of the peer's log that this node knows
 	Head *hotline.PeerHead `cbor:"7,keyasint,omitempty" json:"head,omitempty"`
-	// newest local line test
+	// time of our newest line test
 	Asked hotline.Time `cbor:"8,keyasint,omitempty" json:"asked,omitempty"`
 	// round trip of the test at Tested, through both ledgers, ms
 	RoundTrip uint64 `cbor:"9,keyasint,omitempty" json:"round_trip_ms,omitempty"`
-	// newest line test of the peer
+	// time of the peer's newest line test
 	Heard hotline.Time `cbor:"10,keyasint,omitempty" json:"heard,omitempty"`
 	// active alarms of the line: line-answered, line-heard
 	Rings []hotline.Duty `cbor:"11,keyasint,omitempty" json:"rings,omitempty"`
-	// last acknowledgement here of a peer's TEST
+	// our last acknowledgement of a TEST statement from the peer
 	Here ManView `cbor:"12,keyasint,omitzero" json:"here,omitzero"`
-	// last acknowledgement there of our TEST
+	// the peer's last acknowledgement of our TEST statement
 	There ManView `cbor:"13,keyasint,omitzero" json:"there,omitzero"`
 	// last check of the contact data, by the peer's directory
 	Confirmed hotline.Time `cbor:"14,keyasint,omitempty" json:"confirmed,omitempty"`
 	// in the order of the peer's directory, as this node sees them
 	Nodes []NodeView `cbor:"15,keyasint,omitempty" json:"nodes,omitempty"`
-	// an observer (SPEC §5.1)
+	// whether the peer is an observer (SPEC §5.1)
 	Observer bool `cbor:"16,keyasint,omitempty" json:"observer,omitempty"`
 }
 
 // ManView is the last acknowledgement of a TEST by a person.
 type ManView struct {
 	At hotline.Time `cbor:"1,keyasint" json:"at"`
-	By string       `cbor:"2,keyasint" json:"by"` // role name
+	By string       `cbor:"2,keyasint" json:"by"` // role name of the acknowledging officer
 }
 
 // NodeView is the path from the answering node to one node of a peer.
 type NodeView struct {
 	Node string    `cbor:"1,keyasint" json:"node"`
 	Link LinkState `cbor:"2,keyasint" json:"link"`
-	// last change between open and closed
+	// when the connection last opened or closed
 	Since hotline.Time `cbor:"3,keyasint" json:"since"`
-	// smoothed round trip of packets, microseconds
+	// smoothed round-trip time, in microseconds
 	RTT uint64 `cbor:"4,keyasint,omitempty" json:"rtt_us,omitempty"`
 	// how far the peer node's clock is ahead of this node's, ms
 	Ahead int64 `cbor:"5,keyasint,omitempty" json:"ahead_ms,omitempty"`
@@ -650,17 +663,18 @@ type NodeView struct {
 	Greeted hotline.Time `cbor:"6,keyasint,omitempty" json:"greeted,omitempty"`
 	// line tests that this node, as leader, delivered to that node
 	Taken uint64 `cbor:"7,keyasint,omitempty" json:"taken,omitempty"`
-	// time of the newest one
+	// time of the newest line test delivered to that node
 	TakenAt hotline.Time `cbor:"8,keyasint,omitempty" json:"taken_at,omitempty"`
-	Failed  uint64       `cbor:"9,keyasint,omitempty" json:"failed,omitempty"` // failed attempts
-	// reason for the state down
+	// number of failed attempts on this path
+	Failed uint64 `cbor:"9,keyasint,omitempty" json:"failed,omitempty"`
+	// why the path is down
 	Error string `cbor:"10,keyasint,omitempty" json:"error,omitempty"`
 }
 
 // EventType is the kind of change in the log or on the link.
 type EventType string
 
-// The events of a watch.
+// The events that a watching desk receives.
 const (
 	// the watch has begun: Index is the log's size, Time the committed time
 	EventBegin    EventType = "begin"
@@ -709,7 +723,7 @@ type ExportChunk struct {
 	Entries [][]byte `cbor:"2,keyasint,omitempty" json:"entries,omitempty"`
 	// size of the exported tree, the same in every chunk
 	Size uint64 `cbor:"3,keyasint" json:"size"`
-	// only in the last chunk
+	// the signed checkpoint, sent only in the last chunk
 	Checkpoint []byte `cbor:"4,keyasint,omitempty" json:"checkpoint,omitempty"`
 	// only in the last chunk: the newest cosigned checkpoint, of at most Size
 	Cosigned []byte `cbor:"5,keyasint,omitempty" json:"cosigned,omitempty"`
@@ -718,7 +732,7 @@ type ExportChunk struct {
 // ProofView is the proof of a statement's entry for an outsider (SPEC §7.9).
 type ProofView struct {
 	Index uint64 `cbor:"1,keyasint" json:"index"`
-	// the leaf; its bodies stay sealed
+	// the log entry; its bodies stay sealed
 	Entry []byte `cbor:"2,keyasint" json:"entry"`
 	// entries under the newest cosigned checkpoint; 0: no such checkpoint
 	Cosigned uint64 `cbor:"3,keyasint,omitempty" json:"cosigned,omitempty"`
@@ -734,7 +748,7 @@ type BackupChunk struct {
 	// entries of the backup, the same in every chunk
 	Size  uint64 `cbor:"3,keyasint" json:"size"`
 	State []byte `cbor:"4,keyasint,omitempty" json:"state,omitempty"`
-	// hotline.Backup, signed
+	// the signed hotline.Backup manifest
 	Manifest   []byte `cbor:"5,keyasint,omitempty" json:"manifest,omitempty"`
 	Checkpoint []byte `cbor:"6,keyasint,omitempty" json:"checkpoint,omitempty"`
 }

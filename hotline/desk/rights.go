@@ -11,7 +11,7 @@ import (
 
 // Officer is the authenticated user of a connection, looked up by its key in the current directory.
 type Officer struct {
-	Name  string // role name, XA-L3
+	Name  string // the officer's role name, such as XA-L3
 	Roles []hotline.Role
 	Key   keys.ID
 }
@@ -30,7 +30,7 @@ func (o *Officer) MayRead() bool {
 // right is one line of the table of SPEC §12: the roles that may send a request, and the effect of
 // the request.
 type right struct {
-	name   string // of the field in Request, in lower case
+	name   string // name of the field in Request, in lower case
 	roles  []hotline.Role
 	effect effect
 }
@@ -39,10 +39,10 @@ type right struct {
 type effect uint8
 
 const (
-	reads      effect = iota // one reply
-	streams                  // several replies
-	writes                   // changes the state; idempotent
-	writesOnce               // changes the state; not safe to retry
+	reads      effect = iota // the request only reads, and gets exactly one reply
+	streams                  // the request gets a stream of replies
+	writes                   // the request changes the state and is idempotent
+	writesOnce               // the request changes the state and is not safe to retry
 )
 
 // Changes reports whether the request changes the group's state.

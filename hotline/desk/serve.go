@@ -22,7 +22,7 @@ const (
 
 // Codes that end one direction of a stream (QUIC stream errors, SPEC §12).
 const (
-	StreamDone quic.StreamErrorCode = 0 // the reader needs no more; no fault
+	StreamDone quic.StreamErrorCode = 0 // the reader needs no more data; not an error
 	StreamLate quic.StreamErrorCode = 1 // a message took longer than hotline.DeskExchange
 	StreamGone quic.StreamErrorCode = 2 // the client left, or the node is shutting down
 )
@@ -44,7 +44,8 @@ type Host interface {
 // QUICConfig returns the QUIC configuration of both sides, without 0-RTT.
 func QUICConfig() *quic.Config {
 	return &quic.Config{
-		InitialPacketSize: 1200, // fits every path (RFC 9000 §14)
+		// the smallest packet size that every QUIC path supports (RFC 9000 §14)
+		InitialPacketSize: 1200,
 		// larger packets would be lost if a path narrows later
 		DisablePathMTUDiscovery:        true,
 		HandshakeIdleTimeout:           hotline.DeskHandshake,
@@ -118,7 +119,7 @@ func (x *exchange) serve(ctx context.Context) {
 		return
 	}
 	x.s.CancelRead(StreamDone)
-	_ = x.s.Close() // fails only for a stream that has ended
+	_ = x.s.Close() // Close fails only if the stream has already ended
 }
 
 // answer reads the request and passes it to the host. Any error except errCut must be sent to the

@@ -28,7 +28,7 @@ type DutyView struct {
 	Opened     hotline.Time       `cbor:"7,keyasint" json:"opened"`
 	Deadline   hotline.Time       `cbor:"8,keyasint" json:"deadline"`
 	Overdue    bool               `cbor:"9,keyasint,omitempty" json:"overdue,omitempty"`
-	// absent after the last rung
+	// the next rung to be paged; absent after the last
 	Next *RungView `cbor:"10,keyasint,omitempty" json:"next,omitempty"`
 	// the seat that owes the duty, ours or the peer's; absent: the whole party
 	Seat hotline.Seats `cbor:"11,keyasint,omitempty" json:"seat,omitempty"`
@@ -52,16 +52,17 @@ type DutiesRequest struct {
 // DutiesView holds rows of duties, as many as fit one message.
 type DutiesView struct {
 	Rows []DutyRow `cbor:"1,keyasint,omitempty" json:"rows"`
-	// duties in no row of the answer
+	// number of duties omitted from the rows
 	More uint64 `cbor:"2,keyasint,omitempty" json:"more,omitempty"`
 }
 
 // DutyRow is one duty, or many that share class, peer, seat, status and precedence.
 type DutyRow struct {
 	// Duty is the oldest of the row. It is due first, and stays the same while more arrive.
-	Duty    DutyView `cbor:"1,keyasint" json:"duty"`
-	Count   uint64   `cbor:"2,keyasint" json:"count"`
-	Overdue uint64   `cbor:"3,keyasint,omitempty" json:"overdue,omitempty"` // part of Count
+	Duty  DutyView `cbor:"1,keyasint" json:"duty"`
+	Count uint64   `cbor:"2,keyasint" json:"count"`
+	// how many of the counted duties are overdue
+	Overdue uint64 `cbor:"3,keyasint,omitempty" json:"overdue,omitempty"`
 	// AllCases is set if the row holds the peer's similar duties from all cases, not only from
 	// Duty's case.
 	AllCases bool `cbor:"4,keyasint,omitempty" json:"all_cases,omitempty"`

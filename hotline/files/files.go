@@ -24,7 +24,7 @@ import (
 const (
 	partial = ".part"
 	removed = ".removed" // an operator's tombstone: the node neither keeps nor accepts the file
-	damaged = ".damaged" // a file that was corrupted on disk
+	damaged = ".damaged" // suffix of a file that was corrupted on disk
 )
 
 // Folder is a directory of sealed files. It is safe for concurrent use.
@@ -150,7 +150,7 @@ func (f *Folder) Piece(name hotline.ID, offset uint64, limit int) ([]byte, error
 		path += partial
 	}
 	file, err := os.Open(path)
-	if errors.Is(err, fs.ErrNotExist) { // just finished, or just removed
+	if errors.Is(err, fs.ErrNotExist) { // the file was just completed or removed
 		return nil, nil
 	}
 	if err != nil {
@@ -167,7 +167,7 @@ func (f *Folder) Piece(name hotline.ID, offset uint64, limit int) ([]byte, error
 // Info describes a file of the folder.
 type Info struct {
 	Name    hotline.ID
-	Size    uint64 // bytes stored
+	Size    uint64 // number of bytes stored so far
 	Changed time.Time
 
 	path, ending string

@@ -18,8 +18,8 @@ import (
 
 // PrintedCommand is a command line in the project's output or documents.
 type PrintedCommand struct {
-	Place string // file and line
-	Line  string // without the program
+	Place string // file and line where the command is documented
+	Line  string // the command line without the program name
 	// a complete line to type, as opposed to a mention in a sentence, which may lack arguments
 	Whole bool
 }
@@ -209,7 +209,7 @@ func commandWords(line string) (words []string, open bool) {
 		}
 		end := strings.HasSuffix(w, ";") || strings.HasSuffix(w, ")")
 		w = strings.TrimRight(strings.NewReplacer("'", "", `"`, "").Replace(w), ";)")
-		// the first of several alternatives
+		// use the first of several alternatives
 		w, _, _ = strings.Cut(strings.TrimSuffix(w, "..."), "|")
 		if named.MatchString(w) {
 			w = strings.Repeat("0a", 32)

@@ -20,7 +20,7 @@ import (
 // Times of the fixture, Unix milliseconds. Officers' keys are valid from
 // Epoch until Expiry; documents are issued and valid at Epoch.
 const (
-	Epoch  hotline.Time = 1_767_225_600_000 // 2026-01-01 00:00 UTC
+	Epoch  hotline.Time = 1_767_225_600_000 // midnight UTC on 2026-01-01
 	Expiry hotline.Time = Epoch + 5*365*24*3600*1000
 )
 
@@ -51,8 +51,8 @@ type Party struct {
 	Witness   *keys.Private
 	WitnessPQ *keys.Private
 	Sealing   *keys.SealingPrivate
-	Officers  map[string]*keys.Private // by role name, XA-L1
-	Nodes     map[string]*keys.Private // by name, XA-1
+	Officers  map[string]*keys.Private // officers' keys by role name, such as XA-L1
+	Nodes     map[string]*keys.Private // nodes' keys by name, such as XA-1
 
 	// Convention is the newest version that was made with this party.
 	Convention *hotline.SignedConvention

@@ -19,8 +19,8 @@ type run struct {
 	unproven bool         // no quorum confirmed the leader's time, so t was capped
 	clock    bool         // a clock entry must be written before any other
 	res      *Result
-	newest   hotline.Entry // last entry made, without content
-	content  any           // its content
+	newest   hotline.Entry // the last entry made, without its content
+	content  any           // content of the last entry made
 	replays  bool          // in a replay, entries are collected in made, unencoded and unsalted
 	made     []made        // entries made by a replay
 	// sequence numbers in the replayed entry; a projection cannot compute those of hidden parties
@@ -254,7 +254,7 @@ func (r *run) applyMembers() error {
 		return err
 	}
 	if slices.Equal(v, r.s.voters) {
-		return nil // the voters are the same
+		return nil // the set of voting nodes has not changed
 	}
 	r.add(hotline.EntryMembers, hotline.Common(), hotline.Outside, content)
 	r.s.voters = v

@@ -15,9 +15,9 @@ type Ask struct {
 	Kind       hotline.Kind
 	Cause      uint64 // index of the entry that made the request
 	Case       *hotline.CaseID
-	Re         hotline.ID // zero for a line test
+	Re         hotline.ID // the statement to answer; zero for a line test
 	To         []hotline.Party
-	Peer       hotline.Party // only for a non-delivery, which has no addressee
+	Peer       hotline.Party // set only for a non-delivery notice, which has no addressee
 	Status     hotline.Status
 	Precedence hotline.Precedence
 	Due        hotline.Time
@@ -288,7 +288,7 @@ func (r *run) markAnswered(a *Ask, st *hotline.Statement, index uint64) {
 	s := r.s
 	key := askKey{a.Cause, a.Kind}
 	s.closeAsk(a)
-	if a.Until != 0 { // superseded by a later ask
+	if a.Until != 0 { // a later request to sign has superseded this one
 		s.closedAsks = slices.DeleteFunc(s.closedAsks, func(k askKey) bool { return k == key })
 	}
 	a.Answered, a.Until = index+1, r.t+window

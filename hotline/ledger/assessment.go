@@ -15,7 +15,7 @@ import (
 type Naming struct {
 	Assessment hotline.ID
 	AssessedAt uint64          // index of the assessment's entry
-	Untold     []hotline.Party // named but not yet alerted
+	Untold     []hotline.Party // parties that the assessment names and that are not yet alerted
 }
 
 // notifiable returns the NOTIFIABLE assessments of the case, oldest first, each with the parties

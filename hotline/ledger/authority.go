@@ -131,7 +131,7 @@ func (s *State) verifyReceive(c *Command) error {
 // Own is a local statement with the data from which an addressee rebuilds its leaf.
 type Own struct {
 	Statement *hotline.Statement
-	Sender    []byte // hotline.SenderEntry
+	Sender    []byte // an encoded hotline.SenderEntry
 }
 
 // ReadOwn decodes the leaf of a local statement.

@@ -37,7 +37,8 @@ func (r *run) applyBring() error {
 	case h.Issued < r.t-settledMemory:
 		return hotline.Refuse(hotline.CodeStale, "the statement was issued more than %s ago: ask %s to sign it anew",
 			hotline.SettledMemory, h.From)
-	case h.Issued > hotline.LastTime: // the ledger could not remember its id
+	case h.Issued > hotline.LastTime:
+		// the ledger could not remember the id of a statement dated so late
 		return hotline.Refuse(hotline.CodeStale, "the statement was issued after the year 9999")
 	}
 	judgedBy := &hotline.SenderEntry{Time: r.t,

@@ -14,21 +14,21 @@ type CommandType uint64
 const (
 	Genesis  CommandType = 1
 	Submit   CommandType = 2  // a local statement, signed by officers or by the group
-	Receive  CommandType = 3  // a peer's statement with its tender
-	Receipt  CommandType = 4  // a peer's receipt of a local statement
-	Tick     CommandType = 5  // only time passes
-	Members  CommandType = 6  // the voters after a change of configuration
-	Rules    CommandType = 7  // a new version of the rules
-	Document CommandType = 8  // a convention version or a directory
-	Paged    CommandType = 9  // the intent to page, or its result
-	Witness  CommandType = 10 // the newest cosigned checkpoints of peers
-	Bring    CommandType = 11 // a statement of a party without a log
+	Receive  CommandType = 3  // logs a peer's statement with its tender
+	Receipt  CommandType = 4  // logs a peer's receipt of our statement
+	Tick     CommandType = 5  // only advances the ledger's time
+	Members  CommandType = 6  // records the voting nodes after a membership change
+	Rules    CommandType = 7  // switches to a new version of the ledger's rules
+	Document CommandType = 8  // logs a convention version or a directory
+	Paged    CommandType = 9  // logs the intent to page, or its result
+	Witness  CommandType = 10 // logs the newest cosigned checkpoints of peers
+	Bring    CommandType = 11 // logs a statement from a party without a log
 	Hand     CommandType = 12 // a local statement was dispatched to a party without a log
 
-	Hit     CommandType = 16 // a sensor hit for the triage queue
+	Hit     CommandType = 16 // adds a sensor hit to the triage queue
 	Dismiss CommandType = 17 // removes a hit from the queue; with By, a draft
-	Draft   CommandType = 18 // a statement that waits for its second signature
-	Cosign  CommandType = 19 // a peer's checkpoint, before it is cosigned
+	Draft   CommandType = 18 // stores a statement that waits for its second signature
+	Cosign  CommandType = 19 // records a peer's checkpoint before we cosign it
 	Suspend CommandType = 24 // the authority By suspends the key of the officer Key
 )
 
@@ -38,14 +38,14 @@ const (
 // and randomness.
 type Command struct {
 	Type CommandType  `cbor:"1,keyasint"`
-	Time hotline.Time `cbor:"2,keyasint"` // the leader's clock
+	Time hotline.Time `cbor:"2,keyasint"` // the leader's clock reading
 	// 32 random bytes from which salts are derived; never logged
 	Seed     []byte            `cbor:"3,keyasint,omitempty"`
 	Readings []hotline.Reading `cbor:"4,keyasint,omitempty"`
 
 	Genesis   *hotline.Genesis `cbor:"5,keyasint,omitempty"`
 	Statement []byte           `cbor:"6,keyasint,omitempty"`
-	Sender    []byte           `cbor:"7,keyasint,omitempty"` // hotline.SenderEntry
+	Sender    []byte           `cbor:"7,keyasint,omitempty"` // an encoded hotline.SenderEntry
 	Tender    []byte           `cbor:"8,keyasint,omitempty"`
 	Receipt   []byte           `cbor:"9,keyasint,omitempty"`
 	Voters    []string         `cbor:"10,keyasint,omitempty"`
@@ -56,7 +56,8 @@ type Command struct {
 	Key  string        `cbor:"14,keyasint,omitempty"`
 	Page *hotline.Page `cbor:"15,keyasint,omitempty"`
 
-	Peer hotline.Party `cbor:"16,keyasint,omitempty"` // the party of the checkpoint
+	// the party whose checkpoint is to be cosigned
+	Peer hotline.Party `cbor:"16,keyasint,omitempty"`
 	// the checkpoint with its proof: tlog.Extension
 	Extension []byte             `cbor:"17,keyasint,omitempty"`
 	Witnessed *hotline.Witnessed `cbor:"18,keyasint,omitempty"`
@@ -138,7 +139,7 @@ type Result struct {
 	Text string
 
 	Time    hotline.Time // committed time after the command
-	First   uint64       // index of Entries[0]
+	First   uint64       // log index of the first of Entries
 	Entries [][]byte
 	Effects []Effect
 
@@ -158,7 +159,7 @@ type Result struct {
 	Root    tlog.Hash
 	Path    []tlog.Hash
 
-	// Documents that are missing here (CodeNeed); 0: none.
+	// With CodeNeed, these give the numbers of the missing documents; 0 if none is missing.
 	NeedDirectory  uint64
 	NeedConvention uint64
 }
@@ -178,7 +179,7 @@ const (
 	Wake      EffectType = 7  // notify operators that a sensor hit is waiting
 	Published EffectType = 8  // a document is in force: links, keys and peers may change
 	Accepted  EffectType = 9  // a local statement was accepted
-	Suspended EffectType = 16 // a key was suspended: its desks close
+	Suspended EffectType = 16 // an officer's key was suspended: close its desk connections
 )
 
 // Effect is an action for the node.

@@ -13,7 +13,7 @@ import (
 // §6.3).
 type Duty struct {
 	Class      hotline.Duty
-	Subject    hotline.ID // the statement that opened it
+	Subject    hotline.ID // the statement that opened the duty
 	Peer       hotline.Party
 	Case       *hotline.CaseID
 	Status     hotline.Status
@@ -22,7 +22,7 @@ type Duty struct {
 	Deadline   hotline.Time
 	Overdue    bool
 	Clocks     []Rung
-	Next       int    // the first clock that has not fired
+	Next       int    // index of the duty's first timer that has not fired
 	Paged      uint64 // 1 + index of the due entry with the newest page; 0: no page is open
 	// the seat that owes the acknowledgement, or that is awaited; 0: the party as a whole
 	Seat hotline.Seats `cbor:",omitempty"`
@@ -35,7 +35,7 @@ type Rung struct {
 	Number   uint64 // within the case or pair: orders clocks with the same due time
 	Permille uint64
 	Office   string
-	Targets  []string     // officers by role name
+	Targets  []string     // role names of the officers to page
 	Posts    []string     // the targets in the ladder, if they name a rota
 	Repeat   hotline.Time // interval between repeated pages; 0: page once
 }
@@ -152,7 +152,8 @@ func (s *State) trackDuty(d *Duty, key string) {
 	if d.Class == hotline.DutyAcknowledge {
 		s.unacknowledged[d.Peer]++
 	}
-	if p := s.pagings[d.Paged-1]; d.Paged > 0 && p != nil { // after a restore
+	if p := s.pagings[d.Paged-1]; d.Paged > 0 && p != nil {
+		// after a restore, reconnect the page to its duty
 		p.duty = d
 	}
 	s.queueClocks(d, key)
@@ -334,7 +335,7 @@ func (r *run) deadlinePassed(d *Duty, c Rung, index uint64) {
 		s.drop(d)
 		r.scheduleLineTest(pair)
 		if !s.testsLine(s.Convention(r.t), d.Peer) {
-			return // an amendment has ended the tests
+			return // an amendment of the convention has ended the tests
 		}
 		r.ask(&Ask{Kind: hotline.KindLineTest, Cause: index, To: []hotline.Party{d.Peer},
 			Status: hotline.Test, Precedence: hotline.Routine, Due: c.Due})

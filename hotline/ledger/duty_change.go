@@ -7,8 +7,8 @@ import "example.org/hotline/hotline"
 type DutyChange struct {
 	Duty  *Duty
 	What  TurnType
-	Entry uint64       // the entry that made the change
-	Time  hotline.Time // committed time of that entry
+	Entry uint64       // index of the log entry that changed the duty
+	Time  hotline.Time // committed time of the entry that changed the duty
 	// Unseen is set for a duty owed by a party without a log. We cannot know when the statement
 	// reached that party, so the duty is judged neither late nor on time (SPEC §5.5).
 	Unseen bool

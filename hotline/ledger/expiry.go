@@ -11,7 +11,7 @@ import (
 // eviction runs (SPEC §7.3).
 type recents struct {
 	at    map[hotline.ID]recentEntry
-	queue []recent // by expiry
+	queue []recent // remembered ids, in order of expiry
 }
 
 type recent struct {
@@ -96,7 +96,7 @@ func (s *State) forget(t hotline.Time) {
 			delete(s.asks, s.closedAsks[n])
 		}
 	}
-	s.closedAsks = s.closedAsks[n:] // as in recents
+	s.closedAsks = s.closedAsks[n:]
 	var over []string
 	for n = 0; n < len(s.expiring) && s.expiring[n].Until < t; n++ {
 		c := s.cases[s.expiring[n].Key]
@@ -106,7 +106,7 @@ func (s *State) forget(t hotline.Time) {
 	}
 	s.dropCases(over...)
 	clear(s.expiring[:n])
-	s.expiring = s.expiring[n:] // as in recents
+	s.expiring = s.expiring[n:]
 }
 
 // keptByDuty reports whether an open duty keeps the case from expiring. A duty that the peer owes

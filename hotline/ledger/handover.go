@@ -14,7 +14,7 @@ type Post struct {
 	Role    hotline.Role
 	Officer keys.ID
 	Since   hotline.Time
-	Entry   uint64 // the entry of the handover
+	Entry   uint64 // index of the handover's log entry
 }
 
 // Posts returns the officer on duty in each role for which a handover was recorded.

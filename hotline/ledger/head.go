@@ -6,7 +6,7 @@ import "example.org/hotline/hotline"
 // our log.
 type Head struct {
 	Generation uint64
-	Size       uint64 // 0: no head is proven
+	Size       uint64 // size of the peer's log; 0 if no head is proven
 	Entry      uint64 // the local entry that holds the tender or receipt
 }
 

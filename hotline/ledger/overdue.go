@@ -15,8 +15,8 @@ type Late struct {
 	Peer    hotline.Party
 	Due     hotline.Time
 	Entry   uint64        // the due entry of the missed deadline
-	Done    hotline.Time  // 0: not done yet
-	Reason  hotline.Code  // "": not explained
+	Done    hotline.Time  // when the duty was done; 0 if it is still open
+	Reason  hotline.Code  // reason for the lateness; empty if none was given
 	Seat    hotline.Seats `cbor:",omitempty"` // the seat that owed the duty; 0: the whole party
 }
 

@@ -16,12 +16,12 @@ import (
 // paging tracks the pages for one due entry. It is attached to its duty while the duty is open and
 // on that rung. After that it is kept until its result is logged.
 type paging struct {
-	Page   Effect // with the time of the rung
+	Page   Effect // the Page effect, with the time of its rung
 	Key    hotline.PageKey
 	Scope  hotline.Scope
 	Repeat uint64 // latest repetition whose intent is logged
 	Routes []hotline.PageRoute
-	Ended  bool                  // the result of the newest intent is recorded
+	Ended  bool                  // whether the result of the newest intent to page is logged
 	Taken  []hotline.PageAttempt // attempts that succeeded
 
 	duty *Duty
@@ -32,10 +32,9 @@ func (p *paging) intended() bool { return len(p.Routes) > 0 }
 // PagingStage is the next step for a page.
 type PagingStage uint8
 
-// The steps, in order.
 const (
 	PageIntend PagingStage = 1 // record the intent with its routes; send nothing before
-	PageTry    PagingStage = 2 // send, and record the result
+	PageTry    PagingStage = 2 // send the page and record the result
 	PageRest   PagingStage = 3 // the result is logged; leave any alarms that were raised open
 	PageBreak  PagingStage = 4 // the intent is obsolete: stop sending, and record the result
 )

@@ -420,7 +420,7 @@ func (r *Replay) assumeCase(e *hotline.Entry, st *hotline.Statement, code hotlin
 	}
 	stage := Concerned
 	if in.Party == s.self {
-		stage = Opened // as above
+		stage = Opened
 	}
 	s.addCase(&Case{ID: *in, Status: caseStatusFor(h, code), Precedence: h.Precedence, Stage: stage, Opened: e.Time,
 		Touched: e.Time, Parties: []hotline.Party{h.From}})

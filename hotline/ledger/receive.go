@@ -304,7 +304,7 @@ func (s *State) checkUnacknowledged(h *hotline.Header) error {
 // its open duties, pages and asks with it, so that it wakes no officer.
 func (s *State) addCase(k *Case) {
 	key := k.ID.Key()
-	s.dropCases(key) // an expired case under the same id
+	s.dropCases(key) // drop an expired case that has the same id
 	s.openCases[k.ID.Party]++
 	s.cases[key] = k
 }
@@ -502,7 +502,8 @@ func (r *run) peerAcknowledgement(st *hotline.Statement, k *Case, d *hotline.Sig
 		for _, d := range findForSeats(s.Duties(h.Case, h.From), hotline.DutyAwait, *h.Re, h.From, h.Seats) {
 			r.dischargeDuty(d)
 		}
-		if !o.Receipted && !s.KeepsLog(h.From) { // no receipt follows
+		if !o.Receipted && !s.KeepsLog(h.From) {
+			// no receipt will follow, because the sender keeps no log
 			r.discharge(hotline.DutyDeliver, s.Duties(h.Case, h.From), *h.Re, h.From)
 			r.markDelivered(o, h.From, ToldReceived, hotline.Routine)
 			return

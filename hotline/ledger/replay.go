@@ -18,7 +18,7 @@ type Replay struct {
 	pending  []made         // produced by the replay, and not yet seen in the log
 	clock    *hotline.Entry // a clock entry held back until its command is known
 	readings []hotline.Reading
-	space    []made // backing array of pending, for reuse
+	space    []made // backing array of the pending entries, kept for reuse
 	effects  []Effect
 	changes  []DutyChange
 }
@@ -186,7 +186,7 @@ func (r *Replay) match(index uint64, e *hotline.Entry) error {
 		return &Difference{Index: index, Text: "the decisions make no entry here"}
 	}
 	want, content := r.pending[0].entry, r.pending[0].content
-	r.pending[0] = made{} // frees the content
+	r.pending[0] = made{} // let the entry's content be garbage collected
 	r.pending = r.pending[1:]
 	if r.s.part.filtersByParty() {
 		content = copyClockNumber(&want, content, e)
@@ -238,7 +238,7 @@ func commandFor(e *hotline.Entry, content any) (*Command, []hotline.Sequence) {
 	c := &Command{Time: e.Time}
 	unproven := func(m hotline.Marks) {
 		if m&hotline.MarkTimeUnproven != 0 {
-			c.Time++ // the leader's time was beyond the cap
+			c.Time++ // the leader's clock was beyond the cap on one time step
 		}
 	}
 	switch x := content.(type) {

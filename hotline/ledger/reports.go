@@ -271,7 +271,7 @@ func (c *Case) afterLastRetraction(teller, told hotline.Party) (since int) {
 		case alerts[x.ID] && !back[x.ID]:
 			standing[x.ID] = true
 		case x.Kind == hotline.KindRetract && alerts[x.Re]:
-			// whoever the retraction was addressed to
+			// a retraction counts whoever it was addressed to
 			back[x.Re] = true
 			delete(standing, x.Re)
 			if len(standing) == 0 {

@@ -43,9 +43,10 @@ type snapshot struct {
 	Anchored    hotline.Time // 0 in snapshots of older programs, whose logs have no anchors
 	// 0 in older snapshots; the next command then ends obsolete duties
 	Vacated     uint64
-	Passed      hotline.Time      // 0 in older snapshots
-	SeatLadders []*hotline.Ladder `cbor:",omitempty"` // absent without a ladder of a seat
-	Sealed      []byte            `cbor:",omitempty"` // only in a backup: triage queue and drafts
+	Passed      hotline.Time      // older snapshots lack this field, so it is 0 there
+	SeatLadders []*hotline.Ladder `cbor:",omitempty"` // absent unless a seat has its own ladder
+	// the sealed triage queue and drafts; only in a backup
+	Sealed []byte `cbor:",omitempty"`
 }
 
 type pairSnapshot struct {

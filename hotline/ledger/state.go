@@ -39,14 +39,14 @@ func RulesFor(generation uint64) uint64 {
 
 // State is the state of one party's ledger. It is not safe for concurrent use.
 type State struct {
-	// The log.
+	// Identity and position of the log.
 	self           hotline.Party
 	generation     uint64
-	convention     hotline.ID // id, fixed by genesis
-	rules          uint64     // version in force
+	convention     hotline.ID // the convention's id, fixed by the genesis entry
+	rules          uint64     // version of the ledger's rules in force
 	size           uint64
 	checkpointSize uint64         // size up to the newest entry that calls for a checkpoint
-	tree           *tlog.Frontier // nil in a replay
+	tree           *tlog.Frontier // right edge of the Merkle tree; nil in a replay
 	voters         []string
 
 	// Time (SPEC §6.1).
@@ -56,13 +56,13 @@ type State struct {
 	passed hotline.Time
 
 	// Documents in force.
-	conventions     []*hotline.SignedConvention // by version, from 1
+	conventions     []*hotline.SignedConvention // all convention versions, from version 1 on
 	amendedTo       uint64                      // newest version whose obsolete duties have ended
 	directories     map[hotline.Party][]*hotline.SignedDirectory
 	keyUses         map[keys.ID]hotline.KeyUse
 	ladder          *hotline.Ladder // set by an authority; nil: directoryLadder is in force
 	directoryLadder *hotline.Ladder
-	seatLadders     seatLadders // set by an authority
+	seatLadders     seatLadders // ladders that an authority has set for single seats
 	seatDefaults    seatLadders // made from a directory with officers of single seats
 	posts           []Post
 
@@ -70,29 +70,30 @@ type State struct {
 	pairs       map[hotline.Party]*Pair
 	cases       map[string]*Case
 	partyDuties partyState
-	pagings     map[uint64]*paging // by due entry
-	expiring    []expiringCase     // cases to forget, by time
+	pagings     map[uint64]*paging // pages in progress, by the index of their due entry
+	expiring    []expiringCase     // cases to forget, in order of expiry
 	ownRecent   recents            // ids of local statements, to detect duplicates
 
 	// Statements that the group is asked to sign.
 	asks       map[askKey]*Ask
-	closedAsks []askKey // answered or superseded, in order of expiry
+	closedAsks []askKey // answered or superseded requests to sign, in order of expiry
 
-	// Witnesses.
-	witnessed   map[hotline.Party]Cosigned // by the newest witnessed entry with the party
-	witnessedAt hotline.Time               // time of the newest witnessed entry; 0: none
-	anchored    hotline.Time               // time of the newest anchor in the log; 0: none
+	// What we have witnessed of other parties' logs.
+	// each party's head in the newest witnessed entry that lists it
+	witnessed   map[hotline.Party]Cosigned
+	witnessedAt hotline.Time // time of the newest witnessed entry; 0 if there is none
+	anchored    hotline.Time // time of the newest anchor in the log; 0: none
 
 	working Working
 
 	// Derived from the fields above, for speed.
-	heap           clockHeap             // clocks of open duties
+	heap           clockHeap             // timers of the open duties
 	openCases      map[hotline.Party]int // number of cases, by the opening party
 	unacknowledged map[hotline.Party]int // open duties to acknowledge, by peer
 	openAsks       map[askKey]*Ask
-	openAnswers    map[hotline.Party]int // open asks that answer a peer
+	openAnswers    map[hotline.Party]int // unsigned answers that our group owes, by peer
 
-	// Only in a replay.
+	// These fields are used only when a log is replayed.
 	part     *Part         // visible part of the log; nil: the whole log
 	caseGone bool          // the replayed entry implies that its case was forgotten
 	atBound  bool          // the replayed entry implies that a limit was reached
@@ -130,13 +131,13 @@ type Pair struct {
 	Seen      recents
 	Done      recents // fully answered local statements without a case, to resolve late references
 	Duties    []*Duty
-	Missed    uint64       // line tests without reply, in a row
-	Asked     hotline.Time // newest local line test
-	Tested    hotline.Time // newest local line test with a reply
-	RoundTrip hotline.Time // from that line test to its reply, ms
-	Heard     hotline.Time // newest line test of the peer
+	Missed    uint64       // number of consecutive unanswered line tests
+	Asked     hotline.Time // time of our newest line test
+	Tested    hotline.Time // time of our newest answered line test
+	RoundTrip hotline.Time // milliseconds from the newest answered line test to its reply
+	Heard     hotline.Time // time of the peer's newest line test
 	Here      Manned       // last acknowledgement here of a TEST from the peer
-	There     Manned       // last acknowledgement there of a TEST from here
+	There     Manned       // the peer's last acknowledgement of our TEST statement
 	Late      []Late       // overdue duties without a case
 
 	SuspendedHere, SuspendedThere bool // whether we, or the peer, suspended the whole line
@@ -148,8 +149,8 @@ type Pair struct {
 
 // Manned is the last time at which an officer of a party acknowledged a TEST.
 type Manned struct {
-	At hotline.Time // committed time here; 0: never
-	By string       // role name
+	At hotline.Time // when our log recorded the acknowledgement; 0 if never
+	By string       // role name of the acknowledging officer
 }
 
 // Sent tracks the delivery of a local statement to one addressee, until it is fully answered.
@@ -161,12 +162,12 @@ type Sent struct {
 	Case         *hotline.CaseID
 	Index        uint64
 	Sequence     uint64
-	Time         hotline.Time // when it was tendered
+	Time         hotline.Time // when the statement was tendered
 	Receipted    bool         // also set once dispatched to a party without a log
 	Acknowledged bool         // an acknowledgement may arrive before the receipt
 	Undelivered  bool
-	Seats        hotline.Seats `cbor:",omitempty"` // the addressed seats; 0: the whole party
-	AckedBy      hotline.Seats `cbor:",omitempty"` // addressed seats with an acknowledgement
+	Seats        hotline.Seats `cbor:",omitempty"` // the addressed seats; 0 means the whole party
+	AckedBy      hotline.Seats `cbor:",omitempty"` // the addressed seats that have acknowledged
 }
 
 // Urgency returns the statement's sort key.
@@ -191,7 +192,7 @@ const (
 	BelowThreshold Stage = 2
 	NotifiableCase Stage = 3
 	Tendered       Stage = 4
-	Concerned      Stage = 5 // opened by another party
+	Concerned      Stage = 5 // another party opened the case
 	Retracted      Stage = 6 // every local alert was retracted: a new assessment is possible
 	Opened         Stage = 7 // opened here by a statement other than a detection
 )
@@ -237,13 +238,14 @@ type Known struct {
 	To          []hotline.Party
 	Index       uint64
 	Time        hotline.Time
-	Re          hotline.ID // the statement referred to; zero: none
+	Re          hotline.ID // the statement that this one refers to; zero if none
 	Precedence  hotline.Precedence
 	Disposition hotline.Disposition
-	Alone       keys.ID           // the only author of an ACTUAL alert; zero if there were two
-	Past        []hotline.Party   // addressees for which the statement has expired
-	Seats       hotline.Seats     `cbor:",omitempty"`
-	Requests    []hotline.Request `cbor:",omitempty"` // of an inquiry
+	Alone       keys.ID         // the only author of an ACTUAL alert; zero if there were two
+	Past        []hotline.Party // addressees for which the statement has expired
+	Seats       hotline.Seats   `cbor:",omitempty"`
+	// what the statement requests, if it is an inquiry
+	Requests []hotline.Request `cbor:",omitempty"`
 }
 
 // isTo reports whether the statement went to p and has not expired for p.

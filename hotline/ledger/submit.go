@@ -60,7 +60,8 @@ func (r *run) checkSubmit(st *hotline.Statement) error {
 		return hotline.Refuse(hotline.CodeMissingAuthor, "%d of %d authors have signed", st.Signed, len(h.Authors))
 	case h.Issued < r.t-window:
 		return hotline.Refuse(hotline.CodeStale, "the statement was issued more than %s ago", hotline.SubmitWindow)
-	case h.Issued > hotline.LastTime: // the ledger could not remember its id
+	case h.Issued > hotline.LastTime:
+		// the ledger could not remember the id of a statement dated so late
 		return hotline.Refuse(hotline.CodeStale, "the statement was issued after the year 9999")
 	}
 	d, c := s.Directory(s.self), s.Convention(r.t)

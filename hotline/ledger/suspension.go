@@ -13,7 +13,7 @@ import (
 type Suspension struct {
 	Officer string
 	Key     keys.ID
-	By      string // the authority
+	By      string // role name of the authority that suspended the key
 	Since   hotline.Time
 }
 

@@ -18,7 +18,7 @@ import (
 type Cosigned struct {
 	Party      hotline.Party
 	Generation uint64
-	Size       uint64 // 0: none
+	Size       uint64 // size of the cosigned checkpoint; 0 if there is none
 	Root       tlog.Hash
 	Note       []byte // the signed checkpoint; kept only in the working state
 }

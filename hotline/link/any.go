@@ -40,7 +40,7 @@ func (l *Line) AskAny(ctx context.Context, to hotline.Party, path int, flash boo
 		case <-next.C:
 		case o := <-answers:
 			if o.err == nil {
-				errs = append(errs, nil) // counts the answer as taken from the channel
+				errs = append(errs, nil) // a nil error marks this answer as taken from the channel
 				return o.a, o.path, nil
 			}
 			errs = append(errs, o.err)

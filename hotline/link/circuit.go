@@ -22,12 +22,12 @@ type circuit struct {
 	// ends with the path, with the connection, or when a newer connection replaces this one
 	ctx  context.Context
 	stop context.CancelCauseFunc
-	work sync.WaitGroup // streams being answered
+	work sync.WaitGroup // counts the streams being answered
 
 	// Guarded by line.mu.
-	ready    bool      // our hello was accepted
-	answered time.Time // last answer to our hello
-	heard    time.Time // last valid hello from the peer
+	ready    bool      // whether the peer has accepted our hello message
+	answered time.Time // when the peer last answered our hello message
+	heard    time.Time // when the peer last sent a valid hello message
 	declined bool      // the last answer said that the node is not accepting statements
 }
 

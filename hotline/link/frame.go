@@ -13,7 +13,8 @@ import (
 
 // Question is the request sent on a stream. It asks for exactly one thing (SPEC §9.4).
 type Question struct {
-	Version uint64            `cbor:"1,keyasint"` // hotline.Protocol; set by EncodeQuestion
+	// the protocol version, which EncodeQuestion sets to hotline.Protocol
+	Version uint64            `cbor:"1,keyasint"`
 	Hello   *Hello            `cbor:"2,keyasint,omitempty"`
 	Deliver *hotline.Delivery `cbor:"3,keyasint,omitempty"`
 	// a convention version or a directory, at most hotline.MaxDocument
@@ -26,7 +27,7 @@ type Question struct {
 	Checkpoint []byte `cbor:"6,keyasint,omitempty"`
 	// Envelope is addressed to the answering party, or to a third party that it should relay the
 	// envelope to. It needs an ALPN2 connection.
-	Envelope []byte `cbor:"7,keyasint,omitempty"` // at most MaxEnvelope
+	Envelope []byte `cbor:"7,keyasint,omitempty"` // an envelope of at most MaxEnvelope bytes
 	// Statement is the id of the statement in the envelope, for the relaying party to record. If it
 	// is nil, nothing is recorded.
 	Statement *hotline.ID `cbor:"8,keyasint,omitempty"`
@@ -63,14 +64,15 @@ type Hello struct {
 	Unsure bool `cbor:"9,keyasint,omitempty"`
 	// Checkpoint proves Head instead of Proof: a checkpoint of the listener, signed by the
 	// listener's log key and cosigned by the speaker's group.
-	Checkpoint []byte `cbor:"10,keyasint,omitempty"` // at most hotline.MaxOwnCheckpoint
+	// a signed checkpoint of at most hotline.MaxOwnCheckpoint bytes
+	Checkpoint []byte `cbor:"10,keyasint,omitempty"`
 }
 
 // HeadProof holds a tender or receipt by the listener, and the hash of its leaf. The listener
 // verifies its own signature with its log key.
 type HeadProof struct {
 	Leaf    [32]byte `cbor:"1,keyasint"`
-	Receipt []byte   `cbor:"2,keyasint"` // at most hotline.MaxReceipt
+	Receipt []byte   `cbor:"2,keyasint"` // a receipt of at most hotline.MaxReceipt bytes
 }
 
 // Delivery is the content of a delivery. Package link does not read its parts.
@@ -79,13 +81,14 @@ type Delivery = hotline.Delivery
 // Answer is the one message from the answering side of a stream. The answer is unsigned: only its
 // receipt proves anything. An empty Code means acceptance.
 type Answer struct {
-	Code hotline.Code `cbor:"1,keyasint,omitempty"` // at most MaxCode of a-z, 0-9 and -
-	// for people; at most MaxAnswerText, printable
+	// refusal code: at most MaxCode characters of a-z, 0-9 and -
+	Code hotline.Code `cbor:"1,keyasint,omitempty"`
+	// printable explanation for people, at most MaxAnswerText bytes
 	Text    string `cbor:"2,keyasint,omitempty"`
-	Receipt []byte `cbor:"3,keyasint,omitempty"` // at most hotline.MaxReceipt
+	Receipt []byte `cbor:"3,keyasint,omitempty"` // a receipt of at most hotline.MaxReceipt bytes
 	// set if and only if Code is hotline.CodeNeed
 	Need *Need `cbor:"4,keyasint,omitempty"`
-	// clock of the answering node; informative
+	// the answering node's clock, for information only
 	Time hotline.Time `cbor:"5,keyasint,omitempty"`
 	// answering a hello: the newest head of the asker's log that the answerer holds
 	Head *hotline.PeerHead `cbor:"6,keyasint,omitempty"`
@@ -93,11 +96,12 @@ type Answer struct {
 	// MaxCheckpoint.
 	Cosignature []byte `cbor:"7,keyasint,omitempty"`
 	// Leader is a hint: the name of the answering party's leader, which accepts deliveries fastest.
-	Leader string `cbor:"8,keyasint,omitempty"` // at most hotline.MaxRoleName, printable
+	// name of the group's leader: printable, at most hotline.MaxRoleName bytes
+	Leader string `cbor:"8,keyasint,omitempty"`
 	// Envelope answers an envelope: the addressee's receipt, sealed to the sender.
-	Envelope []byte `cbor:"9,keyasint,omitempty"` // at most MaxEnvelope
+	Envelope []byte `cbor:"9,keyasint,omitempty"` // an envelope of at most MaxEnvelope bytes
 	// Piece answers a question for a file.
-	Piece []byte `cbor:"10,keyasint,omitempty"` // at most hotline.MaxPiece
+	Piece []byte `cbor:"10,keyasint,omitempty"` // part of a file, at most hotline.MaxPiece bytes
 }
 
 // Need names the newest documents of the asker that the answerer holds. The asker sends the later

@@ -11,13 +11,13 @@ import "example.org/hotline/hotline"
 // Inbox does not deduplicate statements; the receiver's ledger does.
 type Inbox struct {
 	rate    int64 // tokens per second, so thousandths of a token per millisecond
-	full    int64 // thousandths of a token
+	full    int64 // capacity of the token bucket, in thousandths of a token
 	reserve int64 // the part of full that only FLASH and hellos may use
 	level   int64
 	last    hotline.Time
 	begun   bool
 	unread  int    // streams that have arrived and are not charged yet
-	working [2]int // deliveries in progress: ordinary, FLASH
+	working [2]int // numbers of ordinary and of FLASH deliveries in progress
 }
 
 const token = 1000

@@ -8,14 +8,14 @@ import (
 
 // Limits on messages, in addition to those in hotline/limits.go (SPEC §9.2, §9.4).
 const (
-	MaxSender     = hotline.MaxReceipt // bytes of a sender's entry
+	MaxSender     = hotline.MaxReceipt // maximum bytes of a sender's log entry
 	MaxCheckpoint = 8 << 10            // bytes of a checkpoint with its proof, and of cosignatures
-	MaxAnswerText = 200                // bytes of an answer's text
-	MaxCode       = 32                 // bytes of a code
-	MaxOrigin     = 64                 // bytes of a log's origin
+	MaxAnswerText = 200                // maximum bytes of an answer's text
+	MaxCode       = 32                 // maximum bytes of a refusal code
+	MaxOrigin     = 64                 // maximum bytes of a log's origin line
 	// bytes of an envelope sent on a line: three blocks of its padding
 	MaxEnvelope = 50 << 10
-	prefixSize  = 4 // length of the content, big endian
+	prefixSize  = 4 // bytes of a frame's big-endian length prefix
 )
 
 // sizeClasses are the lengths of frames (SPEC §9.2). They are powers of two, so that an observer of
@@ -33,7 +33,7 @@ const (
 	// first backoff after busy; its ceiling is the shorter of BusyMax and Terms.NextPath
 	BusyFirst  = time.Second
 	BusyMax    = 30 * time.Second
-	RetryMax   = 10 * time.Minute // ceiling after a refusal
+	RetryMax   = 10 * time.Minute // longest pause before a refused delivery is retried
 	SettleWait = 30 * time.Second // time until an uncommitted receipt is requested again
 	// how long a failed path is avoided if there is another; also the minimum interval between
 	// immediate retries that a reconnecting path triggers
@@ -46,8 +46,9 @@ const (
 const (
 	// time between hellos; a missing answer shows a silent node
 	HelloInterval = 30 * time.Second
-	redialFirst   = 250 * time.Millisecond // doubles up to hotline.LinkRedialMax
-	MaxPeers      = hotline.MaxParties
+	// first pause before redialling; doubles up to hotline.LinkRedialMax
+	redialFirst = 250 * time.Millisecond
+	MaxPeers    = hotline.MaxParties
 )
 
 // laneShare limits the deliveries in flight to one peer, by precedence. Each precedence has its own

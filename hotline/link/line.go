@@ -60,11 +60,11 @@ type Keeper interface {
 const (
 	// connection of a node that is in no directory in force
 	EventUnauthenticated = "unauthenticated"
-	EventNoHello         = "no-hello"   // connection without a valid hello
-	EventMalformed       = "malformed"  // frame that is not a canonically encoded question
-	EventTooLarge        = "too-large"  // frame or part over its limit
-	EventVersion         = "version"    // question of another protocol version
-	EventFlooded         = "flooded"    // peer's bucket was empty
+	EventNoHello         = "no-hello"   // a connection brought no valid hello message
+	EventMalformed       = "malformed"  // a frame was not a canonically encoded request
+	EventTooLarge        = "too-large"  // a frame or one of its parts exceeded its size limit
+	EventVersion         = "version"    // a request had another protocol version
+	EventFlooded         = "flooded"    // the peer exceeded its rate limit
 	EventCrowded         = "crowded"    // peer has too many deliveries in progress
 	EventUnread          = "unread"     // stream was reset or timed out before its end
 	EventBadAnswer       = "bad-answer" // peer's answer is not canonically encoded
@@ -88,9 +88,9 @@ type Config struct {
 	Carrier Carrier
 	// Keeper, if set, answers questions for files; without it the code is CodeDenied.
 	Keeper Keeper
-	Logger *slog.Logger // nil: none
-	Rate   int          // streams per second and peer; 0: hotline.LinkRate
-	Burst  int          // 0: hotline.LinkBurst
+	Logger *slog.Logger // nil disables logging
+	Rate   int          // streams per second and peer; 0 means hotline.LinkRate
+	Burst  int          // burst size of the rate limit; 0 means hotline.LinkBurst
 	// Taking, if set, reports whether this node can accept a statement now. While it cannot, peers
 	// see it as silent. Taking must not block.
 	Taking func() bool
@@ -115,9 +115,9 @@ var (
 type Line struct {
 	cfg  Config
 	log  *slog.Logger
-	ctx  context.Context // ends with Close
+	ctx  context.Context // Close cancels this context
 	stop context.CancelCauseFunc
-	wg   sync.WaitGroup // dial loops and served connections
+	wg   sync.WaitGroup // counts the dial loops and served connections
 
 	mu     sync.Mutex
 	closed bool

@@ -13,7 +13,7 @@ import (
 
 // Item is one statement of this party without a receipt from the peer.
 type Item struct {
-	Sequence   uint64 // in the numbering towards this peer
+	Sequence   uint64 // the statement's sequence number towards this peer
 	ID         hotline.ID
 	Precedence hotline.Precedence
 	Index      uint64 // index in our log; used only by the caller
@@ -93,9 +93,9 @@ type pendingItem struct {
 // starve the other.
 type lane struct {
 	share   int
-	fresh   queue // never tried, by sequence
-	waiting queue // to be retried, by due time, then sequence
-	flying  queue // in flight, by due time
+	fresh   queue // deliveries never tried, ordered by sequence number
+	waiting queue // deliveries to retry, ordered by due time, then sequence number
+	flying  queue // deliveries in flight, ordered by due time
 	turn    bool  // the next free slot goes to a retry
 }
 
@@ -113,9 +113,9 @@ type lane struct {
 type Outbox struct {
 	items    map[hotline.ID]*pendingItem
 	lanes    [4]lane
-	ordinary int // items that are not FLASH
+	ordinary int // number of deliveries that are not FLASH
 	nextPath hotline.Durations
-	avoid    []hotline.Time // by path: until when other paths are preferred
+	avoid    []hotline.Time // for each path, the time until which other paths are preferred
 	calm     []hotline.Time // by path: until when a reconnect triggers no immediate retries
 	// path for first attempts: set by Prefer, else the path of the last receipt
 	first int
@@ -382,7 +382,7 @@ func (o *Outbox) appendHedges(l *lane, out []Attempt) []Attempt {
 		case ok:
 			l.flying.remove(p)
 			out = append(out, o.attempt(l, p, next))
-		default: // the other node has been lost since
+		default: // the peer's other node has become unreachable meanwhile
 			l.flying.remove(p)
 			p.due = end
 			l.flying.put(p)

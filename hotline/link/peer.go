@@ -217,12 +217,11 @@ func (t *path) setReady(c *circuit, ready bool) {
 // State is the condition of a path to a node. A silent node differs from an unreachable one.
 type State string
 
-// The states of a path.
 const (
-	StateDown State = "down" // no connection
+	StateDown State = "down" // there is no connection to the peer's node
 	// connected, but hellos go unanswered, or the node is not accepting statements
 	StateSilent State = "silent"
-	StateUp     State = "up" // a connection, and hellos are answered
+	StateUp     State = "up" // the peer's node is connected and answers hello messages
 )
 
 // NodeStatus is the state of the path to one node.
@@ -230,8 +229,8 @@ type NodeStatus struct {
 	Node      string
 	Addr      string
 	State     State
-	Since     time.Time     // last change between open and closed
-	RTT       time.Duration // smoothed; 0 while down
+	Since     time.Time     // when the connection last opened or closed
+	RTT       time.Duration // smoothed round-trip time; 0 while the path is down
 	LastError string        // reason for the state down, cleaned by Sanitize; empty while up
 	Answered  time.Time     // last answer to a hello of this node; zero: none on this connection
 	Heard     time.Time     // last valid hello from the peer; zero: none on this connection

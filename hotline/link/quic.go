@@ -26,24 +26,24 @@ const (
 	CloseRemoved quic.ApplicationErrorCode = 1
 	// the first question was no valid hello, or none came in time
 	CloseNoHello    quic.ApplicationErrorCode = 2
-	CloseRefused    quic.ApplicationErrorCode = 3 // our hello was refused
+	CloseRefused    quic.ApplicationErrorCode = 3 // the peer refused our hello message
 	CloseSuperseded quic.ApplicationErrorCode = 4 // the same node opened a newer connection
 	CloseVersion    quic.ApplicationErrorCode = 5 // the hello is of another protocol version
 )
 
 // Codes that end one direction of a stream (QUIC stream errors, SPEC §9.3).
 const (
-	StreamDone     quic.StreamErrorCode = 0 // the reader needs no more; no fault
-	StreamTooLarge quic.StreamErrorCode = 1 // more than hotline.MaxFrame bytes
-	StreamLate     quic.StreamErrorCode = 2 // longer than hotline.LinkExchange
-	StreamAborted  quic.StreamErrorCode = 3 // the other direction failed
+	StreamDone     quic.StreamErrorCode = 0 // the reader needs no more data; not an error
+	StreamTooLarge quic.StreamErrorCode = 1 // the message exceeded hotline.MaxFrame bytes
+	StreamLate     quic.StreamErrorCode = 2 // the exchange took longer than hotline.LinkExchange
+	StreamAborted  quic.StreamErrorCode = 3 // the stream's other direction failed
 )
 
-// Urgencies of RFC 9218.
+// Stream priorities, as the urgency values of RFC 9218.
 const (
 	urgencyFlash    = 0
 	urgencyOrdinary = 3
-	urgencyFile     = 7 // pieces of files
+	urgencyFile     = 7 // pieces of files have the lowest priority
 )
 
 // setPriority gives urgent streams (FLASH, hellos and their answers) priority over all others on
@@ -61,7 +61,8 @@ func setPriority(s *quic.Stream, urgent bool) {
 // must keep the idle timeout.
 func QUICConfig() *quic.Config {
 	return &quic.Config{
-		InitialPacketSize: 1200, // fits every path (RFC 9000 §14)
+		// the smallest packet size that every QUIC path supports (RFC 9000 §14)
+		InitialPacketSize: 1200,
 		// larger packets would be lost if a path narrows later
 		DisablePathMTUDiscovery:        true,
 		HandshakeIdleTimeout:           5 * time.Second,

@@ -30,7 +30,7 @@ type commandHandler struct {
 
 	// held during an adoption, so that a second officer sees the outcome of the first
 	mu        sync.Mutex
-	adoptions []adoption // the newest ones, oldest first
+	adoptions []adoption // the most recent adoptions of hits, oldest first
 }
 
 // adoption is a hit and the detection that adopted it.

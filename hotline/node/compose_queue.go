@@ -23,7 +23,7 @@ type composeQueue struct {
 	mu      sync.Mutex
 	closed  bool
 	queues  map[hotline.Party]chan composeTask
-	pending map[composeTask]bool // queued or running
+	pending map[composeTask]bool // tasks that are queued or running
 }
 
 // composeFunc builds and submits the statement of a kind that a log entry calls for.

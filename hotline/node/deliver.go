@@ -56,13 +56,13 @@ type sender struct {
 	pool             *senders
 	peer             hotline.Party
 	wake             chan struct{}
-	documentsChanged chan struct{} // wakes offerDocuments
+	documentsChanged chan struct{} // signals that there are new documents to offer to peers
 
 	redelivery redelivery
 
 	mu               sync.Mutex
 	outbox           *link.Outbox
-	sendingDocuments bool // sendNeededDocuments is running
+	sendingDocuments bool // whether documents that the peer lacks are being sent
 	documentsSent    time.Time
 	refusal          amendmentRefusal
 

@@ -20,7 +20,7 @@ var ErrKnown = errors.New("the document is known already")
 // for a directory older than the one in force. It returns an error if the group would refuse the
 // document, and ErrKnown if the group has it already.
 func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) {
-	_ = n.catchUp(ctx) // without a leader, the local state must do
+	_ = n.catchUp(ctx) // without a leader, fall back on this node's state
 	if st, err := hotline.Parse(raw); err == nil {
 		if n.store.View(func(s *ledger.State) { err = documents.CheckNew(s, st) }); err != nil {
 			return nil, ErrKnown

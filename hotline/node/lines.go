@@ -35,10 +35,10 @@ type nodeKey struct {
 
 type nodeStats struct {
 	ahead   hotline.Time // peer's clock minus this node's, in milliseconds
-	greeted hotline.Time // when ahead was measured; 0 if never
+	greeted hotline.Time // when the peer's clock offset was measured; 0 if never
 	taken   uint64       // line tests from this node that the peer's node accepted
 	takenAt hotline.Time
-	failed  uint64 // line tests that failed
+	failed  uint64 // number of line tests that failed
 }
 
 func newLineStats(now func() hotline.Time) *lineStats {

@@ -39,9 +39,12 @@ type Options struct {
 	// log, because a stalled disk may stall the log too.
 	Fatal func(error)
 
-	scrub    *integrity.Pace                               // nil is the default
-	fileRate int                                           // 0 is hotline.FileRate
-	readings func() (wall time.Time, uptime time.Duration) // nil takes both from Now
+	// pace of the integrity scan; nil means the default
+	scrub *integrity.Pace
+	// rate limit of file transfers; 0 means hotline.FileRate
+	fileRate int
+	// reads wall time and uptime; nil derives both from Now
+	readings func() (wall time.Time, uptime time.Duration)
 }
 
 // Node is one running daemon of a party. Open starts a node, and Close stops all its goroutines.
@@ -71,7 +74,7 @@ type Node struct {
 	ctx     context.Context
 	cancel  context.CancelFunc
 	wg      sync.WaitGroup
-	stop    func() error // shutdown, run once
+	stop    func() error // shuts the node down, at most once
 }
 
 // Open starts a node. When Open returns, the node accepts connections and takes part in its group,

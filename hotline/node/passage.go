@@ -23,7 +23,7 @@ type passageRecorder struct {
 	sign   func(hotline.Header, hotline.Body) ([]byte, error)
 	group  *group.Group
 
-	rate  peerLimiter // limits the records for each sender
+	rate  peerLimiter // limits how many forwarded envelopes are recorded per sender
 	queue chan passage
 }
 

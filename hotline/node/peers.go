@@ -33,7 +33,7 @@ type peerServices struct {
 	relay     relay
 	passages  passageRecorder
 	bodies    bodyChecker
-	gateway   *gateway.Gateway // nil if off
+	gateway   *gateway.Gateway // nil if the envelope gateway is disabled
 	files     *filestore.Store
 }
 

@@ -27,7 +27,7 @@ func (n *Node) report() ready.Node {
 			r.Failing = append(r.Failing, a.Channel)
 		}
 	}
-	lines := n.peers.line.Status() // not lineStatus: a local fault is reported separately
+	lines := n.peers.line.Status() // use the raw line status: a local fault is reported separately
 	n.store.View(func(s *ledger.State) {
 		r.Size = s.Size()
 		for _, p := range lines {
@@ -67,7 +67,7 @@ func (n *Node) faults() (list []ready.Finding) {
 	switch err := n.heads.MaySign(); {
 	case n.heads.Recovery.Unfinished():
 		add(ready.Recovering, n.heads.Recovery.State())
-	case hotline.CodeOf(err) == hotline.CodeBusy: // temporary
+	case hotline.CodeOf(err) == hotline.CodeBusy: // the node is only temporarily unable to sign
 		lags = cmp.Or(lags, "this node is still reading its group's log")
 	default:
 		add(ready.CannotSign, textOf(err))

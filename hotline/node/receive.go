@@ -254,7 +254,7 @@ func (rv *receiver) acceptDocument(ctx context.Context, from hotline.Party, raw 
 	}
 	t := rv.group.Commit(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
 	if t.Code == hotline.CodeOldNumber {
-		return &link.Answer{Time: rv.now()} // known: the peer need not send it again
+		return &link.Answer{Time: rv.now()} // the document is known, so the peer need not resend it
 	}
 	if t.Code != "" {
 		rv.refused.WithLabelValues(string(from), string(t.Code)).Inc()

@@ -255,7 +255,7 @@ func openDuties(s *ledger.State) (list []string) {
 func (r *recoverer) replaceData(b *openedBackup, record *recovery.Record) error {
 	data := filepath.Clean(r.cfg.Data)
 	next := data + ".next"
-	if err := os.RemoveAll(next); err != nil { // left by an interrupted run
+	if err := os.RemoveAll(next); err != nil { // remove what an interrupted run left behind
 		return err
 	}
 	if b == nil {

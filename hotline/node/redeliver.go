@@ -44,7 +44,7 @@ func (r *redelivery) setProgress(opened *hotline.SignedDirectory, waiting int, r
 }
 
 func (x *sender) redeliver() {
-	done := uint64(1) // generation 1 follows no loss
+	done := uint64(1) // start after generation 1, which follows no lost log
 	for {
 		select {
 		case <-x.redelivery.wake:

@@ -35,7 +35,7 @@ type relay struct {
 	refused   *prometheus.CounterVec
 
 	rate       peerLimiter   // limits the envelopes forwarded for each sender
-	flashSlots chan struct{} // semaphore of size maxForwardedFlash
+	flashSlots chan struct{} // semaphore that limits concurrently forwarded FLASH envelopes
 }
 
 // addressedID identifies a statement on its way to one of its addressees.
@@ -62,7 +62,8 @@ func (rl *relay) run(ctx context.Context) {
 	backoffs := map[addressedID]relayBackoff{}
 	for sleep.Second(ctx) {
 		late := rl.lateStatements()
-		waiting := map[addressedID]relayBackoff{} // rebuilt, to drop receipted statements
+		// the map is rebuilt to drop statements that have a receipt
+		waiting := map[addressedID]relayBackoff{}
 		for _, o := range late {
 			d := backoffs[o.addressedID]
 			waiting[o.addressedID] = d

@@ -32,7 +32,7 @@ func Tune() {
 // cpuSample is the CPU time that the process had used at some point.
 type cpuSample struct {
 	at   time.Time
-	busy float64 // seconds
+	busy float64 // busy time, in seconds
 }
 
 func sampleCPU() cpuSample {

@@ -11,7 +11,7 @@ import (
 // Preview says what a directory changes, and what Check would find once it is in force.
 type Preview struct {
 	Changes  []string  `json:"changes"`
-	Findings []Finding `json:"findings"` // that the directory causes or does not fix
+	Findings []Finding `json:"findings"` // problems that the new directory causes or does not fix
 	// LocksOut is set if the directory leaves no officer able to act.
 	LocksOut bool `json:"locks_out"`
 }
@@ -63,7 +63,8 @@ func (p Preview) String() string {
 	}
 	for _, f := range p.Findings {
 		fmt.Fprintf(&b, "    afterwards, %s: %s\n", f.Severity, oneLine(f.Text))
-		if f.Code == LadderStale { // the only one that another directory cannot fix
+		if f.Code == LadderStale {
+			// a stale ladder is the only finding that another directory cannot fix
 			fmt.Fprintf(&b, "      fix: %s\n", oneLine(f.Fix))
 		}
 	}

@@ -3,7 +3,7 @@ package ready
 // Code names a kind of finding. Codes are stable: programs may match on them.
 type Code string
 
-// The codes. RUNBOOK explains each.
+// The codes of readiness findings. RUNBOOK explains each.
 const (
 	NoOfficer      Code = "no-officer"
 	KeysEnd        Code = "keys-end"
@@ -119,7 +119,7 @@ var usual = map[Code]Finding{
 // Finding returns a finding of this code with its usual severity and fix.
 func (c Code) Finding(text string) Finding {
 	f, ok := usual[c]
-	if !ok { // from a newer node
+	if !ok { // an unknown code comes from a node with a newer release
 		f.Severity = Degraded
 	}
 	f.Code, f.Text = c, text

@@ -88,8 +88,9 @@ func (f *Facts) withoutSuspended(d *hotline.Directory) *hotline.Directory {
 
 func (c *checker) checkOfficers() {
 	var ended, early []string
-	var first hotline.Time                // at which one of early begins
-	ending := map[hotline.Time][]string{} // by day
+	// when one of the officers' keys that is not yet valid becomes valid
+	var first hotline.Time
+	ending := map[hotline.Time][]string{} // officers whose keys expire, by day
 	ends := map[hotline.Time]hotline.Time{}
 	for i := range c.Directory.Officers {
 		switch o := &c.Directory.Officers[i]; {

@@ -22,9 +22,9 @@ type Severity string
 
 // The severities, worst first.
 const (
-	Broken   Severity = "broken"   // a warning would not work now
+	Broken   Severity = "broken"   // sending or receiving a warning would fail now
 	Degraded Severity = "degraded" // warnings work, but a safeguard is gone
-	Soon     Severity = "soon"     // something ends on Finding.Date
+	Soon     Severity = "soon"     // something expires on Finding.Date
 )
 
 var severities = []Severity{Broken, Degraded, Soon}
@@ -54,7 +54,7 @@ type Report struct {
 	// the node that answered
 	Node     string    `cbor:"2,keyasint,omitempty" json:"node,omitempty"`
 	Ready    bool      `cbor:"3,keyasint" json:"ready"`
-	Findings []Finding `cbor:"4,keyasint" json:"findings"` // worst first
+	Findings []Finding `cbor:"4,keyasint" json:"findings"` // the problems found, worst first
 	Programs []Program `cbor:"5,keyasint,omitempty" json:"programs,omitempty"`
 }
 
@@ -62,7 +62,7 @@ type Report struct {
 type Program struct {
 	Node  string        `cbor:"1,keyasint" json:"node"`
 	Build hotline.Build `cbor:"2,keyasint" json:"build"`
-	Suite uint64        `cbor:"3,keyasint" json:"suite"` // the newest suite that it supports
+	Suite uint64        `cbor:"3,keyasint" json:"suite"` // the newest suite that the node supports
 }
 
 func (p Program) String() string {
@@ -74,8 +74,8 @@ func (p Program) String() string {
 type Facts struct {
 	Now        hotline.Time
 	Convention *hotline.Convention
-	Directory  *hotline.Directory   // ours; nil until the log has one
-	Others     []*hotline.Directory // the newest of each other party
+	Directory  *hotline.Directory   // our directory; nil until the log has one
+	Others     []*hotline.Directory // the newest directory of each other party
 	Ladders    []*hotline.Ladder
 	Suspended  []Suspension
 	Waiting    map[hotline.Party]int // statements without our acknowledgement, by sender
@@ -87,7 +87,7 @@ type Facts struct {
 	LogTime hotline.Time
 	Nodes   []Node // the nodes of our group, including Self
 
-	Unjoined bool // Self knows no members of its group yet
+	Unjoined bool // this node knows no members of its group yet
 	Removed  bool // the newest directory that Self knows does not list it
 }
 
@@ -102,21 +102,23 @@ type Suspension struct {
 // Node is what a node reports about itself, and what the gathering node saw of it. Reports travel
 // as JSON, so that nodes of different versions can read each other's.
 type Node struct {
-	Name     string        `json:"name"`
-	Build    hotline.Build `json:"build"`
-	Suite    uint64        `json:"suite"`
-	Clock    hotline.Time  `json:"clock"`
-	Size     uint64        `json:"size"`                // entries applied
-	DiskFree uint64        `json:"disk_free,omitempty"` // bytes
-	DiskSize uint64        `json:"disk_size,omitempty"` // bytes; 0 if unknown
-	Channels []string      `json:"channels,omitempty"`
-	Failing  []string      `json:"failing,omitempty"` // channels whose last attempt failed
-	Lines    []Line        `json:"lines,omitempty"`   // only the lines that are not up
+	Name  string        `json:"name"`
+	Build hotline.Build `json:"build"`
+	Suite uint64        `json:"suite"`
+	Clock hotline.Time  `json:"clock"`
+	// number of log entries that the node has applied
+	Size     uint64   `json:"size"`
+	DiskFree uint64   `json:"disk_free,omitempty"` // free disk space, in bytes
+	DiskSize uint64   `json:"disk_size,omitempty"` // disk capacity in bytes; 0 if unknown
+	Channels []string `json:"channels,omitempty"`
+	Failing  []string `json:"failing,omitempty"` // channels whose last attempt failed
+	Lines    []Line   `json:"lines,omitempty"`   // only the lines that are not up
 	// Faults are what only the node itself can see. It sets Code and Text.
 	Faults []Finding `json:"faults,omitempty"`
 
-	Silent     hotline.Time  `json:"-"` // since when it has not answered; 0 if it answers
-	Unreported bool          `json:"-"` // it answers, but is too old to report
+	Silent hotline.Time `json:"-"` // since when it has not answered; 0 if it answers
+	// the node answers, but its release is too old to report readiness
+	Unreported bool          `json:"-"`
 	Lagging    bool          `json:"-"`
 	Ahead      time.Duration `json:"-"` // how far its clock is ahead of that of Self
 }
@@ -124,7 +126,7 @@ type Node struct {
 // Line is a line to a peer that cannot carry statements at present.
 type Line struct {
 	Party hotline.Party `json:"party"`
-	State string        `json:"state"` // down or silent
+	State string        `json:"state"` // state of the line: "down" or "silent"
 }
 
 const (

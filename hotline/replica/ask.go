@@ -189,7 +189,7 @@ func (m *Member) askSelf(ctx context.Context, kind byte, request []byte) ([]byte
 	defer context.AfterFunc(m.ctx, cancel)()
 	response := m.cfg.Serve(ctx, m.cfg.ID, bytes.Clone(request))
 	if len(response) > MaxResponse {
-		// the request was served
+		// the request was served, although its answer is too large
 		return nil, fmt.Errorf("%w: %w: answer of %d bytes, at most %d", ErrUnknown, ErrTooLarge,
 			len(response), MaxResponse)
 	}

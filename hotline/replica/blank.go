@@ -69,7 +69,7 @@ func (t *serialTransport) refuseIfLogEmpty(rpc raft.RPC) bool {
 		field = m.Leader
 	case *raft.InstallSnapshotRequest:
 		field = m.Leader
-	default: // an election
+	default: // any other request belongs to an election
 		rpc.Respond(nil, errBlank)
 		return true
 	}

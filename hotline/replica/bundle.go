@@ -73,7 +73,7 @@ func decodeBundle(b []byte) (list [][]byte, err error) {
 type proposal struct {
 	command []byte
 	release func()
-	decided chan decision // capacity 1
+	decided chan decision // receives the proposal's outcome; has capacity 1
 }
 
 type decision struct {

@@ -28,19 +28,20 @@ type serialTransport struct {
 	messages chan raft.RPC
 	// a message for the main loop that was already answered
 	answered chan raft.RPC
-	raft     func() *raft.Raft             // nil before Raft has started
-	durable  func(index uint64) error      // waits until this member's disk holds an entry
-	holds    func(index, term uint64) bool // Member.holds
-	log      raft.LogStore                 // this member's log, with the newest entries cached
-	trip     func(error)                   // stops this member
-	beat     time.Duration                 // time between two heartbeats
-	id       string                        // this member's id
-	dir      string                        // this member's directory
-	silence  time.Duration                 // silence after which a leader must have stepped down
-	heard    timestamp                     // last heartbeat
-	stood    timestamp                     // last candidacy of this member
-	ended    chan struct{}                 // closed by Close
-	once     sync.Once
+	raft     func() *raft.Raft        // returns the Raft instance; nil before it has started
+	durable  func(index uint64) error // waits until this member's disk holds an entry
+	// reports whether this member's log holds the given entry
+	holds   func(index, term uint64) bool
+	log     raft.LogStore // this member's log, with the newest entries cached
+	trip    func(error)   // stops this member
+	beat    time.Duration // time between two heartbeats
+	id      string        // this member's id
+	dir     string        // this member's directory
+	silence time.Duration // silence after which a leader must have stepped down
+	heard   timestamp     // time of the last heartbeat
+	stood   timestamp     // when this member last stood for election
+	ended   chan struct{} // closed by Close
+	once    sync.Once
 }
 
 // newSerialTransport returns the transport. The caller must run forward until Close.
@@ -74,7 +75,7 @@ func (t *serialTransport) forward() {
 			switch m := rpc.Command.(type) {
 			case *raft.InstallSnapshotRequest:
 				offered.Add(1)
-				offers.Go(func() { // a snapshot may take long
+				offers.Go(func() { // sending a snapshot may take long, so do it concurrently
 					defer offered.Add(-1)
 					t.receiveSnapshot(rpc)
 				})

@@ -97,12 +97,12 @@ type sealedLog struct {
 	disk  diskLog
 	tail  *tailMark
 	brk   *breaker
-	bound time.Duration // timeout of one write
+	bound time.Duration // timeout of one write to the Raft log
 	votes atomic.Bool   // term and vote have been initialized, so a missing one means corruption
 	cut   atomic.Bool   // the end of the log was truncated, and no entry was written since
 
 	shared  func() bool // reports whether there is another voter; nil: there is none
-	writing sync.Mutex  // held by the write under way
+	writing sync.Mutex  // held by the write in progress
 	// first entry of a background write in progress, or of a failed write; 0: none
 	pending atomic.Uint64
 }

@@ -54,12 +54,12 @@ type Member struct {
 	layer *raftLayer
 
 	serveGates, askGates gates
-	changing             *gate // changes of the configuration
-	reading              *gate // callers of CatchUp
+	changing             *gate // limits concurrent membership changes
+	reading              *gate // limits concurrent callers of CatchUp
 
 	closing   atomic.Bool
 	waiting   proposalQueue  // proposals that Raft does not have yet
-	undecided sync.WaitGroup // requests without a decision
+	undecided sync.WaitGroup // counts the proposals whose outcome is still unknown
 
 	proposals, proposalBytes atomic.Int64
 
@@ -70,12 +70,12 @@ type Member struct {
 	watchers map[chan bool]struct{}
 	changed  chan struct{} // closed and replaced after every change of leadership
 
-	handedOver time.Time // beginning of the last hand-over by this member
+	handedOver time.Time // when this member last began to transfer leadership
 	// value of changed when a caller of CatchUp last timed out waiting for a leader
 	vain <-chan struct{}
 
-	started   chan struct{} // closed when start has ended
-	ready     chan struct{} // closed when raft is set
+	started   chan struct{} // closed when startup has finished
+	ready     chan struct{} // closed once the Raft instance exists
 	quit      chan struct{} // closed after Raft has shut down, to stop reading its notifications
 	closeOnce sync.Once
 	closeErr  error
@@ -139,7 +139,7 @@ func (m *Member) awaitStart() error {
 	select {
 	case <-m.started:
 		return err
-	case <-m.ctx.Done(): // at this stage only fail cancels ctx
+	case <-m.ctx.Done(): // at this stage only a fatal error cancels the context
 	}
 	m.mu.Lock()
 	failure := m.failure
@@ -312,7 +312,8 @@ func dropSuperseded(log *sealedLog, snapshots *snapshotStore) error {
 	switch {
 	case err != nil || last == 0:
 		return err
-	case first > list[0].Index+1: // earlier versions could leave this behind (offer.go)
+	case first > list[0].Index+1:
+		// earlier releases could leave a gap between snapshot and log (see offer.go)
 		return fmt.Errorf("%w: entries %d to %d are missing behind the newest snapshot; %s", errCorrupt,
 			list[0].Index+1, first-1, rebuildAdvice)
 	case last >= list[0].Index:
@@ -350,7 +351,7 @@ func (m *Member) fail(err error) {
 	m.cancel()
 	m.publish(false)
 	if opened {
-		go m.cfg.Stop(err) // without waiting, because Stop may call Close
+		go m.cfg.Stop(err) // call Stop in a goroutine, because it may call Close
 	}
 }
 
@@ -415,7 +416,7 @@ func (m *Member) shutdown() error {
 
 func (m *Member) stopRaft(stopping raft.Future) {
 	if stopping != nil {
-		_ = stopping.Error() // never fails, and closes the transport
+		_ = stopping.Error() // Raft's shutdown never fails, and closes the transport
 	} else if m.trans != nil {
 		_ = m.trans.Close()
 	}

@@ -17,7 +17,7 @@ var errLongerLog = errors.New("the leader's snapshot replaced a longer log, star
 func (t *serialTransport) receiveSnapshot(rpc raft.RPC) {
 	r := t.raft()
 	if r == nil {
-		// the leader offers the snapshot again
+		// the leader will offer the snapshot again
 		rpc.Respond(nil, errors.New("this member is starting"))
 		return
 	}
@@ -37,7 +37,8 @@ func (t *serialTransport) receiveSnapshot(rpc raft.RPC) {
 		rpc.Respond(&raft.InstallSnapshotResponse{RPCHeader: has.RPCHeader, Term: has.Term, Success: true}, nil)
 		return
 	}
-	longer := r.LastIndex() > said.LastLogIndex // with entries that were never committed
+	// our log is longer if it has entries that were never committed
+	longer := r.LastIndex() > said.LastLogIndex
 	if answer, ok = t.askRaft(rpc); !ok {
 		return
 	}

@@ -145,7 +145,7 @@ type Config struct {
 	// was briefly absent can catch up without a snapshot; default 10240.
 	SnapshotEvery uint64
 	Trailing      uint64
-	Logger        *slog.Logger // nil: no log
+	Logger        *slog.Logger // nil disables logging
 	// Stop should end the process without cleaning up. The member calls Stop once, on its own
 	// goroutine, after a stalled or failed disk, a corrupt log or snapshot, or a panic of the
 	// Machine. The member takes no further part in the group, so that another member can lead.
@@ -163,7 +163,7 @@ type Config struct {
 // Stats is the state of one member, for metrics and status pages.
 type Stats struct {
 	ID          string
-	Leader      string // "" without a known leader
+	Leader      string // id of the leader; empty if none is known
 	IsLeader    bool
 	Term        uint64
 	Applied     uint64 // last entry given to the Machine
@@ -178,7 +178,8 @@ type Stats struct {
 // ends after 5 s. The number of streams follows from the limits above.
 func QUICConfig() *quic.Config {
 	return &quic.Config{
-		InitialPacketSize:       1200, // fits every path (RFC 9000 §14)
+		// the smallest packet size that every QUIC path supports (RFC 9000 §14)
+		InitialPacketSize:       1200,
 		DisablePathMTUDiscovery: true, // larger packets would be lost if a path narrows later
 		HandshakeIdleTimeout:    3 * time.Second,
 		MaxIdleTimeout:          5 * time.Second,

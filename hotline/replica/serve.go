@@ -12,13 +12,13 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// First byte of an answer.
+// The first byte of an answer gives its status.
 const (
 	answerOK       byte = 0
-	answerBusy     byte = 1 // not served: a queue is full
+	answerBusy     byte = 1 // the request was not served because a queue is full
 	answerStopped  byte = 2 // not served: the member is closing or has no Serve
-	answerFollower byte = 3 // not served: not the leader
-	answerTooLarge byte = 4 // request or answer over its limit
+	answerFollower byte = 3 // the request was not served because this member is not the leader
+	answerTooLarge byte = 4 // the request or its answer exceeded the size limit
 )
 
 const (
@@ -143,7 +143,7 @@ func (m *Member) answer(ctx context.Context, s *quic.Stream, from string, kind b
 	_ = s.SetReadDeadline(time.Now().Add(transferTimeout))
 	request, err := io.ReadAll(io.LimitReader(s, MaxRequest+1))
 	switch {
-	case err != nil: // the sender broke the request off
+	case err != nil: // the sender aborted the request
 		return answerStopped, nil
 	case len(request) > MaxRequest:
 		return answerTooLarge, nil
@@ -164,7 +164,7 @@ func (m *Member) answer(ctx context.Context, s *quic.Stream, from string, kind b
 type progress struct {
 	term    uint64
 	applied uint64
-	unfit   string // error of CaughtUp, at most maxUnfit bytes
+	unfit   string // the error text from CaughtUp, truncated
 }
 
 const maxUnfit = 256

@@ -110,7 +110,7 @@ func (f *frameWriter) finish() error {
 			return err
 		}
 	}
-	return f.flush() // the last frame, of length 0
+	return f.flush() // a frame of length 0 ends the snapshot
 }
 
 // frameReader returns the verified data of a chain, and io.EOF only after its last frame.
@@ -308,7 +308,8 @@ func checkMetadata(id string, meta *raft.SnapshotMeta, first chain) error {
 // the file's checksum and the hash of the metadata.
 func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	meta, r, err := s.files.Open(id)
-	if errors.Is(err, fs.ErrNotExist) && s.superseded(id) { // replaced between List and Open
+	if errors.Is(err, fs.ErrNotExist) && s.superseded(id) {
+		// the snapshot was replaced between List and Open
 		return nil, nil, err
 	}
 	var first chain

@@ -15,10 +15,10 @@ import (
 
 // Kinds of streams, as their first byte. The other side notices a stream only after this byte.
 const (
-	kindRaft    byte = 1 // Raft's own protocol, until closed
-	kindRequest byte = 2 // one request for this member
+	kindRaft    byte = 1 // the stream carries Raft's own protocol until it is closed
+	kindRequest byte = 2 // the stream carries one request for this member
 	kindLeader  byte = 3 // one request for the leader; other members refuse it
-	kindStatus  byte = 4 // a request for this member's progress
+	kindStatus  byte = 4 // the stream asks for this member's progress
 )
 
 const (
@@ -53,7 +53,7 @@ type connPool struct {
 
 // pooledConn is a connection that is being dialled or is in use.
 type pooledConn struct {
-	ready chan struct{} // closed when conn and err are set
+	ready chan struct{} // closed when the dial has finished
 	conn  *quic.Conn
 	err   error
 }
@@ -63,7 +63,7 @@ func (l *pooledConn) dead() bool {
 	case <-l.ready:
 		return l.err != nil || l.conn.Context().Err() != nil
 	default:
-		return false // being dialled
+		return false // the connection is still being dialled
 	}
 }
 
@@ -129,7 +129,7 @@ func (p *connPool) dial(l *pooledConn, member, addr string) {
 	l.conn, l.err = conn, err
 	close(l.ready)
 	if err == nil {
-		// The end of the member closes the connection.
+		// Close the connection when the member stops.
 		stop := context.AfterFunc(p.ctx, func() { _ = conn.CloseWithError(closedByUs, "closing") })
 		context.AfterFunc(conn.Context(), func() { stop() })
 	}
@@ -147,7 +147,7 @@ func (p *connPool) drop(member string, l *pooledConn) {
 // close waits for dials under way and closes their connections. ctx must have ended.
 func (p *connPool) close() {
 	p.mu.Lock()
-	p.closed = true // get begins no dial after this
+	p.closed = true // no new dial begins after this
 	p.mu.Unlock()
 	p.wg.Wait()
 	p.mu.Lock()
@@ -226,7 +226,7 @@ type raftLayer struct {
 	id      string
 	links   *connPool
 	address func(member string) (string, error)
-	ready   <-chan struct{} // closed when address may be called
+	ready   <-chan struct{} // closed once the local address is available
 	inbound chan net.Conn
 	open    sync.WaitGroup // accepted connections that Raft's transport has not closed
 	once    sync.Once

@@ -48,7 +48,8 @@ func (s *Store) apply(commands []replica.Command) (results []any, effects []ledg
 		effects = append(effects, s.newEffects(r)...)
 		results = append(results, r)
 		if r.Placed && r.Index >= r.First { // a duplicate statement is already indexed
-			if st, err := c.ParseStatement(); err == nil { // cached: Apply has parsed the statement
+			if st, err := c.ParseStatement(); err == nil {
+				// the result is cached: Apply has already parsed the statement
 				placed = append(placed, rowsOf(st, r.Index)...)
 			}
 		}

@@ -114,7 +114,7 @@ func (s *Store) IndexUntil(ctx context.Context) (err error) {
 }
 
 func (s *Store) indexBatch() (more bool, err error) {
-	s.mu.RLock() // keeps the files from being truncated
+	s.mu.RLock() // the read lock keeps the log files from being truncated
 	defer s.mu.RUnlock()
 	first := s.index.size()
 	list, err := s.readEntries(first, s.Size())

@@ -32,12 +32,12 @@ type index struct {
 	// flushing, mu. A flush only appends a segment, so it need not wait for a long merge.
 	merging, flushing sync.Mutex
 
-	damage atomic.Pointer[damageError] // found by a lookup; cleared by repair
+	damage atomic.Pointer[damageError] // index corruption found by a lookup; cleared by a repair
 
 	mu       sync.RWMutex
 	segments []*segment
 	fresh    []row                 // rows after the segments, in the order of the log
-	first    map[hotline.ID]uint64 // the first entry of each id in fresh
+	first    map[hotline.ID]uint64 // index of the first entry for each recently added statement id
 	next     uint64                // number of indexed entries, from the first on
 }
 

@@ -29,7 +29,7 @@ const readBatch = 256
 // Committed reads the next entries from the files, and returns a judge that can verify them. The
 // list is empty while history is being fetched.
 func (s *Store) Committed(from uint64) (j *ledger.Judge, list [][]byte, err error) {
-	s.mu.RLock() // keeps the files from being truncated
+	s.mu.RLock() // the read lock keeps the log files from being truncated
 	defer s.mu.RUnlock()
 	if s.behind {
 		return nil, nil, nil
@@ -151,7 +151,8 @@ func (s *Store) Accepted(i uint64) (*hotline.Statement, error) {
 		if a.Command.Type != ledger.Receive && a.Command.Type != ledger.Bring || a.Result.Reject != "" || !a.holdsStatement(i) {
 			return nil, none
 		}
-		return a.Command.ParseStatement() // cached: Apply has parsed the statement
+		// the result is cached: Apply has already parsed the statement
+		return a.Command.ParseStatement()
 	}
 	st, _, content, err := s.Statement(i)
 	if err != nil {

@@ -15,7 +15,7 @@ type Applied struct {
 	Result   *ledger.Result
 	Verified bool // this node verified the signatures before it proposed the command
 
-	once sync.Once // guards own and err
+	once sync.Once // ensures that the statement is decoded only once
 	own  *ledger.Own
 	err  error
 }
@@ -99,12 +99,12 @@ func (a *Applied) entry(index uint64) []byte { return a.Result.Entries[index-a.R
 func (a *Applied) readOwn(index uint64) (*ledger.Own, error) {
 	sent, ok := a.Result.Content.(*hotline.Sent)
 	if !ok || !a.holdsStatement(index) {
-		return ledger.ReadOwn(a.entry(index)) // returns the refusal
+		return ledger.ReadOwn(a.entry(index)) // ReadOwn returns the right error for such an entry
 	}
 	a.once.Do(func() {
 		var st *hotline.Statement
 		if st, a.err = a.Command.ParseStatement(); a.err == nil {
-			// cached: Apply has parsed the statement
+			// the result is cached: Apply has already parsed the statement
 			a.own = ledger.OwnOf(st, a.Result.Entry, sent)
 		}
 	})

@@ -40,7 +40,7 @@ type Files interface {
 type Store struct {
 	Files
 
-	// Fixed by Open.
+	// These fields do not change after Open.
 	files    *tlog.Store
 	emit     func([]ledger.Effect)
 	restored func()
@@ -53,16 +53,17 @@ type Store struct {
 	grown   chan struct{} // closed and replaced with each change of state or files
 	state   *ledger.State
 	behind  bool     // the state is ahead of the files: history must be fetched
-	backlog [][]byte // entries applied while behind
-	size    int      // bytes in backlog
+	backlog [][]byte // entries applied while the log files lag behind the state
+	size    int      // total size of the backlog, in bytes
 	checked *Number  // entries in the files before a fetch of history; the later ones are unchecked
 	marked  bool     // the file behind checked exists, or may reappear after a power cut
 
-	// These synchronize themselves.
+	// These fields need no lock.
 	synced    atomic.Uint64 // size of the files at the last sync
 	recents   recents
 	proposals proposals
-	judge     atomic.Pointer[ledger.Judge] // with the documents of the state; nil: outdated
+	// verifier built from the state's documents; nil when outdated
+	judge atomic.Pointer[ledger.Judge]
 }
 
 // Open opens the log in a data directory. Apply calls emit with the new effects after each change,

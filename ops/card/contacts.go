@@ -28,23 +28,27 @@ const receivedFile = "contacts-received.toml"
 
 // Limits of a contacts file. A card holds as many numbers as fit on one A4 page.
 const (
-	maxContacts  = 1 << 18 // bytes
+	maxContacts  = 1 << 18 // size limit of the contacts file, in bytes
 	maxPerParty  = hotline.MaxContactPoints
 	maxCardField = hotline.MaxContactText
-	cardWidth    = 80 // columns
+	cardWidth    = 80 // width of the printed card, in columns
 )
 
 // Contact is one way to reach a party when its daemon does not answer.
 type Contact struct {
 	Party string `toml:"party"`
 	// duty desk, director: an office, not a person's name
-	Office    string   `toml:"office"`
-	Number    string   `toml:"number"`              // +00 0 0100, or a radio call sign
-	Hours     string   `toml:"hours,omitempty"`     // left out: always
-	Languages []string `toml:"languages,omitempty"` // spoken there, as en, fr; the best first
+	Office string `toml:"office"`
+	// a phone number such as +00 0 0100, or a radio call sign
+	Number string `toml:"number"`
+	// hours when the contact is reachable; omitted means always
+	Hours string `toml:"hours,omitempty"`
+	// spoken languages such as en or fr, the best first
+	Languages []string `toml:"languages,omitempty"`
 	// when the number was last tested successfully
-	Tried time.Time     `toml:"tried,omitzero"`
-	Seat  hotline.Seats `toml:"seat,omitempty"` // diplomatic or technical; left out: both
+	Tried time.Time `toml:"tried,omitzero"`
+	// "diplomatic" or "technical"; omitted means both seats
+	Seat hotline.Seats `toml:"seat,omitempty"`
 }
 
 // Line formats the contact for display.

@@ -152,7 +152,7 @@ func (d *Deck) staleMark(c Contact) string {
 type speakers struct {
 	role  hotline.Role
 	names []string
-	more  int // officers beyond maxNames
+	more  int // number of officers omitted from the list of names
 }
 
 // maxNames limits the names of one role on a card; a directory may name 128.

@@ -21,11 +21,11 @@ var page string
 type printedCard struct {
 	Title, Headline string
 	Steps           []step
-	Terms           []term // time limits; none on an outage sheet
+	Terms           []term // the convention's time limits; an outage sheet has none
 	People          []partyContacts
 	Voices          []roleOfficers
-	Voice           string // title of Voices
-	Never, Printed  string // Never: the warning of the duty sheet
+	Voice           string // heading of the list of voice contacts
+	Never, Printed  string // Never is the warning printed on the duty sheet
 }
 
 // step is one step, with the commands that carry it out.
@@ -48,8 +48,8 @@ type partyContacts struct {
 
 type numbered struct {
 	Contact
-	Seat string // in the language of the sheet
-	Mark string // what to do about an old number
+	Seat string // name of the seat, in the sheet's language
+	Mark string // advice printed next to a number not tested recently
 }
 
 // roleOfficers holds the officers with one role.

@@ -31,7 +31,7 @@ func (d *Documents) WithAccepted(dir string) *Documents {
 	})
 	refused := slices.Clone(d.Refused)
 	for _, raw := range d.Raw() {
-		st, _ := hotline.Parse(raw) // d has verified it
+		st, _ := hotline.Parse(raw) // the document is already verified, so it parses
 		name, _ := DocumentName(raw)
 		switch other := accepted[name]; {
 		case other == nil:

@@ -15,16 +15,18 @@ import (
 
 // knownSet is the verification cache on disk: a set of documents that OpenDocuments has accepted.
 type knownSet struct {
-	Build hotline.Build            `json:"build"` // another version may have stricter rules
-	Pin   string                   `json:"convention"`
-	Files map[string]knownDocument `json:"files"` // by SHA-256 of their bytes
+	// the build that verified the files; another may have stricter rules
+	Build hotline.Build `json:"build"`
+	Pin   string        `json:"convention"`
+	// verified documents, by the SHA-256 of their bytes
+	Files map[string]knownDocument `json:"files"`
 }
 
 // knownDocument names a document. A convention version has no party and no number.
 type knownDocument struct {
 	Party   hotline.Party `json:"party,omitempty"`
 	Number  uint64        `json:"number,omitempty"`
-	Version uint64        `json:"version"` // of the convention
+	Version uint64        `json:"version"` // version of the convention
 }
 
 func digestOf(raw []byte) string { return hotline.ID(sha256.Sum256(raw)).String() }
@@ -123,7 +125,8 @@ func loadCached(dir string, pin hotline.ID, known string) *Documents {
 
 // lazyDirectories holds already verified directories that are parsed on first use.
 type lazyDirectories struct {
-	files map[hotline.Party][]lazyDirectory // by number, rising
+	// each party's directory files, in ascending order of number
+	files map[hotline.Party][]lazyDirectory
 
 	mu   sync.Mutex // guards read
 	read map[hotline.Party][]*hotline.SignedDirectory

@@ -25,7 +25,7 @@ const MaxDraft = 256 << 10
 // order. A changed content voids the signatures. Finish makes the document.
 type ConventionDraft struct {
 	Convention hotline.Convention
-	ID         hotline.ID // of the convention; zero in version 1
+	ID         hotline.ID // the convention's id; zero in version 1
 	Issued     hotline.Time
 	// in the order of the document's authors: by party, an old root key before a new one
 	Signers []ConventionSigner

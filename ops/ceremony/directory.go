@@ -23,15 +23,15 @@ const MaxPage = 256 << 10
 type Page struct {
 	Party      string `toml:"party"`
 	Number     uint64 `toml:"number"`
-	Generation uint64 `toml:"generation"` // of the log; default: 1
+	Generation uint64 `toml:"generation"` // generation of the party's log; defaults to 1
 	// last head of the log that this generation replaces, SIZE:ROOT with the root in hexadecimal;
 	// empty in generation 1
 	Closed    string    `toml:"closed"`
-	Issued    time.Time `toml:"issued"`     // default: the time of the draft
-	UTCOffset millis    `toml:"utc_offset"` // 2h, -5h30m; default: 0
+	Issued    time.Time `toml:"issued"`     // time of issue; defaults to the time of drafting
+	UTCOffset millis    `toml:"utc_offset"` // offset from UTC, such as 2h or -5h30m; defaults to 0
 	// directory with the public files of the group's keys
 	Group string   `toml:"group"`
-	Nodes []string `toml:"nodes"` // public files of the nodes
+	Nodes []string `toml:"nodes"` // paths of the nodes' public key files
 	// address for envelopes, for a party that has no nodes and keeps no log
 	Post     string        `toml:"post"`
 	Officers []PageOfficer `toml:"officers"`
@@ -43,13 +43,15 @@ type Page struct {
 
 // PageOfficer is the entry of one officer in the file from which a party's directory is made.
 type PageOfficer struct {
-	Key     string        `toml:"key"` // public file
-	Roles   []string      `toml:"roles"`
-	Seat    hotline.Seats `toml:"seat"`    // diplomatic or technical; left out: both
-	From    time.Time     `toml:"from"`    // default: the time of the draft
-	Until   time.Time     `toml:"until"`   // default: five years after from
-	Revoked time.Time     `toml:"revoked"` // zero: not revoked
-	Person  string        `toml:"person"`  // salted SHA-256 of the person's name, in hexadecimal
+	Key   string        `toml:"key"` // path of the officer's public key file
+	Roles []string      `toml:"roles"`
+	Seat  hotline.Seats `toml:"seat"` // "diplomatic" or "technical"; omitted means both seats
+	// start of the key's validity; defaults to the time of drafting
+	From time.Time `toml:"from"`
+	// end of the key's validity; defaults to five years after From
+	Until   time.Time `toml:"until"`
+	Revoked time.Time `toml:"revoked"` // when the key was revoked; zero if it was not
+	Person  string    `toml:"person"`  // salted SHA-256 of the person's name, in hexadecimal
 }
 
 // ParseDuties parses an officer's roles and optional seat, as in "liaison,operator@technical".

@@ -30,8 +30,10 @@ const DocumentExt = ".cbor"
 // Documents holds verified convention versions and directories. The zero value holds none and
 // accepts any convention.
 type Documents struct {
-	Conventions []*hotline.SignedConvention                  // by version, from 1, without gaps
-	Directories map[hotline.Party][]*hotline.SignedDirectory // by number, rising
+	// all convention versions from 1 on, without gaps
+	Conventions []*hotline.SignedConvention
+	// each party's directories, in ascending order of number
+	Directories map[hotline.Party][]*hotline.SignedDirectory
 	// files that OpenDocuments rejected; each error starts with the path
 	Refused []error
 

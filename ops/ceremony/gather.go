@@ -19,8 +19,8 @@ const maxGathered = 100_000
 // Gathered is one unverified document found by GatherDocuments.
 type Gathered struct {
 	Path      string
-	Statement *hotline.Statement // nil: the file holds none
-	Err       error              // begins with the path; nil: Statement is set
+	Statement *hotline.Statement // the file's statement; nil if it holds none
+	Err       error              // why the file holds no statement, prefixed with its path
 }
 
 // GatherDocuments returns the documents in a file, a directory or a ZIP archive. The last two are
@@ -93,5 +93,5 @@ func readDocumentFS(in fs.FS, name string) (*hotline.Statement, error) {
 	if err = errors.Join(err, f.Close()); err != nil {
 		return nil, err
 	}
-	return hotline.Parse(raw) // refuses a larger one
+	return hotline.Parse(raw) // Parse refuses an oversized document
 }

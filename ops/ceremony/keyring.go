@@ -35,7 +35,7 @@ type Keyring struct {
 
 	mu        sync.Mutex
 	files     []*keyFile
-	fault     error // of the last scan
+	fault     error // error of the last scan for keys
 	destroyed map[keys.ID]bool
 }
 

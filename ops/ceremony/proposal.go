@@ -21,21 +21,21 @@ type Proposal struct {
 	Speakers  []hotline.Party // observers of the version before that take full part from now on
 	// Secretariat names new members that exchange TEST and EXERCISE statements alone.
 	Secretariat []hotline.Party
-	Technical   []hotline.Party // new members that give and take information alone
+	Technical   []hotline.Party // new members that only exchange information
 	Advisers    []hotline.Party // new members that advise on cases to which a party admits them
 	Reserve     []Reservation
-	Depositary  hotline.Party // "": that of the version before
+	Depositary  hotline.Party // the depositary; empty keeps that of the previous version
 	// Accede names new members that join by their own signature and that of the depositary. Any
 	// other version confirms the members that acceded before.
 	Accede []PartyRoot
 	// multiplies every duration in the terms (minimum 1 s); applied before Settings
 	Scale     *hotline.Share
-	Settings  []string // for SetTerm
+	Settings  []string // changes to the convention's terms, in the form that SetTerm takes
 	Amend     *hotline.Share
 	ValidFrom hotline.Time
-	Overlap   *int64 // ms
+	Overlap   *int64 // the overlap period, in milliseconds
 	Witnesses *uint64
-	Suite     uint64 // 0: that of the version before, or hotline.Suite1
+	Suite     uint64 // 0 keeps the previous version's suite, or means hotline.Suite1
 	Questions []string
 	Always    []string
 }
@@ -54,7 +54,7 @@ type Reservation struct {
 
 // Values of version 1 that the proposal may leave out.
 const (
-	defaultOverlap   = 24 * 3600 * 1000 // ms
+	defaultOverlap   = 24 * 3600 * 1000 // one day, in milliseconds
 	defaultWitnesses = 7
 )
 

@@ -34,9 +34,9 @@ type PublicKey struct {
 	Purpose string // as in the private key file: root, officer, tls …
 	// XA for keys of a party or its group, XA-L3 for an officer, XA-1 for a node
 	Name    string
-	Address string             // of a node: IP:port
-	Signing keys.Public        // zero for a sealing key
-	Sealing keys.SealingPublic // zero for all others
+	Address string             // IP:port, if the key belongs to a node
+	Signing keys.Public        // the signing key; zero if the file holds a sealing key
+	Sealing keys.SealingPublic // the sealing key; zero if the file holds a signing key
 	// proof of possession (SPEC §5.3 rule 10); a root key has none, since it signs the convention
 	Possession []byte
 }

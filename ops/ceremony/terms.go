@@ -206,7 +206,7 @@ func SetTerm(t *hotline.Terms, setting string) error {
 			*d, ok = v, false
 		}
 	}
-	if ok { // no lane was set
+	if ok { // the name matched no precedence
 		return hotline.Refuse(hotline.CodeDocument, "%q is no precedence: FLASH, IMMEDIATE, PRIORITY or ROUTINE",
 			precedence)
 	}

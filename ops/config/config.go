@@ -210,7 +210,7 @@ func (c *Config) resolvePaths(base string) {
 		c.Sensors[i].File = strict.Path(base, c.Sensors[i].File)
 	}
 	for _, p := range []*string{&c.Territory.Countries, &c.Territory.Parties, &c.Envelopes.Dir, &c.Envelopes.Maildir} {
-		// each may be off
+		// an empty path disables its feature and must stay empty
 		if *p != "" {
 			*p = strict.Path(base, *p)
 		}

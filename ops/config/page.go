@@ -25,13 +25,13 @@ import (
 
 // Limits of page channels.
 const (
-	MaxPages           = 8 // channels
+	MaxPages           = 8 // most paging channels in one configuration
 	MaxPageTo          = 16
 	MaxPageArgv        = 32
 	MinPageTimeout     = time.Second
 	MaxPageTimeout     = time.Minute
 	DefaultPageTimeout = 10 * time.Second
-	DefaultFacility    = 14 // of syslog: log alert
+	DefaultFacility    = 14 // the syslog facility "log alert"
 	MaxFacility        = 23
 )
 

@@ -55,7 +55,7 @@ var rules = []rule{
 			return ""
 		}
 		if b, err := hex.DecodeString(c.Convention); err != nil || len(b) != 32 || hotline.ID(b).IsZero() {
-			// zeros would pin no convention
+			// an id of all zeros would pin no convention
 			return fmt.Sprintf("%q is not the id of a convention: write its 64 hexadecimal digits", c.Convention)
 		}
 		return ""

@@ -15,8 +15,8 @@ type alarm struct {
 	Instrument string
 	Duty       desk.DutyView
 	Letter     *statementCard // nil means the group does not show the statement
-	More       int            // further statements that wait
-	Mine       bool           // this officer may acknowledge it
+	More       int            // number of further waiting statements
+	Mine       bool           // this officer may acknowledge the statement
 	Row        desk.DutyRow   // the group of similar duties that Duty heads
 }
 

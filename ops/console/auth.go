@@ -33,7 +33,7 @@ const maxForm = 256 << 10
 // The host is a random name under localhost, because a cookie for 127.0.0.1 would also be sent to
 // other users' servers on other ports.
 type authenticator struct {
-	host   string // NAME.localhost:PORT
+	host   string // the console's host, as NAME.localhost:PORT
 	path   string // path of the entry file
 	cookie string
 	book   func(*http.Request) *codebook.Book // picks the reader's language

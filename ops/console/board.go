@@ -23,7 +23,7 @@ type board struct {
 	Hits         []waitingHit
 	MoreHits     uint64
 	Groups       []group
-	Unknown      bool // some group has not answered since the start
+	Unknown      bool // some group has not answered since the console started
 }
 
 // openDuty is a duty with its clock.
@@ -31,7 +31,7 @@ type openDuty struct {
 	Instrument string
 	desk.DutyView
 	Kind  hotline.Kind // kind of the duty's subject; 0 if unknown
-	Words string       // first words of its subject
+	Words string       // first words of the duty's statement
 	Act   string       // path of the view that fulfils the duty; "" means none does
 
 	Retracted bool // the duty's subject was retracted
@@ -47,7 +47,7 @@ type waitingDraft struct {
 	Header     *hotline.Header
 	ID         hotline.ID
 	Since      hotline.Time
-	Words      string // first words of its body
+	Words      string // first words of the draft's body
 	WaitsFor   string
 	Mine       bool
 }
@@ -68,7 +68,7 @@ type group struct {
 	*desk.StatusView
 	Calls []desk.RungView // who would be paged for a FLASH arriving now
 	Line  []openDuty      // overdue tests of the lines
-	Share bool            // the convention has the shared picture
+	Share bool            // the convention provides for sharing weekly counts
 
 	documents *ceremony.Documents
 }

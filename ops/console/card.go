@@ -13,7 +13,7 @@ import (
 // statementCard is a statement laid out for reading.
 type statementCard struct {
 	Header   *hotline.Header
-	ID       hotline.ID // zero means not signed yet
+	ID       hotline.ID // the statement's id; zero until it is signed
 	Facts    *hotline.Facts
 	Title    string   // the author's
 	Advice   []string // as sentences

@@ -17,7 +17,7 @@ import (
 
 const (
 	maxSteps     = 200 // newest statements of a case that one view shows
-	stepsAtOnce  = 16  // concurrent requests for a case's statements
+	stepsAtOnce  = 16  // most concurrent requests for a case's statements
 	casesPerView = 30
 )
 
@@ -44,9 +44,9 @@ type result struct {
 // step is one statement of a case, with its proofs.
 type step struct {
 	Letter *statementCard
-	Ours   bool // this party signed it
+	Ours   bool // our party signed the statement
 	Item   *desk.InboxItem
-	By     []string // names of its signers
+	By     []string // names of the statement's signers
 	Proofs []view.Row
 
 	view *desk.ShowView

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	maxSheets = 64 // pending confirmations; a new one evicts the oldest
+	maxSheets = 64 // most pending confirmations; a new one evicts the oldest
 	// A confirmation expires after this time, because its statement carries the time of issue.
 	sheetTime = 15 * time.Minute
 )
@@ -22,7 +22,7 @@ const (
 // it will be signed.
 type confirmation struct {
 	Key    string // random id, used in URLs
-	Says   string // the act in one sentence
+	Says   string // one sentence that says what the officer is about to sign
 	in     *instrument
 	made   time.Time
 	hit    *hotline.Hit      // the sensor hit that the statement is about, or nil
@@ -114,7 +114,7 @@ type confirmationPage struct {
 	Locked     bool             // the signature needs the passphrase
 	Failure    *officer.Failure // why the last attempt failed, or nil
 	Readers    []string         // who may come to read the content, and when
-	Cautions   []string         // may hold empty texts
+	Cautions   []string         // warnings shown before signing; some may be empty
 }
 
 func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *response {

@@ -40,14 +40,14 @@ import (
 // Options configure a console.
 type Options struct {
 	Home     string             // the officer's directory, where the entry file is written
-	Sessions []*officer.Session // one per convention; the caller closes them
+	Sessions []*officer.Session // one session per convention; the caller closes them
 	// conventions that officer.OpenAll failed to open; every page lists them
 	Closed   []error
 	Language codebook.Language // default language, until the reader chooses another
-	Port     int               // on loopback; 0 means any free one
+	Port     int               // loopback port to listen on; 0 picks a free one
 	Lock     time.Duration     // idle time after which signing needs the passphrase again
 	Now      func() time.Time
-	Warn     func(error) // is told of a non-fatal problem
+	Warn     func(error) // receives non-fatal errors
 }
 
 // Console serves the desk of one officer.
@@ -121,7 +121,7 @@ func (c *Console) Run(ctx context.Context) error {
 		BaseContext:    func(net.Listener) context.Context { return ctx }}
 	wg.Go(func() {
 		<-ctx.Done()
-		_ = server.Close() // ends the streams too
+		_ = server.Close() // closing the server also ends the event streams
 	})
 	ended := make(chan error, len(c.listeners))
 	for _, l := range c.listeners {

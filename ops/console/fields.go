@@ -30,14 +30,14 @@ type formPage struct {
 // field is a question with its texts in the reader's language and the present answer.
 type field struct {
 	officer.Question
-	Shape   string // select, boxes, answers, lines, words, time or line
+	Shape   string // kind of input: select, boxes, answers, lines, words, time or line
 	Label   string
 	Hints   []string
 	Options []option
-	Asks    []asked // decision questions
-	Value   string  // free text
+	Asks    []asked // the convention's decision questions
+	Value   string  // the free text typed into the field
 	Counts  string  // text of the word counter, with the placeholder {count}
-	Count   int     // words of Value
+	Count   int     // number of words in the field's text
 	Wrong   bool
 }
 

@@ -53,14 +53,14 @@ type state struct {
 // snapshot holds what every page shows about a group, as of one moment.
 type snapshot struct {
 	At     time.Time        // time of the group's last answer; zero before the first
-	Status *desk.StatusView // nil means no answer yet
+	Status *desk.StatusView // the group's status; nil before its first answer
 	Drift  hotline.Time     // how far this machine's clock is behind the group's
 	// the most urgent statement that waits for an acknowledgement; nil means none
 	Urgent  *received
 	Answers []answer // the newest acknowledgements of this sitting, the newest first
 	// the newest pages to this officer, without those for an acknowledgement
 	Calls []desk.Event
-	Lost  error // why no node answers; nil means one does
+	Lost  error // why no node answers; nil while one does
 }
 
 // received is a statement of another party, opened.
@@ -73,7 +73,7 @@ type received struct {
 
 // answer says which officer has acknowledged a statement of another party.
 type answer struct {
-	By      string // role name
+	By      string // the officer's role name
 	At      hotline.Time
 	Subject hotline.ID
 	From    hotline.Party
@@ -129,7 +129,7 @@ func (i *instrument) withNewDocuments(ctx context.Context) *instrument {
 	s, err := i.Renewed(ctx)
 	if err != nil {
 		i.mu.Lock()
-		i.published = true // try again
+		i.published = true // fetch the documents again next time
 		i.mu.Unlock()
 		if ctx.Err() == nil && !errors.Is(err, desk.ErrUnreachable) {
 			// every page already reports an unreachable group
@@ -214,7 +214,7 @@ func (i *instrument) refresh(ctx context.Context) {
 	next.Lost = i.fetchStatus(ctx, &next)
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	next.Calls = i.snapshot.Calls // onEvent may have added a page meanwhile
+	next.Calls = i.snapshot.Calls // an event may have added a page meanwhile
 	i.snapshot = next
 }
 

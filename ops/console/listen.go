@@ -57,7 +57,8 @@ func listenTCP(network, address string) (net.Listener, error) {
 
 // lacksIPv6 reports whether err means that no program on this machine can listen on ::1.
 func lacksIPv6(err error) bool {
-	const wsaNoFamily, wsaNoAddress = 10047, 10049 // WSAEAFNOSUPPORT, WSAEADDRNOTAVAIL of Windows
+	// the Windows error codes WSAEAFNOSUPPORT and WSAEADDRNOTAVAIL
+	const wsaNoFamily, wsaNoAddress = 10047, 10049
 	var errno syscall.Errno
 	return errors.As(err, &errno) && slices.Contains([]syscall.Errno{
 		syscall.EAFNOSUPPORT, syscall.EPROTONOSUPPORT, syscall.EADDRNOTAVAIL,

@@ -16,7 +16,7 @@ type lock struct {
 
 	mu   sync.Mutex
 	used time.Time
-	open map[string]bool // by instrument
+	open map[string]bool // whether the key is unlocked, by convention name
 }
 
 func newLock(after time.Duration, now func() time.Time) *lock {

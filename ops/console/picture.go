@@ -11,7 +11,7 @@ import (
 
 // weekPicture is the data of the picture's template: the counts of all parties for one week.
 type weekPicture struct {
-	First, Last string // days of the week
+	First, Last string // first and last day of the week shown
 	// first days of the weeks next to it; Newer is "" for the last week that is over
 	Newer, Older string
 	Least        int // smallest count that may be shared
@@ -23,7 +23,7 @@ type sharedPicture struct {
 	Instrument string
 	Rows       []pictureRow     // the last one has no party: it adds up the others
 	Share      bool             // this officer can send our counts
-	Failure    *officer.Failure // nil means Rows holds the counts
+	Failure    *officer.Failure // why the counts are unavailable; nil if Rows holds them
 }
 
 // pictureRow holds the counts of one party.

@@ -27,7 +27,7 @@ func shiftView(r *request) (*response, error) {
 		s := shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Profile().Successors(),
 			Open: view.OpenWork(r.Book, p.Status)}
 		if p.Lost == nil && p.Status.Drafts > 0 {
-			// the board tells why others cannot be shown
+			// the overview page explains why some drafts cannot be shown
 			drafts, _ := i.waitingDrafts(r)
 			for _, d := range drafts {
 				if d.Header.Kind == hotline.KindHandover {

@@ -15,8 +15,8 @@ type statementPage struct {
 	Instrument string
 	Letter     *statementCard
 	Answers    string          // first words of the other party's statement that this one answers
-	Item       *desk.InboxItem // nil for a draft
-	Draft      *view.Draft     // nil for a logged statement
+	Item       *desk.InboxItem // the logged statement; nil for a draft
+	Draft      *view.Draft     // the draft; nil for a logged statement
 	WaitsFor   string          // officer who must sign the draft next
 	// says that an automatic alert left before the draft; "" means none did
 	Overtaken string
@@ -25,7 +25,7 @@ type statementPage struct {
 	Owed      bool       // this officer can acknowledge the statement
 	Adoptable bool       // this officer can adopt the inquiry as a detection
 	Open      bool       // this officer can still take a position on the question
-	File      *arrival   // nil means no file follows the statement
+	File      *arrival   // progress of the attached file; nil if there is none
 	Next      *view.Step // the next step about requests, if this officer can take it
 	NextText  string
 }
@@ -33,7 +33,7 @@ type statementPage struct {
 // arrival is the state of a file that follows a statement.
 type arrival struct {
 	Whole bool
-	Part  string // how much has arrived, as text
+	Part  string // how much of the file has arrived, as text
 }
 
 // fileProgress returns the state of the file that a body names, or nil.

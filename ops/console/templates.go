@@ -32,14 +32,14 @@ type frame struct {
 	Notice    []string // remark that the translation is unreviewed
 	Path      string   // path of the current page
 	Self      string   // the officer's role name
-	Several   bool     // more than one instrument
+	Several   bool     // the officer works under more than one convention
 	Lost      []lostGroup
 	Closed    []error // errors of conventions that failed to open
 	Urgent    *alarm  // the most urgent statement that waits; nil means none
 	Answers   []answered
-	Calls     []desk.Event // pages to this officer
+	Calls     []desk.Event // pages that are calling this officer
 	Locked    bool
-	Now       hotline.Time // by the clock of the group
+	Now       hotline.Time // the current time by the group's clock
 	Drift     hotline.Time // how far this machine's clock is behind; 0 if it is right
 }
 
@@ -105,7 +105,8 @@ func (c *Console) frame(r *request, v *response) *frame {
 	for _, i := range c.instruments() {
 		f.Self = i.Self.Name
 		p := i.currentSnapshot()
-		if p.Drift != 0 && f.Drift == 0 { // groups agree on the time
+		if p.Drift != 0 && f.Drift == 0 {
+			// one group's clock drift is enough, since groups agree on the time
 			f.Drift = p.Drift
 			f.Now += p.Drift
 		}

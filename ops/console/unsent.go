@@ -22,8 +22,8 @@ import (
 )
 
 const (
-	unsentDir = "unsent" // below the officer's home directory
-	maxUnsent = 32       // stored forms; a new one evicts the oldest
+	unsentDir = "unsent" // folder for unsent forms, under the officer's home directory
+	maxUnsent = 32       // most unsent forms kept; a new one evicts the oldest
 
 	maxUnsentFile = 8 * maxForm // JSON escaping can turn one byte into six
 )
@@ -124,7 +124,7 @@ func (l *unsentForms) list() []*unsent {
 
 // all reads every stored form. It leaves out files that hold none.
 func (l *unsentForms) all() (list []*unsent) {
-	entries, _ := os.ReadDir(l.dir) // no directory: no forms
+	entries, _ := os.ReadDir(l.dir) // a missing directory means that there are no forms
 	for _, e := range entries {
 		if strings.HasPrefix(e.Name(), ".") {
 			continue // a temporary file left by an interrupted write

@@ -19,7 +19,7 @@ var embedded embed.FS
 // response is what a view returns: a template with its data, a redirect or a download.
 type response struct {
 	Name     string // name of the template
-	Title    string // in the reader's language
+	Title    string // page title in the reader's language
 	Status   int    // HTTP status; 0 means 200
 	Data     any
 	location string       // if set, redirect to this path

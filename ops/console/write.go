@@ -14,7 +14,7 @@ import (
 
 // formListPage is the data of the view that lists the forms.
 type formListPage struct {
-	Open  []*unsent // begun and not sent
+	Open  []*unsent // forms that the officer began and has not sent
 	Desks []formsOf
 }
 
@@ -86,7 +86,7 @@ func formView(r *request) (*response, error) {
 type subjects struct {
 	Instrument string
 	*officer.Form
-	Hits []hit // for a detection
+	Hits []hit // the sensor hits that a detection can adopt
 	List []subject
 }
 

@@ -14,8 +14,8 @@ type Record struct {
 	Case  hotline.CaseID
 	// time of detection, by the header of the detection or of a later statement
 	T0         hotline.Time
-	Adopted    hotline.Time // entry of the detection
-	Assessed   hotline.Time // entry of the first assessment
+	Adopted    hotline.Time // when the detection was logged
+	Assessed   hotline.Time // when the first assessment was logged
 	Now        hotline.Time // by the clock of the node that was asked
 	Statements []Statement  // in the order of the ledger
 }
@@ -26,7 +26,7 @@ type Statement struct {
 	ID hotline.ID
 	// prefix of the script's digest, from the "[drill …]" mark in the text; "" without a mark
 	Script     string
-	Step       string // from the mark
+	Step       string // the script step named by the statement's mark
 	Kind       hotline.Kind
 	From       hotline.Party
 	To         []hotline.Party
@@ -34,13 +34,12 @@ type Statement struct {
 	Precedence hotline.Precedence
 	Interim    bool
 	At         hotline.Time                   // when the sender's ledger recorded it
-	Received   map[hotline.Party]hotline.Time // in the ledger of the addressee
+	Received   map[hotline.Party]hotline.Time // when each addressee's ledger recorded the statement
 }
 
 // Outcome is the result of an expectation.
 type Outcome string
 
-// The outcomes.
 const (
 	Met     Outcome = "met"
 	Late    Outcome = "late"
@@ -57,8 +56,9 @@ type Result struct {
 	Outcome   Outcome      `json:"outcome"`
 	Due       hotline.Time `json:"due,omitempty"`
 	At        hotline.Time `json:"at,omitempty"`
-	LateBy    int64        `json:"late_by_ms,omitempty"` // when late
-	Why       string       `json:"why,omitempty"`
+	// milliseconds past the deadline, if the event was late
+	LateBy int64  `json:"late_by_ms,omitempty"`
+	Why    string `json:"why,omitempty"`
 }
 
 // Way is the delivery timeline of one statement to one addressee.
@@ -71,30 +71,31 @@ type Way struct {
 	To         hotline.Party      `json:"to"`
 	Tendered   hotline.Time       `json:"tendered"`
 	Received   hotline.Time       `json:"received,omitempty"`
-	// in the acknowledging party's ledger
+	// when the acknowledging party's ledger recorded the acknowledgement
 	Acknowledged hotline.Time `json:"acknowledged,omitempty"`
 }
 
 // Evaluation is the assessment of an exercise, based on one party's ledger.
 type Evaluation struct {
 	Name     string         `json:"name,omitempty"`
-	Script   string         `json:"script,omitempty"` // beginning of its digest
+	Script   string         `json:"script,omitempty"` // prefix of the drill script's digest
 	Party    hotline.Party  `json:"party"`            // owner of the ledger
 	Case     hotline.CaseID `json:"case"`
-	Status   hotline.Status `json:"status"` // always EXERCISE
+	Status   hotline.Status `json:"status"` // a drill's status is always EXERCISE
 	T0       hotline.Time   `json:"t0"`
 	Adopted  hotline.Time   `json:"adopted,omitempty"`
 	Assessed hotline.Time   `json:"assessed,omitempty"`
 	Ways     []Way          `json:"ways"`
 	Results  []Result       `json:"results"`
-	Judged   int            `json:"judged"` // expectations that this ledger shows
+	Judged   int            `json:"judged"` // number of expectations that this ledger can judge
 	OnTime   int            `json:"on_time"`
 	Late     int            `json:"late"`
 	Missing  int            `json:"missing"`
 	Open     int            `json:"open"`
-	Share    int            `json:"on_time_percent"` // of the judged expectations, rounded down
-	AllMet   bool           `json:"all_met"`
-	Passed   bool           `json:"passed"` // by the script's pass criteria
+	// percentage of judged expectations met in time, rounded down
+	Share  int  `json:"on_time_percent"`
+	AllMet bool `json:"all_met"`
+	Passed bool `json:"passed"` // whether the drill met the script's pass criteria
 }
 
 // Evaluate checks a record against a script's expectations. With a nil script it expects every

@@ -17,11 +17,12 @@ import (
 
 // Limits of a script.
 const (
-	MaxFile     = 64 << 10 // bytes
+	MaxFile     = 64 << 10 // size limit of a drill script, in bytes
 	maxSteps    = 100
 	maxExpected = 200
 	maxLength   = Millis(30 * 24 * 3600_000) // from the first step to the end of the window
-	maxScenario = 4 << 10                    // bytes: it is in the announcement
+	// size limit of the scenario in bytes; it must fit the announcement
+	maxScenario = 4 << 10
 )
 
 // Millis is a duration in milliseconds.
@@ -32,7 +33,7 @@ func (m Millis) String() string { return (time.Duration(m) * time.Millisecond).S
 // Action is what an officer does at a step.
 type Action string
 
-// The actions. Each but silence is one statement.
+// The actions of a drill step. Each except Silence sends one statement.
 const (
 	Detect      Action = "detect"
 	Assess      Action = "assess"
@@ -80,7 +81,7 @@ func (a Action) needsAck() bool {
 // Step is one line of the timeline: an officer's act, and its time.
 type Step struct {
 	ID    string        `json:"id"`
-	At    Millis        `json:"at_ms"` // after T0, the detection of the first step
+	At    Millis        `json:"at_ms"` // time of the step after T0, the first step's detection
 	Party hotline.Party `json:"party"`
 	Do    Action        `json:"do"`
 	// id of an earlier step: this statement refers to its statement
@@ -94,10 +95,11 @@ type Event string
 
 // The events, each with the time from which it is measured.
 const (
-	Tendered     Event = "tendered"     // from T0
-	Received     Event = "received"     // from tendered
-	Acknowledged Event = "acknowledged" // from received, both in the acknowledging party's ledger
-	Replied      Event = "replied"      // from received: a final reply
+	Tendered Event = "tendered" // the statement is tendered; timed from T0
+	Received Event = "received" // the statement is received; timed from its tender
+	// the statement is acknowledged; timed from receipt, in the receiver's ledger
+	Acknowledged Event = "acknowledged"
+	Replied      Event = "replied" // a final reply is sent; timed from receipt
 	// from received: the party's group reports that no person acknowledged
 	Escalated Event = "escalated"
 )
@@ -106,19 +108,19 @@ var events = []Event{Tendered, Received, Acknowledged, Replied, Escalated}
 
 // Expectation is one event that should happen in time.
 type Expectation struct {
-	Of   string        `json:"of"` // step
+	Of   string        `json:"of"` // the step that the expectation is about
 	From hotline.Party `json:"from"`
 	Is   Event         `json:"is"`
-	// 0: the time in the convention's terms
+	// the time allowed; 0 takes it from the convention's terms
 	Within Millis `json:"within_ms,omitempty"`
-	// that the statement must have; 0: any
+	// the precedence that the statement must have; 0 accepts any
 	Precedence hotline.Precedence `json:"precedence,omitempty"`
 }
 
 // Pass holds the criteria for passing the exercise.
 type Pass struct {
-	OnTime  int `json:"on_time"` // percent of the expectations
-	Missing int `json:"missing"` // highest number of expectations that never happened
+	OnTime  int `json:"on_time"` // percentage of the expectations that must be met in time
+	Missing int `json:"missing"` // most expected events that may fail to happen
 }
 
 // Script is an exercise that several parties agreed on.
@@ -126,13 +128,13 @@ type Script struct {
 	Name     string
 	Language string
 	Scenario string
-	Lead     hotline.Party   // announces the exercise and opens its case
+	Lead     hotline.Party   // the party that announces the exercise and opens its case
 	With     []hotline.Party // all other parties, sorted
-	Lasts    Millis          // the window that is announced
+	Lasts    Millis          // announced duration of the exercise
 	// time after the last deadline in which a late event still counts as late
 	Grace  Millis
 	Facts  hotline.Facts
-	Steps  []Step // by time
+	Steps  []Step // the script's steps, in order of time
 	Expect []Expectation
 	Pass   Pass
 	Digest [32]byte // SHA-256 of the file, to which the other parties consent

@@ -83,7 +83,8 @@ func (s *search) openTrailingZip(b []byte, at partPath) bool {
 
 func (s *search) openZip(b []byte, at partPath) {
 	archive, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
-	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // no name is used as a path
+	if err != nil && !errors.Is(err, zip.ErrInsecurePath) {
+		// insecure names are harmless, because none is used as a path
 		s.addFault(at, "the ZIP archive is incomplete or damaged: ask the sender for it again")
 		return
 	}
@@ -108,7 +109,7 @@ func (s *search) openZip(b []byte, at partPath) {
 			continue
 		}
 		s.openMember(r, f.Name, at)
-		_ = r.Close() // only read
+		_ = r.Close() // the file was only read, so a close error does not matter
 	}
 }
 

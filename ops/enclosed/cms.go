@@ -23,7 +23,7 @@ const (
 	tagOID         = 0x06
 	tagSequence    = 0x30
 	tagExplicit    = 0xa0
-	tagConstructed = 0x20 // a bit of the tag
+	tagConstructed = 0x20 // the tag bit that marks a constructed BER value
 )
 
 // openCMS searches b if it is an S/MIME body, and reports whether it is one. The signature is not

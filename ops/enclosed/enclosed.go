@@ -24,7 +24,7 @@ const (
 	// MaxFile limits a file, and each unpacked part of it, in bytes.
 	MaxFile = 32 << 20
 
-	maxBytes     = 4 * MaxFile // all unpacked parts together
+	maxBytes     = 4 * MaxFile // size limit of all unpacked parts together
 	maxEnvelopes = 256
 	maxParts     = 4096
 	maxDepth     = 16 // containers in containers; a forwarded mail takes two levels
@@ -219,7 +219,8 @@ func damagedStart(b []byte) bool {
 			changed++
 		}
 	}
-	return changed <= mostChanged && b[0] >= utf8.RuneSelf // a text may name the format
+	// require a non-ASCII first byte, since plain text may name the format
+	return changed <= mostChanged && b[0] >= utf8.RuneSelf
 }
 
 // companions are the extensions of signatures and checksums that travel next to a file.

@@ -14,7 +14,7 @@ import (
 	"github.com/emersion/go-message/textproto"
 )
 
-const maxHeader = 1 << 20 // bytes
+const maxHeader = 1 << 20 // size limit of a mail header, in bytes
 
 // mboxStart matches the line that starts a mail in an mbox file (RFC 4155). It requires a header
 // field after it, because not every program escapes "From " in a body.
@@ -102,7 +102,7 @@ func (s *search) openEntity(h message.Header, body []byte, at partPath) {
 // boundary is wrong.
 func (s *search) openMultipart(body []byte, boundary string, at partPath) {
 	if at.depth > maxDepth {
-		s.open(body, at) // reports the depth
+		s.open(body, at) // this call reports that the nesting is too deep
 		return
 	}
 	first := bytes.Index(body, []byte("--"+boundary))
@@ -139,7 +139,7 @@ func describeMail(raw []byte, others []string) string {
 	if !ok || !h.Has("From") {
 		return "the file"
 	}
-	from, _ := h.Text("From") // undecoded if the charset is unknown
+	from, _ := h.Text("From") // the sender stays undecoded if the charset is unknown
 	subject, _ := h.Text("Subject")
 	text := fmt.Sprintf("the mail from %.80q, %.80q", from, subject)
 	if len(others) > 0 {

@@ -9,7 +9,8 @@ import (
 )
 
 const (
-	tnefMagic     = "\x78\x9f\x3e\x22"                 // winmail.dat
+	// the first bytes of an Outlook winmail.dat file
+	tnefMagic     = "\x78\x9f\x3e\x22"
 	compoundMagic = "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" // a saved mail (.msg), or an old Office file
 )
 

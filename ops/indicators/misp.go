@@ -53,11 +53,11 @@ type mispTag struct {
 
 // Codes of the MISP core format.
 const (
-	mispUndefined = "4" // threat level
-	mispOngoing   = "1" // analysis
+	mispUndefined = "4" // the MISP threat level "undefined"
+	mispOngoing   = "1" // the MISP analysis state "ongoing"
 	// distribution: the importing organisation only, which may widen it as the TLP label allows
 	mispOwnTeam = "0"
-	mispInherit = "5" // distribution: inherited from the event
+	mispInherit = "5" // the MISP distribution "inherit from the event"
 )
 
 // mispThreatLevels maps severities to threat levels, of which MISP has only three.

@@ -24,9 +24,9 @@ const maxNesting = 8
 
 // Finding is a source address, and possibly its target, taken from one part of a report.
 type Finding struct {
-	At       time.Time // zero if the report gives none
+	At       time.Time // time of the activity; zero if the report gives none
 	From, To netip.Addr
-	Port     uint16 // the port of To
+	Port     uint16 // the destination port
 	Protocol string
 	Title    string
 	Label    string // the strictest TLP label that applies, such as "TLP:AMBER"
@@ -41,7 +41,7 @@ type Finding struct {
 
 // Omission is an address or network that a report mentions but that did not become a Finding.
 type Omission struct {
-	Network netip.Prefix // an address is a network of one
+	Network netip.Prefix // a single address is stored as a full-length prefix
 	Reason  string
 	Title   string
 	Label   string

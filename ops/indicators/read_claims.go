@@ -39,17 +39,17 @@ const (
 type role int
 
 const (
-	roleListed      role = iota // called malicious, without a direction
-	roleSource                  // sends the traffic
+	roleListed      role = iota // the address is called malicious, without a direction
+	roleSource                  // the address sends the traffic
 	roleDestination             // the target if the claim has a source, else an attacker's server
-	roleTarget                  // receives the traffic
+	roleTarget                  // the address receives the traffic
 	roleVictim                  // a target, also in the other claims of its report
 )
 
 // endpoint is an address or a network in a claim, with its role.
 type endpoint struct {
 	net      netip.Prefix // invalid for a host that is known by name only
-	port     uint16       // written with the address; 0: none
+	port     uint16       // the port written with the address; 0 if none
 	role     role
 	tlp      hotline.TLP
 	unmarked bool   // not flagged for detection: usable as a target, but not as a source
@@ -101,7 +101,7 @@ type reportAddress struct {
 type collector struct {
 	Content
 	claims   []claim
-	size     int // endpoints of all claims
+	size     int // total number of endpoints in all claims
 	victims  map[reportAddress]bool
 	labels   map[netip.Prefix]hotline.TLP
 	overflow bool

@@ -57,19 +57,19 @@ type mispPart struct {
 	Attributes oneOrMany[json.RawMessage] `json:"Attribute"`
 	Proposals  oneOrMany[json.RawMessage] `json:"ShadowAttribute"`
 
-	// Event fields.
+	// Fields of a MISP event.
 	Info   looseString `json:"info"`
 	Date   looseString `json:"date"`
 	Author inputTag    `json:"Orgc"`
 
-	// Object fields.
+	// Fields of a MISP object.
 	Name       looseString `json:"name"`
 	References oneOrMany[struct {
 		Type looseString `json:"relationship_type"`
 		To   looseString `json:"referenced_uuid"`
 	}] `json:"ObjectReference"`
 
-	// Attribute fields.
+	// Fields of a MISP attribute.
 	Type     looseString `json:"type"`
 	Category looseString `json:"category"`
 	Value    looseString `json:"value"`
@@ -92,7 +92,7 @@ func (p *mispPart) excludeReason() string {
 type mispGroup struct {
 	origin
 	event      *mispPart // nil unless the file holds the whole event
-	object     *mispPart // nil for a single attribute
+	object     *mispPart // the enclosing MISP object; nil for a standalone attribute
 	attributes []*mispPart
 }
 
@@ -126,7 +126,8 @@ func (r *mispReader) collect(raw json.RawMessage, depth int) bool {
 		return false
 	case p.Response != nil:
 		return r.addAll(p.Response, depth) || len(p.Response) == 0
-	case p.Type != "" && p.Value != "" && !strings.HasSuffix(p.Type.lower(), "-addr"): // not STIX
+	case p.Type != "" && p.Value != "" && !strings.HasSuffix(p.Type.lower(), "-addr"):
+		// a MISP attribute, as opposed to a STIX object
 		r.addAttribute(r.originOf(p), nil, p)
 	case p.Name != "" && p.Info == "" && p.Attributes != nil:
 		r.addObject(r.originOf(p), nil, p)
@@ -284,7 +285,7 @@ func (g *mispGroup) toClaim(c *collector, victims map[looseString]bool) claim {
 		return e.role >= roleDestination && e.void == "" && e.net.IsValid()
 	})
 	if g.object == nil {
-		k.ports = nil // of ip-dst|port, which names no target
+		k.ports = nil // drop the port of ip-dst|port, which names no target
 	}
 	return k
 }

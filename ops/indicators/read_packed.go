@@ -14,14 +14,14 @@ import (
 
 const (
 	maxPackedFiles = 10_000
-	maxPackings    = 3 // archives inside archives
+	maxPackings    = 3 // deepest nesting of archives inside archives
 )
 
 var errTooLarge = fmt.Errorf("the report is larger than %d MiB: split it", MaxDocument>>20)
 
 // reportFile is the input, or one file of an archive.
 type reportFile struct {
-	name string // empty outside an archive
+	name string // file name within the archive; empty outside one
 	data []byte
 }
 

@@ -53,10 +53,10 @@ type property int
 
 const (
 	propertyOther       property = iota
-	propertyAddress              // must be an address
-	propertyHost                 // a name, a URL or an address
-	propertySource               // like propertyHost
-	propertyDestination          // like propertyHost
+	propertyAddress              // the property's value must be an IP address
+	propertyHost                 // the property's value is a host name, a URL or an address
+	propertySource               // the traffic's source: a host name, a URL or an address
+	propertyDestination          // the traffic's destination: a host name, a URL or an address
 	propertyPort
 	propertyProtocol
 	propertyStart

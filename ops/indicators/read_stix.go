@@ -262,7 +262,8 @@ func (r *stixReader) applyMarkings() {
 			o.tlp = stricter(o.tlp, stricter(tlp, tlpIn(string(id))))
 			o.unknown = o.unknown || !ok && id != "" && tlpIn(string(id)) == 0
 		}
-		if o.Type == "note" || o.Type == "opinion" { // they comment on objects and contain none
+		if o.Type == "note" || o.Type == "opinion" {
+			// notes and opinions comment on objects and contain none
 			continue
 		}
 		for _, id := range o.Refs {
@@ -328,7 +329,7 @@ func (r *stixReader) originOf(o *inputObject, depth int) origin {
 		return *o.origin
 	}
 	from := origin{at: r.edited}
-	o.origin = &from // ends a cycle of references
+	o.origin = &from // setting the origin first breaks any cycle of references
 	for i := 0; i < len(o.parents) && depth < maxNesting; i++ {
 		parent := r.originOf(o.parents[i], depth+1)
 		// An indicator has its own life cycle; an observable shares that of its container.

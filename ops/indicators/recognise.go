@@ -20,7 +20,7 @@ import (
 // observable is one value of an indicator, typed for STIX and MISP.
 type observable struct {
 	value    string
-	pattern  string // in STIX; empty for plain text
+	pattern  string // the STIX pattern; empty for plain text
 	kind     string // MISP attribute type
 	category string // MISP category
 	remark   string // what the author wrote after the value

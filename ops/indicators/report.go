@@ -24,15 +24,15 @@ const (
 
 // Report is an alert or an inquiry prepared for export.
 type Report struct {
-	ID         string // of the statement, in hexadecimal
-	Party      string // of the author
+	ID         string // the statement's id, in hexadecimal
+	Party      string // the party that wrote the statement
 	Time       time.Time
 	TLP        hotline.TLP
 	Title      string
 	Text       string
 	Language   string   // BCP 47 tag of Text
 	Labels     []string // coded facts, such as "category:cybercrime"
-	Indicators []string // exactly as the author wrote them
+	Indicators []string // the indicators exactly as the author wrote them
 	Networks   []string // origin networks, in CIDR notation
 	// Retracted is the time of the author's retraction, or zero. A retracted report is written as
 	// a newer version with the same ids, which detects nothing.

@@ -14,7 +14,7 @@ import (
 // slot is one shift on one day, or a part of such a shift.
 type slot struct {
 	from, until int64
-	people      uint64 // bit i: person i of the rota
+	people      uint64 // bit i is set for person i of the rota
 	shift       int
 }
 
@@ -32,7 +32,7 @@ type calendar struct {
 // expandRota returns rota i with its watches in the time between from and until.
 func (r *reader) expandRota(i int, from, until int64) hotline.Rota {
 	x := &r.Rotas[i]
-	zone, _ := time.LoadLocation(x.Zone) // check has verified that the zone loads
+	zone, _ := time.LoadLocation(x.Zone) // the time zone was validated earlier
 	c := &calendar{r: r, x: x, path: fmt.Sprintf("rota[%d]", i), zone: zone, people: x.people(),
 		from: from, until: until}
 	slots := c.slots()
@@ -174,7 +174,7 @@ func (c *calendar) formatMinute(minute int64) string {
 // watches returns the periods during which the officers on call do not change. Officers stay on
 // call for the handover overlap after their shift.
 func (c *calendar) watches(slots []slot) []hotline.Watch {
-	overlap, _ := parseDuration(c.x.Overlap) // already validated by check
+	overlap, _ := parseDuration(c.x.Overlap) // the overlap was validated earlier
 	stay := int64(overlap / time.Minute)
 	changes := []int64{c.from, c.until}
 	for _, s := range slots {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	_ "time/tzdata" // for machines without a time zone database
+	_ "time/tzdata" // embeds time zones for machines without a zone database
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/page/kinds"
@@ -224,7 +224,7 @@ func (r *reader) checkShift(x *rotaFile, path string, s *shiftFile) (length time
 func (s *shiftFile) minutes() (from, until int) {
 	of := func(t string) int {
 		var h, m int
-		_, _ = fmt.Sscanf(t, "%d:%d", &h, &m) // already validated by checkShift
+		_, _ = fmt.Sscanf(t, "%d:%d", &h, &m) // the shift's time was validated earlier
 		return h*60 + m
 	}
 	if from, until = of(s.From), of(s.Until); until <= from {

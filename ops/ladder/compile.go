@@ -69,7 +69,7 @@ func (r *reader) markEndedCovers(now hotline.Time) {
 	for i := range r.Rotas {
 		zone, err := time.LoadLocation(r.Rotas[i].Zone)
 		if err != nil {
-			continue // check notes this fault
+			continue // validation reports this fault elsewhere
 		}
 		for j := range r.Rotas[i].Covers {
 			c := &r.Rotas[i].Covers[j]
@@ -165,7 +165,7 @@ func (r *reader) checkFirstRungMayAct(l *hotline.Ladder, d *hotline.Directory, s
 func (r *reader) checkEscalates(l *hotline.Ladder, side string, rungs []hotline.Rung) {
 	var handover time.Duration
 	for _, x := range r.Rotas {
-		d, _ := parseDuration(x.Overlap) // already validated by check
+		d, _ := parseDuration(x.Overlap) // the overlap was validated earlier
 		handover = max(handover, d)
 	}
 	times := append(watchStarts(l), l.Until)
@@ -216,7 +216,7 @@ func (r *reader) checkTerms(name string, t *termFile, terms *hotline.Terms) {
 	if t == nil {
 		return
 	}
-	d, _ := parseDuration(t.Is) // already validated by parseRungs
+	d, _ := parseDuration(t.Is) // the duration was validated when the rungs were parsed
 	for _, x := range duties {
 		switch is := x.term(terms, hotline.PrecedenceByName(t.Precedence)); {
 		case x.duty.String() != t.Duty || is == d.Milliseconds():
@@ -232,7 +232,7 @@ func (r *reader) checkTerms(name string, t *termFile, terms *hotline.Terms) {
 // validate validates the finished ladder by the protocol's rules. These errors have no line number.
 func (r *reader) validate(l *hotline.Ladder) error {
 	whole := *l
-	whole.Number = max(1, whole.Number) // submitting the ladder replaces 0
+	whole.Number = max(1, whole.Number) // the real number replaces 0 when the ladder is submitted
 	var refusal *hotline.Refusal
 	if err := whole.Validate(); errors.As(err, &refusal) {
 		return Faults{{Line: 1, Text: refusal.Text}}

@@ -47,7 +47,7 @@ func (r *reader) checkCover(x *rotaFile, path string, c *coverFile) {
 	r.checkReachable(path+".by", c.By)
 	zone, err := time.LoadLocation(x.Zone)
 	if err != nil {
-		zone = time.UTC // checkRota reports the zone
+		zone = time.UTC // the invalid time zone is reported elsewhere
 	}
 	switch {
 	case !slices.Contains(x.people(), c.Absent):

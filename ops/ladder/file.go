@@ -17,15 +17,15 @@ import (
 
 // Limits and defaults of a ladder file.
 const (
-	MaxFile     = 64 << 10 // bytes
+	MaxFile     = 64 << 10 // size limit of a ladder file, in bytes
 	DefaultDays = 92       // length of the rotas, unless the file gives another
-	MaxWeeks    = 16       // longest cycle of a rota
+	MaxWeeks    = 16       // longest cycle of a rota, in weeks
 )
 
 // file is the TOML structure of a ladder file.
 type file struct {
 	Party  string `toml:"party"`
-	Number uint64 `toml:"number"` // 0: the number after the ladder in force
+	Number uint64 `toml:"number"` // the ladder's number; 0 means one more than the ladder in force
 	// beginning of the rotas; default: the minute in which the file is read
 	From      time.Time              `toml:"from"`
 	Days      int64                  `toml:"days"`
@@ -45,16 +45,16 @@ type channelFile struct {
 
 type officerFile struct {
 	Name     string   `toml:"name"`
-	Channels []string `toml:"channels"` // in the order of use
+	Channels []string `toml:"channels"` // paging channels, in the order in which they are tried
 }
 
 // rotaFile is a cycle of shifts over some weeks.
 type rotaFile struct {
 	Name string `toml:"name"`
-	Zone string `toml:"zone"` // IANA name
+	Zone string `toml:"zone"` // IANA name of the rota's time zone
 	// handover time, for which the outgoing shift stays on call
 	Overlap string `toml:"overlap"`
-	Weeks   int64  `toml:"weeks"` // default 1
+	Weeks   int64  `toml:"weeks"` // length of the rota's cycle in weeks; defaults to 1
 	// the Monday of week 1; only for a cycle of several weeks
 	Begins toml.LocalDate `toml:"begins"`
 	Shifts []shiftFile    `toml:"shift"`
@@ -62,10 +62,11 @@ type rotaFile struct {
 }
 
 type shiftFile struct {
-	Week     int64    `toml:"week"` // 0: every week
+	// week of the cycle in which the shift applies; 0 means every week
+	Week     int64    `toml:"week"`
 	Days     []string `toml:"days"` // weekdays on which the shift begins
 	From     string   `toml:"from"`
-	Until    string   `toml:"until"` // not later than from: on the next day
+	Until    string   `toml:"until"` // end of the shift; on the next day unless later than From
 	Officers []string `toml:"officers"`
 }
 
@@ -76,7 +77,7 @@ type coverFile struct {
 	From   coverTime `toml:"from"`
 	Until  coverTime `toml:"until"`
 
-	over bool // ended before the rotas begin
+	over bool // the period ended before the rotas begin
 }
 
 // termsFile gives, for each side, the time limit against which its delays are measured.
@@ -94,8 +95,8 @@ type termFile struct {
 type rungFile struct {
 	// position in thousandths of the time limit; an alternative to Delay
 	Permille *uint64  `toml:"permille"`
-	Delay    string   `toml:"delay"`   // time after the rung before
-	Overdue  bool     `toml:"overdue"` // this rung is at the deadline
+	Delay    string   `toml:"delay"`   // delay after the previous rung
+	Overdue  bool     `toml:"overdue"` // this rung is paged at the deadline
 	Office   string   `toml:"office"`
 	Targets  []string `toml:"targets"` // role names of officers, and names of rotas
 	Repeat   string   `toml:"repeat"`  // time between pages until the next rung

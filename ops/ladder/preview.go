@@ -11,9 +11,9 @@ import (
 type escalation struct {
 	duty      hotline.Duty
 	receiving bool
-	// wakes officers only from the deadline on
+	// this duty pages officers only from its deadline on
 	late bool
-	// 0: the convention has no such duty
+	// returns the duty's time limit; 0 if the convention has no such duty
 	term func(t *hotline.Terms, p hotline.Precedence) int64
 }
 
@@ -63,11 +63,13 @@ func dutiesOfSide(receiving bool) (list []hotline.Duty) {
 
 // Climb lists the pages for a duty that opens at a given time and is never fulfilled.
 type Climb struct {
-	Duty       hotline.Duty       `json:"duty"`
-	Receiving  bool               `json:"receiving,omitempty"`  // the side of the ladder
-	Precedence hotline.Precedence `json:"precedence,omitempty"` // 0: any
-	Term       int64              `json:"term"`                 // ms
-	Steps      []Step             `json:"steps"`
+	Duty hotline.Duty `json:"duty"`
+	// whether this is the ladder's side for received statements
+	Receiving  bool               `json:"receiving,omitempty"`
+	Precedence hotline.Precedence `json:"precedence,omitempty"` // 0 means any precedence
+	// the duty's time limit, in milliseconds
+	Term  int64  `json:"term"`
+	Steps []Step `json:"steps"`
 }
 
 // Step is one rung of a Climb with its time and officers.
@@ -75,7 +77,7 @@ type Step struct {
 	Due     hotline.Time    `json:"due"`
 	Office  string          `json:"office"`
 	Overdue bool            `json:"overdue,omitempty"`
-	Again   int64           `json:"again,omitempty"` // ms between repeated pages
+	Again   int64           `json:"again,omitempty"` // milliseconds between repeated pages
 	Wakes   []hotline.Reach `json:"wakes"`           // officers, each with channels in order of use
 }
 

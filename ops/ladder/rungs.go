@@ -62,7 +62,8 @@ func (s *side) checkTerm(t *termFile, duties []hotline.Duty) {
 		s.r.Fault(path+".precedence", "precedence %q is none of FLASH, IMMEDIATE, PRIORITY, ROUTINE", t.Precedence)
 	}
 	d, err := parseDuration(t.Is)
-	if err != nil || d < time.Second || d > 90*24*time.Hour { // SPEC §6.4: 1000..7776000000
+	if err != nil || d < time.Second || d > 90*24*time.Hour {
+		// SPEC §6.4 allows one second to 90 days
 		s.told = true
 		s.r.Fault(path+".is", "the term is %q: write a length of time, 1s to 2160h", t.Is)
 		return

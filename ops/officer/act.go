@@ -125,7 +125,7 @@ func (s *Composer) resumeAct(ctx context.Context, m *Message) (*act, error) {
 		}
 		if !slices.ContainsFunc(drafts, func(d view.Draft) bool { return d.Statement.ID == part.ID }) {
 			if _, _, err := s.conn.Find(ctx, part.ID.String()); isNotFound(err) {
-				continue // withdrawn, refused, or never sent
+				continue // the statement was withdrawn, refused, or never sent
 			} else if err != nil {
 				return nil, err
 			}

@@ -146,7 +146,7 @@ func (a Answers) fillBody(body reflect.Value, inherited hotline.Facts) (err erro
 		switch to := body.Field(i).Addr().Interface().(type) {
 		case *hotline.Facts:
 			*to, err = a.fillFacts(inherited)
-		case **hotline.Facts: // a body that may go without facts
+		case **hotline.Facts: // the facts are optional in this kind of body
 			if a.hasFacts() {
 				*to = new(hotline.Facts)
 				**to, err = a.fillFacts(inherited)

@@ -21,7 +21,7 @@ type Cases struct {
 // CaseFile indexes the statements of one case.
 type CaseFile struct {
 	ID       hotline.CaseID
-	Entries  []CaseEntry // the oldest first
+	Entries  []CaseEntry // the case's statements, oldest first
 	Complete bool        // no older statement is missing
 
 	retractions []desk.InboxItem
@@ -48,7 +48,7 @@ func (f *CaseFile) AllRetracted() bool {
 // CaseEntry locates one statement of a case in the log.
 type CaseEntry struct {
 	Index      uint64
-	Time       hotline.Time // when it was committed
+	Time       hotline.Time // when the statement was committed to the log
 	ID         hotline.ID
 	Kind       hotline.Kind
 	Precedence hotline.Precedence

@@ -175,7 +175,8 @@ func (f *Form) blameAnswer(a Answers, named hotline.Body, broken error) error {
 	}
 	for _, field := range f.Fields() {
 		if a.Text(field.Name) == "" {
-			inFacts := field.Name == "state" && f.Kind != hotline.KindProgress // see checkState
+			// the state within the facts is validated separately
+			inFacts := field.Name == "state" && f.Kind != hotline.KindProgress
 			if failure.Field == "" && !inFacts && needsAnswer(f.Kind, field.Name) {
 				failure.Field, failure.name = field.Name, "needed"
 			}

@@ -86,7 +86,7 @@ func writeEnvelope(dir string, f hotline.EnvelopeFile) (string, error) {
 type envelopeSource struct {
 	path string
 	at   int                  // index among the envelopes of the file
-	head hotline.EnvelopeHead // empty for a file without an envelope
+	head hotline.EnvelopeHead // the envelope's header; empty if the file holds no envelope
 	view *desk.IncomingView
 	err  error
 	// skipped means that err only says why an entry of a directory, a mail or an archive was not

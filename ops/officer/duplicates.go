@@ -16,8 +16,9 @@ import (
 // report before sending, and may still send.
 
 const (
-	repeatSpan  = hotline.SubmitWindow // how far back to look for a duplicate
-	mostReports = 64                   // statements that one search opens, the newest first
+	repeatSpan = hotline.SubmitWindow // how far back to look for a duplicate report
+	// most statements that one search for duplicates opens, newest first
+	mostReports = 64
 	// detections by two officers this close are probably of one event
 	sameMinutes = 10 * 60_000
 	// timeout for advisory checks, so that a slow node cannot hold up a warning

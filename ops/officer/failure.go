@@ -20,11 +20,11 @@ import (
 // Effect says whether a failed request may have changed anything.
 type Effect uint8
 
-// The effects of a failure.
+// What a failed request means for the officer's action.
 const (
 	Refused     Effect = iota // the request was understood, and refused
 	Invalid                   // the request cannot be understood: an answer must change
-	Unreachable               // no node was reached: nothing was done
+	Unreachable               // no node was reached, so nothing was done
 	Unknown                   // something may have been done: ask again with the same id
 )
 

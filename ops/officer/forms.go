@@ -21,15 +21,15 @@ type Form struct {
 // Addressing is the rule for the addressees of a form.
 type Addressing uint8
 
-// The addressees of a form.
+// The ways in which a form chooses its addressees.
 const (
-	Chosen   Addressing = iota // the officer names them
+	Chosen   Addressing = iota // the officer names the addressees
 	Same                       // the addressees of the statement that the form is about
-	Sender                     // its sender
+	Sender                     // the statement goes to the sender of the one it answers
 	Everyone                   // its sender and its addressees, unless the officer names others
 	// the parties that the assessment of the case notifies, unless the officer names others
 	Assessed
-	OwnLog // none: the statement stays in our log
+	OwnLog // the statement has no addressee and stays in our log
 )
 
 // Forms lists the statements that an officer composes from answers.
@@ -121,13 +121,13 @@ func FormOf(k hotline.Kind) *Form {
 
 // Field is one answer that a form takes.
 type Field struct {
-	Name    string // key in Answers
+	Name    string // the field's key in Answers
 	Help    string
 	Default string // shown in help; the caller need not pass it as an answer
-	Many    bool   // takes several answers
+	Many    bool   // the field takes several answers
 	Commas  bool   // one text may hold several answers, separated by commas
 	Switch  bool   // the answer is yes or no
-	Body    bool   // belongs to the body, not to the header
+	Body    bool   // the field belongs to the statement's body, not to its header
 }
 
 // Fields lists the answers of the form: those of the header, then those of the body.

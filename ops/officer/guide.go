@@ -18,11 +18,11 @@ type Question struct {
 	Field
 	Label   codebook.Key // the question in words
 	Choices []Choice     // possible answers that fit the other answers; nil means free text
-	Usual   []string     // proposed answers
+	Usual   []string     // the answers offered as defaults
 	Must    bool         // the statement needs an answer
 	Time    bool         // the answer is a time
 	Words   int          // word limit; 0 means none
-	Asks    []string     // the convention's decision questions, of the field "answer"
+	Asks    []string     // the convention's decision questions, for the field "answer"
 }
 
 // Choice is one possible answer of a question.
@@ -80,7 +80,7 @@ func (s *Composer) buildQuestions(g *Guide, named hotline.Body, given Answers) {
 	}
 	for _, field := range g.Fields() {
 		if g.Kind == hotline.KindInquiry && field.Name == "text" {
-			continue // redundant here: the field "question" takes several
+			continue // skip this field: the field "question" takes several answers
 		}
 		if slices.Contains(incidentAnswers, field.Name) && s.Convention().Suite < hotline.Suite3 {
 			continue
@@ -211,7 +211,7 @@ func (a Answers) proposeFinal(given Answers) {
 func (a Answers) proposeHit(h *hotline.Hit) {
 	a["indicator"] = ruleTexts(h)
 	if h.Source == sensor.SourceInquiry {
-		a["notify"] = []string{h.Sensor} // the party that asked
+		a["notify"] = []string{h.Sensor} // propose notifying the party that asked
 	}
 	if h.Nature == hotline.HitAttack {
 		a["nature"] = codeWords["nature"][:1]
@@ -254,7 +254,8 @@ func (s *Composer) setChoices(g *Guide, q *Question, given Answers) {
 	case "status":
 		q.Choices = codeChoices("status", statusWords)
 		if g.Subject != nil {
-			q.Choices = codeChoices("status", q.Usual) // a case has one status
+			// all statements of a case have the same status
+			q.Choices = codeChoices("status", q.Usual)
 		}
 	case "precedence":
 		q.Choices = codeChoices("precedence", precedenceWords)

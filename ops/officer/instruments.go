@@ -48,7 +48,7 @@ func instrumentName(dir string) string {
 
 // Closed is the error for a convention whose session could not be opened.
 type Closed struct {
-	Name string // name of its directory
+	Name string // name of the directory for this convention
 	Err  error
 }
 

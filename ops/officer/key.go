@@ -85,7 +85,7 @@ func tokenOf(home string) token.Address {
 type typedSecrets map[secretFor][]byte
 
 type secretFor struct {
-	token token.Address // zero means key files
+	token token.Address // the hardware token; zero means key files
 	label string
 }
 

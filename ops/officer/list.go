@@ -10,9 +10,9 @@ import (
 
 // Filter chooses statements of the log.
 type Filter struct {
-	Kinds     []hotline.Kind // nil means every kind
-	Party     hotline.Party  // author or addressee; "" means any
-	Since     hotline.Time   // entered at this time or later
+	Kinds     []hotline.Kind // kinds of statement to list; nil means all
+	Party     hotline.Party  // the author or addressee to match; empty means any
+	Since     hotline.Time   // list only statements logged at this time or later
 	LineTests bool           // include line tests and their replies; ignored if Kinds is set
 }
 

@@ -13,18 +13,18 @@ import (
 // LogVerifier checks what a node says about our party's log against the officer's documents. It
 // trusts the node in nothing: every failed check wraps desk.ErrAnswer.
 type LogVerifier struct {
-	Directory   *hotline.SignedDirectory   // our party's; it names the log key
+	Directory   *hotline.SignedDirectory   // our party's directory, which names the log key
 	Convention  *hotline.SignedConvention  // tells which witnesses are observers
-	Directories []*hotline.SignedDirectory // they name the keys of the witnesses
+	Directories []*hotline.SignedDirectory // the directories that name the witnesses' keys
 }
 
 // VerifiedLog is a verified checkpoint of our log, and the witnesses of that log.
 type VerifiedLog struct {
 	Checkpoint tlog.Checkpoint
-	Note       []byte // Checkpoint, as the log key signed it
+	Note       []byte // the checkpoint as the log key signed it
 	Cosigned   []byte // the newest cosigned checkpoint, or nil
 	Witnesses  []hotline.Cosigned
-	View       *desk.CosignedView // Witnesses for display; nil if Cosigned is
+	View       *desk.CosignedView // the witnesses, for display; nil without a cosigned checkpoint
 }
 
 // VerifyProof checks that the entry in p holds the statement whose id begins with the given digits,

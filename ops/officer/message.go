@@ -16,7 +16,7 @@ type Message struct {
 	Kind        hotline.Kind
 	Status      hotline.Status
 	Precedence  hotline.Precedence
-	TLP         hotline.TLP // 0 means AMBER
+	TLP         hotline.TLP // the TLP label; 0 means AMBER
 	To          []hotline.Party
 	Notify      []hotline.Party
 	Case        *hotline.CaseID
@@ -30,7 +30,7 @@ type Message struct {
 	Disposition hotline.Disposition
 	// the seats addressed, or those the last author acts for; 0 means the whole party
 	Seats    hotline.Seats
-	Cause    uint64           // entry that a late reason explains
+	Cause    uint64           // index of the log entry whose lateness is explained
 	Cosigner *hotline.Officer // signs after this officer; nil means one signature is enough
 	Hit      *hotline.Hit     // sensor hit that the message is about: it leaves triage
 	Body     hotline.Body
@@ -41,7 +41,7 @@ type Message struct {
 	Confirms hotline.Confirmation // of an information about our inquiry
 	Duty     hotline.Duty         // that an explanation is about
 
-	toAll bool              // Everybody was given instead of the parties
+	toAll bool              // the officer addressed Everybody instead of naming parties
 	head  *hotline.PeerHead // head of the addressee's log; if nil, Prepare asks the group
 
 	asked   hotline.Traffic // of an adopted inquiry, whose hit may not hold all rows

@@ -54,7 +54,7 @@ func networkParts(list []netip.Prefix) (parts []hotline.NetworkText, id hotline.
 
 // NetworkList is the newest complete list of networks of a party.
 type NetworkList struct {
-	Sent     hotline.Time        `json:"sent"` // when its newest part was logged here
+	Sent     hotline.Time        `json:"sent"` // when we logged the newest part of the list
 	Networks hotline.NetworkText `json:"networks"`
 }
 

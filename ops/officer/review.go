@@ -26,9 +26,9 @@ const (
 type Review struct {
 	From hotline.Party
 
-	contents []*contentGroup // the most urgent first, then the rarest
+	contents []*contentGroup // statements grouped by content: most urgent first, then rarest
 	later    uint64          // statements that wait, and that the review does not show
-	causes   []error         // why some of those are left out
+	causes   []error         // why some statements are left out of the review
 }
 
 // contentGroup groups the statements of a review that have identical content.
@@ -212,7 +212,7 @@ func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, e
 	g, failed := errgroup.WithContext(ctx)
 	g.SetLimit(reviewWorkers)
 	if s.Offline() {
-		g.SetLimit(1) // each writes envelopes into one folder
+		g.SetLimit(1) // one at a time, because all write envelopes into one folder
 	}
 	for i, a := range acks {
 		g.Go(func() error {
@@ -222,7 +222,7 @@ func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, e
 			a.message.head = head
 			_, err := s.Deliver(ctx, a.message)
 			if signed[i] = err == nil; hotline.CodeOf(err) == hotline.CodeNotOwed {
-				// a colleague was faster
+				// another officer acknowledged the statement first
 				err = nil
 			}
 			a.done = err == nil

@@ -46,7 +46,7 @@ type Options struct {
 	// Keep starts a process that calls HoldKey with a typed passphrase, and returns once the
 	// process holds the key. nil means every session asks.
 	Keep func(passphrase []byte) error
-	Now  func() time.Time // nil for time.Now
+	Now  func() time.Time // the clock; nil means time.Now
 	Warn func(error)      // receives non-fatal problems; nil ignores them
 	// Later defers connecting until the first request. Call Renewed to get newer documents.
 	Later bool
@@ -216,7 +216,7 @@ func (s *Session) Close() {
 		s.Client.Close()
 	}
 	if key, ok := s.Key.(io.Closer); ok {
-		_ = key.Close() // there is nothing to flush
+		_ = key.Close() // the key has nothing to flush, so Close cannot lose data
 	}
 }
 

@@ -32,11 +32,12 @@ const maxSitting = 24 * time.Hour
 // from signed documents.
 type Settings struct {
 	Party   string `toml:"party"`
-	Officer string `toml:"officer"` // role name, XA-L3
+	Officer string `toml:"officer"` // the officer's role name, such as XA-L3
 	// path of the private key file, or address of a key in a token
-	Key        string `toml:"key"`
-	Passphrase string `toml:"passphrase"` // prompt, file:PATH or credential:NAME
-	Documents  string `toml:"documents"`  // directory of signed documents
+	Key string `toml:"key"`
+	// source of the passphrase: prompt, file:PATH or credential:NAME
+	Passphrase string `toml:"passphrase"`
+	Documents  string `toml:"documents"` // directory of signed documents
 	// id of the convention, 64 hexadecimal digits: the root of trust
 	Convention string `toml:"convention"`
 	// NAME=IP:port, for a node at another address than the directory's
@@ -57,10 +58,10 @@ type Settings struct {
 	// the team that hands abuse reports to providers, such as "CERT XA <abuse@cert.example>"
 	Reporter string `toml:"reporter"`
 
-	Home string     `toml:"-"` // directory of the settings
-	Pin  hotline.ID `toml:"-"` // Convention, parsed
+	Home string     `toml:"-"` // directory that holds the settings file
+	Pin  hotline.ID `toml:"-"` // the parsed convention id
 
-	sitting time.Duration // Sitting, parsed
+	sitting time.Duration // the parsed duration of Sitting
 }
 
 // loadSettings reads and checks the settings in an officer's home directory. Relative paths in them

@@ -14,7 +14,7 @@ import (
 type tally struct {
 	count  uint64
 	nature hotline.HitNature
-	first  hotline.Time // in whole seconds
+	first  hotline.Time // time of the first event, in whole seconds
 }
 
 // tallyFormat is stored in logs (SPEC §4.42), and must stay readable.
@@ -49,7 +49,7 @@ func tallyIn(q *hotline.Inquiry) (t tally, ok bool) {
 // second.
 type sighting struct {
 	tally
-	sources []string // in CIDR notation
+	sources []string // source networks, in CIDR notation
 	sectors []uint16
 }
 

@@ -15,8 +15,8 @@ import (
 type Trial struct {
 	Party   hotline.Party `json:"party"`
 	ID      hotline.ID    `json:"id"`
-	Receipt uint64        `json:"receipt"` // index in the other party's log
-	Took    time.Duration `json:"took"`    // from the signature to the receipt here
+	Receipt uint64        `json:"receipt"` // index of the test statement in the other party's log
+	Took    time.Duration `json:"took"`    // time from signing the test to getting its receipt
 }
 
 // trialPause is the longest time between two requests for the line or the receipt.

@@ -12,9 +12,9 @@ import (
 // Intervals and limits of the daily channel test.
 const (
 	TestEvery    = 24 * time.Hour
-	retestAfter  = time.Hour       // after a test that failed
+	retestAfter  = time.Hour       // delay before a failed channel is tested again
 	testAttempts = 3               // attempts before a channel counts as failing
-	testPause    = 5 * time.Second // between two attempts
+	testPause    = 5 * time.Second // pause between two attempts to test a channel
 )
 
 // Tests holds the callbacks through which the daily channel test talks to its node.

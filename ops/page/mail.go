@@ -27,7 +27,7 @@ type mailer struct {
 	options  []mail.Option
 	host     string
 	domain   string
-	security *tls.Config // nil: none
+	security *tls.Config // TLS settings; nil means no TLS
 	direct   bool        // TLS from the first byte (RFC 8314), not STARTTLS
 }
 

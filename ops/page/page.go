@@ -24,9 +24,8 @@ import (
 // Event is the reason for a notice.
 type Event string
 
-// The events.
 const (
-	Due Event = "page" // a person must act
+	Due Event = "page" // a duty needs a person to act
 	// the duty is done: the other side may close the alarms of this key
 	Over Event = "over"
 	Test Event = "channel-test" // the daily test of a channel; no person need act
@@ -44,7 +43,7 @@ type Notice struct {
 	// receiving system can merge copies.
 	Key    string
 	Event  Event
-	Repeat uint64 // 0 for the first alarm of the key
+	Repeat uint64 // number of the repeated page; 0 for the first alarm
 
 	Party      hotline.Party
 	Node       string
@@ -54,13 +53,13 @@ type Notice struct {
 	Seat       hotline.Seats // that owes the duty, or that is awaited; 0: the party as a whole
 	Peer       hotline.Party
 	Case       string
-	Statement  string // id, hexadecimal
+	Statement  string // the statement's id, in hexadecimal
 	Office     string
 	Targets    []string
 	Since      time.Time // time at which the duty reached the rung
 	Due        time.Time // deadline of the duty
 	Overdue    bool      // the deadline has passed; the pager updates this at each attempt
-	Channel    string    // of a fault: the channel that failed
+	Channel    string    // the channel that failed, if the page reports a fault
 	Waiting    int       // for a merged page: the number of similar open duties, including this one
 
 	At time.Time // time of this attempt; the pager sets it
@@ -157,16 +156,17 @@ func (n *Notice) fields() []field {
 // noticeJSON is the JSON of a notice for webhooks and commands. Later releases may add members and
 // must keep all of these.
 type noticeJSON struct {
-	Event      Event         `json:"event"`
-	ID         string        `json:"id"`
-	Key        string        `json:"key"`
-	Repeat     uint64        `json:"repeat"`
-	Summary    string        `json:"summary"`
-	Party      hotline.Party `json:"party"`
-	Node       string        `json:"node"`
-	Status     string        `json:"status"`
-	Sign       string        `json:"sign"`   // of the status: three ASCII characters
-	Colour     string        `json:"colour"` // of the status, by its CSS name
+	Event   Event         `json:"event"`
+	ID      string        `json:"id"`
+	Key     string        `json:"key"`
+	Repeat  uint64        `json:"repeat"`
+	Summary string        `json:"summary"`
+	Party   hotline.Party `json:"party"`
+	Node    string        `json:"node"`
+	Status  string        `json:"status"`
+	// three ASCII characters that mark the statement's status
+	Sign       string        `json:"sign"`
+	Colour     string        `json:"colour"` // CSS name of the colour for the statement's status
 	Precedence string        `json:"precedence,omitempty"`
 	Duty       string        `json:"duty,omitempty"`
 	Seat       hotline.Seats `json:"seat,omitempty"`

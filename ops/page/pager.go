@@ -10,14 +10,14 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Limits of the attempts.
+// Limits on the attempts to deliver a page.
 const (
 	attemptsAtOnce = 4 // concurrent attempts per channel
 	flashAtOnce    = 2 // extra slots per channel, reserved for FLASH
 	// timeout for a free slot, after which the next channel is tried
 	slotWait       = time.Second
 	resultGrace    = time.Second     // grace period for a channel's result after its timeout
-	maxRounds      = 12              // rounds over all channels of a page
+	maxRounds      = 12              // most rounds over all channels of a page
 	initialBackoff = 5 * time.Second // backoff after the first round; doubles each round
 	maxBackoff     = time.Minute     // maximum backoff
 )

@@ -62,6 +62,6 @@ func (p *Post) Send(ctx context.Context, to, subject, text, name string, file []
 	if err := client.Send(msg); err != nil && !msg.IsDelivered() {
 		return err
 	}
-	_ = client.Close() // the server has the mail
+	_ = client.Close() // the server has accepted the mail, so a close error does not matter
 	return nil
 }

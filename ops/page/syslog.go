@@ -22,7 +22,7 @@ import (
 type syslog struct {
 	server   string
 	facility int
-	security *tls.Config // nil: none
+	security *tls.Config // TLS settings; nil means no TLS
 }
 
 func newSyslog(c *config.Page, trust *x509.CertPool) (Channel, error) {

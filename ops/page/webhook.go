@@ -113,7 +113,8 @@ func postJSON(ctx context.Context, client *http.Client, url string, body []byte,
 		return err
 	}
 	defer answer.Body.Close()
-	_, _ = io.Copy(io.Discard, answer.Body) // connect limits the length
+	// the connection already limits the length of the response
+	_, _ = io.Copy(io.Discard, answer.Body)
 	if answer.StatusCode < 200 || answer.StatusCode > 299 {
 		return fmt.Errorf("the server answers %s", answer.Status)
 	}

@@ -33,8 +33,9 @@ const maxRecord = 8 << 20
 // Record is what is known about a lost log.
 type Record struct {
 	Party      hotline.Party `json:"party"`
-	Generation uint64        `json:"generation"`       // that was lost
-	Backup     *Head         `json:"backup,omitempty"` // nil: there is none
+	Generation uint64        `json:"generation"` // the generation of the log that was lost
+	// head of the log in the backup; nil without a backup
+	Backup *Head `json:"backup,omitempty"`
 	// Heads has a key for each party that has answered; nil if it holds no head.
 	Heads  map[hotline.Party]*Head `json:"heads"`
 	Absent []hotline.Party         `json:"absent,omitempty"`
@@ -43,40 +44,41 @@ type Record struct {
 
 	// State at the time of the backup.
 	Ladders []Ladder `json:"ladders,omitempty"`
-	Open    []string `json:"open,omitempty"` // duties, for people
+	Open    []string `json:"open,omitempty"` // human-readable descriptions of the open duties
 	// Suspended names the officers with a suspended key.
 	Suspended []string `json:"suspended,omitempty"`
 
-	Opened uint64          `json:"opened,omitempty"` // the generation that continues; 0: none yet
-	Told   []hotline.Party `json:"told,omitempty"`   // in the authority's copy
+	// the generation that continues the log; 0 if none yet
+	Opened uint64 `json:"opened,omitempty"`
+	// parties told of the loss; set only in the authority's copy
+	Told []hotline.Party `json:"told,omitempty"`
 }
 
 // Ladder is a ladder that an authority had set.
 type Ladder struct {
 	Seat hotline.Seats `json:"seat,omitempty"`
-	Body []byte        `json:"body"` // CBOR
+	Body []byte        `json:"body"` // the body, encoded as CBOR
 }
 
 // Order holds the technician's options for one recovery run on a node.
 type Order struct {
-	Backup    string // directory
+	Backup    string // directory that holds the backup
 	NoBackup  bool
-	Join      bool          // another node of the group has recovered
+	Join      bool          // join another node of the group that has already recovered
 	Documents []string      // files or directories with newer documents
-	Wait      time.Duration // for the other parties
-	Asking    func()        // if set, is called when that wait begins
+	Wait      time.Duration // how long to wait for the other parties to answer
+	Asking    func()        // if set, called when the wait for the other parties begins
 }
 
 // Stage is the progress of a recovery.
 type Stage string
 
-// The stages.
 const (
 	// for other parties, or for the root key to confirm their absence
 	Waiting   Stage = "waiting"
-	NeedsRoot Stage = "needs-root" // to close the generation
-	Resumed   Stage = "resumed"    // nothing was lost
-	Opened    Stage = "opened"     // an empty log begins
+	NeedsRoot Stage = "needs-root" // the root key must sign to close the lost generation
+	Resumed   Stage = "resumed"    // nothing was lost, so the log continues
+	Opened    Stage = "opened"     // a new generation begins with an empty log
 	Joining   Stage = "joining"
 )
 

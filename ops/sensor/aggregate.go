@@ -54,22 +54,22 @@ type aggregate struct {
 	from    map[netip.Addr]struct{}
 	to      map[netip.Addr]struct{}
 	ports   map[uint16]struct{}
-	hints   map[netip.Addr]string // countries in the feed
+	hints   map[netip.Addr]string // the country that the feed gives for each address
 	remarks remark
 	sample  sample
 
 	// The remaining fields are used only when tailing a feed.
 	base    [3]uint   // totals of from, to and ports before a restart: lower bounds
-	dirty   bool      // the hit has grown since toldAt
+	dirty   bool      // the hit has grown since Poll last returned it
 	told    bool      // Poll has returned the hit before
-	toldAt  time.Time // when Poll last returned it
+	toldAt  time.Time // when Poll last returned the hit
 	touched time.Time // time of the last event, by the reader's clock
 }
 
 // quota limits the number and memory of open hits. Hits that ring have a separate quota, so that
 // noise cannot crowd them out.
 type quota struct {
-	hits  int // at most Options.MaxHits
+	hits  int // number of hits held, at most Options.MaxHits
 	spare int // addresses and ports that the hits may still store
 }
 
@@ -83,10 +83,10 @@ type aggregator struct {
 	queue     []packetID
 	open      map[windowKey]*aggregate
 	all       []*aggregate
-	quotas    [2]quota  // for hits that ring, and for all others
+	quotas    [2]quota  // one quota for hits that raise an alarm, one for all others
 	refused   int       // lines dropped because the quota was full
-	lost      int       // refused lines of hits that ring
-	follow    bool      // tailing: evict old hits to admit new ones
+	lost      int       // dropped lines that belonged to hits that raise an alarm
+	follow    bool      // when following a file, evict old hits to admit new ones
 	now       time.Time // the reader's clock, when tailing
 	evicted   []*aggregate
 	left      uint64 // hits of the last read that are excluded from the triage queue
@@ -191,7 +191,7 @@ func (g *aggregator) addEvent(e *event) {
 // first hit.
 type windowKey struct {
 	groupID
-	window int64 // number of windows since 1970
+	window int64 // the time window's number, counted from 1970
 }
 
 func (g *aggregator) windowKeyOf(id groupID, at time.Time) windowKey {

@@ -20,20 +20,20 @@ type eveDecoder struct {
 	opt    *Options
 	scan   objectReader
 	line   eveLine
-	fields fields       // of line
-	nested objectReader // reads alert
+	fields fields       // the JSON fields read from each line
+	nested objectReader // reads the nested "alert" object
 	alert  eveAlert
-	inner  fields // of alert
+	inner  fields // the JSON fields read from the "alert" object
 	seen   observation
 	rules  map[string]rule
 	digest []byte
-	pieces []byte // of a line that Docker has split
+	pieces []byte // collected parts of a line that Docker has split
 }
 
 // eveLine holds the raw members of an EVE object that the decoder uses.
 type eveLine struct {
 	timestamp, flowID, eventType, host, srcIP, srcPort, destIP, destPort, proto, alert member
-	// of an envelope
+	// fields in which a log shipper may wrap the event
 	event, message, log, journal member
 }
 

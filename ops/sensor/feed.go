@@ -38,7 +38,7 @@ const (
 type FeedConfig struct {
 	Source    string // SourceSuricata or SourceIntelMQ
 	Path      string
-	State     string // file that keeps the position; its directory exists
+	State     string // file that stores the read position; its directory must exist
 	Territory *Prefixes
 	Options   Options
 }
@@ -64,7 +64,7 @@ type Feed struct {
 	records recordSplitter
 	report  Report
 	stats   Stats
-	told    []*aggregate // returned by Poll, not yet confirmed by Commit
+	told    []*aggregate // hits returned by Poll and not yet confirmed by Commit
 	savedAt time.Time
 	saved   tailState
 }
@@ -290,7 +290,7 @@ type savedHit struct {
 	Dirty   bool        `json:"dirty"`
 	Lines   int         `json:"lines"`
 	Totals  [3]uint     `json:"totals"`
-	Ports   []uint16    `json:"ports"` // null: none, or too many to save
+	Ports   []uint16    `json:"ports"` // null if there are no ports, or too many to save
 	Remarks remark      `json:"remarks"`
 	Hit     hotline.Hit `json:"hit"`
 	Rows    []string    `json:"rows,omitempty"`

@@ -49,8 +49,8 @@ type follower struct {
 	info   fs.FileInfo
 	at     int64
 	head   []byte // the first bytes of the file, at most digestSpan, as read
-	tail   []byte // the last bytes before at, at most digestSpan
-	digest string // of head and tail
+	tail   []byte // the last bytes before the read offset, for the digest
+	digest string // digest of the file's first and last bytes read
 	long   bool
 	buf    []byte
 	since  time.Time // as in Position
@@ -244,7 +244,7 @@ func (t *follower) isOpen() bool { return t.file != nil }
 
 func (t *follower) close() {
 	if t.file != nil {
-		_ = t.file.Close() // nothing was written
+		_ = t.file.Close() // the file was only read, so a close error does not matter
 		t.file = nil
 	}
 }

@@ -74,7 +74,7 @@ func (g *aggregator) setDirection(e *event, id *groupID) {
 	id.Direction = direction(from, to)
 	switch {
 	case e.nature == hotline.HitExposure && from == sideInside:
-		id.Direction = hotline.HitInternal // nothing went anywhere
+		id.Direction = hotline.HitInternal // an exposed service of ours involves no outside traffic
 	case !e.to.IsValid() && from == sideOutside:
 		id.Direction = hotline.HitForeign
 	}

@@ -82,7 +82,7 @@ func networksOfLine(line string, party hotline.Party) ([]netip.Prefix, error) {
 	}
 	line, comment, _ := strings.Cut(line, ";")
 	if line = strings.Trim(strict.Bare(line), `"', `); line == "" {
-		// as a spreadsheet saves a column
+		// the line is blank, or an empty cell saved by a spreadsheet
 		return nil, nil
 	}
 	second, _, _ := strings.Cut(comment, ";")

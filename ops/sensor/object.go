@@ -16,7 +16,7 @@ import (
 // as long as the record is.
 type member struct {
 	name []byte
-	kind jsontext.Kind // 0: absent
+	kind jsontext.Kind // the JSON value's kind; 0 if the member is absent
 	raw  jsontext.Value
 }
 

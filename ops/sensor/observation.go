@@ -111,10 +111,10 @@ type observation struct {
 type measure uint8
 
 const (
-	measureEvents  measure = iota // Options.Threshold
-	measureTargets                // Options.Sweep
-	measureSources                // Options.Reflectors
-	measureParty                  // Options.PartyThreshold
+	measureEvents  measure = iota // counts events against Options.Threshold
+	measureTargets                // counts targets against Options.Sweep
+	measureSources                // counts sources against Options.Reflectors
+	measureParty                  // counts a party's events against Options.PartyThreshold
 )
 
 // hasWordPrefix reports whether text starts with one of the entries as whole words, ignoring case

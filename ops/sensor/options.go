@@ -52,9 +52,9 @@ func PlaceByName(word string) (Place, bool) {
 // Values for Options.Merge: fields by which events can be grouped into hits. Events are always
 // grouped by source address, direction, nature and kind of evidence.
 const (
-	MergeFamily      = "family"      // the purpose of the rules
-	MergePort        = "port"        // the port of the target
-	MergeDestination = "destination" // the address of the target
+	MergeFamily      = "family"      // merge hits by the purpose of their rules
+	MergePort        = "port"        // merge hits by the target's port
+	MergeDestination = "destination" // merge hits by the target's address
 )
 
 // DefaultLists returns the signature prefixes of the Emerging Threats rules that match any packet

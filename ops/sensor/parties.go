@@ -104,7 +104,7 @@ func (p *Parties) Report(peers []hotline.Party) (lines []string) {
 // Warnings returns a line for each party whose list is probably wrong: it reaches into the
 // territory, or holds a network that is wider than any that a registry gives out.
 func (p *Parties) Warnings(territory *Prefixes) (lines []string) {
-	const widestIPv4, widestIPv6 = 7, 12 // one holder may have two adjacent /8
+	const widestIPv4, widestIPv6 = 7, 12 // one holder may have two adjacent /8 networks
 	doubts := map[string][]string{}
 	for network, codes := range p.table.AllSorted() {
 		var doubt string
@@ -131,7 +131,7 @@ func (p *Parties) Warnings(territory *Prefixes) (lines []string) {
 // read adds the networks in the file of one party.
 func (p *Parties) read(name, code string) error {
 	party := hotline.Party(code)
-	p.counts[party] += 0 // an empty file is reported as such
+	p.counts[party] += 0 // create the count, so that an empty file is reported as empty
 	return readNetworks(name, party, func(network netip.Prefix) error {
 		if codes, _ := p.table.Get(network); !strings.Contains(codes, code) {
 			p.counts[party]++

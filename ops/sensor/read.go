@@ -98,7 +98,7 @@ type Report struct {
 	// territory first. They count as Skipped.
 	Omitted []Omission
 
-	noFlags int // TCP flow records without flags
+	noFlags int // number of TCP flow records without flags
 }
 
 // decoder makes an observation of one line or record. The error errNothing means a correct record
@@ -135,7 +135,7 @@ func Read(source string, r io.Reader, territory *Prefixes, opt Options) (Report,
 	g := newAggregator(source, territory, &opt)
 	isReport := source == SourceSTIX || source == SourceMISP
 	in := bufio.NewReaderSize(&stickyReader{in: r}, MaxLine)
-	head, _ := in.Peek(8) // an error comes again with the next read
+	head, _ := in.Peek(8) // a Peek error recurs on the next read
 	if err := refusePacked(head, isReport); err != nil {
 		return report, err
 	}
@@ -174,7 +174,7 @@ func (s *stickyReader) Read(p []byte) (n int, err error) {
 func utf8Reader(in io.Reader) *bufio.Reader {
 	b := bufio.NewReaderSize(in, MaxLine)
 	if mark, _ := b.Peek(2); string(mark) == "\xff\xfe" || string(mark) == "\xfe\xff" {
-		// an error comes again with the first line
+		// an error here recurs when the first line is read
 		return bufio.NewReaderSize(transform.NewReader(b, unicode.BOMOverride(transform.Nop)), MaxLine)
 	}
 	return b

@@ -12,8 +12,8 @@ import (
 // MaxLine bytes long.
 type recordSplitter struct {
 	part  []byte // lines of an unfinished record
-	depth int    // open braces in part
-	long  bool   // part exceeded MaxLine and was emptied
+	depth int    // number of unclosed braces in the unfinished record
+	long  bool   // the unfinished record exceeded MaxLine and was discarded
 	line  int    // number of the newest line
 	first int    // number of the record's first line
 }

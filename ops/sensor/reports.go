@@ -129,7 +129,7 @@ func findingToObservation(f *indicators.Finding, opt *Options, now time.Time) *o
 // packings lists the magic bytes of compressed files and archives.
 var packings = []struct {
 	magic, name string
-	reports     bool // indicators.Read opens it
+	reports     bool // the file holds threat reports, which indicators.Read parses
 }{
 	{"\x1f\x8b", "gzip", true},
 	{"PK\x03\x04", "ZIP", true},

@@ -25,7 +25,7 @@ import (
 // nodeTemplate is the configuration of an existing node, used as the template for a new one.
 type nodeTemplate struct {
 	file string
-	cfg  *config.Config // with paths as written
+	cfg  *config.Config // the configuration, with its paths as written
 	// tree holds the same file without defaults. Editing it keeps every key, and keeps an absent
 	// list apart from an empty one.
 	tree table
@@ -131,7 +131,7 @@ func (c *Ceremony) adaptAddresses(m *nodeTemplate, own *nodeText, addr netip.Add
 	}
 	// By default metrics use the node's port number. Any other port was chosen to suit the
 	// monitoring, so it is kept.
-	listen, _ := netip.ParseAddrPort(m.cfg.Listen) // Parse has checked all three
+	listen, _ := netip.ParseAddrPort(m.cfg.Listen) // config.Parse has validated all three addresses
 	if metrics, _ := netip.ParseAddrPort(m.cfg.Metrics.Listen); metrics.IsValid() && metrics.Port() != listen.Port() {
 		own.Metrics.Listen = m.cfg.Metrics.Listen
 	}
@@ -171,7 +171,7 @@ func (m *nodeTemplate) copyFiles(dir, node string) error {
 		if err == nil || !isCredential {
 			t[key] = prefix + name
 		}
-		if !errors.Is(err, fs.ErrNotExist) { // missingFileSteps lists what is missing
+		if !errors.Is(err, fs.ErrNotExist) { // missing files are listed for the user later
 			errs = append(errs, err)
 		}
 	}

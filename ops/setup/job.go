@@ -44,9 +44,9 @@ var errNoChange = errors.New("nothing to change")
 // Changed is the result of a guided job.
 type Changed struct {
 	Party   string   `json:"party"`
-	Number  uint64   `json:"number"`  // of the newest directory
-	File    string   `json:"file"`    // that holds it
-	Changes []string `json:"changes"` // since the directory before it
+	Number  uint64   `json:"number"`  // number of the newest directory
+	File    string   `json:"file"`    // the file that holds the newest directory
+	Changes []string `json:"changes"` // what changed since the previous directory
 	Next    []Step   `json:"next"`
 }
 
@@ -168,7 +168,8 @@ func (c *Ceremony) checkStaff() error {
 		return fmt.Errorf("%s: %w", c.path(PageFile), err)
 	}
 	preview := c.docs.Preview(d, c.time())
-	if c.Given.LockOut || preview.LocksOut { // confirmAndSign refuses the latter
+	if c.Given.LockOut || preview.LocksOut {
+		// a directory that locks the officers out is refused at signing
 		return nil
 	}
 	before := staffGaps(c.docs.Preview(&held.Directory, c.time()))

@@ -113,8 +113,8 @@ func (c *Ceremony) RemoveOfficers(names []string) (*Changed, error) {
 
 // Renewal says which officers' keys are renewed, and how.
 type Renewal struct {
-	Names  []string // none: all whose keys are not revoked
-	Until  string   // for ceremony.ParseTime; "": in five years
+	Names  []string // officers to renew; empty means all whose keys are not revoked
+	Until  string   // new expiry, as ceremony.ParseTime reads it; empty means in five years
 	NewKey bool     // replace the keys instead of extending them
 	Public string   // the public file of a new key that the one named officer has made
 }

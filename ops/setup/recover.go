@@ -117,7 +117,7 @@ func moveRecoveredData(from, to string) error {
 		return fmt.Errorf("%s was recovered, but the service has data in %s: move away the one that must not run",
 			from, to)
 	}
-	next := to + ".next" // the two may be on different file systems
+	next := to + ".next" // source and destination may be on different file systems
 	if err := os.RemoveAll(next); err != nil {
 		return err
 	}

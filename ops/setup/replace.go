@@ -19,7 +19,7 @@ import (
 // Replacement describes the machine that replaces a node.
 type Replacement struct {
 	Node            string // the node that leaves
-	Address         string // IP:port of the new machine; "": ask
+	Address         string // IP:port of the new machine; if empty, the user is asked
 	Settings        string // folder or configuration of a node, as on its machine; "": ask
 	WithoutChannels bool   // accept settings without a page channel
 }

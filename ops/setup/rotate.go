@@ -60,7 +60,7 @@ func (c *Ceremony) makeNextKeys() error {
 	}
 	c.page.Group = c.path(ceremony.GroupDir, strconv.FormatUint(c.page.Number, 10))
 	if _, err := ceremony.LoadGroup(c.page.Group); !errors.Is(err, fs.ErrNotExist) {
-		return err // nil if an earlier run has made them
+		return err // the error is nil if an earlier run has made the keys
 	}
 	if err := os.RemoveAll(c.page.Group); err != nil {
 		// an incomplete set of keys, which no directory names
@@ -106,7 +106,7 @@ func (c *Ceremony) copyKeys(dir string, purposes ...string) error {
 // retiredKey is a sealing key that a later directory has replaced.
 type retiredKey struct {
 	id          keys.ID
-	first, last uint64 // directories that name it
+	first, last uint64 // numbers of the first and last directory that name the key
 	from, until hotline.Time
 }
 

@@ -19,10 +19,10 @@ import (
 
 // servicePaths holds the paths that the packaged systemd unit hotlined@NAME uses.
 type servicePaths struct {
-	systemd string // exists where systemd runs
+	systemd string // a path that exists only where systemd runs
 	folders string // parent of each service's folder
 	data    string // parent of each service's data
-	user    string // runs the services
+	user    string // the system user that runs the services
 }
 
 var packaged = servicePaths{systemd: "/run/systemd/system", folders: "/etc/hotline", data: "/var/lib/hotline",

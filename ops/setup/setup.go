@@ -53,7 +53,7 @@ type Question struct {
 	Flag  string // option of the command that answers the question beforehand
 	Text  string
 	Usual string                    // the default answer; if empty, an answer is required
-	Check func(answer string) error // nil: every answer will do
+	Check func(answer string) error // validates the answer; nil accepts any
 }
 
 // People is the ceremony's user interface: it asks questions and shows progress.
@@ -69,21 +69,21 @@ type People interface {
 // Answers holds the answers given in advance. An empty one is asked for when a step needs it.
 type Answers struct {
 	Party string
-	Nodes []string // addresses, IP:port
+	Nodes []string // the nodes' addresses, as IP:port
 	// address for envelopes, of a party without nodes; "none": the party has nodes
 	Post     string
-	Networks []string // of the party, in CIDR notation
-	Officers []string // NAME=ROLE,ROLE
+	Networks []string // the party's networks, in CIDR notation
+	Officers []string // the officers, each as NAME=ROLE,ROLE
 	From     []string // public folders of other parties
-	Name     string   // of a new convention
-	Profile  string   // of a new convention
+	Name     string   // name of the convention, if a new one is made
+	Profile  string   // profile of the convention, if a new one is made
 	Advisers []string // of a new convention: codes of the members that only advise
 	Suite    uint64   // of a new convention; 0: the newest that all parties speak
 	RootKey  string   // path of the root key, or its address in a token; "": root.key in the folder
 	Source   string   // where officers' passphrases come from, as in their settings; "": prompt
 	Spare    string   // folder for the spare copy of the root key; "": spare in the party's folder
 	LockOut  bool     // allow a directory that leaves no officer able to act
-	NoStart  bool     // no node is started
+	NoStart  bool     // do not start any node
 }
 
 // Ceremony is the setup of one party.
@@ -96,7 +96,7 @@ type Ceremony struct {
 	Program string // path of hotlined
 
 	party hotline.Party
-	root  keys.Signer // opened once a run
+	root  keys.Signer // the root key, opened once per run
 	page  *ceremony.Page
 	docs  *ceremony.Documents
 	away  map[string]bool // nodes and officers whose folders were moved off this machine

@@ -179,7 +179,7 @@ func (n *Node) spawn() (<-chan error, error) {
 		return nil, err
 	}
 	ended := make(chan error, 1)
-	go func() { ended <- cmd.Wait() }() // ends with the daemon or with this process
+	go func() { ended <- cmd.Wait() }() // the goroutine ends with the daemon or with this process
 	return ended, os.WriteFile(filepath.Join(n.Dir, pidFile), []byte(strconv.Itoa(cmd.Process.Pid)+"\n"), 0o600)
 }
 

@@ -25,7 +25,7 @@ const (
 type version struct {
 	Party hotline.Party `json:"party"`
 	hotline.Build
-	Suite uint64 `json:"suite"` // the newest that the program speaks
+	Suite uint64 `json:"suite"` // the newest suite that the program supports
 }
 
 func (c *Ceremony) writeVersion() error {

@@ -48,7 +48,7 @@ func (f Faults) Error() string {
 // File holds the line of each key of a file, and the faults found so far. A path names a key like
 // rota[0].shift[1].from, in any letter case.
 type File struct {
-	values map[string]value // by path in lower case
+	values map[string]value // the TOML values, by lower-case key path
 	faults Faults
 }
 
@@ -57,7 +57,7 @@ type value struct {
 	line int
 	key  string
 	kind unstable.Kind
-	text string         // of a single value, without quotes
+	text string         // text of a single value, without quotes
 	raw  unstable.Range // byte range in the file, including quotes
 }
 

@@ -45,7 +45,7 @@ func toUTF8(b []byte) ([]byte, error) {
 	case bytes.HasPrefix(b, []byte("\xfe\xff")):
 		b, order = b[2:], binary.BigEndian
 	case len(b) > 3 && b[0] != 0 && b[1] == 0 && b[2] != 0 && b[3] == 0:
-		// ASCII in UTF-16 without a mark
+		// ASCII text encoded as UTF-16 without a byte order mark
 		order = binary.LittleEndian
 	case len(b) > 3 && b[0] == 0 && b[1] != 0 && b[2] == 0 && b[3] != 0:
 		order = binary.BigEndian

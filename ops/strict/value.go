@@ -23,7 +23,7 @@ func Bare(text string) string {
 		case unicode.IsSpace(r):
 			return ' '
 		}
-		return -1 // invisible
+		return -1 // drop invisible characters
 	}, text)))
 }
 

@@ -92,7 +92,7 @@ func Start(dir string) (*Browser, error) {
 	if err := b.driver.Start(); err != nil {
 		return nil, err
 	}
-	go b.read(out) // ends with the driver, for which Close waits
+	go b.read(out) // the goroutine ends with the driver, which Close waits for
 	return b, nil
 }
 
@@ -227,7 +227,7 @@ func (p *Page) Faults() (list []string, err error) { return list, p.do("faults",
 type Violation struct {
 	Rule string   `json:"rule"`
 	Help string   `json:"help"`
-	At   []string `json:"at"` // elements, each with its remedy
+	At   []string `json:"at"` // the offending page elements, each with its remedy
 }
 
 // Axe judges the page by the rules of WCAG 2.2, levels A and AA, that a program can check.

@@ -18,7 +18,7 @@ import (
 type Sheet struct {
 	*codebook.Book
 	io.Writer
-	Colour  bool           // the writer shows ANSI colours
+	Colour  bool           // whether the output supports ANSI colours
 	Columns int            // terminal width; 0 if unknown or not a terminal
 	Zone    *time.Location // zone of the local time shown after UTC; nil for UTC only
 

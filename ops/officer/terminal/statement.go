@@ -41,7 +41,7 @@ func (p *Sheet) WritePrepared(docs *ceremony.Documents, st *hotline.Statement,
 
 // WriteEntry prints a logged statement with its proofs, its case and its meaning.
 func (p *Sheet) WriteEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement, body hotline.Body) {
-	if v.Item.Retracted != nil { // before the content, which is no longer true
+	if v.Item.Retracted != nil { // show the retraction before the content that it withdraws
 		p.Line(p.Word(codebook.Stages, "retracted"))
 	}
 	p.writeHeading(st)

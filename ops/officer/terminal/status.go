@@ -36,7 +36,7 @@ func (p *Sheet) writeDuties(v *desk.StatusView) {
 
 // WriteStatus prints the state of the group, its lines and its duties.
 func (p *Sheet) WriteStatus(v *desk.StatusView) {
-	if v.Generation == 0 { // SPEC §5.5
+	if v.Generation == 0 { // generation 0 means a party without a log (SPEC §5.5)
 		p.Line(p.Say("no-log", "party", string(v.Party), "size", strconv.FormatUint(v.Size, 10)))
 		p.writeSuite(v)
 		p.writePeersAndDuties(v)

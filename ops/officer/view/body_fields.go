@@ -32,7 +32,8 @@ func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 // label in the codebook.
 func (p *Fields) AddBody(b hotline.Body) *Fields {
 	switch b := withoutTraffic(b).(type) {
-	case *hotline.AutomaticAlert: // its facts are unreadable; addCarried shows the rest
+	case *hotline.AutomaticAlert:
+		// an automatic alert's facts are unreadable; the rest is shown elsewhere
 	case *CarriedBody:
 		p.addStruct(reflect.ValueOf(b.assessment()).Elem(), "")
 	case *hotline.Question:

@@ -14,11 +14,11 @@ import (
 // Side is the party that must act on a duty.
 type Side uint8
 
-// The sides of a duty.
+// Who has to act on a duty.
 const (
-	Ours   Side = iota // an officer of this party
-	Theirs             // the other party, and this one waits
-	Line               // neither: the groups test the line by themselves
+	Ours   Side = iota // an officer of our party must act
+	Theirs             // the other party must act, and we wait
+	Line               // nobody must act: the groups test the line automatically
 )
 
 // SideOf returns the side of a duty.

@@ -42,7 +42,7 @@ func (p *Fields) addRemark(name string) { p.addRow("", "", p.Fixed(name)) }
 type Row struct {
 	Label string // name of the field in the codebook's labels; "" means the field has none
 	Name  string
-	Value string // may have several lines
+	Value string // the value may span several lines
 	// Quote is set if Value is text by another party: the same text without isolates, so that a
 	// renderer can wrap it.
 	Quote string

@@ -29,7 +29,7 @@ type Sent struct {
 type Draft struct {
 	Statement *hotline.Statement
 	Since     hotline.Time
-	Body      hotline.Body // nil means the group did not show it
+	Body      hotline.Body // the statement's body; nil if the group withheld it
 	Further   []*Draft     // the copies for further addressees
 }
 
@@ -67,7 +67,7 @@ type Lines struct {
 // PartyPicture is the newest picture of a party about a week.
 type PartyPicture struct {
 	Party   hotline.Party
-	Sent    hotline.Time // when it was logged here
+	Sent    hotline.Time // when our log recorded the statement
 	Picture *hotline.Picture
 	// Unreadable is set if Picture is nil although the party sent a picture after the week. It
 	// holds the reason why that picture, and so its week, cannot be read.
@@ -88,12 +88,12 @@ type WrittenEnvelope struct {
 // EnvelopeOutcome holds the result for one statement or receipt in an envelope.
 type EnvelopeOutcome struct {
 	File   string        `json:"file"`
-	Result string        `json:"result"` // one of the constants below
+	Result string        `json:"result"` // one of the Envelope result constants
 	Party  hotline.Party `json:"party,omitempty"`
 	desk.EnvelopeItem
 }
 
-// The results of an envelope.
+// The results of importing an envelope.
 const (
 	EnvelopeTaken = "taken" // the log holds the statement now
 	EnvelopeKnown = "known" // the log held the statement or the receipt before
@@ -113,8 +113,8 @@ const (
 type ReviewText struct {
 	Title    string
 	Contents []ContentText
-	LeftOut  []string // what waits and is not shown
-	Signs    string   // the act in one sentence
+	LeftOut  []string // describes waiting items that are not shown
+	Signs    string   // one sentence that says what the officer is about to sign
 }
 
 // ContentText is one content of a review.

@@ -33,7 +33,7 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 		return nil, export.Unusable(dir, "", "%v", err)
 	}
 	defer root.Close()
-	x := &export.Dir{Path: dir, Root: root} // only for ReadFile, which reads untrusted files safely
+	x := &export.Dir{Path: dir, Root: root} // x is only used to read untrusted files safely
 	said, err := x.ReadFile(export.FileManifest, maxManifest)
 	if err != nil {
 		return nil, err

@@ -22,13 +22,13 @@ import (
 // Dossier is the summary of a folder about one case: the case, the counts of its contents, and the
 // outcome of the audit.
 type Dossier struct {
-	Case       string `json:"case"` // PARTY/ID
+	Case       string `json:"case"` // the case, as PARTY/ID
 	Convention string `json:"convention"`
 	Exports    int    `json:"exports"`
 	Entries    int    `json:"entries"`    // entries of the case, each with an inclusion proof
-	Statements int    `json:"statements"` // statements of the case
-	Disclosed  int    `json:"disclosed"`  // sealed bodies that are disclosed
-	Sealed     int    `json:"sealed"`     // sealed bodies that stay sealed
+	Statements int    `json:"statements"` // number of statements in the case
+	Disclosed  int    `json:"disclosed"`  // number of sealed bodies that the dossier discloses
+	Sealed     int    `json:"sealed"`     // number of bodies that stay sealed
 	// InPart counts the disclosed bodies of which parts are withheld.
 	InPart int `json:"disclosed_in_part,omitempty"`
 	// Reworded lists, separated by spaces, the text files of a checked dossier whose wording

@@ -69,7 +69,7 @@ func WriteRecord(w io.Writer, b []byte) error {
 // bundleReader reads a bundle strictly, one record at a time.
 type bundleReader struct {
 	r      *bufio.Reader
-	offset int64 // of the next record
+	offset int64 // file offset of the next record
 	buf    []byte
 }
 

@@ -46,7 +46,7 @@ func (x *Dir) WriteCase(outDir string, id hotline.CaseID) error {
 
 // CaseFilter returns the filter that selects the entries of a case export (SPEC §7.6 rule 8).
 func CaseFilter(id hotline.CaseID) filter {
-	said := map[hotline.ID]bool{} // statements of the case
+	said := map[hotline.ID]bool{} // ids of the statements in the case
 	return func(e *hotline.Entry, content any) bool {
 		switch s := &e.Scope; {
 		case s.Class == hotline.ScopeCommon:

@@ -32,7 +32,7 @@ const (
 type HashedExport struct {
 	Dir  string
 	Head Head
-	Hash [sha256.Size]byte // of all files of the export
+	Hash [sha256.Size]byte // SHA-256 over all files of the export
 }
 
 func HashExport(dir string) (made HashedExport, err error) {
@@ -145,7 +145,7 @@ func Inputs(dirs []string) (exports, bodies []string, err error) {
 			return nil, nil, Unusable(dir, "", "%v", err)
 		}
 		_, its, shown, err := DossierInputs(dir, root)
-		_ = root.Close() // nothing was written
+		_ = root.Close() // nothing was written, so a close error does not matter
 		if err != nil {
 			return nil, nil, err
 		}

@@ -26,10 +26,10 @@ const MaxLogs = 512
 const (
 	FileHead       = "export.json"
 	FileCheckpoint = "checkpoint"
-	FileCosigned   = "cosigned"    // only if witnesses have cosigned a checkpoint
-	FilePair       = "pair.bundle" // of a pair export
-	FileCase       = "case.bundle" // of a case export
-	dirTiles       = "tile"        // of a full export
+	FileCosigned   = "cosigned"    // this file exists only if witnesses have cosigned a checkpoint
+	FilePair       = "pair.bundle" // holds the entries of a pair export
+	FileCase       = "case.bundle" // holds the entries of a case export
+	dirTiles       = "tile"        // holds the tiles of a full export
 
 	// FormatVersion is the only version of the export directory.
 	FormatVersion = 1
@@ -64,11 +64,11 @@ type Head struct {
 	Kind       Kind          `json:"kind"`
 	Party      hotline.Party `json:"party"`
 	Generation uint64        `json:"generation"`
-	Convention string        `json:"convention"` // id, 64 hexadecimal digits
+	Convention string        `json:"convention"` // the convention's id, in hexadecimal
 	Size       uint64        `json:"size"`
 	// the other party of a pair export, or of a case export made from one
 	With hotline.Party `json:"with,omitempty"`
-	// of a case export: PARTY/ID, 64 hexadecimal digits
+	// the exported case as PARTY/ID; case exports only
 	Case string `json:"case,omitempty"`
 }
 
@@ -256,8 +256,8 @@ type Dir struct {
 	Head       Head
 	Convention hotline.ID
 	Checkpoint []byte
-	Claimed    tlog.Checkpoint // content of checkpoint; its signatures are not verified
-	Cosigned   []byte          // nil: no cosigned checkpoint
+	Claimed    tlog.Checkpoint // the checkpoint as parsed, before its signatures are verified
+	Cosigned   []byte          // the cosigned checkpoint, or nil if the export has none
 	Reader     LeafReader
 }
 

@@ -55,7 +55,7 @@ func (x *Dir) InclusionProofs(want func(*hotline.Entry) bool,
 		}
 		e, _, err := hotline.DecodeEntry(l.Raw)
 		if err != nil || !want(e) {
-			return nil // the audit observes an unreadable entry
+			return nil // the audit reports an unreadable entry elsewhere
 		}
 		wanted = append(wanted, l.Index)
 		for _, r := range tlog.InclusionRanges(l.Index, under(l.Index).size) {

@@ -23,8 +23,8 @@ type LeafReader interface {
 type Leaf struct {
 	Index  uint64
 	Offset int64     // position in the bundle file of a partial export
-	Raw    []byte    // nil: hidden
-	Hash   tlog.Hash // zero until Sum computes it
+	Raw    []byte    // the encoded entry; nil if the export hides it
+	Hash   tlog.Hash // the leaf hash; zero until Sum computes it
 }
 
 // Sum returns the hash of the leaf, and computes the hash only once.
@@ -53,7 +53,7 @@ func (w hookedReader) Each(fn func(Leaf) error) error {
 // tileReader is the LeafReader of a full export.
 type tileReader struct {
 	x    *Dir
-	all  *tlog.Archive // for sequential scans
+	all  *tlog.Archive // the archive that sequential scans read
 	mu   sync.Mutex
 	some *tlog.Archive // reads single entries: an Archive serves one reader at a time
 }

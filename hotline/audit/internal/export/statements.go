@@ -37,7 +37,7 @@ func (p OfficerNames) ScanStatements(x *Dir, take func(st, carrier *hotline.Stat
 			return nil
 		}
 		e, content, err := hotline.DecodeEntry(l.Raw)
-		if err != nil { // the replay observes an unreadable entry
+		if err != nil { // the replay reports an unreadable entry
 			return nil
 		}
 		if e.Scope.Class == hotline.ScopeCommon {

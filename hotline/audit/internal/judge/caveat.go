@@ -16,7 +16,6 @@ type Caveat struct {
 // CaveatKind names a text in the codebook's group "limit".
 type CaveatKind string
 
-// The kinds of caveat.
 const (
 	notGiven           CaveatKind = "not-given"
 	endsEarly          CaveatKind = "early-end"

@@ -45,9 +45,9 @@ func (x *closingHead) describe() string {
 // closedLog holds the evidence about one closed generation.
 type closedLog struct {
 	closingHead
-	shown bool   // an export or a proof reaches this head
+	shown bool   // whether an export or a proof reaches this log head
 	at    uint64 // lowest index that contradicts the head
-	text  string // the contradiction in English; "": none
+	text  string // describes the contradiction in English; empty if there is none
 	count uint64
 }
 

@@ -24,7 +24,7 @@ type proof struct {
 	// signed time of the other entry; for an anchor, the time of the cosignature
 	Time       hotline.Time
 	Sequence   uint64    // tenders only: the sequence number towards the holder
-	Case       string    // PARTY/ID; "": no case, or a checkpoint
+	Case       string    // the case as PARTY/ID; empty for a checkpoint or without a case
 	Leaf, Root tlog.Hash // Leaf is zero in a head and in an anchor
 	// OwnUnproven and Unproven mean that no quorum of clocks backed OwnTime, or Time.
 	OwnUnproven, Unproven bool

@@ -7,7 +7,7 @@ import (
 
 // DisclosedBody is the revealed body of a sealed statement, for the HTML report.
 type DisclosedBody struct {
-	Statement string // id
+	Statement string
 	Kind      string
 	Party     hotline.Party
 	Signers   string

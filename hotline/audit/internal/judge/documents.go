@@ -15,7 +15,8 @@ import (
 type documents struct {
 	self        hotline.Party
 	conventions []*hotline.SignedConvention
-	directories map[hotline.Party][]*hotline.SignedDirectory // by number
+	// each party's directories, ordered by number
+	directories map[hotline.Party][]*hotline.SignedDirectory
 	// closings holds the final head declared for each closed generation, and at most one more that
 	// contradicts it.
 	closings     map[logKey][]closingHead

@@ -26,10 +26,10 @@ type Exchange struct {
 	// Statements in the log of From, and how many of them are also in the log of To.
 	Sent      uint64 `json:"sent"`
 	SentFound uint64 `json:"sent_found"`
-	// Tenders of From in the log of To.
+	// Tendered counts the tenders of From in the log of To.
 	Tendered      uint64 `json:"tendered"`
 	TenderedFound uint64 `json:"tendered_found"`
-	// Receipts of To in the log of From.
+	// Receipted counts the receipts of To in the log of From.
 	Receipted      uint64 `json:"receipted"`
 	ReceiptedFound uint64 `json:"receipted_found"`
 	// Acknowledgements and rejects of To in the log of From.
@@ -37,7 +37,7 @@ type Exchange struct {
 	AcknowledgedFound uint64 `json:"acknowledged_found"`
 	Rejected          uint64 `json:"rejected"`
 	RejectedFound     uint64 `json:"rejected_found"`
-	// Gaps of this direction, by their state.
+	// These count the missing entries in this direction, by GapState.
 	LeftOut  uint64 `json:"left_out"`
 	NotYet   uint64 `json:"not_yet_shown"`
 	NotShown uint64 `json:"not_shown"`
@@ -46,9 +46,9 @@ type Exchange struct {
 
 // Gap is a statement, a tender or a receipt that one side shows and the other does not.
 type Gap struct {
-	From      hotline.Party `json:"from"` // of the statement
+	From      hotline.Party `json:"from"` // the statement's sender
 	To        hotline.Party `json:"to"`
-	Statement string        `json:"statement"` // id, in hexadecimal
+	Statement string        `json:"statement"` // the statement's id, in hexadecimal
 	// of the statement; absent if neither log shows the statement
 	Kind  string   `json:"kind,omitempty"`
 	What  GapWhat  `json:"what"`
@@ -65,7 +65,7 @@ type Gap struct {
 	// Code names the observation, and Section the section of SPEC with the broken rule.
 	Code    Code   `json:"code,omitempty"`
 	Section string `json:"section"`
-	Text    string `json:"text"` // in English: the signatures that prove the gap
+	Text    string `json:"text"` // names the signatures that prove the gap, in English
 }
 
 // GapWhat is the kind of a missing entry.
@@ -73,15 +73,15 @@ type GapWhat string
 
 // The kinds of missing entry.
 const (
-	GapStatement GapWhat = "statement" // sent, and not in the receiver's log
-	GapTender    GapWhat = "tender"    // received, and not in the sender's log
-	GapReceipt   GapWhat = "receipt"   // received, and the sender shows no receipt
+	GapStatement GapWhat = "statement" // a sent statement is missing from the receiver's log
+	GapTender    GapWhat = "tender"    // a received statement is missing from the sender's log
+	GapReceipt   GapWhat = "receipt"   // the sender's log lacks the receipt of a received statement
 )
 
 // GapState is the reason why the other side does not show an entry.
 type GapState string
 
-// The states. Only the first is an observation.
+// The states of a gap between two logs. Only the first is reported as an observation.
 const (
 	// the other side signed this index, but shows another entry there, or hides an entry that its
 	// export must show
@@ -103,12 +103,12 @@ type side struct {
 	Role       sideRole
 	Statement  hotline.ID
 	From, To   hotline.Party
-	Generation uint64 // of the log with this entry
+	Generation uint64 // generation of the log that holds this entry
 	Entry      uint64
 	Time       hotline.Time
-	Case       string // key of the case; "": none
+	Case       string // key of the statement's case; empty without a case
 	Kind       hotline.Kind
-	Code       hotline.Code // of a rejected statement
+	Code       hotline.Code // the refusal code, if the statement was rejected
 	At         signedIndex
 }
 
@@ -320,7 +320,7 @@ func (x *exchangeCheck) checkReceipt(key exchangeKey, e *bothSides, way *Exchang
 func (x *exchangeCheck) findSignedEntry(p, other hotline.Party, inCase string,
 	at signedIndex) (best GapState, code Code, err error) {
 	rank := []GapState{Unshown, NotYet, "", LeftOut}
-	best = Unshown // if only another generation was given
+	best = Unshown // the result if only another generation of the log was exported
 	first := true
 	for _, j := range x.logs {
 		if j.export.Head.Party != p || j.export.Head.Generation != at.Generation {

@@ -26,8 +26,9 @@ type Flood struct {
 	From       hotline.Party `json:"from"`
 	Status     string        `json:"status"`
 	Began      hotline.Time  `json:"began"`
-	Ended      hotline.Time  `json:"ended,omitempty"` // 0: not by the end of the log
-	Peak       uint64        `json:"peak"`            // statements that waited at once
+	// when the flood ended; 0 if it outlasts the log
+	Ended hotline.Time `json:"ended,omitempty"`
+	Peak  uint64       `json:"peak"` // most statements waiting at one time
 	// Missed counts the deadlines that Party missed during the flood. Others is the part of them
 	// that it did not owe to From.
 	Missed uint64 `json:"missed"`
@@ -40,7 +41,7 @@ type waitEdge struct {
 	Generation  uint64
 	Status      string
 	Time        hotline.Time
-	Step        int64 // 1 or -1
+	Step        int64 // change in the number of waiting statements: 1 or -1
 }
 
 func compareBacklogs(a, b *waitEdge) int {

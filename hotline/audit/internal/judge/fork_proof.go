@@ -11,11 +11,11 @@ import (
 // without any export (SPEC §7.11).
 type ForkProof struct {
 	File       string `json:"file"`
-	Convention string `json:"convention"` // id, in hexadecimal
+	Convention string `json:"convention"` // the convention's id, in hexadecimal
 	// the reader gave the id; otherwise the id comes from the file
 	Pinned     bool          `json:"pinned"`
 	Version    uint64        `json:"version"` // newest version of the convention in the file
-	Party      hotline.Party `json:"party"`   // signer of both heads
+	Party      hotline.Party `json:"party"`   // the party that signed both conflicting log heads
 	Generation uint64        `json:"generation"`
 	Older      ForkedHead    `json:"older"`
 	Newer      ForkedHead    `json:"newer"`
@@ -25,14 +25,15 @@ type ForkProof struct {
 
 // ForkedHead is one of the two signed heads that prove a fork.
 type ForkedHead struct {
-	Size      uint64 `json:"size"`
-	Root      string `json:"root"`      // in hexadecimal
-	Form      string `json:"form"`      // checkpoint, tender or receipt
+	Size uint64 `json:"size"`
+	Root string `json:"root"` // the tree's root hash, in hexadecimal
+	// where the head was signed: "checkpoint", "tender" or "receipt"
+	Form      string `json:"form"`
 	Key       string `json:"key"`       // id of the signing log key, in hexadecimal
 	Directory uint64 `json:"directory"` // number of the directory that names the key
 	// Of a tender or receipt: the statement, and the time of the entry by that log.
 	Statement string       `json:"statement,omitempty"`
-	Time      hotline.Time `json:"time,omitempty"` // Unix milliseconds
+	Time      hotline.Time `json:"time,omitempty"` // time of the signed head, in Unix milliseconds
 }
 
 // ReadForkProof checks the proof in a file. pin is the convention's id from a source that the

@@ -24,7 +24,7 @@ type Inclusion struct {
 	// number of cosignatures without a key in the documents
 	Others  int  `json:"others"`
 	Parties int  `json:"parties"` // number of parties in the newest convention
-	shown   bool // the entry was given
+	shown   bool // whether the entry itself was supplied with the proof
 }
 
 // Shown is the statement in a given entry. Its signatures were not verified.
@@ -33,7 +33,7 @@ type Shown struct {
 	Kind string          `json:"kind"`
 	From hotline.Party   `json:"from"`
 	To   []hotline.Party `json:"to,omitempty"`
-	Time hotline.Time    `json:"time"` // of the entry, according to the log
+	Time hotline.Time    `json:"time"` // the entry's time according to its log
 }
 
 // CheckInclusion verifies a tlog-proof for an entry or, with a nil entry, for its leaf hash. The

@@ -16,10 +16,13 @@ import (
 // its signer, and 0 if no signature bounds it.
 type Interval struct {
 	// the entry, or one before it, holds a signature of this time
-	After    hotline.Time  `json:"after,omitempty"`
-	AfterBy  hotline.Party `json:"after_by,omitempty"`  // signer
-	Before   hotline.Time  `json:"before,omitempty"`    // a signature of this time covers the entry
-	BeforeBy hotline.Party `json:"before_by,omitempty"` // signer
+	After hotline.Time `json:"after,omitempty"`
+	// the party whose signature proves the lower time bound
+	AfterBy hotline.Party `json:"after_by,omitempty"`
+	// upper time bound: a signature made at this time covers the entry
+	Before hotline.Time `json:"before,omitempty"`
+	// the party whose signature proves the upper time bound
+	BeforeBy hotline.Party `json:"before_by,omitempty"`
 }
 
 // Bounded reports whether both ends are bounded.

@@ -15,7 +15,7 @@ import (
 // Rung is one step of an escalation ladder that was reached, according to the log of the ladder's
 // owner. Nobody else can confirm the results of its pages.
 type Rung struct {
-	Time       hotline.Time  `json:"time"` // of the entry, Unix milliseconds
+	Time       hotline.Time  `json:"time"` // time of the log entry, in Unix milliseconds
 	Party      hotline.Party `json:"party"`
 	Generation uint64        `json:"generation"`
 	Entry      uint64        `json:"entry"`
@@ -28,7 +28,7 @@ type Rung struct {
 	Permille uint64        `json:"permille"` // how much of the time to the deadline had passed
 	Overdue  bool          `json:"overdue,omitempty"`
 	Office   string        `json:"office"`
-	Whom     string        `json:"whom"` // officers by role name
+	Whom     string        `json:"whom"` // role names of the paged officers
 	// Page says how paging for this rung ended and what each channel answered; "" if the log does
 	// not show it.
 	Page string `json:"page,omitempty"`
@@ -39,7 +39,7 @@ type LineTest struct {
 	From   hotline.Party `json:"from"`
 	To     hotline.Party `json:"to"`
 	Status string        `json:"status"`
-	Sent   hotline.Time  `json:"sent"` // Unix milliseconds
+	Sent   hotline.Time  `json:"sent"` // when the line test was sent, in Unix milliseconds
 	// time of the reply in the log; 0: no reply in time
 	Answered hotline.Time `json:"answered,omitempty"`
 	// no reply came in time; if Answered is 0 too, the log ends before
@@ -51,7 +51,7 @@ type LineTest struct {
 const (
 	maxOpenRungs  = 1 << 12
 	maxOpenTests  = 1 << 12
-	maxPageLength = 600 // characters of Rung.Page; the rest is left out
+	maxPageLength = 600 // Rung.Page is truncated to this many characters
 )
 
 // Ladders yields the climbed rungs, log by log. It may be called until Close.
@@ -67,7 +67,7 @@ func (r *Report) LineTests() iter.Seq2[LineTest, error] {
 
 // rungTracker follows the rungs of one log until their pages have ended.
 type rungTracker struct {
-	open  map[uint64]*Rung // by the due entry
+	open  map[uint64]*Rung // open rungs, by the index of their due entry
 	rungs *spill.Spool[Rung]
 }
 

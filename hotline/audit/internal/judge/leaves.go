@@ -11,7 +11,7 @@ import (
 // leafInfo is what the audit keeps about each leaf, to compare it with proofs in other logs.
 type leafInfo struct {
 	leaf     tlog.Hash
-	root     tlog.Hash // of the tree that ends with this leaf
+	root     tlog.Hash // root of the tree that ends with this leaf
 	time     hotline.Time
 	offset   int64
 	shown    bool

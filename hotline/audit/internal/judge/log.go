@@ -24,7 +24,7 @@ func shownPart(h *export.Head) *ledger.Part {
 		part.Parties = map[hotline.Party]bool{h.Party: true, h.With: true}
 	}
 	if h.Kind == export.Case {
-		id, _ := export.ParseCase(h.Case) // ParseHead has checked it
+		id, _ := export.ParseCase(h.Case) // ParseHead has validated the case name
 		part.Case = &id
 	}
 	return part
@@ -45,9 +45,10 @@ type logAudit struct {
 	chronology *chronology
 	claims     *spill.Sorter[claimRow] // shared by all logs; nil: requests are not counted
 	duties     *dutyTracker
-	sides      *spill.Sorter[side]               // nil: Options.Cross is not set
-	archives   map[hotline.Party]*export.Archive // archives of the parties without a log
-	log        Log
+	// nil unless logs are cross-checked (Options.Cross)
+	sides    *spill.Sorter[side]
+	archives map[hotline.Party]*export.Archive // archives of the parties without a log
+	log      Log
 
 	cosignatures []cosignature // signatures on the cosigned checkpoint
 	// for each other party, its newest entry that is proven in the cosigned part of this log
@@ -57,21 +58,21 @@ type logAudit struct {
 	latest            timedEntry // the shown entry with the latest proven time
 
 	observations   []Observation
-	clockConflicts []Observation      // queued by observeClockConflict
-	clockLimiter   observationLimiter // limits clockConflicts
+	clockConflicts []Observation      // queued observations about conflicting clocks
+	clockLimiter   observationLimiter // limits the number of observations about conflicting clocks
 	limiter        observationLimiter
 	more           map[Class]uint64
 	lapses         map[dutyID]int  // index of the observation of an open overdue duty
 	reasoned       map[uint64]bool // "overdue" entries that have an observation with a reason
 	overdues       overdueDuties
 	notJudged      []string
-	caveats        []Caveat // structured form of notJudged
+	caveats        []Caveat // what the audit could not judge, in structured form
 	stopped        bool     // the replay has found a difference
 	// a case of this party that its log uses but never opens; zero if none
 	unopened    hotline.CaseID
 	unjudged    uint64
 	countInputs []countInput
-	asked       map[hotline.ID]bool // the questions among countInputs
+	asked       map[hotline.ID]bool // ids of the questions whose positions are counted
 	// cache of keys that the ledger's state confirmed; every document clears it
 	known     map[author]bool
 	statuses  statusCache
@@ -148,7 +149,7 @@ func (j *logAudit) readLog(ctx context.Context, workers int, progress func()) er
 		}
 	}
 	err = j.finish()
-	j.preverifier, j.replay = nil, nil // the rest of the audit needs neither
+	j.preverifier, j.replay = nil, nil // free the memory: the rest of the audit needs neither
 	return err
 }
 

@@ -26,7 +26,8 @@ type Notification struct {
 // Widths counts the provable intervals of notifications by their width.
 type Widths struct {
 	Notifications uint64 `json:"notifications"`
-	Unbounded     uint64 `json:"unbounded"` // no signature bounds one end, or both
+	// counts notifications that lack a signed time bound at either end
+	Unbounded uint64 `json:"unbounded"`
 	// the signatures at the two ends contradict each other
 	Contradicting uint64 `json:"contradicting"`
 	// median width of the remaining intervals in milliseconds; the lower one for an even count

@@ -10,7 +10,7 @@ import (
 // Class is the severity of an observation. Neither class is a legal determination.
 type Class string
 
-// The two classes (SPEC §10.2).
+// The two classes of observation (SPEC §10.2).
 const (
 	Protocol Class = "protocol" // a rule or a proof is broken
 	Terms    Class = "terms"    // a lapse that was honestly recorded
@@ -58,7 +58,7 @@ const (
 type CodeInfo struct {
 	Code    Code
 	Class   Class
-	Section string // of SPEC: the rule concerned
+	Section string // the section of SPEC that states the rule
 }
 
 // Codes lists every observation in the order of SPEC §10.2.
@@ -106,13 +106,13 @@ var codeInfo = func() map[Code]CodeInfo {
 type Observation struct {
 	Class   Class         `json:"class"`
 	Code    Code          `json:"code"`
-	Section string        `json:"section"` // of the specification
-	Party   hotline.Party `json:"party"`   // owner of the log
+	Section string        `json:"section"` // the section of SPEC that states the rule
+	Party   hotline.Party `json:"party"`   // the party that owns the log
 	// set if one of two parties broke the rule and the logs do not show which (SPEC §10.2 rule 10)
 	Other  hotline.Party `json:"other,omitempty"`
 	Entry  uint64        `json:"entry"`            // index in the log of Party
-	Status string        `json:"status,omitempty"` // of a lapse: status of the duty
-	Text   string        `json:"text"`             // English description
+	Status string        `json:"status,omitempty"` // for a lapse, the status of the duty
+	Text   string        `json:"text"`
 	// Of a lapse, in Unix milliseconds: the deadline, and the time at which the duty was done. Done
 	// is 0 if the log does not show it.
 	Due  hotline.Time `json:"due,omitempty"`

@@ -52,7 +52,7 @@ func runPipeline(ctx context.Context, src export.LeafReader, x *preverifier, wor
 			}
 		}
 	}
-	return failed // written before order was closed
+	return failed // failed was set before the channel closed, so reading it is safe
 }
 
 func examineAll(ctx context.Context, x *preverifier, work <-chan *batch) {

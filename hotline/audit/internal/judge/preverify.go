@@ -13,7 +13,7 @@ import (
 // Limits on the memory used while a log is read.
 const (
 	maxKeyring   = 1 << 16 // cached public keys; the cache is cleared when it grows beyond this
-	maxSentBytes = 8 << 20 // cached sent entries, which later receipts refer to
+	maxSentBytes = 8 << 20 // limits the cache of sent entries, which later receipts refer to
 )
 
 // item is one leaf on its way through the pipeline.
@@ -118,7 +118,7 @@ type sentEntry struct {
 	content any
 	err     error // the entry does not decode
 	st      *hotline.Statement
-	bad     error // the entry holds no statement
+	bad     error // set if the entry holds no valid statement
 }
 
 func (o *sentEntry) decode() *sentEntry {
@@ -236,7 +236,7 @@ func (x *preverifier) examine(it *item) {
 	if isType(it.Raw, hotline.EntrySent) {
 		o := x.sent.find(it.Index)
 		if o == nil {
-			o = &sentEntry{raw: it.Raw} // the entry left the cache
+			o = &sentEntry{raw: it.Raw} // the sent entry was evicted from the cache
 		}
 		o.decode()
 		it.entry, it.content, it.err, it.facts.st = o.entry, o.content, o.err, o.st

@@ -15,7 +15,7 @@ const maxCountInputs = 1 << 16
 // countInput is one logged sighting of a statement that affects the count of a question, with its
 // position in the sender's log.
 type countInput struct {
-	st    *hotline.Statement // header and id alone
+	st    *hotline.Statement // the statement, reduced to its header and id
 	index uint64
 	// generation of the sender's log; 0: the sender keeps none
 	generation uint64

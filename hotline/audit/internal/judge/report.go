@@ -17,10 +17,11 @@ import (
 // A report shows whether agreed procedure was followed. It attributes nothing and is no legal
 // determination.
 type Report struct {
-	Convention string `json:"convention"` // id, in hexadecimal
+	Convention string `json:"convention"` // the convention's id, in hexadecimal
 	// the auditor gave the id; otherwise it comes from the logs
-	Pinned       bool          `json:"pinned"`
-	Logs         []Log         `json:"logs"`         // sorted by party and generation
+	Pinned bool `json:"pinned"`
+	// the audited logs, sorted by party and generation
+	Logs         []Log         `json:"logs"`
 	Observations []Observation `json:"observations"` // sorted by party, entry and code
 	// MoreProtocol and MoreTerms count the observations that are not listed because of
 	// MaxObservations.
@@ -50,7 +51,7 @@ type Report struct {
 // Streams are the parts of a report that grow with the logs, and so are kept in temporary files.
 // Each slice has one spool per export.
 type Streams struct {
-	Dir        string // holds the files; "" after Close
+	Dir        string // temporary directory of the report's files; empty after Close
 	Events     []*spill.Spool[Event]
 	Statements []*spill.Spool[Statement]
 	Rungs      []*spill.Spool[Rung]
@@ -81,16 +82,17 @@ const MaxObservations = 1000
 
 // Log describes one export and the result of its replay.
 type Log struct {
-	Dir        string        `json:"dir"`
-	Kind       export.Kind   `json:"kind"`
-	Party      hotline.Party `json:"party"`
-	With       hotline.Party `json:"with,omitempty"`
-	Case       string        `json:"case,omitempty"` // of a case export: PARTY/ID
-	Generation uint64        `json:"generation"`
-	Size       uint64        `json:"size"`    // leaves
-	Shown      uint64        `json:"shown"`   // entries that the export shows
-	Decided    uint64        `json:"decided"` // entries with the same result in the replay
-	Root       string        `json:"root"`    // of the checkpoint, in hexadecimal
+	Dir   string        `json:"dir"`
+	Kind  export.Kind   `json:"kind"`
+	Party hotline.Party `json:"party"`
+	With  hotline.Party `json:"with,omitempty"`
+	// the exported case as PARTY/ID; case exports only
+	Case       string `json:"case,omitempty"`
+	Generation uint64 `json:"generation"`
+	Size       uint64 `json:"size"`    // number of leaves in the log
+	Shown      uint64 `json:"shown"`   // number of entries that the export discloses
+	Decided    uint64 `json:"decided"` // number of entries that the replay reproduced
+	Root       string `json:"root"`    // the checkpoint's root hash, in hexadecimal
 	// of the first and the last entry shown, Unix milliseconds
 	First hotline.Time `json:"first"`
 	Last  hotline.Time `json:"last"`
@@ -119,7 +121,7 @@ type RungCount struct {
 
 // Event is one line of the chronology.
 type Event struct {
-	Time  hotline.Time  `json:"time"` // of the entry, Unix milliseconds
+	Time  hotline.Time  `json:"time"` // time of the log entry, in Unix milliseconds
 	Party hotline.Party `json:"party"`
 	// Generation and Entry are the index in the log of Party.
 	Generation uint64 `json:"generation"`
@@ -128,25 +130,25 @@ type Event struct {
 	// kind of the statement, or the duty of a due entry
 	Kind      string        `json:"kind,omitempty"`
 	Peer      hotline.Party `json:"peer,omitempty"`
-	Statement string        `json:"statement,omitempty"` // id, in hexadecimal
+	Statement string        `json:"statement,omitempty"` // the statement's id, in hexadecimal
 	Case      string        `json:"case,omitempty"`
 	// of the statement or duty; absent without one, or if it is not shown
 	Status string `json:"status,omitempty"`
-	Text   string `json:"text"` // English description
+	Text   string `json:"text"`
 	// line tests, clocks, members: left out of texts by default
 	Routine bool `json:"routine,omitempty"`
 
 	// Passage is set if the event is a third party's confirmation that it relayed an envelope.
 	Passage *Passage `json:"passage,omitempty"`
 
-	Verdict hotline.Verdict `json:"-"` // set for assessments
+	Verdict hotline.Verdict `json:"-"` // the verdict, if the statement is an assessment
 }
 
 // Passage names the statement that a third party passed on.
 type Passage struct {
-	Statement string        `json:"statement"` // id, in hexadecimal
+	Statement string        `json:"statement"` // the statement's id, in hexadecimal
 	To        hotline.Party `json:"to"`
-	Signed    hotline.Time  `json:"signed"` // by the clock of the third party
+	Signed    hotline.Time  `json:"signed"` // time of signing, by the third party's clock
 }
 
 // Statement is the progress of one statement towards one addressee. Times are Unix milliseconds,
@@ -160,8 +162,8 @@ type Statement struct {
 	From         hotline.Party `json:"from"`
 	To           hotline.Party `json:"to"`
 	Sequence     uint64        `json:"sequence"`
-	Generation   uint64        `json:"generation"`  // of the sender's log
-	TenderedAs   uint64        `json:"tendered_as"` // entry of the sender's log
+	Generation   uint64        `json:"generation"`  // generation of the sender's log
+	TenderedAs   uint64        `json:"tendered_as"` // index of the statement in the sender's log
 	Tendered     hotline.Time  `json:"tendered"`
 	Received     hotline.Time  `json:"received,omitempty"`
 	Acknowledged hotline.Time  `json:"acknowledged,omitempty"`
@@ -197,8 +199,8 @@ func (r *Report) Close() error {
 
 // Exit codes of hotline-audit.
 const (
-	ExitClean    = 0 // nothing to observe
-	ExitTerms    = 1 // lapses only
+	ExitClean    = 0 // the audit found nothing
+	ExitTerms    = 1 // the audit found only missed deadlines
 	ExitUnusable = 2 // the input cannot be judged
 	ExitProtocol = 3 // a rule or a proof is broken
 )

@@ -16,7 +16,7 @@ import (
 // was logged (SPEC §7.10). Only signatures of other parties count.
 type timeBounds struct {
 	logs   map[logKey][]*spill.Array[leafBounds] // by log, one for each export, in the order given
-	tables []*spill.Array[leafBounds]            // by number of the export
+	tables []*spill.Array[leafBounds]            // time bounds of the leaves, one table per export
 	forked map[logKey]bool                       // logs with two histories in the exports
 	names  []hotline.Party                       // signers by number; number 0 is no signer
 	number map[hotline.Party]uint32
@@ -128,7 +128,7 @@ func (c *crossCheck) boundProvenLog(holder, n int, p *proof, k leafInfo) error {
 		by, t, unproven = p.By, p.Time+wholeSecond, false
 		if s := (cosignature{p.By, p.Time}); isEarly(k, s) &&
 			c.logs[n].deferEarlyCosignature(earlyCosignature{p.Index, s}) {
-			return nil // checkEarlyCosignatures judges it after all proofs
+			return nil // cosignatures that are too early are judged after all proofs
 		}
 		c.logs[n].checkCosignatureTime(p.Index, k, cosignature{p.By, p.Time})
 	}
@@ -164,7 +164,7 @@ func (c *crossCheck) boundByCosignatures() error {
 // cosignature is a witness's verified signature on a checkpoint.
 type cosignature struct {
 	by   hotline.Party
-	time hotline.Time // beginning of the signed second
+	time hotline.Time // start of the second that the cosignature names
 }
 
 // MaxSeconds is the largest Unix time in seconds that fits a hotline.Time. Later cosignatures are

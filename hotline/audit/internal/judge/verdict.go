@@ -20,10 +20,10 @@ type Verdict struct {
 	Party hotline.Party `json:"party"`
 	// owner of the log behind this verdict: Party, unless the verdict is provisional
 	Log        hotline.Party `json:"log"`
-	Generation uint64        `json:"generation"` // of the log
+	Generation uint64        `json:"generation"` // generation of the log that shows the duty
 	Duty       string        `json:"duty"`
 	Role       Role          `json:"role"`
-	Section    string        `json:"section"` // of the specification: the rule concerned
+	Section    string        `json:"section"` // the section of SPEC that states the rule
 	// the seat of Party that owes the duty; absent for the party as a whole
 	Seat hotline.Seats `json:"seat,omitempty"`
 	Peer hotline.Party `json:"peer,omitempty"`
@@ -47,7 +47,7 @@ type Verdict struct {
 	Ended hotline.Time `json:"ended,omitempty"`
 	Entry uint64       `json:"entry,omitempty"`
 	Late  hotline.Time `json:"late,omitempty"` // delay in milliseconds, if the duty was done late
-	// Signed reason for the delay, and its entry.
+	// The signed reason for the delay, and the log entry that holds it.
 	Reason      hotline.Code `json:"reason,omitempty"`
 	ReasonEntry uint64       `json:"reason_entry,omitempty"`
 	// Provable is the interval of Entry by signatures of other parties (SPEC §7.10).
@@ -83,7 +83,6 @@ type Awaited struct {
 // Role says whether a log owes a duty, waits for it, or only runs a timer (SPEC §6.3).
 type Role string
 
-// The roles.
 const (
 	Owed Role = "owed" // this party's officers owe it: duties 1 to 3, 5, 9 to 14
 	// awaited from another party, duties 6 and 15 to 20, if that party's log does not show the duty
@@ -95,7 +94,6 @@ const (
 // Outcome is the state of a duty at the end of the log.
 type Outcome string
 
-// The outcomes.
 const (
 	InTime   Outcome = "in-time"
 	DoneLate Outcome = "late"

@@ -15,13 +15,14 @@ import (
 
 // View is a duty that the waiting party's log calls overdue and the debtor's log does not.
 type View struct {
-	Party     hotline.Party `json:"party"` // waiting party
-	Entry     uint64        `json:"entry"` // of its log
-	Of        hotline.Party `json:"of"`    // debtor
-	Duty      string        `json:"duty"`  // class of the debtor's duty
+	Party     hotline.Party `json:"party"` // the party that waited
+	Entry     uint64        `json:"entry"` // index of the entry in the waiting party's log
+	Of        hotline.Party `json:"of"`    // the party that owed the duty
+	Duty      string        `json:"duty"`  // class of the duty that was owed
 	Statement string        `json:"statement"`
-	Due       hotline.Time  `json:"due"` // by the waiting party's log, Unix milliseconds
-	Text      string        `json:"text"`
+	// deadline according to the waiting party's log, in Unix milliseconds
+	Due  hotline.Time `json:"due"`
+	Text string       `json:"text"`
 }
 
 // awaits maps each waiting duty to the debtor's duty.
@@ -42,7 +43,7 @@ const maxViews = 10_000
 type overdueDuties struct {
 	owed   map[dutyID]bool
 	waited []awaitedDuty
-	more   uint64 // beyond maxViews
+	more   uint64 // number of items omitted because the list was full
 }
 
 // awaitedDuty is a duty of another party, according to the waiting party's log.

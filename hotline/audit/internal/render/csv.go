@@ -90,7 +90,7 @@ func escapeFormula(s string) string {
 	if strings.IndexAny(s, "'\t\r\n") == 0 || first != "" && strings.IndexAny(first, formulaStarts) == 0 {
 		b.WriteByte('\'')
 	}
-	begins := false // after a separator, with only blanks since
+	begins := false // true while only blanks have followed a separator
 	for _, r := range s {
 		switch {
 		case strings.ContainsRune(";\t\r\n", r):

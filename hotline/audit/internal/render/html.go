@@ -18,36 +18,36 @@ import (
 // Limits of the HTML report, a single file without scripts or external resources (SPEC §10.5). The
 // report says how many items it left out.
 const (
-	MaxPageBroken    = 500 // observations of broken rules and proofs
-	MaxPageGroups    = 200 // rows of one table of the summary
-	maxPageQuestions = 60  // questions that stay open
-	MaxPageCases     = 40  // cases with a late duty come first
-	MaxPageRungs     = 400 // of all ladders
-	maxPageNotes     = 200 // caveats in their full English text
-	MaxPageText      = 400 // characters of one text
+	MaxPageBroken    = 500 // most protocol violations listed in the HTML report
+	MaxPageGroups    = 200 // most rows in one summary table of the HTML report
+	maxPageQuestions = 60  // most open questions listed in the HTML report
+	MaxPageCases     = 40  // most cases shown; those with a late duty come first
+	MaxPageRungs     = 400 // most rungs shown, over all ladders
+	maxPageNotes     = 200 // most caveats shown with their full English text
+	MaxPageText      = 400 // most characters shown of one text
 )
 
 //go:embed page.html
 var pageSource string
 
 //go:embed parts.html
-var partsSource string // style, marks and times of every page
+var partsSource string // template parts that all HTML reports share
 
 // htmlReport holds the data for the template.
 type htmlReport struct {
 	*judge.Report
 	Language    codebook.Language
-	Direction   string // of the text: ltr or rtl
+	Direction   string // text direction: "ltr" or "rtl"
 	Notices     []string
 	Headline    string
-	Parties     []hotline.Party // of the logs
+	Parties     []hotline.Party // the parties whose logs were audited
 	First, Last hotline.Time
 	Broken      []judge.Observation
 	BrokenMore  uint64
 	Warnings    []warningRow
 	Lapses      []lapseRow
 	Questions   []openQuestion
-	GroupsMore  uint64 // rows of the summary that are not shown
+	GroupsMore  uint64 // number of summary rows that are omitted
 	Cases       []*caseTable
 	// events in which a third party confirms that it relayed a statement
 	passed     map[passageKey]*judge.Event

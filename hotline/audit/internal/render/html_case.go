@@ -11,18 +11,18 @@ import (
 	"example.org/hotline/hotline/audit/internal/tally"
 )
 
-// Limits on the cases on a page.
+// Limits on the cases in the HTML report.
 const (
 	maxKnownCases = 1 << 14
 	MaxCaseRows   = 200
-	MaxLanes      = 8 // parties with a column of their own
+	MaxLanes      = 8 // most parties that get their own column in a case's table
 )
 
 // caseTable is the story of one case: a row for each act in the order of time, a column for each
 // party. Receipts and acknowledgements are in the row of their statement.
 type caseTable struct {
 	Number    int
-	Name      string // PARTY/id
+	Name      string // the case, as PARTY/ID
 	Status    string
 	Overdue   bool
 	First     hotline.Time
@@ -30,12 +30,12 @@ type caseTable struct {
 	Lanes     []hotline.Party
 	LanesMore int
 	Rows      []*caseRow
-	More      uint64                // rows that are not shown
-	Unproven  bool                  // a row rests on one party's own clock
-	Within    hotline.Time          // widest provable interval of the other rows
+	More      uint64                // number of rows that are omitted
+	Unproven  bool                  // some row's time rests only on one party's own clock
+	Within    hotline.Time          // widest proven time interval among the other rows
 	Said      []judge.DisclosedBody // disclosed bodies, in the order of their ids
 
-	sent   map[string]*caseRow // by statement
+	sent   map[string]*caseRow // rows of sent statements, by statement id
 	hidden map[hotline.Party]bool
 }
 
@@ -51,7 +51,7 @@ type caseRow struct {
 	NewDay   bool // the row above is of another day, or there is none
 	Unproven bool // no signature of another party bounds the time
 	Late     bool
-	Cells    [][]template.HTML // by lane
+	Cells    [][]template.HTML // the row's cells, one per party column
 
 	by    hotline.Party
 	order int

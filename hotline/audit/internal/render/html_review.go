@@ -19,7 +19,7 @@ var reviewSource string
 type htmlReview struct {
 	*tally.Review
 	Language  codebook.Language
-	Direction string // of the text: ltr or rtl
+	Direction string // text direction: "ltr" or "rtl"
 	Notices   []string
 }
 

@@ -17,7 +17,7 @@ type warningRow struct {
 	Status              string
 	From, To            hotline.Party
 	Count, Arrived, Had uint64       // alerts sent, received, and acknowledged by a person
-	First               hotline.Time // of the first alert
+	First               hotline.Time // time of the first alert
 	// longest time until the receipt, and until the acknowledgement
 	LongestWay, LongestWait hotline.Time
 }
@@ -27,11 +27,11 @@ type lapseRow struct {
 	Status  string
 	Party   hotline.Party
 	Duty    string
-	Total   uint64 // duties with a known end
-	Missed  uint64 // late or not done
-	Undone  uint64 // those of Missed that were never done
+	Total   uint64 // number of duties with a known outcome
+	Missed  uint64 // number of duties done late or never
+	Undone  uint64 // number of missed duties that were never done
 	Longest hotline.Time
-	Reasons [maxReasons]hotline.Code // given by the party, without repetition
+	Reasons [maxReasons]hotline.Code // distinct reasons for lateness that the party gave
 }
 
 // maxReasons limits the reasons for lateness in one row.
@@ -50,7 +50,7 @@ type openQuestion struct {
 const (
 	// only the waiting party's log calls the duty overdue, and no log of the debtor tells of it
 	oneSided = "one-sided"
-	disputed = "disputed" // the two logs differ
+	disputed = "disputed" // the two parties' logs disagree about the lateness
 	ownWord  = "own-word" // no signature of another party confirms that the duty was done in time
 )
 

@@ -23,7 +23,7 @@ func WriteFacts[T any](w io.Writer, id, name string, list iter.Seq2[T, error]) e
 
 // writeObject writes the fields of Report, then the output of more.
 func writeObject(r *judge.Report, w io.Writer, more ...func(*bufio.Writer) error) error {
-	if err := r.ComputeVerdicts(); err != nil { // finds the floods
+	if err := r.ComputeVerdicts(); err != nil { // computing the verdicts also detects floods
 		return err
 	}
 	b := bufio.NewWriter(w)

@@ -78,7 +78,7 @@ func writeTable[T any](b *bufio.Writer, title, head string, list []T, row func(*
 	for i := range list {
 		fmt.Fprintf(w, "  %s\n", row(&list[i]))
 	}
-	_ = w.Flush() // b keeps its error until it is flushed
+	_ = w.Flush() // a write error resurfaces when b is flushed
 }
 
 // figureCells returns share, median and percentile as cells of a table.

@@ -45,7 +45,7 @@ const Disclaimer = "This shows whether agreed procedure was followed. It attribu
 
 // Text holds the options of a text report.
 type Text struct {
-	All    bool // with routine: line tests, clocks, members
+	All    bool // also print routine entries: line tests, clocks and membership
 	Colour bool // the sign of each status in its colour, for a terminal
 }
 

@@ -22,12 +22,12 @@ type Array[T any] struct {
 	dir    string
 	name   string
 	mu     sync.Mutex
-	f      *os.File         // nil: every block is still in memory
-	width  int              // bytes of a record
+	f      *os.File         // the spill file; nil while every block fits in memory
+	width  int              // size of one record, in bytes
 	write  func([]byte, *T) // encodes a record
 	read   func([]byte, *T) // decodes a record
 	Size   uint64
-	blocks []*block[T] // cache, most recently used first
+	blocks []*block[T] // cached blocks, most recently used first
 }
 
 // block holds neighbouring records of an array.

@@ -13,7 +13,7 @@ import (
 const (
 	MaxInMemory  = 1 << 12
 	MaxRuns      = 16
-	sorterBuffer = 1 << 13 // bytes, for each file
+	sorterBuffer = 1 << 13 // buffer size per temporary file, in bytes
 )
 
 // Sorter puts any number of values in order. Equal values keep the order in which they were added.
@@ -21,7 +21,7 @@ type Sorter[T any] struct {
 	dir, name string
 	compare   func(a, b *T) int
 	inMemory  []T
-	runs      [][]*Spool[T] // by level; each run is sorted
+	runs      [][]*Spool[T] // sorted runs on disk, by merge level
 }
 
 func NewSorter[T any](dir, name string, compare func(a, b *T) int) *Sorter[T] {

@@ -28,7 +28,7 @@ func Concat[T any](spools []*Spool[T]) iter.Seq2[T, error] {
 // with the first value.
 type Spool[T any] struct {
 	dir, name string
-	buffer    int // bytes, for writing and for reading
+	buffer    int // size of the read and write buffers, in bytes
 	path      string
 	f         *os.File // nil: no value was added, or the file is finished
 	w         *bufio.Writer
@@ -116,7 +116,7 @@ func (s *Spool[T]) AddAll(values iter.Seq2[T, error]) error {
 // varints, strings with a length prefix. All fields must be exported. Using CBOR instead would cost
 // a replay 15 % more processor time.
 type codec struct {
-	w   *bufio.Writer // nil: the value is read
+	w   *bufio.Writer // nil once the spool is being read
 	r   *bufio.Reader
 	err error // after an error nothing more is written or read
 }

@@ -11,7 +11,7 @@ const (
 	columnLate             // overdue, and then done, withdrawn, lifted or no longer shown
 	ColumnNotDone          // overdue, and still open at the end of the log
 	columnRunning          // the log ends before the deadline
-	columnCancelled        // withdrawn or lifted before the deadline
+	columnCancelled        // the duty was withdrawn or lifted before its deadline
 	columnNotShown         // the exports don't show the outcome
 )
 

@@ -10,7 +10,7 @@ import (
 // delays computes exact percentiles of any number of delays, for each group.
 type delays struct {
 	all    *spill.Sorter[delay]
-	counts []uint64 // by group
+	counts []uint64 // number of values in each group
 }
 
 // delay is one value of a group.

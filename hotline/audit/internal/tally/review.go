@@ -39,7 +39,7 @@ func Articles() (list []Article) {
 // Review counts the duties with a deadline in a period, by article, party and direction. A review
 // holds no text, and names no case, statement, person or node (SPEC §10.7).
 type Review struct {
-	Convention string `json:"convention"` // id, in hexadecimal
+	Convention string `json:"convention"` // the convention's id, in hexadecimal
 	// the auditor gave the id; otherwise it comes from the logs
 	Pinned   bool            `json:"pinned"`
 	From     string          `json:"from"` // first UTC day of the period
@@ -66,9 +66,8 @@ type Coverage struct {
 // Extent is the shown part of a party's log.
 type Extent string
 
-// The extents.
 const (
-	ShownWhole Extent = "whole" // every entry of the period
+	ShownWhole Extent = "whole" // the exports show every entry of the period
 	// some entries: pair or case exports, or a log that ends early, begins late or was not judged
 	// to its end
 	ShownPart    Extent = "part"
@@ -92,20 +91,20 @@ type ReviewCount struct {
 	Duty   string        `json:"duty"`
 	Status string        `json:"status,omitempty"`
 	Party  hotline.Party `json:"party"`
-	Peer   hotline.Party `json:"peer,omitempty"` // absent: the duty names no single party
+	Peer   hotline.Party `json:"peer,omitempty"` // absent if the duty names no single party
 	Log    hotline.Party `json:"log"`            // owner of the log that shows the duties
 	Owed   uint64        `json:"owed"`
 	InTime uint64        `json:"in_time"`
 	// overdue, and then done, withdrawn, lifted or no longer shown
 	Late      uint64 `json:"late"`
 	NotDone   uint64 `json:"not_done"`  // overdue, and still open at the end of the log
-	Running   uint64 `json:"running"`   // the log ends before the deadline
-	Cancelled uint64 `json:"cancelled"` // withdrawn or no longer owed before the deadline
-	NotShown  uint64 `json:"not_shown"` // the exports do not show the outcome
+	Running   uint64 `json:"running"`   // duties whose deadline lies after the end of the log
+	Cancelled uint64 `json:"cancelled"` // duties withdrawn or no longer owed before their deadline
+	NotShown  uint64 `json:"not_shown"` // duties whose outcome the exports do not show
 	// those of Owed that only the other side's log calls late
 	Differs uint64 `json:"differs"`
 
-	// share of InTime in InTime, Late and NotDone
+	// thousandths of the decided duties that were done in time
 	OnTimePermille *uint64 `json:"on_time_permille,omitempty"`
 	// Delays beyond the deadline in milliseconds, of the duties that were done late: the median by
 	// nearest rank, and the longest.
@@ -279,7 +278,7 @@ func partyCoverage(r *judge.Report, p hotline.Party, from, until hotline.Time) C
 	c := Coverage{Party: p, Shown: ShownNothing}
 	var begins, ends bool
 	var last, lastFull hotline.Time
-	for i := range r.Logs { // by generation
+	for i := range r.Logs { // the logs are ordered by generation
 		l := &r.Logs[i]
 		if l.Party != p {
 			continue

@@ -45,7 +45,7 @@ type LogCount struct {
 	With       hotline.Party `json:"with,omitempty"`
 	Entries    uint64        `json:"entries"`
 	Shown      uint64        `json:"shown"`
-	Witnesses  int           `json:"witnesses"` // independent ones
+	Witnesses  int           `json:"witnesses"` // number of independent witnesses
 }
 
 // ObservationCount is the number of observations with one code about one party, or about one of two

@@ -11,10 +11,11 @@ import (
 
 // Admin handles requests that change who may act: publishing documents and suspending keys.
 type Admin struct {
-	Import  func(ctx context.Context, document []byte, lockOut bool) error
-	Commit  func(context.Context, *ledger.Command) error // through the group's leader
+	Import func(ctx context.Context, document []byte, lockOut bool) error
+	// commits a command through the group's leader
+	Commit  func(context.Context, *ledger.Command) error
 	CatchUp func(context.Context) error
-	Reports func() []ready.Node // of the group's nodes
+	Reports func() []ready.Node // returns the readiness reports of the group's nodes
 }
 
 func (a *Admin) publish(ctx context.Context, r *desk.PublishRequest, send sendFunc) error {

@@ -54,7 +54,7 @@ func (d *Dispatcher) Handle(ctx context.Context, who desk.Officer, r *desk.Reque
 	behind := d.CatchUp(ctx)
 	err := d.dispatch(ctx, &who, r, send)
 	if behind != nil && hotline.CodeOf(err) == hotline.CodeNotFound {
-		return behind // another node may have it
+		return behind // this node may lag, so another may have the item
 	}
 	return err
 }

@@ -37,8 +37,8 @@ const (
 type Cache struct {
 	dir       string
 	changed   chan struct{}
-	suspended suspendedKeys          // as read at the start
-	writeErr  atomic.Pointer[string] // nil if the last write succeeded
+	suspended suspendedKeys          // the suspended keys as read at startup
+	writeErr  atomic.Pointer[string] // error of the last write; nil if it succeeded
 }
 
 // OpenCache reads the suspensions of the last run from the data directory. If it cannot, only the
@@ -156,7 +156,7 @@ func (c *Cache) write(from *store.Store) error {
 	}
 	for _, raw := range drop {
 		if name, err := ceremony.DocumentName(raw); err == nil {
-			// usually gone already, and harmless if it stays
+			// the file is usually gone already, and harmless if it stays
 			_ = os.Remove(filepath.Join(c.dir, name))
 		}
 	}

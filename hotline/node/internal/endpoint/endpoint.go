@@ -61,8 +61,9 @@ type Roster interface {
 
 // Config holds what an Endpoint needs.
 type Config struct {
-	Addr       string
-	OpenSocket func(*net.UDPAddr) (net.PacketConn, error) // nil means net.ListenUDP
+	Addr string
+	// opens the UDP socket; nil means net.ListenUDP
+	OpenSocket func(*net.UDPAddr) (net.PacketConn, error)
 	Key        *keys.Private
 	Roster     Roster
 	Log        *slog.Logger

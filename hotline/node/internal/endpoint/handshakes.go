@@ -34,7 +34,7 @@ type handshakeLimiter struct {
 	mu     sync.Mutex
 	open   int
 	known  map[netip.Addr]bool // addresses of recently accepted callers
-	before map[netip.Addr]bool // the previous generation of known
+	before map[netip.Addr]bool // the previous set of recently accepted addresses
 }
 
 // handshake holds one slot of a handshakeLimiter.

@@ -36,7 +36,7 @@ type Config struct {
 	Enabled    func() bool // whether the convention in force allows files
 	OpenSealed func(*hotline.Statement) (blind [32]byte, body []byte, err error)
 
-	// Access to other parties.
+	// These functions give access to other parties.
 	NodesOf func(hotline.Party) []hotline.Node
 	AskPeer func(ctx context.Context, to hotline.Party, path int, flash bool, q *link.Question) (*link.Answer, error)
 }
@@ -49,7 +49,7 @@ type Store struct {
 	index           tagIndex
 	inRate, outRate *rate.Limiter
 
-	// Used by Run only.
+	// Only Run uses these fields.
 	started bool
 	scanned uint64 // log entries below this index have been searched for tags
 	swept   time.Time

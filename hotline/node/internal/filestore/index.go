@@ -25,8 +25,8 @@ func (t *fileTag) involves(p hotline.Party) bool { return t.by == p || slices.Co
 // tagIndex lists the files that the log refers to, and tracks their downloads.
 type tagIndex struct {
 	mu     sync.Mutex
-	tags   []*fileTag // from statements, in log order
-	drafts []*fileTag // from drafts, oldest first
+	tags   []*fileTag // file tags from logged statements, in log order
+	drafts []*fileTag // file tags from drafts, oldest first
 	// earliest time to request each file again; hotline.LastTime means never
 	wait        map[hotline.ID]hotline.Time
 	downloading map[hotline.Party]bool // authors whose files are being downloaded

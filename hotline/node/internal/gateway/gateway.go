@@ -55,7 +55,7 @@ type Envelopes interface {
 // Config holds what a Gateway needs.
 type Config struct {
 	Settings  config.Envelopes
-	Channels  []config.Page // Settings.Mail names one of them
+	Channels  []config.Page // the paging channels; Settings.Mail names the one for envelopes
 	Party     hotline.Party
 	Node      string
 	Envelopes Envelopes
@@ -70,10 +70,10 @@ type Gateway struct {
 	out  string
 	post *page.Post // nil if mail is off
 
-	// Used by Poll only.
+	// Only Poll uses these fields.
 	sources []*fileTracker
 	written map[outgoing]hotline.Time // when each pending statement was last sent
-	backoff map[string]mailBackoff    // by address; the key "" suspends all mail
+	backoff map[string]mailBackoff    // retry backoff by mail address; the key "" suspends all mail
 
 	mu    sync.Mutex
 	fault string // text of the current alarm, if any
@@ -174,7 +174,8 @@ func (g *Gateway) importFrom(ctx context.Context, d *fileTracker) (more bool, er
 	}
 	for _, a := range list {
 		if len(a.content.Envelopes) > 0 {
-			a.err = cmp.Or(unanswered, a.err) // import again to get the receipts again
+			// import the file again later, to regenerate its receipts
+			a.err = cmp.Or(unanswered, a.err)
 		}
 		if news := d.recordResult(a, g.Now()); news {
 			g.Log.Warn("a file is not taken", "file", filepath.Join(d.dir, a.name), "why", a.err)

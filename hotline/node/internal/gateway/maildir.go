@@ -25,9 +25,9 @@ import (
 // envelope.
 type maildir struct {
 	dir    string
-	record string          // path of the file that persists done
+	record string          // path of the file that lists the processed mails
 	done   map[string]bool // keys of the processed mails; nil until loaded
-	dirty  bool            // done has unsaved changes
+	dirty  bool            // the set of processed mails has unsaved changes
 }
 
 // mailName is the path of a mail within a Maildir, such as "cur/UNIQUE:2,FLAGS".
@@ -73,7 +73,7 @@ func (m *maildir) list() (list []droppedFile, err error) {
 			continue
 		}
 		info, err := os.Stat(filepath.Join(m.dir, string(name)))
-		if err != nil { // just renamed; the next poll finds it
+		if err != nil { // the mail was just renamed; the next poll finds it
 			continue
 		}
 		list = append(list, droppedFile{key: key, name: string(name), info: info})

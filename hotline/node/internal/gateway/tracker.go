@@ -34,7 +34,7 @@ type dropBox interface {
 // droppedFile is a file found in a dropBox.
 type droppedFile struct {
 	key      string // stays the same when a mail program renames the file
-	name     string // relative to the directory of the drop box
+	name     string // file name relative to the drop box directory
 	info     fs.FileInfo
 	misnamed error // if set, the file is reported instead of read
 }
@@ -72,14 +72,15 @@ func (inDir) flush() error                       { return nil }
 type fileTracker struct {
 	dropBox
 	dir         string
-	alarmPrefix string              // start of the alarm about stuck files
-	advice      string              // end of that alarm, followed by the directory
-	stuck       map[string]*arrival // files that failed to import, by key
+	alarmPrefix string // opening words of the alarm about stuck files
+	// closing words of the alarm about stuck files, before the directory name
+	advice string
+	stuck  map[string]*arrival // files that failed to import, by key
 }
 
 // arrival is the import state of one file.
 type arrival struct {
-	droppedFile // as listed before the file was read
+	droppedFile // the file as it was listed before being read
 	content     enclosed.Content
 	err         error // nil if the file was imported
 	since, next time.Time

@@ -199,7 +199,7 @@ func (g *Group) Ensure(ctx context.Context, c *ledger.Command) error {
 // Random returns size random bytes.
 func Random(size int) []byte {
 	b := make([]byte, size)
-	_, _ = rand.Read(b) // never fails: crypto/rand ends the process instead
+	_, _ = rand.Read(b) // crypto/rand.Read never returns an error
 	return b
 }
 

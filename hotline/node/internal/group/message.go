@@ -34,13 +34,13 @@ type Request struct {
 	// asks for a directory of ours with a higher number
 	DirectoryAfter uint64 `cbor:"17,keyasint,omitempty"`
 
-	Report bool `cbor:"9,keyasint,omitempty"` // asks for the node's ready.Node
+	Report bool `cbor:"9,keyasint,omitempty"` // asks for the node's readiness report
 
 	// accept a directory even if it locks all officers out
 	LockOut bool  `cbor:"16,keyasint,omitempty"`
 	Keys    *Keys `cbor:"12,keyasint,omitempty"` // asks whether the node holds these keys
 
-	Parsed *ledger.Command `cbor:"-"` // Deliver, already parsed; never sent
+	Parsed *ledger.Command `cbor:"-"` // the parsed form of Deliver; never sent over the network
 }
 
 // EntryRange asks for the log entries from From up to, but not including, To.
@@ -65,7 +65,8 @@ type Reply struct {
 	Sequences      []hotline.Sequence `cbor:"12,keyasint,omitempty"`
 	Cosigned       []byte             `cbor:"13,keyasint,omitempty"`
 	Piece          []byte             `cbor:"14,keyasint,omitempty"`
-	Report         []byte             `cbor:"15,keyasint,omitempty"` // JSON
+	// the node's readiness report, as JSON
+	Report []byte `cbor:"15,keyasint,omitempty"`
 }
 
 // Refusal returns the reply that reports err.
@@ -126,7 +127,7 @@ func Refused(r *ledger.Result) error {
 type FilePiece struct {
 	Name  hotline.ID `cbor:"1,keyasint"`
 	From  uint64     `cbor:"2,keyasint,omitempty"`
-	Size  uint64     `cbor:"3,keyasint,omitempty"` // of the whole file
+	Size  uint64     `cbor:"3,keyasint,omitempty"` // size of the whole file, in bytes
 	Bytes []byte     `cbor:"4,keyasint,omitempty"`
 }
 

@@ -41,7 +41,7 @@ type Guard struct {
 
 	data     string
 	markPath string   // the file that marks a restored node
-	nonce    [16]byte // identifies this process in hellos
+	nonce    [16]byte // identifies this process in its hello messages
 
 	mu       sync.Mutex
 	newest   map[hotline.Party]*provenHead

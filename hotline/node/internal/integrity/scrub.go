@@ -15,11 +15,12 @@ import (
 // Scrubber periodically reads the whole log from disk and compares it with the Merkle tree in
 // memory, because disk damage stays hidden until a file is read.
 type Scrubber struct {
-	Store      *store.Store
-	Log        *slog.Logger
-	Now        func() hotline.Time
-	Fatal      func(error)
-	Pace       *Pace                                 // nil means one pass a day
+	Store *store.Store
+	Log   *slog.Logger
+	Now   func() hotline.Time
+	Fatal func(error)
+	// pace of the integrity scan; nil means one pass a day
+	Pace       *Pace
 	LastPass   *store.Number                         // when the last pass ended, in Unix milliseconds
 	ScrubFiles func(ctx context.Context, rate int64) // checks the attached files after each pass
 }

@@ -34,7 +34,7 @@ type Rotation struct {
 	Lines     func() []link.PeerStatus
 	LinkState func(*ledger.State, link.PeerStatus) desk.LinkState
 
-	pending atomic.Pointer[string] // see Undestroyed
+	pending atomic.Pointer[string] // the pending state that Undestroyed reports
 }
 
 // Check refuses a new directory of ours that names keys which a node lacks, or that destroys a key

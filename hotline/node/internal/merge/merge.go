@@ -47,14 +47,14 @@ type audience struct {
 // cover says that a page was merged, and into which.
 type cover struct {
 	by     uint64 // due entry of the page that went out; 0 if none has yet
-	repeat uint64 // of the merged page
+	repeat uint64 // repeat number of the merged page
 }
 
 // Pages holds what one leader has merged. Its zero value is ready to use, so a new leader begins
 // with one page to each audience.
 type Pages struct {
 	sizes  map[queue]int
-	covers map[uint64]cover // by due entry
+	covers map[uint64]cover // the pages that a merged page covers, by due entry
 	last   map[audience]hotline.Time
 }
 

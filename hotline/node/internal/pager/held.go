@@ -92,7 +92,7 @@ func (h *heldPage) mergeEarlier(before *heldPage) {
 		if i < 0 {
 			h.routes = append(h.routes, r)
 		} else {
-			// certain if either delivery was accepted
+			// the delivery is certain if either attempt was accepted
 			h.routes[i].unsure = h.routes[i].unsure && r.unsure
 		}
 	}

@@ -26,8 +26,8 @@ import (
 )
 
 const (
-	maxJobs        = 256                    // pages being delivered concurrently
-	flashSlots     = 64                     // how many of maxJobs are reserved for FLASH
+	maxJobs        = 256                    // most pages delivered concurrently
+	flashSlots     = 64                     // delivery slots reserved for FLASH pages
 	pausePerPage   = 100 * time.Microsecond // pause between scans of the ledger, per open page
 	pageRetryPause = time.Minute            // pause after a failed delivery or commit
 )
@@ -40,7 +40,8 @@ type Config struct {
 	Store    *store.Store
 	Log      *slog.Logger
 	Now      func() hotline.Time
-	Commit   func(context.Context, *ledger.Command) error // retries while the error is transient
+	// commits a command, retrying while the error is transient
+	Commit func(context.Context, *ledger.Command) error
 	// Substitutes returns whom to page if no target has a valid key any more, and nil otherwise.
 	Substitutes func(duty hotline.Duty, targets []string) []string
 
@@ -97,11 +98,11 @@ type deliveries struct {
 
 // job is one delivery of a page in progress. A repeated page gets a new job.
 type job struct {
-	ctx  context.Context // ends when the duty is done
+	ctx  context.Context // cancelled when the duty is done
 	stop context.CancelFunc
 	// closed when the page's next repeat is due, to stop retrying failed attempts
 	noRetry    chan struct{}
-	retriesOff bool // whether noRetry has been closed
+	retriesOff bool // whether retries have been switched off
 	waiting    int  // number of duties merged into this page; 0 if not merged
 }
 

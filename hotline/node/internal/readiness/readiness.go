@@ -28,7 +28,7 @@ type Checker struct {
 	Now       func() hotline.Time
 	Member    *replica.Member
 	Poller    *Poller
-	Self      func() ready.Node               // this node's report
+	Self      func() ready.Node               // returns this node's readiness report
 	Directory func() *hotline.SignedDirectory // our newest directory, even if not yet in the ledger
 	Page      func(context.Context, []ready.Finding) (accepted bool)
 
@@ -47,7 +47,7 @@ func (ch *Checker) Check() ready.Report {
 func (ch *Checker) facts() *ready.Facts {
 	f := &ready.Facts{Now: ch.Now(), Self: ch.Node, Nodes: ch.Poller.Reports()}
 	f.Leader, _ = ch.Member.Leader()
-	members, _ := ch.Member.Members() // read from memory, so it cannot fail
+	members, _ := ch.Member.Members() // Raft answers from memory and cannot fail
 	f.Unjoined, f.Removed = len(members) == 0, ch.Directory().Node(ch.Node) == nil
 	own := ch.Self()
 	if i := slices.IndexFunc(f.Nodes, func(x ready.Node) bool { return x.Name == own.Name }); i >= 0 {

@@ -29,7 +29,7 @@ import (
 type Server struct {
 	Store    *store.Store
 	Log      *slog.Logger
-	Newest   func() *witness.Head // returns nil until a witness has cosigned
+	Newest   func() *witness.Head // returns the newest cosigned checkpoint; nil until there is one
 	Requests *prometheus.CounterVec
 
 	server *http.Server
@@ -54,7 +54,7 @@ func (r *Server) Start(addr string) error {
 		MaxHeaderBytes: hotline.MaxRecordHeader,
 		ReadTimeout:    hotline.RecordExchange, WriteTimeout: hotline.RecordExchange, IdleTimeout: hotline.RecordIdle,
 		ErrorLog: log.New(io.Discard, "", 0)} // clients must not be able to flood our log
-	go func() { // stopped by Close
+	go func() { // Close stops this goroutine
 		defer close(r.done)
 		_ = r.server.Serve(l)
 	}()
@@ -169,5 +169,5 @@ func (r *Server) serveTile(w http.ResponseWriter, path string) (status int, text
 func writeBody(w http.ResponseWriter, b []byte) {
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.Header().Set("Content-Length", strconv.Itoa(len(b)))
-	_, _ = w.Write(b) // fails only if the client has disconnected
+	_, _ = w.Write(b) // writing fails only if the client has disconnected
 }

@@ -31,15 +31,15 @@ const (
 // Schedule remembers what was paged. Its zero value is ready to use.
 type Schedule struct {
 	known  map[string]*history
-	last   time.Time    // of a page, taken or not
-	broken []ready.Code // in the last page that was taken
+	last   time.Time    // time of the last page, whether or not a channel accepted it
+	broken []ready.Code // findings of severity Broken in the last accepted page
 }
 
 // history outlives its finding by usualGap, so that one that flaps pages once.
 type history struct {
 	since time.Time // from when it has lasted; zero while it is away
 	seen  time.Time
-	next  time.Time // of its next page
+	next  time.Time // when this finding is paged next
 }
 
 // key leaves out the text, which holds figures that change all the time.

@@ -17,10 +17,11 @@ import (
 // Roster lists the keys that may connect. It is never modified once in force, so readers need no
 // lock.
 type Roster struct {
-	callers   map[string]map[keys.ID]endpoint.Caller // by ALPN protocol
-	Nodes     map[string]hotline.Node                // our group's nodes, by name
-	Officers  []*hotline.Officer                     // ours, except revoked and suspended ones
-	Suspended map[keys.ID]string                     // names of our officers whose key is suspended
+	callers map[string]map[keys.ID]endpoint.Caller // permitted callers, by ALPN protocol and key
+	Nodes   map[string]hotline.Node                // our group's nodes, by name
+	// our officers, except revoked and suspended ones
+	Officers  []*hotline.Officer
+	Suspended map[keys.ID]string // names of our officers whose key is suspended
 	Peers     []link.Peer
 	closed    []hotline.Party // parties without a line, because they or we have left
 }

@@ -31,7 +31,8 @@ type Follower struct {
 	Store  *store.Store
 	Log    *slog.Logger
 	Now    func() time.Time
-	Commit func(context.Context, *ledger.Command) error // through the group's leader
+	// commits a command through the group's leader
+	Commit func(context.Context, *ledger.Command) error
 
 	Lines, Hits, Gaps *prometheus.CounterVec
 

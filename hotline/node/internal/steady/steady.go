@@ -19,9 +19,9 @@ type Clock struct {
 	read func() (wall time.Time, uptime time.Duration)
 
 	mu     sync.Mutex
-	wall   time.Time     // of the last reading that was believed
-	uptime time.Duration // of the same reading
-	jump   time.Duration // held back; 0 if none
+	wall   time.Time     // wall time of the last trusted clock reading
+	uptime time.Duration // uptime at the last trusted clock reading
+	jump   time.Duration // the clock jump being withheld; 0 if none
 	since  time.Duration // uptime at which the jump was first seen
 }
 

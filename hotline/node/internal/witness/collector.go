@@ -55,7 +55,7 @@ type Collector struct {
 	made  time.Time // when this node last signed a checkpoint; zero if never
 	note  []byte    // newest checkpoint with its cosignatures, or nil
 	size  uint64
-	count int  // number of witnesses that cosigned note
+	count int  // number of witnesses that cosigned the newest checkpoint
 	held  bool // a newer note with fewer witnesses has been skipped once
 
 	anchor  *hotline.Anchor // the newest anchor, or nil
@@ -111,7 +111,7 @@ type round struct {
 
 // schedule tracks the current round, and when the leader must next contact the witnesses.
 type schedule struct {
-	round *round // nil before the first checkpoint
+	round *round // the current round of collecting cosignatures; nil before the first
 	// the ledger's CheckpointSize when the last checkpoint was signed
 	covered uint64
 	old     map[hotline.Party]uint64 // the log size that each witness last cosigned, if known
@@ -331,7 +331,7 @@ func (co *Collector) verifyCosignature(p hotline.Party, r *round, lines []byte) 
 // Stats holds the Collector's values for the Prometheus gauges.
 type Stats struct {
 	Made            float64 // when this node last signed a checkpoint, in Unix seconds; 0 if never
-	Size, Witnesses float64 // of the newest cosigned checkpoint
+	Size, Witnesses float64 // size and number of witnesses of the newest cosigned checkpoint
 }
 
 // Stats returns the current values.

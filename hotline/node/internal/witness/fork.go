@@ -33,7 +33,7 @@ const maxForks = 16
 
 // listForks returns the names of the saved forks that have a file with this suffix.
 func (w *Witness) listForks(suffix string) (names []string) {
-	names, _ = fs.Glob(os.DirFS(w.dir), "*"+suffix) // fails only for a bad pattern
+	names, _ = fs.Glob(os.DirFS(w.dir), "*"+suffix) // Glob fails only for a bad pattern
 	for i := range names {
 		names[i] = strings.TrimSuffix(names[i], suffix)
 	}

@@ -43,7 +43,7 @@ type HeadCache struct {
 	Collector *Collector
 	AskLeader func(context.Context) []byte // returns the leader's Collector.Newest, or nil
 	LogKey    func() keys.Signer
-	LogKeys   func() []keys.Public // including retired ones
+	LogKeys   func() []keys.Public // returns our log keys, including retired ones
 
 	refreshing sync.Mutex // held by the one caller that is fetching a newer checkpoint
 	refreshed  time.Time  // time of the last fetch; guarded by refreshing

@@ -29,12 +29,14 @@ type Witness struct {
 	Log     *slog.Logger
 	Now     func() hotline.Time
 	MaySign func() error
-	Signers func() []keys.Signer // both witness keys
+	Signers func() []keys.Signer // returns both witness keys
 	Verify  func(*ledger.Command) error
-	Commit  func(context.Context, *ledger.Command) error // through the group's leader
-	Propose func(context.Context, *ledger.Command) error // on this node, which must be the leader
+	// commits a command through the group's leader
+	Commit func(context.Context, *ledger.Command) error
+	// commits a command on this node, which must be the leader
+	Propose func(context.Context, *ledger.Command) error
 
-	dir string // for evidence of forks
+	dir string // directory for evidence of forks
 
 	mu     sync.Mutex
 	last   map[hotline.Party]time.Time // when we last committed a checkpoint of each peer

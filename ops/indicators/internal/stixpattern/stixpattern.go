@@ -17,9 +17,9 @@ const maxDepth = 64
 type Op int
 
 const (
-	Compare  Op = iota // a leaf
-	Or                 // one of the children holds
-	And                // all children hold for one observation
+	Compare  Op = iota // a single comparison, which is a leaf of the pattern
+	Or                 // true if any child matches
+	And                // true if all children match one observation
 	Sequence           // each child holds for an observation of its own: AND or FOLLOWEDBY
 )
 
@@ -27,15 +27,16 @@ const (
 type Node struct {
 	Op         Op
 	Children   []*Node
-	Comparison Comparison // if Op is Compare
+	Comparison Comparison // set only if Op is Compare
 }
 
 // Comparison tests one property of an object.
 type Comparison struct {
-	Path     string // in lower case, without indexes and quotes: "network-traffic:src_ref.value"
-	Operator string // in upper case; "!=" becomes a negated "="
+	// object path in lower case, without indexes and quotes: "network-traffic:src_ref.value"
+	Path     string
+	Operator string // the operator in upper case; "!=" becomes a negated "="
 	Negated  bool
-	Values   []string // without quotes and escapes
+	Values   []string // the compared values, without quotes and escapes
 }
 
 // Parse returns the syntax tree of a pattern.
@@ -64,7 +65,7 @@ const (
 // parser reads one token ahead. After an error every token is the end, which stops all loops.
 type parser struct {
 	text       string
-	start, pos int // offsets of the token and of the rest
+	start, pos int // offsets of the current token and of the unread input
 	kind       kind
 	token      string
 	err        error

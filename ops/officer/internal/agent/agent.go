@@ -31,7 +31,7 @@ var (
 )
 
 const (
-	agentDir  = "agent" // in the home directory, with mode 0700
+	agentDir  = "agent" // subdirectory of the home directory, with mode 0700
 	agentName = "key"   // file name of the socket
 	// agentClients limits the commands that use one agent at a time.
 	agentClients = 64
@@ -59,7 +59,7 @@ type agent struct {
 	key   keys.Signer
 	until time.Time // on the wall clock, which continues while the machine sleeps
 	lock  context.CancelFunc
-	over  context.Context // ends when the sitting ends
+	over  context.Context // cancelled when the officer's session with the agent ends
 }
 
 // Hold signs with key until the sitting ends. After that it signs only TLS handshakes, for commands
@@ -83,7 +83,7 @@ func Hold(ctx context.Context, home string, key keys.Signer, sitting time.Durati
 	defer wait.Wait()
 	wait.Go(func() {
 		a.waitForExpiry(path)
-		_ = l.Close() // removes the socket
+		_ = l.Close() // closing the listener removes the socket
 	})
 	ready()
 	room := make(chan struct{}, agentClients)
@@ -185,7 +185,7 @@ func isHandshake(msg []byte) bool {
 // Key is a key in an agent. It implements keys.Signer.
 type Key struct {
 	public keys.Public
-	mu     sync.Mutex // one request at a time
+	mu     sync.Mutex // serializes the requests
 	conn   net.Conn
 	lines  *bufio.Scanner
 	// Local, if set, signs instead of the agent: the officer has unlocked the key again.

@@ -53,7 +53,7 @@ type archive struct {
 
 	mu   sync.Mutex
 	docs *ceremony.Documents
-	list []archived // by number, from 1
+	list []archived // the archived statements in order of their numbers, from 1
 
 	damaged []string // files that cannot be read
 }
@@ -78,7 +78,7 @@ func (a *archive) loadDocuments() error {
 	for range 2 { // twice: a directory may need a convention that sorts after it
 		for _, f := range files[:min(len(files), ceremony.MaxDocumentFiles)] {
 			if raw, err := ceremony.ReadFile(filepath.Join(a.Dir, newsDir, f.Name()), hotline.MaxDocument); err == nil {
-				_ = a.docs.Add(raw) // refuses a known document
+				_ = a.docs.Add(raw) // Add refuses a known document, which is harmless
 			}
 		}
 	}
@@ -189,7 +189,7 @@ func (a *archive) add(x archived) (number int, err error) {
 		}
 		number = len(a.list) + 1
 		err := keys.Write(a.path(number), hotline.MustMarshal(&x.Archived))
-		if errors.Is(err, fs.ErrExist) { // another officer was faster
+		if errors.Is(err, fs.ErrExist) { // another officer wrote this file first
 			if err := a.loadNew(); err != nil {
 				return 0, err
 			}
@@ -410,7 +410,7 @@ func (a *archive) eachDraft(visit func(*archived) error) error {
 	for _, f := range files[:min(len(files), hotline.MaxDrafts)] {
 		path := filepath.Join(a.Dir, draftDir, f.Name())
 		x, err := readArchived(path)
-		if errors.Is(err, fs.ErrNotExist) { // another officer has just released it
+		if errors.Is(err, fs.ErrNotExist) { // another officer has just released this draft
 			continue
 		}
 		if err != nil {
@@ -458,7 +458,7 @@ func (a *archive) inbox(r *desk.InboxRequest) *desk.InboxView {
 			v.More = true
 			break
 		}
-		if a.list[i-1].st.Raw != nil { // not damaged
+		if a.list[i-1].st.Raw != nil { // skip statements whose file is damaged
 			v.Items = append(v.Items, a.item(i))
 		}
 	}

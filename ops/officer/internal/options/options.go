@@ -10,7 +10,7 @@ import (
 
 var (
 	mu sync.Mutex
-	by map[hotline.ID][]string // by the id of the question
+	by map[hotline.ID][]string // the options of each question, by its id
 )
 
 // maxOptionTexts limits the cached questions. A full cache is cleared.
